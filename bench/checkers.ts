@@ -14,7 +14,7 @@ type Print = (line: string) => void;
 
 interface Whole {
   readonly spec: HistorySpec;
-  /** What checkers.md measured of others on two cores of the same kind of machine. */
+  /** Measurements of other checkers on two cores of the same kind of machine. */
   readonly peers?: string;
   readonly seconds?: number;
 }
@@ -56,7 +56,7 @@ const BIG: readonly Whole[] = [
   { spec: { kind: 'uniqcas', clients: 50, operations: 10_000_000, valid: true, indeterminate: 0.02 } },
 ];
 
-/** Algorithms by what they judge, with a service that gives histories of any length. */
+/** One row per algorithm, with a source of histories of any length. */
 const ALGORITHMS: readonly (readonly [
   label: string,
   model: string,
@@ -77,12 +77,12 @@ const ALGORITHMS: readonly (readonly [
 ];
 
 const LENGTHS = [1_000, 10_000, 100_000, 1_000_000];
-/** Beyond a check that took this long no longer history is tried. */
+/** Longer histories are skipped once the next check might take this long. */
 const PATIENCE_SECONDS = 20;
 
 /**
- * Figures of the checkers: whole processes on files, growth of each algorithm, the recorded etcd logs. `--big` adds ten
- * million operations.
+ * Benchmarks the checkers: whole processes on files, the scaling of each algorithm, and the recorded etcd logs. `--big`
+ * adds a history of ten million operations.
  */
 export async function benchCheckers(print: Print = (line) => process.stdout.write(`${line}\n`)): Promise<void> {
   await wholeProcesses(process.argv.includes('--big') ? [...WHOLE, ...BIG] : WHOLE, print);
@@ -190,7 +190,7 @@ function best(rounds: number, run: () => void): number {
   return least;
 }
 
-/** The logs of Jepsen's etcd tests that Porcupine's corpus has, as far as they are here. */
+/** Checks the Jepsen etcd logs from Porcupine's corpus, if they are available. */
 function recordedLogs(print: Print): void {
   const folder = fileURLToPath(new URL('../../../shared/data/porcupine/jepsen/', import.meta.url));
   if (!existsSync(folder)) {
@@ -209,7 +209,7 @@ function recordedLogs(print: Print): void {
         checkOperations(operations, model, { timeLimitMs: LIMIT_SECONDS * 1000, memoryLimitBytes: 2 ** 30, explain })
           .valid === 'unknown',
     ).length;
-  // What ran before has warmed the checker up: a figure for a cold one needs a process of its own.
+  // The earlier benchmarks have warmed up the checker. A cold measurement would need a separate process.
   const [verdicts, explained] = [1000 * best(5, () => all(false)), 1000 * best(5, () => all(true))];
   print(
     `\n${logs.length} recorded etcd logs, ${all(false)} of them undecided: ` +

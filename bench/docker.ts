@@ -9,8 +9,7 @@ const NODES = 5;
 const CHANGES = 100;
 
 /**
- * How long five nodes on a Docker engine take to be made and removed, and a partition of all of them to be in force.
- * Images are built before.
+ * Measures how long it takes to create, partition and remove five Docker nodes. Building the images is not included.
  */
 export async function benchDocker(
   print: (line: string) => void = (line) => void process.stdout.write(`${line}\n`),

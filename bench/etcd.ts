@@ -9,7 +9,7 @@ const NODES = 3;
 const CLIENTS = [1, 50, 200] as const;
 const MEASURE_MS = 4000;
 const WARM_UP_MS = 1000;
-/** The two take turns, so that a slow moment of the machine meets both. */
+/** The two services alternate, so that changes in machine load affect both. */
 const ROUNDS = 3;
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
@@ -37,8 +37,8 @@ const ETCD: Contender = {
 };
 
 /**
- * Durable writes of the bundled service beside those of etcd from Debian's package, both with three nodes on this
- * machine, the same clients, and JSON over HTTP.
+ * Compares durable writes of the bundled service and Debian's etcd. Both run three local nodes and serve the same
+ * clients with JSON over HTTP.
  */
 export async function benchEtcd(
   print: (line: string) => void = (line) => void process.stdout.write(`${line}\n`),
@@ -130,7 +130,7 @@ async function withEtcd<T>(work: (cluster: BenchCluster) => Promise<T>): Promise
   }
 }
 
-/** The node whose own id is that of its leader. */
+/** Finds the node that reports itself as the leader. */
 async function leaderOf(clientPorts: readonly number[]): Promise<number> {
   for (let attempt = 0; attempt < 200; attempt++) {
     for (const [i, port] of clientPorts.entries()) {

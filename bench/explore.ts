@@ -18,8 +18,8 @@ const ROWS: readonly Row[] = [
 ];
 
 /**
- * How long explorations take, the 8 million states of single-decree Paxos with four ballots among them, and whether
- * they count what they should.
+ * Times the explorations and checks their state counts. The largest is single-decree Paxos with four ballots, at 8
+ * million states.
  */
 export function benchExplore(): void {
   for (const { model, numbers, switches = [], golden } of ROWS) {

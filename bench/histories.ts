@@ -5,13 +5,13 @@ export type Kind = 'uniq' | 'uniqcas' | 'small';
 
 export interface HistorySpec {
   readonly kind: Kind;
-  /** Clients, all of them always busy. */
+  /** The number of clients. All are always busy. */
   readonly clients: number;
   readonly operations: number;
-  /** False: one stale read at nine tenths of the length. */
+  /** If false, the history has one stale read, 90% of the way through. */
   readonly valid: boolean;
   readonly keys?: number;
-  /** Share of operations that are left indeterminate. */
+  /** The fraction of operations with an unknown outcome. */
   readonly indeterminate?: number;
   readonly seed?: number;
 }
@@ -41,9 +41,9 @@ interface Client {
 }
 
 /**
- * The events of a register in a closed loop: again and again a client is drawn and does its next step: it invokes, its
- * operation takes effect, it completes. So intervals overlap as much as there are clients, and the history is
- * linearizable by construction, but for the one stale read of a bad one.
+ * Generates a register history in a closed loop. At each step, a random client invokes an operation, applies it or
+ * completes it, so concurrency matches the number of clients. The history is linearizable by construction, except for
+ * the stale read in an invalid one.
  */
 export function* generate(spec: HistorySpec): Generator<Op> {
   const random = Random.fromSeed(spec.seed ?? 1);
@@ -84,7 +84,8 @@ function* generateKey(spec: HistorySpec, random: Random): Generator<Omit<Op, 'in
     if (client.stage < 0) {
       if (invoked === spec.operations) continue;
       if (invoked >= staleAt && spec.kind === 'small') {
-        // Of five values every one is always somewhere near: everybody stops, one writes, and reads another value.
+        // With only five values, a concurrent write could explain any read. So all clients pause while one writes a
+        // value and reads a different one.
         if (busy > 0) continue;
         const { process } = client;
         yield* [
@@ -110,7 +111,7 @@ function* generateKey(spec: HistorySpec, random: Random): Generator<Omit<Op, 'in
       client.stage = 1;
       const lost = random.float() < (spec.indeterminate ?? 0);
       client.outcome = lost ? 'info' : 'ok';
-      // One in two of the indeterminate has no effect.
+      // Half of the operations with an unknown outcome have no effect.
       if (lost && random.float() < 0.5) continue;
       const [from, to] = client.f === 'cas' ? (client.value as readonly unknown[]) : [state, client.value];
       if (client.f === 'read') {

@@ -25,17 +25,17 @@ const THREADS = 10;
 const OPERATIONS = 200_000;
 const ROUNDS = 3;
 
-/** One figure of the interpreter. */
+/** One measurement of the interpreter. */
 export interface InterpreterFigure {
   readonly name: string;
   readonly operationsPerSecond: number;
-  /** Of the processor, in this process: what the figure would be on a machine that has nothing else to do. */
+  /** The CPU time of this process, which approximates the result on an idle machine. */
   readonly cpuMicrosecondsPerOperation: number;
 }
 
 /**
- * How many operations a second the interpreter records against a client that answers at once: what a run cannot exceed,
- * whatever the system. Prints and gives the best of three rounds for each setting.
+ * Measures how many operations per second the interpreter records with a client that answers instantly. This is the
+ * upper bound for any run. Prints and returns the best of three rounds for each setting.
  */
 export async function benchInterpreter(
   print: (line: string) => void = (line) => process.stdout.write(`${line}\n`),
@@ -115,7 +115,7 @@ interface Measurement {
   readonly cpuSeconds: number;
 }
 
-/** One interpretation; with a journal, its writing and its fsync belong to it. */
+/** Times one run, including the journal's writes and fsync if there is a journal. */
 async function measure(generator: Source, journal: boolean): Promise<Measurement> {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
   const path = join(folder, 'history.ndjson');

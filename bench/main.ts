@@ -22,7 +22,7 @@ const BENCHES: Readonly<Record<string, () => Promise<unknown>>> = {
   verdicts: () => benchVerdicts(),
 };
 
-/** `npm run bench [-- names]`: prints figures; ratios within one run are what can be compared between machines. */
+/** Usage: `npm run bench [-- names]`. Only ratios within one run are comparable between machines. */
 const selected = process.argv.slice(2).filter((argument) => !argument.startsWith('--'));
 const names = selected.length > 0 ? selected : Object.keys(BENCHES);
 for (const name of names) {

@@ -1,25 +1,25 @@
 import type { Service } from '../checkers/testing/long-run.js';
 import type { Op, Random } from '../src/index.js';
 
-/** Values that clients use: each once, or drawn from so many. */
+/** The number of distinct values that clients draw from, or `unique` to use each value once. */
 export type Values = number | 'unique';
 
 type Call = Pick<Op, 'f' | 'value'>;
 
-/** A call that is carried out alone, with the answer that its client gets. */
+/** A call that runs alone, with its result. */
 export interface Answered extends Call {
   readonly result: unknown;
 }
 
-/** A correct object as clients use it, and an error that no order of its operations allows. */
+/** A correct object with its workload, and an error that no order of operations can explain. */
 export interface Ordinary<S> {
   readonly service: (values: Values) => Service<S>;
   /**
-   * Operations that follow each other while the object is at rest in `state`, with at least one wrong answer. They
-   * are impossible whatever the operations in doubt did, and a correct object is in `state` again, or in `after`.
+   * Returns sequential operations with at least one wrong answer, for an idle object in `state`. They are impossible
+   * regardless of any unknown outcomes. The object continues from `after`, which defaults to `state`.
    */
   readonly error: (state: S) => { readonly calls: readonly Answered[]; readonly after?: S };
-  /** The error could be the work of an operation in doubt: histories with doubt have none. */
+  /** An operation with an unknown outcome could explain the error, so histories with such operations omit it. */
   readonly excusable?: true;
 }
 
@@ -54,7 +54,7 @@ function register(withCas: boolean): Ordinary<number | null> {
   };
 }
 
-/** Elements are put in and taken out; `take` says which. Unique ones do not come in their order. */
+/** A collection in which `take` chooses the element to remove. Unique elements are inserted out of order. */
 function container(put: string, get: string, take: (items: readonly number[]) => number): Ordinary<readonly number[]> {
   const element =
     (values: Values) =>
@@ -77,7 +77,7 @@ function container(put: string, get: string, take: (items: readonly number[]) =>
   };
 }
 
-/** The second of two elements leaves first: that is wrong for a queue. */
+/** The second of two elements is dequeued first, which violates FIFO order. */
 const overtakes: Ordinary<readonly number[]>['error'] = () => ({
   calls: [
     answered('enqueue', A, A),
@@ -258,7 +258,7 @@ function transactions(write: string, written: (before: unknown, value: number) =
 
 const growing = transactions('append', (list, value) => [...((list as readonly unknown[] | undefined) ?? []), value]);
 
-/** By model: every one that `faultline check --model` knows. */
+/** One entry for each model that `faultline check --model` supports. */
 export const ORDINARY: Readonly<Record<string, Ordinary<never>>> = {
   register: register(false),
   'cas-register': register(true),

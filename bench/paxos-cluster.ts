@@ -17,7 +17,7 @@ export interface BenchCluster {
   readonly leader: number;
 }
 
-/** What a load of requests took. */
+/** The measurements of one load test. */
 export interface Load {
   /** Milliseconds, ascending. */
   readonly latencies: readonly number[];
@@ -26,7 +26,7 @@ export interface Load {
   readonly cpu: readonly number[];
 }
 
-/** Runs something on a fresh cluster, which is gone afterwards. */
+/** Runs `work` on a fresh cluster, then removes the cluster. */
 export async function withPaxos<T>(flags: readonly string[], work: (cluster: BenchCluster) => Promise<T>): Promise<T> {
   const data = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
   const { processes, clientPorts } = await start(data, flags);
@@ -39,8 +39,8 @@ export async function withPaxos<T>(flags: readonly string[], work: (cluster: Ben
 }
 
 /**
- * Each client asks again as soon as it has its answer, for so long; clients are spread over the ports. `bodyOf` makes
- * the n-th request of a client, for POST to `path`.
+ * Runs closed-loop clients, spread over `ports`, for `ms` milliseconds. `bodyOf` builds a client's nth request, which
+ * is posted to `path`.
  */
 export async function loadOf(
   { processes }: BenchCluster,
@@ -122,7 +122,7 @@ async function leaderOf(clientPorts: readonly number[]): Promise<number> {
   throw new Error('no node leads within 10 s');
 }
 
-/** One request over HTTP; rejects with the body of an answer that is not 200. */
+/** Sends an HTTP request. Rejects with the response body unless the status is 200. */
 export function call(port: number, method: string, path: string, body?: string, agent?: Agent): Promise<string> {
   return new Promise((resolve, reject) => {
     const headers = body === undefined ? {} : { 'content-length': Buffer.byteLength(body) };
@@ -139,7 +139,7 @@ export function call(port: number, method: string, path: string, body?: string, 
   });
 }
 
-/** CPU time of a process so far, milliseconds (proc(5): utime and stime in clock ticks of 10 ms). */
+/** The CPU time of a process so far, in milliseconds. See utime and stime in proc(5); a tick is 10 ms. */
 function cpuMs(pid: number): number {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
   return 10 * (Number(fields[11]) + Number(fields[12]));

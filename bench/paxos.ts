@@ -14,8 +14,8 @@ const MODES = ['log', 'read-index', 'lease', 'quorum', 'stale'] as const;
 type Print = (line: string) => void;
 
 /**
- * The bundled service with three real nodes on loopback: writes with and without fsync, reads in each mode, and where
- * the time goes.
+ * Benchmarks the bundled service on three real nodes over loopback: writes with and without fsync, reads in each mode,
+ * and snapshots.
  */
 export async function benchPaxos(print: Print = (line) => void process.stdout.write(`${line}\n`)): Promise<void> {
   await benchWrites(print);
@@ -79,7 +79,7 @@ async function writeRow(name: string, clients: number, cluster: BenchCluster, pr
   return load.perSecond;
 }
 
-/** By mode and by where the clients are connected. */
+/** Measures reads by mode and by the nodes that the clients connect to. */
 async function benchReads(print: Print): Promise<void> {
   print(`Paxos reads: ${READERS} clients on 3 nodes, by how they are served and where they are asked`);
   print('mode         asked at     reads/s   p50 ms   p99 ms   leader CPU   follower CPU   of log reads there');
@@ -115,7 +115,7 @@ async function benchReads(print: Print): Promise<void> {
   });
 }
 
-/** Snapshots of a large state while writes go on: what they cost, and for how long a node stands still for them. */
+/** Measures the cost of snapshotting a large state under write load, and how long it stalls a node. */
 export async function benchSnapshots(print: Print): Promise<void> {
   print(
     `Paxos snapshots: ${KEYS} keys, ${SNAPSHOT_CLIENTS} clients writing at the leader, ${SNAPSHOT_MS / 1000} s a row`,

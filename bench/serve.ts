@@ -8,7 +8,7 @@ import { realClock } from '../src/time/clock.js';
 const RUNS = 10_000;
 const PAGES = ['/', '/?q=paxos+partition&verdict=invalid&sort=-p99', '/trends'];
 
-/** How long the results browser takes to list many runs: to start with and without an index, and then page by page. */
+/** Measures the results browser's startup and page times for many runs, with and without an index. */
 export async function benchServe(): Promise<void> {
   for (const index of [true, false]) {
     const root = mkdtempSync(join(tmpdir(), 'faultline-bench-serve-'));

@@ -2,8 +2,8 @@ import type { Service } from '../checkers/testing/long-run.js';
 import type { Random } from '../src/index.js';
 
 /**
- * Objects that answer at once, for histories of any length; a state is changed in place. Elements are the number of
- * their invocation: unique.
+ * The services in this file answer instantly and mutate their state in place, so they can generate histories of any
+ * length. Each element is the serial number of its invocation, which makes it unique.
  */
 const either = (
   random: Random,
@@ -32,7 +32,7 @@ export const fifoQueue: Service<Fifo> = {
   },
 };
 
-/** A bag gives the element added last, or the one before it. */
+/** A bag that returns one of the two most recently added elements. */
 export const bag: Service<number[]> = {
   get init() {
     return [];
@@ -56,8 +56,8 @@ export const stack: Service<number[]> = {
 };
 
 /**
- * A priority queue whose elements come with growing priorities, half of them out of turn by a little: all are
- * different, and it stays short enough for a sorted list.
+ * A priority queue with distinct, increasing priorities, half of them slightly out of order. It stays short enough for
+ * a sorted list.
  */
 export const priorityQueue: Service<number[]> = {
   get init() {
@@ -74,9 +74,7 @@ export const priorityQueue: Service<number[]> = {
   },
 };
 
-/**
- * A set of few elements, of which each is added, removed and asked for over and over; nothing is answered to changes.
- */
+/** A set whose clients add unique elements and look up recent ones. */
 export const memberSet: Service<Set<number>> = {
   get init() {
     return new Set<number>();
@@ -91,14 +89,14 @@ export const memberSet: Service<Set<number>> = {
   },
 };
 
-/** A counter to which ones are added. */
+/** A counter that is incremented by one. */
 export const counter: Service<number> = {
   init: 0,
   ask: (_serial, _state, random) => (random.int(2) === 0 ? { f: 'read', value: null } : { f: 'add', value: 1 }),
   answer: (state, f) => (f === 'read' ? { result: state, state } : { result: state + 1, state: state + 1 }),
 };
 
-/** A lock whose holders release it; an acquire of a lock that is held fails. */
+/** A lock. Acquiring it fails while it is held. */
 export const mutex: Service<boolean> = {
   init: false,
   ask: (_serial, held) => (held ? { f: 'release', value: null } : { f: 'acquire', value: null }),

@@ -9,7 +9,7 @@ const SECONDS = 30;
 const NODES = 5;
 const CLIENTS = 10;
 const RATE = 100;
-/** Until what is hot is compiled. */
+/** The number of runs before measuring, so that hot code is compiled. */
 const WARM_UP = 8;
 const RUNS = 16;
 const POOL_RUNS = 60;
@@ -36,8 +36,7 @@ type Print = (line: string) => void;
 type Faults = 'none' | 'all nemeses';
 
 /**
- * How fast simulated runs of the bundled service are, judging included: on one core, on all of them, and what takes the
- * time.
+ * Measures simulated runs of the bundled service, including checking, on one core and on all cores. Also profiles them.
  */
 export async function benchSimulation(print: Print = (line) => void process.stdout.write(`${line}\n`)): Promise<void> {
   print(
@@ -55,7 +54,7 @@ export async function benchSimulation(print: Print = (line) => void process.stdo
     if (share >= 0.005) print(`  ${area.padEnd(44)} ${(100 * share).toFixed(1).padStart(5)} %`);
 }
 
-/** In a quiet world, and with the usual options: how long a run takes is not to depend on what its seed draws. */
+/** Uses a quiet environment and default options, so that the duration of a run does not depend on its seed. */
 function plansOf(faults: Faults, count: number): readonly StoredPlan[] {
   const plan = {
     format: 1,

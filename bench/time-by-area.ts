@@ -1,15 +1,15 @@
 import { Session, type Profiler } from 'node:inspector/promises';
 
-/** Where code lies, and what it is called in a table: the first that the address of a file contains. */
+/** Maps path fragments to area names. A file belongs to the first fragment that its URL contains. */
 export type Areas = readonly (readonly [fragment: string, name: string])[];
 
-/** How often the profiler looks, microseconds. */
+/** The profiler's sampling interval, in microseconds. */
 const INTERVAL_US = 250;
 
 /**
- * The shares of the processor's time that code of each area takes while something runs, largest first. What belongs to
- * nobody (Node, a library) counts for the area that called it; the garbage collector is an area of its own. By samples,
- * so that nothing is measured that would cost more by being measured.
+ * Returns each area's share of the CPU time during `run`, largest first. Time in Node or a library counts toward the
+ * calling area; the garbage collector is a separate area. Sampling avoids the distortion that instrumentation would
+ * cause.
  */
 export async function timeByArea(
   areas: Areas,

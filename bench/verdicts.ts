@@ -9,7 +9,7 @@ interface Setting {
   readonly operations: number;
   readonly clients: number;
   readonly values: Values;
-  /** Share of the operations that end in doubt. */
+  /** The fraction of operations with an unknown outcome. */
   readonly doubt: number;
   readonly valid: boolean;
 }
@@ -18,16 +18,16 @@ const LENGTHS = [100, 300, 999];
 const CLIENTS = [3, 10, 50];
 const VALUES: readonly Values[] = ['unique', 5];
 const DOUBTS = [0, 0.05];
-/** Of the limits that `faultline check` has by default. */
+/** The default limits of `faultline check`. */
 const MEMORY_BYTES = 2 * 1024 ** 3;
 const DEFAULT_SECONDS = 60;
-/** An operation is open for so many steps of its client: it may end in doubt in each. */
+/** The number of client steps for which an operation is open. Its outcome can become unknown at each. */
 const STEPS = 2;
 
 /**
- * Judges ordinary histories of every model, made by a correct object, each also with an error that no order allows.
- * Prints those that are judged wrongly or not at all, with the seconds that it took. `--model=stack,set` and
- * `--seconds=10` choose the models and the limit, `--seed=2` other histories.
+ * Checks ordinary histories of every model, each with and without an injected error. Prints the wrong and undecided
+ * verdicts and the time taken. `--model=stack,set` selects models, `--seconds=10` sets the time limit, and `--seed=2`
+ * generates different histories.
  */
 export async function benchVerdicts(): Promise<void> {
   const option = (name: string): string | undefined =>
@@ -79,7 +79,7 @@ function judge(setting: Setting, seconds: number, seed: number): { verdict: unkn
   return { verdict: valid, summary, took: (performance.now() - begun) / 1000 };
 }
 
-/** Clients at work; then, at six tenths, the error, if there is one, while they rest; and clients at work again. */
+/** The clients run 60% of the operations, pause for the error if there is one, and then run the rest. */
 function* historyOf({ model, operations, clients, values, doubt, valid }: Setting, seed: number): Generator<Op> {
   const { service: make, error } = ORDINARY[model] as unknown as Ordinary<unknown>;
   const service = make(values);

@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
-/** What one run of the command took, as a whole: start-up, reading and judging. */
+/** The cost of one command, including startup, reading and checking. */
 export interface WholeProcess {
   readonly exitCode: number;
   readonly seconds: number;
-  /** Largest resident memory, in MB. */
+  /** Peak resident memory, in MB. */
   readonly megabytes: number;
   readonly output: string;
 }
@@ -13,7 +13,7 @@ export interface WholeProcess {
 const REPORTER = fileURLToPath(new URL('./report-memory.js', import.meta.url));
 const COMMAND = fileURLToPath(new URL('../../bin/faultline.js', import.meta.url));
 
-/** Runs `faultline` with arguments in a process of its own. */
+/** Runs `faultline` in a child process. */
 export function runCommand(args: readonly string[]): Promise<WholeProcess> {
   const begun = performance.now();
   const child = spawn(process.execPath, ['--import', REPORTER, COMMAND, ...args], {

@@ -1,12 +1,12 @@
-/** So many one-way cuts are told at most; more are summed up. */
+/** A description with more clauses than this is too long to be useful. */
 const MAX_ONE_WAY_CUTS = 2;
 
-/** By node: whom it does not hear. */
+/** For each node, the nodes that it cannot receive from. */
 export type Grudge = Readonly<Record<string, readonly string[]>>;
 
 /**
- * Who cannot talk to whom: `n1 | n2, n3` where the cluster falls into parts, `n3 is not heard by n1, n2` where a cut
- * goes one way. Undefined: it cannot be said shortly.
+ * Describes the cut links: `n1 | n2, n3` for a partition, or `n3 is not heard by n1, n2` for a one-way cut. Returns
+ * undefined if there is no short description.
  */
 export function grudgeWords(grudge: Grudge, nodes: readonly string[]): string | undefined {
   const hears = (to: string, from: string): boolean => grudge[to]?.includes(from) !== true;
@@ -37,7 +37,7 @@ function clause(node: string, what: string, others: readonly string[]): readonly
   return others.length === 0 ? [] : [`${node} ${what} ${others.join(', ')}`];
 }
 
-/** Nodes that can talk to each other, over others too, in the order given. */
+/** The connected components, with their nodes in the given order. */
 function partsOf(nodes: readonly string[], talk: (a: string, b: string) => boolean): readonly (readonly string[])[] {
   const left = new Set(nodes);
   return nodes.flatMap((node) => {

@@ -6,7 +6,7 @@ import { placeLines } from './log-lines.js';
 const ZERO = Date.parse('2026-12-18T01:00:00.000Z');
 const iso = (ms: number): string => new Date(ZERO + ms).toISOString();
 
-/** A history of 20 s in which the monitor asks the clocks every 200 ms. */
+/** A 20 s history in which the monitor reads the clocks every 200 ms. */
 function watched(offsetAt: (ms: number) => number | undefined): readonly Op[] {
   return Array.from({ length: 101 }, (_, index) => {
     const offset = offsetAt(index * 200);
@@ -33,7 +33,7 @@ function placed(
   ).lines.map(({ time, text }) => [Math.round(time / NS_PER_MS), text]);
 }
 
-describe('lines of logs', () => {
+describe("placeLines", () => {
   it.each([
     [
       '{"time":"2026-12-18T01:00:01.500Z","level":"info","node":1,"message":"role","role":"leader"}',
@@ -46,25 +46,25 @@ describe('lines of logs', () => {
     [`{"ts":${(ZERO + 1500) / 1000},"msg":"in seconds"}`, 'in seconds'],
     ['2026-12-18 01:00:01.500 UTC [7] LOG:  checkpoint', '7] LOG:  checkpoint'],
     ['7:M 18 Dec 2026 01:00:01.500 # Server started', '7:M  # Server started'],
-  ])('of many systems are put at their time: %s', (line, text) => {
+  ])("reads the timestamp of %s", (line, text) => {
     expect(placed([line])).toEqual([[1500, text]]);
   });
 
-  it('of the runner tell their time in seconds of the run', () => {
+  it("reads the runner's times as seconds since the run began", () => {
     expect(placed(['    1.500 phase load', 'and no time'], undefined, undefined)).toEqual([
       [1500, 'phase load'],
       [1500, 'and no time'],
     ]);
   });
 
-  it('without a time belong to the one before, such as those of a stack', () => {
+  it("gives a line without a timestamp the time of the previous line", () => {
     expect(placed([`${iso(3000)} panic: no quorum`, '  at decide (core.js:1)'])).toEqual([
       [3000, 'panic: no quorum'],
       [3000, '  at decide (core.js:1)'],
     ]);
   });
 
-  it('without a time at the beginning belong to the first that has one', () => {
+  it("gives leading lines without a timestamp the first time in the log", () => {
     expect(placed(['a banner', `${iso(3000)} ready`, 'a remark', `${iso(4000)} busy`])).toEqual([
       [3000, 'a banner'],
       [3000, 'ready'],
@@ -73,7 +73,7 @@ describe('lines of logs', () => {
     ]);
   });
 
-  it('of a log that never says when are at no time', () => {
+  it("assigns no times to a log without timestamps", () => {
     const files = [
       { source: 'n1', node: 'n1', lines: ['serving on 127.0.0.1:1', 'serving on 127.0.0.1:1'], omitted: 0 },
       { source: 'n2', node: 'n2', lines: [], omitted: 0 },
@@ -87,7 +87,7 @@ describe('lines of logs', () => {
     ).toEqual({ lines: [], undated: [{ source: 'n1', lines: ['serving on 127.0.0.1:1', 'serving on 127.0.0.1:1'] }] });
   });
 
-  it('of a node whose clock was set wrong are put right, and no line goes back in time', () => {
+  it("corrects for a skewed clock, and keeps the lines in order", () => {
     const offset = (ms: number): number =>
       ms >= 6000 && ms < 9000 ? 90_000 : ms >= 12_000 && ms < 15_000 ? -45_000 : 0;
     const times = [100, 5900, 6500, 8900, 9500, 11_900, 12_500, 14_700, 15_500, 19_000];

@@ -4,40 +4,39 @@ import { NS_PER_MS } from '../../src/time/clock.js';
 import { clocksNote } from './notes.js';
 import { clip, showValue } from '../shared/text.js';
 
-/** Longest line, characters. */
+/** The maximum length of a line, in characters. */
 const LONGEST = 300;
 /**
- * A line may be as much older than the one before it, milliseconds: clocks show whole milliseconds, and are measured to
- * within a few.
+ * How much older a line may appear than the previous one. Timestamps have millisecond resolution, and clock offsets are
+ * accurate to a few milliseconds.
  */
 const SLACK = 20;
 
-/** A line of a log at its time in the run. */
+/** A log line with its time in the run. */
 export interface LogLine {
-  /** Nanoseconds of the run. */
+  /** Nanoseconds since the run began. */
   readonly time: number;
   readonly source: string;
   readonly text: string;
 }
 
-/** The lines of logs, with and without a time. */
+/** Log lines, split by whether their time is known. */
 export interface PlacedLines {
   /** In order of time. */
   readonly lines: readonly LogLine[];
-  /** Logs that nowhere say when: their lines in the order of the file. */
+  /** Logs without any timestamps, with their lines in file order. */
   readonly undated: readonly { readonly source: string; readonly lines: readonly string[] }[];
 }
 
-/** Names of a structured line's fields that hold its time. */
+/** The fields that may hold the timestamp of a JSON log line. */
 const TIME_FIELDS = ['time', 'ts', 'timestamp', '@timestamp', 'date'];
-/** And those that say nothing more beside the source. */
+/** Fields that only repeat the source of the line. */
 const QUIET_FIELDS = ['node', 'hostname', 'pid'];
 
 /**
- * Puts the lines of all logs in one order, by the time of the run. `zeroWallMs` is what the controller's wall clock
- * showed at its beginning; a node whose own clock was set wrong is corrected by what the monitor saw of it. A line
- * without a time belongs to the one before it, and if there is none to the next; where no line has one, nothing is said
- * of when they were written.
+ * Merges all logs in time order. `zeroWallMs` is the controller's wall clock time at the start of the run. Timestamps
+ * from a skewed clock are corrected by the offsets that the monitor measured. A line without a timestamp takes the time
+ * of the previous line, or of the next if there is none. Logs without any timestamps are returned separately.
  */
 export function placeLines(files: readonly LogFile[], ops: readonly Op[], zeroWallMs: number): PlacedLines {
   const clocks = ops.flatMap((op) => {
@@ -56,7 +55,7 @@ export function placeLines(files: readonly LogFile[], ops: readonly Op[], zeroWa
 
 type Clocks = readonly { readonly atMs: number; readonly note: Readonly<Record<string, number>> }[];
 
-/** Undefined: no line says when it was written. */
+/** Returns undefined if no line has a timestamp. */
 function placeFile(
   { source, node, lines }: LogFile,
   clocks: Clocks,
@@ -67,7 +66,7 @@ function placeFile(
     node === undefined
       ? []
       : clocks.flatMap(({ atMs, note }) => (note[node] === undefined ? [] : [{ atMs, offsetMs: note[node] }]));
-  /** How far a wall clock's time lies outside the run: tells which zone it is of. */
+  /** How far a wall clock time lies outside the run. Used to guess its time zone. */
   const outside = (wallMs: number): number => Math.max(0, zeroWallMs - wallMs, wallMs - zeroWallMs - endMs);
   let lastMs = 0;
   let from = 0;
@@ -77,8 +76,8 @@ function placeFile(
     if (undated === at && wallMs === undefined && runMs === undefined) undated++;
     if (wallMs !== undefined) {
       const shownMs = wallMs - zeroWallMs;
-      // The clock may have been set since the last line: its offset is the first from there on that was measured about
-      // then, and by which time does not go back.
+      // The clock may have changed since the previous line. Use the next offset that was measured at about this time
+      // and does not make time run backward.
       const measured = offsets.findIndex(({ offsetMs }, n) => {
         const ms = shownMs - offsetMs;
         return (
@@ -100,10 +99,7 @@ function placeFile(
     : placed.map((line, at) => (at < undated ? { ...line, time: first.time } : line));
 }
 
-/**
- * What a line says, and when: by a wall clock (milliseconds since 1970), or since the run began, as the runner writes
- * it.
- */
+/** A parsed line. Its time is in milliseconds since 1970 or, in the runner's log, since the run began. */
 interface ReadLine {
   readonly wallMs?: number;
   readonly runMs?: number;
@@ -114,7 +110,7 @@ const ISO_TIMESTAMP = /\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?: ?(
 const DAY_FIRST_TIMESTAMP = /\d{1,2} [A-Z][a-z]{2} \d{4} \d\d:\d\d:\d\d(?:\.\d+)?/;
 const TIMESTAMP = new RegExp(`${ISO_TIMESTAMP.source}|${DAY_FIRST_TIMESTAMP.source}`);
 
-/** What a line of a log says, without its time. */
+/** Returns a log line without its timestamp. */
 export function logText(line: string): string {
   return readLine(line.trim(), () => 0).text;
 }
@@ -129,7 +125,8 @@ function readLine(line: string, outside: (wallMs: number) => number): ReadLine {
     return { runMs: Number(seconds) * 1000, text: line.slice(since.length) };
   const stamp = TIMESTAMP.exec(line)?.[0];
   if (stamp === undefined) return { text: line };
-  // Without a zone it may be the controller's time or, in a container, universal time: whichever is nearer to the run.
+  // A timestamp without a zone may be in the controller's local time or, in a container, UTC. Use whichever is closer
+  // to the run.
   const plain = stamp.replace(',', '.').replaceAll('/', '-');
   const wallMs = [Date.parse(plain), Date.parse(`${plain}Z`), Date.parse(`${plain} UTC`)]
     .filter((ms) => !Number.isNaN(ms))
@@ -152,7 +149,7 @@ function parseFields(line: string): Readonly<Record<string, unknown>> | undefine
   }
 }
 
-/** `level message name=value ...`; the level only if it is not `info` or `debug`. */
+/** Formats a JSON line as `level message name=value ...`, omitting the levels `info` and `debug`. */
 function readFields(fields: Readonly<Record<string, unknown>>): ReadLine {
   const name = TIME_FIELDS.find((field) => fields[field] !== undefined);
   const stamp = name === undefined ? undefined : fields[name];

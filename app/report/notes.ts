@@ -12,18 +12,18 @@ const leadingSchema = leaderSchema.extend({ leads: z.boolean() });
 const clocksSchema = z.record(z.string(), z.number());
 
 /**
- * What the nodes' wall clocks showed, milliseconds ahead of the controller's; a node that gave no answer is missing.
+ * How far each node's wall clock was ahead of the controller's, in milliseconds. Nodes that did not answer are omitted.
  */
 export type ClocksNote = z.infer<typeof clocksSchema>;
 
-/** The name of the nemesis that an event belongs to, if it is one's. */
+/** The name of the nemesis that recorded an event, if any. */
 export function nemesisOf(op: Pick<Op, 'process'>): string | undefined {
   return typeof op.process === 'string' && op.process.startsWith('nemesis/')
     ? op.process.slice('nemesis/'.length)
     : undefined;
 }
 
-/** The change of leader that an event notes, if it does. */
+/** The leader change that an event records, if any. */
 export function leaderNote(op: Op): LeaderNote | undefined {
   return op.process === 'monitor' && op.f === 'leader' ? leaderSchema.safeParse(op.value).data : undefined;
 }
@@ -33,12 +33,12 @@ export function leadingNote(op: Op): z.infer<typeof leadingSchema> | undefined {
   return op.process === 'monitor' && op.f === 'leading' ? leadingSchema.safeParse(op.value).data : undefined;
 }
 
-/** The offsets of clocks that an event notes, if it does. */
+/** The clock offsets that an event records, if any. */
 export function clocksNote(op: Op): ClocksNote | undefined {
   return op.process === 'monitor' && op.f === 'clocks' ? clocksSchema.safeParse(op.value).data : undefined;
 }
 
-/** A fault in few words: `partition majority-minority: n1, n2 (reset)`. */
+/** A short description of a fault: `partition majority-minority: n1, n2 (reset)`. */
 export function faultWords(nemesis: string, note: Pick<FaultNote, 'kind'> & Partial<FaultNote>): string {
   const { kind, targets = [], details: { drop, delayMs } = {} } = note;
   const how = [...(typeof drop === 'string' ? [drop] : []), ...(typeof delayMs === 'number' ? [`${delayMs} ms`] : [])];

@@ -4,39 +4,38 @@ import { History } from '../../src/history/history.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
 import { faultWords, leaderNote, leadingNote } from './notes.js';
 
-/** A stretch of a run, in nanoseconds of it. What never ended ends with the history. */
+/** An interval, in nanoseconds since the run began. One that never ended lasts until the end of the history. */
 export interface Span {
   readonly from: number;
   readonly to: number;
-  /** In words. */
   readonly label: string;
 }
 
-/** A fault in force, from the completion of its start to that of its stop. */
+/** An active fault, from the completion of its start operation to the completion of its stop operation. */
 export interface FaultSpan extends Span {
   readonly nemesis: string;
   readonly harm: Harm;
   readonly note: FaultNote;
   readonly ended: boolean;
-  /** When its end was begun: a node that was down is being started again from then on. */
+  /** When healing began. A killed node is restarting from then on. */
   readonly ending: number;
 }
 
-/** A node that leads, as the monitor saw it. */
+/** A period of leadership, as observed by the monitor. */
 export interface LeaderSpan extends Span {
   readonly node: string;
 }
 
-/** What the history says besides the clients' operations. */
+/** The faults, leaders and phases of a history. */
 export interface Spans {
   readonly faults: readonly FaultSpan[];
   readonly leaders: readonly LeaderSpan[];
   readonly phases: readonly Span[];
-  /** Time of the last event, nanoseconds. */
+  /** The time of the last event, in nanoseconds. */
   readonly end: number;
 }
 
-/** Reads the faults, leaders and phases out of a history. `traits`: those in the plan of its run. */
+/** Extracts the faults, leaders and phases from a history. `traits` comes from the run's plan. */
 export function spansOf(ops: readonly Op[], traits?: TraitsByNemesis): Spans {
   const end = ops.at(-1)?.time ?? 0;
   const notes = ops.filter((op) => !isClientOp(op));
@@ -77,7 +76,7 @@ function untilDown(leader: LeaderSpan, faults: readonly FaultSpan[]): LeaderSpan
   return down === undefined ? leader : { ...leader, to: down.from };
 }
 
-/** Whether a fault has ended the program of a node. */
+/** Whether a fault took a node's program down. */
 function isDown({ harm, note }: FaultSpan, node: string): boolean {
   return note.down?.includes(node) ?? (harm.state === 'killed' && note.targets.includes(node));
 }
@@ -93,7 +92,7 @@ function endLast(states: Span[], time: number): void {
   if (last !== undefined) states[states.length - 1] = { ...last, to: Math.min(last.to, time) };
 }
 
-/** What a node suffers while a fault is in force, from worst to mildest. */
+/** The states that a fault can put a node in, from most to least severe. */
 export const NODE_STATES = ['killed', 'paused', 'cut off', 'partly cut', 'disturbed'] as const;
 export type NodeState = (typeof NODE_STATES)[number];
 

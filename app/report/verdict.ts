@@ -1,6 +1,6 @@
 import type { StoredResults } from '../store/schema.js';
 
-/** The verdict in a few words; color is never needed to tell them apart. */
+/** The verdict in a few words, distinguishable without color. */
 export function verdictWords({ verdict, kind }: Pick<StoredResults, 'verdict' | 'kind'>): string {
   if (verdict === 'valid') return 'VALID: no violation found';
   if (verdict === 'unknown')
@@ -8,7 +8,7 @@ export function verdictWords({ verdict, kind }: Pick<StoredResults, 'verdict' | 
   return kind === 'liveness' ? 'INVALID: safe but stuck' : 'INVALID: a promise was broken';
 }
 
-/** What went wrong around a run, apart from its findings. */
+/** The warnings about a run, apart from its findings. */
 export function troublesOf({ troubles, interrupted }: StoredResults): readonly string[] {
   return interrupted ? ['The run was interrupted: it is shorter than planned.', ...troubles] : troubles;
 }

@@ -7,16 +7,13 @@ import { chromium, type Browser, type Page } from 'playwright-core';
 
 const SCREENSHOTS = fileURLToPath(new URL('../../results/screenshots/', import.meta.url));
 
-/**
- * The browser of the tests: FAULTLINE_CHROMIUM, or a chromium on PATH. Undefined: there is none, and what needs one is
- * skipped.
- */
+/** FAULTLINE_CHROMIUM, or a Chromium on PATH. If there is none, the browser tests are skipped. */
 export const chromiumPath: string | undefined = findChromium();
 
-/** For the title of a suite: why it is skipped, if it is. */
+/** A suffix for suite titles that explains why they are skipped. */
 export const skipReason = chromiumPath === undefined ? ' (skipped: no chromium on PATH or in FAULTLINE_CHROMIUM)' : '';
 
-/** Starts the browser, without a window. It speaks to nobody but the pages that are opened. */
+/** Starts a headless browser with background networking disabled. */
 export function launch(): Promise<Browser> {
   if (chromiumPath === undefined)
     return Promise.reject(new Error('no chromium: install one, or name it in FAULTLINE_CHROMIUM'));
@@ -32,7 +29,7 @@ export function launch(): Promise<Browser> {
   });
 }
 
-/** What goes wrong in a page from now on, as it comes: errors on the console, errors of scripts, requests that fail. */
+/** Returns a live list of the page's console errors, script errors and failed requests. */
 export function watchErrors(page: Page): readonly string[] {
   const errors: string[] = [];
   page.on(
@@ -41,7 +38,7 @@ export function watchErrors(page: Page): readonly string[] {
       void (message.type() === 'error' && errors.push(`console: ${message.text()} (${message.location().url})`)),
   );
   page.on('pageerror', (error) => void errors.push(`script: ${error.message}`));
-  // A page that is left ends its own requests.
+  // Leaving a page aborts its requests.
   page.on(
     'requestfailed',
     (request) =>
@@ -53,7 +50,7 @@ export function watchErrors(page: Page): readonly string[] {
   return errors;
 }
 
-/** What axe-core finds serious or critical in a page, in words; empty: nothing. */
+/** Describes the serious and critical accessibility violations that axe-core finds. */
 export async function axeSerious(page: Page): Promise<readonly string[]> {
   await page.evaluate(readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'));
   const { violations } = await page.evaluate<AxeResults>('axe.run()');
@@ -65,7 +62,7 @@ export async function axeSerious(page: Page): Promise<readonly string[]> {
     });
 }
 
-/** Keeps a picture of the whole page in results/screenshots/<name>.png, which git ignores. */
+/** Saves a full-page screenshot as results/screenshots/<name>.png, which git ignores. */
 export async function screenshot(page: Page, name: string): Promise<void> {
   mkdirSync(SCREENSHOTS, { recursive: true });
   await page.screenshot({ path: join(SCREENSHOTS, `${name}.png`), fullPage: true });

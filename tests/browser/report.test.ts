@@ -15,7 +15,7 @@ const HUGE = 200_000;
 const FAULTLINE = fileURLToPath(new URL('../../bin/faultline.js', import.meta.url));
 const TIMEOUT_MS = 60_000;
 
-/** The page of a synthetic run, in a file. */
+/** Writes a page to a file. */
 function pageOf(folder: string, name: string, html: string): string {
   mkdirSync(folder, { recursive: true });
   const file = join(folder, `${name}.html`);
@@ -35,7 +35,7 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
     rmSync(folder, { recursive: true, force: true });
   });
 
-  /** Opens a report and waits for its charts; nothing may go wrong on it until the test ends. */
+  /** Opens a report and waits for its charts. The page must stay free of errors until the test ends. */
   async function open(
     url: string,
     colorScheme: 'light' | 'dark' = 'light',
@@ -59,7 +59,7 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
       'UNKNOWN',
     ],
   ])(
-    'of a run that is %s has no error and no barrier, light and dark, wide and narrow',
+    "is accessible and error-free for a %s run, in both themes and widths",
     async (name, html, words) => {
       for (const [scheme, width] of [
         ['light', 1400],
@@ -78,7 +78,7 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
   );
 
   it(
-    'keeps text from outside as text',
+    "escapes untrusted text",
     async () => {
       const { page, errors } = await open(
         pageOf(
@@ -98,7 +98,7 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
   );
 
   it(
-    'takes a click on an event although its line is drawn anew while the button is down',
+    "registers a click on an event that is redrawn while the button is down",
     async () => {
       const { page, errors } = await open(
         pageOf(folder, 'click', renderHtml(syntheticRun({ seed: 4, operations: 300 }))),
@@ -115,7 +115,7 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
   );
 
   it(
-    'leads from a finding of a real run to its place, and lets one look around there',
+    "jumps from a finding of a real run to the timeline, and navigates from there",
     async () => {
       const results = join(folder, 'results');
       // Exit code 1: a violation was found.
@@ -140,7 +140,7 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
       const said = page.locator('#said');
       const matched = page.locator('#matched');
 
-      // What was wrong, and what went on meanwhile, can be read without any script or click.
+      // The finding and its context are readable without a script or a click.
       const headline = await page.locator('h1').innerText();
       const [, node = '?', value = '?'] = /(n\d) returned (\S+) for k\d+, although/.exec(headline) ?? [];
       expect(await page.locator('header .wrong').textContent()).toContain(`${node} read → ${value} ✗`);
@@ -176,7 +176,7 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
       for (const key of ['+', 'ArrowRight', '-', '0', 'Escape']) await page.keyboard.press(key);
       await expect.poll(() => said.textContent()).toBe('');
 
-      // The address that the page had shows the same to somebody else.
+      // The URL restores the same view in another window.
       const other = await open(address);
       await expect.poll(() => other.page.locator('#said').textContent()).toBe(words);
       expect([...errors, ...other.errors]).toEqual([]);
@@ -188,7 +188,7 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
   );
 
   it(
-    'has links only to files that are there',
+    "links only to files that exist",
     async () => {
       const latest = join(folder, 'results', 'latest');
       const { page } = await open(pathToFileURL(join(latest, 'report.html')).href);
@@ -214,7 +214,7 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
       const html = renderHtml(syntheticRun({ seed: 5, operations: HUGE, verdict: 'invalid' }));
       const url = pageOf(folder, 'huge', html);
       const { page, errors } = await open(url);
-      // Since the navigation began: making a window for it is not the report's doing.
+      // Measured from the start of navigation, to exclude the time it takes to open a window.
       const ready = await page.evaluate<number>('performance.now()');
       expect(await page.locator('#matched').textContent()).toContain('200,000 operations');
       const frames = await page.evaluate<readonly number[]>(`(async () => {

@@ -61,7 +61,7 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
     }
   }
 
-  it('filters as one types, sorts, and compares two runs that were ticked on different pages', async () => {
+  it("filters while typing, sorts, and compares two runs selected on different pages", async () => {
     await withPage(async (page) => {
       await page.goto('/');
       const rows = page.locator('.runs tbody tr:not(.why)');
@@ -107,7 +107,7 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
     rmSync(many, { recursive: true, force: true });
   });
 
-  it('follows a run in progress without being loaded again', async () => {
+  it("follows a run in progress without reloading", async () => {
     const dir = join(root, 'live', '20990101T000000.000Z-1');
     const event = (op: object): void =>
       appendFileSync(join(dir, 'history.ndjson'), `${JSON.stringify({ time: 3e9, ...op })}\n`);

@@ -7,7 +7,7 @@ import { followPointer } from './viewer/pointer.js';
 import { View } from './viewer/view.js';
 import { byId } from './dom.js';
 
-/** Brings the report to life: everything else on the page stands without it. */
+/** Starts the interactive charts. The rest of the page works without this script. */
 async function start(): Promise<void> {
   const view = new View(await loadRun(byId('data').textContent));
   const charts = new Charts(view);

@@ -12,7 +12,7 @@ if (filters !== null) filterWhileTyping(filters);
 if (filters !== null) foldFiltersOnNarrowScreens(required(filters.querySelector('details'), 'filters'));
 if (live !== null) followRun(live);
 
-/** Remembers the runs ticked for comparison across the pages of the list. */
+/** Remembers the runs selected for comparison across the pages of the list. */
 function rememberChosenRuns(): void {
   showChosen(storedChoice());
   addEventListener('pageshow', () => showChosen(storedChoice()));

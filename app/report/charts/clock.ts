@@ -19,7 +19,7 @@ import {
 const SECOND_MS = 1000;
 const MINUTE_MS = 60 * SECOND_MS;
 const HOUR_MS = 60 * MINUTE_MS;
-/** The scale is linear up to here: what answers vary by anyway is to look small. */
+/** The scale is linear up to here, so that measurement noise looks small. */
 const LINEAR_MS = 20;
 const TICKS_MS = [
   20,
@@ -32,27 +32,28 @@ const TICKS_MS = [
   24 * HOUR_MS,
   30 * 24 * HOUR_MS,
 ];
-/**
- * Labels of the scale stand at least so far apart, pixels; there is as much room for tags above and below the lines.
- */
+/** The minimum distance between axis labels. The same space is reserved for tags above and below the lines. */
 const LABEL_PX = 16;
-/** So many nodes have a line in the key. */
+/** The maximum number of nodes in the legend. */
 const KEYED = 12;
-/** A fault is named if its band has so many pixels for each character of the name. */
+/** The width of a character, used to decide whether a fault's name fits its band. */
 const CHAR_PX = 5.5;
-/** Tags are given to clocks this far off, and stand so many pixels apart. */
+/** The smallest offset that gets a tag, and the distance between tags. */
 const TAGGED_MS = 40;
 const TAG_PX = 13;
 
-/** What a node's clock showed from a time on (nanoseconds of the run); undefined: it did not answer. */
+/**
+ * A node's clock offset from `time` on, in nanoseconds since the run began. The offset is undefined if the node did not
+ * answer.
+ */
 interface Reading {
   readonly time: number;
   readonly offsetMs: number | undefined;
 }
 
 /**
- * How far each node's wall clock was ahead of the controller's over time, on a scale that is linear up to 20 ms and
- * logarithmic from there. SVG text; undefined of a history that does not tell. A line breaks off where its node gave no
+ * Returns an SVG chart of how far each node's wall clock was ahead of the controller's, or undefined if the history has
+ * no clock readings. The scale is linear up to 20 ms and logarithmic beyond. A line has a gap where its node did not
  * answer.
  */
 export function clockChart(ops: readonly Op[], traits?: TraitsByNemesis): string | undefined {
@@ -81,7 +82,7 @@ export function clockChart(ops: readonly Op[], traits?: TraitsByNemesis): string
   return svgText(chart);
 }
 
-/** By node, in the order of their names; a node is without answer in every note that leaves it out. */
+/** The readings by node, sorted by name. A node that is missing from a note did not answer. */
 function readingsOf(ops: readonly Op[]): ReadonlyMap<string, readonly Reading[]> {
   const notes = ops.flatMap((op) => {
     const offsets = clocksNote(op);
@@ -129,8 +130,8 @@ function nameFaults({ svg, x }: Frame, faults: readonly FaultSpan[]): void {
 }
 
 /**
- * Steps: a clock is taken to show what it showed until the next note. Of the readings within a pixel the first, the
- * extremes and the last are drawn.
+ * Draws a step line, in which each reading holds until the next. Within one pixel, only the first, last and extreme
+ * readings are drawn.
  */
 function lineOf({ x, end }: Frame, y: ContinuousScale, readings: readonly Reading[]): string {
   let path = '';
@@ -170,8 +171,8 @@ function thinned(column: readonly Point[]): readonly Point[] {
 }
 
 /**
- * Names each node whose clock a fault sets wrong, with how far, where it was furthest off. Of a fault whose band is
- * narrow: none.
+ * Tags each skewed clock with its node and offset, at the point where it was furthest off. Skips faults with narrow
+ * bands.
  */
 function drawTags(
   { svg, x }: Frame,
@@ -199,7 +200,7 @@ function drawTags(
   }
 }
 
-/** The first reading that is about as far from zero as any. */
+/** The first reading within 5% of the largest absolute offset. */
 function furthestOf(readings: readonly Reading[]): Reading {
   const most = readings.reduce((size, { offsetMs = 0 }) => Math.max(size, Math.abs(offsetMs)), 0);
   return readings.find(({ offsetMs = 0 }) => Math.abs(offsetMs) >= most * 0.95) ?? { time: 0, offsetMs: 0 };

@@ -4,14 +4,14 @@ import { isClientOp, type Op } from '../../../src/history/op.js';
 export const OUTCOMES = ['ok', 'fail', 'info'] as const;
 export type Outcome = (typeof OUTCOMES)[number];
 
-/** Outcomes as people read them. */
+/** Display names of the outcomes. */
 export const OUTCOME_WORDS: Readonly<Record<Outcome, string>> = {
   ok: 'ok',
   fail: 'failed',
   info: 'unknown',
 };
 
-/** A client's operation that came to an end. Times in nanoseconds of the run. */
+/** A completed client operation. Times are nanoseconds since the run began. */
 export interface Completed {
   readonly outcome: Outcome;
   readonly invoked: number;

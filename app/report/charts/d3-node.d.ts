@@ -20,7 +20,7 @@ declare module 'd3-node' {
   interface D3 {
     scaleLinear(): ContinuousScale;
     scaleLog(): ContinuousScale;
-    /** Linear about zero, logarithmic away from it; `constant` is where the one becomes the other. */
+    /** Linear near zero and logarithmic further out. `constant` sets the transition point. */
     scaleSymlog(): ContinuousScale & { constant(value: number): ContinuousScale };
     line(): {
       (points: readonly (readonly [number, number])[]): string | null;

@@ -16,7 +16,7 @@ const SERIES = [
   ['#2b8fc7', '#9ad2f5'],
 ] as const;
 
-/** Classes of the line of a number: first by color, then also by dashes. */
+/** The CSS classes of the nth line. Lines differ by color first, then by dash pattern. */
 export function seriesClass(number: number): string {
   return [`s${number % SERIES.length}`, ['', ' second', ' third'][Math.floor(number / SERIES.length) % 3]].join('');
 }
@@ -72,22 +72,22 @@ export interface Frame {
   readonly end: number;
 }
 
-/** What stands on a chart besides its plot. */
+/** The texts around a plot. */
 export interface FrameText {
   readonly title: string;
-  /** For people who cannot see it. */
+  /** For screen readers. */
   readonly description: string;
-  /** What the bands are; `a fault in force` if left out. */
+  /** The meaning of the shaded bands. Defaults to `active faults`. */
   readonly shaded?: string;
 }
 
-/** An entry of a chart's key: it draws its own sample in a box of 18 by 10 pixels at (x, y). */
+/** A legend entry. It draws its own sample in a box of 18 by 10 pixels at (x, y). */
 export interface LegendEntry {
   readonly label: string;
   readonly sample: (x: number, y: number) => void;
 }
 
-/** Begins a chart: title, time axis in seconds, and a band for each fault in force. */
+/** Starts a chart with its title, a time axis in seconds, and a band for each fault. */
 export function frame({ title, description, shaded = 'a fault in force' }: FrameText, spans: Spans): Frame {
   const node = new D3Node();
   const end = Math.max(spans.end, 1);
@@ -109,7 +109,7 @@ export function frame({ title, description, shaded = 'a fault in force' }: Frame
   return { svg, node, x, end };
 }
 
-/** Text of the finished chart: a stand-alone SVG file. */
+/** Serializes the chart as a standalone SVG file. */
 export function svgText({ node }: Frame): string {
   return node.svgString();
 }
@@ -139,7 +139,7 @@ export function drawGrid(svg: SvgSelection, ticks: readonly { readonly y: number
     draw(svg, 'text', { x: SIZE.left - 8, y: (y + 4).toFixed(1), 'text-anchor': 'end' }, label);
 }
 
-/** The key of a chart, right of its title. */
+/** Draws the legend to the right of the title. */
 export function drawLegend(svg: SvgSelection, entries: readonly LegendEntry[]): void {
   let x = 250;
   for (const { label, sample } of entries) {

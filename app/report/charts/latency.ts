@@ -7,7 +7,7 @@ import { drawPath, lineEntry, drawGrid, drawLegend, frame, SIZE, svgText, type F
 
 /** Side of a cell in pixels: points within one cell are drawn once, so that a chart of any history stays small. */
 const CELL = 5;
-/** Of `fail` and `unknown` each one counts: up to so many cells are drawn boldly. */
+/** Failed and unknown operations are drawn at full opacity if they fill at most this many cells. */
 const RARE = 300;
 const FLOOR_MS = 0.01;
 const WINDOWS = 60;
@@ -15,9 +15,9 @@ const WINDOWS = 60;
 const ENOUGH = 10;
 
 /**
- * Latency of every completed operation over the time of its invocation, on a log scale, with the median and the 99th
- * percentile of each 60th of the run. SVG text. Points are gathered in cells (darker: more of them); none is left out,
- * so the slowest is always seen.
+ * Returns an SVG chart of each completed operation's latency against its invocation time, on a log scale, with the
+ * median and 99th percentile for each 60th of the run. Points are merged into cells, darker the more there are. None is
+ * dropped, so the slowest is always visible.
  */
 export function latencyChart(ops: readonly Op[]): string {
   const completed = completedOps(ops);

@@ -6,11 +6,11 @@ import { completedOps, OUTCOME_WORDS, OUTCOMES, type Completed, type Outcome } f
 import { peakAbove, topWithoutBurst } from './burst.js';
 import { draw, drawPath, lineEntry, drawGrid, drawLegend, frame, SIZE, svgText } from './frame.js';
 
-/** A run is cut into windows of such a length, nanoseconds: the first that gives no more than 160. */
+/** Candidate window lengths. The chart uses the first that yields at most MAX_WINDOWS windows. */
 const WINDOWS_NS = [0.1, 0.25, 0.5, 1, 2, 5, 10, 30, 60, 300, 600, 3600].map((seconds) => seconds * NS_PER_S);
 const MOST_WINDOWS = 160;
 
-/** Operations completed per second over time, by outcome. SVG text. */
+/** Returns an SVG chart of the operations completed per second, by outcome. */
 export function throughputChart(ops: readonly Op[]): string {
   const spans = spansOf(ops);
   const chart = frame(
@@ -58,7 +58,7 @@ export function throughputChart(ops: readonly Op[]): string {
   return svgText(chart);
 }
 
-/** The last window may be short: its rate is of the time that it has, if that is enough to tell. */
+/** The last window may be short. Its rate uses its actual length, but at least half a window. */
 function ratesOf(completed: readonly Completed[], outcome: Outcome, windowNs: number, end: number): readonly number[] {
   const counts = Array.from({ length: Math.max(1, Math.ceil(end / windowNs)) }, () => 0);
   for (const { outcome: actual, ended } of completed) {

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { simplestFirst } from '../../shared/findings.js';
 
-/** So many keys get a picture. */
+/** The maximum number of keys that get a diagram. */
 export const MOST_KEYS = 50;
 
 const stepSchema = z.object({ operation: z.int(), state: z.string() });
@@ -12,7 +12,7 @@ const operationSchema = z.object({
   node: z.string().exactOptional(),
   call: z.string(),
   begin: z.int(),
-  /** Without one it may take effect at any time after its beginning, or never. */
+  /** An operation without an end may take effect at any time after it began, or never. */
   end: z.int().exactOptional(),
   beginTime: z.number(),
   endTime: z.number().exactOptional(),
@@ -46,7 +46,7 @@ export type Explained = z.infer<typeof explainedSchema> & { readonly brief?: str
 export type ExplainedOperation = Explained['operations'][number];
 export type ExplainedStep = z.infer<typeof stepSchema>;
 
-/** What is read of results, of one checker or of several; anything else about them is left alone. */
+/** The fields needed from a checker's result. All others are ignored. */
 const detailsSchema = z.object({
   details: z.object({ findings: z.array(z.unknown()) }),
   anomalies: z

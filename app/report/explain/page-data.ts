@@ -5,15 +5,18 @@ import { pointsOf } from './points.js';
 import { proofOf, unexplainedOf } from './proof.js';
 import { shorten } from './shorten.js';
 
-/** Longest label of a bar, characters; the whole text stands in the panel. */
+/** The maximum length of a bar's label. The panel shows the full text. */
 const LABEL_CHARS = 18;
 const CLAIM_CHARS = 40;
-/** Longest text of a state or call, characters. */
+/** The maximum length of a state or call. */
 const TEXT_CHARS = 2000;
-/** Width of a character of a label, and what a bar has besides it, pixels. */
+/** The width of a label's character, and the padding of a bar. */
 const CHAR_PX = 6.7;
 const PADDING_PX = 26;
-/** Least distance of two events, if there are few so that their names fit, and of two points between them, pixels. */
+/**
+ * The minimum distance between events, which is wider if there are few so that their names fit, and between
+ * linearization points.
+ */
 const GAP_PX = 9;
 const WIDE_GAP_PX = 34;
 const FEW_EVENTS = 20;
@@ -43,7 +46,7 @@ export interface ExplainData {
 export interface Scene {
   /** How many operations of the key are not shown. */
   readonly hidden: number;
-  /** The event that no order reaches; -1: not known. */
+  /** The event that no order reaches, or -1 if unknown. */
   readonly cut: number;
   /** How far the longest order got, and the states possible there. */
   readonly reached?: { readonly completions: number; readonly of: number; readonly states: readonly string[] };
@@ -51,15 +54,18 @@ export interface Scene {
   readonly operations: readonly DrawnOperation[];
   /** Index and time (ns) of each event, by rank. */
   readonly events: readonly (readonly [index: number, time: number])[];
-  /** Where each event stands if all labels are to be read, pixels, by rank; the last is the end of the picture. */
+  /**
+   * The position of each event by rank, in pixels, leaving room for all labels. The last entry is the end of the
+   * diagram.
+   */
   readonly places: readonly number[];
-  /** Whether the times say more than the indices do. */
+  /** Whether the events have real timestamps. */
   readonly timed: boolean;
   /** The longest order (`without` -1), and orders without one operation. */
   readonly orders: readonly DrawnOrder[];
 }
 
-/** A bar. `end` -1: open. */
+/** A bar. `end` is -1 for an open operation. */
 export interface DrawnOperation {
   readonly id: number;
   readonly lane: number;
@@ -73,11 +79,11 @@ export interface DrawnOperation {
 
 export interface DrawnOrder {
   readonly without: number;
-  /** `at`: in ranks, between two events. */
+  /** `at` is a fractional rank between two events. */
   readonly steps: readonly { readonly operation: number; readonly state: string; readonly at: number }[];
 }
 
-/** What is drawn of an explanation. Text becomes printable: no character in it hides or turns what stands around it. */
+/** Prepares an explanation for drawing. Escapes characters that could hide or reorder the surrounding text. */
 export function explainData(explained: Explained): ExplainData {
   const unexplained = unexplainedOf(explained);
   const blocked = unexplained?.id ?? -1;
@@ -205,7 +211,7 @@ function drawnOrder(
   return { without, steps: known.map(({ operation, state }, i) => ({ operation, state, at: points[i] ?? 0 })) };
 }
 
-/** As narrow as can be with room in each bar for its label and in each gap for its points. */
+/** The narrowest layout in which each bar fits its label and each gap fits its points. */
 function placesOf(
   operations: readonly DrawnOperation[],
   orders: readonly DrawnOrder[],

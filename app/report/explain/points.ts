@@ -5,10 +5,12 @@ export interface Interval {
 }
 
 /**
- * Where each operation of an order takes effect: strictly increasing, each within its interval. Units are those of the
- * intervals, whole numbers; all lie before `until`. An operation may not come before what began first in the order, nor
- * after what ended; of the gaps between those the middle one is taken, and points in one gap share it evenly. An order
- * that breaks real time has no such points; then intervals give way.
+ * Chooses a linearization point for each operation of an order. The points are strictly increasing, lie within their
+ * intervals, and precede `until`. Interval bounds are integers.
+ *
+ * A point must follow the start of every earlier operation in the order and precede the end of every later one. It goes
+ * in the middle gap of that range, and points in the same gap are spaced evenly. If the order violates real time, some
+ * points fall outside their intervals.
  */
 export function pointsOf(order: readonly Interval[], until: number): readonly number[] {
   const gaps = gapsOf(order, until);

@@ -9,13 +9,13 @@ import { standalonePage } from '../html/page.js';
 export const EXPLAIN_FILE = 'explain.html';
 
 export interface ExplainOptions {
-  /** Whose history it is: a file, or a run in words. */
+  /** The source of the history: a file name or a description of the run. */
   readonly title: string;
-  /** What was tested. */
+  /** The system under test. */
   readonly system?: string;
-  /** Name of the report beside it. */
+  /** The file name of the report in the same folder. */
   readonly report?: string;
-  /** Name of the page of messages beside it. */
+  /** The file name of the message diagram in the same folder. */
   readonly messages?: string | undefined;
 }
 
@@ -36,9 +36,9 @@ const DETAILS = html`<section class="details" aria-label="Details">
   <p class="note">Select an operation to see what ended before it (◂) and what began after it (▸).</p></section>`;
 
 /**
- * Why keys are not linearizable, as one HTML file to look at and to step through: it needs no network, and its content
- * security policy lets only the styles and the script written here run. Of more than 50 keys the first 50 are shown.
- * After Porcupine's visualizer (Athalye) and the diagrams of Herlihy and Wing (1990).
+ * Renders an interactive HTML page that shows why keys are not linearizable, for at most the first 50 keys. The page
+ * needs no network, and its content security policy allows only its own styles and script. Modeled on Porcupine's
+ * visualizer (Athalye) and the diagrams of Herlihy and Wing (1990).
  */
 export function explainHtml(explained: readonly Explained[], options: ExplainOptions): string {
   const data = explained.slice(0, MOST_KEYS).map(explainData);

@@ -2,7 +2,7 @@ import { jsonOf } from '../../../src/history/json.js';
 import type { Operation } from '../../../src/history/op.js';
 import { clip, showValue } from '../../shared/text.js';
 
-/** Unlike a read's, their result null is no answer. */
+/** For these calls, unlike for a read, a null result carries no information. */
 const LOCK_CALLS = ['acquire', 'release'];
 
 /**

@@ -1,8 +1,8 @@
-/** HTML that is safe to put into a page: text from outside comes in only through `html`, which escapes it. */
+/** HTML that is safe to insert into a page. Untrusted text enters only through `html`, which escapes it. */
 export class Markup {
   readonly text: string;
 
-  /** Takes HTML as it is: only for constants and for what was made safe already. */
+  /** Does not escape `text`. Use it only for constants and already escaped HTML. */
   constructor(text: string) {
     this.text = text;
   }
@@ -27,8 +27,8 @@ export function html(template: TemplateStringsArray, ...parts: readonly Part[]):
 }
 
 /**
- * Escapes for text and for quoted attributes. Characters that turn the direction of text or hide it become visible
- * codes.
+ * Escapes element text and quoted attributes. Control and format characters, which can hide or reorder text, become
+ * visible escape codes.
  */
 export function escapeHtml(text: string): string {
   return text

@@ -15,43 +15,41 @@ import { html, type Markup } from './escape.js';
 import { nodeOf } from './operations.js';
 import { folded, seconds } from './parts.js';
 
-/** So many faults and lines are told. */
+/** The maximum number of faults listed. */
 const MOST_LISTED = 4;
-/** What a node had come back from so lately may matter still; and so old may its last words be. */
+/** How far back to look for a fault that the node recovered from, and for its log lines. */
 const LATELY_NS = 3 * NS_PER_S;
 const LAST_WORDS_NS = 10 * NS_PER_S;
 
-/** What a finding is told by besides its operations. */
+/** The context shown with a finding's operations. */
 export interface Circumstances {
   readonly spans: Spans;
   readonly nodes: readonly string[];
   readonly log: readonly LogLine[];
 }
 
-/** A fault, and what it did to whom: `partition halves: n1, n2 | n3, n4, n5`. */
+/** A fault with a description of its effect: `partition halves: n1, n2 | n3, n4, n5`. */
 export interface FaultThen extends FaultSpan {
   readonly words: string;
 }
 
-/** What went on while the operation that gives a finding away was under way. */
+/** The state of the cluster during the operation that reveals a finding. */
 export interface Meanwhile {
   readonly operation: Operation;
   /** The node that answered it. */
   readonly node: string | undefined;
-  /** Those in force then, that of the node first. */
+  /** The active faults, the most severe for that node first. */
   readonly faults: readonly FaultThen[];
-  /** A fault that had held the node until shortly before. */
+  /** A fault that the node had just recovered from. */
   readonly lately: FaultThen | undefined;
   readonly leader: LeaderSpan | undefined;
-  /** Whether anybody was ever known to lead in this run. */
+  /** Whether any leader was observed during the run. */
   readonly isLed: boolean;
-  /** What the node had logged last. */
+  /** The node's most recent log lines. */
   readonly lastWords: readonly LogLine[];
 }
 
-/**
- * The faults in force between the first and the last event of the operations, the worst for the culprit's node first.
- */
+/** The faults active at any time during the operations, the most severe for the culprit's node first. */
 export function faultsDuring(
   operations: readonly Operation[],
   culprit: Operation | undefined,
@@ -73,7 +71,7 @@ function severityOf(fault: FaultSpan, node: string | undefined, nodes: readonly 
   return state === undefined ? NODE_STATES.length : NODE_STATES.indexOf(state);
 }
 
-/** Gathers what went on during the operation that gives a finding away. */
+/** Collects the faults, the leader and the log lines around an operation. */
 export function meanwhile(operation: Operation, { spans: { faults, leaders }, nodes, log }: Circumstances): Meanwhile {
   const { invoke, completion } = operation;
   const node = nodeOf(operation);
@@ -82,7 +80,7 @@ export function meanwhile(operation: Operation, { spans: { faults, leaders }, no
   const stateOf = (fault: FaultSpan): NodeState | undefined =>
     node === undefined ? undefined : stateUnder(fault, node, nodes);
   const withWords = (fault: FaultSpan): FaultThen => ({ ...fault, words: sufferedWords(fault, nodes) });
-  // A node that is being started again answers already before its nemesis is sure of it.
+  // A restarting node can answer before the nemesis has confirmed the restart.
   const over = (fault: FaultSpan): number => (stateOf(fault) === 'killed' ? fault.ending : fault.to);
   const inForce = faults.filter((fault) => fault.from <= to && over(fault) >= from);
   const severity = (fault: FaultSpan): number => severityOf(fault, node, nodes);
@@ -112,7 +110,7 @@ function sufferedWords(fault: FaultSpan, nodes: readonly string[]): string {
   } = fault;
   const cuts = grudge === undefined ? undefined : grudgeWords(grudge, nodes);
   if (cuts !== undefined) return `${nemesis} ${kind}: ${cuts}`;
-  // Cuts that change while the fault lasts are not told one by one.
+  // Cuts that change during the fault are summarized.
   if (isChangingCut(fault))
     return (
       `${nemesis} ${kind}: ` +
@@ -125,7 +123,7 @@ function sufferedWords(fault: FaultSpan, nodes: readonly string[]): string {
   return suffered.length === 0 ? fault.label : `${nemesis} ${kind}: ${suffered.join('; ')}`;
 }
 
-/** The same for people. */
+/** Renders the "Meanwhile" paragraph and the node's last log lines. */
 export function meanwhileWords({ operation, node, faults, lately, leader, isLed, lastWords }: Meanwhile): Markup {
   const { invoke, completion } = operation;
   const began = seconds(invoke.time);

@@ -3,7 +3,7 @@ import type { Op, Operation, ProcessId } from '../../../src/history/op.js';
 import type { StoredAnomaly } from '../../store/schema.js';
 import { showValue } from '../../shared/text.js';
 
-/** How an operation ended; `open`: it never did. */
+/** The outcomes of an operation. `open` means that it never completed. */
 export const OUTCOME_NAMES = ['ok', 'fail', 'unknown', 'open'] as const;
 export type OutcomeName = (typeof OUTCOME_NAMES)[number];
 
@@ -18,7 +18,7 @@ export function nodeOf({ invoke, completion }: Operation): string | undefined {
   return completion?.node ?? invoke.node;
 }
 
-/** What came back: the value if it can differ from what was asked, else the error. */
+/** The error of an operation, or its result if it was ok. Empty if it has neither. */
 export function resultOf({ completion }: Operation, limit?: number): string {
   if (completion === undefined) return '';
   if (completion.error !== undefined)
@@ -28,14 +28,14 @@ export function resultOf({ completion }: Operation, limit?: number): string {
   return completion.type === 'ok' ? showValue(completion.value, limit) : '';
 }
 
-/** The clients' operations in order of invocation, and where each event belongs. */
+/** The client operations in order of invocation, with lookup tables. */
 export interface Operations {
   readonly list: readonly Operation[];
   /** Index of an event -> position in `list`. */
   readonly positions: ReadonlyMap<number, number>;
   /**
-   * Position -> lane: processes that follow each other (a worker gets a new process after an unknown outcome) share
-   * one.
+   * The lane of each operation. A client gets a new process after an unknown outcome, so processes that do not overlap
+   * in time can share a lane.
    */
   readonly lanes: readonly number[];
   readonly laneCount: number;
@@ -63,7 +63,7 @@ export function operationsAt({ positions }: Operations, { ops }: StoredAnomaly):
   return [...new Set(ops.flatMap((index) => positions.get(index) ?? []))].sort((a, b) => a - b);
 }
 
-/** Each process takes the lowest lane that is free for its whole life. */
+/** Assigns each process the lowest lane that is free from its first operation to its last. */
 function assignLanes(list: readonly Operation[]): ReadonlyMap<ProcessId, number> {
   const lives = new Map<ProcessId, { from: number; to: number }>();
   for (const { invoke, completion } of list) {

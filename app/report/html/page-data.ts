@@ -12,16 +12,16 @@ import { showValue } from '../../shared/text.js';
 import type { ClockLine, LogColumns, RunData, Track } from '../browser/viewer/format.js';
 import { operationsAt, outcomeOf, OUTCOME_NAMES, resultOf, type Operations } from './operations.js';
 
-/** Longest text of a value in the timeline's data, characters. */
+/** The maximum length of a value in the timeline's data. */
 const VALUE_CHARS = 120;
 
-/** Lines of logs, in order of time, and by source how many were left out of them. */
+/** Log lines in time order, and the number of omitted lines per source. */
 export interface PlacedLogs {
   readonly lines: readonly LogLine[];
   readonly omitted: Readonly<Record<string, number>>;
 }
 
-/** Gathers what the page's charts and lists show. */
+/** Collects the data for the page's charts and lists. */
 export function pageData(
   ops: readonly Op[],
   operations: Operations,
@@ -57,17 +57,17 @@ export function pageData(
   };
 }
 
-/** The data as the page carries it: deflated JSON in base64, a fifth of its size. */
+/** Encodes the data as deflated JSON in base64, about a fifth of its original size. */
 export function packed(data: RunData): string {
   return deflateSync(JSON.stringify(data)).toString('base64');
 }
 
-/** Every text once. */
+/** A table of interned strings. */
 class Strings {
   readonly list: string[] = [];
   readonly #ids = new Map<string, number>();
 
-  /** The number of a text; -1 of the empty one. */
+  /** Returns the index of a string, or -1 for the empty string. */
   id(text: string): number {
     if (text === '') return -1;
     const known = this.#ids.get(text);
@@ -121,7 +121,7 @@ function tracksOf(spans: Spans, nodes: readonly string[]): readonly Track[] {
   return tracks.filter((track) => track.group === 'node' || track.spans.length > 0);
 }
 
-/** Whether it leads, and what it suffers: milder states first, the worse are drawn over them. */
+/** A node's leaderships and fault states. Milder states come first, so that more severe ones are drawn over them. */
 function nodeSpans({ faults, leaders }: Spans, node: string, nodes: readonly string[]): Track['spans'] {
   const found = faults.flatMap((fault) => {
     const state = stateUnder(fault, node, nodes);
@@ -146,7 +146,7 @@ function nodeSpans({ faults, leaders }: Spans, node: string, nodes: readonly str
   ];
 }
 
-/** A line for every node that ever told its clock. */
+/** One line for each node that ever reported its clock. */
 function clockLines(ops: readonly Op[]): readonly ClockLine[] {
   const notes = ops.flatMap((op) => {
     const note = clocksNote(op);

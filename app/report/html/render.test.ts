@@ -27,7 +27,7 @@ describe('renderHtml', () => {
   const parts = syntheticRun({ seed: 1, operations: 1500, verdict: 'invalid' });
   const page = renderHtml(parts);
 
-  it('keeps text from outside as text, wherever it stands', () => {
+  it("escapes untrusted text everywhere", () => {
     const hostile = renderHtml(syntheticRun({ seed: 1, operations: 300, verdict: 'invalid', hostile: HOSTILE }));
     expect(hostile).toContain('onerror');
     expect(hostile).not.toMatch(/<img|<!--/);
@@ -36,7 +36,7 @@ describe('renderHtml', () => {
     expect(dataOf(hostile).strings.some((text) => text.includes('</script>'))).toBe(true);
   });
 
-  it('admits exactly its own script and styles, by their hash, and nothing else', () => {
+  it("allows only its own script and styles, by their hashes", () => {
     const policy = /http-equiv="Content-Security-Policy" content="([^"]*)"/.exec(page)?.[1] ?? '';
     const hashOf = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
     expect(policy).toContain("default-src 'none'");
@@ -70,7 +70,7 @@ describe('renderHtml', () => {
     });
   });
 
-  it('draws no two operations of a client row over each other', () => {
+  it("never overlaps two operations in a row", () => {
     const { client, start, stop } = runIn(page);
     const until: number[] = [];
     client.forEach((row, i) => {
@@ -80,7 +80,7 @@ describe('renderHtml', () => {
     expect(until.length).toBeLessThan(15);
   });
 
-  it('shows the offsets of clocks if the history tells of them, under the same policy', () => {
+  it("shows clock offsets if the history has them, under the same policy", () => {
     const clocks = renderHtml(syntheticRun({ seed: 1, operations: 100, clocks: true, hostile: HOSTILE }));
     expect(clocks).toContain('<canvas id="clocks-canvas"');
     expect(dataOf(clocks).clocks).toHaveLength(5);
@@ -90,7 +90,7 @@ describe('renderHtml', () => {
     expect(page).not.toMatch(/<canvas id="clocks-canvas"|clock\.svg/);
   });
 
-  it('says that a run was ended early, and only then', () => {
+  it("says that a run ended early only if it did", () => {
     const early = { event: 42, message: 'read 2' };
     expect(renderHtml({ ...parts, results: { ...parts.results, endedEarly: early } })).toContain(
       'Ended early by --fail-fast, at event #42',
@@ -98,7 +98,7 @@ describe('renderHtml', () => {
     expect(page).not.toContain('Ended early');
   });
 
-  it('claims no time for a log that has none, and shows it all the same', () => {
+  it("shows a log without timestamps, and assigns no times to it", () => {
     const logs = [{ source: 'n1', node: 'n1', lines: ['serving <here>', 'serving <here>'], omitted: 0 }];
     const undated = renderHtml({ ...parts, logs });
     expect(undated).toContain(
@@ -109,12 +109,12 @@ describe('renderHtml', () => {
     expect(dataOf(undated).log.text).toEqual([]);
   });
 
-  it('links the page of messages if there is one, and only then', () => {
+  it("links to the message diagram only if it exists", () => {
     expect(renderHtml({ ...parts, messages: 'messages.html' }).match(/href="messages\.html"/g)).toHaveLength(2);
     expect(page).not.toContain('messages.html');
   });
 
-  it('shows what the nodes suffered', () => {
+  it("shows how faults affected the nodes", () => {
     const { tracks } = dataOf(page);
     const states = (node: string): readonly string[] =>
       tracks
@@ -132,7 +132,7 @@ describe('renderHtml', () => {
     expect(long.length).toBeLessThan(1_000_000);
   });
 
-  it('makes a page of an empty history', () => {
+  it("renders an empty history", () => {
     expect(renderHtml({ ...parts, ops: [], results: { ...parts.results, operations: [] } })).toContain('INVALID');
   });
 
@@ -174,7 +174,7 @@ describe('escaping', () => {
     expect(escapeHtml('<a b="c">\u202e\'`&')).toBe('&#60;a b=&#34;c&#34;&#62;\\u202e&#39;&#96;&#38;');
   });
 
-  it('gives JSON that reads back the same and holds no markup', () => {
+  it("produces JSON that round-trips and contains no markup", () => {
     fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const { text } = scriptJson(value);

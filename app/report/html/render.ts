@@ -21,27 +21,27 @@ import { standalonePage } from './page.js';
 import { link, listItems, planSentence, section } from './parts.js';
 import { runnableCommand } from '../../shared/invocation.js';
 
-/** A stored run: all that a report is made of. */
+/** The parts of a stored run that a report needs. */
 export interface ReportInput {
   readonly plan: StoredPlan;
   readonly run: StoredRun;
   readonly results: StoredResults;
   /** The whole history. */
   readonly ops: readonly Op[];
-  /** What the bugs do that are switched on. */
+  /** Descriptions of the enabled bugs. */
   readonly bugs?: readonly { readonly name: string; readonly meaning: string }[];
-  /** What the nodes and the runner logged; left out: nothing. */
+  /** The logs of the nodes and the runner. Defaults to none. */
   readonly logs?: readonly LogFile[];
-  /** Name of the page beside the report that explains the findings; undefined: there is none. */
+  /** The file name of the page that explains the findings, if there is one. */
   readonly explanation?: string;
-  /** Name of the page beside the report that shows who sent what to whom; undefined: there is none. */
+  /** The file name of the message diagram, if there is one. */
   readonly messages?: string;
 }
 
 /**
- * The report of a run as one HTML file that needs no network. Its content security policy lets only the style and the
- * script written here run, by their hash. Throws FaultlineError `history-pairing` for a history that is none,
- * `no-viewer` if the build is not complete.
+ * Renders the report of a run as one HTML file that needs no network. Its content security policy allows only its own
+ * styles and script, by their hashes. Throws FaultlineError `history-pairing` for a malformed history, and `no-viewer`
+ * if the build is incomplete.
  */
 export function renderHtml(input: ReportInput): string {
   const { plan, run, results, ops, logs = [], explanation, messages } = input;

@@ -8,7 +8,7 @@ import { link, outcomeMark, section, tableOf } from './parts.js';
 import { groupBy } from '../group-by.js';
 import { runnableCommand } from '../../shared/invocation.js';
 
-/** Names of the pages that lie beside the report; undefined: there is none. */
+/** The file names of the other pages in the report's folder, if they exist. */
 export interface PagesBeside {
   readonly explanation: string | undefined;
   readonly messages: string | undefined;
@@ -16,7 +16,7 @@ export interface PagesBeside {
 
 const QUANTILES = [0.5, 0.9, 0.99, 0.999, 1] as const;
 
-/** What was decided before the run, and how to do it again. */
+/** The settings of the run, and the command that repeats it. */
 export function planSection(plan: StoredPlan, run: StoredRun, results: StoredResults): Markup {
   const rate = plan.rate === 0 ? 'as fast as they can' : `${plan.rate} operations per second`;
   const facts: readonly (readonly [string, string])[] = [
@@ -39,7 +39,7 @@ export function planSection(plan: StoredPlan, run: StoredRun, results: StoredRes
     <dl>${facts.map(([name, text]) => html`<dt>${name}</dt><dd>${text}</dd>`)}</dl></section>`;
 }
 
-/** Links to what lies beside the report. */
+/** Links to the other files of the run. */
 export function filesSection({ explanation, messages }: PagesBeside, withClocks: boolean): Markup {
   const files: readonly (readonly [string, string])[] = [
     ['history.ndjson', 'every event, one per line'],
@@ -60,9 +60,7 @@ export function filesSection({ explanation, messages }: PagesBeside, withClocks:
   return section('files', 'Files of the run', html`<ul>${items}</ul>`);
 }
 
-/**
- * How many operations ended how, and how long they took, by function and outcome; and what clients had of the service.
- */
+/** Operation counts and latencies by function and outcome, with a summary of availability. */
 export function latenciesSection({ list }: Operations, { figures }: StoredResults): Markup {
   const groups = groupBy(list, (operation) => `${operation.invoke.f}\n${outcomeOf(operation)}`);
   const functions = [...new Set(list.map(({ invoke }) => invoke.f))].sort();

@@ -4,10 +4,10 @@ import { OUTCOME_LABELS, type RunData, type ClockLine } from '../browser/viewer/
 import { html, type Markup } from './escape.js';
 import { OUTCOME_NAMES } from './operations.js';
 
-/** So many keys are offered in the filter's list; others can be typed. */
+/** The maximum number of keys that the filter suggests. Others can be typed. */
 const KEYS_OFFERED = 500;
 
-/** So many lines are shown of a log that does not say when; the file has them all. */
+/** The maximum number of lines shown from a log without timestamps. */
 const UNDATED_SHOWN = 200;
 
 const LATENCY_KEY = html`<span><b class="ok">■</b> ok</span><span><b class="fail">▲</b> failed</span>
@@ -16,7 +16,7 @@ const LATENCY_KEY = html`<span><b class="ok">■</b> ok</span><span><b class="fa
 const THROUGHPUT_KEY = html`<span><i class="line ok"></i>ok</span><span><i class="line fail dashed"></i>failed</span>
   <span><i class="line unknown dotted"></i>unknown</span>`;
 
-/** The place of the charts and of the list of events: the viewer (app/report/browser) fills it. */
+/** The containers for the charts and the event list, which the viewer (app/report/browser) fills. */
 export function timelineSection(data: RunData, undated: PlacedLines['undated']): Markup {
   return html`<section id="timeline"><h2>The run over time</h2>${controls(data)}
     <div class="stage" id="stage">
@@ -99,7 +99,7 @@ function undatedLog({ source, lines }: PlacedLines['undated'][number]): Markup {
     <pre>${shown.join('\n')}</pre></details>`;
 }
 
-/** Its key runs through the colors and then the dashes, in the order in which the viewer draws them. */
+/** The legend cycles through colors and then dash patterns, in the same order as the viewer. */
 function clockChart(clocks: readonly ClockLine[]): Markup {
   const dashes = (n: number): string | undefined => ['', ' dashed', ' dotted'][Math.floor(n / 5) % 3];
   const key = clocks.map(({ node }, n) => html`<span><i class="line s${n % 5}${dashes(n)}"></i>${node}</span>`);

@@ -4,40 +4,37 @@ import type { PlacedLane } from './columns.js';
 import type { Arrow, Scene } from './scene.js';
 import { BOLD, fit, twoLines, widthOf } from './text-width.js';
 
-/** A place that a label could have. */
+/** A possible position for a label. */
 export interface Candidate {
-  /** One line, or two with a line feed between. */
+  /** One line, or two separated by a newline. */
   readonly text: string;
   readonly x: number;
   readonly y: number;
   readonly angle: number;
   readonly anchor: 'start' | 'middle' | 'end';
-  /** What it would lie over. */
+  /** The area that the label would cover. */
   readonly boxes: readonly Box[];
-  /** How much it is worse than the best, in arrows that lie under it. */
+  /** The penalty for this position. Covering one arrow costs 1. */
   readonly cost: number;
 }
 
-/**
- * Font sizes of messages' labels, as in the style sheet, and the room on either side of a lane that they leave free;
- * pixels.
- */
+/** The font sizes of message labels, as in the style sheet, and their margin on either side of a lane, in pixels. */
 const MESSAGE_FONT = 11;
 const CARRYING_FONT = 10.5;
 const BESIDE_LANE = 7;
 /** The widest label beside a node, in pixels. */
 const SIDE_ROOM = 170;
-/** From the first to the second line of a text, pixels. */
+/** The distance between the two lines of a label, in pixels. */
 export const SECOND_LINE = 13;
 
-/** What a message says, at full length. */
+/** The full text of a message. */
 export function messageText({ message: { sort, detail } }: Pick<Arrow, 'message'>): string {
   return printable(detail === undefined || detail === '' ? sort : `${sort} ${detail}`);
 }
 
 /**
- * Places along an arrow: in each gap between two lanes, over and under the line, in the middle and towards its ends;
- * cut to the gap, or in need only what sort it is. `bold`: so it will be drawn.
+ * Positions along an arrow: in each gap between lanes, above and below the line, centered and toward either end. The
+ * text is truncated to fit, or reduced to the message type if necessary.
  */
 export function arrowCandidates(arrow: Arrow, lanes: readonly PlacedLane[], bold: boolean): readonly Candidate[] {
   const { x1, y1, x2, y2, message } = arrow;
@@ -73,7 +70,7 @@ export function arrowCandidates(arrow: Arrow, lanes: readonly PlacedLane[], bold
   });
 }
 
-/** Places beside the cross of a lost message, best where its line does not come from. */
+/** Positions beside the cross of a lost message, preferably on the side away from its line. */
 export function lossCandidates({ x1, x2, y2 }: Arrow, full: string): readonly Candidate[] {
   const text = fit(full, 90, 10.5);
   const onward = x2 < x1 ? -8 : 8;
@@ -82,7 +79,7 @@ export function lossCandidates({ x1, x2, y2 }: Arrow, full: string): readonly Ca
   );
 }
 
-/** Places beside a node's lane at a time. */
+/** Positions beside a node's lane at a given time. */
 export function sideCandidates(
   { lanes, time, width, divide }: Scene,
   node: string,
@@ -104,7 +101,7 @@ export function sideCandidates(
   });
 }
 
-/** A level text that begins right of a point, or ends left of it. */
+/** Horizontal text that starts to the right of a point or ends to its left. */
 function flat([at, dx]: readonly [number, number], y: number, text: string, font: number, cost: number): Candidate {
   const lines = text.split('\n');
   const width = Math.max(...lines.map((line) => widthOf(line, font)));
@@ -119,20 +116,20 @@ interface Along {
   readonly x: number;
   readonly y: number;
   readonly slope: number;
-  /** From the line to the baseline, downwards. */
+  /** The downward offset from the line to the baseline. */
   readonly off: number;
   readonly text: string;
   readonly font: number;
   readonly cost: number;
 }
 
-/** A text along a line, its middle at a point of it. */
+/** Text along a line, centered on a point. */
 function along({ x, y, slope, off, text, font, cost }: Along): Candidate {
   const angle = Math.atan(slope);
   const half = widthOf(text, font) / 2;
   const [dx, dy] = [Math.cos(angle), Math.sin(angle)];
   const [bx, by] = [x - dy * off, y + dx * off];
-  // The middle of the letters stands above the baseline.
+  // The center of the letters is above the baseline.
   const [mx, my] = [bx + dy * 4, by - dx * 4];
   const boxes = alongLine([mx - dx * half, my - dy * half], [mx + dx * half, my + dy * half], (MESSAGE_FONT + 2) / dx);
   return { text, x: bx, y: by, angle: (angle * 180) / Math.PI, anchor: 'middle', boxes, cost };

@@ -75,8 +75,8 @@ export function captionsOf(
 }
 
 /**
- * Which links a fault cuts, in few words: the groups that a partition leaves (`n1 | n2 n3`), or who does not hear whom.
- * Empty: it cuts none.
+ * Describes the links that a fault cuts: the groups of a partition (`n1 | n2 n3`), or which nodes cannot hear which.
+ * Empty if no link is cut.
  */
 export function linksText(
   grudge: Readonly<Record<string, readonly string[]>> | undefined,

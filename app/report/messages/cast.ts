@@ -5,7 +5,7 @@ import type { Window } from './window.js';
 
 /** A vertical line of the diagram. */
 export interface Lane {
-  /** As the trace calls it. */
+  /** The name used in the trace. */
   readonly id: string;
   readonly kind: 'client' | 'node';
   readonly label: string;
@@ -21,21 +21,24 @@ export interface ShownOperation {
   readonly atFault: boolean;
 }
 
-/** Who appears in a diagram. */
+/** The lanes and operations of a diagram. */
 export interface Cast {
   readonly lanes: readonly Lane[];
   readonly operations: readonly ShownOperation[];
-  /** What there was no room for, in words. */
+  /** Descriptions of the items omitted for lack of space. */
   readonly leftOut: readonly string[];
 }
 
-/** So many lanes of clients: those that an anomaly names, and with others on the same key. */
+/**
+ * The maximum number of lanes for the finding's clients, and the total up to which other clients on the same key are
+ * added.
+ */
 const MOST_NAMED = 8;
 const MOST_CLIENTS = 5;
-/** So many operations, those first that are nearest to the named ones. */
+/** Operations closest to those of the finding are kept first. */
 const MOST_OPERATIONS = 60;
 
-/** Those of the clients' operations that an anomaly names. */
+/** The client operations that a finding refers to. */
 export function namedBy(anomaly: StoredAnomaly | undefined, operations: readonly Operation[]): readonly Operation[] {
   const indices = new Set(anomaly?.ops ?? []);
   return operations.filter(
@@ -53,9 +56,8 @@ export function culpritOf(named: readonly Operation[]): Operation | undefined {
 }
 
 /**
- * Whose lanes are drawn: all nodes, and the clients of the named operations, then of those nearest to them that work on
- * the same keys meanwhile. Of these clients every operation in the window is shown, up to 60. `named` are some of
- * `operations`.
+ * Chooses the lanes: all nodes, the clients of the `named` operations, and then the nearest clients that use the same
+ * keys. Includes these clients' operations within the window, at most 60. `named` must be a subset of `operations`.
  */
 export function castOf(
   named: readonly Operation[],
@@ -97,12 +99,12 @@ export function castOf(
   };
 }
 
-/** The lane of a client's operation: its process, as the trace calls it. */
+/** The trace identifies a client by its process number. */
 function laneOf({ invoke }: Operation): string {
   return String(invoke.process);
 }
 
-/** In events; without named operations all are equally near. */
+/** The distance to the nearest named operation, in events, or 0 if there is none. */
 function distance({ invoke }: Operation, named: readonly Operation[]): number {
   return named.length === 0
     ? 0

@@ -1,7 +1,7 @@
 import type { TracedMessage } from '../../../src/history/trace.js';
 import { arrived } from './input.js';
 
-/** A stretch of one lane: that of an operation at its client. Nanoseconds. */
+/** The interval of an operation on its client's lane. */
 export interface Stretch {
   readonly lane: string;
   readonly fromNs: number;
@@ -9,9 +9,9 @@ export interface Stretch {
 }
 
 /**
- * The messages that can have carried an operation: sent after something that its invocation may have caused, and
- * arrived before something that may have caused its completion (Lamport's happened-before, CACM 21(7), 1978, with lanes
- * as processes). `messages` in order of sending; lost ones carry nothing.
+ * Returns the messages that may have carried an operation: those causally after its invocation and before its
+ * completion (Lamport's happened-before, CACM 21(7), 1978, with lanes as processes). Lost messages never count.
+ * `messages` must be in order of sending.
  */
 export function messagesBetween(
   messages: readonly TracedMessage[],

@@ -20,14 +20,14 @@ export interface Columns {
   readonly width: number;
 }
 
-/** From the bar of one fault to that of the next. */
+/** The distance between the bars of concurrent faults, in pixels. */
 export const FAULT_STEP = 6;
 const COMPACT_BELOW = 600;
 const COMPACT = { axis: 0, boxes: [104, 76], gap: 4, indent: 34, node: 48 };
 const ROOMY = { axis: 70, boxes: [190, 128], gap: 12, indent: 70, node: 70 };
 const UNFOLDED_NODE = 160;
 
-/** Fits the lanes into `target` pixels, or into as few more as keep them readable. */
+/** Fits the lanes into `target` pixels, exceeding that only as far as needed to keep them readable. */
 export function columnsOf(story: Story, faultBars: number, target: number): Columns {
   const {
     axis,

@@ -56,7 +56,7 @@ function messageDiagram(input: MessagesInput): string {
 }
 
 describe('the layout of any trace', () => {
-  it('keeps the order of events on every lane, and over all of them', () => {
+  it("keeps events in order within and across lanes", () => {
     fc.assert(
       fc.property(trace, (events) => {
         const { time: layout } = sceneOf(storyOf(withoutFindings(events), undefined), 1240);
@@ -66,7 +66,7 @@ describe('the layout of any trace', () => {
     );
   });
 
-  it('leads every arrow from the lane and time of its sending to those of its arrival, never upwards', () => {
+  it("draws every arrow from its sending to its arrival, never upward", () => {
     fc.assert(
       fc.property(trace, (events) => {
         const { arrows, lanes, time: layout } = sceneOf(storyOf(withoutFindings(events), undefined), 1240);
@@ -81,7 +81,7 @@ describe('the layout of any trace', () => {
     );
   });
 
-  it('gives a well-formed SVG', () => {
+  it("produces well-formed SVG", () => {
     fc.assert(
       fc.property(trace, (events) => isWellFormed(messageDiagram(withoutFindings(events)))),
       { numRuns: 40 },
@@ -93,14 +93,14 @@ describe('drawScene', () => {
   const input = staleRead({ seed: 1 });
   const svg = messageDiagram(input);
 
-  it('shows the operations of the anomaly by the numbers of its message, thicker than others', () => {
+  it("emphasizes the operations of the finding and shows their event numbers", () => {
     const boxes = [...svg.matchAll(/<g class="operation ok at-fault.*?<\/g>/gs)].map(([box]) => box);
     expect(boxes.map((box) => /#\d+/.exec(box)?.[0])).toEqual(['#4', '#6']);
     expect(boxes[0]).toContain('write x 7');
     expect(boxes[1]).toContain('ok → 3');
   });
 
-  it('emphasises what can have carried them: of the stale read only its request and its reply', () => {
+  it("emphasizes possible carriers: for the stale read, only its request and reply", () => {
     const { arrows } = sceneOf(storyOf(input, input.anomalies[0]), 1240);
     const carrying = arrows
       .filter(({ carries }) => carries)
@@ -122,14 +122,14 @@ describe('drawScene', () => {
     ).toContain('never arrived');
   });
 
-  it('tells processes and roles apart by shape, and says which links a fault cuts', () => {
+  it("distinguishes process states and roles by shape, and names the cut links", () => {
     const more = messageDiagram(staleRead({ seed: 1, more: true }));
     for (const kind of ['life leader', 'life candidate', 'life paused', 'life stopped', 'cut-off', 'partly-cut'])
       expect(more).toContain(`class="${kind}"`);
     expect(more).toContain('n1 | n2 n3 n4 n5');
   });
 
-  it('keeps text from outside as text, whole only where it is pointed at', () => {
+  it("escapes untrusted text, and shows it in full only in tooltips", () => {
     const hostile = messageDiagram(staleRead({ seed: 1, hostile: HOSTILE, more: true }));
     expect(isWellFormed(hostile)).toBe(true);
     expect(hostile).toContain('onerror');
@@ -141,7 +141,7 @@ describe('drawScene', () => {
     expect(Math.max(...texts.map((text) => text.length))).toBeLessThan(150);
   });
 
-  it('draws nothing happening', () => {
+  it("draws an empty trace", () => {
     const empty = messageDiagram({ trace: [], ops: [], anomalies: [], nodes: [] });
     expect(isWellFormed(empty)).toBe(true);
     expect(isWellFormed(messageDiagram({ ...input, trace: [] }))).toBe(true);

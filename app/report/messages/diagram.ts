@@ -6,7 +6,7 @@ import { drawOperations } from './draw-operations.js';
 import { labelsOf } from './labels.js';
 import { msText, type Scene } from './scene.js';
 
-/** With more arrows than this, those that carried nothing at fault are paler. */
+/** With more arrows than this, those unrelated to the finding are dimmed. */
 const CROWDED = 80;
 
 /** The fill patterns that all diagrams of a page share. */

@@ -5,8 +5,8 @@ import { lossText, type Label, type Labels } from './labels.js';
 import { msText, type Arrow, type Scene } from './scene.js';
 
 /**
- * Messages as arrows; those that can have carried an operation at fault last, over the others. `prefix` sets the ids of
- * this diagram apart.
+ * Draws messages as arrows. Those that may have carried an operation of the finding are drawn on top. `prefix` makes
+ * the ids unique within the page.
  */
 export function drawArrows({ arrows, story }: Scene, prefix: string): Markup {
   const ordered = [...arrows.filter(({ carries }) => !carries), ...arrows.filter(({ carries }) => carries)];
@@ -23,7 +23,7 @@ export function arrowText(arrow: Arrow, window: Scene['story']['window']): strin
   return `${arrow.between}: ${messageText(arrow)} (sent ${msText(sentNs, window)} ms, ${end})`;
 }
 
-/** The texts of a diagram, and the points at nodes where something is noted. */
+/** Draws the labels and captions, and a dot for each note from a node. */
 export function drawLabels({ labels, points }: Labels, { lanes, time, captions, divide }: Scene): Markup {
   const xOf = new Map(lanes.filter(({ kind }) => kind === 'node').map(({ id, x }) => [id, x]));
   const dots = points.map(

@@ -19,8 +19,7 @@ export function drawFaults({ bands, axis, width }: Scene): Markup {
 }
 
 /**
- * Real times at the left, with marks where time is cut short. Times that matter come first where there is no room for
- * all.
+ * Draws the time axis on the left and marks where time is folded. Important times take priority if not all labels fit.
  */
 export function drawAxis({ story, time, width, axis }: Scene): Markup {
   const { fromNs, toNs } = story.window;
@@ -46,7 +45,7 @@ export function drawAxis({ story, time, width, axis }: Scene): Markup {
   return html`<g class="axis">${axis > 0 && ticks}${breaks}</g>`;
 }
 
-/** Every lane over the whole window: clients as a rail, nodes by what they live through, on what faults do to them. */
+/** Draws the lanes: a plain line for each client, and each node's states on a background that shows its faults. */
 export function drawLanes({ lanes, story: { nodes }, segments, bands, top, bottom }: Scene): Markup {
   const xOf = new Map(lanes.filter(({ kind }) => kind === 'node').map(({ id, x }) => [id, x]));
   const rails = lanes
@@ -86,7 +85,7 @@ function zigzag(y: number, from: number, to: number): string {
   return path;
 }
 
-/** Pixels to a tenth. */
+/** Rounds to a tenth of a pixel. */
 export function round(pixels: number): number {
   return Math.round(pixels * 10) / 10;
 }

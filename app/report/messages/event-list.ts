@@ -12,12 +12,12 @@ interface Row {
   readonly where: string;
   readonly what: string;
   readonly outcome?: string;
-  /** Id of what it is in the diagram, if it is one thing there. */
+  /** The id of the corresponding item in the diagram, if any. */
   readonly target?: string;
   readonly atFault?: boolean;
 }
 
-/** The events of a diagram as a table, in order of time: for search, and for those who do not see the diagram. */
+/** The events of a diagram as a table in time order, for searching and for screen readers. */
 export function eventTable(scene: Scene, prefix: string): Markup {
   const rows = rowsOf(scene).map(({ atNs, kind, where, what, outcome, target, atFault }) => {
     const time = msText(atNs, scene.story.window);

@@ -3,7 +3,7 @@ import type { Op } from '../../../src/history/op.js';
 import type { TraceEvent, TracedMessage, TracedNote, TracedState } from '../../../src/history/trace.js';
 import type { StoredAnomaly } from '../../store/schema.js';
 
-/** What a diagram of messages is made of: a simulated run, and what was found wrong with its history. */
+/** The input of a message diagram: a simulated run and its findings. */
 export interface MessagesInput {
   /** In any order. */
   readonly trace: readonly TraceEvent[];
@@ -16,14 +16,14 @@ export interface MessagesInput {
   readonly nemesisTraits?: TraitsByNemesis | undefined;
 }
 
-/** The events of a trace by kind, each in order of time; those of one moment stay in the order of the trace. */
+/** The events of a trace by kind, in time order. Simultaneous events keep their trace order. */
 export interface SortedTrace {
   readonly messages: readonly TracedMessage[];
   readonly states: readonly TracedState[];
   readonly notes: readonly TracedNote[];
 }
 
-/** Takes a trace apart. */
+/** Splits a trace by kind of event and sorts each part. */
 export function sortTrace(trace: readonly TraceEvent[]): SortedTrace {
   return {
     messages: trace.filter((event) => event.kind === 'message').sort((a, b) => a.sentNs - b.sentNs),
@@ -32,7 +32,7 @@ export function sortTrace(trace: readonly TraceEvent[]): SortedTrace {
   };
 }
 
-/** Whether a message came to its receiver. */
+/** Whether a message was delivered. */
 export function arrived(message: TracedMessage): message is TracedMessage & { readonly arrivedNs: number } {
   return message.arrivedNs !== undefined && message.lost === undefined;
 }

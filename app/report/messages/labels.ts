@@ -7,26 +7,26 @@ import { BOLD, widthOf } from './text-width.js';
 import type { Life } from './lives.js';
 import { groupBy } from '../group-by.js';
 
-/** A text of the diagram that was given a place. */
+/** A positioned label. */
 export interface Label {
   readonly kind: 'message' | 'loss' | 'news' | 'note';
-  /** The arrows that it belongs to, by id; none for what happens at a node. */
+  /** The ids of its arrows. Empty for an event at a node. */
   readonly arrows: readonly string[];
-  /** One line, or two with a line feed between. */
+  /** One line, or two separated by a newline. */
   readonly text: string;
-  /** What the text is short for. */
+  /** The untruncated text. */
   readonly full: string;
-  /** Baseline, pixels; the middle of a message's label, the near end of the others. */
+  /** The anchor on the baseline, in pixels: the center of a message label, or the near end of any other. */
   readonly x: number;
   readonly y: number;
   /** Degrees. */
   readonly angle: number;
   readonly anchor: 'start' | 'middle' | 'end';
-  /** Of a message that can have carried an operation at fault. */
+  /** Whether its message may have carried an operation of the finding. */
   readonly carries: boolean;
 }
 
-/** A moment at a node that has something to tell: a point at the lane, with or without its label. */
+/** A dot on a node's lane that marks a note, even if its label does not fit. */
 export interface Point {
   readonly node: string;
   readonly atNs: number;
@@ -40,9 +40,9 @@ export interface Labels {
 }
 
 /**
- * Finds a place for every text where it lies over no other text and over as few arrows as can be: first what changes at
- * nodes, then messages that can have carried an operation at fault, then other messages, last the notes. What was sent
- * to several at once has one label for each direction.
+ * Places labels so that they cover no other text and as few arrows as possible. State changes go first, then losses,
+ * messages that may have carried an operation of the finding, other messages, and notes. A broadcast gets one label per
+ * direction.
  */
 export function labelsOf(scene: Scene): Labels {
   const taken: Taken = {
@@ -114,14 +114,14 @@ function carries(group: readonly Arrow[]): boolean {
   return group.some((arrow) => arrow.carries);
 }
 
-/** Arrows that say the same from the same lane at the same time in the same direction: a broadcast. */
+/** Groups the arrows of a broadcast, which have the same text, sender, time and direction. */
 function groupsOf(arrows: readonly Arrow[]): readonly (readonly Arrow[])[] {
   const broadcast = ({ message: { from, sentNs, sort, detail }, x1, x2 }: Arrow): string =>
     JSON.stringify([from, sentNs, sort, detail, x2 > x1]);
   return [...groupBy(arrows, broadcast).values()];
 }
 
-/** The notes of one moment at one node are one point. */
+/** Simultaneous notes from one node share a dot. */
 function pointsOf({ story }: Scene): readonly Point[] {
   return [...groupBy(story.notes, ({ node, atNs }) => JSON.stringify([node, atNs])).values()].map((notes) => {
     const [{ node, atNs }] = notes;
@@ -131,7 +131,7 @@ function pointsOf({ story }: Scene): readonly Point[] {
 
 interface Taken {
   readonly texts: Occupied;
-  /** Arrows by id, and which of them are worse to lie over. */
+  /** The area of each arrow, by id. Covering a `thick` arrow costs more. */
   readonly lines: Occupied;
   readonly thick: ReadonlySet<string>;
 }

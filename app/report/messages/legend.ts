@@ -3,7 +3,7 @@ import { html, Markup } from '../html/escape.js';
 const box = (kind: string): string =>
   `<g class="operation ${kind}"><rect x="2" y="2" width="30" height="14"/><path d="M2 2h30v14h-30z"/></g>`;
 
-/** What each sign means, and a sample of it in a box of 34 by 18 pixels. */
+/** The meaning of each symbol, with a sample in a box of 34 by 18 pixels. */
 const SAMPLES = {
   'the operation at fault': box('at-fault culprit'),
   'another operation of the finding': box('at-fault'),
@@ -28,7 +28,7 @@ const SAMPLES = {
   'folded time': '<path class="break" d="M2 9l6 -5l6 5l6 -5l6 5l6 -5"/>',
 };
 
-/** What the signs of a diagram mean. */
+/** The legend of the diagram. */
 export function legend(): Markup {
   const item = ([meaning, sample]: [string, string]): Markup => html`<li>
     <svg class="fl-messages" width="34" height="18" viewBox="0 0 34 18" aria-hidden="true">${new Markup(sample)}</svg>

@@ -1,16 +1,16 @@
 import type { TracedState } from '../../../src/history/trace.js';
 import type { Window } from './window.js';
 
-/** A stretch in which neither the process nor the role of a node changes, nanoseconds. */
+/** An interval in which a node's process state and role stay the same. */
 export interface Life {
   readonly node: string;
   readonly fromNs: number;
   readonly toNs: number;
   /** `running`, `paused`, `stopped`. */
   readonly process: string;
-  /** In the system's words; empty: not told. */
+  /** The system's own name for the role. Empty if it reported none. */
   readonly role: string;
-  /** What became different at `fromNs`, in words; empty: nothing, it was so when the window begins. */
+  /** Describes the change at `fromNs`. Empty for the state at the start of the window. */
   readonly news: string;
   /** Whether that change concerns the process or the leadership. */
   readonly major: boolean;
@@ -42,7 +42,7 @@ export function markOldLeaders(states: readonly TracedState[]): readonly TracedS
   });
 }
 
-/** The states of a node in a window, in order and without gaps. `states`: those of the run in order of time. */
+/** The states of a node within a window, in order and without gaps. `states` covers the whole run, in time order. */
 export function livesOf(states: readonly TracedState[], node: string, { fromNs, toNs }: Window): readonly Life[] {
   const past: Life[] = [];
   let now: Life = { node, fromNs, toNs, process: 'running', role: '', news: '', major: false };

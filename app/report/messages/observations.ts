@@ -11,7 +11,7 @@ import type { Story } from './story.js';
 
 /** A fact in the trace. It is a lead, not a proven cause. */
 export interface Observation {
-  /** One sentence without a full stop. */
+  /** One sentence without a period. */
   readonly text: string;
   /** What it suggests checking in the system. */
   readonly advice?: string;
@@ -20,7 +20,7 @@ export interface Observation {
 const MAX_OBSERVATIONS = 8;
 const list = (words: readonly string[]): string => new Intl.ListFormat('en-GB').format(words);
 
-/** What the trace shows about a finding, the most telling first. */
+/** Facts from the trace about a finding, the most informative first. */
 export function observations(story: Story): readonly Observation[] {
   const main = story.routes.find(({ operation }) => operation === story.culprit);
   if (main === undefined) return [...twoLeaders(story), ...losses(story)];

@@ -1,4 +1,4 @@
-/** An upright rectangle, pixels. */
+/** An axis-aligned rectangle, in pixels. */
 export interface Box {
   readonly x: number;
   readonly y: number;
@@ -8,11 +8,10 @@ export interface Box {
 
 const CELL = 32;
 
-/** What is taken of a plane: answers quickly what a rectangle would lie over. */
+/** A spatial index for fast overlap queries. */
 export class Occupied {
   readonly #cells = new Map<string, { readonly box: Box; readonly owner: string }[]>();
 
-  /** Takes a rectangle for an owner. */
   add(box: Box, owner: string): void {
     for (const cell of cellsOf(box)) {
       const list = this.#cells.get(cell);
@@ -21,7 +20,7 @@ export class Occupied {
     }
   }
 
-  /** The owners of what overlaps any of some rectangles. */
+  /** Returns the owners of all rectangles that overlap any of `boxes`. */
   owners(boxes: readonly Box[]): ReadonlySet<string> {
     const found = new Set<string>();
     for (const box of boxes) {
@@ -33,7 +32,7 @@ export class Occupied {
   }
 }
 
-/** Small rectangles that cover a line of a thickness from one point to another. */
+/** Approximates a thick line with small rectangles. */
 export function alongLine(
   [x1, y1]: readonly [number, number],
   [x2, y2]: readonly [number, number],

@@ -16,13 +16,13 @@ export interface BoxText {
   readonly height: number;
 }
 
-/** What was asked: `write x 7`. */
+/** The request, such as `write x 7`. */
 export function callText({ invoke: { f, key, value } }: Operation): string {
   const argument = value === null || value === undefined ? '' : ` ${showValue(value, 400)}`;
   return printable(`${f}${key === undefined ? '' : ` ${key}`}${argument}`);
 }
 
-/** How it ended: `ok → 7`, `unknown: timeout`. */
+/** The outcome, such as `ok → 7` or `unknown: timeout`. */
 export function endText(operation: Operation): string {
   const outcome = OUTCOME_WORDS[outcomeOf(operation)];
   const result = resultOf(operation, 400);

@@ -6,7 +6,7 @@ import { messagesBetween } from './causal.js';
 import { arrived } from './input.js';
 import { callText } from './operation-text.js';
 
-/** How an operation of the finding travelled through the cluster. */
+/** The path of one of the finding's operations through the cluster. */
 export interface Route {
   readonly operation: Operation;
   /** What the nodes sent to each other while it was in progress. */

@@ -10,7 +10,7 @@ import { arrived } from './input.js';
 import type { ShownMessage, Story } from './story.js';
 import { layOutTime, type Moment, type TimeLayout } from './time-layout.js';
 
-/** So far before and after the shown time stand the ends of what goes on there. */
+/** How far an item sticks out if it continues beyond the window, in pixels. */
 const OUTSIDE = 14;
 /** A gap between the finding's operations is marked as a fold if it hides at least this many messages. */
 const FOLD_FROM = 6;
@@ -28,7 +28,7 @@ export interface Arrow extends ShownMessage {
   readonly x2: number;
   readonly y2: number;
   readonly fate: 'arrived' | 'lost';
-  /** Sent before the window begins; arrived after it ends. */
+  /** Whether it was sent before the window, and whether it arrived after it. */
   readonly early: boolean;
   readonly late: boolean;
 }
@@ -44,7 +44,7 @@ export interface OperationBox extends ShownOperation {
   readonly ends: boolean;
 }
 
-/** A fault in force, with the heights of its beginning and end, cut to the window. */
+/** The vertical extent of a fault, clipped to the window. */
 export interface FaultBand {
   readonly fault: FaultSpan;
   /** Simultaneous faults are side by side. */
@@ -62,7 +62,7 @@ export interface Segment {
   readonly y2: number;
 }
 
-/** A story with a place for everything but its texts. */
+/** A story with everything positioned except its labels. */
 export interface Scene extends Columns {
   readonly story: Story;
   readonly segments: readonly Segment[];
@@ -71,7 +71,7 @@ export interface Scene extends Columns {
   readonly arrows: readonly Arrow[];
   readonly boxes: readonly OperationBox[];
   readonly bands: readonly FaultBand[];
-  /** Where lanes begin and end, pixels: somewhat before the first and after the last event. */
+  /** The ends of the lanes in pixels, slightly beyond the first and last events. */
   readonly top: number;
   readonly bottom: number;
   readonly height: number;
@@ -117,7 +117,7 @@ export function sceneOf(story: Story, width: number): Scene {
   };
 }
 
-/** A time of the run in milliseconds, as precise as the window is short. */
+/** Formats a time in milliseconds. Shorter windows get more decimals. */
 export function msText(timeNs: number, { fromNs, toNs }: Story['window']): string {
   return (timeNs / NS_PER_MS).toFixed(toNs - fromNs < 20 * NS_PER_MS ? 3 : toNs - fromNs < 1000 * NS_PER_MS ? 2 : 1);
 }
@@ -174,7 +174,7 @@ function stretchOf({ messages, folded }: Story): number {
   return messages.length <= 40 ? 1.7 : messages.length <= 100 ? 1.35 : 1.1;
 }
 
-/** Everything that is drawn at a moment of its own, with the room that its texts want. */
+/** All points in time that are drawn, with the space that their labels need. */
 function momentsOf({ window, messages, notes, changes, operations }: Story, boxWidth: number): readonly Moment[] {
   const moments: Moment[] = [
     ...messages.flatMap(({ message }) => [

@@ -19,7 +19,7 @@ describe('storyOf', () => {
     expect(window.since).toContain('partition');
   });
 
-  it('begins with the change of leader if no fault is in force, from the candidacy on', () => {
+  it("begins at the new leader's candidacy if no fault is active", () => {
     const input = staleRead({ seed: 1 });
     const { window } = storyOf(
       { ...input, ops: input.ops.filter(({ process }) => typeof process === 'number') },
@@ -35,7 +35,7 @@ describe('storyOf', () => {
     expect(lanes.map(({ label }) => label)).toEqual(['client 2', 'client 1', 'n1', 'n2', 'n3', 'n4', 'n5']);
   });
 
-  it('leaves out routine first, then what is far in time, never what carried the operations, and says so', () => {
+  it("omits routine messages, then distant ones, but never carriers, and says so", () => {
     const input = staleRead({ seed: 2, busy: 80 });
     const { messages, leftOut, routes } = storyOf(input, input.anomalies[0]);
     expect(messages.length).toBe(250);
@@ -97,7 +97,7 @@ describe('messagesBetween', () => {
 });
 
 describe('livesOf', () => {
-  it('gives what was so at the beginning, and then every change without gaps', () => {
+  it("returns the initial state and every change, without gaps", () => {
     const lives = livesOf(
       [
         { kind: 'state', node: 'a', atNs: 1, aspect: 'role', value: 'follower' },
@@ -116,7 +116,7 @@ describe('livesOf', () => {
 });
 
 describe('linksText', () => {
-  it('names the groups of a partition, and else who does not hear whom', () => {
+  it("names the groups of a partition, or else the one-way cuts", () => {
     expect(linksText({ a: ['b', 'c'], b: ['a'], c: ['a'] }, ['a', 'b', 'c'])).toBe('a | b c');
     expect(linksText({ a: ['b'] }, ['a', 'b', 'c'])).toBe('a does not hear b');
     expect(linksText({}, ['a', 'b'])).toBe('');

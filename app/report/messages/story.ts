@@ -15,11 +15,11 @@ export interface ShownMessage {
   /** The same in every view of a finding: `m12`. */
   readonly id: string;
   readonly message: TracedMessage;
-  /** It can have carried an operation that the anomaly names. */
+  /** Whether it may have carried an operation of the finding. */
   readonly carries: boolean;
 }
 
-/** All that one diagram tells. */
+/** The content of one diagram. */
 export interface Story {
   readonly anomaly: StoredAnomaly | undefined;
   readonly window: Window;
@@ -37,21 +37,21 @@ export interface Story {
   readonly notes: readonly TracedNote[];
   readonly lives: readonly Life[];
   readonly faults: readonly FaultSpan[];
-  /** Those of `lives` whose beginning gets a label. */
+  /** The elements of `lives` whose start gets a label. */
   readonly changes: readonly Life[];
   readonly routes: readonly Route[];
-  /** What was left out, in words. */
+  /** Descriptions of the omitted items. */
   readonly leftOut: readonly string[];
 }
 
-/** So many arrows and notes at most; with more than so many arrows, what is routine is left out. */
+/** Limits on arrows and notes. Routine messages are omitted if there are more than COMFORTABLE arrows. */
 const MOST_MESSAGES = 250;
 const MOST_NOTES = 120;
 const COMFORTABLE = 60;
 
 /**
- * Chooses what explains an anomaly; without one, all of the run as far as there is room. Throws FaultlineError
- * `history-pairing` for a history that is none.
+ * Selects the events that explain a finding. Without a finding, selects as much of the run as fits. Throws
+ * FaultlineError `history-pairing` for a malformed history.
  */
 export function storyOf(
   { trace, ops, nodes, nemesisTraits }: MessagesInput,
@@ -98,7 +98,7 @@ export function storyOf(
 
 interface Choice {
   readonly lanes: readonly Lane[];
-  /** Nanoseconds: what is near to one of these matters more. */
+  /** Times in nanoseconds. Messages close to one of them take priority. */
   readonly moments: readonly number[];
   readonly routes: readonly Route[];
 }
@@ -142,7 +142,7 @@ function chooseNotes(
   return { shown, leftOut: shown.length === inWindow.length ? [] : [plural(inWindow.length - shown.length, 'note')] };
 }
 
-/** The `most` that cost least, in their order. */
+/** Returns the `most` cheapest items, in their original order. */
 export function nearest<T>(items: readonly T[], most: number, cost: (item: T) => number): readonly T[] {
   if (items.length <= most) return items;
   const kept = new Set(

@@ -9,7 +9,7 @@ const WIDTHS = [
 /** How much wider bold letters are. */
 export const BOLD = 1.14;
 
-/** About how many pixels a text takes in the system's sans-serif face; somewhat too many rather than too few. */
+/** Estimates the width of a text in the system's sans-serif font, in pixels, erring on the wide side. */
 export function widthOf(text: string, fontSize: number): number {
   let ems = 0;
   for (const char of text) ems += WIDTHS.find(([chars]) => chars.test(char))?.[1] ?? 0.635;
@@ -17,22 +17,19 @@ export function widthOf(text: string, fontSize: number): number {
 }
 
 /**
- * Breaks a text into two lines of a width in pixels, the second cut if need be; the second is empty if one is enough.
+ * Wraps a text into two lines of `width` pixels. The second is truncated if necessary, and empty if one line is enough.
  */
 export function twoLines(text: string, width: number, fontSize: number): readonly [string, string] {
   const first = fit(text, width, fontSize);
   if (first === text) return [text, ''];
-  // Breaking a word or a number would show something else.
+  // Breaking inside a word or number would change its meaning.
   const line = /^.+(?:[ ,]|(?<=\w)-)/.exec(text.slice(0, first.length))?.[0];
   return line === undefined
     ? [first, '']
     : [line.trimEnd(), fit(text.slice(line.length).trimStart(), width, fontSize) || '…'];
 }
 
-/**
- * Cuts a text to a width in pixels, with an ellipsis if something is cut; empty where not even two characters have
- * room.
- */
+/** Truncates a text to `width` pixels with an ellipsis. Returns an empty string if fewer than two characters fit. */
 export function fit(text: string, width: number, fontSize: number): string {
   if (widthOf(text, fontSize) <= width) return text;
   let room = width - widthOf('…', fontSize);

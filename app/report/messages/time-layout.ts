@@ -1,15 +1,15 @@
-/** Something that happens on a lane, and the room it wants there. */
+/** An event on a lane, and the space that it needs. */
 export interface Moment {
   readonly lane: string;
   readonly atNs: number;
-  /** Pixels that are to be free of other moments of the lane above and below it; 0 if left out. */
+  /** Pixels to keep free above and below it on its lane. Both default to 0. */
   readonly above?: number;
   readonly below?: number;
 }
 
 /** A stretch without events that is drawn shorter than it was. */
 export interface Break {
-  /** The middle of its mark, pixels. */
+  /** The center of its mark, in pixels. */
   readonly y: number;
   readonly lengthNs: number;
   readonly untilNs: number;
@@ -23,30 +23,33 @@ export interface Gap {
   readonly folded: boolean;
 }
 
-/** Where moments stand. */
+/** The vertical positions of the moments. */
 export interface TimeLayout {
-  /** Pixels from the top; before the first and after the last moment: where these stand. */
+  /** Pixels from the top, clamped to the first and last moments. */
   readonly y: (timeNs: number) => number;
   readonly breaks: readonly Break[];
-  /** The different times, in order. */
+  /** The distinct times, in order. */
   readonly timesNs: readonly number[];
   readonly top: number;
   readonly bottom: number;
 }
 
-/** Pixels: between two moments of one lane, between any two; the most that a gap takes, and what a break takes. */
+/**
+ * In pixels: the minimum distance between moments on one lane and on any lanes, the maximum height of a gap, and the
+ * height of a break.
+ */
 const LANE_STEP = 14;
 const STEP = 4;
 const GAP = 46;
 const BREAK = 34;
-/** The gap that four of five do not exceed is so high; what exceeds it so many times is broken. */
+/** The 80th-percentile gap is USUAL pixels high. A gap more than UNUSUAL times as long becomes a break. */
 const USUAL = 24;
 const UNUSUAL = 5;
 
 /**
- * Places moments in time downwards from `top`. Order is kept over all lanes: a later moment stands lower, and moments
- * of one time at one height. Lengths follow the clock only between near moments: gaps are cut short, and where a lane
- * is crowded it is stretched. `stretch` multiplies all but the breaks.
+ * Places moments downward from `top`. Across all lanes, later moments are lower and simultaneous ones are level.
+ * Distance is proportional to time only between nearby moments: long gaps shrink, and crowded lanes stretch. `stretch`
+ * scales everything except the breaks.
  */
 export function layOutTime(
   moments: readonly Moment[],
@@ -90,7 +93,7 @@ function byTime(moments: readonly Moment[]): ReadonlyMap<number, readonly Moment
   return groups;
 }
 
-/** Linear between the two nearest times. */
+/** Interpolates linearly between the two nearest times. */
 function between(times: readonly number[], ys: readonly number[], time: number): number | undefined {
   let [low, high] = [0, times.length - 1];
   while (high - low > 1) {

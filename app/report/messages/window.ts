@@ -2,26 +2,23 @@ import type { Operation } from '../../../src/history/op.js';
 import type { FaultSpan } from '../spans.js';
 import type { SortedTrace } from './input.js';
 
-/** What part of a run is shown, nanoseconds, and why it begins there. */
+/** The time range that a diagram shows, and why it begins there. */
 export interface Window {
   readonly fromNs: number;
   readonly toNs: number;
-  /** In words: `n3 becomes leader`. */
+  /** For example, `n3 becomes leader`. */
   readonly since: string;
 }
 
-/**
- * Something after which the system is another: a leader comes or goes, a node stops or runs again, a fault begins or
- * ends.
- */
+/** A significant change: a node gains or loses leadership, stops or resumes, or a fault begins or ends. */
 export interface Change {
   readonly atNs: number;
   readonly words: string;
-  /** From when it was under way: a leader's candidacy. */
+  /** When the change started. For a new leader, this is the start of its candidacy. */
   readonly sinceNs: number;
 }
 
-/** So many messages at most, routine apart, are shown more for the sake of a fault that began long before. */
+/** The window extends back to the start of a fault only if that adds at most this many non-routine messages. */
 const FOR_A_FAULT = 60;
 
 /** The changes of a run, in order of time. */
@@ -55,8 +52,9 @@ export function changesOf({ states }: SortedTrace, faults: readonly FaultSpan[])
 }
 
 /**
- * The part of a run that explains some operations: from the last change before the first of them, and the beginning of
- * the faults then in force unless that is too much, up to the last completion. Without operations: all of it.
+ * Returns the time range that explains some operations, from the last change before the first of them to the last
+ * completion. It extends back to the start of the faults active then, unless that adds too many messages. Without
+ * operations, it covers the whole run.
  */
 export function windowOf(trace: SortedTrace, faults: readonly FaultSpan[], operations: readonly Operation[]): Window {
   if (operations.length === 0) return { ...extentOf(trace), since: 'the run begins' };
@@ -77,9 +75,7 @@ export function windowOf(trace: SortedTrace, faults: readonly FaultSpan[], opera
   return more.length > FOR_A_FAULT ? back : { ...back, fromNs: cause.from, since: `a fault begins: ${cause.label}` };
 }
 
-/**
- * An unknown outcome is often known to be unknown long after all that matters: it counts only where nothing else does.
- */
+/** An unknown outcome is often recorded long after the relevant events, so it counts only if no outcome is known. */
 function lastOf(operations: readonly Operation[]): number {
   const known = operations.flatMap(({ completion }) =>
     completion?.type === 'ok' || completion?.type === 'fail' ? [completion.time] : [],

@@ -3,15 +3,15 @@ import { Random } from '../../../src/random/random.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
 import { NS_PER_MS, NS_PER_S } from '../../../src/time/clock.js';
 
-/** What a synthetic run is to be like. */
+/** The options of a synthetic run. */
 export interface SyntheticRun {
   readonly seed: number;
   /** Number of client operations. */
   readonly operations: number;
   readonly verdict?: StoredResults['verdict'];
-  /** Puts this text wherever text from outside can stand. */
+  /** Inserted into every untrusted string. */
   readonly hostile?: string;
-  /** The clocks of the nodes are moved, and watched. */
+  /** Adds clock faults and clock readings. */
   readonly clocks?: boolean;
 }
 
@@ -28,10 +28,7 @@ const CLIENTS = 10;
 const SECONDS = 30;
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-/**
- * A run of a register service that looks like a real one, from a seed: for tests of what is drawn and told, not of
- * verdicts.
- */
+/** Generates a realistic-looking register run from a seed. Use it to test rendering, not verdicts. */
 export function syntheticRun(options: SyntheticRun): StoredParts {
   const random = Random.fromSeed(options.seed);
   const events = [
@@ -151,7 +148,7 @@ function notes(): readonly Unplaced[] {
   ];
 }
 
-/** Two faults: n1 and n2 set wrong, and n3 drifting; n4 gives no answer for a while. */
+/** One fault skews n1 and n2, and another makes n3 drift. n4 does not answer for a while. */
 function clocks({ hostile }: SyntheticRun): readonly Unplaced[] {
   const fault = (f: string, type: Op['type'], at: number, value: unknown): Unplaced => ({
     process: 'nemesis/clock',

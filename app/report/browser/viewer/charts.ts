@@ -33,7 +33,7 @@ export class Charts {
     );
   }
 
-  /** Colors as the page has them now: after a change to dark or light, and for paper. */
+  /** Redraws with the page's current colors, after a switch between light and dark or for printing. */
   recolor(): void {
     this.#colors = readColors();
     this.draw();
@@ -59,7 +59,7 @@ export class Charts {
     if (whole !== undefined) drawOverview(whole, { from, to });
   }
 
-  /** What lies at a point of a chart, in its pixels. */
+  /** Hit-tests a point of a chart, given in the chart's pixels. */
   at({ canvas, panel }: Chart, x: number, y: number): Hit | undefined {
     const plot = this.#plot(canvas, panel.height(this.#view), this.#view);
     return plot === undefined ? undefined : panel.at(x, y, plot);
@@ -79,7 +79,7 @@ export class Charts {
         };
   }
 
-  /** Gives the canvas its size, in the screen's own pixels, and a clean ground. */
+  /** Sizes the canvas in device pixels and clears it. */
   #prepared(canvas: HTMLCanvasElement, height: number, seen: Plot['view']): Plot | undefined {
     canvas.style.height = `${height}px`;
     const plot = this.#plot(canvas, height, seen);

@@ -4,13 +4,13 @@ import type { View } from './view.js';
 
 const HEIGHT = 130;
 const MARGIN = 12;
-/** Milliseconds: up to here the scale is linear, beyond it logarithmic. */
+/** The scale is linear up to this many milliseconds, and logarithmic beyond. */
 const LINEAR = 10;
 const DASHES = [[], [7, 3], [2, 2]];
 
 /**
- * How far each node's wall clock was ahead of the controller's: milliseconds and hours on one scale. Undefined if
- * nobody watched the clocks.
+ * Charts how far each node's wall clock was ahead of the controller's, on a scale that spans milliseconds to hours.
+ * Returns undefined if the clocks were not monitored.
  */
 export function clocksPanel({ run: { clocks } }: View): Panel | undefined {
   if (clocks.length === 0) return undefined;

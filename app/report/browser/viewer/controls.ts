@@ -5,7 +5,7 @@ import { describe, textOf, type Finding } from './load.js';
 import { GROUPINGS } from './rows.js';
 import type { View } from './view.js';
 
-/** The fields of the filter by the id of their element. */
+/** The element id of each filter field. */
 const FIELDS: Readonly<Record<keyof Filter, string>> = {
   f: 'filter-f',
   outcome: 'filter-outcome',
@@ -14,7 +14,7 @@ const FIELDS: Readonly<Record<keyof Filter, string>> = {
   words: 'filter-words',
 };
 
-/** Fields, buttons, keys and the jumps from findings. */
+/** Connects the filter fields, the buttons, the keyboard shortcuts and the links from findings. */
 export function connectControls(view: View): void {
   for (const id of Object.values(FIELDS)) byId(id).addEventListener('input', () => view.setFilter(readFilter()));
   byId('group-by').addEventListener('input', () =>
@@ -88,7 +88,7 @@ function jumpTo(view: View, finding: Finding | undefined): void {
   byId('timeline-canvas').focus({ preventScroll: true });
 }
 
-/** Tells what is chosen and how much matches. */
+/** Describes the selection and shows how many operations match the filter. */
 export function tellState(view: View): void {
   const { run, selected, finding, matched, arrangement, note } = view;
   const heading = finding === undefined ? '' : `Finding ${finding.number} of ${run.findings.length}: ${finding.brief}`;
@@ -98,7 +98,7 @@ export function tellState(view: View): void {
   setText('matched', count + (arrangement.more === 0 ? '' : `; filter to see ${plural(arrangement.more, 'more row')}`));
 }
 
-/** The filter as it stands in its fields. */
+/** Reads the filter from its fields. */
 export function readFilter(): Filter {
   return {
     f: valueOf(FIELDS.f),
@@ -119,13 +119,13 @@ function valueOf(id: string): string {
   return field instanceof HTMLInputElement || field instanceof HTMLSelectElement ? field.value : '';
 }
 
-/** Sets the value of a field; its listeners are not told. */
+/** Sets the value of a field without notifying its listeners. */
 export function setValue(id: string, value: string): void {
   const field = byId(id);
   if (field instanceof HTMLInputElement || field instanceof HTMLSelectElement) field.value = value;
 }
 
-/** Only if it changes: readers of the screen are told of every change. */
+/** Skips unchanged text, because screen readers announce every write. */
 function setText(id: string, text: string): void {
   const element = byId(id);
   if (element.textContent !== text) element.textContent = text;

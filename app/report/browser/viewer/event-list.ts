@@ -3,12 +3,13 @@ import { firstFrom } from './load.js';
 import type { View } from './view.js';
 import { byId, classes, element } from '../dom.js';
 
-/** Pixels of a line, and the tallest element that every browser can scroll. */
+/** The height of a line, and of the tallest element that every browser can scroll, in pixels. */
 const LINE = 21;
 const TALLEST = 8_000_000;
 
 /**
- * The events of what is seen as a list that makes only the lines that can be seen; it scrolls through half a million.
+ * Lists the events in the visible time range. It renders only the lines on screen, so it can scroll through half a
+ * million events.
  */
 export class EventList {
   readonly #view: View;
@@ -16,9 +17,9 @@ export class EventList {
   readonly #space = byId('events-space');
   #events: Events | undefined;
   #visible: Int32Array = new Int32Array();
-  /** The lines that are in the page, by what they show and where. */
+  /** The rendered lines, keyed by content and position. */
   #lines: ReadonlyMap<string, HTMLElement> = new Map();
-  /** What `#visible` was made for. */
+  /** The query that produced `#visible`. */
   #made = '';
   /** The operation that was last scrolled to. */
   #followed = -1;
@@ -32,7 +33,7 @@ export class EventList {
     new ResizeObserver(() => this.#drawLines()).observe(this.#box);
   }
 
-  /** Brings the list in line with what is seen. */
+  /** Updates the list to match the view. */
   update(): void {
     const view = this.#view;
     this.#events ??= eventsOf(view.run);
@@ -53,7 +54,7 @@ export class EventList {
     this.#drawLines();
   }
 
-  /** Scrolls to the invocation of the chosen operation, unless it can be seen. */
+  /** Scrolls to the invocation of the selected operation, unless it is already visible. */
   #follow(events: Events): void {
     const { run, selected } = this.#view;
     this.#followed = selected;
@@ -74,7 +75,7 @@ export class EventList {
     return first;
   }
 
-  /** Where a line begins; if there are more than fit, they are spread over the tallest element there can be. */
+  /** The top of a line. If the list would be taller than browsers allow, positions are scaled down. */
   #topOf(line: number): number {
     const all = this.#visible.length * LINE;
     return all <= TALLEST ? line * LINE : (line / this.#visible.length) * TALLEST;
@@ -101,8 +102,8 @@ export class EventList {
   }
 
   /**
-   * Puts the lines into the page. One that is there already stays in its place: a click on a line that is taken out
-   * while the button is down would be lost.
+   * Inserts the lines into the page. Existing lines stay in place, because a click is lost if its target is removed
+   * while the button is down.
    */
   #place(): void {
     const lines = new Set<Node>(this.#lines.values());

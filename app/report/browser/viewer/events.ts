@@ -3,17 +3,17 @@ import { OUTCOME_LABELS, OUTCOMES } from './format.js';
 import { callText, firstFrom, milliseconds, requestText, textOf, type Run } from './load.js';
 import type { View } from './view.js';
 
-/** What an entry of the list tells of. */
+/** The kinds of list entry. */
 const KINDS = { invoke: 0, completion: 1, log: 2, begins: 3, ends: 4 } as const;
 
 /**
- * Everything that happened, in order of time: invocations and completions, what was logged, and the beginnings and ends
- * of faults, leaders and phases.
+ * All events in time order: invocations, completions, log lines, and the starts and ends of faults, leaderships and
+ * phases.
  */
 export interface Events {
   readonly time: Float64Array;
   readonly kind: Uint8Array;
-  /** An operation, a line of the log, or a number into `spans`. */
+  /** The index of an operation, a log line or an element of `spans`, depending on the kind. */
   readonly of: Int32Array;
   readonly spans: readonly { readonly label: string; readonly group: string; readonly words: string }[];
 }
@@ -23,12 +23,12 @@ export interface Entry {
   readonly time: number;
   readonly source: string;
   readonly words: string;
-  /** Its look: an outcome, `fault`, `leader`, `phase` or `log`. */
+  /** The CSS class: an outcome, `fault`, `leader`, `phase` or `log`. */
   readonly look: string;
   readonly operation?: number;
 }
 
-/** Gathers what happened. Operations' events are put in the order of the history, which is that of time. */
+/** Collects the events of a run. Invocations and completions keep their history order, which is also time order. */
 export function eventsOf(run: Run): Events {
   const spans: { readonly label: string; readonly group: string; readonly words: string }[] = [];
   const others: { readonly time: number; readonly kind: number; readonly of: number }[] = [];
@@ -85,7 +85,7 @@ function lastCompletion(run: Run): number {
   return run.completion.reduce((most, index) => Math.max(most, index), 0);
 }
 
-/** What the list is to show besides operations. */
+/** The kinds of event that the list includes. */
 export interface Shown {
   readonly operations: boolean;
   readonly faults: boolean;
@@ -93,8 +93,8 @@ export interface Shown {
 }
 
 /**
- * Numbers of the events within what is seen that the filter lets through. A filter for operations leaves everything
- * else in; words that are searched for have to be in a line of the log too.
+ * Returns the indices of the events in the visible range that match the filter. Search words apply to all events; the
+ * other filter fields apply only to operations.
  */
 export function visibleEvents(events: Events, { run, matches, filter, from, to }: View, shown: Shown): Int32Array {
   const found = new Int32Array(events.time.length);
@@ -119,7 +119,7 @@ export function visibleEvents(events: Events, { run, matches, filter, from, to }
   return found.slice(0, count);
 }
 
-/** An event in words. */
+/** Formats an event for display. */
 export function entryOf(run: Run, events: Events, n: number): Entry {
   const time = events.time[n] ?? 0;
   const of = events.of[n] ?? 0;

@@ -1,26 +1,26 @@
 import { OUTCOMES } from './format.js';
 import { textOf, type Run } from './load.js';
 
-/** What of a run is looked at; an empty text: everything. */
+/** Selects operations. An empty field matches everything. */
 export interface Filter {
   readonly f: string;
   readonly outcome: string;
   readonly key: string;
   readonly process: string;
-  /** Anywhere in an operation's words, its values and errors included; upper and lower case alike. */
+  /** Matched anywhere in an operation's text, including its values and errors, ignoring case. */
   readonly words: string;
 }
 
 export const NO_FILTER: Filter = { f: '', outcome: '', key: '', process: '', words: '' };
 
-/** Whether a filter leaves everything in. */
+/** Whether a filter matches everything. */
 export function isEmpty(filter: Filter): boolean {
   return Object.values(filter).every((text) => text === '');
 }
 
 /**
- * For each operation 1 if the filter lets it through. Texts are compared once each, not once an operation: a run has
- * far fewer of them.
+ * Returns 1 for each operation that matches the filter. Each distinct string is compared only once, because a run has
+ * far fewer strings than operations.
  */
 export function matchesOf(run: Run, filter: Filter): Uint8Array {
   const matches = new Uint8Array(run.total).fill(1);
@@ -44,7 +44,7 @@ export function matchesOf(run: Run, filter: Filter): Uint8Array {
   return matches;
 }
 
-/** Whether an operation's words have all of those that were typed, each anywhere; `#123` is the number of an event. */
+/** Returns a test for whether an operation contains all the typed words. `#123` matches an event index. */
 function wordsOf(run: Run, typed: string): (i: number) => boolean {
   const words = typed
     .toLowerCase()

@@ -1,25 +1,25 @@
 /**
- * What a report carries for its viewer: written by the renderer, read in the browser. Operations stand in order of
- * invocation, by column. Times in microseconds of the run. A text is a number into `strings`; -1: none. Columns that
- * grow are stored as differences, which compress well.
+ * The data that the renderer embeds in a report for the browser. Operations are stored by column, in order of
+ * invocation. Times are microseconds since the run began. Strings are indices into `strings`, or -1 for none.
+ * Increasing columns are delta-encoded, which compresses well.
  */
 export interface RunData {
   readonly end: number;
   readonly strings: readonly string[];
   readonly nodes: readonly string[];
-  /** Index of the invocation in the history: difference to the one before. */
+  /** The history index of the invocation, delta-encoded. */
   readonly invoke: readonly number[];
-  /** Events from the invocation to the completion; 0: there is none. */
+  /** The number of events from the invocation to the completion, or 0 if there is no completion. */
   readonly span: readonly number[];
-  /** When it was invoked: difference to the one before. */
+  /** The invocation time, delta-encoded. */
   readonly start: readonly number[];
-  /** How long it took; of one that never completed: up to the end of the run. */
+  /** The duration. An operation that never completed lasts until the end of the run. */
   readonly took: readonly number[];
-  /** Row among the clients: processes that follow each other share one. */
+  /** The timeline row. Processes that do not overlap in time can share a row. */
   readonly client: readonly number[];
   readonly process: readonly number[];
   readonly f: readonly number[];
-  /** Place in OUTCOMES. */
+  /** An index into OUTCOMES. */
   readonly outcome: readonly number[];
   readonly key: readonly number[];
   readonly node: readonly number[];
@@ -31,11 +31,11 @@ export interface RunData {
   /** The findings that name operations, the simplest first. */
   readonly findings: readonly FindingData[];
   /**
-   * By node: how far its wall clock was ahead of the controller's, milliseconds; null: it gave no answer. Empty if
-   * nobody watched.
+   * How far each node's wall clock was ahead of the controller's, in milliseconds, or null where the node did not
+   * answer. Empty if the clocks were not monitored.
    */
   readonly clocks: readonly ClockLine[];
-  /** What nodes and the runner logged, in order of time. */
+  /** The log lines of the nodes and the runner, in time order. */
   readonly log: LogColumns;
 }
 
@@ -47,13 +47,13 @@ export interface FindingData {
   readonly culprit: number;
 }
 
-/** How an operation ended; `open`: it never did. */
+/** The outcomes of an operation. `open` means that it never completed. */
 export const OUTCOMES = ['ok', 'fail', 'unknown', 'open'] as const;
 
-/** The outcomes as people read them, in the same order. */
+/** Display names for OUTCOMES, in the same order. */
 export const OUTCOME_LABELS = ['ok', 'failed', 'unknown', 'never completed'] as const;
 
-/** States that follow each other. `kind` chooses the look. */
+/** A timeline row of consecutive states. `kind` selects the style. */
 export interface Track {
   readonly label: string;
   readonly group: 'phase' | 'leader' | 'fault' | 'node';
@@ -66,9 +66,9 @@ export interface ClockLine {
 }
 
 export interface LogColumns {
-  /** Differences to the line before. */
+  /** Delta-encoded. */
   readonly time: readonly number[];
-  /** Who logged it: a number into `strings`. */
+  /** The name of the log, as an index into `strings`. */
   readonly source: readonly number[];
   readonly text: readonly string[];
   /** Lines that were left out to keep the page small, by source. */

@@ -6,7 +6,7 @@ export interface Drag {
   /** The CSS cursor that announces it. */
   readonly cursor: string;
   move(x: number, event: PointerEvent): void;
-  /** Not `completed`: it was cancelled, or the pointer came back to where it started. */
+  /** `completed` is false if the drag was canceled or the pointer returned to its starting point. */
   end(completed: boolean): void;
 }
 

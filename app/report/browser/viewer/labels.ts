@@ -21,7 +21,7 @@ export function shortened({ pen }: Plot, text: string, room: number): string {
   return short;
 }
 
-/** Writes on a patch of paper, so that nothing shows through the text. */
+/** Writes text on a patch of background color, so that nothing shows through. */
 export function writeOnPaper({ pen, colors }: Plot, text: string, x: number, y: number, color: string): void {
   if (text === '') return;
   pen.fillStyle = colors.paper;

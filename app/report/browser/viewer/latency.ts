@@ -5,26 +5,26 @@ import type { View } from './view.js';
 const HEIGHT = 170;
 const TOP = 8;
 const BOTTOM = 10;
-/** Side of a cell in pixels: what falls into one is drawn once, darker the more there are. */
+/** The side of a cell, in pixels. Points in the same cell are drawn once, darker the more there are. */
 const CELL = 3;
-/** Quantiles are taken over so many pixels, if at least so many operations are there. */
+/** The width of a quantile window in pixels, and the minimum number of operations in it. */
 const WINDOW = 14;
 const ENOUGH = 10;
-/** Steps of the quantiles' histograms from the bottom to the top of the scale: half a pixel each. */
+/** The number of histogram buckets for quantiles. Each is half a pixel high. */
 const STEPS = 2 * (HEIGHT - TOP - BOTTOM);
-/** Microseconds. */
+/** Shorter latencies are drawn at this value, in microseconds. */
 const FLOOR = 10;
 
 /**
- * Latency of each operation that matches, on a log scale, over the time of its invocation, with the median and the 99th
- * percentile of those that succeeded. Open ones have none.
+ * Charts the latency of each matching, completed operation against its invocation time on a log scale, with the median
+ * and 99th percentile of the ok operations.
  */
 export function latencyPanel(view: View): Panel {
   const scale = scaleOf(view);
   return { height: () => HEIGHT, draw: (plot) => draw(plot, scale), at: (x, y, plot) => at(x, y, plot, scale) };
 }
 
-/** A latency in microseconds to pixels; whole decades, so that it stays the same while one moves and zooms. */
+/** Maps microseconds to pixels. The scale covers whole decades and stays fixed during panning and zooming. */
 interface Scale {
   readonly low: number;
   readonly high: number;
@@ -59,7 +59,7 @@ function draw(plot: Plot, scale: Scale): void {
   });
 }
 
-/** One pass over what is seen: fills cells by outcome, and the histograms for the quantiles. */
+/** Draws the visible operations and builds the quantile histograms in a single pass. */
 function drawPoints(plot: Plot, { y }: Scale): readonly (Uint32Array | undefined)[] {
   const { view, x } = plot;
   const { run, matches } = view;
@@ -86,7 +86,7 @@ function drawPoints(plot: Plot, { y }: Scale): readonly (Uint32Array | undefined
   return windows;
 }
 
-/** ok: a square; fail: a triangle; unknown: a diamond, as everywhere. */
+/** As in the other charts, ok is a square, failed a triangle and unknown a diamond. */
 function drawCells({ pen, colors, left }: Plot, cells: Uint16Array, across: number, outcome: number): void {
   pen.fillStyle = [colors.ok, colors.fail, colors.unknown][outcome] ?? colors.ok;
   for (let cell = 0; cell < cells.length; cell++) {
@@ -114,7 +114,7 @@ function drawQuantile(plot: Plot, windows: readonly (Uint32Array | undefined)[],
   drawLine(plot, line, plot.colors.ink, dashes, 1.6);
 }
 
-/** Steps count from the top, the slowest, down. */
+/** Buckets are numbered from the top of the chart, so the slowest comes first. */
 function quantile(window: Uint32Array, q: number): number | undefined {
   const total = window.reduce((sum, count) => sum + count, 0);
   if (total < ENOUGH) return undefined;

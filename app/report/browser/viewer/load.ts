@@ -8,7 +8,7 @@ export interface Finding extends FindingData {
   readonly operations: readonly number[];
 }
 
-/** The run in the browser: columns as typed arrays, differences summed up. */
+/** The decoded run, with its columns as typed arrays of absolute values. */
 export interface Run extends Pick<RunData, 'end' | 'strings' | 'nodes' | 'tracks' | 'anomalies' | 'clocks'> {
   readonly total: number;
   readonly findings: readonly Finding[];
@@ -25,7 +25,7 @@ export interface Run extends Pick<RunData, 'end' | 'strings' | 'nodes' | 'tracks
   readonly node: Int32Array;
   readonly argument: Int32Array;
   readonly result: Int32Array;
-  /** How long the longest took that completed. */
+  /** The longest duration of a completed operation. */
   readonly longest: number;
   /** 1 for operations that a finding names. */
   readonly atFault: Uint8Array;
@@ -46,7 +46,7 @@ export async function loadRun(packed: string): Promise<Run> {
   return runOf(JSON.parse(await new Response(inflated).text()) as RunData);
 }
 
-/** The run that data describes. */
+/** Decodes the columns. */
 export function runOf(data: RunData): Run {
   const total = data.invoke.length;
   const invoke = Int32Array.from(summed(data.invoke));
@@ -101,17 +101,17 @@ export function firstFrom(times: Float64Array, time: number): number {
   return low;
 }
 
-/** A text of the run; empty for none. */
+/** Looks up a string by its index. Returns an empty string if there is none. */
 export function textOf(run: Run, id: number | undefined): string {
   return id === undefined || id < 0 ? '' : (run.strings[id] ?? '');
 }
 
-/** What was asked: `write 3`. */
+/** The request, such as `write 3`. */
 export function requestText(run: Run, i: number): string {
   return `${textOf(run, run.f[i])} ${textOf(run, run.argument[i])}`.trimEnd();
 }
 
-/** What was asked, and what came back if that says more: `read → 3`. */
+/** The request, followed by the result if it differs from the argument: `read → 3`. */
 export function callText(run: Run, i: number): string {
   const result = run.result[i] === run.argument[i] ? '' : textOf(run, run.result[i]);
   return `${requestText(run, i)}${result === '' ? '' : ` → ${result}`}`;

@@ -3,12 +3,12 @@ import { NO_FILTER, type Filter } from './filter.js';
 import { GROUPINGS } from './rows.js';
 import type { View } from './view.js';
 
-/** Milliseconds without a change after which the address follows. */
+/** The URL is updated after the view has been unchanged for this long. */
 const QUIET_MS = 400;
 
 /**
- * What is looked at as the fragment of an address, so that a link shows the same to others: `at=1.2-3.4&key=k3`, times
- * in seconds. Empty: the whole run.
+ * Encodes the view as a URL fragment for sharing, such as `at=1.2-3.4&key=k3`. Times are in seconds. The default view
+ * has an empty fragment.
  */
 export function fragmentOf({
   from,
@@ -30,7 +30,7 @@ export function fragmentOf({
   return parts.toString();
 }
 
-/** Goes where a fragment says; what it does not name stays. Gives whether it said anything. */
+/** Restores the view from a URL fragment. Returns false, and changes nothing, if the fragment describes no view. */
 export function goTo(view: View, fragment: string): boolean {
   const parts = new URLSearchParams(fragment.replace(/^#/, ''));
   const [, from, to] = /^(\d+\.?\d*|\.\d+)-(\d+\.?\d*|\.\d+)$/.exec(parts.get('at') ?? '') ?? [];
@@ -66,7 +66,7 @@ export function goTo(view: View, fragment: string): boolean {
   return true;
 }
 
-/** Lets the page's address follow what is looked at. */
+/** Keeps the URL in sync with the view. */
 export function keepAddress(view: View): void {
   let waiting = 0;
   let last = fragmentOf(view);
@@ -79,7 +79,7 @@ export function keepAddress(view: View): void {
       try {
         history.replaceState(null, '', fragment === '' ? ' ' : `#${fragment}`);
       } catch {
-        // Some places that show files allow no change of the address.
+        // Some file viewers do not allow the URL to change.
       }
     }, QUIET_MS);
   });

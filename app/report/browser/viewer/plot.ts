@@ -2,7 +2,7 @@ import { LINEAR, type Range } from './axis.js';
 import type { Run } from './load.js';
 import type { View } from './view.js';
 
-/** Pixels left of every plot, for labels, and right of it. */
+/** The margins of every plot, in pixels. The left one holds the labels. */
 const MARGINS = { left: 104, leftOnPhone: 64, right: 10 };
 const PHONE_WIDTH = 600;
 
@@ -45,7 +45,7 @@ export function readColors(): Colors {
   return Object.fromEntries(COLOR_NAMES.map((name) => [name, style.getPropertyValue(`--${name}`).trim()])) as Colors;
 }
 
-/** What of a run is drawn. */
+/** The part of the view state that drawing needs. */
 export type Seen = Pick<
   View,
   'run' | 'from' | 'to' | 'matches' | 'arrangement' | 'selected' | 'finding' | 'cursor' | 'axis' | 'tracks' | 'brush'
@@ -70,7 +70,7 @@ export interface Plot extends TimeScale {
   readonly view: Seen;
 }
 
-/** What lies at a point of a chart: words, and the operation if it is one. */
+/** The result of a hit test: a description, and the operation if one was hit. */
 export interface Hit {
   readonly words: string;
   readonly operation?: number;
@@ -79,7 +79,7 @@ export interface Hit {
 
 /** A chart of the run over time. */
 export interface Panel {
-  /** Pixels that it needs now. */
+  /** The height that the chart currently needs, in pixels. */
   height(view: View): number;
   draw(plot: Plot): void;
   at(x: number, y: number, plot: Plot): Hit | undefined;
@@ -115,7 +115,7 @@ export function innerWidth({ left, right }: TimeScale): number {
   return right - left;
 }
 
-/** Lets what is drawn touch only the plot, not its labels. */
+/** Clips drawing to the plot area, which protects the labels. */
 export function clipped(plot: Plot, draw: () => void): void {
   const { pen, height } = plot;
   pen.save();
@@ -155,7 +155,7 @@ export function drawLine({ pen }: Plot, points: readonly Point[], color: string,
   pen.setLineDash([]);
 }
 
-/** A light band wherever a fault was in force, from `top` down. */
+/** Draws a light band from `top` down wherever a fault was active. */
 export function drawFaultBands(plot: Plot, top = 0): void {
   const { pen, colors, view, x, height } = plot;
   pen.globalAlpha = 0.28;

@@ -4,7 +4,7 @@ import { shortened, writeOnPaper } from './labels.js';
 import { callText, textOf, type Run } from './load.js';
 import { innerWidth, type Plot, type Seen } from './plot.js';
 
-/** Pixels: a row with its label above its bar, the label, the bar, and the least width of a bar. */
+/** In pixels: the heights of a row, its label and its bar, and the minimum width of a bar. */
 const ROW = 30;
 const LABEL = 16;
 const BAR = 10;

@@ -20,25 +20,24 @@ import type { View } from './view.js';
 const HEIGHT = 110;
 const TOP = 8;
 const BOTTOM = 8;
-/** A bin is at least so many pixels wide. */
+/** The minimum width of a bin, in pixels. */
 const BIN = 7;
 
-/** Operations that match in stretches of equal length: completed by outcome (ok, fail, unknown), and begun. */
+/**
+ * Counts of matching operations in equal time intervals: completions by outcome (ok, failed, unknown), and invocations.
+ */
 interface Bins {
   /** Microseconds. */
   readonly length: number;
-  /** Number of the first bin since the beginning of the run: bins do not shift when one moves. */
+  /** The index of the first bin, counted from the start of the run so that bins do not shift during panning. */
   readonly first: number;
   readonly ended: readonly Uint32Array[];
   readonly begun: Uint32Array;
-  /** Of those that began in the bin, those that succeeded. */
+  /** How many of the operations invoked in each bin succeeded. */
   readonly succeeded: Uint32Array;
 }
 
-/**
- * What was counted last for what is seen, and for the whole run: two charts and the strip ask for the same in every
- * frame.
- */
+/** Caches the bins of the visible range and of the whole run. Two charts and the overview need them in every frame. */
 const counted: { matches: Uint8Array; from: number; to: number; length: number; bins: Bins }[] = [];
 
 function binsOf(plot: Plot): Bins {
@@ -50,7 +49,7 @@ function binsOf(plot: Plot): Bins {
   if (known !== undefined) return known.bins;
   const bins = countBins(run, matches, from, to, length);
   counted.unshift({ matches, from, to, length, bins });
-  // The whole run is asked for last in each frame, and so stays.
+  // The overview is drawn last in each frame, so its entry stays in the cache.
   counted.length = Math.min(counted.length, 3);
   return bins;
 }
@@ -80,7 +79,7 @@ function countBins(run: Run, matches: Uint8Array, from: number, to: number, leng
   return bins;
 }
 
-/** How much of a bin lies within the run, microseconds: the last one may be short. */
+/** The length of a bin within the run, in microseconds. The last bin may be short. */
 function lengthOf({ length, first }: Bins, n: number, end: number): number {
   return Math.max(length / 4, Math.min(length, end - (first + n) * length));
 }
@@ -135,7 +134,7 @@ export function throughputPanel(): Panel {
   };
 }
 
-/** Of the operations that began at a time, the share that succeeded: what clients would call availability. */
+/** Charts availability: the share of operations that succeeded, by invocation time. */
 export function availabilityPanel(): Panel {
   const height = 76;
   const y = (share: number): number => TOP + (1 - share) * (height - TOP - BOTTOM);

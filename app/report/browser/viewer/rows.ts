@@ -1,18 +1,18 @@
 import { textOf, type Run } from './load.js';
 
-/** By what the operations of a run stand in rows. */
+/** The ways to group operations into rows. */
 export const GROUPINGS = ['client', 'key', 'node'] as const;
 export type Grouping = (typeof GROUPINGS)[number];
 
 /** Operations that follow each other without overlap, in order of time. */
 export interface Row {
   readonly label: string;
-  /** Whether it is the first of its group: only that one shows the label. */
+  /** Whether this is the first row of its group. Only that row shows the label. */
   readonly first: boolean;
   readonly operations: Int32Array;
 }
 
-/** Rows at most: more could not be told apart, and a canvas has its limits. */
+/** More rows would be unreadable, and the size of a canvas is limited. */
 const MOST_ROWS = 600;
 
 export interface Arrangement {
@@ -22,8 +22,8 @@ export interface Arrangement {
 }
 
 /**
- * Puts operations in rows, those of a group together; only groups with an operation that `matches`. Within a group an
- * operation takes the first row that is free: overlap is seen as height.
+ * Arranges operations in rows by group, omitting groups without a match. Each operation takes the first free row of its
+ * group, so concurrent operations stack up.
  */
 export function arrange(run: Run, grouping: Grouping, matches: Uint8Array): Arrangement {
   const groups = new Map<string, number[]>();

@@ -17,7 +17,7 @@ export function hideTip(): void {
   byId('tip').hidden = true;
 }
 
-/** Hides the tooltip whenever something else comes to lie under the pointer. */
+/** Hides the tooltip whenever the content under the pointer moves. */
 export function hideTipOnMove(view: View): void {
   const state = (): readonly unknown[] => [view.from, view.to, view.axis, view.arrangement, view.finding];
   let before = state();

@@ -4,19 +4,19 @@ import { matchesOf, NO_FILTER, type Filter } from './filter.js';
 import type { Finding, Run } from './load.js';
 import { arrange, type Arrangement, type Grouping } from './rows.js';
 
-/** The shortest stretch of time that can be looked at, microseconds. */
+/** The shortest time range that can be shown, in microseconds. */
 const SHORTEST = 20;
 /** Zooming out unfolds the axis once a fold would take less than this share of the width. */
 const THINNEST_FOLD = 0.005;
 
-/** What is looked at: everything on the page that shows the run follows it. */
+/** The view state, shared by all charts and lists on the page. */
 export class View {
   readonly run: Run;
   from = 0;
   to: number;
-  /** The chosen operation; -1: none. */
+  /** The selected operation, or -1. */
   selected = -1;
-  /** What was clicked that is no operation, in words. */
+  /** The description of the clicked item, if it is not an operation. */
   note = '';
   /** The finding whose proof is shown. */
   finding: Finding | undefined;
@@ -25,7 +25,7 @@ export class View {
   brush: Range | undefined;
   /** The tracks that are drawn: all except those of faults that do not occur in the visible range. */
   tracks: readonly Track[];
-  /** Where the pointer is, microseconds; undefined: not on a chart. */
+  /** The time under the pointer, in microseconds. Undefined if the pointer is not over a chart. */
   cursor: number | undefined;
   grouping: Grouping = 'client';
   filter: Filter = NO_FILTER;
@@ -50,7 +50,7 @@ export class View {
     this.#listeners.push(listener);
   }
 
-  /** Asks for a new frame. */
+  /** Schedules a redraw. */
   changed(): void {
     if (this.#due) return;
     this.#due = true;
@@ -103,8 +103,8 @@ export class View {
   }
 
   /**
-   * Makes what is seen `factor` times as long; `around` stays where it is: the chosen operation if it can be seen, or
-   * else the middle.
+   * Scales the visible range by `factor`. The time `around` stays in place; it defaults to the selected operation if
+   * that is visible, and to the center otherwise.
    */
   zoom(factor: number, around = this.#middle()): void {
     const { axis, from } = this;
@@ -114,7 +114,7 @@ export class View {
     if (factor > 1 && (!this.zoomed || axis.foldLength < length * THINNEST_FOLD)) this.axis = LINEAR;
   }
 
-  /** Moves by a share of what is seen. */
+  /** Pans by a fraction of the visible range. */
   move(share: number): void {
     const length = this.axis.length(this);
     this.#place(this.axis.position(this.from) + length * share, length);
@@ -126,7 +126,7 @@ export class View {
     this.changed();
   }
 
-  /** Moves there if the operation is not to be seen. */
+  /** Pans to an operation if it is out of view. */
   reveal(operation: number): void {
     const start = this.run.start[operation] ?? 0;
     const length = this.axis.length(this);
@@ -176,7 +176,7 @@ export class View {
     return this.axis.time(this.axis.position(range.from) + this.axis.length(range) / 2);
   }
 
-  /** The next operation in order of invocation that matches, or the one before. */
+  /** Selects the next or previous matching operation, in order of invocation. */
   step(direction: 1 | -1): void {
     const { total, start } = this.run;
     let i = this.selected;
@@ -192,7 +192,7 @@ export class View {
   }
 
   #arrange(): void {
-    // Where nothing matches, everything stands there in pale.
+    // If nothing matches, all operations are shown, dimmed.
     this.arrangement = arrange(
       this.run,
       this.grouping,

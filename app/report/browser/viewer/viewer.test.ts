@@ -81,7 +81,7 @@ const filters = fc.record({
 });
 
 describe('a filter', () => {
-  it('lets through what each of its parts lets through', () => {
+  it("matches the operations that match all of its fields", () => {
     fc.assert(
       fc.property(runs, filters, (run, filter) => {
         const expected = Array.from({ length: run.total }, (_, i) => Number(fits(run, filter, i)));
@@ -91,7 +91,7 @@ describe('a filter', () => {
   });
 });
 
-/** The same without tables of texts. */
+/** A reference implementation without string tables. */
 function fits(run: Run, { f, outcome, key, process, words }: Filter, i: number): boolean {
   const texts = [run.f, run.key, run.node, run.argument, run.result].map((column) =>
     textOf(run, column[i]).toLowerCase(),
@@ -114,7 +114,7 @@ function fits(run: Run, { f, outcome, key, process, words }: Filter, i: number):
 }
 
 describe('rows', () => {
-  it('hold every operation once, none over another, and those of a group together', () => {
+  it("hold every operation once, without overlap, and keep groups together", () => {
     fc.assert(
       fc.property(runs, fc.constantFrom(...GROUPINGS), (run, grouping) => {
         const { rows, more } = arrange(run, grouping, matchesOf(run, NO_FILTER));
@@ -132,7 +132,7 @@ describe('rows', () => {
     );
   });
 
-  it('leave out groups of which nothing matches, and find their first operation at a time', () => {
+  it("omit groups without a match, and find the first operation at a given time", () => {
     fc.assert(
       fc.property(runs, fc.nat(300), (run, time) => {
         const matches = matchesOf(run, { ...NO_FILTER, key: 'k1' });
@@ -149,12 +149,12 @@ describe('events', () => {
   const seen = (run: Run, filter = NO_FILTER): View =>
     ({ run, filter, matches: matchesOf(run, filter), from: 0, to: Infinity }) as unknown as View;
 
-  it('are all there, in order of time, an invocation before its completion', () => {
+  it("are complete and in time order, with each invocation before its completion", () => {
     fc.assert(
       fc.property(runs, (run) => {
         const events = eventsOf(run);
         const shown = visibleEvents(events, seen(run), { operations: true, faults: true, logs: true });
-        // Two lines of logs; the beginning of a fault, and its end if the run saw it.
+        // Two log lines, the start of a fault, and its end if that falls within the run.
         expect(shown).toHaveLength(
           run.total + run.completion.filter((index) => index >= 0).length + 3 + Number(run.end > 60),
         );
@@ -170,7 +170,7 @@ describe('events', () => {
     );
   });
 
-  it('of logs are searched for the same words', () => {
+  it("from logs are filtered by the search words too", () => {
     const [run] = fc.sample(runs, { numRuns: 1, seed: 1 });
     if (run === undefined) throw new Error('no run');
     expect(
@@ -183,7 +183,7 @@ describe('events', () => {
   });
 });
 
-it('an address names only what is out of the ordinary', () => {
+it("a URL fragment omits default values", () => {
   const [run] = fc.sample(
     runs.filter(({ total }) => total > 5),
     { numRuns: 1, seed: 1 },
@@ -212,7 +212,7 @@ it('an address names only what is out of the ordinary', () => {
   ).toBe(`at=1.5-2&op=${run.invoke[2]}&by=key&key=k+1`);
 });
 
-it('a call says what came back only if that is more than was asked', () => {
+it("a call shows its result only if it differs from the argument", () => {
   const [run] = fc.sample(
     runs.filter(({ total }) => total > 20),
     { numRuns: 1, seed: 3 },

@@ -7,7 +7,7 @@ type Event = readonly [process: number, type: Op['type'], f: string, value: unkn
 
 export const HOSTILE = `</script></style><img src=x onerror=alert(1)><!-- "'\`\u202e`;
 
-/** Two clients overwrite and swap while a third reads what can no longer be there; one write's outcome is unknown. */
+/** Two clients write and compare-and-set while a third reads a stale value. One write's outcome is unknown. */
 export const STALE_READ: readonly Event[] = [
   [0, 'invoke', 'write', 1],
   [3, 'invoke', 'write', 9],

@@ -4,25 +4,25 @@ import { Random } from '../../../../src/random/random.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import type { MessagesInput } from '../input.js';
 
-/** What a synthetic run is to be like. */
+/** The options of the synthetic run. */
 export interface StaleReadOptions {
   readonly seed: number;
-  /** 3 or more; 5 if left out. */
+  /** At least 3. Defaults to 5. */
   readonly nodes?: number;
-  /** Other writes, on another key, that go on all the while; 0 if left out. */
+  /** The number of background writes to another key. Defaults to 0. */
   readonly busy?: number;
-  /** Another node pauses, and one is restarted, meanwhile. */
+  /** Also pauses one node and restarts another. */
   readonly more?: boolean;
-  /** Stands in every text that comes from outside. */
+  /** Inserted into every untrusted string. */
   readonly hostile?: string;
 }
 
 type Unplaced = Omit<Op, 'index'>;
 
 /**
- * A run of Multi-Paxos with a bug: n1 leads; it is cut off with its client; n3 is elected and a write is chosen without
- * n1; then n1, which still takes itself for the leader, answers a read from its own state. The anomaly names that write
- * and that read. Written down event by event: no Paxos is carried out.
+ * A scripted trace of a buggy Multi-Paxos run; no Paxos code is executed. The leader n1 is cut off with its client. n3
+ * is elected, and a write is chosen without n1. Then n1, which still believes it leads, answers a read from its own
+ * state. The finding refers to that write and that read.
  */
 export function staleRead(options: StaleReadOptions): MessagesInput {
   const script = new Script(options);
