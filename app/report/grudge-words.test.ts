@@ -14,6 +14,6 @@ it.each<[Grudge, string | undefined]>([
   // A ring in which each node hears only its neighbors.
   [{ n1: ['n3', 'n4'], n2: ['n4', 'n5'], n3: ['n5', 'n1'], n4: ['n1', 'n2'], n5: ['n2', 'n3'] }, undefined],
   [{}, undefined],
-])("describes %j as %s", (grudge, words) => {
+])('describes %j as %s', (grudge, words) => {
   expect(grudgeWords(grudge, NODES)).toBe(words);
 });

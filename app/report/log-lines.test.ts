@@ -33,7 +33,7 @@ function placed(
   ).lines.map(({ time, text }) => [Math.round(time / NS_PER_MS), text]);
 }
 
-describe("placeLines", () => {
+describe('placeLines', () => {
   it.each([
     [
       '{"time":"2026-12-18T01:00:01.500Z","level":"info","node":1,"message":"role","role":"leader"}',
@@ -46,7 +46,7 @@ describe("placeLines", () => {
     [`{"ts":${(ZERO + 1500) / 1000},"msg":"in seconds"}`, 'in seconds'],
     ['2026-12-18 01:00:01.500 UTC [7] LOG:  checkpoint', '7] LOG:  checkpoint'],
     ['7:M 18 Dec 2026 01:00:01.500 # Server started', '7:M  # Server started'],
-  ])("reads the timestamp of %s", (line, text) => {
+  ])('reads the timestamp of %s', (line, text) => {
     expect(placed([line])).toEqual([[1500, text]]);
   });
 
@@ -57,14 +57,14 @@ describe("placeLines", () => {
     ]);
   });
 
-  it("gives a line without a timestamp the time of the previous line", () => {
+  it('gives a line without a timestamp the time of the previous line', () => {
     expect(placed([`${iso(3000)} panic: no quorum`, '  at decide (core.js:1)'])).toEqual([
       [3000, 'panic: no quorum'],
       [3000, '  at decide (core.js:1)'],
     ]);
   });
 
-  it("gives leading lines without a timestamp the first time in the log", () => {
+  it('gives leading lines without a timestamp the first time in the log', () => {
     expect(placed(['a banner', `${iso(3000)} ready`, 'a remark', `${iso(4000)} busy`])).toEqual([
       [3000, 'a banner'],
       [3000, 'ready'],
@@ -73,7 +73,7 @@ describe("placeLines", () => {
     ]);
   });
 
-  it("assigns no times to a log without timestamps", () => {
+  it('assigns no times to a log without timestamps', () => {
     const files = [
       { source: 'n1', node: 'n1', lines: ['serving on 127.0.0.1:1', 'serving on 127.0.0.1:1'], omitted: 0 },
       { source: 'n2', node: 'n2', lines: [], omitted: 0 },
@@ -87,7 +87,7 @@ describe("placeLines", () => {
     ).toEqual({ lines: [], undated: [{ source: 'n1', lines: ['serving on 127.0.0.1:1', 'serving on 127.0.0.1:1'] }] });
   });
 
-  it("corrects for a skewed clock, and keeps the lines in order", () => {
+  it('corrects for a skewed clock, and keeps the lines in order', () => {
     const offset = (ms: number): number =>
       ms >= 6000 && ms < 9000 ? 90_000 : ms >= 12_000 && ms < 15_000 ? -45_000 : 0;
     const times = [100, 5900, 6500, 8900, 9500, 11_900, 12_500, 14_700, 15_500, 19_000];

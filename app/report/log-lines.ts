@@ -5,12 +5,12 @@ import { clocksNote } from './notes.js';
 import { clip, showValue } from '../shared/text.js';
 
 /** The maximum length of a line, in characters. */
-const LONGEST = 300;
+const MAX_LINE_CHARS = 300;
 /**
  * How much older a line may appear than the previous one. Timestamps have millisecond resolution, and clock offsets are
  * accurate to a few milliseconds.
  */
-const SLACK = 20;
+const SLACK_MS = 20;
 
 /** A log line with its time in the run. */
 export interface LogLine {
@@ -31,7 +31,7 @@ export interface PlacedLines {
 /** The fields that may hold the timestamp of a JSON log line. */
 const TIME_FIELDS = ['time', 'ts', 'timestamp', '@timestamp', 'date'];
 /** Fields that only repeat the source of the line. */
-const QUIET_FIELDS = ['node', 'hostname', 'pid'];
+const REDUNDANT_FIELDS = ['node', 'hostname', 'pid'];
 
 /**
  * Merges all logs in time order. `zeroWallMs` is the controller's wall clock time at the start of the run. Timestamps
@@ -48,7 +48,9 @@ export function placeLines(files: readonly LogFile[], ops: readonly Op[], zeroWa
   return {
     lines: placed.flatMap(({ lines }) => lines ?? []).sort((a, b) => a.time - b.time),
     undated: placed.flatMap(({ file: { source, lines }, lines: dated }) =>
-      dated === undefined && lines.length > 0 ? [{ source, lines: lines.map((line) => clip(line, LONGEST)) }] : [],
+      dated === undefined && lines.length > 0
+        ? [{ source, lines: lines.map((line) => clip(line, MAX_LINE_CHARS)) }]
+        : [],
     ),
   };
 }
@@ -82,16 +84,16 @@ function placeFile(
         const ms = shownMs - offsetMs;
         return (
           n >= from &&
-          ms >= lastMs - SLACK &&
-          ms >= (offsets[n - 1]?.atMs ?? 0) - SLACK &&
-          ms <= (offsets[n + 1]?.atMs ?? Infinity) + SLACK
+          ms >= lastMs - SLACK_MS &&
+          ms >= (offsets[n - 1]?.atMs ?? 0) - SLACK_MS &&
+          ms <= (offsets[n + 1]?.atMs ?? Infinity) + SLACK_MS
         );
       });
       if (measured >= 0) from = measured;
       if (measured >= 0 || offsets.length === 0) lastMs = shownMs - (offsets[from]?.offsetMs ?? 0);
     }
     lastMs = Math.max(0, Math.min(endMs, runMs ?? lastMs));
-    return { time: lastMs * NS_PER_MS, source, text: clip(text, LONGEST) };
+    return { time: lastMs * NS_PER_MS, source, text: clip(text, MAX_LINE_CHARS) };
   });
   const first = placed[undated];
   return first === undefined
@@ -162,7 +164,7 @@ function readFields(fields: Readonly<Record<string, unknown>>): ReadLine {
           : stamp * 1000
         : NaN;
   const { level, message, msg, ...rest } = fields;
-  const shown = Object.entries(rest).filter(([field]) => field !== name && !QUIET_FIELDS.includes(field));
+  const shown = Object.entries(rest).filter(([field]) => field !== name && !REDUNDANT_FIELDS.includes(field));
   const words = [
     ...(typeof level === 'string' && !/^(info|debug)$/i.test(level) ? [level.toUpperCase()] : []),
     ...[message, msg].filter((text) => typeof text === 'string'),

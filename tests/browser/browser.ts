@@ -16,7 +16,7 @@ export const skipReason = chromiumPath === undefined ? ' (skipped: no chromium o
 /** Starts a headless browser with background networking disabled. */
 export function launch(): Promise<Browser> {
   if (chromiumPath === undefined)
-    return Promise.reject(new Error('no chromium: install one, or name it in FAULTLINE_CHROMIUM'));
+    return Promise.reject(new Error('Chromium was not found. Install it or set FAULTLINE_CHROMIUM.'));
   return chromium.launch({
     executablePath: chromiumPath,
     args: [

@@ -134,10 +134,10 @@ describe.skipIf(chromiumPath === undefined)(`the message diagram${skipReason}`, 
     await page.locator('.operation:focus').waitFor();
     await page.mouse.move(0, 0);
     await page.keyboard.press('ArrowDown');
-    expect(await description()).toMatch(/^client 2 → n3: request write x 7/);
+    expect(await description()).toMatch(/^process 2 → n3: request write x 7/);
     await page.locator('.wide .culprit').click();
     await page.keyboard.press('ArrowDown');
-    expect(await description()).toMatch(/^client 1 → n1: request read x/);
+    expect(await description()).toMatch(/^process 1 → n1: request read x/);
   });
 
   it('unfolds for a link to a folded message, and highlights the message of a hovered row', async () => {

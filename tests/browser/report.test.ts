@@ -59,7 +59,7 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
       'UNKNOWN',
     ],
   ])(
-    "is accessible and error-free for a %s run, in both themes and widths",
+    'is accessible and error-free for a %s run, in both themes and widths',
     async (name, html, words) => {
       for (const [scheme, width] of [
         ['light', 1400],
@@ -78,7 +78,7 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
   );
 
   it(
-    "escapes untrusted text",
+    'escapes untrusted text',
     async () => {
       const { page, errors } = await open(
         pageOf(
@@ -98,7 +98,7 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
   );
 
   it(
-    "registers a click on an event that is redrawn while the button is down",
+    'registers a click on an event that is redrawn while the button is down',
     async () => {
       const { page, errors } = await open(
         pageOf(folder, 'click', renderHtml(syntheticRun({ seed: 4, operations: 300 }))),
@@ -115,7 +115,7 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
   );
 
   it(
-    "jumps from a finding of a real run to the timeline, and navigates from there",
+    'jumps from a finding of a real run to the timeline, and navigates from there',
     async () => {
       const results = join(folder, 'results');
       // Exit code 1: a violation was found.
@@ -157,7 +157,7 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
       const findingAddress = page.url();
       await page.keyboard.press('n');
       await page.waitForURL(({ href }) => href !== findingAddress);
-      await expect.poll(() => said.textContent()).toMatch(/process \d+ \(client \d+\), key k\d, node n\d/);
+      await expect.poll(() => said.textContent()).toMatch(/process \d+, key k\d, node n\d/);
       await expect.poll(() => page.locator('.event.chosen').count()).toBeGreaterThan(0);
       await expect.poll(() => page.url()).toMatch(/#at=[\d.]+-[\d.]+&op=\d+/);
       const address = page.url();
@@ -188,7 +188,7 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
   );
 
   it(
-    "links only to files that exist",
+    'links only to files that exist',
     async () => {
       const latest = join(folder, 'results', 'latest');
       const { page } = await open(pathToFileURL(join(latest, 'report.html')).href);

@@ -61,7 +61,7 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
     }
   }
 
-  it("filters while typing, sorts, and compares two runs selected on different pages", async () => {
+  it('filters while typing, sorts, and compares two runs selected on different pages', async () => {
     await withPage(async (page) => {
       await page.goto('/');
       const rows = page.locator('.runs tbody tr:not(.why)');
@@ -107,7 +107,7 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
     rmSync(many, { recursive: true, force: true });
   });
 
-  it("follows a run in progress without reloading", async () => {
+  it('follows a run in progress without reloading', async () => {
     const dir = join(root, 'live', '20990101T000000.000Z-1');
     const event = (op: object): void =>
       appendFileSync(join(dir, 'history.ndjson'), `${JSON.stringify({ time: 3e9, ...op })}\n`);
@@ -121,7 +121,7 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
     await withPage(async (page) => {
       await page.goto('/runs/live/20990101T000000.000Z-1');
       const live = page.locator('#live');
-      await live.getByText('not begun').waitFor();
+      await live.getByText('not started').waitFor();
       event({ process: 'runner', type: 'info', f: 'phase', value: 'load' });
       event({ process: 'nemesis/kill', type: 'info', f: 'start', value: { kind: 'leader', targets: ['n3'] } });
       event({ process: 0, type: 'ok', f: 'read', value: 1, time: 5e9 });

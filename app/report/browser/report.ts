@@ -57,6 +57,6 @@ start().catch((error: unknown) => {
   if (place !== null)
     place.textContent =
       `The charts cannot be drawn: ${error instanceof Error ? error.message : String(error)}. ` +
-      'A browser of 2023 or newer is needed.';
+      'Use a browser from 2023 or later.';
   throw error;
 });

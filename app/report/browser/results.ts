@@ -44,7 +44,8 @@ function showChosen(runs: readonly string[]): void {
   for (const input of form.querySelectorAll('input')) input.remove();
   const onOtherPages = runs.filter((run) => !boxes.some((box) => box.value === run));
   form.append(...onOtherPages.map((value) => element('input', { type: 'hidden', name: 'run', value })));
-  const prompt = ['Tick two runs to compare them.', '1 run chosen. Tick another.'][runs.length] ?? '2 runs chosen.';
+  const prompt =
+    ['Select two runs to compare them.', '1 run selected. Select another.'][runs.length] ?? '2 runs selected.';
   required(form.querySelector('span'), 'prompt').textContent = prompt;
   required(form.querySelector('button'), 'compare button').disabled = runs.length !== 2;
 }

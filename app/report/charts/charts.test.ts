@@ -16,7 +16,7 @@ describe.each([
   ['latency', latencyChart],
   ['throughput', throughputChart],
 ])('the %s chart', (_name, chart) => {
-  it("is small, well-formed SVG for any history", () => {
+  it('is small, well-formed SVG for any history', () => {
     const svg = chart(run.ops);
     expect(isWellFormed(svg)).toBe(true);
     expect(svg).toMatch(/^<svg xmlns="http:\/\/www\.w3\.org\/2000\/svg"/);
@@ -29,7 +29,7 @@ describe.each([
     expect(chart(run.ops).match(/class="band"/g)).toHaveLength(4);
   });
 
-  it("can be drawn for an empty history", () => {
+  it('can be drawn for an empty history', () => {
     expect(isWellFormed(chart([]))).toBe(true);
     expect(chart([])).not.toMatch(/NaN|Infinity/);
   });
@@ -94,7 +94,7 @@ describe('the clock chart', () => {
       .map((match) => match[1] ?? '')
       .filter((d) => !d.endsWith('h18'));
 
-  it("is well-formed SVG for any history", () => {
+  it('is well-formed SVG for any history', () => {
     const hostile =
       clockChart(syntheticRun({ seed: 4, operations: 100, clocks: true, hostile: '</svg><script>&' }).ops) ?? '';
     for (const chart of [svg, hostile]) {
@@ -104,12 +104,12 @@ describe('the clock chart', () => {
     expect(hostile).toContain('&lt;/svg&gt;');
   });
 
-  it("is omitted for a history without clock readings", () => {
+  it('is omitted for a history without clock readings', () => {
     expect(clockChart(syntheticRun({ seed: 4, operations: 100 }).ops)).toBeUndefined();
     expect(clockChart([note(0, 1, 'nonsense'), note(1, 2, { n1: 'late' })])).toBeUndefined();
   });
 
-  it("marks and names only clock faults", () => {
+  it('marks and names only clock faults', () => {
     expect(svg.match(/class="band"/g)).toHaveLength(2);
     expect(svg).toMatch(/>scramble<[^]*>drift</);
   });
@@ -132,7 +132,7 @@ describe('the clock chart', () => {
     expect(lines(svg).map((line) => line.match(/M/g)?.length)).toEqual([1, 1, 1, 2, 1]);
   });
 
-  it("distinguishes many nodes, and stays small however often the clocks were read", () => {
+  it('distinguishes many nodes, and stays small however often the clocks were read', () => {
     const values = Array.from({ length: 20 }, (_, i) => `n${i + 1}`);
     const chart = clockChart(
       Array.from({ length: 20_000 }, (_, i) =>
@@ -147,7 +147,7 @@ describe('the clock chart', () => {
 
 describe('isWellFormed', () => {
   it.each(['<a><b></a></b>', '<a>', '<a b=c/>', '<a>&x</a>', '<a/><b/>', '<a b="1" b="2"/>', 'x', ''])(
-    "rejects %j",
+    'rejects %j',
     (xml) => {
       expect(isWellFormed(xml)).toBe(false);
     },

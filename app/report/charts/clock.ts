@@ -35,7 +35,7 @@ const TICKS_MS = [
 /** The minimum distance between axis labels. The same space is reserved for tags above and below the lines. */
 const LABEL_PX = 16;
 /** The maximum number of nodes in the legend. */
-const KEYED = 12;
+const MAX_IN_LEGEND = 12;
 /** The width of a character, used to decide whether a fault's name fits its band. */
 const CHAR_PX = 5.5;
 /** The smallest offset that gets a tag, and the distance between tags. */
@@ -66,8 +66,8 @@ export function clockChart(ops: readonly Op[], traits?: TraitsByNemesis): string
       title: 'Clock offsets',
       description:
         'How far the wall clock of each node is ahead of the controller over time, ' +
-        'on a logarithmic scale either way of zero.',
-      shaded: 'a clock fault in force',
+        'on a logarithmic scale on both sides of zero.',
+      shaded: 'active clock faults',
     },
     { ...spans, faults },
   );
@@ -207,10 +207,12 @@ function furthestOf(readings: readonly Reading[]): Reading {
 }
 
 function legend({ svg }: Frame, nodes: readonly string[]): void {
-  const keyed = nodes.slice(0, KEYED).map((label, i) => lineEntry(svg, label, `series ${seriesClass(i)}`));
+  const keyed = nodes.slice(0, MAX_IN_LEGEND).map((label, i) => lineEntry(svg, label, `series ${seriesClass(i)}`));
   drawLegend(
     svg,
-    nodes.length <= KEYED ? keyed : [...keyed, { label: `and ${nodes.length - KEYED} more`, sample: () => undefined }],
+    nodes.length <= MAX_IN_LEGEND
+      ? keyed
+      : [...keyed, { label: `and ${nodes.length - MAX_IN_LEGEND} more`, sample: () => undefined }],
   );
 }
 

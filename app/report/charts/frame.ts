@@ -88,7 +88,7 @@ export interface LegendEntry {
 }
 
 /** Starts a chart with its title, a time axis in seconds, and a band for each fault. */
-export function frame({ title, description, shaded = 'a fault in force' }: FrameText, spans: Spans): Frame {
+export function frame({ title, description, shaded = 'active faults' }: FrameText, spans: Spans): Frame {
   const node = new D3Node();
   const end = Math.max(spans.end, 1);
   const svg = node.createSVG(SIZE.width, SIZE.height, {

@@ -12,7 +12,7 @@ const RARE = 300;
 const FLOOR_MS = 0.01;
 const WINDOWS = 60;
 /** Fewer operations than this in a window say nothing about its p99. */
-const ENOUGH = 10;
+const MIN_SAMPLES = 10;
 
 /**
  * Returns an SVG chart of each completed operation's latency against its invocation time, on a log scale, with the
@@ -22,7 +22,7 @@ const ENOUGH = 10;
 export function latencyChart(ops: readonly Op[]): string {
   const completed = completedOps(ops);
   const chart = frame(
-    { title: 'Latency', description: 'Latency of each operation over the time it was asked, on a log scale.' },
+    { title: 'Latency', description: 'Latency of each operation by invocation time, on a log scale.' },
     spansOf(ops),
   );
   const latencies = completed.map(latencyMs);
@@ -104,7 +104,7 @@ function drawQuantile(
   windows.forEach((window, i) => {
     const sorted = window.sort((a, b) => a - b);
     const value = sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))];
-    if (value !== undefined && sorted.length >= ENOUGH) part.push([x(((i + 0.5) / WINDOWS) * end), y(value)]);
+    if (value !== undefined && sorted.length >= MIN_SAMPLES) part.push([x(((i + 0.5) / WINDOWS) * end), y(value)]);
     else parts.push((part = []));
   });
   const path = parts

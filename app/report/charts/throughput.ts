@@ -8,7 +8,7 @@ import { draw, drawPath, lineEntry, drawGrid, drawLegend, frame, SIZE, svgText }
 
 /** Candidate window lengths. The chart uses the first that yields at most MAX_WINDOWS windows. */
 const WINDOWS_NS = [0.1, 0.25, 0.5, 1, 2, 5, 10, 30, 60, 300, 600, 3600].map((seconds) => seconds * NS_PER_S);
-const MOST_WINDOWS = 160;
+const MAX_WINDOWS = 160;
 
 /** Returns an SVG chart of the operations completed per second, by outcome. */
 export function throughputChart(ops: readonly Op[]): string {
@@ -17,7 +17,7 @@ export function throughputChart(ops: readonly Op[]): string {
     { title: 'Throughput', description: 'Operations completed per second over time, by outcome.' },
     spans,
   );
-  const windowNs = WINDOWS_NS.find((length) => chart.end / length <= MOST_WINDOWS) ?? chart.end / MOST_WINDOWS;
+  const windowNs = WINDOWS_NS.find((length) => chart.end / length <= MAX_WINDOWS) ?? chart.end / MAX_WINDOWS;
   const completed = completedOps(ops);
   const series = OUTCOMES.map((outcome) => ratesOf(completed, outcome, windowNs, chart.end));
   const healing = spans.phases.find(({ label }) => label === 'heal')?.from ?? Infinity;

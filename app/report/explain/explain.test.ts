@@ -31,7 +31,7 @@ describe('parseExplained', () => {
     expect(explainHtml(explained, { title: '' })).toContain('>Key 57 is stale.</h1>');
   });
 
-  it("returns nothing for missing or malformed explanations", () => {
+  it('returns nothing for missing or malformed explanations', () => {
     const broken = { ...real, core: 'all' };
     for (const results of [
       undefined,
@@ -65,7 +65,7 @@ describe('explainData', () => {
     for (let i = 1; i < places.length; i++) expect(places[i]).toBeGreaterThan(places[i - 1] ?? Infinity);
   });
 
-  it("never overlaps two operations in a lane, even those of one process", () => {
+  it('never overlaps two operations in a lane, even those of one process', () => {
     const [first] = real.operations;
     if (first === undefined) throw new Error('no operation');
     const twice = explainData({ ...real, operations: [first, { ...first, id: 1000, begin: first.begin + 1 }] }).all;
@@ -73,7 +73,7 @@ describe('explainData', () => {
     expect(new Set(twice.operations.map(({ lane }) => lane)).size).toBe(2);
   });
 
-  it("truncates long text and escapes bidirectional control characters", () => {
+  it('truncates long text and escapes bidirectional control characters', () => {
     const long = explainData({ ...real, message: `${HOSTILE}${'x'.repeat(10_000)}` });
     expect(long.message).not.toContain('\u202e');
     expect(long.message.length).toBeLessThanOrEqual(2000);
@@ -81,7 +81,7 @@ describe('explainData', () => {
 });
 
 describe('explainHtml', () => {
-  it("escapes untrusted text everywhere", () => {
+  it('escapes untrusted text everywhere', () => {
     const hostile: Explained = {
       ...real,
       key: HOSTILE,
@@ -103,7 +103,7 @@ describe('explainHtml', () => {
     expect(text.match(/<\/?style/g)).toHaveLength(4);
   });
 
-  it("allows only its own script and styles, and loads nothing external", () => {
+  it('allows only its own script and styles, and loads nothing external', () => {
     const policy = /http-equiv="Content-Security-Policy" content="([^"]*)"/.exec(page)?.[1] ?? '';
     const hashOf = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
     expect(policy).toContain("default-src 'none'");
@@ -124,7 +124,7 @@ describe("the page's script", () => {
 });
 
 describe('the report', () => {
-  it("links to the page only if it exists", () => {
+  it('links to the page only if it exists', () => {
     const parts = syntheticRun({ seed: 1, operations: 300, verdict: 'invalid' });
     expect(renderHtml({ ...parts, explanation: 'explain.html' })).toContain('href="explain.html"');
     expect(renderHtml(parts)).not.toContain('explain.html');

@@ -41,12 +41,12 @@ describe('pointsOf', () => {
     );
   });
 
-  it("picks the middle of the available range", () => {
+  it('picks the middle of the available range', () => {
     expect(pointsOf([{ begin: 0, end: 9 }], 10)).toEqual([4.5]);
     expect(pointsOf([{ begin: 0 }, { begin: 2, end: 3 }], 10)).toEqual([1.5, 2.5]);
   });
 
-  it("returns points even for an impossible order", () => {
+  it('returns points even for an impossible order', () => {
     expect(
       pointsOf(
         [

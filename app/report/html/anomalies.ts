@@ -52,7 +52,7 @@ export function checkersSection({ checkers, headline }: StoredResults, findings:
     .map(({ name, judges, valid, summary, anomalies }) => {
       const remarks = valid === false ? [] : anomalies.map(remark);
       const list = remarks.length > 0 && folded(plural(remarks.length, 'remark'), html`<ul>${remarks}</ul>`);
-      return html`<dt>${checkerMark(valid)} <b>${name}</b> ${judges !== name && html`<small>${judges}</small>`}</dt>
+      return html`<dt>${checkerMark(valid)} <b>${name}</b> <small>(${judges} check)</small></dt>
         <dd>${summary}${list}</dd>`;
     });
   const fullHeadline = headline.length > MAX_SENTENCE && html`<p>${headline}</p>`;

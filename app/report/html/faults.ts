@@ -10,7 +10,7 @@ export function faultsSection({ faults }: StoredResults): Markup {
   const kinds = [...groupBy(faults, ({ nemesis, kind }) => `${nemesis} ${kind}`).values()];
   const totals = [...kinds.map((group) => [nameOf(group[0]), ...counts(group)]), ['all faults', ...counts(faults)]];
   const rows = faults.toSorted((a, b) => a.fromMs - b.fromMs).map(row);
-  const head = ['fault', 'nodes', 'in force', 'took effect', 'healed', 'evidence'];
+  const head = ['fault', 'nodes', 'active', 'took effect', 'healed', 'evidence'];
   return section(
     'faults',
     'Faults',

@@ -12,14 +12,15 @@ import {
   type Spans,
 } from '../spans.js';
 import { html, type Markup } from './escape.js';
+import { logTail } from './log-tail.js';
 import { nodeOf } from './operations.js';
 import { folded, seconds } from './parts.js';
 
 /** The maximum number of faults listed. */
-const MOST_LISTED = 4;
+const MAX_LISTED = 4;
 /** How far back to look for a fault that the node recovered from, and for its log lines. */
-const LATELY_NS = 3 * NS_PER_S;
-const LAST_WORDS_NS = 10 * NS_PER_S;
+const RECENT_FAULT_NS = 3 * NS_PER_S;
+const RECENT_LOG_NS = 10 * NS_PER_S;
 
 /** The context shown with a finding's operations. */
 export interface Circumstances {
@@ -46,7 +47,7 @@ export interface Meanwhile {
   /** Whether any leader was observed during the run. */
   readonly isLed: boolean;
   /** The node's most recent log lines. */
-  readonly lastWords: readonly LogLine[];
+  readonly lastLines: readonly LogLine[];
 }
 
 /** The faults active at any time during the operations, the most severe for the culprit's node first. */
@@ -62,7 +63,7 @@ export function faultsDuring(
     .map((fault) => (fault.harm.state === 'killed' ? { ...fault, to: Math.min(fault.to, fault.ending) } : fault))
     .filter((fault) => fault.from <= to && fault.to >= from)
     .sort((a, b) => severityOf(a, node, nodes) - severityOf(b, node, nodes) || b.to - a.to)
-    .map((fault) => ({ ...fault, words: sufferedWords(fault, nodes) }));
+    .map((fault) => ({ ...fault, words: describeFault(fault, nodes) }));
 }
 
 /** How badly a fault hits a node: 0 is worst. */
@@ -79,7 +80,7 @@ export function meanwhile(operation: Operation, { spans: { faults, leaders }, no
   const to = completion?.type === 'ok' ? completion.time : invoke.time;
   const stateOf = (fault: FaultSpan): NodeState | undefined =>
     node === undefined ? undefined : stateUnder(fault, node, nodes);
-  const withWords = (fault: FaultSpan): FaultThen => ({ ...fault, words: sufferedWords(fault, nodes) });
+  const withWords = (fault: FaultSpan): FaultThen => ({ ...fault, words: describeFault(fault, nodes) });
   // A restarting node can answer before the nemesis has confirmed the restart.
   const over = (fault: FaultSpan): number => (stateOf(fault) === 'killed' ? fault.ending : fault.to);
   const inForce = faults.filter((fault) => fault.from <= to && over(fault) >= from);
@@ -87,7 +88,9 @@ export function meanwhile(operation: Operation, { spans: { faults, leaders }, no
   const lately = faults
     .filter(
       (fault) =>
-        over(fault) < from && over(fault) > from - LATELY_NS && severity(fault) < NODE_STATES.indexOf('disturbed'),
+        over(fault) < from &&
+        over(fault) > from - RECENT_FAULT_NS &&
+        severity(fault) < NODE_STATES.indexOf('disturbed'),
     )
     .sort((a, b) => over(b) - over(a))[0];
   return {
@@ -97,13 +100,11 @@ export function meanwhile(operation: Operation, { spans: { faults, leaders }, no
     lately: lately === undefined ? undefined : withWords({ ...lately, to: over(lately) }),
     leader: leaders.findLast((leader) => leader.from <= to && leader.to >= from),
     isLed: leaders.length > 0,
-    lastWords: log
-      .filter(({ source, time }) => source === node && time <= to && time > from - LAST_WORDS_NS)
-      .slice(-MOST_LISTED),
+    lastLines: logTail(log.filter(({ source, time }) => source === node && time <= to && time > from - RECENT_LOG_NS)),
   };
 }
 
-function sufferedWords(fault: FaultSpan, nodes: readonly string[]): string {
+function describeFault(fault: FaultSpan, nodes: readonly string[]): string {
   const {
     nemesis,
     note: { kind, grudge, targets },
@@ -124,24 +125,24 @@ function sufferedWords(fault: FaultSpan, nodes: readonly string[]): string {
 }
 
 /** Renders the "Meanwhile" paragraph and the node's last log lines. */
-export function meanwhileWords({ operation, node, faults, lately, leader, isLed, lastWords }: Meanwhile): Markup {
+export function meanwhileWords({ operation, node, faults, lately, leader, isLed, lastLines }: Meanwhile): Markup {
   const { invoke, completion } = operation;
   const began = seconds(invoke.time);
   const when = completion?.type === 'ok' ? `${began} – ${seconds(completion.time)}` : `from ${began}`;
-  const led = leader && ` ${leader.label} had been seen as leader since ${seconds(leader.from)}.`;
+  const led = leader && ` ${leader.label} had been the known leader since ${seconds(leader.from)}.`;
   const back =
     lately && html` ${node} had recovered ${showLength(invoke.time - lately.to)} earlier from <b>${lately.words}</b>.`;
-  const lines = lastWords.map(({ time, text }) => html`<li><code>${seconds(time)}  ${text}</code></li>`);
-  const log = folded(`What ${node ?? 'the node'} had logged last`, html`<ul>${lines}</ul>`);
+  const lines = lastLines.map(({ time, text }) => html`<li><code>${seconds(time)}  ${text}</code></li>`);
+  const log = folded(`Last log messages from ${node ?? 'the node'}`, html`<ul>${lines}</ul>`);
   return html`<p class="meanwhile"><b>Meanwhile</b> (${when}): ${faultsWords(faults)}.${back}
     ${led ?? (isLed && ' No leader was known.')}</p>${lines.length > 0 && log}`;
 }
 
 function faultsWords(faults: readonly FaultThen[]): Markup {
-  if (faults.length === 0) return html`no fault was in force`;
-  const more = faults.length > MOST_LISTED ? `, and ${faults.length - MOST_LISTED} more` : '';
+  if (faults.length === 0) return html`no fault was active`;
+  const more = faults.length > MAX_LISTED ? `, and ${faults.length - MAX_LISTED} more` : '';
   const items = faults.map(({ words, from }, n) => html`${n > 0 && '; '}<b>${words}</b>, since ${seconds(from)}`);
-  return html`${items.slice(0, MOST_LISTED)}${more}`;
+  return html`${items.slice(0, MAX_LISTED)}${more}`;
 }
 
 function showLength(ns: number): string {

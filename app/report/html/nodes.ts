@@ -35,8 +35,8 @@ export function exercisedSection({ exercised = {} }: StoredResults): Markup | un
   if (counted.length === 0) return undefined;
   const never = counted.flatMap(([name, count]) => (count === 0 ? [name] : []));
   const rows = counted.filter(([, count]) => count > 0).map(([name, count]) => [name, showCount(count)]);
-  const intro = html`<p>${rows.length} of the ${plural(counted.length, 'kind')} of event that the nodes count were seen.
-    ${never.length > 0 && `Never seen: ${never.join(', ')}.`}</p>`;
+  const intro = html`<p>${rows.length} of ${plural(counted.length, 'internal event')} occurred.
+    ${never.length > 0 && `Never exercised: ${never.join(', ')}.`}</p>`;
   const table = tableOf('What was exercised', ['event', 'times'], rows, 1);
   return section('exercised', 'What was exercised', intro, folded('Totals over all nodes and restarts', table));
 }

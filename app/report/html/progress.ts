@@ -48,7 +48,7 @@ export function progressFigure(
   return html`<figure class="lanes progress"><ul aria-label="Progress of the run">
       ${faults.length > 0 && row('faults', stuck ? until(faults) : '', bars('fault', faults))}
       ${leaders.length > 0 && row('leader', stuck ? until(leaders) : '', bars('leader', leaders))}${rows}</ul>
-    ${axis(ticks)}<figcaption>Green: some operations were ok. Grey: all failed. Amber: unknown. Blank: none tried.
+    ${axis(ticks)}<figcaption>Green: some operations were ok. Gray: all failed. Amber: unknown. Blank: none tried.
       ${final && `Shaded: after healing, from ${seconds(final.from, 1)}. `}
       ${groups.length > rows.length && `The ${rows.length} of ${groups.length} rows whose last success came first.`}
     </figcaption></figure>`;

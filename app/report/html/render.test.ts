@@ -27,7 +27,7 @@ describe('renderHtml', () => {
   const parts = syntheticRun({ seed: 1, operations: 1500, verdict: 'invalid' });
   const page = renderHtml(parts);
 
-  it("escapes untrusted text everywhere", () => {
+  it('escapes untrusted text everywhere', () => {
     const hostile = renderHtml(syntheticRun({ seed: 1, operations: 300, verdict: 'invalid', hostile: HOSTILE }));
     expect(hostile).toContain('onerror');
     expect(hostile).not.toMatch(/<img|<!--/);
@@ -36,7 +36,7 @@ describe('renderHtml', () => {
     expect(dataOf(hostile).strings.some((text) => text.includes('</script>'))).toBe(true);
   });
 
-  it("allows only its own script and styles, by their hashes", () => {
+  it('allows only its own script and styles, by their hashes', () => {
     const policy = /http-equiv="Content-Security-Policy" content="([^"]*)"/.exec(page)?.[1] ?? '';
     const hashOf = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
     expect(policy).toContain("default-src 'none'");
@@ -70,7 +70,7 @@ describe('renderHtml', () => {
     });
   });
 
-  it("never overlaps two operations in a row", () => {
+  it('never overlaps two operations in a row', () => {
     const { client, start, stop } = runIn(page);
     const until: number[] = [];
     client.forEach((row, i) => {
@@ -80,7 +80,7 @@ describe('renderHtml', () => {
     expect(until.length).toBeLessThan(15);
   });
 
-  it("shows clock offsets if the history has them, under the same policy", () => {
+  it('shows clock offsets if the history has them, under the same policy', () => {
     const clocks = renderHtml(syntheticRun({ seed: 1, operations: 100, clocks: true, hostile: HOSTILE }));
     expect(clocks).toContain('<canvas id="clocks-canvas"');
     expect(dataOf(clocks).clocks).toHaveLength(5);
@@ -90,7 +90,7 @@ describe('renderHtml', () => {
     expect(page).not.toMatch(/<canvas id="clocks-canvas"|clock\.svg/);
   });
 
-  it("says that a run ended early only if it did", () => {
+  it('says that a run ended early only if it did', () => {
     const early = { event: 42, message: 'read 2' };
     expect(renderHtml({ ...parts, results: { ...parts.results, endedEarly: early } })).toContain(
       'Ended early by --fail-fast, at event #42',
@@ -98,23 +98,23 @@ describe('renderHtml', () => {
     expect(page).not.toContain('Ended early');
   });
 
-  it("shows a log without timestamps, and assigns no times to it", () => {
+  it('shows a log without timestamps, and assigns no times to it', () => {
     const logs = [{ source: 'n1', node: 'n1', lines: ['serving <here>', 'serving <here>'], omitted: 0 }];
     const undated = renderHtml({ ...parts, logs });
     expect(undated).toContain(
-      '<summary>The log of n1 has no timestamps: 2 lines, in the order of the file</summary>' +
+      '<summary>The log of n1 has no timestamps: 2 lines, in file order</summary>' +
         '<pre>serving &#60;here&#62;\nserving &#60;here&#62;</pre>',
     );
-    expect(undated).not.toContain('had logged last');
+    expect(undated).not.toContain('Last log messages');
     expect(dataOf(undated).log.text).toEqual([]);
   });
 
-  it("links to the message diagram only if it exists", () => {
+  it('links to the message diagram only if it exists', () => {
     expect(renderHtml({ ...parts, messages: 'messages.html' }).match(/href="messages\.html"/g)).toHaveLength(2);
     expect(page).not.toContain('messages.html');
   });
 
-  it("shows how faults affected the nodes", () => {
+  it('shows how faults affected the nodes', () => {
     const { tracks } = dataOf(page);
     const states = (node: string): readonly string[] =>
       tracks
@@ -132,7 +132,7 @@ describe('renderHtml', () => {
     expect(long.length).toBeLessThan(1_000_000);
   });
 
-  it("renders an empty history", () => {
+  it('renders an empty history', () => {
     expect(renderHtml({ ...parts, ops: [], results: { ...parts.results, operations: [] } })).toContain('INVALID');
   });
 
@@ -174,7 +174,7 @@ describe('escaping', () => {
     expect(escapeHtml('<a b="c">\u202e\'`&')).toBe('&#60;a b=&#34;c&#34;&#62;\\u202e&#39;&#96;&#38;');
   });
 
-  it("produces JSON that round-trips and contains no markup", () => {
+  it('produces JSON that round-trips and contains no markup', () => {
     fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const { text } = scriptJson(value);

@@ -99,5 +99,5 @@ function contents(hasFindings: boolean): Markup {
 
 function endedEarly(event: number): Markup {
   return html`<p class="meta" id="ended-early">Ended early by --fail-fast, at event #${event}:
-    the first violation that was proven while the run went on.</p>`;
+    the first violation proven during the run.</p>`;
 }

@@ -18,7 +18,7 @@ const QUANTILES = [0.5, 0.9, 0.99, 0.999, 1] as const;
 
 /** The settings of the run, and the command that repeats it. */
 export function planSection(plan: StoredPlan, run: StoredRun, results: StoredResults): Markup {
-  const rate = plan.rate === 0 ? 'as fast as they can' : `${plan.rate} operations per second`;
+  const rate = plan.rate === 0 ? 'as fast as possible' : `${plan.rate} operations per second`;
   const facts: readonly (readonly [string, string])[] = [
     ['seed', String(plan.seed)],
     ['system', `${plan.system}, ${plural(plan.nodes, 'node')} on cluster ${plan.cluster}`],
@@ -27,10 +27,10 @@ export function planSection(plan: StoredPlan, run: StoredRun, results: StoredRes
     ['workload', `${plan.workload}, ${plural(plan.concurrency, 'client')}, ${rate}`],
     ['faults', faultNames(plan).join(', ') || 'none'],
     ['load phase', `${plan.timeMs / 1000} s`],
-    ['limits', `call ${plan.callTimeoutMs} ms, back in service within ${plan.livenessBoundMs} ms after healing`],
+    ['limits', `call timeout ${plan.callTimeoutMs} ms, recovery within ${plan.livenessBoundMs} ms after healing`],
     ['run', `${run.id}, started ${run.started}, faultline ${run.version}`],
     ['history', plural(results.events, 'event')],
-    ['took', `${showMs(results.durationMs)}, of which ${showMs(results.checkMs)} to judge`],
+    ['duration', `${showMs(results.durationMs)}, including ${showMs(results.checkMs)} for checking`],
   ];
   return html`<section id="plan"><h2>Plan</h2><p>Repeat the run:</p>
     <pre><code>${runnableCommand(plan.command)}</code></pre>
@@ -46,11 +46,11 @@ export function filesSection({ explanation, messages }: PagesBeside, withClocks:
     ...(explanation === undefined
       ? []
       : [[explanation, 'why no order of the operations works, step by step'] as const]),
-    ...(messages === undefined ? [] : [[messages, 'who sent what to whom around the findings'] as const]),
+    ...(messages === undefined ? [] : [[messages, 'a diagram of the messages around the findings'] as const]),
     ['results.json', 'the verdict, as data'],
-    ['plan.json', 'what was planned'],
+    ['plan.json', 'the settings of the run'],
     ['run.json', 'version, start time and arguments'],
-    ['runner.log', 'what the runner did'],
+    ['runner.log', "the runner's log"],
     ['latency.svg', 'the latency chart'],
     ['throughput.svg', 'the throughput chart'],
     ...(withClocks ? [['clock.svg', 'the chart of clock offsets'] as const] : []),
@@ -89,7 +89,7 @@ function serviceWords(figures: StoredResults['figures']): Markup | undefined {
   const words: string[] = [];
   if (okPerSecond !== null) words.push(`${showCount(okPerSecond)} operations per second succeeded under load.`);
   if (okDuringFaults !== null && okOtherwise !== null)
-    words.push(`While faults were in force ${percent(okDuringFaults)} succeeded, otherwise ${percent(okOtherwise)}.`);
-  if (recoveryMs !== null) words.push(`After healing everything was served again within ${showMs(recoveryMs)}.`);
+    words.push(`${percent(okDuringFaults)} succeeded during faults, and ${percent(okOtherwise)} at other times.`);
+  if (recoveryMs !== null) words.push(`After healing, the system recovered within ${showMs(recoveryMs)}.`);
   return words.length === 0 ? undefined : html`<p>${words.join(' ')}</p>`;
 }

@@ -5,10 +5,10 @@ import { html, type Markup } from './escape.js';
 import { OUTCOME_NAMES } from './operations.js';
 
 /** The maximum number of keys that the filter suggests. Others can be typed. */
-const KEYS_OFFERED = 500;
+const MAX_SUGGESTED_KEYS = 500;
 
 /** The maximum number of lines shown from a log without timestamps. */
-const UNDATED_SHOWN = 200;
+const MAX_UNDATED_LINES = 200;
 
 const LATENCY_KEY = html`<span><b class="ok">■</b> ok</span><span><b class="fail">▲</b> failed</span>
   <span><b class="unknown">◆</b> unknown</span><span><i class="line"></i>median</span>
@@ -32,7 +32,8 @@ export function timelineSection(data: RunData, undated: PlacedLines['undated']):
     <p class="note" id="timeline-keys">Drag to select a time range. To pan, drag with Shift, or drag the time axis or
       the frame in the overview. Ctrl + wheel or a pinch zooms. Keys in the timeline: ← → pan, + − zoom, 0 whole run,
       n / p next and previous operation, a / A next and previous finding, f fold or unfold its proof, Esc clear.
-      The page's address keeps the view, so you can share it.</p>
+      The page's address keeps the view, so you can share it.
+      A + after a process means that later processes share its row.</p>
     <p id="said" role="status"></p>${eventList(data)}${undated.map(undatedLog)}
     <noscript><p>The charts and the list of events need JavaScript; the rest of the page works without it.</p>
     </noscript></section>`;
@@ -45,7 +46,7 @@ function controls(data: RunData): Markup {
       .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
   const options = (values: readonly string[], labels = values): Markup =>
     html`<option value="">all</option>${values.map((name, n) => html`<option value="${name}">${labels[n]}</option>`)}`;
-  const keys = names(data.key).slice(0, KEYS_OFFERED);
+  const keys = names(data.key).slice(0, MAX_SUGGESTED_KEYS);
   return html`<div class="controls">
     <label>search<input id="filter-words" type="search" autocomplete="off" placeholder="value, error, log, #event">
     </label>
@@ -54,7 +55,7 @@ function controls(data: RunData): Markup {
     <label>key<input id="filter-key" list="keys" autocomplete="off" placeholder="all"></label>
     <datalist id="keys">${keys.map((key) => html`<option value="${key}"></option>`)}</datalist>
     <label>process<input id="filter-process" inputmode="numeric" autocomplete="off" placeholder="all"></label>
-    <label>rows by<select id="group-by"><option value="client">client</option><option value="key">key</option>
+    <label>rows by<select id="group-by"><option value="client">process</option><option value="key">key</option>
       <option value="node">node</option></select></label>
     <span class="buttons" id="timeline-buttons"><button type="button" id="zoom-in">Zoom in</button>
       <button type="button" id="zoom-out">Zoom out</button><button type="button" id="zoom-all">Whole run</button>
@@ -77,9 +78,9 @@ function chart(name: string, title: string, key?: Markup): Markup {
 }
 
 function eventList({ log }: RunData): Markup {
-  const omitted = Object.entries(log.omitted).map(([source, lines]) => `${lines} of ${source}`);
-  const note = html`<p class="note">Log lines left out here (see the log files): ${omitted.join(', ')}.</p>`;
-  return html`<div class="chart-head"><h3 id="events-head">Events and logs, in order of time</h3>
+  const omitted = Object.entries(log.omitted).map(([source, lines]) => `${lines} from ${source}`);
+  const note = html`<p class="note">Log lines omitted here (see the log files): ${omitted.join(', ')}.</p>`;
+  return html`<div class="chart-head"><h3 id="events-head">Events and logs, in time order</h3>
     <label><input type="checkbox" id="show-operations" checked> operations</label>
     <label><input type="checkbox" id="show-faults" checked> faults, leaders, phases</label>
     <label><input type="checkbox" id="show-logs" checked> logs</label>
@@ -89,13 +90,13 @@ function eventList({ log }: RunData): Markup {
 }
 
 function undatedLog({ source, lines }: PlacedLines['undated'][number]): Markup {
-  const shown = lines.slice(-UNDATED_SHOWN);
+  const shown = lines.slice(-MAX_UNDATED_LINES);
   const which =
     shown.length < lines.length
       ? `the last ${shown.length} of ${plural(lines.length, 'line')}`
       : plural(lines.length, 'line');
   return html`<details class="note">
-    <summary>The log of ${source} has no timestamps: ${which}, in the order of the file</summary>
+    <summary>The log of ${source} has no timestamps: ${which}, in file order</summary>
     <pre>${shown.join('\n')}</pre></details>`;
 }
 

@@ -33,10 +33,10 @@ export interface Cast {
  * The maximum number of lanes for the finding's clients, and the total up to which other clients on the same key are
  * added.
  */
-const MOST_NAMED = 8;
-const MOST_CLIENTS = 5;
+const MAX_NAMED = 8;
+const MAX_CLIENTS = 5;
 /** Operations closest to those of the finding are kept first. */
-const MOST_OPERATIONS = 60;
+const MAX_OPERATIONS = 60;
 
 /** The client operations that a finding refers to. */
 export function namedBy(anomaly: StoredAnomaly | undefined, operations: readonly Operation[]): readonly Operation[] {
@@ -77,23 +77,23 @@ export function castOf(
     .filter(({ invoke }) => named.length === 0 || keys.has(invoke.key))
     .sort((a, b) => cost(a) - cost(b))
     .map(laneOf);
-  const clients = new Set(namedClients.slice(0, MOST_NAMED));
-  for (const client of others) if (clients.size < MOST_CLIENTS) clients.add(client);
+  const clients = new Set(namedClients.slice(0, MAX_NAMED));
+  for (const client of others) if (clients.size < MAX_CLIENTS) clients.add(client);
   const theirs = inWindow.filter((operation) => clients.has(laneOf(operation)));
-  const near = new Set([...theirs].sort((a, b) => cost(a) - cost(b)).slice(0, MOST_OPERATIONS));
+  const near = new Set([...theirs].sort((a, b) => cost(a) - cost(b)).slice(0, MAX_OPERATIONS));
   const shown = theirs
     .filter((operation) => near.has(operation))
     .map((operation, i) => ({ id: `o${i}`, operation, lane: laneOf(operation), atFault: isNamed.has(operation) }));
   const inOrder = [...new Set(shown.map(({ lane }) => lane))];
-  const hidden = namedClients.length - Math.min(namedClients.length, MOST_NAMED);
+  const hidden = namedClients.length - Math.min(namedClients.length, MAX_NAMED);
   return {
     lanes: [
-      ...inOrder.map((id): Lane => ({ id, kind: 'client', label: `client ${id}` })),
+      ...inOrder.map((id): Lane => ({ id, kind: 'client', label: `process ${id}` })),
       ...nodes.map((id): Lane => ({ id, kind: 'node', label: id })),
     ],
     operations: shown,
     leftOut: [
-      ...(hidden === 0 ? [] : [`${plural(hidden, 'client')} of operations that the finding names`]),
+      ...(hidden === 0 ? [] : [`${plural(hidden, 'client')} involved in the finding`]),
       ...(theirs.length === shown.length ? [] : [plural(theirs.length - shown.length, 'operation')]),
     ],
   };

@@ -56,7 +56,7 @@ function messageDiagram(input: MessagesInput): string {
 }
 
 describe('the layout of any trace', () => {
-  it("keeps events in order within and across lanes", () => {
+  it('keeps events in order within and across lanes', () => {
     fc.assert(
       fc.property(trace, (events) => {
         const { time: layout } = sceneOf(storyOf(withoutFindings(events), undefined), 1240);
@@ -66,7 +66,7 @@ describe('the layout of any trace', () => {
     );
   });
 
-  it("draws every arrow from its sending to its arrival, never upward", () => {
+  it('draws every arrow from its sending to its arrival, never upward', () => {
     fc.assert(
       fc.property(trace, (events) => {
         const { arrows, lanes, time: layout } = sceneOf(storyOf(withoutFindings(events), undefined), 1240);
@@ -81,7 +81,7 @@ describe('the layout of any trace', () => {
     );
   });
 
-  it("produces well-formed SVG", () => {
+  it('produces well-formed SVG', () => {
     fc.assert(
       fc.property(trace, (events) => isWellFormed(messageDiagram(withoutFindings(events)))),
       { numRuns: 40 },
@@ -93,23 +93,23 @@ describe('drawScene', () => {
   const input = staleRead({ seed: 1 });
   const svg = messageDiagram(input);
 
-  it("emphasizes the operations of the finding and shows their event numbers", () => {
+  it('emphasizes the operations of the finding and shows their event numbers', () => {
     const boxes = [...svg.matchAll(/<g class="operation ok at-fault.*?<\/g>/gs)].map(([box]) => box);
     expect(boxes.map((box) => /#\d+/.exec(box)?.[0])).toEqual(['#4', '#6']);
     expect(boxes[0]).toContain('write x 7');
     expect(boxes[1]).toContain('ok → 3');
   });
 
-  it("emphasizes possible carriers: for the stale read, only its request and reply", () => {
+  it('emphasizes possible carriers: for the stale read, only its request and reply', () => {
     const { arrows } = sceneOf(storyOf(input, input.anomalies[0]), 1240);
     const carrying = arrows
       .filter(({ carries }) => carries)
       .map(({ between, message }) => `${message.sort} ${between}`);
-    expect(carrying.filter((one) => one.includes('client 1'))).toEqual([
-      'request client 1 → n1',
-      'reply n1 → client 1',
+    expect(carrying.filter((one) => one.includes('process 1'))).toEqual([
+      'request process 1 → n1',
+      'reply n1 → process 1',
     ]);
-    expect(carrying).toContain('request client 2 → n3');
+    expect(carrying).toContain('request process 2 → n3');
     expect(carrying.join()).not.toMatch(/prepare|decide|n3 → n1/);
   });
 
@@ -122,14 +122,14 @@ describe('drawScene', () => {
     ).toContain('never arrived');
   });
 
-  it("distinguishes process states and roles by shape, and names the cut links", () => {
+  it('distinguishes process states and roles by shape, and names the cut links', () => {
     const more = messageDiagram(staleRead({ seed: 1, more: true }));
     for (const kind of ['life leader', 'life candidate', 'life paused', 'life stopped', 'cut-off', 'partly-cut'])
       expect(more).toContain(`class="${kind}"`);
     expect(more).toContain('n1 | n2 n3 n4 n5');
   });
 
-  it("escapes untrusted text, and shows it in full only in tooltips", () => {
+  it('escapes untrusted text, and shows it in full only in tooltips', () => {
     const hostile = messageDiagram(staleRead({ seed: 1, hostile: HOSTILE, more: true }));
     expect(isWellFormed(hostile)).toBe(true);
     expect(hostile).toContain('onerror');
@@ -141,7 +141,7 @@ describe('drawScene', () => {
     expect(Math.max(...texts.map((text) => text.length))).toBeLessThan(150);
   });
 
-  it("draws an empty trace", () => {
+  it('draws an empty trace', () => {
     const empty = messageDiagram({ trace: [], ops: [], anomalies: [], nodes: [] });
     expect(isWellFormed(empty)).toBe(true);
     expect(isWellFormed(messageDiagram({ ...input, trace: [] }))).toBe(true);

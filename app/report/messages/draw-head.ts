@@ -5,7 +5,7 @@ import type { PlacedLane } from './columns.js';
 import { round } from './draw-lanes.js';
 import { stateText } from './lives.js';
 import type { Scene } from './scene.js';
-import { BOLD, fit } from './text-width.js';
+import { BOLD, fit, widthOf } from './text-width.js';
 
 const HEIGHT = 48;
 /** Columns narrower than this, in pixels, get smaller letters. */
@@ -19,7 +19,10 @@ export function drawHead({ lanes, segments, width, axis, boxWidth, nodeWidth }: 
   const name = (text: string, x: number, room: number): Markup =>
     html`<text class="name" x="${x}" y="16">${fit(printable(text), room, 13 * BOLD)}</text>`;
   const head = ([{ id, kind, label, x }, ...sharing]: readonly [PlacedLane, ...PlacedLane[]]): Markup => {
-    if (kind === 'client') return name(sharing.length > 0 ? 'clients' : label, x - boxWidth / 2, boxWidth);
+    if (kind === 'client') {
+      const process = widthOf(label, 13 * BOLD) <= boxWidth ? label : `p${id}`;
+      return name(sharing.length > 0 ? 'clients' : process, x - boxWidth / 2, boxWidth);
+    }
     const states = segments
       .filter(({ life }) => life.node === id)
       .map(({ life, y1 }) => [round(y1), fit(printable(stateText(life)), nodeWidth - 7, nodeWidth < TIGHT ? 9 : 10.5)]);

@@ -29,7 +29,7 @@ function drawBox(box: OperationBox, { boxWidth, story }: Scene, prefix: string):
   const node = completion?.node ?? invoke.node;
   const full =
     `${callText(operation)}: ${endText(operation)}, ` +
-    `client ${invoke.process}${node === undefined ? '' : ` at ${node}`}, ` +
+    `process ${invoke.process}${node === undefined ? '' : ` at ${node}`}, ` +
     `#${invoke.index}${completion === undefined ? '' : ` to #${completion.index}`}`;
   return html`<g class="operation ${outcome}${atFault && ' at-fault'}${operation === story.culprit && ' culprit'}"
     id="${prefix}${id}" data-y="${round(y1)}" role="img" tabindex="-1"><title>${printable(full)}</title>

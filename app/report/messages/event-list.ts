@@ -40,7 +40,7 @@ function rowsOf({ story, arrows, boxes, bands }: Scene): readonly Row[] {
   }
   for (const { operation, atFault, lane, id, ends } of boxes) {
     const { invoke, completion } = operation;
-    const common = { where: `client ${lane}`, target: id, atFault };
+    const common = { where: `process ${lane}`, target: id, atFault };
     rows.push({ ...common, atNs: invoke.time, kind: 'invocation', what: `#${invoke.index} ${callText(operation)}` });
     if (!ends || completion === undefined) continue;
     const what = `#${completion.index} ${callText(operation)}`;

@@ -38,7 +38,7 @@ function storyWith(events: readonly TraceEvent[], f = 'read', type: 'ok' | 'fail
 }
 
 describe('observations', () => {
-  it("put the most informative first", () => {
+  it('put the most informative first', () => {
     const input = staleRead({ seed: 1 });
     const facts = observations(storyOf(input, input.anomalies[0])).map(({ text }) => text);
     expect(facts[0]).toBe('n1 answered this read without asking anyone');

@@ -37,6 +37,7 @@ export function boxText({ operation, atFault, lane }: ShownOperation, boxWidth: 
     atFault ? twoLines(text, room, 11 * BOLD).filter((line) => line !== '') : [fit(text, room, 11)];
   const [call, result] = [lines(callText(operation)), lines(endText(operation))];
   const number = `#${operation.invoke.index}`;
-  const name = widthOf(`${number} client ${lane}`, 10.5) <= room ? `${number} client ${lane}` : number;
+  const name =
+    [`${number} process ${lane}`, `${number} p${lane}`].find((text) => widthOf(text, 10.5) <= room) ?? number;
   return { name, call, result, height: (1 + call.length + result.length) * BOX_LINE + 10 };
 }

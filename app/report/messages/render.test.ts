@@ -33,7 +33,7 @@ describe('messagesHtml', () => {
     expect(new Set(rows)).toEqual(new Set(arrows));
   });
 
-  it("escapes untrusted text", () => {
+  it('escapes untrusted text', () => {
     const hostile = messagesHtml(
       { ...staleRead({ seed: 1, hostile: HOSTILE }), nodes: ['n1', 'n2', 'n3', HOSTILE] },
       { ...OPTIONS, answer: { ...OPTIONS.answer, sentence: HOSTILE, cause: HOSTILE, advice: HOSTILE } },
@@ -43,7 +43,7 @@ describe('messagesHtml', () => {
     expect(hostile.match(/<script|<\/script>/g)).toHaveLength(2);
   });
 
-  it("allows only its own script and styles, and loads nothing external", () => {
+  it('allows only its own script and styles, and loads nothing external', () => {
     const policy = /http-equiv="Content-Security-Policy" content="([^"]*)"/.exec(page)?.[1] ?? '';
     const hashOf = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
     const texts = [...page.matchAll(/<(?:style|script)>([\s\S]*?)<\/(?:style|script)>/g)].map(([, text = '']) => text);
@@ -69,7 +69,7 @@ describe('messagesHtml', () => {
     for (const [svg] of many.matchAll(/<svg[\s\S]*?<\/svg>/g)) expect(isWellFormed(svg)).toBe(true);
   });
 
-  it("renders an empty run", () => {
+  it('renders an empty run', () => {
     expect(messagesHtml({ trace: [], ops: [], anomalies: [], nodes: [] }, OPTIONS)).toContain(
       'No messages in this time.',
     );

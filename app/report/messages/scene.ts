@@ -21,7 +21,7 @@ const MAX_CAPTION = 600;
 
 /** A message as a line from its sender towards its receiver. */
 export interface Arrow extends ShownMessage {
-  /** In words: `client 2 → n3`. */
+  /** In words: `process 2 → n3`. */
   readonly between: string;
   readonly x1: number;
   readonly y1: number;

@@ -32,10 +32,10 @@ describe('storyOf', () => {
   it('has lanes for the clients that the anomaly names and those on the same key, not for all', () => {
     const input = staleRead({ seed: 1, busy: 30 });
     const { lanes } = storyOf(input, input.anomalies[0]);
-    expect(lanes.map(({ label }) => label)).toEqual(['client 2', 'client 1', 'n1', 'n2', 'n3', 'n4', 'n5']);
+    expect(lanes.map(({ label }) => label)).toEqual(['process 2', 'process 1', 'n1', 'n2', 'n3', 'n4', 'n5']);
   });
 
-  it("omits routine messages, then distant ones, but never carriers, and says so", () => {
+  it('omits routine messages, then distant ones, but never carriers, and says so', () => {
     const input = staleRead({ seed: 2, busy: 80 });
     const { messages, leftOut, routes } = storyOf(input, input.anomalies[0]);
     expect(messages.length).toBe(250);
@@ -50,7 +50,7 @@ describe('storyOf', () => {
     const writes = input.ops.filter(({ process }) => typeof process === 'number').map(({ index }) => index);
     const { lanes, leftOut } = storyOf(input, { kind: 'lost-update', message: '', ops: writes });
     expect(lanes.filter(({ kind }) => kind === 'client')).toHaveLength(8);
-    expect(leftOut.at(-1)).toBe('35 clients of operations that the finding names');
+    expect(leftOut.at(-1)).toBe('35 clients involved in the finding');
     const ops = Array.from({ length: 200 }, (_, i) => ({
       index: i,
       time: i * 1000,
@@ -97,7 +97,7 @@ describe('messagesBetween', () => {
 });
 
 describe('livesOf', () => {
-  it("returns the initial state and every change, without gaps", () => {
+  it('returns the initial state and every change, without gaps', () => {
     const lives = livesOf(
       [
         { kind: 'state', node: 'a', atNs: 1, aspect: 'role', value: 'follower' },
@@ -116,7 +116,7 @@ describe('livesOf', () => {
 });
 
 describe('linksText', () => {
-  it("names the groups of a partition, or else the one-way cuts", () => {
+  it('names the groups of a partition, or else the one-way cuts', () => {
     expect(linksText({ a: ['b', 'c'], b: ['a'], c: ['a'] }, ['a', 'b', 'c'])).toBe('a | b c');
     expect(linksText({ a: ['b'] }, ['a', 'b', 'c'])).toBe('a does not hear b');
     expect(linksText({}, ['a', 'b'])).toBe('');

@@ -45,8 +45,8 @@ export interface Story {
 }
 
 /** Limits on arrows and notes. Routine messages are omitted if there are more than COMFORTABLE arrows. */
-const MOST_MESSAGES = 250;
-const MOST_NOTES = 120;
+const MAX_MESSAGES = 250;
+const MAX_NOTES = 120;
 const COMFORTABLE = 60;
 
 /**
@@ -90,7 +90,7 @@ export function storyOf(
     messages: messages.shown,
     notes: notes.shown,
     lives,
-    changes: nearest(changes, MOST_NOTES, ({ major, fromNs }) => (major ? -fromNs : distance(fromNs, moments))),
+    changes: nearest(changes, MAX_NOTES, ({ major, fromNs }) => (major ? -fromNs : distance(fromNs, moments))),
     faults: faults.filter(({ from, to }) => from <= window.toNs && to >= window.fromNs),
     leftOut: [...messages.leftOut, ...notes.leftOut, ...leftOut],
   };
@@ -115,7 +115,7 @@ function chooseMessages(
     between.length > COMFORTABLE
       ? between.filter((message) => message.routine !== true || essential.has(message))
       : between;
-  const near = nearest(telling, MOST_MESSAGES, (message) =>
+  const near = nearest(telling, MAX_MESSAGES, (message) =>
     essential.has(message) ? -2 - message.sentNs : carries(message) ? -1 : distance(message.sentNs, moments),
   );
   const words = [
@@ -138,7 +138,7 @@ function chooseNotes(
   moments: readonly number[],
 ): { readonly shown: readonly TracedNote[]; readonly leftOut: readonly string[] } {
   const inWindow = all.filter(({ node, atNs }) => atNs >= fromNs && atNs <= toNs && nodes.includes(node));
-  const shown = nearest(inWindow, MOST_NOTES, ({ atNs }) => distance(atNs, moments));
+  const shown = nearest(inWindow, MAX_NOTES, ({ atNs }) => distance(atNs, moments));
   return { shown, leftOut: shown.length === inWindow.length ? [] : [plural(inWindow.length - shown.length, 'note')] };
 }
 

@@ -19,7 +19,7 @@ export interface Change {
 }
 
 /** The window extends back to the start of a fault only if that adds at most this many non-routine messages. */
-const FOR_A_FAULT = 60;
+const MAX_EXTRA_MESSAGES = 60;
 
 /** The changes of a run, in order of time. */
 export function changesOf({ states }: SortedTrace, faults: readonly FaultSpan[]): readonly Change[] {
@@ -72,7 +72,9 @@ export function windowOf(trace: SortedTrace, faults: readonly FaultSpan[], opera
   const more = trace.messages.filter(
     ({ sentNs, routine }) => routine !== true && sentNs >= cause.from && sentNs < back.fromNs,
   );
-  return more.length > FOR_A_FAULT ? back : { ...back, fromNs: cause.from, since: `a fault begins: ${cause.label}` };
+  return more.length > MAX_EXTRA_MESSAGES
+    ? back
+    : { ...back, fromNs: cause.from, since: `a fault begins: ${cause.label}` };
 }
 
 /** An unknown outcome is often recorded long after the relevant events, so it counts only if no outcome is known. */

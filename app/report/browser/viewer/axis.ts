@@ -5,7 +5,7 @@ export interface Range {
 }
 
 /** More folds than this would leave no room between them. */
-const MOST_FOLDS = 12;
+const MAX_FOLDS = 12;
 /** Shorter operations get as much room as one of this length, in microseconds. */
 const SHORTEST = 100;
 /** In lengths of the shortest operation: a proof that needs no folds, a gap that needs none, and a fold's margin. */
@@ -69,7 +69,7 @@ export function fitAll(operations: readonly Range[]): Range & { readonly axis: A
   const all = { from: moments[0] ?? 0, to: moments.at(-1) ?? 0 };
   const gaps = moments.slice(1).map((to, n) => ({ from: moments[n] ?? to, to }));
   const shortest = operations.reduce((least, { from, to }) => Math.min(least, to - from), Infinity);
-  const longestUnfolded = gaps.map(({ from, to }) => to - from).sort((a, b) => b - a)[MOST_FOLDS] ?? 0;
+  const longestUnfolded = gaps.map(({ from, to }) => to - from).sort((a, b) => b - a)[MAX_FOLDS] ?? 0;
   const unit = Math.max(SHORTEST, shortest, longestUnfolded / SHORT_GAP);
   const folds = gaps
     .filter(({ from, to }) => to - from > unit * SHORT_GAP)

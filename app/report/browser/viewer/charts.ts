@@ -101,6 +101,6 @@ export class Charts {
 
 function canvasOf(id: string): HTMLCanvasElement {
   const element = byId(id);
-  if (!(element instanceof HTMLCanvasElement)) throw new Error(`#${id} is no canvas`);
+  if (!(element instanceof HTMLCanvasElement)) throw new Error(`#${id} is not a canvas`);
   return element;
 }

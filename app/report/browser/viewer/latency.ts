@@ -9,7 +9,7 @@ const BOTTOM = 10;
 const CELL = 3;
 /** The width of a quantile window in pixels, and the minimum number of operations in it. */
 const WINDOW = 14;
-const ENOUGH = 10;
+const MIN_SAMPLES = 10;
 /** The number of histogram buckets for quantiles. Each is half a pixel high. */
 const STEPS = 2 * (HEIGHT - TOP - BOTTOM);
 /** Shorter latencies are drawn at this value, in microseconds. */
@@ -117,7 +117,7 @@ function drawQuantile(plot: Plot, windows: readonly (Uint32Array | undefined)[],
 /** Buckets are numbered from the top of the chart, so the slowest comes first. */
 function quantile(window: Uint32Array, q: number): number | undefined {
   const total = window.reduce((sum, count) => sum + count, 0);
-  if (total < ENOUGH) return undefined;
+  if (total < MIN_SAMPLES) return undefined;
   let above = Math.ceil(total * (1 - q));
   for (let step = 0; step < window.length; step++) {
     above -= window[step] ?? 0;

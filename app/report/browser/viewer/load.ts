@@ -123,7 +123,7 @@ export function describe(run: Run, i: number): string {
   const stop = run.stop[i] ?? 0;
   const completed = (run.completion[i] ?? -1) >= 0;
   const place = [
-    `process ${textOf(run, run.process[i])} (client ${(run.client[i] ?? 0) + 1})`,
+    `process ${textOf(run, run.process[i])}`,
     ...(run.key[i] === -1 ? [] : [`key ${textOf(run, run.key[i])}`]),
     ...(run.node[i] === -1 ? [] : [`node ${textOf(run, run.node[i])}`]),
   ];

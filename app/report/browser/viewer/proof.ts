@@ -10,13 +10,13 @@ const LABEL = 16;
 const BAR = 10;
 const NARROWEST = 4;
 /** The operations of a larger proof share rows, so that all fit on the screen of a phone. */
-const MOST_ROWS = 10;
+const MAX_ROWS = 10;
 /** Longer names of keys and nodes would push the call out of its label. */
 const NAME_CHARS = 12;
 
 /** The height in pixels of the rows that show the proof of the selected finding. */
 export function proofHeight({ finding }: Seen): number {
-  return finding === undefined ? 0 : Math.min(MOST_ROWS, finding.operations.length) * ROW + 6;
+  return finding === undefined ? 0 : Math.min(MAX_ROWS, finding.operations.length) * ROW + 6;
 }
 
 /** Draws each operation of the proof in a row of its own, whatever the filter and the grouping are. */
@@ -59,7 +59,7 @@ function layOut(plot: Plot): readonly Placed[] {
     if (stop < from || start > to) return [];
     const left = Math.max(plot.left - NARROWEST, plot.x(start));
     const width = Math.max(NARROWEST, Math.min(plot.right + NARROWEST, plot.x(stop)) - left);
-    const bar = { operation, row: n % MOST_ROWS, left, width };
+    const bar = { operation, row: n % MAX_ROWS, left, width };
     const limit = freeUntil.get(bar.row) ?? Infinity;
     if (left + ROW > limit) return [bar];
     const text = shortened(plot, labelOf(run, operation), innerWidth(plot) - 4);

@@ -1,3 +1,4 @@
+import type { Range } from './axis.js';
 import { textOf, type Run } from './load.js';
 
 /** The ways to group operations into rows. */
@@ -13,12 +14,13 @@ export interface Row {
 }
 
 /** More rows would be unreadable, and the size of a canvas is limited. */
-const MOST_ROWS = 600;
+const MAX_ROWS = 600;
 
 export interface Arrangement {
   readonly rows: readonly Row[];
   /** Rows that were left out. */
   readonly more: number;
+  readonly grouping: Grouping;
 }
 
 /**
@@ -41,13 +43,13 @@ export function arrange(run: Run, grouping: Grouping, matches: Uint8Array): Arra
     .flatMap(([name, operations]) =>
       packed(run, operations).map((row, n): Row => ({ label: name, first: n === 0, operations: Int32Array.from(row) })),
     );
-  return { rows: rows.slice(0, MOST_ROWS), more: Math.max(0, rows.length - MOST_ROWS) };
+  return { rows: rows.slice(0, MAX_ROWS), more: Math.max(0, rows.length - MAX_ROWS), grouping };
 }
 
 function groupOf(run: Run, grouping: Grouping, i: number): string {
   switch (grouping) {
     case 'client':
-      return `client ${(run.client[i] ?? 0) + 1}`;
+      return String(run.client[i]);
     case 'key':
       return run.key[i] === -1 ? 'no key' : textOf(run, run.key[i]);
     case 'node':
@@ -79,4 +81,14 @@ export function firstAt(run: Run, { operations }: Row, time: number): number {
     else high = middle;
   }
   return low;
+}
+
+/** Names the processes that use a row during a time range: `3`, or `3+` if others follow it. */
+export function processesOf(run: Run, row: Row, { from, to }: Range): string {
+  const { operations } = row;
+  const first = Math.min(firstAt(run, row, from), operations.length - 1);
+  const atEnd = firstAt(run, row, to);
+  const last = (run.start[operations[atEnd] ?? -1] ?? Infinity) <= to ? atEnd : Math.max(first, atEnd - 1);
+  const process = (n: number): string => textOf(run, run.process[operations[n] ?? -1]);
+  return process(first) === process(last) ? process(first) : `${process(first)}+`;
 }

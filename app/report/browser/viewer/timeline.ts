@@ -13,7 +13,7 @@ import {
   type Seen,
 } from './plot.js';
 import { drawProof, proofAt, proofHeight } from './proof.js';
-import { firstAt, type Row } from './rows.js';
+import { firstAt, processesOf, type Row } from './rows.js';
 import { drawRuler, rulerHeight } from './ruler.js';
 import { drawTrack, TRACK, trackWords } from './tracks.js';
 
@@ -21,6 +21,8 @@ import { drawTrack, TRACK, trackWords } from './tracks.js';
 const REACH = 4;
 const GAP = 8;
 const ROWS = 560;
+/** A narrower margin, in pixels, has no room for the word "process". */
+const WIDE_MARGIN = 100;
 
 /** From the top: the time axis, the selected finding's proof, phases, leaders, faults, nodes, and all operations. */
 export function timelinePanel(): Panel {
@@ -72,12 +74,17 @@ function nameRows(plot: Plot): void {
   }
   view.tracks.forEach(({ label }, n) => nameRow(plot, label, tracksTop(view) + (n + 0.5) * TRACK, colors.ink));
   let free = 0;
-  view.arrangement.rows.forEach(({ label, first }, n) => {
+  view.arrangement.rows.forEach((row, n) => {
     const y = rowsTop(view) + (n + 0.5) * rowHeight(view);
-    if (!first || y < free) return;
-    nameRow(plot, label, y, colors.soft);
+    if (!row.first || y < free) return;
+    nameRow(plot, rowName(plot, row), y, colors.soft);
     free = y + 12;
   });
+}
+
+function rowName({ view, left }: Plot, row: Row): string {
+  if (view.arrangement.grouping !== 'client') return row.label;
+  return `${left < WIDE_MARGIN ? 'p' : 'process '}${processesOf(view.run, row, view)}`;
 }
 
 function at(x: number, y: number, plot: Plot): Hit | undefined {

@@ -6,7 +6,7 @@ import { matchesOf, NO_FILTER, type Filter } from './filter.js';
 import { OUTCOMES, type RunData } from './format.js';
 import { callText, runOf, textOf, type Run } from './load.js';
 import { fragmentOf } from './place.js';
-import { arrange, firstAt, GROUPINGS } from './rows.js';
+import { arrange, firstAt, processesOf, GROUPINGS } from './rows.js';
 import type { View } from './view.js';
 
 const STRINGS = ['read', 'write', 'k1', 'k2', 'n1', 'n2', '0', '1', '2', '17', 'timeout: No answer'];
@@ -81,7 +81,7 @@ const filters = fc.record({
 });
 
 describe('a filter', () => {
-  it("matches the operations that match all of its fields", () => {
+  it('matches the operations that match all of its fields', () => {
     fc.assert(
       fc.property(runs, filters, (run, filter) => {
         const expected = Array.from({ length: run.total }, (_, i) => Number(fits(run, filter, i)));
@@ -114,7 +114,17 @@ function fits(run: Run, { f, outcome, key, process, words }: Filter, i: number):
 }
 
 describe('rows', () => {
-  it("hold every operation once, without overlap, and keep groups together", () => {
+  it.each([
+    [0, 15, '0'],
+    [0, 25, '0+'],
+    [15, 99, '17'],
+    [50, 99, '17'],
+  ])('are named after their processes from %i to %i: %s', (from, to, name) => {
+    const run = { strings: ['0', '17'], process: [0, 1], start: [0, 20], stop: [10, 30] } as unknown as Run;
+    expect(processesOf(run, { label: '', first: true, operations: Int32Array.of(0, 1) }, { from, to })).toBe(name);
+  });
+
+  it('hold every operation once, without overlap, and keep groups together', () => {
     fc.assert(
       fc.property(runs, fc.constantFrom(...GROUPINGS), (run, grouping) => {
         const { rows, more } = arrange(run, grouping, matchesOf(run, NO_FILTER));
@@ -132,7 +142,7 @@ describe('rows', () => {
     );
   });
 
-  it("omit groups without a match, and find the first operation at a given time", () => {
+  it('omit groups without a match, and find the first operation at a given time', () => {
     fc.assert(
       fc.property(runs, fc.nat(300), (run, time) => {
         const matches = matchesOf(run, { ...NO_FILTER, key: 'k1' });
@@ -149,7 +159,7 @@ describe('events', () => {
   const seen = (run: Run, filter = NO_FILTER): View =>
     ({ run, filter, matches: matchesOf(run, filter), from: 0, to: Infinity }) as unknown as View;
 
-  it("are complete and in time order, with each invocation before its completion", () => {
+  it('are complete and in time order, with each invocation before its completion', () => {
     fc.assert(
       fc.property(runs, (run) => {
         const events = eventsOf(run);
@@ -170,7 +180,7 @@ describe('events', () => {
     );
   });
 
-  it("from logs are filtered by the search words too", () => {
+  it('from logs are filtered by the search words too', () => {
     const [run] = fc.sample(runs, { numRuns: 1, seed: 1 });
     if (run === undefined) throw new Error('no run');
     expect(
@@ -183,7 +193,7 @@ describe('events', () => {
   });
 });
 
-it("a URL fragment omits default values", () => {
+it('a URL fragment omits default values', () => {
   const [run] = fc.sample(
     runs.filter(({ total }) => total > 5),
     { numRuns: 1, seed: 1 },
@@ -212,7 +222,7 @@ it("a URL fragment omits default values", () => {
   ).toBe(`at=1.5-2&op=${run.invoke[2]}&by=key&key=k+1`);
 });
 
-it("a call shows its result only if it differs from the argument", () => {
+it('a call shows its result only if it differs from the argument', () => {
   const [run] = fc.sample(
     runs.filter(({ total }) => total > 20),
     { numRuns: 1, seed: 3 },
