@@ -134,8 +134,8 @@ async function write(ops: Iterable<Op>, file: string): Promise<void> {
 
 function growth(print: Print): void {
   print(
-    '\nchecking alone, by algorithm and length (operations a second; in the last column time over n log n, ' +
-      'from the shortest to the longest of at least 10,000)',
+    '\nchecking alone, by algorithm and length (operations per second; growth is the change in time / (n log n) ' +
+      'from 10,000 operations to the longest history)',
   );
   print(
     `  ${''.padEnd(44)} ${LENGTHS.map((length) => length.toLocaleString('en-US').padStart(11)).join(' ')}   growth`,
@@ -171,7 +171,7 @@ function expectValid(table: OpTable, model: string): void {
     timeLimitMs: LIMIT_SECONDS * 1000,
     memoryLimitBytes: 2 * 1024 ** 3,
   });
-  if (valid !== true) throw new Error(`a history of a correct object is ${String(valid)}: ${summary}`);
+  if (valid !== true) throw new Error(`expected a valid history, got ${String(valid)}: ${summary}`);
 }
 
 function tableOf(ops: Iterable<Op>): OpTable {
@@ -194,7 +194,7 @@ function best(rounds: number, run: () => void): number {
 function recordedLogs(print: Print): void {
   const folder = fileURLToPath(new URL('../../../shared/data/porcupine/jepsen/', import.meta.url));
   if (!existsSync(folder)) {
-    print('\nthe recorded etcd logs are not here (../shared/data): left out');
+    print('\nskipped the recorded etcd logs: not found in ../shared/data');
     return;
   }
   const logs = readdirSync(folder)

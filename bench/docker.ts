@@ -50,11 +50,11 @@ export async function benchDocker(
     const quantile = (q: number): string =>
       (taken[Math.min(taken.length - 1, Math.floor(q * taken.length))] ?? NaN).toFixed(1);
     print(
-      `Docker: ${NODES} nodes made in ${((made - began) / 1000).toFixed(1)} s, ` +
+      `Docker: ${NODES} nodes created in ${((made - began) / 1000).toFixed(1)} s, ` +
         `removed in ${((removed - removing) / 1000).toFixed(1)} s`,
     );
     print(
-      `a change of the cuts between all of them, ${CHANGES} times: p50 ${quantile(0.5)} ms, ` +
+      `changing the partition ${CHANGES} times: p50 ${quantile(0.5)} ms, ` +
         `p90 ${quantile(0.9)} ms, longest ${quantile(1)} ms`,
     );
   } finally {

@@ -50,7 +50,7 @@ export async function benchEtcd(
   }
   print(
     'Durable writes, 3 nodes on loopback, clients at the leader, JSON over HTTP; ' +
-      `${version.stdout.split('\n')[0] ?? 'etcd'}; best of ${ROUNDS} rounds of ${MEASURE_MS / 1000} s in turns`,
+      `${version.stdout.split('\n')[0] ?? 'etcd'}; best of ${ROUNDS} rounds of ${MEASURE_MS / 1000} s, alternating`,
   );
   print('service   clients   writes/s   p50 ms   p99 ms   leader CPU   follower CPU');
   const best = new Map<string, Load & { readonly leader: number }>();
@@ -142,5 +142,5 @@ async function leaderOf(clientPorts: readonly number[]): Promise<number> {
     }
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
-  throw new Error('no node of etcd leads within 10 s');
+  throw new Error('etcd elected no leader within 10 s');
 }

@@ -37,6 +37,6 @@ export function benchExplore(): void {
 function rowText({ distinct, generated, depth, elapsedMs }: ExploreResult): string {
   return (
     `${distinct} distinct, ${generated} generated, depth ${depth}, ${(elapsedMs / 1000).toFixed(1)} s, ` +
-    `${Math.round((1000 * generated) / elapsedMs)} generated a second`
+    `${Math.round((1000 * generated) / elapsedMs)} generated per second`
   );
 }

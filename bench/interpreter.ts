@@ -40,7 +40,7 @@ export interface InterpreterFigure {
 export async function benchInterpreter(
   print: (line: string) => void = (line) => process.stdout.write(`${line}\n`),
 ): Promise<readonly InterpreterFigure[]> {
-  print(`interpreter: ${OPERATIONS} operations of ${THREADS} clients that answer at once, two events each`);
+  print(`interpreter: ${OPERATIONS} operations from ${THREADS} clients that answer instantly, two events each`);
   const figures: InterpreterFigure[] = [];
   for (const [name, generator, journal] of settings()) {
     let best: Measurement = { seconds: Infinity, cpuSeconds: Infinity };
@@ -69,7 +69,7 @@ function settings(): readonly (readonly [name: string, generator: Source, journa
   );
   return [
     [
-      'one operation over and over, no journal',
+      'one repeated operation, no journal',
       limit(
         OPERATIONS,
         clients(() => ({ f: 'read' })),

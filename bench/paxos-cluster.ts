@@ -119,7 +119,7 @@ async function leaderOf(clientPorts: readonly number[]): Promise<number> {
     }
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
-  throw new Error('no node leads within 10 s');
+  throw new Error('no leader was elected within 10 s');
 }
 
 /** Sends an HTTP request. Rejects with the response body unless the status is 200. */

@@ -23,12 +23,12 @@ export async function benchPaxos(print: Print = (line) => void process.stdout.wr
   await benchReads(print);
   print('');
   await benchSnapshots(print);
-  print('clients and all nodes share the machine: CPU shares are of one core');
+  print('clients and all nodes share the machine: 100 % CPU is one core');
 }
 
 async function benchWrites(print: Print): Promise<void> {
   print(
-    `Paxos writes: 3 nodes on loopback, 10 bytes each, clients at the leader over HTTP, ${MEASURE_MS / 1000} s a row`,
+    `Paxos writes: 3 nodes on loopback, 10 bytes each, clients at the leader over HTTP, ${MEASURE_MS / 1000} s per row`,
   );
   print('disk        clients   writes/s   p50 ms   p99 ms   writes/fsync   leader CPU   follower CPU');
   const rates = new Map<string, number>();
@@ -81,8 +81,8 @@ async function writeRow(name: string, clients: number, cluster: BenchCluster, pr
 
 /** Measures reads by mode and by the nodes that the clients connect to. */
 async function benchReads(print: Print): Promise<void> {
-  print(`Paxos reads: ${READERS} clients on 3 nodes, by how they are served and where they are asked`);
-  print('mode         asked at     reads/s   p50 ms   p99 ms   leader CPU   follower CPU   of log reads there');
+  print(`Paxos reads: ${READERS} clients on 3 nodes, by read mode and target node`);
+  print('mode         sent to      reads/s   p50 ms   p99 ms   leader CPU   follower CPU   ratio to log reads');
   await withPaxos([], async (cluster) => {
     const { clientPorts, leader } = cluster;
     const at = clientPorts[leader] ?? 0;
@@ -118,11 +118,11 @@ async function benchReads(print: Print): Promise<void> {
 /** Measures the cost of snapshotting a large state under write load, and how long it stalls a node. */
 export async function benchSnapshots(print: Print): Promise<void> {
   print(
-    `Paxos snapshots: ${KEYS} keys, ${SNAPSHOT_CLIENTS} clients writing at the leader, ${SNAPSHOT_MS / 1000} s a row`,
+    `Paxos snapshots: ${KEYS} keys, ${SNAPSHOT_CLIENTS} clients writing at the leader, ${SNAPSHOT_MS / 1000} s per row`,
   );
   print(
     'a snapshot every   taken at the leader   writes/s   p50 ms   p99 ms   max ms   longest stop of a node ' +
-      'ms   of its filling ms',
+      'ms    while filling ms',
   );
   for (const every of [0, 5000]) {
     await withPaxos(['--snapshot-every', String(every)], async (cluster) => {

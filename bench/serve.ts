@@ -16,15 +16,15 @@ export async function benchServe(): Promise<void> {
       storeRuns(root, { count: RUNS, index });
       process.stdout.write(`${RUNS} stored runs, ${index ? 'with' : 'without'} an index\n`);
       let from = performance.now();
-      const tell = (what: string): void => {
+      const report = (what: string): void => {
         process.stdout.write(`  ${(performance.now() - from).toFixed(0).padStart(6)} ms  ${what}\n`);
         from = performance.now();
       };
       const app = browserApp({ root, local: true, clock: realClock(), signal: new AbortController().signal });
-      tell('to start');
+      report('startup');
       for (const page of PAGES) {
         await (await app.request(page)).text();
-        tell(page);
+        report(page);
       }
     } finally {
       rmSync(root, { recursive: true, force: true });

@@ -40,8 +40,8 @@ type Faults = 'none' | 'all nemeses';
  */
 export async function benchSimulation(print: Print = (line) => void process.stdout.write(`${line}\n`)): Promise<void> {
   print(
-    `simulated Paxos: ${NODES} nodes, ${CLIENTS} clients, ${RATE} operations a second in all, ` +
-      `${SECONDS} simulated seconds, judged; processor time of a run`,
+    `simulated Paxos: ${NODES} nodes, ${CLIENTS} clients, ${RATE} operations per second in total, ` +
+      `${SECONDS} simulated seconds, including checking; CPU time per run`,
   );
   print('faults        operations   best ms   median ms   times real time, best   median');
   for (const faults of ['none', 'all nemeses'] as const) print(await speedRow(faults));
@@ -115,8 +115,8 @@ async function wholeRuns(): Promise<string> {
   const { user, system } = process.cpuUsage(before);
   const share = (user + system) / 1e6 / (seconds * cores);
   return (
-    `${(POOL_RUNS / seconds).toFixed(1)} whole runs a second on ${cores} cores, of which they got ` +
-    `${(100 * share).toFixed(0)} %: ${(POOL_RUNS / seconds / share).toFixed(1)} on cores that have nothing else to do`
+    `${(POOL_RUNS / seconds).toFixed(1)} complete runs per second on ${cores} cores at ` +
+    `${(100 * share).toFixed(0)} % CPU; ${(POOL_RUNS / seconds / share).toFixed(1)} projected for idle cores`
   );
 }
 
