@@ -2,7 +2,7 @@
 export interface DocCommand {
   readonly line: number;
   readonly command: string;
-  /** Said by a comment behind it: `# exit 1`. */
+  /** The expected exit code, from a trailing comment such as `# exit 1`. Defaults to 0. */
   readonly exitCode: number;
 }
 
@@ -17,12 +17,11 @@ export interface DocPage {
   readonly files: readonly DocFile[];
 }
 
-const NAMED = /^(?:#|\/\/) ([\w./-]+\.(?:ya?ml|json|m?[jt]s))$/;
+const NAMED = /^(?:#|\/\/|;;) ([\w./-]+\.(?:ya?ml|json|edn|m?[jt]s))$/;
+const COMMAND = /(?:^|\||&&)\s*(?:\$|faultline|npx|npm|node|docker|git|ssh) /;
+const UNREAD_FENCE = /^\s+```sh|^\s*```(?:bash|zsh|shell|console)/;
 
-/**
- * The commands in ```sh blocks of a page, in their order, and the files that it shows. A line that ends in a backslash
- * goes on.
- */
+/** Returns the commands in a page's sh blocks, in order, and the files it shows. A backslash continues a line. */
 export function readPage(markdown: string): DocPage {
   const commands: DocCommand[] = [];
   const files: DocFile[] = [];
@@ -34,6 +33,19 @@ export function readPage(markdown: string): DocPage {
     else if (name !== undefined) files.push({ name, text: body });
   }
   return { commands, files };
+}
+
+/** Returns the commands that `readPage` would miss because they are indented or in the wrong kind of block. */
+export function strayCommands(markdown: string): readonly string[] {
+  const stray: string[] = [];
+  let language: string | undefined;
+  for (const line of markdown.split('\n')) {
+    const fence = /^\s*```(\w*)/.exec(line);
+    if (fence !== null) language = language === undefined ? fence[1] : undefined;
+    const isPlainCode = language === '' || (language === undefined && /^( {4}|\t)/.test(line));
+    if (UNREAD_FENCE.test(line) || (isPlainCode && COMMAND.test(line))) stray.push(line);
+  }
+  return stray;
 }
 
 function commandsIn(body: string, first: number): readonly DocCommand[] {
