@@ -44,7 +44,7 @@ describe('placeLines', () => {
       'WARN lost leader caller=raft.go:1',
     ],
     [`{"ts":${(ZERO + 1500) / 1000},"msg":"in seconds"}`, 'in seconds'],
-    ['2026-12-18 01:00:01.500 UTC [7] LOG:  checkpoint', '7] LOG:  checkpoint'],
+    ['2026-12-18 01:00:01.500 UTC [7] LOG:  checkpoint', '[7] LOG:  checkpoint'],
     ['7:M 18 Dec 2026 01:00:01.500 # Server started', '7:M  # Server started'],
   ])('reads the timestamp of %s', (line, text) => {
     expect(placed([line])).toEqual([[1500, text]]);

@@ -135,7 +135,7 @@ function readLine(line: string, outside: (wallMs: number) => number): ReadLine {
     .sort((a, b) => outside(a) - outside(b))[0];
   const text = line
     .replace(stamp, '')
-    .replace(/^[\s:[\]-]+/, '')
+    .replace(/^(\[\])?[\s:\]-]*/, '')
     .trim();
   return wallMs === undefined ? { text: line } : { wallMs, text };
 }
