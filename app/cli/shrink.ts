@@ -75,9 +75,10 @@ function progress(context: CliContext, limitMs: number): Pick<ShrinkTask, 'enoug
   return {
     enough: () => clock.now() / 1e6 > limitMs,
     onTrial: write,
-    onPass: (pass, smaller) => {
+    onPass: (_, smaller) => {
+      if (size.endsWith(` ${words(smaller)}`)) return;
       size = `, left: ${words(smaller)}`;
-      if (!context.terminal) notice(context, `after removing needless ${pass}: ${words(smaller)}\n`);
+      if (!context.terminal) notice(context, `reduced to ${words(smaller)}\n`);
     },
   };
 }
