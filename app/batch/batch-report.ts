@@ -2,7 +2,7 @@ import { dirname, resolve } from 'node:path';
 import { EXIT } from '../../src/errors.js';
 import type { Shard } from '../../src/options/test-options.js';
 import type { BatchProblem, ReportedBatch, ReportedRun } from '../report/batch.js';
-import { groupBy } from '../report/group-by.js';
+import { groupBy } from '../shared/group-by.js';
 import { shortPath } from '../run/report.js';
 import { defined } from '../shared/defined.js';
 import { plural } from '../shared/text.js';

@@ -9,7 +9,7 @@ import { notice, type CliContext } from '../shared/context.js';
 import { commandWith } from './options.js';
 import { columns } from '../shared/columns.js';
 import { clip, plural, printable, shellWord } from '../shared/text.js';
-import { groupBy } from '../report/group-by.js';
+import { groupBy } from '../shared/group-by.js';
 
 const OPTIONS = {
   results: {

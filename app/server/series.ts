@@ -1,6 +1,6 @@
 import type { ListedRun, RunState } from './state.js';
 import { showCount } from '../shared/text.js';
-import { groupBy } from '../report/group-by.js';
+import { groupBy } from '../shared/group-by.js';
 
 /** Repeated runs of one test. They share a suite entry or, if they have none, their settings. */
 export interface Series {

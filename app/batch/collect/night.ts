@@ -1,5 +1,5 @@
 import type { BatchProblem } from '../../report/batch.js';
-import { groupBy } from '../../report/group-by.js';
+import { groupBy } from '../../shared/group-by.js';
 import { plural } from '../../shared/text.js';
 import type { BatchRecord } from '../../store/batch-record.js';
 import { MAX_GAP_MS } from '../../store/latest-night.js';

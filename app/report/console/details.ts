@@ -5,7 +5,7 @@ import { troublesOf } from '../verdict.js';
 import { plural, printable, showCount, showMs, wrap, wrapLines } from '../../shared/text.js';
 import { painter, type Paint, type Style } from '../../shared/style.js';
 import { table } from './table.js';
-import { groupBy } from '../group-by.js';
+import { groupBy } from '../../shared/group-by.js';
 
 /** The maximum number of findings listed per checker. The report has them all. */
 const MAX_LISTED = 3;

@@ -1,6 +1,6 @@
 import { showCount, showMs } from '../../shared/text.js';
 import type { StoredFault, StoredResults } from '../../store/schema.js';
-import { groupBy } from '../group-by.js';
+import { groupBy } from '../../shared/group-by.js';
 import { html, type Markup, type Part } from './escape.js';
 import { folded, mark, section, tableOf } from './parts.js';
 

@@ -1,6 +1,6 @@
 import type { Key, Operation } from '../../../src/history/op.js';
 import { clip, showCount } from '../../shared/text.js';
-import { groupBy } from '../group-by.js';
+import { groupBy } from '../../shared/group-by.js';
 import type { Spans } from '../spans.js';
 import { html, type Markup } from './escape.js';
 import { axis, band, bar, caption, lane, type Stretch } from './lanes.js';

@@ -2,7 +2,7 @@ import type { Operation } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { briefOf } from '../../shared/findings.js';
 import { clip, plural, showMs, showValue } from '../../shared/text.js';
-import { groupBy } from '../group-by.js';
+import { groupBy } from '../../shared/group-by.js';
 import { callText } from './call-text.js';
 import { html, type Markup, type Part } from './escape.js';
 import type { Finding } from './finding.js';

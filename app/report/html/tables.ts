@@ -5,7 +5,7 @@ import { html, type Markup } from './escape.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { outcomeOf, OUTCOME_NAMES, type Operations } from './operations.js';
 import { link, outcomeMark, section, tableOf } from './parts.js';
-import { groupBy } from '../group-by.js';
+import { groupBy } from '../../shared/group-by.js';
 import { runnableCommand } from '../../shared/invocation.js';
 
 /** The file names of the other pages in the report's folder, if they exist. */

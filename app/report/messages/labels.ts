@@ -5,7 +5,7 @@ import { CAPTION } from './captions.js';
 import type { Arrow, Scene } from './scene.js';
 import { BOLD, widthOf } from './text-width.js';
 import type { Life } from './lives.js';
-import { groupBy } from '../group-by.js';
+import { groupBy } from '../../shared/group-by.js';
 
 /** A positioned label. */
 export interface Label {

@@ -1,7 +1,7 @@
 import type { Operation } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { clip, plural, showCount, showMs } from '../../shared/text.js';
-import { groupBy } from '../group-by.js';
+import { groupBy } from '../../shared/group-by.js';
 import { arrived } from './input.js';
 import { lossText } from './labels.js';
 import { isLeading, OLD_LEADER, type Life } from './lives.js';

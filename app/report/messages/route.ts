@@ -1,6 +1,6 @@
 import type { Operation } from '../../../src/history/op.js';
 import type { TracedMessage } from '../../../src/history/trace.js';
-import { groupBy } from '../group-by.js';
+import { groupBy } from '../../shared/group-by.js';
 import type { ShownOperation } from './cast.js';
 import { messagesBetween } from './causal.js';
 import { arrived } from './input.js';

@@ -4,7 +4,7 @@ import type { History } from '../../../src/history/history.js';
 import { partWords, servedInPart } from '../../../src/history/served-in-part.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { decisiveFindings } from '../../report/answer.js';
-import { groupBy } from '../../report/group-by.js';
+import { groupBy } from '../../shared/group-by.js';
 import { logText, placeLines } from '../../report/log-lines.js';
 import { spansOf, type LeaderSpan } from '../../report/spans.js';
 import { clip, plural, showCount, showMs } from '../../shared/text.js';
@@ -114,7 +114,7 @@ function onlyPrimary({ history, results }: Standstill): Diagnosis | undefined {
   if (part === undefined) return undefined;
   return {
     cause: `In the whole run, ${part.f} succeeded only at ${part.at.join(', ')}.`,
-    advice: 'If only a primary accepts it, the client must send it there: see docs/use/your-own-system.md.',
+    advice: 'If only a primary accepts it, the client must send it there: see docs/use/adapters.md.',
   };
 }
 

@@ -11,7 +11,7 @@ import { trendGroups, type LengthOf, type TrendGroup } from '../trend.js';
 import { trendCharts } from './trend-charts.js';
 import { action, pageHtml } from './layout.js';
 import { link } from '../../report/html/parts.js';
-import { groupBy } from '../../report/group-by.js';
+import { groupBy } from '../../shared/group-by.js';
 
 /** The number of recent runs drawn per series: four weeks of nights in the overview, and more on its own page. */
 const MAX_RUNS = 28;
