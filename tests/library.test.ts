@@ -103,7 +103,7 @@ describe('faultline/checkers', () => {
 describe('docs/use/library.md', () => {
   it.each(examples)('shows %s as it is', (name) => {
     expect(document).toContain(
-      `[examples/library/${name}](../examples/library/${name})\n\n\`\`\`js\n` +
+      `[examples/library/${name}](../../examples/library/${name})\n\n\`\`\`js\n` +
         `${readFileSync(join(EXAMPLES, name), 'utf8')}\`\`\`\n`,
     );
   });

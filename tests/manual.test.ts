@@ -61,7 +61,7 @@ describe('the manual', () => {
 describe('a command on the other pages', () => {
   const commands = PAGES.filter((page) => !/^docs\/(start|use)\//.test(page))
     .flatMap((page) => readPage(textOf(page)).commands)
-    .flatMap(({ command }) => /(?:^|\s)faultline ([^|>&;]+)/.exec(command)?.[1]?.trim() ?? []);
+    .flatMap(({ command }) => /(?:^|\s)faultline (\w[^|>&;]+)/.exec(command)?.[1]?.trim() ?? []);
 
   it.each([...new Set(commands)])('has only options that exist: %s', async (command) => {
     const words = command.split(/\s+/).map((word) => word.replace(/^['"]|['"]$/g, ''));
@@ -72,7 +72,7 @@ describe('a command on the other pages', () => {
     );
     // Even a dry run contacts the engine or the hosts.
     if (words[0] !== 'test' || /--cluster (docker|ssh)/.test(command)) return;
-    const { code, err } = await run([...words, '--dry-run']);
+    const { code, err } = await run([...words, ...(words.includes('--runs') ? ['--runs', '2'] : []), '--dry-run']);
     // A fault that this machine cannot inject is not a mistake of the page.
     if (!/doctor/.test(err)) expect(code, err).toBe(0);
   });

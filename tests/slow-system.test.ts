@@ -141,7 +141,7 @@ describe('a slow system', () => {
   }, 90_000);
 
   it('gets the start time that it declares, also after a fault', async () => {
-    const argv = ['test', 'patient', 'first=3000,later=3000,status=700'] as const;
+    const argv = ['test', 'patient', 'first=3000,later=3000,status=700', '--verbose'] as const;
     const { exitCode, text } = await faultline(...argv, '--nemesis', 'kill', '--time', '3s', '--seed', '1');
     expect(exitCode, text).toBe(0);
     expect(text).toContain('liveness all clients and nodes succeeded again');

@@ -14,7 +14,7 @@ const UPLOAD_MS = 120_000;
 export const MISSING_FILE_HINT =
   "A container cannot see this machine's files. Call a program of the image by its name ('node', not " +
   'process.execPath), and copy other files into node.dataDir with node.upload(from, to) in install. ' +
-  'See "In containers" in docs/use/your-own-system.md.';
+  'See docs/use/containers.md.';
 
 /** Copies a file or folder to an absolute path, for any user to read and run. Throws FaultlineError `copy-failed`. */
 export async function upload(container: Docker.Container, from: string, to: string): Promise<void> {
