@@ -157,6 +157,11 @@ describe('faultline collect', { timeout: 100_000 }, () => {
       variant('two', 'suite', { suite: 'weekly' });
       variant('two', 'revision', { revision: 'other' });
       variant('two', 'stale', { started: '2020-01-01T00:00:00.000Z' });
+      const again = { id: 'again', started: new Date().toISOString(), attempt: 2 };
+      variant('two', 'edited', { ...again, planned: ['other'] });
+      variant('two', 'retried', again);
+      const violation = { verdict: 'invalid', expected: 'valid', outcome: 'failed', headline: 'Stale.' };
+      variant('two', 'failed', { runs: [{ ...violation, name: 'a #2', seed: 1, durationMs: 1, command: '' }] });
       variant('two', 'overlap', { planned: ['a #1'] });
     });
 
@@ -165,6 +170,8 @@ describe('faultline collect', { timeout: 100_000 }, () => {
       ['@killed-2 @two', /shard 1\/2: .*killed.*1 of 2 runs and started "a #3"/],
       ['@one @two @empty', /empty: .*no results/],
       ['@one @two @damaged', /x\.json: .*damaged/],
+      ['@one @two @edited', /two: An earlier attempt .* planned "a #2"/],
+      ['@one @failed @retried', /failed: An earlier attempt .* failed at the same revision/],
       ['@one @two @twin', /twin: .*duplicate/],
       ['@one @two @suite', /suite: .*"weekly"/],
       ['@one @two @revision', /revision: .*revision other/],

@@ -1,3 +1,4 @@
+import { EXIT } from '../../../src/errors.js';
 import type { BatchProblem } from '../../report/batch.js';
 import { groupBy } from '../../shared/group-by.js';
 import { plural } from '../../shared/text.js';
@@ -53,6 +54,7 @@ export function nightOf(parts: readonly Part[], pipeline: string | undefined): N
           name: batchName({ ...model, shard }),
           message: 'This shard is missing: no part has its results. See the log of its job.',
         })),
+      ...[...attempts.values()].flatMap(([newest, ...older]) => older.flatMap((found) => hidden(found, newest))),
       ...overlap(shards),
     ],
   };
@@ -94,6 +96,19 @@ function duplicate({ part, record }: Found, used: Found | undefined): readonly B
   if (used === undefined || (record.attempt ?? 1) < (used.record.attempt ?? 1)) return [];
   const message = `This part is a duplicate: ${batchName(record)} is also in ${used.part.root}, which is used.`;
   return [{ name: part.root, message }];
+}
+
+/** A later attempt replaces an earlier one only if it repeats its runs. It cannot undo a violation at one revision. */
+function hidden({ part, record }: Found, { record: used }: Found): readonly BatchProblem[] {
+  if (record.id === used.id) return [];
+  const dropped = record.planned.find((name) => !used.planned.includes(name));
+  const violation = record.runs.find(({ outcome, expected }) => outcome === 'failed' && expected === 'valid');
+  const problem = (text: string): readonly BatchProblem[] => [
+    { name: part.root, message: `An earlier attempt of ${batchName(record)} ${text}` },
+  ];
+  if (dropped !== undefined) return problem(`planned "${dropped}", which the latest attempt lacks.`);
+  if (violation === undefined || record.revision === undefined || used.exitCode !== EXIT.valid) return [];
+  return problem(`failed at the same revision, in "${violation.name}": ${violation.headline}`);
 }
 
 /** Shards that share a run have divided different lists, so other runs may be in none of them. */
