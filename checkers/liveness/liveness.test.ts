@@ -138,6 +138,6 @@ describe('liveness of a node that refuses one function', () => {
       context,
     );
     expect(summary).toBe('stuck: write at n2 had no success within 1 s after healing');
-    expect(anomalies[0]?.message).not.toContain('primary takes');
+    expect(anomalies[0]?.message).not.toContain('If only the primary accepts');
   });
 });

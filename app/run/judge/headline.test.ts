@@ -53,6 +53,11 @@ describe('the cause of a stuck run', () => {
       {},
     ],
     ['n1 crashed (exit code 1): "Error: bad checksum".', [], { nodes: [{ name: 'n1', unexpectedExits: [exit] }] }],
+    [
+      'n2 did not come back after the faults. n1 crashed',
+      [],
+      { nodes: [{ name: 'n1', unexpectedExits: [exit] }], troubles: ['not up after healing: n2: no answer'] },
+    ],
     ['n1 did not come back', [], { troubles: ['not up after healing: n1: no answer'] }],
     [`The clients' most common error was "busy".`, [], { exercised: { elections: 80, electionsWon: 60 } }],
   ])('%s', async (start, events, facts) => {
@@ -71,6 +76,13 @@ describe('the cause of a stuck run', () => {
     ];
     const { cause } = await judged(STUCK, { readLogs: async () => [{ source: 'n1', node: 'n1', lines, omitted: 0 }] });
     expect(cause).toBe('n1 logged "WARN no space for entry 13".');
+  });
+
+  it.each([undefined, 'busy'])('blames the client only if the primary still works (its error: %s)', async (error) => {
+    const refused = [3, 4, 5, 6, 7, 8, 11, 22].flatMap((s) => call(s, 'write', 'read-only', 'n2'));
+    const events = [...call(1, 'read', undefined, 'n2'), ...call(2, 'write'), FINAL, ...call(12, 'write', error)];
+    const { cause = '' } = await judged([...events, ...refused]);
+    expect(cause.includes('succeeded only at n1')).toBe(error === undefined);
   });
 
   it('shortens long names in the sentence', async () => {

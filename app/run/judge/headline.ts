@@ -45,7 +45,9 @@ function unknownHeadline(plan: StoredPlan, evidence: Evidence, checker: StoredCh
       ? {
           headline: 'The check reached its time or memory limit before it could decide.',
           cause,
-          advice: 'Run faultline check on this run with a higher --time-limit or --memory-limit.',
+          advice: cause.includes('heap limit')
+            ? 'Run faultline check on this run with a higher --max-old-space-size in NODE_OPTIONS.'
+            : 'Run faultline check on this run with a higher --time-limit or --memory-limit.',
         }
       : {
           headline: briefOf({ message: `The checker ${checker.name} could not reach a verdict on this history.` }),

@@ -54,10 +54,13 @@ const corePhase = z.object({ ailments: z.record(z.string(), z.string()) });
 export async function stuckCause(evidence: Evidence): Promise<Diagnosis> {
   const standstill = standstillOf(evidence);
   const crash = crashCause(evidence);
-  if (crash !== undefined) return crash;
-  const rules = [nodesDown, onlyPrimary, sickLeader, failedElections, unstableLeader, noLeader, idleLeader];
-  const found = rules.flatMap((rule) => rule(standstill) ?? [])[0];
-  const quote = (await commonestWarning(standstill)) ?? commonestAnswer(standstill);
+  const first = (...rules: readonly ((of: Standstill) => Diagnosis | undefined)[]): Diagnosis | undefined =>
+    rules.flatMap((rule) => rule(standstill) ?? [])[0];
+  // Healing restarts crashed nodes, so a crash is the cause only if nothing more specific fits.
+  const specific = first(nodesDown, onlyPrimary, sickLeader, failedElections);
+  if (specific === undefined && crash !== undefined) return crash;
+  const found = specific ?? first(unstableLeader, noLeader, idleLeader);
+  const quote = crash?.cause ?? (await commonestWarning(standstill)) ?? commonestAnswer(standstill);
   return {
     cause: found === undefined ? quote : `${found.cause} ${quote}`,
     advice: found?.advice ?? "Read the nodes' logs in the report. If the system is only slow, raise --liveness-bound.",
@@ -107,11 +110,12 @@ function nodesDown({ results }: Standstill): Diagnosis | undefined {
   };
 }
 
-function onlyPrimary({ history, results }: Standstill): Diagnosis | undefined {
+function onlyPrimary({ history, results, from }: Standstill): Diagnosis | undefined {
   const part = servedInPart(history.clientOperations()).find((each) =>
     decisiveFindings(results).some(({ message }) => message.includes(partWords(each))),
   );
-  if (part === undefined) return undefined;
+  if (part === undefined || !history.ops.some(({ f, type, time }) => f === part.f && type === 'ok' && time >= from))
+    return undefined;
   return {
     cause: `In the whole run, ${part.f} succeeded only at ${part.at.join(', ')}.`,
     advice: 'If only a primary accepts it, the client must send it there: see docs/use/adapters.md.',
