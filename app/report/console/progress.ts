@@ -1,6 +1,6 @@
 import type { Op } from '../../../src/history/op.js';
 import { NS_PER_MS, NS_PER_S, realClock, type Clock } from '../../../src/time/clock.js';
-import { clip, printableLines, showCount, wrapMessage } from '../../shared/text.js';
+import { clip, clipWords, printableLines, showCount } from '../../shared/text.js';
 import { painter, type Paint } from '../../shared/style.js';
 import { Tally } from './tally.js';
 
@@ -15,7 +15,7 @@ export interface ProgressOptions {
   readonly terminal: boolean;
   /** Returns the current width in characters. */
   readonly columns: () => number;
-  /** The width at which log lines wrap. By default they do not wrap. */
+  /** The maximum length of a line in a log. Defaults to no limit. */
   readonly logWidth?: number;
   readonly color: boolean;
   /** The length of the load phase in milliseconds. */
@@ -96,7 +96,7 @@ export class Progress {
     if (!this.#options.terminal) {
       if (!isLineDue(this.#started, this.#lastPrinted, this.#clock.now())) return;
       this.#lastPrinted = this.#clock.now();
-      this.#options.write(`${wrapMessage(this.#line(this.#phase), this.#options.logWidth ?? Infinity)}\n`);
+      this.#options.write(`${clipWords(this.#line(this.#phase), this.#options.logWidth ?? Infinity)}\n`);
       return;
     }
     const lines = this.#block(this.#phase);
