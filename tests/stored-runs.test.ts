@@ -120,7 +120,7 @@ describe('a run that was killed', () => {
   it('gets its report from check, with the revision at the top, and keeps its history', async () => {
     await faultline('test', '--cluster', 'sim', '--seed', '1', '--time', '2s', '--revision', '<v1>', '--results', root);
     const file = (name: string): string => join(root, 'latest', name);
-    for (const name of readdirSync(file('.'))) if (/html|svg|results/.test(name)) rmSync(file(name));
+    for (const name of readdirSync(file('.'))) if (/html|results/.test(name)) rmSync(file(name));
     rmSync(join(root, 'index.ndjson'));
     const history = readFileSync(file('history.ndjson'), 'utf8').slice(0, 5000);
     writeFileSync(file('history.ndjson'), history);
@@ -130,5 +130,7 @@ describe('a run that was killed', () => {
     expect([exitCode, stdout]).toEqual([2, expect.stringMatching(/UNKNOWN +The run was interrupted.*report\.html/s)]);
     expect(readFileSync(file('report.html'), 'utf8')).toMatch(/<b>paxos-register<.*revision <b>&#60;v1.*<h1>/s);
     expect(readFileSync(file('history.ndjson'), 'utf8')).toBe(history);
+    const weaker = await faultline('check', file('.'), '--promise', 'sequential');
+    expect(weaker.stdout).toMatch(/UNKNOWN(?!.*report\.html)/s);
   });
 });

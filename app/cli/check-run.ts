@@ -1,6 +1,9 @@
+import { existsSync } from 'node:fs';
 import { usageError } from '../../src/options/option-spec.js';
 import { readHistory } from '../formats/journal.js';
-import { reportRun, runSummary } from '../run/report.js';
+import { summaryText } from '../report/console/summary.js';
+import type { NextStep } from '../shared/answer.js';
+import { nextSteps, reportRun } from '../run/report.js';
 import { controllerOf, goesOn } from '../server/controller.js';
 import { readLogs } from '../store/node-logs.js';
 import { type JudgeLimits, type Level } from '../registry/models.js';
@@ -44,20 +47,22 @@ export async function checkRun(
     ...before,
     runId: folder.run().id,
     nodes,
-    troubles: [],
+    troubles: before?.troubles.filter((trouble) => trouble.startsWith('not up after healing')) ?? [],
   };
   const results = await judgeRun(plan, ops, { ...facts, readLogs: () => readLogs(folder) }, limits);
-  if (before === undefined && options.level === undefined && !folder.has(FILES.report)) {
+  const isSameVerdict = options.level === undefined && results.verdict === (before ?? results).verdict;
+  if (isSameVerdict && !folder.has(FILES.report)) {
     if (goesOn(controllerOf(folder.dir), folder.path(FILES.history)))
       notice(context, 'This run may still be in progress. To get a report, check it again ten seconds after it ends.');
     else await reportRun(folder, { plan, run: folder.run(), results, ops, trace: [] }, context);
   }
   if (options.explain !== undefined) await writeExplanation(options.explain, results, explainOptionsOf(plan), context);
-  context.out(
-    options.json === true
-      ? `${JSON.stringify(results, null, 2)}\n`
-      : runSummary({ folder, plan, results }, { ...outLayout(context), verbose: options.verbose }, options.explain),
-  );
+  const why: readonly NextStep[] =
+    options.explain !== undefined && existsSync(options.explain) ? [['why', options.explain]] : [];
+  // The stored pages and the run's command belong to the original verdict.
+  const steps = new Map([...(isSameVerdict ? nextSteps({ folder, plan, results }) : []), ...why]);
+  if (options.json === true) context.out(`${JSON.stringify(results, null, 2)}\n`);
+  else context.out(summaryText(results, [...steps], { ...outLayout(context), verbose: options.verbose }));
   return exitCodeOf(results);
 }
 

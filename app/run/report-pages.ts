@@ -20,16 +20,20 @@ export interface JudgedRun extends Pick<ReportInput, 'plan' | 'run' | 'results' 
 
 /** Writes the charts and the report, and for a violation its explanation and the messages that led to it. */
 export async function writePages(folder: RunFolder, { plan, run, results, ops, trace }: JudgedRun): Promise<void> {
-  folder.write('latency.svg', latencyChart(ops));
-  folder.write('throughput.svg', throughputChart(ops));
+  // A run that was killed may have some of its pages already.
+  const write = (name: string, text: string): void => {
+    if (!folder.has(name)) folder.write(name, text);
+  };
+  write('latency.svg', latencyChart(ops));
+  write('throughput.svg', throughputChart(ops));
   const clocks = clockChart(ops, plan.nemesisTraits);
-  if (clocks !== undefined) folder.write('clock.svg', clocks);
+  if (clocks !== undefined) write('clock.svg', clocks);
   const anomalies = decisiveFindings(results);
   const messages = trace.length > 0 && anomalies.length > 0 ? MESSAGES_FILE : undefined;
   const explained = parseExplained(results);
   const explanation = explained.length > 0 ? EXPLAIN_FILE : undefined;
   if (explanation !== undefined)
-    folder.write(explanation, explainHtml(explained, { ...explainOptionsOf(plan), report: FILES.report, messages }));
+    write(explanation, explainHtml(explained, { ...explainOptionsOf(plan), report: FILES.report, messages }));
   if (messages !== undefined) {
     const input = {
       trace,
@@ -38,7 +42,7 @@ export async function writePages(folder: RunFolder, { plan, run, results, ops, t
       nemesisTraits: plan.nemesisTraits,
       nodes: results.nodes.map(({ name }) => name),
     };
-    folder.write(
+    write(
       messages,
       messagesHtml(input, { answer: answerOf(results), report: FILES.report, shrunk: plan.script !== undefined }),
     );
@@ -46,5 +50,5 @@ export async function writePages(folder: RunFolder, { plan, run, results, ops, t
   const bugs = (partsOf(plan).system.bugs ?? []).filter(({ name }) => plan.bugs.includes(name));
   const logs = (await readLogs(folder)).filter(({ source }) => plan.world === undefined || source !== 'runner');
   const links = defined({ explanation, messages });
-  folder.write(FILES.report, renderHtml({ plan, run, results, ops, bugs, logs, ...links }));
+  write(FILES.report, renderHtml({ plan, run, results, ops, bugs, logs, ...links }));
 }

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { messageOf } from '../../src/errors.js';
 import { formatDuration } from '../../src/options/option-spec.js';
@@ -34,11 +33,12 @@ export async function reportRun(folder: RunFolder, judged: JudgedRun, context: C
 }
 
 /** The answer of a stored run for the console, with its pages and the command that repeats it. */
-export function runSummary(
-  { folder, plan, results }: FinishedRun,
-  options: SummaryOptions,
-  explanation?: string,
-): string {
+export function runSummary(run: FinishedRun, options: SummaryOptions): string {
+  return summaryText(run.results, nextSteps(run), options);
+}
+
+/** The pages of a run, and the command that repeats it. */
+export function nextSteps({ folder, plan, results }: FinishedRun): readonly NextStep[] {
   const page = (label: string, ...files: string[]): readonly NextStep[] =>
     files
       .filter((file) => folder.has(file))
@@ -46,14 +46,11 @@ export function runSummary(
       .map((file) => [label, shortPath(folder.path(file))]);
   // On real nodes, `replay` repeats the recorded faults, so it needs some.
   const replays = results.verdict === 'invalid' && (plan.world !== undefined || results.faults.length > 0);
-  const steps: readonly NextStep[] = [
+  return [
     ...page('report', FILES.report),
-    ...(explanation !== undefined && existsSync(explanation)
-      ? [['why', explanation] as const]
-      : page('why', 'explain.html', 'messages.html')),
+    ...page('why', 'explain.html', 'messages.html'),
     ['repeat', replays ? `faultline replay ${shellWord(shortPath(folder.dir))}` : plan.command],
   ];
-  return summaryText(results, steps, options);
 }
 
 /** A path relative to the working directory if it lies below it. */
