@@ -160,7 +160,7 @@ describe('faultline collect', { timeout: 100_000 }, () => {
       const again = { id: 'again', started: new Date().toISOString(), attempt: 2 };
       variant('two', 'edited', { ...again, planned: ['other'] });
       variant('two', 'retried', again);
-      const violation = { verdict: 'invalid', expected: 'valid', outcome: 'failed', headline: 'Stale.' };
+      const violation = { verdict: 'invalid', expected: 'valid', outcome: 'failed', headline: 'Stale.' } as const;
       variant('two', 'failed', { runs: [{ ...violation, name: 'a #2', seed: 1, durationMs: 1, command: '' }] });
       variant('two', 'overlap', { planned: ['a #1'] });
     });
