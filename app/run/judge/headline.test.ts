@@ -97,10 +97,10 @@ describe('an unknown run', () => {
   const refused = [2, 3, 4, 5, 6].flatMap((s) => call(s, 'write', 'denied'));
 
   it('points to the adapter if an operation fails without any fault', async () => {
-    const { headline, cause, advice } = await judged([...served, ...refused]);
+    const { headline, cause, advice } = await judged([...served, ...refused], {}, { systemOptions: { mode: 'a b' } });
     expect(headline).toBe('write never succeeded in 5 attempts, so it was not tested.');
     expect(cause).toContain('"denied"');
-    expect(advice).toContain('doctor --system');
+    expect(advice).toMatch(/doctor --system \S+ -o 'mode=a b'$/);
   });
 
   it('says so if nothing succeeded', async () => {

@@ -1,6 +1,7 @@
+import { TEST_OPTIONS } from '../../../src/options/test-options.js';
 import { decisiveChecker, decisiveFindings, operationCount } from '../../report/answer.js';
 import { briefOf } from '../../shared/findings.js';
-import { plural } from '../../shared/text.js';
+import { plural, shellWord } from '../../shared/text.js';
 import type { StoredChecker, StoredPlan, StoredResults } from '../../store/schema.js';
 import { crashCause, stuckCause, type Evidence } from './stuck-cause.js';
 import { pluginFlags } from '../../shared/plugin-files.js';
@@ -80,8 +81,12 @@ function unknownHeadline(plan: StoredPlan, evidence: Evidence, checker: StoredCh
   };
 }
 
-function doctorCommand({ plugins = [], system, cluster }: StoredPlan): string {
-  return `faultline doctor${pluginFlags(plugins)} --system ${system}${cluster === 'docker' ? ' --cluster docker' : ''}`;
+function doctorCommand({ plugins = [], system, cluster, systemOptions: { bugs: _, ...options } }: StoredPlan): string {
+  return [
+    `faultline doctor${pluginFlags(plugins)} --system ${system}`,
+    ...(cluster === 'docker' ? ['--cluster docker'] : []),
+    ...TEST_OPTIONS.option.format(options).map((setting) => `-o ${shellWord(setting)}`),
+  ].join(' ');
 }
 
 function runLonger({ timeMs, nemeses }: StoredPlan): string {
