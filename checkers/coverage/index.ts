@@ -209,7 +209,7 @@ function idle(faults: readonly RecordedFault[], history: History, { nodes }: Che
     return [];
   const message =
     `none of ${count(tried.length, 'operation')} succeeded during the faults that spared a majority ` +
-    'and lasted at least a second';
+    `and lasted at least a second (${listOf([...new Set(bearable.map(name))], 3)})`;
   return [{ kind: 'idle-under-faults', message, brief: UNSERVED, ops: bearable.map(({ startIndex }) => startIndex) }];
 }
 
