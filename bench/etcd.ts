@@ -76,8 +76,8 @@ export async function benchEtcd(
             load.perSecond.toFixed(0).padStart(10),
             quantileText(load, 0.5).padStart(8),
             quantileText(load, 0.99).padStart(8),
-            `${load.cpu[load.leader]} %`.padStart(12),
-            `${Math.max(...load.cpu.filter((_, i) => i !== load.leader))} %`.padStart(14),
+            `${load.cpu[load.leader]}%`.padStart(12),
+            `${Math.max(...load.cpu.filter((_, i) => i !== load.leader))}%`.padStart(14),
           ].join(' '),
         );
     }

@@ -18,11 +18,11 @@ export interface HistorySpec {
 
 const SMALL_VALUES = 5;
 
-/** `uniqcas c50 n1,000,000 bad, 2 % indeterminate`. */
+/** `uniqcas c50 n1,000,000 bad, 2% unknown`. */
 export function nameOf({ kind, clients, operations, valid, keys = 1, indeterminate = 0 }: HistorySpec): string {
   const rest = [
     ...(keys > 1 ? [`${keys} keys`] : []),
-    ...(indeterminate > 0 ? [`${indeterminate * 100} % indeterminate`] : []),
+    ...(indeterminate > 0 ? [`${indeterminate * 100}% unknown`] : []),
   ];
   return (
     `${kind} c${clients} n${operations.toLocaleString('en-US')}${valid ? '' : ' bad'}` +

@@ -1,4 +1,5 @@
 import { benchCheckers } from './checkers.js';
+import { benchConsistency } from './consistency.js';
 import { benchDocker } from './docker.js';
 import { benchEtcd } from './etcd.js';
 import { benchExplore } from './explore.js';
@@ -13,6 +14,7 @@ const BENCHES: Readonly<Record<string, () => Promise<unknown>>> = {
   'start-up': async () => benchStartUp(),
   interpreter: () => benchInterpreter(),
   checkers: () => benchCheckers(),
+  consistency: async () => benchConsistency(),
   explore: async () => benchExplore(),
   paxos: () => benchPaxos(),
   simulation: () => benchSimulation(),

@@ -23,7 +23,7 @@ export async function benchPaxos(print: Print = (line) => void process.stdout.wr
   await benchReads(print);
   print('');
   await benchSnapshots(print);
-  print('clients and all nodes share the machine: 100 % CPU is one core');
+  print('clients and all nodes share the machine: 100% CPU is one core');
 }
 
 async function benchWrites(print: Print): Promise<void> {
@@ -43,7 +43,7 @@ async function benchWrites(print: Print): Promise<void> {
   }
   for (const clients of CLIENTS) {
     const percent = (100 * (rates.get(`fsync ${clients}`) ?? 0)) / (rates.get(`no fsync ${clients}`) ?? 1);
-    print(`durable writes reach ${percent.toFixed(0)} % of those without fsync at ${clients} clients`);
+    print(`durable writes reach ${percent.toFixed(0)}% of those without fsync at ${clients} clients`);
   }
   print(
     'one slot: with fsync, and no slot is proposed before the one before it is chosen: ' +
@@ -170,5 +170,5 @@ async function stateOf(
 }
 
 function cpuCells(cpu: readonly number[], leader: number): readonly string[] {
-  return [`${cpu[leader]} %`.padStart(12), `${Math.max(...cpu.filter((_, i) => i !== leader))} %`.padStart(14)];
+  return [`${cpu[leader]}%`.padStart(12), `${Math.max(...cpu.filter((_, i) => i !== leader))} %`.padStart(14)];
 }

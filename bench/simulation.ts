@@ -51,7 +51,7 @@ export async function benchSimulation(print: Print = (line) => void process.stdo
   print('where the time goes without faults');
   const shares = await timeByArea(AREAS, () => inTurn(plansOf('none', RUNS)));
   for (const [area, share] of shares)
-    if (share >= 0.005) print(`  ${area.padEnd(44)} ${(100 * share).toFixed(1).padStart(5)} %`);
+    if (share >= 0.005) print(`  ${area.padEnd(44)} ${(100 * share).toFixed(1).padStart(5)}%`);
 }
 
 /** Uses a quiet environment and default options, so that the duration of a run does not depend on its seed. */
@@ -116,7 +116,7 @@ async function wholeRuns(): Promise<string> {
   const share = (user + system) / 1e6 / (seconds * cores);
   return (
     `${(POOL_RUNS / seconds).toFixed(1)} complete runs per second on ${cores} cores at ` +
-    `${(100 * share).toFixed(0)} % CPU; ${(POOL_RUNS / seconds / share).toFixed(1)} projected for idle cores`
+    `${(100 * share).toFixed(0)}% CPU; ${(POOL_RUNS / seconds / share).toFixed(1)} projected for idle cores`
   );
 }
 

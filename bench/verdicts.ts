@@ -68,7 +68,7 @@ function settingsOf(model: string): readonly Setting[] {
 
 function nameOf({ operations, clients, values, doubt, valid }: Setting): string {
   const of = values === 'unique' ? 'unique values' : `${values} values`;
-  return `${operations} operations, ${clients} clients, ${of}, ${doubt * 100} % unknown${valid ? '' : ', an error'}`;
+  return `${operations} operations, ${clients} clients, ${of}, ${doubt * 100}% unknown${valid ? '' : ', an error'}`;
 }
 
 function judge(setting: Setting, seconds: number, seed: number): { verdict: unknown; summary: string; took: number } {
