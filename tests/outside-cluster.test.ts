@@ -105,6 +105,6 @@ describe('defineCluster', () => {
       throw new Error('no room');
     };
     await expect(build(provision, { log: (line) => lines.push(line) })).rejects.toThrow('no room');
-    expect(lines).toEqual(['not everything could be removed: stuck (faultline clean tries again)']);
+    expect(lines).toEqual(['not everything could be removed: stuck (run faultline clean to try again)']);
   });
 });
