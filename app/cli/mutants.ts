@@ -70,7 +70,7 @@ const OPTIONS = {
   }),
   told: option({
     flag: '--told <duration>',
-    help: 'if a bug is not found, search this much longer with runs aimed at it (test --about); 0ms disables this',
+    help: 'if a bug is not found, search this much longer with runs focused on its theme; 0ms disables this',
     defaultText: '60s',
     parse: duration(0),
   }),

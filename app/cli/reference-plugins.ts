@@ -46,7 +46,8 @@ export const SYSTEM_FIELDS: Readonly<Record<keyof SystemDraft, string>> = {
   quorum: '`(options, nodes)` returns how many nodes suffice to serve every operation. Defaults to a majority.',
   status:
     '`(node, run, signal)` returns what a node reports about itself. All fields are optional: `leader` (a node ' +
-    'name), `term` (changes with each new leader) and `role` (`leader`, `primary` or `master` if the node leads). ' +
+    'name), `term` (changes with each new leader), `role` (`leader`, `primary` or `master` if the node leads), ' +
+    '`wallMs` (its clock) and `counters` (such as `elections` and `electionsWon`). ' +
     'It is used to aim faults at the leader, never for a verdict. One node that knows the leader is enough.',
   primaries:
     '`(run, signal)` returns the names of the current leaders, the newest first. Defaults to what `status` reports. ' +

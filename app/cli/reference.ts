@@ -30,7 +30,7 @@ const PAGES: Readonly<Record<string, (context: CliContext) => Blocks | Promise<B
   options: optionsPage,
   faults: () => [
     '# Faults',
-    'Select them with `--nemesis NAME` or `--nemesis NAME/KIND`.',
+    'Select faults with `--nemesis NAME` or `--nemesis NAME/KIND`.',
     ...Object.values(nemeses).flatMap(nemesisBlocks),
   ],
   workloads: workloadsPage,
@@ -68,6 +68,7 @@ async function optionsPage(context: CliContext): Promise<Blocks> {
       ['option', 'environment variable', 'default', 'description'],
       TEST_OPTION_ROWS.map(([, row]) => [code(row.flag), code(optionVariable(row)), row.defaultText ?? '', row.help]),
     ),
+    '`--cluster` accepts:',
     table(
       ['cluster', 'description'],
       Object.values(clusters).map(({ name, description }) => [code(name), description]),
@@ -102,7 +103,7 @@ function commandBlocks(command: Command, parent: string): Blocks {
 
 function nemesisBlocks({ name, description, kinds, needs, kindNeeds = {} }: Nemesis): Blocks {
   const abilities = (list: Nemesis['needs']): string =>
-    list.map((capability) => CAPABILITY_TEXTS[capability]).join(', ');
+    list.map((capability) => CAPABILITY_TEXTS[capability]).join(', and to ');
   const rows = Object.entries(kinds).map(([kind, text]) => {
     const more = abilities(kindNeeds[kind] ?? []);
     return [code(kind), more === '' ? text : `${text} The cluster must also be able to ${more}.`];

@@ -45,8 +45,8 @@ export const coverage: Checker = {
   description: [
     'Checks that the faults tested something. The verdict is unknown if a requested nemesis never took effect',
     '(with five or more nemeses, up to one in five only causes a warning), or if the nodes bypassed the links on',
-    'which faults were requested. It is also unknown if no operation was answered before healing, or during any',
-    'fault that spared a majority and lasted at least a second.',
+    'which faults were requested. It is also unknown if no operation was answered before healing, or in the',
+    'combined time of all faults that spared a majority and lasted at least a second.',
   ].join(' '),
   judges: 'coverage',
   check: async (history, context) => check(history, context),

@@ -26,7 +26,7 @@ export interface RotatingKeys {
 }
 
 /** Describes the effect of `writersOf`, for workload descriptions. */
-export const ONE_READS = 'Every second client of a node only reads, except on single-node clusters.';
+export const ONE_READS = 'Half of the clients at a node only read, except on single-node clusters.';
 
 /**
  * Selects the threads that may write, so that every second client of a node only reads. On a partitioned node, writes
