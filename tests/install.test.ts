@@ -2,13 +2,23 @@ import { existsSync, mkdirSync, readFileSync, realpathSync, symlinkSync } from '
 import { delimiter, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
-import { expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { scratchFolder } from './command.js';
 import { readPage } from './doc-commands.js';
 
 const ROOT = resolve(import.meta.dirname, '..');
 const { folder } = scratchFolder();
 symlinkSync(ROOT, join(folder, 'faultline'));
+
+/** A repository with the files of the working tree, so that the test does not depend on what is committed. */
+const origin = join(folder, 'origin.git');
+beforeAll(async () => {
+  await execa('git', ['init', '--bare', origin]);
+  const { stdout: files } = await execa('git', ['ls-files'], { cwd: ROOT });
+  const git = [`--git-dir=${origin}`, `--work-tree=${ROOT}`, '-c', 'user.name=test', '-c', 'user.email=test@localhost'];
+  await execa('git', [...git, 'update-index', '--add', '--remove', '--stdin'], { cwd: ROOT, input: files });
+  await execa('git', [...git, 'commit', '--no-gpg-sign', '-m', 'Snapshot'], { cwd: ROOT });
+});
 
 const sections = readFileSync(join(ROOT, 'docs/start/install.md'), 'utf8').split(/^## /m).slice(1);
 const [packed = [], fromGit = [], check = []] = sections.map((text) => readPage(text).commands);
@@ -24,7 +34,7 @@ const env = {
     .split(delimiter)
     .filter((entry) => !entry.startsWith(ROOT))
     .join(delimiter),
-  REPOSITORY: pathToFileURL(ROOT).href,
+  REPOSITORY: pathToFileURL(origin).href,
   npm_config_prefer_offline: 'true',
   npm_config_audit: 'false',
   npm_config_update_notifier: 'false',
