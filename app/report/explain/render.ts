@@ -33,7 +33,8 @@ const DETAILS = html`<section class="details" aria-label="Details">
     <span data-for=".state-name"><i class="point">1</i>where it takes effect in the order shown</span>
     <span data-for=".fold"><i class="folded"></i>folded time</span></div>
   <h3>In detail</h3><p id="sentence"></p><p id="scope" class="note"></p>
-  <p class="note">Select an operation to see what ended before it (◂) and what began after it (▸).</p></section>`;
+  <p class="note">Select an operation to see what ended before it (◂) and what began after it (▸).</p>
+  <p><button type="button" id="walk">Step through an order</button></p></section>`;
 
 /**
  * Renders an interactive HTML page that shows why keys are not linearizable, for at most the first 50 keys. The page
@@ -49,7 +50,7 @@ export function explainHtml(explained: readonly Explained[], options: ExplainOpt
     <main class="explain"><div id="view" class="view" hidden>${TOOLBAR}
       <section class="picture" aria-label="Operations in time">
         <div id="stage"><div id="gutter" aria-hidden="true"></div>
-          <div id="scroller"><div id="diagram"></div></div></div>${nextSteps(options)}</section>
+          <div id="scroller"><div id="diagram"></div></div></div>${nextStep(options)}</section>
       <section id="steps" class="panel" aria-label="One order, step by step"></section>${DETAILS}</div>
       <div id="facts" aria-live="polite"></div><div id="announcement" role="status"></div>
       <noscript><p>The pictures need JavaScript. The findings are:</p><ul>${items}</ul></noscript></main>
@@ -78,9 +79,12 @@ function keyMenu(data: readonly ExplainData[], total: number): Markup {
     <select id="key">${options}</select></label>`;
 }
 
-function nextSteps({ report, messages }: ExplainOptions): Markup {
-  return html`<p id="next"><b>Next</b><button type="button" id="walk">Step through an order</button>
-    ${messages !== undefined && html`<a href="${messages}">See the messages between the nodes</a>`}
-    ${report !== undefined && html`<a href="${report}#timeline">See the faults on the timeline</a>`}
-    <span id="look-up"></span></p>`;
+/** One next step: the messages if there are any, or else the node's log, which the script names. */
+function nextStep({ report, messages }: ExplainOptions): Markup {
+  const lookUp = html`<span id="look-up"${messages !== undefined && ' hidden'}></span>`;
+  const step =
+    messages !== undefined
+      ? html`<a href="${messages}">See the messages that led to a wrong answer</a>`
+      : report !== undefined && html`<a href="${report}#timeline">Open the timeline and logs</a>`;
+  return html`<p id="next"><b>Next</b>${lookUp}${step}</p>`;
 }

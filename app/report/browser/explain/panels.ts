@@ -121,7 +121,7 @@ function coreList(view: View): readonly Content[] {
 function orderNote(view: View, { without, steps }: DrawnOrder): HTMLElement {
   if (without >= 0)
     return note('Without ', code(callOf(view, without), 60), ' the rest of the proof is possible, in this order:');
-  if (view.data.reached === undefined) return note('An order of the rest of the proof, not of the whole history.');
+  if (view.data.reached === undefined) return note('These steps cover only the operations of the proof.');
   const { completions, of } = view.data.reached;
   const partly = steps.length < completions ? ' These are the last steps.' : '';
   return note(`${showCount(completions)} of ${plural(of, 'completed operation')} can be put in order.${partly}`);
