@@ -46,7 +46,7 @@ export function answerOf(results: StoredResults): Answer {
 function validExtent({ operations, leaderChanges, figures, faults }: StoredResults): readonly string[] {
   const recoveryMs = faults.length === 0 ? null : (figures?.recoveryMs ?? null);
   return [
-    `${showCount(operations.reduce((sum, { ok }) => sum + ok, 0))} of them ok`,
+    `${showCount(operations.reduce((sum, { ok }) => sum + ok, 0))} operations ok`,
     ...(leaderChanges === 0 ? [] : [plural(leaderChanges, 'leader change')]),
     ...(recoveryMs === null ? [] : [`recovered in ${showMs(recoveryMs)}`]),
   ];
