@@ -21,7 +21,7 @@ export default defineSystem({
 );
 
 it.each([
-  ['-o reads=snyc', 254, /system "mydb": promise: bad reads \(my.*db\.mjs:10\)/],
+  ['-o reads=snyc', 255, /system "mydb": promise: bad reads \(my.*db\.mjs:10\)/],
   ['-o log=lzay', 254, /not an allowed value\. Did you mean lazy\?/],
   ['-o raeds=sync', 254, /faultline\S* reference --plugin '.*my db\.mjs' lists/],
   ['--workload broken', 255, /no generator\n.*comes from the plug-in .*my db\.mjs/],

@@ -166,7 +166,6 @@ function promiseOf(system: System, options: unknown): string | undefined {
   } catch (error) {
     if (error instanceof FaultlineError) throw error;
     throw new FaultlineError('bad-plugin', `system "${system.name}": promise: ${messageWithPlace(error)}`, {
-      kind: 'usage',
       hint: `Check the -o options and the promise function in the adapter of ${system.name}.`,
       cause: error,
     });
