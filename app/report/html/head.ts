@@ -12,7 +12,6 @@ import { runnable } from '../../shared/invocation.js';
 
 /** For results that have no advice of their own. A violation needs none: its first button is the next step. */
 const ADVICE: Readonly<Partial<Record<Answer['verdict'], string>>> = {
-  valid: 'To try other sequences of faults, add --runs 10.',
   stuck: 'See what the nodes logged after the last success, and which state they ended in.',
   unknown: 'See which checker could not decide and why, then run the test again.',
 };
