@@ -96,7 +96,7 @@ class Interpreter implements WorkerHost {
       this.#workers.set(nemesisThread(name), new NemesisWorker(invoke, options.nemesisTimeoutMs ?? 60_000, this));
     this.#alarm = new Alarm(clock, () => this.#pump());
     this.#turnNs = clock.now();
-    // Every paused worker listens to this signal, so many listeners do not indicate a leak.
+    // Every paused worker listens to this signal. A high listener count is therefore not a leak.
     setMaxListeners(0, this.#end.signal);
   }
 
