@@ -29,7 +29,8 @@ export const faultline = (...argv: string[]) => execa(process.execPath, [BIN, ..
 /** A folder that is removed after the tests, and a function that writes a file into it and returns its path. */
 export function scratchFolder() {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-test-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  // Removing installed packages can take minutes on a busy disk.
+  afterAll(() => rmSync(folder, { recursive: true }), 600_000);
   const file = (name: string, text: string): string => {
     writeFileSync(join(folder, name), text);
     return join(folder, name);
