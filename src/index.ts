@@ -27,6 +27,7 @@ export * from './control/file-system.js';
 export * from './control/host-report.js';
 export * from './control/machine.js';
 export * from './control/links.js';
+export * from './control/namespaces.js';
 export * from './control/grudges.js';
 export * from './generator/types.js';
 /** Generator combinators, such as `gen.mix` and `gen.stagger`. See the introduction in generator/index.ts. */

@@ -1,4 +1,4 @@
-/** The faults that a cluster or a system can support, each with a description. Nemeses list the ones they need. */
+/** What a cluster or a system can support, each with a description. Nemeses and systems list what they need. */
 export const CAPABILITIES = {
   links: 'cut directed links between nodes',
   'link-delay': 'delay messages, with jitter',
@@ -6,6 +6,7 @@ export const CAPABILITIES = {
   'link-loss': 'lose packets',
   'link-duplicate': 'duplicate packets',
   'link-reorder': 'reorder packets',
+  addresses: 'give each node its own address',
   kill: 'kill a program (SIGKILL) and start it again',
   terminate: 'end a program in order (SIGTERM)',
   pause: 'pause a program and let it go on',

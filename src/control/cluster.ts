@@ -4,6 +4,7 @@ import type { Capability } from './capability.js';
 import type { Disk } from './disk.js';
 import type { Detour, Net } from './links.js';
 import type { HostReport } from './host-report.js';
+import type { LinkMode, Namespaces } from './namespaces.js';
 import type { Exchange, Simulation, RunMatter } from './machine.js';
 import type { TraceEvent } from '../history/trace.js';
 import type { z } from 'zod';
@@ -271,6 +272,12 @@ export interface ProvisionRequest {
   readonly ports: readonly string[];
   /** The ports that nodes use to talk to each other. Link faults apply to these. */
   readonly peerPorts: readonly string[];
+  /** See System.portNumbers. */
+  readonly portNumbers?: Readonly<Record<string, number>>;
+  /** See System.privateFolders. */
+  readonly privateFolders?: readonly string[];
+  /** How the nodes are connected, if the provider sets `namespaces`. Defaults to `relays`. */
+  readonly links?: LinkMode;
   /** The run's results folder. Node data and logs go in `nodes/<name>/`. */
   readonly runDir: string;
   /** The first port number to use. By default, free ports are chosen. */
@@ -343,6 +350,8 @@ export interface ClusterProvider {
   readonly hosts?: true;
   /** Set if time is virtual and the seed decides everything, so that a run can be repeated byte for byte. */
   readonly virtual?: VirtualWorld;
+  /** Set if `--links` applies. */
+  readonly namespaces?: Namespaces;
   /**
    * Checks what the host supports right now. `faultline doctor` prints the report, and a run uses it to refuse
    * unsupported faults before it starts. With `prepare`, also builds what is missing (such as an image with the
@@ -352,6 +361,7 @@ export interface ClusterProvider {
     readonly nodeCount: number;
     readonly access?: HostAccess;
     readonly packages?: readonly string[];
+    readonly links?: LinkMode;
     readonly prepare?: (progress: string) => void;
     readonly signal: AbortSignal;
   }): Promise<HostReport>;

@@ -2,6 +2,7 @@ import type { z } from 'zod';
 import type { Capability } from '../control/capability.js';
 import type { Node } from '../control/cluster.js';
 import type { RunMatter, Simulation } from '../control/machine.js';
+import type { LinkMode } from '../control/namespaces.js';
 import type { ClientAdapter } from './client.js';
 import type { Run } from './run-context.js';
 
@@ -75,6 +76,23 @@ export interface System<Options = unknown> {
   readonly ports: readonly string[];
   /** The ports that nodes use to talk to each other. */
   readonly peerPorts: readonly string[];
+  /** Port numbers that are the same on every node, by port name. They imply `needs: ['addresses']`. */
+  readonly portNumbers?: Readonly<Record<string, number>>;
+  /**
+   * How local nodes are connected by default. With `packets`, each node has its own address where the machine allows
+   * it, but neither nodes nor clients reach the internet or servers on the host. Defaults to `relays`.
+   */
+  readonly links?: LinkMode;
+  /**
+   * The capabilities without which the system cannot run. Nodes that tell each other their addresses need `addresses`,
+   * which implies `links: 'packets'`.
+   */
+  readonly needs?: readonly Capability[];
+  /**
+   * Absolute paths of folders that local nodes must not share, such as `/tmp`. Each node gets an empty one. They imply
+   * `needs: ['addresses']`.
+   */
+  readonly privateFolders?: readonly string[];
   /** The schema of the system's options. It must reject unknown options. */
   readonly options: z.ZodType<Options>;
   /** The bugs that `--bug` can switch on. */
