@@ -5,6 +5,7 @@ import { faketimeLeftovers, forgetFaketime } from '../clocks/node-clock.js';
 import {
   CONTROLLER_VARIABLE,
   FOLDER_VARIABLE,
+  INSIDE_VARIABLE,
   isAlive,
   LEDGER_FILE,
   NODE_VARIABLE,
@@ -38,6 +39,10 @@ export async function cleanProcesses(options: CleanOptions): Promise<readonly st
     );
     return [];
   }
+  if (isInside()) {
+    options.onUnchecked?.('this command runs inside a node', 'Run it outside faultline enter.');
+    return [];
+  }
   const found = [
     ...orphansByEnvironment(),
     ...(options.resultsDir === undefined ? [] : orphansByLedger(options.resultsDir)),
@@ -61,6 +66,7 @@ export async function cleanProcesses(options: CleanOptions): Promise<readonly st
 
 /** The processes that `cleanProcesses` would kill. */
 export async function leftoverProcesses(): Promise<readonly Leftover[]> {
+  if (isInside()) return [];
   return orphansByEnvironment().map(({ pid, runId }) => ({
     kind: 'process',
     runId,
@@ -82,6 +88,11 @@ export function forgetEnded(resultsDir: string, options: Pick<CleanOptions, 'dry
       `${options.dryRun ? 'would remove' : 'removed'} the shared memory of process ${pid} of ${node}, ` +
       `run ${runId}, which has ended`,
   );
+}
+
+/** Whether this process is in a run's namespaces, where the outer process is invisible and would seem to be gone. */
+function isInside(): boolean {
+  return process.env[INSIDE_VARIABLE] !== undefined;
 }
 
 /** Finds orphans by their environment, which child processes inherit. */

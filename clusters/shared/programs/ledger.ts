@@ -15,6 +15,10 @@ export const NODE_VARIABLE = 'FAULTLINE_NODE';
 export const CONTROLLER_VARIABLE = 'FAULTLINE_CONTROLLER';
 /** The controller's working directory. */
 export const FOLDER_VARIABLE = 'FAULTLINE_STARTED_IN';
+/** Set in a run's namespaces: `<pid>:<startTicks>` of the process outside that started them. */
+export const INSIDE_VARIABLE = 'FAULTLINE_INSIDE';
+/** Set in the process that holds a node's namespaces: the absolute path of the run's folder. */
+export const HOLDER_VARIABLE = 'FAULTLINE_HOLDER';
 
 const processName = { pid: z.int().positive(), startTicks: z.string() };
 
@@ -39,9 +43,14 @@ export interface ProcessName {
   readonly startTicks: string;
 }
 
-/** This process. */
+/** The process that started the namespaces in which this one runs, if any. */
+function outerName(): ProcessName | undefined {
+  return parseName(process.env[INSIDE_VARIABLE] ?? '');
+}
+
+/** This process. In a run's namespaces, whose PIDs mean nothing outside, the outer process stands in for it. */
 export function selfName(): ProcessName {
-  return { pid: process.pid, startTicks: findProcess(process.pid)?.startTicks ?? '' };
+  return outerName() ?? { pid: process.pid, startTicks: findProcess(process.pid)?.startTicks ?? '' };
 }
 
 /** The variables that mark a process as belonging to a node of this controller's run. */
@@ -70,8 +79,12 @@ export function parseName(text: string): ProcessName | undefined {
   return pid === undefined || startTicks === undefined ? undefined : { pid: Number(pid), startTicks };
 }
 
-/** Appends a resource to the ledger synchronously. Throws FaultlineError `ledger`. */
+/**
+ * Appends a resource to the ledger synchronously. Processes in a run's namespaces are omitted: they end with the run,
+ * and outside their PIDs belong to other processes. Throws FaultlineError `ledger`.
+ */
 export function noteResource(runDir: string, resource: Resource): void {
+  if (resource.kind === 'process' && outerName() !== undefined) return;
   const path = join(runDir, LEDGER_FILE);
   try {
     appendFileSync(path, `${JSON.stringify(resource)}\n`);
