@@ -18,8 +18,9 @@ import { Holder, VOLUME_DIR } from './holder.js';
 import { ensureImage } from './image/ensure.js';
 import { lookInto, requireGlibc } from './image/foreign.js';
 import { imageId } from './image/request.js';
-import { linkCapabilities, meansFound, needsLinks } from '../shared/links/means.js';
-import { AgentNet, setUpLinks, type NetMember } from '../shared/links/agent-net.js';
+import { linkCapabilities, needsLinks } from '../shared/links/means.js';
+import type { NetMember } from '../shared/links/agent-net.js';
+import { linkUp } from '../shared/links/link-up.js';
 import { directEndpoints, publishedEndpoints, publishedPorts, isReachable } from './network/ports.js';
 import { createNetwork, type RunNetwork } from './network/network.js';
 import { A_PROGRAM, DockerNode, type DockerNodeSpec } from './node.js';
@@ -72,7 +73,7 @@ export async function provisionDocker(request: ProvisionRequest, context: Cluste
   const seats = await allOf(context.names.map((name, index) => startHolder(name, index, site, request, context)));
   signal.throwIfAborted();
   const peerPorts = request.peerPorts.flatMap((port) => ports.get(port) ?? []);
-  const means = needsLinks(needs) ? meansFound(report.means, await setUpLinks(seats, peerPorts), needs) : report.means;
+  const { net, means } = await linkUp(seats, { between: 'containers', needs, clock, peerPorts }, report.means);
   const direct =
     engine.host === undefined &&
     request.basePort === undefined &&
@@ -105,7 +106,7 @@ export async function provisionDocker(request: ProvisionRequest, context: Cluste
   if (needs.includes('clock'))
     await Promise.all(seats.map(({ holder }) => prepareClock(docker.getContainer(holder.id))));
   const capabilities = new Map([...report.capabilities, ...linkCapabilities(means)]);
-  return { nodes, net: new AgentNet(seats, clock, means), capabilities };
+  return { nodes, net, capabilities };
 }
 
 /** Builds faultline's node image if necessary, and checks the system's image if it has one. */

@@ -6,14 +6,13 @@ import {
   type ClusterContext,
   type ClusterParts,
   type Endpoint,
-  type Net,
   type ProvisionRequest,
   type UnexpectedExit,
 } from '../../src/index.js';
 import { allOf } from '../shared/async.js';
 import { connectHelper } from '../shared/helpers/helper-client.js';
-import { linkCapabilities, meansFound, needsLinks, type LinkMeans } from '../shared/links/means.js';
-import { setUpLinks, type NetMember, CalibratedNet } from '../shared/links/agent-net.js';
+import { linkCapabilities, needsLinks } from '../shared/links/means.js';
+import { linkUp } from '../shared/links/link-up.js';
 import { download } from './access/files.js';
 import { Host } from './access/host.js';
 import { capabilitiesOf, meansOfHosts, namedHosts } from './examine.js';
@@ -84,7 +83,10 @@ export async function provisionSsh(request: ProvisionRequest, context: ClusterCo
   );
   const reports = seats.map(({ installed, facts }) => ({ name: installed.host.name, facts }));
   if (!needsLinks(request.needs)) return { nodes, capabilities: capabilitiesOf(reports) };
-  const { net, means } = await linksOf(members, meansOfHosts(reports), request);
+  const peerPorts = seats.flatMap(({ ports }) => request.peerPorts.flatMap((port) => ports.get(port) ?? []));
+  const spared = seats.map(({ installed }) => installed.sshPort);
+  const links = { ...request, between: 'hosts', peerPorts, spared } as const;
+  const { net, means } = await linkUp(members, links, meansOfHosts(reports));
   return { nodes, net, capabilities: new Map([...capabilitiesOf(reports), ...linkCapabilities(means)]) };
 }
 
@@ -248,18 +250,4 @@ function peerOf(seats: readonly Seat[], to: string, port: string): Endpoint {
   if (seat === undefined || number === undefined)
     throw new FaultlineError('no-such-port', `there is no port "${port}" on node "${to}"`);
   return { host: seat.address, port: number };
-}
-
-/** Sets up the links and returns the fault mechanisms that the agents found. */
-async function linksOf(
-  seats: readonly (Seat & NetMember)[],
-  promised: LinkMeans,
-  { needs, peerPorts, clock }: ProvisionRequest,
-): Promise<{ readonly net: Net; readonly means: LinkMeans }> {
-  const numbers = [...new Set(seats.flatMap(({ ports }) => peerPorts.flatMap((port) => ports.get(port) ?? [])))];
-  const spared = [...new Set(seats.map(({ installed }) => installed.sshPort))];
-  const means = meansFound(promised, await setUpLinks(seats, numbers, spared), needs);
-  const net = new CalibratedNet(seats, clock, means);
-  await net.calibrate();
-  return { net, means };
 }

@@ -9,7 +9,7 @@ import {
   type Net,
 } from '../../../src/index.js';
 import { allOf, Turns } from '../async.js';
-import type { LINK_REQUESTS, PacketTrial, Peer } from '../helpers/agent-requests.js';
+import type { LINK_REQUESTS, Peer } from '../helpers/agent-requests.js';
 import type { Calls } from '../helpers/requests.js';
 import { combineFaults, WHOLE, type LinkState } from './link-state.js';
 import { meansOf, type LinkMeans } from './means.js';
@@ -25,24 +25,7 @@ export interface NetMember extends Peer {
   readonly agent: Calls<typeof LINK_REQUESTS>;
 }
 
-/**
- * Introduces every agent to its peers, and returns each node's mechanism for packet faults. `spared` ports are never
- * cut.
- */
-export async function setUpLinks(
-  members: readonly NetMember[],
-  peerPorts: number[],
-  spared: number[] = [],
-): Promise<ReadonlyMap<string, PacketTrial>> {
-  const everyone = members.map(({ name, address, mac }) => ({ name, address, ...(mac === undefined ? {} : { mac }) }));
-  const trials = members.map(async ({ name, agent }) => {
-    const peers = everyone.filter((peer) => peer.name !== name);
-    return [name, await agent.setup({ peers, peerPorts, spared })] as const;
-  });
-  return new Map(await allOf(trials));
-}
-
-/** The links between containers or hosts. Each node's agent installs rules for the packets that the node receives. */
+/** The links between nodes with their own addresses. Each node's agent has rules for the packets that it receives. */
 export class AgentNet implements Net {
   readonly #members: ReadonlyMap<string, NetMember>;
   readonly #clock: Clock;
