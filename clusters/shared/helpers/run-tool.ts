@@ -12,11 +12,16 @@ export class AgentError extends Error {
   }
 }
 
+/** The environment for network tools. Debian keeps them in folders that are not in an ordinary user's PATH. */
+export function toolEnvironment(): NodeJS.ProcessEnv {
+  return { ...process.env, PATH: `${process.env['PATH'] ?? '/usr/bin:/bin'}:/usr/local/sbin:/usr/sbin:/sbin` };
+}
+
 /** Runs a command and returns its output. Throws AgentError `command` with its error output. */
 export function run(argv: readonly string[], input = ''): Promise<string> {
   return new Promise((resolve, reject) => {
     const [file = '', ...args] = argv;
-    const child = spawn(file, args, { stdio: ['pipe', 'pipe', 'pipe'], timeout: COMMAND_MS, killSignal: 'SIGKILL' });
+    const child = spawn(file, args, { env: toolEnvironment(), timeout: COMMAND_MS, killSignal: 'SIGKILL' });
     let [out, err] = ['', ''];
     child.stdout.setEncoding('utf8').on('data', (text: string) => (out += text));
     child.stderr.setEncoding('utf8').on('data', (text: string) => (err += text));

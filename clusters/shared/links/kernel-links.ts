@@ -13,7 +13,7 @@ import type {
   PacketTrial,
   Peer,
 } from '../helpers/agent-requests.js';
-import { needsQueue, Queues, tryQueueRule } from './queues.js';
+import { needsQueue, Queues, tryQueueProgram, tryQueueRule } from './queues.js';
 import { linkRules, readCounters, removeRules, setupRules, tableNames } from './rules.js';
 
 /** The state without faults. */
@@ -173,7 +173,7 @@ export async function tryPackets(): Promise<PacketTrial> {
 /** Netfilter queues need the NFQUEUE target and Python with netlink support. */
 async function tryQueues(): Promise<void> {
   await tryQueueRule('iptables');
-  await run(['python3', '-c', 'import socket; socket.socket(16, socket.SOCK_RAW, 12).close()']);
+  await tryQueueProgram();
 }
 
 async function whyNot(attempt: () => Promise<void>): Promise<string | undefined> {

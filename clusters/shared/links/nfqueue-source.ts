@@ -15,11 +15,16 @@ import heapq, os, random, select, socket, struct, sys, time
 
 PACKET, VERDICT, CONFIG = 0x300, 0x301, 0x302
 DROP, ACCEPT = 0, 1
+ERROR, SO_RCVBUFFORCE = 2, 33
 # A throttled link queues this many seconds of traffic and drops the rest.
 LONGEST_QUEUE = 1.0
 
 sock = socket.socket(16, socket.SOCK_RAW, 12)
-sock.setsockopt(socket.SOL_SOCKET, 33, 8 << 20)
+try:
+    sock.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 8 << 20)
+except PermissionError:
+    # Only the machine's root may exceed net.core.rmem_max.
+    sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 8 << 20)
 # Suppress errors about kernel buffer overflows. Those packets are simply lost.
 sock.setsockopt(270, 5, 1)
 sock.bind((0, 0))
@@ -103,6 +108,10 @@ def received(data):
         size, kind = struct.unpack_from("=IH", data, at)
         if size < 20:
             return
+        if kind == ERROR and size >= 26:
+            code, _, request = struct.unpack_from("=iIH", data, at + 16)
+            if code != 0 and request == CONFIG:
+                sys.exit("cannot bind a netfilter queue: " + os.strerror(-code))
         if kind == PACKET:
             number = struct.unpack_from("!H", data, at + 18)[0]
             packet, ip, field = None, b"", at + 20

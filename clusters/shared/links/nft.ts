@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
 import { Turns } from '../async.js';
-import { AgentError } from '../helpers/run-tool.js';
+import { AgentError, toolEnvironment } from '../helpers/run-tool.js';
 
 const ANSWER_MS = 10_000;
 /** The counter whose listing marks the end of a response. */
@@ -68,7 +68,10 @@ export class Nft {
   #start(): Conversation {
     // Merge both outputs, so that errors can be matched to requests. Unset TERM, because sudo sets it to an unknown
     // terminal that nft complains about.
-    const child = spawn('sh', ['-c', 'unset TERM; exec nft -j -i 2>&1'], { stdio: ['pipe', 'pipe', 'ignore'] });
+    const child = spawn('sh', ['-c', 'unset TERM; exec nft -j -i 2>&1'], {
+      stdio: ['pipe', 'pipe', 'ignore'],
+      env: toolEnvironment(),
+    });
     const [input, output] = child.stdio as unknown as [Writable, Readable];
     const conversation: Conversation = { child, input };
     output.setEncoding('utf8').on('data', (chunk: string) => {

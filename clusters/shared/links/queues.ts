@@ -1,11 +1,15 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
-import { AgentError, run } from '../helpers/run-tool.js';
+import { AgentError, run, toolEnvironment } from '../helpers/run-tool.js';
 import { NFQUEUE_SOURCE } from './nfqueue-source.js';
 import { PROBE_PORT, type Incoming, type Peer } from '../helpers/agent-requests.js';
 
 const ANSWER_MS = 5000;
 /** The delay before restarting the program, which avoids a tight crash loop. */
 const RESTART_MS = 200;
+/** Python ignores the working directory and installed packages, whose modules could shadow the standard library. */
+const PYTHON_ARGS = ['-I', '-S', '-c', NFQUEUE_SOURCE];
+/** A rule for trials, which matches no real sender. */
+export const QUEUE_RULE = '-m mac --mac-source 02:00:00:00:00:01 -j NFQUEUE --queue-num 999 --queue-bypass'.split(' ');
 
 /** The number of a peer's packets that were delayed, and of those deliberately dropped or reordered. */
 export interface QueueCounts {
@@ -150,7 +154,7 @@ export class Queues {
 
   #start(): void {
     if (this.#child !== undefined) return;
-    const child = spawn('python3', ['-c', NFQUEUE_SOURCE], { stdio: ['pipe', 'pipe', 'pipe'] });
+    const child = spawn('python3', PYTHON_ARGS, { env: toolEnvironment() });
     this.#child = child;
     let [text, errors] = ['', ''];
     child.stdout.setEncoding('utf8').on('data', (chunk: string) => {
@@ -199,19 +203,17 @@ function sourceOf(peer: Peer | undefined, iptables: Iptables): string | undefine
 
 /** Checks that the kernel can queue packets of this family. Throws AgentError if not. */
 export async function tryQueueRule(iptables: Iptables): Promise<void> {
-  const rule = [
-    '-m',
-    'mac',
-    '--mac-source',
-    '02:00:00:00:00:01',
-    '-j',
-    'NFQUEUE',
-    '--queue-num',
-    '999',
-    '--queue-bypass',
-  ];
-  await run([iptables, '-w', '5', '-A', 'INPUT', ...rule]);
-  await run([iptables, '-w', '5', '-D', 'INPUT', ...rule]);
+  await run([iptables, '-w', '5', '-A', 'INPUT', ...QUEUE_RULE]);
+  await run([iptables, '-w', '5', '-D', 'INPUT', ...QUEUE_RULE]);
+}
+
+/** Checks that the queue program starts and can bind a queue. Throws AgentError if not. */
+export async function tryQueueProgram(runTool = run): Promise<void> {
+  // A queue has one listener, and other trials may be running on this host.
+  const queue = 1000 + (process.pid % 60_000);
+  await runTool(['python3', ...PYTHON_ARGS], `set ${queue} 0 0 0 0 0 0\n`).catch((error: AgentError) => {
+    throw new AgentError(error.code, error.message.replace(` ${PYTHON_ARGS.join(' ')}`, ''));
+  });
 }
 
 /** Includes IPv6 if it is available. */

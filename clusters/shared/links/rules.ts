@@ -91,6 +91,18 @@ export function linkRules(
   ];
 }
 
+/** Rules of every kind for a reserved address (TEST-NET-1, RFC 5737). `duplicate` needs the tables of `cut`. */
+export function trialRules(names: TableNames): { readonly cut: string; readonly duplicate: string } {
+  const peers = [{ name: 'n1', address: '192.0.2.1' }];
+  const whole = { delayMs: 0, jitterMs: 0, lossRate: 0, duplicateRate: 0, reorderRate: 0 };
+  const text = (incoming: readonly Incoming[], outgoing?: readonly Outgoing[]): string =>
+    `${linkRules(names, { incoming, outgoing, peers, peerPorts: [1] }).join('\n')}\n`;
+  return {
+    cut: setupRules(names, peers, [22]) + text([{ from: 'n1', drop: 'reset', ...whole }]),
+    duplicate: text([], [{ to: 'n1', ...whole, duplicateRate: 0.5 }]),
+  };
+}
+
 export function removeRules({ links, duplicates, mark }: TableNames): string {
   // Adding a table first lets the deletion succeed even if it did not exist.
   return [`inet ${links}`, `ip ${duplicates}`, `inet ${mark}`]

@@ -2,7 +2,7 @@ import { cpus, machine, release, totalmem, type } from 'node:os';
 import { z } from 'zod';
 import { messageOf, type Support } from '../../../src/index.js';
 import { run } from '../../shared/helpers/run-tool.js';
-import { linkRules, removeRules, setupRules, tableNames } from '../../shared/links/rules.js';
+import { removeRules, tableNames, trialRules } from '../../shared/links/rules.js';
 import { clockSupport } from '../../shared/clocks/node-clock.js';
 import { tracerSupport } from '../../shared/disks/tracer.js';
 import { LINK_AGENT } from './links-left.js';
@@ -52,8 +52,7 @@ async function tryRules(root: Root): Promise<{ readonly nft: Support; readonly d
     return { nft: none, duplicate: none };
   }
   const names = tableNames(`probe_${process.pid}`);
-  const peers = [{ name: 'n1', address: '192.0.2.1' }];
-  const whole = { delayMs: 0, jitterMs: 0, lossRate: 0, duplicateRate: 0, reorderRate: 0 };
+  const rules = trialRules(names);
   const nft = (text: string): Promise<string> => run([...root.prefix, 'nft', '-f', '-'], text);
   const tried = async (by: string, remedy: string, text: string): Promise<Support> =>
     nft(text).then(
@@ -61,27 +60,15 @@ async function tryRules(root: Root): Promise<{ readonly nft: Support; readonly d
       (error: unknown) => ({ ok: false, why: messageOf(error).replace(/\s+/g, ' '), remedy }),
     );
   try {
-    const cut = linkRules(names, {
-      incoming: [{ from: 'n1', drop: 'reset', ...whole }],
-      outgoing: undefined,
-      peers,
-      peerPorts: [1],
-    });
     const links = await tried(
       'nftables',
       'Install nftables (apt-get install nftables); the kernel needs nf_tables.',
-      `${setupRules(names, peers, [22])}\n${cut.join('\n')}\n`,
+      rules.cut,
     );
     if (!links.ok) return { nft: links, duplicate: links };
-    const double = linkRules(names, {
-      incoming: [],
-      outgoing: [{ to: 'n1', ...whole, duplicateRate: 0.5 }],
-      peers,
-      peerPorts: [],
-    });
     return {
       nft: links,
-      duplicate: await tried('nftables dup', 'The kernel needs nft_dup_ipv4.', `${double.join('\n')}\n`),
+      duplicate: await tried('nftables dup', 'The kernel needs nft_dup_ipv4.', rules.duplicate),
     };
   } finally {
     await nft(removeRules(names)).catch(() => undefined);
