@@ -56,6 +56,7 @@ export const kv = defineSystem({
 export const withSchema = defineSystem({
   name: 'with-schema',
   workloads: ['seats'],
+  ports: { client: 5432 },
   options: z.strictObject({ reads: z.enum(['quorum', 'local']).default('quorum') }),
   start: async (node, { systemOptions }) => {
     const reads: 'quorum' | 'local' = systemOptions.reads;

@@ -25,14 +25,17 @@ export const SYSTEM_FIELDS: Readonly<Record<keyof SystemDraft, string>> = {
     'the allowed values, of which the first is the default. Set an option with ' +
     '`-o fsync=false`, and read it from `run.systemOptions`.',
   nodes: 'The number of nodes. Defaults to 5, and to 3 for `faultline doctor`.',
-  ports: "The names of the ports that a node listens on. Defaults to `['client']`.",
+  ports:
+    "The ports that a node listens on. For names, as in the default `['client']`, faultline chooses the numbers. " +
+    "Fixed numbers, as in `{ client: 5432 }`, imply `needs: ['addresses']`.",
   peerPorts:
     "The ports that nodes use among themselves, which network faults affect. Use `['client']` if one port serves " +
     'both clients and peers. Defaults to `peer` if `ports` has it.',
-  portNumbers: 'Port numbers that are the same on every node, by port name.',
   links: "`'packets'` gives each local node its own address where the machine allows it. Defaults to `'relays'`.",
   needs: "`['addresses']` if the nodes tell each other their addresses. The system is then refused on relays.",
-  privateFolders: "Folders that local nodes must not share, such as `['/tmp']`. Each node gets an empty one.",
+  privateFolders:
+    "Folders that local nodes must not share, such as `['/tmp']`. Each node gets an empty one. " +
+    "Implies `needs: ['addresses']`.",
   durable: '`false` if the system loses its data when its program exits. Faults that stop programs are then skipped.',
   stopSignal: 'The signal that stops the program gracefully. Defaults to `SIGTERM`.',
   promise:

@@ -31,6 +31,18 @@ describe('a defined system', () => {
     expect(defineSystem({ ...mydb, ports: ['client', 'peer'] }).peerPorts).toEqual(['peer']);
   });
 
+  it('takes fixed port numbers', () => {
+    const ports = { sql: 5432, peer: 80 };
+    expect(defineSystem({ ...mydb, ports, needs: ['addresses'], privateFolders: ['/tmp', '/srv/.db/'] })).toMatchObject(
+      {
+        ports: ['sql', 'peer'],
+        peerPorts: ['peer'],
+        portNumbers: ports,
+      },
+    );
+    expect(defineSystem(mydb)).not.toHaveProperty('portNumbers');
+  });
+
   it('derives its options from their defaults', () => {
     const { options } = defineSystem({ ...mydb, options: { fsync: true, shards: 4, version: 'latest' } });
     expect(options.parse({ shards: 2, version: 5 })).toEqual({ fsync: true, shards: 2, version: '5' });
@@ -100,6 +112,18 @@ describe('a defined system', () => {
       'system "mydb": client: the operation read is not a function',
     ],
     [{ ...mydb, stopSignal: 'SIGKILL' }, 'system "mydb": stopSignal is invalid'],
+    [{ ...mydb, ports: 5432 }, 'ports is invalid: expected an array of names or an object of port numbers'],
+    [{ ...mydb, ports: {} }, 'ports is invalid: expected at least one port'],
+    [{ ...mydb, ports: { client: '5432' } }, 'ports.client is invalid: expected a port number from 1 to 65535'],
+    [{ ...mydb, ports: { client: 0 } }, 'ports.client is invalid: expected a port number from 1 to 65535'],
+    [{ ...mydb, ports: { client: 80, peer: 80 } }, 'ports is invalid: two ports have the same number'],
+    [{ ...mydb, links: 'auto' }, 'links is invalid: expected "packets" or "relays"'],
+    [{ ...mydb, links: 'relays', ports: { client: 80 } }, 'relays do not support fixed port numbers'],
+    [{ ...mydb, links: 'relays', needs: ['addresses'] }, 'relays do not support needs'],
+    [{ ...mydb, links: 'relays', privateFolders: ['/tmp'] }, 'relays do not support privateFolders'],
+    [{ ...mydb, needs: ['address'] }, 'needs.0 is invalid: "address" is not a capability'],
+    [{ ...mydb, privateFolders: ['tmp'] }, 'privateFolders.0 is invalid: expected an absolute path'],
+    [{ ...mydb, privateFolders: ['/tmp/..'] }, 'privateFolders.0 is invalid: expected an absolute path'],
     [{ ...mydb, workloads: [] }, 'system "mydb": workloads is invalid'],
     [{ ...mydb, options: { limit: null } }, 'system "mydb": the option limit has the default null'],
   ])('is rejected by name if a part is invalid', (draft, message) => {

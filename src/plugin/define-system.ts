@@ -9,6 +9,7 @@ import { isSlip, messageWithPlace } from './client-errors.js';
 import { defineClient, type ClientParts } from './define-client.js';
 import { checked } from './define.js';
 import { leadersByStatus, statusOf, type RawStatus } from './leaders.js';
+import { networkOf, type PortsDraft } from './system-network.js';
 import { schemaOf, type OptionDefaults } from './system-options.js';
 
 /** A program and its arguments. */
@@ -25,6 +26,7 @@ type OwnPart =
   | 'description'
   | 'ports'
   | 'peerPorts'
+  | 'portNumbers'
   | 'options'
   | 'client'
   | 'install'
@@ -42,8 +44,11 @@ type Maybe<T> = T | null | undefined;
 export type SystemDraft<Options = unknown, C = unknown, F extends string = string> = Shared<Options> & {
   /** A short description. Defaults to the name. */
   readonly description?: string;
-  /** The names of the ports that each node listens on. Defaults to `client`. */
-  readonly ports?: readonly string[];
+  /**
+   * The ports that each node listens on. For names, as in the default `['client']`, faultline chooses the numbers.
+   * Fixed numbers, as in `{ client: 5432 }`, are the same on every node and imply `needs: ['addresses']`.
+   */
+  readonly ports?: PortsDraft;
   /** The ports that nodes use to talk to each other. Defaults to `peer`, if `ports` includes it. */
   readonly peerPorts?: readonly string[];
   /**
@@ -109,20 +114,19 @@ const MAX_QUOTED_LENGTH = 500;
 export function defineSystem<Options = unknown, C = unknown, F extends string = string>(
   draft: SystemDraft<Options, C, F>,
 ): System {
-  const ports = draft.ports ?? ['client'];
+  const network = networkOf(draft);
   return checked('system', {
     description: draft.name,
     statusMs: STATUS_MS,
     ...draft,
-    ports,
-    peerPorts: draft.peerPorts ?? ports.filter((port) => port === 'peer'),
+    ...network,
     options: schemaOf(draft.name, draft.options ?? {}),
-    ...methodsOf(draft as SystemDraft),
+    ...methodsOf(draft as SystemDraft, network.ports[0]),
   } as System);
 }
 
 /** Wraps the methods so that their errors name the plug-in. Missing methods are left for validation to report. */
-function methodsOf(draft: SystemDraft): Partial<System> {
+function methodsOf(draft: SystemDraft, firstPort = 'client'): Partial<System> {
   const { name, client } = draft;
   const status: System['status'] = async (node, run, signal) => {
     return statusOf(node.name, await draft.status?.(node, run, signal));
@@ -154,7 +158,7 @@ function methodsOf(draft: SystemDraft): Partial<System> {
     ...(typeof draft.install === 'function'
       ? { install: (node, run) => runPart(name, 'install', () => installed(draft, node, run)) }
       : {}),
-    ready: (node, run, signal) => answered(draft, node, run, signal),
+    ready: (node, run, signal) => answered(draft, firstPort, node, run, signal),
     ...(typeof client === 'object' && 'operations' in client && !('open' in client)
       ? { client: defineClient(client, name) }
       : {}),
@@ -208,11 +212,11 @@ async function started(draft: SystemDraft, node: Node, run: Run): Promise<void> 
     });
 }
 
-async function answered(draft: SystemDraft, node: Node, run: Run, signal: AbortSignal): Promise<void> {
+async function answered(draft: SystemDraft, port: string, node: Node, run: Run, signal: AbortSignal): Promise<void> {
   for (;;) {
     signal.throwIfAborted();
     try {
-      await asked(draft, node, run, run.clock.within(ATTEMPT_MS, signal));
+      await asked(draft, port, node, run, run.clock.within(ATTEMPT_MS, signal));
       return;
     } catch (error) {
       if (isSlip(error))
@@ -229,8 +233,8 @@ async function answered(draft: SystemDraft, node: Node, run: Run, signal: AbortS
   }
 }
 
-async function asked(draft: SystemDraft, node: Node, run: Run, signal: AbortSignal): Promise<void> {
+async function asked(draft: SystemDraft, port: string, node: Node, run: Run, signal: AbortSignal): Promise<void> {
   if (draft.ready !== undefined) return void (await draft.ready(node, run, signal));
-  const why = await whyUnreachable(node.endpoint(draft.ports?.[0] ?? 'client'));
+  const why = await whyUnreachable(node.endpoint(port));
   if (why !== undefined) throw new Error(why);
 }

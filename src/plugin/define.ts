@@ -76,6 +76,10 @@ const REMEDIES: Readonly<Record<string, string>> = {
   'system.start':
     'Return the command line, as in start: (node) => ["mydb", "--port", String(node.listen("client").port)].',
   'system.client': 'Describe how clients talk to the system with client: defineClient({ connect, operations }).',
+  'system.ports': 'Name the ports, as in ports: ["client", "peer"], or number them, as in ports: { client: 5432 }.',
+  'system.links': 'Set links: "packets" to give each local node its own address.',
+  'system.needs': 'If the nodes tell each other their addresses, set needs: ["addresses"].',
+  'system.privateFolders': 'List the folders that nodes must not share, as in privateFolders: ["/tmp"].',
   'system.workloads':
     'List the supported workloads, as in workloads: ["register"]. Run faultline reference to see them all.',
   'nemesis.create': 'Add create, or the short form start: async ({ nodes }) => ({ stop }), which injects one fault.',

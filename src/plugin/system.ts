@@ -76,7 +76,7 @@ export interface System<Options = unknown> {
   readonly ports: readonly string[];
   /** The ports that nodes use to talk to each other. */
   readonly peerPorts: readonly string[];
-  /** Port numbers that are the same on every node, by port name. They imply `needs: ['addresses']`. */
+  /** The numbers from `ports: { client: 5432 }` in `defineSystem`. They imply `needs: ['addresses']`. */
   readonly portNumbers?: Readonly<Record<string, number>>;
   /**
    * How local nodes are connected by default. With `packets`, each node has its own address where the machine allows
