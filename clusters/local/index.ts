@@ -1,15 +1,17 @@
 import { defineCluster } from '../../src/index.js';
 import { cleanProcesses, leftoverProcesses } from '../shared/programs/clean.js';
 import { examineLocal } from './examine.js';
+import { namespaces } from './namespaces/enclosure.js';
 import { provisionLocal } from './provision.js';
 
 /**
- * Runs nodes as local processes, without root or containers. Every directed link goes through a relay in the
- * controller, so it can be cut, slowed and healed instantly. See docs/nodes/local-cluster.md for the limits.
+ * Runs nodes as local processes, without root or containers. Each node has its own network namespace, or else every
+ * directed link goes through a TCP relay. See docs/nodes/local-cluster.md for the limits.
  */
 export const localProvider = defineCluster({
   name: 'local',
-  description: 'Processes on this machine, linked through TCP relays. Faults need no privileges.',
+  description: 'Processes on this machine, in network namespaces or behind TCP relays. Faults need no privileges.',
+  namespaces,
   examine: examineLocal,
   provision: provisionLocal,
   clean: cleanProcesses,
