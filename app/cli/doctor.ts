@@ -10,6 +10,8 @@ import { clusters, nemeses, systems } from '../registry/built-ins.js';
 import type { System } from '../../src/plugin/system.js';
 import type { CliContext } from '../shared/context.js';
 import { examineAdapter } from './doctor-system.js';
+import { defined } from '../shared/defined.js';
+import { chooseLinks } from '../run/plan/links.js';
 import { obstacles } from '../run/plan/nemeses.js';
 import { lookForLeftovers } from './leftovers.js';
 import { commandWith } from './options.js';
@@ -41,6 +43,7 @@ const OPTIONS = {
     defaultText: 'all that the system supports',
     parse: list,
   },
+  links: TEST_OPTIONS.links,
   option: TEST_OPTIONS.option,
   ...HOST_OPTIONS,
   verbose: { flag: '--verbose', help: 'show every check, including those that passed', parse: flag },
@@ -68,10 +71,11 @@ export function doctorCommand(context: CliContext, done: (code: number) => void)
     for (const name of names) {
       const provider = lookUp('cluster', name, clusters);
       mentions.push(lookForLeftovers(provider, context));
+      const { links } = chooseLinks(options, system, provider);
       const report = await provider
         .examine({
           nodeCount: nodeCountOf(options),
-          ...(access === undefined ? {} : { access }),
+          ...defined({ access, links }),
           signal: context.signal,
         })
         .catch((error: unknown) => unusable(name, error));

@@ -34,6 +34,7 @@ export function unknownVariables(table: OptionTable, context: CliContext): reado
     'FAULTLINE_DEBUG',
     'FAULTLINE_RUN',
     'FAULTLINE_NODE',
+    'FAULTLINE_INSIDE',
     'FAULTLINE_CONTROLLER',
     'FAULTLINE_STARTED_IN',
   ]);

@@ -30,6 +30,7 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   system: ['synod'],
   plugin: [[PLUGIN]],
   cluster: ['sim'],
+  links: ['relays'],
   nodes: [7],
   workload: ['append'],
   nemesis: [['partition/leader', 'pause']],

@@ -10,6 +10,7 @@ import { planSuite } from '../batch/suite/plan.js';
 import { replacedParts } from '../registry/registered.js';
 import { shortLoadText } from '../run/report.js';
 import { batchCommand } from '../run/plan/from-options.js';
+import { chooseLinks } from '../run/plan/links.js';
 import { leftOutText, meansAll, settledNodes } from '../run/plan/nemeses.js';
 import { planRun, targetOf } from '../run/plan/plan.js';
 import { columns } from '../shared/columns.js';
@@ -109,7 +110,7 @@ function refuseSearchOptions(options: TestOptions): void {
     );
 }
 
-/** Returns a function that examines the host, once per combination of cluster, node count and packages. */
+/** Returns a function that examines the host, once per combination of cluster, links, node count and packages. */
 export function examiner(context: CliContext): (options: TestOptions) => Promise<HostReport> {
   const known = new Map<string, Promise<HostReport>>();
   const searched = new Set<string>();
@@ -120,7 +121,7 @@ export function examiner(context: CliContext): (options: TestOptions) => Promise
     const nodes = {
       nodeCount: nodeCountOf(options, system.nodes),
       packages,
-      ...defined({ access: accessOf(options) }),
+      ...defined({ access: accessOf(options), links: chooseLinks(options, system, provider).links }),
     };
     const prepare = options.dryRun === true ? undefined : (line: string) => notice(context, `${line}\n`);
     const key = JSON.stringify([provider.name, nodes]);

@@ -66,10 +66,16 @@ export function headerText(plan: StoredPlan, folder: RunFolder): string {
   const short = shortLoadText(plan);
   return [
     `seed ${plan.seed}: ${plan.workload} on ${where}, faults: ${faults}${bugsText(plan)}`,
+    ...linksLines(plan),
     ...replacedParts(),
     ...(short === undefined ? [] : [`faultline: ${short}`]),
     `stored in ${shortPath(folder.dir)}\n`,
   ].join('\n');
+}
+
+/** The line that says how local nodes are connected. */
+export function linksLines({ links, linksNote }: StoredPlan): readonly string[] {
+  return links === undefined ? [] : [`links: ${links}${linksNote === undefined ? '' : ` (${linksNote})`}`];
 }
 
 /** The bugs that are switched on, for the end of a line; empty if there are none. */

@@ -52,6 +52,8 @@ export const planSchema = z.object({
   format: z.literal(1),
   // seed, nodes, timeMs and every other field that stores an option of `test`
   ...PLAN_FIELDS,
+  /** Why a local run fell back to relays, or what its packets cannot do. A local run without `links` used relays. */
+  linksNote: z.string().exactOptional(),
   systemOptions: z.record(z.string(), z.unknown()),
   workload: z.string(),
   nemeses: z.array(z.string()),
@@ -100,7 +102,9 @@ export const runSchema = z.object({
   version: z.string(),
   /** Wall clock, ISO 8601. */
   started: z.string(),
+  /** The process of the command, outside the run's namespaces. */
   controllerPid: z.int(),
+  ...planSchema.pick({ links: true, linksNote: true }).shape,
   argv: z.array(z.string()),
   /** The revision under test, such as a commit or release. Differing verdicts at one revision mark a flaky entry. */
   revision: z.string().exactOptional(),

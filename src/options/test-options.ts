@@ -39,6 +39,13 @@ export const TEST_OPTIONS = {
     ...TEXT,
     plan: planField('cluster', z.string()),
   },
+  links: {
+    flag: '--links <kind>',
+    help: 'how local nodes are connected: packets (each has its own address), relays (all share 127.0.0.1) or auto',
+    defaultText: 'auto: packets if the system and this machine allow it',
+    ...choice('auto', 'packets', 'relays'),
+    plan: planField('links', z.enum(['packets', 'relays']).exactOptional()),
+  },
   nodes: {
     flag: '--nodes <n>',
     help: 'number of nodes',

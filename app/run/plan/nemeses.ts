@@ -12,6 +12,7 @@ import { nemeses } from '../../registry/built-ins.js';
 import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
 import { lookUp } from '../../shared/suggest.js';
 import type { StoredPace, StoredPlan } from '../../store/schema.js';
+import { systemNeeds } from './links.js';
 
 /** The fault kinds that each nemesis is restricted to. An unlisted nemesis uses all its kinds. */
 export type AskedKinds = Readonly<Record<string, readonly string[]>>;
@@ -158,16 +159,15 @@ function tooFew(nemesis: Nemesis, nodes: number | undefined): string | undefined
 }
 
 /** Explains why a capability is pointless for this system on any host, if it is. */
-function whySenseless(
-  capability: Capability,
-  { name, durable, peerPorts }: System,
-): Pick<Obstacle, 'why' | 'remedy'> | undefined {
+function whySenseless(capability: Capability, system: System): Pick<Obstacle, 'why' | 'remedy'> | undefined {
+  const { name, durable, peerPorts } = system;
   if (durable === false && ['kill', 'terminate', 'out-of-memory', 'power-loss', 'disk-damage'].includes(capability))
     return {
       why: `${name} loses its data when its program exits`,
       remedy: 'If the data should survive a restart, remove durable: false from the adapter.',
     };
-  if (peerPorts.length === 0 && capability.startsWith('link'))
+  // Nodes with their own addresses can talk on ports that the adapter does not declare.
+  if (peerPorts.length === 0 && !systemNeeds(system).includes('addresses') && capability.startsWith('link'))
     return {
       why: `the nodes of ${name} do not talk to each other`,
       remedy: "If they do, declare ports: ['client', 'peer'] and connect them through node.peer.",

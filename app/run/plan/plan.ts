@@ -18,6 +18,7 @@ import { faultNames } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
+import { chooseLinks, refuseUnmetNeeds } from './links.js';
 import { chooseNames, chooseNemeses, meansAll, settledNodes } from './nemeses.js';
 import { promisedCheckers } from './promised.js';
 import { swarm, type Pinned } from './swarm.js';
@@ -37,10 +38,12 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
   const access = checkedAccess(options, provider);
   const nodes = nodeCountOf(options, system.nodes);
   const workload = chooseWorkload(options, system, number);
+  const links = chooseLinks(options, system, provider, host);
   const faults = chooseNemeses(options.nemesis, system, settledNodes(options, provider, system), host);
   const { option, systemOptions, promise } = configure(system, options);
   refuseUnjudged(options, workload, promise);
   refuseUnsimulated(options, provider, system);
+  if (host !== undefined) refuseUnmetNeeds(system, host);
 
   const { count, perNode } = options.concurrency ?? { count: 2, perNode: true };
   const concurrency = perNode ? count * nodes : count;
@@ -54,6 +57,7 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
     name: options.name ?? `${system.name}-${workload.name}`,
     system: system.name,
     cluster: provider.name,
+    links: links.links,
     nodes,
     workload: [workload.name],
     nemesis: hasFaults ? faultNames(faults) : ['none'],
@@ -64,7 +68,7 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
     option,
   });
   const derived = { systemOptions, workload: workload.name, concurrency, ...faults, ...defined({ access, promise }) };
-  const plan: StoredPlan = { format: 1, ...planFields(settled), ...derived, command: runCommand(settled) };
+  const plan: StoredPlan = { format: 1, ...planFields(settled), ...links, ...derived, command: runCommand(settled) };
   return provider.virtual === undefined ? plan : drawWorld(plan, options, settled);
 }
 

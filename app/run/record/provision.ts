@@ -46,7 +46,8 @@ export interface RunSinks {
 export async function provision(plan: StoredPlan, parts: RunParts, sinks: RunSinks, signal: AbortSignal): Promise<Run> {
   const { provider, system } = parts;
   const { runId, runDir, log = () => undefined } = sinks;
-  const { basePort, access, image = system.image } = plan;
+  const { basePort, access, links, image = system.image } = plan;
+  const { packages, portNumbers, privateFolders } = system;
   const clock = provider.virtual?.clock() ?? realClock();
   sinks.phase?.('provision');
   const cluster = await provider.provision({
@@ -60,7 +61,8 @@ export async function provision(plan: StoredPlan, parts: RunParts, sinks: RunSin
     needs: needsOf(parts.nemeses),
     log,
     signal,
-    ...defined({ basePort, image, access, packages: system.packages, simulation: simulationOf(plan, parts, sinks) }),
+    ...defined({ basePort, image, access, links, packages, portNumbers, privateFolders }),
+    ...defined({ simulation: simulationOf(plan, parts, sinks) }),
   });
   return buildRun(plan, parts, { id: runId, clock, cluster, log });
 }

@@ -1,0 +1,54 @@
+import type { Capability } from '../../../src/control/capability.js';
+import type { ClusterProvider } from '../../../src/control/cluster.js';
+import type { HostReport } from '../../../src/control/host-report.js';
+import { usageError } from '../../../src/options/option-spec.js';
+import type { TestOptions } from '../../../src/options/test-options.js';
+import type { System } from '../../../src/plugin/system.js';
+import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
+import type { StoredPlan } from '../../store/schema.js';
+
+/** The capabilities that a system needs, including those that its other fields imply. */
+export function systemNeeds({ needs = [], portNumbers = {}, privateFolders = [] }: System): readonly Capability[] {
+  const isApart = Object.keys(portNumbers).length > 0 || privateFolders.length > 0;
+  return isApart ? [...new Set([...needs, 'addresses' as const])] : needs;
+}
+
+/**
+ * Settles `--links`. Returns nothing for a cluster that has no such choice, so that the option can apply to a suite
+ * that mixes clusters. Throws a usage error if packets are required but not available.
+ */
+export function chooseLinks(
+  { links = 'auto', basePort }: Partial<Pick<TestOptions, 'links' | 'basePort'>>,
+  system: System,
+  { namespaces }: ClusterProvider,
+  host?: HostReport,
+): Pick<StoredPlan, 'links' | 'linksNote'> {
+  if (namespaces === undefined) return {};
+  const needsAddresses = systemNeeds(system).includes('addresses');
+  const relays = (why: string, remedy = '') => {
+    if (needsAddresses) throw usageError(`${system.name} needs an address for each node, but ${why}`, remedy);
+    if (links === 'packets') throw usageError(`--links packets: ${why}`, `${remedy}\n  Or use --links relays.`);
+    return { links: 'relays', ...(links === 'auto' ? { linksNote: why } : {}) } as const;
+  };
+  if (links === 'relays') return relays('on relays all nodes share 127.0.0.1', 'Remove --links relays.');
+  if (links === 'auto' && !needsAddresses && system.links !== 'packets')
+    return relays(`the adapter does not set links: 'packets'`);
+  if (basePort !== undefined) return relays('--base-port puts all nodes on 127.0.0.1', 'Remove --base-port.');
+  const support = namespaces.support();
+  if (!support.ok) return relays(support.why, support.remedy);
+  const loss = host?.capabilities.get('link-loss');
+  return { links: 'packets', ...(loss?.ok === false ? { linksNote: `no packet faults: ${loss.why}` } : {}) };
+}
+
+/** Throws a usage error if the host lacks a capability that the system needs. */
+export function refuseUnmetNeeds(system: System, host: HostReport): void {
+  for (const need of systemNeeds(system)) {
+    const support = host.capabilities.get(need);
+    if (support?.ok === true) continue;
+    throw usageError(
+      `${system.name} needs a cluster that can ${CAPABILITY_TEXTS[need]}, but ` +
+        (support?.why ?? `the ${host.provider} cluster does not report the capability ${need}`),
+      support?.remedy ?? 'Run faultline doctor to see what each cluster can do.',
+    );
+  }
+}
