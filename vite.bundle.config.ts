@@ -21,6 +21,7 @@ const publicApi: Plugin = {
  */
 const ENTRIES = {
   faultline: 'dist/app/cli/process.js',
+  controller: 'dist/app/cli/controller-program.js',
   index: PUBLIC_API,
   checkers: 'dist/checkers/library.js',
   ...systemPrograms(),

@@ -20,11 +20,11 @@ import { FILES, RunFolder } from '../store/run-folder.js';
 import { addToIndex } from '../store/run-index.js';
 import { crashedRow, runRow, type RunRow } from '../store/run-row.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../store/schema.js';
+import { record } from './controller/record-task.js';
 import { judgeRun } from './judge/judge.js';
 import { partsOf } from './plan/plan.js';
-import { promisedCheckers } from './plan/promised.js';
 import type { RunParts, RunSinks } from './record/provision.js';
-import { recordRun, type RunOutcome } from './record/record.js';
+import type { RunOutcome } from './record/record.js';
 import {
   headerText,
   progressOf,
@@ -76,13 +76,11 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   if (!silent) notice(context, headerText(plan, folder));
 
   const trace: TraceEvent[] = [];
-  const checkers = plan.failFast === true ? promisedCheckers(parts.workload, plan.promise) : [];
-  const monitors = checkers.flatMap((checker) => checker.monitor?.({}) ?? []);
   let ops: readonly Op[];
   let results: StoredResults;
   try {
     const outcome = await withFolderSinks(folder, log, progressOf(plan, context), (sinks) =>
-      recordRun(plan, { ...parts, monitors }, { ...sinks, runId, trace: (event) => trace.push(event) }, context.signal),
+      record(plan, { ...sinks, runId, trace: (event) => trace.push(event) }, context.signal),
     );
     ({ ops } = await readHistory(folder.path(FILES.history)));
     const durationMs = clock.now() / NS_PER_MS;
@@ -121,7 +119,7 @@ function createRun(draft: StoredPlan, parts: RunParts, options: StoreOptions) {
   // The options of `test` cannot express a mutated or scripted plan, so it is replayed from its folder.
   const plan = { ...draft, command: draft.command || replayCommand(folder.dir) };
   const controller = { version: version(), started: started.toISOString(), controllerPid: process.pid };
-  const labels = defined({ batch, revision, entry, expected });
+  const labels = defined({ batch, revision, entry, expected, links: plan.links, linksNote: plan.linksNote });
   const run: StoredRun = { format: 1, id: runIdOf(plan, parts), ...controller, argv: [...argv], ...labels };
   folder.writeJson(FILES.run, run);
   folder.writeJson(FILES.plan, plan);
@@ -169,7 +167,7 @@ export async function runInMemory(
     ...(options.trace === true ? { trace: (event: TraceEvent) => trace.push(event) } : {}),
   };
   try {
-    const outcome = await recordRun(plan, parts, sinks, signal);
+    const outcome = await record({ ...plan, failFast: false }, sinks, signal);
     const results = await judgeRun(plan, ops, { ...outcome, runId: sinks.runId, durationMs: clock.now() / NS_PER_MS });
     return { ops, results, trace, states: [...states] };
   } finally {

@@ -1,0 +1,38 @@
+import { EXIT } from '../../../src/errors.js';
+import { jsonOf, parseJson } from '../../../src/history/json.js';
+import { usePlugins } from '../../registry/registered.js';
+import { packError, unpackError, type ControllerTask, type FromController, type ToController } from './protocol.js';
+
+/** The longest time that a message is buffered. Waking the command for every event would slow the clients down. */
+const BATCH_MS = 10;
+
+/** Runs the task that the command outside asks for, sends back its messages and its result, and exits. */
+export function serveTasks(tasks: readonly ControllerTask[]): void {
+  const abort = new AbortController();
+  const batch: string[] = [];
+  const flush = (sent = (): void => undefined): void => void process.send?.(batch.splice(0), sent);
+  const send = (message: FromController): void => {
+    if (batch.push(jsonOf(message)) === 1) setTimeout(flush, BATCH_MS);
+  };
+  const obey = async (order: ToController): Promise<void> => {
+    if ('abort' in order) return abort.abort(unpackError(order.abort));
+    try {
+      await usePlugins(order.plugins);
+      const task = tasks.find(({ name }) => name === order.task);
+      if (task === undefined) throw new Error(`the controller has no task "${order.task}"`);
+      const result = await task.run(order.input, (value) => send({ type: 'message', value }), abort.signal);
+      send({ type: 'result', value: result });
+    } catch (error) {
+      send({ type: 'error', value: packError(error) });
+    }
+    flush(() => process.exit(0));
+  };
+  process.on('message', (text: string) => void obey(parseJson(text) as ToController));
+  process.on('disconnect', () => process.exit(EXIT.interrupted));
+  process.on('uncaughtException', (error) => send({ type: 'unhandled', value: packError(error) }));
+  // A service manager signals every process of a job, not only the command.
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+    process.on(signal, () => abort.abort(new Error(`interrupted by ${signal}`)));
+  // An adapter's output to a closed pipe, as with `| head`, does not fail the run.
+  for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
+}

@@ -1,0 +1,84 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import type { Launch } from '../../../src/control/namespaces.js';
+import { FaultlineError } from '../../../src/errors.js';
+import { jsonOf, parseJson } from '../../../src/history/json.js';
+import { usageError } from '../../../src/options/option-spec.js';
+import { pluginsInUse } from '../../registry/registered.js';
+import { packageFolder } from '../../shared/package-folder.js';
+import { targetOf } from '../plan/plan.js';
+import {
+  packError,
+  unpackError,
+  type ControllerTask,
+  type FromController,
+  type TaskInput,
+  type ToController,
+} from './protocol.js';
+
+/**
+ * Runs a task where it can reach the plan's nodes: in a controller inside new namespaces, or else in this process.
+ * Settles once the controller and all its nodes are gone. An exception in `receive` ends the task and is rethrown.
+ */
+export async function runTask<Input extends TaskInput, Message, Result>(
+  task: ControllerTask<Input, Message, Result>,
+  input: Input,
+  receive: (message: Message) => void,
+  signal: AbortSignal,
+): Promise<Result> {
+  const launch = launchOf(input);
+  if (launch === undefined) return task.run(input, receive, signal);
+  signal.throwIfAborted();
+  // Detached, so that Ctrl-C reaches only this process, which passes it on.
+  const child = spawn(launch.argv[0], launch.argv.slice(1), {
+    env: { ...process.env, ...launch.env },
+    stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+    detached: true,
+  });
+  // Sending fails only if the controller has ended, which is reported below.
+  const send = (message: ToController): void => void child.send(jsonOf(message), () => undefined);
+  const abort = (): void => send({ abort: packError(signal.reason) });
+  let end: { readonly result: Result } | { readonly error: unknown } | undefined;
+  const handle = (message: FromController): void => {
+    if (message.type === 'message') receive(message.value as Message);
+    if (message.type === 'result') end = { result: message.value as Result };
+    if (message.type === 'error') end = { error: unpackError(message.value) };
+    if (message.type === 'unhandled') {
+      const error = unpackError(message.value);
+      if (!process.emit('uncaughtException', error)) throw error;
+    }
+  };
+  child.on('message', (batch: readonly string[]) => {
+    try {
+      for (const text of batch) if (end === undefined) handle(parseJson(text) as FromController);
+    } catch (error) {
+      end = { error };
+      send({ abort: packError(error) });
+    }
+  });
+  send({ task: task.name, input, plugins: pluginsInUse() });
+  signal.addEventListener('abort', abort);
+  await once(child, 'close').finally(() => signal.removeEventListener('abort', abort));
+  if (end === undefined)
+    throw new FaultlineError(
+      'controller-lost',
+      `the process that runs the clients ended unexpectedly (${child.signalCode ?? `exit code ${child.exitCode}`})`,
+      { hint: 'It was killed or ran out of memory, or the adapter called process.exit. All nodes ended with it.' },
+    );
+  if ('error' in end) throw end.error;
+  return end.result;
+}
+
+function launchOf({ plan }: TaskInput): Launch | undefined {
+  const { namespaces } = targetOf({ system: plan.system, cluster: plan.cluster }).provider;
+  if (plan.links !== 'packets' || namespaces === undefined) return undefined;
+  // A stored plan may come from another machine.
+  const support = namespaces.support();
+  if (!support.ok) throw usageError(`this run needs --links packets, but ${support.why}`, support.remedy ?? '');
+  return namespaces.enclose([
+    process.execPath,
+    ...process.execArgv,
+    join(packageFolder(), 'dist/bundle/controller.js'),
+  ]);
+}

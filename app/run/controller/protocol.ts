@@ -1,0 +1,50 @@
+import { FaultlineError, messageOf } from '../../../src/errors.js';
+import type { StoredPlan } from '../../store/schema.js';
+
+/*
+ * Clients must share a network with the nodes, and a running process cannot move into new namespaces. So for a plan
+ * with `links: 'packets'`, the command starts a second process inside them: the controller. The command stays outside
+ * and keeps the terminal, the stored run and the checkers.
+ */
+
+export interface TaskInput {
+  readonly plan: StoredPlan;
+}
+
+/** Work that needs the nodes. Its input, messages and result must be JSON data. */
+export interface ControllerTask<Input extends TaskInput = TaskInput, Message = unknown, Result = unknown> {
+  /** The name under which app/cli/controller-program.ts finds the task. */
+  readonly name: string;
+  run(input: Input, send: (message: Message) => void, signal: AbortSignal): Promise<Result>;
+}
+
+export type ToController =
+  | { readonly task: string; readonly input: TaskInput; readonly plugins: readonly string[] }
+  | { readonly abort: PlainError };
+
+export type FromController =
+  | { readonly type: 'message' | 'result'; readonly value: unknown }
+  | { readonly type: 'error' | 'unhandled'; readonly value: PlainError };
+
+export interface PlainError {
+  readonly message: string;
+  readonly name?: string;
+  readonly stack?: string | undefined;
+  readonly cause?: PlainError;
+  readonly ours?: Pick<FaultlineError, 'code' | 'hint' | 'exitCode'>;
+}
+
+export function packError(error: unknown): PlainError {
+  if (!(error instanceof Error)) return { message: messageOf(error) };
+  const { name, message, stack, cause } = error;
+  const plain = { name, message, stack };
+  if (!(error instanceof FaultlineError)) return plain;
+  const { code, hint, exitCode } = error;
+  return { ...plain, ours: { code, hint, exitCode }, ...(cause === undefined ? {} : { cause: packError(cause) }) };
+}
+
+export function unpackError({ ours, cause, ...fields }: PlainError): Error {
+  if (ours === undefined) return Object.assign(new Error(), fields);
+  const error = new FaultlineError(ours.code, fields.message, { cause: cause && unpackError(cause) });
+  return Object.assign(error, fields, ours);
+}
