@@ -18,6 +18,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { z } from 'zod';
 import { FaultlineError, messageOf } from '../../src/errors.js';
 import { planSchema, resultsSchema, runSchema, type StoredPlan, type StoredResults, type StoredRun } from './schema.js';
+import { returnToSudoUser } from './sudo.js';
 
 /** Names of the files of a run. */
 export const FILES = {
@@ -56,6 +57,7 @@ export class RunFolder {
       .replace(/\.(\d+)Z$/, '.$1Z')}-${seed}`;
     try {
       mkdirSync(join(root, suite), { recursive: true });
+      returnToSudoUser(root);
       const dir = makeFresh(join(root, suite, name));
       pointLatest(root, dir);
       pointLatest(join(root, suite), dir);
