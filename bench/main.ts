@@ -4,6 +4,7 @@ import { benchDocker } from './docker.js';
 import { benchEtcd } from './etcd.js';
 import { benchExplore } from './explore.js';
 import { benchInterpreter } from './interpreter.js';
+import { benchLinks } from './links.js';
 import { benchPaxos } from './paxos.js';
 import { benchServe } from './serve.js';
 import { benchSimulation } from './simulation.js';
@@ -19,6 +20,7 @@ const BENCHES: Readonly<Record<string, () => Promise<unknown>>> = {
   paxos: () => benchPaxos(),
   simulation: () => benchSimulation(),
   serve: () => benchServe(),
+  links: () => benchLinks(),
   etcd: () => benchEtcd(),
   docker: () => benchDocker(),
   verdicts: () => benchVerdicts(),
