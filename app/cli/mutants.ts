@@ -17,7 +17,8 @@ import type { BugInfo, ControlInfo, System } from '../../src/plugin/system.js';
 import { Random } from '../../src/random/random.js';
 import { realClock } from '../../src/time/clock.js';
 import { clusters, systems } from '../registry/built-ins.js';
-import { planRun } from '../run/plan/plan.js';
+import { chooseLinks } from '../run/plan/links.js';
+import { planRun, targetOf } from '../run/plan/plan.js';
 import { liveScore, score, type Mutant, type MutantScore } from '../search/mutants.js';
 import { Pool } from '../search/pool.js';
 import { search } from '../search/search.js';
@@ -121,7 +122,9 @@ export function mutantsCommand(context: CliContext, done: (code: number) => void
         `--cluster ${cluster}: searching for every bug on real nodes would take too long`,
         'Choose a few bugs with --only.',
       );
-    const host = await lookUp('cluster', cluster, clusters).examine({ nodeCount: 5, signal: context.signal });
+    const { system, provider } = targetOf({ cluster });
+    const { links } = chooseLinks({}, system, provider);
+    const host = await provider.examine({ nodeCount: 5, ...defined({ links }), signal: context.signal });
     const mutants = mutantsOf(options, cluster, host);
     const width = messageWidth(context) === Infinity ? Infinity : context.columns;
     if (options.json !== true && options.markdown !== true) context.out(`${headerText(width)}\n`);

@@ -5,6 +5,7 @@ import { flag, integer, option, usageError, type OptionValues } from '../../src/
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { readHistory, withoutFormat } from '../formats/journal.js';
 import { clusters } from '../registry/built-ins.js';
+import { withStoredLinks } from '../run/plan/plan.js';
 import { useStoredPlugins } from '../run/plan/stored-plugins.js';
 import { courseOf } from '../run/course.js';
 import { exitCodeOf, worstExitCode } from '../run/judge/judge.js';
@@ -42,7 +43,7 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
       const plan = folder.plan();
       await useStoredPlugins(plan, context);
       const replay = clusters[plan.cluster]?.virtual === undefined ? replayLive : replayVirtual;
-      done(await replay(folder, plan, options, context));
+      done(await replay(folder, withStoredLinks(plan), options, context));
     });
 }
 

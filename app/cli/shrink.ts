@@ -6,6 +6,7 @@ import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { realClock } from '../../src/time/clock.js';
 import { readHistory } from '../formats/journal.js';
 import { clusters } from '../registry/built-ins.js';
+import { withStoredLinks } from '../run/plan/plan.js';
 import { useStoredPlugins } from '../run/plan/stored-plugins.js';
 import { exitCodeOf } from '../run/judge/judge.js';
 import { runAndStore } from '../run/run.js';
@@ -47,8 +48,9 @@ export function shrinkCommand(context: CliContext, done: (code: number) => void)
     .action(async (path: string, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
       const folder = RunFolder.open(path);
-      const [plan, results] = [folder.plan(), folder.results()];
-      await useStoredPlugins(plan, context);
+      const [stored, results] = [folder.plan(), folder.results()];
+      await useStoredPlugins(stored, context);
+      const plan = withStoredLinks(stored);
       if (results.verdict !== 'invalid')
         throw usageError(`${path}: this run is ${results.verdict}, not invalid`, 'Only an invalid run can be shrunk.');
       const { ops } = await readHistory(folder.path(FILES.history));

@@ -74,7 +74,7 @@ export function headerText(plan: StoredPlan, folder: RunFolder): string {
 }
 
 /** The line that says how local nodes are connected. */
-export function linksLines({ links, linksNote }: StoredPlan): readonly string[] {
+function linksLines({ links, linksNote }: StoredPlan): readonly string[] {
   return links === undefined ? [] : [`links: ${links}${linksNote === undefined ? '' : ` (${linksNote})`}`];
 }
 

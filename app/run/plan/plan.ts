@@ -18,7 +18,7 @@ import { faultNames } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
-import { chooseLinks, refuseUnmetNeeds } from './links.js';
+import { chooseLinks, refuseUnmetNeeds, systemNeeds } from './links.js';
 import { chooseNames, chooseNemeses, meansAll, settledNodes } from './nemeses.js';
 import { promisedCheckers } from './promised.js';
 import { swarm, type Pinned } from './swarm.js';
@@ -89,6 +89,22 @@ export function partsOf(plan: StoredPlan): RunParts {
     workload: lookUp('workload', plan.workload, workloads),
     nemeses: plan.nemeses.map((name) => lookUp<Nemesis>('nemesis', name, nemeses)),
   };
+}
+
+/** Returns a stored plan with its links checked on this machine. A local run that does not name them used relays. */
+export function withStoredLinks(plan: StoredPlan): StoredPlan {
+  const { system, provider } = partsOf(plan);
+  if (provider.namespaces === undefined) return plan;
+  const { links = 'relays' } = plan;
+  const support = links === 'packets' ? provider.namespaces.support() : undefined;
+  if (support?.ok === false)
+    throw usageError(`this run used --links packets, but here ${support.why}`, support.remedy ?? '');
+  if (links === 'relays' && systemNeeds(system).includes('addresses'))
+    throw usageError(
+      `this run used relays, but ${system.name} now needs an address for each node`,
+      `Use the adapter as it was, or start a new run with faultline test --seed ${plan.seed}.`,
+    );
+  return { ...plan, links };
 }
 
 /** The system under test and the provider of its nodes. Throws FaultlineError (usage) for an unknown name. */
