@@ -30,7 +30,9 @@ export function doctorText(reports: readonly HostReport[], system: System, width
   const sections = [...unready, ...ready].map((report) =>
     [
       wrapMessage(`${report.provider}: ${statusOf(report, system)}`, width),
-      ...(verbose ? definitions(allChecks(report, system), width) : missingLines(report, width)),
+      ...(verbose
+        ? definitions(allChecks(report, system), width)
+        : [...linksLines(report, width), ...missingLines(report, width)]),
     ].join('\n'),
   );
   const more = verbose ? [] : ['Add --verbose to see every check.'];
@@ -42,6 +44,12 @@ function statusOf(report: HostReport, system: System): string {
   const all = Object.values(nemeses);
   const available = all.filter((nemesis) => obstacles(nemesis, report, system).length === 0);
   return `${available.length} of ${all.length} kinds of fault available for ${system.name}`;
+}
+
+function linksLines({ facts }: HostReport, width: number): readonly string[] {
+  return facts.flatMap(({ what, ok, detail, remedy }) =>
+    what === 'links' && ok ? hang('  links: ', remedy === undefined ? detail : `${detail}. ${remedy}`, width) : [],
+  );
 }
 
 /** Problems with the same remedy are listed together. Capabilities matter only once the cluster is ready. */

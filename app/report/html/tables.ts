@@ -21,7 +21,10 @@ export function planSection(plan: StoredPlan, run: StoredRun, results: StoredRes
   const rate = plan.rate === 0 ? 'as fast as possible' : `${plan.rate} operations per second`;
   const facts: readonly (readonly [string, string])[] = [
     ['seed', String(plan.seed)],
-    ['system', `${plan.system}, ${plural(plan.nodes, 'node')} on cluster ${plan.cluster}`],
+    [
+      'system',
+      `${plan.system}, ${plural(plan.nodes, 'node')} on cluster ${plan.cluster}${plan.links ? `, with ${plan.links}` : ''}`,
+    ],
     ['system options', JSON.stringify(plan.systemOptions)],
     ['bugs enabled', plan.bugs.join(', ') || 'none'],
     ['workload', `${plan.workload}, ${plural(plan.concurrency, 'client')}, ${rate}`],
