@@ -1,16 +1,39 @@
 import { cpus, totalmem } from 'node:os';
-import type { Capability, HostReport, Support } from '../../src/index.js';
+import type { Capability, HostFact, HostReport, LinkMode, Support } from '../../src/index.js';
 import { clockSupport } from '../shared/clocks/node-clock.js';
 import { tracerSupport } from '../shared/disks/tracer.js';
+import { linkCapabilities, type LinkMeans } from '../shared/links/means.js';
+import { namespaceMeans } from '../shared/links/namespace-means.js';
+import { namespaces } from './namespaces/enclosure.js';
+import { diskMib, fullDiskSupport } from './namespaces/memory-disk.js';
 
-const NO_PACKETS: Support = {
-  ok: false,
-  why: 'links are TCP relays, which forward byte streams rather than packets',
-  remedy: 'Use --cluster docker.',
-};
+type Capabilities = HostReport['capabilities'];
+type Refusal = Extract<Support, { ok: false }>;
 
-/** Reports the local cluster's capabilities on this machine. */
-export async function examineLocal(): Promise<HostReport> {
+const RELAYS: Support = { ok: true, by: 'TCP relays in the controller' };
+const RELAYS_BY_CHOICE: Refusal = { ok: false, why: 'all nodes share 127.0.0.1', remedy: 'Use --links packets.' };
+
+/** Reports the local cluster's capabilities on this machine: with packets if requested and possible, else relays. */
+export async function examineLocal({
+  links,
+  nodeCount,
+}: {
+  readonly links?: LinkMode;
+  readonly nodeCount: number;
+}): Promise<HostReport> {
+  const support = namespaces.support();
+  if (links === 'packets' && support.ok) {
+    const trial = namespaceMeans();
+    const tracer = tracerSupport(namespaces);
+    const means = await trial;
+    return reportOf(packetFact(means), packetCapabilities(means, nodeCount), tracer);
+  }
+  const refusal = support.ok ? RELAYS_BY_CHOICE : support;
+  const fact = { what: 'links', ok: true, detail: `relays: ${refusalText(refusal)}` };
+  return reportOf(fact, relayCapabilities(refusal), tracerSupport());
+}
+
+function reportOf(links: HostFact, capabilities: Capabilities, tracer: Support): HostReport {
   return {
     provider: 'local',
     facts: [
@@ -21,20 +44,49 @@ export async function examineLocal(): Promise<HostReport> {
         ...(process.platform === 'win32' ? { remedy: 'Run in WSL.' } : {}),
       },
       { what: 'processors', ok: true, detail: `${cpus().length}, ${Math.round(totalmem() / 2 ** 30)} GiB of memory` },
+      links,
     ],
-    capabilities: capabilitiesOf(clockSupport(), tracerSupport()),
+    capabilities: new Map([...capabilities, ...processCapabilities(clockSupport(), tracer)]),
   };
 }
 
-/** The capabilities of local nodes, given the support for setting clocks and tracing programs. */
-export function capabilitiesOf(clock: Support, tracer: Support): ReadonlyMap<Capability, Support> {
+function packetFact({ nft, packets }: LinkMeans): HostFact {
+  const by = [nft, packets].flatMap((means) => (means.ok ? [means.by] : [])).join(' and ');
+  const rest = packets.ok ? 'every node has its own address' : `no packet faults: ${refusalText(packets)}`;
+  const detail = nft.ok ? `packets, by ${by}; ${rest}` : `packets, but no cuts: ${refusalText(nft)}`;
+  return { what: 'links', ok: true, detail };
+}
+
+function refusalText({ why, remedy }: Refusal): string {
+  return remedy === undefined ? why : `${why}. ${remedy}`;
+}
+
+export function packetCapabilities(means: LinkMeans, nodeCount: number): Capabilities {
+  return new Map([
+    ...linkCapabilities(means),
+    ['addresses', { ok: true, by: 'a network namespace for each node' }],
+    ['full-disk', fullDiskSupport(diskMib(nodeCount))],
+  ]);
+}
+
+/** `refusal` says why the nodes have no namespaces, and how to get them. */
+export function relayCapabilities(refusal = RELAYS_BY_CHOICE): Capabilities {
+  const noPackets = { ...refusal, why: 'links are TCP relays, which forward byte streams rather than packets' };
   return new Map<Capability, Support>([
-    ['links', { ok: true, by: 'TCP relays in the controller' }],
-    ['link-delay', { ok: true, by: 'TCP relays in the controller' }],
-    ['link-bandwidth', { ok: true, by: 'TCP relays in the controller' }],
-    ['link-loss', NO_PACKETS],
-    ['link-duplicate', NO_PACKETS],
-    ['link-reorder', NO_PACKETS],
+    ['links', RELAYS],
+    ['link-delay', RELAYS],
+    ['link-bandwidth', RELAYS],
+    ['link-loss', noPackets],
+    ['link-duplicate', noPackets],
+    ['link-reorder', noPackets],
+    ['addresses', refusal],
+    ['full-disk', { ...refusal, why: 'nodes share the disk of this machine' }],
+  ]);
+}
+
+/** The capabilities that do not depend on the links, given the support for setting clocks and tracing programs. */
+export function processCapabilities(clock: Support, tracer: Support): Capabilities {
+  return new Map<Capability, Support>([
     ['kill', { ok: true, by: 'SIGKILL to all processes' }],
     ['terminate', { ok: true, by: 'SIGTERM to the process group' }],
     ['pause', { ok: true, by: 'SIGSTOP to all processes' }],
@@ -42,6 +94,5 @@ export function capabilitiesOf(clock: Support, tracer: Support): ReadonlyMap<Cap
     ['clock', clock],
     ['disk-damage', { ok: true, by: 'the files of the data folder' }],
     ['slow-disk', tracer],
-    ['full-disk', { ok: false, why: 'nodes share the disk of this machine', remedy: 'Use --cluster docker.' }],
   ]);
 }

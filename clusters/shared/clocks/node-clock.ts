@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, wr
 import { endianness, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Clock, Support } from '../../../src/index.js';
+import { SHARED_HOME } from '../programs/node-home.js';
 import { faketimeEnvironment, faketimeText, copyFaketime, findFaketime } from './faketime.js';
 import { SteppedClock } from './stepped-clock.js';
 import { DirectClocks } from './direct-clocks.js';
@@ -32,7 +33,7 @@ export class NodeClock extends SteppedClock {
   readonly #made: string;
 
   /** `library` is the installed libfaketime. Throws FaultlineError `no-clock` or a file system error. */
-  constructor(file: string, library: string, clock: Clock) {
+  constructor(file: string, library: string, clock: Clock, home = SHARED_HOME) {
     const direct = new DirectClocks(clock);
     super(clock, DRIFT_STEP_MS, async (offsetMs) => {
       writeOffset(file, offsetMs);
@@ -41,10 +42,11 @@ export class NodeClock extends SteppedClock {
     this.direct = direct;
     writeOffset(file, 0);
     // LD_PRELOAD treats spaces and colons as separators.
-    const folder = /[\s:]/.test(dirname(file)) ? mkdtempSync(join(tmpdir(), 'faultline-clock-')) : dirname(file);
+    const isTemporary = home.scratch === undefined && /[\s:]/.test(dirname(file));
+    const folder = isTemporary ? mkdtempSync(join(tmpdir(), 'faultline-clock-')) : (home.scratch ?? dirname(file));
     const copy = join(folder, 'libfaketime.so.1');
-    copyFaketime(library, copy);
-    this.#made = folder === dirname(file) ? copy : folder;
+    copyFaketime(library, home.reach(copy));
+    this.#made = isTemporary ? folder : home.reach(copy);
     this.environment = faketimeEnvironment(copy, file);
   }
 
@@ -68,13 +70,13 @@ const SHARED_MEMORY = '/dev/shm';
  * libfaketime's shared memory files for a process and the children that inherit its environment. They remain if the
  * process is killed.
  */
-export function faketimeLeftovers(pid: number): readonly string[] {
+export function faketimeLeftovers(pid: number, home = SHARED_HOME): readonly string[] {
   return [`faketime_shm_${pid}`, `sem.faketime_sem_${pid}`]
-    .map((name) => join(SHARED_MEMORY, name))
+    .map((name) => home.reach(join(SHARED_MEMORY, name)))
     .filter((path) => existsSync(path));
 }
 
 /** Removes the shared memory files of a process that has exited. */
-export function forgetFaketime(pid: number): void {
-  for (const path of faketimeLeftovers(pid)) rmSync(path, { force: true });
+export function forgetFaketime(pid: number, home = SHARED_HOME): void {
+  for (const path of faketimeLeftovers(pid, home)) rmSync(path, { force: true });
 }

@@ -12,8 +12,10 @@ export class FolderDisk implements Disk {
   readonly #node: string;
   readonly #folder: string;
   readonly #program: TracedProgram;
+  readonly #fill: Disk['fill'] | undefined;
 
-  constructor(node: string, folder: string, program: TracedProgram) {
+  constructor(node: string, folder: string, program: TracedProgram, fill?: Disk['fill']) {
+    this.#fill = fill;
     this.#node = node;
     this.#folder = folder;
     this.#program = program;
@@ -56,11 +58,8 @@ export class FolderDisk implements Disk {
   }
 
   async fill(): Promise<DiskFault> {
-    throw new FaultlineError(
-      'unsupported',
-      `${this.#node}: the nodes of the local cluster share the disk of this machine`,
-      { hint: 'Use --cluster docker.' },
-    );
+    if (this.#fill !== undefined) return this.#tried('fill the disk', this.#fill);
+    throw new FaultlineError('unsupported', `${this.#node}: the nodes share the disk of this machine`);
   }
 
   async slow(delayMs: number): Promise<DiskFault> {

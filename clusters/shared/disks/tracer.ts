@@ -1,6 +1,6 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { FaultlineError, waitUntil, type Clock, type Support } from '../../../src/index.js';
+import { FaultlineError, waitUntil, type Clock, type Namespaces, type Support } from '../../../src/index.js';
 import { groupGuard } from '../programs/group-guard.js';
 import { findProcess, signalGroup } from '../programs/process-table.js';
 
@@ -99,32 +99,34 @@ export async function attachTracer(spec: TracerSpec, injection: string, mark: st
   };
 }
 
-/** Tests whether strace can attach to a process that is not its child. */
-export function tracerSupport(): Support {
+/** Tests whether strace can attach to a process that is not its child, inside `namespaces` if given. */
+export function tracerSupport(namespaces?: Namespaces): Support {
   if (process.platform !== 'linux')
     return { ok: false, why: `there is no strace on ${process.platform}`, remedy: 'Use --cluster docker.' };
   const version = spawnSync('strace', ['-V'], { encoding: 'utf8' });
   if (version.error !== undefined || version.status !== 0)
     return { ok: false, why: 'strace is not installed', remedy: 'apt-get install strace' };
-  const child = spawn('sleep', ['10'], { stdio: 'ignore' });
-  try {
-    // The script detaches the tracer with SIGINT as soon as it has attached.
-    const script =
-      'strace -o /dev/null -e trace=none -p "$1" & tracer=$!; i=0; while [ $i -lt 100 ] && kill -0 $tracer ' +
-      '2>/dev/null; do grep -q "^TracerPid:[[:space:]]*$tracer\\$" "/proc/$1/status" && { kill -INT $tracer; ' +
-      'wait $tracer; exit 0; }; sleep 0.02; i=$((i+1)); done; kill $tracer 2>/dev/null; exit 1';
-    const tried = spawnSync('sh', ['-c', script, 'sh', String(child.pid)], { encoding: 'utf8', timeout: ATTACH_MS });
-    if (tried.status === 0) return { ok: true, by: `strace ${/version (\S+)/.exec(version.stdout)?.[1] ?? ''}`.trim() };
-    return {
-      ok: false,
-      why: `strace cannot attach to a process (${tried.stderr.trim().split('\n')[0] ?? ''})`,
-      remedy: existsSync('/proc/sys/kernel/yama/ptrace_scope')
-        ? 'sysctl kernel.yama.ptrace_scope=0, or run as root.'
-        : 'Allow ptrace (CAP_SYS_PTRACE), or use --cluster docker.',
-    };
-  } finally {
-    child.kill('SIGKILL');
-  }
+  // The tracer exits together with its target, which the script kills as soon as it is traced.
+  const script =
+    'sleep 10 >/dev/null 2>&1 & target=$!; trap "kill -KILL $target" EXIT; ' +
+    'strace -o /dev/null -e trace=none -p $target & tracer=$!; i=0; ' +
+    'while [ $i -lt 200 ] && kill -0 $tracer 2>/dev/null; do ' +
+    'grep -q "^TracerPid:[[:space:]]*$tracer\\$" /proc/$target/status && exit 0; sleep 0.01; i=$((i+1)); done; exit 1';
+  const command = ['sh', '-c', script] as const;
+  const { argv, env } = namespaces?.enclose(command) ?? { argv: command, env: {} };
+  const tried = spawnSync(argv[0], argv.slice(1), {
+    env: { ...process.env, ...env },
+    encoding: 'utf8',
+    timeout: ATTACH_MS,
+  });
+  if (tried.status === 0) return { ok: true, by: `strace ${/version (\S+)/.exec(version.stdout)?.[1] ?? ''}`.trim() };
+  return {
+    ok: false,
+    why: `strace cannot attach to a process (${tried.stderr.trim().split('\n')[0] ?? ''})`,
+    remedy: existsSync('/proc/sys/kernel/yama/ptrace_scope')
+      ? 'sysctl kernel.yama.ptrace_scope=0, or run as root.'
+      : 'Allow ptrace (CAP_SYS_PTRACE), or use --cluster docker.',
+  };
 }
 
 export function isTraced(pid: number): boolean {

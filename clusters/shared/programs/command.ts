@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { FaultlineError, messageOf, type ExecResult } from '../../../src/index.js';
 import { groupGuard } from './group-guard.js';
+import { SHARED_HOME, type NodeHome } from './node-home.js';
 import { signalGroup } from './process-table.js';
 
 /** Each output stream is truncated at about this size. */
@@ -16,6 +17,7 @@ export interface CommandOptions {
   readonly timeoutMs: number;
   /** Standard input. Defaults to none. */
   readonly input?: string;
+  readonly home?: NodeHome;
 }
 
 /**
@@ -28,16 +30,20 @@ export async function runCommand(
   options: CommandOptions,
   onGroup: (pgid: number) => void = () => undefined,
 ): Promise<ExecResult> {
-  const [file, ...args] = argv;
+  const command = (options.home ?? SHARED_HOME).enter({ ...options, argv });
+  const cannotRun = (error: Error): Error =>
+    new FaultlineError('exec-failed', `cannot run ${argv[0]}: ${messageOf(error)}`);
+  if (command instanceof Error) throw cannotRun(command);
+  const [file, ...args] = command.argv;
   const child = spawn(file, args, {
-    cwd: options.cwd,
-    env: options.env,
+    cwd: command.cwd,
+    env: command.env,
     detached: true,
     stdio: [options.input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
   });
   const failure = new Promise<Error>((resolve) => child.once('error', resolve));
   const { pid, stdin, stdout, stderr } = child;
-  if (pid === undefined) throw new FaultlineError('exec-failed', `cannot run ${file}: ${messageOf(await failure)}`);
+  if (pid === undefined) throw cannotRun(await failure);
   groupGuard.add(pid);
   onGroup(pid);
   const outputs = [stdout, stderr].map((stream) => gather(stream));

@@ -5,7 +5,6 @@ import {
   FaultlineError,
   messageOf,
   type Clock,
-  type Alias,
   type ClockSetting,
   type Disk,
   type Endpoint,
@@ -25,11 +24,11 @@ import type { DirectClocks } from '../clocks/direct-clocks.js';
 import { FolderDisk } from '../disks/folder-disk.js';
 import { marksOf, noteResource } from './ledger.js';
 import { noPort, onNode } from './node-errors.js';
+import { SHARED_HOME, type NodeHome } from './node-home.js';
 import { killMarked, signalGroup } from './process-table.js';
 import { Program } from './program.js';
 import { isTraced, type TracerSpec } from '../disks/tracer.js';
 
-const LOOPBACK = '127.0.0.1';
 const EXEC_TIMEOUT_MS = 30_000;
 /** How many times a traced process must be seen stopped, a millisecond apart, to count as paused. */
 const STOP_LOOKS = 10;
@@ -47,18 +46,19 @@ export interface ProcessNodeSpec {
   readonly ports: ReadonlyMap<string, number>;
   /** The endpoint through which the node reaches a peer's port. */
   readonly way: (to: string, port: string) => Endpoint;
-  readonly alias: () => Alias;
-  /** The shared endpoint through which all nodes reach this node's port. */
-  readonly wayForAll: (port: string) => Endpoint;
-  /** The address that the program should connect from; see Node.source. */
-  readonly source: string | undefined;
+  readonly home?: NodeHome;
+  /** Fills the node's disk, if it has its own. */
+  readonly fill?: Disk['fill'] | undefined;
   readonly clock: Clock;
   /** Where libfaketime is, if the run needs to set the wall clock of its programs. */
   readonly faketime: string | undefined;
   readonly onUnexpectedExit: (exit: UnexpectedExit) => void;
 }
 
-/** A node of the local cluster, also used on SSH hosts. It has two folders, loopback ports and at most one program. */
+/** The settings that all nodes of a run share. */
+export type CommonNodeSpec = Pick<ProcessNodeSpec, 'runId' | 'runDir' | 'clock' | 'faketime' | 'onUnexpectedExit'>;
+
+/** A node of the local cluster, also used on SSH hosts. It has two folders, ports and at most one program. */
 export class ProcessNode implements Node, AsyncDisposable {
   readonly name: string;
   readonly index: number;
@@ -66,6 +66,7 @@ export class ProcessNode implements Node, AsyncDisposable {
   readonly logDir: string;
   readonly disk: Disk;
   readonly #spec: ProcessNodeSpec;
+  readonly #home: NodeHome;
   readonly #environment: Record<string, string> = {};
   /** The variables that identify every process of this node. */
   readonly #marks: Readonly<Record<string, string>>;
@@ -81,15 +82,17 @@ export class ProcessNode implements Node, AsyncDisposable {
 
   constructor(spec: ProcessNodeSpec) {
     this.#spec = spec;
+    this.#home = spec.home ?? SHARED_HOME;
     this.name = spec.name;
     this.index = spec.index;
     this.dataDir = join(spec.runDir, 'nodes', spec.name, 'data');
     this.logDir = join(spec.runDir, 'nodes', spec.name, 'log');
-    this.disk = new FolderDisk(spec.name, this.dataDir, () => this.#tracing());
+    this.disk = new FolderDisk(spec.name, this.dataDir, () => this.#tracing(), spec.fill);
     for (const name of INHERITED) if (process.env[name] !== undefined) this.#environment[name] = process.env[name];
     this.#marks = marksOf(spec.runId, spec.name);
     const clockFile = resolve(spec.runDir, 'nodes', spec.name, 'clock', 'rc');
-    this.#wallClock = spec.faketime === undefined ? undefined : new NodeClock(clockFile, spec.faketime, spec.clock);
+    this.#wallClock =
+      spec.faketime === undefined ? undefined : new NodeClock(clockFile, spec.faketime, spec.clock, this.#home);
   }
 
   async prepare(): Promise<void> {
@@ -98,27 +101,15 @@ export class ProcessNode implements Node, AsyncDisposable {
   }
 
   endpoint(port: string): Endpoint {
-    return this.listen(port);
+    return { ...this.listen(port), host: this.#home.address };
   }
 
   listen(port: string): Endpoint {
-    return { host: LOOPBACK, port: this.ports.get(port) ?? noPort(this.name, port, this.ports) };
+    return { host: this.#home.listenAddress, port: this.ports.get(port) ?? noPort(this.name, port, this.ports) };
   }
 
   peer(to: string, port: string): Endpoint {
-    return to === this.name ? this.listen(port) : this.#spec.way(to, port);
-  }
-
-  get alias(): Alias {
-    return this.#spec.alias();
-  }
-
-  announced(port: string): Endpoint {
-    return this.#spec.wayForAll(port);
-  }
-
-  get source(): string | undefined {
-    return this.#spec.source;
+    return to === this.name ? this.endpoint(port) : this.#spec.way(to, port);
   }
 
   /** The ports that its program listens on, by name. */
@@ -152,9 +143,10 @@ export class ProcessNode implements Node, AsyncDisposable {
   ): Promise<ExecResult> {
     this.#refuseIfClosed();
     const env = { ...this.#environment, ...this.#marks, ...this.#wallClock?.environment };
+    const command = { cwd: this.dataDir, env, home: this.#home, timeoutMs: EXEC_TIMEOUT_MS, ...options };
     let group: number | undefined;
     try {
-      return await runCommand(argv, { cwd: this.dataDir, env, timeoutMs: EXEC_TIMEOUT_MS, ...options }, (pid) => {
+      return await runCommand(argv, command, (pid) => {
         group = pid;
         this.#commands.add(pid);
       });
@@ -169,11 +161,11 @@ export class ProcessNode implements Node, AsyncDisposable {
   }
 
   async upload(localPath: string, remotePath: string): Promise<void> {
-    await this.#copy(localPath, remotePath);
+    await this.#copy(localPath, this.#home.reach(remotePath));
   }
 
   async download(remotePath: string, localPath: string): Promise<void> {
-    await this.#copy(remotePath, localPath);
+    await this.#copy(this.#home.reach(remotePath), localPath);
   }
 
   async start(spec: ProgramSpec): Promise<void> {
@@ -298,7 +290,7 @@ export class ProcessNode implements Node, AsyncDisposable {
   }
 
   #forgetClock(pids: Iterable<number>): void {
-    if (this.#wallClock !== undefined) for (const pid of pids) forgetFaketime(pid);
+    if (this.#wallClock !== undefined) for (const pid of pids) forgetFaketime(pid, this.#home);
   }
 
   /** The settings for tracing the program, if it is running. */
@@ -327,6 +319,7 @@ export class ProcessNode implements Node, AsyncDisposable {
     const { runId, runDir, clock, onUnexpectedExit } = this.#spec;
     this.#forgetClock(this.#program?.members ?? []);
     const program = await Program.launch({
+      home: this.#home,
       argv: spec.argv,
       cwd: spec.cwd ?? this.dataDir,
       env: { ...this.#environment, ...spec.env, ...this.#marks, ...this.#wallClock?.environment },
@@ -346,8 +339,11 @@ export class ProcessNode implements Node, AsyncDisposable {
       startTicks: program.startTicks,
       argv: [...spec.argv],
     });
-    // A failure here must not prevent the start. It shows in the clock reading, and the next `setClock` reports it.
-    if (this.#wallClock?.isWrong === true) await this.#replaceClocks(this.#wallClock).catch(() => undefined);
+    if (this.#wallClock?.isWrong === true) {
+      await this.#home.entered(program.pid);
+      // A failure must not prevent the start. It shows in the clock reading, and the next `setClock` reports it.
+      await this.#replaceClocks(this.#wallClock).catch(() => undefined);
+    }
     if (program.ended && !mayEnd)
       throw new FaultlineError(
         'program-start',

@@ -14,6 +14,7 @@ import { endsWithin } from '../async.js';
 import { Family, familyMark } from './family.js';
 import { groupGuard } from './group-guard.js';
 import type { ProcessName } from './ledger.js';
+import type { Command, NodeHome } from './node-home.js';
 import { findProcess, signalGroup, type ProcessInfo } from './process-table.js';
 
 /** How long the operating system may take to kill, stop or resume all processes. */
@@ -24,11 +25,8 @@ const POLL_MS = 2;
 const TAIL_BYTES = 4096;
 const TAIL_LINES = 20;
 
-export interface LaunchRequest {
-  readonly argv: readonly [string, ...string[]];
-  readonly cwd: string;
-  /** Its whole environment. */
-  readonly env: Readonly<Record<string, string>>;
+export interface LaunchRequest extends Command {
+  readonly home: NodeHome;
   /** The file to which standard output and error are appended. */
   readonly logPath: string;
   readonly clock: Clock;
@@ -74,13 +72,15 @@ export class Program implements ProcessName {
 
   /** Returns when the process exists. Throws FaultlineError `program-start`. */
   static async launch(request: LaunchRequest): Promise<Program> {
-    const [file, ...args] = request.argv;
+    const command = request.home.enter(request);
+    if (command instanceof Error) throw cannotStart(request, command);
+    const [file, ...args] = command.argv;
     const log = openLog(request.logPath);
     const logStart = statSync(request.logPath).size;
     const mark = familyMark();
     const subprocess = spawn(file, args, {
-      cwd: request.cwd,
-      env: { ...request.env, ...mark },
+      cwd: command.cwd,
+      env: { ...command.env, ...mark },
       stdio: ['pipe', log, log],
       detached: true,
     });
@@ -88,10 +88,7 @@ export class Program implements ProcessName {
     // The program has its own copies of the descriptor.
     closeSync(log);
     const { pid } = subprocess;
-    if (pid === undefined)
-      throw new FaultlineError('program-start', `cannot start ${file}: ${messageOf(await failure)}`, {
-        hint: 'Check that the program is installed, executable and on the PATH.',
-      });
+    if (pid === undefined) throw cannotStart(request, await failure);
     subprocess.stdin?.on('error', () => undefined);
     const exited = new Promise<{ code: number | null; signal: string | null }>((resolve) => {
       subprocess.once('exit', (code, signal) => resolve({ code, signal }));
@@ -230,6 +227,12 @@ export class Program implements ProcessName {
       { hint: 'A process may be stuck in the kernel (state D), such as on a slow disk. Check ps -o pid,stat,wchan.' },
     );
   }
+}
+
+function cannotStart({ argv }: Command, error: Error): FaultlineError {
+  return new FaultlineError('program-start', `cannot start ${argv[0]}: ${messageOf(error)}`, {
+    hint: 'Check that the program is installed, executable and on the PATH.',
+  });
 }
 
 function openLog(path: string): number {

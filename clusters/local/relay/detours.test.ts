@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { Cluster, Detour, Endpoint, Node } from '../../src/index.js';
+import type { Cluster, Detour, Endpoint, Node } from '../../../src/index.js';
 import { connectionsIn, wordsOf, canTellDiallers } from './connections.js';
-import { Folder, nodeAt, provisionTest } from './testing/cluster.js';
-import { dial, eventually } from './testing/sockets.js';
+import { Folder, nodeAt, provisionTest } from '../testing/cluster.js';
+import { dial, eventually } from '../testing/sockets.js';
 
 /** Listens on the ports before `/` and keeps connections open to the ports after it. */
 const PROGRAM = `

@@ -3,7 +3,7 @@ import { subscribe } from 'node:diagnostics_channel';
 import { readdirSync, readlinkSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import type { Socket } from 'node:net';
-import { listProcesses } from '../shared/programs/process-table.js';
+import { listProcesses } from '../../shared/programs/process-table.js';
 
 /** One end of a local TCP connection, or a listening socket. See proc(5) for the table's format. */
 export interface Connection {

@@ -1,7 +1,7 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { NS_PER_MS, waitUntil, type Clock, type Endpoint, type LinkName, type LinkProbe } from '../../src/index.js';
-import type { Link } from './relay/link.js';
-import { Relay } from './relay/relay.js';
+import { NS_PER_MS, waitUntil, type Clock, type Endpoint, type LinkName, type LinkProbe } from '../../../src/index.js';
+import type { Link } from './link.js';
+import { Relay } from './relay.js';
 
 /** The number of messages per link, and the interval between them. */
 const MESSAGES = 6;

@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:net';
 import { readFileSync } from 'node:fs';
-import { FaultlineError, type Random } from '../../src/index.js';
+import { FaultlineError, type Random } from '../../../src/index.js';
 import { LOOPBACK } from './net.js';
 
 const LOWEST_PORT = 10_000;

@@ -11,13 +11,13 @@ import {
   type LinkStats,
   type Net,
   Random,
-} from '../../src/index.js';
-import { addressIn, RESERVED, unusedRange } from '../shared/links/subnet.js';
+} from '../../../src/index.js';
+import { addressIn, RESERVED, unusedRange } from '../../shared/links/subnet.js';
 import { LinkProber } from './probe.js';
-import { Gate } from './relay/gate.js';
-import { Link } from './relay/link.js';
-import { Relay } from './relay/relay.js';
-import { Socks } from './relay/socks.js';
+import { Gate } from './gate.js';
+import { Link } from './link.js';
+import { Relay } from './relay.js';
+import { Socks } from './socks.js';
 
 /** The loopback address that everything listens on. */
 export const LOOPBACK = '127.0.0.1';

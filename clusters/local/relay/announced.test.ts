@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { announcedBy, type Cluster, type Node } from '../../src/index.js';
+import { announcedBy, type Cluster, type Node } from '../../../src/index.js';
 import { canTellDiallers, inodeIn } from './connections.js';
-import { Folder, logOf, nodeAt, provisionTest, startProgram } from './testing/cluster.js';
-import { dial, eventually } from './testing/sockets.js';
+import { Folder, logOf, nodeAt, provisionTest, startProgram } from '../testing/cluster.js';
+import { dial, eventually } from '../testing/sockets.js';
 
 /** Sends a request to a port from a separate process and prints the result. */
 const ASK = `

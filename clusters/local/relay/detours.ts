@@ -1,5 +1,5 @@
-import { within, type Detour } from '../../src/index.js';
-import { listProcesses, type ProcessInfo } from '../shared/programs/process-table.js';
+import { within, type Detour } from '../../../src/index.js';
+import { listProcesses, type ProcessInfo } from '../../shared/programs/process-table.js';
 import {
   connectionsIn,
   dialledByController,

@@ -1,0 +1,96 @@
+import { existsSync } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import {
+  FaultlineError,
+  type ClusterContext,
+  type ClusterParts,
+  type Endpoint,
+  type ProvisionRequest,
+} from '../../../src/index.js';
+import { allOf } from '../../shared/async.js';
+import { linkUp } from '../../shared/links/link-up.js';
+import { namespaceMeans } from '../../shared/links/namespace-means.js';
+import { bundleFolder } from '../../shared/programs/bundle-files.js';
+import { noPort } from '../../shared/programs/node-errors.js';
+import { ProcessNode, type CommonNodeSpec } from '../../shared/programs/process-node.js';
+import { packetCapabilities } from '../examine.js';
+import { startHolder } from './holder.js';
+import { NamespaceHome, SHARED_MEMORY } from './home.js';
+import { diskMib, fullDiskSupport, MemoryDisk } from './memory-disk.js';
+import { privateMounts } from './mounts.js';
+import { createNetwork, joinNetwork, requireEnclosure, RTO_MAX_FILE, stationOf } from './network.js';
+import { searchPath } from './shell.js';
+
+/**
+ * Creates nodes that have their own namespaces. The network is never removed, because it ends with the controller.
+ * Throws FaultlineError `not-enclosed`, `private-folder`, `namespaces`, `holder-start` or `no-packet-faults`.
+ */
+export async function provisionNamespaces(
+  request: ProvisionRequest,
+  context: ClusterContext,
+  common: CommonNodeSpec,
+): Promise<ClusterParts> {
+  requireEnclosure();
+  const { needs, clock, nodeCount } = request;
+  const runDir = resolve(request.runDir);
+  const folder = join(runDir, 'namespaces');
+  const mounts = await planMounts(request, join(folder, 'stage'));
+  const stations = context.names.map(stationOf);
+  const ports = numberPorts(request);
+  const settings = { ports: [...ports.values()], limitsBackoff: existsSync(RTO_MAX_FILE) };
+  const trial = namespaceMeans();
+  await createNetwork(stations, folder);
+  const disks = await mountDisks({ ...request, runDir }, context);
+  const members = await allOf(
+    stations.map(async (station) => {
+      const setup = join(folder, `${station.name}.sh`);
+      await writeFile(setup, [...joinNetwork(station, settings), ...mounts, ''].join('\n'));
+      return { ...station, ...(await startHolder(station.name, setup, { ...request, runDir }, context)) };
+    }),
+  );
+  const way = (to: string, port: string): Endpoint => {
+    const host = stations.find(({ name }) => name === to)?.address;
+    if (host === undefined) throw new FaultlineError('no-such-way', `there is no node ${to}`);
+    return { host, port: ports.get(port) ?? noPort(to, port, ports) };
+  };
+  const nodes = members.map(({ name, address, pid }, index) => {
+    const home = new NamespaceHome(address, pid, clock);
+    return new ProcessNode({ ...common, name, index, ports, way, home, fill: disks[index]?.fill });
+  });
+  for (const node of nodes) context.defer('stop', () => node[Symbol.asyncDispose]());
+  await allOf(nodes.map((node) => node.prepare()));
+  const peerPorts = request.peerPorts.flatMap((port) => ports.get(port) ?? []);
+  const { net, means } = await linkUp(members, { between: 'namespaces', needs, clock, peerPorts }, await trial);
+  const capabilities = new Map(packetCapabilities(means, nodeCount));
+  if (disks.length === 0) capabilities.delete('full-disk');
+  return { nodes, net, capabilities };
+}
+
+/** The commands that give a node its private folders without hiding what the run needs. */
+async function planMounts(
+  { runDir, privateFolders = [] }: ProvisionRequest,
+  stage: string,
+): Promise<readonly string[]> {
+  await mkdir(stage, { recursive: true });
+  const faultline = join(bundleFolder(), '../..');
+  const kept = [runDir, process.cwd(), faultline, process.execPath, tmpdir(), ...searchPath().split(':')];
+  return privateMounts([SHARED_MEMORY, ...privateFolders], kept, stage);
+}
+
+/** Data stays on the real disk unless the run is going to fill it. */
+async function mountDisks(request: ProvisionRequest, context: ClusterContext): Promise<readonly MemoryDisk[]> {
+  const mib = diskMib(request.nodeCount);
+  if (!request.needs.includes('full-disk') || !fullDiskSupport(mib).ok) return [];
+  request.log(`so that disks can be filled, each node keeps up to ${mib} MiB in memory, where fsync takes no time`);
+  const disks = context.names.map((name) => new MemoryDisk(name, request.runDir, mib));
+  await allOf(disks.map((disk) => disk.mount(request, context)));
+  return disks;
+}
+
+/** Ports without a fixed number get the free ones from 7001 on. */
+function numberPorts({ ports, portNumbers = {} }: ProvisionRequest): ReadonlyMap<string, number> {
+  const free = ports.map((_, i) => 7001 + i).filter((port) => !Object.values(portNumbers).includes(port));
+  return new Map(ports.map((name) => [name, portNumbers[name] ?? free.shift() ?? 0]));
+}
