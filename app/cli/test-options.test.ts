@@ -118,7 +118,8 @@ describe.each(TEST_OPTION_ROWS)('the option %s', (key, row) => {
     const repeated = parseCommand(plan.command);
     if (row.repeatIn !== undefined) return expect(repeated[key]).toBeUndefined();
     expect(repeated[key]).toBeDefined();
-    expect(planOf(repeated)).toEqual(plan);
+    // The command names the links, so it has no fallback to explain.
+    expect({ ...planOf(repeated), linksNote: plan.linksNote }).toEqual(plan);
   });
 
   it('is kept in the command of a batch as its row says', () => {
