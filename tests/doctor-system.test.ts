@@ -132,13 +132,17 @@ writeFileSync(join(folder, 'totals.mjs'), ADAPTER);
 async function doctor(
   ...argv: readonly string[]
 ): Promise<{ readonly exitCode: number | undefined; readonly findings: readonly Finding[] }> {
-  const { exitCode, stdout, stderr } = await execa(process.execPath, [BIN, 'doctor', '--json', ...argv], {
-    cwd: folder,
-    reject: false,
-    timeout: 110_000,
-    killSignal: 'SIGKILL',
-    env: { FAULTLINE_DEBUG: '', TMPDIR: folder },
-  });
+  const { exitCode, stdout, stderr } = await execa(
+    process.execPath,
+    [BIN, 'doctor', '--json', '--links', 'relays', ...argv],
+    {
+      cwd: folder,
+      reject: false,
+      timeout: 110_000,
+      killSignal: 'SIGKILL',
+      env: { FAULTLINE_DEBUG: '', TMPDIR: folder },
+    },
+  );
   expect(stdout, stderr).not.toBe('');
   return { exitCode, findings: stdout.split('\n').map((line) => JSON.parse(line) as Finding) };
 }

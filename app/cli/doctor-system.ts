@@ -3,15 +3,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EXIT } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
-import { examineSystem } from '../doctor/examine-system.js';
+import { examinationOf, examineTask } from '../doctor/examine-system.js';
 import type { Finding } from '../doctor/finding.js';
+import { tryNamespaces, type FirstTry } from '../doctor/try-namespaces.js';
 import { clusters, systems } from '../registry/built-ins.js';
-import { planRun } from '../run/plan/plan.js';
+import { runTask } from '../run/controller/outside.js';
+import { partsOf, planRun } from '../run/plan/plan.js';
+import type { StoredPlan } from '../store/schema.js';
 import { notice, printLine, showProgress, type CliContext } from '../shared/context.js';
 import { lookUp } from '../shared/suggest.js';
 import { hang, hangCommand, plural, shellWord, wrap } from '../shared/text.js';
 import { textWidth } from '../shared/answer.js';
-import { TEST_OPTIONS } from '../../src/options/test-options.js';
+import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
 import { lookForLeftovers } from './leftovers.js';
 import { pluginFlags } from '../shared/plugin-files.js';
 
@@ -19,6 +22,7 @@ import { pluginFlags } from '../shared/plugin-files.js';
 export interface AdapterOptions {
   readonly system: string;
   readonly cluster?: readonly string[] | undefined;
+  readonly links?: TestOptions['links'];
   readonly nodes?: number | undefined;
   readonly workload?: readonly string[] | undefined;
   readonly option?: Readonly<Record<string, unknown>> | undefined;
@@ -33,7 +37,7 @@ const MARKS = { ok: 'ok', failed: 'FAILED', 'not-checked': 'skipped' } as const;
  * code is 1 if a check failed.
  */
 export async function examineAdapter(asked: AdapterOptions, context: CliContext): Promise<number> {
-  const { cluster = ['local'], json = false, verbose = false } = asked;
+  const { cluster = ['local'], json = false } = asked;
   const provider = lookUp('cluster', cluster[0] ?? 'local', clusters);
   if (cluster.length !== 1 || provider.virtual !== undefined || provider.hosts === true)
     throw usageError(
@@ -41,76 +45,100 @@ export async function examineAdapter(asked: AdapterOptions, context: CliContext)
       'Use --cluster local or docker.',
     );
   const system = lookUp('system', asked.system, systems);
-  const { option, workload = ['all'], nodes = system.nodes ?? 3 } = asked;
-  const options = { system: system.name, cluster: provider.name, nemesis: ['none'], option, workload, nodes };
+  const { links, option, workload = ['all'], nodes = system.nodes ?? 3 } = asked;
+  const options = { system: system.name, cluster: provider.name, nemesis: ['none'], links, option, workload, nodes };
   // Workloads take turns across runs, so one plan per workload covers all the requested ones.
   const names = new Set(system.workloads.map((_, number) => planRun(options, 1, number).workload));
-  const width = textWidth(context.columns);
-  const findings: Finding[] = [];
+  const plans = [...names].map((name) => planRun({ ...options, workload: [name] }, 1, 0));
   const mentionLeftovers = lookForLeftovers(provider, context);
-  for (const name of names) {
-    const plan = planRun({ ...options, workload: [name] }, 1, 0);
-    const dir = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
-    // The system may run as another user, who must be able to reach its subfolder.
-    chmodSync(dir, 0o711);
-    const size = nodes === 1 ? 'one node' : `${nodes} nodes`;
-    const title = `${system.name}, workload ${name}, ${size} (${provider.name})`;
-    const start = findings.length;
-    if (verbose && !json) printLine(context, title);
-    for await (const finding of withProgress(examineSystem(plan, dir, context.signal), title, context)) {
-      if (!json && !verbose && isFailure(finding) && !findings.slice(start).some(isFailure))
-        printLine(context, `Not ready: ${title}`);
-      findings.push(finding);
-      if (json) context.out(`${JSON.stringify(finding)}\n`);
-      else if (verbose || isFailure(finding)) context.out(`${findingText(finding, width)}\n`);
-    }
-    if (findings.slice(start).some(isFailure)) notice(context, `The data and logs of the nodes are in ${dir}`);
-    else rmSync(dir, { recursive: true, force: true });
-  }
-  if (!json) context.out(`${conclusion(findings, asked, width).join('\n')}\n`);
+  const tries: FirstTry[] = [];
+  for (const plan of plans) tries.push(await examinePlan(plan, asked, context));
+  const findings = tries.flatMap((one) => one.findings);
+  const advice = plans[0] && tries[0] && (await linksAdvice(plans[0], tries[0], context));
+  if (!json) context.out(`${conclusion(findings, advice, asked, textWidth(context.columns)).join('\n')}\n`);
+  else if (advice !== undefined) context.out(`${JSON.stringify(advice)}\n`);
   await mentionLeftovers();
   return findings.some(isFailure) ? EXIT.invalid : EXIT.valid;
 }
 
-/** Shows a progress line while waiting for each finding. */
-async function* withProgress(
-  findings: AsyncIterable<Finding>,
-  title: string,
-  context: CliContext,
-): AsyncIterable<Finding> {
-  let count = 0;
+/** Runs the checks of one workload, with a progress line between the findings. */
+async function examinePlan(plan: StoredPlan, asked: AdapterOptions, context: CliContext): Promise<FirstTry> {
+  const { json = false, verbose = false } = asked;
+  const size = plan.nodes === 1 ? 'one node' : `${plan.nodes} nodes`;
+  const links = plan.links === undefined ? '' : `, links: ${plan.links}`;
+  const title = `${plan.system}, workload ${plan.workload}, ${size} (${plan.cluster}${links})`;
+  const findings: Finding[] = [];
+  const startMs = performance.now();
+  let answeredMs = 0;
+  const receive = (finding: Finding): void => {
+    showProgress(context, '');
+    if (finding.check === 'answers') answeredMs = performance.now() - startMs;
+    if (!json && !verbose && isFailure(finding) && !findings.some(isFailure)) printLine(context, `Not ready: ${title}`);
+    findings.push(finding);
+    if (json) context.out(`${JSON.stringify(finding)}\n`);
+    else if (verbose || isFailure(finding)) context.out(`${findingText(finding, textWidth(context.columns))}\n`);
+    showProgress(context, `Checking ${title}: ${findings.length} done`);
+  };
+  if (verbose && !json) printLine(context, title);
+  showProgress(context, `Checking ${title}`);
+  const dir = newFolder();
+  await runTask(examineTask, examinationOf(plan, dir), receive, context.signal).finally(() =>
+    showProgress(context, ''),
+  );
+  if (findings.some(isFailure)) notice(context, `The data and logs of the nodes are in ${dir}`);
+  else rmSync(dir, { recursive: true, force: true });
+  return { findings, answeredMs };
+}
+
+/** If relays were used although nobody asked for them, says why, or what happens in namespaces. */
+async function linksAdvice(plan: StoredPlan, first: FirstTry, context: CliContext): Promise<Finding | undefined> {
+  if (plan.links !== 'relays' || plan.linksNote === undefined || partsOf(plan).system.links === 'relays')
+    return undefined;
+  const dir = newFolder();
+  showProgress(context, `Trying ${plan.system} in namespaces`);
   try {
-    showProgress(context, `Checking ${title}`);
-    for await (const finding of findings) {
-      showProgress(context, '');
-      yield finding;
-      showProgress(context, `Checking ${title}: ${++count} done`);
-    }
+    return await tryNamespaces(examinationOf(plan, dir), first, context.signal);
   } finally {
     showProgress(context, '');
+    rmSync(dir, { recursive: true, force: true });
   }
+}
+
+function newFolder(): string {
+  const dir = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
+  // The system may run as another user, who must be able to reach its subfolder.
+  chmodSync(dir, 0o711);
+  return dir;
 }
 
 function isFailure({ status }: Finding): boolean {
   return status === 'failed';
 }
 
-function conclusion(findings: readonly Finding[], asked: AdapterOptions, width: number): readonly string[] {
+function conclusion(
+  findings: readonly Finding[],
+  advice: Finding | undefined,
+  asked: AdapterOptions,
+  width: number,
+): readonly string[] {
   const failed = findings.filter(isFailure).length;
   const skipped = findings.filter(({ status }) => status === 'not-checked');
   const passed = plural(findings.length - failed - skipped.length, 'check');
   const more = asked.verbose === true ? '' : ' Add --verbose to see every check.';
-  if (failed > 0) return ['', ...wrap(`${passed} passed, ${failed} failed, ${skipped.length} skipped.${more}`, width)];
+  const links = [...hang('Links: ', advice?.detail ?? '', width), ...hang('       ', advice?.remedy ?? '', width)];
+  if (failed > 0)
+    return ['', ...wrap(`${passed} passed, ${failed} failed, ${skipped.length} skipped.${more}`, width), ...links];
   return [
     ...hang('Ready: ', `the adapter of ${asked.system} passed ${passed}.${more}`, width),
     ...new Set(asked.verbose === true ? [] : skipped.map((finding) => findingText(finding, width))),
+    ...links,
     ...hangCommand('Next:  ', testCommand(asked), width),
   ];
 }
 
 /** The command that tests the same setup under faults. */
-function testCommand({ system, cluster, nodes, workload, option = {} }: AdapterOptions): string {
-  const flags = Object.entries({ system, cluster, nodes, workload }).flatMap(([name, value]) =>
+function testCommand({ system, cluster, links, nodes, workload, option = {} }: AdapterOptions): string {
+  const flags = Object.entries({ system, cluster, links, nodes, workload }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, String(value)],
   );
   const settings = TEST_OPTIONS.option.format(option).flatMap((setting) => ['-o', setting]);

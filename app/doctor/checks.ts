@@ -6,6 +6,7 @@ import type { Run } from '../../src/plugin/run-context.js';
 import { whoLeads } from '../../src/plugin/who-leads.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { waitUntil } from '../../src/time/wait.js';
+import { isolationHint } from '../run/record/isolation.js';
 import { nodeOfThread } from '../run/record/recording.js';
 import { reviveNodes } from '../run/record/run-nodes.js';
 import { failure, notChecked, ok, type Finding } from './finding.js';
@@ -22,9 +23,10 @@ export const WRONG = 'the answers were wrong before any fault';
 export async function checkOperations(trial: Trial, workload: Workload): Promise<Finding> {
   const completions = await trial.perform({ count: OPERATIONS });
   const known = trial.run.system.client.operations;
-  const required = Object.keys(workload.operations).filter(
-    (f) => workload.optional?.includes(f) !== true || known?.includes(f) !== false,
-  );
+  const required = Object.keys(workload.operations)
+    .filter((f) => workload.optional?.includes(f) !== true || known?.includes(f) !== false)
+    // An operation that only the final phase uses is covered by `checkAnswers`.
+    .filter((f) => completions.length === 0 || completions.some((op) => op.f === f));
   const never = required.filter((f) => !completions.some((op) => op.f === f && op.type === 'ok'));
   if (never.length === 0)
     return ok(
@@ -37,7 +39,11 @@ export async function checkOperations(trial: Trial, workload: Workload): Promise
     'operations',
     `${never.join(', ')} never succeeded on healthy ` +
       `nodes${error === undefined ? '' : `: ${error.message ?? error.code}`}`,
-    'Send the request to a node by hand, for example while faultline test --nemesis none is running.',
+    isolationHint(
+      trial.run,
+      error?.message ?? '',
+      'Send the request to a node by hand, for example while faultline test --nemesis none is running.',
+    ),
   );
 }
 
@@ -146,6 +152,7 @@ async function retriesOf(trial: Trial, { name }: Workload, unanswered: readonly 
     );
   if (name === 'register')
     return notChecked('retries', 'a register cannot reveal duplicate writes; the append and counter workloads can');
+  if (name === 'queue') return notChecked('retries', 'a queue may deliver a message more than once');
   if (!unanswered.some(({ type }) => type === 'info')) return notChecked('retries', 'no outcome was unknown');
   return ok('retries', 'operations with an unknown outcome took effect at most once');
 }

@@ -2,6 +2,7 @@ import { FaultlineError, messageOf } from '../../src/errors.js';
 import type { System } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { realClock } from '../../src/time/clock.js';
+import type { ControllerTask } from '../run/controller/protocol.js';
 import { partsOf } from '../run/plan/plan.js';
 import { provision } from '../run/record/provision.js';
 import { setUp, startNodes } from '../run/record/run-nodes.js';
@@ -38,18 +39,37 @@ const CHECKS = [
   'removal',
 ] as const;
 
+/** A plan to check an adapter with. The nodes' data and logs go to `runDir`. */
+export interface Examination {
+  readonly plan: StoredPlan;
+  readonly runId: string;
+  readonly runDir: string;
+}
+
+export function examinationOf(plan: StoredPlan, runDir: string): Examination {
+  const runId = `fl-doctor-${process.pid.toString(36)}-${realClock().wallMs().toString(36)}`;
+  return { plan: { ...plan, concurrency: Math.max(2, plan.nodes), timeMs: 1000, rate: 0 }, runId, runDir };
+}
+
+export const examineTask: ControllerTask<Examination, Finding, void> = {
+  name: 'examine',
+  async run(examination, send, signal) {
+    for await (const finding of examineSystem(examination, signal)) send(finding);
+  },
+};
+
 /**
  * Checks on real nodes that an adapter reports outcomes correctly and that its programs can be stopped and restarted.
- * Skipped checks are reported with a reason. The nodes' data and logs go to `dir`. Rejects only if the signal is
- * aborted.
+ * Skipped checks are reported with a reason. Rejects only if the signal is aborted.
  */
-export async function* examineSystem(plan: StoredPlan, dir: string, signal: AbortSignal): AsyncGenerator<Finding> {
+async function* examineSystem(examination: Examination, signal: AbortSignal): AsyncGenerator<Finding> {
+  const { plan } = examination;
   const { workload, nodes } = plan;
   const reported = new Set<string>(nodes === 1 ? ['links'] : []);
   if (!hasLeader(partsOf(plan).system, nodes)) reported.add('leader');
   let why = 'an earlier check must pass first';
   try {
-    for await (const finding of findings(plan, dir, signal)) {
+    for await (const finding of findings(examination, signal)) {
       reported.add(finding.check);
       yield { workload, ...finding };
     }
@@ -68,12 +88,10 @@ function hasLeader(system: System, nodeCount: number): boolean {
   return nodeCount > 1 && system.primaries !== undefined;
 }
 
-async function* findings(plan: StoredPlan, runDir: string, signal: AbortSignal): AsyncGenerator<Finding> {
+async function* findings({ plan, ...place }: Examination, signal: AbortSignal): AsyncGenerator<Finding> {
   const parts = partsOf(plan);
   const { workload } = parts;
-  const runId = `fl-doctor-${process.pid.toString(36)}-${realClock().wallMs().toString(36)}`;
-  const load = { concurrency: Math.max(2, plan.nodes), timeMs: 1000, rate: 0 };
-  const run = await provision({ ...plan, ...load }, parts, { runId, runDir }, signal);
+  const run = await provision(plan, parts, place, signal);
   let disposed = false;
   try {
     await startNodes(run, signal);

@@ -1,6 +1,7 @@
 import type { Node } from '../../src/control/cluster.js';
 import { detourWords } from '../../src/control/links.js';
 import { messageOf } from '../../src/errors.js';
+import { systemNeeds } from '../run/plan/links.js';
 import { LinkUse } from '../run/record/links.js';
 import type { Run } from '../../src/plugin/run-context.js';
 import { reviveNodes } from '../run/record/run-nodes.js';
@@ -34,18 +35,26 @@ export async function checkLinks(trial: Trial, use: LinkUse | string, signal: Ab
   return silence(run);
 }
 
-function silence({ cluster, system: { peerPorts } }: Run): Finding {
+function silence({ cluster, system }: Run): Finding {
+  const { peerPorts } = system;
   const nowhere = cluster.detours === undefined ? '' : ' and had no direct connections';
   const silent = `the nodes sent nothing over the links between them${nowhere}`;
+  const unaffected = `${silent}, so network faults cannot affect them`;
+  if (systemNeeds(system).includes('addresses'))
+    return failure(
+      'links',
+      unaffected,
+      "Give each node the others' addresses from node.peer. If the nodes do not communicate, set nodes: 1.",
+    );
   if (peerPorts.length === 0) return ok('links', `${silent}, so network faults are skipped`);
   const remedy = [
     `Each node must connect to the others at node.peer(..., '${peerPorts[0]}').`,
     'If the nodes do not communicate, set peerPorts: [].',
-    ...(cluster.provider === 'local'
-      ? ['If they communicate over UDP, use --cluster docker; local links carry only TCP.']
+    ...(cluster.provider === 'local' && !cluster.supports('addresses')
+      ? ["If they communicate over UDP, set needs: ['addresses']; relays carry only TCP."]
       : []),
   ].join(' ');
-  return failure('links', `${silent}, so network faults cannot affect them`, remedy);
+  return failure('links', unaffected, remedy);
 }
 
 async function inspectWhilePaused(node: Node, { cluster, clock }: Run, signal: AbortSignal): Promise<void> {

@@ -3,6 +3,7 @@ import type { Node } from '../../../src/control/cluster.js';
 import { startLimitMs, whySilent } from '../../../src/plugin/limits.js';
 import { whyUnreachable } from '../../../src/plugin/reach.js';
 import type { Run } from '../../../src/plugin/run-context.js';
+import { explained, listensOnLoopback, ONLY_LOOPBACK } from './isolation.js';
 
 /** Time after the deadline in which `ready` can still report its own error, in milliseconds. */
 const READY_GRACE_MS = 500;
@@ -12,7 +13,9 @@ const READY_GRACE_MS = 500;
  * names the node and quotes its log.
  */
 export async function startNodes(run: Run, signal: AbortSignal): Promise<void> {
-  await Promise.all(run.cluster.nodes.map((node) => startNode(node, run, signal)));
+  await Promise.all(run.cluster.nodes.map((node) => startNode(node, run, signal))).catch((error: unknown) => {
+    throw signal.aborted ? error : explained(error, run);
+  });
 }
 
 /** Runs the client's `setup` once the nodes are ready. Throws FaultlineError `setup` if it fails. */
@@ -23,12 +26,13 @@ export async function setUp(run: Run, signal: AbortSignal): Promise<void> {
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof FaultlineError && error.exitCode === EXIT.usage) throw error;
-    throw new FaultlineError('setup', `the client of ${name}: setup failed: ${messageOf(error)}`, {
+    const failure = new FaultlineError('setup', `the client of ${name}: setup failed: ${messageOf(error)}`, {
       cause: error,
       hint:
         'setup runs as soon as every node is ready. If the database was still starting, define a ready function ' +
         'that throws until the database can serve the requests of setup.',
     });
+    throw explained(failure, run);
   }
 }
 
@@ -71,6 +75,11 @@ async function silence(node: Node, run: Run, cause: unknown): Promise<FaultlineE
   const longer = `If the node needs more time, raise the limit in the adapter of ${run.system.name} (${more}).`;
   const log = `Its log is in ${node.logDir}.`;
   if (why !== undefined) {
+    if (endpoint !== undefined && (await listensOnLoopback(node, endpoint.port, run)))
+      return new FaultlineError('node-start', `${node.name} cannot be reached${where}: ${ONLY_LOOPBACK}`, {
+        cause,
+        hint: log,
+      });
     const hint =
       `${longer} Otherwise, check that it is running, that its host name resolves and that no firewall blocks it. ` +
       `${log}`;

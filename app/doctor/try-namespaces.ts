@@ -1,0 +1,90 @@
+import { messageOf } from '../../src/errors.js';
+import { recoveryLimitMs, startLimitMs } from '../../src/plugin/limits.js';
+import type { Run } from '../../src/plugin/run-context.js';
+import type { Workload } from '../../src/plugin/workload.js';
+import { runTask } from '../run/controller/outside.js';
+import type { ControllerTask } from '../run/controller/protocol.js';
+import { partsOf } from '../run/plan/plan.js';
+import { isolationCause } from '../run/record/isolation.js';
+import { provision, tearDown } from '../run/record/provision.js';
+import { setUp, startNodes } from '../run/record/run-nodes.js';
+import { checkAnswers, checkOperations } from './checks.js';
+import type { Examination } from './examine-system.js';
+import { notChecked, ok, type Finding } from './finding.js';
+import { checkLinks, watchLinks } from './links.js';
+import { Trial } from './trial.js';
+
+const CHECK = 'namespaces';
+/** The checks that are repeated, because their result depends on the network. */
+const REPEATED = ['starts', 'operations', 'answers', 'links'];
+/** Added to twice the time that the system took on relays. */
+const SPARE_MS = 3000;
+
+/** The result of the checks on relays, and how long the system took to start and answer there. */
+export interface FirstTry {
+  readonly findings: readonly Finding[];
+  readonly answeredMs: number;
+}
+
+/**
+ * Briefly tries in namespaces an adapter that was checked on relays. The finding names the line to add to the adapter,
+ * or the obstacle, and is never a failure. Rejects only if the signal is aborted.
+ */
+export async function tryNamespaces(examination: Examination, first: FirstTry, signal: AbortSignal): Promise<Finding> {
+  const { provider, system } = partsOf(examination.plan);
+  const support = provider.namespaces?.support();
+  if (support?.ok === false)
+    return notChecked(CHECK, `Checked only on relays: ${support.why}. ${support.remedy ?? ''}`.trim());
+  const worked = !first.findings.some(({ check, status }) => status === 'failed' && REPEATED.includes(check));
+  const limitMs = worked
+    ? 1000 * Math.ceil((2 * first.answeredMs + SPARE_MS) / 1000)
+    : Math.max(startLimitMs(system), recoveryLimitMs(system));
+  const input = { ...examination, plan: { ...examination.plan, links: 'packets' as const }, limitMs };
+  const problem = await runTask(namespacesTask, input, () => undefined, signal).catch(messageOf);
+  signal.throwIfAborted();
+  if (problem === null)
+    return worked
+      ? {
+          ...ok(CHECK, 'The adapter uses relays, but also works in namespaces, which allow more faults.'),
+          remedy: "Add this line to defineSystem: links: 'packets',",
+        }
+      : {
+          ...ok(CHECK, 'The adapter fails on relays, but works in namespaces, where each node has its own address.'),
+          remedy: "Add this line to defineSystem: needs: ['addresses'],",
+        };
+  if (!worked) return notChecked(CHECK, 'The adapter fails both on relays and in namespaces.');
+  return {
+    ...notChecked(CHECK, `The adapter stays on relays. A brief try in namespaces failed: ${problem}`),
+    remedy: `${isolationCause(problem)} For all checks there, add --links packets. To skip this try, set links: 'relays'.`,
+  };
+}
+
+/** Returns the first problem, or null. It always runs in a controller, which exits afterward. */
+export const namespacesTask: ControllerTask<Examination & { readonly limitMs: number }, never, string | null> = {
+  name: CHECK,
+  async run({ plan, limitMs, ...place }, _send, signal) {
+    const parts = partsOf(plan);
+    const system = { ...parts.system, startMs: limitMs, recoveryMs: limitMs };
+    const run = await provision(plan, { ...parts, system }, place, signal);
+    // A download may retry forever, and a client may emit an error that nobody handles. Neither must end the command.
+    const overdue = run.clock.sleep(3 * limitMs, signal).then(() => `it did not finish in ${(3 * limitMs) / 1000} s`);
+    const unhandled = new Promise<never>((_, reject) => process.setUncaughtExceptionCaptureCallback(reject));
+    try {
+      return await Promise.race([firstProblem(run, parts.workload, signal), overdue, unhandled]);
+    } finally {
+      await Promise.race([tearDown(run), run.clock.sleep(limitMs)]);
+    }
+  },
+};
+
+async function firstProblem(run: Run, workload: Workload, signal: AbortSignal): Promise<string | null> {
+  await startNodes(run, signal);
+  await setUp(run, signal);
+  const trial = new Trial(run, workload, signal);
+  const links = await watchLinks(run);
+  let finding = await checkOperations(trial, workload);
+  if (finding.status !== 'failed') finding = await checkAnswers(trial);
+  if (finding.status !== 'failed' && links !== undefined) finding = await checkLinks(trial, links, signal);
+  await trial.close();
+  return finding.status === 'failed' ? finding.detail : null;
+}
