@@ -95,6 +95,7 @@ describe.concurrent.each(SERVICES)('the nightly job on $name', { timeout: 180_00
     expect(cases(green)).toEqual(['no faults: passed', 'one fault: passed']);
     expect(page(green)).toContain('2 runs: 2 passed');
     expect(annotations(green)).toEqual([]);
+    expect(/^sudo sysctl .*userns=0\n.*install .*nftables/s.test(green.logs[0] ?? '')).toBe(isGithub);
 
     edit(SERVER, CORRECT, BROKEN);
     const red = await night('bbbbbbb', 1);

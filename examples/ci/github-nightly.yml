@@ -23,6 +23,13 @@ jobs:
       matrix:
         shard: [1, 2, 3] # one machine for each; [1] works too
     steps:
+      # Each local node gets its own network namespace, which Ubuntu 24.04 restricts. The packages add packet faults.
+      - name: Allow namespaces
+        run: |
+          sudo sysctl --ignore --write kernel.apparmor_restrict_unprivileged_userns=0
+          sudo apt-get update -q
+          sudo apt-get install -qy nftables iptables python3
+
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:

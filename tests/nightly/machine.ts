@@ -37,7 +37,7 @@ export function put(path: string, text: string): void {
   writeFileSync(path, text, { mode: 0o755 });
 }
 
-/** Runs one job in a clean environment. `npm ci` links this build of faultline, and `npx` fails. */
+/** Runs one job in a clean environment. `npm ci` links this build of faultline, `npx` fails, and `sudo` only logs. */
 export class Machine {
   readonly home: string;
   readonly workspace: string;
@@ -53,6 +53,7 @@ export class Machine {
     const install = `[ "$*" = ci ] && mkdir -p node_modules/.bin && ln -sf "${BIN}" node_modules/.bin/faultline`;
     put(join(this.home, 'npm'), `#!/bin/sh\n${install}\n`);
     put(join(this.home, 'npx'), '#!/bin/sh\nexit 127\n');
+    put(join(this.home, 'sudo'), '#!/bin/sh\necho "sudo $*"\n');
   }
 
   checkOut(): void {
