@@ -26,11 +26,13 @@ const present = isInstalled('etcd');
 describe.skipIf(!present)(
   `etcd itself${present ? '' : ' (skipped: there is no etcd on PATH; on Debian: apt-get install etcd-server)'}`,
   () => {
-    it('runs on partitioned local nodes without a false alarm', async () => {
+    it('runs under partitions on relays without a false alarm', async () => {
       const argv = [
         'test',
         '--system',
         'etcd',
+        '--links',
+        'relays',
         '--workload',
         'register',
         '--nemesis',

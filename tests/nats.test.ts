@@ -21,11 +21,13 @@ const obstacle =
 describe.skipIf(obstacle !== undefined)(
   `NATS JetStream${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`,
   () => {
-    it('replicates a stream under partitions without a false alarm', async () => {
+    it('replicates a stream under partitions on relays without a false alarm', async () => {
       const argv = [
         'test',
         '--system',
         'nats',
+        '--links',
+        'relays',
         '--workload',
         'set',
         '--nemesis',

@@ -84,7 +84,7 @@ describe.skipIf(obstacle !== undefined)(
   { timeout: 160_000 },
   () => {
     it('loses what a cut-off master acknowledged while another took over, and the report says so', async () => {
-      expectLoss(await test('cut', ...CUT));
+      expectLoss(await test('cut', '--links', 'relays', ...CUT));
     });
 
     it('keeps everything when nothing goes wrong', async () => {

@@ -8,8 +8,8 @@ export interface MemberAddress {
 }
 
 /**
- * Returns the single address by which all members know a node. If each peer dials a different address to reach it
- * (which is how links are cut without root), this is the node's alias.
+ * Returns the single address by which all members know a node. On relays, where each peer dials a different address to
+ * reach it, this is the node's alias.
  */
 export function addressOf(node: Node, run: Run): MemberAddress {
   const { port } = node.listen('peer');

@@ -13,6 +13,7 @@ export const etcdSystem = defineSystem({
   // The metrics port responds even before the node has found its peers.
   ports: ['client', 'peer', 'metrics'],
   peerPorts: ['peer'],
+  links: 'packets',
   options: etcdOptions,
   bugs: ETCD_BUGS,
   promise: (options) => (etcdOptions.parse(options).reads === 'serializable' ? 'sequential' : undefined),

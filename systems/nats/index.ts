@@ -10,6 +10,7 @@ export const natsSystem = defineSystem({
   description: 'Replicated message streams in NATS JetStream (2.9 or newer must be installed).',
   ports: ['client', 'peer', 'monitor'],
   peerPorts: ['peer'],
+  links: 'packets',
   options: natsOptions,
   bugs: NATS_BUGS,
   promise: (options) => (natsOptions.parse(options).reads === 'confirmed' ? undefined : 'monotonic-reads'),

@@ -30,6 +30,7 @@ export const redisSystem: System = {
     'Redis with asynchronous replication and Sentinel failover, which can lose acknowledged writes by design.',
   ports: ['redis', 'sentinel'],
   peerPorts: ['redis', 'sentinel'],
+  links: 'packets',
   options: redisOptions,
   workloads: ['set', 'register', 'counter', 'append'],
   packages: ['redis-server', 'redis-sentinel'],
