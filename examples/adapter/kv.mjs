@@ -21,6 +21,8 @@ async function ask({ host, port }, method, key, body, signal) {
 export default defineSystem({
   name: 'kv',
   workloads: ['register'],
+  // Each local node gets its own address where the machine allows it. It has no internet access there.
+  links: 'packets',
   // One node, which keeps everything in memory.
   nodes: 1,
   durable: false,

@@ -14,6 +14,8 @@ const DEBIAN = '/usr/lib/postgresql';
 const BIN = existsSync(DEBIAN) ? `${DEBIAN}/${readdirSync(DEBIAN).sort((a, b) => b - a)[0]}/bin/` : '';
 // PostgreSQL refuses to run as root. In a user namespace it sees another user ID, while we still own its files.
 const AS = process.getuid() === 0 ? ['unshare', '--user', '--map-user=1000', '--map-group=1000'] : [];
+// Commands run in the node's data folder. initdb admits only 127.0.0.1, but clients connect over the cluster's network.
+const INSTALL = `${BIN}initdb -D pg -U postgres -A trust && echo host all all samenet trust >> pg/pg_hba.conf`;
 
 async function dial({ host, port }) {
   const db = new pg.Client({ host, port, user: 'postgres', database: 'postgres' });
@@ -40,22 +42,20 @@ async function addCarelessly(db, key, amount) {
 
 export default defineSystem({
   name: 'postgres',
+  links: 'packets',
   nodes: 1,
   workloads: ['register', 'counter', 'append'],
   options: { careless: false },
   // On SIGTERM, PostgreSQL waits for all clients to disconnect.
   stopSignal: 'SIGINT',
-  install: (node) =>
-    node.exec([...AS, `${BIN}initdb`, '-D', `${node.dataDir}/pg`, '-U', 'postgres', '-A', 'trust'], {
-      timeoutMs: 60_000,
-    }),
+  install: (node) => node.exec([...AS, 'sh', '-c', INSTALL], { timeoutMs: 60_000 }),
   start: (node) => {
     const { host, port } = node.listen('client');
     return [
       ...AS,
       `${BIN}postgres`,
       '-D',
-      `${node.dataDir}/pg`,
+      'pg',
       '-h',
       host,
       '-p',

@@ -9,6 +9,7 @@ const program = (node) => `${node.dataDir}/.server.mjs`;
 export default defineSystem({
   name: 'kv-python',
   workloads: ['register'],
+  links: 'packets',
   nodes: 1,
   durable: false,
   install: (node) => node.upload(file('../kv-server.mjs'), program(node)),
