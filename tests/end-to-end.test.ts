@@ -102,10 +102,18 @@ describe('faultline test on real processes', () => {
     },
   );
 
-  it('finds a switched-on bug, exits 1 and names the operations by index', { timeout: 120_000 }, async () => {
+  it('finds synod valid on relays', { timeout: 120_000 }, async () => {
+    const flags = ['--system', 'synod', '--links', 'relays', '--nemesis', 'none', '--time', '1s'];
+    const { exitCode, stderr } = await faultline(testArguments('synod', ...flags));
+    expect(exitCode, stderr).toBe(0);
+  });
+
+  it('finds a bug on relays, exits 1 and names the operations by index', { timeout: 120_000 }, async () => {
     const { exitCode, stderr } = await faultline(
       testArguments(
         'bug',
+        '--links',
+        'relays',
         '--bug',
         'local-read',
         '--runs',
