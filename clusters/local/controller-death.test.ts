@@ -166,7 +166,7 @@ describe('clean', () => {
       ).toHaveLength(2);
       expect(left(stopped.groups)).toBe(0);
       // The ledger does not list the children of programs.
-      ended.forEach(forgetFaketime);
+      ended.forEach((pid) => forgetFaketime(pid));
     },
   );
 

@@ -1,11 +1,10 @@
-import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { waitUntil, type Clock } from '../../../src/index.js';
 import type { Command, NodeHome } from '../../shared/programs/node-home.js';
 import { commandOf, findProcess } from '../../shared/programs/process-table.js';
 import { NODE_NAMESPACES } from './holder.js';
 import { realPath } from './mounts.js';
-import { isProgram, toolPath } from './shell.js';
+import { isProgram, statOf, toolPath } from './shell.js';
 
 export const SHARED_MEMORY = '/dev/shm';
 const ENTER_MS = 2000;
@@ -29,8 +28,7 @@ export class NamespaceHome implements NodeHome {
   /** No shell is involved, since it would drop variables with names like `cluster.name`. */
   enter({ argv, cwd, env }: Command): Command | Error {
     const [file] = argv;
-    if (statSync(this.reach(cwd), { throwIfNoEntry: false })?.isDirectory() !== true)
-      return new Error(`the node has no folder ${cwd}`);
+    if (statOf(this.reach(cwd))?.isDirectory() !== true) return new Error(`the node has no folder ${cwd}`);
     const folders = file.includes('/') ? [''] : (env.PATH ?? '/usr/bin:/bin').split(':');
     if (!folders.some((folder) => isProgram(this.reach(resolve(cwd, folder, file)))))
       return new Error('the node has no such executable file (ENOENT)');

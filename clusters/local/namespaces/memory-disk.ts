@@ -109,7 +109,7 @@ export class MemoryDisk {
     const { blocks, bfree } = await statfs(this.#folder);
     if (bfree > blocks * LOW_SPACE) return;
     throw new FaultlineError('disk', `${this.#node}: its data has outgrown its ${this.#mib} MiB of memory`, {
-      hint: 'Leave the fault disk:full-disk out of --nemesis, so that the data stays on the real disk.',
+      hint: 'To keep the data on the real disk, list the faults in --nemesis and leave out disk/full-disk.',
     });
   }
 

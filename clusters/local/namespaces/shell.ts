@@ -1,4 +1,4 @@
-import { accessSync, constants, statSync } from 'node:fs';
+import { statSync, type Stats } from 'node:fs';
 import { resolve } from 'node:path';
 import { FaultlineError } from '../../../src/index.js';
 import { toolEnvironment } from '../../shared/helpers/run-tool.js';
@@ -32,12 +32,17 @@ export function toolPath(name: string): string {
   return paths.find(isProgram) ?? name;
 }
 
+/** access(2) would not do: it ignores the capabilities that a path through a holder's root needs. */
 export function isProgram(path: string): boolean {
+  const found = statOf(path);
+  return found?.isFile() === true && (found.mode & 0o111) !== 0;
+}
+
+export function statOf(path: string): Stats | undefined {
   try {
-    accessSync(path, constants.X_OK);
-    return statSync(path).isFile();
+    return statSync(path);
   } catch {
-    return false;
+    return undefined;
   }
 }
 

@@ -52,7 +52,7 @@ export class NodeClock extends SteppedClock {
 
   /** Removes the library copy. No program may start afterward. Idempotent. */
   clear(): void {
-    rmSync(this.#made, { recursive: true, force: true });
+    discard(this.#made);
   }
 }
 
@@ -70,13 +70,23 @@ const SHARED_MEMORY = '/dev/shm';
  * libfaketime's shared memory files for a process and the children that inherit its environment. They remain if the
  * process is killed.
  */
-export function faketimeLeftovers(pid: number, home = SHARED_HOME): readonly string[] {
-  return [`faketime_shm_${pid}`, `sem.faketime_sem_${pid}`]
-    .map((name) => home.reach(join(SHARED_MEMORY, name)))
-    .filter((path) => existsSync(path));
+export function faketimeLeftovers(pid: number): readonly string[] {
+  return sharedFiles(pid).filter((path) => existsSync(path));
 }
 
 /** Removes the shared memory files of a process that has exited. */
 export function forgetFaketime(pid: number, home = SHARED_HOME): void {
-  for (const path of faketimeLeftovers(pid, home)) rmSync(path, { force: true });
+  for (const path of sharedFiles(pid)) discard(home.reach(path));
+}
+
+function sharedFiles(pid: number): readonly string[] {
+  return [`faketime_shm_${pid}`, `sem.faketime_sem_${pid}`].map((name) => join(SHARED_MEMORY, name));
+}
+
+function discard(path: string): void {
+  try {
+    rmSync(path, { recursive: true, force: true });
+  } catch {
+    // The node's file system is going away, and takes the file with it.
+  }
 }
