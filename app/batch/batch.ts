@@ -3,12 +3,13 @@ import { EXIT, FaultlineError, messageOf } from '../../src/errors.js';
 import { formatDuration } from '../../src/options/option-spec.js';
 import type { TestOptions } from '../../src/options/test-options.js';
 import { NS_PER_MS, realClock, wallClock } from '../../src/time/clock.js';
-import { outcomeOf, type ReportedBatch, type ReportedRun } from '../report/batch.js';
+import { outcomeOf, verdictOf, type ReportedBatch, type ReportedRun } from '../report/batch.js';
 import { githubAnnotator } from '../report/ci/log.js';
 import { batchSummaryText, runLine } from '../report/console/batch-summary.js';
 import { worstExitCode } from '../run/judge/judge.js';
+import { noteUnkept } from '../run/keep-running.js';
 import { hasColor, shortPath } from '../run/report.js';
-import { runAndStore, type StoreOptions } from '../run/run.js';
+import { runAndStore, type HeldRun, type StoreOptions } from '../run/run.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { reportFailure } from '../shared/failure.js';
@@ -62,6 +63,11 @@ export async function runBatch(batch: Batch, context: CliContext): Promise<numbe
   const annotate = isGithub(context) ? githubAnnotator() : undefined;
   const codes: number[] = [];
   if (items.length === 0) notice(context, 'This shard has no runs, because there are more shards than runs.');
+  noteUnkept(
+    items.map((item) => item.options),
+    context,
+  );
+  let held: HeldRun['hold'];
   const takesTurns = isSuite && (shard !== undefined || options.budget !== undefined);
   for (const [number, item] of (takesTurns ? longestWaitingFirst(items, root, batch.name) : items).entries()) {
     if (context.signal.aborted) break;
@@ -75,11 +81,14 @@ export async function runBatch(batch: Batch, context: CliContext): Promise<numbe
     const quietIf = brief && verbose !== true ? item.expected : undefined;
     const expected = item.expected === 'valid' ? undefined : item.expected;
     const labels = defined({ revision: record.revision, entry: item.entry, expected, quietIf, verbose });
-    const { code, ...run } = await attempt(item, { ...store, ...labels }, isSpent, context);
+    const keepIf: StoreOptions['keepIf'] = (results) =>
+      outcomeOf(verdictOf(results), item.expected) !== 'passed' || number === items.length - 1 || isSpent();
+    const { code, hold, ...run } = await attempt(item, { ...store, ...labels, keepIf }, isSpent, context);
+    held = hold;
     if (isSuite && number > 0 && run.outcome !== 'interrupted') addTurn(root, batch.name, item.name, wallClock());
     record.runs.push({ ...run, ...defined({ dir: run.dir && relative(root, run.dir) }) });
     codes.push(code);
-    const stopped = reasonToStop(batch, code);
+    const stopped = reasonToStop(batch, code, hold !== undefined && run.outcome !== 'passed');
     if (stopped !== undefined) record.stopped = stopped;
     const report = save({});
     if (brief) context.err(`${log.end(number)}${runLine(run, hasColor(context))}`);
@@ -90,6 +99,7 @@ export async function runBatch(batch: Batch, context: CliContext): Promise<numbe
   if (annotate) context.err(annotate.end(report));
   if (brief) context.err(batchSummaryText(report, { columns: context.columns, color: hasColor(context) }));
   if (isSuite && options.json === true) context.out(closingJson(report, exitCode));
+  await held?.();
   return exitCode;
 }
 
@@ -112,25 +122,27 @@ function newRecord({ name, options, items, seed, command }: Batch, context: CliC
   };
 }
 
+type Attempt = ItemResult & Pick<HeldRun, 'hold'>;
+
 /** Compares the result of an item with what was expected. An error becomes its verdict, so that the batch can go on. */
 async function attempt(
   item: BatchItem,
   options: StoreOptions,
   isSpent: () => boolean,
   context: CliContext,
-): Promise<ReportedRun & ItemResult> {
+): Promise<ReportedRun & Attempt> {
   const { name, entry, expected } = item;
   const clock = realClock();
   const plan = item.planned(0);
   let dir: string | undefined;
   const store = { ...options, onFolder: (folder: string) => void (dir = folder) };
-  let result: ItemResult;
+  let result: Attempt;
   try {
     if (item.searches) result = await searchAndStore(item, store, isSpent, context);
     else {
       const run = await runAndStore(plan, store, context);
       printJson(item, { dir: run.folder.dir, plan: run.plan, results: run.results }, context);
-      result = resultOf(run);
+      result = { ...resultOf(run), ...defined({ hold: run.hold }) };
     }
   } catch (error) {
     const code = reportFailure(error, context);
@@ -145,7 +157,8 @@ async function attempt(
   return { name, ...defined({ entry }), expected, ...result, outcome, durationMs: clock.now() / NS_PER_MS, code };
 }
 
-function reasonToStop({ isSuite, options }: Batch, code: number): string | undefined {
+function reasonToStop({ isSuite, options }: Batch, code: number, keepsFailure: boolean): string | undefined {
+  if (keepsFailure) return 'an earlier run did not end as expected (--keep-running)';
   // Runs with the same options all have the same mistake, but the next entry of a suite may be fine.
   if (code === EXIT.usage && !isSuite) return 'the previous run could not be started';
   if (options.failFast === true && code !== EXIT.valid) return 'an earlier run did not end as expected (--fail-fast)';

@@ -15,12 +15,14 @@ const DEFAULT_COLUMNS = 100;
  */
 export async function runProcess(): Promise<void> {
   const abort = new AbortController();
+  let expectsSignal = false;
   const onSignal = (signal: NodeJS.Signals): void => {
     if (abort.signal.aborted) {
       notice(context, 'faultline: stopped immediately; run faultline clean to remove any leftovers\n');
       process.exit(EXIT.interrupted);
     }
-    notice(context, `\nfaultline: ${signal}: stopping gracefully; repeat the signal to stop immediately\n`);
+    const action = expectsSignal ? 'removing the nodes' : 'stopping gracefully';
+    notice(context, `\nfaultline: ${signal}: ${action}; repeat the signal to stop immediately\n`);
     abort.abort(new Error(`interrupted by ${signal}`));
   };
   let listening = false;
@@ -61,6 +63,7 @@ export async function runProcess(): Promise<void> {
       listen();
       return abort.signal;
     },
+    expectSignal: () => void (expectsSignal = true),
     terminal: process.stderr.isTTY === true,
     outTerminal: process.stdout.isTTY,
     inTerminal: process.stdin.isTTY,
@@ -74,7 +77,7 @@ export async function runProcess(): Promise<void> {
   await Promise.all([process.stdout, process.stderr].map(flushed));
   // Everything is closed by now. Exit explicitly, because Node 20 can spin forever in its own cleanup after the pipes
   // of child processes have been destroyed.
-  process.exit(crashed ? EXIT.crash : abort.signal.aborted ? EXIT.interrupted : code);
+  process.exit(crashed ? EXIT.crash : abort.signal.aborted && !expectsSignal ? EXIT.interrupted : code);
 }
 
 /** Resolves when pending output has been written or the reader has gone. */

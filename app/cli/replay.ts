@@ -9,13 +9,15 @@ import { withStoredLinks } from '../run/plan/plan.js';
 import { useStoredPlugins } from '../run/plan/stored-plugins.js';
 import { courseOf } from '../run/course.js';
 import { exitCodeOf, worstExitCode } from '../run/judge/judge.js';
+import { noteUnkept } from '../run/keep-running.js';
 import { faultsOf } from '../run/record/script.js';
-import { runAndStore } from '../run/run.js';
+import { runAndStore, type StoreOptions } from '../run/run.js';
 import { notice, type CliContext } from '../shared/context.js';
+import { defined } from '../shared/defined.js';
 import { parseFlags } from '../shared/load-options.js';
 import { version } from '../shared/version.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
-import type { StoredPlan } from '../store/schema.js';
+import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { commandWith } from './options.js';
 
 const OPTIONS = {
@@ -24,6 +26,12 @@ const OPTIONS = {
     help: 'replay at most this many times, stopping when the failure recurs; real nodes only',
     defaultText: '1',
     parse: integer(1, 1000),
+  }),
+  keepRunning: option({
+    flag: '--keep-running',
+    help: 'keep the nodes of the last replay up after its verdict, until Ctrl-C',
+    defaultText: 'as in the stored run',
+    parse: flag,
   }),
   results: TEST_OPTIONS.results,
   verbose: TEST_OPTIONS.verbose,
@@ -40,8 +48,9 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
     .action(async (path: string, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
       const folder = RunFolder.open(path);
-      const plan = folder.plan();
+      const plan = { ...folder.plan(), ...defined({ keepRunning: options.keepRunning }) };
       await useStoredPlugins(plan, context);
+      noteUnkept([plan], context);
       const replay = clusters[plan.cluster]?.virtual === undefined ? replayLive : replayVirtual;
       done(await replay(folder, withStoredLinks(plan), options, context));
     });
@@ -98,21 +107,29 @@ async function replayLive(
   const before = folder.has(FILES.results) ? folder.results() : undefined;
   const times = options.times ?? 1;
   const scripted = { ...plan, command: '', script: { ...plan.script, faults }, origin: folder.dir };
+  const recurs = ({ verdict, kind }: StoredResults): boolean =>
+    before?.verdict === 'invalid' && verdict === 'invalid' && kind === before.kind;
   const codes: number[] = [];
   for (let time = 1; time <= times && !context.signal.aborted; time++) {
     if (times > 1) context.err(`\nreplay ${time} of ${times}\n`);
-    const again = await repeat(scripted, folder, options, context);
+    const again = await repeat(scripted, folder, options, context, (results) => time === times || recurs(results));
     codes.push(exitCodeOf(again.results));
-    if (before?.verdict === 'invalid' && again.results.verdict === 'invalid' && again.results.kind === before.kind)
-      break;
+    if (again.hold !== undefined) return again.hold().then(() => worstExitCode(codes));
+    if (recurs(again.results)) break;
   }
   return context.signal.aborted ? EXIT.interrupted : worstExitCode(codes);
 }
 
-async function repeat(plan: StoredPlan, origin: RunFolder, options: ReplayOptions, context: CliContext) {
+async function repeat(
+  plan: StoredPlan,
+  origin: RunFolder,
+  options: ReplayOptions,
+  context: CliContext,
+  keepIf?: StoreOptions['keepIf'],
+) {
   const run = await runAndStore(
     plan,
-    { root: options.results, verbose: options.verbose, argv: ['replay', origin.dir] },
+    { root: options.results, verbose: options.verbose, argv: ['replay', origin.dir], ...defined({ keepIf }) },
     context,
   );
   if (options.json === true) context.out(`${JSON.stringify({ dir: run.folder.dir, results: run.results })}\n`);

@@ -56,6 +56,7 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   suite: ['nightly.yaml'],
   shard: ['2/3'],
   keepData: [true],
+  keepRunning: [true],
   about: ['disks', { cluster: 'sim' }],
   jobs: [3],
   keepGoing: [true],

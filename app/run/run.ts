@@ -22,9 +22,9 @@ import { crashedRow, runRow, type RunRow } from '../store/run-row.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../store/schema.js';
 import { record } from './controller/record-task.js';
 import { judgeRun } from './judge/judge.js';
+import { announceKept, recordAndKeep, type KeptCluster, type Recorded } from './keep-running.js';
 import { partsOf } from './plan/plan.js';
 import type { RunParts, RunSinks } from './record/provision.js';
-import type { RunOutcome } from './record/record.js';
 import {
   headerText,
   progressOf,
@@ -54,6 +54,14 @@ export interface StoreOptions extends Pick<StoredRun, 'revision' | 'batch' | 'en
   readonly onFolder?: (dir: string) => void;
   /** Called with each row that is added to the index. */
   readonly onRow?: (row: RunRow) => void;
+  /** Whether --keep-running applies to a run with these results. By default, it does not. */
+  readonly keepIf?: (results: StoredResults) => boolean;
+}
+
+/** A finished run whose nodes may still be up. */
+export interface HeldRun extends FinishedRun {
+  /** Set if they are. Call it last: it prints their addresses and resolves once Ctrl-C has removed them. */
+  readonly hold?: () => Promise<void>;
 }
 
 /** A run that is not stored on disk. */
@@ -67,8 +75,8 @@ export interface MemoryRun {
 }
 
 /** Records, checks and reports a run in a new folder. An error before the verdict is stored and then rethrown. */
-export async function runAndStore(draft: StoredPlan, options: StoreOptions, context: CliContext): Promise<FinishedRun> {
-  const { quietIf, silent = false, verbose } = options;
+export async function runAndStore(draft: StoredPlan, options: StoreOptions, context: CliContext): Promise<HeldRun> {
+  const { quietIf, silent = false, verbose, keepIf } = options;
   const parts = partsOf(draft);
   const clock = realClock();
   const { folder, plan, run, log, finish, crash } = createRun(draft, parts, options);
@@ -78,15 +86,22 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   const trace: TraceEvent[] = [];
   let ops: readonly Op[];
   let results: StoredResults;
+  let kept: KeptCluster | undefined;
+  const mayKeep = plan.keepRunning === true && keepIf !== undefined && parts.provider.virtual === undefined;
   try {
-    const outcome = await withFolderSinks(folder, log, progressOf(plan, context), (sinks) =>
-      record(plan, { ...sinks, runId, trace: (event) => trace.push(event) }, context.signal),
-    );
+    const recorded = await withFolderSinks(folder, log, progressOf(plan, context), async (folderSinks) => {
+      const sinks: RunSinks = { ...folderSinks, runId, trace: (event) => trace.push(event) };
+      if (mayKeep) return recordAndKeep(plan, sinks, context.signal);
+      return { outcome: await record(plan, sinks, context.signal) };
+    });
+    kept = recorded.kept;
     ({ ops } = await readHistory(folder.path(FILES.history)));
     const durationMs = clock.now() / NS_PER_MS;
-    results = await judgeRun(plan, ops, { ...outcome, runId, durationMs, readLogs: () => readLogs(folder) });
+    results = await judgeRun(plan, ops, { ...recorded.outcome, runId, durationMs, readLogs: () => readLogs(folder) });
     finish(results);
   } catch (error) {
+    kept?.remove();
+    await kept?.gone;
     if (context.signal.aborted) log(`interrupted: ${messageOf(error)}`);
     else crash(messageOf(error));
     throw error;
@@ -95,7 +110,20 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   await reportRun(folder, { plan, run, results, ops, trace }, context);
   if (!silent && verdictOf(results) !== quietIf)
     context.err(runSummary({ folder, plan, results }, summaryOptions(context, verbose)));
-  if (results.verdict === 'valid' && !plan.keepData) folder.dropData();
+  const tidyUp = async (): Promise<void> => {
+    for (const trouble of (await kept?.gone) ?? []) notice(context, `faultline: ${trouble}`);
+    if (results.verdict === 'valid' && !plan.keepData) folder.dropData();
+  };
+  if (kept !== undefined && keepIf?.(results) === true) {
+    const { nodes } = kept;
+    const hold = (): Promise<void> => {
+      announceKept(plan, runId, nodes, context);
+      return tidyUp();
+    };
+    return { folder, plan, results, hold };
+  }
+  kept?.remove();
+  await tidyUp();
   return { folder, plan, results };
 }
 
@@ -186,8 +214,8 @@ async function withFolderSinks(
   folder: RunFolder,
   log: (message: string) => void,
   progress: Progress,
-  record: (sinks: Omit<RunSinks, 'runId'>) => Promise<RunOutcome>,
-): Promise<RunOutcome> {
+  record: (sinks: Omit<RunSinks, 'runId'>) => Promise<Recorded>,
+): Promise<Recorded> {
   using journal = new JournalWriter(folder.path(FILES.history));
   try {
     return await record({

@@ -13,6 +13,8 @@ export interface CliContext {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Aborted at the first SIGINT or SIGTERM. */
   readonly signal: AbortSignal;
+  /** Declares that the command's work is done and it waits for `signal`, which then does not change its exit code. */
+  expectSignal?(): void;
   /** Whether standard error is a terminal. */
   readonly terminal: boolean;
   /** Whether standard output is a terminal. */

@@ -203,6 +203,12 @@ export const TEST_OPTIONS = {
     plan: planField('keepData', z.boolean(), false),
     repeatIn: 'batch',
   },
+  keepRunning: {
+    flag: '--keep-running',
+    help: 'keep the nodes up after the verdict, until Ctrl-C; of several runs, the first that fails, or the last',
+    ...SWITCH,
+    plan: planField('keepRunning', z.boolean().exactOptional(), false),
+  },
   about: {
     flag: '--about <theme>',
     help: 'focus all runs on one theme: leaders, disks, time, members or duels; simulation only',

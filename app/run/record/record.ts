@@ -1,5 +1,7 @@
+import type { Endpoint, ProgramState } from '../../../src/control/cluster.js';
 import { FaultlineError } from '../../../src/errors.js';
 import { clients, timeLimit } from '../../../src/generator/index.js';
+import type { Run } from '../../../src/plugin/run-context.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { defined } from '../../shared/defined.js';
 import type { StoredPlan, StoredResults } from '../../store/schema.js';
@@ -16,6 +18,23 @@ import { timedOps } from './script.js';
 /** A run's results other than its history. The schema of results.json describes the fields. */
 export type RunOutcome = Pick<StoredResults, 'nodes' | 'exercised' | 'troubles' | 'interrupted' | 'zeroWallMs'>;
 
+/** A node that stays up after its run, with the addresses that clients can reach, by port name. */
+export interface KeptNode {
+  readonly name: string;
+  readonly state: ProgramState;
+  readonly endpoints: Readonly<Record<string, Endpoint>>;
+}
+
+export interface KeptRun {
+  readonly outcome: RunOutcome;
+  readonly nodes: readonly KeptNode[];
+}
+
+export interface RecordSinks extends RunSinks {
+  /** If set, it is called when the history is complete, and the nodes stay up until the signal aborts. */
+  readonly kept?: (run: KeptRun) => void;
+}
+
 /**
  * Runs a plan and records its history. The cluster is always removed, and the sinks receive every event. Throws a
  * FaultlineError if the run cannot proceed, for example because a node does not start, a port is in use or the disk is
@@ -24,13 +43,17 @@ export type RunOutcome = Pick<StoredResults, 'nodes' | 'exercised' | 'troubles' 
 export async function recordRun(
   plan: StoredPlan,
   parts: RunParts,
-  sinks: RunSinks,
+  sinks: RecordSinks,
   signal: AbortSignal,
 ): Promise<RunOutcome> {
   const run = await provision(plan, parts, sinks, signal);
   let outcome: RunOutcome;
   try {
     outcome = await recordPhases(new Recording(plan, parts, sinks, run, signal));
+    if (sinks.kept !== undefined && !signal.aborted) {
+      sinks.kept({ outcome, nodes: await keptNodes(run) });
+      await idle(run, signal);
+    }
   } catch (error) {
     const trouble = await tearDown(run);
     if (trouble !== undefined) run.log(trouble);
@@ -38,6 +61,30 @@ export async function recordRun(
   }
   const trouble = await tearDown(run);
   return trouble === undefined ? outcome : { ...outcome, troubles: [...outcome.troubles, trouble] };
+}
+
+function keptNodes({ cluster, system }: Run): Promise<readonly KeptNode[]> {
+  return Promise.all(
+    cluster.nodes.map(async (node) => {
+      const endpoints = system.ports.flatMap((port) => {
+        try {
+          return [[port, node.endpoint(port)] as const];
+        } catch {
+          // A remote Docker engine does not publish peer ports.
+          return [];
+        }
+      });
+      return { name: node.name, state: await node.state(), endpoints: Object.fromEntries(endpoints) };
+    }),
+  );
+}
+
+/** Waits for the signal, with a timer that keeps the process alive. Throws if the cluster breaks first. */
+async function idle({ clock, cluster }: Run, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    cluster.lost?.throwIfAborted();
+    await clock.sleep(1000, signal).catch(() => undefined);
+  }
 }
 
 async function recordPhases(recording: Recording): Promise<RunOutcome> {
