@@ -11,3 +11,5 @@ export { connectEngine } from './docker/engine/connect.js';
 export { ensureImage } from './docker/image/ensure.js';
 export { listImages, removeImages, type OwnImage } from './docker/image/inventory.js';
 export type { ImageMode } from './docker/image/request.js';
+
+export { liveNodes, type LiveNode } from './local/namespaces/enter.js';

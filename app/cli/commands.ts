@@ -45,6 +45,13 @@ export const COMMANDS: readonly CommandRow[] = [
     load: async () => (await import('./shrink.js')).shrinkCommand,
   },
   {
+    name: 'enter',
+    usage: '[options] <node> [program...]',
+    summary: 'run a program or a shell on a node of a local run that is in progress',
+    withoutPlugins: true,
+    load: async () => (await import('./enter.js')).enterCommand,
+  },
+  {
     name: 'mutants',
     usage: '[options]',
     summary: 'measure which known bugs faultline finds and how fast, and check for false alarms',

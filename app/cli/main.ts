@@ -24,6 +24,8 @@ export async function main(argv: readonly string[], context: CliContext): Promis
   };
   const [first, second] = argv.filter((word) => !word.startsWith('-'));
   const called = COMMANDS.find(({ name }) => name === (first === 'help' ? second : first));
+  // Otherwise `enter n1 psql --version` would print faultline's version.
+  program.enablePositionalOptions(called?.name === 'enter');
   try {
     // The reference must not depend on how faultline was started.
     if (called?.name !== 'reference') setInvocation(invocationOf(process.argv[1] ?? '', context.environment));

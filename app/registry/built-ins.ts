@@ -26,8 +26,10 @@ export {
   connectEngine,
   ensureImage,
   listImages,
+  liveNodes,
   removeImages,
   type ImageMode,
+  type LiveNode,
   type OwnImage,
 } from '../../clusters/index.js';
 

@@ -46,7 +46,7 @@ export function goesOn(controller: Controller | undefined, historyPath: string):
 }
 
 /** Whether the process is alive and started before the run. A later one has merely reused the id. */
-function isController({ pid, started }: Controller): boolean {
+export function isController({ pid, started }: Controller): boolean {
   try {
     process.kill(pid, 0);
   } catch (error) {

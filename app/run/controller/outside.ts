@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import type { Launch } from '../../../src/control/namespaces.js';
 import { FaultlineError } from '../../../src/errors.js';
 import { jsonOf, parseJson } from '../../../src/history/json.js';
-import { usageError } from '../../../src/options/option-spec.js';
 import { pluginsInUse } from '../../registry/registered.js';
 import { packageFolder } from '../../shared/package-folder.js';
 import { targetOf } from '../plan/plan.js';
@@ -16,6 +15,12 @@ import {
   type TaskInput,
   type ToController,
 } from './protocol.js';
+
+/**
+ * How long the namespaces may take to end after the task. They wait until every program that joined them has been
+ * reaped, which a stopped `faultline enter` does not do.
+ */
+const EXIT_MS = 3000;
 
 /**
  * Runs a task where it can reach the plan's nodes: in a controller inside new namespaces, or else in this process.
@@ -44,6 +49,7 @@ export async function runTask<Input extends TaskInput, Message, Result>(
     if (message.type === 'message') receive(message.value as Message);
     if (message.type === 'result') end = { result: message.value as Result };
     if (message.type === 'error') end = { error: unpackError(message.value) };
+    if (end !== undefined) setTimeout(() => child.kill('SIGKILL'), EXIT_MS).unref();
     if (message.type === 'unhandled') {
       const error = unpackError(message.value);
       if (!process.emit('uncaughtException', error)) throw error;
@@ -73,9 +79,6 @@ export async function runTask<Input extends TaskInput, Message, Result>(
 function launchOf({ plan }: TaskInput): Launch | undefined {
   const { namespaces } = targetOf({ system: plan.system, cluster: plan.cluster }).provider;
   if (plan.links !== 'packets' || namespaces === undefined) return undefined;
-  // A stored plan may come from another machine.
-  const support = namespaces.support();
-  if (!support.ok) throw usageError(`this run needs --links packets, but ${support.why}`, support.remedy ?? '');
   return namespaces.enclose([
     process.execPath,
     ...process.execArgv,
