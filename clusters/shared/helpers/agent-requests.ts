@@ -38,17 +38,23 @@ export type Incoming = z.infer<typeof incoming>;
 export type Outgoing = z.infer<typeof outgoing>;
 export type Peer = z.infer<typeof peer>;
 
-/** Counters of the link from a peer to this node since the agent started, excluding probes. */
-const linkCountsSchema = z.object({
-  from: z.string(),
+/** What became of a link's packets. */
+const trafficSchema = z.object({
   deliveredPackets: z.number(),
   deliveredBytes: z.number(),
   stalledPackets: z.number(),
+});
+export type Traffic = z.infer<typeof trafficSchema>;
+
+/** What one end of a link has counted. Each mechanism counts at either the sender or the receiver. */
+const endCountsSchema = trafficSchema.extend({ delayedPackets: z.number(), disturbedPackets: z.number() });
+
+/** Counters of the link from a peer to this node since the agent started, excluding probes. */
+const linkCountsSchema = endCountsSchema.extend({
+  from: z.string(),
   resets: z.number(),
-  delayedPackets: z.number(),
-  disturbedPackets: z.number(),
-  /** Counters for faults that this node applied to its outgoing packets to the peer. */
-  outgoing: z.object({ delayedPackets: z.number(), disturbedPackets: z.number() }),
+  /** Counters of the link from this node to the peer. */
+  outgoing: endCountsSchema,
 });
 export type LinkCounts = z.infer<typeof linkCountsSchema>;
 
@@ -83,11 +89,24 @@ export type AgentConfig = z.infer<typeof configSchema>;
 
 const ports = z.array(z.int().min(1).max(65_535));
 
+const setupSchema = z.object({
+  peers: z.array(peer),
+  peerPorts: ports,
+  spared: ports.default([]),
+  /** `ip rule` takes over the node's routing, so it is never used on a user's host. */
+  cuts: z.enum(['nftables', 'ip rule']).default('nftables'),
+  /** The result of a trial with the same kernel and tools, which saves the agent its own. */
+  packets: packetTrialSchema.optional(),
+});
+export type LinkSetup = z.infer<typeof setupSchema>;
+
 /** Requests about links. The keeper on an ssh host passes them on to its agent. */
 export const LINK_REQUESTS = {
   /** Creates rules and counters for these peers, and returns the mechanism for packet faults. Must come first. */
-  setup: request({ peers: z.array(peer), peerPorts: ports, spared: ports.default([]) }, packetTrialSchema),
+  setup: request(setupSchema.shape, packetTrialSchema),
   applyLinks: request({ incoming: z.array(incoming), outgoing: z.array(outgoing) }, DONE),
+  /** Says that all agents have answered `applyLinks`. Only cuts by `ip rule` need this. */
+  confirmLinks: request({}, DONE),
   stats: request({}, z.array(linkCountsSchema).readonly()),
   heal: request({}, DONE),
   /** Sends datagrams, and answers when they are sent. */

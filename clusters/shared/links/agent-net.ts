@@ -9,10 +9,10 @@ import {
   type Net,
 } from '../../../src/index.js';
 import { allOf, Turns } from '../async.js';
-import type { LINK_REQUESTS, Peer } from '../helpers/agent-requests.js';
+import type { LINK_REQUESTS, LinkCounts, Peer } from '../helpers/agent-requests.js';
 import type { Calls } from '../helpers/requests.js';
 import { combineFaults, WHOLE, type LinkState } from './link-state.js';
-import { meansOf, type LinkMeans } from './means.js';
+import { cutsByRoutes, meansOf, type LinkMeans } from './means.js';
 
 /** The number of probe datagrams per link, and the interval between them. */
 const PROBE = { count: 20, gapMs: 4 } as const;
@@ -73,20 +73,23 @@ export class AgentNet implements Net {
         ),
       )
     ).flat();
-    // Faults on outgoing packets are counted by the sender.
     const sent = new Map(all.map(({ from: peer, to: sender, outgoing }) => [`${sender}>${peer}`, outgoing]));
-    return all.map(({ from, to, ...counts }) => ({
-      from,
-      to,
-      cut: states.get(`${from}>${to}`)?.drop !== undefined,
-      deliveredBytes: counts.deliveredBytes,
-      deliveredChunks: counts.deliveredPackets,
-      heldBytes: 0,
-      stalledChunks: counts.stalledPackets,
-      resets: counts.resets,
-      delayedChunks: counts.delayedPackets + (sent.get(`${from}>${to}`)?.delayedPackets ?? 0),
-      disturbedChunks: counts.disturbedPackets + (sent.get(`${from}>${to}`)?.disturbedPackets ?? 0),
-    }));
+    return all.map(({ from, to, ...received }) => {
+      const total = (counter: keyof LinkCounts['outgoing']): number =>
+        received[counter] + (sent.get(`${from}>${to}`)?.[counter] ?? 0);
+      return {
+        from,
+        to,
+        cut: states.get(`${from}>${to}`)?.drop !== undefined,
+        deliveredBytes: total('deliveredBytes'),
+        deliveredChunks: total('deliveredPackets'),
+        heldBytes: 0,
+        stalledChunks: total('stalledPackets'),
+        resets: received.resets,
+        delayedChunks: total('delayedPackets'),
+        disturbedChunks: total('disturbedPackets'),
+      };
+    });
   }
 
   async probe(links: readonly LinkName[] = this.#allLinks()): Promise<readonly LinkProbe[]> {
@@ -140,6 +143,7 @@ export class AgentNet implements Net {
         return agent.applyLinks({ incoming, outgoing });
       }),
     );
+    if (cutsByRoutes(this.#means)) await allOf([...this.#members.values()].map(({ agent }) => agent.confirmLinks()));
     const added = faults.map((fault) => combineFaults([fault]));
     return { by: meansOf(this.#means, added), interval: [fromNs, this.#clock.now()] };
   }

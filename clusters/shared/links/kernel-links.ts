@@ -9,11 +9,13 @@ import type {
   Incoming,
   LINK_REQUESTS,
   LinkCounts,
+  LinkSetup,
   Outgoing,
   PacketTrial,
   Peer,
 } from '../helpers/agent-requests.js';
 import { needsQueue, Queues, tryQueueProgram, tryQueueRule } from './queues.js';
+import { RouteCuts } from './route-cuts.js';
 import { linkRules, readCounters, removeRules, setupRules, tableNames } from './rules.js';
 
 /** The state without faults. */
@@ -26,6 +28,9 @@ export class KernelLinks {
   readonly #queues: Queues;
   readonly #netem: Netem;
   readonly #nft: Nft;
+  readonly #device: string;
+  /** Set if it makes the cuts. Then nft is never used. */
+  #routes: RouteCuts | undefined;
   /** The active state by peer. It is undefined, meaning unknown, after a change failed midway. */
   #inForce:
     | { readonly incoming: ReadonlyMap<string, Incoming>; readonly outgoing: ReadonlyMap<string, Outgoing> }
@@ -40,14 +45,16 @@ export class KernelLinks {
   constructor({ runId, self, device }: AgentConfig, onEvent: (event: Message) => void) {
     this.#names = tableNames(runId);
     this.#nft = new Nft(this.#names.mark);
+    this.#device = device;
     this.#prober = new Prober(self);
     this.#netem = new Netem(device);
     this.#queues = new Queues('FAULTLINE', (why) => onEvent({ event: 'queue-died', why }));
   }
 
   readonly handlers: Handlers<typeof LINK_REQUESTS> = {
-    setup: ({ peers, peerPorts, spared }) => this.#turns.take(() => this.#setup(peers, peerPorts, spared)),
+    setup: (setup) => this.#turns.take(() => this.#setup(setup)),
     applyLinks: ({ incoming, outgoing }) => this.#turns.take(() => this.#apply(incoming, outgoing)),
+    confirmLinks: () => this.#turns.take(async () => this.#routes?.confirm()),
     stats: () => this.#stats(),
     heal: () => this.heal(),
     probeSend: ({ to, nonce, count, gapMs }) => this.#prober.send(to, nonce, count, gapMs),
@@ -60,7 +67,8 @@ export class KernelLinks {
       this.#inForce = undefined;
       const failures: unknown[] = [];
       const note = (error: unknown): void => void failures.push(error);
-      if (this.#linked) await run(['nft', '-f', '-'], removeRules(this.#names)).catch(note);
+      if (this.#routes !== undefined) await this.#routes.apply([], []).catch(note);
+      else if (this.#linked) await run(['nft', '-f', '-'], removeRules(this.#names)).catch(note);
       await this.#queues.remove().catch(note);
       await this.#netem.remove().catch(note);
       if (failures.length > 0) throw failures[0];
@@ -68,15 +76,22 @@ export class KernelLinks {
     });
   }
 
-  async #setup(peers: readonly Peer[], peerPorts: readonly number[], spared: readonly number[]): Promise<PacketTrial> {
+  async #setup({ peers, peerPorts, spared, cuts, packets }: LinkSetup): Promise<PacketTrial> {
     this.#peers = peers;
     this.#peerPorts = peerPorts;
     await this.#prober.open();
-    this.#linked = true;
-    await run(['nft', '-f', '-'], removeRules(this.#names) + setupRules(this.#names, peers, spared));
-    // Start nft now, so that the first cut does not wait for it.
-    await this.#nft.list(`counters table inet ${this.#names.links}`);
-    const trial = await tryPackets();
+    if (cuts === 'ip rule') {
+      this.#routes = await RouteCuts.setUp(this.#device, peers, peerPorts);
+      this.#linked = true;
+      // A peer's packets now have the MAC address of its meter, so queues must match the IP address.
+      this.#peers = peers.map(({ name, address }) => ({ name, address }));
+    } else {
+      this.#linked = true;
+      await run(['nft', '-f', '-'], removeRules(this.#names) + setupRules(this.#names, peers, spared));
+      // Start nft now, so that the first cut does not wait for it.
+      await this.#counters(`inet ${this.#names.links}`);
+    }
+    const trial = packets ?? (await tryPackets());
     this.#packets = 'by' in trial ? trial.by : undefined;
     if (this.#packets === 'nfqueue') await this.#queues.prepare(spared);
     return trial;
@@ -98,7 +113,8 @@ export class KernelLinks {
       peers: this.#peers,
       peerPorts: this.#peerPorts,
     });
-    if (rules.length > 0) await this.#nft.change(rules);
+    if (this.#routes !== undefined) await this.#routes.apply(incoming, outgoing);
+    else if (rules.length > 0) await this.#nft.change(rules);
     const held = known === undefined || disturbed(incoming) !== disturbed([...known.incoming.values()]);
     const delayed = known === undefined || disturbed(outgoing) !== disturbed([...known.outgoing.values()]);
     if (this.#packets === 'nfqueue' && held) await this.#queues.apply(incoming, this.#peers);
@@ -112,11 +128,12 @@ export class KernelLinks {
   async #stats(): Promise<readonly LinkCounts[]> {
     this.#refuseIfNotLinked();
     const [links, duplicates, queues, netem] = await Promise.all([
-      this.#nft.list(`counters table inet ${this.#names.links}`).then(readCounters),
-      this.#nft.list(`counters table ip ${this.#names.duplicates}`).then(readCounters),
+      this.#counters(`inet ${this.#names.links}`),
+      this.#counters(`ip ${this.#names.duplicates}`),
       this.#queues.counts(),
       this.#netem.counts(),
     ]);
+    const metered = this.#routes?.sent();
     return this.#peers.map(({ name }) => {
       const [queue, sent] = [queues.get(name), netem.get(name)];
       return {
@@ -124,15 +141,20 @@ export class KernelLinks {
         deliveredPackets: links.get(`delivered_${name}`)?.packets ?? 0,
         deliveredBytes: links.get(`delivered_${name}`)?.bytes ?? 0,
         stalledPackets: links.get(`stalled_${name}`)?.packets ?? 0,
-        resets: links.get(`reset_${name}`)?.packets ?? 0,
+        resets: this.#routes?.resetsFrom(name) ?? links.get(`reset_${name}`)?.packets ?? 0,
         delayedPackets: queue?.delayed ?? 0,
         disturbedPackets: queue?.disturbed ?? 0,
         outgoing: {
+          ...(metered?.get(name) ?? { deliveredPackets: 0, deliveredBytes: 0, stalledPackets: 0 }),
           delayedPackets: sent?.delayed ?? 0,
           disturbedPackets: (sent?.disturbed ?? 0) + (duplicates.get(`duplicated_${name}`)?.packets ?? 0),
         },
       };
     });
+  }
+
+  async #counters(table: string): Promise<ReturnType<typeof readCounters>> {
+    return this.#routes === undefined ? readCounters(await this.#nft.list(`counters table ${table}`)) : new Map();
   }
 
   #refuseIfNotLinked(): void {

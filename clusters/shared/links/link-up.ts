@@ -1,10 +1,11 @@
-import type { Net, ProvisionRequest } from '../../../src/index.js';
+import { FaultlineError, type Capability, type Net, type ProvisionRequest } from '../../../src/index.js';
 import { allOf } from '../async.js';
+import { packetTrialSchema, type LinkSetup } from '../helpers/agent-requests.js';
 import { AgentNet, CalibratedNet, type NetMember } from './agent-net.js';
-import { meansFound, needsLinks, type LinkMeans } from './means.js';
+import { cutsByRoutes, linkCapabilities, meansFound, needsLinks, type LinkMeans } from './means.js';
 
 export interface LinkRequest extends Pick<ProvisionRequest, 'needs' | 'clock'> {
-  /** What the nodes are. Hosts have separate clocks. */
+  /** What the nodes are. Hosts have separate clocks. Namespaces use what `namespaceMeans` found, without a new trial. */
   readonly between: 'namespaces' | 'containers' | 'hosts';
   readonly peerPorts: readonly number[];
   /** TCP ports that no fault affects, such as those of ssh. */
@@ -22,16 +23,26 @@ export async function linkUp(
 ): Promise<{ readonly net: Net; readonly means: LinkMeans }> {
   if (!needsLinks(needs)) return { net: new AgentNet(members, clock, promised), means: promised };
   const everyone = members.map(({ name, address, mac }) => ({ name, address, ...(mac === undefined ? {} : { mac }) }));
-  const common = { peerPorts: [...new Set(peerPorts)], spared: [...new Set(spared)] };
+  const known = between === 'namespaces' ? setupFor(promised, needs) : undefined;
+  const common = { ...known, peerPorts: [...new Set(peerPorts)], spared: [...new Set(spared)] };
   const trials = await allOf(
     members.map(async ({ name, agent }) => {
       const peers = everyone.filter((peer) => peer.name !== name);
       return [name, await agent.setup({ peers, ...common })] as const;
     }),
   );
-  const means = meansFound(promised, new Map(trials), needs);
+  const means = known === undefined ? meansFound(promised, new Map(trials), needs) : promised;
   if (between !== 'hosts') return { net: new AgentNet(members, clock, means), means };
   const net = new CalibratedNet(members, clock, means);
   await net.calibrate();
   return { net, means };
+}
+
+function setupFor(means: LinkMeans, needs: readonly Capability[]): Pick<LinkSetup, 'cuts' | 'packets'> {
+  for (const [capability, support] of linkCapabilities(means)) {
+    if (support.ok || !needs.includes(capability)) continue;
+    const hint = support.remedy === undefined ? {} : { hint: support.remedy };
+    throw new FaultlineError('no-packet-faults', `the run needs ${capability}, but ${support.why}`, hint);
+  }
+  return { cuts: cutsByRoutes(means) ? 'ip rule' : 'nftables', packets: packetTrialSchema.parse(means.packets) };
 }

@@ -19,6 +19,11 @@ export function needsLinks(needs: readonly Capability[]): boolean {
   return needs.some((capability) => capability === 'links' || capability.startsWith('link-'));
 }
 
+/** Whether routing rules stand in for nftables. */
+export function cutsByRoutes({ nft }: LinkMeans): boolean {
+  return nft.ok && nft.by === 'ip rule';
+}
+
 /** Converts a probe result to the form that `doctor` reports. */
 export function packetSupport(trial: PacketTrial): Support {
   if ('by' in trial) return { ok: true, by: trial.by };

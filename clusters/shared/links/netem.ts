@@ -38,7 +38,7 @@ export class Netem {
     await this.remove();
     if (needy.length === 0) return;
     // This fails if the host has its own root discipline, which must then be left in place.
-    await this.#tc(['qdisc', 'add', 'dev', this.#device, 'root', 'handle', '1:', 'htb', 'default', '1']);
+    await this.#tc(rootCommand(this.#device));
     this.#links = needy;
     await this.#tc(['-batch', '-'], netemCommands(this.#device, needy).join('\n'));
   }
@@ -158,6 +158,16 @@ function netemOptions({ delayMs, jitterMs, lossRate, reorderRate, bytesPerSecond
   if (bytesPerSecond !== undefined) parts.push(`rate ${Math.round(bytesPerSecond * 8)}bit`);
   else if (jitterMs > 0 && reorderRate === 0) parts.push(`rate ${FAST_BITS}bit`);
   return parts.join(' ');
+}
+
+/** Checks that the kernel accepts the commands. `apart` must run tc in a new network namespace. Throws AgentError. */
+export async function tryNetemCommands(apart: typeof run): Promise<void> {
+  const link = { address: '127.0.0.2', delayMs: TRIAL_MS, jitterMs: 0, lossRate: 0, duplicateRate: 0, reorderRate: 0 };
+  await apart(['tc', '-batch', '-'], [rootCommand('lo').join(' '), ...netemCommands('lo', [link])].join('\n'));
+}
+
+function rootCommand(device: string): readonly string[] {
+  return ['qdisc', 'add', 'dev', device, 'root', 'handle', '1:', 'htb', 'default', '1'];
 }
 
 /** Checks on loopback, with the real commands, that netem delays only the intended packets. Throws AgentError. */

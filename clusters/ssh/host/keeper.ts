@@ -57,6 +57,7 @@ export class Keeper {
     return {
       setup: (question) => this.#agent().setup(question),
       applyLinks: (question) => this.#agent().applyLinks(question),
+      confirmLinks: () => this.#agent().confirmLinks(),
       stats: () => this.#agent().stats(),
       heal: () => this.#agent().heal(),
       probeSend: (question) => this.#agent().probeSend(question),
