@@ -116,7 +116,10 @@ function rulesFrom(peer: string, drop: 'stall' | 'reset' | undefined, peerPorts:
   const rest = `counter name "stalled_${peer}" drop`;
   // Connections from the peer are reset. On connections to the peer, its packets are dropped.
   if (drop === 'stall' || peerPorts.length === 0) return [probes, rest];
-  return [probes, `tcp dport { ${peerPorts.join(', ')} } counter name "reset_${peer}" reject with tcp reset`, rest];
+  const ports = `{ ${peerPorts.join(', ')} }`;
+  // If both directions are cut, the resets that the peer's rule sends must still arrive.
+  const resets = `tcp sport ${ports} tcp flags & rst == rst accept`;
+  return [probes, resets, `tcp dport ${ports} counter name "reset_${peer}" reject with tcp reset`, rest];
 }
 
 function openRules(peer: string): readonly string[] {
