@@ -84,7 +84,8 @@ export function linkRules(
       const chance = perMillion === 1e6 ? '' : `numgen random mod 1000000 < ${perMillion}`;
       return [
         `add rule ip ${duplicates} out ip daddr ${address} udp dport ${PROBE_PORT} ${chance} dup to ${address}`,
-        `add rule ip ${duplicates} out ip daddr ${address} meta l4proto tcp ${chance} counter name ` +
+        `add rule ip ${duplicates} out ip daddr ${address} udp dport ${PROBE_PORT} return`,
+        `add rule ip ${duplicates} out ip daddr ${address} meta l4proto { tcp, udp } ${chance} counter name ` +
           `"duplicated_${to}" dup to ${address}`,
       ];
     }),
