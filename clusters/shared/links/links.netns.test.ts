@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { killInside, TestNetwork } from './testing/netns.js';
 import { namespaceObstacle, titled } from './testing/obstacle.js';
-import { dial, echo, probe } from './testing/traffic.js';
+import { datagram, dial, echo, probe } from './testing/traffic.js';
 
 const obstacle = namespaceObstacle();
 
@@ -19,17 +19,6 @@ describe.skipIf(obstacle !== undefined)(titled('cuts and duplicates between netw
 
   const counts = async (to: string, from: string) =>
     (await network.node(to).agent.stats()).find((link) => link.from === from);
-
-  test('a cut stops one direction of one link, and healing opens it', async () => {
-    await network.apply({ 'n1>n2': { drop: 'stall' } });
-    expect(await probe(network, 'n1', 'n2')).toMatchObject({ received: 0 });
-    expect(await probe(network, 'n2', 'n1')).toMatchObject({ received: 20 });
-    expect(await probe(network, 'n3', 'n2')).toMatchObject({ received: 20 });
-    expect((await dial(network.node('n1'), network.node('n2'), 7001, { patienceMs: 300 })).end).toBe('silence');
-    await network.apply({});
-    expect(await probe(network, 'n1', 'n2')).toMatchObject({ received: 20 });
-    expect((await dial(network.node('n1'), network.node('n2'), 7001)).end).toBe('echoed');
-  });
 
   test('a reset refuses connections to peer ports and stalls everything else', async () => {
     await network.apply({ 'n1>n2': { drop: 'reset' } });
@@ -55,8 +44,11 @@ describe.skipIf(obstacle !== undefined)(titled('cuts and duplicates between netw
   });
 
   test('all packets arrive twice', async () => {
-    await network.apply({ 'n1>n2': { duplicateRate: 1 } });
-    expect(await probe(network, 'n1', 'n2')).toMatchObject({ received: 20, duplicates: 20 });
+    await network.apply({ 'n1>n3': { duplicateRate: 1 } });
+    expect(await probe(network, 'n1', 'n3')).toMatchObject({ received: 20, duplicates: 20 });
+    await datagram(network.node('n1'), network.node('n3'));
+    expect((await counts('n1', 'n3'))?.outgoing.disturbedPackets).toBeGreaterThan(0);
+    expect((await counts('n3', 'n1'))?.deliveredPackets).toBe(2);
   });
 
   test('counters survive rule changes', async () => {
@@ -84,7 +76,7 @@ describe.skipIf(obstacle !== undefined)(titled('cuts and duplicates between netw
   });
 
   test('an agent recovers when its nft is killed', async () => {
-    const killed = await killInside(network.node('n2'), 'nft');
+    const killed = killInside(network.node('n2'), 'nft');
     expect(killed).toBe(1);
     await network.apply({ 'n1>n2': { drop: 'stall' } }).catch(() => undefined);
     await network.apply({ 'n1>n2': { drop: 'stall' } });

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { inside, TestNetwork } from './testing/netns.js';
+import { processesIn, TestNetwork } from './testing/netns.js';
 import { namespaceObstacle, titled } from './testing/obstacle.js';
 import { dial, echo, probe } from './testing/traffic.js';
 
@@ -21,16 +21,8 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
 
   const counts = async () => (await network.node('n2').agent.stats()).find((link) => link.from === 'n1');
   /** The process of the queue program in n2's namespace. */
-  const program = async (): Promise<number | undefined> => {
-    const lines = (await inside(network.node('n2'), 'ps', '-eo', 'pid,args')).split('\n');
-    const mine = new Set(
-      (await inside(network.node('n2'), 'ip', 'netns', 'pids', network.node('n2').namespace)).split('\n').map(Number),
-    );
-    const found = lines
-      .map((line) => line.trim())
-      .find((line) => /^\d+ python3 -c/.test(line) && mine.has(Number.parseInt(line, 10)));
-    return found === undefined ? undefined : Number.parseInt(found, 10);
-  };
+  const program = (): number | undefined => processesIn(network.node('n2').namespace, 'python3')[0];
+  const running = (): number => program() ?? expect.unreachable('the queue program is not running');
   const until = async <T>(get: () => Promise<T> | T, good: (value: T) => boolean): Promise<T> => {
     for (let left = 100; ; left--) {
       const value = await get();
@@ -118,8 +110,8 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
     await dial(network.node('n1'), network.node('n2'), 7001, { patienceMs: 3000 });
     const before = (await counts())?.delayedPackets ?? 0;
     expect(before).toBeGreaterThan(0);
-    const pid = await program();
-    process.kill(pid ?? 0, 'SIGKILL');
+    const pid = running();
+    process.kill(pid, 'SIGKILL');
     await until(() => network.node('n2').events.some(({ event }) => event === 'queue-died'), Boolean);
     expect((await probe(network, 'n1', 'n2', { settleMs: 500 })).received).toBe(20);
     await until(program, (now) => now !== undefined && now !== pid);
@@ -129,7 +121,7 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
 
   test('a cut and delayed link heals even if its queue failed', async () => {
     await network.apply({ 'n1>n2': { delayMs: 50 } });
-    const pid = (await program()) ?? 0;
+    const pid = running();
     process.kill(pid, 'SIGSTOP');
     try {
       await expect(network.apply({ 'n1>n2': { drop: 'stall', delayMs: 80 } })).rejects.toThrow();
@@ -156,18 +148,16 @@ describe.skipIf(obstacle !== undefined)(titled('packets held back between networ
     }
   });
 
-  test('a program that dies immediately is not restarted in a tight loop', async () => {
+  test('a program that dies immediately fails the trial, and is not restarted in a tight loop', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'faultline-python-'));
     try {
-      await writeFile(
-        join(folder, 'python3'),
-        '#!/bin/sh\ncase "$2" in *heapq*) exit 3;; esac\nexec /usr/bin/python3 "$@"\n',
-        { mode: 0o755 },
-      );
-      await using broken = await TestNetwork.start({ path: folder });
+      await writeFile(join(folder, 'python3'), '#!/bin/sh\nexit 3\n', { mode: 0o755 });
+      await using broken = await TestNetwork.start({ path: folder, packets: { by: 'nfqueue' } });
       await expect(broken.apply({ 'n1>n2': { delayMs: 20 } })).rejects.toMatchObject({ code: 'agent-nfqueue' });
       await sleep(1000);
       expect(broken.node('n2').events.filter(({ event }) => event === 'queue-died').length).toBeLessThan(10);
+      const trial = await broken.node('n1').agent.setup({ peers: [], peerPorts: [] });
+      expect('by' in trial ? trial.by : trial.why).toMatch(/^netem$|^nfqueue: python3: exit code 3/);
     } finally {
       await rm(folder, { recursive: true, force: true });
     }

@@ -1,5 +1,6 @@
 import { execFile, spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,15 +9,15 @@ import {
   AGENT_REQUESTS,
   type AgentClient,
   type Incoming,
+  type LinkSetup,
   type Outgoing,
   type Peer,
 } from '../../helpers/agent-requests.js';
 import { connectHelper } from '../../helpers/helper-client.js';
-import { AGENT_BUNDLE, SYSTEM_PATH } from './obstacle.js';
+import { AGENT_BUNDLE, OWN_USER, SYSTEM_PATH } from './obstacle.js';
 
 const exec = promisify(execFile);
 const ENV = { PATH: SYSTEM_PATH };
-let made = 0;
 
 /** A network namespace with its agent and the events that the agent has sent. */
 export interface TestNode extends Peer {
@@ -24,57 +25,56 @@ export interface TestNode extends Peer {
   readonly agent: AgentClient;
   readonly process: ChildProcessWithoutNullStreams;
   readonly events: Readonly<Record<string, unknown>>[];
-  readonly namespace: string;
+  readonly namespace: Namespace;
 }
 
-/** Nodes in separate namespaces, joined by a bridge in another one. The host's namespace is not involved. */
+/** A process that keeps a network namespace alive until its input closes. */
+type Namespace = ChildProcessWithoutNullStreams;
+
+interface NetworkOptions extends Partial<Pick<LinkSetup, 'cuts' | 'packets'>> {
+  readonly size?: number;
+  /** Goes to every agent. */
+  readonly config?: object;
+  /** Is searched for commands before the system's folders. */
+  readonly path?: string;
+}
+
+/**
+ * Nodes in separate namespaces, joined by a bridge in another one. The host's namespace is not involved. They belong to
+ * a user namespace, so the agents have the rights of an ordinary user even if root runs the tests.
+ */
 export class TestNetwork implements AsyncDisposable {
-  readonly nodes: readonly TestNode[];
-  readonly #namespaces: readonly string[];
+  readonly nodes: TestNode[] = [];
+  readonly #namespaces: Namespace[] = [];
   readonly #root: string;
 
-  private constructor(nodes: readonly TestNode[], namespaces: readonly string[], root: string) {
-    this.nodes = nodes;
-    this.#namespaces = namespaces;
+  private constructor(root: string) {
     this.#root = root;
   }
 
-  /** `config` goes to every agent; `path` is searched for commands before the system's. */
-  static async start({
-    size = 2,
-    config = {},
-    path = '',
-  }: { readonly size?: number; readonly config?: object; readonly path?: string } = {}): Promise<TestNetwork> {
-    const prefix = `fla${process.pid}x${made++}`;
+  static async start({ size = 2, config = {}, path = '', ...setup }: NetworkOptions = {}): Promise<TestNetwork> {
     const root = await mkdtemp(join(tmpdir(), 'faultline-agent-'));
-    const names = Array.from({ length: size }, (_, i) => `n${i + 1}`);
-    const namespaces = [`${prefix}hub`, ...names.map((name) => `${prefix}${name}`)];
-    const network = new TestNetwork([], namespaces, root);
+    const network = new TestNetwork(root);
+    const { nodes } = network;
     try {
-      await wire(prefix, names);
-      const nodes = names.map((name, i) =>
-        startAgent({
-          name,
-          address: `10.77.0.${i + 1}`,
-          mac: macOf(i),
-          namespace: `${prefix}${name}`,
-          root,
-          config,
-          path,
+      const hub = await network.#hold('unshare', OWN_USER);
+      await ip(hub, 'link add br0 type bridge', 'link set br0 up');
+      for (let i = 1; i <= size; i++) {
+        const [name, address, mac] = [`n${i}`, `10.77.0.${i}`, `02:00:00:00:77:0${i}`];
+        const namespace = await network.#hold('nsenter', [...entering(hub), 'unshare']);
+        const pair = `link add p${i} type veth peer name eth0 address ${mac} netns ${namespace.pid}`;
+        await ip(hub, pair, `link set p${i} master br0 up`);
+        await ip(namespace, `addr add ${address}/24 dev eth0`, 'link set lo up', 'link set eth0 up');
+        nodes.push(startAgent({ name, address, mac, namespace, root, config, path }));
+      }
+      const everyone = nodes.map(({ name, address, mac }) => ({ name, address, mac }));
+      await Promise.all(
+        nodes.map(async ({ agent, name }) => {
+          await agent.prepare();
+          await agent.setup({ peers: everyone.filter((other) => other.name !== name), peerPorts: [7001], ...setup });
         }),
       );
-      await Promise.all(nodes.map(({ agent }) => agent.prepare()));
-      await Promise.all(
-        nodes.map(({ agent, name }) =>
-          agent.setup({
-            peers: nodes
-              .filter((other) => other.name !== name)
-              .map(({ name: peer, address, mac }) => ({ name: peer, address, mac })),
-            peerPorts: [7001],
-          }),
-        ),
-      );
-      return new TestNetwork(nodes, namespaces, root);
+      return network;
     } catch (error) {
       await network[Symbol.asyncDispose]();
       throw error;
@@ -106,64 +106,59 @@ export class TestNetwork implements AsyncDisposable {
       child.kill('SIGKILL');
     }
     // Everything in these namespaces was started by the tests.
-    for (const namespace of this.#namespaces) {
-      const { stdout } = await exec('ip', ['netns', 'pids', namespace], { env: ENV }).catch(() => ({ stdout: '' }));
-      for (const pid of stdout.split('\n').filter((line) => line !== '')) tryKill(Number(pid));
-      await exec('ip', ['netns', 'del', namespace], { env: ENV }).catch(() => undefined);
-    }
+    for (const pid of this.#namespaces.flatMap((namespace) => processesIn(namespace))) tryKill(pid);
     await rm(this.#root, { recursive: true, force: true });
   }
+
+  /** Makes a namespace with a command line that ends in `unshare` or its options. */
+  async #hold(file: string, args: readonly string[]): Promise<Namespace> {
+    const child = spawn(file, [...args, '--net', 'sh', '-c', 'echo; read -r line'], { env: ENV });
+    await once(child.stdout, 'readable');
+    if (child.stdout.read() === null) throw new Error(`no namespace: ${String(child.stderr.read())}`);
+    this.#namespaces.push(child);
+    return child;
+  }
+}
+
+/** The options of nsenter that lead into a namespace. */
+export function entering({ pid }: Namespace): readonly string[] {
+  return ['--target', String(pid), '--user', '--preserve-credentials', '--net'];
 }
 
 /** Runs a command in a node's namespace and returns its output. */
-export async function inside(node: TestNode, ...argv: readonly string[]): Promise<string> {
-  return (await exec('ip', ['netns', 'exec', node.namespace, ...argv], { env: ENV })).stdout;
+export async function inside(node: Pick<TestNode, 'namespace'>, ...argv: readonly string[]): Promise<string> {
+  return (await exec('nsenter', [...entering(node.namespace), ...argv], { env: ENV })).stdout;
 }
 
 /** Kills the processes with this name in a node's namespace and returns their number. */
-export async function killInside(node: TestNode, program: string): Promise<number> {
-  const { stdout } = await exec('ip', ['netns', 'pids', node.namespace], { env: ENV });
-  const pids = stdout
-    .split('\n')
-    .filter((line) => line !== '' && readFileSync(`/proc/${line}/comm`, 'utf8').trim() === program);
-  for (const pid of pids) tryKill(Number(pid));
+export function killInside(node: TestNode, program: string): number {
+  const pids = processesIn(node.namespace, program);
+  for (const pid of pids) tryKill(pid);
   return pids.length;
 }
 
-async function wire(prefix: string, names: readonly string[]): Promise<void> {
-  const hub = `${prefix}hub`;
-  const ip = (...args: readonly string[]): Promise<unknown> => exec('ip', [...args], { env: ENV });
-  await ip('netns', 'add', hub);
-  await ip('-n', hub, 'link', 'add', 'br0', 'type', 'bridge');
-  await ip('-n', hub, 'link', 'set', 'br0', 'up');
-  for (const [i, name] of names.entries()) {
-    const namespace = `${prefix}${name}`;
-    await ip('netns', 'add', namespace);
-    await ip(
-      '-n',
-      namespace,
-      'link',
-      'add',
-      'eth0',
-      'address',
-      macOf(i),
-      'type',
-      'veth',
-      'peer',
-      'name',
-      `p${i}`,
-      'netns',
-      hub,
-    );
-    await ip('-n', namespace, 'addr', 'add', `10.77.0.${i + 1}/24`, 'dev', 'eth0');
-    for (const device of ['lo', 'eth0']) await ip('-n', namespace, 'link', 'set', device, 'up');
-    await ip('-n', hub, 'link', 'set', `p${i}`, 'master', 'br0', 'up');
-  }
+/** The processes in a namespace, or only those with the name `program`. */
+export function processesIn(namespace: Namespace, program?: string): readonly number[] {
+  const wanted = readlinkSync(`/proc/${namespace.pid}/ns/net`);
+  const matches = (pid: number): boolean => {
+    try {
+      if (readlinkSync(`/proc/${pid}/ns/net`) !== wanted) return false;
+      return program === undefined || readFileSync(`/proc/${pid}/comm`, 'utf8').trim() === program;
+    } catch {
+      // It has exited, or belongs to another user.
+      return false;
+    }
+  };
+  return readdirSync('/proc').map(Number).filter(Number.isInteger).filter(matches);
+}
+
+async function ip(namespace: Namespace, ...commands: readonly string[]): Promise<void> {
+  await inside({ namespace }, 'sh', '-ec', commands.map((command) => `ip ${command}`).join('\n'));
 }
 
 interface AgentSpec extends Peer {
   readonly mac: string;
-  readonly namespace: string;
+  readonly namespace: Namespace;
   readonly root: string;
   readonly config: object;
   readonly path: string;
@@ -171,14 +166,14 @@ interface AgentSpec extends Peer {
 
 function startAgent({ name, address, mac, namespace, root, config, path }: AgentSpec): TestNode {
   const folder = join(root, name);
-  // `ip netns exec` also creates a mount namespace, so the tmpfs vanishes with its last process.
+  // The tmpfs vanishes with the last process of its mount namespace.
   const script = 'mkdir -p "$1" && mount -t tmpfs -o size=8m tmpfs "$1" && exec "$2" "$3" "$4"';
   const child = spawn(
-    'ip',
+    'nsenter',
     [
-      'netns',
-      'exec',
-      namespace,
+      ...entering(namespace),
+      'unshare',
+      '--mount',
       'sh',
       '-c',
       script,
@@ -202,10 +197,6 @@ function startAgent({ name, address, mac, namespace, root, config, path }: Agent
     onEvent: (event) => events.push(event),
   });
   return { name, address, mac, namespace, agent, process: child, events };
-}
-
-function macOf(i: number): string {
-  return `02:00:00:00:77:0${i + 1}`;
 }
 
 function tryKill(pid: number): void {

@@ -6,14 +6,16 @@ import { fileURLToPath } from 'node:url';
 export const AGENT_BUNDLE = fileURLToPath(new URL('../../../../dist/bundle/docker-agent.js', import.meta.url));
 /** The same as in the image, without shims for other Python versions. */
 export const SYSTEM_PATH = '/usr/local/sbin:/usr/sbin:/sbin:/usr/bin:/bin';
+/** The options of unshare for a user namespace in which commands that enter later have capabilities too. */
+export const OWN_USER = ['--user', '--map-root-user'];
 
 /** A one-line reason why network namespace tests cannot run, or undefined if they can. */
 export function namespaceObstacle(): string | undefined {
   const works = (file: string, ...args: readonly string[]): boolean =>
     spawnSync(file, args, { env: { PATH: SYSTEM_PATH } }).status === 0;
   const missing = [
-    ...(process.getuid?.() === 0 ? [] : ['root']),
-    ...(works('ip', 'netns', 'list') ? [] : ['ip netns']),
+    ...(works('unshare', ...OWN_USER, '--net', 'true') ? [] : ['user namespaces']),
+    ...(works('ip', '-V') ? [] : ['iproute2']),
     ...(works('nft', '--version') ? [] : ['nft']),
     ...(works('iptables', '--version') ? [] : ['iptables']),
     ...(works('python3', '-c', '') ? [] : ['python3']),

@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProbeResult } from '../../helpers/agent-requests.js';
-import { inside, type TestNetwork, type TestNode } from './netns.js';
+import { entering, inside, type TestNetwork, type TestNode } from './netns.js';
 
 /** The result of connecting to a peer and sending it some bytes. */
 export interface Dialled {
@@ -32,7 +33,7 @@ const ECHO =
 
 /** Starts an echo server on a node. It exits with the network. */
 export async function echo(node: TestNode, port: number): Promise<void> {
-  const child = spawn('ip', ['netns', 'exec', node.namespace, process.execPath, '-e', ECHO, String(port)], {
+  const child = spawn('nsenter', [...entering(node.namespace), process.execPath, '-e', ECHO, String(port)], {
     stdio: ['ignore', 'pipe', 'ignore'],
   });
   await new Promise<void>((resolve, reject) =>
@@ -70,4 +71,41 @@ export async function probe(
     before = JSON.stringify(now);
     await sleep(settleMs);
   }
+}
+
+const SEND = `
+const socket = require('dgram').createSocket('udp4');
+socket.send('x', 9000, process.argv[1], () => socket.close());
+`;
+
+/** Sends one datagram to a port that nobody declared. */
+export async function datagram(from: TestNode, to: TestNode): Promise<void> {
+  await inside(from, process.execPath, '-e', SEND, to.address);
+}
+
+const CHAT = `
+const socket = require('net').connect(7001, process.argv[1], () => setInterval(() => socket.write('x'), 10));
+socket.on('data', () => console.log('echo')).on('error', () => 0).on('close', () => process.exit(1));
+`;
+
+/** Opens a connection to a peer's echo server on port 7001 and keeps it busy. */
+export async function chat(
+  from: TestNode,
+  to: TestNode,
+): Promise<AsyncDisposable & { readonly echoes: () => number; readonly isBroken: () => boolean }> {
+  const child = spawn('nsenter', [...entering(from.namespace), process.execPath, '-e', CHAT, to.address]);
+  const closed = once(child, 'close');
+  let echoes = 0;
+  await once(
+    child.stdout.on('data', () => echoes++),
+    'data',
+  );
+  return {
+    echoes: () => echoes,
+    isBroken: () => child.exitCode !== null,
+    [Symbol.asyncDispose]: async () => {
+      child.kill('SIGKILL');
+      await closed;
+    },
+  };
 }
