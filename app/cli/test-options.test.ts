@@ -31,6 +31,7 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   plugin: [[PLUGIN]],
   cluster: ['sim'],
   links: ['relays'],
+  tcpBackoff: ['kernel'],
   nodes: [7],
   workload: ['append'],
   nemesis: [['partition/leader', 'pause']],

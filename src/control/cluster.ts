@@ -278,6 +278,8 @@ export interface ProvisionRequest {
   readonly privateFolders?: readonly string[];
   /** How the nodes are connected, if the provider sets `namespaces`. Defaults to `relays`. */
   readonly links?: LinkMode;
+  /** With `packets`, `kernel` leaves TCP's longest wait before a retransmission alone. Defaults to `short`. */
+  readonly tcpBackoff?: 'short' | 'kernel';
   /** The run's results folder. Node data and logs go in `nodes/<name>/`. */
   readonly runDir: string;
   /** The first port number to use. By default, free ports are chosen. */

@@ -46,6 +46,13 @@ export const TEST_OPTIONS = {
     ...choice('auto', 'packets', 'relays'),
     plan: planField('links', z.enum(['packets', 'relays']).exactOptional()),
   },
+  tcpBackoff: {
+    flag: '--tcp-backoff <limit>',
+    help: 'how long local nodes with packets may wait to retransmit: short (1 s, on Linux 6.15 or later) or kernel',
+    defaultText: 'short',
+    ...choice('short', 'kernel'),
+    plan: planField('tcpBackoff', z.enum(['short', 'kernel']).exactOptional(), 'short'),
+  },
   nodes: {
     flag: '--nodes <n>',
     help: 'number of nodes',

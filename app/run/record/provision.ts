@@ -1,3 +1,4 @@
+import type { Capability } from '../../../src/control/capability.js';
 import type { ClusterProvider, SimulationRequest } from '../../../src/control/cluster.js';
 import { messageOf } from '../../../src/errors.js';
 import type { Op } from '../../../src/history/op.js';
@@ -46,7 +47,7 @@ export interface RunSinks {
 export async function provision(plan: StoredPlan, parts: RunParts, sinks: RunSinks, signal: AbortSignal): Promise<Run> {
   const { provider, system } = parts;
   const { runId, runDir, log = () => undefined } = sinks;
-  const { basePort, access, links, image = system.image } = plan;
+  const { basePort, access, links, tcpBackoff, image = system.image } = plan;
   const { packages, portNumbers, privateFolders } = system;
   const clock = provider.virtual?.clock() ?? realClock();
   sinks.phase?.('provision');
@@ -58,13 +59,27 @@ export async function provision(plan: StoredPlan, parts: RunParts, sinks: RunSin
     peerPorts: system.peerPorts,
     clock,
     random: Random.fromSeed(plan.seed).fork('cluster'),
-    needs: needsOf(parts.nemeses),
+    needs: clusterNeeds(plan, parts.nemeses),
     log,
     signal,
-    ...defined({ basePort, image, access, links, packages, portNumbers, privateFolders }),
+    ...defined({ basePort, image, access, links, tcpBackoff, packages, portNumbers, privateFolders }),
     ...defined({ simulation: simulationOf(plan, parts, sinks) }),
   });
   return buildRun(plan, parts, { id: runId, clock, cluster, log });
+}
+
+/** Preparing a kind of fault can change local nodes, whose disks move into memory, so unused kinds are left out. */
+export function clusterNeeds(
+  { links, paces }: Pick<StoredPlan, 'links' | 'paces'>,
+  nemeses: readonly Nemesis[],
+): readonly Capability[] {
+  const narrowed = (nemesis: Nemesis): Nemesis => {
+    const used = Object.entries(nemesis.kindNeeds ?? {}).filter(
+      ([kind]) => paces?.[nemesis.name]?.kinds?.includes(kind) ?? true,
+    );
+    return { ...nemesis, kindNeeds: Object.fromEntries(used) };
+  };
+  return needsOf(links === 'packets' ? nemeses.map(narrowed) : nemeses);
 }
 
 /** Returns the programs and the world of a simulated run. */

@@ -18,7 +18,7 @@ const MIB = 2 ** 20;
 const MEMORY_SHARE = 0.75;
 const SMALLEST_MIB = 512;
 /** The room that a program may use up while its disk is being shrunk. Ballast fills the rest. */
-const SLACK_MIB = 8;
+const SLACK_MIB = 32;
 const WATCH_MS = 250;
 /** A disk with a smaller part free is about to run out. */
 const LOW_SPACE = 0.05;

@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { hostname, networkInterfaces } from 'node:os';
 import { join } from 'node:path';
-import { FaultlineError } from '../../../src/index.js';
+import { FaultlineError, type ProvisionRequest } from '../../../src/index.js';
 import { INSIDE_VARIABLE } from '../../shared/programs/ledger.js';
 import { wholeEnvironmentOf } from '../../shared/programs/process-table.js';
 import { fed, line, runScript } from './shell.js';
@@ -9,9 +9,9 @@ import { fed, line, runScript } from './shell.js';
 const CONTROLLER = stationOf('controller', 253);
 const BRIDGE = 'fl0';
 /** The longest wait before TCP retransmits, so that connections recover soon after their link does. */
-export const RTO_MAX_MS = 1000;
+const RTO_MAX_MS = 1000;
 /** Exists since Linux 6.15. */
-export const RTO_MAX_FILE = '/proc/sys/net/ipv4/tcp_rto_max_ms';
+const RTO_MAX_FILE = '/proc/sys/net/ipv4/tcp_rto_max_ms';
 const NO_IPV6 = '[ ! -e /proc/sys/net/ipv6 ] || echo 1 > /proc/sys/net/ipv6/conf/default/disable_ipv6';
 /** Makes clients appear to come from 127.0.0.1, which many servers trust. Without nftables, they keep their address. */
 const LOCAL_CLIENTS = fed('nft -f - 2>/dev/null || true', [
@@ -75,6 +75,14 @@ export async function createNetwork(nodes: readonly Station[], folder: string): 
       `link set ${BRIDGE} up`,
     ]),
   ]);
+}
+
+/** Decides whether to limit TCP's backoff, and logs the value in force, because it affects recovery times. */
+export function chooseBackoff({ tcpBackoff, log }: Pick<ProvisionRequest, 'tcpBackoff' | 'log'>): boolean {
+  const usual = existsSync(RTO_MAX_FILE) ? readFileSync(RTO_MAX_FILE, 'utf8').trim() : undefined;
+  const limits = usual !== undefined && tcpBackoff !== 'kernel';
+  log(`tcp_rto_max_ms on the nodes: ${limits ? RTO_MAX_MS : (usual ?? '120000, fixed in this kernel')}`);
+  return limits;
 }
 
 export interface NetworkSettings {

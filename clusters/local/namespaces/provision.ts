@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -20,7 +19,7 @@ import { startHolder } from './holder.js';
 import { NamespaceHome, SHARED_MEMORY } from './home.js';
 import { diskMib, fullDiskSupport, MemoryDisk } from './memory-disk.js';
 import { privateMounts } from './mounts.js';
-import { createNetwork, joinNetwork, requireEnclosure, RTO_MAX_FILE, stationOf } from './network.js';
+import { chooseBackoff, createNetwork, joinNetwork, requireEnclosure, stationOf } from './network.js';
 import { searchPath } from './shell.js';
 
 /**
@@ -39,7 +38,7 @@ export async function provisionNamespaces(
   const mounts = await planMounts(request, join(folder, 'stage'));
   const stations = context.names.map(stationOf);
   const ports = numberPorts(request);
-  const settings = { ports: [...ports.values()], limitsBackoff: existsSync(RTO_MAX_FILE) };
+  const settings = { ports: [...ports.values()], limitsBackoff: chooseBackoff(request) };
   const trial = namespaceMeans();
   await createNetwork(stations, folder);
   const disks = await mountDisks({ ...request, runDir }, context);
