@@ -1,16 +1,13 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { build } from 'vite';
 import { clockSupport, faketimeLeftovers, forgetFaketime } from '../shared/clocks/node-clock.js';
 import { localProvider } from './index.js';
 import { LEDGER_FILE, readLedger, RUN_VARIABLE } from '../shared/programs/ledger.js';
 import { environmentOf, groupMembers, listProcesses } from '../shared/programs/process-table.js';
+import { bundleProgram } from './testing/bundle.js';
 import { Folder, freshRunId, nodeAt, PROGRAM, provisionTest, startProgram } from './testing/cluster.js';
 import { eventually } from './testing/sockets.js';
-
-const CONTROLLER = fileURLToPath(new URL('testing/controller.ts', import.meta.url));
 
 let programs: Folder;
 let results: Folder;
@@ -18,18 +15,7 @@ let controller: ChildProcess | undefined;
 
 beforeAll(async () => {
   programs = await Folder.make();
-  await build({
-    configFile: false,
-    logLevel: 'silent',
-    ssr: { noExternal: true },
-    build: {
-      ssr: CONTROLLER,
-      outDir: programs.path,
-      emptyOutDir: false,
-      target: 'node20',
-      rollupOptions: { output: { entryFileNames: 'controller.mjs' } },
-    },
-  });
+  await bundleProgram('controller.ts', join(programs.path, 'controller.mjs'));
 });
 
 afterAll(async () => {

@@ -53,7 +53,10 @@ export class MemoryDisk {
   }
 
   /** Must precede the node's namespaces, which inherit the mount. Teardown copies the data to the real folder. */
-  async mount({ log }: Pick<ProvisionRequest, 'log'>, { defer, onLost }: ClusterContext): Promise<void> {
+  async mount(
+    { log }: Pick<ProvisionRequest, 'log'>,
+    { defer, onLost }: Pick<ClusterContext, 'defer' | 'onLost'>,
+  ): Promise<void> {
     await mkdir(this.#folder, { recursive: true });
     await runScript(`create the disk of ${this.#node}`, [
       line('cd', this.#folder),

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Random, realClock, type Capability, type Cluster, type Node } from '../../../src/index.js';
+import { Random, realClock, type Cluster, type Node, type ProvisionRequest } from '../../../src/index.js';
 import { localProvider } from '../index.js';
 import { dial, eventually } from './sockets.js';
 
@@ -32,7 +32,7 @@ export function freshRunId(): string {
 export async function provisionTest(
   runDir: string,
   nodeCount: number,
-  more: { readonly basePort?: number; readonly runId?: string; readonly needs?: readonly Capability[] } = {},
+  more: Partial<ProvisionRequest> = {},
 ): Promise<Cluster> {
   const runId = more.runId ?? freshRunId();
   return localProvider.provision({
