@@ -14,7 +14,7 @@ const RTO_MAX_MS = 1000;
 const RTO_MAX_FILE = '/proc/sys/net/ipv4/tcp_rto_max_ms';
 const NO_IPV6 = '[ ! -e /proc/sys/net/ipv6 ] || echo 1 > /proc/sys/net/ipv6/conf/default/disable_ipv6';
 /** Makes clients appear to come from 127.0.0.1, which many servers trust. Without nftables, they keep their address. */
-const LOCAL_CLIENTS = fed('nft -f - 2>/dev/null || true', [
+const LOCAL_CLIENTS = fed('nft -f - 2>/dev/null', [
   'add table ip faultline_clients',
   'add chain ip faultline_clients in { type nat hook input priority 100; }',
   `add rule ip faultline_clients in ip saddr ${CONTROLLER.address} snat to 127.0.0.1`,
@@ -105,9 +105,9 @@ export function joinNetwork(self: Station, { ports, limitsBackoff }: NetworkSett
       `addr add ${self.address}/24 broadcast + dev eth0`,
       'link set lo up',
       'link set eth0 up',
-      'route add 224.0.0.0/4 dev eth0',
     ]),
     `nsenter -t ${process.pid} --net ip link set ${self.name} master ${BRIDGE} up`,
-    LOCAL_CLIENTS,
+    // Only nftables can cut multicast, so there is no route for it otherwise.
+    `if ${LOCAL_CLIENTS}; then ip route add 224.0.0.0/4 dev eth0; fi`,
   ];
 }
