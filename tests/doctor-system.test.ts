@@ -174,7 +174,7 @@ describe('faultline doctor --system', () => {
   it('calls the bundled system ready, and says how to test it', async () => {
     const { exitCode, stdout } = await faultline('doctor', '--system', 'paxos', '--workload', 'append');
     expect(stdout).toMatch(/^Ready: [^]*\nNext: +bin.faultline.js test --system paxos --workload append$/);
-    expect(stdout).not.toMatch(/^ +(ok|FAILED) /m);
+    expect(stdout).not.toMatch(/^ +(ok|FAILED|skipped links) /m);
     expect(exitCode).toBe(0);
   }, 120_000);
 

@@ -97,7 +97,7 @@ async function linksAdvice(plan: StoredPlan, first: FirstTry, context: CliContex
   const dir = newFolder();
   showProgress(context, `Trying ${plan.system} in namespaces`);
   try {
-    return await tryNamespaces(examinationOf(plan, dir), first, context.signal);
+    return await tryNamespaces(examinationOf({ ...plan, links: 'packets' }, dir), first, context.signal);
   } finally {
     showProgress(context, '');
     rmSync(dir, { recursive: true, force: true });

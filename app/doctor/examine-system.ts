@@ -48,7 +48,9 @@ export interface Examination {
 
 export function examinationOf(plan: StoredPlan, runDir: string): Examination {
   const runId = `fl-doctor-${process.pid.toString(36)}-${realClock().wallMs().toString(36)}`;
-  return { plan: { ...plan, concurrency: Math.max(2, plan.nodes), timeMs: 1000, rate: 0 }, runId, runDir };
+  // Namespaces count the traffic between nodes only if a nemesis needs the links. No partition is injected.
+  const nemeses = plan.links === 'packets' && plan.nodes > 1 ? ['partition'] : plan.nemeses;
+  return { plan: { ...plan, nemeses, concurrency: Math.max(2, plan.nodes), timeMs: 1000, rate: 0 }, runId, runDir };
 }
 
 export const examineTask: ControllerTask<Examination, Finding, void> = {

@@ -39,7 +39,7 @@ export async function tryNamespaces(examination: Examination, first: FirstTry, s
   const limitMs = worked
     ? 1000 * Math.ceil((2 * first.answeredMs + SPARE_MS) / 1000)
     : Math.max(startLimitMs(system), recoveryLimitMs(system));
-  const input = { ...examination, plan: { ...examination.plan, links: 'packets' as const }, limitMs };
+  const input = { ...examination, limitMs };
   const problem = await runTask(namespacesTask, input, () => undefined, signal).catch(messageOf);
   signal.throwIfAborted();
   if (problem === null)
@@ -55,7 +55,7 @@ export async function tryNamespaces(examination: Examination, first: FirstTry, s
   if (!worked) return notChecked(CHECK, 'The adapter fails both on relays and in namespaces.');
   return {
     ...notChecked(CHECK, `The adapter stays on relays. A brief try in namespaces failed: ${problem}`),
-    remedy: `${isolationCause(problem)} For all checks there, add --links packets. To skip this try, set links: 'relays'.`,
+    remedy: `${isolationCause(problem)} For details, add --links packets. To skip this try, set links: 'relays'.`,
   };
 }
 
@@ -83,8 +83,8 @@ async function firstProblem(run: Run, workload: Workload, signal: AbortSignal): 
   const trial = new Trial(run, workload, signal);
   const links = await watchLinks(run);
   let finding = await checkOperations(trial, workload);
-  if (finding.status !== 'failed') finding = await checkAnswers(trial);
-  if (finding.status !== 'failed' && links !== undefined) finding = await checkLinks(trial, links, signal);
+  if (finding.status === 'ok') finding = await checkAnswers(trial);
+  if (finding.status === 'ok' && links !== undefined) finding = await checkLinks(trial, links, signal);
   await trial.close();
-  return finding.status === 'failed' ? finding.detail : null;
+  return finding.status === 'ok' ? null : finding.detail;
 }
