@@ -7,6 +7,7 @@ import { linearizable, modelOf, type AnyModel } from './linearizable/index.js';
 import { withMonitor } from './linearizable/monitor.js';
 import { liveness } from './liveness/index.js';
 import { lost } from './lost/index.js';
+import { queue } from './queue/index.js';
 import { stats } from './stats/index.js';
 
 export { checkHistory, operationsIn } from './check-history.js';
@@ -46,6 +47,7 @@ export const checkers: Readonly<Record<string, CheckerFactory>> = {
   append: without(withMonitor(append, modelOf('append-list'))),
   counter: without(withMonitor(counter, modelOf('counter'))),
   lost: without(lost),
+  queue: without(queue),
   stats: without(stats),
   liveness: without(liveness),
   coverage: without(coverage),

@@ -4,6 +4,7 @@ import { appendWorkload } from './append/index.js';
 import { consensusWorkload } from './consensus/index.js';
 import { counterWorkload } from './counter/index.js';
 import { lockWorkload } from './lock/index.js';
+import { queueWorkload } from './queue/index.js';
 import { registerWorkload } from './register/index.js';
 import { setWorkload } from './set/index.js';
 
@@ -15,4 +16,5 @@ export const WORKLOADS: readonly Workload[] = [
   setWorkload,
   lockWorkload,
   consensusWorkload,
+  queueWorkload,
 ];

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { gen, History, type Key, type Op, type Run, type Verdict, type Workload } from '../src/index.js';
 import { checkerOf } from '../app/registry/built-ins.js';
 import { lockWorkload } from './lock/index.js';
+import { queueWorkload } from './queue/index.js';
 import { setWorkload } from './set/index.js';
 
 const CONCURRENCY = 6;
@@ -79,6 +80,27 @@ describe('the set workload', () => {
     ['there twice', (elements, { draw }) => (draw(3) < 0.02 ? [...elements, ...elements.slice(0, 1)] : elements)],
   ])('finds elements that are %s', async (_, spoil) => {
     expect(await verdict(setWorkload, history(setWorkload, sets(spoil), 1))).toBe(false);
+  });
+});
+
+describe('the queue workload', () => {
+  /** An in-memory queue that keeps its newest `capacity` elements. Dequeued elements are delivered again. */
+  const bounded = (capacity: number): Service => {
+    let elements: unknown[] = [];
+    return ({ f, value }) => {
+      if (f === 'dequeue') return elements[0] ?? null;
+      if (f === 'drain') return elements.splice(0, 10);
+      elements = [...elements, value].slice(-capacity);
+      return value;
+    };
+  };
+
+  it.each(SEEDS)('drains a correct queue in batches, seed %i', async (seed) => {
+    expect(await verdict(queueWorkload, history(queueWorkload, bounded(Infinity), seed))).toBe(true);
+  });
+
+  it('finds a queue that overflows', async () => {
+    expect(await verdict(queueWorkload, history(queueWorkload, bounded(100), 1))).toBe(false);
   });
 });
 

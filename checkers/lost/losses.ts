@@ -55,16 +55,16 @@ export function lossesOf(
     });
 }
 
-export function lossBrief({ elements }: Loss): Brief {
+export function lossBrief({ elements }: Loss, fate = 'missing from the final reads'): Brief {
   const what =
     elements.length === 1
       ? '{argument} {for key}, but it is'
       : `${count(elements.length, 'element')}, starting with {argument} {for key}, that are`;
-  return brief(elements[0].add, `{node} acknowledged ${what} missing from the final reads.`);
+  return brief(elements[0].add, `{node} acknowledged ${what} ${fate}.`);
 }
 
 /** Describes a loss: its size, the acknowledging node, the time, the fault, the next leader, and any earlier reads. */
-export function tellLoss({ elements, node, fault, successor }: Loss): string {
+export function tellLoss({ elements, node, fault, successor }: Loss, proof = 'no final read contains'): string {
   const [first] = elements;
   const times = elements.map(({ add: { invoke, completion } }) => completion?.time ?? invoke.time);
   const [from, to] = [seconds(times[0] ?? 0), seconds(times.at(-1) ?? 0)];
@@ -83,7 +83,7 @@ export function tellLoss({ elements, node, fault, successor }: Loss): string {
       : one
         ? ' It had been read before.'
         : ` ${read === elements.length ? 'All' : read} of them had been read before.`;
-  return `${what}: no final read contains ${one ? 'it' : 'them'}. ${who}${under}.${next}${seen}`;
+  return `${what}: ${proof} ${one ? 'it' : 'them'}. ${who}${under}.${next}${seen}`;
 }
 
 /**

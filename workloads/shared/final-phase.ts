@@ -41,15 +41,7 @@ export function finalPhase(run: Run, keys: readonly Key[], plan: FinalPhase, rou
   const perThread = Array.from({ length: run.concurrency }, (_, thread) => {
     const key = latest[thread % Math.max(1, latest.length)];
     const probes =
-      key === undefined
-        ? []
-        : [
-            gen.untilOk(
-              gen.fromIterable(
-                attempts((attempt) => ({ ...plan.probe(finalValue(round, attempt * run.concurrency + thread)), key })),
-              ),
-            ),
-          ];
+      key === undefined ? [] : [probeUntilOk(run, thread, round, (value) => ({ ...plan.probe(value), key }))];
     const from = plan.apart === true ? Math.floor((thread * keys.length) / nodes) : 0;
     const reads =
       thread < nodes
@@ -62,6 +54,13 @@ export function finalPhase(run: Run, keys: readonly Key[], plan: FinalPhase, rou
     return gen.onThreads((candidate) => candidate === thread, gen.concat(...probes, ...reads));
   });
   return gen.any(...perThread);
+}
+
+/** Retries a thread's write until it succeeds, each time with a new value. */
+export function probeUntilOk(run: Run, thread: number, round: number, probe: (value: number) => OpDraft): Generator {
+  return gen.untilOk(
+    gen.fromIterable(attempts((attempt) => probe(finalValue(round, attempt * run.concurrency + thread)))),
+  );
 }
 
 /** Generates attempts lazily, because the first nearly always succeeds. */

@@ -1,0 +1,47 @@
+import { gen, type Generator, type Workload } from '../../src/index.js';
+import { probeUntilOk } from '../shared/final-phase.js';
+
+/** More than half, so that faults hit a queue that holds elements. */
+const ENQUEUE_SHARE = 2 / 3;
+
+/** Passes unique elements through one queue, which must deliver each acknowledged element at least once. */
+export const queueWorkload: Workload = {
+  name: 'queue',
+  description:
+    'Enqueues unique elements in one queue, dequeues some, and drains the rest after healing. ' +
+    'Detects elements that were lost or never enqueued. Redelivery and any order are allowed.',
+  operations: {
+    enqueue: 'an element (a 32-bit integer) -> anything',
+    dequeue: 'null -> the element taken, or null if none is available',
+    drain: 'null -> a list of elements taken; [] only if the queue is empty and no element awaits redelivery',
+  },
+  generator: () =>
+    gen.withState(
+      null,
+      () => null,
+      (_, context, serial) => (context.draw(0) < ENQUEUE_SHARE ? enqueue(serial + 1) : { f: 'dequeue', value: null }),
+    ),
+  // Every client drains after its own last enqueue, so none has to wait for another that may be stuck.
+  final: (run, _keys, round = 0) =>
+    gen.any(
+      ...Array.from({ length: run.concurrency }, (_, thread) =>
+        gen.onThreads(
+          (candidate) => candidate === thread,
+          gen.concat(probeUntilOk(run, thread, round, enqueue), drainUntilEmpty()),
+        ),
+      ),
+    ),
+  checkers: [{ checker: 'queue' }],
+};
+
+function enqueue(value: number): { readonly f: string; readonly value: number } {
+  return { f: 'enqueue', value };
+}
+
+function drainUntilEmpty(): Generator {
+  return gen.withState(
+    false,
+    (_, { type, f, value }) => type === 'ok' && f === 'drain' && Array.isArray(value) && value.length === 0,
+    (isEmpty) => (isEmpty ? undefined : { f: 'drain', value: null }),
+  );
+}
