@@ -1,0 +1,65 @@
+import type { ChannelModel, ConfirmChannel, Options } from 'amqplib';
+import { failed, heeding, messageOf } from '../../src/index.js';
+
+/** A server's address, with credentials and a virtual host unless they are the defaults. */
+export type Broker = Options.Connect;
+
+export interface Session {
+  readonly model: ChannelModel;
+  readonly channel: ConfirmChannel;
+}
+
+/**
+ * An AMQP connection that opens on demand. Any error or timeout closes it, which makes the server requeue the messages
+ * that were delivered but not acknowledged.
+ */
+export class Connection {
+  readonly #broker: Broker;
+  #socket = new AbortController();
+  #session: Session | undefined;
+
+  constructor(broker: Broker) {
+    this.#broker = broker;
+  }
+
+  /** Runs an action once. If the connection cannot be opened, the error is a definite failure. */
+  async use<T>(signal: AbortSignal, action: (session: Session) => Promise<T>): Promise<T> {
+    try {
+      const session = await this.open(signal).catch((error: unknown) => {
+        throw failed('open-failed', messageOf(error));
+      });
+      return await heeding(signal, action(session));
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+  }
+
+  async open(signal: AbortSignal): Promise<Session> {
+    if (this.#session !== undefined && !this.#socket.signal.aborted) return this.#session;
+    this.#socket = new AbortController();
+    try {
+      return (this.#session = await heeding(signal, openSession(this.#broker, this.#socket)));
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+  }
+
+  /** Destroys the socket, because the closing handshake would wait for a server that may be paused. */
+  close(): void {
+    this.#socket.abort();
+  }
+}
+
+async function openSession(broker: Broker, socket: AbortController): Promise<Session> {
+  const { connect } = await import('amqplib');
+  socket.signal.throwIfAborted();
+  const close = (): void => socket.abort();
+  const socketOptions = { noDelay: true, signal: socket.signal };
+  const model = await connect(broker, socketOptions);
+  model.on('error', close).on('close', close);
+  const channel = await model.createConfirmChannel();
+  channel.on('error', close);
+  return { model, channel };
+}

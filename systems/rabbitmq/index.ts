@@ -1,0 +1,42 @@
+import { defineSystem, type Node, type Run } from '../../src/index.js';
+import { rabbitmqClients } from './rabbitmq-client.js';
+import { rabbitmqOptions, type RabbitmqOptions } from './rabbitmq-options.js';
+import { checkInstalled, mirrorQueue, serverProgram, TICK_SECONDS } from './server.js';
+import { statusOf } from './status.js';
+
+const clients = rabbitmqClients((node) => {
+  const { host, port } = node.endpoint('client');
+  return { hostname: host, port };
+});
+
+/** The adapter for RabbitMQ 3, which must be installed on the nodes. */
+export const rabbitmqSystem = defineSystem({
+  name: 'rabbitmq',
+  description: 'A replicated queue in RabbitMQ (3.10 or a later 3.x must be installed).',
+  ports: { client: 5672, peer: 25672, epmd: 4369, status: 5680 },
+  peerPorts: ['peer', 'epmd'],
+  needs: ['addresses'],
+  options: rabbitmqOptions,
+  nodes: 3,
+  detectionMs: 1250 * TICK_SECONDS,
+  startMs: 120_000,
+  recoveryMs: 120_000,
+  workloads: ['queue'],
+  packages: ['rabbitmq-server'],
+  unbearable: { 'disk lost-directory': 'a RabbitMQ node that has lost its data must be removed and added again' },
+  install: checkInstalled,
+  start: serverProgram,
+  ready: (node, _, signal) => statusOf(node, signal),
+  status: (node, _, signal) => statusOf(node, signal),
+  client: { ...clients, setup },
+});
+
+/** Declares the queue once all nodes have joined, because a quorum queue gets replicas only on the current members. */
+async function setup(run: Run<RabbitmqOptions>, signal: AbortSignal): Promise<void> {
+  const { nodes } = run.cluster;
+  const first = nodes[0] as Node;
+  const members = (await statusOf(first, signal)).gauges?.['members'];
+  if (members !== nodes.length) throw new Error(`only ${members} of ${nodes.length} nodes have joined the cluster`);
+  if (run.systemOptions.queue === 'mirrored') await mirrorQueue(first);
+  await clients.setup?.(run, signal);
+}
