@@ -11,6 +11,8 @@ const LONG = [
   'tests/doctor-system',
   'tests/adapter',
   'tests/docker',
+  'tests/rabbitmq',
+  'tests/mariadb',
   'tests/browser/',
   'tests/docs',
   'tests/simulation',
@@ -20,6 +22,16 @@ const LONG = [
   'tests/suite',
   'tests/nightly',
   'nemeses/',
+];
+
+/**
+ * Test files that share a process and its loaded modules. They must not change global state, for example by loading a
+ * plug-in, or measure the heap. Every other file gets a new process.
+ */
+const SHARED = [
+  '{src,checkers,workloads,clusters/sim}/**/!(memory).test.ts',
+  'systems/paxos/!(server)/**/*.test.ts',
+  'app/!(cli|registry)/**/*.test.ts',
 ];
 
 class LongestFirst extends BaseSequencer {
@@ -32,9 +44,14 @@ class LongestFirst extends BaseSequencer {
 
 export default defineConfig({
   test: {
-    include: ['**/*.test.ts'],
+    projects: [
+      { extends: true, test: { name: 'isolated', include: ['**/*.test.ts'], exclude: SHARED } },
+      { extends: true, test: { name: 'shared', include: SHARED, isolate: false } },
+    ],
     exclude: ['dist/**', 'node_modules/**', 'results/**'],
     setupFiles: ['tests/seed.ts'],
+    // Extra certificates triple the start-up time of every Node process. Only npm needs them, in install.test.ts.
+    env: { NODE_EXTRA_CA_CERTS: '', REGISTRY_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'] ?? '' },
     testTimeout: 30_000,
     hookTimeout: 30_000,
     maxWorkers: 2,

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -26,9 +26,17 @@ export const BIN = join(import.meta.dirname, '../bin/faultline.js');
 /** Runs the built command in a new process. */
 export const faultline = (...argv: string[]) => execa(process.execPath, [BIN, ...argv], { reject: false });
 
+/** A place for thousands of files, which a disk is slow to remove: memory, if it has room and can hold programs. */
+export function bulkTmpdir(): string {
+  const mounts = existsSync('/proc/mounts') ? readFileSync('/proc/mounts', 'utf8') : '';
+  if (!mounts.includes(' /dev/shm tmpfs rw') || / \/dev\/shm .*noexec/.test(mounts)) return tmpdir();
+  const { bavail, bsize } = statfsSync('/dev/shm');
+  return bavail * bsize > 2e9 ? '/dev/shm' : tmpdir();
+}
+
 /** A folder that is removed after the tests, and a function that writes a file into it and returns its path. */
-export function scratchFolder() {
-  const folder = mkdtempSync(join(tmpdir(), 'faultline-test-'));
+export function scratchFolder(parent = tmpdir()) {
+  const folder = mkdtempSync(join(parent, 'faultline-test-'));
   // Removing installed packages can take minutes on a busy disk.
   afterAll(() => rmSync(folder, { recursive: true }), 600_000);
   const file = (name: string, text: string): string => {

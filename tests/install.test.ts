@@ -3,11 +3,11 @@ import { delimiter, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { beforeAll, expect, it } from 'vitest';
-import { scratchFolder } from './command.js';
+import { bulkTmpdir, scratchFolder } from './command.js';
 import { readPage } from './doc-commands.js';
 
 const ROOT = resolve(import.meta.dirname, '..');
-const { folder } = scratchFolder();
+const { folder } = scratchFolder(bulkTmpdir());
 symlinkSync(ROOT, join(folder, 'faultline'));
 
 /** A repository with the files of the working tree, so that the test does not depend on what is committed. */
@@ -34,6 +34,10 @@ const env = {
     .split(delimiter)
     .filter((entry) => !entry.startsWith(ROOT))
     .join(delimiter),
+  NODE_EXTRA_CA_CERTS: process.env['REGISTRY_CA_CERTS'] ?? '',
+  // No compiler is needed: the native add-ons of ssh2 are optional.
+  CC: 'false',
+  CXX: 'false',
   REPOSITORY: pathToFileURL(origin).href,
   npm_config_prefer_offline: 'true',
   npm_config_audit: 'false',

@@ -3,11 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import type { Browser, Page, ViewportSize } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { main } from '../../app/cli/main.js';
 import { listen } from '../../app/server/listen.js';
 import { storeRuns } from '../../app/server/testing/stored-runs.js';
 import { RunFolder } from '../../app/store/run-folder.js';
+import { bulkTmpdir } from '../command.js';
 import { axeSerious, chromiumPath, launch, screenshot, skipReason, watchErrors } from './browser.js';
 import { DESKTOP, layoutProblems, outsideFirstView, PHONE, unreachableByTab } from './layout.js';
 
@@ -88,7 +89,8 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
   });
 
   it('lists ten thousand runs', async () => {
-    const many = mkdtempSync(join(tmpdir(), 'faultline-browser-many-'));
+    const many = mkdtempSync(join(bulkTmpdir(), 'faultline-browser-many-'));
+    onTestFinished(() => rmSync(many, { recursive: true, force: true }), 120_000);
     storeRuns(many, { count: 10_000 });
     const started = performance.now();
     const server = await listen({ root: many, host: '127.0.0.1', port: 0, signal: end.signal });
@@ -104,7 +106,6 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
           `more, filtered and sorted after ${Math.round(performance.now() - first)} ms\n`,
       );
     });
-    rmSync(many, { recursive: true, force: true });
   });
 
   it('follows a run in progress without reloading', async () => {
