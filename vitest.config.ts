@@ -26,10 +26,10 @@ const LONG = [
 
 /**
  * Test files that share a process and its loaded modules. They must not change global state, for example by loading a
- * plug-in, or measure the heap. Every other file gets a new process.
+ * plug-in, or collect garbage. Every other file gets a new process.
  */
 const SHARED = [
-  '{src,checkers,workloads,clusters/sim}/**/!(memory).test.ts',
+  '{src,checkers,workloads,clusters/sim}/**/!(memory|within).test.ts',
   'systems/paxos/!(server)/**/*.test.ts',
   'app/!(cli|registry)/**/*.test.ts',
 ];
