@@ -104,15 +104,17 @@ describe('the table of fingerprints', () => {
 
   it('keeps fingerprints and parents as it grows', () => {
     const table = new StateTable();
-    for (let i = 0; i < 50_000; i++) table.add(i % 7, i, i - 1);
+    // Seven fingerprints at a time collide.
+    const slot = (i: number): number => i - (i % 7);
+    for (let i = 0; i < 50_000; i++) table.add(slot(i), i, i - 1);
     expect(table.size).toBe(50_000);
     expect([
       table.is(0, 0, 0),
-      table.is(49_999, 49_999 % 7, 49_999),
+      table.is(49_999, slot(49_999), 49_999),
       table.parentOf(0),
       table.parentOf(49_999),
     ]).toEqual([true, true, 0xffffffff, 49_998]);
-    expect(table.add(49_999 % 7, 49_999, 0)).toBe(false);
+    expect(table.add(slot(49_999), 49_999, 0)).toBe(false);
   });
 });
 
