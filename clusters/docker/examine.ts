@@ -117,6 +117,7 @@ function engineFacts({ describe, facts }: Engine): readonly HostFact[] {
 
 /** The capabilities of every engine. */
 const ALWAYS: readonly (readonly [Capability, Support])[] = [
+  ['addresses', { ok: true, by: 'a container for each node' }],
   ['kill', { ok: true, by: 'the engine (SIGKILL)' }],
   ['terminate', { ok: true, by: 'the engine (SIGTERM)' }],
   ['pause', { ok: true, by: 'the engine (cgroup freezer)' }],

@@ -10,6 +10,7 @@ import {
 } from '../../src/index.js';
 import { allOf } from '../shared/async.js';
 import { faketimeEnvironment } from '../shared/clocks/faketime.js';
+import { FIRST_PORT, numberPorts } from '../shared/ports.js';
 import { sweepRun } from './clean.js';
 import { withDeadline } from './deadline.js';
 import { connectEngine, type Engine } from './engine/connect.js';
@@ -27,8 +28,6 @@ import { A_PROGRAM, DockerNode, type DockerNodeSpec } from './node.js';
 import { unpack } from '../shared/disks/archive.js';
 import { execIn } from './program/exec.js';
 
-/** The first port inside a container. All nodes use the same ports. */
-const FIRST_PORT = 7001;
 const FAKETIME_LIBRARY = `${VOLUME_DIR}/clock/libfaketime.so.1`;
 const FAKETIME_FILE = `${VOLUME_DIR}/clock/rc`;
 /** The timeout for copying one node's data. */
@@ -65,7 +64,7 @@ export async function provisionDocker(request: ProvisionRequest, context: Cluste
   const images = await prepareImages(engine, request);
   signal.throwIfAborted();
   const report = await reportOf(engine, images.helperImage, signal);
-  const ports = new Map(request.ports.map((port, i) => [port, FIRST_PORT + i]));
+  const ports = numberPorts(request);
   const random = request.random.fork(`network of ${runId}`);
   const network = await createNetwork(docker, { runId, random, local: engine.host === undefined });
   signal.throwIfAborted();

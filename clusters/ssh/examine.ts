@@ -32,7 +32,7 @@ export async function examineSsh({
       return {
         name: host.name,
         facts: hostFactsSchema.parse(
-          await visit(host, 'examine', { ports: null, packets: true } satisfies ExamineRequest),
+          await visit(host, 'examine', { ports: null, numbers: [], packets: true } satisfies ExamineRequest),
         ),
       };
     }),
@@ -84,6 +84,7 @@ export function capabilitiesOf(
 ): ReadonlyMap<Capability, Support> {
   return new Map<Capability, Support>([
     ...linkCapabilities(meansOfHosts(reports)),
+    ['addresses', addressSupport(reports)],
     ['kill', { ok: true, by: 'SIGKILL to all processes' }],
     ['terminate', { ok: true, by: 'SIGTERM to the process group' }],
     ['pause', { ok: true, by: 'SIGSTOP to all processes' }],
@@ -103,6 +104,20 @@ export function capabilitiesOf(
       { ok: false, why: 'faultline does not fill the disks of SSH hosts', remedy: 'Use --cluster docker.' },
     ],
   ]);
+}
+
+/** Two names or addresses of one machine share its ports. */
+function addressSupport(reports: readonly { readonly name: string; readonly facts: HostFacts }[]): Support {
+  for (const [i, { name, facts }] of reports.entries()) {
+    const twin = reports.slice(0, i).find((other) => other.facts.networkId === facts.networkId);
+    if (twin !== undefined && facts.networkId !== null)
+      return {
+        ok: false,
+        why: `${twin.name} and ${name} are the same machine`,
+        remedy: 'Give each node its own host.',
+      };
+  }
+  return { ok: true, by: 'a host for each node' };
 }
 
 function hostRemedy(support: Support): Support {

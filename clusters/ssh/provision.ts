@@ -13,6 +13,7 @@ import { allOf } from '../shared/async.js';
 import { connectHelper } from '../shared/helpers/helper-client.js';
 import { linkCapabilities, needsLinks } from '../shared/links/means.js';
 import { linkUp } from '../shared/links/link-up.js';
+import { FIRST_PORT, numberPorts } from '../shared/ports.js';
 import { download } from './access/files.js';
 import { Host } from './access/host.js';
 import { capabilitiesOf, meansOfHosts, namedHosts } from './examine.js';
@@ -29,8 +30,6 @@ import { ask, attachCommand, install, removeFolder, visit, type Installed } from
 import { Tether } from './tether.js';
 import { openTunnels } from './tunnel.js';
 
-/** The default first port of a node's program, if it is free. */
-const FIRST_PORT = 7001;
 /** How long the controller may be silent before a host cleans up. */
 export const SILENCE_MS = 20_000;
 
@@ -93,7 +92,7 @@ export async function provisionSsh(request: ProvisionRequest, context: ClusterCo
 async function takeSeat(
   host: Host,
   index: number,
-  { runId, ports, basePort }: ProvisionRequest,
+  { runId, ports, portNumbers = {}, basePort }: ProvisionRequest,
   folders: Set<Installed>,
 ): Promise<Seat> {
   const name = `n${index + 1}`;
@@ -102,6 +101,7 @@ async function takeSeat(
   const count = Math.max(1, ports.length);
   const examination: ExamineRequest = {
     ports: { first: basePort ?? FIRST_PORT, count, fixed: basePort !== undefined },
+    numbers: Object.values(portNumbers),
     packets: false,
   };
   const facts = hostFactsSchema.parse(await ask(installed, 'examine', examination));
@@ -113,6 +113,13 @@ async function takeSeat(
       { kind: 'usage', hint: `Add an IPv4 address that they can reach, such as ${host.name}=10.0.0.${index + 1}` },
     );
   }
+  const [taken] = facts.takenPorts;
+  if (taken !== undefined)
+    throw new FaultlineError(
+      'port-in-use',
+      `${host.name}: the adapter's port ${taken} is in use${taken < 1024 ? ' or reserved for root' : ''}`,
+      { kind: 'usage', hint: 'Stop the service that listens there, or change the number in the adapter.' },
+    );
   const first = facts.firstPort;
   if (first === null)
     throw new FaultlineError(
@@ -123,7 +130,7 @@ async function takeSeat(
         hint: 'Use another --base-port, or clean up after killed runs with faultline clean --cluster ssh --hosts ...',
       },
     );
-  return { name, index, installed, address, ports: new Map(ports.map((port, i) => [port, first + i])), facts };
+  return { name, index, installed, address, ports: numberPorts({ ports, portNumbers }, first), facts };
 }
 
 /** Rejects two names for the same machine, since a cut between them would have no effect. */

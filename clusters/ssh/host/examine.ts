@@ -1,4 +1,5 @@
-import { cpus, machine, release, totalmem, type } from 'node:os';
+import { readFileSync, readlinkSync } from 'node:fs';
+import { cpus, machine, networkInterfaces, release, totalmem, type } from 'node:os';
 import { z } from 'zod';
 import { messageOf, type Support } from '../../../src/index.js';
 import { run } from '../../shared/helpers/run-tool.js';
@@ -23,15 +24,20 @@ const ROOT_REMEDY =
 
 /**
  * `ports` describes the ports that a node needs, or is null to skip the search. `packets` enables the probe for packet
- * faults, which the link agent also runs at startup.
+ * faults, which the link agent also runs at startup. `numbers` are the system's fixed ports.
  */
-export const examineRequestSchema = z.object({ ports: portsRequestSchema.nullable(), packets: z.boolean() });
+export const examineRequestSchema = z.object({
+  ports: portsRequestSchema.nullable(),
+  numbers: z.array(z.int()),
+  packets: z.boolean(),
+});
 export type ExamineRequest = z.infer<typeof examineRequestSchema>;
 
 /** Probes this host's capabilities with temporary rules for a reserved address (TEST-NET-1, RFC 5737). */
-export async function examine({ ports, packets }: ExamineRequest): Promise<HostFacts> {
+export async function examine({ ports, numbers, packets }: ExamineRequest): Promise<HostFacts> {
   const root = await findRoot();
   const { nft, duplicate } = await tryRules(root);
+  const free = await Promise.all(numbers.map(isFree));
   return {
     system:
       `${type()} ${release()}, ${machine()}, Node ${process.versions.node}, ` + `${'by' in root ? root.by : 'no root'}`,
@@ -43,7 +49,20 @@ export async function examine({ ports, packets }: ExamineRequest): Promise<HostF
     clock: clockSupport(),
     tracer: tracerSupport(),
     firstPort: ports === null ? null : await firstFree(ports),
+    takenPorts: numbers.filter((_, i) => !free[i]),
+    networkId: networkId(),
   };
+}
+
+function networkId(): string | null {
+  try {
+    const kernel = `${readFileSync('/proc/sys/kernel/random/boot_id', 'utf8')}${readlinkSync('/proc/self/ns/net')}`;
+    // Clones of a running virtual machine differ only in their addresses.
+    const addresses = Object.values(networkInterfaces()).flatMap((each = []) => each.map(({ address }) => address));
+    return [kernel, ...addresses].join(' ');
+  } catch {
+    return null;
+  }
 }
 
 async function tryRules(root: Root): Promise<{ readonly nft: Support; readonly duplicate: Support }> {

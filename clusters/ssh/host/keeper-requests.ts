@@ -82,5 +82,9 @@ export const hostFactsSchema = z.object({
   tracer: support,
   /** The start of a free range of ports, if one was requested and found. */
   firstPort: z.int().nullable(),
+  /** The requested port numbers on which the user cannot listen. */
+  takenPorts: z.array(z.int()),
+  /** Equal for two hosts only if they share their addresses and ports. Null if the host does not reveal it. */
+  networkId: z.string().nullable(),
 });
 export type HostFacts = z.infer<typeof hostFactsSchema>;
