@@ -1,15 +1,24 @@
 import { execa } from 'execa';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Finding } from '../app/doctor/finding.js';
 import type { StoredResults } from '../app/store/schema.js';
+import { namespaceObstacle, OWN_USER, titled } from '../clusters/shared/links/testing/obstacle.js';
 
 const BIN = fileURLToPath(new URL('../bin/faultline.js', import.meta.url));
-const SYSTEM = ['--plugin', fileURLToPath(new URL('gossip/adapter.mjs', import.meta.url)), '--system', 'gossip'];
+const SYSTEM = [
+  '--plugin',
+  fileURLToPath(new URL('gossip/adapter.mjs', import.meta.url)),
+  '--system',
+  'gossip',
+  '--links',
+  'relays',
+];
+const BEACON = ['--plugin', fileURLToPath(new URL('beacon/adapter.mjs', import.meta.url)), '--system', 'beacon'];
 const folder = mkdtempSync(join(tmpdir(), 'faultline-links-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -25,26 +34,20 @@ function run(command: readonly [string, ...string[]]) {
 
 const faultline = (...argv: readonly string[]) => run([process.execPath, BIN, ...argv]);
 
-async function test(tells: string) {
-  const { exitCode, stderr } = await faultline(
-    'test',
-    ...SYSTEM,
-    '-o',
-    `tells=${tells}`,
-    '--nemesis',
-    'partition,slow',
-    '--time',
-    '8s',
-    '--rate',
-    '20',
-    '--seed',
-    '1',
-    '--results',
-    tells,
-  );
-  const results = JSON.parse(readFileSync(join(folder, tells, 'latest/results.json'), 'utf8')) as StoredResults;
-  return { exitCode, stderr, results };
+async function runTest(name: string, argv: readonly string[], path = process.env['PATH']) {
+  const common = ['--rate', '20', '--seed', '1', '--results', name];
+  const { exitCode, stderr } = await run(['env', `PATH=${path}`, process.execPath, BIN, 'test', ...argv, ...common]);
+  const read = (file: string): string => readFileSync(join(folder, name, 'latest', file), 'utf8');
+  return {
+    exitCode,
+    stderr,
+    results: JSON.parse(read('results.json')) as StoredResults,
+    history: read('history.ndjson'),
+  };
 }
+
+const test = (tells: string) =>
+  runTest(tells, [...SYSTEM, '-o', `tells=${tells}`, '--nemesis', 'partition,slow', '--time', '8s']);
 
 /** Returns doctor's findings about the links. */
 async function links(
@@ -58,7 +61,7 @@ async function links(
     .find(({ check }) => check === 'links');
 }
 
-describe('nodes that tell each other where they are', () => {
+describe('on relays, nodes that tell each other where they are', () => {
   it('pass if they announce the address that goes through the links', async () => {
     const { exitCode, stderr } = await test('announced');
     expect(exitCode, stderr).toBe(0);
@@ -75,6 +78,7 @@ describe('nodes that tell each other where they are', () => {
           /^n\d is connected to n\d at 127\.0\.0\.1:\d+, which bypasses the links.* announcedBy\(node, 'peer'/,
         ),
       ]);
+      expect(results.cause).toContain("needs: ['addresses']");
       const again = await faultline('check', join(folder, 'real/latest'));
       expect([again.exitCode, again.stdout + again.stderr]).toEqual([
         2,
@@ -102,6 +106,35 @@ describe('nodes that tell each other where they are', () => {
   );
 });
 
+const obstacle = namespaceObstacle();
+
+describe.skipIf(obstacle !== undefined)(
+  titled('with packets and no peer ports', obstacle),
+  { timeout: 120_000 },
+  () => {
+    /** A PATH on which nft, iptables and Python act as if they were not installed. */
+    function barePath(): string {
+      const bin = mkdtempSync(join(folder, 'bin-'));
+      for (const tool of ['nft', 'iptables', 'python3'])
+        writeFileSync(join(bin, tool), '#!/bin/sh\nexit 127\n', { mode: 0o755 });
+      return `${bin}:${process.env['PATH']}`;
+    }
+    const PARTITION = [...BEACON, '--nemesis', 'partition', '--time', '5s'];
+
+    it('iproute2 alone cuts UDP, which counts as evidence', async () => {
+      const { exitCode, stderr, history } = await runTest('udp', PARTITION, barePath());
+      expect(exitCode, stderr).toBe(0);
+      expect(history).toContain('"by":"ip rule"');
+      expect(history).toMatch(/[1-9]\d* chunks of traffic (held|were blocked)/);
+    });
+
+    it('the verdict is unknown if only probes cross the links', async () => {
+      const { exitCode, results } = await runTest('silent', [...PARTITION, '-o', 'silent=true'], barePath());
+      expect([exitCode, results.cause]).toEqual([2, expect.stringContaining('sent nothing over the links')]);
+    });
+  },
+);
+
 /**
  * A private network namespace whose default route leads to a router that does not exist. Only 192.0.2.0/24 is local.
  */
@@ -115,6 +148,7 @@ const ALONE = [
 ].join(' && ');
 const alone = (...command: readonly string[]): [string, ...string[]] => [
   'unshare',
+  ...OWN_USER,
   '--net',
   'sh',
   '-c',
