@@ -167,7 +167,7 @@ function pastLinks(history: History): readonly Anomaly[] {
 
 const UNUSED = [
   'the nodes sent nothing over the links between them, so no fault on links could affect them.',
-  'Each node must dial the others at node.peer(...), using TCP on the local cluster; ' +
+  'Each node must dial the others at node.peer(...), and UDP needs --links packets on the local cluster; ' +
     'faultline doctor --system checks this',
 ].join(' ');
 

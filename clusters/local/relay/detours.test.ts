@@ -55,7 +55,7 @@ describe.skipIf(!canTellDiallers)(
         to: 'n1',
         address: `127.0.0.1:${n1().listen('peer').port}`,
         remedy: expect.stringMatching(
-          /^Connect to node\.peer\('n1', 'peer'\) instead;.* announcedBy\(node, 'peer', run\.cluster\.nodes\)$/,
+          /^Connect to node\.peer\('n1', 'peer'\) instead;.* announcedBy\(node, 'peer', run\.cluster\.nodes\)\. Or /,
         ) as string,
       });
       await n2().signal('SIGKILL');

@@ -12,6 +12,9 @@ import {
   type Place,
 } from './connections.js';
 
+const USE_PACKETS =
+  "Or use --links packets, which cuts every connection; needs: ['addresses'] in the adapter selects it";
+
 /** A node whose connections are watched. */
 export interface WatchedNode {
   readonly name: string;
@@ -109,7 +112,7 @@ export class Detours {
     const remedy = isHere
       ? this.#remedyFor(to, place.port)
       : `That address reaches ${to.name} only through node.alias.proxy. Configure the program to use that proxy`;
-    this.#found.set(`${from} ${address}`, { from, to: to.name, address, remedy });
+    this.#found.set(`${from} ${address}`, { from, to: to.name, address, remedy: `${remedy}. ${USE_PACKETS}` });
   }
 
   /**
