@@ -254,6 +254,19 @@ describe.skipIf(obstacle !== undefined)(
       expect(withdrawn).toMatch(/its key \(SHA256:\S+\) is revoked in .*revoked:\d/);
     });
 
+    it('give a system its fixed ports, unless one is in use or two hosts are the same machine', async () => {
+      await using hosts = await TestHosts.start(2);
+      const beacon = fileURLToPath(new URL('beacon/adapter.mjs', import.meta.url));
+      const argv = ['--system', 'beacon', '--nodes', '2', '--nemesis', 'none', '--time', '2s', '--plugin', beacon];
+      const fixed = await test(hosts, 'fixed', ...argv);
+      expect(fixed.exitCode, String(fixed.stderr)).toBe(0);
+      const command = ['test', '--cluster', 'ssh', ...hosts.options(), '--results', results, ...argv];
+      const taken = await faultline(hosts, command, { env: { BEACON_PORT: '22' } });
+      expect(taken.stderr).toContain("the adapter's port 22 is in use");
+      const twins = [hosts.names('root')[0], hosts.names('fl-admin')[0]].join();
+      expect((await test(hosts, 'twins', ...argv, '--hosts', twins)).stderr).toMatch(/own\s+address.*same\s+machine/s);
+    });
+
     it('report missing programs and how to install them', async () => {
       await using hosts = await TestHosts.start(2, { without: ['/usr/bin/etcd', '/usr/sbin/nft'] });
       const run = (nemesis: string) =>

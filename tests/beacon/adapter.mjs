@@ -7,7 +7,7 @@ const SERVER = readFileSync(new URL('server.mjs', import.meta.url), 'utf8');
 export default defineSystem({
   name: 'beacon',
   workloads: ['register'],
-  ports: { client: 8080 },
+  ports: { client: Number(process.env.BEACON_PORT ?? 8080) },
   nodes: 3,
   durable: false,
   options: { silent: false },
