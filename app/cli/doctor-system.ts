@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EXIT } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
+import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import { examinationOf, examineTask } from '../doctor/examine-system.js';
 import type { Finding } from '../doctor/finding.js';
 import { tryNamespaces, type FirstTry } from '../doctor/try-namespaces.js';
@@ -68,11 +69,12 @@ async function examinePlan(plan: StoredPlan, asked: AdapterOptions, context: Cli
   const links = plan.links === undefined ? '' : `, links: ${plan.links}`;
   const title = `${plan.system}, workload ${plan.workload}, ${size} (${plan.cluster}${links})`;
   const findings: Finding[] = [];
-  const startMs = performance.now();
+  const clock = realClock();
+  const startNs = clock.now();
   let answeredMs = 0;
   const receive = (finding: Finding): void => {
     showProgress(context, '');
-    if (finding.check === 'answers') answeredMs = performance.now() - startMs;
+    if (finding.check === 'answers') answeredMs = (clock.now() - startNs) / NS_PER_MS;
     if (!json && !verbose && isFailure(finding) && !findings.some(isFailure)) printLine(context, `Not ready: ${title}`);
     findings.push(finding);
     if (json) context.out(`${JSON.stringify(finding)}\n`);
