@@ -61,7 +61,7 @@ function check(history: History, { nemesisTraits }: CheckContext): CheckResult {
       ...losses.map((loss) => ({
         kind: 'lost-acknowledged',
         message: tellLoss(loss, 'the queue was drained without delivering'),
-        brief: lossBrief(loss, 'never delivered'),
+        brief: lossBrief(loss, 'missing from all deliveries'),
         ops: loss.ops,
       })),
       ...unexpected.slice(0, MAX_DESCRIBED).map(unexpectedFinding),

@@ -23,8 +23,14 @@ describe('the queue checker', () => {
   });
 
   it.each([
-    [`${TWO}, 2 dequeue, 2 ok 1, 2 dequeue, 2 fail, ${EMPTY}`, 'n1 acknowledged 2, but it is never delivered.'],
-    [`${TWO}, 2 dequeue, 2 info, ${EMPTY}`, 'n1 acknowledged 2 elements, starting with 1, that are never delivered.'],
+    [
+      `${TWO}, 2 dequeue, 2 ok 1, 2 dequeue, 2 fail, ${EMPTY}`,
+      'n1 acknowledged 2, but it is missing from all deliveries.',
+    ],
+    [
+      `${TWO}, 2 dequeue, 2 info, ${EMPTY}`,
+      'n1 acknowledged 2 elements, starting with 1, that are missing from all deliveries.',
+    ],
     [`${TAKEN}, 2 dequeue, 2 ok 7`, 'n2 delivered 7, which had not been enqueued.'],
     [`2 dequeue, 2 ok 1, ${TAKEN}`, 'n2 delivered 1, which had not been enqueued.'],
     ['1 enqueue 1, 1 fail, 2 drain, 2 ok [1]', 'n2 delivered 1, whose enqueue failed.'],
