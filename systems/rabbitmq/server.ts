@@ -53,7 +53,8 @@ function environmentOf({ name, dataDir }: Node): readonly string[] {
     `ERL_FLAGS=${ERLANG_FLAGS}`,
     'ERL_CRASH_DUMP_SECONDS=0',
     `RABBITMQ_NODENAME=rabbit@${name}`,
-    `RABBITMQ_SERVER_ERL_ARGS=-kernel net_ticktime ${TICK_SECONDS}`,
+    // A connection whose setup outlasts the tick time is dropped as soon as it is up.
+    `RABBITMQ_SERVER_ERL_ARGS=-kernel net_ticktime ${TICK_SECONDS} -kernel net_setuptime ${TICK_SECONDS / 2}`,
     `RABBITMQ_CONF_ENV_FILE=${dataDir}/rabbitmq-env.conf`,
     `RABBITMQ_CONFIG_FILE=${dataDir}/rabbitmq.conf`,
     `RABBITMQ_CONFIG_FILES=${dataDir}/conf.d`,
