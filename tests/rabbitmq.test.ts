@@ -1,0 +1,42 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { namespaces } from '../clusters/local/namespaces/enclosure.js';
+import { faultline, scratchFolder } from './command.js';
+
+const { folder } = scratchFolder();
+
+beforeEach(({ skip }) => {
+  const support = namespaces.support();
+  if (!support.ok) skip(support.why);
+  if (!existsSync('/usr/lib/rabbitmq/bin/rabbitmq-server')) skip('the package rabbitmq-server is not installed');
+});
+
+/** Runs a test, and returns its exit code, its output and a function that reads its files. */
+async function test(name: string, options: string) {
+  const argv = `test --system rabbitmq --seed 1 --name ${name} ${options}`.split(' ');
+  const { exitCode, stdout, stderr } = await faultline(...argv, '--results', folder);
+  const read = (path: string): string => readFileSync(join(folder, name, 'latest', path), 'utf8');
+  return { exitCode, output: `${stdout}\n${stderr}`, read };
+}
+
+describe.concurrent('RabbitMQ', { timeout: 360_000 }, () => {
+  it('loses a member during a partition and takes it back, with its quorum queue intact', async () => {
+    const { exitCode, output, read } = await test('quorum', '--nemesis partition/leader --time 12s');
+    expect(exitCode, output).toBe(0);
+    // The queue is declared at n1, which is therefore its first leader.
+    for (const node of ['n2', 'n3'])
+      expect(read(`nodes/${node}/log/rabbitmq.log`)).toMatch(/rabbit@n1 down: net_tick_timeout.*node rabbit@n1 up/s);
+    expect(read('history.ndjson')).toMatch(/"f":"leader","value":\{"node":"n[23]"/);
+    expect(read('results.json')).toMatch(/the queue lost none of [\d,]+ acknowledged elements/);
+  });
+
+  it('loses confirmed messages when autoheal discards one side of a mirrored queue', async () => {
+    const { exitCode, output, read } = await test(
+      'mirrored',
+      '-o queue=mirrored -o partitions=autoheal --nodes 2 --nemesis partition/one-node --time 22s',
+    );
+    expect(exitCode, output).toBe(1);
+    expect(read('results.json'), output).toMatch(/the queue was drained without delivering them.*it was cut off/);
+  });
+});
