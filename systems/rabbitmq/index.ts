@@ -12,7 +12,7 @@ const clients = rabbitmqClients((node) => {
 /** The adapter for RabbitMQ 3, which must be installed on the nodes. */
 export const rabbitmqSystem = defineSystem({
   name: 'rabbitmq',
-  description: 'A replicated queue in RabbitMQ (3.10 or a later 3.x must be installed).',
+  description: 'A replicated queue in RabbitMQ (must be installed; tested with 3.10).',
   ports: { client: 5672, peer: 25672, epmd: 4369, status: 5680 },
   peerPorts: ['peer', 'epmd'],
   needs: ['addresses'],
