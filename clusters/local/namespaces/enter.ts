@@ -49,6 +49,9 @@ command -v -- "$1" >/dev/null || { printf 'faultline: %s: no such program on %s\
 (exec "$@" 2>&3 3>&-)
 exit $?`;
 
+/** Shells that take over the terminal for job control. */
+const SHELL = /(^|\/)(a|ba|da|fi|k|z|t?c)?sh$/;
+
 /** The nodes of this user's runs in namespaces, oldest first. Under sudo, also those of the user who called it. */
 export function liveNodes(): readonly LiveNode[] {
   if (process.platform !== 'linux') return [];
@@ -93,7 +96,9 @@ async function enter(holder: Holder, argv: readonly string[]): Promise<number> {
   const { pid, node, uid, gid } = holder;
   const user = holder.hasUserNamespace ? ['--user', '--preserve-credentials'] : [];
   const namespaces = ['--target', String(pid), ...user, '--net', '--uts', '--ipc', '--mount', '--pid', '--no-fork'];
-  const child = spawn('nsenter', [...namespaces, '/bin/sh', '-c', WAITER, node, process.cwd(), ...argv], {
+  // A shell inside cannot return the terminal to a process group outside. With -m, the waiting shell does that.
+  const flags = argv.length === 1 && SHELL.test(argv.join()) && [0, 1, 2].every(isatty) ? '-mc' : '-c';
+  const child = spawn('nsenter', [...namespaces, '/bin/sh', flags, WAITER, node, process.cwd(), ...argv], {
     stdio: 'inherit',
     env: { ...process.env, [INSIDE_VARIABLE]: holder.controller },
     ...(uid === process.getuid?.() ? {} : { uid, gid }),
