@@ -1,8 +1,8 @@
+import { messageOf } from '../../src/errors.js';
 import type { TestOptions } from '../../src/options/test-options.js';
 import { clusters } from '../registry/built-ins.js';
 import { columns } from '../shared/columns.js';
 import { notice, type CliContext } from '../shared/context.js';
-import { failureText } from '../shared/failure.js';
 import { shellWord } from '../shared/text.js';
 import type { StoredPlan } from '../store/schema.js';
 import { record } from './controller/record-task.js';
@@ -29,7 +29,7 @@ export function recordAndKeep(plan: StoredPlan, sinks: RecordSinks, signal: Abor
     const kept = ({ outcome, nodes }: KeptRun): void => {
       const gone = recorded.then(
         ({ troubles }) => troubles.slice(outcome.troubles.length),
-        (error: unknown) => [failureText(error)],
+        (error: unknown) => [`the nodes were lost after the run: ${messageOf(error)}\n  The verdict is not affected.`],
       );
       resolve({ outcome, kept: { nodes, gone, remove: () => removal.abort() } });
     };
