@@ -61,7 +61,8 @@ it('enters the nodes that --keep-running keeps up', { timeout: 180_000 }, async 
   const { exitCode } = await test.child;
   stopped.signalGroup('SIGCONT');
   expect(exitCode).toBe({ valid: 0, invalid: 1, unknown: 2 }[latest().results().verdict]);
-  expect(await stopped.child).toMatchObject({ exitCode: 137, stderr: expect.stringContaining('the run has ended') });
+  expect((await stopped.child).exitCode).toBe(137);
+  await stopped.printed('the run has ended');
   expect(liveNodes().filter(({ runId }) => runId === id)).toEqual([]);
   expect((await run(['enter', '--run', latest().dir, 'n1'])).err).toContain('the run has ended');
 });

@@ -11,10 +11,10 @@ const node = (runId: string, startedIn: string, runDir = `/${runId}`) =>
   ({ name: 'n1', runId, runDir, startedIn }) as LiveNode;
 const [here, there, yonder] = [node('a', process.cwd()), node('b', '/there', folder), node('c', '/yonder')];
 
-function choose(live: readonly LiveNode[], name: string, wanted?: string) {
-  let said = '';
-  const context = { environment: { FAULTLINE_RESULTS: folder }, err: (text: string) => (said += text) };
-  return [chooseNode(live, name, wanted, context as unknown as CliContext).runId, said];
+function choose(live: readonly LiveNode[], name: string, selector?: string) {
+  let notices = '';
+  const context = { environment: { FAULTLINE_RESULTS: folder }, err: (text: string) => (notices += text) };
+  return [chooseNode(live, name, selector, context as unknown as CliContext).runId, notices];
 }
 
 it('prefers the run of this folder, and names a run from another', () => {
@@ -23,7 +23,7 @@ it('prefers the run of this folder, and names a run from another', () => {
 });
 
 it('selects a run by ID or folder', () => {
-  for (const wanted of ['b', folder]) expect(choose([here, there], 'n1', wanted)).toEqual(['b', '']);
+  for (const selector of ['b', folder]) expect(choose([here, there], 'n1', selector)).toEqual(['b', '']);
 });
 
 it('does not guess', () => {
