@@ -100,6 +100,10 @@ export class SshNode implements Node {
     await download(this.#spec.installed.host, posix.resolve(this.dataDir, remotePath), localPath);
   }
 
+  fetchLogs(): Promise<void> {
+    return this.download('../log', this.logDir);
+  }
+
   async start(spec: ProgramSpec): Promise<void> {
     this.#spec.lost.throwIfAborted();
     await this.#spec.keeper.start({ program: spec }).catch((error: unknown) => {

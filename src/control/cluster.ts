@@ -111,10 +111,9 @@ export interface Node {
   upload(localPath: string, remotePath: string): Promise<void>;
   /** Copies `remotePath` on the node to `localPath` on the controller. */
   download(remotePath: string, localPath: string): Promise<void>;
-  /**
-   * Starts the program and resolves once its process exists, without waiting for it to be ready. Throws FaultlineError
-   * if it cannot be started.
-   */
+  /** Copies the logs so far into the run's folder. Absent if the program writes them there. */
+  fetchLogs?(): Promise<void>;
+  /** Starts the program and resolves once its process exists, ready or not. Throws FaultlineError on failure. */
   start(spec: ProgramSpec): Promise<void>;
   /**
    * Starts the most recently started program again, unless it is running. With `mayEnd`, the program may reject its

@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import type { Endpoint, ProgramState } from '../../../src/control/cluster.js';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
 import { clients, timeLimit } from '../../../src/generator/index.js';
@@ -52,7 +51,9 @@ export async function recordRun(
   try {
     outcome = await recordPhases(new Recording(plan, parts, sinks, run, signal));
     if (sinks.kept !== undefined && !signal.aborted) {
-      await fetchLogs(run, sinks.runDir);
+      // The report is written before the nodes are removed.
+      for (const node of run.cluster.nodes)
+        await node.fetchLogs?.().catch((error: unknown) => run.log(messageOf(error)));
       sinks.kept({ outcome, nodes: await keptNodes(run) });
       await idle(run, signal);
     }
@@ -63,15 +64,6 @@ export async function recordRun(
   }
   const trouble = await tearDown(run);
   return trouble === undefined ? outcome : { ...outcome, troubles: [...outcome.troubles, trouble] };
-}
-
-/** The report needs the logs, which remote nodes otherwise hand over only when they are removed. */
-async function fetchLogs({ cluster, log }: Run, runDir: string): Promise<void> {
-  for (const node of cluster.nodes) {
-    const target = resolve(runDir, 'nodes', node.name, 'log');
-    if (resolve(node.logDir) === target) continue;
-    await node.download(node.logDir, target).catch((error: unknown) => log(`no logs yet: ${messageOf(error)}`));
-  }
 }
 
 function keptNodes({ cluster, system }: Run): Promise<readonly KeptNode[]> {
