@@ -38,7 +38,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['examples/{adapter,postgres}/**/*.mjs', 'tests/gossip/*.mjs'],
+    files: ['examples/{adapter,postgres}/**/*.mjs', 'tests/{beacon,gossip}/*.mjs'],
     languageOptions: { globals: { process: 'readonly', URL: 'readonly', fetch: 'readonly', Buffer: 'readonly' } },
   },
   {

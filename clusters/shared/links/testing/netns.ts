@@ -139,10 +139,10 @@ export function killInside(node: TestNode, program: string): number {
 
 /** The processes in a namespace, or only those with the name `program`. */
 export function processesIn(namespace: Namespace, program?: string): readonly number[] {
-  const wanted = readlinkSync(`/proc/${namespace.pid}/ns/net`);
+  const network = readlinkSync(`/proc/${namespace.pid}/ns/net`);
   const matches = (pid: number): boolean => {
     try {
-      if (readlinkSync(`/proc/${pid}/ns/net`) !== wanted) return false;
+      if (readlinkSync(`/proc/${pid}/ns/net`) !== network) return false;
       return program === undefined || readFileSync(`/proc/${pid}/comm`, 'utf8').trim() === program;
     } catch {
       // It has exited, or belongs to another user.
