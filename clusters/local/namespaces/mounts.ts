@@ -14,18 +14,19 @@ const KEEP = `keep() {
 
 /**
  * Returns the shell commands that give a mount namespace its own empty `folders`, in which the `kept` paths stay
- * visible. Each is assembled at `stage`, an empty folder within a kept path. Nothing is created on the host: if a folder
- * does not exist, its nearest ancestor is replaced by one with the same entries. Throws FaultlineError `private-folder`.
+ * visible. Each is assembled at `stage`, an empty folder within a kept path. Nothing is created on the host: if a
+ * folder does not exist, its nearest ancestor is replaced by one with the same entries. Throws FaultlineError
+ * `private-folder`.
  */
 export function privateMounts(folders: readonly string[], kept: readonly string[], stage: string): readonly string[] {
-  const wanted = folders.map(checked);
+  const privatePaths = folders.map(checked);
   const visible = [...new Set(kept.flatMap((path) => (existsSync(path) ? [resolve(path), realpathSync(path)] : [])))];
   // Inner folders come first, because outer ones carry their mounts along.
-  const covered = [...new Set(wanted.map(nearestExisting))].sort((a, b) => b.length - a.length);
+  const covered = [...new Set(privatePaths.map(nearestExisting))].sort((a, b) => b.length - a.length);
   const commands = covered.flatMap((folder) => {
     const staged = (path: string): string => join(stage, relative(folder, path));
     const keep = (path: string): string => line('keep', path, staged(path));
-    const isEmptied = wanted.includes(folder);
+    const isEmptied = privatePaths.includes(folder);
     const mode = isEmptied ? 0o1777 : statSync(folder).mode & 0o7777;
     const contents = isEmptied
       ? outermost(visible.filter((path) => isBelow(path, folder))).map(keep)
@@ -35,7 +36,7 @@ export function privateMounts(folders: readonly string[], kept: readonly string[
         });
     return [
       line('mount', '-n', '-t', 'tmpfs', '-o', `mode=${mode.toString(8)}`, 'tmpfs', stage),
-      ...wanted.filter((path) => isBelow(path, folder)).map((path) => line('mkdir', '-pm', '1777', staged(path))),
+      ...privatePaths.filter((path) => isBelow(path, folder)).map((path) => line('mkdir', '-pm', '1777', staged(path))),
       ...contents,
       line('mount', '-n', '--move', stage, folder),
     ];

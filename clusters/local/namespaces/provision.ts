@@ -11,6 +11,7 @@ import {
 import { allOf } from '../../shared/async.js';
 import { linkUp } from '../../shared/links/link-up.js';
 import { namespaceMeans } from '../../shared/links/namespace-means.js';
+import { numberPorts } from '../../shared/ports.js';
 import { bundleFolder } from '../../shared/programs/bundle-files.js';
 import { noPort } from '../../shared/programs/node-errors.js';
 import { ProcessNode, type CommonNodeSpec } from '../../shared/programs/process-node.js';
@@ -86,10 +87,4 @@ async function mountDisks(request: ProvisionRequest, context: ClusterContext): P
   const disks = context.names.map((name) => new MemoryDisk(name, request.runDir, mib));
   await allOf(disks.map((disk) => disk.mount(request, context)));
   return disks;
-}
-
-/** Ports without a fixed number get the free ones from 7001 on. */
-function numberPorts({ ports, portNumbers = {} }: ProvisionRequest): ReadonlyMap<string, number> {
-  const free = ports.map((_, i) => 7001 + i).filter((port) => !Object.values(portNumbers).includes(port));
-  return new Map(ports.map((name) => [name, portNumbers[name] ?? free.shift() ?? 0]));
 }
