@@ -118,7 +118,8 @@ function readStat(pid: number): ProcessInfo | undefined {
     parent: Number(fields[1]),
     pgid: Number(fields[2]),
     session: Number(fields[3]),
-    state: stateOf(fields[0] ?? ''),
+    // The first thread can be a zombie while the others still hold the process's sockets and locks.
+    state: fields[0] === 'Z' && Number(fields[17]) > 1 ? 'alive' : stateOf(fields[0] ?? ''),
     isHeld: fields[0] === 'D',
     startTicks: fields[19] ?? '',
   };
