@@ -1,15 +1,16 @@
 import { defineSystem } from '../../src/index.js';
 import { mariadbOptions } from './mariadb-options.js';
 import { installServer, loginAt, serverCommand } from './server.js';
-import { Session } from './session.js';
 import { sqlClients } from './sql-client.js';
+
+const DAMAGED = 'Galera trusts its state files, so an operator must wipe a damaged node';
 
 /** The adapter for MariaDB with Galera 4, which must be installed on the nodes. */
 export const mariadbSystem = defineSystem({
   name: 'mariadb',
   description: 'MariaDB Galera Cluster, in which every node accepts writes (MariaDB and Galera 4 must be installed).',
-  // SQL, replication, and incremental and full state transfers.
-  ports: { client: 3306, galera: 4567, ist: 4568, sst: 4444 },
+  // The first port shows that a node is up. The client port stays closed until it has joined a primary component.
+  ports: { galera: 4567, client: 3306, ist: 4568, sst: 4444 },
   peerPorts: ['galera', 'ist', 'sst'],
   needs: ['addresses'],
   nodes: 3,
@@ -18,13 +19,15 @@ export const mariadbSystem = defineSystem({
   packages: ['mariadb-server'],
   // The default of evs.suspect_timeout.
   detectionMs: 5000,
-  startMs: 60_000,
-  recoveryMs: 60_000,
+  startMs: 30_000,
+  // Joining can take several membership timeouts and a full state transfer.
+  recoveryMs: 90_000,
+  unbearable: {
+    'disk lost-directory': 'a MariaDB node that has lost its files must be set up again',
+    'disk bit-flip': DAMAGED,
+    'disk truncate': DAMAGED,
+  },
   install: installServer,
   start: serverCommand,
-  ready: async (node, _run, signal) => {
-    using session = new Session(loginAt(node));
-    await session.rows('SELECT 1 FROM information_schema.engines', [], signal);
-  },
   client: sqlClients(loginAt),
 });

@@ -6,7 +6,9 @@ import type { Login } from './session.js';
 const NAME = 'faultline';
 /** Identifies the cluster's history. All nodes start at its beginning, so none needs a state transfer. */
 const HISTORY = 'fa017000-0000-1000-8000-000000000000';
+/** Exit codes within the scripts. */
 const NOT_INSTALLED = 127;
+const CANNOT_JOIN = 75;
 
 /** Starts both scripts. Their first argument is the node's data folder. */
 const PROLOGUE = `
@@ -33,23 +35,60 @@ END
 printf 'version: 2.1\\nuuid: ${HISTORY}\\nseqno: 0\\nsafe_to_bootstrap: 0\\n' >db/grastate.dat
 `;
 
+/**
+ * Runs the server. It is started again only if it reports that it cannot join: its state transfer broke off, or no
+ * member is left to provide one. Any other exit ends the script and counts as a crash.
+ */
 const START = `${PROLOGUE}
-echo >>starts
-starts=$(wc -l <starts)
-printf "$1" $((0x8000 + starts)) $starts >db/gvwstate.dat
+component=$1
 set -- mariadbd --defaults-file="$PWD/my.cnf" --datadir="$PWD/db" --wsrep-on --wsrep-provider="$galera"
 if [ "$(id -u)" = 0 ]; then
   # Started by root, the rsync daemon of a state transfer becomes nobody and cannot write the data.
   unprivileged='unshare --user --map-user=1000 --map-group=1000'
   if $unprivileged test -w "$PWD" 2>/dev/null; then set -- $unprivileged "$@"
-  else chown -R mysql .; set -- "$@" --user=mysql; fi
+  else touch db/gvwstate.dat; chown -R mysql .; set -- "$@" --user=mysql; fi
 fi
-# After a crash, only InnoDB knows the node's position. An unfinished state transfer leaves none.
-if grep -qs ${HISTORY} db/grastate.dat && grep -q 'seqno: *-1' db/grastate.dat; then
-  output=$("$@" --wsrep-recover 2>&1) || { printf '%s\\n' "$output"; exit 1; }
-  set -- "$@" --wsrep-start-position="$(printf '%s\\n' "$output" | sed -n 's/.*Recovered position: //p')"
-fi
-exec "$@"
+
+serve() {
+  trap : TERM
+  status=0
+  sh -c 'echo $$; exec "$@"' sh "$@" 2>&1 || status=$?
+  echo "exit code $status"
+}
+
+watch() {
+  trap '' TERM
+  read -r server
+  while IFS= read -r line; do
+    printf '%s\\n' "$line"
+    case $line in
+      *'Failed to establish quorum'* | *'Will never receive state'* | *'restart required'* | *'Restart required'* | \\
+      *'State transfer request failed unrecoverably'* | *'SST failed'*)
+        kill -KILL "$server" || :
+        return ${CANNOT_JOIN};;
+      'exit code '*) return "\${line##* }";;
+    esac
+  done
+}
+
+# SIGTERM goes to the whole process group. The shell runs this trap once the server has stopped.
+trap 'exit 0' TERM
+while :; do
+  echo >>starts
+  starts=$(wc -l <starts)
+  printf "$component" $((0x8000 + starts)) $starts >db/gvwstate.dat
+  position=
+  # After a crash, only InnoDB knows the node's position. An unfinished state transfer leaves none.
+  if grep -qs ${HISTORY} db/grastate.dat && grep -q 'seqno: *-1' db/grastate.dat; then
+    output=$("$@" --wsrep-recover 2>&1) || { printf '%s\\n' "$output"; exit 1; }
+    position=$(printf '%s\\n' "$output" | sed -n 's/.*Recovered position: /--wsrep-start-position=/p')
+  fi
+  status=0
+  serve "$@" $position | watch || status=$?
+  [ $status = ${CANNOT_JOIN} ] || exit $status
+  echo 'faultline: restarting the server, because it cannot join the cluster'
+  sleep 1
+done
 `;
 
 /** Returns the login that `installServer` creates. */
@@ -62,10 +101,14 @@ export async function installServer(node: Node, run: Run<MariadbOptions>): Promi
   const input = configOf(node, run);
   const result = await node.exec(['sh', '-c', INSTALL, 'sh', node.dataDir], { input, timeoutMs: 120_000 });
   if (result.exitCode !== NOT_INSTALLED) return result;
-  throw new FaultlineError('no-mariadb', `cannot run MariaDB on ${node.name}: ${result.stdout.trim()} is not installed`, {
-    kind: 'usage',
-    hint: 'On Debian, run "apt-get install mariadb-server", which includes Galera, and disable its service.',
-  });
+  throw new FaultlineError(
+    'no-mariadb',
+    `cannot run MariaDB on ${node.name}: ${result.stdout.trim()} is not installed`,
+    {
+      kind: 'usage',
+      hint: 'On Debian, run "apt-get install mariadb-server", which includes Galera, and disable its service.',
+    },
+  );
 }
 
 /** Returns the command for every start of a node. */
@@ -76,7 +119,7 @@ export function serverCommand(node: Node, run: Run): CommandLine {
 /**
  * Returns a gvwstate.dat that lists all nodes, as a format for printf. A node that starts with it joins the primary
  * component if there is one. Otherwise it waits for all others, and Galera continues from the most advanced. This takes
- * the place of the operator who compares positions and runs galera_new_cluster. The fourth group of an ID counts starts.
+ * the place of the operator who compares positions and runs galera_new_cluster. Both placeholders count starts.
  */
 function savedComponent(node: Node, nodes: readonly Node[]): string {
   const id = ({ index }: Node, starts = '8000'): string =>

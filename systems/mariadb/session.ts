@@ -11,7 +11,7 @@ export interface Login extends Endpoint {
 
 type Values = readonly (string | number)[];
 
-/** Runs statements in autocommit mode, one at a time. It replaces a broken connection, but never repeats a statement. */
+/** Runs statements in autocommit mode, one at a time. Replaces a broken connection, but never repeats a statement. */
 export class Session implements Disposable {
   #socket: Socket | undefined;
   #connection: Connection | undefined;
