@@ -41,6 +41,6 @@ describe.concurrent('MariaDB Galera Cluster', { timeout: 240_000 }, () => {
     const load = '--workload set --concurrency 30 --rate 1000 --time 5s';
     const { exitCode, stdout, stderr } = await test('stale', `-o syncWait=0 --nemesis none ${load}`);
     expect(exitCode, stdout + stderr).toBe(1);
-    expect(stdout).toMatch(/stale read/i);
+    expect(stderr).toMatch(/stale read/i);
   });
 });
