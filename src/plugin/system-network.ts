@@ -44,18 +44,18 @@ const FIELDS = z.looseObject({
  */
 export function networkOf(draft: NetworkDraft): Pick<System, 'ports' | 'peerPorts' | 'portNumbers'> {
   assertShape('system', FIELDS, draft);
-  const given = draft.ports ?? ['client'];
-  if (!isNames(given)) assertShape('system', NUMBERED, draft);
-  const conflict = beyondRelays(draft, given);
+  const declaredPorts = draft.ports ?? ['client'];
+  if (!isNames(declaredPorts)) assertShape('system', NUMBERED, draft);
+  const conflict = beyondRelays(draft, declaredPorts);
   if (conflict !== undefined) {
     const links = z.literal('packets', `relays do not support ${conflict}`).optional();
     assertShape('system', z.looseObject({ links }), draft);
   }
-  const ports = isNames(given) ? given : Object.keys(given);
+  const ports = isNames(declaredPorts) ? declaredPorts : Object.keys(declaredPorts);
   return {
     ports,
     peerPorts: draft.peerPorts ?? ports.filter((port) => port === 'peer'),
-    ...(isNames(given) ? {} : { portNumbers: given }),
+    ...(isNames(declaredPorts) ? {} : { portNumbers: declaredPorts }),
   };
 }
 
