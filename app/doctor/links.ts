@@ -1,7 +1,7 @@
 import type { Node } from '../../src/control/cluster.js';
 import { detourWords } from '../../src/control/links.js';
 import { messageOf } from '../../src/errors.js';
-import { systemNeeds } from '../run/plan/links.js';
+import { systemNeeds } from '../shared/system-needs.js';
 import { LinkUse } from '../run/record/links.js';
 import type { Run } from '../../src/plugin/run-context.js';
 import { reviveNodes } from '../run/record/run-nodes.js';

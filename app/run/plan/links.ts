@@ -1,17 +1,11 @@
-import type { Capability } from '../../../src/control/capability.js';
 import type { ClusterProvider } from '../../../src/control/cluster.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
 import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
+import { systemNeeds } from '../../shared/system-needs.js';
 import type { StoredPlan } from '../../store/schema.js';
-
-/** The capabilities that a system needs, including those that its other fields imply. */
-export function systemNeeds({ needs = [], portNumbers = {}, privateFolders = [] }: System): readonly Capability[] {
-  const isApart = Object.keys(portNumbers).length > 0 || privateFolders.length > 0;
-  return isApart ? [...new Set([...needs, 'addresses' as const])] : needs;
-}
 
 /**
  * Settles `--links`. Returns nothing for a cluster that has no such choice, so that the option can apply to a suite

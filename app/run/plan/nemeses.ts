@@ -12,7 +12,7 @@ import { nemeses } from '../../registry/built-ins.js';
 import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
 import { lookUp } from '../../shared/suggest.js';
 import type { StoredPace, StoredPlan } from '../../store/schema.js';
-import { systemNeeds } from './links.js';
+import { systemNeeds } from '../../shared/system-needs.js';
 
 /** The fault kinds that each nemesis is restricted to. An unlisted nemesis uses all its kinds. */
 export type AskedKinds = Readonly<Record<string, readonly string[]>>;
