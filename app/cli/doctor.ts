@@ -3,7 +3,7 @@ import { accessOf, HOST_OPTIONS, nodeCountOf } from '../../src/options/host-opti
 import { parseFlags } from '../shared/load-options.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { flag, integer, list, text } from '../../src/options/option-spec.js';
-import { type Capability } from '../../src/control/capability.js';
+import { type ClusterCapability } from '../../src/control/capability.js';
 import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT, FaultlineError, messageOf } from '../../src/errors.js';
 import { clusters, nemeses, systems } from '../registry/built-ins.js';
@@ -109,7 +109,7 @@ function unusable(provider: string, error: unknown): HostReport {
 /** Converts a report to JSON data, with the status of every capability and nemesis. */
 function plain(report: HostReport, system: System): unknown {
   const capabilities = Object.fromEntries(
-    [...report.capabilities].map(([name, support]: readonly [Capability, unknown]) => [name, support]),
+    [...report.capabilities].map(([name, support]: readonly [ClusterCapability, unknown]) => [name, support]),
   );
   const able = Object.fromEntries(
     Object.values(nemeses).map((nemesis) => [nemesis.name, obstacles(nemesis, report, system)]),

@@ -1,10 +1,11 @@
-import { CAPABILITIES, type Capability } from '../../src/control/capability.js';
+import { CAPABILITIES, type ClusterCapability } from '../../src/control/capability.js';
 
 /**
  * How messages describe each capability. The texts in `CAPABILITIES` are part of its released type and cannot change.
  */
-export const CAPABILITY_TEXTS: Readonly<Record<Capability, string>> = {
+export const CAPABILITY_TEXTS: Readonly<Record<ClusterCapability, string>> = {
   ...CAPABILITIES,
+  addresses: 'give each node its own address',
   'link-bandwidth': 'limit link bandwidth',
   terminate: 'stop a program gracefully (SIGTERM)',
   pause: 'pause and resume a program',

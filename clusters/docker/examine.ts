@@ -1,4 +1,4 @@
-import { FaultlineError, type Capability, type HostFact, type HostReport, type Support } from '../../src/index.js';
+import { FaultlineError, type ClusterCapability, type HostFact, type HostReport, type Support } from '../../src/index.js';
 import { connectEngine, type Engine } from './engine/connect.js';
 import { ensureImage, findImage } from './image/ensure.js';
 import { linkCapabilities, type LinkMeans } from '../shared/links/means.js';
@@ -75,7 +75,7 @@ function withoutImage(engine: Engine): HostReport {
     why: 'not checked because the node image is not built',
     remedy: 'faultline image build',
   };
-  const tried: readonly Capability[] = [
+  const tried: readonly ClusterCapability[] = [
     'links',
     'link-delay',
     'link-bandwidth',
@@ -116,7 +116,7 @@ function engineFacts({ describe, facts }: Engine): readonly HostFact[] {
 }
 
 /** The capabilities of every engine. */
-const ALWAYS: readonly (readonly [Capability, Support])[] = [
+const ALWAYS: readonly (readonly [ClusterCapability, Support])[] = [
   ['addresses', { ok: true, by: 'a container for each node' }],
   ['kill', { ok: true, by: 'the engine (SIGKILL)' }],
   ['terminate', { ok: true, by: 'the engine (SIGTERM)' }],
@@ -126,8 +126,8 @@ const ALWAYS: readonly (readonly [Capability, Support])[] = [
   ['full-disk', { ok: true, by: 'a ballast file on the small data volume' }],
 ];
 
-function capabilitiesOf(kernel: KernelProbe): ReadonlyMap<Capability, Support> {
-  return new Map<Capability, Support>([
+function capabilitiesOf(kernel: KernelProbe): ReadonlyMap<ClusterCapability, Support> {
+  return new Map<ClusterCapability, Support>([
     ...linkCapabilities(kernel),
     ...ALWAYS,
     ['clock', kernel.faketime],

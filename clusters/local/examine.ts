@@ -1,5 +1,5 @@
 import { cpus, totalmem } from 'node:os';
-import type { Capability, HostFact, HostReport, LinkMode, Support } from '../../src/index.js';
+import type { ClusterCapability, HostFact, HostReport, LinkMode, Support } from '../../src/index.js';
 import { clockSupport } from '../shared/clocks/node-clock.js';
 import { tracerSupport } from '../shared/disks/tracer.js';
 import { linkCapabilities, type LinkMeans } from '../shared/links/means.js';
@@ -72,7 +72,7 @@ export function packetCapabilities(means: LinkMeans, nodeCount: number): Capabil
 /** `refusal` says why the nodes have no namespaces, and how to get them. */
 export function relayCapabilities(refusal = RELAYS_BY_CHOICE): Capabilities {
   const noPackets = { ...refusal, why: 'links are TCP relays, which forward byte streams rather than packets' };
-  return new Map<Capability, Support>([
+  return new Map<ClusterCapability, Support>([
     ['links', RELAYS],
     ['link-delay', RELAYS],
     ['link-bandwidth', RELAYS],
@@ -86,7 +86,7 @@ export function relayCapabilities(refusal = RELAYS_BY_CHOICE): Capabilities {
 
 /** The capabilities that do not depend on the links, given the support for setting clocks and tracing programs. */
 export function processCapabilities(clock: Support, tracer: Support): Capabilities {
-  return new Map<Capability, Support>([
+  return new Map<ClusterCapability, Support>([
     ['kill', { ok: true, by: 'SIGKILL to all processes' }],
     ['terminate', { ok: true, by: 'SIGTERM to the process group' }],
     ['pause', { ok: true, by: 'SIGSTOP to all processes' }],

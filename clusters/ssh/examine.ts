@@ -1,6 +1,6 @@
 import {
   FaultlineError,
-  type Capability,
+  type ClusterCapability,
   type HostAccess,
   type HostFact,
   type HostReport,
@@ -81,8 +81,8 @@ export function meansOfHosts(reports: readonly { readonly name: string; readonly
 /** The capabilities that every host has. */
 export function capabilitiesOf(
   reports: readonly { readonly name: string; readonly facts: HostFacts }[],
-): ReadonlyMap<Capability, Support> {
-  return new Map<Capability, Support>([
+): ReadonlyMap<ClusterCapability, Support> {
+  return new Map<ClusterCapability, Support>([
     ...linkCapabilities(meansOfHosts(reports)),
     ['addresses', addressSupport(reports)],
     ['kill', { ok: true, by: 'SIGKILL to all processes' }],

@@ -1,4 +1,4 @@
-/** What a cluster or a system can support, each with a description. Nemeses and systems list what they need. */
+/** The faults that a cluster or a system can support, each with a description. Nemeses list the ones they need. */
 export const CAPABILITIES = {
   links: 'cut directed links between nodes',
   'link-delay': 'delay messages, with jitter',
@@ -6,7 +6,6 @@ export const CAPABILITIES = {
   'link-loss': 'lose packets',
   'link-duplicate': 'duplicate packets',
   'link-reorder': 'reorder packets',
-  addresses: 'give each node its own address',
   kill: 'kill a program (SIGKILL) and start it again',
   terminate: 'end a program in order (SIGTERM)',
   pause: 'pause a program and let it go on',
@@ -21,3 +20,6 @@ export const CAPABILITIES = {
 } as const;
 
 export type Capability = keyof typeof CAPABILITIES;
+
+/** What a cluster can offer: the faults, and `addresses`, which means that each node has its own address. */
+export type ClusterCapability = Capability | 'addresses';

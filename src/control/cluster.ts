@@ -1,6 +1,6 @@
 import type { Random } from '../random/random.js';
 import type { Clock } from '../time/clock.js';
-import type { Capability } from './capability.js';
+import type { Capability, ClusterCapability } from './capability.js';
 import type { Disk } from './disk.js';
 import type { Detour, Net } from './links.js';
 import type { HostReport } from './host-report.js';
@@ -190,7 +190,7 @@ export interface Cluster extends AsyncDisposable {
   /** Injects, heals and measures faults on the links between the nodes. */
   readonly net: Net;
   /** Returns whether the cluster has a capability, such as `kill` or `link-loss`. */
-  supports(capability: Capability): boolean;
+  supports(capability: ClusterCapability): boolean;
   /**
    * Aborts, with the cause, if the cluster itself breaks so that the run can no longer prove anything. This ends the
    * run. Absent if the cluster cannot detect such failures.

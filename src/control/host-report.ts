@@ -1,4 +1,4 @@
-import type { Capability } from './capability.js';
+import type { ClusterCapability } from './capability.js';
 
 /** Whether a host supports a capability, with either the mechanism, or the reason it does not and a remedy. */
 export type Support =
@@ -19,5 +19,5 @@ export interface HostReport {
   readonly provider: string;
   readonly facts: readonly HostFact[];
   /** One entry for each capability that comes from the cluster rather than the system. */
-  readonly capabilities: ReadonlyMap<Capability, Support>;
+  readonly capabilities: ReadonlyMap<ClusterCapability, Support>;
 }

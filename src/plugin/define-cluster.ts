@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { CAPABILITIES, type Capability } from '../control/capability.js';
+import { CAPABILITIES, type ClusterCapability } from '../control/capability.js';
 import type { Cluster, ClusterProvider, Node, ProvisionRequest, UnexpectedExit } from '../control/cluster.js';
 import type { Support } from '../control/host-report.js';
 import type { Net } from '../control/links.js';
@@ -35,7 +35,7 @@ export interface ClusterParts extends Pick<Cluster, 'nodes' | 'detours' | 'power
   /** May be left out if the run has no link faults. */
   readonly net?: Net;
   /** The capabilities of these nodes, in the form that `examine` reports. */
-  readonly capabilities: ReadonlyMap<Capability, Support>;
+  readonly capabilities: ReadonlyMap<ClusterCapability, Support>;
 }
 
 /** The argument of `defineCluster`. */
@@ -62,7 +62,7 @@ const PARTS = z.object({
     }),
   ),
   net: z.object(methods<Net>('apply', 'clear', 'heal', 'stats', 'probe', 'faulty')).optional(),
-  capabilities: z.map(z.enum(Object.keys(CAPABILITIES)), z.object({ ok: z.boolean() })),
+  capabilities: z.map(z.enum([...Object.keys(CAPABILITIES), 'addresses']), z.object({ ok: z.boolean() })),
 });
 
 /** The links of a run without link faults: they are left alone, and nothing is known about them. */
@@ -123,7 +123,7 @@ function checkParts(
   provider: string,
   parts: ClusterParts,
   names: readonly string[],
-  needs: readonly Capability[],
+  needs: readonly ClusterCapability[],
 ): void {
   const [issue] = PARTS.safeParse(parts).error?.issues ?? [];
   if (issue !== undefined)

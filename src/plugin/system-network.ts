@@ -29,7 +29,7 @@ const NUMBERED = z.looseObject({
 const FOLDER = z
   .string()
   .regex(/^(\/(?!\.\.?(\/|$))[^/\0]+)+\/?$/, 'expected an absolute path other than /, without "." or ".."');
-const CAPABILITY = z.enum(Object.keys(CAPABILITIES), {
+const CAPABILITY = z.enum([...Object.keys(CAPABILITIES), 'addresses'], {
   error: ({ input }) => `${JSON.stringify(input)} is not a capability`,
 });
 const FIELDS = z.looseObject({

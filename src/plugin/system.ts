@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { Capability } from '../control/capability.js';
+import type { Capability, ClusterCapability } from '../control/capability.js';
 import type { Node } from '../control/cluster.js';
 import type { RunMatter, Simulation } from '../control/machine.js';
 import type { LinkMode } from '../control/namespaces.js';
@@ -87,7 +87,7 @@ export interface System<Options = unknown> {
    * The capabilities without which the system cannot run. Nodes that tell each other their addresses need `addresses`,
    * which implies `links: 'packets'`.
    */
-  readonly needs?: readonly Capability[];
+  readonly needs?: readonly ClusterCapability[];
   /**
    * Absolute paths of folders that local nodes must not share, such as `/tmp`. Each node gets an empty one. They imply
    * `needs: ['addresses']`.
