@@ -12,24 +12,31 @@ const KEEP = `keep() {
   mount -n --rbind "$1" "$2" || [ ! -e "$1" ]
 }`;
 
+/** Paths that stay visible below a private folder. A node that empties its /tmp must not delete the user's project. */
+interface KeptPaths {
+  readonly readOnly: readonly string[];
+  readonly writable: readonly string[];
+}
+
 /**
  * Returns the shell commands that give a mount namespace its own empty `folders`, in which the `kept` paths stay
  * visible. Each is assembled at `stage`, an empty folder within a kept path. Nothing is created on the host: if a
  * folder does not exist, its nearest ancestor is replaced by one with the same entries. Throws FaultlineError
  * `private-folder`.
  */
-export function privateMounts(folders: readonly string[], kept: readonly string[], stage: string): readonly string[] {
+export function privateMounts(folders: readonly string[], kept: KeptPaths, stage: string): readonly string[] {
   const privatePaths = folders.map(checked);
-  const visible = [...new Set(kept.flatMap((path) => (existsSync(path) ? [resolve(path), realpathSync(path)] : [])))];
   // Inner folders come first, because outer ones carry their mounts along.
   const covered = [...new Set(privatePaths.map(nearestExisting))].sort((a, b) => b.length - a.length);
   const commands = covered.flatMap((folder) => {
     const staged = (path: string): string => join(stage, relative(folder, path));
     const keep = (path: string): string => line('keep', path, staged(path));
+    const protect = (path: string): string => line('mount', '-n', '-o', 'remount,bind,ro', staged(path));
+    const [readOnly, writable] = [keptBelow(folder, kept.readOnly), keptBelow(folder, kept.writable)];
     const isEmptied = privatePaths.includes(folder);
     const mode = isEmptied ? 0o1777 : statSync(folder).mode & 0o7777;
     const contents = isEmptied
-      ? outermost(visible.filter((path) => isBelow(path, folder))).map(keep)
+      ? [...readOnly.flatMap((path) => [keep(path), protect(path)]), ...writable.map(keep)]
       : readdirSync(folder, { withFileTypes: true }).map((entry) => {
           const path = join(folder, entry.name);
           return entry.isSymbolicLink() ? line('cp', '-P', path, staged(path)) : keep(path);
@@ -70,6 +77,9 @@ function nearestExisting(path: string): string {
   return existsSync(path) ? path : nearestExisting(dirname(path));
 }
 
-function outermost(paths: readonly string[]): readonly string[] {
+/** The outermost of the existing paths below a folder, with and without their symbolic links resolved. */
+function keptBelow(folder: string, kept: readonly string[]): readonly string[] {
+  const all = kept.flatMap((path) => (existsSync(path) ? [resolve(path), realpathSync(path)] : []));
+  const paths = [...new Set(all)].filter((path) => isBelow(path, folder));
   return paths.filter((path) => !paths.some((other) => isBelow(path, other)));
 }

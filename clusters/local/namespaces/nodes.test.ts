@@ -32,7 +32,7 @@ it.each([
   ['/tmp/../usr/', 'programs need its contents'],
   ['/etc/passwd/x', 'passwd is not a folder'],
 ])('refuses the private folder %s', (folder, why) => {
-  expect(() => privateMounts([folder], [], '/stage')).toThrow(why);
+  expect(() => privateMounts([folder], { readOnly: [], writable: [] }, '/stage')).toThrow(why);
 });
 
 it('offers no full disk where a database would outgrow the memory', () => {
@@ -73,7 +73,7 @@ describe.skipIf(!namespaces.support().ok)('local nodes (need permission to creat
       const backoff = uid === 0 ? 'kernel' : 'short';
       const { argv, env } = namespaces.enclose([process.execPath, program(), runDir, backoff, tmpdir(), ...MISSING]);
       user.mockRestore();
-      const options = { env, cwd: '/', ...(uid === SELF ? {} : { uid, gid: uid }) };
+      const options = { env, cwd: folder.path, ...(uid === SELF ? {} : { uid, gid: uid }) };
       seen = JSON.parse((await promisify(execFile)(argv[0], argv.slice(1), options)).stdout) as Seen;
     }, 90_000);
 
@@ -103,6 +103,7 @@ describe.skipIf(!namespaces.support().ok)('local nodes (need permission to creat
     });
 
     it('have private folders, even above the run or missing on the host', () => {
+      expect(seen.project).toContain('Read-only file system');
       expect(seen.owners).toBe('n2\nn2\nn2\nn2');
       expect(readFileSync(join(runDir, 'whose'), 'utf8')).toBe('n1\n');
       expect(MISSING.filter((path) => existsSync(path))).toEqual([]);

@@ -75,8 +75,8 @@ async function planMounts(
 ): Promise<readonly string[]> {
   await mkdir(stage, { recursive: true });
   const faultline = join(bundleFolder(), '../..');
-  const kept = [runDir, process.cwd(), faultline, process.execPath, tmpdir(), ...searchPath().split(':')];
-  return privateMounts([SHARED_MEMORY, ...privateFolders], kept, stage);
+  const readOnly = [process.cwd(), faultline, process.execPath, ...searchPath().split(':')];
+  return privateMounts([SHARED_MEMORY, ...privateFolders], { readOnly, writable: [runDir, tmpdir()] }, stage);
 }
 
 /** Data stays on the real disk unless the run is going to fill it. */

@@ -53,7 +53,8 @@ async function folders() {
   const all = ['/dev/shm', ...privateFolders];
   for (const node of [n1, n2]) await sh(node, 'for f; do hostname >> "$f/whose"; done', ...all);
   await n1.download('/dev/shm/whose', join(runDir, 'whose'));
-  return { owners: await sh(n2, 'for f; do cat "$f/whose"; done', ...all) };
+  const project = await sh(n1, 'LC_ALL=C touch "$1/new"', process.cwd());
+  return { project, owners: await sh(n2, 'for f; do cat "$f/whose"; done', ...all) };
 }
 
 async function disk() {
