@@ -69,7 +69,7 @@ describe.concurrent('an ordinary user', { timeout: 120_000 }, () => {
     const line = 'test --nodes 3 --seed 1 --time 8s --nemesis partition';
     const { exitCode, all } = await asUser(home('plain'), line, 'mount -t tmpfs tmpfs /usr/sbin');
     expect(exitCode, all).toBe(0);
-    expect(all).toMatch(/links: packets \(no packet faults: .*nft/);
+    expect(all).toMatch(/links: packets \(no .*tables is not installed/);
   });
 
   it.for([
@@ -138,10 +138,13 @@ it.concurrent.for([
 it('gives the results of a command under sudo to the user', async ({ skip }) => {
   skip(!IS_ROOT, 'needs root');
   const [cwd, env] = [home('sudo'), { SUDO_UID: `${NOBODY}`, SUDO_GID: `${NOBODY}` }];
+  mkdirSync(join(cwd, 'results/unrelated'), { recursive: true });
   await execa(process.execPath, [BIN, ...'test --cluster sim --seed 1 --time 2s --nemesis none'.split(' ')], {
     cwd,
     env,
   });
-  const owners = ['', 'index.ndjson', 'latest/report.html'].map((name) => statSync(join(cwd, 'results', name)).uid);
-  expect(owners).toEqual([NOBODY, NOBODY, NOBODY]);
+  const owners = ['', 'index.ndjson', 'latest/report.html', 'unrelated'].map(
+    (name) => statSync(join(cwd, 'results', name)).uid,
+  );
+  expect(owners).toEqual([NOBODY, NOBODY, NOBODY, 0]);
 });

@@ -5,8 +5,8 @@ import { sep } from 'node:path';
 const pending = new Set<string>();
 
 /**
- * Under sudo, gives a results folder to the user when the command ends, so that commands without sudo can still write
- * to it. This applies only to a folder below a working directory that the user owns.
+ * Under sudo, gives the user what the command wrote to a results folder, so that commands without sudo can still use
+ * the folder. This applies only below a working directory that the user owns.
  */
 export function returnToSudoUser(root: string): void {
   const { SUDO_UID: uid, SUDO_GID: gid = '' } = process.env;
@@ -14,5 +14,8 @@ export function returnToSudoUser(root: string): void {
   const folder = realpathSync(root);
   if (pending.has(folder) || !folder.startsWith(process.cwd() + sep) || String(statSync('.').uid) !== uid) return;
   pending.add(folder);
-  process.once('exit', () => spawnSync('chown', ['--recursive', '--no-dereference', `${uid}:${gid}`, folder]));
+  const written = ['-uid', '0', '-newerct', `@${performance.timeOrigin / 1000}`];
+  process.once('exit', () =>
+    spawnSync('find', [folder, ...written, '-exec', 'chown', '-h', `${uid}:${gid}`, '{}', '+']),
+  );
 }
