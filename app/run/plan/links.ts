@@ -30,8 +30,10 @@ export function chooseLinks(
   if (basePort !== undefined) return relays('--base-port puts all nodes on 127.0.0.1', 'Remove --base-port.');
   const support = namespaces.support();
   if (!support.ok) return relays(support.why, support.remedy);
-  const loss = host?.capabilities.get('link-loss');
-  return { links: 'packets', ...(loss?.ok === false ? { linksNote: `no packet faults: ${loss.why}` } : {}) };
+  const [loss, duplicate] = [host?.capabilities.get('link-loss'), host?.capabilities.get('link-duplicate')];
+  if (loss?.ok === false) return { links: 'packets', linksNote: `no packet faults: ${loss.why}` };
+  if (duplicate?.ok === false) return { links: 'packets', linksNote: `no duplicates: ${duplicate.why}` };
+  return { links: 'packets' };
 }
 
 /** Throws a usage error if the host lacks a capability that the system needs. */
