@@ -8,7 +8,7 @@ import { replacedParts } from '../registry/registered.js';
 import { faultLengthText, shortLoadText } from '../run/report.js';
 import { partsOf } from '../run/plan/plan.js';
 import { clientSchedule, faultSchedule } from '../run/record/load-phase.js';
-import { buildRun } from '../run/record/provision.js';
+import { buildRun, clusterNeeds } from '../run/record/provision.js';
 import type { StoredPlan } from '../store/schema.js';
 import { hang, hangCommand, wrapMessage } from '../shared/text.js';
 
@@ -51,10 +51,12 @@ function simulated(plan: StoredPlan, host?: HostReport): readonly Op[] {
 /** Builds a stub cluster with node names and host capabilities, which is all that schedules need. */
 function imagined(plan: StoredPlan, host?: HostReport): Cluster {
   const nodes = Array.from({ length: plan.nodes }, (_, index) => ({ name: `n${index + 1}`, index }));
+  const canFill = clusterNeeds(plan, partsOf(plan).nemeses).includes('full-disk');
   return {
     provider: plan.cluster,
     nodes,
-    supports: (capability: Capability) => host === undefined || host.capabilities.get(capability)?.ok === true,
+    supports: (capability: Capability) =>
+      (canFill || capability !== 'full-disk') && (host === undefined || host.capabilities.get(capability)?.ok === true),
   } as unknown as Cluster;
 }
 

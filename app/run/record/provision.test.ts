@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { nemeses } from '../../registry/built-ins.js';
 import { clusterNeeds } from './provision.js';
 
-it('prepares a disk that can be filled only if the plan may fill it', () => {
+it('prepares a disk that can be filled only if the plan names that fault', () => {
   const all = Object.values(nemeses);
   const needs = clusterNeeds(
     { links: 'packets', paces: { disk: { quiet: 1, length: 1, kinds: ['slow-fsync'] } } },
@@ -10,5 +10,7 @@ it('prepares a disk that can be filled only if the plan may fill it', () => {
   );
   expect(needs).toContain('slow-disk');
   expect(needs).not.toContain('full-disk');
-  expect(clusterNeeds({ links: 'packets' }, all)).toContain('full-disk');
+  expect(clusterNeeds({ links: 'packets' }, all)).not.toContain('full-disk');
+  const paces = { disk: { quiet: 1, length: 1, kinds: ['full-disk'] } };
+  expect(clusterNeeds({ links: 'packets', paces }, all)).toContain('full-disk');
 });

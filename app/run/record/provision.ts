@@ -68,14 +68,17 @@ export async function provision(plan: StoredPlan, parts: RunParts, sinks: RunSin
   return buildRun(plan, parts, { id: runId, clock, cluster, log });
 }
 
-/** Preparing a kind of fault can change local nodes, whose disks move into memory, so unused kinds are left out. */
+/**
+ * The capabilities to prepare. A local disk that can be filled lives in memory, where missing fsyncs rarely show, so a
+ * run gets one only if it names such a kind of fault.
+ */
 export function clusterNeeds(
   { links, paces }: Pick<StoredPlan, 'links' | 'paces'>,
   nemeses: readonly Nemesis[],
 ): readonly Capability[] {
   const narrowed = (nemesis: Nemesis): Nemesis => {
     const used = Object.entries(nemesis.kindNeeds ?? {}).filter(
-      ([kind]) => paces?.[nemesis.name]?.kinds?.includes(kind) ?? true,
+      ([kind, needs]) => paces?.[nemesis.name]?.kinds?.includes(kind) ?? !needs.includes('full-disk'),
     );
     return { ...nemesis, kindNeeds: Object.fromEntries(used) };
   };

@@ -112,7 +112,7 @@ export class MemoryDisk {
     const { blocks, bfree } = await statfs(this.#folder);
     if (bfree > blocks * LOW_SPACE) return;
     throw new FaultlineError('disk', `${this.#node}: its data has outgrown its ${this.#mib} MiB of memory`, {
-      hint: 'To keep the data on the real disk, list the faults in --nemesis and leave out disk/full-disk.',
+      hint: 'To keep the data on the real disk, remove disk/full-disk from --nemesis.',
     });
   }
 
