@@ -51,6 +51,8 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
   const hasFaults = faults.nemeses.length > 0;
   const usualFaultMs = provider.virtual === undefined ? noticedFaultMs(system) : undefined;
   const faultLength = hasFaults ? (options.faultLength ?? usualFaultMs) : undefined;
+  // The nemeses of a slow system start one after the other, and each must get its turn.
+  const faultsInLoad = Math.max(FAULTS_IN_LOAD, options.faultLength === undefined ? faults.nemeses.length : 0);
   const settled = withDefaults({
     ...options,
     plugin: pluginsInUse().length === 0 ? undefined : pluginsInUse(),
@@ -62,7 +64,7 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
     nodes,
     workload: [workload.name],
     nemesis: hasFaults ? faultNames(faults) : ['none'],
-    time: options.time ?? Math.max(30_000, FAULTS_IN_LOAD * (faultLength ?? 0)),
+    time: options.time ?? Math.max(30_000, faultsInLoad * (faultLength ?? 0)),
     faultLength,
     concurrency: { count: concurrency, perNode: false },
     livenessBound: options.livenessBound ?? recoveryLimitMs(system),
