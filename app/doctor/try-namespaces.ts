@@ -55,7 +55,7 @@ export async function tryNamespaces(examination: Examination, first: FirstTry, s
   if (!worked) return notChecked(CHECK, 'The adapter fails both on relays and in namespaces.');
   return {
     ...notChecked(CHECK, `The adapter stays on relays. A brief try in namespaces failed: ${problem}`),
-    remedy: `${isolationCause(problem)} For details, add --links packets. To skip this try, set links: 'relays'.`,
+    remedy: `${isolationCause(problem)} For details, add --links packets. To skip this check, set links: 'relays'.`,
   };
 }
 

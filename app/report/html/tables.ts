@@ -23,7 +23,8 @@ export function planSection(plan: StoredPlan, run: StoredRun, results: StoredRes
     ['seed', String(plan.seed)],
     [
       'system',
-      `${plan.system}, ${plural(plan.nodes, 'node')} on cluster ${plan.cluster}${plan.links ? `, with ${plan.links}` : ''}`,
+      `${plan.system}, ${plural(plan.nodes, 'node')} on cluster ${plan.cluster}` +
+        (plan.links === undefined ? '' : `, with ${plan.links}`),
     ],
     ['system options', JSON.stringify(plan.systemOptions)],
     ['bugs enabled', plan.bugs.join(', ') || 'none'],

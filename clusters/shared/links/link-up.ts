@@ -5,7 +5,7 @@ import { AgentNet, CalibratedNet, type NetMember } from './agent-net.js';
 import { cutsByRoutes, linkCapabilities, meansFound, needsLinks, type LinkMeans } from './means.js';
 
 export interface LinkRequest extends Pick<ProvisionRequest, 'needs' | 'clock'> {
-  /** What the nodes are. Hosts have separate clocks. Namespaces use what `namespaceMeans` found, without a new trial. */
+  /** What the nodes are. Hosts have separate clocks. Namespaces use what `namespaceMeans` found. */
   readonly between: 'namespaces' | 'containers' | 'hosts';
   readonly peerPorts: readonly number[];
   /** TCP ports that no fault affects, such as those of ssh. */
