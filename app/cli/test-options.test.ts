@@ -30,7 +30,7 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   system: ['synod'],
   plugin: [[PLUGIN]],
   cluster: ['sim'],
-  links: ['relays'],
+  links: ['relays', { cluster: 'local' }],
   tcpBackoff: ['kernel'],
   nodes: [7],
   workload: ['append'],
