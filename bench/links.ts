@@ -11,7 +11,7 @@ const BIN = join(import.meta.dirname, '../../bin/faultline.js');
 /** Each returns milliseconds. */
 const MEASURES: Readonly<Record<string, (links: LinkMode, cwd: string) => Promise<number>>> = {
   'operation without faults': async (links, cwd) => {
-    test(cwd, '--links', links, '--nemesis', 'none', '--time', '4s');
+    test(cwd, '--links', links, '--nemesis', 'none', '--time', '2s');
     const { ops } = await readHistory(join(cwd, 'results/latest/history.ndjson'));
     const invoked = new Map<unknown, number>();
     return median(
@@ -21,10 +21,10 @@ const MEASURES: Readonly<Record<string, (links: LinkMode, cwd: string) => Promis
       }),
     );
   },
-  // The cluster prepares for every fault, but the load is too short for recovery to dominate the time.
-  'verdict of a 1 s run': async (links, cwd) => {
+  // Both inject the same faults. With `all`, packets would have more of them to heal.
+  'verdict of a 2 s run': async (links, cwd) => {
     const clock = realClock();
-    test(cwd, '--links', links, '--time', '1s');
+    test(cwd, '--links', links, '--nemesis', 'partition,kill', '--time', '2s');
     return clock.now() / NS_PER_MS;
   },
 };
