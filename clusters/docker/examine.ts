@@ -1,4 +1,10 @@
-import { FaultlineError, type ClusterCapability, type HostFact, type HostReport, type Support } from '../../src/index.js';
+import {
+  FaultlineError,
+  type ClusterCapability,
+  type HostFact,
+  type HostReport,
+  type Support,
+} from '../../src/index.js';
 import { connectEngine, type Engine } from './engine/connect.js';
 import { ensureImage, findImage } from './image/ensure.js';
 import { linkCapabilities, type LinkMeans } from '../shared/links/means.js';

@@ -102,7 +102,7 @@ export async function installServer(node: Node, run: Run<MariadbOptions>): Promi
   const result = await node.exec(['sh', '-c', INSTALL, 'sh', node.dataDir], { input, timeoutMs: 120_000 });
   if (result.exitCode !== NOT_INSTALLED) return result;
   throw new FaultlineError(
-    'no-mariadb',
+    'not-installed',
     `cannot run MariaDB on ${node.name}: ${result.stdout.trim()} is not installed`,
     {
       kind: 'usage',
