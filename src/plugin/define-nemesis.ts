@@ -96,7 +96,12 @@ export function defineNemesis(draft: Nemesis | NemesisDraft): Nemesis {
   const { name, description, needs, stateLabel, oneAtATime } = draft;
   const byKind = <T>(pick: (kind: FaultKind) => T): Record<string, T> =>
     Object.fromEntries(Object.entries(draft.kinds).map(([key, kind]) => [key, pick(spelledOut(kind))]));
+  const drawFault: Nemesis['drawFault'] = (kind, random, run) =>
+    possibleKinds(draft, run).some((each) => each.name === kind)
+      ? (draft.parameters?.draw(kind, random, run) ?? {})
+      : undefined;
   return checked('nemesis', {
+    ...(draft.schedule === undefined ? { drawFault } : {}),
     name,
     description,
     needs,
