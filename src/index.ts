@@ -13,6 +13,7 @@ export type { FaultAim, FaultPair, FaultPairs, RecordedFault } from './history/f
 export * from './history/commonest-error.js';
 export * from './history/served-in-part.js';
 export * from './history/trace.js';
+export * from './history/rounds.js';
 export * from './history/table/index.js';
 export * from './errors.js';
 export * from './time/clock.js';

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { PLAN_FIELDS } from '../../src/options/test-options.js';
+import { roundSchema } from './rounds.js';
 
 /**
  * Adjusts the pace of a nemesis. `quiet` and `length` scale the time between faults and their duration. `kinds`
@@ -78,6 +79,10 @@ export const planSchema = z.object({
     .exactOptional(),
   /** Whether a random quorum must make progress after the load while the rest stays broken. Defaults to false. */
   core: z.boolean().exactOptional(),
+  /** The rounds of faults, which repeat if the load outlasts them. If absent, each nemesis acts independently. */
+  rounds: z.array(roundSchema).exactOptional(),
+  /** If set, the length of the load depends on the measured elections: it is between this and `timeMs`. */
+  leastTimeMs: z.number().exactOptional(),
   /** A fixed schedule. If absent, the workload and the nemeses choose. */
   script: scriptSchema.exactOptional(),
   /** The folder of the run that this one replays or was shrunk from. */

@@ -123,6 +123,8 @@ export interface System<Options = unknown> {
    * Omit it if detection takes only a second or two.
    */
   readonly detectionMs?: number;
+  /** After how many writes the system compacts its log, so that a node that was away needs a snapshot. */
+  readonly compactsAfter?: number;
   /**
    * The timeout for `status` and `primaries`, in milliseconds. `defineSystem` defaults it to 500. Otherwise the
    * defaults are 150 for `status` and 500 for `primaries`.

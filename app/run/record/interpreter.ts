@@ -51,6 +51,7 @@ export interface InterpreterOptions {
 /** The interpreter yields to timers and sockets after working for this long. */
 const TURN_NS = 4e6;
 const INTERRUPTED_CLOSE_MS = 250;
+export const INTERRUPTED = { code: 'interrupted', message: 'the run ended while this operation was in progress' };
 
 /**
  * Performs a generator's operations. Each client thread and nemesis is a worker that runs one operation at a time. An
@@ -228,7 +229,7 @@ class Interpreter implements WorkerHost {
   /** Stops the interpreter and all workers. Idempotent. */
   #stop(): void {
     if (this.ended.aborted) return;
-    const reason = new FaultlineError('interrupted', 'the run ended while this operation was in progress');
+    const reason = new FaultlineError(INTERRUPTED.code, INTERRUPTED.message);
     this.#end.abort(reason);
     this.#alarm.clear();
     for (const worker of this.#workers.values()) worker.stop(reason);

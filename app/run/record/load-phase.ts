@@ -5,20 +5,40 @@ import type { StoredPlan } from '../../store/schema.js';
 import { inTurn, stopsPrograms, withBreathers } from './fault-spacing.js';
 import type { RunParts } from './provision.js';
 import type { Recording } from './recording.js';
+import { Conductor } from './rounds/conductor.js';
 import { timedFaults, timedOps } from './script.js';
 
 /** Runs the clients while the nemeses inject faults. A script in the plan overrides the choices of both. */
-export function loadPhase(recording: Recording): Promise<void> {
+export async function loadPhase(recording: Recording): Promise<void> {
   const { plan, parts, run } = recording;
   recording.begin('load');
   const startNs = run.clock.now();
-  const faults = [...recording.nemeses].map(([name, nemesis]) =>
+  const rounds = plan.script?.faults === undefined ? plan.rounds : undefined;
+  const conducted = rounds === undefined ? [] : parts.nemeses.filter((nemesis) => nemesis.drawFault !== undefined);
+  const independent = [...recording.nemeses].filter(([name]) => !conducted.some((nemesis) => nemesis.name === name));
+  const faults = independent.map(([name, nemesis]) =>
     plan.script?.faults === undefined
       ? spaced(recording, name, faultSchedule(name, nemesis, run), startNs)
       : timedFaults(name, plan.script.faults, startNs),
   );
   const work = plan.script?.load === undefined ? clientSchedule(plan, parts, run) : timedOps(plan.script.load, startNs);
-  return recording.interpret(timeLimit(plan.timeMs, any(clients(work), ...faults)));
+  const load = timeLimit(plan.timeMs, any(clients(work), ...faults));
+  if (rounds === undefined) return recording.interpret(load);
+  const conductor = new Conductor(recording);
+  const interpreted = recording.interpret(untilOver(conductor, load));
+  interpreted.catch(() => conductor.stop());
+  await conductor.conduct(rounds).finally(() => interpreted);
+}
+
+/** Ends a generator when the conductor ends the load. */
+function untilOver(conductor: Conductor, load: Generator): Generator {
+  return {
+    next: (context) => {
+      const next = conductor.isOver ? ({ kind: 'done' } as const) : load.next(context);
+      return next.kind === 'done' ? next : { ...next, rest: untilOver(conductor, next.rest) };
+    },
+    update: (context, event) => untilOver(conductor, load.update?.(context, event) ?? load),
+  };
 }
 
 /** The faults that the seed chooses for a nemesis. */

@@ -5,14 +5,17 @@ import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
 import { slowStartMs } from '../../../src/plugin/limits.js';
 import type { FaultEnd, NemesisCall, RunningNemesis } from '../../../src/plugin/nemesis.js';
 import type { Run } from '../../../src/plugin/run-context.js';
+import { heeding } from '../../../src/time/within.js';
 import { defined } from '../../shared/defined.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { started } from './deadlines.js';
 import { earlyEndNote, FailFast } from './fail-fast.js';
-import { interpret, type InterpreterOptions } from './interpreter.js';
+import { interpret, INTERRUPTED, type InterpreterOptions } from './interpreter.js';
 import { aiming, atMoment } from './moments.js';
 import type { RunParts, RunSinks } from './provision.js';
 import { Recorder, type Phase } from './recorder.js';
 import type { NemesisInvoke } from './worker-nemesis.js';
+import { thrownError } from './worker.js';
 
 /** Timeout for a nemesis call, in milliseconds. Extended if nodes start slowly. */
 export const CALL_MS = 60_000;
@@ -25,6 +28,10 @@ export class Recording {
   /** The keys that clients have used, in order of first use. */
   readonly keys = new Set<Key>();
   readonly troubles: string[] = [];
+  /** Aborts when the run is interrupted, a violation is proven or the cluster is lost. */
+  readonly halted: AbortSignal;
+  /** Receives every event after it has been recorded. */
+  observer: ((op: Op) => void) | undefined;
   /** The nemesis processes whose fault has started and is not known to be healed. */
   readonly #inForce = new Set<string>();
   /** Ends the current phase when a violation is proven. */
@@ -40,6 +47,7 @@ export class Recording {
     readonly run: Run,
     readonly signal: AbortSignal,
   ) {
+    this.halted = AbortSignal.any([signal, this.#proven.signal, ...(run.cluster.lost ? [run.cluster.lost] : [])]);
     this.failFast = new FailFast(parts.monitors ?? [], (trouble) => this.trouble(trouble));
     this.recorder = new Recorder(run.clock, (op) => this.#record(op));
     this.nemeses = new Map(parts.nemeses.map((nemesis) => [nemesis.name, nemesis.create(run)]));
@@ -77,7 +85,6 @@ export class Recording {
 
   /** Performs and records the operations of a generator. */
   async interpret(generator: Generator): Promise<void> {
-    const { lost } = this.run.cluster;
     this.#processes = await interpret({
       ...clientSettings(this.run, this.plan.callTimeoutMs),
       ...defined({ processes: this.#processes }),
@@ -85,9 +92,27 @@ export class Recording {
       nemeses: new Map([...this.nemeses].map(([name, nemesis]) => [name, this.#invoker(name, nemesis)])),
       record: (event) => this.recorder.record(event),
       nemesisTimeoutMs: CALL_MS + this.slowStartsMs,
-      signal: AbortSignal.any([this.signal, this.#proven.signal, ...(lost === undefined ? [] : [lost])]),
+      signal: this.halted,
     });
-    lost?.throwIfAborted();
+    this.run.cluster.lost?.throwIfAborted();
+  }
+
+  /** Performs and records a call that no generator made. Returns its value, or undefined if it failed. */
+  async callNemesis(name: string, call: NemesisCall): Promise<unknown> {
+    const nemesis = this.nemeses.get(name);
+    if (nemesis === undefined) return undefined;
+    const event = { process: `nemesis/${name}`, ...call };
+    const signal = this.run.clock.within(CALL_MS + this.slowStartsMs, this.halted);
+    this.recorder.record({ ...event, type: 'invoke' });
+    const outcome = await heeding(
+      signal,
+      started(() => this.#invoker(name, nemesis)(call, signal)),
+    ).then(
+      (value) => ({ value: value ?? null }),
+      (error: unknown) => ({ error: this.halted.aborted ? INTERRUPTED : thrownError(error, signal) }),
+    );
+    this.recorder.record({ ...event, type: 'info', ...outcome });
+    return 'value' in outcome ? outcome.value : undefined;
   }
 
   /** Calls a nemesis. If the plan aims its faults, some calls first wait for a message: see `atMoment`. */
@@ -112,6 +137,7 @@ export class Recording {
       else if (isHealed(op.value)) this.#inForce.delete(op.process);
     }
     this.sinks.event?.(op);
+    this.observer?.(op);
     if (this.failFast.observe(op)) this.#endEarly();
   }
 

@@ -1,0 +1,126 @@
+import type { RoundEnd, RoundStart } from '../../../../src/history/rounds.js';
+import type { Round } from '../../../store/rounds.js';
+import type { Recording } from '../recording.js';
+import { LeaderWatch } from './leader-watch.js';
+import { RunningRound, type Stage } from './round.js';
+import { Service } from './service.js';
+import { Tempo } from './tempo.js';
+
+/** Without --time, the load lasts this many elections, within the bounds of the plan. */
+const ELECTIONS_IN_LOAD = 50;
+const WARM_UP_MS = 500;
+/** The longest wait between rounds for nodes that lag behind, and then for the share of successes, in elections. */
+const RECOVERY = 3;
+/** Rounds pause while a smaller share of all operations has succeeded, relative to the time without faults. */
+const MIN_SHARE = 0.85;
+
+/** Plays the rounds of a plan one after the other, and lets the service recover between them. */
+export class Conductor {
+  readonly #stage: Stage;
+  readonly #end = new AbortController();
+  readonly #startNs: number;
+  #number = 0;
+
+  constructor(private readonly recording: Recording) {
+    const { run, halted } = recording;
+    const tempo = new Tempo(run, AbortSignal.any([this.#end.signal, halted]));
+    this.#stage = { recording, tempo, leaders: new LeaderWatch(run), service: new Service() };
+    this.#startNs = run.clock.now();
+  }
+
+  /** Whether the load phase is over. */
+  get isOver(): boolean {
+    return this.#stage.tempo.signal.aborted;
+  }
+
+  stop(): void {
+    this.#end.abort(new Error('the load has ended'));
+  }
+
+  /** Resolves when the load phase is over and no nemesis call is in progress. */
+  async conduct(rounds: readonly Round[]): Promise<void> {
+    const { tempo, service } = this.#stage;
+    const { plan, run } = this.recording;
+    const cancel = run.clock.after(plan.timeMs, () => this.stop());
+    this.recording.observer = (op) => service.observe(op);
+    try {
+      await this.#playAll(rounds);
+      await tempo.sleep(this.#leftMs / tempo.unitMs);
+    } catch (error) {
+      if (!this.isOver) throw error;
+    } finally {
+      cancel();
+      this.stop();
+      this.recording.observer = undefined;
+    }
+  }
+
+  get #leftMs(): number {
+    const { tempo } = this.#stage;
+    const { timeMs, leastTimeMs = timeMs } = this.recording.plan;
+    return Math.min(timeMs, Math.max(leastTimeMs, ELECTIONS_IN_LOAD * tempo.unitMs)) - tempo.msSince(this.#startNs);
+  }
+
+  async #playAll(rounds: readonly Round[]): Promise<void> {
+    const { tempo, service, leaders } = this.#stage;
+    const { cluster, clock } = this.recording.run;
+    await this.#served();
+    await clock.sleep(WARM_UP_MS, tempo.signal);
+    const [serving, share] = [service.servedSince(0).length, service.share];
+    // A round that starts later could not have an effect.
+    for (let i = 0; i === 0 || this.#leftMs > tempo.unitMs; i++) {
+      const round = rounds[i % rounds.length];
+      if (round === undefined) return;
+      // If the system names no leader, the first round tries one node after the other until writes pause.
+      for (const { name } of cluster.nodes) {
+        await this.#play(round, i === 0 ? name : undefined);
+        await this.#recover(serving, share);
+        if (i > 0 || leaders.hasSeen || tempo.unitFrom !== 'guess' || this.#leftMs < 3 * tempo.msSince(this.#startNs))
+          break;
+      }
+      await tempo.sleep(round.calm);
+    }
+  }
+
+  async #play(round: Round, first: string | undefined): Promise<void> {
+    const { tempo, leaders } = this.#stage;
+    const { recorder, run } = this.recording;
+    leaders.reset();
+    let leader: string | undefined;
+    const isLed = async (): Promise<boolean> => (leader = await leaders.current(tempo.signal)) !== undefined;
+    await tempo.until(isLed, leaders.hasSeen ? RECOVERY * tempo.unitMs : 0);
+    const start: RoundStart = { number: ++this.#number, sequence: round.sequence, leader: leader ?? null };
+    recorder.note('runner', 'round', start);
+    const running = new RunningRound(this.#stage, round, run.random.fork(`round ${start.number}`), first);
+    await running.play().finally(() => {
+      const { unitMs, unitFrom } = tempo;
+      const end: RoundEnd = {
+        elections: running.elections,
+        unitMs,
+        unitFrom,
+        ...(this.isOver ? { cutShort: true } : {}),
+      };
+      recorder.note('runner', 'round-end', end);
+    });
+  }
+
+  /** Waits until the service is about as good as before the first fault, when `serving` nodes answered. */
+  async #recover(serving: number, share: number): Promise<void> {
+    const { tempo, service } = this.#stage;
+    const { cluster, clock } = this.recording.run;
+    const endNs = clock.now();
+    await this.#served();
+    const states = await Promise.all(cluster.nodes.map((node) => node.state()));
+    const expected = Math.min(serving, states.filter((state) => state === 'running').length);
+    await tempo.until(() => service.servedSince(endNs).length >= expected, RECOVERY * tempo.unitMs);
+    await tempo.until(() => service.share >= MIN_SHARE * share, RECOVERY * tempo.unitMs);
+  }
+
+  /** Waits for the next successful operation. A system that is stuck gets further faults eventually. */
+  async #served(): Promise<void> {
+    const { tempo, service } = this.#stage;
+    const { plan, run } = this.recording;
+    const nowNs = run.clock.now();
+    await tempo.until(() => service.servedSince(nowNs).length > 0, Math.min(plan.livenessBoundMs, plan.timeMs / 3));
+  }
+}

@@ -1,0 +1,45 @@
+import { z } from 'zod';
+
+/** A point in a round. Lengths are in elections: the time that the system takes to replace a leader. */
+const whenSchema = z.object({
+  /**
+   * What must have happened to the step with the index `step`. `started`: its fault is in force. `replaced`: another
+   * node leads than when it started. `ending`: its healing begins. `ended`: it is healed. `behind`: the other nodes
+   * have acknowledged enough writes since its start to compact their logs.
+   */
+  after: z.enum(['started', 'replaced', 'behind', 'ending', 'ended']).exactOptional(),
+  /** Defaults to the step itself. */
+  step: z.int().min(0).exactOptional(),
+  /** The longest wait for `replaced` or `behind`. */
+  most: z.number().positive().exactOptional(),
+  /** A further delay. */
+  plus: z.number().min(0).exactOptional(),
+});
+
+/** One fault of a round. Steps that overlap need different nemeses. */
+const stepSchema = z.object({
+  /** `nemesis/kind` */
+  fault: z.string(),
+  /**
+   * The nodes that the fault takes first. `follower`: neither the leader nor a target of an earlier step. `same` and
+   * `others`: the targets of the first step, or all other nodes. `rest`: nodes that no step has hit.
+   */
+  at: z.enum(['leader', 'follower', 'same', 'others', 'rest', 'any']),
+  /** Counted from the start of the round. */
+  from: whenSchema.exactOptional(),
+  /** Counted from the start of the fault. */
+  to: whenSchema,
+  /** Overrides parameters that the nemesis draws, such as `drop`. */
+  with: z.record(z.string(), z.unknown()).exactOptional(),
+});
+
+export const roundSchema = z.object({
+  sequence: z.string(),
+  steps: z.array(stepSchema),
+  /** The pause after the service has recovered from the round, in elections. */
+  calm: z.number().min(0),
+});
+
+export type When = z.infer<typeof whenSchema>;
+export type Step = z.infer<typeof stepSchema>;
+export type Round = z.infer<typeof roundSchema>;
