@@ -35,6 +35,7 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   nodes: [7],
   workload: ['append'],
   nemesis: [['partition/leader', 'pause']],
+  schedule: [['depose', 'freeze']],
   time: ['7s'],
   faultLength: ['1500ms'],
   concurrency: ['3n'],

@@ -22,6 +22,7 @@ import { systemNeeds } from '../../shared/system-needs.js';
 import { chooseLinks, refuseUnmetNeeds } from './links.js';
 import { chooseNames, chooseNemeses, meansAll, settledNodes } from './nemeses.js';
 import { promisedCheckers } from './promised.js';
+import { planSchedule } from './schedule.js';
 import { swarm, type Pinned } from './swarm.js';
 import { pluginFlags } from '../../shared/plugin-files.js';
 
@@ -34,7 +35,13 @@ type Options = Partial<TestOptions>;
  * Plans the run with the given 0-based number. Each run has its own seed, and the workloads take turns. If `host` is
  * set, `all` selects the nemeses that it supports, and others are rejected. Throws a usage error that names the option.
  */
-export function planRun(options: Options, firstSeed: number, number: number, host?: HostReport): StoredPlan {
+export function planRun(
+  options: Options,
+  firstSeed: number,
+  number: number,
+  host?: HostReport,
+  turn = number,
+): StoredPlan {
   const { system, provider } = targetOf(options);
   const access = checkedAccess(options, provider);
   const nodes = nodeCountOf(options, system.nodes);
@@ -72,7 +79,13 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
   });
   const derived = { systemOptions, workload: workload.name, concurrency, ...faults, ...defined({ access, promise }) };
   const plan: StoredPlan = { format: 1, ...planFields(settled), ...links, ...derived, command: runCommand(settled) };
-  return provider.virtual === undefined ? plan : drawWorld(plan, options, settled);
+  if (provider.virtual !== undefined) return drawWorld(plan, options, settled);
+  const scheduled = planSchedule(plan, options, { system, host, turn });
+  const { schedule, rounds } = scheduled;
+  if (rounds === undefined) return { ...plan, ...scheduled, command: runCommand({ ...settled, schedule }) };
+  // Rounds measure the lengths and choose the nemeses that the user has left open.
+  const open = { ...settled, schedule, time: options.time, faultLength: options.faultLength, nemesis: options.nemesis };
+  return { format: 1, ...planFields(open), ...links, ...derived, ...scheduled, command: runCommand(open) };
 }
 
 /** Resolves the names in a stored plan. Throws a usage error for an unknown name or option. */

@@ -1,0 +1,32 @@
+/** Schedules that mix several sequences. Those that a run does not allow are left out. */
+export const BLENDS: Readonly<Record<string, { readonly description: string; readonly sequences: readonly string[] }>> =
+  {
+    mixed: {
+      description: 'Mixes the sequences that find most with single faults of the remaining nemeses.',
+      sequences: [
+        'members',
+        'restart-while-cut',
+        'ignorant-quorum',
+        'handover',
+        'depose',
+        'half-deaf',
+        'leader-after-leader',
+        'long-tail',
+        'behind',
+      ],
+    },
+  };
+
+export const INDEPENDENT = 'independent';
+
+/** The schedules through which several runs take turns. */
+export const PORTFOLIO: readonly string[] = [
+  'mixed',
+  'members',
+  'restart-while-cut',
+  'leader-after-leader',
+  INDEPENDENT,
+  'ignorant-quorum',
+  'long-tail',
+  'handover',
+];
