@@ -106,7 +106,9 @@ async function replayLive(
     );
   const before = folder.has(FILES.results) ? folder.results() : undefined;
   const times = options.times ?? 1;
-  const scripted = { ...plan, command: '', script: { ...plan.script, faults }, origin: folder.dir };
+  // Rounds are played again, because the leader will not be the same node at the same time.
+  const script = plan.rounds === undefined ? { script: { ...plan.script, faults } } : {};
+  const scripted = { ...plan, command: '', ...script, origin: folder.dir };
   const recurs = ({ verdict, kind }: StoredResults): boolean =>
     before?.verdict === 'invalid' && verdict === 'invalid' && kind === before.kind;
   const codes: number[] = [];

@@ -76,7 +76,7 @@ export const TEST_OPTIONS = {
   schedule: {
     flag: '--schedule <names>',
     help: 'how faults follow each other (see faultline schedules); sequences separated by commas are mixed',
-    defaultText: 'portfolio, which starts with mixed',
+    defaultText: 'independent',
     ...NAMES,
     plan: planField('schedule', z.array(z.string()).exactOptional()),
   },

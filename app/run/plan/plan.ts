@@ -35,13 +35,7 @@ type Options = Partial<TestOptions>;
  * Plans the run with the given 0-based number. Each run has its own seed, and the workloads take turns. If `host` is
  * set, `all` selects the nemeses that it supports, and others are rejected. Throws a usage error that names the option.
  */
-export function planRun(
-  options: Options,
-  firstSeed: number,
-  number: number,
-  host?: HostReport,
-  turn = number,
-): StoredPlan {
+export function planRun(options: Options, firstSeed: number, number: number, host?: HostReport): StoredPlan {
   const { system, provider } = targetOf(options);
   const access = checkedAccess(options, provider);
   const nodes = nodeCountOf(options, system.nodes);
@@ -79,11 +73,15 @@ export function planRun(
   });
   const derived = { systemOptions, workload: workload.name, concurrency, ...faults, ...defined({ access, promise }) };
   const plan: StoredPlan = { format: 1, ...planFields(settled), ...links, ...derived, command: runCommand(settled) };
-  if (provider.virtual !== undefined) return drawWorld(plan, options, settled);
-  const scheduled = planSchedule(plan, options, { system, host, turn });
+  const scheduled = planSchedule(plan, options, { system, host, turn: number });
   const { schedule, rounds } = scheduled;
-  if (rounds === undefined) return { ...plan, ...scheduled, command: runCommand({ ...settled, schedule }) };
-  // Rounds measure the lengths and choose the nemeses that the user has left open.
+  if (rounds === undefined) {
+    const independent = { ...plan, ...scheduled, command: runCommand({ ...settled, schedule }) };
+    return provider.virtual === undefined ? independent : drawWorld(independent, { ...options, schedule }, settled);
+  }
+  if (options.about !== undefined)
+    throw usageError('--about cannot be combined with a schedule of sequences', 'Remove one of the two options.');
+  // Rounds measure the lengths and choose the nemeses that the user has left open. A simulation keeps its calm world.
   const open = { ...settled, schedule, time: options.time, faultLength: options.faultLength, nemesis: options.nemesis };
   return { format: 1, ...planFields(open), ...links, ...derived, ...scheduled, command: runCommand(open) };
 }

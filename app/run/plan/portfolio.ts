@@ -2,7 +2,7 @@
 export const BLENDS: Readonly<Record<string, { readonly description: string; readonly sequences: readonly string[] }>> =
   {
     mixed: {
-      description: 'Mixes the sequences that find most with single faults of the remaining nemeses.',
+      description: 'Mixes nine of the sequences with single faults of the remaining nemeses.',
       sequences: [
         'members',
         'restart-while-cut',

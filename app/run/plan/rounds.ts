@@ -15,9 +15,13 @@ const STAND_INS: readonly (readonly [RegExp, string])[] = [
 /** A nemesis that no sequence has used yet gets a round of its own after this many others. */
 const SINGLE_EVERY = 3;
 /** With at most this many nemeses, the verdict requires an effect of each, so they come first. */
-const FEW_NEMESES = 4;
+export const FEW_NEMESES = 4;
 
 export const nemesisIn = (fault: string): string => fault.replace(/\/.*/s, '');
+
+export function nemesesIn(rounds: readonly Round[]): ReadonlySet<string> {
+  return new Set(rounds.flatMap(({ steps }) => steps.map(({ fault }) => nemesisIn(fault))));
+}
 
 /** Whether a run allows all the faults that a sequence requires. */
 export function isPossible(sequence: string, faults: Faults, random: Random): boolean {

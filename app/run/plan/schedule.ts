@@ -9,7 +9,7 @@ import { lookUp } from '../../shared/suggest.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { meansAll, obstacles } from './nemeses.js';
 import { BLENDS, INDEPENDENT, PORTFOLIO } from './portfolio.js';
-import { drawRounds, isPossible, nemesisIn, type Faults } from './rounds.js';
+import { drawRounds, isPossible, nemesesIn, nemesisIn, type Faults } from './rounds.js';
 import { SEQUENCES } from './sequences.js';
 
 /** Every name that `--schedule` takes. */
@@ -20,13 +20,11 @@ export const SCHEDULES: Readonly<Record<string, { readonly description: string }
   [INDEPENDENT]: { description: 'Lets every nemesis inject faults at its own pace, without regard to the others.' },
 };
 
-/** A shorter load has no room for rounds. */
-const SHORTEST_MS = 10_000;
 /** Without --time, rounds get at most a minute, or this many times `detectionMs` up to five minutes. */
 const DETECTIONS = 25;
 const MAX_ROUNDS = 120;
 
-export type PlannedSchedule = Pick<StoredPlan, 'schedule' | 'rounds' | 'timeMs' | 'leastTimeMs'>;
+export type PlannedSchedule = Pick<StoredPlan, 'schedule' | 'rounds' | 'nemeses' | 'timeMs' | 'leastTimeMs'>;
 
 /**
  * Chooses the schedule of a plan and draws its rounds. `turn` is the position in the portfolio. Throws a usage error if
@@ -37,14 +35,15 @@ export function planSchedule(
   options: Partial<TestOptions>,
   { system, host, turn }: { system: System; host: HostReport | undefined; turn: number },
 ): PlannedSchedule {
-  const asked = checkedNames(options.schedule ?? ['portfolio']);
-  if (plan.nemeses.length === 0) return { timeMs: plan.timeMs };
+  const asked = checkedNames(options.schedule ?? [INDEPENDENT]);
+  const unchanged = { timeMs: plan.timeMs, nemeses: plan.nemeses };
+  if (options.schedule === undefined || plan.nemeses.length === 0) return unchanged;
   const random = Random.fromSeed(plan.seed).fork('schedule');
   const faults = plan.nodes === 1 ? [] : allowedFaults(plan, system, host);
   const sequencesOf = (name: string): readonly string[] =>
     (BLENDS[name]?.sequences ?? [name]).filter((each) => isPossible(each, faults, random.fork('trial')));
   const isAllowed = (name: string): boolean => name === INDEPENDENT || sequencesOf(name).length > 0;
-  const portfolio = staysIndependent(options, system) ? [INDEPENDENT] : PORTFOLIO.filter(isAllowed);
+  const portfolio = PORTFOLIO.filter(isAllowed);
   const schedule = asked[0] === 'portfolio' ? [portfolio[turn % portfolio.length] ?? INDEPENDENT] : [...asked];
   const refused = schedule.find((name) => !isAllowed(name));
   if (refused !== undefined)
@@ -52,17 +51,19 @@ export function planSchedule(
       `--schedule ${refused} needs ${plan.nodes === 1 ? 'more than one node' : 'faults that this run does not have'}`,
       `Choose from: ${Object.keys(SCHEDULES).filter(isAllowed).join(', ')}.`,
     );
-  if (schedule[0] === INDEPENDENT) return { schedule, timeMs: plan.timeMs };
+  if (schedule[0] === INDEPENDENT) return { schedule, ...unchanged };
   const slowMs = Math.min(300_000, DETECTIONS * (options.faultLength ?? system.detectionMs ?? 0));
   const length =
-    options.time === undefined && plan.world === undefined
+    options.time === undefined
       ? { timeMs: Math.max(60_000, slowMs, plan.timeMs), leastTimeMs: 30_000 }
       : { timeMs: plan.timeMs };
   const usesAll = schedule.includes('mixed') || !meansAll(options.nemesis);
   const singles = usesAll ? [...new Set(faults.map(nemesisIn))] : [];
   const count = Math.min(MAX_ROUNDS, 4 + Math.ceil(length.timeMs / 2000));
   const rounds = drawRounds({ sequences: schedule.flatMap(sequencesOf), singles, faults, count }, random);
-  return { schedule, rounds, ...length };
+  const used = nemesesIn(rounds);
+  const acting = plan.nemeses.filter((name) => usesAll || used.has(name));
+  return { schedule, rounds, nemeses: acting, ...length };
 }
 
 function checkedNames(names: readonly string[]): readonly string[] {
@@ -72,14 +73,6 @@ function checkedNames(names: readonly string[]): readonly string[] {
   if (alone !== undefined && names.length > 1)
     throw usageError(`--schedule ${alone} cannot be mixed with other schedules`, 'Use a separate run or suite entry.');
   return names;
-}
-
-/** Whether the options describe single faults, or leave too little time for rounds, and do not ask for a schedule. */
-function staysIndependent(options: Partial<TestOptions>, { detectionMs = 0 }: System): boolean {
-  const { schedule, nemesis = [], faultLength, time = Infinity } = options;
-  if (schedule !== undefined) return false;
-  const isShort = time < Math.max(SHORTEST_MS, 8 * detectionMs);
-  return isShort || faultLength !== undefined || nemesis.some((name) => name.includes('/'));
 }
 
 function allowedFaults(plan: StoredPlan, system: System, host: HostReport | undefined): Faults {
