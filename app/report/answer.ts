@@ -43,11 +43,12 @@ export function answerOf(results: StoredResults): Answer {
   return { verdict, sentence, extent, cause, advice };
 }
 
-function validExtent({ operations, leaderChanges, figures, faults }: StoredResults): readonly string[] {
+function validExtent({ operations, leaderChanges, figures, faults, rounds }: StoredResults): readonly string[] {
   const recoveryMs = faults.length === 0 ? null : (figures?.recoveryMs ?? null);
   return [
     `${showCount(operations.reduce((sum, { ok }) => sum + ok, 0))} operations ok`,
     ...(leaderChanges === 0 ? [] : [plural(leaderChanges, 'leader change')]),
+    ...(rounds === undefined ? [] : [`time for ${plural(Math.floor(rounds.loadMs / rounds.unitMs), 'election')}`]),
     ...(recoveryMs === null ? [] : [`recovered in ${showMs(recoveryMs)}`]),
   ];
 }

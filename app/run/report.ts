@@ -67,6 +67,7 @@ export function headerText(plan: StoredPlan, folder: RunFolder): string {
   return [
     `seed ${plan.seed}: ${plan.workload} on ${where}, faults: ${faults}${bugsText(plan)}`,
     ...linksLines(plan),
+    ...(plan.schedule === undefined || plan.script !== undefined ? [] : [`schedule: ${plan.schedule.join(', ')}`]),
     ...replacedParts(),
     ...(short === undefined ? [] : [`faultline: ${short}`]),
     `stored in ${shortPath(folder.dir)}\n`,
@@ -86,8 +87,8 @@ export function bugsText({ bugs }: StoredPlan): string {
 /**
  * The length of the faults and of the load phase, for the first line of a run; empty if faults have the usual length.
  */
-export function faultLengthText({ faultLengthMs, timeMs }: StoredPlan): string {
-  if (faultLengthMs === undefined) return '';
+export function faultLengthText({ faultLengthMs, timeMs, rounds }: StoredPlan): string {
+  if (rounds !== undefined || faultLengthMs === undefined) return '';
   const most = formatDuration(faultLengthMs * LONGEST_FAULT);
   return `, each for ${formatDuration(faultLengthMs)} to ${most}, in ${formatDuration(timeMs)} of load`;
 }

@@ -40,6 +40,19 @@ export const roundSchema = z.object({
   calm: z.number().min(0),
 });
 
+/** What the rounds of a run achieved. */
+export const playedRoundsSchema = z.object({
+  /** The length of an election, and the actual length of the load phase. */
+  unitMs: z.number(),
+  loadMs: z.number(),
+  /** How many rounds waited for another leader, and how many of them got one. */
+  aimed: z.int(),
+  replaced: z.int(),
+  summary: z.string(),
+  list: z.array(z.object({ sequence: z.string(), fromMs: z.number(), text: z.string() })),
+});
+
+export type PlayedRounds = z.infer<typeof playedRoundsSchema>;
 export type When = z.infer<typeof whenSchema>;
 export type Step = z.infer<typeof stepSchema>;
 export type Round = z.infer<typeof roundSchema>;

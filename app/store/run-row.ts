@@ -92,7 +92,9 @@ export function runRow(
     faults: results?.faults.length ?? 0,
     bit: results?.faults.filter(({ effect }) => effect?.observed === true).length ?? 0,
     durationMs: results?.durationMs ?? 0,
-    ...(results?.interrupted === false && results.endedEarly === undefined ? { loadMs: plan.timeMs } : {}),
+    ...(results?.interrupted === false && results.endedEarly === undefined
+      ? { loadMs: results.rounds?.loadMs ?? plan.timeMs }
+      : {}),
     okPerSecond: results?.figures?.okPerSecond ?? null,
     p50Ms: results?.figures?.p50Ms ?? null,
     p99Ms: results?.figures?.p99Ms ?? null,

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { PLAN_FIELDS } from '../../src/options/test-options.js';
-import { roundSchema } from './rounds.js';
+import { playedRoundsSchema, roundSchema } from './rounds.js';
 
 /**
  * Adjusts the pace of a nemesis. `quiet` and `length` scale the time between faults and their duration. `kinds`
@@ -199,6 +199,7 @@ export const resultsSchema = z.object({
     }),
   ),
   leaderChanges: z.int(),
+  rounds: playedRoundsSchema.exactOptional(),
   nodes: z.array(
     z.object({
       name: z.string(),

@@ -30,7 +30,7 @@ export function planSection(plan: StoredPlan, run: StoredRun, results: StoredRes
     ['bugs enabled', plan.bugs.join(', ') || 'none'],
     ['workload', `${plan.workload}, ${plural(plan.concurrency, 'client')}, ${rate}`],
     ['faults', faultNames(plan).join(', ') || 'none'],
-    ['load phase', `${plan.timeMs / 1000} s`],
+    ['load phase', `${(results.rounds?.loadMs ?? plan.timeMs) / 1000} s`],
     ['limits', `call timeout ${plan.callTimeoutMs} ms, recovery within ${plan.livenessBoundMs} ms after healing`],
     ['run', `${run.id}, started ${run.started}, faultline ${run.version}`],
     ['history', plural(results.events, 'event')],

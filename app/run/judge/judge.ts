@@ -20,6 +20,7 @@ import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import type { RunOutcome } from '../record/record.js';
 import { faultsIn, figuresOf, operationCounts } from './figures.js';
 import { headlineOf } from './headline.js';
+import { playedRounds, roundWarnings, unreachedNemeses } from './rounds.js';
 import type { Evidence } from './stuck-cause.js';
 
 /** Facts about a run that are not in its history. */
@@ -41,10 +42,11 @@ export async function judgeRun(
       .map(({ name }) => checkerOf({ checker: name }))
       .filter(({ judges }) => judges !== 'liveness' || plan.progress !== false),
   ];
+  const [rounds, unreached] = [playedRounds(plan, history), unreachedNemeses(plan, ops)];
   const judgement = await judge(checkers, history, {
     ...limits,
     nodes: Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`),
-    nemeses: plan.nemeses,
+    nemeses: plan.nemeses.filter((name) => !unreached.includes(name)),
     nemesisTraits: plan.nemesisTraits,
     kinds: askedKinds(plan),
     livenessBoundMs: plan.livenessBoundMs,
@@ -64,12 +66,14 @@ export async function judgeRun(
     faults: [...faults],
     leaderChanges: leaderChangesOf(judgement),
     nodes: facts.nodes,
-    ...defined({ exercised: facts.exercised }),
+    ...defined({ exercised: facts.exercised, rounds }),
     troubles: [
       ...facts.troubles,
       ...judgement.outcomes.flatMap((outcome) =>
         outcome.status === 'crash' ? [`checker ${outcome.name} crashed: ${outcome.error}`] : [],
       ),
+      // `check` passes the stored troubles in again.
+      ...roundWarnings(rounds, unreached).filter((warning) => !facts.troubles.includes(warning)),
       ...unconfirmed(endedEarly, judgement),
     ],
     interrupted: facts.interrupted,
