@@ -77,6 +77,13 @@ export const COMMANDS: readonly CommandRow[] = [
     load: async () => (await import('./bugs.js')).bugsCommand,
   },
   {
+    name: 'schedules',
+    usage: '',
+    summary: 'list the sequences of faults that --schedule selects',
+    withoutPlugins: true,
+    load: async () => (await import('./schedules.js')).schedulesCommand,
+  },
+  {
     name: 'list',
     usage: '[options]',
     summary: 'list the stored runs',

@@ -11,6 +11,7 @@ import { clientSchedule, faultSchedule } from '../run/record/load-phase.js';
 import { buildRun, clusterNeeds } from '../run/record/provision.js';
 import type { StoredPlan } from '../store/schema.js';
 import { hang, hangCommand, wrapMessage } from '../shared/text.js';
+import { roundsLines } from './show-rounds.js';
 
 /** Maximum number of client operations to show. */
 const MAX_SHOWN = 15;
@@ -26,7 +27,8 @@ export function planText(plan: StoredPlan, host?: HostReport, width = Infinity):
     ...replacedParts(),
     '',
     ...[shortLoadText(plan)].flatMap((short) => (short === undefined ? [] : [`Warning: ${short}.`, ''])),
-    `Faults (${count}${faultLengthText(plan)}; ${how}):`,
+    ...(plan.rounds === undefined ? [] : roundsLines(plan.rounds, width)),
+    ...(plan.rounds !== undefined && count === 0 ? [] : [`Faults (${count}${faultLengthText(plan)}; ${how}):`]),
     ...faults.flatMap((op) => faultLines(op, width)),
     '',
     `Client operations (${calls.length} in the load phase if none is delayed; the first ` +
@@ -42,7 +44,8 @@ function simulated(plan: StoredPlan, host?: HostReport): readonly Op[] {
   const parts = partsOf(plan);
   const run = buildRun(plan, parts, { id: 'plan', clock: realClock(), cluster: imagined(plan, host), log: () => {} });
   const work = clientSchedule(plan, parts, run);
-  const faults = parts.nemeses.map((nemesis) => faultSchedule(nemesis.name, nemesis.create(run), run));
+  const independent = parts.nemeses.filter((nemesis) => plan.rounds === undefined || nemesis.drawFault === undefined);
+  const faults = independent.map((nemesis) => faultSchedule(nemesis.name, nemesis.create(run), run));
   const load = timeLimit(plan.timeMs, any(clients(work), ...faults));
   const limit = plan.rate === 0 ? { maxOperations: 10_000 } : {};
   return simulate(load, { threads: plan.concurrency, nemeses: run.nemeses, seed: plan.seed, ...limit }).ops;

@@ -1,7 +1,8 @@
 /** The word `faultline` where it starts a command, and is not yet the end of a path or of `npx faultline`. */
 const COMMAND = new RegExp(
   String.raw`faultline(?<![\w/.-]faultline|npx\s+faultline)(?= (test|plan|check|collect|enter|replay|shrink|mutants|` +
-    String.raw`explore|convert|bugs|list|serve|doctor|image (build|list|remove)|clean|init|schema|reference)(?![\w/]))`,
+    String.raw`explore|convert|bugs|list|serve|doctor|image (build|list|remove)|clean|init|schema|reference|` +
+    String.raw`schedules)(?![\w/]))`,
   'g',
 );
 
