@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { compareTerms, leadersByStatus } from '../../../../src/plugin/leaders.js';
 import { leaderLimitMs } from '../../../../src/plugin/limits.js';
 import type { Run } from '../../../../src/plugin/run-context.js';
@@ -51,6 +52,8 @@ export class LeaderWatch {
       return status;
     };
     const deadline = new AbortController();
+    // Every node's request listens to this signal.
+    setMaxListeners(0, deadline.signal);
     const cancel = clock.after(leaderLimitMs(system), () => deadline.abort());
     const named = await leadersByStatus(ask, this.run, deadline.signal).catch(() => []);
     cancel();

@@ -1,0 +1,100 @@
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { judgeRun } from '../app/run/judge/judge.js';
+import { partsOf, planRun } from '../app/run/plan/plan.js';
+import { PORTFOLIO } from '../app/run/plan/portfolio.js';
+import { nemesesIn } from '../app/run/plan/rounds.js';
+import { SEQUENCES } from '../app/run/plan/sequences.js';
+import { recordRun } from '../app/run/record/record.js';
+import { RunFolder } from '../app/store/run-folder.js';
+import type { Op, System } from '../src/index.js';
+import type { TestOptions } from '../src/options/test-options.js';
+import { faultline, run, scratchFolder } from './command.js';
+
+const { folder } = scratchFolder();
+const planOf = (options: Partial<TestOptions>, number = 0) => planRun({ cluster: 'sim', ...options }, 1, number);
+
+/** Simulates a run of the Paxos service, with changes to its adapter. */
+async function play(options: Partial<TestOptions>, adapter: object = {}) {
+  const plan = planOf({ schedule: ['depose'], nodes: 3, time: 10_000, rate: 30, ...options });
+  const parts = partsOf(plan);
+  const system: System = { ...parts.system, ...adapter };
+  const ops: Op[] = [];
+  const sinks = { runId: 'sim', runDir: '/run', event: (op: Op) => ops.push(op) };
+  const outcome = await recordRun(plan, { ...parts, system }, sinks, new AbortController().signal);
+  return judgeRun(plan, ops, { ...outcome, runId: 'sim', durationMs: 0 });
+}
+
+describe('planning', () => {
+  it('takes turns through the portfolio, and names the entry in the command', () => {
+    const commands = PORTFOLIO.map((_, number) => planOf({ schedule: ['portfolio'] }, number).command);
+    expect(commands.map((command) => /--schedule (\S+)/.exec(command)?.[1])).toEqual(PORTFOLIO);
+  });
+
+  it('skips entries that need other faults, and uses every named nemesis early', () => {
+    const { schedule, rounds = [] } = planOf({ schedule: ['portfolio'], nemesis: ['partition', 'kill', 'clock'] }, 1);
+    expect(schedule).toEqual(['restart-while-cut']);
+    for (const some of [rounds, rounds.slice(0, 3)])
+      expect([...nemesesIn(some)].sort()).toEqual(['clock', 'kill', 'partition']);
+  });
+
+  it.each<[Partial<TestOptions>, string]>([
+    [{ schedule: ['depos'] }, 'Did you mean depose?'],
+    [{ schedule: ['depose', 'independent'] }, 'cannot be mixed'],
+    [{ schedule: ['mixed'], nodes: 1 }, 'more than one node'],
+    [{ schedule: ['freeze'], nemesis: ['kill'] }, 'faults that this run does not have'],
+    [{ schedule: ['freeze'], about: 'disks' }, '--about cannot be combined'],
+  ])('refuses %j', (options, message) => {
+    expect(() => planOf(options)).toThrow(message);
+  });
+
+  it('describes schedules and rounds in words', async () => {
+    expect((await run(['schedules'])).out).toMatch(/long-tail +Lets uncommitted writes/);
+    const { out } = await run(['plan', '--cluster', 'sim', '--schedule', 'freeze']);
+    expect(out).toContain('1. pause/one at the leader, until another node leads, plus');
+  });
+});
+
+describe('rounds', { timeout: 120_000 }, () => {
+  it.each(Object.keys(SEQUENCES))('of %s leave the correct service valid', async (name) => {
+    const { verdict, headline, rounds } = await play({ schedule: [name] });
+    expect(verdict, headline).toBe('valid');
+    expect(rounds?.list.slice(0, 2).map(({ sequence }) => sequence)).toEqual(['probe', name]);
+  });
+
+  it('grow with slow elections, and so does the run', async () => {
+    const { rounds } = await play({ time: undefined, rate: 10, option: { electionTimeoutMs: 1200 } });
+    expect(rounds?.unitMs).toBeGreaterThan(1000);
+    expect(rounds?.loadMs).toBeGreaterThan(50_000);
+    expect(rounds?.aimed).toBeGreaterThan(5);
+    expect(rounds?.replaced).toBe(rounds?.aimed);
+  });
+
+  it('measure the pause in the writes if the system names no leader', async () => {
+    const { rounds } = await play({}, { status: undefined, primaries: undefined });
+    expect(rounds?.summary).toMatch(/^After the loss of a node, writes pause for/);
+  });
+
+  it('warn if the leader is never replaced', async () => {
+    const { troubles } = await play({}, { status: undefined, primaries: async () => ['n1'] });
+    expect(troubles).toContain('No round replaced the leader, so failover was not tested.');
+  });
+
+  it('are no pass if the load ends before the first few', async () => {
+    expect((await play({ schedule: ['freeze'], time: 1500 })).verdict).toBe('unknown');
+  });
+
+  it('expose a deposed leader, and can be replayed and shrunk', async () => {
+    const line = 'test --cluster sim --seed 1 --schedule depose --nodes 3 --time 5s --bug local-read --results';
+    expect((await faultline(...line.split(' '), folder)).exitCode).toBe(1);
+    const latest = join(folder, 'latest');
+    expect(RunFolder.open(latest).results().rounds?.list[0]?.text).toMatch(/^Leader n\d cut off for .*; n\d led after/);
+    expect((await faultline('replay', latest, '--results', join(folder, 'replayed'))).stderr).toContain(
+      'byte for byte',
+    );
+    await faultline('shrink', latest, '--results', join(folder, 'shrunk'));
+    const shrunk = RunFolder.open(join(folder, 'shrunk/latest')).results();
+    expect(shrunk.verdict).toBe('invalid');
+    expect(shrunk.events).toBeLessThan(100);
+  });
+});
