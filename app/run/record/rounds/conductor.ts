@@ -63,8 +63,11 @@ export class Conductor {
 
   async #playAll(rounds: readonly Round[]): Promise<void> {
     const { tempo, service, leaders } = this.#stage;
-    const { cluster, clock } = this.recording.run;
+    const { cluster, clock, system } = this.recording.run;
     await this.#served();
+    // Some systems answer reads before their first election.
+    const isLed = async (): Promise<boolean> => (await leaders.current(tempo.signal)) !== undefined;
+    if (system.primaries !== undefined) await tempo.until(isLed, RECOVERY * tempo.unitMs);
     await clock.sleep(WARM_UP_MS, tempo.signal);
     const [serving, share] = [service.servedSince(0).length, service.share];
     // A round that starts later could not have an effect.
