@@ -57,7 +57,7 @@ describe('planning', () => {
 
 describe('rounds', { timeout: 120_000 }, () => {
   it.each(Object.keys(SEQUENCES))('of %s leave the correct service valid', async (name) => {
-    const { verdict, headline, rounds } = await play({ schedule: [name] });
+    const { verdict, headline, rounds } = await play({ schedule: [name], time: 20_000, rate: 20 });
     expect(verdict, headline).toBe('valid');
     expect(rounds?.list.slice(0, 2).map(({ sequence }) => sequence)).toEqual(['probe', name]);
   });

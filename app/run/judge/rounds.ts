@@ -24,7 +24,9 @@ export function unreachedNemeses({ rounds, nemeses }: StoredPlan, ops: readonly 
   if (rounds === undefined) return [];
   const first = nemesesIn(rounds.slice(0, FEW_NEMESES));
   const acted = new Set(ops.map(({ process }) => process));
-  return nemeses.filter((name) => !first.has(name) && !acted.has(`nemesis/${name}`));
+  // Among a few nemeses, one that no round uses keeps its own pace and must act.
+  const optional = nemeses.length > FEW_NEMESES ? nemeses : nemeses.filter((name) => nemesesIn(rounds).has(name));
+  return optional.filter((name) => !first.has(name) && !acted.has(`nemesis/${name}`));
 }
 
 /** Warnings about what the rounds left untested. */

@@ -83,7 +83,8 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
     throw usageError('--about cannot be combined with a schedule of sequences', 'Remove one of the two options.');
   // Rounds measure the lengths and choose the nemeses that the user has left open. A simulation keeps its calm world.
   const open = { ...settled, schedule, time: options.time, faultLength: options.faultLength, nemesis: options.nemesis };
-  return { format: 1, ...planFields(open), ...links, ...derived, ...scheduled, command: runCommand(open) };
+  const calm = defined({ world: provider.virtual?.setting.parse({}) });
+  return { format: 1, ...planFields(open), ...links, ...derived, ...scheduled, ...calm, command: runCommand(open) };
 }
 
 /** Resolves the names in a stored plan. Throws a usage error for an unknown name or option. */

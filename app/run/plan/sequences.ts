@@ -60,9 +60,8 @@ export const SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   'half-deaf': {
     description: 'Lets the leader only send or only receive.',
-    steps: ({ fault, maybe, between }) => [
+    steps: ({ fault, between }) => [
       { fault: fault('partition/leader-mute', 'partition/leader-deaf'), at: 'leader', to: { plus: between(1.5, 3) } },
-      ...maybe({ fault: fault('transfer/to-one'), at: 'any', from: { plus: between(0.2, 1.5) }, to: { plus: 0.1 } }),
     ],
   },
   bridge: {
