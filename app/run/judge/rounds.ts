@@ -63,7 +63,8 @@ export function playedRounds(plan: StoredPlan, history: History): PlayedRounds |
   const loadMs = Math.round((startOf('heal') - startOf('load')) / NS_PER_MS);
   const { unitMs, unitFrom } = last.value as RoundEnd;
   const summary =
-    `${UNIT_WORDS[unitFrom]} ${showMs(unitMs)}. The run had time for ${plural(Math.floor(loadMs / unitMs), 'election')}.` +
+    `${UNIT_WORDS[unitFrom]} ${showMs(unitMs)}. ` +
+    `The run had time for ${plural(Math.floor(loadMs / unitMs), 'election')}.` +
     (aimed === 0 ? '' : ` Of ${plural(aimed, 'round')} that waited for a new leader, ${replaced} got one.`);
   return { unitMs, loadMs, aimed, replaced, summary, list };
 }

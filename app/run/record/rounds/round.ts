@@ -49,7 +49,7 @@ export class RunningRound {
     private readonly first?: string,
   ) {}
 
-  /** Settles when no call is in progress. If the load ends first, it rejects and leaves the faults to the heal phase. */
+  /** Settles when no call is in progress. If the load ends first, it rejects and leaves its faults in force. */
   async play(): Promise<void> {
     const results = await Promise.allSettled(this.round.steps.map((step, i) => this.#step(step, i)));
     const failure = results.find((result) => result.status === 'rejected');
