@@ -52,8 +52,9 @@ export default defineConfig({
     setupFiles: ['tests/seed.ts'],
     // Extra certificates triple the start-up time of every Node process. Only npm needs them, in install.test.ts.
     env: { NODE_EXTRA_CA_CERTS: '', REGISTRY_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'] ?? '' },
-    testTimeout: 30_000,
-    hookTimeout: 30_000,
+    // These only end a hang. A busy machine can make a test several times slower.
+    testTimeout: 120_000,
+    hookTimeout: 120_000,
     maxWorkers: 2,
     /** The number of concurrent tests in a file. Some start three nodes each. */
     maxConcurrency: 3,

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
+import { bulkTmpdir } from '../../../tests/command.js';
 import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import { exactNumber } from '../../../src/history/exact-number.js';
@@ -10,7 +10,7 @@ import { jsonOf } from '../../../src/history/json.js';
 import { readHistory } from '../read-history.js';
 import { scanHistory } from './scan-history.js';
 
-const DIR = mkdtempSync(join(tmpdir(), 'faultline-scan-'));
+const DIR = mkdtempSync(join(bulkTmpdir(), 'faultline-scan-'));
 afterAll(() => rmSync(DIR, { recursive: true }));
 
 function file(text: string | Buffer): string {

@@ -1,15 +1,15 @@
 import { execa } from 'execa';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
+import { bulkTmpdir } from '../../../tests/command.js';
 import { freePorts } from '../../shared/testing/free-ports.js';
 
 /** The compiled program, which `npm test` builds first. */
 const PROGRAM = fileURLToPath(new URL('../../../dist/systems/paxos/server/main.js', import.meta.url));
-const folder = mkdtempSync(join(tmpdir(), 'faultline-server-'));
+const folder = mkdtempSync(join(bulkTmpdir(), 'faultline-server-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function spawnServer(argv: readonly string[]) {
