@@ -1,10 +1,24 @@
 import { createServer } from 'node:net';
 
+/** Below the ports that the kernel and the local cluster hand out, so that none is taken while its server is down. */
+const [FIRST, COUNT] = [7200, 2800];
+/** Processes that run at the same time start in different places. */
+let next = process.pid * 211;
+
 /** Returns loopback ports that are currently free. */
 export async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = Array.from({ length: count }, () => createServer());
-  await Promise.all(servers.map((server) => new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))));
-  const ports = servers.map((server) => (server.address() as { port: number }).port);
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
+  const ports: number[] = [];
+  for (let tries = 0; ports.length < count; tries++) {
+    if (tries === COUNT) throw new Error(`fewer than ${count} ports are free`);
+    const port = FIRST + (next++ % COUNT);
+    if (await isFree(port)) ports.push(port);
+  }
   return ports;
+}
+
+function isFree(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const server = createServer().on('error', () => resolve(false));
+    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
+  });
 }
