@@ -14,7 +14,7 @@ beforeEach(({ skip }) => {
 
 /** Runs a test, and returns its exit code, its output and a function that reads its files. */
 async function test(name: string, options: string) {
-  const argv = `test --system rabbitmq --seed 1 --name ${name} ${options}`.split(' ');
+  const argv = `test --system rabbitmq --name ${name} ${options}`.split(' ');
   const { exitCode, stdout, stderr } = await faultline(...argv, '--results', folder);
   const read = (path: string): string => readFileSync(join(folder, name, 'latest', path), 'utf8');
   return { exitCode, output: `${stdout}\n${stderr}`, read };
@@ -22,7 +22,9 @@ async function test(name: string, options: string) {
 
 describe.concurrent('RabbitMQ', { timeout: 360_000 }, () => {
   it('loses a member during a partition and takes it back, with its quorum queue intact', async () => {
-    const { exitCode, output, read } = await test('quorum', '--nemesis partition/leader --time 12s');
+    // This seed stalls the links. A reset would end the connections before their timeout.
+    const options = '--seed 2 --nemesis partition/leader --fault-length 15s --time 20s';
+    const { exitCode, output, read } = await test('quorum', options);
     expect(exitCode, output).toBe(0);
     // The queue is declared at n1, which is therefore its first leader.
     for (const node of ['n2', 'n3'])
@@ -34,7 +36,7 @@ describe.concurrent('RabbitMQ', { timeout: 360_000 }, () => {
   it('loses confirmed messages when autoheal discards one side of a mirrored queue', async () => {
     const { exitCode, output, read } = await test(
       'mirrored',
-      '-o queue=mirrored -o partitions=autoheal --nodes 2 --nemesis partition/one-node --time 22s',
+      '--seed 1 -o queue=mirrored -o partitions=autoheal --nodes 2 --nemesis partition/one-node --time 22s',
     );
     expect(exitCode, output).toBe(1);
     expect(read('results.json'), output).toMatch(/the queue was drained without delivering them.*it was cut off/);
