@@ -24,16 +24,6 @@ const LONG = [
   'nemeses/',
 ];
 
-/**
- * Test files that share a process and its loaded modules. They must not change global state, for example by loading a
- * plug-in, or collect garbage. Every other file gets a new process.
- */
-const SHARED = [
-  '{src,checkers,workloads,clusters/sim}/**/!(memory|within).test.ts',
-  'systems/paxos/!(server)/**/*.test.ts',
-  'app/!(cli|registry)/**/*.test.ts',
-];
-
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId }: TestSpecification): number =>
@@ -44,10 +34,7 @@ class LongestFirst extends BaseSequencer {
 
 export default defineConfig({
   test: {
-    projects: [
-      { extends: true, test: { name: 'isolated', include: ['**/*.test.ts'], exclude: SHARED } },
-      { extends: true, test: { name: 'shared', include: SHARED, isolate: false } },
-    ],
+    include: ['**/*.test.ts'],
     exclude: ['dist/**', 'node_modules/**', 'results/**'],
     setupFiles: ['tests/seed.ts'],
     // Extra certificates triple the start-up time of every Node process. Only npm needs them, in install.test.ts.
