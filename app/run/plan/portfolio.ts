@@ -1,3 +1,5 @@
+import type { Random } from '../../../src/random/random.js';
+
 /** Schedules that mix several sequences. Those that a run does not allow are left out. */
 export const BLENDS: Readonly<Record<string, { readonly description: string; readonly sequences: readonly string[] }>> =
   {
@@ -30,3 +32,8 @@ export const PORTFOLIO: readonly string[] = [
   'long-tail',
   'handover',
 ];
+
+/** Draws the load of a run with rounds. Their decisive moments are short, so many clients compete for few keys. */
+export function loadOf(random: Random): { perNode: number; rate: number; keys?: number; together?: number } {
+  return { perNode: 4, rate: 200, keys: 2, together: random.pick([1, 3]) };
+}
