@@ -75,7 +75,8 @@ function checkedNames(names: readonly string[]): readonly string[] {
   return names;
 }
 
-function allowedFaults(plan: StoredPlan, system: System, host: HostReport | undefined): Faults {
+/** Lists the kinds of fault from which the rounds of a plan may be drawn. */
+export function allowedFaults(plan: StoredPlan, system: System, host: HostReport | undefined): Faults {
   return plan.nemeses.flatMap((name) => {
     const nemesis = nemeses[name];
     if (nemesis?.drawFault === undefined) return [];
