@@ -114,7 +114,9 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
     ['links', 'partition,slow,packet,clock,disk,members,transfer'],
     ['programs', 'kill,pause,terminate,memory,power'],
   ])('is valid under every supported fault, each taking effect, and leaves nothing behind: %s', async (name, half) => {
-    const { exitCode, stderr } = await faultline(onDocker(name, '--time', '45s', '--nemesis', half));
+    const { exitCode, stderr } = await faultline(
+      onDocker(name, '--time', '45s', '--nemesis', half, '--schedule', 'independent'),
+    );
     expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
     const { faults, nodes, troubles } = resultsOf(name);
     expect(troubles).toEqual([]);

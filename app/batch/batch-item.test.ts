@@ -13,6 +13,12 @@ describe('runs of one command', () => {
       'paxos-append #2',
       'paxos-register #3',
     ]);
-    expect(items({ runs: '2' }).map(({ name }) => name)).toEqual(['paxos-register #1', 'paxos-register #2']);
+    expect(items({ runs: '2' }).map(({ name }) => name)).toEqual(['paxos-register #1', 'paxos-append #2']);
+    expect(items({ runs: '2', name: 'mine' }).map(({ name }) => name)).toEqual(['mine #1', 'mine #2']);
+  });
+
+  it('keep the first workload if each must find a bug', () => {
+    const all = itemsOf({ name: 'a', options: parseFlags(TEST_OPTIONS, {}), seeds: [1, 2], expected: 'invalid' });
+    expect(all.map(({ planned }) => planned(0).workload)).toEqual(['register', 'register']);
   });
 });

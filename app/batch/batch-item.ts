@@ -6,7 +6,8 @@ import { clusters } from '../registry/built-ins.js';
 import { verdictOf, type ReportedRun } from '../report/batch.js';
 import { foundText } from '../report/console/summary.js';
 import { exitCodeOf } from '../run/judge/judge.js';
-import { planRun } from '../run/plan/plan.js';
+import { planRun, targetOf } from '../run/plan/plan.js';
+import { INDEPENDENT } from '../run/plan/portfolio.js';
 import { shortPath, type FinishedRun } from '../run/report.js';
 import type { CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
@@ -21,8 +22,10 @@ export interface BatchItem {
   readonly options: TestOptions;
   readonly expected: Expectation;
   readonly searches: boolean;
+  /** Whether its schedule moves on through the portfolio from one turn to the next. */
+  readonly continues: boolean;
   /** Returns the plan of the n-th run, counting from 0. Only a search has more than one. */
-  readonly planned: (number: number) => StoredPlan;
+  readonly planned: (number: number, turn?: number) => StoredPlan;
 }
 
 /** The result of an item, with the exit code that it would have on its own. */
@@ -37,32 +40,34 @@ export interface ItemResult extends Pick<
 export interface ItemsRequest extends Pick<BatchItem, 'name' | 'entry' | 'options' | 'expected'> {
   /** Starting seeds. Each starts `--runs` runs with consecutive seeds. */
   readonly seeds: readonly number[];
+  /** Whether the suite file sets the seeds. Such runs have the same plans every night. */
+  readonly hasFixedSeeds?: boolean;
   readonly host?: HostReport;
 }
 
-/**
- * Expands options into one item per run. Simulated runs are combined into a search. Workloads rotate across all runs.
- */
-export function itemsOf({ name, entry, options, seeds, expected, host }: ItemsRequest): readonly BatchItem[] {
+/** Expands options into one item per run. Simulated runs are combined into a search. */
+export function itemsOf(request: ItemsRequest): readonly BatchItem[] {
+  const { name, entry, options, seeds, expected, host, hasFixedSeeds = false } = request;
   const runs = options.runs ?? 1;
   const searches = isSearch(options);
-  const common = { ...(entry === undefined ? {} : { entry }), options, expected, searches };
+  const { system, provider } = targetOf(options);
+  const isReal = provider.virtual === undefined;
+  // Every run must find a known bug, which not every schedule and workload can.
+  const { schedule = [INDEPENDENT], workload = system.workloads.slice(0, 1) } = options;
+  const steady = isReal && expected !== 'valid' ? { schedule, workload } : {};
+  const planner = (seed: number, number: number) => (_: number, turn?: number) =>
+    nth({ ...options, ...steady, runs: seeds.length * runs, turn }, seed, number, host);
   const each = searches
-    ? seeds.map((seed) => (number: number) => planRun(options, seed, number, host))
-    : seeds.flatMap((seed, start) =>
-        Array.from({ length: runs }, (_, run) => () => nth(options, seed + run, start * runs + run, host)),
-      );
-  // With several workloads, each run is named after its own, unless the user chose a name.
-  const differ =
-    entry === undefined &&
-    options.name === undefined &&
-    !searches &&
-    options.workload !== undefined &&
-    (options.workload.length > 1 || options.workload[0] === 'all');
+    ? seeds.map((seed) => (number: number) => planRun({ ...options, turn: undefined }, seed, number, host))
+    : seeds.flatMap((seed, start) => Array.from({ length: runs }, (_, run) => planner(seed + run, start * runs + run)));
+  const usesPortfolio =
+    isReal && (options.schedule?.includes('portfolio') ?? true) && each[0]?.(0).schedule !== undefined;
+  const continues = usesPortfolio && expected === 'valid' && !hasFixedSeeds;
+  // Outside a suite, each run is named after its folder, which tells the workload.
+  const differ = entry === undefined && !searches;
   return each.map((planned, index) => ({
-    ...common,
+    ...{ options, expected, searches, continues, planned, ...defined({ entry }) },
     name: each.length === 1 ? name : `${differ ? planned(0).suite : name} #${index + 1}`,
-    planned,
   }));
 }
 

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { relative } from 'node:path';
 import { EXIT, FaultlineError, messageOf } from '../../src/errors.js';
 import { formatDuration } from '../../src/options/option-spec.js';
@@ -8,6 +9,7 @@ import { githubAnnotator } from '../report/ci/log.js';
 import { batchSummaryText, runLine } from '../report/console/batch-summary.js';
 import { worstExitCode } from '../run/judge/judge.js';
 import { noteUnkept } from '../run/keep-running.js';
+import { runCommand } from '../run/plan/from-options.js';
 import { hasColor, shortPath } from '../run/report.js';
 import { runAndStore, type HeldRun, type StoreOptions } from '../run/run.js';
 import { notice, type CliContext } from '../shared/context.js';
@@ -17,7 +19,7 @@ import type { BatchRecord } from '../store/batch-record.js';
 import { batchId } from '../store/latest-night.js';
 import { indexRows } from '../store/run-index.js';
 import type { RunRow } from '../store/run-row.js';
-import { addTurn, longestWaitingFirst } from '../store/turns.js';
+import { addTurn, longestWaitingFirst, nextTurn } from '../store/turns.js';
 import { printJson, resultOf, type BatchItem, type ItemResult } from './batch-item.js';
 import { closingJson, reportOf, shardText } from './batch-report.js';
 import { ciLog, isGithub, pipelineIn, revisionIn } from './ci-environment.js';
@@ -36,6 +38,33 @@ export interface Batch {
   /** The base for seeds that the user did not set. `command` repeats the whole batch. */
   readonly seed: number;
   readonly command: string;
+  /** The number of this turn, if it follows from the index. */
+  readonly turn?: number;
+}
+
+/**
+ * Lets a suite or a command with --runs continue through the portfolio where it last ended. One number serves all its
+ * runs, so that the command that repeats them can name it. With --seed or --turn, the index plays no part.
+ */
+export function withTurn(batch: Batch): Batch {
+  const { options, isSuite, items, command } = batch;
+  const { results = 'results', runs = 1 } = options;
+  const at = (turn: number): readonly BatchItem[] =>
+    items.map((item) => (item.continues ? { ...item, planned: (number) => item.planned(number, turn) } : item));
+  if (options.turn !== undefined) return { ...batch, items: at(options.turn) };
+  const names = items.flatMap(({ name, continues }) => (continues ? name : []));
+  if (options.seed !== undefined || names.length === 0 || (!isSuite && runs === 1)) return batch;
+  const turn = nextTurn(results, seriesOf(batch), names);
+  return { ...batch, turn, items: at(turn), command: turn === 1 ? command : `${command} --turn ${turn}` };
+}
+
+/** The name under which the index counts turns. Outside a suite, other options make another test. */
+function seriesOf({ isSuite, name, options }: Batch): string {
+  if (isSuite) return name;
+  const digest = createHash('sha256')
+    .update(`${runCommand(options)} --runs ${options.runs}`)
+    .digest('hex');
+  return `${name} ${digest.slice(0, 12)}`;
 }
 
 /** The exit code for each outcome of an item that is expected to find a bug. */
@@ -67,6 +96,9 @@ export async function runBatch(batch: Batch, context: CliContext): Promise<numbe
     items.map((item) => item.options),
     context,
   );
+  const noteTurn = ({ name }: BatchItem): void => {
+    if (isSuite || batch.turn !== undefined) addTurn(root, seriesOf(batch), name, wallClock(), batch.turn);
+  };
   let held: HeldRun['hold'];
   const takesTurns = isSuite && (shard !== undefined || options.budget !== undefined);
   for (const [number, item] of (takesTurns ? longestWaitingFirst(items, root, batch.name) : items).entries()) {
@@ -74,7 +106,7 @@ export async function runBatch(batch: Batch, context: CliContext): Promise<numbe
     if (number > 0 && isSpent()) record.stopped ??= `the budget of ${formatDuration(budget)} was used up`;
     if (record.stopped !== undefined) break;
     // A run that is cut off keeps its place in the queue, unless it came first: it might never finish.
-    if (isSuite && number === 0) addTurn(root, batch.name, item.name, wallClock());
+    if (number === 0) noteTurn(item);
     save({ current: item.name });
     if (brief) context.err(log.begin(`run ${number + 1} of ${items.length}: ${item.name}`, number));
     const { verbose } = item.options;
@@ -85,7 +117,7 @@ export async function runBatch(batch: Batch, context: CliContext): Promise<numbe
       outcomeOf(verdictOf(results), item.expected) !== 'passed' || number === items.length - 1 || isSpent();
     const { code, hold, ...run } = await attempt(item, { ...store, ...labels, keepIf }, isSpent, context);
     held = hold;
-    if (isSuite && number > 0 && run.outcome !== 'interrupted') addTurn(root, batch.name, item.name, wallClock());
+    if (number > 0 && run.outcome !== 'interrupted') noteTurn(item);
     record.runs.push({ ...run, ...defined({ dir: run.dir && relative(root, run.dir) }) });
     codes.push(code);
     const stopped = reasonToStop(batch, code, hold !== undefined && run.outcome !== 'passed');

@@ -86,7 +86,9 @@ async function suiteText(options: TestOptions, context: CliContext): Promise<str
   const open = { ...options, time: undefined, nemesis: undefined };
   const workloads = runnableWorkloads(open);
   const host = options.cluster === 'docker' ? DOCKER_HOST : await examiner(context)({ ...options, dryRun: true });
-  const { timeMs } = planRun({ ...open, workload: workloads }, 0, 0, host);
+  const usualMs = (schedule: string): number =>
+    planRun({ ...open, workload: workloads, schedule: [schedule] }, 0, 0, host).timeMs;
+  const timeMs = Math.max(2 * usualMs('independent'), usualMs('portfolio'));
   const isPossible = (name: string): boolean =>
     refusal(() => planRun({ ...open, workload: workloads, nemesis: [name] }, 0, 0, host)) === undefined;
   const faults = BASIC_FAULTS.filter(isPossible);
@@ -104,7 +106,7 @@ name: nightly # the runs are stored in results/nightly/
 
 defaults: # options of \`faultline test\`; an entry can override them
 ${defaults.join('\n')}
-  time: ${Math.max(60, Math.ceil((2 * timeMs) / 1000))}s
+  time: ${Math.ceil(timeMs / 1000)}s
 
 entries:
   - name: no faults
@@ -113,7 +115,7 @@ ${matrix}`,
   ];
   if (faults.length > 0)
     sections.push(`  - name: one fault
-    seeds: 2 # two runs of each combination, with new seeds every night
+    seeds: 2 # two runs of each combination, with new seeds and schedules every night
 ${matrix}
       nemesis: ${inline(faults)}`);
   if (faults.length > 1) sections.push(`  - name: faults together\n    nemesis: ${inline(faults)}\n${matrix}`);

@@ -3,6 +3,7 @@ import type { Cluster } from '../../src/control/cluster.js';
 import type { HostReport } from '../../src/control/host-report.js';
 import { any, clients, simulate, timeLimit } from '../../src/generator/index.js';
 import type { Op } from '../../src/history/op.js';
+import { formatDuration } from '../../src/options/option-spec.js';
 import { realClock } from '../../src/time/clock.js';
 import { replacedParts } from '../registry/registered.js';
 import { faultLengthText, shortLoadText } from '../run/report.js';
@@ -23,20 +24,27 @@ export function planText(plan: StoredPlan, host?: HostReport, width = Infinity):
   const calls = ops.filter((op) => typeof op.process === 'number' && op.type === 'invoke');
   const count = faults.filter(({ f }) => f === 'start').length;
   const how = 'each lasts until its stop; the leader is looked up when a fault starts';
+  const most = plan.leastTimeMs === undefined ? '' : 'up to ';
   const text = [
     ...replacedParts(),
     '',
     ...[shortLoadText(plan)].flatMap((short) => (short === undefined ? [] : [`Warning: ${short}.`, ''])),
-    ...(plan.rounds === undefined ? [] : roundsLines(plan.rounds, width)),
+    ...(plan.rounds === undefined ? [] : [loadText(plan), '', ...roundsLines(plan.rounds, width)]),
     ...(plan.rounds !== undefined && count === 0 ? [] : [`Faults (${count}${faultLengthText(plan)}; ${how}):`]),
     ...faults.flatMap((op) => faultLines(op, width)),
     '',
-    `Client operations (${calls.length} in the load phase if none is delayed; the first ` +
+    `Client operations (${most}${calls.length} in the load phase if none is delayed; the first ` +
       `${Math.min(MAX_SHOWN, calls.length)}):`,
     ...calls.slice(0, MAX_SHOWN).flatMap((op) => callLines(op, width)),
     '',
   ].join('\n');
   return [...hangCommand('', plan.command, width), wrapMessage(text, width)].join('\n');
+}
+
+function loadText({ leastTimeMs, timeMs }: StoredPlan): string {
+  const most = formatDuration(timeMs);
+  if (leastTimeMs === undefined) return `The load lasts ${most}.`;
+  return `The load lasts ${formatDuration(leastTimeMs)} to ${most}, depending on how long elections take.`;
 }
 
 /** The simulated history of the load phase. */

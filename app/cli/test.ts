@@ -5,7 +5,7 @@ import { accessOf, nodeCountOf } from '../../src/options/host-options.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
 import { isSearch, itemCommand, itemsOf, shardOf } from '../batch/batch-item.js';
-import { runBatch, type Batch } from '../batch/batch.js';
+import { runBatch, withTurn, type Batch } from '../batch/batch.js';
 import { planSuite } from '../batch/suite/plan.js';
 import { replacedParts } from '../registry/registered.js';
 import { shortLoadText } from '../run/report.js';
@@ -75,7 +75,7 @@ async function batchOf(options: TestOptions, flags: Flags, context: CliContext):
     const notes = new Set<string | undefined>();
     for (const item of items) notes.add(leftOutNote(item.options, await examine(item.options)));
     for (const note of notes) if (note !== undefined) notice(context, note);
-    return { ...common, name: options.name ?? name, isSuite: true, items: shardOf(items, options.shard) };
+    return withTurn({ ...common, name: options.name ?? name, isSuite: true, items: shardOf(items, options.shard) });
   }
   const plan = planRun(options, seed, 0);
   refuseSearchOptions(options);
@@ -84,7 +84,7 @@ async function batchOf(options: TestOptions, flags: Flags, context: CliContext):
   for (const item of items.slice(0, 64)) item.planned(0);
   const note = leftOutNote(options, host);
   if (note !== undefined) notice(context, note);
-  return { ...common, name: plan.suite, isSuite: false, items: shardOf(items, options.shard) };
+  return withTurn({ ...common, name: plan.suite, isSuite: false, items: shardOf(items, options.shard) });
 }
 
 /** Throws a usage error if --jobs, --keep-going, --budget or --shard does not apply to the requested runs. */

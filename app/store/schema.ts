@@ -83,6 +83,8 @@ export const planSchema = z.object({
   rounds: z.array(roundSchema).exactOptional(),
   /** If set, the length of the load depends on the measured elections: it is between this and `timeMs`. */
   leastTimeMs: z.number().exactOptional(),
+  /** Whether the user named the nemeses of the rounds, so that the verdict requires an effect of each. */
+  namesNemeses: z.boolean().exactOptional(),
   /** A fixed schedule. If absent, the workload and the nemeses choose. */
   script: scriptSchema.exactOptional(),
   /** The folder of the run that this one replays or was shrunk from. */

@@ -13,7 +13,7 @@ defaults: # options of `faultline test`; an entry can override them
 entries:
   # Real processes on this machine, with every fault it supports, such as partitions, kills and pauses.
   - name: everything at once
-    seeds: 2 # two runs, each with a fresh seed
+    seeds: 2 # two runs, register and append; every night brings fresh seeds and the next schedules
 
   # One run for each of the four combinations.
   - name: one fault

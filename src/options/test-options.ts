@@ -63,7 +63,7 @@ export const TEST_OPTIONS = {
   workload: {
     flag: '--workload <names>',
     help: 'workloads to run, separated by commas, or all; with --runs, they take turns',
-    defaultText: "the system's first workload; register for paxos",
+    defaultText: "the system's first workload; with several runs on real nodes, the others follow",
     ...NAMES,
     suiteHelp: 'workloads to run; they take turns across the seeds of an entry',
   },
@@ -76,14 +76,14 @@ export const TEST_OPTIONS = {
   schedule: {
     flag: '--schedule <names>',
     help: 'how faults follow each other (see faultline schedules); sequences separated by commas are mixed',
-    defaultText: 'independent',
+    defaultText: 'portfolio, which starts with mixed; independent where sequences do not fit',
     ...NAMES,
     plan: planField('schedule', z.array(z.string()).exactOptional()),
   },
   time: {
     flag: '--time <duration>',
     help: 'length of the load phase',
-    defaultText: '30s, or longer if elections are slow',
+    defaultText: '30s to 60s, depending on how long elections take; longer if the system sets detectionMs',
     ...timeSpan(1000),
     plan: planField('timeMs', z.number()),
   },
@@ -97,14 +97,14 @@ export const TEST_OPTIONS = {
   concurrency: {
     flag: '--concurrency <n>',
     help: 'number of clients; 2n means two per node',
-    defaultText: '2n',
+    defaultText: '2n, or more with sequences of faults',
     parse: concurrency,
     format: ({ count, perNode }: Concurrency) => `${count}${perNode ? 'n' : ''}`,
     suiteType: z.union([z.int(), z.string()], { error: 'a number of clients, like 10 or 2n' }),
   },
   rate: {
     flag: '--rate <n>',
-    help: 'total operations per second across all clients; 0 means as fast as possible',
+    help: 'total operations per second across all clients; 0 means no limit; sequences of faults raise the default',
     defaultText: '100',
     ...NUMBER,
     plan: planField('rate', z.number(), 100),
@@ -123,6 +123,13 @@ export const TEST_OPTIONS = {
     defaultText: '1',
     ...count(1, 100_000),
     suiteHelp: 'number of runs; in simulation, they form one search that uses all cores',
+    repeatIn: 'batch',
+  },
+  turn: {
+    flag: '--turn <n>',
+    help: 'where a suite or --runs starts in the portfolio of schedules: turn 2 continues where turn 1 ends',
+    defaultText: 'the next one according to the results folder; 1 with --seed',
+    parse: count(1, 1_000_000).parse,
     repeatIn: 'batch',
   },
   bug: {

@@ -45,7 +45,15 @@ export async function planSuite(
   return {
     name: suite.name,
     items: hosted.flatMap(({ draft: { name, options, seeds, entry }, host }) =>
-      itemsOf({ name, entry: name, options, seeds, expected: entry.expect ?? 'valid', host }),
+      itemsOf({
+        name,
+        entry: name,
+        options,
+        seeds,
+        expected: entry.expect ?? 'valid',
+        host,
+        hasFixedSeeds: Array.isArray(entry.seeds) || options.seed !== undefined,
+      }),
     ),
   };
 }

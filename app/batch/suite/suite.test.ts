@@ -116,6 +116,7 @@ describe('a suite file', () => {
       'junit',
       'artifact',
       'json',
+      'turn',
     ];
     expect([...SUITE_OPTION_KEYS, ...ofTheCommand].sort()).toEqual(Object.values(TEST_OPTIONS).map(optionKey).sort());
   });

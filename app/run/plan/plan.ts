@@ -9,7 +9,7 @@ import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import { noticedFaultMs, recoveryLimitMs } from '../../../src/plugin/limits.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
-import type { Workload } from '../../../src/plugin/workload.js';
+import { Random } from '../../../src/random/random.js';
 import { clusters, nemeses, systems, workloads } from '../../registry/built-ins.js';
 import { pluginsInUse } from '../../registry/registered.js';
 import { defined } from '../../shared/defined.js';
@@ -20,10 +20,11 @@ import type { RunParts } from '../record/provision.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
 import { systemNeeds } from '../../shared/system-needs.js';
 import { chooseLinks, refuseUnmetNeeds } from './links.js';
-import { chooseNames, chooseNemeses, meansAll, settledNodes } from './nemeses.js';
-import { promisedCheckers } from './promised.js';
+import { chooseNemeses, meansAll, settledNodes } from './nemeses.js';
+import { loadOf } from './portfolio.js';
 import { planSchedule } from './schedule.js';
 import { swarm, type Pinned } from './swarm.js';
+import { checkedWorkload, workloadCycle } from './workloads.js';
 import { pluginFlags } from '../../shared/plugin-files.js';
 
 /** Without --time, the load phase is this many times as long as a fault: enough for two faults and pauses. */
@@ -32,18 +33,19 @@ const FAULTS_IN_LOAD = 4;
 type Options = Partial<TestOptions>;
 
 /**
- * Plans the run with the given 0-based number. Each run has its own seed, and the workloads take turns. If `host` is
- * set, `all` selects the nemeses that it supports, and others are rejected. Throws a usage error that names the option.
+ * Plans the run with the given 0-based number. Each run has its own seed, and workloads and schedules take turns. If
+ * `host` is set, `all` selects the nemeses that it supports, and others are rejected. Throws a usage error that names
+ * the option.
  */
 export function planRun(options: Options, firstSeed: number, number: number, host?: HostReport): StoredPlan {
   const { system, provider } = targetOf(options);
   const access = checkedAccess(options, provider);
   const nodes = nodeCountOf(options, system.nodes);
-  const workload = chooseWorkload(options, system, number);
   const links = chooseLinks(options, system, provider, host);
   const faults = chooseNemeses(options.nemesis, system, settledNodes(options, provider, system), host);
   const { option, systemOptions, promise } = configure(system, options);
-  refuseUnjudged(options, workload, promise);
+  const cycle = workloadCycle(options, { system, provider }, promise);
+  const workload = checkedWorkload(cycle[number % cycle.length] ?? '', options, system, promise);
   refuseUnsimulated(options, provider, system);
   if (host !== undefined) refuseUnmetNeeds(system, host);
 
@@ -73,7 +75,7 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
   });
   const derived = { systemOptions, workload: workload.name, concurrency, ...faults, ...defined({ access, promise }) };
   const plan: StoredPlan = { format: 1, ...planFields(settled), ...links, ...derived, command: runCommand(settled) };
-  const scheduled = planSchedule(plan, options, { system, host, turn: number });
+  const scheduled = planSchedule(plan, options, { system, provider, host, number, period: cycle.length });
   const { schedule, rounds } = scheduled;
   if (rounds === undefined) {
     const independent = { ...plan, ...scheduled, command: runCommand({ ...settled, schedule }) };
@@ -82,9 +84,17 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
   if (options.about !== undefined)
     throw usageError('--about cannot be combined with a schedule of sequences', 'Remove one of the two options.');
   // Rounds measure the lengths and choose the nemeses that the user has left open. A simulation keeps its calm world.
-  const open = { ...settled, schedule, time: options.time, faultLength: options.faultLength, nemesis: options.nemesis };
+  const { perNode: usualClients, rate, ...contention } = loadOf(Random.fromSeed(plan.seed).fork('load'));
+  const load = { ...contention, concurrency: options.concurrency === undefined ? usualClients * nodes : concurrency };
+  const open = {
+    ...settled,
+    ...{ schedule, time: options.time, faultLength: options.faultLength, nemesis: options.nemesis },
+    concurrency: { count: load.concurrency, perNode: false },
+    rate: options.rate ?? rate,
+  };
   const calm = defined({ world: provider.virtual?.setting.parse({}) });
-  return { format: 1, ...planFields(open), ...links, ...derived, ...scheduled, ...calm, command: runCommand(open) };
+  const command = runCommand(open);
+  return { format: 1, ...planFields(open), ...links, ...derived, ...scheduled, ...load, ...calm, command };
 }
 
 /** Resolves the names in a stored plan. Throws a usage error for an unknown name or option. */
@@ -142,32 +152,6 @@ function checkedAccess(options: Options, provider: ClusterProvider): StoredPlan[
   return access;
 }
 
-/** Picks the workload for this run. Rejects one that the system or its client does not support. */
-function chooseWorkload(options: Options, system: System, number: number): Workload {
-  const { name, client } = system;
-  const unsupported = options.workload?.find(
-    (each) => Object.hasOwn(workloads, each) && !system.workloads.includes(each),
-  );
-  if (unsupported !== undefined)
-    throw usageError(
-      `--workload ${unsupported}: ${name} does not support this workload`,
-      `It supports: ${system.workloads.join(', ')}.`,
-    );
-  const names = chooseNames('workload', options.workload ?? system.workloads.slice(0, 1), system.workloads);
-  const workload = lookUp('workload', names[number % names.length] ?? '', workloads);
-  const missing = Object.keys(workload.operations).filter(
-    (f) => client.operations?.includes(f) === false && workload.optional?.includes(f) !== true,
-  );
-  if (missing.length > 0)
-    throw usageError(
-      `--workload ${workload.name}: the client of ${name} does not define ` +
-        `${missing.map((f) => `${f} (${workload.operations[f]})`).join(', ')}; it defines ` +
-        `${client.operations?.join(', ')}`,
-      `Add the missing operations to the client, or remove ${workload.name} from the workloads of ${name}.`,
-    );
-  return workload;
-}
-
 /** Merges the settings that the bugs need with the `-o` options, and determines the system's promise for them. */
 function configure(system: System, options: Options) {
   const bugs = options.bug ?? [];
@@ -205,15 +189,6 @@ function promiseOf(system: System, options: unknown): string | undefined {
       cause: error,
     });
   }
-}
-
-/** Rejects a promise that cannot be checked for this workload, or cannot be monitored for --fail-fast. */
-function refuseUnjudged({ failFast }: Options, workload: Workload, promise: string | undefined): void {
-  const checkers = promisedCheckers(workload, promise);
-  if (failFast !== true || checkers.some((checker) => checker.monitor !== undefined)) return;
-  const what = promise === undefined ? "this workload's guarantees" : `${promise} consistency`;
-  const hint = 'Remove --fail-fast. The history is still checked when the run ends.';
-  throw usageError(`--fail-fast cannot detect violations of ${what} during a run`, hint);
 }
 
 /** Rejects a simulation or theme that the cluster or system does not support. */

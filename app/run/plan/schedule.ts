@@ -6,7 +6,9 @@ import type { System } from '../../../src/plugin/system.js';
 import { Random } from '../../../src/random/random.js';
 import { nemeses } from '../../registry/built-ins.js';
 import { lookUp } from '../../shared/suggest.js';
+import type { Round } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { clusterNeeds, type RunParts } from '../record/provision.js';
 import { meansAll, obstacles } from './nemeses.js';
 import { BLENDS, INDEPENDENT, PORTFOLIO } from './portfolio.js';
 import { drawRounds, isPossible, nemesesIn, nemesisIn, type Faults } from './rounds.js';
@@ -14,7 +16,7 @@ import { SEQUENCES } from './sequences.js';
 
 /** Every name that `--schedule` takes. */
 export const SCHEDULES: Readonly<Record<string, { readonly description: string }>> = {
-  portfolio: { description: `Takes turns, one per run: ${PORTFOLIO.join(', ')}.` },
+  portfolio: { description: `The default on real nodes. Takes turns, one per run: ${PORTFOLIO.join(', ')}.` },
   ...BLENDS,
   ...SEQUENCES,
   [INDEPENDENT]: { description: 'Lets every nemesis inject faults at its own pace, without regard to the others.' },
@@ -23,28 +25,46 @@ export const SCHEDULES: Readonly<Record<string, { readonly description: string }
 /** Without --time, rounds get at most a minute, or this many times `detectionMs` up to five minutes. */
 const DETECTIONS = 25;
 const MAX_ROUNDS = 120;
+/** Rounds are the default only if --time has room for this many, each of `ROUND_MS` or twice `detectionMs`. */
+const MIN_ROUNDS = 4;
+const ROUND_MS = 2500;
 
-export type PlannedSchedule = Pick<StoredPlan, 'schedule' | 'rounds' | 'nemeses' | 'timeMs' | 'leastTimeMs'>;
+interface Setting extends Pick<RunParts, 'system' | 'provider'> {
+  readonly host: HostReport | undefined;
+  /** The number of the run within its turn, from 0. */
+  readonly number: number;
+  /** The number of runs after which the workloads repeat. */
+  readonly period: number;
+}
+
+export type PlannedSchedule = Pick<
+  StoredPlan,
+  'schedule' | 'rounds' | 'nemeses' | 'namesNemeses' | 'timeMs' | 'leastTimeMs'
+>;
 
 /**
- * Chooses the schedule of a plan and draws its rounds. `turn` is the position in the portfolio. Throws a usage error if
- * the run does not allow a schedule that was requested by name.
+ * Chooses the schedule of a plan and draws its rounds. Throws a usage error if the run does not allow a schedule that
+ * was requested by name.
  */
 export function planSchedule(
   plan: StoredPlan,
   options: Partial<TestOptions>,
-  { system, host, turn }: { system: System; host: HostReport | undefined; turn: number },
+  { system, provider, host, number, period }: Setting,
 ): PlannedSchedule {
-  const asked = checkedNames(options.schedule ?? [INDEPENDENT]);
+  const asked = checkedNames(options.schedule ?? ['portfolio']);
   const unchanged = { timeMs: plan.timeMs, nemeses: plan.nemeses };
-  if (options.schedule === undefined || plan.nemeses.length === 0) return unchanged;
+  const isDefault = options.schedule === undefined;
+  if (plan.nemeses.length === 0) return unchanged;
+  if (isDefault && (provider.virtual !== undefined || !suitsRounds(plan, options, system))) return unchanged;
   const random = Random.fromSeed(plan.seed).fork('schedule');
   const faults = plan.nodes === 1 ? [] : allowedFaults(plan, system, host);
   const sequencesOf = (name: string): readonly string[] =>
     (BLENDS[name]?.sequences ?? [name]).filter((each) => isPossible(each, faults, random.fork('trial')));
   const isAllowed = (name: string): boolean => name === INDEPENDENT || sequencesOf(name).length > 0;
   const portfolio = PORTFOLIO.filter(isAllowed);
-  const schedule = asked[0] === 'portfolio' ? [portfolio[turn % portfolio.length] ?? INDEPENDENT] : [...asked];
+  if (isDefault && portfolio.every((name) => name === INDEPENDENT)) return unchanged;
+  const entry = portfolio[entryAt(number, options, portfolio.length, period)] ?? INDEPENDENT;
+  const schedule = asked[0] === 'portfolio' ? [entry] : [...asked];
   const refused = schedule.find((name) => !isAllowed(name));
   if (refused !== undefined)
     throw usageError(
@@ -57,13 +77,45 @@ export function planSchedule(
     options.time === undefined
       ? { timeMs: Math.max(60_000, slowMs, plan.timeMs), leastTimeMs: 30_000 }
       : { timeMs: plan.timeMs };
-  const usesAll = schedule.includes('mixed') || !meansAll(options.nemesis);
+  const isNamed = !meansAll(options.nemesis);
+  const usesAll = schedule.includes('mixed') || isNamed;
   const singles = usesAll ? [...new Set(faults.map(nemesisIn))] : [];
   const count = Math.min(MAX_ROUNDS, 4 + Math.ceil(length.timeMs / 2000));
-  const rounds = drawRounds({ sequences: schedule.flatMap(sequencesOf), singles, faults, count }, random);
+  const request = { sequences: schedule.flatMap(sequencesOf), singles, faults, count: isNamed ? MAX_ROUNDS : count };
+  const drawn = drawRounds(request, random);
+  const rounds = isNamed ? newNemesesFirst(drawn).slice(0, Math.max(count, singles.length)) : drawn;
   const used = nemesesIn(rounds);
   const acting = plan.nemeses.filter((name) => usesAll || used.has(name));
-  return { schedule, rounds, nemeses: acting, ...length };
+  return { schedule, rounds, nemeses: acting, ...(isNamed ? { namesNemeses: true } : {}), ...length };
+}
+
+/** Single kinds and a fault length describe independent faults. Each named nemesis needs the time for a round. */
+function suitsRounds(plan: StoredPlan, options: Partial<TestOptions>, { detectionMs = 0 }: System): boolean {
+  if (plan.paces !== undefined || options.faultLength !== undefined) return false;
+  const rounds = Math.max(MIN_ROUNDS, meansAll(options.nemesis) ? 0 : plan.nemeses.length);
+  return (options.time ?? Infinity) >= rounds * Math.max(ROUND_MS, 2 * detectionMs);
+}
+
+/** Counts through a portfolio, and skips an entry whenever the same pairs of entry and workload would come again. */
+function entryAt(
+  number: number,
+  { turn = 1, runs = 1 }: Partial<TestOptions>,
+  entries: number,
+  period: number,
+): number {
+  const withSkips = (position: number, cycle: number): number => {
+    let lap = entries;
+    while (lap % cycle !== 0) lap += entries;
+    return position + (lap === entries * cycle ? 0 : Math.floor(position / lap));
+  };
+  // The workloads also start over with each turn.
+  return (withSkips((turn - 1) * runs, period === 1 ? 1 : runs) + withSkips(number, period)) % entries;
+}
+
+/** Moves the first round of each nemesis to the front, so that all act before the load ends. */
+function newNemesesFirst(rounds: readonly Round[]): Round[] {
+  const firsts = [...nemesesIn(rounds)].flatMap((name) => rounds.find((round) => nemesesIn([round]).has(name)) ?? []);
+  return [...new Set([...firsts, ...rounds])];
 }
 
 function checkedNames(names: readonly string[]): readonly string[] {
@@ -80,7 +132,9 @@ export function allowedFaults(plan: StoredPlan, system: System, host: HostReport
   return plan.nemeses.flatMap((name) => {
     const nemesis = nemeses[name];
     if (nemesis?.drawFault === undefined) return [];
+    const prepared = clusterNeeds(plan, [nemesis]);
     const isAllowed = (kind: string): boolean =>
+      (nemesis.kindNeeds?.[kind] ?? []).every((need) => prepared.includes(need)) &&
       system.unbearable?.[`${name} ${kind}`] === undefined &&
       plan.paces?.[name]?.kinds?.includes(kind) !== false &&
       (host === undefined || obstacles({ needs: nemesis.kindNeeds?.[kind] ?? [] }, host, system).length === 0);

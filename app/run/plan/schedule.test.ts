@@ -1,0 +1,80 @@
+import { describe, expect, it } from 'vitest';
+import type { TestOptions } from '../../../src/options/test-options.js';
+import { planRun, targetOf } from './plan.js';
+import { PORTFOLIO } from './portfolio.js';
+import { nemesesIn } from './rounds.js';
+import { allowedFaults } from './schedule.js';
+import { workloadCycle } from './workloads.js';
+
+type Options = Partial<TestOptions>;
+const planOf = (options: Options, number = 0) => planRun({ links: 'relays', ...options }, 1, number);
+const MANY = ['partition', 'kill', 'pause', 'clock', 'disk', 'slow', 'terminate'];
+
+describe('the default schedule on real nodes', () => {
+  it.each<Options>([{}, { time: 10_000 }, { nemesis: ['partition'] }])('is mixed with %j', (options) => {
+    expect(planOf(options).command).toContain('--schedule mixed');
+  });
+
+  it.each<Options>([
+    { nemesis: ['clock'] },
+    { nemesis: ['partition/one-node', 'kill'] },
+    { faultLength: 2000 },
+    { nodes: 1 },
+    { time: 9999 },
+    { nemesis: MANY, time: 15_000 },
+    { system: 'mariadb', cluster: 'docker', time: 39_000 },
+  ])('has independent faults and the usual load with %j', (options) => {
+    const { rounds, rate, keys } = planOf(options);
+    expect([rounds, rate, keys]).toEqual([undefined, 100, undefined]);
+  });
+
+  it('names each entry in the command', () => {
+    for (const [number, name] of PORTFOLIO.entries())
+      expect(planOf({}, number).command).toContain(`--schedule ${name}`);
+  });
+
+  it('starts with a round for each named nemesis', () => {
+    const { rounds = [], namesNemeses } = planOf({ nemesis: MANY, time: 20_000 });
+    expect([nemesesIn(rounds.slice(0, MANY.length)), namesNemeses]).toEqual([new Set(MANY), true]);
+  });
+
+  it('fills no disk that was not prepared for it', () => {
+    const faults = (links: 'packets' | 'relays') =>
+      allowedFaults({ ...planOf({}), links }, targetOf({}).system, undefined);
+    expect(faults('relays')).toContain('disk/full-disk');
+    expect(faults('packets')).not.toContain('disk/full-disk');
+  });
+
+  it('raises the load, except as far as the user has set it', () => {
+    const { rate, concurrency, keys } = planOf({});
+    expect([rate > 100, concurrency > 10]).toEqual([true, true]);
+    const own = planOf({ rate: 7, concurrency: { count: 1, perNode: true } });
+    expect([own.rate, own.concurrency, own.keys]).toEqual([7, 5, keys]);
+  });
+});
+
+describe('the workloads of several runs', () => {
+  it.each<[Options, string]>([
+    [{}, 'register append counter append'],
+    [{ system: 'redis' }, 'set append register append'],
+    [{ bug: ['local-read'] }, 'register append register append'],
+    [{ system: 'etcd', option: { reads: 'serializable' } }, 'register register register register'],
+    [{ cluster: 'sim' }, 'register register register register'],
+  ])('with %j are %s', (options, names) => {
+    expect([0, 1, 2, 3].map((number) => planOf(options, number).workload).join(' ')).toBe(names);
+  });
+
+  it('leave out what the client lacks', () => {
+    const { system, provider } = targetOf({});
+    const client = { ...system.client, operations: ['read', 'write', 'cas'] };
+    expect(workloadCycle({}, { system: { ...system, client }, provider }, undefined)).toEqual(['register']);
+  });
+
+  it.each([1, 2, 3, 4, 5, 6, 7, 8, 1000])('meet every schedule with %i runs a night', (runs) => {
+    const pairs = Array.from({ length: 8 * PORTFOLIO.length }, (_, index) => {
+      const { workload, schedule } = planOf({ runs, turn: 1 + Math.floor(index / runs), time: 10_000 }, index % runs);
+      return [workload, schedule].join();
+    });
+    expect(new Set(pairs).size).toBe(Math.min(runs, 3) * new Set(PORTFOLIO).size);
+  });
+});

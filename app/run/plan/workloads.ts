@@ -1,0 +1,81 @@
+import { FaultlineError } from '../../../src/errors.js';
+import { usageError } from '../../../src/options/option-spec.js';
+import type { TestOptions } from '../../../src/options/test-options.js';
+import type { System } from '../../../src/plugin/system.js';
+import type { Workload } from '../../../src/plugin/workload.js';
+import { workloads } from '../../registry/built-ins.js';
+import { lookUp } from '../../shared/suggest.js';
+import type { RunParts } from '../record/provision.js';
+import { chooseNames } from './nemeses.js';
+import { promisedCheckers } from './promised.js';
+
+type Options = Partial<TestOptions>;
+
+/** Its reads show the whole order of the writes, so it finds the most and gets every second run. */
+const STRONGEST = 'append';
+
+/**
+ * Returns the workloads of consecutive runs. Without --workload, the system's first is followed on real nodes by those
+ * that work with these options and can reveal the requested bugs.
+ */
+export function workloadCycle(
+  options: Options,
+  { system, provider }: Pick<RunParts, 'system' | 'provider'>,
+  promise: string | undefined,
+): readonly string[] {
+  const unsupported = options.workload?.find(
+    (each) => Object.hasOwn(workloads, each) && !system.workloads.includes(each),
+  );
+  if (unsupported !== undefined)
+    throw usageError(
+      `--workload ${unsupported}: ${system.name} does not support this workload`,
+      `It supports: ${system.workloads.join(', ')}.`,
+    );
+  if (options.workload !== undefined) return chooseNames('workload', options.workload, system.workloads);
+  if (provider.virtual !== undefined) return system.workloads.slice(0, 1);
+  const bugs = system.bugs?.filter(({ name }) => options.bug?.includes(name)) ?? [];
+  const isUseful = (name: string): boolean => {
+    try {
+      checkedWorkload(name, options, system, promise);
+    } catch (error) {
+      if (error instanceof FaultlineError) return false;
+      throw error;
+    }
+    return bugs.length === 0 || bugs.some((bug) => bug.workloads.includes(name));
+  };
+  const names = system.workloads.filter((name, index) => index === 0 || isUseful(name));
+  if (names.length === 1 || !names.includes(STRONGEST)) return names;
+  const others = names.filter((name) => name !== STRONGEST);
+  return others.flatMap((name) => (names[0] === STRONGEST ? [STRONGEST, name] : [name, STRONGEST]));
+}
+
+/** Looks up a workload. Throws a usage error if the client does not support it or its history cannot be checked. */
+export function checkedWorkload(
+  asked: string,
+  options: Options,
+  { name, client }: System,
+  promise: string | undefined,
+): Workload {
+  const workload = lookUp('workload', asked, workloads);
+  const missing = Object.keys(workload.operations).filter(
+    (f) => client.operations?.includes(f) === false && workload.optional?.includes(f) !== true,
+  );
+  if (missing.length > 0)
+    throw usageError(
+      `--workload ${workload.name}: the client of ${name} does not define ` +
+        `${missing.map((f) => `${f} (${workload.operations[f]})`).join(', ')}; it defines ` +
+        `${client.operations?.join(', ')}`,
+      `Add the missing operations to the client, or remove ${workload.name} from the workloads of ${name}.`,
+    );
+  refuseUnjudged(options, workload, promise);
+  return workload;
+}
+
+/** Rejects a promise that cannot be checked for this workload, or cannot be monitored for --fail-fast. */
+function refuseUnjudged({ failFast }: Options, workload: Workload, promise: string | undefined): void {
+  const checkers = promisedCheckers(workload, promise);
+  if (failFast !== true || checkers.some((checker) => checker.monitor !== undefined)) return;
+  const what = promise === undefined ? "this workload's guarantees" : `${promise} consistency`;
+  const hint = 'Remove --fail-fast. The history is still checked when the run ends.';
+  throw usageError(`--fail-fast cannot detect violations of ${what} during a run`, hint);
+}
