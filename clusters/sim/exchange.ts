@@ -8,7 +8,7 @@ export interface ClientNetwork {
   /** The range of one-way latency between a client and a node. */
   readonly clientMs: readonly [number, number];
   /** Uniform in [0, 1). */
-  readonly draw: () => number;
+  readonly draw: (from: string, node: string) => number;
   readonly trace: ((event: TraceEvent) => void) | undefined;
 }
 
@@ -18,7 +18,8 @@ export function exchange(
   node: SimNode,
   { method, path, body, timeoutMs, signal, from = 'client' }: ExchangeRequest,
 ): Promise<Exchange> {
-  const afterTransit = (arrive: () => void): void => void clock.in(low + (high - low) * draw(), arrive, 'plain');
+  const afterTransit = (arrive: () => void): void =>
+    void clock.in(low + (high - low) * draw(from, node.name), arrive, 'plain');
   const sentNs = clock.now();
   return new Promise((resolve) => {
     let open = true;

@@ -1,5 +1,6 @@
 import {
   FaultlineError,
+  hashString,
   type Capability,
   type ClusterContext,
   type ClusterParts,
@@ -9,6 +10,7 @@ import {
 } from '../../src/index.js';
 import { SimClock } from './clock.js';
 import { exchange } from './exchange.js';
+import { unit } from './fates.js';
 import { SimDisk } from './disk/index.js';
 import { SimNetwork, type Receiver } from './network.js';
 import { DATA_DIR, SimNode } from './node.js';
@@ -62,7 +64,10 @@ export async function provisionSim(request: ProvisionRequest, context: ClusterCo
   const nodes = names.map((name, index) => simNode(name, index, { request, setting, net, context, simulation, clock }));
   for (const node of nodes) receivers.set(node.name, node);
   const clients = random.fork('clients');
-  const clientNetwork = { clock, trace, clientMs: setting.network.clientMs, draw: () => clients.float() };
+  const key = random.fork('latency').int(2 ** 31);
+  const byTime = (from: string, node: string): number => unit(key ^ hashString(from + node), 0, clock.now() | 0);
+  const draw = simulation.independentLatency === true ? byTime : () => clients.float();
+  const clientNetwork = { clock, trace, clientMs: setting.network.clientMs, draw };
   clock.onStorm(context.onLost);
   context.defer('stop', () => {
     for (const node of nodes) node.dispose();

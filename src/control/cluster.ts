@@ -309,6 +309,8 @@ export interface SimulationRequest {
   readonly clockErrorRate: number;
   /** The settings of the simulated world, from the plan. */
   readonly setting: unknown;
+  /** Makes the latency of each request independent of other requests, so that extra polling changes nothing. */
+  readonly independentLatency?: boolean;
   /** Receives the simulation's internal events. If omitted, tracing costs nothing. */
   readonly trace?: (event: TraceEvent) => void;
   /** Receives the programs' log output. */

@@ -90,7 +90,15 @@ function simulationOf(plan: StoredPlan, parts: RunParts, sinks: RunSinks): Simul
   const programs = parts.system.simulate;
   if (parts.provider.virtual === undefined || programs === undefined) return undefined;
   const clockErrorRate = programs.clockErrorRate(parts.systemOptions);
-  return { programs, clockErrorRate, setting: plan.world, ...defined({ trace: sinks.trace, log: sinks.nodeLog }) };
+  // Rounds poll the nodes. The script that `shrink` makes of them does not, and must still take the same course.
+  const independentLatency = plan.rounds !== undefined;
+  return {
+    programs,
+    clockErrorRate,
+    setting: plan.world,
+    independentLatency,
+    ...defined({ trace: sinks.trace, log: sinks.nodeLog }),
+  };
 }
 
 /** Builds the `Run` that plug-ins receive: in a test, in a dry run and in `faultline doctor`. */
