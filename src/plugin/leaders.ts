@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import type { Run } from './run-context.js';
 import type { NodeStatus, System } from './system.js';
 import { heeding } from '../time/within.js';
@@ -39,6 +40,8 @@ interface Claim {
  * from a follower. Rejects with the first error if no node responds in time.
  */
 export async function leadersByStatus(status: Ask, run: Run, signal: AbortSignal): Promise<readonly string[]> {
+  // Every node's request listens to this signal.
+  setMaxListeners(0, signal);
   const errors: unknown[] = [];
   const statuses = new Map<string, NodeStatus>();
   await Promise.all(
