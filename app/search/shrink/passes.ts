@@ -32,16 +32,24 @@ async function firstOf(
 ): Promise<ScriptedPlan> {
   const found = await trials.first(candidates);
   if (found >= 0) return candidates[found] ?? plan;
-  const virtual = clusters[plan.cluster]?.virtual;
-  if (virtual === undefined) return plan;
-  const others = candidates.flatMap((candidate, i) =>
-    Array.from({ length: reseeds }, (_, n) => ({
-      ...candidate,
-      world: virtual.reseed(candidate.world, random.fork(`${trials.count} ${i} ${n}`)),
-    })),
-  );
-  const at = await trials.first(others);
-  return at >= 0 ? (others[at] ?? plan) : plan;
+  const others = reseeded(candidates, { trials, random }, reseeds);
+  return others[await trials.first(others)] ?? plan;
+}
+
+/** Returns `count` copies of each simulated plan, with other seeds for the fate of its messages. */
+export function reseeded(
+  plans: readonly ScriptedPlan[],
+  { trials, random }: Omit<ShrinkTools, 'key'>,
+  count: number,
+): readonly ScriptedPlan[] {
+  return plans.flatMap((plan, i) => {
+    const virtual = clusters[plan.cluster]?.virtual;
+    if (virtual === undefined) return [];
+    return Array.from({ length: count }, (_, n) => ({
+      ...plan,
+      world: virtual.reseed(plan.world, random.fork(`${trials.count} ${i} ${n}`)),
+    }));
+  });
 }
 
 const otherKeys: Pass = {

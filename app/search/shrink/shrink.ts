@@ -5,9 +5,10 @@ import { runInMemory } from '../../run/run.js';
 import { defined } from '../../shared/defined.js';
 import type { StoredPlan, StoredScript, StoredTimedFault } from '../../store/schema.js';
 import type { Pool } from '../pool.js';
-import type { Failure } from '../summary.js';
+import { failureOf, type Failure } from '../summary.js';
 import { ddmin } from './ddmin.js';
-import { FIRST_PASSES, LATER_PASSES, type Pass } from './passes.js';
+import { FIRST_PASSES, LATER_PASSES, reseeded, type Pass } from './passes.js';
+import { fewerRounds, playsRounds } from './rounds.js';
 import { fitted, placedOps, type ScriptedPlan } from './script-edit.js';
 import { failsLike, Trials, type TrialOptions } from './trials.js';
 
@@ -68,31 +69,63 @@ export interface Shrunk {
   readonly trials: number;
 }
 
+/** In simulation, dropping rounds may cost as much as this many full runs. The script needs the remaining time. */
+const RUNS_FOR_ROUNDS = 5;
+/** How many other seeds for the fate of messages a script gets if it takes another course than its run. */
+const RESEEDS = 12;
+
 /**
  * Shrinks a failing simulated run. The run becomes a script, which is reduced for as long as the same checker finds the
  * same kind of anomaly. Returns undefined if the full script does not reproduce the failure.
  */
 export async function shrinkRun(task: ShrinkTask, pool: Pool): Promise<Shrunk | undefined> {
   const { plan, ops, failure, signal, onPass } = task;
-  const script =
+  const fails = async (each: StoredPlan) => failsLike(failure, await pool.run(each, signal));
+  const trials = new Trials({ ...task, fails, jobs: pool.size });
+  const random = Random.fromSeed(plan.seed).fork('shrink');
+  const before = sizeOf(scriptedPlan(plan, ops));
+  const shorter = playsRounds(plan) ? await withFewerRounds(task, trials) : undefined;
+  for (const run of shorter === undefined ? [task] : [shorter, task]) {
+    const exact = scriptedPlan(run.plan, run.ops);
+    const others = reseeded([exact], { trials, random }, RESEEDS);
+    const scripted = (await trials.holds(exact)) ? exact : others[await trials.first(others)];
+    if (scripted === undefined) continue;
+    if (run === shorter) onPass?.('rounds', sizeOf(scripted));
+    const smaller = await shrink(scripted, { trials, random, key: run.failure.key, ...defined({ onPass }) });
+    return { plan: smaller, before, after: sizeOf(smaller), trials: trials.count };
+  }
+  if (shorter === undefined) return undefined;
+  return { plan: shorter.plan, before, after: sizeOf(scriptedPlan(shorter.plan, shorter.ops)), trials: trials.count };
+}
+
+/** Finds a simulated run with fewer rounds or steps that fails in the same way. */
+async function withFewerRounds({ plan, ops, signal }: ShrinkTask, trials: Trials) {
+  let leftMs = RUNS_FOR_ROUNDS * Math.max(plan.leastTimeMs ?? plan.timeMs, 20_000);
+  const first: Trials['first'] = async (plans) => {
+    const costOf = (count: number): number => plans.slice(0, count).reduce((sum, { timeMs }) => sum + timeMs, 0);
+    const affordable = plans.filter((_, i) => costOf(i + 1) <= leftMs);
+    const found = await trials.first(affordable);
+    leftMs -= costOf(found < 0 ? affordable.length : found + 1);
+    return found;
+  };
+  const fewer = await fewerRounds(plan, ops, first, true);
+  if (fewer === undefined || signal.aborted) return undefined;
+  const run = await runInMemory(fewer, signal);
+  return { plan: fewer, ops: run.ops, failure: failureOf(run.results) };
+}
+
+/** Replaces the plan's random choices with a script of its run. */
+function scriptedPlan(plan: StoredPlan, ops: readonly Op[]): ScriptedPlan {
+  const script: StoredScript =
     plan.script?.load === undefined
       ? scriptOf(plan, ops)
       : { load: [], faults: [], final: [], core: null, ...plan.script };
-  const scripted = scriptedPlan(plan, script);
-  const fails = async (each: StoredPlan) => failsLike(failure, await pool.run(each, signal));
-  const trials = new Trials({ ...task, fails, jobs: pool.size });
-  const before = sizeOf(scripted);
-  if (!(await trials.holds(scripted))) return undefined;
-  const random = Random.fromSeed(plan.seed).fork('shrink');
-  const smaller = await shrink(scripted, { trials, random, key: failure.key, ...defined({ onPass }) });
-  return { plan: smaller, before, after: sizeOf(smaller), trials: trials.count };
-}
-
-/** Replaces the plan's random choices with a script. */
-function scriptedPlan(plan: StoredPlan, script: StoredScript): ScriptedPlan {
   const copy: StoredPlan = { ...plan, core: false, command: '' };
   delete copy.paces;
   delete copy.failFast;
+  delete copy.leastTimeMs;
+  // The field stays, because it also selects how the simulation draws latencies.
+  if (copy.rounds !== undefined) copy.rounds = [];
   return fitted({ ...copy, script });
 }
 
@@ -108,6 +141,7 @@ export async function shrinkFaults(task: ShrinkTask, tries: number): Promise<Shr
     return results.verdict === 'invalid' && results.kind === failure.kind;
   };
   const trials = new Trials({ ...task, fails, jobs: 1, tries });
+  if (playsRounds(plan)) return shrinkRounds(task, trials);
   const faults = plan.script?.faults ?? [...faultsOf(ops)];
   const of = (kept: readonly StoredTimedFault[]): ScriptedPlan => ({
     ...plan,
@@ -129,4 +163,23 @@ export async function shrinkFaults(task: ShrinkTask, tries: number): Promise<Shr
   const kept = shorter.timeMs < fewer.timeMs && (await trials.holds(shorter)) ? shorter : fewer;
   onPass?.('time', size(kept));
   return { plan: kept, before: size(whole), after: size(kept), trials: trials.count };
+}
+
+/** On real nodes, rounds stay rounds: another node leads in each run, so recorded times and targets would miss it. */
+async function shrinkRounds({ plan, ops, onPass }: ShrinkTask, trials: Trials): Promise<Shrunk | undefined> {
+  const { load = [], faults = [] } = scriptOf(plan, ops);
+  const before: PlanSize = { operations: load.length, faults: faults.length, nodes: plan.nodes };
+  const whole: ScriptedPlan = { ...plan, command: '', script: { ...plan.script } };
+  if (!(await trials.holds(whole))) return undefined;
+  const size = ({ timeMs, rounds = [] }: StoredPlan): PlanSize => ({
+    operations: Math.round(load.length * Math.min(1, timeMs / (load.at(-1)?.atMs ?? timeMs))),
+    faults: rounds.flatMap(({ steps }) => steps).length,
+    nodes: plan.nodes,
+  });
+  const fewer = await fewerRounds(plan, ops, async (plans) => {
+    const found = await trials.first(plans);
+    if (plans[found] !== undefined) onPass?.('rounds', size(plans[found]));
+    return found;
+  });
+  return { plan: fewer ?? whole, before, after: fewer === undefined ? before : size(fewer), trials: trials.count };
 }

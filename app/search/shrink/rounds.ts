@@ -1,0 +1,93 @@
+import type { Op } from '../../../src/history/op.js';
+import type { RoundEnd, RoundStart } from '../../../src/history/rounds.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
+import { nemeses } from '../../registry/built-ins.js';
+import { nemesesIn } from '../../run/plan/rounds.js';
+import { phaseOf } from '../../run/record/recorder.js';
+import { defined } from '../../shared/defined.js';
+import type { Round, When } from '../../store/rounds.js';
+import type { StoredPlan } from '../../store/schema.js';
+import { ddmin } from './ddmin.js';
+import type { ScriptedPlan } from './script-edit.js';
+import type { Trials } from './trials.js';
+
+/** A round, and how long it took until the next one began. */
+type TimedRound = Round & { readonly ms: number };
+
+/** Whether the rounds of a plan determine its faults. */
+export function playsRounds({ rounds, script }: StoredPlan): boolean {
+  return rounds !== undefined && script?.faults === undefined;
+}
+
+/**
+ * Drops rounds, then steps. Unlike timed faults, those that remain still hit whichever node leads by then. Returns
+ * undefined if nothing can be dropped. With `aloneFirst`, it begins by trying each round on its own.
+ */
+export async function fewerRounds(
+  plan: StoredPlan,
+  ops: readonly Op[],
+  first: Trials['first'],
+  aloneFirst = false,
+): Promise<ScriptedPlan | undefined> {
+  const played = timedRounds(plan, ops);
+  const planOf = planner(plan, ops);
+  const firstOf = (candidates: readonly (readonly TimedRound[])[]): Promise<number> => first(candidates.map(planOf));
+  const alone = aloneFirst ? played[await firstOf(played.map((round) => [round]))] : undefined;
+  let kept = await ddmin(alone === undefined ? played : [alone], firstOf);
+  for (;;) {
+    const candidates = withOneStepLess(kept);
+    const smaller = candidates[await firstOf(candidates)];
+    if (smaller === undefined) return kept === played ? undefined : planOf(kept);
+    kept = smaller;
+  }
+}
+
+function timedRounds({ rounds = [] }: StoredPlan, ops: readonly Op[]): readonly TimedRound[] {
+  const notes = ops.filter(({ process, f }) => process === 'runner' && f === 'round');
+  const end = ops.find((op) => phaseOf(op) === 'heal') ?? ops.at(-1);
+  let position = -1;
+  return notes.flatMap(({ time, value }, i) => {
+    // If the system names no leader, the first round is played several times.
+    if (rounds[(position + 1) % rounds.length]?.sequence === (value as RoundStart).sequence) position++;
+    const round = rounds[position % rounds.length];
+    return round === undefined ? [] : { ...round, ms: (((notes[i + 1] ?? end)?.time ?? time) - time) / NS_PER_MS };
+  });
+}
+
+/** Makes plans that are just long enough for their rounds. They keep the measured election, so they need no probe. */
+function planner({ leastTimeMs: _, ...plan }: StoredPlan, ops: readonly Op[]) {
+  const notes = ops.filter(({ process }) => process === 'runner');
+  const unitMs = (notes.findLast(({ f }) => f === 'round-end')?.value as RoundEnd | undefined)?.unitMs;
+  const loadNs = notes.find((op) => phaseOf(op) === 'load')?.time ?? 0;
+  const warmUpMs = ((notes.find(({ f }) => f === 'round')?.time ?? loadNs) - loadNs) / NS_PER_MS;
+  return (rounds: readonly TimedRound[]): ScriptedPlan => ({
+    ...plan,
+    ...defined({ faultLengthMs: unitMs }),
+    command: '',
+    script: { ...plan.script },
+    rounds: rounds.map(({ ms: _ms, ...round }) => round),
+    nemeses: plan.nemeses.filter((name) => nemesesIn(rounds).has(name) || nemeses[name]?.drawFault === undefined),
+    timeMs: Math.min(plan.timeMs, Math.ceil(rounds.reduce((sum, { ms }) => sum + ms, warmUpMs + (unitMs ?? 1000)))),
+  });
+}
+
+function withOneStepLess(rounds: readonly TimedRound[]): readonly (readonly TimedRound[])[] {
+  return rounds.flatMap((round, i) =>
+    round.steps.length === 1 ? [] : round.steps.map((_, step) => rounds.with(i, withoutStep(round, step))),
+  );
+}
+
+/** A step that waited for the dropped one starts without it, or ends after one election. */
+function withoutStep(round: TimedRound, dropped: number): TimedRound {
+  const moved = (when: When, instead: number): When => {
+    if (when.step === undefined || when.step < dropped) return when;
+    return when.step === dropped ? { plus: instead + (when.plus ?? 0) } : { ...when, step: when.step - 1 };
+  };
+  const steps = round.steps.toSpliced(dropped, 1).map((step) => ({
+    ...step,
+    ...('of' in step && Number(step.of) >= dropped ? { of: Math.max(0, Number(step.of) - 1) } : {}),
+    from: moved(step.from ?? {}, 0),
+    to: moved(step.to, 1),
+  }));
+  return { ...round, steps };
+}
