@@ -111,6 +111,7 @@ export function progressOf(plan: StoredPlan, context: CliContext): Progress {
     color: hasColor(context),
     logWidth: messageWidth(context),
     totalMs: plan.timeMs,
+    leastMs: plan.leastTimeMs,
   });
 }
 

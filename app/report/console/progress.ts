@@ -2,6 +2,7 @@ import type { Op } from '../../../src/history/op.js';
 import { NS_PER_MS, NS_PER_S, realClock, type Clock } from '../../../src/time/clock.js';
 import { clip, clipWords, printableLines, showCount } from '../../shared/text.js';
 import { painter, type Paint } from '../../shared/style.js';
+import { loadMsOf } from '../../store/rounds.js';
 import { Tally } from './tally.js';
 
 /** The phases of a run, in order. */
@@ -20,6 +21,8 @@ export interface ProgressOptions {
   readonly color: boolean;
   /** The length of the load phase in milliseconds. */
   readonly totalMs: number;
+  /** If set, the load lasts between this and `totalMs`, depending on how long elections take. */
+  readonly leastMs?: number | undefined;
   /** Defaults to the real clock. */
   readonly clock?: Clock;
 }
@@ -124,6 +127,14 @@ export class Progress {
     return (this.#clock.now() - this.#phaseStarted) / NS_PER_MS;
   }
 
+  /** The expected length of the load. With rounds, each measured election corrects it. */
+  #load(): { readonly ms: number; readonly words: string } {
+    const { totalMs, leastMs } = this.#options;
+    if (leastMs === undefined) return { ms: totalMs, words: seconds(totalMs) };
+    const ms = loadMsOf({ timeMs: totalMs, leastTimeMs: Math.max(leastMs, this.#elapsedMs()) }, this.#tally.unitMs);
+    return { ms, words: `${this.#tally.unitMs === 0 ? 'at least' : 'about'} ${seconds(ms)}` };
+  }
+
   #timeInPhase(): string {
     const elapsed = this.#elapsedMs();
     return seconds(elapsed) + (elapsed < this.#limitMs ? ` of at most ${seconds(this.#limitMs)}` : '');
@@ -134,7 +145,7 @@ export class Progress {
     const { leader, faults } = this.#tally;
     const time =
       phase === 'load'
-        ? ` ${seconds(Math.min(this.#elapsedMs(), this.#options.totalMs))} of ${seconds(this.#options.totalMs)}`
+        ? ` ${seconds(Math.min(this.#elapsedMs(), this.#options.totalMs))} of ${this.#load().words}`
         : ` ${this.#timeInPhase()}`;
     const leads = leader === undefined ? '' : ` · leader ${leader.node}`;
     const inForce = [...faults.values()].map(({ words }) => words).join('; ') || 'none';
@@ -173,12 +184,13 @@ export class Progress {
   #bar(phase: ProgressPhase): string {
     const elapsed = this.#elapsedMs();
     if (phase !== 'load') return `${LABELS[phase]}  ${this.#timeInPhase()}`;
-    const share = Math.min(1, this.#options.totalMs <= 0 ? 1 : elapsed / this.#options.totalMs);
-    const width = Math.max(0, Math.min(30, this.#options.columns() - 42));
+    const { ms, words } = this.#load();
+    const share = Math.min(1, ms <= 0 ? 1 : elapsed / ms);
+    const width = Math.max(0, Math.min(30, this.#options.columns() - 38 - words.length));
     const filled = Math.round(share * width);
     return (
       `load  ${'█'.repeat(filled)}${'░'.repeat(width - filled)}  ${seconds(elapsed)} of ` +
-      `${seconds(this.#options.totalMs)}, ${seconds(Math.max(0, this.#options.totalMs - elapsed))} left`
+      `${words}, ${seconds(Math.max(0, ms - elapsed))} left`
     );
   }
 

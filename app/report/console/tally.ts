@@ -1,4 +1,5 @@
 import type { Op } from '../../../src/history/op.js';
+import type { RoundEnd } from '../../../src/history/rounds.js';
 import { faultWords, leaderNote, leadingNote, nemesisOf, type LeaderNote } from '../notes.js';
 import { faultNote } from '../../../src/history/faults.js';
 
@@ -26,6 +27,8 @@ export class Tally {
   /** The active faults, by nemesis. */
   readonly faults = new Map<string, Happening>();
   faultsStarted = 0;
+  /** The length of an election, once a round has ended. */
+  unitMs = 0;
   readonly #recent: Happening[] = [];
 
   get open(): number {
@@ -60,6 +63,7 @@ export class Tally {
   }
 
   #note(op: Op): void {
+    if (op.process === 'runner' && op.f === 'round-end') this.unitMs = (op.value as RoundEnd).unitMs;
     const leader = leaderNote(op);
     if (leader !== undefined) {
       this.leader = leader;
