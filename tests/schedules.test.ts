@@ -76,8 +76,9 @@ describe('rounds', { timeout: 120_000 }, () => {
   });
 
   it('warn if the leader is never replaced', async () => {
-    const { troubles } = await play({}, { status: undefined, primaries: async () => ['n1'] });
-    expect(troubles).toContain('No round replaced the leader, so failover was not tested.');
+    const { verdict, checkers } = await play({}, { status: undefined, primaries: async () => ['n1'] });
+    expect(verdict).toBe('valid');
+    expect(checkers.find(({ name }) => name === 'coverage')?.summary).toContain('no round replaced the leader');
   });
 
   it('are no pass if the load ends before the first few', async () => {

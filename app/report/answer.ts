@@ -2,6 +2,7 @@ import type { Answer } from '../shared/answer.js';
 import { briefOf, simplestFirst } from '../shared/findings.js';
 import { plural, showCount, showMs } from '../shared/text.js';
 import type { StoredAnomaly, StoredChecker, StoredResults } from '../store/schema.js';
+import { unreachedText } from './rounds.js';
 
 type Judged = Pick<StoredResults, 'checkers' | 'kind'>;
 
@@ -30,8 +31,10 @@ export function answerOf(results: StoredResults): Answer {
   const { headline, cause, advice, faults } = results;
   const sentence = briefOf({ message: headline });
   if (results.verdict === 'valid') {
-    const next = faults.length === 0 ? 'To test under faults, use --nemesis all.' : AFTER_VALID;
-    return { verdict: 'valid', sentence, extent: validExtent(results), advice: next };
+    const next = faults.length === 0 ? 'To test under faults, use --nemesis all.' : (advice ?? AFTER_VALID);
+    const unreached = results.rounds && unreachedText(results.rounds);
+    const more = unreached === undefined ? next : `${unreached} ${next}`;
+    return { verdict: 'valid', sentence, extent: validExtent(results), advice: more };
   }
   const effective = faults.filter(({ effect }) => effect?.observed === true).length;
   const extent = [
@@ -43,12 +46,11 @@ export function answerOf(results: StoredResults): Answer {
   return { verdict, sentence, extent, cause, advice };
 }
 
-function validExtent({ operations, leaderChanges, figures, faults, rounds }: StoredResults): readonly string[] {
+function validExtent({ operations, leaderChanges, figures, faults }: StoredResults): readonly string[] {
   const recoveryMs = faults.length === 0 ? null : (figures?.recoveryMs ?? null);
   return [
     `${showCount(operations.reduce((sum, { ok }) => sum + ok, 0))} operations ok`,
     ...(leaderChanges === 0 ? [] : [plural(leaderChanges, 'leader change')]),
-    ...(rounds === undefined ? [] : [`time for ${plural(Math.floor(rounds.loadMs / rounds.unitMs), 'election')}`]),
     ...(recoveryMs === null ? [] : [`recovered in ${showMs(recoveryMs)}`]),
   ];
 }

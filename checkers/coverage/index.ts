@@ -14,6 +14,7 @@ import {
 import { shorten } from '../shared/brief.js';
 import { count, listOf } from '../shared/words.js';
 import { isAnswered } from '../stats/evidence.js';
+import { failovers, noFailover, roundsOf } from './rounds.js';
 
 /** Faults of one kind. */
 export interface KindCount {
@@ -47,6 +48,8 @@ export const coverage: Checker = {
     '(with five or more nemeses, up to one in five only causes a warning), or if the nodes bypassed the links on',
     'which faults were requested. It is also unknown if no operation was answered before healing, or in the',
     'combined time of all faults that spared a majority and lasted at least a second.',
+    'With rounds, answers between faults count too, and a nemesis that they did not reach is only listed,',
+    'unless it was requested by name. The result also says if no round replaced the leader.',
   ].join(' '),
   judges: 'coverage',
   check: async (history, context) => check(history, context),
@@ -54,12 +57,15 @@ export const coverage: Checker = {
 
 function check(history: History, context: CheckContext): CheckResult {
   const { faults, failed } = faultsOf(history);
-  const untested = unproven(faults, history, context);
+  const rounds = roundsOf(history);
+  const { untested, unreached } = byExcuse(unproven(faults, history, context), history, context);
   const without = untested.map(({ finding }) => finding);
-  const aimless = astray(faults, without);
+  // Rounds aim at the leader on their own accord, even in a system that has none.
+  const aimless = rounds.length === 0 ? astray(faults, without) : noFailover(rounds);
   const tolerated = without.length * TOLERATE_ONE_IN <= context.nemeses.length;
   const past = pastLinks(history);
-  const others = [...idle(faults, history, context), ...unserved(history, context), ...unended(faults)];
+  const stalled = rounds.length > 0 && servedAmid(faults, history) ? [] : idle(faults, history, context);
+  const others = [...stalled, ...unserved(history, context), ...unended(faults)];
   const gaps = [...past.slice(0, 1), ...(tolerated ? [] : without), ...others];
   const warnings = tolerated ? untested.map(asWarning) : [];
   const notes = [...warnings, ...aimless, ...ineffective(faults), ...unhealed(faults)];
@@ -81,6 +87,7 @@ function check(history: History, context: CheckContext): CheckResult {
               `${effective.length} of ${count(faults.length, 'fault')} took effect (${kindsIn(effective)})`,
               count(leaders, 'leader change'),
               ...[...warnings, ...aimless].map(({ message }) => message),
+              ...(unreached.length === 0 ? [] : [`not tested in this run: ${unreached.join(', ')}`]),
             ].join('; '),
     anomalies: [...gaps, ...past.slice(1), ...notes, ...failures],
     details: {
@@ -89,6 +96,7 @@ function check(history: History, context: CheckContext): CheckResult {
       healed: faults.filter(({ healed }) => healed?.observed === true).length,
       byKind: Object.fromEntries(countByKind(faults)),
       leaderChanges: leaders,
+      ...(rounds.length === 0 ? {} : { failovers: failovers(rounds) ?? null, unreached }),
       failed,
     },
   };
@@ -105,6 +113,23 @@ const TOLERATE_ONE_IN = 5;
 interface Untested {
   readonly nemesis: string;
   readonly finding: Anomaly;
+}
+
+/** A round gives a nemesis one short fault, which may well have no effect. This many without one are suspicious. */
+const FAIR_TRIES = 3;
+
+/** Sets apart the optional nemeses that did not get a fair chance. One that threw or cannot work has had it. */
+function byExcuse(all: readonly Untested[], history: History, { optionalNemeses = [] }: CheckContext) {
+  const { failed } = faultsOf(history);
+  const isExcused = ({ nemesis, finding }: Untested): boolean =>
+    optionalNemeses.includes(nemesis) &&
+    finding.kind === 'no-effect' &&
+    finding.ops.length < FAIR_TRIES &&
+    !failed.some((each) => each.nemesis === nemesis);
+  return {
+    untested: all.filter((each) => !isExcused(each)),
+    unreached: all.filter(isExcused).map(({ nemesis }) => nemesis),
+  };
 }
 
 /** Rewords a tolerated finding so that it does not read like the reason for an unknown verdict. */
@@ -211,6 +236,14 @@ function idle(faults: readonly RecordedFault[], history: History, { nodes }: Che
     `none of ${count(tried.length, 'operation')} succeeded during the faults that spared a majority ` +
     `and lasted at least a second (${listOf([...new Set(bearable.map(name))], 3)})`;
   return [{ kind: 'idle-under-faults', message, brief: UNSERVED, ops: bearable.map(({ startIndex }) => startIndex) }];
+}
+
+/** Many rounds stop the service on purpose. What they test is the answers between the first fault and the last. */
+function servedAmid(faults: readonly RecordedFault[], history: History): boolean {
+  const [from, to] = [faults[0]?.from ?? Infinity, faults.at(-1)?.to ?? 0];
+  return history
+    .clientOperations()
+    .some((call) => isAnswered(call) && call.invoke.time > from && (call.completion?.time ?? Infinity) < to);
 }
 
 /** Reports a run in which nothing succeeded before the final healing, so behavior under faults was not observed. */

@@ -38,6 +38,8 @@ export interface CheckContext {
   readonly nodes: readonly string[];
   /** The names of the requested nemeses. */
   readonly nemeses: readonly string[];
+  /** Those of `nemeses` that nobody asked for by name, and that the rounds of one run need not reach. */
+  readonly optionalNemeses?: readonly string[];
   /** The traits that each nemesis declares, if the plan records them. */
   readonly nemesisTraits?: TraitsByNemesis | undefined;
   /** The kinds of fault that each nemesis was restricted to, if any. */

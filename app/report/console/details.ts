@@ -2,7 +2,7 @@ import { textWidth, type Layout } from '../../shared/answer.js';
 import { simplestFirst } from '../../shared/findings.js';
 import type { StoredAnomaly, StoredChecker, StoredResults } from '../../store/schema.js';
 import { troublesOf } from '../verdict.js';
-import { plural, printable, showCount, showMs, wrap, wrapLines } from '../../shared/text.js';
+import { hang, plural, printable, showCount, showMs, wrap, wrapLines } from '../../shared/text.js';
 import { painter, type Paint, type Style } from '../../shared/style.js';
 import { table } from './table.js';
 import { groupBy } from '../../shared/group-by.js';
@@ -23,6 +23,7 @@ export function detailsText(results: StoredResults, { columns, color }: Layout):
     findings(results, page),
     operations(results, page),
     faults(results, page),
+    roundLines(results, page),
     warnings('Unexpected process exits', exits, page),
     exercised(results, page),
     warnings('Problems during the run', troublesOf(results), page),
@@ -33,6 +34,14 @@ export function detailsText(results: StoredResults, { columns, color }: Layout):
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
     .join('\n\n');
+}
+
+function roundLines({ rounds }: StoredResults, { width }: Page): readonly string[] {
+  if (rounds === undefined) return [];
+  const lines = rounds.list.flatMap(({ sequence, text }, i) =>
+    hang(`${String(i + 1).padStart(4)}  `, printable(`${sequence}: ${text}`), width),
+  );
+  return [...wrap(printable(rounds.summary), width), ...lines];
 }
 
 /** Lists the node counters that stayed at zero. They point to untested behavior. */

@@ -4,6 +4,7 @@ import { painter } from '../../shared/style.js';
 import { hang, inert, printableLines } from '../../shared/text.js';
 import type { StoredResults } from '../../store/schema.js';
 import { answerOf, decisiveFindings } from '../answer.js';
+import { roundsLine } from '../rounds.js';
 import { troublesOf } from '../verdict.js';
 import { detailsText } from './details.js';
 
@@ -41,11 +42,12 @@ function notesText(results: StoredResults, { columns, color }: Layout): string {
   const warnings = warningsOf(results);
   const more = warnings.length - MAX_WARNINGS;
   const found = foundText(results);
-  const { endedEarly } = results;
+  const { endedEarly, rounds } = results;
   return [
     ...warnings.slice(0, MAX_WARNINGS).map((warning) => row('warning', warning)),
     ...(more > 0 ? [row('warning', `${more} more: see the report, or add --verbose`)] : []),
     ...(endedEarly === undefined ? [] : [row('note', `Ended early by --fail-fast, at event #${endedEarly.event}.`)]),
+    ...(rounds === undefined ? [] : [row('rounds', roundsLine(rounds))]),
     ...(found === undefined ? [] : [row('found', found)]),
   ].join('\n');
 }

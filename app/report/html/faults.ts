@@ -5,7 +5,7 @@ import { html, type Markup, type Part } from './escape.js';
 import { folded, mark, section, tableOf } from './parts.js';
 
 /** The faults counted by kind, and each one with the evidence that it took effect and was healed. */
-export function faultsSection({ faults, rounds }: StoredResults): Markup {
+export function faultsSection({ faults }: StoredResults): Markup {
   if (faults.length === 0) return section('faults', 'Faults', html`<p>No fault was injected.</p>`);
   const kinds = [...groupBy(faults, ({ nemesis, kind }) => `${nemesis} ${kind}`).values()];
   const totals = [...kinds.map((group) => [nameOf(group[0]), ...counts(group)]), ['all faults', ...counts(faults)]];
@@ -14,15 +14,9 @@ export function faultsSection({ faults, rounds }: StoredResults): Markup {
   return section(
     'faults',
     'Faults',
-    rounds !== undefined && roundsTable(rounds),
     tableOf('Faults by kind', ['fault', 'injected', 'took effect', 'healed'], totals, 1),
     folded('Each fault, with its time and evidence', tableOf('Faults', head, rows)),
   );
-}
-
-function roundsTable({ summary, list }: NonNullable<StoredResults['rounds']>): Markup {
-  const rows = list.map(({ fromMs, sequence, text }) => [`${(fromMs / 1000).toFixed(1)}\u00a0s`, sequence, text]);
-  return html`<p>${summary}</p>${tableOf('Rounds', ['start', 'round', 'what happened'], rows)}`;
 }
 
 function nameOf({ nemesis, kind }: StoredFault): Markup {

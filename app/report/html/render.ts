@@ -12,6 +12,7 @@ import { answerBlock, originLine } from './head.js';
 import { exercisedSection, nodesSection } from './nodes.js';
 import { progressFigure } from './progress.js';
 import { proofFigure } from './proof.js';
+import { roundsPointer, roundsSection } from './rounds.js';
 import { html, Markup } from './escape.js';
 import { latenciesSection, filesSection, planSection } from './tables.js';
 import { operationsOf } from './operations.js';
@@ -60,9 +61,11 @@ export function renderHtml(input: ReportInput): string {
     ${originLine(plan, run)}
     ${answerBlock(results, runnableCommand(plan.command), lead, { explanation, messages })}
     ${proof ?? progressFigure(operations.list, spans, results.kind === 'liveness' ? simplest : undefined)}
-    ${aboutRun(input)}${contents(lead !== undefined)}</header><main>
+    ${results.rounds && roundsPointer(results.rounds, lead)}
+    ${aboutRun(input)}${contents(lead !== undefined, results)}</header><main>
     ${troubles.length > 0 && section('troubles', 'Warnings', html`<ul>${troubles}</ul>`)}
     ${findingsSection(results, findings, lead, circumstances)}
+    ${results.rounds && roundsSection(results.rounds, lead)}
     ${checkersSection(results, findings)}
     ${timelineSection(data, undated)}
     ${latenciesSection(operations, results)}
@@ -83,9 +86,10 @@ function aboutRun({ results, plan, bugs = [] }: ReportInput): Markup {
     ${results.endedEarly && endedEarly(results.endedEarly.event)}`;
 }
 
-function contents(hasFindings: boolean): Markup {
+function contents(hasFindings: boolean, { rounds }: StoredResults): Markup {
   const links = [
     ...(hasFindings ? [['findings', 'Findings'] as const] : []),
+    ...(rounds === undefined ? [] : [['rounds', 'Rounds'] as const]),
     ['checkers', 'Checkers'],
     ['timeline', 'Timeline'],
     ['latencies', 'Latencies'],

@@ -12,6 +12,19 @@ const measured = z.object({
   availability: z.object({ okDuringFaults: z.number(), okOtherwise: z.number() }).exactOptional(),
 });
 
+const covered = z.object({
+  leaderChanges: z.number().catch(0),
+  failovers: z.int().optional().catch(undefined),
+  unreached: z.array(z.string()).catch([]),
+});
+export type Coverage = z.infer<typeof covered>;
+
+/** The measurements of the coverage checker, which a plug-in may have replaced. */
+export function coverageOf({ outcomes }: Judgement): Coverage {
+  const coverage = outcomes.find(({ name }) => name === 'coverage');
+  return covered.parse({ ...(coverage?.status === 'judged' ? coverage.result.details : {}) });
+}
+
 /** Computes the metrics for comparing runs: performance during the load phase, and the recovery time after it. */
 export function figuresOf(history: History, { outcomes }: Judgement): NonNullable<StoredResults['figures']> {
   const phase = (name: string): number | undefined =>

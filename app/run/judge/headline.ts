@@ -1,4 +1,5 @@
 import { TEST_OPTIONS } from '../../../src/options/test-options.js';
+import { systems } from '../../registry/built-ins.js';
 import { decisiveChecker, decisiveFindings, operationCount } from '../../report/answer.js';
 import { briefOf } from '../../shared/findings.js';
 import { plural, shellWord } from '../../shared/text.js';
@@ -14,7 +15,7 @@ const ADAPTER_FINDINGS: readonly string[] = ['past-links', 'leader-not-found'];
 /** The sentence of a verdict. A stuck or unknown run also gets its likely cause and the next step. */
 export async function headlineOf(plan: StoredPlan, evidence: Evidence): Promise<Headline> {
   const { results } = evidence;
-  if (results.verdict === 'valid') return { headline: validSentence(plan, evidence) };
+  if (results.verdict === 'valid') return { headline: validSentence(plan, evidence), ...appendAdvice(plan, evidence) };
   const checker = decisiveChecker(results);
   if (results.verdict === 'unknown') return unknownHeadline(plan, evidence, checker);
   const headline = briefOf(decisiveFindings(results)[0] ?? { message: checker?.summary ?? '' });
@@ -28,6 +29,18 @@ function validSentence({ promise }: StoredPlan, { results }: Evidence): string {
   const faults = results.faults.filter(({ effect }) => effect?.observed === true).length;
   const under = results.faults.length === 0 ? 'without faults' : `under ${plural(faults, 'fault')}`;
   return `No ${what} in ${plural(operationCount(results), 'operation')} ${under}.`;
+}
+
+/** With --runs on real nodes, `append` follows the system's first workload. It shows bugs that a register hides. */
+function appendAdvice(
+  { system, workload, world, promise }: StoredPlan,
+  { results }: Evidence,
+): Pick<Headline, 'advice'> {
+  const [first, ...others] = systems[system]?.workloads ?? [];
+  const isNext = world === undefined && promise === undefined && workload === first && others.includes('append');
+  return isNext && results.faults.length > 0
+    ? { advice: 'To try other faults and the append workload, use --runs 10 without --workload.' }
+    : {};
 }
 
 function unknownHeadline(plan: StoredPlan, evidence: Evidence, checker: StoredChecker | undefined): Headline {

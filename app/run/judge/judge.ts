@@ -18,9 +18,9 @@ import { askedKinds } from '../plan/nemeses.js';
 import { promisedCheckers } from '../plan/promised.js';
 import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import type { RunOutcome } from '../record/record.js';
-import { faultsIn, figuresOf, operationCounts } from './figures.js';
+import { coverageOf, faultsIn, figuresOf, operationCounts } from './figures.js';
 import { headlineOf } from './headline.js';
-import { playedRounds, roundWarnings, unreachedNemeses } from './rounds.js';
+import { optionalNemeses, playedRounds } from './rounds.js';
 import type { Evidence } from './stuck-cause.js';
 
 /** Facts about a run that are not in its history. */
@@ -42,16 +42,18 @@ export async function judgeRun(
       .map(({ name }) => checkerOf({ checker: name }))
       .filter(({ judges }) => judges !== 'liveness' || plan.progress !== false),
   ];
-  const [rounds, unreached] = [playedRounds(plan, history), unreachedNemeses(plan, ops)];
   const judgement = await judge(checkers, history, {
     ...limits,
     nodes: Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`),
-    nemeses: plan.nemeses.filter((name) => !unreached.includes(name)),
+    nemeses: plan.nemeses,
+    optionalNemeses: optionalNemeses(plan, history),
     nemesisTraits: plan.nemesisTraits,
     kinds: askedKinds(plan),
     livenessBoundMs: plan.livenessBoundMs,
     concurrency: plan.concurrency,
   });
+  const coverage = coverageOf(judgement);
+  const rounds = playedRounds(plan, history, coverage);
   const faults = faultsIn(history);
   const endedEarly = earlyEndOf(ops);
   const results: Evidence['results'] = {
@@ -64,7 +66,7 @@ export async function judgeRun(
     figures: figuresOf(history, judgement),
     events: ops.length,
     faults: [...faults],
-    leaderChanges: leaderChangesOf(judgement),
+    leaderChanges: coverage.leaderChanges,
     nodes: facts.nodes,
     ...defined({ exercised: facts.exercised, rounds }),
     troubles: [
@@ -72,8 +74,6 @@ export async function judgeRun(
       ...judgement.outcomes.flatMap((outcome) =>
         outcome.status === 'crash' ? [`checker ${outcome.name} crashed: ${outcome.error}`] : [],
       ),
-      // `check` passes the stored troubles in again.
-      ...roundWarnings(rounds, unreached).filter((warning) => !facts.troubles.includes(warning)),
       ...unconfirmed(endedEarly, judgement),
     ],
     interrupted: facts.interrupted,
@@ -145,10 +145,4 @@ function storedChecker(outcome: CheckerOutcome): StoredChecker {
   const { valid, summary, details } = outcome.result;
   const anomalies = outcome.result.anomalies.map((anomaly) => ({ ...anomaly, ops: [...anomaly.ops] }));
   return { name, judges, valid, summary, anomalies, ...defined({ details }) };
-}
-
-function leaderChangesOf({ outcomes }: Judgement): number {
-  const coverage = outcomes.find(({ name }) => name === 'coverage');
-  const changes = coverage?.status === 'judged' ? coverage.result.details?.['leaderChanges'] : undefined;
-  return typeof changes === 'number' ? changes : 0;
 }

@@ -1,91 +1,136 @@
 import { faultsOf, type RecordedFault } from '../../../src/history/faults.js';
 import type { History } from '../../../src/history/history.js';
-import { isClientOp, type Op } from '../../../src/history/op.js';
-import type { Election, RoundEnd, RoundStart } from '../../../src/history/rounds.js';
+import type { Op, Operation } from '../../../src/history/op.js';
+import type { RoundEnd, RoundStart } from '../../../src/history/rounds.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { plural, showMs } from '../../shared/text.js';
+import { failoversText, showSpan } from '../../report/rounds.js';
+import { leaderNote } from '../../report/notes.js';
+import { defined } from '../../shared/defined.js';
+import { plural } from '../../shared/text.js';
 import type { PlayedRounds } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { FEW_NEMESES, nemesesIn } from '../plan/rounds.js';
 import { phaseOf } from '../record/recorder.js';
+import { andList, faultPhrase } from './fault-phrase.js';
+import type { Coverage } from './figures.js';
 
 const UNIT_WORDS: Readonly<Record<RoundEnd['unitFrom'], string>> = {
   leader: 'An election takes',
   outage: 'After the loss of a node, writes pause for',
-  option: 'As --fault-length requests, an election counts as',
+  option: 'The plan sets the length of an election to',
   guess: 'No election was measured, so one counts as',
 };
 
-/**
- * The nemeses whose rounds the load did not reach, and that the verdict therefore does not require. Those of the first
- * rounds are always required: a run that does not get that far has tested too little.
- */
-export function unreachedNemeses({ rounds, nemeses }: StoredPlan, ops: readonly Op[]): readonly string[] {
-  if (rounds === undefined) return [];
-  const first = nemesesIn(rounds.slice(0, FEW_NEMESES));
-  const acted = new Set(ops.map(({ process }) => process));
-  // Among a few nemeses, one that no round uses keeps its own pace and must act.
-  const optional = nemeses.length > FEW_NEMESES ? nemeses : nemeses.filter((name) => nemesesIn(rounds).has(name));
-  return optional.filter((name) => !first.has(name) && !acted.has(`nemesis/${name}`));
-}
+/** The operations of the built-in workloads that change data. */
+const WRITES: readonly string[] = ['write', 'cas', 'append', 'add', 'enqueue'];
+/** The faults that split the cluster into their targets and the rest. */
+const SPLITS = /^partition\/(one-node|halves|leader|node|.*-minority)$/;
 
-/** Warnings about what the rounds left untested. */
-export function roundWarnings(rounds: PlayedRounds | undefined, unreached: readonly string[]): readonly string[] {
-  if (rounds === undefined) return [];
-  return [
-    ...(rounds.aimed > 0 && rounds.replaced === 0 ? ['No round replaced the leader, so failover was not tested.'] : []),
-    ...(unreached.length > 0 ? [`No round used ${unreached.join(', ')}. A longer --time tests more faults.`] : []),
-  ];
+/**
+ * The nemeses that the verdict does not require, because one run has too few rounds for all. Those that --nemesis names
+ * are required. All are if no fault after the probe took effect: such a run has tested too little.
+ */
+export function optionalNemeses(plan: StoredPlan, history: History): readonly string[] {
+  const { rounds, nemeses, namesNemeses, script } = plan;
+  if (rounds === undefined || script?.faults !== undefined || namesNemeses === true) return [];
+  const last = faultsOf(history).faults.findLast(({ effect }) => effect?.observed === true);
+  if (last === undefined) return [];
+  const starts = history.ops.filter((op) => op.process === 'runner' && op.f === 'round' && op.index < last.startIndex);
+  return starts.some(({ value }) => (value as RoundStart).sequence !== 'probe') ? nemeses : [];
 }
 
 /** Reads the rounds of a history. Undefined if none has ended. */
-export function playedRounds(plan: StoredPlan, history: History): PlayedRounds | undefined {
+export function playedRounds(plan: StoredPlan, history: History, coverage: Coverage): PlayedRounds | undefined {
   const { ops } = history;
   const notes = (f: string): readonly Op[] => ops.filter((op) => op.process === 'runner' && op.f === f);
   const ends = plan.rounds === undefined ? [] : notes('round-end');
   const last = ends.at(-1);
   if (last === undefined) return undefined;
   const { faults } = faultsOf(history, plan.nemesisTraits);
-  const byStart = new Map(faults.map((fault) => [fault.startIndex, fault]));
-  const list = notes('round').map(({ index, time, value }, i) => {
-    const { sequence } = value as RoundStart;
-    const { elections = [], cutShort = false } = (ends[i]?.value ?? { cutShort: true }) as Partial<RoundEnd>;
-    const events = ops.slice(index, ends[i]?.index);
-    const sentences = events
-      .flatMap((op) => byStart.get(op.index) ?? [])
-      .map((fault) => faultText(fault, elections, events));
-    const text = [...sentences, ...(cutShort ? ['The load ended during this round.'] : [])].join(' ');
-    return { sequence, fromMs: Math.round(time / NS_PER_MS), text: text || 'No fault could be injected.' };
+  const starts = notes('round');
+  const heal = ops.find((op) => phaseOf(op) === 'heal');
+  const writes = history.clientOperations().filter(({ invoke }) => WRITES.includes(invoke.f));
+  const list = starts.map(({ index, time, value }, i) => {
+    const until = (starts[i + 1] ?? heal)?.index ?? Infinity;
+    const round: Played = {
+      ...(value as RoundStart),
+      ...((ends[i]?.value as RoundEnd | undefined) ?? { elections: [], cutShort: true }),
+      faults: faults.filter(({ startIndex }) => startIndex > index && startIndex < until),
+      events: ops.slice(index, until),
+    };
+    return { sequence: round.sequence, fromMs: Math.round(time / NS_PER_MS), text: roundText(round, plan, writes) };
   });
   const waits = ends.map(({ value }) => (value as RoundEnd).elections).filter(({ length }) => length > 0);
   const [aimed, replaced] = [waits.length, waits.filter((each) => each.some(({ to }) => to !== null)).length];
   const startOf = (phase: string): number => (ops.find((op) => phaseOf(op) === phase) ?? last).time;
   const loadMs = Math.round((startOf('heal') - startOf('load')) / NS_PER_MS);
   const { unitMs, unitFrom } = last.value as RoundEnd;
+  const { failovers, unreached } = coverage;
   const summary =
-    `${UNIT_WORDS[unitFrom]} ${showMs(unitMs)}. ` +
-    `The run had time for ${plural(Math.floor(loadMs / unitMs), 'election')}.` +
-    (aimed === 0 ? '' : ` Of ${plural(aimed, 'round')} that waited for a new leader, ${replaced} got one.`);
-  return { unitMs, loadMs, aimed, replaced, summary, list };
+    `${UNIT_WORDS[unitFrom]} ${showSpan(unitMs)}. ` +
+    `The run had time for ${plural(Math.floor(loadMs / unitMs), 'election')}` +
+    (failovers === undefined ? '.' : `, and ${failoversText(failovers, list.length)}.`) +
+    (aimed === replaced ? '' : ` ${plural(aimed - replaced, 'round')} waited in vain for another node to take over.`);
+  const measured = unitFrom === 'leader';
+  return { unitMs, loadMs, aimed, replaced, ...defined({ failovers }), measured, unreached, summary, list };
 }
 
-/** "Leader n3 cut off for 3.2 s; n5 led after 0.9 s; operations that succeeded: 0 at n3, 212 elsewhere." */
-function faultText(fault: RecordedFault, elections: readonly Election[], events: readonly Op[]): string {
-  const { nemesis, kind, targets, harm, from, undoing, effect } = fault;
-  const election = elections.find((each) => each.fault === fault.startIndex);
-  const isCut = nemesis === 'partition' && ['one-node', 'majority-minority'].includes(kind);
-  const isDown = harm.state === 'killed' || harm.state === 'paused';
-  const state = isCut ? 'cut off' : isDown ? (harm.stateLabel ?? harm.state) : `under ${nemesis}/${kind}`;
-  const names = targets.map((node, i) => (i === 0 && node === election?.from ? `Leader ${node}` : node));
-  const length = Number.isFinite(undoing) ? ` for ${showMs((undoing - from) / NS_PER_MS)}` : '';
-  const parts = [`${names.join(', ') || 'No node'} ${state}${length}`];
-  if (effect?.observed === false) parts.push('no effect was seen');
-  if (election !== undefined)
-    parts.push(election.to === null ? 'no other node took over' : `${election.to} led after ${showMs(election.ms)}`);
-  if (isCut) {
-    const served = events.filter((op) => isClientOp(op) && op.type === 'ok' && op.time > from && op.time < undoing);
-    const inside = served.filter(({ node = '' }) => targets.includes(node)).length;
-    parts.push(`operations that succeeded: ${inside} at ${targets.join(' and ')}, ${served.length - inside} elsewhere`);
-  }
-  return `${parts.join('; ')}.`;
+/** A round with its faults, and the events until the next one began. */
+interface Played extends RoundStart, Pick<RoundEnd, 'elections' | 'cutShort'> {
+  readonly faults: readonly RecordedFault[];
+  readonly events: readonly Op[];
+}
+
+/** A sentence per fault: "Leader n3 cut off for 3.2 s; n5 led after 0.9 s; clients kept writing on both sides." */
+function roundText(round: Played, { nodes }: StoredPlan, writes: readonly Operation[]): string {
+  const { faults, elections, cutShort = false } = round;
+  const leaders = leadersIn(round);
+  const leaderAt = (ns: number) => leaders.findLast(({ time }) => time <= ns)?.node ?? round.leader ?? undefined;
+  const sentences = faults.map((fault, i) => {
+    const { nemesis, kind, from, undoing, effect, startIndex } = fault;
+    const election = elections.find((each) => each.fault === startIndex);
+    const length = Number.isFinite(undoing) ? ` for ${showSpan((undoing - from) / NS_PER_MS)}` : ' until the end';
+    const parts = [faultPhrase(fault, election?.from ?? leaderAt(from), nodes, length)];
+    if (effect?.observed === false) parts.push('no effect was seen');
+    if (election !== undefined)
+      parts.push(
+        election.to === null ? 'no other node took over' : `${election.to} led after ${showSpan(election.ms)}`,
+      );
+    if (SPLITS.test(`${nemesis}/${kind}`)) parts.push(...sidesText(fault, writes));
+    const sentence = `${parts.join('; ')}.`;
+    const link = faults.slice(0, i).some((earlier) => earlier.undoing > from) ? 'Meanwhile,' : 'Then';
+    return i === 0 ? sentence : `${link} ${sentence.charAt(0).toLowerCase()}${sentence.slice(1)}`;
+  });
+  const last = leaderAt(Infinity);
+  if (last !== undefined && last !== (elections.at(-1)?.to ?? round.leader)) sentences.push(`Afterward, ${last} led.`);
+  if (cutShort) sentences.push('The load ended during this round.');
+  return sentences.join(' ') || 'No fault could be injected.';
+}
+
+/** The new leaders in order. A round that waits for one sees it earlier than the monitor does. */
+function leadersIn({ events, elections, faults }: Played): readonly { time: number; node: string }[] {
+  const monitored = events.flatMap((op) => {
+    const note = leaderNote(op);
+    return note === undefined ? [] : { time: op.time, node: note.node };
+  });
+  const awaited = elections.flatMap(({ fault, to, ms }) => {
+    const from = faults.find(({ startIndex }) => startIndex === fault)?.from;
+    // `ms` may have been rounded up.
+    return to === null || from === undefined ? [] : { time: from + (ms - 1) * NS_PER_MS, node: to };
+  });
+  return [...monitored, ...awaited].sort((a, b) => a.time - b.time);
+}
+
+/** Counts the writes that began during a partition, and those of them that were acknowledged before it healed. */
+function sidesText({ targets, from, undoing }: RecordedFault, writes: readonly Operation[]): readonly string[] {
+  const during = writes.filter(({ invoke }) => invoke.time > from && invoke.time < undoing);
+  const isInside = ({ invoke, completion }: Operation): boolean =>
+    targets.includes(completion?.node ?? invoke.node ?? '');
+  const [inside, outside] = [during.filter(isInside), during.filter((write) => !isInside(write))];
+  const share = (side: readonly Operation[]): string =>
+    `${side.filter(({ completion }) => completion?.type === 'ok' && completion.time < undoing).length} of ${side.length}`;
+  const there = `at ${andList(targets.toSorted())}`;
+  if (during.length === 0) return [];
+  if (inside.length === 0 || outside.length === 0)
+    return [`clients wrote only ${inside.length === 0 ? 'on the other side' : there} (${share(during)} acknowledged)`];
+  return [`clients kept writing on both sides (${share(inside)} acknowledged ${there}, ${share(outside)} elsewhere)`];
 }

@@ -1,0 +1,24 @@
+import { plural } from '../shared/text.js';
+import type { PlayedRounds } from '../store/rounds.js';
+
+/** The length of a fault or an election: "3.2 s". */
+export function showSpan(ms: number): string {
+  return ms < 50 ? 'an instant' : `${(ms / 1000).toFixed(1)} s`;
+}
+
+export function failoversText(failovers: number, rounds: number): string {
+  return `${failovers === 0 ? 'no round' : `${failovers} of ${plural(rounds, 'round')}`} replaced the leader`;
+}
+
+/** What the rounds achieved, in one line. It mentions elections only if the system has a leader. */
+export function roundsLine({ failovers, list, measured, unitMs, loadMs }: PlayedRounds): string {
+  if (failovers === undefined) return `${plural(list.length, 'round')} in ${showSpan(loadMs)}`;
+  const elections = plural(Math.floor(loadMs / unitMs), 'election');
+  const each = `${showSpan(unitMs)} each${measured === true ? '' : ' (assumed)'}`;
+  return `${failoversText(failovers, list.length)} · time for ${elections} of ${each}`;
+}
+
+/** Names the nemeses that are left for other runs, if there are any. */
+export function unreachedText({ unreached = [] }: PlayedRounds): string | undefined {
+  return unreached.length === 0 ? undefined : `Faults not tested in this run: ${unreached.join(', ')}.`;
+}

@@ -1,0 +1,102 @@
+import { describe, expect, it } from 'vitest';
+import { Progress } from '../app/report/console/progress.js';
+import { summaryText } from '../app/report/console/summary.js';
+import { faultPhrase } from '../app/run/judge/fault-phrase.js';
+import { judgeRun } from '../app/run/judge/judge.js';
+import { planRun } from '../app/run/plan/plan.js';
+import { nemeses } from '../app/registry/built-ins.js';
+import { scriptOf } from '../app/run/record/script.js';
+import { runInMemory } from '../app/run/run.js';
+import { fewerRounds } from '../app/search/shrink/rounds.js';
+import type { Round } from '../app/store/rounds.js';
+import type { StoredPlan } from '../app/store/schema.js';
+import { harmByName } from '../src/history/harm.js';
+import { isClientOp, type Op, type RecordedFault } from '../src/index.js';
+
+const CUT = { fault: 'partition/one-node', at: 'leader', to: { after: 'replaced', plus: 1 } } as const;
+const KILL = { fault: 'kill/one', at: 'follower', from: { after: 'ended', step: 0 }, to: { plus: 0.5 } } as const;
+const rounds: Round[] = [
+  { sequence: 'probe', steps: [CUT], calm: 0.2 },
+  { sequence: 'depose', steps: [CUT, KILL], calm: 100 },
+];
+const plan: StoredPlan = {
+  ...planRun({ cluster: 'sim', schedule: ['depose'], nodes: 3, time: 8000, rate: 50 }, 1, 0),
+  nemeses: ['partition', 'kill', 'clock'],
+  rounds,
+};
+const { signal } = new AbortController();
+const { ops, results } = await runInMemory(plan, signal);
+
+async function summaryOf(events: readonly Op[], changes: Partial<StoredPlan> = {}): Promise<string> {
+  const facts = { runId: 'sim', durationMs: 0, nodes: [], troubles: [], interrupted: false };
+  return summaryText(await judgeRun({ ...plan, ...changes }, events, facts), [], { columns: 100, color: false });
+}
+
+function changed(matches: (op: Op) => boolean, fields: object, events = ops): readonly Op[] {
+  return events.map((op) => (matches(op) ? { ...op, value: { ...(op.value as object), ...fields } } : op));
+}
+
+const withoutEffect = (nemesis: RegExp): readonly Op[] =>
+  changed((op) => op.f === 'stop' && nemesis.test(String(op.process)), { effect: { observed: false, evidence: '' } });
+
+describe('the report of a run with rounds', () => {
+  it('tells each round', () => {
+    expect(results.rounds?.list[1]?.text).toMatch(
+      /^Leader (n\d) cut off for .* s; n\d led after .* both sides \(0 of \d+ acknowledged at \1, .*Then n\d killed/,
+    );
+  });
+
+  it('has words for every built-in fault', () => {
+    for (const [nemesis, { kinds }] of Object.entries(nemeses))
+      for (const kind of Object.keys(kinds)) {
+        const fault: Partial<RecordedFault> = { nemesis, kind, targets: ['n1'], harm: harmByName(nemesis) };
+        expect(faultPhrase(fault as RecordedFault, 'n1', 5, '')).toMatch(/^[A-Z][^/@]+$/);
+      }
+  });
+
+  it('states what was not reached without a warning', async () => {
+    const text = await summaryOf(withoutEffect(/kill/));
+    expect(text).toMatch(/2 of 2 rounds replaced the leader.*✓ VALID.*not tested in this run: kill, clock\./s);
+    expect(text).not.toContain('warning');
+  });
+
+  it('is no pass if nothing took effect, or a named nemesis never acted', async () => {
+    expect(await summaryOf(withoutEffect(/./))).toContain('UNKNOWN');
+    expect(await summaryOf(ops, { namesNemeses: true })).toMatch(/UNKNOWN +No clock fault/);
+  });
+
+  it('does not mention leaders if the system has none', async () => {
+    const notes = changed(({ f }) => /^(round|leader)/.test(f), { leader: null, node: null, elections: [] });
+    expect(await summaryOf(notes)).not.toMatch(/leader|election|warning/);
+  });
+
+  it('corrects the expected length of the load', () => {
+    let text = '';
+    const screen = { write: (more: string) => void (text += more), terminal: true, columns: () => 80, color: false };
+    const progress = new Progress({ ...screen, totalMs: 60_000, leastMs: 30_000 });
+    progress.phase('load');
+    for (const op of changed(({ f }) => f === 'round-end', { unitMs: 800 })) progress.event(op);
+    progress.phase('load');
+    progress.end();
+    expect(text).toMatch(/of at least 30 s.*of about 40 s/s);
+  });
+});
+
+describe('shrinking a run with rounds', () => {
+  it('drops rounds and steps, and keeps the aim of the rest', async () => {
+    const fewer = await fewerRounds(plan, ops, async (plans) =>
+      plans.findIndex((each) => each.nemeses.includes('kill')),
+    );
+    expect(fewer?.rounds?.map(({ steps }) => steps)).toEqual([[{ ...KILL, from: { plus: 0 } }]]);
+    expect(fewer).toMatchObject({ nemeses: ['kill'], faultLengthMs: results.rounds?.unitMs });
+  });
+
+  it('starts from a script that takes the same course', async () => {
+    const again = await runInMemory({ ...plan, rounds: [], script: scriptOf(plan, ops) }, signal);
+    const load = (events: readonly Op[]) =>
+      events
+        .filter((op) => isClientOp(op) && op.time < 7e9)
+        .map(({ time, process, type }) => `${time} ${process} ${type}`);
+    expect(load(again.ops).sort()).toEqual(load(ops).sort());
+  });
+});
