@@ -6,7 +6,7 @@ import { clusters } from '../registry/built-ins.js';
 import { verdictOf, type ReportedRun } from '../report/batch.js';
 import { foundText } from '../report/console/summary.js';
 import { exitCodeOf } from '../run/judge/judge.js';
-import { planRun, targetOf } from '../run/plan/plan.js';
+import { planRun, targetOf, workloadPeriod } from '../run/plan/plan.js';
 import { INDEPENDENT } from '../run/plan/portfolio.js';
 import { shortPath, type FinishedRun } from '../run/report.js';
 import type { CliContext } from '../shared/context.js';
@@ -64,10 +64,10 @@ export function itemsOf(request: ItemsRequest): readonly BatchItem[] {
     isReal && (options.schedule?.includes('portfolio') ?? true) && each[0]?.(0).schedule !== undefined;
   const continues = usesPortfolio && expected === 'valid' && !hasFixedSeeds;
   // Outside a suite, each run is named after its folder, which tells the workload.
-  const differ = entry === undefined && !searches;
+  const names = entry === undefined ? each.slice(0, workloadPeriod(options)).map((plan) => plan(0).suite) : [name];
   return each.map((planned, index) => ({
     ...{ options, expected, searches, continues, planned, ...defined({ entry }) },
-    name: each.length === 1 ? name : `${differ ? planned(0).suite : name} #${index + 1}`,
+    name: each.length === 1 ? name : `${names[index % names.length]} #${index + 1}`,
   }));
 }
 

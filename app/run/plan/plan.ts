@@ -97,6 +97,12 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
   return { format: 1, ...planFields(open), ...links, ...derived, ...scheduled, ...load, ...calm, command };
 }
 
+/** The number of runs after which the workloads repeat. */
+export function workloadPeriod(options: Options): number {
+  const target = targetOf(options);
+  return workloadCycle(options, target, configure(target.system, options).promise).length;
+}
+
 /** Resolves the names in a stored plan. Throws a usage error for an unknown name or option. */
 export function partsOf(plan: StoredPlan): RunParts {
   const system = lookUp('system', plan.system, systems);
