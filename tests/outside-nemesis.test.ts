@@ -73,7 +73,7 @@ function losses({ checkers }: StoredResults): string {
 
 /** The planned faults of `kill` when another nemesis runs beside it. */
 async function killsBeside(other: string): Promise<readonly string[]> {
-  const { stdout } = await faultline('plan', ...COMMON, '--nemesis', `kill,${other}`);
+  const { stdout } = await faultline('plan', ...COMMON, '--schedule', 'independent', '--nemesis', `kill,${other}`);
   return stdout.split('\n').filter((line) => /^ +[\d.]+ s .*kill/.test(line));
 }
 

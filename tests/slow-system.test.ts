@@ -87,7 +87,10 @@ describe('the length of faults', () => {
   };
 
   it('follows from detectionMs, and determines the length of the load phase', async () => {
-    expect(await plan('--nemesis', 'pause')).toMatchObject({ faultLengthMs: 7000, timeMs: 30_000 });
+    expect(await plan('--nemesis', 'pause', '--schedule', 'independent')).toMatchObject({
+      faultLengthMs: 7000,
+      timeMs: 30_000,
+    });
     expect(await plan('--nemesis', 'none')).not.toHaveProperty('faultLengthMs');
   }, 90_000);
 
