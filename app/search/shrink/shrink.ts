@@ -84,17 +84,22 @@ export async function shrinkRun(task: ShrinkTask, pool: Pool): Promise<Shrunk | 
   const trials = new Trials({ ...task, fails, jobs: pool.size });
   const random = Random.fromSeed(plan.seed).fork('shrink');
   const before = sizeOf(scriptedPlan(plan, ops));
-  const shorter = playsRounds(plan) ? await withFewerRounds(task, trials) : undefined;
-  for (const run of shorter === undefined ? [task] : [shorter, task]) {
+  const failingScript = async (run: Pick<ShrinkTask, 'plan' | 'ops'>): Promise<ScriptedPlan | undefined> => {
     const exact = scriptedPlan(run.plan, run.ops);
+    if (await trials.holds(exact)) return exact;
     const others = reseeded([exact], { trials, random }, RESEEDS);
-    const scripted = (await trials.holds(exact)) ? exact : others[await trials.first(others)];
-    if (scripted === undefined) continue;
-    if (run === shorter) onPass?.('rounds', sizeOf(scripted));
-    const smaller = await shrink(scripted, { trials, random, key: run.failure.key, ...defined({ onPass }) });
+    return others[await trials.first(others)];
+  };
+  const reduce = async (scripted: ScriptedPlan, { key }: Failure): Promise<Shrunk> => {
+    const smaller = await shrink(scripted, { trials, random, key, ...defined({ onPass }) });
     return { plan: smaller, before, after: sizeOf(smaller), trials: trials.count };
-  }
-  if (shorter === undefined) return undefined;
+  };
+  const whole = await failingScript(task);
+  const shorter = playsRounds(plan) ? await withFewerRounds(task, trials) : undefined;
+  if (shorter === undefined) return whole && reduce(whole, failure);
+  const scripted = await failingScript(shorter);
+  if (scripted !== undefined) return reduce(scripted, shorter.failure);
+  if (whole !== undefined && !trials.over) return reduce(whole, failure);
   return { plan: shorter.plan, before, after: sizeOf(scriptedPlan(shorter.plan, shorter.ops)), trials: trials.count };
 }
 
