@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Progress } from '../app/report/console/progress.js';
 import { summaryText } from '../app/report/console/summary.js';
+import { roundsPointer, roundsSection } from '../app/report/html/rounds.js';
 import { faultPhrase } from '../app/run/judge/fault-phrase.js';
 import { judgeRun } from '../app/run/judge/judge.js';
 import { planRun } from '../app/run/plan/plan.js';
@@ -8,7 +9,7 @@ import { nemeses } from '../app/registry/built-ins.js';
 import { scriptOf } from '../app/run/record/script.js';
 import { runInMemory } from '../app/run/run.js';
 import { fewerRounds } from '../app/search/shrink/rounds.js';
-import type { Round } from '../app/store/rounds.js';
+import type { PlayedRounds, Round } from '../app/store/rounds.js';
 import type { StoredPlan } from '../app/store/schema.js';
 import { harmByName } from '../src/history/harm.js';
 import { isClientOp, type Op, type RecordedFault } from '../src/index.js';
@@ -44,6 +45,14 @@ describe('the report of a run with rounds', () => {
     expect(results.rounds?.list[1]?.text).toMatch(
       /^Leader (n\d) cut off for .* s; n\d led after .* both sides \(0 of \d+ acknowledged at \1, .*Then n\d killed/,
     );
+  });
+
+  it('marks the round of the wrong answer', () => {
+    const played = results.rounds as PlayedRounds;
+    const symptom = { what: 'wrong answer', time: 7e9 } as const;
+    expect(roundsSection(played, symptom).text).toMatch(/^[^✗]*id="round-2".*✗ wrong answer at 7.0 s/s);
+    expect(roundsPointer(played, symptom).text).toContain('href="#round-2"');
+    expect(roundsPointer(played, { ...symptom, time: 0 }).text).toContain('before the first round');
   });
 
   it('has words for every built-in fault', () => {

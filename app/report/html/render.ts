@@ -12,7 +12,7 @@ import { answerBlock, originLine } from './head.js';
 import { exercisedSection, nodesSection } from './nodes.js';
 import { progressFigure } from './progress.js';
 import { proofFigure } from './proof.js';
-import { roundsPointer, roundsSection } from './rounds.js';
+import { roundsPointer, roundsSection, symptomOf } from './rounds.js';
 import { html, Markup } from './escape.js';
 import { latenciesSection, filesSection, planSection } from './tables.js';
 import { operationsOf } from './operations.js';
@@ -57,15 +57,16 @@ export function renderHtml(input: ReportInput): string {
   const [simplest] = decisiveFindings(results);
   const lead = simplest && findings.get(simplest);
   const proof = results.kind === 'safety' && lead !== undefined ? proofFigure(lead, circumstances) : undefined;
+  const symptom = symptomOf(lead, ops);
   const body = html`<header><a class="skip" href="#timeline">Skip to the timeline</a>
     ${originLine(plan, run)}
     ${answerBlock(results, runnableCommand(plan.command), lead, { explanation, messages })}
     ${proof ?? progressFigure(operations.list, spans, results.kind === 'liveness' ? simplest : undefined)}
-    ${results.rounds && roundsPointer(results.rounds, lead)}
+    ${results.rounds && roundsPointer(results.rounds, symptom)}
     ${aboutRun(input)}${contents(lead !== undefined, results)}</header><main>
     ${troubles.length > 0 && section('troubles', 'Warnings', html`<ul>${troubles}</ul>`)}
     ${findingsSection(results, findings, lead, circumstances)}
-    ${results.rounds && roundsSection(results.rounds, lead)}
+    ${results.rounds && roundsSection(results.rounds, symptom)}
     ${checkersSection(results, findings)}
     ${timelineSection(data, undated)}
     ${latenciesSection(operations, results)}

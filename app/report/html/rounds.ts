@@ -1,3 +1,4 @@
+import { isClientOp, type Op } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { PlayedRounds } from '../../store/rounds.js';
 import { unreachedText } from '../rounds.js';
@@ -5,30 +6,45 @@ import { html, type Markup } from './escape.js';
 import type { Finding } from './finding.js';
 import { link, mark, seconds, section, tableOf } from './parts.js';
 
-/** A line for each round. `lead` is the finding of the headline. */
-export function roundsSection(rounds: PlayedRounds, lead: Finding | undefined): Markup {
-  const wrong = wrongAnswer(rounds, lead);
+/** The event that shows when a run went wrong. */
+interface Symptom {
+  readonly what: 'wrong answer' | 'last success';
+  readonly time: number;
+}
+
+/** The wrong answer of the headline's finding or, if the system never recovered, its last success. */
+export function symptomOf(lead: Finding | undefined, ops: readonly Op[]): Symptom | undefined {
+  if (lead === undefined) return undefined;
+  if (lead.culprit?.completion !== undefined) return { what: 'wrong answer', time: lead.culprit.completion.time };
+  const last = ops.findLast((op) => isClientOp(op) && op.type === 'ok');
+  const heal = ops.find(({ f, value }) => f === 'phase' && value === 'heal');
+  return last !== undefined && last.index < (heal?.index ?? 0) ? { what: 'last success', time: last.time } : undefined;
+}
+
+/** A line for each round. */
+export function roundsSection(rounds: PlayedRounds, symptom: Symptom | undefined): Markup {
+  const flag = symptom && mark('invalid', `✗ ${symptom.what} at ${seconds(symptom.time, 1)}`);
+  const flagged = symptom && positionOf(rounds, symptom);
   const rows = rounds.list.map(({ fromMs, sequence, text }, i) => [
-    html`<span id="round-${i + 1}">${i + 1}.\u00a0${sequence}</span>`,
+    html`<span class="n" id="round-${i + 1}">${i + 1}.\u00a0${sequence}</span>`,
     html`<span class="n">${seconds(fromMs * NS_PER_MS, 1)}</span>`,
-    html`${text} ${wrong?.position === i && mark('invalid', `✗ Wrong answer at ${seconds(wrong.time, 1)}`)}`,
+    html`${text} ${i === flagged && flag}`,
   ]);
   const table = tableOf('Rounds', ['round', 'start', 'what happened'], rows);
   return section('rounds', 'Rounds', html`<p>${rounds.summary} ${unreachedText(rounds)}</p>`, table);
 }
 
-/** Points from the top of the report to the round that preceded the wrong answer, or else to all rounds. */
-export function roundsPointer(rounds: PlayedRounds, lead: Finding | undefined): Markup {
-  const position = wrongAnswer(rounds, lead)?.position ?? -1;
+/** Points from the top of the report to the round that preceded the symptom, or else to all rounds. */
+export function roundsPointer(rounds: PlayedRounds, symptom: Symptom | undefined): Markup {
+  if (symptom === undefined) return html`<p class="meta">${link('#rounds', 'Rounds')}: ${rounds.summary}</p>`;
+  const position = positionOf(rounds, symptom);
   const round = rounds.list[position];
-  if (round === undefined) return html`<p class="meta">${link('#rounds', 'Rounds')}: ${rounds.summary}</p>`;
+  if (round === undefined) return html`<p class="meta">The ${symptom.what} came before the first round of faults.</p>`;
   const name = link(`#round-${position + 1}`, `round ${position + 1} (${round.sequence})`);
-  return html`<p class="meta">The wrong answer came in or after ${name}: ${round.text}</p>`;
+  return html`<p class="meta">The ${symptom.what} came in or after ${name}: ${round.text}</p>`;
 }
 
-/** When the wrong answer arrived, and the last round that had begun by then (-1 if none had). */
-function wrongAnswer({ list }: PlayedRounds, lead: Finding | undefined) {
-  const time = lead?.culprit?.completion?.time;
-  if (time === undefined) return undefined;
-  return { time, position: list.findLastIndex(({ fromMs }) => fromMs * NS_PER_MS <= time) };
+/** The last round that had begun by then, or -1. */
+function positionOf({ list }: PlayedRounds, { time }: Symptom): number {
+  return list.findLastIndex(({ fromMs }) => fromMs * NS_PER_MS <= time);
 }
