@@ -162,7 +162,19 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
         ),
       ),
       faultline(
-        onDocker('correct', '--nodes', '3', '--time', '10s', '--nemesis', 'kill,partition', '--image', image.tag),
+        onDocker(
+          'correct',
+          '--nodes',
+          '3',
+          '--time',
+          '10s',
+          '--nemesis',
+          'kill,partition',
+          '--schedule',
+          'independent',
+          '--image',
+          image.tag,
+        ),
       ),
     ]);
     expect([bug.exitCode, resultsOf('bug').verdict]).toEqual([1, 'invalid']);

@@ -89,7 +89,19 @@ describe.skipIf(obstacle !== undefined)(
       ];
       const run = faultline(
         hosts,
-        [...argv, '--system', 'etcd', '--nemesis', 'partition,kill,pause', '--time', '15s', '--seed', '3'],
+        [
+          ...argv,
+          '--system',
+          'etcd',
+          '--nemesis',
+          'partition,kill,pause',
+          '--schedule',
+          'independent',
+          '--time',
+          '15s',
+          '--seed',
+          '3',
+        ],
         { env: await hosts.agent() },
       );
       await partition('etcd');

@@ -21,7 +21,7 @@ describe('the default schedule on real nodes', () => {
     { faultLength: 2000 },
     { nodes: 1 },
     { time: 9999 },
-    { nemesis: MANY, time: 15_000 },
+    { nemesis: MANY, time: 34_000 },
     { system: 'mariadb', cluster: 'docker', time: 39_000 },
   ])('has independent faults and the usual load with %j', (options) => {
     const { rounds, rate, keys } = planOf(options);
@@ -34,7 +34,7 @@ describe('the default schedule on real nodes', () => {
   });
 
   it('starts with a round for each named nemesis', () => {
-    const { rounds = [], namesNemeses } = planOf({ nemesis: MANY, time: 20_000 });
+    const { rounds = [], namesNemeses } = planOf({ nemesis: MANY, time: 35_000 });
     expect([nemesesIn(rounds.slice(0, MANY.length)), namesNemeses]).toEqual([new Set(MANY), true]);
   });
 
@@ -48,8 +48,8 @@ describe('the default schedule on real nodes', () => {
   it('raises the load, except as far as the user has set it', () => {
     const { rate, concurrency, keys } = planOf({});
     expect([rate > 100, concurrency > 10]).toEqual([true, true]);
-    const own = planOf({ rate: 7, concurrency: { count: 1, perNode: true } });
-    expect([own.rate, own.concurrency, own.keys]).toEqual([7, 5, keys]);
+    const custom = planOf({ rate: 7, concurrency: { count: 1, perNode: true } });
+    expect([custom.rate, custom.concurrency, custom.keys]).toEqual([7, 5, keys]);
   });
 });
 

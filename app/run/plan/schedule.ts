@@ -89,10 +89,10 @@ export function planSchedule(
   return { schedule, rounds, nemeses: acting, ...(isNamed ? { namesNemeses: true } : {}), ...length };
 }
 
-/** Single kinds and a fault length describe independent faults. Each named nemesis needs the time for a round. */
+/** Single kinds and a fault length describe independent faults. A named nemesis must act, so it counts twice. */
 function suitsRounds(plan: StoredPlan, options: Partial<TestOptions>, { detectionMs = 0 }: System): boolean {
   if (plan.paces !== undefined || options.faultLength !== undefined) return false;
-  const rounds = Math.max(MIN_ROUNDS, meansAll(options.nemesis) ? 0 : plan.nemeses.length);
+  const rounds = Math.max(MIN_ROUNDS, meansAll(options.nemesis) ? 0 : 2 * plan.nemeses.length);
   return (options.time ?? Infinity) >= rounds * Math.max(ROUND_MS, 2 * detectionMs);
 }
 
