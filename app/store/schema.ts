@@ -65,6 +65,8 @@ export const planSchema = z.object({
   together: z.int().min(1).exactOptional(),
   /** The number of keys in use at a time. By default, the workload decides. */
   keys: z.int().min(1).exactOptional(),
+  /** Whether the workload replaces keys early and reads them again later. */
+  rereads: z.boolean().exactOptional(),
   /**
    * The hosts to use as nodes and how to reach them. Contains names and paths, but no secrets. If absent, the cluster
    * creates its own nodes.

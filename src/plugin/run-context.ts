@@ -51,6 +51,11 @@ export interface Run<Options = unknown> {
   readonly rate: number;
   /** The number of keys in use at a time. If absent, the workload decides. */
   readonly keys?: number;
+  /**
+   * Asks the workload to stop writing each key early and to read it again later. Newer writes then cannot hide a lost
+   * one, and every new leader is asked about the past.
+   */
+  readonly rereads?: boolean;
   /** Whether faults may destroy files on only a minority of the nodes (the default) or on a majority. */
   readonly damage: 'minority' | 'majority';
   /** The system's parsed options, from `-o name=value` and the defaults. Includes `bugs` if any are enabled. */

@@ -21,12 +21,13 @@ export const registerWorkload: Workload = {
   },
   optional: ['cas'],
   generator: (run) => {
-    const { keys, system } = run;
+    const { keys, rereads, system } = run;
     const compares = system.client.operations?.includes('cas') !== false;
     return rotatingKeys({
       width: keys ?? 4,
       opsPerKey: 160,
       memory: 3,
+      rereads,
       writers: writersOf(run),
       choose: ({ serial, seen, draw }) => {
         const kind = draw(0);

@@ -32,25 +32,24 @@ export interface FinalPhase {
 
 /**
  * Returns the generator that runs after healing. Every client retries a write to one of the latest keys until it
- * succeeds. Then one client per node reads every key, also with retries. This reveals stuck nodes and the fate of every
+ * succeeds. Then every key is read at every node, also with retries. This reveals stuck nodes and the fate of every
  * write.
  */
 export function finalPhase(run: Run, keys: readonly Key[], plan: FinalPhase, round = 0): Generator {
   const nodes = run.cluster.nodes.length;
   const latest = keys.slice(-4);
+  // With `rereads` there are more keys, so the clients of a node share them.
+  const readers = run.rereads === true && plan.apart !== true ? Math.max(1, Math.floor(run.concurrency / nodes)) : 1;
   const perThread = Array.from({ length: run.concurrency }, (_, thread) => {
     const key = latest[thread % Math.max(1, latest.length)];
     const probes =
       key === undefined ? [] : [probeUntilOk(run, thread, round, (value) => ({ ...plan.probe(value), key }))];
     const from = plan.apart === true ? Math.floor((thread * keys.length) / nodes) : 0;
-    const reads =
-      thread < nodes
-        ? [...keys.slice(from), ...keys.slice(0, from)].map((each) =>
-            gen.untilOk(
-              gen.fromIterable(attempts(() => ({ ...(plan.look ?? { f: 'read', value: null }), key: each }))),
-            ),
-          )
-        : [];
+    const reads = [...keys.slice(from), ...keys.slice(0, from)]
+      .filter((_key, i) => i % readers === Math.floor(thread / nodes))
+      .map((each) =>
+        gen.untilOk(gen.fromIterable(attempts(() => ({ ...(plan.look ?? { f: 'read', value: null }), key: each })))),
+      );
     return gen.onThreads((candidate) => candidate === thread, gen.concat(...probes, ...reads));
   });
   return gen.any(...perThread);

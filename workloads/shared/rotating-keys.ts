@@ -23,6 +23,8 @@ export interface RotatingKeys {
   readonly observe?: (event: Op) => { readonly value: unknown } | undefined;
   /** The threads that may write. The others only read. Defaults to all threads. */
   readonly writers?: ThreadPredicate;
+  /** See Run.rereads. */
+  readonly rereads?: boolean | undefined;
 }
 
 /** Describes the effect of `writersOf`, for workload descriptions. */
@@ -41,7 +43,7 @@ export function writersOf({ cluster }: Pick<Run, 'cluster'>): ThreadPredicate {
 /** Mixes 40% reads with one kind of write that does not depend on the values read. */
 export function readsAndChanges(run: Run, change: RotatingKeys['choose']): Generator {
   const choose: typeof change = (input) => (input.draw(0) < 0.4 ? { f: READ, value: null } : change(input));
-  return rotatingKeys({ width: run.keys ?? 3, opsPerKey: 120, writers: writersOf(run), choose });
+  return rotatingKeys({ width: run.keys ?? 3, opsPerKey: 120, writers: writersOf(run), rereads: run.rereads, choose });
 }
 
 interface KeyState {
@@ -52,6 +54,10 @@ interface KeyState {
 
 const DRAWS_PER_OP = 4;
 const READ = 'read';
+/** With `rereads`, every sixth operation reads one of the latest 24 keys. */
+const REREADS = { every: 6, keys: 24 };
+/** With `rereads`, this many keys get a third of their operations. The limit keeps the final reads of long runs few. */
+const BRIEF_KEYS = 200;
 
 type OpNext = Extract<Next, { readonly kind: 'op' }>;
 
@@ -96,12 +102,18 @@ class RotatingKeysGenerator implements Generator {
 
   #next(context: GeneratorContext, mayChange: boolean): OpNext {
     const base = this.serial * DRAWS_PER_OP;
+    const { rereads = false, opsPerKey } = this.plan;
+    if (rereads && this.serial % REREADS.every === 0) {
+      const age = Math.floor(context.draw(base) * Math.min(REREADS.keys, this.nextKey));
+      const rest = new RotatingKeysGenerator(this.plan, this.window, this.nextKey, this.serial + 1);
+      return { kind: 'op', op: { f: READ, value: null, key: freshKey(this.nextKey - 1 - age).key }, rest };
+    }
     const at = Math.floor(context.draw(base) * this.window.length);
     const state = this.window[at] ?? freshKey(0);
     const chosen = !mayChange
       ? { f: READ, value: null }
       : this.plan.choose({ serial: this.serial, seen: state.seen, draw: (i) => context.draw(base + 1 + i) });
-    const spent = state.used + 1 >= this.plan.opsPerKey;
+    const spent = state.used + 1 >= opsPerKey / (rereads && this.nextKey < BRIEF_KEYS ? 3 : 1);
     const window = this.window.with(
       at,
       spent ? freshKey(this.nextKey) : { key: state.key, used: state.used + 1, seen: state.seen },

@@ -108,7 +108,7 @@ export function buildRun(plan: StoredPlan, parts: RunParts, place: Pick<Run, 'id
   return {
     ...place,
     ...{ seed, concurrency, timeMs, rate, damage, system, systemOptions },
-    ...defined({ keys, paces, faultLengthMs, nemesisTraits }),
+    ...defined({ keys, rereads: plan.rereads, paces, faultLengthMs, nemesisTraits }),
     random: Random.fromSeed(seed).fork('run'),
     workload: workload.name,
     nemeses: nemeses.map(({ name }) => name),
