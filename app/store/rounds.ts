@@ -16,19 +16,29 @@ const whenSchema = z.object({
   plus: z.number().min(0).exactOptional(),
 });
 
+/**
+ * `follower`: neither the leader nor a target of an earlier step. `same` and `others`: the targets of another step, or
+ * all other nodes. `rest`: nodes that no step has hit.
+ */
+const aimSchema = z.enum(['leader', 'follower', 'same', 'others', 'rest', 'any']);
+
 /** One fault of a round. Steps that overlap need different nemeses. */
 const stepSchema = z.object({
   /** `nemesis/kind` */
   fault: z.string(),
-  /**
-   * The nodes that the fault takes first. `follower`: neither the leader nor a target of an earlier step. `same` and
-   * `others`: the targets of the first step, or all other nodes. `rest`: nodes that no step has hit.
-   */
-  at: z.enum(['leader', 'follower', 'same', 'others', 'rest', 'any']),
+  /** The nodes that the fault takes first, and those that it takes next. */
+  at: aimSchema,
+  beside: aimSchema.exactOptional(),
+  /** The step that `same` and `others` refer to. Defaults to the first. */
+  of: z.int().min(0).exactOptional(),
   /** Counted from the start of the round. */
   from: whenSchema.exactOptional(),
   /** Counted from the start of the fault. */
   to: whenSchema,
+  /** How long the fault delays messages or fsyncs, in elections. */
+  delay: z.number().positive().exactOptional(),
+  /** Most clients wait during the step's election. Those at its targets wait until these have missed some writes. */
+  standby: z.boolean().exactOptional(),
   /** Overrides parameters that the nemesis draws, such as `drop`. */
   with: z.record(z.string(), z.unknown()).exactOptional(),
 });
@@ -59,7 +69,7 @@ export const playedRoundsSchema = z.object({
 });
 
 /** Without --time, the load lasts this many elections, within the bounds of the plan. */
-const ELECTIONS_IN_LOAD = 50;
+const ELECTIONS_IN_LOAD = 60;
 
 /** The length of the load phase if an election takes `unitMs`. */
 export function loadMsOf(

@@ -45,6 +45,11 @@ export function rootContext(time: number, world: World, scope: Scope, path: numb
   return new Context(time, world, scope, path, world.free);
 }
 
+/** Returns a context in which the matching threads count as busy, so that they get no operation. */
+export function withBusy(context: GeneratorContext, busy: ThreadPredicate): GeneratorContext {
+  return context instanceof Context ? context.withBusy(busy) : context;
+}
+
 class Context implements GeneratorContext {
   readonly time: number;
   readonly path: number;
@@ -85,6 +90,11 @@ class Context implements GeneratorContext {
 
   draw(k: number): number {
     return drawAt(this.path, k);
+  }
+
+  withBusy(busy: ThreadPredicate): GeneratorContext {
+    const world = { ...this.world, free: this.world.free.filter((thread) => !busy(thread)) };
+    return new Context(this.time, world, this.scope, this.path, undefined);
   }
 
   on(threads: ThreadPredicate): GeneratorContext {

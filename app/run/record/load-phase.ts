@@ -25,20 +25,9 @@ export async function loadPhase(recording: Recording): Promise<void> {
   const load = timeLimit(plan.timeMs, any(clients(work), ...faults));
   if (rounds === undefined) return recording.interpret(load);
   const conductor = new Conductor(recording);
-  const interpreted = recording.interpret(untilOver(conductor, load));
+  const interpreted = recording.interpret(conductor.steer(load));
   interpreted.catch(() => conductor.stop());
   await conductor.conduct(rounds).finally(() => interpreted);
-}
-
-/** Ends a generator when the conductor ends the load. */
-function untilOver(conductor: Conductor, load: Generator): Generator {
-  return {
-    next: (context) => {
-      const next = conductor.isOver ? ({ kind: 'done' } as const) : load.next(context);
-      return next.kind === 'done' ? next : { ...next, rest: untilOver(conductor, next.rest) };
-    },
-    update: (context, event) => untilOver(conductor, load.update?.(context, event) ?? load),
-  };
 }
 
 /** The faults that the seed chooses for a nemesis. */

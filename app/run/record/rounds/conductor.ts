@@ -1,14 +1,14 @@
+import type { Generator } from '../../../../src/generator/types.js';
 import type { RoundEnd, RoundStart } from '../../../../src/history/rounds.js';
-import type { Round } from '../../../store/rounds.js';
+import { loadMsOf, type Round } from '../../../store/rounds.js';
 import type { Recording } from '../recording.js';
 import { LeaderWatch } from './leader-watch.js';
 import { RunningRound, type Stage } from './round.js';
 import { Service } from './service.js';
+import { Standby } from './standby.js';
 import { Tempo } from './tempo.js';
 
-/** Without --time, the load lasts this many elections, within the bounds of the plan. */
-const ELECTIONS_IN_LOAD = 50;
-const WARM_UP_MS = 500;
+const WARM_UP_MS = 300;
 /** The longest wait between rounds for nodes that lag behind, and then for the share of successes, in elections. */
 const RECOVERY = 3;
 /** Rounds pause while a smaller share of all operations has succeeded, relative to the time without faults. */
@@ -24,13 +24,25 @@ export class Conductor {
   constructor(private readonly recording: Recording) {
     const { run, halted } = recording;
     const tempo = new Tempo(run, AbortSignal.any([this.#end.signal, halted]));
-    this.#stage = { recording, tempo, leaders: new LeaderWatch(run), service: new Service() };
+    const standby = new Standby(run.cluster.nodes.map(({ name }) => name));
+    this.#stage = { recording, tempo, standby, leaders: new LeaderWatch(run), service: new Service() };
     this.#startNs = run.clock.now();
   }
 
   /** Whether the load phase is over. */
   get isOver(): boolean {
     return this.#stage.tempo.signal.aborted;
+  }
+
+  /** Wraps the load, so that it spares the clients on standby and ends with the rounds. */
+  steer(load: Generator): Generator {
+    return {
+      next: (context) => {
+        const next = this.isOver ? ({ kind: 'done' } as const) : this.#stage.standby.next(load, context);
+        return next.kind === 'done' ? next : { ...next, rest: this.steer(next.rest) };
+      },
+      update: (context, event) => this.steer(load.update?.(context, event) ?? load),
+    };
   }
 
   stop(): void {
@@ -57,8 +69,7 @@ export class Conductor {
 
   get #leftMs(): number {
     const { tempo } = this.#stage;
-    const { timeMs, leastTimeMs = timeMs } = this.recording.plan;
-    return Math.min(timeMs, Math.max(leastTimeMs, ELECTIONS_IN_LOAD * tempo.unitMs)) - tempo.msSince(this.#startNs);
+    return loadMsOf(this.recording.plan, tempo.unitMs) - tempo.msSince(this.#startNs);
   }
 
   async #playAll(rounds: readonly Round[]): Promise<void> {

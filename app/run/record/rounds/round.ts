@@ -5,6 +5,7 @@ import type { Round, Step, When } from '../../../store/rounds.js';
 import type { Recording } from '../recording.js';
 import type { LeaderWatch } from './leader-watch.js';
 import type { Service } from './service.js';
+import type { Standby } from './standby.js';
 import type { Tempo } from './tempo.js';
 
 /** The longest wait for a new leader or a compaction, in elections, unless the step sets another. */
@@ -13,6 +14,11 @@ const MOST = 5;
 const MOST_FOR_STEP = 20;
 /** The writes that count as a compaction if the system does not set `compactsAfter`. */
 const COMPACTS_AFTER = 500;
+/** Delays grow with the length of an election only up to this, because the clients' timeouts do not grow. */
+const MAX_DELAY_UNIT_MS = 1500;
+/** The writes at a new leader after which most keys in use have changed. */
+const FIRST_WRITES = 3;
+const FAVOR_MS = 40;
 
 /** What all rounds of a run share. */
 export interface Stage {
@@ -20,6 +26,7 @@ export interface Stage {
   readonly tempo: Tempo;
   readonly leaders: LeaderWatch;
   readonly service: Service;
+  readonly standby: Standby;
 }
 
 type Milestone = NonNullable<When['after']>;
@@ -64,42 +71,60 @@ export class RunningRound {
       this.#queues.set(nemesis, turn);
       await turn;
     } finally {
+      if (step.standby === true) this.stage.standby.release();
       for (const name of ['started', 'replaced', 'behind', 'ending', 'ended'] as const) this.#reach(name, index);
     }
   }
 
   async #inject(nemesis: string, kind: string, step: Step, index: number): Promise<void> {
-    const { recording, leaders, tempo } = this.stage;
+    const { recording, leaders, tempo, standby } = this.stage;
     const { run, parts, recorder } = recording;
     const random = this.random.fork(index);
     const drawn = parts.nemeses.find(({ name }) => name === nemesis)?.drawFault?.(kind, random, run);
     if (drawn === undefined) return;
     const leader = await leaders.current(tempo.signal);
     const order = this.#aim(step, leader, random);
+    const awaited = this.#awaitedOf(index);
+    const awaitsElection = [step.to.after, awaited].includes('replaced');
+    if (step.standby === true) standby.hold(awaitsElection && leader !== undefined ? undefined : order.slice(0, 1));
     const event = recorder.count;
-    const value = await recording.callNemesis(nemesis, { f: 'start', value: { kind, order, ...drawn, ...step.with } });
+    const delayMs = Math.round(Math.min(tempo.unitMs, MAX_DELAY_UNIT_MS) * (step.delay ?? 0));
+    const start = { kind, order, ...drawn, ...(delayMs > 0 ? { delayMs, jitterMs: 0 } : {}), ...step.with };
+    const value = await recording.callNemesis(nemesis, { f: 'start', value: start });
     const { targets = [] } = (value ?? {}) as Partial<FaultValue>;
     this.#hits.set(index, { event, timeNs: run.clock.now(), targets, leader });
     this.#reach('started', index);
-    if (value !== undefined) await this.#wait(step.to, index);
+    if (value !== undefined) {
+      if (awaited !== undefined && awaited !== step.to.after) await this.#wait({ after: awaited }, index);
+      await this.#wait(step.to, index);
+    }
     this.#reach('ending', index);
     await recording.callNemesis(nemesis, { f: 'stop', value: null });
   }
 
   /** Orders the nodes so that the step's targets come first. */
-  #aim({ at }: Step, leader: string | undefined, random: Random): readonly string[] {
-    const isOfFirst = (node: string): boolean => this.#hits.get(0)?.targets.includes(node) === true;
-    const isHit = (node: string): boolean => [...this.#hits.values()].some(({ targets }) => targets.includes(node));
-    const prefers: (node: string) => boolean = {
-      leader: (node: string) => node === (leader ?? this.first),
-      follower: (node: string) => node !== leader && !isHit(node),
-      same: isOfFirst,
-      others: (node: string) => !isOfFirst(node),
-      rest: (node: string) => !isHit(node),
-      any: () => true,
-    }[at];
+  #aim({ at, beside = 'any', of = 0 }: Step, leader: string | undefined, random: Random): readonly string[] {
     const nodes = random.shuffle(this.stage.recording.run.cluster.nodes.map(({ name }) => name));
-    return nodes.sort((a, b) => Number(prefers(b)) - Number(prefers(a)));
+    const same = this.#hits.get(of)?.targets ?? [];
+    // A fault that affects every node singles none out.
+    const hit = [...this.#hits.values()].flatMap(({ targets }) => (targets.length < nodes.length ? targets : []));
+    const prefers: Record<Step['at'], (node: string) => boolean> = {
+      leader: (node) => node === (leader ?? this.first),
+      follower: (node) => node !== leader && !hit.includes(node),
+      same: (node) => same.includes(node),
+      others: (node) => !same.includes(node),
+      rest: (node) => !hit.includes(node),
+      any: () => true,
+    };
+    const rank = (node: string): number => 2 * Number(prefers[at](node)) + Number(prefers[beside](node));
+    return nodes.sort((a, b) => rank(b) - rank(a));
+  }
+
+  /** The condition of a step on which another step starts, if any. */
+  #awaitedOf(index: number): Milestone | undefined {
+    return this.round.steps
+      .flatMap(({ from }) => (from?.step === index ? from.after : []))
+      .find((after) => after === 'replaced' || after === 'behind');
   }
 
   async #wait({ after, step, most, plus = 0 }: When, index: number): Promise<void> {
@@ -116,7 +141,11 @@ export class RunningRound {
       const limitMs = Math.max((most ?? MOST) * tempo.unitMs, system.compactsAfter === undefined ? 0 : timeMs / 4);
       await tempo.until(() => service.writes > writes, limitMs);
     }
-    if (after !== undefined && step === undefined) this.#reach(after, index);
+    if (after === undefined) await tempo.sleep(plus);
+    if (hit !== undefined && step === undefined && this.round.steps[index]?.standby === true)
+      await this.#askTargets(hit);
+    if (after === undefined) return;
+    if (step === undefined) this.#reach(after, index);
     await tempo.sleep(plus);
   }
 
@@ -138,6 +167,17 @@ export class RunningRound {
       tempo.sample(ms, hitLeader ? 'leader' : 'outage');
     // Writes may go on while the system has not even noticed the fault.
     if (!leaders.hasSeen && this.round.sequence !== 'probe') await tempo.sleep(1.5 - ms / tempo.unitMs);
+  }
+
+  /** Waits for writes that the targets miss, and then lets their clients ask for them before anything else happens. */
+  async #askTargets({ targets }: Hit): Promise<void> {
+    const { tempo, service, standby } = this.stage;
+    const { writes } = service;
+    standby.hold(targets);
+    await tempo.until(() => service.writes >= writes + FIRST_WRITES, tempo.unitMs);
+    standby.favor(targets);
+    await tempo.sleep(FAVOR_MS / tempo.unitMs);
+    standby.release();
   }
 
   #reach(name: Milestone, index: number): void {

@@ -1,0 +1,41 @@
+import { withBusy } from '../../../../src/generator/context.js';
+import type { Generator, GeneratorContext, Next } from '../../../../src/generator/types.js';
+import { NS_PER_MS } from '../../../../src/time/clock.js';
+
+const POLL_NS = 10 * NS_PER_MS;
+
+/**
+ * Keeps some clients idle during an election. Requests that meet a fault hang until they time out, so otherwise no
+ * client would be free to write at the new leader and then read at the old one.
+ */
+export class Standby {
+  #waits: ((node: string, isFirst: boolean) => boolean) | undefined;
+
+  constructor(private readonly nodes: readonly string[]) {}
+
+  /** At these nodes, only the first client works. */
+  hold(nodes = this.nodes): void {
+    this.#waits = (node, isFirst) => !isFirst && nodes.includes(node);
+  }
+
+  /** Only the clients of these nodes work. */
+  favor(nodes: readonly string[]): void {
+    this.#waits = (node) => !nodes.includes(node);
+  }
+
+  release(): void {
+    this.#waits = undefined;
+  }
+
+  /** Asks a generator for the next operation of a client that does not wait. */
+  next(load: Generator, context: GeneratorContext): Next {
+    const [nodes, rule] = [this.nodes, this.#waits];
+    if (rule === undefined) return load.next(context);
+    const waits = (thread: number | string): boolean =>
+      typeof thread === 'number' && rule(nodes[thread % nodes.length] ?? '', thread < nodes.length);
+    const next = load.next(withBusy(context, waits));
+    return next.kind === 'pending'
+      ? { ...next, until: Math.min(next.until ?? Infinity, context.time + POLL_NS) }
+      : next;
+  }
+}
