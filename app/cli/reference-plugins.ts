@@ -45,6 +45,7 @@ export const SYSTEM_FIELDS: Readonly<Record<keyof SystemDraft, string>> = {
   startMs: 'The time within which a node must answer after it starts or restarts.',
   detectionMs: 'The longest time that the system needs to notice a lost member. Faults last longer than this.',
   compactsAfter: 'After how many writes the log is compacted. The schedule `behind` waits for that many.',
+  detectsDataLoss: 'Set if a node with damaged or missing files does not vote. Adds the sequence `amnesia`.',
   unbearable:
     "Faults that the system is not designed to survive, each with a reason: `{ 'disk lost-directory': '...' }`. " +
     'They are skipped.',

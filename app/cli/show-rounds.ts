@@ -1,15 +1,6 @@
 import { hang } from '../shared/text.js';
 import type { Round, Step, When } from '../store/rounds.js';
 
-const AIMS: Readonly<Record<Step['at'], string>> = {
-  leader: ' at the leader',
-  follower: ' at a follower',
-  same: ' at the target of step 1',
-  others: ' at nodes that step 1 spared',
-  rest: ' at nodes that no step has hit',
-  any: '',
-};
-
 /** Describes the rounds of a plan in words. */
 export function roundsLines(rounds: readonly Round[], width: number): readonly string[] {
   return [
@@ -21,17 +12,25 @@ export function roundsLines(rounds: readonly Round[], width: number): readonly s
   ];
 }
 
-function stepText({ fault, at, from = {}, to }: Step): string {
+function stepText({ fault, at, beside, of = 0, from = {}, to }: Step): string {
+  const nodes = {
+    leader: 'the leader',
+    follower: 'followers',
+    same: `the targets of step ${of + 1}`,
+    others: `nodes that step ${of + 1} spared`,
+    rest: 'nodes that no step has hit',
+  };
+  const aims = [at, beside].flatMap((aim) => (aim === undefined || aim === 'any' ? [] : nodes[aim]));
   const start = from.after === undefined ? lengthText('after ', from) : `once ${conditionText(from)}`;
   const end = to.after === undefined ? lengthText('for ', to) || 'healed at once' : `until ${conditionText(to)}`;
-  return `${start === '' ? '' : `${start}: `}${fault}${AIMS[at]}, ${end}`;
+  return `${start === '' ? '' : `${start}: `}${fault}${aims.length === 0 ? '' : ` at ${aims.join(' and ')}`}, ${end}`;
 }
 
 function conditionText(when: When): string {
   const step = `step ${(when.step ?? 0) + 1}`;
   const words = {
     started: `${step} is in force`,
-    replaced: 'another node leads',
+    replaced: when.step === undefined ? 'another node leads' : `${step} has replaced the leader`,
     behind: 'the others are far ahead',
     ending: `${step} begins to heal`,
     ended: `${step} is healed`,

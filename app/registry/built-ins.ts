@@ -33,6 +33,10 @@ export {
   type OwnImage,
 } from '../../clusters/index.js';
 
+export function isBuiltInNemesis(name: string): boolean {
+  return NEMESES.some((nemesis) => nemesis === nemeses[name]);
+}
+
 function byName<T extends { readonly name: string }>(plugins: readonly T[]): Readonly<Record<string, T>> {
   return Object.fromEntries(plugins.map((plugin) => [plugin.name, plugin]));
 }

@@ -113,8 +113,10 @@ export function mutate(plan: StoredPlan, random: Random, pinned: { readonly rate
   return { ...random.pick(choices)(), command: '' };
 }
 
-/** Changes the frequency and length of one nemesis's faults. */
+/** Changes the frequency and length of one nemesis's faults, or the order of the rounds after the first. */
 function repaced(plan: StoredPlan, random: Random): StoredPlan {
+  if (plan.rounds !== undefined)
+    return { ...plan, rounds: [...plan.rounds.slice(0, 1), ...random.shuffle(plan.rounds.slice(1))] };
   if (plan.nemeses.length === 0) return plan;
   const name = random.pick(plan.nemeses);
   const { quiet = 1, length = 1, ...rest } = plan.paces?.[name] ?? {};

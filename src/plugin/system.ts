@@ -126,6 +126,11 @@ export interface System<Options = unknown> {
   /** After how many writes the system compacts its log, so that a node that was away needs a snapshot. */
   readonly compactsAfter?: number;
   /**
+   * Set if a node notices that its files are damaged or gone, and then does not vote. Plain Raft and Paxos do not
+   * promise this, so only such systems get the sequence `amnesia` by default.
+   */
+  readonly detectsDataLoss?: boolean;
+  /**
    * The timeout for `status` and `primaries`, in milliseconds. `defineSystem` defaults it to 500. Otherwise the
    * defaults are 150 for `status` and 500 for `primaries`.
    */

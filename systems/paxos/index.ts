@@ -24,6 +24,7 @@ export const paxosSystem: System = {
   workloads: ['register', 'append', 'counter'],
   capabilities: ['power-loss', 'membership', 'transfer'],
   install: async (node, run) => initNode(PROGRAM, node, run, node.index + 1),
+  compactsAfter: 100,
   members: paxosMembers,
   transfer: transferLeadership,
   simulate: paxosSimulation,

@@ -31,11 +31,12 @@ export function statusReader<T>(schema: z.ZodType<T>): StatusReader<T> {
 /** The System properties that all bundled services share. */
 export function serviceDefaults(
   askStatus: StatusReader<object>,
-): Pick<System, 'ports' | 'peerPorts' | 'links' | 'appendOnlyFiles' | 'powerLoss' | 'ready'> {
+): Pick<System, 'ports' | 'peerPorts' | 'links' | 'appendOnlyFiles' | 'detectsDataLoss' | 'powerLoss' | 'ready'> {
   return {
     ports: ['client', 'peer'],
     peerPorts: ['peer'],
     links: 'packets',
+    detectsDataLoss: true,
     appendOnlyFiles: (files) => piecesAmong(files).slice(-1).map(pieceName),
     powerLoss,
     ready: async (node, run, signal) => {

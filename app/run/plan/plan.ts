@@ -221,6 +221,7 @@ function drawWorld(plan: StoredPlan, options: Options, settled: Options): Stored
     // The length of the faults determines that of the load phase.
     time: options.time !== undefined || options.faultLength !== undefined,
     rate: options.rate !== undefined,
+    concurrency: options.concurrency !== undefined,
     options: Object.keys(options.option ?? {}),
     ...defined({ about: options.about }),
   };

@@ -1,39 +1,46 @@
 import type { Random } from '../../../src/random/random.js';
 
-/** Schedules that mix several sequences. Those that a run does not allow are left out. */
-export const BLENDS: Readonly<Record<string, { readonly description: string; readonly sequences: readonly string[] }>> =
-  {
-    mixed: {
-      description: 'Mixes nine of the sequences with single faults of the remaining nemeses.',
-      sequences: [
-        'members',
-        'restart-while-cut',
-        'ignorant-quorum',
-        'handover',
-        'depose',
-        'half-deaf',
-        'leader-after-leader',
-        'long-tail',
-        'behind',
-      ],
-    },
-  };
+interface Blend {
+  readonly description: string;
+  /** Those that find the most bugs come first. Those that a run does not allow are left out. */
+  readonly sequences: readonly string[];
+}
+
+const blend = (description: string, names: string): Blend => ({ description, sequences: names.split(' ') });
+
+/** Schedules that mix several sequences. */
+export const BLENDS: Readonly<Record<string, Blend>> = {
+  mixed: blend(
+    'Mixes the sequences that find the most bugs with single faults of the remaining nemeses.',
+    'depose blackout narrow-quorums lost-replies handover outcast ignorant-quorum freeze behind revote ' +
+      'long-tail restart-while-cut leader-after-leader overstay members amnesia',
+  ),
+  quorums: blend(
+    'Mixes the sequences that make a quorum depend on a single node.',
+    'restart-while-cut behind amnesia narrow-quorums lost-replies members long-tail revote ignorant-quorum outcast',
+  ),
+  leaders: blend(
+    'Mixes the sequences that leave two nodes believing that they lead.',
+    'overstay handover depose lost-replies long-tail freeze outcast leader-after-leader late half-deaf bridge',
+  ),
+  restarts: blend(
+    'Mixes the sequences that test what a node remembers after a restart.',
+    'restart-while-cut amnesia behind ignorant-quorum blackout narrow-quorums revote damage',
+  ),
+};
 
 export const INDEPENDENT = 'independent';
 
 /** The schedules through which several runs take turns. */
-export const PORTFOLIO: readonly string[] = [
-  'mixed',
-  'members',
-  'restart-while-cut',
-  'leader-after-leader',
-  INDEPENDENT,
-  'ignorant-quorum',
-  'long-tail',
-  'handover',
-];
+export const PORTFOLIO: readonly string[] = ['mixed', 'quorums', 'leaders', 'restarts', INDEPENDENT];
 
 /** Draws the load of a run with rounds. Their decisive moments are short, so many clients compete for few keys. */
-export function loadOf(random: Random): { perNode: number; rate: number; keys?: number; together?: number } {
-  return { perNode: 4, rate: 200, keys: 2, together: random.pick([1, 3]) };
+export function loadOf(random: Random): {
+  perNode: number;
+  rate: number;
+  keys: number;
+  together: number;
+  rereads: true;
+} {
+  return { perNode: 4, rate: 200, keys: 2, together: random.pick([1, 3]), rereads: true };
 }

@@ -1,4 +1,6 @@
+import type { System } from '../../../src/plugin/system.js';
 import type { Random } from '../../../src/random/random.js';
+import { isBuiltInNemesis } from '../../registry/built-ins.js';
 import type { Round, Step } from '../../store/rounds.js';
 import { CUT, replaced, SEQUENCES, type Dice } from './sequences.js';
 
@@ -8,19 +10,23 @@ export type Faults = readonly string[];
 /** What replaces a fault that needs five nodes or a power failure. */
 const STAND_INS: readonly (readonly [RegExp, string])[] = [
   [/majority-minority$/, 'one-node'],
-  [/\/minority$/, '/one'],
+  [/minority$/, 'one'],
   [/^power\//, 'kill/'],
 ];
 
-/** A nemesis that no sequence has used yet gets a round of its own after this many others. */
+/** From this round on, every third is a single fault of the least used nemesis. */
+const SINGLES_FROM = 9;
 const SINGLE_EVERY = 3;
-/** With at most this many nemeses, the verdict requires an effect of each, so they come first. */
-export const FEW_NEMESES = 4;
 
 export const nemesisIn = (fault: string): string => fault.replace(/\/.*/s, '');
 
 export function nemesesIn(rounds: readonly Round[]): ReadonlySet<string> {
   return new Set(rounds.flatMap(({ steps }) => steps.map(({ fault }) => nemesisIn(fault))));
+}
+
+/** Those of the sequences that the system promises to survive. */
+export function suitable(sequences: readonly string[], system: System): readonly string[] {
+  return sequences.filter((name) => SEQUENCES[name]?.suits?.(system) !== false);
 }
 
 /** Whether a run allows all the faults that a sequence requires. */
@@ -29,7 +35,7 @@ export function isPossible(sequence: string, faults: Faults, random: Random): bo
 }
 
 /**
- * Draws the rounds of a run. The first measures an election, and then every sequence has its turn before one repeats.
+ * Draws the rounds of a run. The first measures an election, then the sequences follow in order, and then shuffled.
  * `singles` names nemeses that must appear even if the sequences do not use them.
  */
 export function drawRounds(
@@ -41,26 +47,33 @@ export function drawRounds(
   const rounds: Round[] = [];
   const uses = new Map(random.shuffle(singles).map((name) => [name, 0]));
   const add = (sequence: string, steps: readonly Step[]): void => {
-    rounds.push({ sequence, steps: [...steps], calm: dice.between(0.2, 0.6) });
+    rounds.push({ sequence, steps: [...steps], calm: dice.between(0.1, 0.3) });
     for (const name of steps.map(({ fault }) => nemesisIn(fault)))
       if (uses.has(name)) uses.set(name, (uses.get(name) ?? 0) + 1);
   };
   const probe = [CUT, 'kill/one', 'pause/one'].find((fault) => faults.includes(fault));
   if (probe !== undefined)
     add('probe', [
-      { fault: probe, at: 'leader', to: replaced(0.5), ...(probe === CUT ? { with: { drop: 'stall' } } : {}) },
+      {
+        fault: probe,
+        at: 'leader',
+        to: replaced(0.3),
+        standby: true,
+        ...(probe === CUT ? { with: { drop: 'stall' } } : {}),
+      },
     ]);
-  const deck: string[] = [];
+  const single = (name: string): void => {
+    const fault = dice.fault(...faults.filter((each) => nemesisIn(each) === name));
+    add('single', [{ fault, at: dice.pick('leader', 'any'), to: { plus: dice.between(1, 2) } }]);
+  };
+  // The user has loaded a plug-in's nemesis on purpose, so even a short run must reach it.
+  for (const name of singles) if (!isBuiltInNemesis(name)) single(name);
+  const deck = [...sequences];
   while (rounds.length < count) {
-    const [rarest, used] = [...uses].sort((a, b) => a[1] - b[1])[0] ?? [];
-    const isDue = rounds.length % (SINGLE_EVERY + 1) === 0 || (used === 0 && singles.length <= FEW_NEMESES);
-    if (rarest !== undefined && isDue) {
-      const fault = dice.fault(...faults.filter((each) => nemesisIn(each) === rarest));
-      add('single', [{ fault, at: dice.pick('leader', 'any'), to: { plus: dice.between(1, 2.5) } }]);
-      continue;
-    }
+    const [rarest] = [...uses].sort((a, b) => a[1] - b[1])[0] ?? [];
+    if (rarest !== undefined && rounds.length >= SINGLES_FROM && rounds.length % SINGLE_EVERY === 0) single(rarest);
     if (deck.length === 0) deck.push(...random.shuffle(sequences));
-    const sequence = deck.pop() ?? '';
+    const sequence = deck.shift() ?? '';
     add(sequence, SEQUENCES[sequence]?.steps(dice) ?? []);
   }
   return rounds;
@@ -68,15 +81,16 @@ export function drawRounds(
 
 function diceOf(faults: Faults, random: Random): Dice {
   const allowed = (fault: string): string | undefined =>
-    [fault, ...STAND_INS.map(([pattern, other]) => fault.replace(pattern, other))].find((each) =>
-      faults.includes(each),
-    );
+    STAND_INS.reduce(
+      (all, [pattern, other]) => [...all, ...all.map((each) => each.replace(pattern, other))],
+      [fault],
+    ).find((each) => faults.includes(each));
   return {
     fault: (...choices) => {
       const possible = choices.flatMap((fault) => allowed(fault) ?? []);
       return possible.length === 0 ? '' : random.pick(possible);
     },
-    maybe: (step) => (random.float() < 0.5 && step.fault !== '' ? [step] : []),
+    maybe: (step, share = 0.5) => (random.float() < share && step.fault !== '' ? [step] : []),
     between: (min, max) => Math.round((min + random.float() * (max - min)) * 100) / 100,
     pick: (...items) => random.pick(items),
   };

@@ -11,7 +11,7 @@ import type { StoredPlan } from '../../store/schema.js';
 import { clusterNeeds, type RunParts } from '../record/provision.js';
 import { meansAll, obstacles } from './nemeses.js';
 import { BLENDS, INDEPENDENT, PORTFOLIO } from './portfolio.js';
-import { drawRounds, isPossible, nemesesIn, nemesisIn, type Faults } from './rounds.js';
+import { drawRounds, isPossible, nemesesIn, nemesisIn, suitable, type Faults } from './rounds.js';
 import { SEQUENCES } from './sequences.js';
 
 /** Every name that `--schedule` takes. */
@@ -59,7 +59,9 @@ export function planSchedule(
   const random = Random.fromSeed(plan.seed).fork('schedule');
   const faults = plan.nodes === 1 ? [] : allowedFaults(plan, system, host);
   const sequencesOf = (name: string): readonly string[] =>
-    (BLENDS[name]?.sequences ?? [name]).filter((each) => isPossible(each, faults, random.fork('trial')));
+    (BLENDS[name] === undefined ? [name] : suitable(BLENDS[name].sequences, system)).filter((each) =>
+      isPossible(each, faults, random.fork('trial')),
+    );
   const isAllowed = (name: string): boolean => name === INDEPENDENT || sequencesOf(name).length > 0;
   const portfolio = PORTFOLIO.filter(isAllowed);
   if (isDefault && portfolio.every((name) => name === INDEPENDENT)) return unchanged;

@@ -1,11 +1,12 @@
+import type { System } from '../../../src/plugin/system.js';
 import type { Step, When } from '../../store/rounds.js';
 
 /** The random choices of a sequence. */
 export interface Dice {
   /** Picks one of these faults that the run allows. Returns '' if there is none, which rules the sequence out. */
   readonly fault: (...faults: readonly string[]) => string;
-  /** Includes a final step in every second round, if the run allows its fault. */
-  readonly maybe: (step: Step) => readonly Step[];
+  /** Includes a final step in this share of the rounds (default: half), if the run allows its fault. */
+  readonly maybe: (step: Step, share?: number) => readonly Step[];
   readonly between: (min: number, max: number) => number;
   readonly pick: <T>(...items: readonly T[]) => T;
 }
@@ -13,6 +14,8 @@ export interface Dice {
 /** A short, ordered story of faults. All lengths are in elections. */
 export interface Sequence {
   readonly description: string;
+  /** Whether the system promises to survive the sequence. If not, it is played only when requested by name. */
+  readonly suits?: (system: System) => boolean;
   steps(dice: Dice): readonly Step[];
 }
 
@@ -25,37 +28,102 @@ const ending = (step: number, plus = 0): When => ({ after: 'ending', step, plus 
 const ended = (step: number, plus = 0): When => ({ after: 'ended', step, plus });
 const times = (count: number, step: (i: number) => Step): Step[] => Array.from({ length: count }, (_, i) => step(i));
 
+const succeeded = (step: number, plus = 0): When => ({ after: 'replaced', step, plus });
+/** A stalled link delivers its messages when it heals, which would bring a node up to date too early. */
+const LOSING = { with: { drop: 'reset' } } as const;
+
+/** Slows all links until a step ends. That widens the moments between an election and the first commit. */
+const slowly = ({ fault, maybe, between }: Dice, step: number, share = 0.5): readonly Step[] =>
+  maybe({ fault: fault('slow/all-delay'), at: 'any', delay: between(0.03, 0.08), to: ending(step) }, share);
+
+/** A minority misses some writes, one other node suffers `harm`, and these nodes form the next quorum. */
+const ignorantQuorum = ({ fault, between }: Dice, harm: Pick<Step, 'fault' | 'to' | 'with'>): readonly Step[] => [
+  { fault: fault(CUT_MINORITY), at: 'follower', to: started(2), ...LOSING },
+  {
+    fault: fault('pause/minority'),
+    at: 'leader',
+    beside: 'others',
+    from: started(0, between(0.4, 0.9)),
+    to: replaced(0.3),
+  },
+  { ...harm, at: 'rest', from: started(1) },
+];
+
 export const SEQUENCES: Readonly<Record<string, Sequence>> = {
   depose: {
-    description: 'Cuts the leader off until another node leads, and often kills that one while the cut heals.',
+    description: 'Cuts the leader off and sets its clock back until another node leads, then often kills that node.',
     steps: ({ fault, maybe, between }) => [
-      { fault: fault(CUT), at: 'leader', to: replaced(between(0.2, 1)) },
+      { fault: fault(CUT, CUT_MINORITY), at: 'leader', to: replaced(between(0.2, 0.6)), standby: true },
+      ...maybe(
+        { fault: fault('clock/bump'), at: 'leader', from: started(0), to: ending(0), with: { offsetsMs: [-30_000] } },
+        1,
+      ),
       ...maybe({ fault: fault('kill/one'), at: 'leader', from: ending(0), to: { plus: between(0.3, 1.2) } }),
     ],
   },
   'leader-after-leader': {
     description: 'Cuts off each new leader as the previous one rejoins, so that each leaves its own log tail.',
-    steps: ({ fault, pick, between }) =>
-      times(pick(2, 3, 4), (i) => ({
-        fault: fault(CUT),
+    steps: (dice) => {
+      const { fault, pick, between } = dice;
+      const cuts = times(pick(2, 3), (i) => ({
+        fault: fault(CUT, CUT_MINORITY),
         at: 'leader',
-        from: i === 0 ? {} : ended(i - 1),
+        ...(i === 0 ? { from: { plus: 0.2 } } : { from: ended(i - 1), beside: 'others', of: i - 1 }),
         to: replaced(between(0, 0.4)),
-      })),
+      }));
+      return [...cuts, ...slowly(dice, cuts.length - 1, 0.4)];
+    },
+  },
+  'narrow-quorums': {
+    description: 'Removes each leader with a minority before the previous minority returns: quorums share one node.',
+    steps: (dice) => {
+      const { fault, pick, between } = dice;
+      const last = pick(1, 2, 2);
+      const removals = times(last + 1, (i) => ({
+        ...(i % 2 === 0
+          ? { fault: fault(CUT_MINORITY), ...LOSING }
+          : { fault: fault('pause/minority', 'kill/minority') }),
+        at: 'leader',
+        ...(i === 0 ? {} : { from: succeeded(i - 1, pick(0, between(0, 0.3))), beside: 'others', of: i - 1 }),
+        ...(i === 0 ? { standby: pick(true, false) } : {}),
+        to: i === last ? replaced(0.3) : started(i + 1),
+      }));
+      return [...removals, ...slowly(dice, last, 0.3)];
+    },
   },
   'long-tail': {
     description: 'Lets uncommitted writes pile up in a minority, then kills the next leader while the cut heals.',
     steps: ({ fault, between }) => [
-      { fault: fault(CUT_MINORITY), at: 'leader', to: { ...replaced(between(0, 0.5)), most: 8 } },
+      { fault: fault(CUT_MINORITY), at: 'leader', to: started(2), ...LOSING },
       { fault: fault('pause/majority'), at: 'others', from: started(0), to: { plus: between(0.5, 1.5) } },
-      { fault: fault('kill/one'), at: 'leader', from: ending(0), to: { plus: between(0.7, 1.5) } },
+      {
+        fault: fault('kill/minority'),
+        at: 'leader',
+        beside: 'others',
+        from: succeeded(0, between(0.03, 0.2)),
+        to: replaced(0.3),
+      },
     ],
   },
   freeze: {
     description: 'Pauses the leader until another node leads, then lets it answer the requests that waited.',
     steps: ({ fault, maybe, between }) => [
-      { fault: fault('pause/one'), at: 'leader', to: replaced(between(0.2, 0.7)) },
-      ...maybe({ fault: fault(CUT), at: 'same', from: { after: 'replaced', step: 0 }, to: ended(0, between(0.3, 1)) }),
+      { fault: fault('pause/one'), at: 'leader', to: replaced(between(0.15, 0.4)), standby: true },
+      ...maybe({ fault: fault(CUT), at: 'same', from: started(0), to: ended(0, between(0.2, 0.5)) }, 0.8),
+    ],
+  },
+  overstay: {
+    description: 'Silences the leader while late replies assure it that it still leads.',
+    steps: ({ fault, between }) => [
+      { fault: fault('slow/to-leader-delay'), at: 'leader', delay: between(0.4, 0.55), to: ending(1) },
+      {
+        fault: fault('partition/leader-mute'),
+        at: 'same',
+        from: started(0, 0.6),
+        to: replaced(0.3),
+        standby: true,
+        with: { drop: 'stall' },
+      },
     ],
   },
   'half-deaf': {
@@ -67,103 +135,116 @@ export const SEQUENCES: Readonly<Record<string, Sequence>> = {
   bridge: {
     description: 'Splits the cluster so that some nodes see both sides.',
     steps: ({ fault, maybe, between }) => [
-      { fault: fault('partition/bridge', 'partition/majorities-ring'), at: 'any', to: { plus: between(1.5, 3.5) } },
+      {
+        fault: fault('partition/bridge', 'partition/majorities-ring'),
+        at: 'follower',
+        to: { plus: between(1.5, 3.5) },
+      },
       ...maybe({ fault: fault('pause/one'), at: 'leader', from: { plus: between(0.4, 1.5) }, to: { plus: 0.8 } }),
     ],
   },
   behind: {
-    description: 'Keeps a follower away until the log is compacted, then removes the leader while it catches up.',
-    steps: ({ fault, maybe, between }) => [
-      { fault: fault(CUT, 'kill/one', 'pause/one'), at: 'follower', to: { after: 'behind' } },
-      { fault: fault('kill/one', CUT), at: 'leader', from: ended(0, between(0, 0.4)), to: replaced(between(0, 0.5)) },
-      ...maybe({ fault: fault('power/one'), at: 'same', from: ended(0, between(0.4, 1)), to: { plus: 0.2 } }),
-    ],
-  },
-  blackout: {
-    description: 'Cuts the power to a majority or to all nodes while writes are being acknowledged.',
-    steps: ({ fault, pick, between }) =>
-      times(pick(1, 2), (i) => ({
-        fault: fault('power/all', 'power/majority'),
-        at: 'leader',
-        from: i === 0 ? {} : ended(i - 1, between(0.8, 2)),
-        to: { plus: between(0, 0.4) },
-      })),
-  },
-  'restart-while-cut': {
-    description: 'Restarts many nodes during a partition.',
-    steps: ({ fault, pick, between }) => [
-      { fault: fault(CUT, CUT_MINORITY), at: pick('leader', 'any'), to: ended(1, between(0, 1.5)) },
-      {
-        fault: fault('power/all', 'power/majority', 'power/leader', 'kill/all', 'kill/majority'),
-        at: 'any',
-        from: started(0, between(0.3, 1.4)),
-        to: { plus: between(0.05, 0.4) },
-      },
-    ],
-  },
-  'ignorant-quorum': {
-    description: 'Forms the next quorum from nodes that missed the latest writes and one that has just lost power.',
-    steps: ({ fault, between }) => [
-      { fault: fault('pause/minority'), at: 'follower', to: started(2) },
-      { fault: fault('power/one'), at: 'others', from: started(0, between(0.4, 1.6)), to: started(2, 0.05) },
-      { fault: fault(CUT_MINORITY), at: 'rest', from: started(1), to: ended(1, between(1.2, 2.5)) },
-    ],
-  },
-  revote: {
-    description: 'Restarts voters during an election.',
-    steps: ({ fault, pick, between }) => [
-      { fault: fault(CUT), at: 'leader', to: replaced(between(0.3, 1)) },
-      ...times(pick(2, 3), (i) => ({
-        fault: fault('power/one'),
-        at: 'follower',
-        from: i === 0 ? started(0, between(0.5, 1)) : ended(i, between(0, 0.15)),
-        to: {},
-      })),
-    ],
-  },
-  members: {
-    description: 'Removes the leader while the membership changes.',
-    steps: ({ fault, maybe, between }) => {
-      const lead = between(-0.8, 0.8);
-      const changes = ['remove-one', 'replace', 'remove-minority', 'remove-leader'].map((kind) => `members/${kind}`);
+    description: 'Keeps followers away until the log is compacted, then removes the leader before or as they catch up.',
+    steps: ({ fault, maybe, pick, between }) => {
+      const isAtOnce = pick(true, false);
+      const from: When = isAtOnce ? { after: 'behind', step: 0 } : ended(0, between(0.1, 0.6));
+      const to: When = isAtOnce ? started(1) : { after: 'behind' };
       return [
-        {
-          fault: fault(CUT, CUT, 'kill/one', CUT_MINORITY),
-          at: 'leader',
-          from: { plus: Math.max(0, lead) },
-          to: replaced(between(0, 0.8)),
-        },
-        { fault: fault(...changes), at: 'follower', from: { plus: Math.max(0, -lead) }, to: { plus: between(0.6, 2) } },
-        ...maybe({
-          fault: fault('pause/one', 'terminate/majority', 'power/one'),
-          at: 'leader',
-          from: ended(0, between(0, 0.4)),
-          to: { plus: between(0.1, 0.8) },
-        }),
+        { fault: fault(CUT_MINORITY, 'kill/minority'), at: 'follower', to, standby: true, ...LOSING },
+        { fault: fault('pause/minority'), at: 'leader', beside: 'others', from, to: replaced(0.6) },
+        ...maybe({ fault: fault('power/one'), at: 'same', from: started(1), to: {} }, isAtOnce ? 0 : 0.5),
       ];
     },
   },
+  'lost-replies': {
+    description: 'Lets followers forward requests but hear nothing, and then catch up over slow links.',
+    steps: ({ fault, between }) => [
+      { fault: fault('partition/one-way'), at: 'follower', to: { plus: between(0.7, 1.1) }, standby: true, ...LOSING },
+      { fault: fault('slow/node-delay'), at: 'same', delay: between(0.3, 0.6), from: ending(0), to: { plus: 1 } },
+    ],
+  },
+  blackout: {
+    description: 'Cuts the power to all nodes while writes are being acknowledged.',
+    steps: ({ fault, between }) => [{ fault: fault('power/all'), at: 'leader', to: { plus: between(0, 0.1) } }],
+  },
+  'restart-while-cut': {
+    description: 'Restarts the majority while the leader is cut off, before or just after the election.',
+    steps: ({ fault, pick, between }) => {
+      const isEarly = pick(true, false);
+      return [
+        { fault: fault(CUT, CUT_MINORITY), at: 'leader', to: isEarly ? replaced(0.2) : ended(1), standby: isEarly },
+        {
+          fault: fault('power/majority'),
+          at: 'others',
+          from: isEarly ? started(0) : succeeded(0, between(0, 0.3)),
+          to: {},
+        },
+      ];
+    },
+  },
+  'ignorant-quorum': {
+    description: 'Forms the next quorum from nodes that missed the latest writes and one that has just lost power.',
+    steps: (dice) => ignorantQuorum(dice, { fault: dice.fault('power/one'), to: {} }),
+  },
+  amnesia: {
+    description: 'Forms the next quorum from nodes that missed the latest writes and one whose files are damaged.',
+    suits: (system) => system.detectsDataLoss === true,
+    steps: (dice) =>
+      ignorantQuorum(dice, {
+        fault: dice.fault('disk/bit-flip', 'disk/lost-directory'),
+        to: { plus: 1.6 },
+        with: { whom: 'one' },
+      }),
+  },
+  revote: {
+    description: "Restarts a voter before it hears from the winner, and lets the election's absentees ask it again.",
+    steps: ({ fault, between }) => [
+      { fault: fault('kill/minority'), at: 'leader', from: started(3), to: started(2) },
+      { fault: fault(CUT_MINORITY), at: 'leader', beside: 'others', from: succeeded(0), to: replaced(0.15), ...LOSING },
+      { fault: fault('terminate/one'), at: 'rest', from: started(1), to: {} },
+      { fault: fault('slow/all-delay'), at: 'any', delay: between(0.1, 0.2), to: started(2) },
+    ],
+  },
+  members: {
+    description: 'Cuts the leader off with a minority while the membership changes.',
+    steps: ({ fault, between }) => [
+      { fault: fault(CUT_MINORITY), at: 'leader', to: replaced(between(0.3, 0.8)) },
+      {
+        fault: fault('members/remove-minority', 'members/remove-minority', 'members/remove-one', 'members/replace'),
+        at: 'others',
+        from: started(0),
+        to: ended(0),
+      },
+    ],
+  },
+  outcast: {
+    description: 'Cuts the leader off with a node that has been removed, and adds that node again meanwhile.',
+    steps: ({ fault, between }) => [
+      { fault: fault('members/remove-minority'), at: 'follower', to: started(1, between(0.3, 1)) },
+      { fault: fault(CUT_MINORITY), at: 'leader', beside: 'same', from: started(0, 0.1), to: replaced(0.3) },
+    ],
+  },
   handover: {
-    description: 'Transfers leadership while messages to the leader are late, and often cuts the old leader off.',
-    steps: ({ fault, maybe, pick, between }) => [
+    description: 'Transfers leadership while messages to the old leader are late.',
+    steps: ({ fault, between }) => [
       {
         fault: fault('slow/to-leader-delay'),
         at: 'leader',
-        to: { plus: between(1, 2.5) },
-        with: { delayMs: pick(50, 200, 500), jitterMs: 0 },
+        delay: between(0.2, 0.35),
+        to: { ...replaced(0.1), most: 2 },
+        standby: true,
       },
-      { fault: fault('transfer/any'), at: 'leader', from: started(0, between(0.2, 0.6)), to: { plus: 0.1 } },
-      ...maybe({ fault: fault(CUT), at: 'same', from: ended(1, between(0, 0.3)), to: { plus: between(0.5, 1.5) } }),
+      { fault: fault('transfer/any'), at: 'leader', from: started(0), to: ending(0) },
     ],
   },
   late: {
     description: "Delays the leader's messages, so that they arrive after another node has taken over.",
-    steps: ({ fault, pick, between }) => [
+    steps: ({ fault, between }) => [
       {
         fault: fault('slow/leader-delay', 'slow/one-way-delay'),
         at: 'leader',
         to: ending(1),
-        with: { delayMs: pick(150, 400, 900), jitterMs: 0 },
+        delay: between(0.3, 1.4),
       },
       { fault: fault('kill/one', 'pause/one'), at: 'leader', from: started(0, between(0.3, 1)), to: replaced(0.3) },
     ],

@@ -8,6 +8,10 @@ import type { StoredPace, StoredPlan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
 import { drawStyle, MATTERS, type Style } from './matters.js';
 import { askedKinds } from './nemeses.js';
+import { loadOf } from './portfolio.js';
+import { drawRounds, isPossible, nemesesIn, suitable } from './rounds.js';
+import { allowedFaults } from './schedule.js';
+import { SEQUENCES } from './sequences.js';
 
 /** The settings that the user specified, which must not be drawn. */
 export interface Pinned {
@@ -15,6 +19,7 @@ export interface Pinned {
   readonly nemeses: boolean;
   readonly time: boolean;
   readonly rate: boolean;
+  readonly concurrency?: boolean;
   /** Names of options of the system. */
   readonly options: readonly string[];
   /** The theme of the run. */
@@ -23,6 +28,8 @@ export interface Pinned {
 
 /** The probability that a nemesis takes part in a run of the style `everything`. */
 const SHARE = 0.4;
+/** The plans that play rounds. Duels have no leader to aim at, so this share of the others makes half of all plans. */
+const ROUNDS = { share: 0.64, timeMs: 6000, sequences: 5, leastRate: 60 };
 
 /**
  * Expands the seed of a simulated run into a full configuration (swarm testing, Groce et al., ISSTA 2012). It draws the
@@ -55,7 +62,7 @@ export function swarm(plan: StoredPlan, parts: RunParts, pinned: Pinned): Stored
     if (kinds !== undefined) return { ...pace, kinds: [...kinds] };
     return onNodes(nodes, pace, nemesis, random.fork(`instead ${nemesis.name}`));
   };
-  return {
+  const independent: StoredPlan = {
     ...plan,
     nodes,
     concurrency: Number.isInteger(perNode) ? perNode * nodes : plan.concurrency,
@@ -70,6 +77,32 @@ export function swarm(plan: StoredPlan, parts: RunParts, pinned: Pinned): Stored
     world: parts.provider.virtual?.draw(random.fork('world'), matter),
     paces: Object.fromEntries(nemeses.map((nemesis) => [nemesis.name, paceOf(nemesis)])),
     core: random.fork('core').float() < 0.7 && matter !== 'duels' && matter !== 'time',
+  };
+  const isOpen = !pinned.nemeses && [pinned.about, plan.schedule, plan.faultLengthMs].every((set) => set === undefined);
+  const hasLeader = nodes > 1 && parts.system.primaries !== undefined && matter !== 'duels';
+  return isOpen && hasLeader && plan.timeMs >= ROUNDS.timeMs && random.fork('schedule').float() < ROUNDS.share
+    ? withRounds(independent, plan.nemeses, parts, pinned)
+    : independent;
+}
+
+/** Replaces the independent faults of a drawn plan with rounds. The world and the system's options stay. */
+function withRounds(drawn: StoredPlan, able: string[], { system }: RunParts, pinned: Pinned): StoredPlan {
+  const random = Random.fromSeed(drawn.seed).fork('schedule');
+  const plan = { ...drawn, nemeses: able, timeMs: pinned.time ? drawn.timeMs : ROUNDS.timeMs };
+  delete plan.paces;
+  const faults = allowedFaults(plan, system, undefined);
+  const possible = suitable(Object.keys(SEQUENCES), system).filter((name) => isPossible(name, faults, random));
+  if (possible.length === 0) return drawn;
+  const schedule = random.shuffle(possible).slice(0, ROUNDS.sequences);
+  const rounds = drawRounds({ sequences: schedule, singles: [], faults, count: 3 * ROUNDS.sequences }, random);
+  const nemeses = [...nemesesIn(rounds)];
+  const { perNode, keys, rereads } = loadOf(random);
+  return {
+    ...plan,
+    ...{ schedule, rounds, nemeses, rereads, keys: plan.keys ?? keys },
+    nemesisTraits: traitsOf(nemeses.flatMap((name) => allNemeses[name] ?? [])),
+    concurrency: pinned.concurrency === true ? plan.concurrency : perNode * plan.nodes,
+    rate: pinned.rate ? plan.rate : Math.max(plan.rate, ROUNDS.leastRate),
   };
 }
 
