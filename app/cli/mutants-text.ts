@@ -83,7 +83,7 @@ export function scoreText(rows: readonly MutantScore[], controls: readonly Contr
   ].join('\n');
 }
 
-function controlText({ system, runs, failures }: Control): string {
+export function controlText({ system, runs, failures }: Control): string {
   const first = failures.slice(0, 5).map(({ seed, headline }) => `seed ${seed} (${headline})`);
   const outcome = failures.length === 0 ? 'none failed' : `${failures.length} FAILED: ${first.join('; ')}`;
   return `The correct ${system}: ${plural(runs, 'run')}, ${outcome}.`;

@@ -21,12 +21,14 @@ import { chooseLinks } from '../run/plan/links.js';
 import { planRun, targetOf } from '../run/plan/plan.js';
 import { liveScore, score, type Mutant, type MutantScore } from '../search/mutants.js';
 import { Pool } from '../search/pool.js';
+import type { Trial } from '../search/schedule-score.js';
 import { search } from '../search/search.js';
 import { messageWidth, printLine, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { parseFlags } from '../shared/load-options.js';
 import { lookUp } from '../shared/suggest.js';
 import { plural } from '../shared/text.js';
+import { measureSchedule } from './mutants-schedule.js';
 import { headerText, mutantsMarkdown, rowText, scoreText, type Control } from './mutants-text.js';
 import { commandWith } from './options.js';
 
@@ -50,6 +52,11 @@ const OPTIONS = {
     defaultText: 'sim',
     parse: oneOf('sim', 'local', 'docker'),
   }),
+  schedule: option({
+    flag: '--schedule <names>',
+    help: 'instead of searching, count the bugs that this schedule finds in a few runs under fixed conditions',
+    parse: list,
+  }),
   seed: option({ flag: '--seed <n>', help: 'seed of the first search', defaultText: '1', parse: integer(0, 2 ** 31) }),
   seeds: option({
     flag: '--seeds <n>',
@@ -60,7 +67,7 @@ const OPTIONS = {
   runs: option({
     flag: '--runs <n>',
     help: 'maximum number of runs per search',
-    defaultText: '1000, or 5 on real nodes',
+    defaultText: '1000, 5 on real nodes, or 4 with --schedule',
     parse: integer(1, 100_000),
   }),
   budget: option({
@@ -84,13 +91,13 @@ const OPTIONS = {
   control: option({
     flag: '--control <n>',
     help: 'also run each correct system this many times; any failure is a false alarm',
-    defaultText: '200',
+    defaultText: '200, or 20 with --schedule',
     parse: integer(0, 1_000_000),
   }),
   atLeast: option({
     flag: '--at-least <n>',
     help: 'exit 0 only if at least this many bugs are found',
-    defaultText: 'all',
+    defaultText: 'all, or 0 with --schedule',
     parse: integer(0, 10_000),
   }),
   jobs: option({
@@ -127,13 +134,15 @@ export function mutantsCommand(context: CliContext, done: (code: number) => void
     const host = await provider.examine({ nodeCount: 5, ...defined({ links }), signal: context.signal });
     const mutants = mutantsOf(options, cluster, host);
     const width = messageWidth(context) === Infinity ? Infinity : context.columns;
-    if (options.json !== true && options.markdown !== true) context.out(`${headerText(width)}\n`);
     const clock = realClock();
     const jobs = options.jobs ?? availableParallelism();
     await using pool = new Pool(cluster === 'sim' ? jobs : 0);
     const first = options.seed ?? 1;
     // The seeds are far apart so that the searches do not overlap.
     const seeds = Array.from({ length: options.seeds ?? (cluster === 'sim' ? 3 : 1) }, (_, i) => first + i * 1_000_000);
+    if (options.schedule !== undefined)
+      return done(await compare(options, seeds, { host, pool, signal: context.signal }, context));
+    if (options.json !== true && options.markdown !== true) context.out(`${headerText(width)}\n`);
     const rows: MutantScore[] = [];
     for (const mutant of mutants) {
       if (context.signal.aborted) break;
@@ -160,6 +169,28 @@ export function mutantsCommand(context: CliContext, done: (code: number) => void
     const code = asExpected(rows, controls, options.atLeast) ? EXIT.valid : EXIT.invalid;
     done(context.signal.aborted ? EXIT.interrupted : code);
   });
+}
+
+/** Measures a schedule on one system, and returns the exit code. */
+async function compare(
+  options: MutantsOptions,
+  seeds: readonly number[],
+  place: Omit<Trial, 'options'>,
+  context: CliContext,
+): Promise<number> {
+  const { schedule, only, cluster = 'sim', runs = 4, control = 20, atLeast = 0, json = false } = options;
+  const [system = 'paxos', ...more] = options.system ?? [];
+  if (cluster !== 'sim' || more.length > 0)
+    throw usageError('--schedule measures one system in simulation', 'Remove --cluster, and name at most one system.');
+  const unused = (['budget', 'told', 'shrink', 'markdown'] as const).find((name) => options[name] !== undefined);
+  if (unused !== undefined)
+    throw usageError(`--${unused} cannot be combined with --schedule`, 'Remove one of the two.');
+  const visible = (lookUp('system', system, systems).bugs ?? []).filter(({ survives }) => survives === undefined);
+  const table = Object.fromEntries(visible.map((bug) => [bug.name, bug]));
+  const bugs = only?.map((name) => lookUp(`bug of ${system}`, name, table)) ?? visible;
+  const trial = { ...place, options: { system, schedule } };
+  const passed = await measureSchedule(trial, { system, bugs, seeds, runs, control, atLeast, json }, context);
+  return passed ? EXIT.valid : EXIT.invalid;
 }
 
 /** Whether enough bugs were found, and no harmless variant or correct system was flagged. */

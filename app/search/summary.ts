@@ -20,6 +20,8 @@ export interface RunSummary extends Failure {
   readonly verdict: 'valid' | 'invalid' | 'unknown' | 'failed';
   readonly headline: string;
   readonly operations: number;
+  readonly succeeded?: number;
+  readonly rounds?: StoredResults['rounds'];
   /** The simulated time in milliseconds. */
   readonly virtualMs: number;
   /** The CPU time for running and checking, in milliseconds. */
@@ -60,6 +62,8 @@ function summaryOf(plan: StoredPlan, { ops, results, states }: MemoryRun): Omit<
     ...failureOf(results),
     headline: results.headline,
     operations: results.operations.reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0),
+    succeeded: results.operations.reduce((sum, { ok }) => sum + ok, 0),
+    rounds: results.rounds,
     virtualMs: (ops.at(-1)?.time ?? 0) / 1e6,
     exercised: results.exercised ?? {},
     faults: results.faults.length,
