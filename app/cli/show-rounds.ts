@@ -31,6 +31,7 @@ function conditionText(when: When): string {
   const words = {
     started: `${step} is in force`,
     replaced: when.step === undefined ? 'another node leads' : `${step} has replaced the leader`,
+    wrote: 'a new leader has acknowledged a write',
     behind: 'the others are far ahead',
     ending: `${step} begins to heal`,
     ended: `${step} is healed`,

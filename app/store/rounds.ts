@@ -5,9 +5,10 @@ const whenSchema = z.object({
   /**
    * What must have happened to the step with the index `step`. `started`: its fault is in force. `replaced`: another
    * node leads than when it started. `ending`: its healing begins. `ended`: it is healed. `behind`: the other nodes
-   * have acknowledged enough writes since its start to compact their logs.
+   * have acknowledged enough writes since its start to compact their logs. `wrote`: a new leader has acknowledged its
+   * first write; until its election, only the clients of the step's targets work.
    */
-  after: z.enum(['started', 'replaced', 'behind', 'ending', 'ended']).exactOptional(),
+  after: z.enum(['started', 'replaced', 'wrote', 'behind', 'ending', 'ended']).exactOptional(),
   /** Defaults to the step itself. */
   step: z.int().min(0).exactOptional(),
   /** The longest wait for `replaced` or `behind`. */

@@ -12,20 +12,20 @@ const blend = (description: string, names: string): Blend => ({ description, seq
 export const BLENDS: Readonly<Record<string, Blend>> = {
   mixed: blend(
     'Mixes the sequences that find the most bugs with single faults of the remaining nemeses.',
-    'depose blackout narrow-quorums lost-replies handover outcast ignorant-quorum freeze behind revote ' +
-      'long-tail restart-while-cut leader-after-leader overstay members amnesia',
+    'depose blackout narrow-quorums lost-replies handover outcast ignorant-quorum long-tail freeze behind ' +
+      'revote restart-while-cut leader-after-leader overstay members amnesia',
   ),
   quorums: blend(
     'Mixes the sequences that make a quorum depend on a single node.',
-    'restart-while-cut behind amnesia narrow-quorums lost-replies members long-tail revote ignorant-quorum outcast',
+    'restart-while-cut amnesia long-tail behind lost-replies revote narrow-quorums members ignorant-quorum outcast',
   ),
   leaders: blend(
     'Mixes the sequences that leave two nodes believing that they lead.',
-    'overstay handover depose lost-replies long-tail freeze outcast leader-after-leader late half-deaf bridge',
+    'overstay handover depose lost-replies freeze outcast overstay long-tail leader-after-leader late half-deaf bridge',
   ),
   restarts: blend(
     'Mixes the sequences that test what a node remembers after a restart.',
-    'restart-while-cut amnesia behind ignorant-quorum blackout narrow-quorums revote damage',
+    'restart-while-cut blackout amnesia ignorant-quorum long-tail behind amnesia narrow-quorums revote damage',
   ),
 };
 

@@ -36,19 +36,6 @@ const LOSING = { with: { drop: 'reset' } } as const;
 const slowly = ({ fault, maybe, between }: Dice, step: number, share = 0.5): readonly Step[] =>
   maybe({ fault: fault('slow/all-delay'), at: 'any', delay: between(0.03, 0.08), to: ending(step) }, share);
 
-/** A minority misses some writes, one other node suffers `harm`, and these nodes form the next quorum. */
-const ignorantQuorum = ({ fault, between }: Dice, harm: Pick<Step, 'fault' | 'to' | 'with'>): readonly Step[] => [
-  { fault: fault(CUT_MINORITY), at: 'follower', to: started(2), ...LOSING },
-  {
-    fault: fault('pause/minority'),
-    at: 'leader',
-    beside: 'others',
-    from: started(0, between(0.4, 0.9)),
-    to: replaced(0.3),
-  },
-  { ...harm, at: 'rest', from: started(1) },
-];
-
 export const SEQUENCES: Readonly<Record<string, Sequence>> = {
   depose: {
     description: 'Cuts the leader off and sets its clock back until another node leads, then often kills that node.',
@@ -92,18 +79,26 @@ export const SEQUENCES: Readonly<Record<string, Sequence>> = {
     },
   },
   'long-tail': {
-    description: 'Lets uncommitted writes pile up in a minority, then kills the next leader while the cut heals.',
-    steps: ({ fault, between }) => [
-      { fault: fault(CUT_MINORITY), at: 'leader', to: started(2), ...LOSING },
-      { fault: fault('pause/majority'), at: 'others', from: started(0), to: { plus: between(0.5, 1.5) } },
-      {
-        fault: fault('kill/minority'),
-        at: 'leader',
-        beside: 'others',
-        from: succeeded(0, between(0.03, 0.2)),
-        to: replaced(0.3),
-      },
-    ],
+    description:
+      "Lets uncommitted writes pile up in a minority, which returns right after the next leader's first write.",
+    steps: (dice) => {
+      const { fault, maybe, between } = dice;
+      return [
+        { fault: fault(CUT_MINORITY), at: 'leader', to: started(1), ...LOSING },
+        {
+          fault: fault('kill/minority'),
+          at: 'leader',
+          beside: 'others',
+          from: { after: 'wrote', step: 0 },
+          to: replaced(0.4),
+        },
+        ...maybe(
+          { fault: fault('pause/majority'), at: 'others', from: started(0), to: { plus: between(1, 2.5) } },
+          0.3,
+        ),
+        ...slowly(dice, 0, 0.7),
+      ];
+    },
   },
   freeze: {
     description: 'Pauses the leader until another node leads, then lets it answer the requests that waited.',
@@ -144,17 +139,23 @@ export const SEQUENCES: Readonly<Record<string, Sequence>> = {
     ],
   },
   behind: {
-    description: 'Keeps followers away until the log is compacted, then removes the leader before or as they catch up.',
-    steps: ({ fault, maybe, pick, between }) => {
-      const isAtOnce = pick(true, false);
-      const from: When = isAtOnce ? { after: 'behind', step: 0 } : ended(0, between(0.1, 0.6));
-      const to: When = isAtOnce ? started(1) : { after: 'behind' };
-      return [
-        { fault: fault(CUT_MINORITY, 'kill/minority'), at: 'follower', to, standby: true, ...LOSING },
-        { fault: fault('pause/minority'), at: 'leader', beside: 'others', from, to: replaced(0.6) },
-        ...maybe({ fault: fault('power/one'), at: 'same', from: started(1), to: {} }, isAtOnce ? 0 : 0.5),
-      ];
-    },
+    description: 'Keeps followers away until the log is compacted, then removes the leader as they catch up.',
+    steps: ({ fault, maybe, between }) => [
+      {
+        fault: fault(CUT_MINORITY, 'partition/one-way', 'kill/minority'),
+        at: 'follower',
+        to: { after: 'behind' },
+        ...LOSING,
+      },
+      {
+        fault: fault('pause/minority', CUT_MINORITY),
+        at: 'leader',
+        beside: 'others',
+        from: ended(0, between(0.1, 0.6)),
+        to: replaced(0.6),
+      },
+      ...maybe({ fault: fault('power/one'), at: 'same', from: started(1), to: {} }),
+    ],
   },
   'lost-replies': {
     description: 'Lets followers forward requests but hear nothing, and then catch up over slow links.',
@@ -168,33 +169,47 @@ export const SEQUENCES: Readonly<Record<string, Sequence>> = {
     steps: ({ fault, between }) => [{ fault: fault('power/all'), at: 'leader', to: { plus: between(0, 0.1) } }],
   },
   'restart-while-cut': {
-    description: 'Restarts the majority while the leader is cut off, before or just after the election.',
-    steps: ({ fault, pick, between }) => {
-      const isEarly = pick(true, false);
-      return [
-        { fault: fault(CUT, CUT_MINORITY), at: 'leader', to: isEarly ? replaced(0.2) : ended(1), standby: isEarly },
-        {
-          fault: fault('power/majority'),
-          at: 'others',
-          from: isEarly ? started(0) : succeeded(0, between(0, 0.3)),
-          to: {},
-        },
-      ];
-    },
+    description: 'Restarts the majority while the leader is cut off, and often all nodes once the cut has healed.',
+    steps: ({ fault, maybe, between }) => [
+      { fault: fault(CUT, CUT_MINORITY), at: 'leader', to: replaced(0.2), standby: true },
+      { fault: fault('power/majority'), at: 'others', from: started(0), to: {} },
+      ...maybe({ fault: fault('power/all'), at: 'any', from: ended(0, between(0, 0.5)), to: {} }),
+    ],
   },
   'ignorant-quorum': {
     description: 'Forms the next quorum from nodes that missed the latest writes and one that has just lost power.',
-    steps: (dice) => ignorantQuorum(dice, { fault: dice.fault('power/one'), to: {} }),
+    steps: ({ fault }) => [
+      { fault: fault(CUT_MINORITY), at: 'follower', to: started(2), ...LOSING },
+      {
+        fault: fault('pause/minority'),
+        at: 'leader',
+        beside: 'others',
+        from: { after: 'behind', step: 0, most: 2.5 },
+        to: replaced(0.3),
+      },
+      { fault: fault('power/one'), at: 'rest', from: started(1), to: {} },
+    ],
   },
   amnesia: {
     description: 'Forms the next quorum from nodes that missed the latest writes and one whose files are damaged.',
     suits: (system) => system.detectsDataLoss === true,
-    steps: (dice) =>
-      ignorantQuorum(dice, {
-        fault: dice.fault('disk/bit-flip', 'disk/lost-directory'),
-        to: { plus: 1.6 },
+    steps: ({ fault, between }) => [
+      { fault: fault(CUT_MINORITY), at: 'follower', to: started(2), ...LOSING },
+      {
+        fault: fault('pause/minority'),
+        at: 'leader',
+        beside: 'others',
+        from: started(0, between(0.2, 0.5)),
+        to: ending(2),
+      },
+      {
+        fault: fault('disk/bit-flip', 'disk/lost-directory'),
+        at: 'rest',
+        from: started(1),
+        to: { plus: 1.5 },
         with: { whom: 'one' },
-      }),
+      },
+    ],
   },
   revote: {
     description: "Restarts a voter before it hears from the winner, and lets the election's absentees ask it again.",

@@ -85,7 +85,7 @@ function withoutStep(round: TimedRound, dropped: number): TimedRound {
   };
   const steps = round.steps.toSpliced(dropped, 1).map((step) => ({
     ...step,
-    ...('of' in step && Number(step.of) >= dropped ? { of: Math.max(0, Number(step.of) - 1) } : {}),
+    ...(step.of !== undefined && step.of >= dropped ? { of: Math.max(0, step.of - 1) } : {}),
     from: moved(step.from ?? {}, 0),
     to: moved(step.to, 1),
   }));

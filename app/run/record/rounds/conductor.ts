@@ -9,7 +9,7 @@ import { Standby } from './standby.js';
 import { Tempo } from './tempo.js';
 
 const WARM_UP_MS = 300;
-/** The longest wait between rounds for nodes that lag behind, and then for the share of successes, in elections. */
+/** The longest wait between rounds for nodes that lag behind and for the share of successes, in elections. */
 const RECOVERY = 3;
 /** Rounds pause while a smaller share of all operations has succeeded, relative to the time without faults. */
 const MIN_SHARE = 0.85;
@@ -126,8 +126,12 @@ export class Conductor {
     await this.#served();
     const states = await Promise.all(cluster.nodes.map((node) => node.state()));
     const expected = Math.min(serving, states.filter((state) => state === 'running').length);
-    await tempo.until(() => service.servedSince(endNs).length >= expected, RECOVERY * tempo.unitMs);
-    await tempo.until(() => service.share >= MIN_SHARE * share, RECOVERY * tempo.unitMs);
+    // A run with time for few elections must not spend it waiting.
+    const limitMs = Math.min(RECOVERY * tempo.unitMs, this.recording.plan.timeMs / 10);
+    await tempo.until(
+      () => service.servedSince(endNs).length >= expected && service.share >= MIN_SHARE * share,
+      limitMs,
+    );
   }
 
   /** Waits for the next successful operation. A system that is stuck gets further faults eventually. */

@@ -1,6 +1,7 @@
 import type { Election } from '../../../../src/history/rounds.js';
 import type { FaultValue } from '../../../../src/plugin/nemesis.js';
 import type { Random } from '../../../../src/random/random.js';
+import { defined } from '../../../shared/defined.js';
 import type { Round, Step, When } from '../../../store/rounds.js';
 import type { Recording } from '../recording.js';
 import type { LeaderWatch } from './leader-watch.js';
@@ -72,7 +73,8 @@ export class RunningRound {
       await turn;
     } finally {
       if (step.standby === true) this.stage.standby.release();
-      for (const name of ['started', 'replaced', 'behind', 'ending', 'ended'] as const) this.#reach(name, index);
+      for (const name of ['started', 'replaced', 'wrote', 'behind', 'ending', 'ended'] as const)
+        this.#reach(name, index);
     }
   }
 
@@ -85,7 +87,7 @@ export class RunningRound {
     const leader = await leaders.current(tempo.signal);
     const order = this.#aim(step, leader, random);
     const awaited = this.#awaitedOf(index);
-    const awaitsElection = [step.to.after, awaited].includes('replaced');
+    const awaitsElection = [step.to.after, awaited?.after].includes('replaced');
     if (step.standby === true) standby.hold(awaitsElection && leader !== undefined ? undefined : order.slice(0, 1));
     const event = recorder.count;
     const delayMs = Math.round(Math.min(tempo.unitMs, MAX_DELAY_UNIT_MS) * (step.delay ?? 0));
@@ -95,7 +97,7 @@ export class RunningRound {
     this.#hits.set(index, { event, timeNs: run.clock.now(), targets, leader });
     this.#reach('started', index);
     if (value !== undefined) {
-      if (awaited !== undefined && awaited !== step.to.after) await this.#wait({ after: awaited }, index);
+      if (awaited !== undefined && awaited.after !== step.to.after) await this.#wait(awaited, index);
       await this.#wait(step.to, index);
     }
     this.#reach('ending', index);
@@ -121,10 +123,11 @@ export class RunningRound {
   }
 
   /** The condition of a step on which another step starts, if any. */
-  #awaitedOf(index: number): Milestone | undefined {
-    return this.round.steps
-      .flatMap(({ from }) => (from?.step === index ? from.after : []))
-      .find((after) => after === 'replaced' || after === 'behind');
+  #awaitedOf(index: number): When | undefined {
+    for (const { after, step, most } of this.round.steps.map(({ from = {} }) => from))
+      if (step === index && (after === 'replaced' || after === 'wrote' || after === 'behind'))
+        return defined({ after, most });
+    return undefined;
   }
 
   async #wait({ after, step, most, plus = 0 }: When, index: number): Promise<void> {
@@ -136,9 +139,12 @@ export class RunningRound {
       await clock.sleep(MOST_FOR_STEP * tempo.unitMs + (system.startMs ?? 0), reached).catch(() => undefined);
     } else if (after === 'replaced' && hit !== undefined) {
       await this.#election(hit, this.round.sequence === 'probe' ? tempo.probeMs : (most ?? MOST) * tempo.unitMs);
+    } else if (after === 'wrote' && hit !== undefined) {
+      await this.#firstWrite(hit);
     } else if (after === 'behind') {
       const writes = service.writes + (system.compactsAfter ?? COMPACTS_AFTER);
-      const limitMs = Math.max((most ?? MOST) * tempo.unitMs, system.compactsAfter === undefined ? 0 : timeMs / 4);
+      const isKnown = most === undefined && system.compactsAfter !== undefined;
+      const limitMs = Math.max((most ?? MOST) * tempo.unitMs, isKnown ? timeMs / 4 : 0);
       await tempo.until(() => service.writes > writes, limitMs);
     }
     if (after === undefined) await tempo.sleep(plus);
@@ -167,6 +173,20 @@ export class RunningRound {
       tempo.sample(ms, hitLeader ? 'leader' : 'outage');
     // Writes may go on while the system has not even noticed the fault.
     if (!leaders.hasSeen && this.round.sequence !== 'probe') await tempo.sleep(1.5 - ms / tempo.unitMs);
+  }
+
+  /** Lets the log of the old leader grow, and keeps that of the new one as short as possible. */
+  async #firstWrite(hit: Hit): Promise<void> {
+    const { tempo, service, standby } = this.stage;
+    if (hit.leader !== undefined) standby.favor(hit.targets);
+    await this.#election(hit, MOST * tempo.unitMs);
+    const successor = this.elections.at(-1)?.to;
+    const { writes } = service;
+    if (typeof successor === 'string') {
+      standby.favor([successor]);
+      await tempo.until(() => service.writes > writes, 2 * tempo.unitMs, 2);
+    }
+    standby.release();
   }
 
   /** Waits for writes that the targets miss, and then lets their clients ask for them before anything else happens. */

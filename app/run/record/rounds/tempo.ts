@@ -54,11 +54,11 @@ export class Tempo {
   }
 
   /** Polls until the condition holds or the time is up, and returns whether it held. */
-  async until(condition: () => boolean | Promise<boolean>, limitMs: number): Promise<boolean> {
+  async until(condition: () => boolean | Promise<boolean>, limitMs: number, everyMs?: number): Promise<boolean> {
     const startNs = this.run.clock.now();
     while (!(await condition())) {
       if (this.msSince(startNs) >= limitMs) return false;
-      await this.run.clock.sleep(Math.max(25, this.unitMs / 25), this.signal);
+      await this.run.clock.sleep(everyMs ?? Math.max(25, this.unitMs / 25), this.signal);
     }
     return true;
   }
