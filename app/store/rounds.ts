@@ -70,7 +70,7 @@ export const playedRoundsSchema = z.object({
 });
 
 /** Without --time, the load lasts this many elections, within the bounds of the plan. */
-const ELECTIONS_IN_LOAD = 60;
+const ELECTIONS_IN_LOAD = 100;
 
 /** The length of the load phase if an election takes `unitMs`. */
 export function loadMsOf(

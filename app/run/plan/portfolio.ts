@@ -2,7 +2,7 @@ import type { Random } from '../../../src/random/random.js';
 
 interface Blend {
   readonly description: string;
-  /** Those that find the most bugs come first. Those that a run does not allow are left out. */
+  /** Those that find the most bugs come first, or twice. Those that a run does not allow are left out. */
   readonly sequences: readonly string[];
 }
 
@@ -17,15 +17,16 @@ export const BLENDS: Readonly<Record<string, Blend>> = {
   ),
   quorums: blend(
     'Mixes the sequences that make a quorum depend on a single node.',
-    'restart-while-cut amnesia long-tail behind lost-replies revote narrow-quorums members ignorant-quorum outcast',
+    'restart-while-cut handover amnesia long-tail behind lost-replies revote narrow-quorums members ignorant-quorum outcast',
   ),
   leaders: blend(
     'Mixes the sequences that leave two nodes believing that they lead.',
-    'overstay handover depose lost-replies freeze outcast overstay long-tail leader-after-leader late half-deaf bridge',
+    'overstay handover depose lost-replies freeze handover outcast restart-while-cut ignorant-quorum overstay ' +
+      'leader-after-leader late half-deaf bridge',
   ),
   restarts: blend(
     'Mixes the sequences that test what a node remembers after a restart.',
-    'restart-while-cut blackout amnesia ignorant-quorum long-tail behind amnesia narrow-quorums revote damage',
+    'restart-while-cut amnesia blackout ignorant-quorum narrow-quorums behind amnesia long-tail revote damage',
   ),
 };
 

@@ -15,7 +15,7 @@ const STAND_INS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** From this round on, every third is a single fault of the least used nemesis. */
-const SINGLES_FROM = 9;
+const SINGLES_FROM = 12;
 const SINGLE_EVERY = 3;
 
 export const nemesisIn = (fault: string): string => fault.replace(/\/.*/s, '');

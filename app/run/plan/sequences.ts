@@ -36,15 +36,19 @@ const LOSING = { with: { drop: 'reset' } } as const;
 const slowly = ({ fault, maybe, between }: Dice, step: number, share = 0.5): readonly Step[] =>
   maybe({ fault: fault('slow/all-delay'), at: 'any', delay: between(0.03, 0.08), to: ending(step) }, share);
 
+/** Sets the leader's clock back during the first step, which prolongs a lease that relies on the wall clock. */
+const clockBack = ({ fault, maybe }: Pick<Dice, 'fault' | 'maybe'>): readonly Step[] =>
+  maybe(
+    { fault: fault('clock/bump'), at: 'leader', from: started(0), to: ending(0), with: { offsetsMs: [-30_000] } },
+    1,
+  );
+
 export const SEQUENCES: Readonly<Record<string, Sequence>> = {
   depose: {
     description: 'Cuts the leader off and sets its clock back until another node leads, then often kills that node.',
     steps: ({ fault, maybe, between }) => [
       { fault: fault(CUT, CUT_MINORITY), at: 'leader', to: replaced(between(0.2, 0.6)), standby: true },
-      ...maybe(
-        { fault: fault('clock/bump'), at: 'leader', from: started(0), to: ending(0), with: { offsetsMs: [-30_000] } },
-        1,
-      ),
+      ...clockBack({ fault, maybe }),
       ...maybe({ fault: fault('kill/one'), at: 'leader', from: ending(0), to: { plus: between(0.3, 1.2) } }),
     ],
   },
@@ -173,6 +177,7 @@ export const SEQUENCES: Readonly<Record<string, Sequence>> = {
     steps: ({ fault, maybe, between }) => [
       { fault: fault(CUT, CUT_MINORITY), at: 'leader', to: replaced(0.2), standby: true },
       { fault: fault('power/majority'), at: 'others', from: started(0), to: {} },
+      ...clockBack({ fault, maybe }),
       ...maybe({ fault: fault('power/all'), at: 'any', from: ended(0, between(0, 0.5)), to: {} }),
     ],
   },
@@ -217,7 +222,7 @@ export const SEQUENCES: Readonly<Record<string, Sequence>> = {
       { fault: fault('kill/minority'), at: 'leader', from: started(3), to: started(2) },
       { fault: fault(CUT_MINORITY), at: 'leader', beside: 'others', from: succeeded(0), to: replaced(0.15), ...LOSING },
       { fault: fault('terminate/one'), at: 'rest', from: started(1), to: {} },
-      { fault: fault('slow/all-delay'), at: 'any', delay: between(0.1, 0.2), to: started(2) },
+      { fault: fault('slow/all-delay'), at: 'any', delay: between(0.08, 0.15), to: started(2) },
     ],
   },
   members: {
@@ -245,7 +250,7 @@ export const SEQUENCES: Readonly<Record<string, Sequence>> = {
       {
         fault: fault('slow/to-leader-delay'),
         at: 'leader',
-        delay: between(0.2, 0.35),
+        delay: between(0.3, 0.5),
         to: { ...replaced(0.1), most: 2 },
         standby: true,
       },

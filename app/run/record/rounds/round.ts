@@ -19,6 +19,7 @@ const COMPACTS_AFTER = 500;
 const MAX_DELAY_UNIT_MS = 1500;
 /** The writes at a new leader after which most keys in use have changed. */
 const FIRST_WRITES = 3;
+const WRITES_POLL_MS = 2;
 const FAVOR_MS = 40;
 
 /** What all rounds of a run share. */
@@ -168,9 +169,9 @@ export class RunningRound {
     const ms = tempo.msSince(timeNs);
     const hitLeader = leader !== undefined && targets.includes(leader);
     if (hitLeader) this.elections.push({ fault: event, from: leader, to: isReplaced ? (successor ?? null) : null, ms });
-    // Other faults in the round would distort the measurement.
-    if (isReplaced && this.#hits.size === 1 && (hitLeader || !leaders.hasSeen))
-      tempo.sample(ms, hitLeader ? 'leader' : 'outage');
+    // Other faults in the round would distort the measurement, and a handover is no election.
+    const isAlone = this.#queues.size === 1 && this.#hits.size === 1;
+    if (isReplaced && isAlone && (hitLeader || !leaders.hasSeen)) tempo.sample(ms, hitLeader ? 'leader' : 'outage');
     // Writes may go on while the system has not even noticed the fault.
     if (!leaders.hasSeen && this.round.sequence !== 'probe') await tempo.sleep(1.5 - ms / tempo.unitMs);
   }
@@ -184,7 +185,7 @@ export class RunningRound {
     const { writes } = service;
     if (typeof successor === 'string') {
       standby.favor([successor]);
-      await tempo.until(() => service.writes > writes, 2 * tempo.unitMs, 2);
+      await tempo.until(() => service.writes > writes, 2 * tempo.unitMs, WRITES_POLL_MS);
     }
     standby.release();
   }
@@ -194,7 +195,7 @@ export class RunningRound {
     const { tempo, service, standby } = this.stage;
     const { writes } = service;
     standby.hold(targets);
-    await tempo.until(() => service.writes >= writes + FIRST_WRITES, tempo.unitMs);
+    await tempo.until(() => service.writes >= writes + FIRST_WRITES, tempo.unitMs, WRITES_POLL_MS);
     standby.favor(targets);
     await tempo.sleep(FAVOR_MS / tempo.unitMs);
     standby.release();
