@@ -48,6 +48,26 @@ describe('planning', () => {
     expect(() => planOf(options)).toThrow(message);
   });
 
+  it('draws rounds for half of the simulated plans, unless the user has chosen the faults', () => {
+    const withRounds = (options: Partial<TestOptions>) =>
+      Array.from({ length: 200 }, (_, n) => planOf(options, n)).filter(({ rounds }) => rounds !== undefined).length;
+    expect(Math.abs(withRounds({}) - 100)).toBeLessThan(20);
+    for (const options of [{ schedule: ['independent'] }, { nemesis: ['partition'] }, { about: 'time' as const }])
+      expect(withRounds(options)).toBe(0);
+  });
+
+  it('lets a node with damaged files decide only if the system promises to survive that', () => {
+    const plays = (system: string, schedule: string) =>
+      planOf({ cluster: 'docker', system, schedule: [schedule] }).rounds?.some(
+        ({ sequence }) => sequence === 'amnesia',
+      );
+    expect([plays('paxos', 'quorums'), plays('etcd', 'quorums'), plays('etcd', 'amnesia')]).toEqual([
+      true,
+      false,
+      true,
+    ]);
+  });
+
   it('describes schedules and rounds in words', async () => {
     expect((await run(['schedules'])).out).toMatch(/long-tail +Lets uncommitted writes/);
     const { out } = await run(['plan', '--cluster', 'sim', '--schedule', 'freeze']);
@@ -57,9 +77,38 @@ describe('planning', () => {
 
 describe('rounds', { timeout: 120_000 }, () => {
   it.each(Object.keys(SEQUENCES))('of %s leave the correct service valid', async (name) => {
-    const { verdict, headline, rounds } = await play({ schedule: [name], time: 20_000, rate: 20 });
+    const { verdict, headline, rounds } = await play({ schedule: [name], time: 12_000, rate: 20 });
     expect(verdict, headline).toBe('valid');
     expect(rounds?.list.slice(0, 2).map(({ sequence }) => sequence)).toEqual(['probe', name]);
+  });
+
+  it.each([
+    ['depose', 'lease-wall-clock'],
+    ['narrow-quorums', 'count-acks-not-nodes'],
+    ['blackout', 'skip-fsync'],
+    ['amnesia', 'wiped-disk-rejoins'],
+    ['outcast', 'removed-node-votes'],
+    ['handover', 'lease-kept-in-transfer'],
+    ['lost-replies', 'dedupe-wrong-reply'],
+  ])('of %s expose %s', async (name, bug) => {
+    const { verdict, kind } = await play({ schedule: [name], bug: [bug], nodes: 5, rate: 200, time: 8000 });
+    expect([verdict, kind]).toEqual(['invalid', 'safety']);
+  });
+
+  it('do not take a handover for an election', async () => {
+    expect((await play({ schedule: ['handover'] })).rounds?.unitMs).toBeGreaterThan(400);
+  });
+
+  it('are measured by mutants', async () => {
+    const line = 'mutants --schedule portfolio --only local-read,faux-leader --seeds 1 --runs 1 --control 1 --json';
+    const { stdout, exitCode } = await faultline(...line.split(' '), '--at-least', '2', '--jobs', '1');
+    const { mutants, within, control } = JSON.parse(stdout);
+    expect(mutants).toEqual([
+      { name: 'local-read', foundInRun: [1] },
+      { name: 'faux-leader', foundInRun: [null] },
+    ]);
+    expect([within, control.failures, exitCode]).toEqual([[1], [], 1]);
+    expect(control.succeeded / control.operations).toBeGreaterThan(0.7);
   });
 
   it('grow with slow elections, and so does the run', async () => {

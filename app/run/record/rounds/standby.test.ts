@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest';
+import { rootContext, Scope } from '../../../../src/generator/context.js';
+import type { Generator, ThreadId } from '../../../../src/generator/types.js';
+import { Standby } from './standby.js';
+
+it('hides waiting clients from the load, and polls it until they are released', () => {
+  const threads = [0, 1, 2, 3, 'nemesis/own'];
+  const context = rootContext(0, { free: threads, processes: [0, 1, 2, 3] }, new Scope(threads), 0);
+  let seen: readonly ThreadId[] = [];
+  const load: Generator = { next: ({ free }) => ((seen = free), { kind: 'pending', rest: load }) };
+  const standby = new Standby(['n1', 'n2']);
+  const look = () => ['until' in standby.next(load, context), ...seen];
+  standby.hold();
+  expect(look()).toEqual([true, 0, 1, 'nemesis/own']);
+  standby.hold(['n2']);
+  expect(look()).toEqual([true, 0, 1, 2, 'nemesis/own']);
+  standby.favor(['n2']);
+  expect(look()).toEqual([true, 1, 3, 'nemesis/own']);
+  standby.release();
+  expect(look()).toEqual([false, ...threads]);
+});
