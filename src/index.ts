@@ -63,3 +63,6 @@ export { defineCommandClient, type CommandClientParts } from './plugin/command-c
 export { failed, neverConnected } from './plugin/client-errors.js';
 export * from './options/define-suite.js';
 export * from './plugin/define-cluster.js';
+export type * from './control/provider.js';
+export type * from './control/deployment.js';
+export type * from './plugin/known-database.js';

@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline';
-import type { CleanOptions, ClusterProvider, Leftover } from '../../src/control/cluster.js';
+import type { CleanOptions, ClusterProvider, Leftover } from '../../src/control/provider.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { printable } from '../shared/text.js';
 import { countByKind } from './leftovers.js';

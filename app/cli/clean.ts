@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { CleanOptions, ClusterProvider } from '../../src/control/cluster.js';
+import type { CleanOptions, ClusterProvider } from '../../src/control/provider.js';
 import { accessOf, HOST_OPTIONS } from '../../src/options/host-options.js';
 import { parseFlags } from '../shared/load-options.js';
 import { flag, list, text, usageError, type OptionSpec } from '../../src/options/option-spec.js';

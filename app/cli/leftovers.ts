@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ClusterProvider, Leftover } from '../../src/control/cluster.js';
+import type { ClusterProvider, Leftover } from '../../src/control/provider.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { plural } from '../shared/text.js';
 

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { CAPABILITIES, type ClusterCapability } from '../control/capability.js';
-import type { Cluster, ClusterProvider, Node, ProvisionRequest, UnexpectedExit } from '../control/cluster.js';
+import type { Cluster, Node, UnexpectedExit } from '../control/cluster.js';
+import type { ClusterProvider, ProvisionRequest } from '../control/provider.js';
 import type { Support } from '../control/host-report.js';
 import type { Net } from '../control/links.js';
 import { FaultlineError, messageOf } from '../errors.js';

@@ -1,4 +1,4 @@
-import type { ClusterProvider } from '../control/cluster.js';
+import type { ClusterProvider } from '../control/provider.js';
 import type { Checker } from './checker.js';
 import type { Nemesis } from './nemesis.js';
 import type { System } from './system.js';

@@ -1,4 +1,4 @@
-import type { ClusterProvider } from '../../../src/control/cluster.js';
+import type { ClusterProvider } from '../../../src/control/provider.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';

@@ -1,5 +1,5 @@
 import type { Capability } from '../../../src/control/capability.js';
-import type { ClusterProvider } from '../../../src/control/cluster.js';
+import type { ClusterProvider } from '../../../src/control/provider.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { FaultlineError } from '../../../src/errors.js';
 import { traitsOf } from '../../../src/history/harm.js';

@@ -1,4 +1,4 @@
-import type { ClusterProvider } from '../../../src/control/cluster.js';
+import type { ClusterProvider } from '../../../src/control/provider.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { RUN_MATTERS } from '../../../src/control/machine.js';
 import { FaultlineError, messageOf } from '../../../src/errors.js';

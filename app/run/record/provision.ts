@@ -1,5 +1,5 @@
 import type { Capability } from '../../../src/control/capability.js';
-import type { ClusterProvider, SimulationRequest } from '../../../src/control/cluster.js';
+import type { ClusterProvider, SimulationRequest } from '../../../src/control/provider.js';
 import { messageOf } from '../../../src/errors.js';
 import type { Op } from '../../../src/history/op.js';
 import type { TraceEvent } from '../../../src/history/trace.js';

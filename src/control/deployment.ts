@@ -1,0 +1,59 @@
+/** A system that its owner has already described: in a compose file, or as containers or addresses that run. */
+export interface Deployment extends ServiceChoice {
+  /** The compose files of `--compose`. */
+  readonly compose?: readonly string[];
+  /** The project or `label=...` of `--attach`. */
+  readonly attach?: string;
+  /** The `host:port` addresses of `--at`. */
+  readonly at?: readonly string[];
+}
+
+/** The settings of a client file that replace faultline's guesses about the services. */
+export interface ServiceChoice {
+  /** The services that clients connect to. */
+  readonly nodes?: readonly string[];
+  /** Services that get faults like the nodes, but no clients. */
+  readonly withoutClients?: readonly string[];
+  /** The port for clients, inside the containers. */
+  readonly port?: number;
+  /** Services that a copy omits. */
+  readonly leaveOut?: readonly string[];
+  /** Whether a copy may reach the outside world. */
+  readonly internet?: boolean;
+}
+
+/** The container or address that a node stands for. */
+export interface Instance {
+  /** The compose service, which replicas share, or the address. */
+  readonly service: string;
+  /** A unique name for reports, such as `etcd2`, `replica-1` or `db1:5432`. */
+  readonly label: string;
+  readonly hasClients: boolean;
+}
+
+/** An instance during a run. It is never stored, because its environment contains passwords. */
+export interface LiveInstance extends Instance {
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** The container's entry point and command. */
+  readonly argv: readonly string[];
+  /** The host names and current addresses by which the other nodes know this one. */
+  hosts(): readonly string[];
+  /** Whether the container's health check passes. True if there is none. */
+  isHealthy(): Promise<boolean>;
+  /** Reads a small text file from the container, such as a secret. */
+  readFile?(path: string): Promise<string>;
+}
+
+/** What a provider finds out about a deployment without starting or changing anything. */
+export interface Layout {
+  /** The name of the project, which names the results folder. */
+  readonly name: string;
+  /** One for each node, in order. Those with clients come first. */
+  readonly instances: readonly Instance[];
+  /** Tells the user which services are nodes and why. */
+  readonly lines: readonly string[];
+  /** What faults would put at risk, for the message that asks for consent. */
+  readonly atRisk?: readonly string[];
+  /** The time that the health checks allow for a start, in milliseconds. */
+  readonly startMs?: number;
+}

@@ -1,0 +1,33 @@
+import type { Endpoint, Node } from '../control/cluster.js';
+import type { System } from './system.js';
+
+/** What a running database says about itself. It is stored in the plan, so it is JSON and contains no password. */
+export interface DatabaseFacts {
+  /** For example: "PostgreSQL 16, one primary and one asynchronous standby: reads at standbys may lag behind." */
+  readonly summary: string;
+  /** The settings that `KnownDatabase.system` needs. */
+  readonly settings: Readonly<Record<string, unknown>>;
+}
+
+/** The parts of a system that faultline needs if something else starts its nodes. */
+export interface DeployedSystem extends Pick<
+  System,
+  'client' | 'workloads' | 'status' | 'primaries' | 'detectionMs' | 'recoveryMs' | 'durable' | 'unbearable'
+> {
+  /** Returns the consistency level for a workload, or undefined for linearizability. */
+  promise?(workload: string): string | undefined;
+  /** Rejects until the cluster is complete. */
+  complete?(nodes: readonly Node[], signal: AbortSignal): Promise<void>;
+}
+
+/** A database that can be tested without a client file. */
+export interface KnownDatabase {
+  /** The names for `--client`. The first is that of the bundled system. */
+  readonly names: readonly [string, ...string[]];
+  /** Sends at most a handshake, and returns whether this database answers it. Rejects if it cannot connect. */
+  recognizes(endpoint: Endpoint, signal: AbortSignal): Promise<boolean>;
+  /** Reads the settings without writing anything. It is tried again after any error except a usage error. */
+  inspect(nodes: readonly Node[], signal: AbortSignal): Promise<DatabaseFacts>;
+  /** Its client keeps the data of a run apart from all other data, and removes it in `teardown`. */
+  system(facts: DatabaseFacts): DeployedSystem;
+}
