@@ -1,4 +1,5 @@
 import type { Endpoint, Node } from '../control/cluster.js';
+import type { Run } from './run-context.js';
 import type { System } from './system.js';
 
 /** What a running database says about itself. It is stored in the plan, so it is JSON and contains no password. */
@@ -18,6 +19,8 @@ export interface DeployedSystem extends Pick<
   promise?(workload: string): string | undefined;
   /** Rejects until the cluster is complete. */
   complete?(nodes: readonly Node[], signal: AbortSignal): Promise<void>;
+  /** Tries the operations once at every node, on keys of its own, and rejects if one fails. Call it after `setup`. */
+  probe?(run: Run, signal: AbortSignal): Promise<void>;
 }
 
 /** A database that can be tested without a client file. */
