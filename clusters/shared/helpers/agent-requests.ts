@@ -21,6 +21,8 @@ const incoming = z.object({ from: z.string(), ...linkFields });
 /** The whole state of the link from this node to a peer. */
 const outgoing = z.object({ to: z.string(), ...linkFields });
 
+const mac = z.string().regex(/^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i);
+
 /**
  * Another node. Its MAC address is given if all nodes share a private network. Rules then match on that, which also
  * covers IPv6.
@@ -28,9 +30,15 @@ const outgoing = z.object({ to: z.string(), ...linkFields });
 const peer = z.object({
   name: z.string().regex(/^n\d+$/),
   address: z.ipv4(),
-  mac: z
-    .string()
-    .regex(/^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i)
+  mac: mac.exactOptional(),
+  /** One for each network of a container. If given, rules use these instead of `address` and `mac`. */
+  interfaces: z.array(z.object({ network: z.string(), address: z.ipv4(), mac })).exactOptional(),
+  /**
+   * Set while the peer has no agent and may come back at any address of `subnets` that is not `taken`. This node then
+   * cuts both directions of their link.
+   */
+  away: z
+    .object({ subnets: z.array(z.cidrv4().or(z.cidrv6())), taken: z.array(z.ipv4().or(z.ipv6())) })
     .exactOptional(),
 });
 
@@ -104,7 +112,11 @@ export type LinkSetup = z.infer<typeof setupSchema>;
 export const LINK_REQUESTS = {
   /** Creates rules and counters for these peers, and returns the mechanism for packet faults. Must come first. */
   setup: request(setupSchema.shape, packetTrialSchema),
-  applyLinks: request({ incoming: z.array(incoming), outgoing: z.array(outgoing) }, DONE),
+  /** `peers` gives the peers of `setup` new addresses, in the same transaction as the cuts. It needs nftables. */
+  applyLinks: request(
+    { incoming: z.array(incoming), outgoing: z.array(outgoing), peers: z.array(peer).optional() },
+    DONE,
+  ),
   /** Says that all agents have answered `applyLinks`. Only cuts by `ip rule` need this. */
   confirmLinks: request({}, DONE),
   stats: request({}, z.array(linkCountsSchema).readonly()),

@@ -13,6 +13,7 @@ import type { LINK_REQUESTS, LinkCounts, Peer } from '../helpers/agent-requests.
 import type { Calls } from '../helpers/requests.js';
 import { combineFaults, WHOLE, type LinkState } from './link-state.js';
 import { cutsByRoutes, meansOf, type LinkMeans } from './means.js';
+import { addressBetween } from './peers.js';
 
 /** The number of probe datagrams per link, and the interval between them. */
 const PROBE = { count: 20, gapMs: 4 } as const;
@@ -98,7 +99,8 @@ export class AgentNet implements Net {
     const patience = Math.max(0, ...links.map(({ from, to }) => patienceMs(states.get(`${from}>${to}`) ?? WHOLE)));
     const senders = [...this.#members.values()].flatMap((member) => {
       const to = links.filter(({ from }) => from === member.name).flatMap((link) => this.#members.get(link.to) ?? []);
-      return to.length === 0 ? [] : [{ member, to: to.map(({ name, address }) => ({ name, address })) }];
+      const targets = to.map((peer) => ({ name: peer.name, address: addressBetween(member, peer) ?? peer.address }));
+      return to.length === 0 ? [] : [{ member, to: targets }];
     });
     await Promise.all(senders.map(({ member, to }) => member.agent.probeSend({ to, nonce, ...PROBE })));
     await this.#clock.sleep(patience);

@@ -1,7 +1,8 @@
-import { Turns } from '../async.js';
+import { isDeepStrictEqual } from 'node:util';
+import { allOf, Turns } from '../async.js';
 import type { Handlers, Message } from '../helpers/requests.js';
 import { AgentError, run } from '../helpers/run-tool.js';
-import { Netem, tryNetem } from './netem.js';
+import { Netem, netemEverywhere, sumCounts, tryNetem } from './netem.js';
 import { Nft } from './nft.js';
 import { Prober } from './prober.js';
 import type {
@@ -16,7 +17,7 @@ import type {
 } from '../helpers/agent-requests.js';
 import { needsQueue, Queues, tryQueueProgram, tryQueueRule } from './queues.js';
 import { RouteCuts } from './route-cuts.js';
-import { linkRules, readCounters, removeRules, setupRules, tableNames } from './rules.js';
+import { linkRules, peerRules, readCounters, removeRules, setupRules, tableNames } from './rules.js';
 
 /** The state without faults. */
 const OPEN = { incoming: new Map<string, Incoming>(), outgoing: new Map<string, Outgoing>() };
@@ -26,7 +27,7 @@ export class KernelLinks {
   readonly #names;
   readonly #prober: Prober;
   readonly #queues: Queues;
-  readonly #netem: Netem;
+  #netems: readonly Netem[];
   readonly #nft: Nft;
   readonly #device: string;
   /** Set if it makes the cuts. Then nft is never used. */
@@ -40,6 +41,7 @@ export class KernelLinks {
   #linked = false;
   #peers: readonly Peer[] = [];
   #peerPorts: readonly number[] = [];
+  #spared: readonly number[] = [];
   readonly #turns = new Turns();
 
   constructor({ runId, self, device }: AgentConfig, onEvent: (event: Message) => void) {
@@ -47,13 +49,13 @@ export class KernelLinks {
     this.#nft = new Nft(this.#names.mark);
     this.#device = device;
     this.#prober = new Prober(self);
-    this.#netem = new Netem(device);
+    this.#netems = [new Netem(device)];
     this.#queues = new Queues('FAULTLINE', (why) => onEvent({ event: 'queue-died', why }));
   }
 
   readonly handlers: Handlers<typeof LINK_REQUESTS> = {
     setup: (setup) => this.#turns.take(() => this.#setup(setup)),
-    applyLinks: ({ incoming, outgoing }) => this.#turns.take(() => this.#apply(incoming, outgoing)),
+    applyLinks: ({ incoming, outgoing, peers }) => this.#turns.take(() => this.#apply(incoming, outgoing, peers)),
     confirmLinks: () => this.#turns.take(async () => this.#routes?.confirm()),
     stats: () => this.#stats(),
     heal: () => this.heal(),
@@ -70,7 +72,7 @@ export class KernelLinks {
       if (this.#routes !== undefined) await this.#routes.apply([], []).catch(note);
       else if (this.#linked) await run(['nft', '-f', '-'], removeRules(this.#names)).catch(note);
       await this.#queues.remove().catch(note);
-      await this.#netem.remove().catch(note);
+      for (const netem of this.#netems) await netem.remove().catch(note);
       if (failures.length > 0) throw failures[0];
       this.#inForce = OPEN;
     });
@@ -79,6 +81,8 @@ export class KernelLinks {
   async #setup({ peers, peerPorts, spared, cuts, packets }: LinkSetup): Promise<PacketTrial> {
     this.#peers = peers;
     this.#peerPorts = peerPorts;
+    this.#spared = spared;
+    if (peers.some(({ interfaces }) => interfaces !== undefined)) this.#netems = netemEverywhere();
     await this.#prober.open();
     if (cuts === 'ip rule') {
       this.#routes = await RouteCuts.setUp(this.#device, peers, peerPorts);
@@ -98,11 +102,12 @@ export class KernelLinks {
   }
 
   /** Applies only the differences. Cuts go first, because they are a single fast transaction. */
-  async #apply(incoming: readonly Incoming[], outgoing: readonly Outgoing[]): Promise<void> {
-    const known = this.#inForce;
+  async #apply(incoming: readonly Incoming[], outgoing: readonly Outgoing[], peers?: readonly Peer[]): Promise<void> {
+    const known = peers === undefined || isDeepStrictEqual(peers, this.#peers) ? this.#inForce : undefined;
     if (!this.#linked && incoming.every(isOpen) && outgoing.every(isOpen)) return;
     this.#refuseIfNotLinked();
     this.#inForce = undefined;
+    this.#peers = peers ?? this.#peers;
     const cuts = incoming.filter((link) => known === undefined || link.drop !== known.incoming.get(link.from)?.drop);
     const doubled =
       known === undefined ||
@@ -112,13 +117,14 @@ export class KernelLinks {
       outgoing: doubled ? outgoing : undefined,
       peers: this.#peers,
       peerPorts: this.#peerPorts,
-    });
+    }).concat(peers === undefined ? [] : peerRules(this.#names, peers, outgoing, this.#spared));
     if (this.#routes !== undefined) await this.#routes.apply(incoming, outgoing);
     else if (rules.length > 0) await this.#nft.change(rules);
     const held = known === undefined || disturbed(incoming) !== disturbed([...known.incoming.values()]);
     const delayed = known === undefined || disturbed(outgoing) !== disturbed([...known.outgoing.values()]);
     if (this.#packets === 'nfqueue' && held) await this.#queues.apply(incoming, this.#peers);
-    if (this.#packets === 'netem' && delayed) await this.#netem.apply(outgoing, this.#peers);
+    if (this.#packets === 'netem' && delayed)
+      await allOf(this.#netems.map((netem) => netem.apply(outgoing, this.#peers)));
     this.#inForce = {
       incoming: new Map(incoming.map((link) => [link.from, link])),
       outgoing: new Map(outgoing.map((link) => [link.to, link])),
@@ -131,7 +137,7 @@ export class KernelLinks {
       this.#counters(`inet ${this.#names.links}`),
       this.#counters(`ip ${this.#names.duplicates}`),
       this.#queues.counts(),
-      this.#netem.counts(),
+      allOf(this.#netems.map((one) => one.counts())).then((all) => sumCounts(all.flatMap((counts) => [...counts]))),
     ]);
     const metered = this.#routes?.sent();
     return this.#peers.map(({ name }) => {

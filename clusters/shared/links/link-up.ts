@@ -22,7 +22,12 @@ export async function linkUp(
   promised: LinkMeans,
 ): Promise<{ readonly net: Net; readonly means: LinkMeans }> {
   if (!needsLinks(needs)) return { net: new AgentNet(members, clock, promised), means: promised };
-  const everyone = members.map(({ name, address, mac }) => ({ name, address, ...(mac === undefined ? {} : { mac }) }));
+  const everyone = members.map(({ name, address, mac, interfaces }) => ({
+    name,
+    address,
+    ...(mac === undefined ? {} : { mac }),
+    ...(interfaces === undefined ? {} : { interfaces }),
+  }));
   const known = between === 'namespaces' ? setupFor(promised, needs) : undefined;
   const common = { ...known, peerPorts: [...new Set(peerPorts)], spared: [...new Set(spared)] };
   const trials = await allOf(

@@ -1,6 +1,8 @@
 import { createSocket } from 'node:dgram';
+import { networkInterfaces } from 'node:os';
 import { AgentError, run } from '../helpers/run-tool.js';
 import { PROBE_PORT, type Outgoing, type Peer } from '../helpers/agent-requests.js';
+import { addressesOf } from './peers.js';
 import { needsQueue, type QueueCounts } from './queues.js';
 
 /** netem reorders by sending some packets immediately, so the others need a delay. */
@@ -30,11 +32,9 @@ export class Netem {
 
   /** Applies the requested state to all outgoing links. */
   async apply(links: readonly Outgoing[], peers: readonly Peer[]): Promise<void> {
-    const addresses = new Map(peers.map(({ name, address }) => [name, address]));
-    const needy = links.filter(needsQueue).flatMap((link) => {
-      const address = addresses.get(link.to);
-      return address === undefined ? [] : [{ ...link, address }];
-    });
+    const needy = links
+      .filter(needsQueue)
+      .flatMap((link) => addressesOf(peers, link.to).map((address) => ({ ...link, address })));
     await this.remove();
     if (needy.length === 0) return;
     // This fails if the host has its own root discipline, which must then be left in place.
@@ -49,19 +49,8 @@ export class Netem {
       this.#links.length === 0
         ? new Map<string, Qdisc>()
         : readQdiscs(await this.#tc(['-s', 'qdisc', 'show', 'dev', this.#device]));
-    const current = new Map(this.#links.map((link, i) => [link.to, countsOf(link, now.get(classOf(i)))]));
-    return new Map(
-      [...new Set([...this.#before.keys(), ...current.keys()])].map((name) => {
-        const both = [this.#before.get(name), current.get(name)];
-        return [
-          name,
-          {
-            delayed: both.reduce((sum, part) => sum + (part?.delayed ?? 0), 0),
-            disturbed: both.reduce((sum, part) => sum + (part?.disturbed ?? 0), 0),
-          },
-        ];
-      }),
-    );
+    const current = this.#links.map((link, i) => [link.to, countsOf(link, now.get(classOf(i)))] as const);
+    return sumCounts([...this.#before, ...current]);
   }
 
   async remove(): Promise<void> {
@@ -72,6 +61,21 @@ export class Netem {
     this.#links = [];
     for (const [name, counts] of last) this.#before.set(name, counts);
   }
+}
+
+/** A `Netem` for every interface of this network namespace except loopback. */
+export function netemEverywhere(): readonly Netem[] {
+  return Object.keys(networkInterfaces()).flatMap((device) => (device === 'lo' ? [] : [new Netem(device)]));
+}
+
+/** Adds up the counts of each peer. */
+export function sumCounts(counts: readonly (readonly [string, QueueCounts])[]): ReadonlyMap<string, QueueCounts> {
+  const sums = new Map<string, QueueCounts>();
+  for (const [name, { delayed, disturbed }] of counts) {
+    const sum = sums.get(name) ?? { delayed: 0, disturbed: 0 };
+    sums.set(name, { delayed: sum.delayed + delayed, disturbed: sum.disturbed + disturbed });
+  }
+  return sums;
 }
 
 type NetemLink = Outgoing & { readonly address: string };

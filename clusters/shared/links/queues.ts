@@ -1,6 +1,7 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { AgentError, run, toolEnvironment } from '../helpers/run-tool.js';
 import { NFQUEUE_SOURCE } from './nfqueue-source.js';
+import { interfacesOf } from './peers.js';
 import { PROBE_PORT, type Incoming, type Peer } from '../helpers/agent-requests.js';
 
 const ANSWER_MS = 5000;
@@ -81,15 +82,14 @@ export class Queues {
       ['dport', 'sport'].map((end) => `-A ${this.#chain} -p tcp --${end} ${port} -j RETURN`),
     );
     const rulesOf = (iptables: Iptables): readonly string[] =>
-      needy.flatMap(({ from }) => {
-        const source = sourceOf(
-          peers.find(({ name }) => name === from),
-          iptables,
-        );
-        return source === undefined
-          ? []
-          : [`-A ${this.#chain} ${source} -j NFQUEUE --queue-num ${this.#numbers.get(from) ?? 0} --queue-bypass`];
-      });
+      needy.flatMap(({ from }) =>
+        peers
+          .flatMap((peer) => (peer.name === from ? sourcesOf(peer, iptables) : []))
+          .map(
+            (source) =>
+              `-A ${this.#chain} ${source} -j NFQUEUE --queue-num ${this.#numbers.get(from) ?? 0} --queue-bypass`,
+          ),
+      );
     // Declaring a chain flushes it, so each family's state is replaced in one transaction.
     const textOf = (iptables: Iptables): string =>
       ['*filter', `:${this.#chain} - [0:0]`, ...passing, ...rulesOf(iptables), 'COMMIT', ''].join('\n');
@@ -195,10 +195,12 @@ export class Queues {
   }
 }
 
-/** The match for a peer's packets, or undefined if there is none in this family. */
-function sourceOf(peer: Peer | undefined, iptables: Iptables): string | undefined {
-  if (peer?.mac !== undefined) return `-m mac --mac-source ${peer.mac}`;
-  return peer === undefined || iptables === 'ip6tables' ? undefined : `-s ${peer.address}`;
+/** The matches for a peer's packets in this family. */
+function sourcesOf(peer: Peer, iptables: Iptables): readonly string[] {
+  return interfacesOf(peer).flatMap(({ address, mac }) => {
+    if (mac !== undefined) return [`-m mac --mac-source ${mac}`];
+    return iptables === 'ip6tables' ? [] : [`-s ${address}`];
+  });
 }
 
 /** Checks that the kernel can queue packets of this family. Throws AgentError if not. */

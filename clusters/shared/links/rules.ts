@@ -1,4 +1,5 @@
 import { END_MARK } from './nft.js';
+import { addressesOf, interfacesOf } from './peers.js';
 import { PROBE_PORT, type Incoming, type Outgoing, type Peer } from '../helpers/agent-requests.js';
 
 /** The names of a run's tables. No other table is ever touched. */
@@ -38,11 +39,7 @@ export function setupRules(names: TableNames, peers: readonly Peer[], spared: re
     ]),
     '  chain in {',
     '    type filter hook input priority -300; policy accept;',
-    ...(spared.length === 0 ? [] : ['dport', 'sport'].map((end) => `    tcp ${end} { ${spared.join(', ')} } accept`)),
-    ...peers.map(
-      ({ name, mac, address }) =>
-        `    ${mac === undefined ? `ip saddr ${address}` : `ether saddr ${mac}`} jump from_${name}`,
-    ),
+    ...inputRules(peers, spared).map((rule) => `    ${rule}`),
     '  }',
     '}',
     `table ip ${duplicates} {`,
@@ -69,7 +66,6 @@ export function linkRules(
   },
 ): readonly string[] {
   const { links, duplicates } = names;
-  const addresses = new Map(state.peers.map(({ name, address }) => [name, address]));
   return [
     ...state.incoming.flatMap(({ from, drop }) => [
       `flush chain inet ${links} from_${from}`,
@@ -77,19 +73,59 @@ export function linkRules(
     ]),
     ...(state.outgoing === undefined ? [] : [`flush chain ip ${duplicates} out`]),
     ...(state.outgoing ?? []).flatMap(({ to, duplicateRate }) => {
-      const address = addresses.get(to);
       const perMillion = Math.round(duplicateRate * 1e6);
-      if (address === undefined || perMillion === 0) return [];
+      if (perMillion === 0) return [];
       // nft refuses a comparison that is always true.
       const chance = perMillion === 1e6 ? '' : `numgen random mod 1000000 < ${perMillion}`;
-      return [
+      return addressesOf(state.peers, to).flatMap((address) => [
         `add rule ip ${duplicates} out ip daddr ${address} udp dport ${PROBE_PORT} ${chance} dup to ${address}`,
         `add rule ip ${duplicates} out ip daddr ${address} udp dport ${PROBE_PORT} return`,
         `add rule ip ${duplicates} out ip daddr ${address} meta l4proto { tcp, udp } ${chance} counter name ` +
           `"duplicated_${to}" dup to ${address}`,
-      ];
+      ]);
     }),
   ];
+}
+
+/**
+ * The commands that give the peers new addresses, and cut the outgoing links to those that are away. Otherwise only
+ * receivers cut, because a program whose UDP packet is dropped on the way out gets an error instead of silence.
+ */
+export function peerRules(
+  { links }: TableNames,
+  peers: readonly Peer[],
+  outgoing: readonly Outgoing[],
+  spared: readonly number[],
+): readonly string[] {
+  const cut = peers.filter(({ name }) => outgoing.some(({ to, drop }) => to === name && drop !== undefined));
+  return [
+    `flush chain inet ${links} in`,
+    ...inputRules(peers, spared).map((rule) => `add rule inet ${links} in ${rule}`),
+    `add chain inet ${links} out { type filter hook output priority -300; }`,
+    `flush chain inet ${links} out`,
+    ...cut.flatMap((peer) => awayMatches(peer, 'daddr')).map((match) => `add rule inet ${links} out ${match} drop`),
+  ];
+}
+
+function inputRules(peers: readonly Peer[], spared: readonly number[]): readonly string[] {
+  const sources = (peer: Peer): readonly string[] => [
+    ...interfacesOf(peer).map(({ mac, address }) => (mac === undefined ? `ip saddr ${address}` : `ether saddr ${mac}`)),
+    ...awayMatches(peer, 'saddr'),
+  ];
+  return [
+    ...(spared.length === 0 ? [] : ['dport', 'sport'].map((end) => `tcp ${end} { ${spared.join(', ')} } accept`)),
+    ...peers.flatMap((peer) => sources(peer).map((match) => `${match} jump from_${peer.name}`)),
+  ];
+}
+
+function awayMatches({ away }: Peer, end: 'saddr' | 'daddr'): readonly string[] {
+  if (away === undefined) return [];
+  const fieldOf = (address: string): string => `${address.includes(':') ? 'ip6' : 'ip'} ${end}`;
+  return away.subnets.map((subnet) => {
+    const field = fieldOf(subnet);
+    const taken = away.taken.filter((address) => fieldOf(address) === field);
+    return `${field} ${subnet}${taken.length === 0 ? '' : ` ${field} != { ${taken.join(', ')} }`}`;
+  });
 }
 
 /** Rules of every kind for a reserved address (TEST-NET-1, RFC 5737). `duplicate` needs the tables of `cut`. */
