@@ -1,0 +1,130 @@
+import { posix, relative } from 'node:path';
+import { escaped, type Mount, type Project, type Resource, type Service } from './project.js';
+import { freeName } from './services.js';
+
+/** Where servers write, for images that declare no VOLUME. */
+const DATA_PATH = /^\/var\/lib\/|(data|datadir|\blogs?|storage|store)\d*(\/db)?$/;
+const CONFIG_PATH = /\b(etc|conf|config|certs?|initdb)\b/;
+
+const isWithin = (path: string, folder: string): boolean => posix.join(path, '/').startsWith(posix.join(folder, '/'));
+const isSame = (a: string, b: string): boolean => isWithin(a, b) && isWithin(b, a);
+
+/** Rewrites mounts so that a copy can write only to its own volumes and files. */
+export class Mounts {
+  readonly configs: Record<string, Resource>;
+  /** The host paths that became empty volumes, and those that became read-only. */
+  readonly emptied = new Set<string>();
+  readonly frozen = new Set<string>();
+  readonly #project: Project;
+  readonly #taken: Record<string, unknown>;
+  /** The volume for each data folder. Services that share the folder share the volume. */
+  readonly #folders = new Map<string, string>();
+
+  constructor(project: Project, nodes: readonly string[]) {
+    this.#project = project;
+    this.#taken = { ...project.file.volumes };
+    this.configs = { ...project.file.configs };
+    for (const [name, { volumes = [] }] of Object.entries(project.file.services))
+      for (const mount of volumes)
+        if (mount.type === 'bind' && this.#isData(name, mount, nodes.includes(name)))
+          this.#folders.set(mount.source ?? '', this.#newVolume(name, mount.target));
+  }
+
+  /** The mounts of a service. Those of a node, which has a `label`, all get names, so that its holder can share them. */
+  of(name: string, service: Service, label?: string): Required<Pick<Service, 'volumes' | 'configs'>> {
+    const configs = [...(service.configs ?? [])];
+    const mounts = [...(service.volumes ?? []), ...(label === undefined ? [] : this.#implied(name, service))];
+    const volumes = mounts.flatMap((mount): Mount[] => {
+      const { type, source = '', target, read_only = false } = mount;
+      if (type === 'volume' && source === '' && label !== undefined)
+        return [{ ...mount, source: this.#newVolume(label, target) }];
+      if (type !== 'bind') return [mount];
+      const volume = this.#folders.get(source);
+      if (volume !== undefined) {
+        this.emptied.add(this.#shown(source));
+        return [{ type: 'volume', source: volume, target, read_only }];
+      }
+      const file = this.#copyable(service, mount);
+      if (file !== undefined) {
+        const config = freeName(keyOf(label ?? name, target), this.configs);
+        this.configs[config] = { content: escaped(file.text) };
+        configs.push({ source: config, target, mode: file.mode | 0o666 });
+        return [];
+      }
+      if (!read_only) this.frozen.add(this.#shown(source));
+      // The private SELinux label `Z` would lock the original out, and propagation would reach the host.
+      return [
+        { type, source, target, read_only: true, ...(mount.bind?.selinux === 'z' && { bind: { selinux: 'z' } }) },
+      ];
+    });
+    return { volumes, configs };
+  }
+
+  /** The writable volumes among a node's mounts, starting with the most likely place of its data. */
+  dataOf(name: string, mounts: readonly Mount[]): { source: string; target: string }[] {
+    const listed = this.#project.file.services[name]?.volumes ?? [];
+    const rank = (target: string): number =>
+      (CONFIG_PATH.test(target) || /\b(logs?|run|backups?)\b/.test(target) ? 0 : 4) +
+      (listed.some((mount) => mount.target === target) ? 2 : 0) +
+      (this.#declared(name).some((path) => isWithin(target, path)) || DATA_PATH.test(target) ? 1 : 0);
+    return mounts
+      .filter(({ type, read_only }) => type === 'volume' && read_only !== true)
+      .map(({ source = '', target }) => ({ source, target }))
+      .sort((a, b) => rank(b.target) - rank(a.target));
+  }
+
+  #declared(name: string): readonly string[] {
+    return this.#project.images[name]?.volumes ?? [];
+  }
+
+  /** The anonymous volumes that the engine would create for the image. */
+  #implied(name: string, service: Service): Mount[] {
+    if (service.volumes_from !== undefined) return [];
+    const covered = [...(service.volumes ?? []).map(({ target }) => target), ...tmpfsOf(service)];
+    return this.#declared(name)
+      .filter((path) => !covered.some((target) => isSame(target, path)))
+      .map((target) => ({ type: 'volume', target }));
+  }
+
+  #isData(name: string, { source = '', target, read_only }: Mount, isNode: boolean): boolean {
+    const kind = this.#project.paths[source]?.kind ?? 'empty';
+    if (kind !== 'folder' || read_only === true) return kind === 'empty';
+    if (CONFIG_PATH.test(target)) return false;
+    if (this.#declared(name).some((path) => isSame(path, target))) return true;
+    return isNode && (DATA_PATH.test(target) || this.#declared(name).some((path) => isWithin(target, path)));
+  }
+
+  /**
+   * A copied file is writable for everyone, because the server's user is unknown. Servers reject such keys, and MySQL
+   * ignores such a .cnf file. Compose also cannot copy into a read-only file system or a tmpfs.
+   */
+  #copyable(service: Service, mount: Mount): { text: string; mode: number } | undefined {
+    const file = this.#project.paths[mount.source ?? ''];
+    if (file?.kind !== 'file' || file.text === undefined || mount.read_only === true || service.read_only === true)
+      return undefined;
+    if ((file.mode & 0o004) === 0 || /\.cnf$|^\/etc\/(hosts|hostname|resolv\.conf)$/.test(mount.target))
+      return undefined;
+    const closed = (service.volumes ?? []).filter(
+      (other) =>
+        other !== mount &&
+        (other.read_only === true || (other.type !== 'volume' && !this.#folders.has(other.source ?? ''))),
+    );
+    const hidden = [...closed.map(({ target }) => target), ...tmpfsOf(service)].some((folder) =>
+      isWithin(mount.target, folder),
+    );
+    return hidden ? undefined : { text: file.text, mode: file.mode };
+  }
+
+  #newVolume(owner: string, target: string): string {
+    const name = freeName(keyOf(owner, target), this.#taken);
+    this.#taken[name] = true;
+    return name;
+  }
+
+  #shown(source: string): string {
+    return isWithin(source, this.#project.directory) ? `./${relative(this.#project.directory, source)}` : source;
+  }
+}
+
+const keyOf = (owner: string, target: string): string => `${owner}${target.replace(/\W/g, '-')}`;
+const tmpfsOf = ({ tmpfs = [] }: Service): string[] => tmpfs.map((entry) => entry.replace(/:.*/, ''));

@@ -1,0 +1,141 @@
+import { isUtf8 } from 'node:buffer';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { execa } from 'execa';
+import { FaultlineError, messageOf } from '../../../src/index.js';
+import { describeAddress, engineAddress, type Environment } from '../engine/address.js';
+import { refusal, unescaped, type ComposeFile, type HostPath, type Project } from './project.js';
+
+interface CallOptions {
+  readonly input?: string;
+  readonly cwd?: string;
+  readonly signal?: AbortSignal | undefined;
+  readonly timeoutMs?: number;
+}
+
+/** Runs Docker Compose and returns its standard output. */
+export type Compose = (args: readonly string[], options?: CallOptions) => Promise<string>;
+
+/** The first version with inline `content` in `configs`. */
+const OLDEST = '2.23.1';
+/** The files that Compose finds by itself, in its order of preference. */
+const DEFAULT_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
+const MAX_COPIED_BYTES = 256 * 1024;
+
+/** Finds the Compose plug-in or the standalone program, and points it at the engine that faultline uses. */
+export async function findCompose(environment: Environment = process.env): Promise<Compose> {
+  const address = engineAddress(environment);
+  const env = {
+    ...environment,
+    DOCKER_HOST: describeAddress(address).replace(' with TLS', ''),
+    DOCKER_CONTEXT: undefined,
+    COMPOSE_ANSI: 'never',
+  };
+  let found = 'it is not installed';
+  for (const [program, ...prefix] of [['docker', 'compose'], ['docker-compose']] as const) {
+    const compose: Compose = async (args, { input = '', cwd = '.', signal, timeoutMs = 600_000 } = {}) => {
+      const result = await execa(program, [...prefix, ...args], {
+        env,
+        extendEnv: false,
+        input,
+        cwd,
+        timeout: timeoutMs,
+        reject: false,
+        ...(signal && { cancelSignal: signal }),
+      });
+      signal?.throwIfAborted();
+      if (result.failed) throw failure(result.timedOut ? `timed out after ${timeoutMs / 1000} s` : result.stderr);
+      return result.stdout;
+    };
+    const version = /\d+\.\d+\.\d+/.exec(await compose(['version', '--short'], { timeoutMs: 30_000 }).catch(() => ''));
+    if (version === null) continue;
+    if (version[0].localeCompare(OLDEST, 'en', { numeric: true }) >= 0) return compose;
+    found = `this machine has ${version[0]}`;
+  }
+  throw new FaultlineError('no-compose', `--compose needs Docker Compose ${OLDEST} or newer, but ${found}`, {
+    kind: 'usage',
+    hint: 'Install the package docker-compose-plugin, or put a newer docker-compose on the PATH.',
+  });
+}
+
+function failure(stderr: string): FaultlineError {
+  if (/pool overlaps/i.test(stderr))
+    return refusal(
+      'the compose file has fixed addresses, and another network already uses their subnet',
+      'Remove that network (`docker compose down` keeps named volumes), or test the running project with --attach.',
+    );
+  const lines = stderr.split('\n').filter((line) => !/^\s*((Container|Network|Volume) |$)|level=warning/.test(line));
+  return new FaultlineError('compose-failed', `Docker Compose failed: ${lines.slice(-5).join('\n')}`);
+}
+
+/** The compose file that Compose would use in a folder. */
+export function defaultFile(folder: string): string | undefined {
+  return DEFAULT_FILES.map((name) => join(folder, name)).find((path) => existsSync(path));
+}
+
+/** Resolves variables, overrides, `extends` and profiles. It needs no engine, and leaves `images` empty. */
+export async function resolveProject(
+  compose: Compose,
+  files: readonly string[],
+  signal?: AbortSignal,
+): Promise<Project> {
+  const paths = files.map(locate);
+  const directory = dirname(paths[0] ?? '.');
+  const args = [...withOverride(paths).flatMap((path) => ['-f', path]), 'config', '--format', 'json'];
+  const json = await compose(args, { cwd: directory, signal, timeoutMs: 60_000 }).catch((error: unknown) => {
+    signal?.throwIfAborted();
+    throw refusal(`${files.join(', ')}: ${messageOf(error)}`, 'Check the file with `docker compose config`.');
+  });
+  const file: ComposeFile = { services: {}, ...(JSON.parse(json) as Partial<ComposeFile>) };
+  const binds = Object.values(file.services).flatMap(({ volumes = [] }) =>
+    volumes.filter(({ type }) => type === 'bind'),
+  );
+  return {
+    name: file.name ?? basename(directory),
+    directory,
+    file,
+    images: {},
+    paths: Object.fromEntries(binds.map(({ source = '' }) => [source, examine(resolve(directory, unescaped(source)))])),
+  };
+}
+
+function locate(file: string): string {
+  const path = existsSync(file) && statSync(file).isDirectory() ? defaultFile(file) : file;
+  if (path !== undefined && existsSync(path)) return resolve(path);
+  const nearby = defaultFile(dirname(file));
+  throw refusal(
+    `there is no compose file at ${file}`,
+    nearby === undefined ? 'Pass the path of your compose file to --compose.' : `Did you mean ${nearby}?`,
+  );
+}
+
+/** With `-f`, Compose ignores the override file. Without it, COMPOSE_FILE could select a different project. */
+function withOverride(paths: readonly string[]): readonly string[] {
+  const [path] = paths;
+  if (path === undefined || paths.length > 1 || path !== defaultFile(dirname(path))) return paths;
+  const override = ['compose', 'docker-compose']
+    .flatMap((stem) => ['yml', 'yaml'].map((extension) => join(dirname(path), `${stem}.override.${extension}`)))
+    .find((candidate) => existsSync(candidate));
+  return override === undefined ? paths : [path, override];
+}
+
+function examine(path: string): HostPath {
+  let found: HostPath = { kind: 'empty' };
+  try {
+    const stats = statSync(path);
+    if (stats.isDirectory()) {
+      const entries = readdirSync(path, { withFileTypes: true }).filter(
+        ({ name }) => !/^\.(git)?(keep|ignore)$/.test(name),
+      );
+      // A socket leads to the original even through a read-only mount.
+      return entries.length === 0 || entries.some((entry) => entry.isSocket()) ? found : { kind: 'folder' };
+    }
+    if (!stats.isFile() && !/^\/dev\/(null|zero|u?random)$/.test(path)) return { kind: 'special' };
+    found = { kind: 'file', mode: stats.mode & 0o777 };
+    if (stats.size === 0 || stats.size > MAX_COPIED_BYTES) return found;
+    const bytes = readFileSync(path);
+    return isUtf8(bytes) && !bytes.includes(0) ? { ...found, text: bytes.toString() } : found;
+  } catch {
+    return found;
+  }
+}
