@@ -4,7 +4,7 @@ import { remoteFiles } from '../shared/disks/remote-files.js';
 import type { AgentClient } from '../shared/helpers/agent-requests.js';
 import { reasonOf, removeContainer, withDeadline } from './deadline.js';
 import { helperIdentity } from './labels.js';
-import { demultiplexed } from './program/container.js';
+import { demultiplexed } from './program/log.js';
 
 const ATTACH_MS = 5000;
 const SYNCS = 'fsync,fdatasync';
@@ -22,7 +22,8 @@ export interface AgentDiskSpec {
   readonly node: string;
   /** An image that contains strace. */
   readonly image: string;
-  readonly agent: AgentClient;
+  /** Without it, only the faults of fsync are possible. */
+  readonly agent?: AgentClient;
   readonly clock: Clock;
   /** The container of the node's program, if it has one. */
   readonly program: () => string | undefined;
@@ -33,12 +34,22 @@ export interface AgentDiskSpec {
  * that joins the program's process namespace.
  */
 export function agentDisk(spec: AgentDiskSpec): Disk {
+  const refuse = async (): Promise<never> => noFiles(spec.node);
   return {
-    ...remoteFiles(spec.agent),
-    fill: () => fill(spec.agent),
+    ...(spec.agent === undefined
+      ? { list: refuse, read: refuse, patch: refuse, truncate: refuse, rename: refuse, replace: refuse }
+      : remoteFiles(spec.agent)),
+    fill: async () => fill(spec.agent ?? noFiles(spec.node)),
     slow: (delayMs) => trace(spec, `delay_enter=${Math.round(delayMs)}ms`, 'DELAYED', `took ${delayMs} ms longer`),
     failSync: () => trace(spec, 'error=EIO', 'INJECTED', 'failed with EIO'),
   };
+}
+
+/** Throws FaultlineError `unsupported` for a node whose data does not belong to faultline. */
+export function noFiles(node: string): never {
+  throw new FaultlineError('unsupported', `${node}: faultline does not touch the files of an attached container`, {
+    hint: 'Test a private copy with --compose.',
+  });
 }
 
 async function fill(agent: AgentClient): Promise<DiskFault> {

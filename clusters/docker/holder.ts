@@ -68,16 +68,7 @@ export class Holder implements AsyncDisposable {
         `${name}: creating the holder`,
         docker.createContainer(optionsOf(request, volume.name)),
       );
-      const held = container;
-      const ends = await startAttached(docker, container, `${name}: the holder`, (said) =>
-        request.log(`agent of ${name}: ${said}`),
-      );
-      const agent = connectHelper(AGENT_REQUESTS, {
-        ...ends,
-        name,
-        onEvent: (event) => request.log(`agent of ${name}: ${JSON.stringify(event)}`),
-        onGone: (cause) => void lossOf(held, name, cause).then(request.onLost),
-      });
+      const agent = await connectAgent(container, request);
       return new Holder(container, volume, agent);
     } catch (cause) {
       // The final sweep retries anything that cannot be removed now.
@@ -102,6 +93,27 @@ export class Holder implements AsyncDisposable {
     await removeContainer(this.#container, 'the holder');
     await ignoringGone(withDeadline('removing the volume', this.#volume.remove({ force: true })));
   }
+}
+
+/** Starts a holder and connects to its agent. */
+export async function connectAgent(
+  container: Docker.Container,
+  { docker, name, log, onLost }: Pick<HolderRequest, 'docker' | 'name' | 'log' | 'onLost'>,
+): Promise<AgentClient> {
+  const ends = await startAttached(docker, container, `${name}: the holder`, (said) =>
+    log(`agent of ${name}: ${said}`),
+  );
+  return connectHelper(AGENT_REQUESTS, {
+    ...ends,
+    name,
+    onEvent: (event) => log(`agent of ${name}: ${JSON.stringify(event)}`),
+    onGone: (cause) => void lossOf(container, name, cause).then(onLost),
+  });
+}
+
+/** The Linux capabilities of a holder. Only with `links` may it change the node's network. */
+export function holderCapabilities(links: boolean): string[] {
+  return [...(links ? ['NET_ADMIN', 'NET_RAW'] : []), 'DAC_OVERRIDE', 'CHOWN', 'FOWNER', 'FSETID'];
 }
 
 function mountsOf(volume: string): readonly Docker.MountSettings[] {
@@ -143,7 +155,7 @@ function optionsOf(
       // Fault injection has priority over the nodes' programs.
       CpuShares: 8192,
       CapDrop: ['ALL'],
-      CapAdd: [...(links ? ['NET_ADMIN', 'NET_RAW'] : []), 'DAC_OVERRIDE', 'CHOWN', 'FOWNER', 'FSETID'],
+      CapAdd: holderCapabilities(links),
       RestartPolicy: { Name: 'no' },
       Mounts: [...mountsOf(volume)],
       ExtraHosts: nodes.map((node, i) => `${node}:${network.address(i)}`),

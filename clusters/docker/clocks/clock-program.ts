@@ -13,8 +13,10 @@ function main(): void {
   const clocks = new ProcessClocks();
   const perform = dispatcher(CLOCK_REQUESTS, {
     set: ({ offsetMs }) => {
+      // Look first: a process that was forked since the last request has inherited the old offset.
+      const state = look(clocks);
       if (offsetMs !== undefined) clocks.set(offsetMs);
-      return look(clocks);
+      return state;
     },
     replace: ({ offsetMs }) => {
       for (const clock of clocks.missing().values()) clock.replace(offsetMs);
@@ -42,12 +44,16 @@ function look(clocks: ProcessClocks): ClocksState {
   return pids.some((pid) => read(`/proc/${pid}/maps`).includes('libfaketime')) ? 'reached' : 'starting';
 }
 
-/** The processes in the container of PID 1. Other containers, including this one, share the namespace. */
+/** PID 1 and its descendants. Health checks and other containers, including this one, share the namespace. */
 function programs(): readonly number[] {
   const container = read('/proc/1/cgroup');
   return readdirSync('/proc')
     .map(Number)
-    .filter((pid) => pid > 0 && read(`/proc/${pid}/cgroup`) === container);
+    .filter((pid) => pid > 0 && read(`/proc/${pid}/cgroup`) === container && descendsFromFirst(pid));
+}
+
+function descendsFromFirst(pid: number): boolean {
+  return pid > 1 ? descendsFromFirst(Number(/^PPid:\s*(\d+)/m.exec(read(`/proc/${pid}/status`))?.[1])) : pid === 1;
 }
 
 /** Returns an empty string if the process is gone. */

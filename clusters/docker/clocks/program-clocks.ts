@@ -2,7 +2,7 @@ import type Docker from 'dockerode';
 import { FaultlineError, type Clock } from '../../../src/index.js';
 import { connectHelper, type HelperClient } from '../../shared/helpers/helper-client.js';
 import { removeContainer, withDeadline } from '../deadline.js';
-import type { Holder } from '../holder.js';
+import type { AgentClient } from '../../shared/helpers/agent-requests.js';
 import { helperIdentity } from '../labels.js';
 import { ATTACHED, startAttached } from '../program/exec.js';
 import type { ProgramContainer } from '../program/container.js';
@@ -20,7 +20,8 @@ export interface ProgramClocksSpec {
   readonly node: string;
   /** faultline's own node image. */
   readonly image: string;
-  readonly holder: Holder;
+  /** The agent in the node's holder, if it has one. */
+  readonly agent?: AgentClient;
   readonly clock: Clock;
   readonly log: (message: string) => void;
 }
@@ -64,7 +65,8 @@ export class ProgramClocks {
   async wallMs(): Promise<number> {
     const direct = ['set', 'missing'].includes(this.#state) ? await this.#helper?.agent.read() : undefined;
     if (direct !== undefined) return direct;
-    const { wallMs, offsetMs } = await this.#spec.holder.agent.readClock();
+    if (this.#spec.agent === undefined) return this.#spec.clock.wallMs();
+    const { wallMs, offsetMs } = await this.#spec.agent.readClock();
     if (this.#isReached) return wallMs + offsetMs;
     if (this.#state === 'starting' && offsetMs !== 0) throw new FaultlineError('no-clock', NOT_LOADED);
     return wallMs;

@@ -1,26 +1,22 @@
-import { appendFileSync } from 'node:fs';
-import { PassThrough, type Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import {
   FaultlineError,
+  heeding,
   messageOf,
   waitUntil,
   type Clock,
   type NodeSignal,
   type ProgramEnd,
   type ProgramState,
-  type StopSignal,
 } from '../../../src/index.js';
 import { endsWithin } from '../../shared/async.js';
 import { reasonOf, removeContainer, statusOf, withDeadline } from '../deadline.js';
 import { MISSING_FILE_HINT } from './files.js';
+import { followLog, readLog, type LogFormat } from './log.js';
 
 const SIGNAL_MS = 10_000;
 /** How long a program may take to exit after its stop signal. */
 const TERMINATE_MS = 2000;
-const TAIL_LINES = 20;
-/** How long to wait for the rest of the log after an exit. */
-const LOG_GRACE_MS = 2000;
 /** The retry interval and the timeout for an unresponsive engine. */
 const ASK_AGAIN_MS = 1000;
 const SILENT_MS = 30_000;
@@ -54,7 +50,9 @@ export class ProgramContainer {
   readonly #clock: Clock;
   readonly #events: ProgramEvents;
   readonly #logPath: string;
-  readonly #stopSignal: StopSignal;
+  readonly #stopSignal: string;
+  readonly #format: LogFormat;
+  readonly #released = new AbortController();
   #life: Life | undefined;
 
   /** The standard output and error of all incarnations are appended to `logPath` on the controller. */
@@ -63,8 +61,10 @@ export class ProgramContainer {
     clock: Clock,
     logPath: string,
     events: ProgramEvents,
-    stopSignal: StopSignal = 'SIGTERM',
+    stopSignal = 'SIGTERM',
+    format: LogFormat = {},
   ) {
+    this.#format = format;
     this.#stopSignal = stopSignal;
     this.#logPath = logPath;
     this.#container = container;
@@ -116,6 +116,26 @@ export class ProgramContainer {
           hint: `Check that the program is in the image and is executable. ${MISSING_FILE_HINT}`,
         });
     }
+    this.#begin(mayEnd, since);
+  }
+
+  /** Watches an incarnation that someone else has started. Its log is copied from `since` on. */
+  adopt(since: string): void {
+    this.#begin(false, engineSeconds(since));
+  }
+
+  /** Waits until an exit that the engine has already reported is processed. */
+  async settled(): Promise<void> {
+    if (this.#life?.hasExited === true) await this.#life.over;
+  }
+
+  /** Stops watching and leaves the container as it is. */
+  async release(): Promise<void> {
+    this.#released.abort();
+    await this.#life?.over;
+  }
+
+  #begin(mayEnd: boolean, since: string): void {
     const life: Life = { asked: mayEnd, starved: 'never', end: undefined, over: Promise.resolve() };
     life.over = this.#watch(life, since);
     this.#life = life;
@@ -150,27 +170,6 @@ export class ProgramContainer {
     }
   }
 
-  /** Copies this incarnation's output to the log file. `over` resolves when it exits. */
-  async #follow(since: string, over: Promise<unknown>): Promise<void> {
-    const stream = await withDeadline(
-      'following the log',
-      this.#container.logs({ stdout: true, stderr: true, follow: true, since: since as unknown as number }),
-    );
-    const merged = new PassThrough();
-    (this.#container.modem as Docker['modem']).demuxStream(stream, merged, merged);
-    merged.on('data', (chunk: Buffer) => appendFileSync(this.#logPath, chunk));
-    const ended = new Promise<void>((resolve) =>
-      stream
-        .on('end', () => setImmediate(resolve))
-        .on('close', () => setImmediate(resolve))
-        .on('error', () => resolve()),
-    );
-    void over
-      .then(() => withDeadline('the rest of the log', ended, LOG_GRACE_MS))
-      .catch(() => (stream as unknown as Readable).destroy());
-    await ended;
-  }
-
   /** Whether the container started despite an error, because it was already running or the response was lost. */
   async #hasStarted(before: Docker.ContainerInspectInfo['State'], cause: unknown): Promise<boolean> {
     if (statusOf(cause) === 304) return true;
@@ -189,9 +188,11 @@ export class ProgramContainer {
   async #status(): Promise<number | undefined> {
     for (;;) {
       try {
-        return ((await this.#container.wait({ condition: 'not-running' })) as { readonly StatusCode: number })
+        const options = { condition: 'not-running', abortSignal: this.#released.signal } as const;
+        return ((await heeding(options.abortSignal, this.#container.wait(options))) as { readonly StatusCode: number })
           .StatusCode;
       } catch (error) {
+        this.#released.signal.throwIfAborted();
         if (statusOf(error) === 404) return undefined;
         await waitUntil(
           'the engine',
@@ -204,20 +205,6 @@ export class ProgramContainer {
         );
       }
     }
-  }
-
-  async #tail(since: string): Promise<string> {
-    const raw = await withDeadline(
-      'reading the log',
-      this.#container.logs({
-        stdout: true,
-        stderr: true,
-        follow: false,
-        tail: TAIL_LINES,
-        since: since as unknown as number,
-      }),
-    );
-    return demultiplexed(raw).toString('utf8').trimEnd();
   }
 
   /** Sets the memory limits for the current or next incarnation. */
@@ -288,21 +275,23 @@ export class ProgramContainer {
   /** Waits for an incarnation to exit and records how it did. */
   async #watch(life: Life, since: string): Promise<void> {
     const ended = this.#status();
-    const followed = this.#follow(
-      since,
-      ended.catch(() => undefined),
-    ).catch(() => undefined);
+    const followed = followLog(this.#container, this.#logPath, { ...this.#format, since, over: ended }).catch(
+      () => undefined,
+    );
     let status: number | undefined;
     try {
       status = await ended;
     } catch (error) {
-      this.#events.onLost(messageOf(error));
+      if (!this.#released.signal.aborted) this.#events.onLost(messageOf(error));
       return;
     }
+    life.hasExited = true;
     // A later `expectEnd` must not apply to this exit.
     const { asked } = life;
     const [tail, outOfMemory] = await Promise.all([
-      this.#tail(since).catch((error: unknown) => `(its log cannot be read: ${messageOf(error)})`),
+      readLog(this.#container, { ...this.#format, since }).catch(
+        (error: unknown) => `(its log cannot be read: ${messageOf(error)})`,
+      ),
       this.#inspect().then(
         ({ State }) => State.OOMKilled,
         () => false,
@@ -328,6 +317,8 @@ interface Life {
   asked: boolean;
   /** Whether the memory limit is or was lowered. */
   starved: 'never' | 'now' | 'before';
+  /** Set before `end`, which needs further requests. */
+  hasExited?: true;
   end: ProgramEnd | undefined;
   over: Promise<void>;
 }
@@ -341,15 +332,4 @@ export function engineSeconds(text: string): string {
   if (!Number.isFinite(seconds) || seconds < 0) return '0';
   const fraction = /\.(\d{1,9})/.exec(text)?.[1] ?? '0';
   return `${seconds}.${fraction.padEnd(9, '0')}`;
-}
-
-/** Joins the payloads of the engine's frames, each of which has an eight-byte header (stream, length). */
-export function demultiplexed(raw: Buffer): Buffer {
-  const parts: Buffer[] = [];
-  for (let at = 0; at + 8 <= raw.length;) {
-    const length = raw.readUInt32BE(at + 4);
-    parts.push(raw.subarray(at + 8, at + 8 + length));
-    at += 8 + length;
-  }
-  return Buffer.concat(parts);
 }

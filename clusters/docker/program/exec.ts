@@ -5,6 +5,8 @@ import { orTimeout } from '../../shared/async.js';
 import { reasonOf, removeContainer, withDeadline } from '../deadline.js';
 import { MISSING_FILE_HINT } from './files.js';
 
+export const EXEC_TIMEOUT_MS = 30_000;
+
 export interface ExecRequest {
   readonly argv: readonly [string, ...string[]];
   readonly timeoutMs: number;

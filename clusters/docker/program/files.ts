@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
-import { dirname, isAbsolute } from 'node:path';
-import { Readable } from 'node:stream';
+import { dirname, isAbsolute, posix } from 'node:path';
+import { pipeline, Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import { FaultlineError, messageOf } from '../../../src/index.js';
 import { unpack } from '../../shared/disks/archive.js';
@@ -10,6 +11,8 @@ import { reasonOf, withDeadline } from '../deadline.js';
 import { hasAny } from '../image/foreign.js';
 
 const UPLOAD_MS = 120_000;
+const TEXT_BYTES = 1 << 20;
+const MAX_LINKS = 8;
 
 export const MISSING_FILE_HINT =
   "A container cannot see this machine's files. Call a program of the image by its name ('node', not " +
@@ -43,6 +46,26 @@ export async function download(container: Docker.Container, from: string, to: st
   } catch (cause) {
     throw new FaultlineError('copy-failed', `cannot download ${from}: ${messageOf(cause)}`, { cause });
   }
+}
+
+/** Reads a small text file from a container, without storing it. Throws FaultlineError `copy-failed`. */
+export async function readText(container: Docker.Container, path: string): Promise<string> {
+  const { extract } = await import('tar-stream');
+  const read = async (at: string, links: number): Promise<string> => {
+    const source = (await container.getArchive({ path: at })) as Readable;
+    const archive = extract();
+    pipeline(source, archive as unknown as NodeJS.WritableStream, () => undefined);
+    for await (const entry of archive) {
+      const { type, linkname, size = 0 } = entry.header;
+      if (type === 'symlink' && links > 0) return read(posix.resolve(at, '..', linkname ?? ''), links - 1);
+      if (type !== 'file' || size > TEXT_BYTES) break;
+      return await text(entry);
+    }
+    throw new Error('it is not a small file');
+  };
+  return withDeadline('copying', read(path, MAX_LINKS)).catch((cause: unknown) => {
+    throw new FaultlineError('copy-failed', `cannot read ${path}: ${reasonOf(cause)}`, { cause });
+  });
 }
 
 /** The paths in a command line that exist on the controller but not in the container. */

@@ -95,7 +95,7 @@ export function asksItself(pid: number): boolean {
   if (byFile) return true;
   const maps = readFileSync(`/proc/${pid}/maps`, 'utf8');
   // Preloaded libraries are mapped before the C library, so a process without the latter is still starting.
-  return /\/libc[.-]/.test(maps) && !maps.includes('libfaketime');
+  return /\/(libc[.-]|ld-musl-)/.test(maps) && !maps.includes('libfaketime');
 }
 
 const INTERPRETER = 3;

@@ -1,0 +1,155 @@
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import type Docker from 'dockerode';
+import {
+  FaultlineError,
+  messageOf,
+  type Endpoint,
+  type ExecResult,
+  type Instance,
+  type LiveInstance,
+  type Node,
+} from '../../src/index.js';
+import { withDeadline } from './deadline.js';
+import { EngineNode, type EngineNodeSpec } from './engine-node.js';
+import { ProgramContainer } from './program/container.js';
+import { EXEC_TIMEOUT_MS, execIn } from './program/exec.js';
+import { download, readText } from './program/files.js';
+import { argvOf, environmentOf } from './secrets.js';
+
+/** How often a skewed node is searched for processes that see the true time. */
+const CLOCK_CHECK_MS = 250;
+
+export interface ContainerNodeSpec extends Omit<EngineNodeSpec, 'memoryBytes' | 'swapBytes'> {
+  /** The running container. */
+  readonly info: Docker.ContainerInspectInfo;
+  readonly instance: Instance;
+  readonly hosts: LiveInstance['hosts'];
+  /** Where clients reach the node now. */
+  readonly endpoint: () => Endpoint;
+  /** Hides passwords in the log; see `redactorOf`. */
+  readonly redact: (text: string) => string;
+  /** The ISO time from which the log is collected. Defaults to the container's creation. */
+  readonly logsSince?: string;
+}
+
+/**
+ * A node whose container faultline did not define. No fault needs anything from its image: clocks are set in the vDSO,
+ * because libfaketime would depend on the image's C library.
+ */
+export class ContainerNode extends EngineNode implements Node, AsyncDisposable {
+  readonly dataDir: string;
+  readonly instance: LiveInstance;
+  protected override readonly program: ProgramContainer;
+  readonly #spec: ContainerNodeSpec;
+  readonly #container: Docker.Container;
+  #released = false;
+
+  private constructor(name: string, index: number, spec: ContainerNodeSpec) {
+    const { docker, info, hosts, clock, redact } = spec;
+    const { service, label, hasClients } = spec.instance;
+    super(name, index, {
+      ...spec,
+      memoryBytes: info.HostConfig.Memory || undefined,
+      swapBytes: info.HostConfig.MemorySwap,
+    });
+    this.#spec = spec;
+    this.#container = docker.getContainer(info.Id);
+    this.dataDir = info.Mounts.find(({ RW }) => RW)?.Destination ?? '/';
+    this.instance = {
+      service,
+      label,
+      hasClients,
+      hosts,
+      env: environmentOf(info),
+      argv: argvOf(info),
+      isHealthy: async () => ((await this.#inspect()).State.Health?.Status ?? 'healthy') === 'healthy',
+      readFile: (path) => readText(this.#container, path),
+    };
+    const { StopSignal, Tty: tty } = info.Config as { readonly StopSignal?: string; readonly Tty: boolean };
+    const logPath = join(this.logDir, `${label}.log`);
+    this.program = new ProgramContainer(this.#container, clock, logPath, this.events(), StopSignal || undefined, {
+      tty,
+      redact,
+    });
+  }
+
+  static async adopt(name: string, index: number, spec: ContainerNodeSpec): Promise<ContainerNode> {
+    const node = new ContainerNode(name, index, spec);
+    await mkdir(node.logDir, { recursive: true });
+    node.program.adopt(spec.logsSince ?? spec.info.Created);
+    node.#watchClocks();
+    return node;
+  }
+
+  /** Resumes watching after someone else, such as the restart policy, has started the container. */
+  async notice(): Promise<void> {
+    await this.turns.take(async () => {
+      const { State } = await this.#inspect();
+      await this.program.settled();
+      if (State.Running && !this.program.alive && !this.#released) this.program.adopt(State.FinishedAt);
+    });
+  }
+
+  endpoint(): Endpoint {
+    return this.#spec.endpoint();
+  }
+
+  async exec(...[argv, options]: Parameters<Node['exec']>): Promise<ExecResult> {
+    return execIn(this.#container, { timeoutMs: EXEC_TIMEOUT_MS, ...options, argv });
+  }
+
+  async download(remotePath: string, localPath: string): Promise<void> {
+    await download(this.#container, remotePath, localPath);
+  }
+
+  readonly listen = (): never => this.#refuse('listen');
+  readonly peer = (): never => this.#refuse('peer');
+  readonly javascript = (): never => this.#refuse('javascript');
+  readonly upload = async (): Promise<never> => this.#refuse('upload');
+  readonly start = async (): Promise<never> => this.#refuse('start');
+
+  /** Restores the clock and the memory limit, and stops watching. The container keeps its state. Idempotent. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#released = true;
+    this.close();
+    await this.turns.idle();
+    try {
+      await this.programClocks.set(0);
+      await this.feed(this.program);
+    } finally {
+      await Promise.all([this.program.release(), this.programClocks.close()]);
+    }
+  }
+
+  /** A process loses its skew when it executes another program, as entry point scripts do some time after a start. */
+  #watchClocks(): void {
+    const check = async (): Promise<void> => {
+      if (this.#released) return;
+      try {
+        if (this.clockFace.isWrong && this.program.alive) {
+          await this.programClocks.set(this.clockFace.offsetMs);
+          await this.completeClocks();
+        }
+      } catch (error) {
+        this.#spec.log(messageOf(error));
+      }
+      this.#watchClocks();
+    };
+    setTimeout(() => void check(), CLOCK_CHECK_MS).unref();
+  }
+
+  async #inspect(): Promise<Docker.ContainerInspectInfo> {
+    return withDeadline(`inspecting ${this.instance.label}`, this.#container.inspect());
+  }
+
+  #refuse(method: string): never {
+    throw new FaultlineError(
+      'unsupported',
+      `${this.instance.label} is already configured, so node.${method} does not apply`,
+      {
+        hint: 'Use --cluster docker for a system that starts its own programs.',
+      },
+    );
+  }
+}

@@ -1,0 +1,230 @@
+import { join } from 'node:path';
+import type Docker from 'dockerode';
+import {
+  FaultlineError,
+  messageOf,
+  type Clock,
+  type ClockSetting,
+  type Disk,
+  type NodeSignal,
+  type ProgramEnd,
+  type ProgramState,
+  type UnexpectedExit,
+} from '../../src/index.js';
+import { Turns } from '../shared/async.js';
+import { faketimeText } from '../shared/clocks/faketime.js';
+import { SteppedClock } from '../shared/clocks/stepped-clock.js';
+import type { AgentClient } from '../shared/helpers/agent-requests.js';
+import { onNode } from '../shared/programs/node-errors.js';
+import { agentDisk, noFiles } from './agent-disk.js';
+import { ProgramClocks } from './clocks/program-clocks.js';
+import type { ProgramContainer, ProgramEvents } from './program/container.js';
+import { exhaustMemory } from './program/memory.js';
+
+/** The update interval of a drifting clock. */
+const CLOCK_STEP_MS = 20;
+
+export interface EngineNodeSpec {
+  readonly docker: Docker;
+  readonly runId: string;
+  readonly runDir: string;
+  /** faultline's node image, in which helpers run. */
+  readonly helperImage: string;
+  /** The program's memory limit, or undefined for no limit. */
+  readonly memoryBytes: number | undefined;
+  readonly clock: Clock;
+  readonly log: (message: string) => void;
+  readonly onUnexpectedExit: (exit: UnexpectedExit) => void;
+  /** Once this is aborted, starting anything throws its reason. */
+  readonly lost: AbortSignal;
+  /** The limit for memory and swap together. Defaults to `memoryBytes`. */
+  readonly swapBytes?: number | undefined;
+  /** The agent in the node's holder, which has its data mounted. */
+  readonly agent?: AgentClient;
+  /** Awaited after each start of the program. */
+  readonly onStarted?: () => Promise<void>;
+  /** Awaited before a fault ends the program. */
+  readonly onEnding?: () => Promise<void>;
+}
+
+/** The faults of a node whose program is a container: signals, restarts, clocks, memory and disks. */
+export abstract class EngineNode {
+  readonly name: string;
+  readonly index: number;
+  readonly logDir: string;
+  protected readonly clockFace: SteppedClock;
+  protected readonly programClocks: ProgramClocks;
+  protected program: ProgramContainer | undefined;
+  /** Serializes starts, restarts and signals, so that none sees another half done. Each has a timeout. */
+  protected readonly turns = new Turns();
+  readonly #spec: EngineNodeSpec;
+  #closed = false;
+  /** The limit has been lowered by `exhaustMemory`. */
+  #starved = false;
+
+  constructor(name: string, index: number, spec: EngineNodeSpec) {
+    this.name = name;
+    this.index = index;
+    this.#spec = spec;
+    this.logDir = join(spec.runDir, 'nodes', name, 'log');
+    this.programClocks = new ProgramClocks({ ...spec, node: name, image: spec.helperImage });
+    this.clockFace = new SteppedClock(spec.clock, CLOCK_STEP_MS, async (offsetMs) => {
+      const text = faketimeText({ offsetMs });
+      await Promise.all([spec.agent?.setClock({ text }), this.programClocks.set(offsetMs)]);
+    });
+  }
+
+  get disk(): Disk {
+    return agentDisk({
+      ...this.#spec,
+      node: this.name,
+      image: this.#spec.helperImage,
+      program: () => (this.program?.alive === true ? this.program.id : undefined),
+    });
+  }
+
+  async restart(options: { readonly mayEnd?: boolean } = {}): Promise<void> {
+    await this.turns.take(async () => {
+      if (this.program === undefined)
+        throw new FaultlineError('never-started', `${this.name} has no program to restart`);
+      this.refuseIfClosed();
+      if (!(await this.program.isOver())) {
+        await this.feed(this.program);
+        if (!(await this.program.isOver())) return;
+      }
+      await this.launch(options.mayEnd === true);
+    });
+  }
+
+  async signal(signal: NodeSignal): Promise<void> {
+    await this.turns.take(async () => {
+      if (this.program?.alive !== true) return;
+      if (signal === 'SIGKILL' || signal === 'SIGTERM') await this.#spec.onEnding?.();
+      await this.program.signal(signal);
+    });
+  }
+
+  async state(): Promise<ProgramState> {
+    const isHeld = this.programClocks.isHolding;
+    const state = (await this.program?.state()) ?? 'stopped';
+    return state === 'paused' && (isHeld || this.programClocks.isHolding) ? 'running' : state;
+  }
+
+  expectEnd(expected: boolean): void {
+    this.program?.expectEnd(expected);
+  }
+
+  async lastEnd(): Promise<ProgramEnd | undefined> {
+    return this.program?.lastEnd;
+  }
+
+  async wipe(): Promise<void> {
+    await this.turns.take(async () => {
+      if (this.program?.alive === true)
+        throw new FaultlineError('still-running', `${this.name}: its data cannot be wiped while its program runs`);
+      await (this.#spec.agent ?? noFiles(this.name)).wipe();
+    });
+  }
+
+  async setClock(setting: ClockSetting): Promise<void> {
+    await this.clockFace.set(setting);
+    await this.completeClocks();
+  }
+
+  async programWallMs(): Promise<number | undefined> {
+    return this.program?.alive === true ? this.programClocks.wallMs() : undefined;
+  }
+
+  async exhaustMemory(signal: AbortSignal): Promise<void> {
+    await this.turns.take(async () => {
+      const program = this.program;
+      if (program?.alive !== true) return;
+      await this.#spec.onEnding?.();
+      program.starve();
+      this.#starved = true;
+      try {
+        await exhaustMemory(program, this.#spec.clock, signal);
+      } catch (error) {
+        await this.feed(program);
+        // The kernel may have killed it at the last moment.
+        if ((await program.state()) !== 'stopped') {
+          program.outliveStarving();
+          throw error;
+        }
+      }
+      await program.over();
+    });
+  }
+
+  /** Applies the skew to the processes that do not have it yet. */
+  protected async completeClocks(): Promise<void> {
+    if (this.clockFace.isWrong && this.programClocks.isMissing) await this.turns.take(() => this.#replaceClocks(false));
+  }
+
+  /** Stops a drifting clock and refuses further starts. */
+  protected close(): void {
+    this.#closed = true;
+    this.clockFace.close();
+  }
+
+  /** Reports the program's crashes. `explain` may add to its last output. */
+  protected events(explain = (tail: string) => tail): ProgramEvents {
+    return {
+      onUnexpectedEnd: ({ code, signal, tail, outOfMemory }) =>
+        this.#spec.onUnexpectedExit({
+          node: this.name,
+          code,
+          signal,
+          tail: outOfMemory ? `${tail}\n(killed by the kernel: out of memory)` : explain(tail),
+        }),
+      onLost: (why) => this.#spec.log(`${this.name}: lost track of its program: ${why}`),
+    };
+  }
+
+  protected async launch(mayEnd: boolean): Promise<void> {
+    const program = this.program;
+    if (program === undefined) return;
+    try {
+      await this.feed(program);
+      await this.programClocks.close();
+      await program.start(mayEnd);
+    } catch (error) {
+      throw this.named(error);
+    }
+    // A failure here must not prevent the start. It shows in the clock reading, and the next `setClock` reports it.
+    if (this.clockFace.isWrong && this.programClocks.isMissing)
+      await this.#replaceClocks(true).catch((error: unknown) => this.#spec.log(messageOf(error)));
+    await this.#spec.onStarted?.();
+  }
+
+  /**
+   * Applies the skew to a program that libfaketime does not reach. Must be called within a turn, or it could undo a
+   * concurrent signal.
+   */
+  async #replaceClocks(hasJustBegun: boolean): Promise<void> {
+    if (this.program?.alive !== true || this.#closed) return;
+    await this.programClocks
+      .replace(this.program, () => this.clockFace.offsetMs, hasJustBegun)
+      .catch((error: unknown) => {
+        throw this.named(error);
+      });
+  }
+
+  /** Restores the memory limit that `exhaustMemory` lowered. */
+  protected async feed(program: ProgramContainer): Promise<void> {
+    const { memoryBytes, swapBytes } = this.#spec;
+    if (!this.#starved || memoryBytes === undefined) return;
+    await program.update({ Memory: memoryBytes, MemorySwap: swapBytes ?? memoryBytes });
+    this.#starved = false;
+  }
+
+  protected refuseIfClosed(): void {
+    this.#spec.lost.throwIfAborted();
+    if (this.#closed) throw new FaultlineError('cluster-closed', `${this.name}: the cluster is shutting down`);
+  }
+
+  protected named(error: unknown): FaultlineError {
+    if (error instanceof FaultlineError) return onNode(this.name, error);
+    return new FaultlineError('engine', `${this.name}: ${messageOf(error)}`, { cause: error });
+  }
+}
