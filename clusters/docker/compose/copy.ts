@@ -59,6 +59,8 @@ export function copyOf(project: Project, nodes: readonly CopiedNode[], options: 
       ...mounts.of(name, original, label),
       image: imageOf(project, name),
       pull_policy: 'never',
+      // Many services exit until another one is up. The provider turns this off for nodes once they run.
+      restart: (original.restart ?? 'no').replace(/always|unless-stopped/, 'on-failure'),
       // The engine's default driver may send logs elsewhere.
       logging: { driver: 'json-file' },
     };
@@ -83,7 +85,6 @@ export function copyOf(project: Project, nodes: readonly CopiedNode[], options: 
     services[node.label] = {
       ...program,
       network_mode: `service:${holder}`,
-      restart: 'no',
       labels: labels('program', node.name),
     };
     const aliases = Object.values(network.networks ?? {}).flatMap((attachment) => attachment?.aliases ?? []);
@@ -95,8 +96,6 @@ export function copyOf(project: Project, nodes: readonly CopiedNode[], options: 
     services[name] = {
       ...service,
       deploy: { ...service.deploy, replicas: replicasOf(original) },
-      // Many applications exit until their database is up.
-      restart: (original.restart ?? 'no').replace(/always|unless-stopped/, 'on-failure'),
       labels: labels('exec'),
     };
   }
