@@ -1,4 +1,6 @@
 import type { KnownDatabase } from '../src/index.js';
+import { knownEtcd } from './etcd/known.js';
+import { knownRedis } from './redis/known/index.js';
 
 /** The databases that need no client file, in the order in which their handshakes are tried. */
-export const KNOWN_DATABASES: readonly KnownDatabase[] = [];
+export const KNOWN_DATABASES: readonly KnownDatabase[] = [knownRedis, knownEtcd];

@@ -42,12 +42,14 @@ export class HttpClient implements Exchanger {
     path: string,
     body: unknown,
     limit: ExchangeLimit,
+    extraHeaders: Readonly<Record<string, string>> = {},
   ): Promise<Exchange> {
     const signal = within(limit.timeoutMs, ...(limit.signal === undefined ? [] : [limit.signal]));
     return new Promise((resolve) => {
       const text = body === undefined ? undefined : JSON.stringify(body);
-      const headers =
+      const content =
         text === undefined ? {} : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(text) };
+      const headers = { ...content, ...extraHeaders };
       let connected = false;
       const call = request(
         { method, host: endpoint.host, port: endpoint.port, path, agent: this.#agent, headers, signal },

@@ -5,8 +5,10 @@ import {
   messageOf,
   type Call,
   type ClientAdapter,
+  type ClientContext,
   type Exchanger,
   type Key,
+  type Run,
 } from '../../src/index.js';
 import { etcdOptions } from './etcd-options.js';
 import { Gateway } from './gateway.js';
@@ -17,6 +19,8 @@ import { changeIf, get, getAll, put } from './store.js';
 interface Connection {
   readonly http: Exchanger;
   readonly gateway: Gateway;
+  /** Returns the etcd key for a key of the workload. */
+  readonly place: (key: Key | undefined) => string;
   /** Whether the workload's keys are sets. */
   readonly sets: boolean;
   readonly serializable: boolean;
@@ -28,6 +32,9 @@ interface Connection {
   seen: number;
 }
 
+/** Says how a client reaches its node, and where its keys are. */
+type Access = (context: ClientContext, run: Run) => { readonly http: Exchanger; readonly prefix: string };
+
 /**
  * Clients that stay with their node and never retry. A transaction whose condition is false has no effect and fails.
  *
@@ -35,70 +42,82 @@ interface Connection {
  * and is read as a range. A lock is a key that holds the name of the grant: it is created only if absent, and deleted
  * only if the name matches. It never expires, so it stays exclusive even if its holder is slow or partitioned.
  */
-export const etcdClients: ClientAdapter = defineClient({
-  connect: async ({ node, process }, run): Promise<Connection> => {
-    const { reads, bugs, leaseSeconds } = etcdOptions.parse(run.systemOptions);
-    const http = exchangerFor(run.cluster, String(process));
-    const gateway = new Gateway(http, node.endpoint('client'));
-    const leases = bugs.includes('lease-lock') ? new LeaseKeeper(gateway, leaseSeconds, run.clock) : undefined;
-    return {
-      http,
-      gateway,
-      sets: run.workload === 'set',
-      serializable: reads === 'serializable' || bugs.includes('serializable-reads'),
-      session: reads === 'serializable',
-      leases,
-      seen: 0,
-    };
-  },
-  operations: {
-    read,
-    write: async (connection, { key, value }, signal) =>
-      saw(connection, await put(connection.gateway, place(key), value, signal)),
-    cas: async (connection, { key, value }, signal) => {
-      const [from, to] = value as readonly [unknown, unknown];
-      const { done, revision } = await changeIf(
-        connection.gateway,
-        { key: place(key), is: 'value', value: from },
-        { put: place(key), value: to },
-        signal,
-      );
-      saw(connection, revision);
-      if (!done) throw failed('cas-mismatch');
-    },
-    append: async ({ gateway }, { key, value }, signal) =>
-      (await modify(gateway, key, (list) => [...((list ?? []) as readonly unknown[]), value], signal)).length,
-    add: async ({ gateway, sets }, { key, value }, signal) => {
-      if (!sets) return modify(gateway, key, (total) => ((total ?? 0) as number) + value, signal);
-      await put(gateway, `${place(key)}/${JSON.stringify(value)}`, value, signal);
-      return undefined;
-    },
-    acquire: async ({ gateway, leases }, { key, value }, signal) => {
-      const lease = await leases?.grant(signal);
-      const { done, revision } = await changeIf(
+export const etcdClientsWith = (access: Access): ClientAdapter =>
+  defineClient({
+    connect: async (context, run): Promise<Connection> => {
+      const { reads, bugs, leaseSeconds } = etcdOptions.parse(run.systemOptions);
+      const { http, prefix } = access(context, run);
+      const gateway = new Gateway(http, context.node.endpoint('client'));
+      const leases = bugs.includes('lease-lock') ? new LeaseKeeper(gateway, leaseSeconds, run.clock) : undefined;
+      return {
+        http,
         gateway,
-        { key: place(key), is: 'absent' },
-        { put: place(key), value, ...(lease === undefined ? {} : { lease }) },
-        signal,
-      );
-      if (!done) throw failed('held', 'another client holds the lock');
-      if (lease !== undefined) leases?.keep(lease);
-      return revision;
+        place: (key) => `${prefix}/${key ?? ''}`,
+        sets: run.workload === 'set',
+        serializable: reads === 'serializable' || bugs.includes('serializable-reads'),
+        session: reads === 'serializable',
+        leases,
+        seen: 0,
+      };
     },
-    release: async ({ gateway, leases }, { key, value }, signal) => {
-      const { done } = await changeIf(gateway, { key: place(key), is: 'value', value }, { remove: place(key) }, signal);
+    operations: {
+      read,
+      write: async (connection, { key, value }, signal) =>
+        saw(connection, await put(connection.gateway, connection.place(key), value, signal)),
+      cas: async (connection, { key, value }, signal) => {
+        const [from, to] = value as readonly [unknown, unknown];
+        const { done, revision } = await changeIf(
+          connection.gateway,
+          { key: connection.place(key), is: 'value', value: from },
+          { put: connection.place(key), value: to },
+          signal,
+        );
+        saw(connection, revision);
+        if (!done) throw failed('cas-mismatch');
+      },
+      append: async ({ gateway, place }, { key, value }, signal) =>
+        (await modify(gateway, place(key), (list) => [...((list ?? []) as readonly unknown[]), value], signal)).length,
+      add: async ({ gateway, place, sets }, { key, value }, signal) => {
+        if (!sets) return modify(gateway, place(key), (total) => ((total ?? 0) as number) + value, signal);
+        await put(gateway, `${place(key)}/${JSON.stringify(value)}`, value, signal);
+        return undefined;
+      },
+      acquire: async ({ gateway, place, leases }, { key, value }, signal) => {
+        const lease = await leases?.grant(signal);
+        const { done, revision } = await changeIf(
+          gateway,
+          { key: place(key), is: 'absent' },
+          { put: place(key), value, ...(lease === undefined ? {} : { lease }) },
+          signal,
+        );
+        if (!done) throw failed('held', 'another client holds the lock');
+        if (lease !== undefined) leases?.keep(lease);
+        return revision;
+      },
+      release: async ({ gateway, place, leases }, { key, value }, signal) => {
+        const { done } = await changeIf(
+          gateway,
+          { key: place(key), is: 'value', value },
+          { remove: place(key) },
+          signal,
+        );
+        leases?.drop();
+        if (!done) throw failed('not-held', 'that grant does not hold the lock');
+      },
+    },
+    close: ({ http, leases }) => {
       leases?.drop();
-      if (!done) throw failed('not-held', 'that grant does not hold the lock');
+      http[Symbol.dispose]();
     },
-  },
-  close: ({ http, leases }) => {
-    leases?.drop();
-    http[Symbol.dispose]();
-  },
-});
+  });
+
+export const etcdClients = etcdClientsWith(({ process }, { cluster }) => ({
+  http: exchangerFor(cluster, String(process)),
+  prefix: 'faultline',
+}));
 
 async function read(connection: Connection, { key }: Call, signal: AbortSignal): Promise<unknown> {
-  const { gateway, sets, serializable } = connection;
+  const { gateway, place, sets, serializable } = connection;
   if (sets) {
     const { entries, revision } = await getAll(gateway, `${place(key)}/`, serializable, signal);
     refuseOlder(connection, revision);
@@ -129,23 +148,19 @@ function saw(connection: Connection, revision: number): void {
 /** Reads a value and replaces it, provided it has not changed in between. Returns the new value. */
 async function modify<T>(
   gateway: Gateway,
-  key: Key | undefined,
+  key: string,
   change: (value: unknown) => T,
   signal: AbortSignal,
 ): Promise<T> {
-  const { entry } = await get(gateway, place(key), false, signal).catch((error: unknown) => {
+  const { entry } = await get(gateway, key, false, signal).catch((error: unknown) => {
     throw failed('not-read', messageOf(error));
   });
   const value = change(entry?.value);
   const condition =
     entry === undefined
-      ? ({ key: place(key), is: 'absent' } as const)
-      : ({ key: place(key), is: 'unchanged', since: entry.modRevision } as const);
-  const { done } = await changeIf(gateway, condition, { put: place(key), value }, signal);
+      ? ({ key, is: 'absent' } as const)
+      : ({ key, is: 'unchanged', since: entry.modRevision } as const);
+  const { done } = await changeIf(gateway, condition, { put: key, value }, signal);
   if (!done) throw failed('conflict', 'another client changed the value first');
   return value;
-}
-
-function place(key: Key | undefined): string {
-  return `faultline/${key ?? ''}`;
 }

@@ -45,6 +45,11 @@ export async function getAll(
   return { entries: entriesOf(answer), revision: answer.header.revision };
 }
 
+/** Deletes all keys with the given prefix. */
+export async function removeAll(gateway: Gateway, prefix: string, signal: AbortSignal): Promise<void> {
+  await gateway.ask('/v3/kv/deleterange', { key: encoded(prefix), range_end: encoded(after(prefix)) }, signal);
+}
+
 /** Writes a value and returns the revision of the write. */
 export async function put(gateway: Gateway, key: string, value: unknown, signal: AbortSignal): Promise<number> {
   return (await gateway.ask('/v3/kv/put', { key: encoded(key), value: encodedValue(value) }, signal)).header.revision;

@@ -22,10 +22,13 @@ interface Waiting {
  */
 export class RedisConnection implements Disposable {
   readonly #endpoint: Endpoint;
+  readonly #login: readonly string[] | undefined;
   #socket: Socket | undefined;
   #waiting: Waiting | undefined;
 
-  constructor(endpoint: Endpoint) {
+  /** `login` is the AUTH command, if the server needs one. */
+  constructor(endpoint: Endpoint, login?: readonly string[]) {
+    this.#login = login;
     this.#endpoint = endpoint;
   }
 
@@ -76,7 +79,12 @@ export class RedisConnection implements Disposable {
     socket.on('error', (error) => this.#ended(socket, codeOf(error), messageOf(error)));
     socket.on('close', () => this.#ended(socket, 'connection-closed', 'the server closed the connection'));
     this.#socket = socket;
-    return socket;
+    if (this.#login === undefined) return socket;
+    // If the login is rejected, the server also rejects every command.
+    const login = await this.exchange([this.#login], signal);
+    if (login.kind === 'answered') return socket;
+    this.#break(login.code, login.message);
+    return { ...login, kind: 'not-sent' };
   }
 
   #take(socket: Socket, parser: ReplyParser, bytes: Buffer): void {

@@ -1,4 +1,5 @@
 import {
+  messageOf,
   waitUntil,
   type Call,
   type Client,
@@ -9,7 +10,7 @@ import {
   type Outcome,
   type Run,
 } from '../../src/index.js';
-import { RedisConnection } from './connection.js';
+import { RedisConnection, type Exchange } from './connection.js';
 import { operationOf, outcomeOf } from './operations.js';
 import { redisOptions, type RedisOptions } from './redis-options.js';
 import type { Reply } from './resp.js';
@@ -17,6 +18,8 @@ import { ASK_MASTER, beliefIn, viewOf, type Belief } from './status.js';
 
 /** Timeout for asking a sentinel for the master, in milliseconds. */
 const SENTINEL_MS = 500;
+/** Timeout for asking the servers which of them is the master, in milliseconds. */
+const CLAIM_MS = 2000;
 /** Time allowed for all replicas to connect to the master after startup, in milliseconds. */
 const FOLLOWING_MS = 15_000;
 
@@ -26,7 +29,8 @@ const FOLLOWING_MS = 15_000;
  * meant for the master fails if it reaches a replica. Commands are never resent.
  */
 export const redisClients: ClientAdapter = {
-  open: async (context, run) => new RedisClient(context, run, redisOptions.parse(run.systemOptions)),
+  open: async (context, run) =>
+    new RedisClient(context.node, run, redisOptions.parse(run.systemOptions), routesOf(context, run)),
   setup: async (run, signal) => {
     const followed = async (): Promise<boolean> => {
       const views = await Promise.all(run.cluster.nodes.map((node) => viewOf(node, run, signal)));
@@ -48,33 +52,62 @@ function isMaster(role: Reply | undefined): boolean {
   return Array.isArray(role) && (role as readonly Reply[])[0] === 'master';
 }
 
-class RedisClient implements Client {
+export interface Server {
+  readonly endpoint: Endpoint;
+  /** The AUTH command, if the server needs one. */
+  readonly login?: readonly string[] | undefined;
+}
+
+/** How a client finds and reaches the master. */
+interface Routes {
+  /** The nodes whose sentinels the client asks, in turn. */
+  readonly advisers: readonly Node[];
+  readonly askMaster: readonly string[];
+  beliefIn(reply: Reply | undefined, adviser: Node): Belief | undefined;
+  /** Finds the master if no sentinel names it. */
+  claimant?(signal: AbortSignal): Promise<Node | undefined>;
+  reach(node: Node, port: string, signal: AbortSignal): Promise<Server>;
+}
+
+function routesOf({ node, thread }: ClientContext, run: Run): Routes {
+  const { nodes } = run.cluster;
+  const rotates = Math.floor(thread / nodes.length) % 2 === 1;
+  return {
+    advisers: rotates ? nodes.map((_, i) => nodes[(node.index + i) % nodes.length] ?? node) : [node],
+    askMaster: ASK_MASTER,
+    beliefIn: (reply) => beliefIn(reply, run),
+    reach: async (target, port) => ({ endpoint: target.endpoint(port) }),
+  };
+}
+
+export class RedisClient implements Client {
   readonly #run: Run;
   readonly #home: Node;
   readonly #options: RedisOptions;
-  /** The nodes whose sentinels this client asks, in turn. */
-  readonly #advisers: readonly Node[];
+  readonly #routes: Routes;
   readonly #connections = new Map<string, RedisConnection>();
   #asked = 0;
   #belief: Belief | undefined;
+  #claimant: Node | undefined;
 
-  constructor({ node, thread }: ClientContext, run: Run, options: RedisOptions) {
-    const { nodes } = run.cluster;
+  constructor(home: Node, run: Run, options: RedisOptions, routes: Routes) {
     this.#run = run;
-    this.#home = node;
+    this.#home = home;
     this.#options = options;
-    this.#advisers =
-      Math.floor(thread / nodes.length) % 2 === 1
-        ? nodes.map((_, i) => nodes[(node.index + i) % nodes.length] ?? node)
-        : [node];
+    this.#routes = routes;
   }
 
   async invoke(call: Call, signal: AbortSignal): Promise<Outcome> {
+    const outcome = await this.#perform(call, signal);
+    if (outcome.type !== 'ok' && outcome.error.code !== 'cas-mismatch') this.#claimant = undefined;
+    return outcome;
+  }
+
+  async #perform(call: Call, signal: AbortSignal): Promise<Outcome> {
     const operation = operationOf(this.#run.workload, call);
     const atHome = operation.readOnly && this.#options.reads === 'own';
     const server = atHome ? this.#home : await this.#master(signal);
-    if (server === undefined)
-      return { type: 'fail', error: { code: 'no-master', message: 'no sentinel named a master' } };
+    if (server === undefined) return { type: 'fail', error: { code: 'no-master', message: 'no master was found' } };
     const { wait, waitMs } = this.#options;
     // A replica rejects writes but serves reads, so the client must check the role after a read.
     const more = operation.readOnly
@@ -84,7 +117,7 @@ class RedisClient implements Client {
       : wait === 0
         ? []
         : [['WAIT', String(wait), String(waitMs)]];
-    const exchange = await this.#connection(server.endpoint('redis')).exchange([operation.command, ...more], signal);
+    const exchange = await this.#exchange(server, 'redis', [operation.command, ...more], signal);
     const at = server === this.#home ? {} : { node: server.name };
     if (exchange.kind === 'answered') {
       const outcome = outcomeOf(operation, exchange.replies, this.#options);
@@ -94,7 +127,7 @@ class RedisClient implements Client {
         type: 'fail',
         error: {
           code: 'not-master',
-          message: `${server.name} is a replica, although a sentinel named it as the master`,
+          message: `${server.name} is a replica, not the master`,
         },
         ...at,
       };
@@ -109,20 +142,33 @@ class RedisClient implements Client {
 
   /** Asks the next sentinel for the master, but keeps an earlier answer if it had a newer configuration. */
   async #master(signal: AbortSignal): Promise<Node | undefined> {
-    const adviser = this.#advisers[this.#asked++ % this.#advisers.length] ?? this.#home;
-    const exchange = await this.#connection(adviser.endpoint('sentinel')).exchange(
-      [ASK_MASTER],
-      this.#run.clock.within(SENTINEL_MS, signal),
+    const routes = this.#routes;
+    const adviser = routes.advisers[this.#asked++ % routes.advisers.length];
+    if (adviser !== undefined) {
+      const inTime = this.#run.clock.within(SENTINEL_MS, signal);
+      const exchange = await this.#exchange(adviser, 'sentinel', [routes.askMaster], inTime);
+      const heard = exchange.kind === 'answered' ? routes.beliefIn(exchange.replies[0], adviser) : undefined;
+      if (heard !== undefined && heard.epoch >= (this.#belief?.epoch ?? 0)) this.#belief = heard;
+      // The sentinel knows the new master by an address that belongs to no node.
+      if (exchange.kind === 'answered' && heard === undefined && routes.claimant !== undefined)
+        this.#belief = undefined;
+    }
+    return (
+      this.#belief?.master ?? (this.#claimant ??= await routes.claimant?.(this.#run.clock.within(CLAIM_MS, signal)))
     );
-    const heard = exchange.kind === 'answered' ? beliefIn(exchange.replies[0], this.#run) : undefined;
-    if (heard !== undefined && heard.epoch >= (this.#belief?.epoch ?? 0)) this.#belief = heard;
-    return this.#belief?.master;
   }
 
-  #connection(endpoint: Endpoint): RedisConnection {
-    const place = `${endpoint.host}:${endpoint.port}`;
-    const connection = this.#connections.get(place) ?? new RedisConnection(endpoint);
+  async #exchange(
+    node: Node,
+    port: string,
+    commands: readonly (readonly string[])[],
+    signal: AbortSignal,
+  ): Promise<Exchange> {
+    const server = await this.#routes.reach(node, port, signal).catch(messageOf);
+    if (typeof server === 'string') return { kind: 'not-sent', code: 'not-connected', message: server };
+    const place = `${node.name} ${server.endpoint.host}:${server.endpoint.port}`;
+    const connection = this.#connections.get(place) ?? new RedisConnection(server.endpoint, server.login);
     this.#connections.set(place, connection);
-    return connection;
+    return connection.exchange(commands, signal);
   }
 }

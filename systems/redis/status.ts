@@ -25,7 +25,7 @@ export function beliefIn(reply: Reply | undefined, run: Run): Belief | undefined
 }
 
 /** Parses an array of alternating names and values. */
-function pairsIn(reply: Reply | undefined): ReadonlyMap<string, string> {
+export function pairsIn(reply: Reply | undefined): ReadonlyMap<string, string> {
   if (!Array.isArray(reply)) return new Map();
   const words = (reply as readonly Reply[]).map(String);
   return new Map(words.flatMap((word, i) => (i % 2 === 0 ? [[word, words[i + 1] ?? ''] as const] : [])));
@@ -97,7 +97,8 @@ export async function primariesOf(run: Run, signal: AbortSignal): Promise<readon
     .map(({ name }) => name);
 }
 
-function infoIn(text: string): ReadonlyMap<string, string> {
+/** Parses the reply to INFO. */
+export function infoIn(text: string): ReadonlyMap<string, string> {
   return new Map(
     text.split(/\r?\n/).flatMap((line) => {
       const colon = line.indexOf(':');

@@ -1,0 +1,87 @@
+import type { ClientAdapter, DeployedSystem, KnownDatabase, Run } from '../../../src/index.js';
+import { firstBytes, namespaceOf, PINGS, removeData, withoutPowerLoss } from '../../shared/deployed.js';
+import { redisSystem } from '../index.js';
+import { RedisClient } from '../redis-client.js';
+import { redisOptions } from '../redis-options.js';
+import { inspect, settingsSchema, type Settings } from './inspect.js';
+import { ask, serverOf } from './servers.js';
+import { Topology } from './topology.js';
+
+/** A sentinel does nothing for 30 seconds after a pause or clock jump, and polls the servers only every ten. */
+const SENTINEL_RECOVERY_MS = 60_000;
+/** The time from noticing a lost primary to promoting a replica. */
+const ELECTION_MS = 2000;
+const LOOKUP_MS = 1000;
+
+export const knownRedis: KnownDatabase = {
+  names: ['redis', 'valkey'],
+  recognizes: async (endpoint, signal) =>
+    /^(\+PONG\r|-(NOAUTH|NOPERM|DENIED|LOADING|MASTERDOWN|MISCONF|BUSY) )/.test(
+      await firstBytes(endpoint, PINGS, signal),
+    ),
+  inspect,
+  system: ({ settings }) => deployed(settingsSchema.parse(settings)),
+};
+
+function deployed(settings: Settings): DeployedSystem {
+  const { ports, group, appendOnly, syncsAlways } = settings;
+  const primaries: DeployedSystem['primaries'] = async ({ cluster }, signal) =>
+    (await new Topology(cluster.nodes, settings).primaries(signal)).map(({ name }) => name);
+  return {
+    workloads: redisSystem.workloads,
+    durable: appendOnly,
+    unbearable: {
+      'disk lost-directory': 'a Redis primary without its files starts empty, and its replicas follow',
+      'disk truncate': 'Redis loads what is left of a truncated append-only file',
+      'disk bit-flip': 'the append-only file of Redis has no checksums',
+      ...(syncsAlways ? {} : withoutPowerLoss('Redis syncs every write only with appendfsync always')),
+    },
+    // A failed failover is retried after twice its timeout.
+    ...(group === undefined
+      ? {}
+      : {
+          detectionMs: group.downAfterMs + ELECTION_MS,
+          recoveryMs: SENTINEL_RECOVERY_MS + group.downAfterMs + 2 * group.failoverMs,
+        }),
+    ...(Object.keys(ports).length === 0 ? {} : { primaries }),
+    complete: (nodes, signal) => new Topology(nodes, settings).complete(signal),
+    client: clientsOf(settings),
+  };
+}
+
+function clientsOf(settings: Settings): ClientAdapter {
+  // The keys of each run. Finding them with SCAN would walk through all of the user's keys.
+  const used = new Map<string, Set<string>>();
+  const keysOf = ({ id }: Run): Set<string> => used.get(id) ?? (used.set(id, new Set()).get(id) as Set<string>);
+  return {
+    open: async ({ node, thread }, run) => {
+      const topology = new Topology(run.cluster.nodes, settings);
+      const { sentinels } = topology;
+      const client = new RedisClient(node, run, redisOptions.parse({}), {
+        advisers: sentinels.map((_, i) => sentinels[(thread + i) % sentinels.length] ?? node),
+        askMaster: topology.askMaster,
+        beliefIn: (reply, adviser) => topology.beliefIn(reply, adviser),
+        claimant: (signal) => topology.claimant(signal),
+        reach: (target, _, signal) => serverOf(target, signal),
+      });
+      return {
+        invoke: (call, signal) => {
+          const key = `${namespaceOf(run)}/${call.key ?? ''}`;
+          keysOf(run).add(key);
+          return client.invoke({ ...call, key }, signal);
+        },
+        [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
+      };
+    },
+    teardown: async (run) => {
+      const keys = keysOf(run);
+      used.delete(run.id);
+      if (keys.size === 0) return;
+      await removeData(run, async (_, signal) => {
+        const primaries = await new Topology(run.cluster.nodes, settings).primaries(run.clock.within(LOOKUP_MS));
+        if (primaries.length === 0) throw new Error('there is no primary');
+        await Promise.all(primaries.map((primary) => ask(primary, ['DEL', ...keys], signal)));
+      });
+    },
+  };
+}

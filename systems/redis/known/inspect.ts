@@ -1,0 +1,141 @@
+import { z } from 'zod';
+import type { DatabaseFacts, Node } from '../../../src/index.js';
+import { CHOOSE_NODES, counted, isContainer, labelOf, refusal, unrelated, variable } from '../../shared/deployed.js';
+import { pairsIn } from '../status.js';
+import { addressIn, ask, behind, infoOf, listIn, type Fields } from './servers.js';
+
+export const settingsSchema = z.object({
+  /** The port that each data server listens on, by node name. */
+  ports: z.record(z.string(), z.number()),
+  /** The names of the nodes that are sentinels. */
+  sentinels: z.array(z.string()),
+  group: z.object({ name: z.string(), downAfterMs: z.number(), failoverMs: z.number() }).optional(),
+  appendOnly: z.boolean(),
+  syncsAlways: z.boolean(),
+});
+
+export type Settings = z.infer<typeof settingsSchema>;
+
+export interface Seen {
+  readonly node: Node;
+  readonly info: Fields;
+}
+
+export function look(nodes: readonly Node[], signal: AbortSignal): Promise<readonly Seen[]> {
+  return Promise.all(nodes.map(async (node) => ({ node, info: await infoOf(node, signal) })));
+}
+
+export async function inspect(nodes: readonly Node[], signal: AbortSignal): Promise<DatabaseFacts> {
+  const seen = await look(nodes, signal);
+  const sharded = seen.find((each) => modeOf(each) === 'cluster');
+  if (sharded !== undefined)
+    throw refusal(
+      `${labelOf(sharded.node)} is part of a Redis Cluster, whose redirections the bundled client does not follow`,
+      'Write a client file (--client) that connects with createCluster from the package redis.',
+    );
+  if (new Set(seen.map(({ node, info }) => info.get('run_id') ?? node)).size < seen.length)
+    throw unrelated(nodes, 'two addresses lead to the same server');
+  const sentinels = seen.filter((each) => modeOf(each) === 'sentinel').map(({ node }) => node);
+  const listed = seen.filter((each) => modeOf(each) !== 'sentinel');
+  const [sentinel] = sentinels;
+  const group = sentinel === undefined ? undefined : await groupAt(sentinel, listed, signal);
+  const servers =
+    listed.length === 0 && sentinel !== undefined && group !== undefined
+      ? await look([behind(sentinel, addressIn(group))], signal)
+      : listed;
+  const masters = servers.filter(isMaster).map(({ node }) => node);
+  // With sentinels, either may be a passing state of a failover.
+  if (group === undefined && masters.length > 1) throw unrelated(masters, 'each is a primary');
+  if (group === undefined && masters.length === 0)
+    throw refusal(`every node is a replica: ${nodes.map(labelOf).join(', ')}`, `Include the primary. ${CHOOSE_NODES}`);
+  const primary = primaryOf(servers);
+  await ask(primary.node, ['ROLE'], signal);
+  // Hosted servers often disable CONFIG.
+  const configs = await Promise.all(
+    servers.map(({ node }) => ask(node, ['CONFIG', 'GET', 'appendfsync'], signal).catch(() => null)),
+  );
+  // Without failover, only the primary's data is ever read.
+  const sentinelCount = Math.max(sentinels.length, await sentinelsWatching(primary.node, signal));
+  const matters = (server: Seen | undefined): boolean => sentinelCount > 0 || server === primary;
+  const settings: Settings = {
+    ports: Object.fromEntries(listed.map(({ node, info }) => [node.name, Number(info.get('tcp_port') ?? 0)])),
+    sentinels: sentinels.map(({ name }) => name),
+    appendOnly: servers.filter(matters).every(({ info }) => info.get('aof_enabled') === '1'),
+    syncsAlways: configs.every((config, i) => !matters(servers[i]) || listIn(config)[1] === 'always'),
+    ...(group === undefined ? {} : { group: timesOf(group) }),
+  };
+  return { summary: summaryOf(primary.info, servers.length, sentinelCount, settings), settings };
+}
+
+/** Returns the only primary. Throws unless all other servers follow it. */
+export function primaryOf(servers: readonly Seen[]): Seen {
+  const [primary, second] = servers.filter(isMaster);
+  if (primary === undefined) throw new Error('none of the nodes is the primary');
+  if (second !== undefined) throw new Error(`both ${labelOf(primary.node)} and ${labelOf(second.node)} are primaries`);
+  for (const { node, info } of servers)
+    if (info.get('master_link_status') === 'down' || info.get('master_replid') !== primary.info.get('master_replid'))
+      throw new Error(`${labelOf(node)} does not replicate from ${labelOf(primary.node)}`);
+  return primary;
+}
+
+function isMaster({ info }: Seen): boolean {
+  return info.get('role') === 'master';
+}
+
+function modeOf({ info }: Seen): string | undefined {
+  return info.get('redis_mode') ?? info.get('server_mode');
+}
+
+/** Chooses among the primaries that a sentinel monitors. */
+async function groupAt(sentinel: Node, servers: readonly Seen[], signal: AbortSignal): Promise<Fields> {
+  const groups = listIn(await ask(sentinel, ['SENTINEL', 'MASTERS'], signal)).map(pairsIn);
+  if (servers.length > 0 || groups.length === 0) {
+    const group = groups.find((each) => servers.some(({ info }) => info.get('run_id') === each.get('runid')));
+    if (group === undefined) throw new Error(`${labelOf(sentinel)} monitors no primary that is among the nodes`);
+    return group;
+  }
+  if (isContainer(sentinel))
+    throw refusal(
+      'every node is a sentinel',
+      'In a client file, export the servers as nodes and the sentinels as withoutClients.',
+    );
+  const name = await variable(sentinel, 'REDIS_MASTER_SET');
+  const [group, other] = groups.filter((each) => name === undefined || each.get('name') === name);
+  if (group !== undefined && other === undefined) return group;
+  const names = groups.map((each) => each.get('name')).join(', ');
+  throw refusal(`${labelOf(sentinel)} monitors ${names}`, 'Set REDIS_MASTER_SET to the name of the one to test.');
+}
+
+function timesOf(group: Fields): Settings['group'] {
+  return {
+    name: group.get('name') ?? '',
+    downAfterMs: Number(group.get('down-after-milliseconds')),
+    failoverMs: Number(group.get('failover-timeout')),
+  };
+}
+
+/** Counts the sentinels of a server, including those that are not nodes. */
+async function sentinelsWatching(node: Node, signal: AbortSignal): Promise<number> {
+  const reply = await ask(node, ['PUBSUB', 'NUMSUB', '__sentinel__:hello'], signal).catch(() => null);
+  return Number(listIn(reply)[1] ?? 0);
+}
+
+function summaryOf(info: Fields, servers: number, sentinels: number, settings: Settings): string {
+  const { group, appendOnly, syncsAlways } = settings;
+  const valkey = info.get('valkey_version');
+  const replicas = Math.max(servers - 1, Number(info.get('connected_slaves') ?? 0));
+  const shape = [
+    valkey === undefined ? `Redis ${info.get('redis_version')}` : `Valkey ${valkey}`,
+    replicas === 0 ? '1 server' : `1 primary, ${counted(replicas, 'asynchronous replica')}`,
+    ...(sentinels === 0 ? [] : [`${counted(sentinels, 'sentinel')}${group === undefined ? ' (not under test)' : ''}`]),
+  ];
+  const evicts = info.get('maxmemory') !== '0' && info.get('maxmemory_policy')?.startsWith('allkeys') === true;
+  const risks = [
+    ...(sentinels === 0 ? [] : [`a failover${group === undefined ? '' : ` (after ${group.downAfterMs / 1000} s)`}`]),
+    ...(appendOnly ? [] : ['a restart (appendonly no)']),
+    ...(appendOnly && !syncsAlways ? ['a crash (appendfsync is not always)'] : []),
+    ...(evicts ? ['eviction (maxmemory)'] : []),
+  ];
+  const promise = risks.length === 0 ? 'every write is synced to disk' : `${risks.join(' or ')} can lose writes`;
+  return `${shape.join(', ')}: ${promise}.${replicas === 0 ? '' : ' Clients use only the primary.'}`;
+}

@@ -1,0 +1,87 @@
+import { heeding, within, type Endpoint, type Node } from '../../../src/index.js';
+import { flag, labelOf, loginRefused, perNode, refusal, unquoted, variable, wordAfter } from '../../shared/deployed.js';
+import { askOnce, RedisConnection } from '../connection.js';
+import type { Server } from '../redis-client.js';
+import { ReplyError, type Reply } from '../resp.js';
+import { infoIn } from '../status.js';
+
+const LOGIN_MS = 5000;
+const PASSWORDS = [
+  'REDISCLI_AUTH',
+  'REDIS_PASSWORD',
+  'VALKEY_PASSWORD',
+  'REDIS_SENTINEL_PASSWORD',
+  'VALKEY_SENTINEL_PASSWORD',
+];
+
+export type Fields = ReadonlyMap<string, string>;
+
+/** Finds the AUTH command that a node accepts, or undefined if it needs none. */
+const loginAt = perNode(async (node) => {
+  const signal = within(LOGIN_MS);
+  const errorOf = async (command: readonly string[]): Promise<string | undefined> => {
+    const [reply] = (await askOnce(node.endpoint('client'), [command], signal)) ?? [];
+    if (reply === undefined) throw new Error(`${labelOf(node)} does not answer`);
+    return reply instanceof ReplyError ? reply.code : undefined;
+  };
+  const error = await errorOf(['PING']);
+  if (error === 'denied')
+    throw refusal(`${labelOf(node)} is in protected mode`, 'Give it a password, or start it with --protected-mode no.');
+  if (error !== 'noauth' && error !== 'noperm') return undefined;
+  const user = await variable(node, 'REDIS_USERNAME', 'VALKEY_USERNAME');
+  const passwords = await passwordsOf(node);
+  for (const command of user === undefined ? [['AUTH']] : [['AUTH', user], ['AUTH']])
+    for (const password of passwords)
+      if ((await errorOf([...command, password])) === undefined) return [...command, password];
+  throw loginRefused(node, passwords.length > 0, 'REDISCLI_AUTH (and REDIS_USERNAME for an ACL user)');
+});
+
+async function passwordsOf(node: Node): Promise<readonly string[]> {
+  const path = /\/[^\s'"]+\.conf\b/.exec(node.instance?.argv.join(' ') ?? '')?.[0];
+  const config = path === undefined ? '' : await node.instance?.readFile?.(path).catch(() => '');
+  const extraFlags = await variable(node, 'REDIS_ARGS', 'REDIS_EXTRA_FLAGS', 'VALKEY_EXTRA_FLAGS');
+  const found = [
+    await flag(node, '--requirepass'),
+    ...[extraFlags, config].map((text = '') => unquoted(wordAfter('(?:--)?requirepass', text) ?? '')),
+    ...(await Promise.all(PASSWORDS.map((name) => variable(node, name)))),
+  ];
+  return [...new Set(found)].flatMap((password = '') => (password === '' ? [] : [password]));
+}
+
+export async function serverOf(node: Node, signal: AbortSignal): Promise<Server> {
+  return { login: await heeding(signal, loginAt(node)), endpoint: node.endpoint('client') };
+}
+
+/** Stands for a server that is known only through a sentinel. Its operations are recorded at that sentinel. */
+export function behind(sentinel: Node, endpoint: Endpoint): Node {
+  const label = `${endpoint.host}:${endpoint.port} (the primary according to ${labelOf(sentinel)})`;
+  const instance = { label, env: sentinel.instance?.env ?? {}, argv: [] };
+  return Object.create(sentinel, { endpoint: { value: () => endpoint }, instance: { value: instance } }) as Node;
+}
+
+/** Sends one command on a new connection. Rejects if there is no reply, or an error reply. */
+export async function ask(node: Node, command: readonly string[], signal: AbortSignal): Promise<Reply> {
+  const { endpoint, login } = await serverOf(node, signal);
+  using connection = new RedisConnection(endpoint, login);
+  const exchange = await connection.exchange([command], signal);
+  if (exchange.kind !== 'answered') throw new Error(`${labelOf(node)}: ${exchange.message}`);
+  const [reply = null] = exchange.replies;
+  if (!(reply instanceof ReplyError)) return reply;
+  const message = `${labelOf(node)} rejects ${command[0]}: ${reply.message}`;
+  if (!/^NOPERM|unknown command/.test(reply.message)) throw new Error(message);
+  throw refusal(message, 'Allow the command, or use your own client file (--client).');
+}
+
+export async function infoOf(node: Node, signal: AbortSignal): Promise<Fields> {
+  const reply = await ask(node, ['INFO'], signal);
+  return infoIn(typeof reply === 'string' ? reply : '');
+}
+
+export function listIn(reply: Reply): readonly Reply[] {
+  return Array.isArray(reply) ? (reply as readonly Reply[]) : [];
+}
+
+/** Returns the address in a sentinel's description of a server. */
+export function addressIn(fields: Fields): Endpoint {
+  return { host: fields.get('ip') ?? '', port: Number(fields.get('port')) };
+}

@@ -1,0 +1,158 @@
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { connect } from 'node:net';
+import { FaultlineError, messageOf, within, type Endpoint, type Node, type Run } from '../../src/index.js';
+
+const HANDSHAKE_MS = 2000;
+const MAX_GREETING_BYTES = 65_536;
+const REMOVAL_MS = 10_000;
+const REMOVAL_ATTEMPT_MS = 3000;
+
+/** Valid for both Redis and NATS, and long enough that other servers reject it instead of waiting for more. */
+export const PINGS = 'PING\r\nPING\r\n';
+
+/**
+ * Sends `hello` and returns the response as Latin-1 text, once it is complete or the server closes or stays silent.
+ * Rejects only if it cannot connect.
+ */
+export async function firstBytes(
+  endpoint: Endpoint,
+  hello: string | Uint8Array,
+  signal: AbortSignal,
+  isComplete: (text: string) => boolean = () => true,
+): Promise<string> {
+  const socket = connect({ ...endpoint, signal: within(HANDSHAKE_MS, signal) }).setEncoding('latin1');
+  await once(socket, 'connect');
+  let text = '';
+  socket.on('error', () => undefined).write(hello);
+  socket.on('data', (more: string) => {
+    text += more;
+    if (isComplete(text) || text.length > MAX_GREETING_BYTES) socket.destroy();
+  });
+  await new Promise((resolve) => socket.once('close', resolve));
+  return text;
+}
+
+/** Returns the first of the variables that is set, as NAME or NAME_FILE, in the node's environment or faultline's. */
+export async function variable(node: Node, ...names: readonly string[]): Promise<string | undefined> {
+  const own = { env: process.env, readFile: (path: string) => readFile(path, 'utf8') };
+  for (const name of names) {
+    for (const source of [node.instance ?? own, own]) {
+      const { [name]: value = '', [`${name}_FILE`]: path = '' } = source.env;
+      // The file comes first, because Bitnami's images give the plain variable a default.
+      if (path !== '' && source.readFile !== undefined) {
+        const text = await source.readFile(path).catch((error: unknown) => {
+          const message = `cannot read ${name}_FILE for ${labelOf(node)}: ${messageOf(error)}`;
+          throw refusal(message, `Correct the path, or set ${name} instead.`);
+        });
+        return text.replace(/[\r\n]+$/, '');
+      }
+      if (value !== '') return value;
+    }
+  }
+  return undefined;
+}
+
+/** Returns the value of a flag on the node's command line, which may be a script for `sh -c`. */
+export async function flag(node: Node, ...names: readonly string[]): Promise<string | undefined> {
+  const { argv = [], env = {} } = node.instance ?? {};
+  for (const name of names) {
+    for (const [i, word] of argv.entries()) {
+      if (word === name) return argv[i + 1];
+      if (word.startsWith(`${name}=`)) return word.slice(name.length + 1);
+      const value = wordAfter(name, word);
+      if (value === undefined) continue;
+      if (value.startsWith("'")) return unquoted(value);
+      const expanded = unquoted(value).replaceAll(
+        /\$(?:(\w+)|\{(\w+)(?::?-([^}]*)|:?\?[^}]*)?\})/g,
+        (_, bare?: string, braced?: string, fallback?: string) => env[bare ?? braced ?? ''] ?? fallback ?? '',
+      );
+      const path = /^\$\((?:cat |<) *(\S+)\)$/.exec(expanded)?.[1];
+      return path === undefined ? expanded : (await node.instance?.readFile?.(path))?.trimEnd();
+    }
+  }
+  return undefined;
+}
+
+/** Returns the word after `name` in a script or configuration file, with its quotes. Ignores comment lines. */
+export function wordAfter(name: string, text: string): string | undefined {
+  const pattern = new RegExp(String.raw`(?:^|\s)${name}[= \t]+("[^"]*"|'[^']*'|\$\([^)]*\)|[^\s;]+)`);
+  return pattern.exec(text.replaceAll(/^\s*#.*/gm, ''))?.[1];
+}
+
+export function unquoted(word: string): string {
+  return word.replace(/^(["'])(.*)\1$/s, '$2');
+}
+
+/** Remembers a lookup for each node once it has succeeded, because it may not work while the node is down. */
+export function perNode<T>(find: (node: Node) => Promise<T>): (node: Node) => Promise<T> {
+  const found = new WeakMap<Node, Promise<T>>();
+  return (node) => {
+    const lookup = found.get(node) ?? find(node);
+    found.set(node, lookup);
+    lookup.catch(() => found.delete(node));
+    return lookup;
+  };
+}
+
+export function labelOf({ instance, name }: Node): string {
+  return instance?.label ?? name;
+}
+
+export function withClients(nodes: readonly Node[]): readonly Node[] {
+  return nodes.filter(({ instance }) => instance?.hasClients !== false);
+}
+
+/** Whether the node is a container, rather than an address of `--at`. */
+export function isContainer({ instance }: Node): boolean {
+  return (instance?.argv.length ?? 0) > 0;
+}
+
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+/** Creates the error for a database that cannot be tested as it is. */
+export function refusal(message: string, hint: string): FaultlineError {
+  return new FaultlineError('cannot-test', message, { kind: 'usage', hint });
+}
+
+export const CHOOSE_NODES = 'List the nodes of one cluster with --at, or in a client file: export const nodes = [...].';
+
+export function unrelated(nodes: readonly Node[], why: string): FaultlineError {
+  return refusal(`${nodes.map(labelOf).join(', ')} do not form one cluster: ${why}`, CHOOSE_NODES);
+}
+
+export function loginRefused(node: Node, hadCredentials: boolean, variables: string): FaultlineError {
+  return refusal(
+    `${labelOf(node)} ${hadCredentials ? 'rejects the credentials' : 'requires a password'}`,
+    `Set ${variables} when you run faultline, or log in with your own client file (--client).`,
+  );
+}
+
+/** The name of a run's stream or queue, and the prefix of its keys. */
+export function namespaceOf({ id }: Run): string {
+  return `faultline-${id}`;
+}
+
+/** Tries to remove a run's data through one node after another. */
+export async function removeData(
+  run: Run,
+  remove: (node: Node, signal: AbortSignal) => Promise<unknown>,
+): Promise<void> {
+  const nodes = withClients(run.cluster.nodes);
+  const deadline = run.clock.within(REMOVAL_MS);
+  for (let turn = 0; ; turn++) {
+    try {
+      return void (await remove(nodes[turn % nodes.length] as Node, run.clock.within(REMOVAL_ATTEMPT_MS)));
+    } catch (cause) {
+      if (deadline.aborted) throw new Error(`cannot remove ${namespaceOf(run)}*: ${messageOf(cause)}`, { cause });
+      await run.clock.sleep(200);
+    }
+  }
+}
+
+/** Marks every kind of power failure as unbearable. */
+export function withoutPowerLoss(why: string): Readonly<Record<string, string>> {
+  return Object.fromEntries(['one', 'minority', 'majority', 'all', 'leader'].map((kind) => [`power ${kind}`, why]));
+}
