@@ -11,13 +11,28 @@ export async function importModule(path: string): Promise<Readonly<Record<string
   return (await import(/* @vite-ignore */ pathToFileURL(path).href)) as Readonly<Record<string, unknown>>;
 }
 
+/**
+ * Like `importModule`, for a file that belongs to no project. It may use `import` or `require`, whatever its extension
+ * and the nearest package.json say.
+ */
+export async function importScript(path: string): Promise<Readonly<Record<string, unknown>>> {
+  readOthersModules();
+  // Keeps the line numbers in errors right.
+  process.setSourceMapsEnabled(true);
+  return (await import(/* @vite-ignore */ `${pathToFileURL(path).href}?script`)) as Readonly<Record<string, unknown>>;
+}
+
 let reading = false;
 
 function readOthersModules(): void {
   if (reading) return;
   reading = true;
   register(`data:text/javascript,${encodeURIComponent(HOOKS)}`, {
-    data: { entries: entryUrls(), esbuild: pathToFileURL(createRequire(import.meta.url).resolve('esbuild')).href },
+    data: {
+      home: import.meta.url,
+      entries: entryUrls(),
+      esbuild: pathToFileURL(createRequire(import.meta.url).resolve('esbuild')).href,
+    },
   });
 }
 
@@ -35,30 +50,46 @@ function entryUrls(): Readonly<Record<string, string>> {
 
 /**
  * Module hooks, which Node runs in a separate thread for every import (node:module, "Customization hooks"). As in
- * TypeScript, `./other.js` may refer to `./other.ts`.
+ * TypeScript, `./other.js` may refer to `./other.ts`. A package that is not installed is taken from our dependencies.
  */
 const HOOKS = `
 import { readFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-const TYPESCRIPT = /\\.[mc]?ts$/;
-let entries, esbuild;
-export function initialize(data) { ({ entries, esbuild } = data); }
+const TYPESCRIPT = /\\.[mc]?ts(\\?script)?$/;
+let home, entries, esbuild;
+export function initialize(data) { ({ home, entries, esbuild } = data); }
 export async function resolve(name, context, next) {
   if (entries[name] !== undefined) return { url: entries[name], shortCircuit: true };
   try {
     return await next(name, context);
   } catch (error) {
-    if (error.code !== 'ERR_MODULE_NOT_FOUND' || !TYPESCRIPT.test(context.parentURL ?? '')) throw error;
-    if (!/^\\.{1,2}\\/.*\\.[mc]?js$/.test(name)) throw error;
-    return next(name.replace(/js$/, 'ts'), context);
+    if (error.code !== 'ERR_MODULE_NOT_FOUND') throw error;
+    const rethrow = () => { throw error; };
+    if (/^[@\\w]/.test(name)) return next(name, { ...context, parentURL: home }).catch(rethrow);
+    if (!TYPESCRIPT.test(context.parentURL ?? '')) throw error;
+    return next(/\\.[mc]?js$/.test(name) ? name.replace(/js$/, 'ts') : name + '.ts', context).catch(rethrow);
   }
 }
 export async function load(url, context, next) {
-  if (!url.startsWith('file:') || !TYPESCRIPT.test(url) || url.includes('/node_modules/')) return next(url, context);
+  const isScript = url.endsWith('?script');
+  const isTyped = url.startsWith('file:') && TYPESCRIPT.test(url) && !url.includes('/node_modules/');
+  if (!isScript && !isTyped) return next(url, context);
   const sourcefile = fileURLToPath(url);
   const { default: { transform } } = await import(esbuild);
   const { code } = await transform(await readFile(sourcefile, 'utf8'), {
-    loader: 'ts', format: 'esm', target: 'node20', sourcemap: 'inline', sourcefile, logLevel: 'silent',
+    loader: isTyped ? 'ts' : 'js', format: 'esm', target: 'node20', sourcemap: 'inline', sourcefile, logLevel: 'silent',
+    ...(isScript ? commonJsGlobals(sourcefile) : {}),
   });
   return { format: 'module', source: code, shortCircuit: true };
+}
+function commonJsGlobals(file) {
+  const banner = \`import { createRequire as __requireAt } from 'node:module';
+    const __requireAnywhere = Object.assign((name) => {
+      const local = __requireAt(import.meta.url);
+      try { local.resolve(name); } catch { if (name[0] !== '.') return __requireAt(\${JSON.stringify(home)})(name); }
+      return local(name);
+    }, __requireAt(import.meta.url));\`;
+  const [__filename, __dirname] = [file, dirname(file)].map((path) => JSON.stringify(path));
+  return { banner, define: { require: '__requireAnywhere', __filename, __dirname } };
 }`;
