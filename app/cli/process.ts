@@ -1,5 +1,6 @@
 import { EXIT, FaultlineError } from '../../src/errors.js';
 import { notice, requestedColumns, type CliContext } from '../shared/context.js';
+import { handleStrayError } from '../shared/stray-errors.js';
 import { main } from './main.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
 
@@ -28,6 +29,7 @@ export async function runProcess(): Promise<void> {
   let listening = false;
   let crashed = false;
   process.on('uncaughtException', (error) => {
+    if (handleStrayError(error)) return;
     // Later errors are usually caused by the first.
     if (crashed) return;
     crashed = true;

@@ -67,7 +67,9 @@ export class ClientProgram implements Client {
   async open(node: Node, signal: AbortSignal): Promise<boolean> {
     this.#node = node.name;
     const endpoints = Object.fromEntries(this.#run.system.ports.map((port) => [port, node.endpoint(port)]));
-    const answer = await this.#ask({ f: 'open', node: node.name, endpoints, options: this.#run.systemOptions }, signal);
+    const { workload, systemOptions: options } = this.#run;
+    const instance = node.instance && { service: node.instance.service, env: { ...node.instance.env } };
+    const answer = await this.#ask({ f: 'open', node: node.name, endpoints, options, workload, ...instance }, signal);
     if (answer.type !== 'ok') this.lastWords = answer.message ?? answer.error ?? 'it did not connect';
     return answer.type === 'ok';
   }

@@ -1,6 +1,7 @@
 import { EXIT } from '../../../src/errors.js';
 import { jsonOf, parseJson } from '../../../src/history/json.js';
 import { usePlugins } from '../../registry/registered.js';
+import { handleStrayError } from '../../shared/stray-errors.js';
 import { packError, unpackError, type ControllerTask, type FromController, type ToController } from './protocol.js';
 
 /** The longest time that a message is buffered. Waking the command for every event would slow the clients down. */
@@ -29,7 +30,9 @@ export function serveTasks(tasks: readonly ControllerTask[]): void {
   };
   process.on('message', (text: string) => void obey(parseJson(text) as ToController));
   process.on('disconnect', () => process.exit(EXIT.interrupted));
-  process.on('uncaughtException', (error) => send({ type: 'unhandled', value: packError(error) }));
+  process.on('uncaughtException', (error) => {
+    if (!handleStrayError(error)) send({ type: 'unhandled', value: packError(error) });
+  });
   // A service manager signals every process of a job, not only the command.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
     process.on(signal, () => abort.abort(new Error(`interrupted by ${signal}`)));

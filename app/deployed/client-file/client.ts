@@ -1,0 +1,99 @@
+import type { Node } from '../../../src/control/cluster.js';
+import { Failed, opErrorOf } from '../../../src/plugin/client-errors.js';
+import type { Call, Client, Outcome } from '../../../src/plugin/client.js';
+import { isMistake } from './mistake.js';
+import type { Session } from './session.js';
+import { argumentsOf, outcomeOf, REFUSALS, throwIfError, withKeys } from './values.js';
+import { statusError } from './watch.js';
+
+/**
+ * One logical client, with a connection to each node that it has needed. Every error after connecting leaves the
+ * outcome unknown, because an operation may consist of several requests.
+ */
+export class FileClient implements Client {
+  readonly #connections = new Map<Node, Client>();
+
+  constructor(
+    private readonly session: Session,
+    private readonly home: Node,
+  ) {}
+
+  /** Connects ahead of the first call, unless all calls go to the primary. */
+  async open(signal: AbortSignal): Promise<void> {
+    if (this.#readsAtHome) await this.#connectionTo(this.home, signal);
+  }
+
+  async invoke(call: Call, signal: AbortSignal): Promise<Outcome> {
+    const { session, home } = this;
+    let node: Node | undefined;
+    let connection: Client | undefined;
+    let outcome: Outcome;
+    try {
+      node = call.f === 'read' && this.#readsAtHome ? home : await session.writerFor(home, signal);
+      connection = await this.#connectionTo(node, signal);
+      outcome = await connection.invoke(call, signal);
+    } catch (error) {
+      if (isMistake(error)) throw error;
+      const message = session.describe(error);
+      if (connection === undefined)
+        outcome = { type: 'fail', error: { code: node === undefined ? 'no-primary' : 'open-failed', message } };
+      else if (error instanceof Failed) outcome = { type: 'fail', error: error.error };
+      else outcome = { type: 'info', error: { code: opErrorOf(error).code, message } };
+    }
+    if (outcome.type !== 'ok') outcome = { ...outcome, error: session.redact(outcome.error) };
+    return node === undefined || node === home ? outcome : { ...outcome, node: node.name };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all([...this.#connections.values()].map((connection) => connection[Symbol.asyncDispose]()));
+  }
+
+  /** Replicas that promise nothing are not read, because lagging behind is no violation there. */
+  get #readsAtHome(): boolean {
+    const { file, run } = this.session;
+    return file.primary === undefined || file.promise(run.workload) !== undefined;
+  }
+
+  async #connectionTo(node: Node, signal: AbortSignal): Promise<Client> {
+    const connection = this.#connections.get(node) ?? (await connectTo(this.session, node, signal));
+    this.#connections.set(node, connection);
+    return connection;
+  }
+}
+
+async function connectTo(session: Session, node: Node, signal: AbortSignal): Promise<Client> {
+  const { id, workload } = session.run;
+  const prefixed = (call: Call): Call =>
+    withKeys(call, workload, (key) => {
+      if (call.f !== 'read') session.keys.add(`${id}-${key}`);
+      return `${id}-${key}`;
+    });
+  if (session.programs !== undefined) {
+    const program = await session.programs.open(node, signal);
+    return {
+      [Symbol.asyncDispose]: () => program[Symbol.asyncDispose](),
+      invoke: async (call, deadline) => {
+        const outcome = await program.invoke(prefixed(call), deadline);
+        if (outcome.type !== 'ok') return outcome;
+        return outcomeOf(workload, call, call.f in REFUSALS ? outcome.value !== false : outcome.value);
+      },
+    };
+  }
+  const connection = await session.connect(node, signal);
+  return {
+    [Symbol.asyncDispose]: () => connection[Symbol.asyncDispose](),
+    invoke: async (call, deadline) => {
+      const { f } = call;
+      const { result, status } = await session.call(f, connection, argumentsOf(prefixed(call)), deadline);
+      if (status === 404 && ['read', 'dequeue', 'drain'].includes(f)) return outcomeOf(workload, call, null);
+      if (status >= 400) {
+        const isRefusal = status !== 429 && (result === false || result instanceof Response);
+        if (isRefusal && (f in REFUSALS || f === 'txn')) return outcomeOf(workload, call, false);
+        // A proposal that lost may come back as a conflict, along with the decision.
+        if (f !== 'propose' || status !== 409) throw statusError(status);
+      }
+      throwIfError(result);
+      return outcomeOf(workload, call, result);
+    },
+  };
+}

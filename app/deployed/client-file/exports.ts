@@ -1,0 +1,217 @@
+import { existsSync } from 'node:fs';
+import { dirname, extname, resolve } from 'node:path';
+import { z } from 'zod';
+import type { ServiceChoice } from '../../../src/control/deployment.js';
+import { isRecord } from '../../../src/history/is-record.js';
+import type { CommandLine } from '../../../src/plugin/define-system.js';
+import { kindOf } from '../../../src/plugin/kinds.js';
+import type { Workload } from '../../../src/plugin/workload.js';
+import { PROMISES, workloads } from '../../registry/built-ins.js';
+import { defined } from '../../shared/defined.js';
+import { editDistance, lookUp } from '../../shared/suggest.js';
+import { mistake, show } from './mistake.js';
+import { isBuiltIn, parametersOf, signatureOf } from './values.js';
+
+export type UserFunction = (...args: unknown[]) => unknown;
+export type Functions = Readonly<Record<string, UserFunction>>;
+type Exports = Readonly<Record<string, unknown>>;
+
+/** The validated exports of a client file. */
+export interface ClientFile {
+  readonly path: string;
+  readonly choice: ServiceChoice;
+  /** The operations and hooks of each available workload. */
+  readonly workloads: Readonly<Record<string, Functions>>;
+  readonly command: CommandLine | undefined;
+  readonly primary: string | UserFunction | undefined;
+  readonly ready: UserFunction | undefined;
+  /** What reads at any node promise, if the file says so. */
+  promise(workload: string): string | undefined;
+}
+
+export const LINEARIZABLE = 'linearizable';
+const HOOKS = ['connect', 'setup', 'remove', 'close'];
+
+const name = z.string().min(1);
+const services = z.union([z.array(name), name.transform((one) => [one])]);
+const callable = z.custom<UserFunction>((value) => typeof value === 'function');
+const SETTINGS = z
+  .object({
+    nodes: services.refine((list) => list.length > 0),
+    withoutClients: services,
+    leaveOut: services,
+    port: z.union([z.number(), name.transform(Number)]).pipe(z.int().min(1).max(65535)),
+    internet: z.boolean(),
+    primary: z.union([name, callable]),
+    ready: callable,
+    promise: z.union([name, z.record(name, name)]),
+    command: z.tuple([name], z.string()),
+  })
+  .partial();
+const EXAMPLES: Readonly<Record<string, string>> = {
+  nodes: "['db1', 'db2']",
+  withoutClients: "['sentinel']",
+  leaveOut: "['web']",
+  port: '5432',
+  internet: 'true',
+  primary: "'db'",
+  ready: 'async (nodes) => { ... }',
+  promise: "'monotonic-reads'",
+  command: "['python3', 'client.py']",
+};
+const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
+  read: ['get'],
+  write: ['put', 'set'],
+  cas: ['compareandset', 'compareandswap'],
+  connect: ['open'],
+  close: ['disconnect'],
+  setup: ['init'],
+  remove: ['del', 'delete'],
+  primary: ['leader', 'master'],
+  promise: ['consistency'],
+};
+
+/** Validates a module's exports. Throws a usage error that says what to change. */
+export function readExports(path: string, module: Exports): ClientFile {
+  if (Object.values(module).some((value) => kindOf(value) === 'system'))
+    throw mistake('it defines a whole system', `Use --plugin ${path} with --system instead of --client.`);
+  const exports = membersOf(module);
+  refuseMisspelled(exports);
+  const parsed = SETTINGS.safeParse(exports);
+  if (!parsed.success) {
+    const setting = String(parsed.error.issues[0]?.path[0]);
+    const hint = `Write it like this: export const ${setting} = ${EXAMPLES[setting]};`;
+    throw mistake(`${setting} cannot be ${show(exports[setting])}`, hint);
+  }
+  const { primary, ready, promise, command, ...choice } = parsed.data;
+  const available = workloadsOf(exports, command !== undefined);
+  for (const level of typeof promise === 'string' ? [promise] : Object.values(promise ?? {}))
+    lookUp<unknown>('promise', level, { [LINEARIZABLE]: true, ...PROMISES });
+  if (isRecord(promise)) for (const each of Object.keys(promise)) lookUp('workload in promise', each, available);
+  const nextToFile = (word: string): string => {
+    const file = resolve(dirname(path), word);
+    return (extname(word) !== '' || word.includes('/')) && existsSync(file) ? file : word;
+  };
+  return {
+    path,
+    choice: defined(choice),
+    workloads: available,
+    command: command && [nextToFile(command[0]), ...command.slice(1).map(nextToFile)],
+    primary,
+    ready,
+    promise: (workload) => {
+      if (typeof promise !== 'string') return promise?.[workload];
+      // Weaker promises are defined for registers. The other workloads can still test the primary.
+      return primary === undefined || promise === LINEARIZABLE || workload === 'register' ? promise : undefined;
+    },
+  };
+}
+
+/** Flattens default exports and class instances. Methods keep their `this`. */
+function membersOf(object: Exports): Exports {
+  const inherited = Object.getPrototypeOf(object) as object | null;
+  const methods = inherited === null ? [] : Object.getOwnPropertyNames(inherited).filter((key) => !(key in {}));
+  const members = [...methods, ...Object.keys(object)].map((key): [string, unknown] => {
+    const value = object[key];
+    if (typeof value !== 'function') return [key, value];
+    // With rest or default parameters, `length` says nothing about what the function takes.
+    const length = /^[^)]*(\.\.\.|=(?!>))/.test(String(value)) ? 0 : value.length;
+    return [key, Object.defineProperty(value.bind(object), 'length', { value: length })];
+  });
+  const inner = object['default'];
+  return { ...Object.fromEntries(members), ...(isRecord(inner) && inner !== object ? membersOf(inner) : {}) };
+}
+
+/** A misspelled optional export would otherwise change the test without notice. */
+function refuseMisspelled(exports: Exports): void {
+  const operations = Object.values(workloads).flatMap((workload) => Object.keys(workload.operations));
+  const functions = [...operations, ...HOOKS, 'primary', 'ready'];
+  const settings = [...Object.keys(EXAMPLES), ...Object.keys(workloads)];
+  const groups = Object.keys(workloads).map((workload) => exports[workload]);
+  const isPresent = (key: string): boolean => [exports, ...groups].some((each) => isRecord(each) && key in each);
+  const letters = (word: string): string => [...word].sort().join('');
+  for (const [key, value] of Object.entries(exports)) {
+    if (functions.includes(key) || key in EXAMPLES || (isRecord(value) && key in workloads)) continue;
+    const word = key.toLowerCase();
+    const meant = (typeof value === 'function' ? functions : settings).find(
+      (known) =>
+        !isPresent(known) &&
+        (editDistance(word, known.toLowerCase()) <= (known.length > 3 ? 1 : 0) ||
+          letters(word) === letters(known) ||
+          SYNONYMS[known]?.includes(word)),
+    );
+    if (meant !== undefined)
+      throw mistake(`unknown export "${key}". Did you mean ${meant}?`, `Rename it to ${meant}, or do not export it.`);
+  }
+}
+
+function workloadsOf(exports: Exports, hasCommand: boolean): Readonly<Record<string, Functions>> {
+  const all = Object.values(workloads);
+  const isExported = (f: string): boolean => typeof exports[f] === 'function';
+  const grouped = all.filter((workload) => isRecord(exports[workload.name]));
+  const flat = all.filter((workload) => !grouped.includes(workload) && requiredBy(workload).every(isExported));
+  const found = all.filter((workload) => grouped.includes(workload) || flat.includes(workload));
+  if (hasCommand) {
+    if (found.length > 0) throw mistake('it exports both command and operations', 'Remove one or the other.');
+    return Object.fromEntries(all.map((workload) => [workload.name, functionsOf(exports, HOOKS)]));
+  }
+  const readers = flat.filter((workload) => isBuiltIn(workload.name) && 'read' in workload.operations);
+  if (readers.length > 1) {
+    const lines = readers.map((workload) => `export const ${workload.name} = { ${requiredBy(workload).join(', ')} };`);
+    throw mistake(
+      `read could belong to the workload ${readers.map((workload) => workload.name).join(' or ')}`,
+      `Export a group for each workload that you mean, with its own read:\n  ${lines.join('\n  ')}`,
+    );
+  }
+  // With a group, the functions that it contains may also be exported.
+  const chosen = found.filter(
+    (workload) => !flat.includes(workload) || !grouped.some((group) => isSubset(workload, group)),
+  );
+  const isUnused = (f: string): boolean => isExported(f) && !chosen.some(({ operations }) => f in operations);
+  const incomplete = all.find(({ operations }) => Object.keys(operations).some(isUnused));
+  if (incomplete === undefined && chosen.length === 0) throw noOperations(exports);
+  return Object.fromEntries(
+    [...chosen, ...(incomplete === undefined ? [] : [incomplete])].map((workload) => {
+      const group = exports[workload.name];
+      const members = isRecord(group) ? { ...exports, [workload.name]: undefined, ...membersOf(group) } : exports;
+      refuseMisspelled(members);
+      const functions = functionsOf(members, [...HOOKS, ...Object.keys(workload.operations)]);
+      const missing = requiredBy(workload).filter((f) => functions[f] === undefined);
+      if (missing.length === 0) return [workload.name, functions];
+      throw mistake(
+        `the workload ${workload.name} also needs ${missing.join(' and ')}`,
+        `Export ${missing.map(signatureOf).join(' and ')}.`,
+      );
+    }),
+  );
+}
+
+function requiredBy({ operations, optional = [] }: Workload): readonly string[] {
+  return Object.keys(operations).filter((f) => !optional.includes(f));
+}
+
+function isSubset(workload: Workload, other: Workload): boolean {
+  return requiredBy(workload).every((f) => f in other.operations);
+}
+
+function functionsOf(members: Exports, names: readonly string[]): Functions {
+  const present = names.filter((f) => members[f] !== undefined);
+  for (const f of present) {
+    const value = members[f];
+    const hint = `Write it as ${signatureOf(f)}. db is the result of connect, or { host, port } if there is none.`;
+    if (typeof value !== 'function') throw mistake(`${f} is ${show(value)}, not a function`, hint);
+    if (value.length > 0 && value.length < (parametersOf(f)?.length ?? 0))
+      throw mistake(`${f} has too few parameters`, hint);
+  }
+  return Object.fromEntries(present.map((f) => [f, members[f] as UserFunction]));
+}
+
+function noOperations(exports: Exports): Error {
+  if (typeof exports['default'] === 'function')
+    return mistake('its default export is a function or class', 'Export an object: export default { read, write };');
+  const plugin = 'txn' in exports ? ' For txn, load a workload that uses it with --plugin.' : '';
+  return mistake(
+    'it exports the operations of no workload',
+    `Export at least ${signatureOf('read')} and ${signatureOf('write')}.${plugin}`,
+  );
+}

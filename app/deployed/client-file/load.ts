@@ -1,0 +1,49 @@
+import { statSync } from 'node:fs';
+import { dirname, extname, resolve } from 'node:path';
+import type { ServiceChoice } from '../../../src/control/deployment.js';
+import { messageOf } from '../../../src/errors.js';
+import { messageWithPlace } from '../../../src/plugin/client-errors.js';
+import type { DeployedSystem } from '../../../src/plugin/known-database.js';
+import { importScript } from '../../registry/import-module.js';
+import { secretHider } from '../secrets.js';
+import { readExports } from './exports.js';
+import { isMistake, mistake } from './mistake.js';
+import { systemOf } from './system.js';
+
+/** Loads the file of `--client`. Throws FaultlineError `bad-client` (usage), which says what to change. */
+export async function loadClientFile(path: string): Promise<{ choice: ServiceChoice; system: DeployedSystem }> {
+  try {
+    const file = readExports(path, await imported(path));
+    return { choice: file.choice, system: systemOf(file) };
+  } catch (error) {
+    if (!isMistake(error)) throw error;
+    throw mistake(`${path}: ${secretHider([])(error.message)}`, error.hint ?? 'Correct the name.');
+  }
+}
+
+async function imported(path: string): Promise<Readonly<Record<string, unknown>>> {
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
+    throw mistake('there is no such file', 'Pass the path of a client file. faultline init compose writes one.');
+  if (!/^\.[mc]?[jt]s$/.test(extname(path)))
+    throw mistake(
+      'a client file must be JavaScript or TypeScript',
+      "For another language, write a client.mjs with: export const command = ['python3', 'client.py'];",
+    );
+  try {
+    return await importScript(resolve(path));
+  } catch (error) {
+    const message = messageOf(error);
+    const missing = /^Cannot find (?:package|module) '((?:@[\w.-]+\/)?\w[\w.-]*)/.exec(message)?.[1];
+    if (missing !== undefined)
+      throw mistake(
+        `the package ${missing} is not installed`,
+        `In ${dirname(resolve(path))}, run: npm install ${missing}`,
+      );
+    const syntax = /([^/\n]+:\d+):\d+: ERROR: (.*)/.exec(message);
+    if (syntax !== null) throw mistake(`${syntax[2]} (${syntax[1]})`, 'Fix this syntax error.');
+    throw mistake(
+      `it cannot be loaded: ${messageWithPlace(error)}`,
+      'Check its imports and top-level code. Connect in connect({ host, port }), because no node runs yet.',
+    );
+  }
+}

@@ -1,0 +1,60 @@
+import type { Endpoint, Node } from '../../../src/control/cluster.js';
+import { isRecord } from '../../../src/history/is-record.js';
+
+/** A node as the client file sees it. */
+export interface FileNode extends Endpoint {
+  readonly name: string;
+  readonly service: string;
+  readonly env: Readonly<Record<string, string | undefined>>;
+}
+
+export function labelOf(node: Node): string {
+  return node.instance?.label ?? node.name;
+}
+
+/** The address is looked up on use: a restart may change it, and a stopped container may have none. */
+export function fileNode(node: Node, port: string, onUse = (): void => undefined): FileNode {
+  const used = <T>(value: T): T => {
+    onUse();
+    return value;
+  };
+  return {
+    name: node.name,
+    get host() {
+      return used(node.endpoint(port).host);
+    },
+    get port() {
+      return used(node.endpoint(port).port);
+    },
+    get service() {
+      return used(node.instance?.service ?? node.name);
+    },
+    env: node.instance?.env ?? process.env,
+  };
+}
+
+/** Returns the nodes that match a node object, a service, a host, `host:port`, `[host, port]` or a URL. */
+export function nodesMatching(answer: unknown, nodes: readonly Node[], portName: string): readonly Node[] {
+  const name = isRecord(answer) ? answer['name'] : answer;
+  const named = nodes.filter((node) => (isRecord(answer) ? node.name : labelOf(node)) === name);
+  if (named.length > 0) return named;
+  const parts: unknown = isRecord(answer) ? [answer['host'] ?? answer['ip'], answer['port']] : answer;
+  const text = Array.isArray(parts) ? parts.filter(Boolean).join(':') : String(parts);
+  const [, host = text, port] = /^(?:\w+:\/\/)?\[?(.*?)\]?(?::(\d+))?(?:\/.*)?$/.exec(text.trim()) ?? [];
+  const endpointOf = (node: Node): Endpoint | undefined => {
+    try {
+      return node.endpoint(portName);
+    } catch {
+      return undefined;
+    }
+  };
+  const plain = (each?: string): string | undefined => (each === 'localhost' ? '127.0.0.1' : each);
+  const onHost = nodes.filter((node) =>
+    [node.name, node.instance?.service, endpointOf(node)?.host, ...(node.instance?.hosts() ?? [])]
+      .map(plain)
+      .includes(plain(host)),
+  );
+  // A server knows its port inside the container, which may not be the one that clients use.
+  if (onHost.length === 1 || port === undefined) return onHost;
+  return onHost.filter((node) => endpointOf(node)?.port === Number(port));
+}

@@ -1,0 +1,233 @@
+import { EventEmitter } from 'node:events';
+import type { Cluster, Node } from '../../../src/control/cluster.js';
+import { FaultlineError } from '../../../src/errors.js';
+import type { OpError } from '../../../src/history/op.js';
+import { isSlip, messageWithPlace, opErrorOf } from '../../../src/plugin/client-errors.js';
+import { ClientPrograms } from '../../../src/plugin/command-client.js';
+import { whyUnreachable } from '../../../src/plugin/reach.js';
+import type { Run } from '../../../src/plugin/run-context.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
+import { heeding } from '../../../src/time/within.js';
+import { clip } from '../../shared/text.js';
+import { resolveHosts } from '../resolve-hosts.js';
+import { secretHider } from '../secrets.js';
+import type { ClientFile, Functions, UserFunction } from './exports.js';
+import { isMistake, mistake, show } from './mistake.js';
+import { fileNode, labelOf, nodesMatching } from './nodes.js';
+import { throwIfError } from './values.js';
+import { statusError, Watch } from './watch.js';
+
+const PRIMARY_INTERVAL_NS = 100 * NS_PER_MS;
+const PRIMARY_MS = 2000;
+const CLOSE_MS = 500;
+const MAX_MESSAGE_LENGTH = 500;
+const MAX_LOGGED_ERRORS = 100;
+/** The abrupt ones come first, because a graceful close would wait for a node that is paused. */
+const CLOSERS = ['destroy', 'disconnect', 'end', 'close', 'quit', 'shutdown'];
+
+/** The result of the file's `connect`. */
+export interface Connection extends AsyncDisposable {
+  readonly db: unknown;
+  /** The error that the driver has emitted, if any. */
+  error?: unknown;
+}
+
+/** A client file during one run. All calls into the file go through it. */
+export class Session {
+  readonly functions: Functions;
+  /** The nodes that have clients. */
+  readonly nodes: readonly Node[];
+  readonly programs: ClientPrograms | undefined;
+  /** The keys that may have been written, with their prefix. */
+  readonly keys = new Set<string>();
+  /** Until the trial has passed, calls are observed closely, and an error that looks like a typo is taken for one. */
+  isOnTrial = true;
+  readonly #hide: (text: string) => string;
+  readonly #port: string;
+  readonly #hosts: Disposable;
+  readonly #logged = new Set<string>();
+  #usesAddress = false;
+  #primary: { readonly node: Promise<Node>; expiresNs: number } | undefined;
+
+  constructor(
+    readonly file: ClientFile,
+    readonly run: Run,
+  ) {
+    const { cluster, system, workload } = run;
+    this.functions = file.workloads[workload] ?? {};
+    this.nodes = cluster.nodes.filter(({ instance }) => instance?.hasClients !== false);
+    this.#port = system.ports.includes('client') ? 'client' : (system.ports[0] ?? 'client');
+    this.#hide = secretHider(cluster.nodes);
+    this.#hosts = resolveHosts(cluster.nodes);
+    const log = (line: string): void => run.log(this.#hide(line));
+    this.programs =
+      file.command && new ClientPrograms(file.command, { ...run, log, cluster: { nodes: this.nodes } as Cluster });
+  }
+
+  async end(): Promise<void> {
+    this.#hosts[Symbol.dispose]();
+    await this.programs?.end();
+  }
+
+  /** Makes an error fit for the history. */
+  redact({ code, message }: OpError): OpError {
+    return message === undefined ? { code } : { code, message: clip(this.#hide(message || code), MAX_MESSAGE_LENGTH) };
+  }
+
+  describe(error: unknown): string {
+    const isPlain = typeof error === 'object' && error !== null && !(error instanceof Error);
+    const source = isPlain ? ('message' in error ? error.message : show(error)) : error;
+    return this.redact(opErrorOf(source)).message ?? '';
+  }
+
+  /** Runs work on behalf of the runner. Its errors name the file, and lose their passwords and their cause. */
+  async guarded<T>(work: () => Promise<T>): Promise<T> {
+    try {
+      return await work();
+    } catch (error) {
+      const message = this.describe(error);
+      throw isMistake(error) ? mistake(`${this.file.path}: ${message}`, error.hint ?? '') : new Error(message);
+    }
+  }
+
+  /** Calls an operation or hook on a connection. Returns its result with the last HTTP status, which is below 500. */
+  async call(
+    f: string,
+    connection: Connection,
+    args: readonly unknown[],
+    signal: AbortSignal,
+  ): Promise<{ result: unknown; status: number }> {
+    const perform = this.functions[f];
+    if (perform === undefined) throw mistake(`the workload ${this.run.workload} calls ${f}`, `Export ${f}.`);
+    signal.throwIfAborted();
+    const watch = this.#watch();
+    const work = (): Promise<unknown> => this.#enter(f, () => perform(connection.db, ...args, signal));
+    const { result, isEarly } = this.isOnTrial
+      ? await watch.runStrictly(this.file.path, () => heeding(signal, work()))
+      : { result: await heeding(signal, watch.run(work)), isEarly: false };
+    if (isEarly)
+      throw mistake(
+        `${f} returned before the server answered`,
+        `Put await before every request in ${f}. If the driver takes a callback, wrap the call in a promise.`,
+      );
+    if (f !== 'setup') this.#requireAddress(f);
+    // The function may have caught the error.
+    throwIfError(connection.error);
+    watch.throwIfInDoubt();
+    return { result, status: watch.status };
+  }
+
+  /** Calls `setup` or `remove`, for which the status `harmless` means that there was nothing to do. */
+  async callHook(f: string, connection: Connection, args: unknown[], harmless: number, signal: AbortSignal) {
+    const { status } = await this.call(f, connection, args, signal);
+    if (status >= 400 && status !== harmless) throw statusError(status);
+  }
+
+  /** Rejects if the node cannot be reached, which proves that an operation had no effect. */
+  async connect(node: Node, signal: AbortSignal): Promise<Connection> {
+    const { connect } = this.functions;
+    const address = fileNode(node, this.#port, () => (this.#usesAddress = true));
+    if (connect === undefined) {
+      const why = await heeding(signal, whyUnreachable(node.endpoint(this.#port)));
+      if (why !== undefined) throw new Error(why || 'the connection was refused');
+      return { db: address, [Symbol.asyncDispose]: () => this.#close(address) };
+    }
+    const opening = this.#watch().run(() => this.#enter('connect', () => connect(address, signal)));
+    try {
+      const db = await heeding(signal, opening);
+      if (db === undefined || db === null)
+        throw mistake('connect returned nothing', 'Return the connection, which the other functions receive as db.');
+      this.#requireAddress('connect');
+      const connection: Connection = { db, [Symbol.asyncDispose]: () => this.#close(db) };
+      // A pool may be shared by all clients.
+      if (db instanceof EventEmitter) db.setMaxListeners(0).on('error', (error) => (connection.error = error));
+      return connection;
+    } catch (error) {
+      opening.then((late) => this.#close(late)).catch(() => undefined);
+      throw error;
+    }
+  }
+
+  /** The node that takes the writes of a client at `home`. */
+  async writerFor(home: Node, signal: AbortSignal): Promise<Node> {
+    return this.file.primary === undefined ? home : this.primary(signal);
+  }
+
+  /** All clients share one lookup, so that the file is asked at most 10 times a second. */
+  primary(signal: AbortSignal): Promise<Node> {
+    const { clock } = this.run;
+    if (this.#primary === undefined || clock.now() >= this.#primary.expiresNs) {
+      const node = this.#findPrimary().finally(() => (lookup.expiresNs = clock.now() + PRIMARY_INTERVAL_NS));
+      const lookup: { node: Promise<Node>; expiresNs: number } = { node, expiresNs: Infinity };
+      this.#primary = lookup;
+    }
+    return heeding(signal, this.#primary.node);
+  }
+
+  /** Rejects unless the file's `ready`, if any, is satisfied. */
+  async ready(signal: AbortSignal): Promise<void> {
+    if (this.file.ready === undefined) return;
+    const watch = this.#watch();
+    const answer = await this.#ask('ready', this.file.ready, watch, signal);
+    if (answer === false) throw new Error('ready returned false');
+    if (answer !== true) watch.throwIfInDoubt();
+  }
+
+  async #findPrimary(): Promise<Node> {
+    const { primary } = this.file;
+    const answer =
+      typeof primary === 'function'
+        ? await this.#ask('primary', primary, this.#watch(), this.run.clock.within(PRIMARY_MS))
+        : primary;
+    const [node, other] = nodesMatching(answer, this.nodes, this.#port);
+    if (node !== undefined && other === undefined) return node;
+    const problem = `${show(answer)}, which matches ${node === undefined ? 'no node' : 'several nodes'}`;
+    if (typeof primary === 'function') throw new FaultlineError('no-primary', `primary returned ${problem}`);
+    throw mistake(`primary is ${problem}`, `Choose from: ${this.nodes.map(labelOf).join(', ')}.`);
+  }
+
+  #ask(f: string, question: UserFunction, watch: Watch, signal: AbortSignal): Promise<unknown> {
+    const nodes = this.run.cluster.nodes.map((node) => fileNode(node, this.#port));
+    const answer = watch.run(() => this.#enter(f, () => question(nodes, signal)));
+    return heeding(signal, answer);
+  }
+
+  async #enter(f: string, work: () => unknown): Promise<unknown> {
+    try {
+      return await work();
+    } catch (error) {
+      if (!this.isOnTrial) throw error;
+      if (isSlip(error)) throw mistake(`${f}: ${messageWithPlace(error)}`, 'Look for a typo or a missing await.');
+      throw error instanceof TypeError && error.cause === undefined ? new Error(messageWithPlace(error)) : error;
+    }
+  }
+
+  /** A client with a fixed address would test some other server, which no fault reaches. */
+  #requireAddress(f: string): void {
+    if (this.#usesAddress) return;
+    throw mistake(
+      `${f} ignores the address of the node`,
+      'Connect to the host and port of its first argument, instead of a fixed address.',
+    );
+  }
+
+  async #close(db: unknown): Promise<void> {
+    const methods = Object(db) as Functions;
+    const method = CLOSERS.find((name) => typeof methods[name] === 'function') ?? 'close';
+    const { close = () => methods[method]?.() } = this.functions;
+    const signal = this.run.clock.within(CLOSE_MS);
+    const closing = this.#watch().run(() => close(db, signal));
+    await heeding(signal, closing).catch((error: unknown) => this.#log('close failed', error));
+  }
+
+  #watch(): Watch {
+    return new Watch((error) => this.#log('unhandled error', error));
+  }
+
+  #log(what: string, error: unknown): void {
+    const line = `${this.file.path}: ${what}: ${this.describe(error)}`;
+    if (this.#logged.has(line) || this.#logged.size >= MAX_LOGGED_ERRORS) return;
+    this.#logged.add(line);
+    this.run.log(line);
+  }
+}

@@ -1,0 +1,162 @@
+import { notData } from '../../../src/history/data.js';
+import { isRecord } from '../../../src/history/is-record.js';
+import type { Call, Outcome } from '../../../src/plugin/client.js';
+import { mistake, show } from './mistake.js';
+
+const PARAMETERS: Readonly<Record<string, readonly string[]>> = {
+  connect: ['{ host, port, env }'],
+  cas: ['db', 'key', 'from', 'to'],
+  txn: ['db', 'steps'],
+  ...each(['setup', 'close'], ['db']),
+  ...each(['read', 'dequeue', 'drain', 'remove'], ['db', 'key']),
+  ...each(['write', 'append', 'add', 'propose', 'enqueue'], ['db', 'key', 'value']),
+  ...each(['acquire', 'release'], ['db', 'key', 'owner']),
+};
+
+/**
+ * Converts the results that matter. The others are ignored: a number from `append` may be the list's length, but just
+ * as well a count of rows.
+ */
+const READERS: Readonly<Record<string, Readonly<Record<string, (f: string, result: unknown) => unknown>>>> = {
+  register: { read: numberOf },
+  counter: { read: numberOf },
+  append: { read: listOf },
+  set: { read: listOf },
+  consensus: { propose: numberOf },
+  queue: { dequeue: numberOf, drain: listOf },
+  lock: {},
+};
+
+/** The error codes of the operations that answer yes or no. */
+export const REFUSALS: Readonly<Record<string, string>> = { cas: 'cas-mismatch', acquire: 'held', release: 'not-held' };
+
+/** Where drivers report whether a conditional update was applied. */
+const APPLIED = ['rowCount', 'affectedRows', 'matchedCount', 'changes', 'count', 'succeeded', 'ok'];
+
+type Step = readonly [f: string, key: string | number, value: unknown];
+
+function each<T>(names: readonly string[], value: T): Record<string, T> {
+  return Object.fromEntries(names.map((name) => [name, value]));
+}
+
+/** Whether the form of a workload's values is known. Those of other workloads are passed on unchanged. */
+export function isBuiltIn(workload: string): boolean {
+  return workload in READERS;
+}
+
+export function parametersOf(f: string): readonly string[] | undefined {
+  return PARAMETERS[f];
+}
+
+export function signatureOf(f: string): string {
+  return `${f}(${parametersOf(f)?.join(', ') ?? 'db, key, value'})`;
+}
+
+/** Renames the keys of a call. A call without a key gets `fallback`, so that its data has a name too. */
+export function withKeys(call: Call, fallback: string, rename: (key: string) => string): Call {
+  const steps = stepsOf(call);
+  if (steps === undefined) return { ...call, key: rename(String(call.key ?? fallback)) };
+  const scope = call.key === undefined ? '' : `${call.key}-`;
+  return { f: call.f, value: steps.map(([f, key, value]) => [f, rename(`${scope}${key}`), value]) };
+}
+
+/** The arguments between the connection and the signal. */
+export function argumentsOf({ f, key, value }: Call): readonly unknown[] {
+  if (key === undefined) return [value];
+  if (f === 'cas' && Array.isArray(value)) return [key, ...(value as unknown[])];
+  return value === null ? [key] : [key, value];
+}
+
+/** Interprets what a function returned. Throws a usage error if it makes no sense, and an Error if it reports one. */
+export function outcomeOf(workload: string, call: Call, result: unknown): Outcome {
+  const { f, value } = call;
+  const steps = stepsOf(call);
+  if (steps !== undefined)
+    return result === false
+      ? { type: 'fail', error: { code: 'aborted' } }
+      : { type: 'ok', value: completedSteps(steps, result) };
+  const code = REFUSALS[f];
+  if (code !== undefined) return wasApplied(f, result) ? { type: 'ok', value } : { type: 'fail', error: { code } };
+  if (!isBuiltIn(workload) && f !== 'write') {
+    const problem = notData(result ?? null);
+    if (problem !== undefined) throw mistake(`${f} returned ${problem}`, 'Return plain JSON data, or nothing.');
+    return { type: 'ok', value: result === undefined ? value : result };
+  }
+  const reader = READERS[workload]?.[f];
+  if (reader !== undefined) return { type: 'ok', value: reader(f, result) };
+  if (result === false) throw new Error(`${f} returned false`);
+  return { type: 'ok', value };
+}
+
+function stepsOf({ f, value }: Call): readonly Step[] | undefined {
+  return f === 'txn' && Array.isArray(value) && value.every(Array.isArray) ? (value as unknown as Step[]) : undefined;
+}
+
+/** Accepts the steps with their reads filled in, one result for each step, or one for each read. */
+function completedSteps(steps: readonly Step[], result: unknown): readonly Step[] {
+  const reads = steps.filter(([f]) => f === 'r' || f === 'read');
+  if (reads.length === 0) return steps;
+  const answered = [steps, reads].find(({ length }) => Array.isArray(result) && result.length === length);
+  if (answered === undefined)
+    throw mistake(`txn returned ${show(result)}`, 'Return an array with one result for each step.');
+  return steps.map((step) => {
+    if (!reads.includes(step)) return step;
+    const item = (result as readonly unknown[])[answered.indexOf(step)];
+    const value: unknown = Array.isArray(item) && item[0] === step[0] ? item[2] : item;
+    return [step[0], step[1], (Array.isArray(value) && value.length > 0 ? listOf : numberOf)('txn', value)];
+  });
+}
+
+function textOf(result: unknown): string | undefined {
+  if (result instanceof ArrayBuffer || result instanceof Uint8Array) return new TextDecoder().decode(result).trim();
+  if (result === undefined || result === null) return '';
+  if (typeof result === 'string') return result.trim();
+  return ['number', 'bigint', 'boolean'].includes(typeof result) ? `${result as number}` : undefined;
+}
+
+function isNothing(text: string | undefined): boolean {
+  // NaN comes from Number(undefined), and false from `found && value`.
+  return text !== undefined && ['', 'null', 'NaN', 'false'].includes(text);
+}
+
+function numberOf(f: string, result: unknown): number | null {
+  if (Array.isArray(result) && result.length <= 1) return numberOf(f, result[0]);
+  const text = textOf(result);
+  if (isNothing(text)) return null;
+  const digits = /^("?)(-?\d+(?:\.\d+)?)\1$/.exec(text ?? '')?.[2];
+  if (digits !== undefined) return Number(digits);
+  throw mistake(`${f} returned ${show(result)} instead of a number`, adviceFor(result));
+}
+
+function listOf(f: string, result: unknown): readonly number[] {
+  const text = textOf(result);
+  const items: unknown = result instanceof Set ? [...result] : (text?.split(/[\s,;[\]{}]+/) ?? result);
+  if (!Array.isArray(items)) throw mistake(`${f} returned ${show(result)} instead of an array`, adviceFor(result));
+  return items.flatMap((item) => numberOf(f, item) ?? []);
+}
+
+function adviceFor(result: unknown): string {
+  if (result instanceof Promise) return 'Add the missing await, or use Promise.all for an array.';
+  if (result instanceof Response) return 'Return its body: return response.text();';
+  return textOf(result) === undefined
+    ? 'Return only what was stored, such as rows[0]?.value, or rows.map((row) => row.value) for a list.'
+    : 'Decode the stored number, return null for a missing key, and throw if the server reports an error. ' +
+        'If the function already does, the server returned corrupt data.';
+}
+
+function wasApplied(f: string, result: unknown): boolean {
+  const first: unknown = Array.isArray(result) && !('count' in result) ? result[0] : result;
+  const fields = Object(first) as Readonly<Record<string, unknown>>;
+  const text = textOf(APPLIED.map((field) => fields[field]).find((field) => field !== undefined) ?? first);
+  if (isNothing(text) || text === '0') return false;
+  if (/^(true|1|ok)$/i.test(text ?? '')) return true;
+  throw mistake(`${f} returned ${show(result)}`, 'Return true if it took effect, and false if it was refused.');
+}
+
+/** Throws the error that a function returned instead of throwing it. */
+export function throwIfError(result: unknown): void {
+  if (result instanceof Error) throw result;
+  const error = isRecord(result) ? result['error'] : undefined;
+  const message = isRecord(error) ? error['message'] : error;
+  if (typeof message === 'string' && message !== '') throw new Error(message);
+}

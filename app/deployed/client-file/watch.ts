@@ -1,0 +1,129 @@
+import { subscribe } from 'node:diagnostics_channel';
+import { Socket } from 'node:net';
+import { basename } from 'node:path';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { promiseHooks } from 'node:v8';
+import { strayErrors } from '../../shared/stray-errors.js';
+
+/** An HTTP request. It has no status until the response arrives. */
+interface Exchange {
+  status?: number;
+  hasFailed?: boolean;
+}
+
+/** Background work of a driver stays in the scope of `connect` for good, so the list of requests needs a limit. */
+const MAX_EXCHANGES = 1000;
+/** How long to wait for the answer to a request that nobody awaits. Some requests have none. */
+const LATE_ANSWER_MS = 100;
+
+/** Observes one call into the client file, to notice failures that the function does not report. */
+export class Watch {
+  readonly exchanges: Exchange[] = [];
+
+  constructor(readonly onStrayError: (error: unknown) => void) {
+    subscribeOnce();
+  }
+
+  run(work: () => unknown): Promise<unknown> {
+    return strayErrors.run(this, async () => await work());
+  }
+
+  /** The status of the last response. An earlier 401 or 404 may be a normal step. */
+  get status(): number {
+    return this.exchanges.at(-1)?.status ?? 0;
+  }
+
+  /** Throws if a request may or may not have taken effect, whatever the function made of it. */
+  throwIfInDoubt(): void {
+    for (const { status } of this.exchanges) {
+      if (status === undefined) throw new Error('an HTTP request got no complete response');
+      if (status >= 500 || status === 408) throw statusError(status);
+    }
+  }
+
+  /**
+   * Like `run`, and also finds out whether the function returned while its request was still under way. This is too
+   * slow for the load.
+   */
+  async runStrictly(file: string, work: () => unknown): Promise<{ result: unknown; isEarly: boolean }> {
+    const pending = new Set<Promise<unknown>>();
+    const stopHooks = promiseHooks.createHook({
+      init: (promise) => void (strayErrors.getStore() === this && pending.add(promise)),
+      settled: (promise) => void pending.delete(promise),
+    }) as () => void;
+    const sent = new Map<Socket, number>();
+    const stopWrites = onSocketWrite(this, (socket) => isCalledFrom(file) && sent.set(socket, socket.bytesRead));
+    try {
+      // From here, the microtasks of the function run before any tick, and the tick before any I/O.
+      await Promise.resolve();
+      let hasWaited = false;
+      process.nextTick(() => (hasWaited = true));
+      const result = await this.run(work);
+      const wasInstant = !hasWaited;
+      const unanswered = [...sent].filter(([socket, bytes]) => socket.bytesRead === bytes && socket.writable);
+      const answered = this.exchanges.filter(({ status, hasFailed }) => status !== undefined || hasFailed).length;
+      const leftPromises = wasInstant && pending.size > 0;
+      await (unanswered.length > 0 ? sleep(LATE_ANSWER_MS) : nextTurn());
+      const isAnsweredLate = unanswered.some(([socket, bytes]) => socket.bytesRead > bytes);
+      return { result, isEarly: leftPromises || isAnsweredLate || this.exchanges.length > answered };
+    } finally {
+      stopHooks();
+      stopWrites();
+    }
+  }
+}
+
+export function statusError(status: number): Error {
+  return Object.assign(new Error(`the server answered with HTTP status ${status}`), { code: `http-${status}` });
+}
+
+let isSubscribed = false;
+
+/** Neither `fetch` nor `node:http` throws at an error status. */
+function subscribeOnce(): void {
+  if (isSubscribed) return;
+  isSubscribed = true;
+  const exchanges = new WeakMap<object, Exchange>();
+  type Message = { request: object; response: { statusCode: number } };
+  const on = (channels: readonly string[], listener: (message: Message, exchange: Exchange) => void): void => {
+    for (const channel of channels)
+      subscribe(channel, (message) => listener(message as Message, exchanges.get((message as Message).request) ?? {}));
+  };
+  on(['undici:request:create', 'http.client.request.start'], ({ request }, exchange) => {
+    const watch = strayErrors.getStore();
+    if (!(watch instanceof Watch) || watch.exchanges.length >= MAX_EXCHANGES) return;
+    exchanges.set(request, exchange);
+    watch.exchanges.push(exchange);
+  });
+  on(['undici:request:headers', 'http.client.response.finish'], ({ response }, exchange) => {
+    exchange.status = response.statusCode;
+  });
+  on(['undici:request:error', 'http.client.request.error'], (_, exchange) => {
+    exchange.hasFailed = true;
+  });
+}
+
+const writeListeners = new Map<unknown, (socket: Socket) => unknown>();
+
+/** Reports the writes to TCP sockets in the scope of `watch`, for which Node has no channel. Returns how to stop. */
+function onSocketWrite(watch: Watch, listener: (socket: Socket) => unknown): () => void {
+  const stream = Object.getPrototypeOf(Socket.prototype) as { write(...args: unknown[]): boolean };
+  Socket.prototype.write = function (this: Socket, ...args: unknown[]) {
+    if (this.remotePort !== undefined) writeListeners.get(strayErrors.getStore())?.(this);
+    return stream.write.apply(this, args);
+  };
+  writeListeners.set(watch, listener);
+  return () => {
+    writeListeners.delete(watch);
+    if (writeListeners.size === 0) Reflect.deleteProperty(Socket.prototype, 'write');
+  };
+}
+
+/** Tells the file's own requests from a driver's housekeeping, which the file could not await. */
+function isCalledFrom(file: string): boolean {
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = 50;
+  const frames = new Error().stack?.split('\n') ?? [];
+  Error.stackTraceLimit = limit;
+  return frames.some((frame) => frame.includes(`/${basename(file)}:`) && !/at async |node_modules|node:/.test(frame));
+}
