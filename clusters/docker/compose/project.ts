@@ -51,7 +51,7 @@ export interface Service {
 
 export interface Attachment {
   [key: string]: unknown;
-  aliases?: string[];
+  aliases?: readonly string[];
   ipv4_address?: string;
   ipv6_address?: string;
 }
