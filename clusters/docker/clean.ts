@@ -60,10 +60,12 @@ export async function sweepRun(docker: Docker, runId: string): Promise<void> {
   const all = await everythingLabelled(docker);
   const ours = all.filter(({ labels }) => labels[LABEL.run] === runId).sort((a, b) => a.rank - b.rank);
   const failures: string[] = [];
-  for (const left of ours)
-    await ignoringGone(withDeadline(`removing ${left.what}`, left.remove())).catch((error: unknown) =>
+  const remove = (left: Left): Promise<unknown> =>
+    ignoringGone(withDeadline(`removing ${left.what}`, left.remove())).catch((error: unknown) =>
       failures.push(`${left.what}: ${reasonOf(error)}`),
     );
+  for (const rank of new Set(ours.map((left) => left.rank)))
+    await Promise.all(ours.filter((left) => left.rank === rank).map(remove));
   if (failures.length > 0)
     throw new FaultlineError('left-behind', `could not remove some Docker resources: ${failures.join('; ')}`);
 }

@@ -196,7 +196,7 @@ async function lossOf(container: Docker.Container, name: string, cause: Faultlin
   );
 }
 
-function startFailure(runId: string, name: string, cause: unknown): FaultlineError {
+export function startFailure(runId: string, name: string, cause: unknown): FaultlineError {
   if (cause instanceof FaultlineError) return cause;
   const reason = reasonOf(cause);
   if (/port is already allocated|address already in use/.test(reason)) {
@@ -209,7 +209,7 @@ function startFailure(runId: string, name: string, cause: unknown): FaultlineErr
         'Run faultline clean to remove leftovers of killed runs.',
     });
   }
-  return new FaultlineError('holder-start', `${name}: its holder failed to start: ${messageOf(cause)}`, {
+  return new FaultlineError('holder-start', `${name}: its container failed to start: ${messageOf(cause)}`, {
     cause,
     hint: `Check the engine with faultline doctor --cluster docker. Run ${runId} left nothing behind.`,
   });

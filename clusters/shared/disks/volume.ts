@@ -1,4 +1,4 @@
-import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, statfsSync, writeSync } from 'node:fs';
 import { chmod, link, mkdir, open, readdir, realpath, rename, rm, truncate, unlink, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve, sep } from 'node:path';
 import type { DiskFile } from '../../../src/index.js';
@@ -6,13 +6,17 @@ import { copyAsIs, emptyFolder, listFiles, makeFolderLike, readPart, writePart }
 import { AgentError } from '../helpers/run-tool.js';
 
 const CHUNK = Buffer.alloc(1 << 20);
+const TMPFS = 0x01021994;
 
 /** A node's volume: the program's data folder, the file that fakes its clock, and room for ballast. */
 export class Volume {
   readonly #root: string;
   readonly #data: string;
+  readonly #mountedData: boolean;
 
-  constructor(root: string) {
+  /** With `mountedData`, only the data folder is a volume. It then keeps its permissions and takes the ballast. */
+  constructor(root: string, mountedData = false) {
+    this.#mountedData = mountedData;
     this.#root = root;
     this.#data = join(root, 'data');
   }
@@ -21,7 +25,7 @@ export class Volume {
   async prepare(): Promise<void> {
     for (const folder of [this.#data, this.#clock()]) {
       await mkdir(folder, { recursive: true });
-      await chmod(folder, 0o777);
+      if (!this.#mountedData) await chmod(folder, 0o777);
     }
     for (const name of ['rc', 'spare']) await writeFile(this.#clock(name), '+0');
   }
@@ -62,6 +66,9 @@ export class Volume {
 
   /** Fills the volume and returns the number of bytes written. */
   async fill(): Promise<number> {
+    // Any other file system would be the host's own disk.
+    if (this.#mountedData && statfsSync(this.#data).type !== TMPFS)
+      throw new AgentError('no-volume', 'it has no data volume to fill');
     await this.#discard();
     const file = openSync(this.#ballast(), 'w');
     let bytes = 0;
@@ -88,7 +95,7 @@ export class Volume {
 
   /** Frees the space and returns whether the volume was still full. */
   async free(): Promise<boolean> {
-    const probe = join(this.#root, 'probe');
+    const probe = `${this.#ballast()}-probe`;
     const wasFull = await writeFile(probe, CHUNK.subarray(0, 4096)).then(
       () => false,
       (error: NodeJS.ErrnoException) => error.code === 'ENOSPC',
@@ -127,7 +134,7 @@ export class Volume {
   }
 
   #ballast(): string {
-    return join(this.#root, 'ballast');
+    return this.#mountedData ? join(this.#data, '.faultline-ballast') : join(this.#root, 'ballast');
   }
 
   async #discard(): Promise<void> {

@@ -16,7 +16,7 @@ async function main(): Promise<void> {
   const config = configSchema.parse(JSON.parse(process.argv[2] ?? '{}'));
   const write = (value: unknown): void => void process.stdout.write(`${JSON.stringify(value)}\n`);
   const links = new KernelLinks(config, write);
-  const perform = dispatcherOf(links, new Volume(config.root));
+  const perform = dispatcherOf(links, new Volume(config.root, config.mountedData));
   let over = false;
   const end = async (why: string): Promise<void> => {
     if (over) return;

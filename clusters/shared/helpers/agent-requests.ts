@@ -89,6 +89,8 @@ export const configSchema = z.object({
   runId: z.string(),
   self: z.string(),
   root: z.string().default('/faultline'),
+  /** See Volume. */
+  mountedData: z.boolean().optional(),
   device: z.string().default('eth0'),
   silenceMs: z.number().default(20_000),
   lingerMs: z.number().default(600_000),

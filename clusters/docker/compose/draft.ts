@@ -1,0 +1,107 @@
+import type { ClusterCapability, Deployment, ProvisionRequest, Support } from '../../../src/index.js';
+import { needsLinks } from '../../shared/links/means.js';
+import { connectEngine, type Engine, type EngineFacts } from '../engine/connect.js';
+import { DATA_DIR, holderCapabilities } from '../holder.js';
+import { labelsOf } from '../labels.js';
+import { copyOf, type Copy, type NodeVolume, type PlacedNode } from './copy.js';
+import { withImages } from './images.js';
+import { refusal, type Project, type Service } from './project.js';
+import { findCompose, resolveProject, type Compose } from './resolve.js';
+import { layoutOf } from './services.js';
+
+/** The size of a data volume that can be filled. Until then it takes only as much memory as its files. */
+const VOLUME_BYTES = 2 ** 30;
+
+/** A project and the means to copy it. */
+export interface Source {
+  readonly engine: Engine;
+  readonly compose: Compose;
+  readonly deployment: Deployment;
+  readonly project: Project;
+  readonly layout: ReturnType<typeof layoutOf>;
+}
+
+interface Purpose extends Pick<ProvisionRequest, 'runId' | 'needs'> {
+  /** faultline's node image. */
+  readonly image: string;
+}
+
+export async function loadProject(deployment: Deployment | undefined, signal: AbortSignal): Promise<Source> {
+  if (deployment?.compose === undefined)
+    throw refusal('the cluster "compose" needs a compose file', 'Use --compose FILE instead of --cluster.');
+  const [engine, compose] = await Promise.all([connectEngine(process.env), findCompose()]);
+  const resolved = await resolveProject(compose, deployment.compose, signal);
+  const project = await withImages(compose, engine.docker, resolved, { leaveOut: deployment.leaveOut, signal });
+  return { engine, compose, deployment, project, layout: layoutOf(project, deployment) };
+}
+
+/** The copy, prepared for the faults of a run. Without a purpose it only serves to describe the copy. */
+export function draftOf(
+  { project, layout, deployment, engine }: Source,
+  purpose: Purpose = { runId: '', needs: [], image: '' },
+): Copy {
+  const copy = copyOf(project, layout.nodes, {
+    choice: deployment,
+    labels: (role, node) => labelsOf(purpose.runId, role, node),
+    holder: ({ name }, [data]) => holderOf(name, data, purpose),
+  });
+  for (const service of copy.nodes.flatMap(({ program, holder }) => [program, holder]))
+    copy.file.services[service] = {
+      ...copy.file.services[service],
+      container_name: containerName(purpose.runId, service),
+    };
+  if (!purpose.needs.includes('full-disk')) return copy;
+  const bytes = Math.min(VOLUME_BYTES, Math.floor(engine.facts.memoryBytes / 4));
+  for (const { volumes } of copy.nodes) {
+    const volume = copy.file.volumes?.[volumes[0]?.source ?? ''];
+    if (volume !== undefined) volume['driver_opts'] = { type: 'tmpfs', device: 'tmpfs', o: `size=${bytes},mode=755` };
+  }
+  return copy;
+}
+
+export const containerName = (runId: string, service: string): string => `faultline-${runId}-${service}`;
+
+export function needsAgents(needs: Purpose['needs']): boolean {
+  return needsLinks(needs) || needs.some((need) => ['disk-damage', 'full-disk', 'clock'].includes(need));
+}
+
+function holderOf(self: string, data: NodeVolume | undefined, { runId, needs, image }: Purpose): Service {
+  const agent = ['node', '/opt/faultline/docker-agent.js', JSON.stringify({ runId, self, mountedData: true })];
+  return {
+    image,
+    entrypoint: needsAgents(needs) ? agent : ['sleep', 'infinity'],
+    stdin_open: true,
+    cpu_shares: 8192,
+    cap_drop: ['ALL'],
+    cap_add: holderCapabilities(needsLinks(needs)),
+    logging: { driver: 'none' },
+    // The volume must get its files and owner from the node's image.
+    volumes:
+      data === undefined ? [] : [{ type: 'volume', source: data.source, target: DATA_DIR, volume: { nocopy: true } }],
+  };
+}
+
+/** Where the faults of a copy differ from those of the Docker cluster. */
+export function limitsOf(
+  nodes: readonly Pick<PlacedNode, 'label' | 'volumes'>[],
+  { architecture }: Pick<EngineFacts, 'architecture'>,
+): ReadonlyMap<ClusterCapability, Support> {
+  const limits = new Map<ClusterCapability, Support>([
+    ['terminate', { ok: true, by: "the engine (the service's stop signal)" }],
+    [
+      'clock',
+      architecture === 'amd64'
+        ? { ok: true, by: 'the vDSO of each process' }
+        : { ok: false, why: `the clocks of a copy can be set only on amd64, and the engine runs on ${architecture}` },
+    ],
+  ]);
+  const data = nodes.map(({ volumes }) => volumes[0]?.source);
+  // A fault in a shared volume would hit more nodes than the nemesis has chosen.
+  const sharing = nodes.find((node, i) =>
+    nodes.some((other) => other !== node && other.volumes.some(({ source }) => source === data[i])),
+  );
+  if (sharing === undefined && data.some((source) => source !== undefined)) return limits;
+  const why = sharing === undefined ? 'no node has a volume' : `${sharing.label} shares its volume with another node`;
+  const support = { ok: false, why, remedy: 'Give each node its own volume for its data.' } as const;
+  return limits.set('disk-damage', support).set('full-disk', support);
+}

@@ -1,0 +1,26 @@
+import { defineCluster, type HostReport } from '../../../src/index.js';
+import { examineDocker } from '../examine.js';
+import { draftOf, limitsOf, loadProject } from './draft.js';
+import { provisionCopy } from './provision.js';
+
+/** Runs a private copy of a compose project. The Docker provider cleans up after it. See docs/nodes/compose.md. */
+export const composeProvider = defineCluster({
+  name: 'compose',
+  description: 'A private copy of a compose project, with empty volumes and internal networks (--compose).',
+  containers: true,
+  layout: async (deployment, signal) => {
+    const source = await loadProject(deployment, signal);
+    const { name, instances, lines, startMs = 0 } = source.layout;
+    return { name, instances, startMs, lines: [...lines, ...draftOf(source).notes] };
+  },
+  examine: async ({ deployment, ...options }): Promise<HostReport> => {
+    const report = { ...(await examineDocker({ ...options, packages: [] })), provider: 'compose' };
+    if (deployment === undefined) return report;
+    const source = await loadProject(deployment, options.signal);
+    return {
+      ...report,
+      capabilities: new Map([...report.capabilities, ...limitsOf(draftOf(source).nodes, source.engine.facts)]),
+    };
+  },
+  provision: provisionCopy,
+});

@@ -1,0 +1,157 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type Docker from 'dockerode';
+import { messageOf, type ClusterContext, type ClusterParts, type ProvisionRequest } from '../../../src/index.js';
+import { allOf } from '../../shared/async.js';
+import type { AgentClient } from '../../shared/helpers/agent-requests.js';
+import { linkUp } from '../../shared/links/link-up.js';
+import { linkCapabilities } from '../../shared/links/means.js';
+import { sweepRun } from '../clean.js';
+import { ContainerNode } from '../container-node.js';
+import { withDeadline } from '../deadline.js';
+import type { Engine } from '../engine/connect.js';
+import { reportOf, requireMemory } from '../examine.js';
+import { connectAgent } from '../holder.js';
+import { ensureImage } from '../image/ensure.js';
+import { readLog } from '../program/log.js';
+import { redactorOf, secretsInFiles } from '../secrets.js';
+import type { PlacedNode } from './copy.js';
+import { draftOf, limitsOf, loadProject, needsAgents } from './draft.js';
+import { guardCopy } from './guard.js';
+import { refusal } from './project.js';
+import { endpointsOf } from './relay.js';
+import { CopyStarter } from './start.js';
+
+/** How much is kept of the log of a service that is not a node. */
+const LOG_LINES = 10_000;
+
+/** Starts a private copy of the project. Its data is not collected, because databases keep passwords there. */
+export async function provisionCopy(request: ProvisionRequest, context: ClusterContext): Promise<ClusterParts> {
+  const { runId, needs, signal, log, clock } = request;
+  const source = await loadProject(request.deployment, signal);
+  const { engine, layout } = source;
+  const { docker } = engine;
+  if (layout.nodes.length !== request.nodeCount)
+    throw refusal(
+      `the compose file now has ${layout.nodes.length} nodes, but the run was planned for ${request.nodeCount}`,
+      'Restore the file, or start a new test.',
+    );
+  requireMemory(engine, request.nodeCount);
+  const { tag: image } = await ensureImage({ engine, mode: 'auto', packages: [], log, signal });
+  const report = needs.length === 0 ? undefined : await reportOf(engine, image, signal);
+  const copy = draftOf(source, { runId, needs, image });
+  const starter = new CopyStarter(source, copy, request);
+  context.defer('remove', () => sweepRun(docker, runId));
+  context.defer('disconnect', guardCopy(runId, log));
+  const agents = await createContainers(docker, starter, copy.nodes, request, context);
+
+  const services = await starter.services();
+  const redact = redactorOf(services, await secretsInFiles(docker, services));
+  const unwatched = new Map(services.map((info) => [info.Id, info]));
+  context.defer('collect', () => collectLogs(docker, [...unwatched.values()], redact, request));
+  await starter.start(redact);
+
+  const seats = await allOf(copy.nodes.map((node) => takeOver(node, starter, engine, request)));
+  const endpoints = await endpointsOf(
+    engine,
+    seats.map(({ target }) => target),
+    { ...request, image },
+    context,
+  );
+  const nodes = await allOf(
+    seats.map(async (seat, index) => {
+      const agent = agents[index];
+      const node = await ContainerNode.adopt(seat.name, index, {
+        ...request,
+        ...context,
+        ...(agent && { agent }),
+        docker,
+        helperImage: image,
+        info: seat.info,
+        instance: seat,
+        hosts: () => [...seat.hosts, ...seat.interfaces.map(({ address }) => address)],
+        endpoint: () => endpoints[index] ?? seat.target,
+        redact,
+      });
+      unwatched.delete(seat.info.Id);
+      context.defer('stop', () => node[Symbol.asyncDispose]());
+      return node;
+    }),
+  );
+  signal.throwIfAborted();
+  const capabilities = new Map([...(report?.capabilities ?? []), ...limitsOf(copy.nodes, engine.facts)]);
+  if (report === undefined || agents.length === 0) return { nodes, capabilities };
+  const members = seats.flatMap(({ name, target, interfaces }, i) =>
+    agents[i] === undefined ? [] : { name, address: target.host, interfaces, agent: agents[i] },
+  );
+  const peerPorts = copy.nodes.flatMap((node) => [node.port, ...node.peerPorts]);
+  const { net, means } = await linkUp(members, { between: 'containers', needs, clock, peerPorts }, report.means);
+  return { nodes, net, capabilities: new Map([...capabilities, ...linkCapabilities(means)]) };
+}
+
+/** Creates all containers, and starts the agents if the run needs them. */
+async function createContainers(
+  docker: Docker,
+  starter: CopyStarter,
+  nodes: readonly PlacedNode[],
+  { needs, log }: ProvisionRequest,
+  { defer, onLost }: ClusterContext,
+): Promise<readonly AgentClient[]> {
+  // Creating a container copies its image's files and owner into the volume. A tmpfs keeps them only while mounted.
+  const holdersFirst = needs.includes('full-disk');
+  await starter.create(holdersFirst ? nodes.map(({ holder }) => holder) : []);
+  if (!needsAgents(needs)) return [];
+  const agents = await allOf(
+    nodes.map(async ({ label, holder }) => {
+      const agent = await connectAgent(starter.container(holder), { docker, name: label, log, onLost });
+      defer('release', () => agent[Symbol.asyncDispose]());
+      await agent.prepare();
+      return agent;
+    }),
+  );
+  if (holdersFirst) await starter.create();
+  return agents;
+}
+
+/** From now on only faultline restarts the node. Returns the node with its container and addresses. */
+async function takeOver(node: PlacedNode, starter: CopyStarter, { facts }: Engine, { needs }: ProvisionRequest) {
+  const { Memory = 0, RestartPolicy } = (await starter.inspect(node.program)).HostConfig;
+  // The engine can restore a memory limit, but not the absence of one.
+  const limit =
+    needs.includes('out-of-memory') && Memory === 0
+      ? { Memory: facts.memoryBytes, MemorySwap: facts.memoryBytes }
+      : undefined;
+  if (limit !== undefined || RestartPolicy?.Name !== 'no')
+    await withDeadline(
+      `updating ${node.label}`,
+      starter.container(node.program).update({ ...limit, RestartPolicy: { Name: 'no' } }),
+    );
+  const [info, holder] = await Promise.all([starter.inspect(node.program), starter.inspect(node.holder)]);
+  const interfaces = Object.values(holder.NetworkSettings.Networks).map(({ NetworkID, IPAddress, MacAddress }) => ({
+    network: NetworkID,
+    address: IPAddress,
+    mac: MacAddress,
+  }));
+  const { address: host = '', network: networkId = '' } =
+    interfaces.find(({ address }) => address === starter.bound.get(node.name)) ?? interfaces[0] ?? {};
+  return { ...node, info, interfaces, target: { host, port: node.port, networkId } };
+}
+
+async function collectLogs(
+  docker: Docker,
+  containers: readonly Docker.ContainerInspectInfo[],
+  redact: (text: string) => string,
+  { runId, runDir, log }: ProvisionRequest,
+): Promise<void> {
+  const folder = join(runDir, 'services');
+  for (const { Id, Name, Config } of containers) {
+    const name = Name.slice(`/faultline-${runId}-`.length);
+    try {
+      const text = await readLog(docker.getContainer(Id), { tty: Config.Tty, tail: LOG_LINES, redact });
+      await mkdir(folder, { recursive: true });
+      await writeFile(join(folder, `${name}.log`), `${text}\n`);
+    } catch (error) {
+      log(`the log of ${name} could not be collected: ${messageOf(error)}`);
+    }
+  }
+}
