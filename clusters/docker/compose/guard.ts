@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { LABEL } from '../labels.js';
-import { describeAddress, engineAddress } from '../engine/address.js';
+import { composeEnvironment } from './resolve.js';
 
 /** Compose may still be creating or starting containers, so this looks again until it has found none three times. */
 const SCRIPT = `
@@ -18,11 +18,7 @@ done`;
  */
 export function guardCopy(runId: string, log: (message: string) => void): () => void {
   const guard = spawn('sh', ['-c', SCRIPT, 'faultline-guard', `${LABEL.run}=${runId}`, `faultline-${runId}-`], {
-    env: {
-      ...process.env,
-      DOCKER_CONTEXT: undefined,
-      DOCKER_HOST: describeAddress(engineAddress(process.env)).replace(' with TLS', ''),
-    },
+    env: composeEnvironment(process.env),
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
   });

@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
-import { FaultlineError, messageOf } from '../../../src/index.js';
+import { FaultlineError, messageOf, within } from '../../../src/index.js';
 import { describeAddress, engineAddress, type Environment } from '../engine/address.js';
 import { refusal, unescaped, type ComposeFile, type HostPath, type Project } from './project.js';
 
@@ -22,31 +22,18 @@ const OLDEST = '2.23.1';
 const DEFAULT_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 const MAX_COPIED_BYTES = 256 * 1024;
 
-/** Finds the Compose plug-in or the standalone program, and points it at the engine that faultline uses. */
+/** Points the docker command at the engine that faultline uses, whatever the current context is. */
+export function composeEnvironment(environment: Environment): Environment {
+  const host = describeAddress(engineAddress(environment)).replace(' with TLS', '');
+  return { ...environment, DOCKER_HOST: host, DOCKER_CONTEXT: undefined, COMPOSE_ANSI: 'never' };
+}
+
+/** Finds the Compose plug-in or the standalone program. */
 export async function findCompose(environment: Environment = process.env): Promise<Compose> {
-  const address = engineAddress(environment);
-  const env = {
-    ...environment,
-    DOCKER_HOST: describeAddress(address).replace(' with TLS', ''),
-    DOCKER_CONTEXT: undefined,
-    COMPOSE_ANSI: 'never',
-  };
+  const env = composeEnvironment(environment);
   let found = 'it is not installed';
   for (const [program, ...prefix] of [['docker', 'compose'], ['docker-compose']] as const) {
-    const compose: Compose = async (args, { input = '', cwd = '.', signal, timeoutMs = 600_000 } = {}) => {
-      const result = await execa(program, [...prefix, ...args], {
-        env,
-        extendEnv: false,
-        input,
-        cwd,
-        timeout: timeoutMs,
-        reject: false,
-        ...(signal && { cancelSignal: signal }),
-      });
-      signal?.throwIfAborted();
-      if (result.failed) throw failure(result.timedOut ? `timed out after ${timeoutMs / 1000} s` : result.stderr);
-      return result.stdout;
-    };
+    const compose: Compose = (args, options) => call(program, [...prefix, ...args], env, options);
     const version = /\d+\.\d+\.\d+/.exec(await compose(['version', '--short'], { timeoutMs: 30_000 }).catch(() => ''));
     if (version === null) continue;
     if (version[0].localeCompare(OLDEST, 'en', { numeric: true }) >= 0) return compose;
@@ -56,6 +43,34 @@ export async function findCompose(environment: Environment = process.env): Promi
     kind: 'usage',
     hint: 'Install the package docker-compose-plugin, or put a newer docker-compose on the PATH.',
   });
+}
+
+/**
+ * Compose gets its own process group. That keeps Ctrl-C from interrupting a call that must finish, and lets a kill
+ * reach the plug-in, to which older docker commands pass no signals.
+ */
+async function call(
+  program: string,
+  args: readonly string[],
+  env: Environment,
+  { input = '', cwd = '.', signal, timeoutMs = 600_000 }: CallOptions = {},
+): Promise<string> {
+  signal?.throwIfAborted();
+  const child = execa(program, args, { env, extendEnv: false, input, cwd, reject: false, detached: true });
+  const kill = (): void => {
+    try {
+      if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
+    } catch {
+      child.kill('SIGKILL');
+    }
+  };
+  const deadline = within(timeoutMs, signal);
+  deadline.addEventListener('abort', kill);
+  const { failed, stdout, stderr = '' } = await child;
+  deadline.removeEventListener('abort', kill);
+  signal?.throwIfAborted();
+  if (failed) throw failure(deadline.aborted ? `timed out after ${timeoutMs / 1000} s` : stderr);
+  return stdout;
 }
 
 function failure(stderr: string): FaultlineError {
