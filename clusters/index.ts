@@ -14,3 +14,7 @@ export { listImages, removeImages, type OwnImage } from './docker/image/inventor
 export type { ImageMode } from './docker/image/request.js';
 
 export { liveNodes, type LiveNode } from './local/namespaces/enter.js';
+
+/** Exports for `faultline init compose`. */
+export { defaultFile as defaultComposeFile } from './docker/compose/resolve.js';
+export { surveyCompose } from './docker/compose/survey.js';

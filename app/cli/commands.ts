@@ -126,8 +126,8 @@ export const COMMANDS: readonly CommandRow[] = [
     name: 'init',
     usage: '[options] [what] [name]',
     summary:
-      'create a suite (faultline.suite.yaml), a nightly CI job (init github, init gitlab), or a project that ' +
-      'tests your own database (init adapter NAME)',
+      'create a suite (faultline.suite.yaml), a nightly CI job (init github, init gitlab), a client file ' +
+      '(init compose), or a project that tests your own database (init adapter NAME)',
     withoutPlugins: true,
     load: async () => (await import('./init.js')).initCommand,
   },

@@ -7,6 +7,7 @@ import { lookUp } from '../shared/suggest.js';
 import { messageWidth, notice, type CliContext } from '../shared/context.js';
 import { commandWith } from './options.js';
 import { adapterProject } from './init-adapter.js';
+import { composeClient } from './init-compose.js';
 import { packageFolder } from '../shared/package-folder.js';
 import { ignoreResults, projectWarnings } from './init-project.js';
 import { INIT_OPTIONS, starterSuite } from './init-suite.js';
@@ -39,16 +40,17 @@ const FILES = {
   },
 } as const;
 
-/** `faultline init`: writes an adapter, a suite, or the job that runs it every night. Never replaces a file. */
+/** `faultline init`: writes an adapter, a client file, a suite, or its nightly job. Never replaces a file. */
 export function initCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('init', INIT_OPTIONS)
-    .argument('[what]', `${Object.keys(FILES).join(', ')}, adapter`, 'suite')
-    .argument('[name]', 'name of your database (for init adapter)')
+    .argument('[what]', `${Object.keys(FILES).join(', ')}, adapter, compose`, 'suite')
+    .argument('[name]', 'name of your database (for init adapter); compose file or database (for init compose)')
     .action(async (what: string, name: string | undefined, flags: Readonly<Record<string, unknown>>) => {
       if (what !== 'suite' && Object.keys(flags).length > 0)
         throw usageError(`init ${what} takes no options`, 'They describe the suite: pass them to faultline init.');
-      if (what === 'adapter') {
-        const { files, next } = adapterProject(name, messageWidth(context));
+      if (what === 'adapter' || what === 'compose') {
+        const { files, next } =
+          what === 'adapter' ? adapterProject(name, messageWidth(context)) : await composeClient(name, context);
         for (const [path, text] of Object.entries(files)) writeNew(path, text);
         notice(context, [`Wrote ${Object.keys(files).join(', ')}.`, ...ignoreResults(), next].join('\n'));
         return done(EXIT.valid);

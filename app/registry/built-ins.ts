@@ -24,10 +24,12 @@ export {
 } from '../../checkers/index.js';
 export {
   connectEngine,
+  defaultComposeFile,
   ensureImage,
   listImages,
   liveNodes,
   removeImages,
+  surveyCompose,
   type ImageMode,
   type LiveNode,
   type OwnImage,

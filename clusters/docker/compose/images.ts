@@ -27,7 +27,7 @@ export async function withImages(
   );
   for (const [name, { build, platform }] of services) {
     const image = imageOf(project, name);
-    images[name] = await inspect(docker, image).catch(async (missing: unknown) => {
+    images[name] = await inspectImage(docker, image).catch(async (missing: unknown) => {
       if (statusOf(missing) !== 404) throw missing;
       const verb = build === undefined ? 'pull' : 'build';
       onProgress?.(`${verb}ing ${image}`);
@@ -45,13 +45,13 @@ export async function withImages(
           `Run \`docker compose ${verb} ${name}\`, or add to the client file: export const leaveOut = ['${name}'];`,
         );
       });
-      return inspect(docker, image);
+      return inspectImage(docker, image);
     });
   }
   return { ...project, images };
 }
 
-async function inspect(docker: Docker, image: string): Promise<ImageFacts> {
+export async function inspectImage(docker: Docker, image: string): Promise<ImageFacts> {
   const info = await withDeadline(`inspecting ${image}`, docker.getImage(image).inspect());
   const config: Partial<typeof info.Config> = info.Config;
   return {

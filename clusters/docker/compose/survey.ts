@@ -1,0 +1,38 @@
+import { FaultlineError } from '../../../src/index.js';
+import type { Environment } from '../engine/address.js';
+import { connectEngine } from '../engine/connect.js';
+import { inspectImage } from './images.js';
+import { chooseNodes, databaseOf } from './nodes.js';
+import { imageOf, type ImageFacts } from './project.js';
+import { findCompose, resolveProject } from './resolve.js';
+import { factsOf } from './services.js';
+
+export interface Survey {
+  readonly nodes: readonly string[];
+  readonly port?: number | undefined;
+  readonly database?: string | undefined;
+  readonly lines: readonly string[];
+}
+
+/** Guesses what a compose file runs. It starts and pulls nothing, and uses the engine's images if there are any. */
+export async function surveyCompose(file: string, environment: Environment): Promise<Survey> {
+  const project = await resolveProject(await findCompose(environment), [file]);
+  const names = Object.keys(project.file.services);
+  const engine = await connectEngine(environment).catch(() => undefined);
+  const images: Record<string, ImageFacts> = {};
+  for (const name of names) {
+    const image = engine && (await inspectImage(engine.docker, imageOf(project, name)).catch(() => undefined));
+    if (image !== undefined) images[name] = image;
+  }
+  const services = names.map((name) => factsOf({ ...project, images }, name));
+  try {
+    const { nodes, lines } = chooseNodes(services, {});
+    const serving = nodes.filter(({ hasClients }) => hasClients).map(({ service }) => service);
+    const first = services.find(({ name }) => name === serving[0]);
+    return { nodes: serving, port: nodes[0]?.port, database: first && databaseOf(first)?.name, lines };
+  } catch (error) {
+    // The remedy is a setting in the client file, so the file must still be written.
+    if (!(error instanceof FaultlineError)) throw error;
+    return { nodes: names, lines: [`warning: ${error.message}. ${error.hint}`] };
+  }
+}

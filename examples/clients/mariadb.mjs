@@ -1,0 +1,54 @@
+// A faultline client for MariaDB and MySQL. `env` is the environment of the node's service.
+import mysql from 'mysql2/promise';
+
+export async function connect({ host, port, env }) {
+  const password = env.MARIADB_ROOT_PASSWORD ?? env.MYSQL_ROOT_PASSWORD ?? env.MYSQL_PWD;
+  const db = await mysql.createConnection({ host, port, user: 'root', password, connectTimeout: 2000 });
+  // Without these settings, Galera and Group Replication allow stale reads.
+  for (const [name, value] of Object.entries({ wsrep_sync_wait: 7, group_replication_consistency: 'BEFORE' })) {
+    const [found] = await db.query('SHOW VARIABLES LIKE ?', [name]);
+    if (found.length > 0) await db.query(`SET SESSION ${name} = ?`, [value]);
+  }
+  return db;
+}
+
+export async function setup(db) {
+  await db.query('CREATE DATABASE IF NOT EXISTS faultline');
+  await db.query('CREATE TABLE IF NOT EXISTS faultline.kv (k varchar(190) PRIMARY KEY, v bigint)');
+}
+
+export async function read(db, key) {
+  const [rows] = await db.query('SELECT v FROM faultline.kv WHERE k = ?', [key]);
+  return rows[0]?.v;
+}
+
+export async function write(db, key, value) {
+  await db.query('INSERT INTO faultline.kv VALUES (?, ?) ON DUPLICATE KEY UPDATE v = ?', [key, value, value]);
+}
+
+export async function cas(db, key, from, to) {
+  const [{ affectedRows }] = await db.query('UPDATE faultline.kv SET v = ? WHERE k = ? AND v = ?', [to, key, from]);
+  return affectedRows === 1;
+}
+
+export async function remove(db, key) {
+  await db.query('DELETE FROM faultline.kv WHERE k = ?', [key]);
+}
+
+// Reads and writes go to the primary. Delete this if every node accepts writes, as with Galera.
+export const primary = (nodes) => (nodes.length === 1 ? nodes[0] : Promise.any(nodes.map(ifPrimary)));
+
+async function ifPrimary(node) {
+  const db = await connect(node);
+  try {
+    const [[{ readOnly }]] = await db.query('SELECT @@read_only AS readOnly');
+    const [sources] = await db.query('SHOW REPLICA STATUS');
+    if (![0, 'OFF'].includes(readOnly) || sources.length > 0) throw new Error(`${node.service} is a replica`);
+    return node;
+  } finally {
+    await db.end();
+  }
+}
+
+// To read at the replicas too, which may lag behind:
+// export const promise = 'monotonic-reads';

@@ -1,0 +1,24 @@
+// A faultline client. Replace the two requests with those of your system.
+// Keys are strings and values are numbers. Do not retry or catch errors: faultline needs to see them.
+
+// Returns the stored value, or null if there is none.
+export async function read({ host, port }, key) {
+  const response = await fetch(`http://${host}:${port}/kv/${key}`);
+  return response.status === 404 ? null : response.text();
+}
+
+// Returns once the system has acknowledged the write.
+export async function write({ host, port }, key, value) {
+  await fetch(`http://${host}:${port}/kv/${key}`, { method: 'PUT', body: String(value) });
+}
+
+// With a driver, open a connection here. The other functions then get it as their first argument.
+// `env` is the environment of the node's service, including its passwords.
+// export const connect = ({ host, port, env }) => driver.connect({ host, port, password: env.PASSWORD });
+
+// Optional:
+// export async function setup(db) {} // creates tables, once before the load
+// export async function cas(db, key, from, to) {} // returns whether the value was `from` and is now `to`
+// export async function remove(db, key) {} // deletes a key after a run with --at or --attach
+// export const primary = 'db'; // if only one service accepts writes
+// export const promise = 'monotonic-reads'; // if reads at the others may lag behind

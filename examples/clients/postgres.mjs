@@ -1,0 +1,50 @@
+// A faultline client for PostgreSQL. `env` is the environment of the node's service.
+import pg from 'pg';
+
+export async function connect({ host, port, env }) {
+  const db = new pg.Client({
+    host,
+    port,
+    user: env.POSTGRES_USER ?? env.POSTGRESQL_USERNAME ?? env.PGUSER ?? 'postgres',
+    password: env.POSTGRES_PASSWORD ?? env.POSTGRESQL_PASSWORD ?? env.PGPASSWORD,
+    database: env.POSTGRES_DB ?? env.POSTGRESQL_DATABASE,
+    connectionTimeoutMillis: 2000,
+  });
+  await db.connect();
+  return db;
+}
+
+export async function setup(db) {
+  await db.query('CREATE TABLE IF NOT EXISTS faultline (key text PRIMARY KEY, value bigint)');
+}
+
+export async function read(db, key) {
+  const { rows } = await db.query('SELECT value FROM faultline WHERE key = $1', [key]);
+  return rows[0]?.value;
+}
+
+export async function write(db, key, value) {
+  await db.query('INSERT INTO faultline VALUES ($1, $2) ON CONFLICT (key) DO UPDATE SET value = $2', [key, value]);
+}
+
+export async function cas(db, key, from, to) {
+  const { rowCount } = await db.query('UPDATE faultline SET value = $3 WHERE key = $1 AND value = $2', [key, from, to]);
+  return rowCount === 1;
+}
+
+export async function remove(db, key) {
+  await db.query('DELETE FROM faultline WHERE key = $1', [key]);
+}
+
+// Reads and writes go to the primary. If it never changes, its name is enough: export const primary = 'db';
+export const primary = (nodes) => (nodes.length === 1 ? nodes[0] : Promise.any(nodes.map(ifPrimary)));
+
+async function ifPrimary(node) {
+  const db = await connect(node);
+  const { rows } = await db.query('SELECT pg_is_in_recovery() AS standby').finally(() => db.end());
+  if (rows[0].standby) throw new Error(`${node.service} is a standby`);
+  return node;
+}
+
+// To read at the standbys too, which may lag behind:
+// export const promise = 'monotonic-reads';
