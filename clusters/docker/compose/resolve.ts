@@ -64,7 +64,7 @@ async function call(
       child.kill('SIGKILL');
     }
   };
-  const deadline = within(timeoutMs, signal);
+  const deadline = within(timeoutMs, ...(signal ? [signal] : []));
   deadline.addEventListener('abort', kill);
   const { failed, stdout, stderr = '' } = await child;
   deadline.removeEventListener('abort', kill);
