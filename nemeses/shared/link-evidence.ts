@@ -85,11 +85,14 @@ export async function seenPassing(
 ): Promise<{ readonly observed: boolean; readonly evidence: string }> {
   let bad: readonly LinkProbe[] = [];
   let excused = 0;
+  let unknown = 0;
   const look = async (): Promise<boolean> => {
     const cut = new Set((await run.cluster.net.stats()).filter((link) => link.cut).map(linkKey));
     const able = links.filter((link) => !cut.has(linkKey(link)));
     excused = links.length - able.length;
-    bad = (await run.cluster.net.probe(able)).filter((probe) => !healthy.test(probe));
+    const probes = await run.cluster.net.probe(able);
+    unknown = able.length - probes.length;
+    bad = probes.filter((probe) => !healthy.test(probe));
     return bad.length === 0;
   };
   try {
@@ -97,8 +100,9 @@ export async function seenPassing(
   } catch (error) {
     if (bad.length === 0) return { observed: false, evidence: `probing the healed links failed: ${messageOf(error)}` };
   }
-  const parts = [`${links.length - bad.length - excused} of ${links.length} links ${healthy.what} again`];
+  const parts = [`${links.length - bad.length - excused - unknown} of ${links.length} links ${healthy.what} again`];
   if (excused > 0) parts.push(`${excused} are cut by another fault`);
+  if (unknown > 0) parts.push(`${unknown} are not known, because a node is down or out of reach`);
   if (bad.length > 0) parts.push(`still failing: ${bad.map(probeWords).join(', ')}`);
   return { observed: bad.length === 0, evidence: parts.join('; ') };
 }

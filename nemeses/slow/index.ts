@@ -71,7 +71,7 @@ function effectOf(
   const slowed = during.filter((change) => change.delayedChunks > 0).length;
   const traffic =
     `${sumOf(during, 'delayedChunks')} chunks of traffic delayed on ${slowed} of ` + `${during.length} slow links`;
-  if (delayMs === undefined || typeof probes === 'string')
+  if (delayMs === undefined || typeof probes === 'string' || probes.length === 0)
     return {
       observed: slowed > 0,
       evidence: `${traffic}${typeof probes === 'string' ? `; probing failed: ${probes}` : ''}`,

@@ -13,7 +13,7 @@ export interface Net {
   stats(): Promise<readonly LinkStats[]>;
   /**
    * Sends probe messages over the given links (all by default) under the active faults, and reports what happened to
-   * them. Takes less than a second.
+   * them. Takes less than a second. A cluster may omit links that it cannot probe, such as those of a stopped node.
    */
   probe(links?: readonly LinkName[]): Promise<readonly LinkProbe[]>;
   /** Returns whether any link has an active fault. */
