@@ -27,6 +27,7 @@ const ENTRIES = {
   ...systemPrograms(),
   'docker-agent': 'dist/clusters/shared/helpers/agent-program.js',
   'docker-clocks': 'dist/clusters/docker/clocks/clock-program.js',
+  'attach-guard': 'dist/clusters/docker/attach/guard-program.js',
   'ssh-host': 'dist/clusters/ssh/host/host-program.js',
   'run-worker': 'dist/app/search/run-worker.js',
   'search-worker': 'dist/checkers/linearizable/search-worker.js',

@@ -1,3 +1,4 @@
+import { attachProvider } from './docker/attach/index.js';
 import { composeProvider } from './docker/compose/index.js';
 import { dockerProvider } from './docker/index.js';
 import { localProvider } from './local/index.js';
@@ -5,7 +6,14 @@ import { simProvider } from './sim/index.js';
 import { sshProvider } from './ssh/index.js';
 
 /** The built-in cluster providers, in the order in which they are listed. */
-export const CLUSTERS = [localProvider, dockerProvider, sshProvider, simProvider, composeProvider] as const;
+export const CLUSTERS = [
+  localProvider,
+  dockerProvider,
+  sshProvider,
+  simProvider,
+  composeProvider,
+  attachProvider,
+] as const;
 
 /** Exports for `faultline image`. */
 export { connectEngine } from './docker/engine/connect.js';

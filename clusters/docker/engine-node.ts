@@ -41,10 +41,8 @@ export interface EngineNodeSpec {
   readonly swapBytes?: number | undefined;
   /** The agent in the node's holder, which has its data mounted. */
   readonly agent?: AgentClient;
-  /** Awaited after each start of the program. */
-  readonly onStarted?: () => Promise<void>;
-  /** Awaited before a fault ends the program. */
-  readonly onEnding?: () => Promise<void>;
+  /** Wraps each restart of the program. */
+  readonly aroundStart?: (start: () => Promise<void>) => Promise<void>;
 }
 
 /** The faults of a node whose program is a container: signals, restarts, clocks, memory and disks. */
@@ -92,14 +90,14 @@ export abstract class EngineNode {
         await this.feed(this.program);
         if (!(await this.program.isOver())) return;
       }
-      await this.launch(options.mayEnd === true);
+      const start = (): Promise<void> => this.launch(options.mayEnd === true);
+      await (this.#spec.aroundStart?.(start) ?? start());
     });
   }
 
   async signal(signal: NodeSignal): Promise<void> {
     await this.turns.take(async () => {
       if (this.program?.alive !== true) return;
-      if (signal === 'SIGKILL' || signal === 'SIGTERM') await this.#spec.onEnding?.();
       await this.program.signal(signal);
     });
   }
@@ -139,7 +137,6 @@ export abstract class EngineNode {
     await this.turns.take(async () => {
       const program = this.program;
       if (program?.alive !== true) return;
-      await this.#spec.onEnding?.();
       program.starve();
       this.#starved = true;
       try {
@@ -194,7 +191,6 @@ export abstract class EngineNode {
     // A failure here must not prevent the start. It shows in the clock reading, and the next `setClock` reports it.
     if (this.clockFace.isWrong && this.programClocks.isMissing)
       await this.#replaceClocks(true).catch((error: unknown) => this.#spec.log(messageOf(error)));
-    await this.#spec.onStarted?.();
   }
 
   /**

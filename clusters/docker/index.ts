@@ -1,4 +1,5 @@
 import { connectEngine } from './engine/connect.js';
+import { abandonedOn, restoreAbandoned } from './attach/restore.js';
 import { cleanEngine, leftoversOn } from './clean.js';
 import { examineDocker } from './examine.js';
 import { provisionDocker } from './provision.js';
@@ -14,11 +15,14 @@ export const dockerProvider = defineCluster({
   containers: true,
   examine: examineDocker,
   provision: provisionDocker,
-  leftovers: async () => leftoversOn((await connectEngine(process.env)).docker),
+  leftovers: async () => {
+    const { docker } = await connectEngine(process.env);
+    return (await Promise.all([abandonedOn(docker), leftoversOn(docker)])).flat();
+  },
   clean: async (options) => {
     try {
       const { docker } = await connectEngine(process.env);
-      return await cleanEngine(docker, options);
+      return [...(await restoreAbandoned(docker, options)), ...(await cleanEngine(docker, options))];
     } catch (error) {
       // An engine that DOCKER_HOST names must answer. The default one may not be meant for this user at all.
       const isDefault = (process.env['DOCKER_HOST'] ?? '') === '';

@@ -196,6 +196,8 @@ export interface Cluster extends AsyncDisposable {
   readonly lost?: AbortSignal;
   /** Returns the crashes so far, in order. Exits caused by `Node.signal` are not included. */
   unexpectedExits(): readonly UnexpectedExit[];
+  /** Returns side effects of the faults that a reader of the verdict should know about, as sentences. */
+  warnings?(): readonly string[];
   /**
    * Looks for connections that bypass the links, and returns all that were found so far. Absent if such connections are
    * impossible or cannot be detected.

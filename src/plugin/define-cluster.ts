@@ -32,7 +32,10 @@ export interface ClusterContext {
 }
 
 /** The parts of a cluster that a provider builds for one run. */
-export interface ClusterParts extends Pick<Cluster, 'nodes' | 'detours' | 'powerCut' | 'moment' | 'exchange'> {
+export interface ClusterParts extends Pick<
+  Cluster,
+  'nodes' | 'warnings' | 'detours' | 'powerCut' | 'moment' | 'exchange'
+> {
   /** May be left out if the run has no link faults. */
   readonly net?: Net;
   /** The capabilities of these nodes, in the form that `examine` reports. */

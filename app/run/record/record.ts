@@ -155,7 +155,7 @@ function collectOutcome(recording: Recording, monitor: Monitor): RunOutcome {
   return {
     nodes,
     exercised: monitor.exercised(),
-    troubles: [...crashIn(signal), ...recording.troubles],
+    troubles: [...crashIn(signal), ...recording.troubles, ...(run.cluster.warnings?.() ?? [])],
     interrupted: signal.aborted,
     zeroWallMs: Math.round(run.clock.wallMs() - run.clock.now() / NS_PER_MS),
   };

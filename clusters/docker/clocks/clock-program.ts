@@ -65,4 +65,15 @@ function read(path: string): string {
   }
 }
 
-main();
+/** Takes back an offset that another helper has set. */
+function reset(): void {
+  const clocks = new ProcessClocks();
+  // A process that is forked during the first pass may inherit the offset.
+  for (let pass = 0; pass < 2; pass++) {
+    clocks.look(programs());
+    clocks.set(0);
+  }
+}
+
+if (process.argv[2] === '--reset') reset();
+else main();

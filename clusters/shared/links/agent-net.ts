@@ -26,9 +26,14 @@ export interface NetMember extends Peer {
   readonly agent: Calls<typeof LINK_REQUESTS>;
 }
 
+/** A member whose agent is set up. */
+export interface LinkedMember extends Peer {
+  readonly agent: Omit<NetMember['agent'], 'setup' | 'heal'>;
+}
+
 /** The links between nodes with their own addresses. Each node's agent has rules for the packets that it receives. */
 export class AgentNet implements Net {
-  readonly #members: ReadonlyMap<string, NetMember>;
+  readonly #members: ReadonlyMap<string, LinkedMember>;
   readonly #clock: Clock;
   readonly #means: LinkMeans;
   readonly #faults = new Map<string, readonly LinkFault[]>();
@@ -36,7 +41,7 @@ export class AgentNet implements Net {
   readonly #turns = new Turns();
   #probes = 0;
 
-  constructor(members: readonly NetMember[], clock: Clock, means: LinkMeans) {
+  constructor(members: readonly LinkedMember[], clock: Clock, means: LinkMeans) {
     this.#members = new Map(members.map((member) => [member.name, member]));
     this.#clock = clock;
     this.#means = means;

@@ -1,0 +1,51 @@
+import type Docker from 'dockerode';
+import type { Peer } from '../../shared/helpers/agent-requests.js';
+import { statusOf, withDeadline } from '../deadline.js';
+
+/** The output of `docker inspect`. It contains passwords, so it is never stored. */
+export type Inspected = Docker.ContainerInspectInfo;
+
+/** Returns undefined if the container does not exist. */
+export async function inspect(docker: Docker, id: string): Promise<Inspected | undefined> {
+  return withDeadline('inspecting a container', docker.getContainer(id).inspect()).catch((error: unknown) => {
+    if (statusOf(error) !== 404) throw error;
+    return undefined;
+  });
+}
+
+export function nameOf({ Name }: Inspected): string {
+  return Name.slice(1);
+}
+
+/** The compose service, or else the container's name. */
+export function serviceOf(info: Inspected): string {
+  return info.Config.Labels['com.docker.compose.service'] ?? nameOf(info);
+}
+
+/** The start time of a running or paused container, which tells one start from the next. Undefined if it is down. */
+export function upSince(info: Inspected | undefined): string | undefined {
+  return info?.State.Running === true && !info.State.Restarting ? info.State.StartedAt : undefined;
+}
+
+export function networksOf({ NetworkSettings }: Inspected): NonNullable<Peer['interfaces']> {
+  return Object.values(NetworkSettings.Networks)
+    .filter(({ IPAddress }) => IPAddress !== '')
+    .map(({ NetworkID, IPAddress, MacAddress }) => ({ network: NetworkID, address: IPAddress, mac: MacAddress }));
+}
+
+/** Whether a namespace mode such as `container:db` refers to `owner`. */
+export function refersTo(mode: string | undefined, owner: Inspected): boolean {
+  const [, target] = /^container:(.+)/.exec(mode ?? '') ?? [];
+  return target !== undefined && (target === nameOf(owner) || (target.length >= 12 && owner.Id.startsWith(target)));
+}
+
+/** The TCP ports among the keys of an object such as `{ '80/tcp': {} }`. */
+export function tcpPorts(ports: unknown): number[] {
+  return Object.keys(ports ?? {}).flatMap((key) => (key.endsWith('/tcp') ? [Number.parseInt(key, 10)] : []));
+}
+
+/** The time that a container's health check allows for a start, in milliseconds. Zero stands for Docker's default. */
+export function startMsOf({ Config, State }: Inspected): number {
+  const { Interval, Retries, StartPeriod = 0 } = Config.Healthcheck ?? {};
+  return State.Health === undefined ? 0 : ((Interval || 30e9) * (Retries || 3) + StartPeriod) / 1e6;
+}

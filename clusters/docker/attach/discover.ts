@@ -1,0 +1,109 @@
+import type Docker from 'dockerode';
+import type { Deployment, Instance } from '../../../src/index.js';
+import { chooseNodes, type NodeService, type ServiceFacts } from '../compose/nodes.js';
+import { withDeadline } from '../deadline.js';
+import { argvOf, environmentOf } from '../secrets.js';
+import { inspect, nameOf, refersTo, serviceOf, tcpPorts, upSince, type Inspected } from './containers.js';
+import { refuseLocked, type Lock } from './lock.js';
+import { refusal, refuseManaged, refuseUnwell } from './refusals.js';
+
+const PROJECT = 'com.docker.compose.project';
+
+/** A container that becomes a node. */
+export interface Target extends NodeService, Instance {
+  readonly info: Inspected;
+  /** The container whose network it uses, which is usually its own. */
+  readonly networkOwner: Inspected;
+  /** The running containers that share one of its namespaces, and lose it when it ends. */
+  readonly sidecars: readonly Inspected[];
+}
+
+/** What `--attach` selects. */
+export interface Project {
+  readonly name: string;
+  readonly containers: readonly Inspected[];
+  readonly targets: readonly Target[];
+  readonly lines: readonly string[];
+}
+
+/** Inspects every container of the engine, since one outside the project may live in a node's network. */
+export async function inspectAll(docker: Docker): Promise<readonly Inspected[]> {
+  const listed = await withDeadline('listing containers', docker.listContainers({ all: true }));
+  return (await Promise.all(listed.map(({ Id }) => inspect(docker, Id)))).filter((info) => info !== undefined);
+}
+
+/** Finds the project and its nodes among the engine's containers. Throws a usage error if it cannot be tested. */
+export function projectOf(
+  all: readonly Inspected[],
+  { attach = '', ...choice }: Deployment,
+  locks: readonly Lock[] = [],
+): Project {
+  const [key, value] = labelOf(attach);
+  const containers = all
+    .filter(({ Config: { Labels } }) => Labels[key] === value && Labels['com.docker.compose.oneoff'] !== 'True')
+    .sort((a, b) => nameOf(a).localeCompare(nameOf(b), 'en', { numeric: true }));
+  const name = value.replace(/[^\w.-]/g, '-');
+  refuseLocked({ name, containers }, locks);
+  if (!containers.some(({ State }) => State.Running))
+    throw refusal(
+      `no running container ${key === PROJECT ? `belongs to the project "${value}"` : `has the label ${key}=${value}`}`,
+      'docker compose ls lists the running projects. To test one that does not run, use --compose with its file.',
+    );
+  const projects = new Set(containers.flatMap(({ Config }) => Config.Labels[PROJECT] ?? []));
+  if (projects.size > 1)
+    throw refusal(`${attach} selects containers of several projects: ${[...projects].join(', ')}`, 'Name one of them.');
+  containers.forEach(refuseManaged);
+  const replicasOf = (service: string): Inspected[] => containers.filter((info) => serviceOf(info) === service);
+  const services = containers
+    .filter((info) => replicasOf(serviceOf(info))[0] === info)
+    .map((info) => factsOf(info, replicasOf(serviceOf(info))));
+  const { nodes, lines } = chooseNodes(services, choice);
+  const targets = nodes.flatMap((node) =>
+    replicasOf(node.service).map((info, i, { length }) => ({
+      ...node,
+      info,
+      label: length === 1 ? node.service : `${node.service}-${/\d+$/.exec(info.Name)?.[0] ?? i + 1}`,
+      networkOwner: all.find((other) => refersTo(info.HostConfig.NetworkMode, other)) ?? info,
+      sidecars: all.filter((other) => isSidecar(other, info)),
+    })),
+  );
+  targets.forEach(refuseUnwell);
+  return { name, containers, targets, lines };
+}
+
+function labelOf(selector: string): readonly [key: string, value: string] {
+  if (/^\w[\w.-]*$/.test(selector)) return [PROJECT, selector];
+  const [, key, value] = /^label=([^=]+)=(.+)$/.exec(selector) ?? [];
+  if (key !== undefined && value !== undefined) return [key, value];
+  throw refusal(
+    `--attach takes the name of a compose project or label=KEY=VALUE, not "${selector}"`,
+    'Patterns are not supported. docker compose ls lists the running projects.',
+  );
+}
+
+function isSidecar(other: Inspected, node: Inspected): boolean {
+  const { NetworkMode, PidMode, IpcMode } = other.HostConfig;
+  return upSince(other) !== undefined && [NetworkMode, PidMode, IpcMode].some((mode) => refersTo(mode, node));
+}
+
+function factsOf(info: Inspected, replicas: readonly Inspected[]): ServiceFacts {
+  const { Config, HostConfig, Mounts, State } = info;
+  const hasVolume = Mounts.some(({ RW, Type }) => RW && Type !== 'tmpfs');
+  const published = tcpPorts(HostConfig.PortBindings);
+  // A stopped node must not pass for a job that has ended, or the rest of its cluster would be tested without it.
+  const isServer = published.length > 0 || ['always', 'unless-stopped'].includes(HostConfig.RestartPolicy?.Name ?? '');
+  return {
+    name: serviceOf(info),
+    image: Config.Image,
+    replicas: replicas.length,
+    argv: argvOf(info),
+    env: environmentOf(info),
+    hasVolume,
+    published,
+    exposed: tcpPorts(Config.ExposedPorts),
+    hasHealthCheck: State.Health !== undefined,
+    isJob:
+      !isServer && State.Health === undefined && replicas.every(({ State }) => !State.Running && State.ExitCode < 128),
+    sharesNetwork: HostConfig.NetworkMode?.startsWith('container:') === true,
+  };
+}

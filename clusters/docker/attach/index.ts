@@ -1,0 +1,30 @@
+import { defineCluster, realClock } from '../../../src/index.js';
+import { examineDocker } from '../examine.js';
+import { dockerProvider } from '../index.js';
+import { startMsOf } from './containers.js';
+import { findProject, provisionAttached, refusedIn } from './provision.js';
+import { risksOf, watcherWarnings } from './risks.js';
+
+/** Injects faults into containers that already run, and restores them. See docs/nodes/attach.md. */
+export const attachProvider = defineCluster({
+  ...dockerProvider,
+  name: 'attach',
+  description: 'The running containers that --attach names. They are restored after the run.',
+  provision: provisionAttached,
+  layout: async (deployment) => {
+    const { project, all } = await findProject(deployment);
+    return {
+      name: project.name,
+      instances: project.targets.map(({ service, label, hasClients }) => ({ service, label, hasClients })),
+      lines: [...project.lines, ...watcherWarnings(all)],
+      atRisk: risksOf(project, realClock().wallMs()),
+      startMs: Math.max(...project.targets.map(({ info }) => startMsOf(info))),
+    };
+  },
+  examine: async (options) => {
+    const refused = options.deployment === undefined ? [] : await refusedIn(await findProject(options.deployment));
+    // The nodes already have their memory and their programs.
+    const { facts, capabilities } = await examineDocker({ ...options, nodeCount: 0, packages: [] });
+    return { provider: 'attach', facts, capabilities: new Map([...capabilities, ...refused]) };
+  },
+});

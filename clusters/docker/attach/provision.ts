@@ -1,0 +1,171 @@
+import type Docker from 'dockerode';
+import {
+  FaultlineError,
+  type Capability,
+  type ClusterContext,
+  type ClusterParts,
+  type Deployment,
+  type ProvisionRequest,
+  type Support,
+} from '../../../src/index.js';
+import { allOf, Turns } from '../../shared/async.js';
+import { needsLinks } from '../../shared/links/means.js';
+import { ContainerNode } from '../container-node.js';
+import { withDeadline } from '../deadline.js';
+import { engineAddress } from '../engine/address.js';
+import { connectEngine, type Engine } from '../engine/connect.js';
+import { reportOf } from '../examine.js';
+import { ensureImage } from '../image/ensure.js';
+import { redactorOf, secretsInFiles } from '../secrets.js';
+import { closedEndpoint, movedWarnings, NodeAddress } from './addresses.js';
+import { networksOf, type Inspected } from './containers.js';
+import { inspectAll, projectOf, type Project } from './discover.js';
+import { locksOn } from './lock.js';
+import { AttachedNet } from './net.js';
+import { protect } from './protect.js';
+import { refusal, refusedFaults, refuseRemote } from './refusals.js';
+import { reviveSidecars } from './restore.js';
+import { watchEngine, type EngineEvent } from './watch.js';
+
+interface Found {
+  readonly engine: Engine;
+  readonly project: Project;
+  /** Every container of the engine. */
+  readonly all: readonly Inspected[];
+}
+
+interface Seat {
+  readonly node: ContainerNode;
+  readonly address: NodeAddress;
+}
+
+/** Finds the project without changing anything. Throws FaultlineError `cannot-attach` if it must be left alone. */
+export async function findProject(deployment: Deployment = {}): Promise<Found> {
+  refuseRemote(engineAddress(process.env));
+  const engine = await connectEngine(process.env);
+  const all = await inspectAll(engine.docker);
+  const locks = await locksOn(engine.docker);
+  const project = projectOf(all, deployment, locks);
+  return { engine, project, all };
+}
+
+export async function refusedIn({ engine: { docker }, project }: Found): Promise<ReadonlyMap<Capability, Support>> {
+  const { Volumes } = await withDeadline('listing volumes', docker.listVolumes());
+  const inMemory = (Volumes ?? []).filter(({ Options }) => /^(tmp|ram)fs$/.test(Options?.['type'] ?? ''));
+  return refusedFaults(
+    project.targets,
+    inMemory.map(({ Name }) => Name),
+  );
+}
+
+/** Makes nodes of running containers. A run without faults only reads from the engine. */
+export async function provisionAttached(request: ProvisionRequest, context: ClusterContext): Promise<ClusterParts> {
+  const sinceMs = request.clock.wallMs();
+  const found = await findProject(request.deployment);
+  const { docker } = found.engine;
+  const { name, targets, containers } = found.project;
+  if (targets.length !== request.nodeCount)
+    throw refusal(`"${name}" now has ${targets.length} nodes instead of ${request.nodeCount}`, 'Start a new test.');
+  const addresses = await allOf(targets.map((target) => NodeAddress.of(target)));
+  const redact = redactorOf(containers, await secretsInFiles(docker, containers));
+  const closed = await closedEndpoint();
+  context.defer('disconnect', closed.release);
+  const faults = request.needs.length === 0 ? undefined : await prepareFaults(found, request, context);
+  const net = faults?.net;
+  const seats = await allOf(
+    addresses.map(async (address, index) => {
+      const node = await ContainerNode.adopt(`n${index + 1}`, index, {
+        ...request,
+        ...context,
+        docker,
+        redact,
+        helperImage: faults?.image ?? '',
+        info: address.target.info,
+        instance: address.target,
+        logsSince: new Date(sinceMs).toISOString(),
+        hosts: () => address.hosts(),
+        endpoint: () => address.endpoint() ?? closed.endpoint,
+        aroundStart: async (start) => {
+          await (net === undefined ? start() : net.admit(index, start));
+          await address.refresh(docker);
+        },
+      });
+      context.defer('collect', () => node[Symbol.asyncDispose]());
+      return { node, address };
+    }),
+  );
+  context.defer('stop', await watchEngine(docker, sinceMs, handlerOf(docker, seats, faults), context.onLost));
+  await allOf(seats.map(({ node }) => net?.follow(node.index)));
+  return {
+    nodes: seats.map(({ node }) => node),
+    capabilities: faults?.capabilities ?? new Map([['addresses', { ok: true, by: 'a container for each node' }]]),
+    warnings: () => movedWarnings(addresses),
+    ...(net === undefined ? {} : { net }),
+  };
+}
+
+interface Faults extends Pick<ClusterParts, 'capabilities'> {
+  readonly image: string;
+  readonly net?: AttachedNet;
+}
+
+async function prepareFaults(found: Found, request: ProvisionRequest, context: ClusterContext): Promise<Faults> {
+  const { engine, project } = found;
+  const { docker } = engine;
+  const { runId, needs, log, signal, clock } = request;
+  const { tag: image } = await ensureImage({ engine, mode: 'auto', packages: [], log, signal });
+  const report = await reportOf(engine, image, signal);
+  const capabilities = new Map([...report.capabilities, ...(await refusedIn(found))]);
+  for (const need of needs) {
+    const support = capabilities.get(need);
+    if (support?.ok === false)
+      throw refusal(
+        `the run needs ${need}, but ${support.why}`,
+        support.remedy ?? 'Choose other faults with --nemesis.',
+      );
+  }
+  signal.throwIfAborted();
+  await protect(docker, project, image, request, context);
+  if (!needsLinks(needs)) return { image, capabilities };
+  const net = new AttachedNet(
+    { docker, runId, image, log, onLost: context.onLost },
+    project.targets,
+    clock,
+    report.means,
+  );
+  context.defer('release', () => net.close());
+  return { image, capabilities, net };
+}
+
+/** Keeps up with ends and starts, whether a fault, a restart policy or a person caused them. */
+function handlerOf(
+  docker: Docker,
+  seats: readonly Seat[],
+  faults: Faults | undefined,
+): (event: EngineEvent) => Promise<void> {
+  const networks = seats.flatMap(({ address }) => networksOf(address.target.info)).map(({ network }) => network);
+  const revivals = new Turns();
+  return async ({ Action, Actor: { ID } }) => {
+    if (networks.includes(ID)) return faults?.net?.announce();
+    const seat = seats.find(({ address }) => address.target.info.Id === ID);
+    if (seat === undefined) return;
+    const { node, address } = seat;
+    if (Action === 'destroy')
+      throw new FaultlineError(
+        'container-gone',
+        `the container of ${node.instance.label} was removed, so the run is void`,
+        {
+          hint: 'Do not run docker compose up or down during a test.',
+        },
+      );
+    if (Action === 'die') {
+      address.forget();
+      await allOf([address.refresh(docker), faults?.net?.announce()]);
+      return;
+    }
+    const sidecars = faults === undefined ? [] : address.target.sidecars.map(({ Id }) => Id);
+    // This fails if the node ends again meanwhile. Its next start retries it, and so does the end of the run.
+    const revived = revivals.take(() => reviveSidecars(docker, ID, sidecars)).catch(() => undefined);
+    await allOf([address.refresh(docker), node.notice(), faults?.net?.follow(node.index), revived]);
+  };
+}

@@ -1,0 +1,93 @@
+import { CAPABILITIES, FaultlineError, type Capability, type Support } from '../../../src/index.js';
+import { needsLinks } from '../../shared/links/means.js';
+import { describeAddress, hostOf, type EngineAddress } from '../engine/address.js';
+import { LABEL } from '../labels.js';
+import { nameOf, networksOf, type Inspected } from './containers.js';
+import type { Target } from './discover.js';
+
+const USE_A_COPY = 'Test a private copy with --compose instead.';
+const USE_ADDRESSES = 'Test it without faults with --at, or test a private copy with --compose.';
+
+const MANAGED = [
+  ['com.docker.swarm.task.id', 'is managed by Swarm, which would replace it during a fault', USE_ADDRESSES],
+  ['io.kubernetes.pod.name', 'is managed by Kubernetes, which would replace it during a fault', USE_ADDRESSES],
+  [LABEL.run, "is one of faultline's own containers", 'Name a project of yours. faultline clean removes leftovers.'],
+] as const;
+
+const LINKS = (Object.keys(CAPABILITIES) as Capability[]).filter((capability) => needsLinks([capability]));
+/** The faults that can end a program. Many databases exit when fsync fails. */
+const ENDING: readonly Capability[] = ['kill', 'terminate', 'out-of-memory', 'slow-disk'];
+/** Folders whose contents no program expects to find again after a restart. */
+const SCRATCH = /^(\/var)?\/(tmp$|(run|log|cache|dev\/shm)(\/|$))/;
+
+export function refusal(message: string, hint: string): FaultlineError {
+  return new FaultlineError('cannot-attach', message, { kind: 'usage', hint });
+}
+
+export function refuseRemote(address: EngineAddress): void {
+  if (address.kind !== 'ssh' && hostOf(address) === undefined) return;
+  throw refusal(
+    `--attach needs an engine on this machine, but DOCKER_HOST is ${describeAddress(address)}`,
+    "Run faultline on the engine's machine, where clients can reach the containers.",
+  );
+}
+
+export function refuseManaged(info: Inspected): void {
+  for (const [label, why, hint] of MANAGED)
+    if (label in info.Config.Labels) throw refusal(`${nameOf(info)} ${why}`, hint);
+}
+
+export function refuseUnwell({ label, info: { State } }: Target): void {
+  const state = State.Status === 'running' ? (State.Health?.Status ?? 'healthy') : State.Status;
+  if (state === 'healthy') return;
+  const words = { starting: 'still starting', exited: 'already stopped', created: 'not started' }[state];
+  throw refusal(
+    `${label} is ${words ?? `already ${state}`}`,
+    'Nothing was changed. Try again when docker ps shows that every node is running and healthy.',
+  );
+}
+
+/** The faults that could not be undone or would reach beyond the nodes. `inMemory` names the tmpfs volumes. */
+export function refusedFaults(
+  targets: readonly Target[],
+  inMemory: readonly string[],
+): ReadonlyMap<Capability, Support> {
+  const refused = new Map<Capability, Support>();
+  const refuse = (capabilities: readonly Capability[], why: string | undefined): void => {
+    if (why === undefined) return;
+    for (const capability of capabilities)
+      if (!refused.has(capability)) refused.set(capability, { ok: false, why, remedy: USE_A_COPY });
+  };
+  refuse(['full-disk'], "filling the volume of an attached container would fill the host's disk");
+  refuse(['disk-damage'], 'damage to the files of an attached container cannot be undone');
+  for (const { label, info, sidecars } of targets) {
+    refuse(LINKS, whyNoRules(label, info));
+    for (const container of [info, ...sidecars]) refuse(ENDING, whatAnEndDestroys(container, inMemory));
+    const guest = targets.find((other) => sidecars.includes(other.info));
+    if (guest !== undefined) refuse(ENDING, `${guest.label} shares a namespace of ${label}, and would go down with it`);
+    if (info.HostConfig.PidMode) refuse(['clock', 'slow-disk'], `${label} has no process namespace of its own`);
+    if (!info.HostConfig.Memory)
+      refuse(['out-of-memory'], `${label} has no memory limit, and the engine cannot remove one once it is set`);
+  }
+  return refused;
+}
+
+function whyNoRules(label: string, info: Inspected): string | undefined {
+  if (info.HostConfig.NetworkMode === 'host' || 'host' in info.NetworkSettings.Networks)
+    return `${label} is in the host's network, where rules would affect the whole machine`;
+  const networks = networksOf(info);
+  return networks.length === 0 || networks.some(({ mac }) => !mac)
+    ? `${label} has no IPv4 and MAC address of its own`
+    : undefined;
+}
+
+function whatAnEndDestroys(info: Inspected, inMemory: readonly string[]): string | undefined {
+  const { HostConfig, Mounts } = info;
+  if (HostConfig.AutoRemove === true) return `${nameOf(info)} was started with --rm, so it is removed when it ends`;
+  const volatile = Mounts.filter(({ Type, Name = '' }) => Type === 'tmpfs' || inMemory.includes(Name));
+  const hasDisk = Mounts.some((mount) => mount.RW && !volatile.includes(mount));
+  const folder = [...Object.keys(HostConfig.Tmpfs ?? {}), ...volatile.map(({ Destination }) => Destination)].find(
+    (path) => !SCRATCH.test(path) || (path.endsWith('/tmp') && !hasDisk),
+  );
+  return folder === undefined ? undefined : `${nameOf(info)} keeps ${folder} on tmpfs, which is erased when it ends`;
+}

@@ -1,0 +1,82 @@
+import type Docker from 'dockerode';
+import type { FaultlineError } from '../../../src/index.js';
+import { AGENT_REQUESTS, type AgentClient, type LinkCounts } from '../../shared/helpers/agent-requests.js';
+import { connectHelper } from '../../shared/helpers/helper-client.js';
+import { removeContainer, withDeadline } from '../deadline.js';
+import { helperIdentity } from '../labels.js';
+import { ATTACHED, startAttached } from '../program/exec.js';
+
+export interface AgentSite {
+  readonly docker: Docker;
+  readonly runId: string;
+  /** faultline's node image. */
+  readonly image: string;
+  readonly log: (message: string) => void;
+  readonly onLost: (error: FaultlineError) => void;
+}
+
+/** An agent in the network namespace that a container has until it ends. */
+export interface VisitingAgent {
+  readonly client: AgentClient;
+  /** Kills the agent, and leaves its rules as they are. */
+  remove(): Promise<void>;
+}
+
+export async function startAgent(
+  { docker, runId, image, log, onLost }: AgentSite,
+  name: string,
+  id: string,
+): Promise<VisitingAgent> {
+  const container = await withDeadline(
+    `${name}: creating the agent`,
+    docker.createContainer({
+      ...ATTACHED,
+      ...helperIdentity(runId, 'net', name),
+      Image: image,
+      Entrypoint: [],
+      Cmd: ['node', '/opt/faultline/docker-agent.js', JSON.stringify({ runId, self: name, lingerMs: 0 })],
+      HostConfig: {
+        NetworkMode: `container:${id}`,
+        CpuShares: 8192,
+        CapDrop: ['ALL'],
+        CapAdd: ['NET_ADMIN', 'NET_RAW'],
+        LogConfig: { Type: 'none', Config: {} },
+      },
+    }),
+  );
+  let isNeeded = true;
+  const client = connectHelper(AGENT_REQUESTS, {
+    ...(await startAttached(docker, container, `${name}: the agent`, (said) => log(`agent of ${name}: ${said}`))),
+    name,
+    home: { name: 'network', hint: 'Its container or the engine stopped, so the run is void.' },
+    onEvent: (event) => log(`agent of ${name}: ${JSON.stringify(event)}`),
+    onGone: (error) => {
+      if (isNeeded) onLost(error);
+    },
+  });
+  const remove = async (): Promise<void> => {
+    isNeeded = false;
+    await removeContainer(container, `the agent of ${name}`).finally(() => client[Symbol.asyncDispose]());
+  };
+  return { client, remove };
+}
+
+/** Adds the counters of a node's earlier agents to those of a later one. */
+export function addCounts(earlier: readonly LinkCounts[], later: readonly LinkCounts[]): readonly LinkCounts[] {
+  return later.map((counts) => {
+    const old = earlier.find(({ from }) => from === counts.from);
+    if (old === undefined) return counts;
+    const outgoing = addEnds(old.outgoing, counts.outgoing);
+    return { ...addEnds(old, counts), from: counts.from, resets: old.resets + counts.resets, outgoing };
+  });
+}
+
+function addEnds(a: LinkCounts['outgoing'], b: LinkCounts['outgoing']): LinkCounts['outgoing'] {
+  return {
+    deliveredPackets: a.deliveredPackets + b.deliveredPackets,
+    deliveredBytes: a.deliveredBytes + b.deliveredBytes,
+    stalledPackets: a.stalledPackets + b.stalledPackets,
+    delayedPackets: a.delayedPackets + b.delayedPackets,
+    disturbedPackets: a.disturbedPackets + b.disturbedPackets,
+  };
+}
