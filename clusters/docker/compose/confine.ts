@@ -33,8 +33,9 @@ export function confine(original: Service, internet: boolean): { service: Servic
     removed.push(...values.filter((value) => pattern.test(value)));
     return values.filter((value) => !pattern.test(value));
   };
-  const { cap_add, extra_hosts, post_start, deploy } = original;
+  const { cap_add, security_opt, extra_hosts, post_start, deploy } = original;
   if (cap_add) service.cap_add = without(cap_add, HOST_CAPABILITY);
+  if (security_opt) service.security_opt = without(security_opt, /^systempaths/);
   // The original's published ports are on the host.
   if (extra_hosts) service.extra_hosts = internet ? extra_hosts : without(extra_hosts, /[=:]host-gateway$/);
   if (post_start) service.post_start = post_start.map((hook) => ({ ...hook, privileged: false }));

@@ -3,7 +3,7 @@ import { escaped, type Mount, type Project, type Resource, type Service } from '
 import { freeName } from './services.js';
 
 /** Where servers write, for images that declare no VOLUME. */
-const DATA_PATH = /^\/var\/lib\/|(data|datadir|\blogs?|storage|store)\d*(\/db)?$/;
+const DATA_PATH = /^\/var\/(lib|log)\/|(data|datadir|\blogs?|storage|store)\d*(\/db)?$/;
 const CONFIG_PATH = /\b(etc|conf|config|certs?|initdb)\b/;
 
 const isWithin = (path: string, folder: string): boolean => posix.join(path, '/').startsWith(posix.join(folder, '/'));
@@ -64,7 +64,7 @@ export class Mounts {
   dataOf(name: string, mounts: readonly Mount[]): { source: string; target: string }[] {
     const listed = this.#project.file.services[name]?.volumes ?? [];
     const rank = (target: string): number =>
-      (CONFIG_PATH.test(target) || /\b(logs?|run|backups?)\b/.test(target) ? 0 : 4) +
+      (CONFIG_PATH.test(target) || /\b(configdb|logs?|run|backups?)\b/.test(target) ? 0 : 4) +
       (listed.some((mount) => mount.target === target) ? 2 : 0) +
       (this.#declared(name).some((path) => isWithin(target, path)) || DATA_PATH.test(target) ? 1 : 0);
     return mounts

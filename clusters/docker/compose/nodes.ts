@@ -99,8 +99,8 @@ export function requireServices(setting: string, names: readonly string[], servi
 /** The database that a service appears to run, judging by its program, its image and its ports. */
 export function databaseOf(service: ServiceFacts): (typeof DATABASES)[number] | undefined {
   const image = lastPart(service.image).replace(/[:@].*/, '');
-  if (ACCESSORY.test(image)) return undefined;
   const program = lastPart(service.argv.find((word) => !word.endsWith('.sh')) ?? '');
+  if (ACCESSORY.test(`${image} ${program}`)) return undefined;
   return (
     DATABASES.find(({ words }) => words.test(program)) ??
     DATABASES.find(({ words }) => words.test(image)) ??
@@ -140,7 +140,20 @@ function guess(services: Group): Group {
   }
   const ranked = [...groups.values()].map(membersOf).map((group) => ({ group, rank: rankOf(group) }));
   ranked.sort((a, b) => b.rank.map((value, i) => value - (a.rank[i] ?? 0)).find((gap) => gap !== 0) ?? 0);
-  return ranked[0]?.group ?? [];
+  const best = ranked[0]?.group ?? [];
+  const candidates = ranked.flatMap(({ group }) => group);
+  const isMember = (service: ServiceFacts): boolean =>
+    best.some((member) => member === service || follows(member, service) || follows(service, member));
+  return services.filter((service) => candidates.includes(service) && isMember(service));
+}
+
+/** Whether a server names another of its kind, as a replica does. Their images may differ. */
+function follows(replica: ServiceFacts, primary: ServiceFacts): boolean {
+  const hosts = Object.entries(replica.env).filter(([key]) => /HOST|FROM|PRIMARY|MASTER|CLUSTER/.test(key));
+  const words = [...replica.argv.slice(1), ...hosts.map(([, value]) => value)].join(' ').split(/[^\w.-]+/);
+  const database = databaseOf(primary);
+  if (database === undefined || database !== databaseOf(replica)) return false;
+  return primary.name !== database.name && words.includes(primary.name);
 }
 
 /** Among the services of an unknown image, only those with data are nodes. */
@@ -167,7 +180,7 @@ function reasonFor(group: Group): string {
     : group.some(({ hasVolume }) => hasVolume)
       ? 'with a volume'
       : 'a guess';
-  return group.length > 1 ? `${kind}, same image` : kind;
+  return group.length > 1 && group.every(({ image }) => image === group[0]?.image) ? `${kind}, same image` : kind;
 }
 
 function describeOther(service: ServiceFacts, nodes: Group): string {
@@ -178,7 +191,9 @@ function describeOther(service: ServiceFacts, nodes: Group): string {
 
 function portOf(service: ServiceFacts, group: Group): number | undefined {
   const usual = isSentinel(service) ? SENTINEL_PORT : databaseOf(service)?.port;
-  const published = service.published.length > 0 ? service.published : group.flatMap((member) => member.published);
+  // A member that publishes nothing has the port of the others, if it is started like them.
+  const alike = group.filter(({ argv }) => usual === undefined || argv.join() === service.argv.join());
+  const published = service.published.length > 0 ? service.published : alike.flatMap((member) => member.published);
   const candidates = [...new Set(published)].filter((port) => usual === undefined || !OTHER_PORTS.includes(port));
   const only = candidates.length === 1 ? candidates[0] : undefined;
   if (usual !== undefined) return configuredPort(service) ?? only ?? usual;

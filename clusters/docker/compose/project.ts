@@ -39,6 +39,7 @@ export interface Service {
   configs?: { source: string; target?: string; mode?: number }[];
   read_only?: boolean;
   cap_add?: string[];
+  security_opt?: string[];
   pid?: string;
   ipc?: string;
   restart?: string;

@@ -1,0 +1,186 @@
+import { describe, expect, it } from 'vitest';
+import type { ServiceChoice } from '../../../src/index.js';
+import { projectOf } from '../testing/compose-project.js';
+import { copyOf, type Copy } from './copy.js';
+import type { HostPath, Project } from './project.js';
+import { layoutOf } from './services.js';
+
+function copy(project: Project, choice: ServiceChoice = {}): Copy {
+  const before = structuredClone(project);
+  const result = copyOf(project, layoutOf(project, choice).nodes, {
+    choice,
+    labels: (role) => ({ role, folder: '/a$b' }),
+    holder: () => ({ image: 'holder' }),
+  });
+  expect(project).toEqual(before);
+  return result;
+}
+const labels = (role: string) => ({ role, folder: '/a$$b' });
+
+describe('the services of a copy', () => {
+  it('give the network of each replica to a holder', () => {
+    const { file, nodes } = copy(
+      projectOf(`
+      db:
+        image: postgres
+        deploy: { replicas: 2, resources: { limits: { memory: '1024' } } }
+        networks: { back: { aliases: [sql] } }
+        dns: [192.0.2.1]
+        sysctls: { net.core.somaxconn: '9', kernel.shmmax: '8' }
+        environment: { PASSWORD: a$$b }
+        restart: always
+      web:
+        build: { context: . }
+        container_name: site
+        network_mode: bridge
+        links: ['db:store']
+        scale: 3
+        depends_on: { db: { condition: service_healthy }, mail: { condition: service_started } }
+      exporter: { image: exporter, network_mode: 'service:db', pid: 'service:db', volumes_from: ['db:ro'] }
+      mail: { image: mail }`),
+      { leaveOut: ['mail'] },
+    );
+    expect(Object.keys(file.services)).toEqual(['db-1-holder', 'db-1', 'db-2-holder', 'db-2', 'web', 'exporter']);
+    expect(file.services).toMatchObject({
+      'db-2-holder': {
+        image: 'holder',
+        hostname: 'db-2',
+        dns: ['192.0.2.1'],
+        networks: { back: { aliases: ['db', 'db-2', 'shop-db-2', 'store', 'sql'] } },
+        sysctls: { 'net.core.somaxconn': '9' },
+        labels: labels('holder'),
+      },
+      'db-2': { network_mode: 'service:db-2-holder', environment: { PASSWORD: 'a$$b' }, restart: 'on-failure' },
+      web: { image: 'shop-web', deploy: { replicas: 3 }, networks: { default: { aliases: ['web', 'site'] } } },
+      exporter: { network_mode: 'service:db-1-holder', pid: 'service:db-1', volumes_from: ['db-1:ro'] },
+    });
+    expect(file.services['db-2']?.deploy).toEqual({ resources: { limits: { memory: '1024' } } });
+    expect(file.services['db-2']?.sysctls).toEqual({ 'kernel.shmmax': '8' });
+    expect(Object.keys(file.services['web']?.depends_on ?? {})).toEqual(['db-1', 'db-2']);
+    expect(new Set(nodes.map(({ volumes }) => volumes[0]?.source)).size).toBe(2);
+  });
+
+  it('do not take the names of other services', () => {
+    const project = projectOf('{ db: { image: redis, scale: 2 }, db-1: { image: a }, db-2-holder: { image: b } }');
+    expect(Object.keys(copy(project).file.services)).toHaveLength(6);
+  });
+
+  it.each([
+    ['privileged: true', 'privileged', true],
+    ['devices: [/dev/sda]', 'sda', true],
+    ["device_cgroup_rules: ['b *:* rwm']", 'rwm', true],
+    ['pid: host', '"host"', true],
+    ["ipc: 'container:other'", 'other', true],
+    ['userns_mode: host', '"host"', true],
+    ['cap_add: [IPC_LOCK, SYS_TIME]', 'SYS_TIME', true],
+    ["security_opt: ['systempaths=unconfined']", 'systempaths', true],
+    ['external_links: [other]', 'other', true],
+    ['extra_hosts: [outside=host-gateway]', 'outside', true],
+    ['volume_driver: nfs', 'nfs', true],
+    ['future_setting: 1', 'future', true],
+    ['post_start: [{ command: [id], privileged: true }]', '"privileged":true', false],
+    ['deploy: { resources: { reservations: { devices: [{ count: 1 }] } } }', 'devices', false],
+    ['logging: { driver: gelf }', 'gelf', false],
+    ["labels: { traefik.enable: 'true' }", 'traefik', false],
+    ["ports: [{ target: 5432, published: '15432' }]", '15432', false],
+    ['container_name: one', 'container_name', false],
+    ['build: { context: . }', 'build', false],
+    ['pull_policy: always', 'always', false],
+    ['profiles: [debug]', 'debug', false],
+  ])('lose %s', (setting, trace, isNoted) => {
+    const { file, notes } = copy(projectOf(`{ db: { image: postgres, ${setting} }, web: { image: a, ${setting} } }`));
+    expect(JSON.stringify(file)).not.toContain(trace);
+    expect(notes).toHaveLength(isNoted ? 1 : 0);
+  });
+});
+
+describe('the networks of a copy', () => {
+  const ipam = { config: [{ subnet: '192.0.2.0/24' }] };
+  const project = projectOf('db: { image: redis, networks: { fixed: { ipv4_address: 192.0.2.2 }, lan: } }', {
+    networks: {
+      fixed: { name: 'shop_fixed', ipam, internal: true, driver_opts: { 'com.docker.network.bridge.name': 'br0' } },
+      lan: { name: 'lan', driver: 'macvlan', ipam },
+      unused: { external: true },
+    },
+  });
+
+  it.each([false, true])('are new bridges, with internet = %s', (internet) => {
+    expect(copy(project, { internet }).file.networks).toEqual({
+      fixed: { internal: true, ipam, labels: labels('network') },
+      lan: { internal: !internet, labels: labels('network') },
+    });
+  });
+});
+
+describe('the mounts of a copy', () => {
+  it.each([{ name: 'shop_v' }, { external: true }, { driver: 'nfs' }, { driver_opts: { o: 'bind', device: '/srv' } }])(
+    'replace the volume %j',
+    (v) => {
+      const project = projectOf('db: { image: redis, volumes: [{ type: volume, source: v, target: /data/ }] }', {
+        volumes: { v },
+      });
+      expect(copy(project).file.volumes).toEqual({ v: { labels: labels('volume') } });
+    },
+  );
+
+  const text: HostPath = { kind: 'file', mode: 0o755, text: 'echo $HOME' };
+  const bound = (target: string, path: HostPath, more = ''): Copy =>
+    copy(
+      projectOf(
+        `db: { image: redis, volumes: [{ type: bind, source: /shop/x, target: ${target}, bind: { selinux: Z } }], ${more} }`,
+        {},
+        { '/shop/x': path },
+      ),
+    );
+
+  it.each([
+    ['/data', 'folder'],
+    ['/etcd-data', 'folder'],
+    ['/var/log/redis', 'folder'],
+    ['/anywhere', 'empty'],
+  ] as const)('put an empty volume at %s (%s)', (target, kind) => {
+    const { file, notes } = bound(target, { kind });
+    expect(file.services['db']?.volumes?.[0]).toMatchObject({ type: 'volume', target });
+    expect(notes).toEqual(['Empty in the copy: ./x']);
+  });
+
+  it.each<[string, HostPath, string?]>([
+    ['/docker-entrypoint-initdb.d', { kind: 'folder' }],
+    ['/data/conf', { kind: 'folder' }],
+    ['/dump.gz', { kind: 'file', mode: 0o644 }],
+    ['/server.key', { ...text, mode: 0o600 }],
+    ['/etc/my.cnf', text],
+    ['/init.sh', text, 'read_only: true'],
+    ['/tmp/init.sh', text, "tmpfs: ['/tmp:size=1m']"],
+  ])('make %s read-only', (target, path, more = '') => {
+    const { file, notes } = bound(target, path, more);
+    expect(file.services['db']?.volumes?.[0]).toEqual({ type: 'bind', source: '/shop/x', target, read_only: true });
+    expect(notes).toEqual(['Read-only in the copy: ./x']);
+  });
+
+  it('copy a text file, which stays executable', () => {
+    const { file } = bound('/init.sh', text);
+    expect(file.configs).toEqual({ 'db-init-sh': { content: 'echo $$HOME' } });
+    expect(file.services['db']?.configs).toEqual([{ source: 'db-init-sh', target: '/init.sh', mode: 0o777 }]);
+    expect(JSON.stringify(file)).not.toContain('/shop/x');
+  });
+
+  it("give a reader of a data folder the copy's data", () => {
+    const { file, nodes } = copy(
+      projectOf(
+        `
+      db: { image: mongo, volumes: [{ type: bind, source: /shop/x, target: /data/db }] }
+      backup: { image: tar, volumes: [{ type: bind, source: /shop/x, target: /in, read_only: true }] }`,
+        {},
+        { '/shop/x': { kind: 'folder' } },
+      ),
+    );
+    expect(file.services['backup']?.volumes).toEqual([
+      { type: 'volume', source: nodes[0]?.volumes[0]?.source, target: '/in', read_only: true },
+    ]);
+  });
+
+  it('start with the data', () => {
+    expect(copy(projectOf('db: { image: mongo }')).nodes[0]?.volumes[0]?.target).toBe('/data/db');
+  });
+});
