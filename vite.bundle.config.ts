@@ -51,7 +51,7 @@ function systemPrograms(): Readonly<Record<string, string>> {
 }
 
 /** Packages that read files of their own, or are seldom needed. */
-const EXTERNAL = ['amqplib', 'd3-node', 'dockerode', 'execa', 'mysql2', 'mysql2/promise', 'ssh2', 'tar-stream'];
+const EXTERNAL = ['amqplib', 'd3-node', 'dockerode', 'execa', 'mysql2', 'mysql2/promise', 'pg', 'ssh2', 'tar-stream'];
 
 /**
  * Modules that share a file, each with its imports unless an earlier row took them. Node needs about a millisecond for

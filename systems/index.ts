@@ -3,6 +3,7 @@ import { etcdSystem } from './etcd/index.js';
 import { mariadbSystem } from './mariadb/index.js';
 import { natsSystem } from './nats/index.js';
 import { paxosSystem } from './paxos/index.js';
+import { postgresSystem } from './postgres/index.js';
 import { rabbitmqSystem } from './rabbitmq/index.js';
 import { redisSystem } from './redis/index.js';
 import { synodSystem } from './synod/index.js';
@@ -16,6 +17,7 @@ export const SYSTEMS: readonly System[] = [
   natsSystem,
   mariadbSystem,
   rabbitmqSystem,
+  postgresSystem,
 ];
 
 /** The models for exhaustive exploration. */

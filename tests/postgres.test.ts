@@ -10,7 +10,7 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const results = mkdtempSync(join(tmpdir(), 'faultline-postgres-'));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
-/** The reason for skipping the example, if any. */
+/** The reason for skipping the tests, if any. */
 function obstacleOf(): string | undefined {
   if (!existsSync('/usr/lib/postgresql') && spawnSync('postgres', ['--version']).status !== 0)
     return 'there is no PostgreSQL; on Debian: apt-get install postgresql';
@@ -22,7 +22,7 @@ function obstacleOf(): string | undefined {
 const obstacle = obstacleOf();
 
 describe.skipIf(obstacle !== undefined)(
-  `PostgreSQL by the example of an adapter${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`,
+  `PostgreSQL${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`,
   { timeout: 100_000 },
   () => {
     const run = (...argv: readonly string[]) =>
@@ -31,8 +31,6 @@ describe.skipIf(obstacle !== undefined)(
         [
           'bin/faultline.js',
           'test',
-          '--plugin',
-          'examples/postgres/adapter.mjs',
           '--system',
           'postgres',
           '--workload',
@@ -48,11 +46,23 @@ describe.skipIf(obstacle !== undefined)(
 
     it('counts correctly under kills and pauses, and loses updates in careless transactions', async () => {
       const [right, careless] = [
-        await run('--nemesis', 'kill,pause', '--time', '6s'),
+        await run('--nemesis', 'kill,pause', '--time', '4s'),
         await run('--nemesis', 'none', '--time', '2s', '--concurrency', '8', '-o', 'careless=true'),
       ];
       expect(right.exitCode, right.all).toBe(0);
       expect([careless.exitCode, careless.all]).toEqual([1, expect.stringContaining('lost add')]);
+    });
+
+    it('is replaced by the example adapter of the same name', async () => {
+      const { exitCode, all } = await run(
+        '--plugin',
+        'examples/postgres/adapter.mjs',
+        '--nemesis',
+        'none',
+        '--time',
+        '1s',
+      );
+      expect([exitCode, all]).toEqual([0, expect.stringContaining('replaces the built-in one')]);
     });
   },
 );

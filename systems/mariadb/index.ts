@@ -1,7 +1,8 @@
 import { defineSystem } from '../../src/index.js';
+import { sqlClients } from '../sql/client.js';
+import { mysqlDialect, mysqlTable, WORKLOADS } from './dialect.js';
 import { mariadbOptions } from './mariadb-options.js';
 import { installServer, loginAt, serverCommand } from './server.js';
-import { sqlClients } from './sql-client.js';
 
 const DAMAGED = 'Galera trusts its state files, so an operator must wipe a damaged node';
 
@@ -15,7 +16,7 @@ export const mariadbSystem = defineSystem({
   needs: ['addresses'],
   nodes: 3,
   options: mariadbOptions,
-  workloads: ['register', 'set'],
+  workloads: WORKLOADS,
   packages: ['mariadb-server'],
   // The default of evs.suspect_timeout.
   detectionMs: 5000,
@@ -29,5 +30,5 @@ export const mariadbSystem = defineSystem({
   },
   install: installServer,
   start: serverCommand,
-  client: sqlClients(loginAt),
+  client: sqlClients({ dialect: mysqlDialect, loginAt, table: (name, { workload }) => mysqlTable(name, workload) }),
 });

@@ -1,0 +1,107 @@
+import type { ResultSetHeader, RowDataPacket } from 'mysql2/promise';
+import type { Dialect, Table } from '../sql/client.js';
+import { codeOf, type Driver, type Result, type Sql } from '../sql/session.js';
+
+export const WORKLOADS = ['register', 'set'];
+
+/** ER_ERROR_DURING_COMMIT is not among these: a node that is cut off reports it for writes that others may commit. */
+const REFUSALS = [
+  // Galera refuses statements on a node that is not ready.
+  'ER_UNKNOWN_COM_ERROR',
+  // The statement gave up waiting for a lock, or for its node to catch up.
+  'ER_LOCK_WAIT_TIMEOUT',
+  // The statement lost a conflict and was rolled back.
+  'ER_LOCK_DEADLOCK',
+  // The server is read-only.
+  'ER_OPTION_PREVENTS_STATEMENT',
+];
+
+/** The SQL that MariaDB and MySQL have in common. */
+export const mysqlDialect: Dialect = {
+  driver,
+  operations: ['read', 'write', 'cas', 'add'],
+  refusals: new RegExp(`^(${REFUSALS.join('|')})$`),
+  denials: /^ER_(DB|TABLE)ACCESS_DENIED_ERROR$/,
+  // A replica need not be read-only, and a write there could break its replication.
+  isPrimary: async (sql) =>
+    (await show(sql, 'VARIABLES', ['read_only']))['read_only'] === 'OFF' && !(await sourcesOf(sql))?.length,
+};
+
+async function driver(): Promise<Driver> {
+  const { createConnection } = await import('mysql2/promise');
+  return async (socket, { database, tls, ...login }) => {
+    const connection = await createConnection({
+      ...login,
+      ...(database === undefined ? {} : { database }),
+      ...(tls === undefined ? {} : { ssl: { ...tls } }),
+      stream: socket.connect(login.port, login.host),
+      connectTimeout: 0,
+    });
+    connection.on('error', () => void socket.destroy());
+    const sql: Sql = async (statement, ...values) => {
+      const [result] = await connection.query<RowDataPacket[] | ResultSetHeader>(statement, [...values]);
+      return Array.isArray(result) ? { rows: result, matched: 0 } : { rows: [], matched: result.affectedRows };
+    };
+    // With either of these defaults, a correct server would show writes that it later rolls back.
+    const { autocommit, ...levels } = await show(sql, 'VARIABLES', ['autocommit', ...ISOLATION]);
+    if (autocommit === 'OFF') await sql('SET autocommit = 1');
+    if (Object.values(levels).includes('READ-UNCOMMITTED'))
+      await sql('SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ');
+    return sql;
+  };
+}
+
+const ISOLATION = ['transaction_isolation', 'tx_isolation'];
+
+/** Returns those of the named variables that this server has. */
+export async function show<Name extends string>(
+  sql: Sql,
+  kind: 'VARIABLES' | 'STATUS',
+  names: readonly Name[],
+): Promise<Partial<Record<Name, string>>> {
+  const { rows } = await sql(`SHOW ${kind} WHERE Variable_name IN (${names.map(() => '?').join()})`, ...names);
+  return Object.fromEntries(rows.map((row) => [row['Variable_name'], row['Value']])) as Record<Name, string>;
+}
+
+/** Returns a row for each server that this one replicates, or undefined if the account may not ask. */
+export async function sourcesOf(sql: Sql): Promise<Result['rows'] | undefined> {
+  // The syntax of MariaDB, of MySQL since 8.0.22, and of older MySQL.
+  for (const subject of ['ALL SLAVES', 'REPLICA', 'SLAVE'])
+    try {
+      return (await sql(`SHOW ${subject} STATUS`)).rows;
+    } catch (error) {
+      if (codeOf(error) === 'ER_SPECIFIC_ACCESS_DENIED_ERROR') break;
+      if (codeOf(error) !== 'ER_PARSE_ERROR') throw error;
+    }
+  return undefined;
+}
+
+/** A table with a row for each register or element. If the login names no database, the table gets its own. */
+export function mysqlTable(id: string, workload: string, { hasDatabase = true } = {}): Table {
+  const name = hasDatabase ? id : `${id}.${id}`;
+  const sets = workload === 'set';
+  const columns = `name VARCHAR(100), value INT NOT NULL, PRIMARY KEY (${sets ? 'name, value' : 'name'})`;
+  return {
+    name,
+    create: [
+      ...(hasDatabase ? [] : [`CREATE DATABASE IF NOT EXISTS ${id}`]),
+      `CREATE TABLE IF NOT EXISTS ${name} (${columns}) ENGINE = InnoDB`,
+    ],
+    drop: `DROP ${hasDatabase ? 'TABLE' : 'DATABASE'} IF EXISTS ${id}`,
+    perform: async (sql, { f, ...call }) => {
+      const key = String(call.key);
+      if (f === 'read') {
+        const values = (await sql(`SELECT value FROM ${name} WHERE name = ?`, key)).rows.map(({ value }) => value);
+        return sets ? values : (values[0] ?? null);
+      }
+      if (f === 'cas') {
+        const [from, to] = call.value as readonly [number, number];
+        return (await sql(`UPDATE ${name} SET value = ? WHERE name = ? AND value = ?`, to, key, from)).matched === 1;
+      }
+      const value = call.value as number;
+      const insert = `INSERT INTO ${name} VALUES (?, ?)`;
+      if (f === 'add') return void (await sql(insert, key, value));
+      return void (await sql(`${insert} ON DUPLICATE KEY UPDATE value = ?`, key, value, value));
+    },
+  };
+}

@@ -1,0 +1,117 @@
+import type { Node } from '../../src/index.js';
+import { CHOOSE_NODES, firstBytes, isContainer, refusal, variable } from '../shared/deployed.js';
+import { knownSqlDatabase, labelsOf, replicated } from '../sql/known.js';
+import type { Labeled, Server, Topology } from '../sql/known.js';
+import type { Account, Sql } from '../sql/session.js';
+import { mysqlDialect, mysqlTable, show, sourcesOf, WORKLOADS } from './dialect.js';
+
+export interface MysqlServer extends Server {
+  readonly id: number;
+  /** The IDs of the servers that it replicates, with 0 for one that it has not reached. Undefined if not known. */
+  readonly sources: readonly number[] | undefined;
+  /** Identifies its Galera cluster or replication group. */
+  readonly group: string | undefined;
+  /** The value of wsrep_sync_wait, if it uses Galera. */
+  readonly syncWait: number | undefined;
+}
+
+export const knownMariadb = knownSqlDatabase({
+  names: ['mariadb', 'mysql'],
+  recognizes: async (endpoint, signal) => {
+    // A short first packet, with protocol version 10 or with an error such as "host is not allowed to connect".
+    const greeting = await firstBytes(endpoint, '', signal);
+    return ['\0\0\n', '\0\0\xff'].includes(greeting.slice(2, 5));
+  },
+  dialect: mysqlDialect,
+  workloads: WORKLOADS,
+  badLogins: /ACCESS_DENIED|^ER_(BAD_DB_ERROR|HOST_NOT_PRIVILEGED|SECURE_TRANSPORT_REQUIRED)$/,
+  variables: {
+    container: 'MYSQL_ROOT_PASSWORD, or MYSQL_USER, MYSQL_PASSWORD and MYSQL_DATABASE',
+    address: 'MYSQL_USER, MYSQL_PWD and MYSQL_DATABASE',
+  },
+  accounts,
+  describe,
+  topology,
+  table: (name, { workload }, settings) => mysqlTable(name, workload, settings),
+});
+
+export async function accounts(nodes: readonly Node[]): Promise<readonly Account[]> {
+  const read = (node: Node, ...names: readonly string[]) =>
+    variable(node, ...names.flatMap((name) => [`MARIADB_${name}`, `MYSQL_${name}`]));
+  const roots: Account[] = [];
+  const users: Account[] = [];
+  let firstDatabase: string | undefined;
+  for (const node of nodes) firstDatabase ??= await read(node, 'DATABASE');
+  for (const node of nodes) {
+    const database = (await read(node, 'DATABASE')) ?? firstDatabase;
+    const rootPassword = await read(node, 'ROOT_PASSWORD', 'MASTER_ROOT_PASSWORD');
+    roots.push({ user: (await read(node, 'ROOT_USER')) ?? 'root', password: rootPassword ?? '', database });
+    const [user, password] = [await read(node, 'USER'), await read(node, 'PWD', 'PASSWORD')];
+    if ((user ?? password) !== undefined) users.push({ user: user ?? 'root', password: password ?? '', database });
+  }
+  // In a container, root comes first, because it may ask which servers are replicas.
+  const found = nodes.some(isContainer) ? [...roots, ...users] : [...users, ...roots].slice(0, 1);
+  return found.flatMap((account) => [{ ...account, tls: { rejectUnauthorized: false } }, account]);
+}
+
+async function describe(sql: Sql): Promise<MysqlServer> {
+  const { version = '', ...settings } = await show(sql, 'VARIABLES', [
+    'version',
+    'server_id',
+    'innodb_flush_log_at_trx_commit',
+    'wsrep_on',
+    'wsrep_sync_wait',
+    'group_replication_group_name',
+  ]);
+  const status = await show(sql, 'STATUS', ['wsrep_cluster_state_uuid', 'wsrep_ready']);
+  const galera = (settings.wsrep_on === 'ON' && status.wsrep_cluster_state_uuid) || undefined;
+  if (galera !== undefined && status.wsrep_ready !== 'ON') throw new Error('it has not joined its Galera cluster');
+  const sources = await sourcesOf(sql);
+  // Without GTIDs, a MariaDB replica stores its position apart from its data, and may repeat changes after a crash.
+  const unsafeReplica = sources?.some((row) => row['Using_Gtid'] === 'No') ? 'MASTER_USE_GTID=no' : undefined;
+  return {
+    version: `${version.includes('MariaDB') ? 'MariaDB' : 'MySQL'} ${version.split('.', 2).join('.')}`,
+    isPrimary: await mysqlDialect.isPrimary(sql),
+    volatile: settings.innodb_flush_log_at_trx_commit === '0' ? 'innodb_flush_log_at_trx_commit=0' : unsafeReplica,
+    id: Number(settings.server_id),
+    sources: sources?.map((row) => Number(row['Source_Server_Id'] ?? row['Master_Server_Id'])),
+    group: galera ?? (settings.group_replication_group_name || undefined),
+    syncWait: galera === undefined ? undefined : Number(settings.wsrep_sync_wait),
+  };
+}
+
+export function topology(servers: readonly Labeled<MysqlServer>[]): Topology {
+  const unrelated = (why: string) => refusal(`${labelsOf(servers)} are not one cluster: ${why}`, CHOOSE_NODES);
+  const groups = new Set(servers.map(({ group }) => group));
+  if (groups.size > 1) throw unrelated('they are not in the same Galera cluster or replication group');
+  if (!groups.has(undefined)) return groupOf(servers);
+  const ids = new Set(servers.map(({ id }) => id));
+  if (servers.length > 1 && ids.size === 1) throw unrelated('they have the same server_id, which prevents replication');
+  const writable = servers.filter(({ isPrimary }) => isPrimary);
+  if (writable.length > 1 && writable.some(({ sources }) => sources === undefined))
+    throw refusal(
+      `cannot tell which of ${labelsOf(writable)} is the primary`,
+      'Set read_only on the replicas, or use an account that may run SHOW REPLICA STATUS.',
+    );
+  const found = replicated(servers, 'replica');
+  for (const { label, sources, isPrimary } of servers) {
+    if (isPrimary || sources === undefined || sources.some((id) => ids.has(id))) continue;
+    if (sources.every((id) => id === 0)) throw new Error(`${label} has not connected to a primary`);
+    throw unrelated(`${label} replicates a server that is not among them`);
+  }
+  return found;
+}
+
+function groupOf(servers: readonly Labeled<MysqlServer>[]): Topology {
+  // The lowest bit of wsrep_sync_wait makes reads wait until their node has caught up.
+  const lagging = servers.find(({ syncWait = 0 }) => syncWait % 2 === 0);
+  const syncWait = (lagging ?? servers[0])?.syncWait;
+  const kind = syncWait === undefined ? 'Group Replication' : `Galera with wsrep_sync_wait=${syncWait}`;
+  const promise = lagging ? 'reads may lag behind, but must be monotonic' : 'every operation must be linearizable';
+  return {
+    summary: `${kind}: ${promise}.`,
+    hasPrimary: servers.some(({ isPrimary }) => !isPrimary),
+    lagging: lagging ? 'all' : 'none',
+    needsBootstrap: true,
+  };
+}

@@ -1,0 +1,72 @@
+import { isRecord } from '../../src/index.js';
+import type { Dialect, Table } from '../sql/client.js';
+import type { Driver, Sql } from '../sql/session.js';
+
+export const WORKLOADS = ['register', 'counter', 'append'];
+
+export const postgresDialect: Dialect = {
+  driver,
+  operations: ['read', 'write', 'cas', 'add', 'append'],
+  // A serialization failure, a deadlock, a read-only server, a lock timeout, or a statement that the server rejects.
+  refusals: /^(40001|40P01|25006|55P03|(22|23|42)...)$/,
+  denials: /^(42501|3F000)$/,
+  isPrimary: async (sql) => (await sql('SHOW transaction_read_only')).rows[0]?.['transaction_read_only'] === 'off',
+};
+
+async function driver(): Promise<Driver> {
+  const { Client } = await import('pg');
+  return async (stream, { password, tls, ...login }) => {
+    const client = new Client({
+      ...login,
+      stream,
+      ssl: tls ?? false,
+      application_name: 'faultline',
+      // Without a password, pg's own error has no code and does not name the cause.
+      password: () => {
+        if (password !== '') return password;
+        throw Object.assign(new Error('the server asks for a password'), { code: '28P01' });
+      },
+    });
+    await client.on('error', () => void stream.destroy()).connect();
+    return async (statement, ...values) => {
+      const { rows, rowCount } = await client.query(statement, values).catch(async (error: unknown) => {
+        // A standby refuses to start any query if the default level is serializable.
+        if (!isRecord(error) || error['routine'] !== 'GetSerializableTransactionSnapshot') throw error;
+        await client.query("SET default_transaction_isolation = 'repeatable read'");
+        return client.query(statement, values);
+      });
+      return { rows, matched: rowCount ?? 0 };
+    };
+  };
+}
+
+/** A table of JSON values. Each operation is one statement, except for a careless addition. */
+export function postgresTable(name: string, careless = false): Table {
+  const read = async (sql: Sql, key: string): Promise<unknown> =>
+    (await sql(`SELECT value FROM ${name} WHERE name = $1`, key)).rows[0]?.['value'] ?? null;
+  const put = async (sql: Sql, key: string, value: unknown, change = 'EXCLUDED.value'): Promise<undefined> =>
+    void (await sql(
+      `INSERT INTO ${name} AS t VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET value = ${change}`,
+      key,
+      JSON.stringify(value),
+    ));
+  return {
+    name,
+    create: [`CREATE TABLE IF NOT EXISTS ${name} (name text PRIMARY KEY, value jsonb NOT NULL)`],
+    drop: `DROP TABLE IF EXISTS ${name}`,
+    perform: async (sql, { f, value, ...call }) => {
+      const key = String(call.key);
+      if (f === 'read') return read(sql, key);
+      if (f === 'write') return put(sql, key, value);
+      if (f === 'append') return put(sql, key, [value], 't.value || EXCLUDED.value');
+      if (f === 'cas') {
+        const update = `UPDATE ${name} SET value = $3 WHERE name = $1 AND value = $2`;
+        return (await sql(update, key, ...(value as readonly number[]))).matched === 1;
+      }
+      if (!careless) return put(sql, key, value, 'to_jsonb(t.value::bigint + EXCLUDED.value::bigint)');
+      await sql('BEGIN');
+      await put(sql, key, Number(await read(sql, key)) + Number(value));
+      return void (await sql('COMMIT'));
+    },
+  };
+}

@@ -1,0 +1,118 @@
+import { readFile } from 'node:fs/promises';
+import { messageOf, type Node } from '../../src/index.js';
+import { CHOOSE_NODES, firstBytes, isContainer, refusal, variable } from '../shared/deployed.js';
+import { knownSqlDatabase, labelsOf, replicated } from '../sql/known.js';
+import type { Labeled, Server, Topology } from '../sql/known.js';
+import { codeOf, type Account, type Sql } from '../sql/session.js';
+import { postgresDialect, postgresTable, WORKLOADS } from './dialect.js';
+
+const SSL_REQUEST = Buffer.from('0000000804d2162f', 'hex');
+
+export interface PostgresServer extends Server {
+  /** The identifier that initdb chose. Standbys inherit it. */
+  readonly cluster: string;
+  /** Whether commits wait for a standby. */
+  readonly waits: boolean;
+  readonly fsync: boolean;
+  /** A publication that would include faultline's table. */
+  readonly publication: string | null;
+}
+
+const DESCRIBE = `SELECT
+  'PostgreSQL ' || current_setting('server_version_num')::int / 10000 AS version,
+  NOT current_setting('transaction_read_only')::bool AS "isPrimary",
+  (SELECT system_identifier::text FROM pg_control_system()) AS cluster,
+  current_setting('synchronous_commit') AS commit,
+  current_setting('synchronous_standby_names') <> ''
+    AND current_setting('synchronous_commit') NOT IN ('off', 'local') AS waits,
+  current_setting('fsync')::bool AS fsync,
+  (SELECT min(pubname::text) FROM pg_publication WHERE puballtables) AS publication`;
+
+export const knownPostgres = knownSqlDatabase({
+  names: ['postgres', 'postgresql'],
+  recognizes: async (endpoint, signal) => /^[SN]$/.test(await firstBytes(endpoint, SSL_REQUEST, signal)),
+  dialect: postgresDialect,
+  workloads: WORKLOADS,
+  // The last is PgBouncer's code for a wrong password.
+  badLogins: /^(28...|3D000|42501|08P01)$/,
+  variables: {
+    container: 'POSTGRES_USER, POSTGRES_PASSWORD and POSTGRES_DB',
+    address: 'PGUSER, PGPASSWORD and PGDATABASE (for TLS, PGSSLMODE and PGSSLROOTCERT)',
+  },
+  accounts,
+  describe,
+  topology,
+  table: (name) => postgresTable(name),
+});
+
+/** The variables for user, password and database: of the official and Bitnami images, and of psql. */
+const IMAGE = [
+  ['POSTGRES_USER', 'POSTGRESQL_USERNAME', 'POSTGRESQL_USER', 'POSTGRES_USERNAME'],
+  ['POSTGRES_PASSWORD', 'POSTGRESQL_PASSWORD'],
+  ['POSTGRES_DB', 'POSTGRESQL_DATABASE', 'POSTGRES_DATABASE'],
+];
+const SUPERUSER = [[], ['POSTGRESQL_POSTGRES_PASSWORD', 'POSTGRES_POSTGRES_PASSWORD'], []];
+const PSQL = [['PGUSER'], ['PGPASSWORD'], ['PGDATABASE']];
+
+export async function accounts(nodes: readonly Node[]): Promise<readonly Account[]> {
+  const address = nodes.find((node) => !isContainer(node));
+  const found: Account[] = [];
+  // In a container, psql's variables come last, because they often name an account that can only replicate.
+  for (const names of address === undefined ? [IMAGE, SUPERUSER, PSQL] : [PSQL, IMAGE])
+    for (const node of nodes) {
+      const values = await Promise.all(names.map((each) => variable(node, ...each)));
+      const [user = 'postgres', password = '', database = user] = values;
+      if (values.some((value) => value !== undefined)) found.push({ user, password, database });
+    }
+  found.push({ user: 'postgres', password: '', database: 'postgres' });
+  const transports = await transportsOf(address?.instance?.env ?? {});
+  return found
+    .slice(0, address === undefined ? undefined : 1)
+    .flatMap((account) => transports.map((transport) => ({ ...account, ...transport })));
+}
+
+async function transportsOf(env: NodeJS.ProcessEnv): Promise<readonly Pick<Account, 'tls'>[]> {
+  const { PGSSLMODE, PGSSLROOTCERT: file } = env;
+  const mode = PGSSLMODE || 'prefer';
+  if (mode === 'disable') return [{}];
+  if (mode === 'prefer' || mode === 'allow') return [{ tls: { rejectUnauthorized: false } }, {}];
+  if (!['require', 'verify-ca', 'verify-full'].includes(mode))
+    throw refusal(`PGSSLMODE: unknown mode "${mode}"`, 'Use disable, prefer, require or verify-full.');
+  if (!file || file === 'system') return [{ tls: { rejectUnauthorized: mode !== 'require' || file === 'system' } }];
+  const ca = await readFile(file, 'utf8').catch((error: unknown) => {
+    throw refusal(`PGSSLROOTCERT: ${messageOf(error)}`, 'Name the file with the certificate of the authority.');
+  });
+  return [{ tls: { rejectUnauthorized: true, ca } }];
+}
+
+async function describe(sql: Sql): Promise<PostgresServer> {
+  // Log in first, so that a rejected account is not mistaken for a rejected query.
+  await sql('SELECT 1');
+  const { rows } = await sql(DESCRIBE).catch((error: unknown) => {
+    if (!/^(42|0A)/.test(codeOf(error))) throw error;
+    throw refusal(
+      `cannot read the settings of PostgreSQL: ${messageOf(error)}`,
+      'Use a client file (--client) for a restricted account, or for another database with the same protocol.',
+    );
+  });
+  const { commit, ...server } = rows[0] as unknown as PostgresServer & { readonly commit: string };
+  return { ...server, volatile: commit === 'off' ? 'synchronous_commit=off' : undefined };
+}
+
+export function topology(servers: readonly Labeled<PostgresServer>[]): Topology {
+  if (new Set(servers.map(({ cluster }) => cluster)).size > 1)
+    throw refusal(`${labelsOf(servers)} are not one PostgreSQL cluster: their system identifiers differ`, CHOOSE_NODES);
+  const { publication = null, waits = false, fsync = true } = servers.find(({ isPrimary }) => isPrimary) ?? {};
+  if (publication !== null)
+    throw refusal(
+      `the publication ${publication} includes every new table, so faultline's table would stall its subscribers`,
+      'Use another database of this server: set PGDATABASE for --at, or connect with a client file (--client).',
+    );
+  // Even with remote_apply, a standby shows a commit before the primary does, so reads there are never linearizable.
+  const found = replicated(servers, waits ? 'standby' : 'asynchronous standby');
+  const notes = [
+    waits ? ' Commits wait for a standby.' : '',
+    fsync ? '' : ' With fsync=off, a power failure may lose data, which this test cannot show.',
+  ];
+  return { ...found, summary: found.summary + notes.join('') };
+}

@@ -1,0 +1,12 @@
+/** The part of the pg package that the driver uses. The package includes no types. */
+declare module 'pg' {
+  export class Client {
+    constructor(config: object);
+    on(event: 'error', listener: () => void): this;
+    connect(): Promise<void>;
+    query(
+      text: string,
+      values?: readonly unknown[],
+    ): Promise<{ readonly rows: readonly Record<string, unknown>[]; readonly rowCount: number | null }>;
+  }
+}

@@ -1,0 +1,211 @@
+import {
+  defineClient,
+  failed,
+  messageOf,
+  NS_PER_S,
+  type Call,
+  type Client,
+  type ClientAdapter,
+  type Node,
+  type Run,
+} from '../../src/index.js';
+import { labelOf, refusal, removeData, withClients } from '../shared/deployed.js';
+import { codeOf, Session, type Driver, type Login, type Sql } from './session.js';
+
+const SETUP_MS = 90_000;
+
+/** The table of one run. It has the columns `name` and `value`. */
+export interface Table {
+  readonly name: string;
+  /** Statements that can be repeated. */
+  readonly create: readonly string[];
+  readonly drop: string;
+  perform(sql: Sql, call: Call): Promise<unknown>;
+}
+
+/** What differs between the SQL databases. */
+export interface Dialect {
+  /** Loads the driver's package. */
+  readonly driver: () => Promise<Driver>;
+  readonly operations: readonly string[];
+  /** The codes of errors after which a statement has not taken effect and never will. */
+  readonly refusals: RegExp;
+  /** The codes of errors that mean a missing privilege. */
+  readonly denials: RegExp;
+  isPrimary(sql: Sql): Promise<boolean>;
+}
+
+export interface Servers {
+  readonly dialect: Dialect;
+  loginAt(node: Node, nodes: readonly Node[]): Login | Promise<Login>;
+  table(name: string, run: Run): Table;
+  /** If present, only one node accepts writes, and this is called whenever a client finds it. */
+  readonly onPrimary?: ((node: Node) => void) | undefined;
+  /** Whether each node answers reads from its own copy, which may lag behind. */
+  lags?(workload: string): boolean;
+}
+
+/** Clients that work on a table of their own, which exists only during the run. */
+export function sqlClients(servers: Servers): ClientAdapter {
+  const { operations, refusals } = servers.dialect;
+  const perform = (router: Router, call: Call, signal: AbortSignal) => router.perform(call, signal);
+  /** The runs that may have a table. */
+  const started = new Set<string>();
+  return {
+    operations,
+    setup: (run, signal) => createTable(servers, run, run.clock.within(SETUP_MS, signal), () => started.add(run.id)),
+    teardown: async (run) => {
+      if (started.delete(run.id)) await dropTable(servers, run);
+    },
+    open: async (context, run, opening): Promise<Client> => {
+      const router = new Router(servers, run, context.node);
+      const client = await defineClient({
+        connect: () => router,
+        operations: Object.fromEntries(operations.map((name) => [name, perform])),
+        isDefinite: (error) => refusals.test(codeOf(error)),
+      }).open(context, run, opening);
+      return {
+        invoke: async (call, signal) => {
+          // After a crash, a replica replays its log from an earlier point, so its reads are monotonic only within
+          // one connection. An unknown outcome ends the session in the history as well.
+          if (router.hasLostSession) return { type: 'info', error: { code: 'connection-lost' } };
+          return { ...(await client.invoke(call, signal)), node: router.asked.name };
+        },
+        [Symbol.asyncDispose]: async () => router[Symbol.dispose](),
+      };
+    },
+  };
+}
+
+/** Sends the statements of one client to its own node or to the primary. */
+class Router implements Disposable {
+  readonly table: Table;
+  readonly own: Session;
+  /** The node that got the last call. */
+  asked: Node;
+  readonly #lags: boolean;
+  readonly #candidates: readonly Candidate[];
+  #primary: Candidate | undefined;
+  #confirmedAt = 0;
+  #hasUsedOwn = false;
+
+  constructor(
+    private readonly servers: Servers,
+    private readonly run: Run,
+    private readonly node: Node,
+  ) {
+    const nodes = withClients(run.cluster.nodes);
+    const sessionAt = (each: Node) => new Session(servers.dialect.driver, () => servers.loginAt(each, nodes));
+    this.table = servers.table(`faultline_${run.id.toLowerCase().replace(/\W/g, '_').slice(-50)}`, run);
+    this.own = sessionAt(node);
+    this.asked = node;
+    this.#lags = servers.lags?.(run.workload) ?? false;
+    this.#candidates = nodes.map((each) => ({ node: each, session: sessionAt(each) }));
+  }
+
+  get hasLostSession(): boolean {
+    return this.#lags && this.#hasUsedOwn && !this.own.isOpen;
+  }
+
+  async perform(call: Call, signal: AbortSignal): Promise<unknown> {
+    this.asked = this.node;
+    const session = call.f === 'read' && this.#lags ? this.own : await this.writer(signal);
+    const result = await this.table.perform(session.until(signal), call);
+    this.#hasUsedOwn ||= session === this.own;
+    return result;
+  }
+
+  /** Returns the session for writes. The role of its node is confirmed once a second and for each new connection. */
+  async writer(signal: AbortSignal): Promise<Session> {
+    const { onPrimary } = this.servers;
+    if (onPrimary === undefined) return this.own;
+    const now = this.run.clock.now();
+    const last = this.#primary?.session.isOpen === true ? this.#primary : undefined;
+    let primary = last;
+    if (primary === undefined || now - this.#confirmedAt > NS_PER_S) {
+      this.#primary = undefined;
+      this.#primary = primary = await this.#findPrimary(last === undefined ? this.#candidates : [last], signal);
+      this.#confirmedAt = now;
+      onPrimary(primary.node);
+    }
+    this.asked = primary.node;
+    return primary.session;
+  }
+
+  [Symbol.dispose](): void {
+    this.own[Symbol.dispose]();
+    for (const { session } of this.#candidates) session[Symbol.dispose]();
+  }
+
+  async #findPrimary(candidates: readonly Candidate[], signal: AbortSignal): Promise<Candidate> {
+    const found = new AbortController();
+    const answers = candidates.map(async (candidate) => {
+      const sql = candidate.session.until(AbortSignal.any([signal, found.signal]));
+      if (await this.servers.dialect.isPrimary(sql)) return candidate;
+      throw new Error('it is a replica');
+    });
+    try {
+      return await Promise.any(answers);
+    } catch (error) {
+      const { errors } = error as AggregateError;
+      const reasons = candidates.map(({ node }, i) => `${labelOf(node)}: ${messageOf(errors[i])}`);
+      throw failed('no-primary', reasons.join('; '));
+    } finally {
+      found.abort();
+      await Promise.allSettled(answers);
+    }
+  }
+}
+
+interface Candidate {
+  readonly node: Node;
+  readonly session: Session;
+}
+
+/** Creates the table and waits until it has reached every node. */
+async function createTable(servers: Servers, run: Run, signal: AbortSignal, onSent: () => void): Promise<void> {
+  for (const [i, node] of withClients(run.cluster.nodes).entries()) {
+    using router = new Router(servers, run, node);
+    const { name, create } = router.table;
+    for (const statement of i === 0 ? create : [])
+      await persist(`cannot create the table ${name}`, servers, run, signal, async () => {
+        const session = await router.writer(signal);
+        onSent();
+        await session.until(signal)(statement);
+      });
+    await persist(`the table ${name} did not reach ${labelOf(node)}`, servers, run, signal, () =>
+      router.own.until(signal)(`SELECT 1 FROM ${name} LIMIT 1`),
+    );
+  }
+}
+
+async function dropTable(servers: Servers, run: Run): Promise<void> {
+  // The nodes of a bundled system are deleted anyway.
+  if (run.cluster.nodes[0]?.instance === undefined) return;
+  await removeData(run, async (node, signal) => {
+    using router = new Router(servers, run, node);
+    await (await router.writer(signal)).until(signal)(router.table.drop);
+  });
+}
+
+/** Repeats an attempt until it succeeds, a privilege is missing, or the signal aborts. */
+async function persist(
+  problem: string,
+  { dialect }: Servers,
+  { clock }: Run,
+  signal: AbortSignal,
+  attempt: () => Promise<unknown>,
+): Promise<void> {
+  for (;;) {
+    try {
+      return void (await attempt());
+    } catch (error) {
+      const message = `${problem}: ${messageOf(error)}`;
+      if (dialect.denials.test(codeOf(error)))
+        throw refusal(message, 'Use an account and a database in which faultline may create and drop a table.');
+      await clock.sleep(100, signal).catch(() => {
+        throw new Error(message, { cause: error });
+      });
+    }
+  }
+}

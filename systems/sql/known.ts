@@ -1,0 +1,160 @@
+import { FaultlineError, messageOf, type KnownDatabase, type Node, type Run } from '../../src/index.js';
+import { CHOOSE_NODES, isContainer, labelOf, refusal, withClients } from '../shared/deployed.js';
+import { sqlClients, type Dialect, type Table } from './client.js';
+import { codeOf, Session, type Account, type Sql } from './session.js';
+
+/** What one server says about itself. */
+export interface Server {
+  /** The product and its version. */
+  readonly version: string;
+  readonly isPrimary: boolean;
+  /** The setting, if any, with which the server may lose data when it is killed. */
+  readonly volatile: string | undefined;
+}
+
+export type Labeled<S> = S & { readonly label: string };
+
+/** How the servers work together. */
+export interface Topology {
+  readonly summary: string;
+  /** Whether only one of several nodes accepts writes. */
+  readonly hasPrimary: boolean;
+  /** The nodes at which reads may lag behind. */
+  readonly lagging: 'none' | 'replicas' | 'all';
+  /** Whether the cluster needs an operator once all of its nodes have stopped. */
+  readonly needsBootstrap?: boolean;
+}
+
+export interface Settings extends Omit<Topology, 'summary'> {
+  /** The position of the account that works among those that the environment suggests. */
+  readonly account: number;
+  readonly hasDatabase: boolean;
+  readonly durable: boolean;
+}
+
+export interface SqlDatabase<S extends Server> extends Pick<KnownDatabase, 'names' | 'recognizes'> {
+  readonly dialect: Dialect;
+  readonly workloads: readonly string[];
+  /** The codes of errors with which a server rejects an account. */
+  readonly badLogins: RegExp;
+  /** The variables that name the account. */
+  readonly variables: { readonly container: string; readonly address: string };
+  /** Returns the accounts that the nodes' variables suggest, the most promising first. */
+  accounts(nodes: readonly Node[]): Promise<readonly Account[]>;
+  describe(sql: Sql): Promise<S>;
+  /** Throws unless the servers form one cluster. */
+  topology(servers: readonly Labeled<S>[]): Topology;
+  table(name: string, run: Run, settings: Settings): Table;
+}
+
+const DAMAGED = 'the server trusts its files, so an operator must restore a damaged node';
+export const DAMAGE = { 'disk lost-directory': DAMAGED, 'disk bit-flip': DAMAGED, 'disk truncate': DAMAGED };
+const STOPPED = 'an operator must bootstrap the cluster after all nodes have stopped';
+
+export function labelsOf(servers: readonly Labeled<unknown>[]): string {
+  return new Intl.ListFormat('en').format(servers.map(({ label }) => label));
+}
+
+/** The topology of one primary with any number of replicas. Throws if there is no primary, or more than one. */
+export function replicated(servers: readonly Labeled<Server>[], replica: string): Topology {
+  const primaries = servers.filter(({ isPrimary }) => isPrimary);
+  // Neither is a usage error, because an election or a job may still be assigning the roles.
+  if (primaries.length === 0)
+    throw new FaultlineError('no-primary', `found no primary, only read-only or replicating ${labelsOf(servers)}`, {
+      hint: 'Include the server that accepts writes.',
+    });
+  if (primaries.length > 1)
+    throw new FaultlineError('several-primaries', `${labelsOf(primaries)} each accept writes and follow no primary`, {
+      hint: CHOOSE_NODES,
+    });
+  if (servers.length === 1)
+    return { summary: 'one server: every operation must be linearizable.', hasPrimary: false, lagging: 'none' };
+  const replicas = servers.length === 2 ? `one ${replica}` : `${servers.length - 1} ${replica}s`;
+  return {
+    summary: `one primary and ${replicas}: reads there may lag behind, but must be monotonic.`,
+    hasPrimary: true,
+    lagging: 'replicas',
+  };
+}
+
+export function knownSqlDatabase<S extends Server>(database: SqlDatabase<S>): KnownDatabase {
+  const { names, dialect, workloads } = database;
+  return {
+    names,
+    recognizes: database.recognizes,
+    inspect: async (all, signal) => {
+      const { servers, ...login } = await logIn(database, withClients(all), signal);
+      const { summary, ...topology } = database.topology(servers);
+      const volatile = servers.find((server) => server.volatile !== undefined)?.volatile;
+      const caveat = volatile === undefined ? '' : ` With ${volatile}, a crash may lose data, so no node is killed.`;
+      return {
+        summary: `${servers[0]?.version}, ${summary}${caveat}`,
+        settings: { ...topology, ...login, durable: volatile === undefined } satisfies Settings,
+      };
+    },
+    system: (facts) => {
+      const settings = facts.settings as unknown as Settings;
+      const { hasPrimary, lagging, durable, needsBootstrap = false } = settings;
+      // Only registers can be checked for monotonic reads. The other workloads read at the primary.
+      const lags = (workload: string): boolean => lagging !== 'none' && workload === 'register';
+      let account: Account | undefined;
+      let primaries: readonly string[] = [];
+      return {
+        workloads: lagging === 'all' ? ['register'] : workloads,
+        durable,
+        // Crash recovery can be slow, and a MySQL replica waits a minute before it connects again.
+        recoveryMs: 90_000,
+        unbearable: { ...DAMAGE, ...(needsBootstrap ? { 'kill all': STOPPED, 'terminate all': STOPPED } : {}) },
+        ...(needsBootstrap ? { detectionMs: 5000 } : {}),
+        ...(hasPrimary ? { primaries: async () => primaries } : {}),
+        promise: (workload) => (lags(workload) ? 'monotonic-reads' : undefined),
+        client: sqlClients({
+          dialect,
+          lags,
+          table: (name, run) => database.table(name, run, settings),
+          onPrimary: hasPrimary ? ({ name }) => void (primaries = [name]) : undefined,
+          loginAt: async (node, nodes) => {
+            account ??= (await accountsOf(database, nodes))[settings.account];
+            if (account === undefined) throw new Error('the variables for the login have changed since the first run');
+            return { ...node.endpoint('client'), ...account };
+          },
+        }),
+      };
+    },
+  };
+}
+
+async function accountsOf(database: SqlDatabase<Server>, nodes: readonly Node[]): Promise<readonly Account[]> {
+  return [...new Map((await database.accounts(nodes)).map((each) => [JSON.stringify(each), each])).values()];
+}
+
+/** Finds an account that every server accepts. A replica has its primary's accounts, whatever its own variables say. */
+async function logIn<S extends Server>(database: SqlDatabase<S>, nodes: readonly Node[], signal: AbortSignal) {
+  let closest: { readonly score: number; readonly message: string } | undefined;
+  for (const [index, account] of (await accountsOf(database, nodes)).entries()) {
+    const servers: Labeled<S>[] = [];
+    let rejection = { message: '', lacksTls: false };
+    for (const node of nodes) {
+      const label = labelOf(node);
+      using session = new Session(database.dialect.driver, () => ({ ...node.endpoint('client'), ...account }));
+      try {
+        servers.push({ ...(await database.describe(session.until(signal))), label });
+      } catch (error) {
+        if (error instanceof FaultlineError) throw error;
+        const why = messageOf(error);
+        const lacksTls = account.tls !== undefined && /SSL|secure conn|certificate/.test(why);
+        if (!lacksTls && !database.badLogins.test(codeOf(error))) throw new Error(`${label}: ${why}`, { cause: error });
+        rejection = { message: `cannot log in to ${label} as ${account.user}: ${why}`, lacksTls };
+      }
+    }
+    if (servers.length === nodes.length)
+      return { servers, account: index, hasDatabase: account.database !== undefined };
+    const score = rejection.lacksTls ? -1 : servers.length;
+    if (closest === undefined || score > closest.score) closest = { score, message: rejection.message };
+  }
+  const { score = 0, message = 'found no account' } = closest ?? {};
+  // Not a usage error, because the account may not have reached a replica yet.
+  if (score > 0) throw new FaultlineError('login', `${message}, but another node accepts it`, { hint: CHOOSE_NODES });
+  const variables = database.variables[nodes.some(isContainer) ? 'container' : 'address'];
+  throw refusal(message, `Set ${variables}, or log in with your own client file (--client).`);
+}

@@ -1,0 +1,39 @@
+import { once } from 'node:events';
+import { createServer, type AddressInfo, type Socket } from 'node:net';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { mysqlDialect } from '../mariadb/dialect.js';
+import { postgresDialect } from '../postgres/dialect.js';
+import { Session } from './session.js';
+
+const NOT_SENT = { error: { code: 'open-failed' } };
+
+describe.each([
+  ['MySQL', mysqlDialect],
+  ['PostgreSQL', postgresDialect],
+])('a session with %s', (_, { driver }) => {
+  async function sessionWith(accept: (socket: Socket) => void): Promise<Session> {
+    const server = createServer(accept).listen(0, '127.0.0.1');
+    onTestFinished(() => void server.close());
+    await once(server, 'listening');
+    const { port } = server.address() as AddressInfo;
+    return new Session(driver, () => ({ host: '127.0.0.1', port, user: 'user', password: '', database: 'test' }));
+  }
+
+  it('fails definitely if the server hangs up before the login, and connects again for the next statement', async () => {
+    let connections = 0;
+    using session = await sessionWith((socket) => {
+      connections++;
+      socket.end();
+    });
+    const { signal } = new AbortController();
+    await expect(session.until(signal)('SELECT 1')).rejects.toMatchObject(NOT_SENT);
+    await expect(session.until(signal)('SELECT 1')).rejects.toMatchObject(NOT_SENT);
+    expect(connections).toBe(2);
+  });
+
+  it('stops waiting for a silent server when the signal aborts', async () => {
+    const deadline = new AbortController();
+    using session = await sessionWith(() => deadline.abort());
+    await expect(session.until(deadline.signal)('SELECT 1')).rejects.toMatchObject(NOT_SENT);
+  });
+});

@@ -1,0 +1,80 @@
+import { Socket } from 'node:net';
+import { failed, heeding, isRecord, messageOf, type Endpoint } from '../../src/index.js';
+
+export interface Account {
+  readonly user: string;
+  readonly password: string;
+  readonly database?: string | undefined;
+  /** Encrypts the connection. */
+  readonly tls?: { readonly rejectUnauthorized: boolean; readonly ca?: string };
+}
+
+/** A server and an account on it. */
+export type Login = Endpoint & Account;
+
+export interface Result {
+  readonly rows: readonly Readonly<Record<string, unknown>>[];
+  /** The number of rows that a change matched. */
+  readonly matched: number;
+}
+
+/** Runs one statement in autocommit mode. */
+export type Sql = (statement: string, ...values: readonly (string | number)[]) => Promise<Result>;
+
+/** Connects the socket and logs in. */
+export type Driver = (socket: Socket, login: Login) => Promise<Sql>;
+
+/** Runs statements one at a time. Replaces a broken connection, but never repeats a statement. */
+export class Session implements Disposable {
+  #socket: Socket | undefined;
+  #sql: Sql | undefined;
+
+  constructor(
+    private readonly driver: () => Promise<Driver>,
+    private readonly login: () => Login | Promise<Login>,
+  ) {}
+
+  /** Whether the next statement will use the same connection as the last. */
+  get isOpen(): boolean {
+    return this.#sql !== undefined && this.#socket?.readyState === 'open';
+  }
+
+  /** Returns a function that runs statements. If the signal aborts during one, the connection is closed. */
+  until(signal: AbortSignal): Sql {
+    return async (...statement) => {
+      const sql = this.#sql !== undefined && this.isOpen ? this.#sql : await this.#connect(signal);
+      signal.throwIfAborted();
+      try {
+        return await heeding(signal, sql(...statement));
+      } catch (error) {
+        if (signal.aborted) this[Symbol.dispose]();
+        throw error;
+      }
+    };
+  }
+
+  [Symbol.dispose](): void {
+    this.#sql = undefined;
+    // The drivers wait for the server to close its end, which a paused server does not do.
+    this.#socket?.destroy(new Error('the client closed the connection'));
+  }
+
+  async #connect(signal: AbortSignal): Promise<Sql> {
+    this[Symbol.dispose]();
+    try {
+      const [driver, login] = await heeding(signal, Promise.all([this.driver(), this.login()]));
+      this.#socket = new Socket().setNoDelay().on('error', () => undefined);
+      return (this.#sql = await heeding(signal, driver(this.#socket, login)));
+    } catch (cause) {
+      this[Symbol.dispose]();
+      const why = signal.aborted ? 'the server did not complete the login in time' : messageOf(cause) || codeOf(cause);
+      throw Object.assign(failed('open-failed', why), { cause });
+    }
+  }
+}
+
+/** Returns the driver's code for an error of a statement or a login, or '' if there is none. */
+export function codeOf(error: unknown): string {
+  if (!isRecord(error)) return '';
+  return typeof error['code'] === 'string' ? error['code'] : codeOf(error['cause']);
+}
