@@ -1,3 +1,4 @@
+import { atProvider } from './at/index.js';
 import { attachProvider } from './docker/attach/index.js';
 import { composeProvider } from './docker/compose/index.js';
 import { dockerProvider } from './docker/index.js';
@@ -13,6 +14,7 @@ export const CLUSTERS = [
   simProvider,
   composeProvider,
   attachProvider,
+  atProvider,
 ] as const;
 
 /** Exports for `faultline image`. */

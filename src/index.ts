@@ -62,6 +62,7 @@ export {
 export { defineCommandClient, type CommandClientParts } from './plugin/command-client.js';
 export { failed, neverConnected } from './plugin/client-errors.js';
 export * from './options/define-suite.js';
+export * from './plugin/reach.js';
 export * from './plugin/define-cluster.js';
 export type * from './control/provider.js';
 export type * from './control/deployment.js';

@@ -18,7 +18,7 @@ const PLUGINS = ['clusters/', 'systems/', 'nemeses/', 'workloads/', 'checkers/']
 const APP_LAYERS = [
   ['app/shared/'],
   ['app/store/', 'app/formats/', 'app/registry/'],
-  ['app/report/'],
+  ['app/report/', 'app/deployed/'],
   ['app/run/', 'app/server/'],
   ['app/search/', 'app/doctor/'],
   ['app/batch/'],
@@ -42,7 +42,7 @@ export const IMPORT_RULES: readonly ImportRule[] = [
   { from: 'systems/shared/', to: ['src/index.ts'] },
   { from: 'systems/synod/', to: ['src/index.ts', 'systems/shared/', 'systems/paxos/core/'] },
   { from: 'systems/paxos/explore/', to: ['systems/paxos/core/', 'src/index.ts'], pure: [] },
-  ...['shared', 'local', 'docker', 'ssh', 'sim'].map((name) => ({
+  ...['shared', 'local', 'docker', 'ssh', 'sim', 'at'].map((name) => ({
     from: `clusters/${name}/`,
     to: ['src/index.ts', 'clusters/shared/'],
   })),

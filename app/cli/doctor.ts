@@ -63,7 +63,7 @@ export function doctorCommand(context: CliContext, done: (code: number) => void)
     const access = accessOf(options);
     // Skip clusters that need --hosts if there are none; nothing is wrong with this machine.
     const all = Object.values(clusters)
-      .filter((provider) => provider.hosts !== true || access !== undefined)
+      .filter((provider) => provider.layout === undefined && (provider.hosts !== true || access !== undefined))
       .map(({ name }) => name);
     const names = options.cluster === undefined || options.cluster.join() === 'all' ? all : options.cluster;
     const reports: HostReport[] = [];

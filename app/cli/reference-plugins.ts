@@ -39,11 +39,12 @@ export const SYSTEM_FIELDS: Readonly<Record<keyof SystemDraft, string>> = {
   durable: '`false` if the system loses its data when its program exits. Faults that stop programs are then skipped.',
   stopSignal: 'The signal that stops the program gracefully. Defaults to `SIGTERM`.',
   promise:
-    '`(options)` returns a [promise](workloads.md#promises) that is weaker than linearizability, such as ' +
+    '`(options, workload)` returns a [promise](workloads.md#promises) that is weaker than linearizability, such as ' +
     "`'monotonic-reads'` for replicas that lag behind.",
   recoveryMs: 'The time after the last fault within which every client must succeed again.',
   startMs: 'The time within which a node must answer after it starts or restarts.',
   detectionMs: 'The longest time that the system needs to notice a lost member. Faults last longer than this.',
+  failover: '`false` if no other node can replace the primary. Rounds of faults then do not wait for elections.',
   compactsAfter: 'After how many writes the log is compacted. The schedule `behind` waits for that many.',
   detectsDataLoss: 'Set if a node with damaged or missing files does not vote. Adds the sequence `amnesia`.',
   unbearable:

@@ -66,12 +66,19 @@ async function optionsPage(context: CliContext): Promise<Blocks> {
       '`--config <file>` reads another file instead of `faultline.json`.',
     table(
       ['option', 'environment variable', 'default', 'description'],
-      TEST_OPTION_ROWS.map(([, row]) => [code(row.flag), code(optionVariable(row)), row.defaultText ?? '', row.help]),
+      TEST_OPTION_ROWS.map(([key, row]) => [
+        code(row.flag),
+        key === 'yesHarmIt' ? '' : code(optionVariable(row)),
+        row.defaultText ?? '',
+        row.help,
+      ]),
     ),
     '`--cluster` accepts:',
     table(
       ['cluster', 'description'],
-      Object.values(clusters).map(({ name, description }) => [code(name), description]),
+      Object.values(clusters)
+        .filter((provider) => provider.layout === undefined)
+        .map(({ name, description }) => [code(name), description]),
     ),
     ...commands.flatMap((command) => commandBlocks(command, 'faultline')),
   ];

@@ -3,6 +3,8 @@ import type { Command } from 'commander';
 import { EXIT } from '../../src/errors.js';
 import { flag, integer, option, usageError, type OptionValues } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
+import { requireConsent } from '../deployed/consent.js';
+import { reopenTarget } from '../deployed/resolve.js';
 import { readHistory, withoutFormat } from '../formats/journal.js';
 import { clusters } from '../registry/built-ins.js';
 import { withStoredLinks } from '../run/plan/plan.js';
@@ -33,6 +35,7 @@ const OPTIONS = {
     defaultText: 'as in the stored run',
     parse: flag,
   }),
+  yesHarmIt: TEST_OPTIONS.yesHarmIt,
   results: TEST_OPTIONS.results,
   verbose: TEST_OPTIONS.verbose,
   json: option({ flag: '--json', help: 'print one JSON document per run', parse: flag }),
@@ -50,6 +53,10 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
       const folder = RunFolder.open(path);
       const plan = { ...folder.plan(), ...defined({ keepRunning: options.keepRunning }) };
       await useStoredPlugins(plan, context);
+      const layout = await reopenTarget(plan, context);
+      const attach = plan.deployed?.deployment.attach;
+      if (layout !== undefined && plan.nemeses.length > 0)
+        requireConsent({ attach, nemesis: plan.nemeses, time: plan.timeMs }, layout, { ...flags, attach });
       noteUnkept([plan], context);
       const replay = clusters[plan.cluster]?.virtual === undefined ? replayLive : replayVirtual;
       done(await replay(folder, withStoredLinks(plan), options, context));

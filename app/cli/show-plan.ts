@@ -6,7 +6,7 @@ import type { Op } from '../../src/history/op.js';
 import { formatDuration } from '../../src/options/option-spec.js';
 import { realClock } from '../../src/time/clock.js';
 import { replacedParts } from '../registry/registered.js';
-import { faultLengthText, shortLoadText } from '../run/report.js';
+import { deploymentLines, faultLengthText, shortLoadText } from '../run/report.js';
 import { partsOf } from '../run/plan/plan.js';
 import { clientSchedule, faultSchedule } from '../run/record/load-phase.js';
 import { buildRun, clusterNeeds } from '../run/record/provision.js';
@@ -27,6 +27,7 @@ export function planText(plan: StoredPlan, host?: HostReport, width = Infinity):
   const most = plan.leastTimeMs === undefined ? '' : 'up to ';
   const text = [
     ...replacedParts(),
+    ...deploymentLines(plan, 'RUN'),
     '',
     ...[shortLoadText(plan)].flatMap((short) => (short === undefined ? [] : [`Warning: ${short}.`, ''])),
     ...(plan.rounds === undefined ? [] : [loadText(plan), '', ...roundsLines(plan.rounds, width)]),
@@ -61,7 +62,11 @@ function simulated(plan: StoredPlan, host?: HostReport): readonly Op[] {
 
 /** Builds a stub cluster with node names and host capabilities, which is all that schedules need. */
 function imagined(plan: StoredPlan, host?: HostReport): Cluster {
-  const nodes = Array.from({ length: plan.nodes }, (_, index) => ({ name: `n${index + 1}`, index }));
+  const nodes = Array.from({ length: plan.nodes }, (_, index) => ({
+    name: `n${index + 1}`,
+    index,
+    instance: plan.deployed?.instances[index],
+  }));
   const canFill = clusterNeeds(plan, partsOf(plan).nemeses).includes('full-disk');
   return {
     provider: plan.cluster,

@@ -4,6 +4,7 @@ import { EXIT } from '../../src/errors.js';
 import { duration, flag, integer, option, usageError, type OptionValues } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { realClock } from '../../src/time/clock.js';
+import { reopenTarget } from '../deployed/resolve.js';
 import { readHistory } from '../formats/journal.js';
 import { clusters } from '../registry/built-ins.js';
 import { withStoredLinks } from '../run/plan/plan.js';
@@ -49,7 +50,13 @@ export function shrinkCommand(context: CliContext, done: (code: number) => void)
       const options = parseFlags(OPTIONS, flags);
       const folder = RunFolder.open(path);
       const [stored, results] = [folder.plan(), folder.results()];
+      if (stored.deployed !== undefined && stored.deployed.deployment.compose === undefined)
+        throw usageError(
+          `${path}: a run with --${stored.cluster} cannot be shrunk, because that would test your system many times`,
+          'Repeat the test on a private copy with --compose docker-compose.yml, and shrink that run.',
+        );
       await useStoredPlugins(stored, context);
+      await reopenTarget(stored, context);
       const plan = withStoredLinks(stored);
       if (results.verdict !== 'invalid')
         throw usageError(`${path}: this run is ${results.verdict}, not invalid`, 'Only an invalid run can be shrunk.');

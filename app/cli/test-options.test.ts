@@ -10,6 +10,7 @@ import { planRun } from '../run/plan/plan.js';
 import { loadOptions, optionText, type OptionSources } from '../shared/load-options.js';
 import { planSchema } from '../store/schema.js';
 import { commandWith } from './options.js';
+import { useClient } from '../deployed/clients.js';
 
 const { folder, file } = scratchFolder();
 const PLUGIN = file(
@@ -21,6 +22,8 @@ const PLUGIN = file(
   });`,
 );
 await usePlugins([PLUGIN]);
+const CLIENT = file('client.mjs', 'export const read = (db, key) => 1, write = (db, key, value) => {};');
+await useClient(CLIENT);
 
 /** Runs are only planned here: no host is contacted. */
 const SSH = { cluster: 'ssh', hosts: '127.0.0.1:1,127.0.0.1:2' };
@@ -30,6 +33,11 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   system: ['synod'],
   plugin: [[PLUGIN]],
   cluster: ['sim'],
+  compose: [['compose.yml', 'more.yml']],
+  attach: ['shop'],
+  at: [['127.0.0.1:1', '[::1]:2']],
+  client: [CLIENT],
+  yesHarmIt: [true],
   links: ['relays', { cluster: 'local' }],
   tcpBackoff: ['kernel'],
   nodes: [7],
@@ -82,7 +90,8 @@ function parseCommand(command: string): TestOptions {
   return load({ flags: commandWith('test', TEST_OPTIONS).exitOverride().parse(words).opts() });
 }
 
-describe.each(TEST_OPTION_ROWS)('the option %s', (key, row) => {
+// Consent counts only on the command line: see tests/deployed.test.ts.
+describe.each(TEST_OPTION_ROWS.filter(([key]) => key !== 'yesHarmIt'))('the option %s', (key, row) => {
   const [sample, beside] = SAMPLES[key];
   const text = optionText(sample);
   const value = row.parse(text, key);

@@ -7,6 +7,8 @@ import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.j
 import { isSearch, itemCommand, itemsOf, shardOf } from '../batch/batch-item.js';
 import { runBatch, withTurn, type Batch } from '../batch/batch.js';
 import { planSuite } from '../batch/suite/plan.js';
+import { requireConsent } from '../deployed/consent.js';
+import { targetResolver, type TargetOptions } from '../deployed/resolve.js';
 import { replacedParts } from '../registry/registered.js';
 import { shortLoadText } from '../run/report.js';
 import { batchCommand } from '../run/plan/from-options.js';
@@ -61,7 +63,11 @@ function optionsOf(flags: Flags, context: CliContext): TestOptions {
  * Plans all requested runs. Invalid options are reported before the host is examined, and unsupported faults before the
  * first run starts.
  */
-async function batchOf(options: TestOptions, flags: Flags, context: CliContext): Promise<Batch> {
+async function batchOf(given: TestOptions, flags: Flags, context: CliContext): Promise<Batch> {
+  const resolve = targetResolver(context, (each, layout) => {
+    if (given.dryRun !== true) requireConsent(each, layout, flags);
+  });
+  const options = given.suite === undefined ? await resolve(given) : given;
   const seed = options.seed ?? freshSeed();
   const common = {
     options,
@@ -71,7 +77,7 @@ async function batchOf(options: TestOptions, flags: Flags, context: CliContext):
   };
   const examine = examiner(context);
   if (options.suite !== undefined) {
-    const { name, items } = await planSuite(options.suite, { ...sourcesOf(flags, context), seed }, examine);
+    const { name, items } = await planSuite(options.suite, { ...sourcesOf(flags, context), seed }, examine, resolve);
     const notes = new Set<string | undefined>();
     for (const item of items) notes.add(leftOutNote(item.options, await examine(item.options)));
     for (const note of notes) if (note !== undefined) notice(context, note);
@@ -111,7 +117,7 @@ function refuseSearchOptions(options: TestOptions): void {
 }
 
 /** Returns a function that examines the host, once per combination of cluster, links, node count and packages. */
-export function examiner(context: CliContext): (options: TestOptions) => Promise<HostReport> {
+export function examiner(context: CliContext): (options: TargetOptions) => Promise<HostReport> {
   const known = new Map<string, Promise<HostReport>>();
   const searched = new Set<string>();
   return async (options) => {
@@ -121,6 +127,7 @@ export function examiner(context: CliContext): (options: TestOptions) => Promise
     const nodes = {
       nodeCount: nodeCountOf(options, system.nodes),
       packages,
+      ...defined({ deployment: options.deployed?.deployment }),
       ...defined({ access: accessOf(options), links: chooseLinks(options, system, provider).links }),
     };
     const prepare = options.dryRun === true ? undefined : (line: string) => notice(context, `${line}\n`);

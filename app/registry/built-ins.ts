@@ -13,6 +13,7 @@ export const nemeses: Readonly<Record<string, Nemesis>> = byName(NEMESES);
 export const explorations: Readonly<Record<string, Exploration>> = byName([synodExploration, replicaExploration]);
 export const checkers: Readonly<Record<string, CheckerFactory>> = checkerFactories;
 
+export { KNOWN_DATABASES } from '../../systems/known.js';
 export {
   checkerOf,
   judge,

@@ -1,4 +1,5 @@
 import type { TraceEvent } from '../../src/history/trace.js';
+import { systems } from '../registry/built-ins.js';
 import { answerOf, decisiveFindings } from '../report/answer.js';
 import { clockChart } from '../report/charts/clock.js';
 import { latencyChart } from '../report/charts/latency.js';
@@ -11,7 +12,6 @@ import { defined } from '../shared/defined.js';
 import { readLogs } from '../store/node-logs.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
 import { explainOptionsOf } from './explain-file.js';
-import { partsOf } from './plan/plan.js';
 
 /** The input for a run's report pages. */
 export interface JudgedRun extends Pick<ReportInput, 'plan' | 'run' | 'results' | 'ops'> {
@@ -47,7 +47,7 @@ export async function writePages(folder: RunFolder, { plan, run, results, ops, t
       messagesHtml(input, { answer: answerOf(results), report: FILES.report, shrunk: plan.script !== undefined }),
     );
   }
-  const bugs = (partsOf(plan).system.bugs ?? []).filter(({ name }) => plan.bugs.includes(name));
+  const bugs = (systems[plan.system]?.bugs ?? []).filter(({ name }) => plan.bugs.includes(name));
   const logs = (await readLogs(folder)).filter(({ source }) => plan.world === undefined || source !== 'runner');
   const links = defined({ explanation, messages });
   write(FILES.report, renderHtml({ plan, run, results, ops, bugs, logs, ...links }));

@@ -2,6 +2,7 @@ import { relative } from 'node:path';
 import { messageOf } from '../../src/errors.js';
 import { formatDuration } from '../../src/options/option-spec.js';
 import { leastLoadMs, LONGEST_FAULT } from '../../src/plugin/limits.js';
+import { describedSystem } from '../deployed/system.js';
 import { replacedParts } from '../registry/registered.js';
 import { Progress } from '../report/console/progress.js';
 import { isLive, wantsColor } from '../shared/style.js';
@@ -60,18 +61,32 @@ export function shortPath(path: string): string {
 }
 
 /** The lines that are printed before a run starts. */
-export function headerText(plan: StoredPlan, folder: RunFolder): string {
+export function headerText(plan: StoredPlan, folder: RunFolder, runId: string): string {
   const where = `${plural(plan.nodes, 'node')} (${plan.system}, ${plan.cluster})`;
   const faults = `${faultNames(plan).join(', ') || 'none'}${faultLengthText(plan)}`;
   const short = shortLoadText(plan);
   return [
     `seed ${plan.seed}: ${plan.workload} on ${where}, faults: ${faults}${bugsText(plan)}`,
     ...linksLines(plan),
+    ...deploymentLines(plan, runId),
     ...(plan.schedule === undefined || plan.script !== undefined ? [] : [`schedule: ${plan.schedule.join(', ')}`]),
     ...replacedParts(),
     ...(short === undefined ? [] : [`faultline: ${short}`]),
     `stored in ${shortPath(folder.dir)}\n`,
   ].join('\n');
+}
+
+/** Says what the nodes stand for, and what the run will do to a system that is not faultline's own. */
+export function deploymentLines(plan: StoredPlan, runId: string): readonly string[] {
+  const { deployed, client, rate, timeMs, leastTimeMs, concurrency } = plan;
+  if (deployed === undefined) return client === undefined ? [] : [`client: ${client}`];
+  const nodes = `nodes: ${deployed.instances.map(({ label }, i) => `n${i + 1} = ${label}`).join(', ')}`;
+  if (deployed.deployment.compose !== undefined)
+    return [nodes, 'This is a private copy. Your containers and volumes are not touched.'];
+  const pace = rate === 0 ? 'as many operations as possible' : `${plural(rate, 'operation')} per second`;
+  const length = `${leastTimeMs === undefined ? '' : 'up to '}${formatDuration(timeMs)}`;
+  const data = describedSystem(deployed, client).footprint?.(runId) ?? `data that is named after the run, ${runId}`;
+  return [nodes, `load: ${pace} from ${plural(concurrency, 'client')} for ${length}. It writes ${data}.`];
 }
 
 /** The line that says how local nodes are connected. */

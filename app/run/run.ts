@@ -81,7 +81,7 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   const clock = realClock();
   const { folder, plan, run, log, finish, crash } = createRun(draft, parts, options);
   const runId = run.id;
-  if (!silent) notice(context, headerText(plan, folder));
+  if (!silent) notice(context, headerText(plan, folder, runId));
 
   const trace: TraceEvent[] = [];
   let ops: readonly Op[];

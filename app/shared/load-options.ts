@@ -80,6 +80,7 @@ function optionValue(spec: OptionSpec<unknown>, layers: readonly OptionLayer[]):
   for (const layer of layers) {
     const setting = layer(spec);
     if (setting !== undefined) return spec.parse(optionText(setting.value), setting.source);
+    if (spec.replacedBy?.some((flag) => layer({ ...spec, flag }) !== undefined) === true) break;
   }
   return undefined;
 }

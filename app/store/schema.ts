@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { PLAN_FIELDS } from '../../src/options/test-options.js';
+import { deployedSchema } from './deployed.js';
 import { playedRoundsSchema, roundSchema } from './rounds.js';
 
 /**
@@ -55,6 +56,7 @@ export const planSchema = z.object({
   ...PLAN_FIELDS,
   /** Why a local run fell back to relays, or what its packets cannot do. A local run without `links` used relays. */
   linksNote: z.string().exactOptional(),
+  deployed: deployedSchema.exactOptional(),
   systemOptions: z.record(z.string(), z.unknown()),
   workload: z.string(),
   nemeses: z.array(z.string()),

@@ -163,6 +163,11 @@ export function announcedBy(node: Node, port: string, nodes: readonly Node[]): E
   return node.announced?.(port) ?? (nodes.find((other) => other !== node) ?? node).peer(node.name, port);
 }
 
+/** Returns the nodes that clients connect to. A deployment may have others, such as sentinels, that only get faults. */
+export function clientNodes({ nodes }: Pick<Cluster, 'nodes'>): readonly Node[] {
+  return nodes.filter(({ instance }) => instance?.hasClients !== false);
+}
+
 /** How a program exited. */
 export interface ProgramEnd {
   /** The exit code, or null if a signal killed the program. */

@@ -12,6 +12,7 @@ import {
 } from './test-option-row.js';
 import { HOST_OPTIONS } from './host-options.js';
 import { flag, list, text, usageError, type OptionValues } from './option-spec.js';
+import { DEPLOYMENT_OPTIONS, YIELDS_TO_DEPLOYMENT } from './deployment-options.js';
 
 /**
  * The options of `faultline test`. A row yields the flag and its help, the FAULTLINE_ variable, the key in
@@ -23,6 +24,7 @@ export const TEST_OPTIONS = {
     help: 'the system under test',
     defaultText: 'paxos',
     ...TEXT,
+    ...YIELDS_TO_DEPLOYMENT,
     plan: planField('system', z.string()),
   },
   plugin: {
@@ -37,8 +39,10 @@ export const TEST_OPTIONS = {
     help: 'where the nodes run: local, docker, ssh or sim',
     defaultText: 'local',
     ...TEXT,
+    ...YIELDS_TO_DEPLOYMENT,
     plan: planField('cluster', z.string()),
   },
+  ...DEPLOYMENT_OPTIONS,
   links: {
     flag: '--links <kind>',
     help: 'how local nodes are connected: packets (each has its own address), relays (all share 127.0.0.1) or auto',
@@ -58,6 +62,7 @@ export const TEST_OPTIONS = {
     help: 'number of nodes',
     defaultText: '5',
     ...count(1, 99),
+    ...YIELDS_TO_DEPLOYMENT,
     plan: planField('nodes', z.int().min(1)),
   },
   workload: {
@@ -177,9 +182,10 @@ export const TEST_OPTIONS = {
     help: 'container image for the nodes',
     defaultText: "the system's own, or faultline's",
     ...TEXT,
+    ...YIELDS_TO_DEPLOYMENT,
     plan: planField('image', z.string().exactOptional()),
   },
-  hosts: { ...NAMES, ...HOST_OPTIONS.hosts },
+  hosts: { ...NAMES, ...HOST_OPTIONS.hosts, ...YIELDS_TO_DEPLOYMENT },
   sshKey: { ...TEXT, ...HOST_OPTIONS.sshKey },
   sshJump: { ...TEXT, ...HOST_OPTIONS.sshJump },
   sshKnownHosts: { ...TEXT, ...HOST_OPTIONS.sshKnownHosts },
@@ -188,6 +194,7 @@ export const TEST_OPTIONS = {
     help: 'first port to assign to the nodes',
     defaultText: 'any free ports',
     ...count(1024, 65_000),
+    ...YIELDS_TO_DEPLOYMENT,
     plan: planField('basePort', z.int().exactOptional()),
   },
   results: {

@@ -13,10 +13,12 @@ export interface DatabaseFacts {
 /** The parts of a system that faultline needs if something else starts its nodes. */
 export interface DeployedSystem extends Pick<
   System,
-  'client' | 'workloads' | 'status' | 'primaries' | 'detectionMs' | 'recoveryMs' | 'durable' | 'unbearable'
+  'client' | 'workloads' | 'status' | 'primaries' | 'detectionMs' | 'recoveryMs' | 'durable' | 'unbearable' | 'failover'
 > {
   /** Returns the consistency level for a workload, or undefined for linearizability. */
   promise?(workload: string): string | undefined;
+  /** Completes the sentence "It writes ...": where a run's data goes, and whether it is removed afterward. */
+  footprint?(runId: string): string;
   /** Rejects until the cluster is complete. */
   complete?(nodes: readonly Node[], signal: AbortSignal): Promise<void>;
   /** Tries the operations once at every node, on keys of its own, and rejects if one fails. Call it after `setup`. */

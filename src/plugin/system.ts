@@ -103,7 +103,7 @@ export interface System<Options = unknown> {
    * Returns the system's consistency guarantee for the given parsed options, as a level of the `consistency` checker.
    * Returns undefined for linearizability.
    */
-  promise?(options: unknown): string | undefined;
+  promise?(options: unknown, workload?: string): string | undefined;
   /**
    * Returns the quorum size for the given parsed options: any set of this many nodes can serve every operation.
    * Defaults to a majority.
@@ -123,6 +123,8 @@ export interface System<Options = unknown> {
    * Omit it if detection takes only a second or two.
    */
   readonly detectionMs?: number;
+  /** False if no other node can replace the primary. Rounds of faults then do not wait for elections. */
+  readonly failover?: boolean;
   /** After how many writes the system compacts its log, so that a node that was away needs a snapshot. */
   readonly compactsAfter?: number;
   /**

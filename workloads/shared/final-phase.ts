@@ -1,4 +1,4 @@
-import { gen, type Generator, type Key, type OpDraft, type Run } from '../../src/index.js';
+import { clientNodes, gen, type Generator, type Key, type OpDraft, type Run } from '../../src/index.js';
 
 /**
  * After this many failures, a client pauses between retries. Otherwise it would send thousands of useless requests to a
@@ -36,7 +36,7 @@ export interface FinalPhase {
  * write.
  */
 export function finalPhase(run: Run, keys: readonly Key[], plan: FinalPhase, round = 0): Generator {
-  const nodes = run.cluster.nodes.length;
+  const nodes = clientNodes(run.cluster).length;
   const latest = keys.slice(-4);
   // With `rereads` there are more keys, so the clients of a node share them.
   const readers = run.rereads === true && plan.apart !== true ? Math.max(1, Math.floor(run.concurrency / nodes)) : 1;

@@ -1,4 +1,14 @@
-import type { Generator, GeneratorContext, Key, Next, Op, OpDraft, Run, ThreadPredicate } from '../../src/index.js';
+import {
+  clientNodes,
+  type Generator,
+  type GeneratorContext,
+  type Key,
+  type Next,
+  type Op,
+  type OpDraft,
+  type Run,
+  type ThreadPredicate,
+} from '../../src/index.js';
 
 /**
  * A load on a rotating window of keys. Only a few keys are in use at a time, so that clients compete for them. Each key
@@ -36,7 +46,7 @@ export const ONE_READS = 'Half of the clients at a node only read, except on sin
  * all clients write, because it cannot be partitioned and conflicts need two writers.
  */
 export function writersOf({ cluster }: Pick<Run, 'cluster'>): ThreadPredicate {
-  const { length } = cluster.nodes;
+  const { length } = clientNodes(cluster);
   return (thread) => length === 1 || Math.floor(Number(thread) / length) % 2 === 0;
 }
 

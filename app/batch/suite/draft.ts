@@ -1,11 +1,15 @@
+import { dirname, isAbsolute, join } from 'node:path';
+import { knownDatabase } from '../../deployed/clients.js';
+import type { TargetOptions } from '../../deployed/resolve.js';
 import {
   fileLayer,
   commandLineLayers,
   layeredOptions,
+  optionText,
   type OptionLayer,
   type OptionSources,
 } from '../../shared/load-options.js';
-import { optionKey } from '../../../src/options/option-spec.js';
+import { list, optionKey } from '../../../src/options/option-spec.js';
 import { TEST_OPTIONS, type TestOptions } from '../../../src/options/test-options.js';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
 import { combinationsOf } from './combinations.js';
@@ -25,7 +29,7 @@ export interface SuiteSources extends OptionSources {
 export interface Draft {
   readonly name: string;
   readonly entry: SuiteEntry;
-  readonly options: TestOptions;
+  readonly options: TestOptions & TargetOptions;
   /** Starting seeds. Each starts `runs` runs. */
   readonly seeds: readonly number[];
   /** The options that the command line overrides. */
@@ -64,9 +68,9 @@ export function draftsOf(source: SuiteSource, suite: Suite, entry: SuiteEntry, s
   const drafts = chosen.map(({ name, values }): Draft => {
     const layers = [
       ...callLayers,
-      layerOf(values, (key) => place(source, [...path, 'matrix', key])),
-      layerOf(entry, (key) => place(source, [...path, key])),
-      layerOf(suite.defaults ?? {}, (key) => place(source, ['defaults', key])),
+      layerOf(values, source, [...path, 'matrix']),
+      layerOf(entry, source, path),
+      layerOf(suite.defaults ?? {}, source, ['defaults']),
       fileLayer(TEST_OPTIONS, sources.configFile),
     ];
     const read = readOptions(layers);
@@ -103,11 +107,18 @@ function valuesOf(layers: readonly OptionLayer[]): Readonly<Record<string, unkno
 }
 
 /** The options set by an object in a suite file. Keys such as `name`, `matrix` and `seeds` are not options. */
-function layerOf(values: Readonly<Record<string, unknown>>, at: (key: string) => string): OptionLayer {
+function layerOf(
+  values: Readonly<Record<string, unknown>>,
+  source: SuiteSource,
+  path: readonly (string | number)[],
+): OptionLayer {
+  const locate = (file: string): string => (isAbsolute(file) ? file : join(dirname(source.file), file));
   return (spec) => {
     const key = optionKey(spec);
     const value = key === 'name' ? undefined : values[key];
-    return value === undefined ? undefined : { value, source: at(key) };
+    if (value === undefined) return undefined;
+    const isPath = key === 'compose' || (key === 'client' && knownDatabase(optionText(value)) === undefined);
+    return { value: isPath ? list(optionText(value)).map(locate) : value, source: place(source, [...path, key]) };
   };
 }
 

@@ -5,7 +5,7 @@ import { mistaken, parseSuite, type Mistake } from './mistakes.js';
 import { useSuitePlugins } from './plugins.js';
 import { readSuiteFile } from './read-file.js';
 import { itemsOf, type BatchItem, isSearch } from '../batch-item.js';
-import { planRun } from '../../run/plan/plan.js';
+import { planRun, targetOf } from '../../run/plan/plan.js';
 import { draftsOf, mistakeOf, type Draft, type SuiteSources } from './draft.js';
 import { systems } from '../../registry/built-ins.js';
 
@@ -16,21 +16,33 @@ export interface PlannedSuite {
 }
 
 /**
- * Reads a suite file and plans all its runs. `examine` returns the capabilities of the nodes' host. Throws a
- * FaultlineError (usage) that lists all mistakes.
+ * Reads a suite file and plans all its runs. `examine` returns the capabilities of the nodes' host, and
+ * `resolve` looks at deployments and client files. Throws a FaultlineError (usage) that lists all mistakes.
  */
 export async function planSuite(
   file: string,
   sources: SuiteSources,
   examine: (options: TestOptions) => Promise<HostReport>,
+  resolve = async (options: TestOptions) => options,
 ): Promise<PlannedSuite> {
   const source = await readSuiteFile(file);
   const suite = parseSuite(source);
   const adapters = await useSuitePlugins(source, suite);
   const read = suite.entries.map((entry) => draftsOf(source, suite, entry, sources));
-  const drafts = read.flatMap((entry) => entry.drafts);
+  const drafts: Draft[] = [];
+  const unresolved: Mistake[] = [];
+  for (const draft of read.flatMap((entry) => entry.drafts)) {
+    try {
+      drafts.push({ ...draft, options: await resolve(draft.options) });
+    } catch (error) {
+      if (!(error instanceof FaultlineError) || error.exitCode !== EXIT.usage) refuseHost(draft, error);
+      const where = draft.whence(optionNamed(error.message) ?? '') ?? draft.at('name');
+      unresolved.push({ message: `${where}: ${error.message}`, hint: error.hint });
+    }
+  }
   refuse(file, [
     ...read.flatMap(({ mistakes }) => mistakes),
+    ...unresolved,
     ...twins(drafts),
     ...drafts.flatMap((draft) => missingSystem(draft, adapters)),
     ...drafts.flatMap((draft) => [...planMistakes(draft), ...senseless(draft)]),
@@ -102,7 +114,8 @@ function optionNamed(message: string): string | undefined {
 
 /** In a suite that loads an adapter, an entry must not fall back to the bundled service unnoticed. */
 function missingSystem({ options, at }: Draft, adapters: readonly string[]): readonly Mistake[] {
-  if (options.system !== undefined || adapters.length === 0 || adapters.includes('paxos')) return [];
+  if ((options.system ?? options.deployed) !== undefined || adapters.length === 0 || adapters.includes('paxos'))
+    return [];
   return [
     {
       message: `${at('system')} is missing, so the entry would test the bundled Paxos service`,
@@ -166,7 +179,8 @@ function searchOptions({ entry, overridden, at }: Draft): readonly Mistake[] {
 /** Workloads rotate across the runs, so too few runs would silently skip some of them. */
 function neverTheirTurn({ options, seeds, at, whence }: Draft): readonly Mistake[] {
   const names = options.workload ?? [];
-  const workloads = names.join() === 'all' ? (systems[options.system ?? 'paxos']?.workloads.length ?? 1) : names.length;
+  const system = options.deployed === undefined ? systems[options.system ?? 'paxos'] : targetOf(options).system;
+  const workloads = names.join() === 'all' ? (system?.workloads.length ?? 1) : names.length;
   const runs = seeds.length * (options.runs ?? 1);
   if (workloads <= runs) return [];
   return [

@@ -1,5 +1,6 @@
 import { EXIT } from '../../../src/errors.js';
 import { jsonOf, parseJson } from '../../../src/history/json.js';
+import { useClient } from '../../deployed/clients.js';
 import { usePlugins } from '../../registry/registered.js';
 import { handleStrayError } from '../../shared/stray-errors.js';
 import { packError, unpackError, type ControllerTask, type FromController, type ToController } from './protocol.js';
@@ -19,6 +20,7 @@ export function serveTasks(tasks: readonly ControllerTask[]): void {
     if ('abort' in order) return abort.abort(unpackError(order.abort));
     try {
       await usePlugins(order.plugins);
+      await useClient(order.input.plan.client);
       const task = tasks.find(({ name }) => name === order.task);
       if (task === undefined) throw new Error(`the controller has no task "${order.task}"`);
       const result = await task.run(order.input, (value) => send({ type: 'message', value }), abort.signal);

@@ -77,7 +77,7 @@ export async function runTask<Input extends TaskInput, Message, Result>(
 }
 
 function launchOf({ plan }: TaskInput): Launch | undefined {
-  const { namespaces } = targetOf({ system: plan.system, cluster: plan.cluster }).provider;
+  const { namespaces } = targetOf(plan).provider;
   if (plan.links !== 'packets' || namespaces === undefined) return undefined;
   return namespaces.enclose([
     process.execPath,

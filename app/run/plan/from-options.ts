@@ -2,6 +2,7 @@ import type { z } from 'zod';
 import { longFlag } from '../../../src/options/option-spec.js';
 import type { TestOptionRow } from '../../../src/options/test-option-row.js';
 import { TEST_OPTION_ROWS, type PLAN_FIELDS, type TestOptions } from '../../../src/options/test-options.js';
+import type { TargetOptions } from '../../deployed/resolve.js';
 import { commandLineLayers, optionText, type OptionSources } from '../../shared/load-options.js';
 import { portablePath } from '../../shared/paths.js';
 import { shellWord } from '../../shared/text.js';
@@ -12,7 +13,7 @@ type PlanFields = z.infer<z.ZodObject<typeof PLAN_FIELDS>>;
 const RANKS: Partial<Record<keyof TestOptions, number>> = { plugin: -2, seed: -1, option: 1, bug: 2 };
 
 /** Options that name files of the project. */
-const PATHS: readonly string[] = ['--plugin', '--suite', '--results'];
+const PATHS: readonly string[] = ['--plugin', '--suite', '--results', '--compose', '--client'];
 
 /** Applies the table's defaults: fills them in for required fields of the plan, and drops them from optional ones. */
 export function withDefaults(options: Partial<TestOptions>): Partial<TestOptions> {
@@ -32,7 +33,9 @@ export function planFields(options: Partial<TestOptions>): PlanFields {
 }
 
 /** The command that repeats a single run with these options. */
-export function runCommand(options: Partial<TestOptions>): string {
+export function runCommand(given: TargetOptions): string {
+  // A deployment determines these options.
+  const options = { ...given, ...(given.deployed && { system: undefined, cluster: undefined, nodes: undefined }) };
   const words = TEST_OPTION_ROWS.filter(([, { repeatIn }]) => repeatIn === undefined)
     .sort(([a], [b]) => (RANKS[a] ?? 0) - (RANKS[b] ?? 0))
     .flatMap(([key, row]) => wordsOf(row, options[key]));

@@ -4,16 +4,18 @@ import { RUN_MATTERS } from '../../../src/control/machine.js';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
 import { accessOf, nodeCountOf } from '../../../src/options/host-options.js';
 import { usageError } from '../../../src/options/option-spec.js';
-import type { TestOptions } from '../../../src/options/test-options.js';
 import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import { noticedFaultMs, recoveryLimitMs } from '../../../src/plugin/limits.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
 import { Random } from '../../../src/random/random.js';
+import type { TargetOptions as Options } from '../../deployed/resolve.js';
+import { deployedParts, withClientFile } from '../../deployed/system.js';
 import { clusters, nemeses, systems, workloads } from '../../registry/built-ins.js';
 import { pluginsInUse } from '../../registry/registered.js';
 import { defined } from '../../shared/defined.js';
 import { guess, lookUp } from '../../shared/suggest.js';
+import { isInUse } from '../../store/deployed.js';
 import { faultNames } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
@@ -30,8 +32,6 @@ import { pluginFlags } from '../../shared/plugin-files.js';
 /** Without --time, the load phase is this many times as long as a fault: enough for two faults and pauses. */
 const FAULTS_IN_LOAD = 4;
 
-type Options = Partial<TestOptions>;
-
 /**
  * Plans the run with the given 0-based number. Each run has its own seed, and workloads and schedules take turns. If
  * `host` is set, `all` selects the nemeses that it supports, and others are rejected. Throws a usage error that names
@@ -43,14 +43,18 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
   const nodes = nodeCountOf(options, system.nodes);
   const links = chooseLinks(options, system, provider, host);
   const faults = chooseNemeses(options.nemesis, system, settledNodes(options, provider, system), host);
-  const { option, systemOptions, promise } = configure(system, options);
-  const cycle = workloadCycle(options, { system, provider }, promise);
-  const workload = checkedWorkload(cycle[number % cycle.length] ?? '', options, system, promise);
+  const { option, systemOptions, promiseFor } = configure(system, options);
+  const cycle = workloadCycle(options, { system, provider }, promiseFor);
+  const workloadName = cycle[number % cycle.length] ?? '';
+  const promise = promiseFor(workloadName);
+  const workload = checkedWorkload(workloadName, options, system, promise);
   refuseUnsimulated(options, provider, system);
   if (host !== undefined) refuseUnmetNeeds(system, host);
 
+  const { deployed } = options;
+  const served = deployed?.instances.filter(({ hasClients }) => hasClients).length ?? nodes;
   const { count, perNode } = options.concurrency ?? { count: 2, perNode: true };
-  const concurrency = perNode ? count * nodes : count;
+  const concurrency = perNode ? count * served : count;
   const hasFaults = faults.nemeses.length > 0;
   const usualFaultMs = provider.virtual === undefined ? noticedFaultMs(system) : undefined;
   const faultLength = hasFaults ? (options.faultLength ?? usualFaultMs) : undefined;
@@ -60,7 +64,7 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
     ...options,
     plugin: pluginsInUse().length === 0 ? undefined : pluginsInUse(),
     seed: (firstSeed + number) % 2 ** 32,
-    name: options.name ?? `${system.name}-${workload.name}`,
+    name: options.name ?? `${deployed?.name ?? system.name}-${workload.name}`,
     system: system.name,
     cluster: provider.name,
     links: links.links,
@@ -73,8 +77,15 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
     livenessBound: options.livenessBound ?? recoveryLimitMs(system),
     option,
   });
-  const derived = { systemOptions, workload: workload.name, concurrency, ...faults, ...defined({ access, promise }) };
+  const derived = {
+    systemOptions,
+    workload: workload.name,
+    concurrency,
+    ...faults,
+    ...defined({ access, promise, deployed }),
+  };
   const plan: StoredPlan = { format: 1, ...planFields(settled), ...links, ...derived, command: runCommand(settled) };
+  if (isInUse(deployed)) return { ...plan, livenessBoundMs: plan.livenessBoundMs + finalReadsMs(plan) };
   const scheduled = planSchedule(plan, options, { system, provider, host, number, period: cycle.length });
   const { schedule, rounds } = scheduled;
   if (rounds === undefined) {
@@ -85,7 +96,7 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
     throw usageError('--about cannot be combined with a schedule of sequences', 'Remove one of the two options.');
   // Rounds measure the lengths and choose the nemeses that the user has left open. A simulation keeps its calm world.
   const { perNode: usualClients, rate, ...contention } = loadOf(Random.fromSeed(plan.seed).fork('load'));
-  const load = { ...contention, concurrency: options.concurrency === undefined ? usualClients * nodes : concurrency };
+  const load = { ...contention, concurrency: options.concurrency === undefined ? usualClients * served : concurrency };
   const open = {
     ...settled,
     ...{ schedule, time: options.time, faultLength: options.faultLength, nemesis: options.nemesis },
@@ -97,16 +108,21 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
   return { format: 1, ...planFields(open), ...links, ...derived, ...scheduled, ...load, ...calm, command };
 }
 
+/** A generous estimate of the final phase at the plan's rate. Waiting for its turn must not make a client stuck. */
+function finalReadsMs({ rate, timeMs, concurrency, nodes }: StoredPlan): number {
+  return rate === 0 ? 0 : timeMs * Math.ceil(nodes / 10) + 1000 * Math.ceil((4 * concurrency + 10 * nodes) / rate);
+}
+
 /** The number of runs after which the workloads repeat. */
 export function workloadPeriod(options: Options): number {
   const target = targetOf(options);
-  return workloadCycle(options, target, configure(target.system, options).promise).length;
+  return workloadCycle(options, target, configure(target.system, options).promiseFor).length;
 }
 
 /** Resolves the names in a stored plan. Throws a usage error for an unknown name or option. */
 export function partsOf(plan: StoredPlan): RunParts {
-  const system = lookUp('system', plan.system, systems);
-  const parsed = system.options.safeParse(plan.systemOptions);
+  const target = targetOf(plan);
+  const parsed = target.system.options.safeParse(plan.systemOptions);
   if (!parsed.success)
     throw new FaultlineError(
       'stored-plan',
@@ -114,9 +130,8 @@ export function partsOf(plan: StoredPlan): RunParts {
       { kind: 'usage', hint: 'It may have been written by another version of faultline or of the adapter.' },
     );
   return {
-    system,
+    ...target,
     systemOptions: parsed.data,
-    provider: lookUp('cluster', plan.cluster, clusters),
     workload: lookUp('workload', plan.workload, workloads),
     nemeses: plan.nemeses.map((name) => lookUp<Nemesis>('nemesis', name, nemeses)),
   };
@@ -139,8 +154,14 @@ export function withStoredLinks(plan: StoredPlan): StoredPlan {
 }
 
 /** The system under test and the provider of its nodes. Throws FaultlineError (usage) for an unknown name. */
-export function targetOf({ system = 'paxos', cluster = 'local' }: Options): Pick<RunParts, 'system' | 'provider'> {
-  return { system: lookUp('system', system, systems), provider: lookUp('cluster', cluster, clusters) };
+export function targetOf(
+  options: Pick<Options, 'system' | 'cluster' | 'client' | 'deployed'>,
+): Pick<RunParts, 'system' | 'provider' | 'complete'> {
+  const { cluster = 'local', client, deployed } = options;
+  const provider = lookUp('cluster', cluster, clusters);
+  if (deployed !== undefined) return { ...deployedParts(deployed, client), provider };
+  const system = lookUp('system', options.system ?? 'paxos', systems);
+  return { system: client === undefined ? system : withClientFile(system, client), provider };
 }
 
 /** Returns the SSH access settings. Rejects options that do not apply to this cluster. */
@@ -166,7 +187,8 @@ function configure(system: System, options: Options) {
   const option = Object.assign({}, ...settings, options.option) as Record<string, unknown>;
   const systemOptions = bugs.length === 0 ? option : { ...option, bugs };
   const parsed = system.options.safeParse(systemOptions);
-  if (parsed.success) return { option, systemOptions, promise: promiseOf(system, parsed.data) };
+  if (parsed.success)
+    return { option, systemOptions, promiseFor: (workload: string) => promiseOf(system, parsed.data, workload) };
   const names = Object.keys((system.options as { readonly shape?: object }).shape ?? {});
   const issue = parsed.error.issues[0];
   if (issue?.code === 'invalid_value' && issue.path.length === 1) {
@@ -185,9 +207,9 @@ function configure(system: System, options: Options) {
 }
 
 /** Calls the adapter's `promise`, which may throw to reject an option value. */
-function promiseOf(system: System, options: unknown): string | undefined {
+function promiseOf(system: System, options: unknown, workload: string): string | undefined {
   try {
-    return system.promise?.(options);
+    return system.promise?.(options, workload);
   } catch (error) {
     if (error instanceof FaultlineError) throw error;
     throw new FaultlineError('bad-plugin', `system "${system.name}": promise: ${messageWithPlace(error)}`, {

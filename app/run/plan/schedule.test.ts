@@ -67,7 +67,7 @@ describe('the workloads of several runs', () => {
   it('leave out what the client lacks', () => {
     const { system, provider } = targetOf({});
     const client = { ...system.client, operations: ['read', 'write', 'cas'] };
-    expect(workloadCycle({}, { system: { ...system, client }, provider }, undefined)).toEqual(['register']);
+    expect(workloadCycle({}, { system: { ...system, client }, provider }, () => undefined)).toEqual(['register']);
   });
 
   it.each([1, 2, 3, 4, 5, 6, 7, 8, 1000])('meet every schedule with %i runs a night', (runs) => {

@@ -21,7 +21,7 @@ const STRONGEST = 'append';
 export function workloadCycle(
   options: Options,
   { system, provider }: Pick<RunParts, 'system' | 'provider'>,
-  promise: string | undefined,
+  promiseFor: (workload: string) => string | undefined,
 ): readonly string[] {
   const unsupported = options.workload?.find(
     (each) => Object.hasOwn(workloads, each) && !system.workloads.includes(each),
@@ -36,7 +36,7 @@ export function workloadCycle(
   const bugs = system.bugs?.filter(({ name }) => options.bug?.includes(name)) ?? [];
   const isUseful = (name: string): boolean => {
     try {
-      checkedWorkload(name, options, system, promise);
+      checkedWorkload(name, options, system, promiseFor(name));
     } catch (error) {
       if (error instanceof FaultlineError) return false;
       throw error;

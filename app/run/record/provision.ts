@@ -22,6 +22,8 @@ export interface RunParts {
   readonly provider: ClusterProvider;
   readonly workload: Workload;
   readonly nemeses: readonly Nemesis[];
+  /** Waits until a deployment is complete again after its faults. Rejects with the reason once `limit` aborts. */
+  readonly complete?: (run: Run, limit: AbortSignal) => Promise<void>;
   /** Monitors that end the run at the first proven violation. Without any, the run lasts its full time. */
   readonly monitors?: readonly HistoryMonitor[];
 }
@@ -63,7 +65,7 @@ export async function provision(plan: StoredPlan, parts: RunParts, sinks: RunSin
     log,
     signal,
     ...defined({ basePort, image, access, links, tcpBackoff, packages, portNumbers, privateFolders }),
-    ...defined({ simulation: simulationOf(plan, parts, sinks) }),
+    ...defined({ simulation: simulationOf(plan, parts, sinks), deployment: plan.deployed?.deployment }),
   });
   return buildRun(plan, parts, { id: runId, clock, cluster, log });
 }

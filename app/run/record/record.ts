@@ -1,9 +1,10 @@
 import type { Endpoint, ProgramState } from '../../../src/control/cluster.js';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
-import { clients, timeLimit } from '../../../src/generator/index.js';
+import { clients, delay, timeLimit } from '../../../src/generator/index.js';
 import type { Run } from '../../../src/plugin/run-context.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { defined } from '../../shared/defined.js';
+import { isInUse } from '../../store/deployed.js';
 import type { StoredPlan, StoredResults } from '../../store/schema.js';
 import { corePhase, hasCorePhase } from './core-phase.js';
 import { healPhase } from './heal-phase.js';
@@ -131,7 +132,8 @@ function finalPhase(recording: Recording): Promise<void> {
   recording.begin('final', recording.recoveryMs);
   const scripted = plan.script?.final;
   const work = scripted === undefined ? parts.workload.final(run, [...keys]) : timedOps(scripted, run.clock.now());
-  return recording.interpret(clients(timeLimit(recording.recoveryMs, work)));
+  const paced = isInUse(plan.deployed) && plan.rate > 0 ? delay(1000 / plan.rate, work) : work;
+  return recording.interpret(clients(timeLimit(recording.recoveryMs, paced)));
 }
 
 function collectOutcome(recording: Recording, monitor: Monitor): RunOutcome {

@@ -1,4 +1,4 @@
-import type { Node } from '../../../src/control/cluster.js';
+import { clientNodes, type Node } from '../../../src/control/cluster.js';
 import { FaultlineError } from '../../../src/errors.js';
 import type { Generator } from '../../../src/generator/index.js';
 import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
@@ -174,7 +174,8 @@ export function clientSettings(run: Run, callTimeoutMs: number): Omit<Interprete
 }
 
 /** Clients are pinned to nodes in turn, so that there are some on each side of any partition. */
-export function nodeOfThread({ cluster: { nodes } }: Run, thread: number): Node {
+export function nodeOfThread({ cluster }: Run, thread: number): Node {
+  const nodes = clientNodes(cluster);
   const node = nodes[thread % nodes.length];
   if (node === undefined) throw new FaultlineError('no-nodes', 'the cluster has no nodes');
   return node;

@@ -1,3 +1,4 @@
+import { clientNodes } from '../../../../src/control/cluster.js';
 import type { Generator } from '../../../../src/generator/types.js';
 import type { RoundEnd, RoundStart } from '../../../../src/history/rounds.js';
 import { loadMsOf, type Round } from '../../../store/rounds.js';
@@ -24,7 +25,7 @@ export class Conductor {
   constructor(private readonly recording: Recording) {
     const { run, halted } = recording;
     const tempo = new Tempo(run, AbortSignal.any([this.#end.signal, halted]));
-    const standby = new Standby(run.cluster.nodes.map(({ name }) => name));
+    const standby = new Standby(clientNodes(run.cluster).map(({ name }) => name));
     this.#stage = { recording, tempo, standby, leaders: new LeaderWatch(run), service: new Service() };
     this.#startNs = run.clock.now();
   }
@@ -124,7 +125,7 @@ export class Conductor {
     const { cluster, clock } = this.recording.run;
     const endNs = clock.now();
     await this.#served();
-    const states = await Promise.all(cluster.nodes.map((node) => node.state()));
+    const states = await Promise.all(clientNodes(cluster).map((node) => node.state()));
     const expected = Math.min(serving, states.filter((state) => state === 'running').length);
     // A run with time for few elections must not spend it waiting.
     const limitMs = Math.min(RECOVERY * tempo.unitMs, this.recording.plan.timeMs / 10);

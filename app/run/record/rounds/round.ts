@@ -158,7 +158,8 @@ export class RunningRound {
 
   /** Waits until a node that the fault spared leads. If the system names no leader, writes at such a node show it. */
   async #election({ event, timeNs, targets, leader }: Hit, limitMs: number): Promise<void> {
-    const { tempo, leaders, service } = this.stage;
+    const { tempo, leaders, service, recording } = this.stage;
+    if (recording.run.system.failover === false) return tempo.sleep(1);
     const isSpared = (node: string | undefined): boolean => node !== undefined && !targets.includes(node);
     let successor: string | undefined;
     const isOver = async (): Promise<boolean> =>

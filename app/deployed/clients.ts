@@ -1,0 +1,35 @@
+import { existsSync } from 'node:fs';
+import { usageError } from '../../src/options/option-spec.js';
+import type { KnownDatabase } from '../../src/plugin/known-database.js';
+import { KNOWN_DATABASES } from '../registry/built-ins.js';
+import { guess } from '../shared/suggest.js';
+import type { loadClientFile } from './client-file/load.js';
+
+type ClientFile = Awaited<ReturnType<typeof loadClientFile>>;
+
+const files = new Map<string, ClientFile>();
+
+export function knownDatabase(name: string | undefined): KnownDatabase | undefined {
+  return KNOWN_DATABASES.find(({ names }) => names.includes(name?.toLowerCase() ?? ''));
+}
+
+/** Loads the file that `--client` names, once. Returns undefined if it names none. */
+export async function useClient(client: string | undefined): Promise<ClientFile | undefined> {
+  if (client === undefined || knownDatabase(client) !== undefined) return undefined;
+  if (/^[\w-]+$/.test(client) && !existsSync(client)) {
+    const known = KNOWN_DATABASES.flatMap(({ names }) => names);
+    throw usageError(
+      `--client ${client}: there is no such file or known database.${guess(client, known)}`,
+      `Name a client file, such as client.mjs, or one of: ${known.join(', ')}.`,
+    );
+  }
+  if (!files.has(client)) files.set(client, await (await import('./client-file/load.js')).loadClientFile(client));
+  return files.get(client);
+}
+
+/** Returns a file that `useClient` has loaded. */
+export function loadedClient(client: string | undefined): ClientFile {
+  const file = files.get(client ?? '');
+  if (file === undefined) throw new Error(`the client file ${client} has not been loaded`);
+  return file;
+}

@@ -1,0 +1,95 @@
+import type { Node } from '../../src/control/cluster.js';
+import { EXIT, FaultlineError, messageOf } from '../../src/errors.js';
+import { formatDuration } from '../../src/options/option-spec.js';
+import type { DeployedSystem } from '../../src/plugin/known-database.js';
+import { recoveryLimitMs } from '../../src/plugin/limits.js';
+import type { Run } from '../../src/plugin/run-context.js';
+import { NS_PER_MS, type Clock } from '../../src/time/clock.js';
+import { heeding } from '../../src/time/within.js';
+
+const ATTEMPT_MS = 10_000;
+const PAUSE_MS = 250;
+/** A new copy may have to create its database first, which takes much longer than a restart. */
+const FIRST_START_MS = 60_000;
+/** A system that cannot say whether it is complete counts as complete after working for this long. */
+const STEADY_MS = 10_000;
+
+export const labelOf = (node: Node): string => node.instance?.label ?? node.name;
+
+export const isUsageError = (error: unknown): boolean =>
+  error instanceof FaultlineError && error.exitCode === EXIT.usage;
+
+/** How long the nodes of a provider may take to answer for the first time. */
+export function firstAnswerMs(provider: string, usualMs: number): number {
+  return provider === 'compose' ? Math.max(FIRST_START_MS, usualMs) : usualMs;
+}
+
+/** Repeats an attempt until it succeeds or throws a usage error. Once `limit` aborts, throws its last error. */
+export async function keepTrying<T>(
+  attempt: (signal: AbortSignal) => Promise<T>,
+  clock: Clock,
+  limit: AbortSignal,
+): Promise<T> {
+  let last: unknown;
+  do {
+    const signal = clock.within(ATTEMPT_MS, limit);
+    try {
+      return await heeding(signal, attempt(signal));
+    } catch (error) {
+      if (isUsageError(error)) throw error;
+      if (!limit.aborted || last === undefined) last = error;
+    }
+    await clock.sleep(PAUSE_MS, limit).catch(() => undefined);
+  } while (!limit.aborted);
+  throw last;
+}
+
+async function assertComplete(system: DeployedSystem, { cluster }: Run, signal: AbortSignal): Promise<void> {
+  for (const node of cluster.nodes) {
+    const state = await node.state();
+    if (state !== 'running') throw new Error(`${labelOf(node)} is ${state}`);
+    if ((await node.instance?.isHealthy()) === false) throw new Error(`${labelOf(node)} fails its health check`);
+  }
+  await system.complete?.(cluster.nodes, signal);
+}
+
+/** Runs the client's `setup` once the cluster is complete. Throws a usage error if it never is. */
+export async function setUpWhenComplete(system: DeployedSystem, run: Run, signal: AbortSignal): Promise<void> {
+  const { clock, cluster } = run;
+  const limitMs = firstAnswerMs(cluster.provider, recoveryLimitMs(run.system));
+  try {
+    await keepTrying((inTime) => assertComplete(system, run, inTime), clock, clock.within(limitMs, signal));
+  } catch (cause) {
+    if (isUsageError(cause)) throw cause;
+    const message = `the cluster is not complete after ${formatDuration(limitMs)}: ${messageOf(cause)}`;
+    const hint = "No fault was injected. Check the nodes' logs, and that the chosen nodes form one cluster.";
+    throw new FaultlineError('incomplete', message, { kind: 'usage', hint, cause });
+  }
+  await system.client.setup?.(run, signal);
+  if (system.complete === undefined && run.nemeses.length > 0 && cluster.nodes.length > 1)
+    await untilSteady(system, run, signal);
+}
+
+/** Members may still be finding each other after every health check has passed. */
+async function untilSteady(system: DeployedSystem, run: Run, signal: AbortSignal): Promise<void> {
+  if (system.probe === undefined) return;
+  const { clock } = run;
+  const limit = clock.within(recoveryLimitMs(run.system), signal);
+  for (let sinceNs = clock.now(); !limit.aborted && clock.now() - sinceNs < STEADY_MS * NS_PER_MS;) {
+    try {
+      await heeding(limit, system.probe(run, limit));
+    } catch {
+      sinceNs = clock.now();
+    }
+    await clock.sleep(2 * PAUSE_MS, limit).catch(() => undefined);
+  }
+}
+
+/** Waits until the cluster is complete again after its faults. */
+export function untilComplete(system: DeployedSystem, run: Run, limit: AbortSignal): Promise<void> {
+  const attempt = async (signal: AbortSignal): Promise<void> => {
+    await assertComplete(system, run, signal);
+    await system.probe?.(run, signal);
+  };
+  return keepTrying(attempt, run.clock, limit);
+}

@@ -1,0 +1,92 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Cluster, Node } from '../../src/control/cluster.js';
+import type { Deployment, Layout } from '../../src/control/deployment.js';
+import type { ClusterProvider } from '../../src/control/provider.js';
+import { messageOf } from '../../src/errors.js';
+import { usageError } from '../../src/options/option-spec.js';
+import type { KnownDatabase } from '../../src/plugin/known-database.js';
+import { whyUnreachable } from '../../src/plugin/reach.js';
+import { Random } from '../../src/random/random.js';
+import { realClock, wallClock } from '../../src/time/clock.js';
+import { heeding, within } from '../../src/time/within.js';
+import { KNOWN_DATABASES } from '../registry/built-ins.js';
+import { notice, type CliContext } from '../shared/context.js';
+import type { StoredDeployed } from '../store/deployed.js';
+import { firstAnswerMs, isUsageError, keepTrying, labelOf } from './complete.js';
+import { resolveHosts } from './resolve-hosts.js';
+import { PORTS } from './system.js';
+
+type Database = NonNullable<StoredDeployed['database']>;
+
+const HANDSHAKE_MS = 2500;
+const ANSWER_MS = 10_000;
+/** A server that is starting may accept connections before it answers them. */
+const HANDSHAKE_ROUNDS = 12;
+
+/** Finds out which known database the nodes run, and reads its settings. `named` is the one that `--client` names. */
+export async function recognize(
+  { provider, deployment, layout }: { provider: ClusterProvider; deployment: Deployment; layout: Layout },
+  named: KnownDatabase | undefined,
+  context: CliContext,
+): Promise<Database> {
+  const { signal } = context;
+  const request = { nodeCount: layout.instances.length, deployment, signal };
+  if (deployment.compose !== undefined) {
+    await provider.examine({ ...request, prepare: (line) => notice(context, line) });
+    notice(context, "Starting a private copy to read the database's settings, and removing it again ...");
+  }
+  const runDir = await mkdtemp(join(tmpdir(), 'faultline-inspect-'));
+  try {
+    await using cluster = await provider.provision({
+      ...{ ...request, ...PORTS, runDir, needs: [], clock: realClock(), random: Random.fromSeed(0) },
+      runId: `fl-${wallClock().getTime().toString(36)}-${process.pid.toString(36)}-0`,
+      log: () => undefined,
+    });
+    using _hosts = resolveHosts(cluster.nodes);
+    const limitMs = firstAnswerMs(provider.name, Math.max(ANSWER_MS, layout.startMs ?? 0));
+    return await inspect(cluster, named, () => within(limitMs, signal));
+  } finally {
+    await rm(runDir, { recursive: true, force: true });
+  }
+}
+
+async function inspect(cluster: Cluster, named: KnownDatabase | undefined, limit: () => AbortSignal) {
+  const first = cluster.nodes[0] as Node;
+  const hint = 'Check the port, or describe the system in a client file and add --client client.mjs. ';
+  const help = `${hint}See docs/use/client-file.md.`;
+  const ask = <T>(what: string, attempt: (signal: AbortSignal) => Promise<T>): Promise<T> =>
+    keepTrying(async (signal) => (refuseExited(cluster), attempt(signal)), realClock(), limit()).catch(
+      (error: unknown) => {
+        throw isUsageError(error) ? error : usageError(`${what}: ${messageOf(error)}`, help);
+      },
+    );
+  const candidates = named === undefined ? KNOWN_DATABASES : [named];
+  let rounds = cluster.provider === 'compose' ? HANDSHAKE_ROUNDS : 1;
+  const database = await ask(`cannot recognize ${labelOf(first)}`, async (signal) => {
+    const why = await whyUnreachable(first.endpoint('client'));
+    if (why !== undefined) throw new Error(why);
+    for (const candidate of candidates) {
+      const inTime = within(HANDSHAKE_MS, signal);
+      if (await heeding(inTime, candidate.recognizes(first.endpoint('client'), inTime)).catch(() => false))
+        return candidate;
+    }
+    const names = new Intl.ListFormat('en-US', { type: 'disjunction' }).format(candidates.map((c) => c.names[0]));
+    const unknown = `does not answer like ${names}`;
+    throw --rounds > 0 ? new Error(`it ${unknown}`) : usageError(`${labelOf(first)} ${unknown}`, help);
+  });
+  const [name] = database.names;
+  const facts = await ask(`cannot read the settings of ${name}`, (signal) => database.inspect(cluster.nodes, signal));
+  return { name, ...facts };
+}
+
+function refuseExited(cluster: Cluster): void {
+  const [exit] = cluster.unexpectedExits();
+  const node = cluster.nodes.find(({ name }) => name === exit?.node);
+  if (exit !== undefined && node !== undefined)
+    throw usageError(
+      `${labelOf(node)} exited during startup (${exit.signal ?? `exit code ${exit.code}`}):\n${exit.tail}`,
+      'Check that the project starts with empty volumes and without the internet.',
+    );
+}

@@ -1,0 +1,135 @@
+import { parse } from 'node:path';
+import type { Deployment, Layout } from '../../src/control/deployment.js';
+import { DEPLOYMENT_KEYS } from '../../src/options/deployment-options.js';
+import { longFlag, usageError } from '../../src/options/option-spec.js';
+import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
+import { clusters } from '../registry/built-ins.js';
+import { notice, type CliContext } from '../shared/context.js';
+import { defined } from '../shared/defined.js';
+import { portablePath } from '../shared/paths.js';
+import { lookUp } from '../shared/suggest.js';
+import type { StoredDeployed } from '../store/deployed.js';
+import type { StoredPlan } from '../store/schema.js';
+import { knownDatabase, useClient } from './clients.js';
+import { recognize } from './recognize.js';
+
+/** Options, with what `targetResolver` found out if they name a deployment. */
+export type TargetOptions = Partial<TestOptions> & { readonly deployed?: StoredDeployed | undefined };
+
+/** Few databases promise to survive these, so a violation under them would be a false alarm. */
+const DESTRUCTIVE = ['disk/bit-flip', 'disk/truncate', 'disk/lost-directory'];
+
+/** The options for nodes that faultline sets up itself. */
+const OWN_NODES = ['system', 'cluster', 'nodes', 'image', 'hosts', 'basePort', 'bug', 'option'] as const;
+
+/**
+ * Returns a function that prepares options for planning. It loads the client file, finds the nodes of a deployment and
+ * recognizes its database, and prints what it found. Each deployment is examined once. `approve` may throw to stop
+ * before anything connects to a node.
+ */
+export function targetResolver(context: CliContext, approve?: (options: TargetOptions, layout: Layout) => void) {
+  const layouts = new Map<string, Promise<Layout>>();
+  const databases = new Map<string, ReturnType<typeof recognize>>();
+  return async <Options extends TargetOptions>(options: Options): Promise<Options & TargetOptions> => {
+    const cluster = deploymentKey(options);
+    const file = await useClient(options.client);
+    if (cluster === undefined) return options;
+    const { attach, at, client, nemesis } = options;
+    const compose = options.compose?.map((path) => portablePath(path));
+    const deployment = { ...defined(file?.choice ?? {}), ...defined({ compose, attach, at }) };
+    const layout = await once(layouts, deployment, () => showLayout(cluster, deployment, context));
+    approve?.(options, layout);
+    const inspect = async () => {
+      const provider = lookUp('cluster', cluster, clusters);
+      const found = await recognize({ provider, deployment, layout }, knownDatabase(client), context);
+      notice(context, found.summary);
+      return found;
+    };
+    const database = file === undefined ? await once(databases, [deployment, client], inspect) : undefined;
+    const name = at === undefined ? layout.name : (database?.name ?? parse(client ?? '').name);
+    const deployed: StoredDeployed = {
+      name:
+        name
+          .replace(/[^\w.-]+/g, '-')
+          .replace(/^[_.-]+/, '')
+          .slice(0, 40) || cluster,
+      deployment,
+      instances: layout.instances.map(({ service, label, hasClients }) => ({ service, label, hasClients })),
+      ...defined({ startMs: layout.startMs, database }),
+      spared: DESTRUCTIVE.filter((fault) => nemesis?.includes(fault) !== true),
+    };
+    const faults = at === undefined ? {} : { nemesis: ['none'] };
+    return { ...options, ...faults, cluster, nodes: layout.instances.length, deployed };
+  };
+}
+
+function once<T>(cache: Map<string, T>, input: object, compute: () => T): T {
+  const key = JSON.stringify(input);
+  const value = cache.get(key) ?? compute();
+  cache.set(key, value);
+  return value;
+}
+
+async function showLayout(cluster: string, deployment: Deployment, context: CliContext): Promise<Layout> {
+  const layout = await lookUp('cluster', cluster, clusters).layout?.(deployment, context.signal);
+  if (layout === undefined)
+    throw usageError(`--${cluster}: a plug-in has replaced the cluster ${cluster}`, "Rename the plug-in's cluster.");
+  if (layout.lines.length > 0) notice(context, layout.lines.join('\n'));
+  return layout;
+}
+
+/** Returns the option that names a deployment, if any. Throws a usage error for options that conflict. */
+function deploymentKey(options: TargetOptions): (typeof DEPLOYMENT_KEYS)[number] | undefined {
+  const [key, other] = DEPLOYMENT_KEYS.filter((each) => options[each] !== undefined);
+  if (key === undefined) return refuseWithoutDeployment(options);
+  if (other !== undefined)
+    throw usageError(
+      `--${key} cannot be combined with --${other}`,
+      'Choose one: --compose tests a private copy, --attach running containers, and --at addresses without faults.',
+    );
+  const own = OWN_NODES.find((each) => options[each] !== undefined && (each !== 'cluster' || options[each] !== key));
+  if (own !== undefined) {
+    const flag = longFlag(TEST_OPTIONS[own]);
+    throw usageError(
+      `${flag} cannot be combined with --${key}, which takes the system and its nodes as they are`,
+      `Remove ${flag}.${own === 'system' ? ' To name a known database or a client file, use --client.' : ''}`,
+    );
+  }
+  if (key !== 'compose' && options.keepRunning === true)
+    throw usageError(`--keep-running: the nodes of --${key} stay up anyway`, 'Remove --keep-running.');
+  const fault = (['nemesis', 'schedule', 'faultLength'] as const).find((each) => options[each] !== undefined);
+  if (key === 'at' && fault !== undefined && options.nemesis?.join() !== 'none')
+    throw usageError(
+      `${longFlag(TEST_OPTIONS[fault])}: --at injects no faults, because it has only addresses`,
+      'Remove the option, or use --compose or --attach to test with faults.',
+    );
+  return key;
+}
+
+function refuseWithoutDeployment({ cluster = 'local', system, client }: TargetOptions): undefined {
+  const where = 'Add --compose docker-compose.yml, --at host:port or --attach PROJECT';
+  if (clusters[cluster]?.layout !== undefined)
+    throw usageError(`--cluster ${cluster} does not say what to test`, `${where} instead.`);
+  if (client === undefined) return;
+  const known = knownDatabase(client)?.names[0];
+  if (known !== undefined)
+    throw usageError(
+      `--client ${client} needs a database to connect to`,
+      `${where}. To let faultline start the nodes, use --system ${known} without --client.`,
+    );
+  if (system === undefined)
+    throw usageError(`--client ${client} needs a system to connect to`, `${where}, or --system NAME.`);
+  if (clusters[cluster]?.virtual !== undefined)
+    throw usageError('--client: a client file cannot connect to simulated nodes', 'Use --cluster local.');
+}
+
+/** Loads the client file of a stored run, and checks that its deployment still has the same nodes. */
+export async function reopenTarget(plan: StoredPlan, context: CliContext): Promise<Layout | undefined> {
+  await useClient(plan.client);
+  if (plan.deployed === undefined) return undefined;
+  const layout = await showLayout(plan.cluster, plan.deployed.deployment, context);
+  const [before, now] = [plan.deployed, layout].map(({ instances }) => instances.map(({ label }) => label).join(', '));
+  if (before !== now)
+    throw usageError(`this run tested ${before}, but the nodes are now ${now}`, 'Start a new run with faultline test.');
+  return layout;
+}

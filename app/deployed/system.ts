@@ -1,0 +1,89 @@
+import { z } from 'zod';
+import type { Node } from '../../src/control/cluster.js';
+import { usageError } from '../../src/options/option-spec.js';
+import type { ClientAdapter } from '../../src/plugin/client.js';
+import type { DeployedSystem } from '../../src/plugin/known-database.js';
+import { leadersByStatus } from '../../src/plugin/leaders.js';
+import { startLimitMs } from '../../src/plugin/limits.js';
+import { whyUnreachable } from '../../src/plugin/reach.js';
+import type { Run } from '../../src/plugin/run-context.js';
+import type { System } from '../../src/plugin/system.js';
+import { defined } from '../shared/defined.js';
+import type { StoredDeployed } from '../store/deployed.js';
+import { knownDatabase, loadedClient } from './clients.js';
+import { keepTrying, setUpWhenComplete, untilComplete } from './complete.js';
+import { resolveHosts } from './resolve-hosts.js';
+
+export const PORTS = { ports: ['client', 'peer'], peerPorts: ['peer'] } as const;
+/** A busy container or a distant server answers later than a local process. */
+const STATUS_MS = 1000;
+const SPARED = 'faults that destroy files run only if --nemesis names their kind';
+
+/** Replaces the client of a system with a client file. */
+export function withClientFile(system: System, path: string): System {
+  const file = loadedClient(path).system;
+  return {
+    ...system,
+    ...defined({ primaries: file.primaries?.bind(file), failover: file.failover }),
+    client: file.client,
+    workloads: file.workloads,
+    promise: (options, workload = '') => file.promise?.(workload) ?? system.promise?.(options, workload),
+  };
+}
+
+/** The known database or the client file of a deployment. */
+export function describedSystem({ database }: StoredDeployed, client: string | undefined): DeployedSystem {
+  if (database === undefined) return loadedClient(client).system;
+  const known = knownDatabase(database.name);
+  if (known === undefined) throw usageError(`this version has no client for ${database.name}`, 'Update faultline.');
+  return known.system(database);
+}
+
+/** Builds the parts of a run whose nodes the provider has already started. */
+export function deployedParts(deployed: StoredDeployed, client: string | undefined) {
+  const described = describedSystem(deployed, client);
+  const status = described.status?.bind(described);
+  const name = deployed.database?.name ?? deployed.name;
+  const system: System = {
+    statusMs: STATUS_MS,
+    ...(status === undefined ? {} : { primaries: (run, signal) => leadersByStatus(status, run, signal) }),
+    ...described,
+    ...PORTS,
+    name,
+    description: name,
+    options: z.strictObject({}),
+    startMs: Math.max(startLimitMs({}), deployed.startMs ?? 0, described.recoveryMs ?? 0),
+    unbearable: {
+      ...Object.fromEntries(deployed.spared.map((fault) => [fault.replace('/', ' '), SPARED])),
+      ...described.unbearable,
+    },
+    promise: (_, workload = '') => described.promise?.(workload),
+    start: async () => undefined,
+    ready: (node, run, signal) => keepTrying(() => assertListening(node), run.clock, signal),
+    client: clientOf(described),
+  };
+  return { system, complete: (run: Run, limit: AbortSignal) => untilComplete(described, run, limit) };
+}
+
+/** A health check may need a quorum, so it cannot tell whether a single node has come back. */
+async function assertListening(node: Node): Promise<void> {
+  const why = node.instance?.hasClients === false ? undefined : await whyUnreachable(node.endpoint('client'));
+  if (why !== undefined) throw new Error(why);
+}
+
+function clientOf(described: DeployedSystem): ClientAdapter {
+  const { client } = described;
+  let hosts: Disposable | undefined;
+  return {
+    ...client,
+    open: (...args) => client.open(...args),
+    async setup(run, signal) {
+      hosts = resolveHosts(run.cluster.nodes);
+      await setUpWhenComplete(described, run, signal);
+    },
+    async teardown(run) {
+      using _hosts = hosts;
+      await client.teardown?.(run);
+    },
+  };
+}

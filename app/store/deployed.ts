@@ -1,0 +1,36 @@
+import { z } from 'zod';
+
+const names = z.array(z.string()).readonly();
+
+/** What faultline found out about the system of --compose, --attach or --at. It contains no password. */
+export const deployedSchema = z.object({
+  /** The project, or else the database or the client file. */
+  name: z.string(),
+  deployment: z.object({
+    compose: names.exactOptional(),
+    attach: z.string().exactOptional(),
+    at: names.exactOptional(),
+    nodes: names.exactOptional(),
+    withoutClients: names.exactOptional(),
+    port: z.int().exactOptional(),
+    leaveOut: names.exactOptional(),
+    internet: z.boolean().exactOptional(),
+  }),
+  /** What n1, n2 and so on stand for. */
+  instances: z.array(z.object({ service: z.string(), label: z.string(), hasClients: z.boolean() })).readonly(),
+  /** The time that the health checks allow for a start, in milliseconds. */
+  startMs: z.number().exactOptional(),
+  /** The known database and its settings, if there is no client file. */
+  database: z
+    .object({ name: z.string(), summary: z.string(), settings: z.record(z.string(), z.unknown()) })
+    .exactOptional(),
+  /** The faults that destroy files and were not requested by name, as `nemesis/kind`. */
+  spared: names,
+});
+
+export type StoredDeployed = z.infer<typeof deployedSchema>;
+
+/** Whether a run tests addresses that may have other users, so that even its final reads keep to --rate. */
+export function isInUse(deployed: StoredDeployed | undefined): boolean {
+  return deployed?.deployment.at !== undefined;
+}

@@ -1,0 +1,52 @@
+import { lookup } from 'node:dns/promises';
+import { defineCluster, FaultlineError, whyUnreachable, type Instance, type Node } from '../../src/index.js';
+
+/** Nodes that are nothing but addresses. They can be asked, but not controlled. */
+export const atProvider = defineCluster({
+  name: 'at',
+  description: 'A running system at the addresses of --at, without faults.',
+  examine: async () => ({ provider: 'at', facts: [], capabilities: new Map() }),
+  layout: async ({ at = [] }) => ({ name: 'at', instances: at.map(instanceAt), lines: [] }),
+  provision: async ({ deployment, runDir }) => ({
+    nodes: await Promise.all((deployment?.at ?? []).map((address, index) => nodeAt(address, index, runDir))),
+    capabilities: new Map(),
+  }),
+});
+
+function instanceAt(address: string): Instance {
+  return { service: address, label: address, hasClients: true };
+}
+
+async function nodeAt(address: string, index: number, runDir: string): Promise<Node> {
+  const colon = address.lastIndexOf(':');
+  const endpoint = { host: address.slice(0, colon).replace(/[[\]]/g, ''), port: Number(address.slice(colon + 1)) };
+  // The second attempt allows for a slow name server or a lost packet.
+  const why = (await whyUnreachable(endpoint)) === undefined ? undefined : await whyUnreachable(endpoint);
+  if (why !== undefined)
+    throw new FaultlineError('unreachable', `--at: cannot connect to ${address}: ${why || 'connection refused'}`, {
+      kind: 'usage',
+      hint: 'Check the address, and that the server is running and accepts connections from this machine.',
+    });
+  const hosts = [endpoint.host, ...(await lookup(endpoint.host, { all: true })).map((found) => found.address)];
+  const no = (): never => {
+    throw new FaultlineError('no-control', `with --at, faultline can only connect to ${address}`, {
+      kind: 'usage',
+      hint: 'Use --compose to test a copy that it controls.',
+    });
+  };
+  return {
+    name: `n${index + 1}`,
+    index,
+    instance: { ...instanceAt(address), env: process.env, argv: [], hosts: () => hosts, isHealthy: async () => true },
+    dataDir: runDir,
+    logDir: runDir,
+    endpoint: () => endpoint,
+    listen: () => endpoint,
+    state: async () => 'running',
+    expectEnd: () => undefined,
+    lastEnd: async () => undefined,
+    ...{ peer: no, javascript: no, exec: no, upload: no, download: no, wipe: no },
+    ...{ start: no, restart: no, signal: no, setClock: no, exhaustMemory: no },
+    disk: { list: no, read: no, patch: no, truncate: no, rename: no, replace: no, fill: no, slow: no, failSync: no },
+  };
+}

@@ -1,0 +1,111 @@
+import { isIPv6 } from 'node:net';
+import { z } from 'zod';
+import { flag, list, usageError } from './option-spec.js';
+import { NAMES, planField, TEXT } from './test-option-row.js';
+
+/** The options that name an existing system. Each selects the cluster provider of the same name. */
+export const DEPLOYMENT_KEYS = ['compose', 'attach', 'at'] as const;
+
+/** For options that say what is tested or where: `--compose` on the command line wins over `nodes` in a file. */
+export const YIELDS_TO_DEPLOYMENT = { replacedBy: DEPLOYMENT_KEYS.map((key) => `--${key}`) };
+
+/** The options for testing a system without an adapter. */
+export const DEPLOYMENT_OPTIONS = {
+  compose: {
+    flag: '--compose <file>',
+    help: 'test a private copy of the project in this compose file; repeatable',
+    ...NAMES,
+    ...YIELDS_TO_DEPLOYMENT,
+    parse: (value: string, source: string) => list(filled(value, source)),
+    repeatable: true,
+  },
+  attach: {
+    flag: '--attach <project>',
+    help: 'test the running containers of a compose project, or those with label=key=value; see --yes-harm-it',
+    ...TEXT,
+    ...YIELDS_TO_DEPLOYMENT,
+    parse: filled,
+  },
+  at: {
+    flag: '--at <addresses>',
+    help: 'test a running system without faults, at these host:port addresses separated by commas',
+    ...NAMES,
+    ...YIELDS_TO_DEPLOYMENT,
+    parse: addresses,
+    repeatable: true,
+    format: (all: readonly string[]) => all.join(','),
+  },
+  client: {
+    flag: '--client <file|database>',
+    help: 'a file that exports operations such as read and write, or the name of a known database',
+    defaultText: 'that of --system, or of the database that answers',
+    ...TEXT,
+    parse: filled,
+    plan: planField('client', z.string().exactOptional()),
+  },
+  yesHarmIt: {
+    flag: '--yes-harm-it',
+    help: 'allow faults in the containers of --attach; counts only on the command line',
+    parse: consent,
+    repeatIn: 'none',
+  },
+} as const;
+
+function filled(value: string, source: string): string {
+  if (list(value).length === 0) throw usageError(`${source} is empty`, 'Give it a value, or remove it.');
+  return value;
+}
+
+function consent(value: string, source: string): boolean {
+  if (source.startsWith('--') || !flag(value, source)) return flag(value, source);
+  throw usageError(
+    `${source}: consent to faults counts only on the command line`,
+    'Remove this setting, and add --yes-harm-it to the command.',
+  );
+}
+
+const USUAL_PORTS = new Map(
+  Object.entries({
+    ...{ http: 80, etcd: 2379, nats: 4222, amqp: 5672, redis: 6379, valkey: 6379 },
+    ...{ postgres: 5432, postgresql: 5432, mysql: 3306, mariadb: 3306 },
+  }),
+);
+const ADDRESS = /^(?:([a-z][a-z\d+.-]*):\/\/)?(\[[\da-f:.]+\]|[\w.-]+)(?::(\d+))?([/?].*)?$/;
+const EXAMPLE = 'Write host:port, such as db1:5432, 10.0.0.5:2379 or [::1]:6379, with commas between addresses.';
+
+/** Parses addresses and URLs into `host:port`. No message quotes the input, which may contain a password. */
+function addresses(value: string, source: string): readonly string[] {
+  if (/@|password=/i.test(value))
+    throw usageError(
+      `${source} must not contain a user or password, because addresses are printed and stored`,
+      'Write only host:port, and put credentials in the environment, such as POSTGRES_USER and POSTGRES_PASSWORD. ' +
+        'docs/use/known-databases.md lists the variables; a client file gets them as env.',
+    );
+  const all = list(filled(value, source)).map((text, i, { length }) =>
+    address(text.toLowerCase(), `${source}: ${length === 1 ? 'the address' : `address ${i + 1}`}`),
+  );
+  const twice = all.find((each, i) => all.indexOf(each) !== i);
+  if (twice !== undefined) throw usageError(`${source}: ${twice} is named twice`, 'Name each node once.');
+  return all;
+}
+
+function address(text: string, what: string): string {
+  if (isIPv6(text)) throw usageError(`${what} is an IPv6 address, which needs brackets and a port`, EXAMPLE);
+  const [, scheme = '', host, digits, path = '/'] = ADDRESS.exec(text) ?? [];
+  if (host === undefined || /^\d+$/.test(host) || (host.startsWith('[') && !isIPv6(host.slice(1, -1))))
+    throw usageError(`${what} is not host:port`, EXAMPLE);
+  if (/^(https|rediss|valkeys|amqps|wss|tls)$/.test(scheme))
+    throw usageError(
+      `${what} asks for TLS, but clients get only its host and port`,
+      'Write host:port, and open the TLS connection in a client file (--client).',
+    );
+  if (path !== '/')
+    throw usageError(
+      `${what} has a path or parameters, but clients get only its host and port`,
+      'Write host:port. Name the database in the environment, such as POSTGRES_DB, or in a client file (--client).',
+    );
+  const port = digits === undefined ? USUAL_PORTS.get(scheme) : Number(digits);
+  if (port === undefined) throw usageError(`${what} has no port`, EXAMPLE);
+  if (port < 1 || port > 65_535) throw usageError(`${what} needs a port from 1 to 65535`, EXAMPLE);
+  return `${host}:${port}`;
+}
