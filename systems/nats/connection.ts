@@ -23,6 +23,15 @@ const ANSWERS = 'answers';
 const NO_RESPONDERS_DELAY_MS = 100;
 const NO_RESPONDERS = failed('no-responders', 'the subject has no responders');
 
+/** What a client connects to. */
+export interface Target {
+  readonly stream: string;
+  /** Returns the server's current address. */
+  endpoint(): Endpoint;
+  /** Returns the credentials for CONNECT. */
+  login?(): Promise<object>;
+}
+
 /** A caller that is waiting for messages. */
 interface Listener {
   readonly take: (message: Message) => void;
@@ -34,7 +43,9 @@ interface Listener {
  * request has its own reply subject, so a late reply cannot be matched to another request.
  */
 export class NatsConnection implements Disposable {
-  readonly #endpoint: Endpoint;
+  /** The name of the run's stream. */
+  readonly stream: string;
+  readonly #target: Target;
   readonly #clock: Clock;
   /** The prefix of the reply subjects, unique to this connection. */
   readonly #inbox: string;
@@ -43,8 +54,9 @@ export class NatsConnection implements Disposable {
   #socket: Socket | undefined;
   #asked = 0;
 
-  constructor(endpoint: Endpoint, name: string, clock: Clock) {
-    this.#endpoint = endpoint;
+  constructor(target: Target, name: string, clock: Clock) {
+    this.stream = target.stream;
+    this.#target = target;
     this.#clock = clock;
     this.#inbox = `_INBOX.${name}`;
   }
@@ -134,7 +146,8 @@ export class NatsConnection implements Disposable {
    * a definite failure.
    */
   async #dial(signal: AbortSignal): Promise<Socket> {
-    const socket = connect({ ...this.#endpoint, noDelay: true });
+    const hello = { ...HELLO, ...(await this.#target.login?.()) };
+    const socket = connect({ ...this.#target.endpoint(), noDelay: true });
     const parser = new LineParser();
     const done = new AbortController();
     try {
@@ -157,7 +170,7 @@ export class NatsConnection implements Disposable {
             ended(new FaultlineError('bad-answer', messageOf(error)));
           }
         });
-        socket.write(`CONNECT ${JSON.stringify(HELLO)}\r\nSUB ${this.#inbox}.* ${ANSWERS}\r\nPING\r\n`);
+        socket.write(`CONNECT ${JSON.stringify(hello)}\r\nSUB ${this.#inbox}.* ${ANSWERS}\r\nPING\r\n`);
       });
     } catch (error) {
       socket.destroy();

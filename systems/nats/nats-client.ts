@@ -7,9 +7,10 @@ import {
   waitUntil,
   type ClientAdapter,
   type Key,
+  type Node,
   type Run,
 } from '../../src/index.js';
-import { NatsConnection } from './connection.js';
+import { NatsConnection, type Target } from './connection.js';
 import { natsOptions, replicasOf, type NatsOptions } from './nats-options.js';
 import { ask, lastAnywhere, lastAtLeader, messagesUpTo, publish, STREAM, subjectOf, type Entry } from './stream.js';
 
@@ -35,52 +36,55 @@ const LOGS: ReadonlySet<string> = new Set(['set', 'append']);
  * is updated by a publish that succeeds only if that message is still the last. Each element of a set or list is a
  * separate message.
  */
-export const natsClients: ClientAdapter = defineClient({
-  connect: ({ node, process }, run): Connection => {
-    const { reads, bugs } = natsOptions.parse(run.systemOptions);
-    return {
-      nats: new NatsConnection(node.endpoint('client'), `${run.id}-${process}`, run.clock),
-      reads: bugs.includes('direct-reads') ? 'direct' : reads,
-      workload: run.workload,
-    };
-  },
-  setup: createStream,
-  operations: {
-    read: async ({ nats, reads, workload }, { key }, signal) => {
-      // An empty message marks the end of the stream at the start of the read.
-      if (LOGS.has(workload)) return messagesUpTo(nats, key, await publish(nats, key, undefined, signal), signal);
-      if (reads === 'direct') return lastAnywhere(nats, key, signal);
-      return (await (reads === 'leader' ? lastAtLeader : confirmed)(nats, key, signal)).value;
+export const natsClientsWith = (targetOf: (node: Node, run: Run) => Target): ClientAdapter =>
+  defineClient({
+    connect: ({ node, process }, run): Connection => {
+      const { reads, bugs } = natsOptions.parse(run.systemOptions);
+      return {
+        nats: new NatsConnection(targetOf(node, run), `${run.id}-${process}`, run.clock),
+        reads: bugs.includes('direct-reads') ? 'direct' : reads,
+        workload: run.workload,
+      };
     },
-    write: ({ nats }, { key, value }, signal) => publish(nats, key, value, signal),
-    cas: async ({ nats }, { key, value: [from, to] }, signal) => {
-      const { sequence, value } = await seen(nats, key, signal);
-      if (value !== from) throw failed('cas-mismatch');
-      await publish(nats, key, to, signal, sequence);
+    setup: (run, signal) => createStream(targetOf(run.cluster.nodes[0] ?? missing(), run), run, signal),
+    operations: {
+      read: async ({ nats, reads, workload }, { key }, signal) => {
+        // An empty message marks the end of the stream at the start of the read.
+        if (LOGS.has(workload)) return messagesUpTo(nats, key, await publish(nats, key, undefined, signal), signal);
+        if (reads === 'direct') return lastAnywhere(nats, key, signal);
+        return (await (reads === 'leader' ? lastAtLeader : confirmed)(nats, key, signal)).value;
+      },
+      write: ({ nats }, { key, value }, signal) => publish(nats, key, value, signal),
+      cas: async ({ nats }, { key, value: [from, to] }, signal) => {
+        const { sequence, value } = await seen(nats, key, signal);
+        if (value !== from) throw failed('cas-mismatch');
+        await publish(nats, key, to, signal, sequence);
+      },
+      append: async ({ nats }, { key, value }, signal) => void (await publish(nats, key, value, signal)),
+      add: async ({ nats, workload }, { key, value }, signal) => {
+        if (workload === 'set') return void (await publish(nats, key, value, signal));
+        const last = await seen(nats, key, signal);
+        const total = ((last.value ?? 0) as number) + value;
+        await publish(nats, key, total, signal, last.sequence);
+        return total;
+      },
+      acquire: async ({ nats }, { key, value }, signal) => {
+        const last = await seen(nats, key, signal);
+        if (last.value !== null) throw failed('held', 'another client holds the lock');
+        return publish(nats, key, value, signal, last.sequence);
+      },
+      release: async ({ nats }, { key, value }, signal) => {
+        const last = await seen(nats, key, signal);
+        if (last.value === value) return void (await publish(nats, key, null, signal, last.sequence));
+        // The read may have been stale, so confirm it with a conditional publish.
+        await publish(nats, key, last.value, signal, last.sequence);
+        throw failed('not-held', 'that grant does not hold the lock');
+      },
     },
-    append: async ({ nats }, { key, value }, signal) => void (await publish(nats, key, value, signal)),
-    add: async ({ nats, workload }, { key, value }, signal) => {
-      if (workload === 'set') return void (await publish(nats, key, value, signal));
-      const last = await seen(nats, key, signal);
-      const total = ((last.value ?? 0) as number) + value;
-      await publish(nats, key, total, signal, last.sequence);
-      return total;
-    },
-    acquire: async ({ nats }, { key, value }, signal) => {
-      const last = await seen(nats, key, signal);
-      if (last.value !== null) throw failed('held', 'another client holds the lock');
-      return publish(nats, key, value, signal, last.sequence);
-    },
-    release: async ({ nats }, { key, value }, signal) => {
-      const last = await seen(nats, key, signal);
-      if (last.value === value) return void (await publish(nats, key, null, signal, last.sequence));
-      // The read may have been stale, so confirm it with a conditional publish.
-      await publish(nats, key, last.value, signal, last.sequence);
-      throw failed('not-held', 'that grant does not hold the lock');
-    },
-  },
-  close: ({ nats }) => nats[Symbol.dispose](),
-});
+    close: ({ nats }) => nats[Symbol.dispose](),
+  });
+
+export const natsClients = natsClientsWith((node) => ({ stream: STREAM, endpoint: () => node.endpoint('client') }));
 
 /** Reads the last message linearizably, by republishing it on the condition that it is still the last. */
 async function confirmed(nats: NatsConnection, key: Key | undefined, signal: AbortSignal): Promise<Entry> {
@@ -96,12 +100,13 @@ async function seen(nats: NatsConnection, key: Key | undefined, signal: AbortSig
 }
 
 /** Creates the stream and waits until all its replicas are up to date. */
-async function createStream(run: Run, signal: AbortSignal): Promise<void> {
+async function createStream(target: Target, run: Run, signal: AbortSignal): Promise<void> {
+  using nats = new NatsConnection(target, `${run.id}-setup`, run.clock);
   const { nodes } = run.cluster;
   const options = natsOptions.parse(run.systemOptions);
   const config = {
-    name: STREAM,
-    subjects: [subjectOf('*')],
+    name: nats.stream,
+    subjects: [subjectOf(nats, '*')],
     storage: options.storage,
     num_replicas: replicasOf(options, nodes.length),
     max_msgs_per_subject: LOGS.has(run.workload) ? -1 : 1,
@@ -109,15 +114,21 @@ async function createStream(run: Run, signal: AbortSignal): Promise<void> {
     // Clients never retry, so deduplication is not needed.
     duplicate_window: 100_000_000,
   };
-  using nats = new NatsConnection((nodes[0] ?? missing()).endpoint('client'), `${run.id}-setup`, run.clock);
+  let problem = 'its replicas are not up to date';
   const current = async (): Promise<boolean> => {
-    const { cluster } = await ask(nats, `STREAM.CREATE.${STREAM}`, config, run.clock.within(ATTEMPT_MS, signal)).catch(
-      (error: unknown) => {
-        run.log(`the stream does not exist yet: ${messageOf(error)}`);
-        return { cluster: undefined };
-      },
-    );
-    if (!isRecord(cluster) || typeof cluster['leader'] !== 'string') return false;
+    const { cluster, created } = await ask(
+      nats,
+      `STREAM.CREATE.${nats.stream}`,
+      config,
+      run.clock.within(ATTEMPT_MS, signal),
+    ).catch((error: unknown) => {
+      problem = messageOf(error);
+      run.log(`the stream does not exist yet: ${problem}`);
+      return { cluster: undefined, created: undefined };
+    });
+    // A standalone server reports no cluster.
+    if (!isRecord(cluster)) return created !== undefined && config.num_replicas === 1;
+    if (typeof cluster['leader'] !== 'string') return false;
     const replicas = Array.isArray(cluster['replicas']) ? (cluster['replicas'] as readonly unknown[]) : [];
     return (
       replicas.length === config.num_replicas - 1 &&
@@ -129,6 +140,8 @@ async function createStream(run: Run, signal: AbortSignal): Promise<void> {
     timeoutMs: SETUP_MS,
     intervalMs: 200,
     signal,
+  }).catch((cause: unknown) => {
+    throw new Error(`the stream ${nats.stream} is not ready: ${problem}`, { cause });
   });
 }
 

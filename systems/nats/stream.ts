@@ -2,7 +2,7 @@ import { failed, FaultlineError, isRecord, type Key } from '../../src/index.js';
 import type { NatsConnection } from './connection.js';
 import type { Message } from './wire.js';
 
-/** The name of the run's only stream. */
+/** The name of the only stream on servers that faultline starts. */
 export const STREAM = 'faultline';
 
 /** JetStream's error code for "no message found". */
@@ -28,8 +28,8 @@ export interface Entry {
 }
 
 /** The subject of a key's messages. */
-export function subjectOf(key: Key | undefined): string {
-  return `${STREAM}.${key ?? ''}`;
+export function subjectOf(connection: NatsConnection, key: Key | undefined): string {
+  return `${connection.stream}.${key ?? ''}`;
 }
 
 /**
@@ -61,7 +61,12 @@ export async function publish(
 ): Promise<number> {
   const headers = after === undefined ? {} : { 'Nats-Expected-Last-Subject-Sequence': String(after) };
   const { error, seq } = recordIn(
-    await connection.request(subjectOf(key), value === undefined ? '' : JSON.stringify(value), signal, headers),
+    await connection.request(
+      subjectOf(connection, key),
+      value === undefined ? '' : JSON.stringify(value),
+      signal,
+      headers,
+    ),
   );
   if (isRecord(error)) {
     if (WRONG_LAST_SEQUENCE.includes(Number(error['err_code']))) throw failed('conflict', wordsOf(error));
@@ -78,7 +83,12 @@ export async function lastAtLeader(
   key: Key | undefined,
   signal: AbortSignal,
 ): Promise<Entry> {
-  const { message } = await ask(connection, `STREAM.MSG.GET.${STREAM}`, { last_by_subj: subjectOf(key) }, signal);
+  const { message } = await ask(
+    connection,
+    `STREAM.MSG.GET.${connection.stream}`,
+    { last_by_subj: subjectOf(connection, key) },
+    signal,
+  );
   if (!isRecord(message)) return { sequence: 0, value: null };
   const { seq, data = '' } = message;
   if (typeof seq !== 'number' || typeof data !== 'string')
@@ -92,7 +102,9 @@ export async function lastAnywhere(
   key: Key | undefined,
   signal: AbortSignal,
 ): Promise<unknown> {
-  return valueIn(await connection.request(`$JS.API.DIRECT.GET.${STREAM}.${subjectOf(key)}`, '', signal));
+  return valueIn(
+    await connection.request(`$JS.API.DIRECT.GET.${connection.stream}.${subjectOf(connection, key)}`, '', signal),
+  );
 }
 
 /**
@@ -109,19 +121,24 @@ export async function messagesUpTo(
     deliver_policy: 'all',
     ack_policy: 'none',
     replay_policy: 'instant',
-    filter_subject: subjectOf(key),
+    filter_subject: subjectOf(connection, key),
     num_replicas: 1,
     mem_storage: true,
     inactive_threshold: CONSUMER_TTL_NS,
   };
-  const { name } = await ask(connection, `CONSUMER.CREATE.${STREAM}`, { stream_name: STREAM, config }, signal);
+  const { name } = await ask(
+    connection,
+    `CONSUMER.CREATE.${connection.stream}`,
+    { stream_name: connection.stream, config },
+    signal,
+  );
   const messages = await connection.gather(
-    `$JS.API.CONSUMER.MSG.NEXT.${STREAM}.${String(name)}`,
+    `$JS.API.CONSUMER.MSG.NEXT.${connection.stream}.${String(name)}`,
     JSON.stringify(EVERYTHING),
     (message) => message.status !== undefined || sequenceOf(message) >= sequence,
     signal,
   );
-  ask(connection, `CONSUMER.DELETE.${STREAM}.${String(name)}`, {}, signal).catch(() => undefined);
+  ask(connection, `CONSUMER.DELETE.${connection.stream}.${String(name)}`, {}, signal).catch(() => undefined);
   const status = messages.at(-1)?.status;
   if (status !== undefined) throw new FaultlineError('nats-error', `the consumer ended with status ${status}`);
   return messages.flatMap(({ body }) => (body === '' ? [] : [valueIn(body)]));

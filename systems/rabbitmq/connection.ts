@@ -4,6 +4,9 @@ import { failed, heeding, messageOf } from '../../src/index.js';
 /** A server's address, with credentials and a virtual host unless they are the defaults. */
 export type Broker = Options.Connect;
 
+/** Called for each new connection, because the address may change. */
+type Locate = () => Broker | Promise<Broker>;
+
 export interface Session {
   readonly model: ChannelModel;
   readonly channel: ConfirmChannel;
@@ -14,11 +17,11 @@ export interface Session {
  * that were delivered but not acknowledged.
  */
 export class Connection {
-  readonly #broker: Broker;
+  readonly #broker: Locate;
   #socket = new AbortController();
   #session: Session | undefined;
 
-  constructor(broker: Broker) {
+  constructor(broker: Locate) {
     this.#broker = broker;
   }
 
@@ -52,12 +55,13 @@ export class Connection {
   }
 }
 
-async function openSession(broker: Broker, socket: AbortController): Promise<Session> {
+async function openSession(broker: Locate, socket: AbortController): Promise<Session> {
   const { connect } = await import('amqplib');
+  const options = await broker();
   socket.signal.throwIfAborted();
   const close = (): void => socket.abort();
   const socketOptions = { noDelay: true, signal: socket.signal };
-  const model = await connect(broker, socketOptions);
+  const model = await connect(options, socketOptions);
   model.on('error', close).on('close', close);
   const channel = await model.createConfirmChannel();
   channel.on('error', close);

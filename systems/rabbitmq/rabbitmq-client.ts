@@ -1,7 +1,7 @@
 import type { Channel, Message } from 'amqplib';
 import { defineClient, failed, type ClientAdapter, type Node, type Run } from '../../src/index.js';
 import { Connection, type Broker, type Session } from './connection.js';
-import type { RabbitmqOptions } from './rabbitmq-options.js';
+import { rabbitmqOptions } from './rabbitmq-options.js';
 
 export const QUEUE = 'faultline';
 /** The maximum number of messages that one drain takes. */
@@ -10,39 +10,47 @@ const BATCH = 500;
 const WAIT_MS = 200;
 
 /** Creates the clients for the `queue` workload. They use only AMQP, at the address that `brokerOf` returns. */
-export function rabbitmqClients(brokerOf: (node: Node) => Broker): ClientAdapter<RabbitmqOptions> {
+export function rabbitmqClients(
+  brokerOf: (node: Node) => Broker | Promise<Broker>,
+  queueOf: (run: Run) => string = () => QUEUE,
+): ClientAdapter {
   return defineClient({
-    connect: async ({ node }, { clock }: Run<RabbitmqOptions>, signal) => {
-      const connection = new Connection(brokerOf(node));
+    connect: async ({ node }, run, signal) => {
+      const connection = new Connection(() => brokerOf(node));
       await connection.open(signal);
-      return { connection, clock };
+      return { connection, clock: run.clock, queue: queueOf(run) };
     },
     operations: {
-      enqueue: ({ connection }, { value }, signal) => connection.use(signal, (session) => publish(session, value)),
-      dequeue: ({ connection }, _, signal) => connection.use(signal, ({ channel }) => get(channel)),
-      drain: ({ connection, clock }, _, signal) =>
-        connection.use(signal, (session) => drain(session, () => clock.sleep(WAIT_MS, signal))),
+      enqueue: ({ connection, queue }, { value }, signal) =>
+        connection.use(signal, (session) => publish(session, queue, value)),
+      dequeue: ({ connection, queue }, _, signal) => connection.use(signal, ({ channel }) => get(channel, queue)),
+      drain: ({ connection, clock, queue }, _, signal) =>
+        connection.use(signal, (session) => drain(session, queue, () => clock.sleep(WAIT_MS, signal))),
     },
     // Both acknowledge as their last step, without waiting. If they throw, they have removed nothing.
     readOnly: ['dequeue', 'drain'],
     close: ({ connection }) => connection.close(),
-    setup: async ({ cluster: { nodes }, systemOptions }, signal) => {
+    setup: async (run, signal) => {
+      const { nodes } = run.cluster;
       const quorum = { 'x-queue-type': 'quorum', 'x-quorum-initial-group-size': nodes.length };
-      const options = { durable: true, arguments: systemOptions.queue === 'quorum' ? quorum : {} };
-      const connection = new Connection(brokerOf(nodes[0] as Node));
-      await connection.use(signal, ({ channel }) => channel.assertQueue(QUEUE, options));
+      const options = {
+        durable: true,
+        arguments: rabbitmqOptions.parse(run.systemOptions).queue === 'quorum' ? quorum : {},
+      };
+      const connection = new Connection(() => brokerOf(nodes[0] as Node));
+      await connection.use(signal, ({ channel }) => channel.assertQueue(queueOf(run), options));
       connection.close();
     },
   });
 }
 
 /** Publishes a persistent message and waits for its confirmation. After a nack, the queue may still have it. */
-function publish({ channel }: Session, element: unknown): Promise<void> {
+function publish({ channel }: Session, queue: string, element: unknown): Promise<void> {
   return new Promise((resolve, reject) => {
     // The server also confirms a message that reached no queue, but returns it first.
     const returned = (): void => reject(failed('unroutable', 'the server routed the message to no queue'));
     channel.once('return', returned);
-    channel.sendToQueue(QUEUE, Buffer.from(String(element)), { persistent: true, mandatory: true }, (error) => {
+    channel.sendToQueue(queue, Buffer.from(String(element)), { persistent: true, mandatory: true }, (error) => {
       channel.off('return', returned);
       if (error === null) resolve();
       else reject(error as Error);
@@ -50,27 +58,27 @@ function publish({ channel }: Session, element: unknown): Promise<void> {
   });
 }
 
-async function get(channel: Channel): Promise<unknown> {
-  const message = await channel.get(QUEUE);
+async function get(channel: Channel, queue: string): Promise<unknown> {
+  const message = await channel.get(queue);
   if (message === false) return null;
   channel.ack(message);
   return elementOf(message);
 }
 
 /** Takes some messages. Returns none only if the queue is empty and unused both before and after a wait. */
-async function drain(session: Session, wait: () => Promise<void>): Promise<readonly unknown[]> {
-  const elements = await takeAvailable(session, wait);
+async function drain(session: Session, queue: string, wait: () => Promise<void>): Promise<readonly unknown[]> {
+  const elements = await takeAvailable(session, queue, wait);
   if (elements.length > 0) return elements;
   await wait();
-  return takeAvailable(session, wait);
+  return takeAvailable(session, queue, wait);
 }
 
-async function takeAvailable(session: Session, wait: () => Promise<void>): Promise<readonly unknown[]> {
-  const { messageCount, consumerCount } = await session.channel.checkQueue(QUEUE);
-  const batch = messageCount > 0 ? await consume(session, wait) : [];
+async function takeAvailable(session: Session, queue: string, wait: () => Promise<void>): Promise<readonly unknown[]> {
+  const { messageCount, consumerCount } = await session.channel.checkQueue(queue);
+  const batch = messageCount > 0 ? await consume(session, queue, wait) : [];
   if (batch.length > 0) return batch;
   // The counts may be stale, but a get goes through the queue's leader.
-  const element = await get(session.channel);
+  const element = await get(session.channel, queue);
   if (element !== null) return [element];
   if (messageCount === 0 && consumerCount === 0) return [];
   await wait();
@@ -78,13 +86,13 @@ async function takeAvailable(session: Session, wait: () => Promise<void>): Promi
 }
 
 /** Consumes on a separate channel, because closing it requeues the messages that arrive too late. */
-async function consume({ model }: Session, wait: () => Promise<void>): Promise<readonly unknown[]> {
+async function consume({ model }: Session, queue: string, wait: () => Promise<void>): Promise<readonly unknown[]> {
   const messages: Message[] = [];
   const channel = await model.createChannel();
   // The next call on a broken channel throws.
   channel.on('error', () => undefined);
   await channel.prefetch(BATCH);
-  await channel.consume(QUEUE, (message) => void (message !== null && messages.push(message)));
+  await channel.consume(queue, (message) => void (message !== null && messages.push(message)));
   await wait();
   const last = messages.at(-1);
   if (last !== undefined) channel.ack(last, true);

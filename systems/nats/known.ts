@@ -1,0 +1,145 @@
+import { randomUUID } from 'node:crypto';
+import { z } from 'zod';
+import {
+  isRecord,
+  messageOf,
+  realClock,
+  within,
+  type DatabaseFacts,
+  type KnownDatabase,
+  type Node,
+  type Run,
+} from '../../src/index.js';
+import {
+  counted,
+  firstBytes,
+  flag,
+  labelOf,
+  loginRefused,
+  namespaceOf,
+  perNode,
+  PINGS,
+  refusal,
+  removeData,
+  unrelated,
+  variable,
+  withClients,
+  withoutPowerLoss,
+} from '../shared/deployed.js';
+import { NatsConnection, type Target } from './connection.js';
+import { natsSystem } from './index.js';
+import { natsClientsWith } from './nats-client.js';
+import { replicasOf } from './nats-options.js';
+import { ask } from './stream.js';
+
+const ANSWER_MS = 2000;
+const greetingSchema = z.object({
+  server_id: z.string(),
+  server_name: z.string().optional(),
+  version: z.string(),
+  cluster: z.string().optional(),
+  jetstream: z.boolean().default(false),
+  tls_required: z.boolean().default(false),
+});
+
+export const knownNats: KnownDatabase = {
+  names: ['nats'],
+  recognizes: async (endpoint, signal) => (await firstBytes(endpoint, PINGS, signal)).startsWith('INFO {'),
+  inspect: (nodes, signal) => inspect(withClients(nodes), signal),
+  system: () => ({
+    workloads: natsSystem.workloads,
+    // Elections take four to nine seconds, and the first one may fail.
+    recoveryMs: 60_000,
+    unbearable: { ...natsSystem.unbearable, ...withoutPowerLoss('by default, NATS syncs only every two minutes') },
+    primaries: leadersOf,
+    complete: (nodes, signal) => checkJetStream(withClients(nodes), signal),
+    client: {
+      ...natsClientsWith((node, run) => targetOf(node, namespaceOf(run))),
+      teardown: (run) =>
+        removeData(run, (node, signal) =>
+          askAt(node, `STREAM.DELETE.${namespaceOf(run)}`, signal).catch((error: unknown) => {
+            if (!messageOf(error).includes('stream not found')) throw error;
+          }),
+        ),
+    },
+  }),
+};
+
+const greetingOf = perNode(async (node) => {
+  const text = await firstBytes(node.endpoint('client'), '', within(ANSWER_MS), (sent) => sent.includes('\n'));
+  const json = /^INFO (.*)/.exec(text)?.[1];
+  if (json === undefined) throw new Error(`${labelOf(node)} sent no NATS greeting`);
+  return greetingSchema.parse(JSON.parse(json));
+});
+
+const loginOf = perNode(async (node) => {
+  const user = (await flag(node, '--user', '-user')) ?? (await variable(node, 'NATS_USER', 'NATS_USERNAME'));
+  const pass = (await variable(node, 'NATS_PASSWORD')) ?? (await flag(node, '--pass', '-pass'));
+  const token = (await variable(node, 'NATS_TOKEN')) ?? (await flag(node, '--auth', '-auth'));
+  // Bitnami's default user is nats.
+  return {
+    ...(pass === undefined ? {} : { user: user ?? 'nats', pass }),
+    ...(token === undefined ? {} : { auth_token: token }),
+  };
+});
+
+async function inspect(nodes: readonly Node[], signal: AbortSignal): Promise<DatabaseFacts> {
+  for (const node of nodes) {
+    const [label, { version, jetstream, tls_required: tls }] = [labelOf(node), await greetingOf(node)];
+    if (tls) throw refusal(`${label} requires TLS`, 'The bundled client has no TLS. Write a client file (--client).');
+    if (/^(1|2\.[0-8])\./.test(version)) throw refusal(`${label} runs NATS ${version}`, 'Use NATS 2.9 or newer.');
+    if (!jetstream)
+      throw refusal(
+        `${label} runs NATS without JetStream, so it stores nothing to check`,
+        'Start it with --jetstream.',
+      );
+  }
+  const greetings = await Promise.all(nodes.map(greetingOf));
+  if (new Set(greetings.map(({ server_id: id }) => id)).size < nodes.length)
+    throw unrelated(nodes, 'two addresses lead to the same server');
+  if (new Set(greetings.map(({ cluster, server_id: id }) => cluster ?? id)).size > 1)
+    throw unrelated(nodes, 'they do not share a cluster name');
+  await checkJetStream(nodes, signal);
+  const shape = `NATS ${greetings[0]?.version} with JetStream, ${counted(nodes.length, 'server')}`;
+  const replicas = counted(replicasOf({}, nodes.length), 'replica');
+  return { summary: `${shape}: writes to a stream with ${replicas} on disk are linearizable.`, settings: {} };
+}
+
+/** Rejects unless the JetStream API works at every node. */
+async function checkJetStream(nodes: readonly Node[], signal: AbortSignal): Promise<void> {
+  for (const node of nodes) {
+    try {
+      await greetingOf(node);
+      await askAt(node, 'INFO', within(ANSWER_MS, signal));
+    } catch (cause) {
+      const message = `${labelOf(node)}: ${messageOf(cause)}`;
+      const hadCredentials = Object.keys(await loginOf(node)).length > 0;
+      if (message.includes('Authorization Violation'))
+        throw loginRefused(node, hadCredentials, 'NATS_USER and NATS_PASSWORD, or NATS_TOKEN,');
+      if (/not enabled for account|Permissions Violation/.test(message))
+        throw refusal(message, 'Set NATS_USER and NATS_PASSWORD to a user who may create streams.');
+      throw new Error(message, { cause });
+    }
+  }
+}
+
+/** Uses the client port, because the monitoring port is off by default. */
+async function leadersOf(run: Run, signal: AbortSignal): Promise<readonly string[]> {
+  const claims = run.cluster.nodes.map(async (node) => {
+    const { cluster } = await askAt(node, `STREAM.INFO.${namespaceOf(run)}`, signal);
+    const greeting = await greetingOf(node);
+    if (greeting.cluster === undefined || (isRecord(cluster) && cluster['leader'] === greeting.server_name))
+      return [node.name];
+    throw new Error('not the leader');
+  });
+  return Promise.any(claims).catch(() => []);
+}
+
+function targetOf(node: Node, stream: string): Target {
+  return { stream, endpoint: () => node.endpoint('client'), login: () => loginOf(node) };
+}
+
+async function askAt(node: Node, request: string, signal: AbortSignal): ReturnType<typeof ask> {
+  using nats = new NatsConnection(targetOf(node, ''), randomUUID(), realClock());
+  return await ask(nats, request, {}, signal);
+}
