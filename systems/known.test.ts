@@ -103,7 +103,7 @@ describe('a deployed Redis', () => {
     await checkRefused(knownRedis, [changed(node, { argv: [] })], 'requires a password');
     await checkRefused(knownRedis, [changed(node, { argv: [], env: { REDIS_PASSWORD: 'x' } })], 'rejects the');
     const { system } = await use(knownRedis, [changed(node, { argv: [], env: { REDIS_PASSWORD: 'secret' } })]);
-    expect(system).toMatchObject({ durable: false });
+    expect(system).toMatchObject({ durable: false, failover: false });
   });
 
   it('takes the password from the configuration file, and reads the persistence settings', async () => {

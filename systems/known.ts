@@ -1,8 +1,8 @@
 import type { KnownDatabase } from '../src/index.js';
 import { knownEtcd } from './etcd/known.js';
 import { knownMariadb } from './mariadb/known.js';
-import { knownPostgres } from './postgres/known.js';
 import { knownNats } from './nats/known.js';
+import { knownPostgres } from './postgres/known.js';
 import { knownRabbitmq } from './rabbitmq/known.js';
 import { knownRedis } from './redis/known/index.js';
 

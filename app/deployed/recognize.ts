@@ -1,7 +1,9 @@
+import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Cluster, Node } from '../../src/control/cluster.js';
+import { connect } from 'node:tls';
+import type { Cluster, Endpoint, Node } from '../../src/control/cluster.js';
 import type { Deployment, Layout } from '../../src/control/deployment.js';
 import type { ClusterProvider } from '../../src/control/provider.js';
 import { messageOf } from '../../src/errors.js';
@@ -72,6 +74,8 @@ async function inspect(cluster: Cluster, named: KnownDatabase | undefined, limit
       if (await heeding(inTime, candidate.recognizes(first.endpoint('client'), inTime)).catch(() => false))
         return candidate;
     }
+    if (await speaksTls(first.endpoint('client'), within(HANDSHAKE_MS, signal)))
+      throw usageError(`${labelOf(first)} accepts only TLS on this port, which needs a client file`, help);
     const names = new Intl.ListFormat('en-US', { type: 'disjunction' }).format(candidates.map((c) => c.names[0]));
     const unknown = `does not answer like ${names}`;
     throw --rounds > 0 ? new Error(`it ${unknown}`) : usageError(`${labelOf(first)} ${unknown}`, help);
@@ -79,6 +83,19 @@ async function inspect(cluster: Cluster, named: KnownDatabase | undefined, limit
   const [name] = database.names;
   const facts = await ask(`cannot read the settings of ${name}`, (signal) => database.inspect(cluster.nodes, signal));
   return { name, ...facts };
+}
+
+/** Sends no data, so the certificate does not matter. An alert may mean that the server wants one from us. */
+async function speaksTls(endpoint: Endpoint, signal: AbortSignal): Promise<boolean> {
+  const socket = connect({ ...endpoint, rejectUnauthorized: false }).on('error', () => undefined);
+  try {
+    await once(socket, 'secureConnect', { signal });
+    return true;
+  } catch (error) {
+    return messageOf(error).includes('alert');
+  } finally {
+    socket.destroy();
+  }
 }
 
 function refuseExited(cluster: Cluster): void {

@@ -98,6 +98,7 @@ function deployed({ logsIn, electionMs }: z.infer<typeof settingsSchema>): Deplo
         .filter((each) => each?.role === 'leader')
         .sort((a, b) => Number(b?.term) - Number(a?.term))
         .flatMap((each) => each?.leader ?? []),
+    footprint: (id) => `keys that start with ${namespaceOf({ id })}/, and removes them afterward`,
     complete: async (nodes, signal) => {
       await Promise.all(withClients(nodes).map((node) => needsLogin(node, signal, logsIn)));
     },

@@ -52,6 +52,7 @@ export const knownNats: KnownDatabase = {
     recoveryMs: 60_000,
     unbearable: { ...natsSystem.unbearable, ...withoutPowerLoss('by default, NATS syncs only every two minutes') },
     primaries: leadersOf,
+    footprint: (id) => `to a new stream, ${namespaceOf({ id })}, and removes it afterward`,
     complete: (nodes, signal) => checkJetStream(withClients(nodes), signal),
     client: {
       ...natsClientsWith((node, run) => targetOf(node, namespaceOf(run))),

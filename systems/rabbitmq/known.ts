@@ -44,6 +44,7 @@ export const knownRabbitmq: KnownDatabase = {
     ...(settings['clustered'] === true ? { detectionMs: 10_000 } : {}),
     recoveryMs: 120_000,
     ...(settings['management'] === true ? { primaries: leadersOf } : {}),
+    footprint: (id) => `to a new queue, ${namespaceOf({ id })}, and removes it afterward`,
     complete: (nodes, signal) => checkClustered(withClients(nodes), signal),
     client: {
       ...rabbitmqClients(brokerOf, namespaceOf),

@@ -131,7 +131,7 @@ export function loginRefused(node: Node, hadCredentials: boolean, variables: str
 }
 
 /** The name of a run's stream or queue, and the prefix of its keys. */
-export function namespaceOf({ id }: Run): string {
+export function namespaceOf({ id }: Pick<Run, 'id'>): string {
   return `faultline-${id}`;
 }
 

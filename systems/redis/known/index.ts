@@ -24,11 +24,12 @@ export const knownRedis: KnownDatabase = {
 };
 
 function deployed(settings: Settings): DeployedSystem {
-  const { ports, group, appendOnly, syncsAlways } = settings;
+  const { ports, group, failover, appendOnly, syncsAlways } = settings;
   const primaries: DeployedSystem['primaries'] = async ({ cluster }, signal) =>
     (await new Topology(cluster.nodes, settings).primaries(signal)).map(({ name }) => name);
   return {
     workloads: redisSystem.workloads,
+    failover,
     durable: appendOnly,
     unbearable: {
       'disk lost-directory': 'a Redis primary without its files starts empty, and its replicas follow',
@@ -44,6 +45,7 @@ function deployed(settings: Settings): DeployedSystem {
           recoveryMs: SENTINEL_RECOVERY_MS + group.downAfterMs + 2 * group.failoverMs,
         }),
     ...(Object.keys(ports).length === 0 ? {} : { primaries }),
+    footprint: (id) => `keys that start with ${namespaceOf({ id })}/, and removes them afterward`,
     complete: (nodes, signal) => new Topology(nodes, settings).complete(signal),
     client: clientsOf(settings),
   };

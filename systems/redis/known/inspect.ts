@@ -10,6 +10,8 @@ export const settingsSchema = z.object({
   /** The names of the nodes that are sentinels. */
   sentinels: z.array(z.string()),
   group: z.object({ name: z.string(), downAfterMs: z.number(), failoverMs: z.number() }).optional(),
+  /** Whether any sentinel watches the primary, even one that is not a node. */
+  failover: z.boolean(),
   appendOnly: z.boolean(),
   syncsAlways: z.boolean(),
 });
@@ -54,12 +56,13 @@ export async function inspect(nodes: readonly Node[], signal: AbortSignal): Prom
   const configs = await Promise.all(
     servers.map(({ node }) => ask(node, ['CONFIG', 'GET', 'appendfsync'], signal).catch(() => null)),
   );
-  // Without failover, only the primary's data is ever read.
   const sentinelCount = Math.max(sentinels.length, await sentinelsWatching(primary.node, signal));
+  // Without failover, only the primary's data is ever read.
   const matters = (server: Seen | undefined): boolean => sentinelCount > 0 || server === primary;
   const settings: Settings = {
     ports: Object.fromEntries(listed.map(({ node, info }) => [node.name, Number(info.get('tcp_port') ?? 0)])),
     sentinels: sentinels.map(({ name }) => name),
+    failover: sentinelCount > 0,
     appendOnly: servers.filter(matters).every(({ info }) => info.get('aof_enabled') === '1'),
     syncsAlways: configs.every((config, i) => !matters(servers[i]) || listIn(config)[1] === 'always'),
     ...(group === undefined ? {} : { group: timesOf(group) }),
