@@ -46,7 +46,7 @@ export function schemaText(name: keyof typeof SCHEMAS): string {
 /** The allowed values of suite options, for completion in editors. */
 const NAMES: Readonly<Record<string, readonly string[]>> = {
   system: Object.keys(systems),
-  cluster: Object.keys(clusters),
+  cluster: Object.keys(clusters).filter((name) => clusters[name]?.layout === undefined),
   workload: [...Object.keys(workloads), 'all'],
   nemesis: [...Object.keys(nemeses), 'all', 'none'],
   bug: [...new Set(Object.values(systems).flatMap(({ bugs = [] }) => bugs.map((bug) => bug.name)))],

@@ -14,7 +14,7 @@ import { shortLoadText } from '../run/report.js';
 import { batchCommand } from '../run/plan/from-options.js';
 import { chooseLinks } from '../run/plan/links.js';
 import { leftOutText, meansAll, settledNodes } from '../run/plan/nemeses.js';
-import { planRun, targetOf } from '../run/plan/plan.js';
+import { planRun, refuseUnknownNames, targetOf } from '../run/plan/plan.js';
 import { columns } from '../shared/columns.js';
 import { messageWidth, notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
@@ -65,9 +65,10 @@ function optionsOf(flags: Flags, context: CliContext): TestOptions {
  */
 async function batchOf(given: TestOptions, flags: Flags, context: CliContext): Promise<Batch> {
   const resolve = targetResolver(context, (each, layout) => {
+    refuseUnknownNames(each);
     if (given.dryRun !== true) requireConsent(each, layout, flags);
   });
-  const options = given.suite === undefined ? await resolve(given) : given;
+  const options: TestOptions & TargetOptions = given.suite === undefined ? await resolve(given) : given;
   const seed = options.seed ?? freshSeed();
   const common = {
     options,
@@ -83,7 +84,7 @@ async function batchOf(given: TestOptions, flags: Flags, context: CliContext): P
     for (const note of notes) if (note !== undefined) notice(context, note);
     return withTurn({ ...common, name: options.name ?? name, isSuite: true, items: shardOf(items, options.shard) });
   }
-  const plan = planRun(options, seed, 0);
+  const plan = planRun(options, seed, 0, options.deployed && (await examine(options)));
   refuseSearchOptions(options);
   const host = await examine(options);
   const items = itemsOf({ name: plan.suite, options, seeds: [seed], expected: 'valid', host });

@@ -18,6 +18,7 @@ import { notice, type CliContext } from '../shared/context.js';
 import type { StoredDeployed } from '../store/deployed.js';
 import { firstAnswerMs, isUsageError, keepTrying, labelOf } from './complete.js';
 import { resolveHosts } from './resolve-hosts.js';
+import { secretHider } from './secrets.js';
 import { PORTS } from './system.js';
 
 type Database = NonNullable<StoredDeployed['database']>;
@@ -61,7 +62,9 @@ async function inspect(cluster: Cluster, named: KnownDatabase | undefined, limit
   const ask = <T>(what: string, attempt: (signal: AbortSignal) => Promise<T>): Promise<T> =>
     keepTrying(async (signal) => (refuseExited(cluster), attempt(signal)), realClock(), limit()).catch(
       (error: unknown) => {
-        throw isUsageError(error) ? error : usageError(`${what}: ${messageOf(error)}`, help);
+        throw isUsageError(error)
+          ? error
+          : usageError(`${what}: ${secretHider(cluster.nodes)(messageOf(error))}`, help);
       },
     );
   const candidates = named === undefined ? KNOWN_DATABASES : [named];
@@ -103,7 +106,8 @@ function refuseExited(cluster: Cluster): void {
   const node = cluster.nodes.find(({ name }) => name === exit?.node);
   if (exit !== undefined && node !== undefined)
     throw usageError(
-      `${labelOf(node)} exited during startup (${exit.signal ?? `exit code ${exit.code}`}):\n${exit.tail}`,
+      `${labelOf(node)} exited during startup (${exit.signal ?? `exit code ${exit.code}`}):\n` +
+        secretHider(cluster.nodes)(exit.tail),
       'Check that the project starts with empty volumes and without the internet.',
     );
 }

@@ -26,21 +26,33 @@ export function operationCount({ operations }: Pick<StoredResults, 'operations'>
   return operations.reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0);
 }
 
+/** "n2 = etcd2" for each node that stands for a service or an address. */
+function legendOf(nodes: StoredResults['nodes']): readonly string[] {
+  return nodes.flatMap(({ name, label }) => (label === undefined ? [] : `${name} = ${label}`));
+}
+
+/** "n2 (etcd2)", or "n2" if the node has no label. */
+export function nodeTitle({ name, label }: StoredResults['nodes'][number]): string {
+  return label === undefined ? name : `${name} (${label})`;
+}
+
 /** What the console and the pages say first about a run. */
 export function answerOf(results: StoredResults): Answer {
   const { headline, cause, advice, faults } = results;
   const sentence = briefOf({ message: headline });
   if (results.verdict === 'valid') {
-    const next = faults.length === 0 ? 'To test under faults, use --nemesis all.' : (advice ?? AFTER_VALID);
+    const next = advice ?? (faults.length === 0 ? 'To test under faults, use --nemesis all.' : AFTER_VALID);
     const unreached = results.rounds && unreachedText(results.rounds);
     const more = unreached === undefined ? next : `${unreached} ${next}`;
     return { verdict: 'valid', sentence, extent: validExtent(results), advice: more };
   }
   const effective = faults.filter(({ effect }) => effect?.observed === true).length;
+  const words = new Set(`${sentence} ${cause} ${advice}`.split(/\W/));
   const extent = [
     ...damageOf(results),
     plural(operationCount(results), 'operation'),
     faults.length === 0 ? 'no faults' : `${plural(effective, 'fault')} took effect`,
+    ...legendOf(results.nodes.filter(({ name }) => words.has(name))),
   ];
   const verdict = results.verdict === 'invalid' && results.kind === 'liveness' ? 'stuck' : results.verdict;
   return { verdict, sentence, extent, cause, advice };

@@ -10,9 +10,10 @@ export function failoversText(failovers: number, rounds: number): string {
   return `${failovers === 0 ? 'no round' : `${failovers} of ${plural(rounds, 'round')}`} replaced the leader`;
 }
 
-/** What the rounds achieved, in one line. It mentions elections only if the system has a leader. */
-export function roundsLine({ failovers, list, measured, unitMs, loadMs }: PlayedRounds): string {
-  if (failovers === undefined) return `${plural(list.length, 'round')} in ${showSpan(loadMs)}`;
+/** What the rounds achieved, in one line. It mentions elections only if one took place or was awaited. */
+export function roundsLine({ failovers, aimed, list, measured, unitMs, loadMs }: PlayedRounds): string {
+  if (failovers === undefined || failovers + aimed === 0)
+    return `${plural(list.length, 'round')} in ${showSpan(loadMs)}`;
   const elections = plural(Math.floor(loadMs / unitMs), 'election');
   const each = `${showSpan(unitMs)} each${measured === true ? '' : ' (assumed)'}`;
   return `${failoversText(failovers, list.length)} · time for ${elections} of ${each}`;

@@ -10,6 +10,7 @@ import { summaryText, type SummaryOptions } from '../report/console/summary.js';
 import type { NextStep } from '../shared/answer.js';
 import { messageWidth, notice, type CliContext } from '../shared/context.js';
 import { plural, shellWord } from '../shared/text.js';
+import { nodesText } from '../store/deployed.js';
 import { faultNames } from '../store/fault-names.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
@@ -80,7 +81,7 @@ export function headerText(plan: StoredPlan, folder: RunFolder, runId: string): 
 export function deploymentLines(plan: StoredPlan, runId: string): readonly string[] {
   const { deployed, client, rate, timeMs, leastTimeMs, concurrency } = plan;
   if (deployed === undefined) return client === undefined ? [] : [`client: ${client}`];
-  const nodes = `nodes: ${deployed.instances.map(({ label }, i) => `n${i + 1} = ${label}`).join(', ')}`;
+  const nodes = `nodes: ${nodesText(deployed)}`;
   if (deployed.deployment.compose !== undefined)
     return [nodes, 'This is a private copy. Your containers and volumes are not touched.'];
   const pace = rate === 0 ? 'as many operations as possible' : `${plural(rate, 'operation')} per second`;

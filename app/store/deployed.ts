@@ -34,3 +34,8 @@ export type StoredDeployed = z.infer<typeof deployedSchema>;
 export function isInUse(deployed: StoredDeployed | undefined): boolean {
   return deployed?.deployment.at !== undefined;
 }
+
+/** "n1 = db, n2 = replica" */
+export function nodesText({ instances }: StoredDeployed): string {
+  return instances.map(({ label }, i) => `n${i + 1} = ${label}`).join(', ');
+}

@@ -209,6 +209,8 @@ export const resultsSchema = z.object({
   nodes: z.array(
     z.object({
       name: z.string(),
+      /** The service or address that the node stands for, with --compose, --attach and --at. */
+      label: z.string().exactOptional(),
       /** The node's last reported status, such as its role, term and counters. */
       status: z.record(z.string(), z.unknown()).exactOptional(),
       /** Descriptions of the process exits that no nemesis caused. */

@@ -3,7 +3,7 @@ import { groupFindings } from '../../shared/findings.js';
 import { painter } from '../../shared/style.js';
 import { hang, inert, printableLines } from '../../shared/text.js';
 import type { StoredResults } from '../../store/schema.js';
-import { answerOf, decisiveFindings } from '../answer.js';
+import { answerOf, decisiveFindings, nodeTitle } from '../answer.js';
 import { roundsLine } from '../rounds.js';
 import { troublesOf } from '../verdict.js';
 import { detailsText } from './details.js';
@@ -54,7 +54,7 @@ function notesText(results: StoredResults, { columns, color }: Layout): string {
 
 /** Problems that the verdict does not mention. The latest comes first, because faultline's own are added last. */
 function warningsOf(results: StoredResults): readonly string[] {
-  const crashed = results.nodes.filter(({ unexpectedExits }) => unexpectedExits.length > 0).map(({ name }) => name);
+  const crashed = results.nodes.filter(({ unexpectedExits }) => unexpectedExits.length > 0).map(nodeTitle);
   const alsoStuck = results.kind === 'safety' ? decisiveFindings({ ...results, kind: 'liveness' }).slice(0, 1) : [];
   // Only the notes that limit what a pass means have a short sentence.
   const notes = results.verdict === 'valid' ? results.checkers.flatMap(({ anomalies }) => anomalies) : [];

@@ -1,6 +1,7 @@
 import { VERDICT_LOOKS, type Answer } from '../../shared/answer.js';
 import { MAX_SENTENCE } from '../../shared/findings.js';
 import { clip, plural } from '../../shared/text.js';
+import { nodesText } from '../../store/deployed.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
 import { answerOf } from '../answer.js';
 import { troublesOf } from '../verdict.js';
@@ -43,6 +44,12 @@ export function originLine({ suite }: StoredPlan, { revision, entry, started }: 
     text !== undefined && html`${name} <b>${clip(text, 80)}</b> · `;
   return html`<p class="meta" id="origin">${fact('Suite', suite)}${fact('entry', entry)}${fact('revision', revision)}
     ${started.slice(0, 16).replace('T', ' ')} UTC</p>`;
+}
+
+/** The database and the nodes of --compose, --attach or --at. */
+export function deploymentLine({ deployed }: StoredPlan): Markup | undefined {
+  if (deployed === undefined) return undefined;
+  return html`<p class="meta" id="deployment">${deployed.database?.summary ?? ''} Nodes: ${nodesText(deployed)}.</p>`;
 }
 
 /** The most useful step comes first. */

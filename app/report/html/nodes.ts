@@ -1,6 +1,7 @@
 import { isRecord } from '../../../src/history/is-record.js';
 import { plural, showCount, showValue } from '../../shared/text.js';
 import type { StoredResults } from '../../store/schema.js';
+import { nodeTitle } from '../answer.js';
 import { html, type Markup } from './escape.js';
 import { folded, listItems, section, tableOf } from './parts.js';
 
@@ -8,11 +9,11 @@ type Status = Readonly<Record<string, unknown>>;
 
 /** The last status of the nodes side by side, and the exits of their programs that no fault caused. */
 export function nodesSection({ nodes, leaderChanges }: StoredResults): Markup {
-  const exits = nodes.flatMap(({ name, unexpectedExits }) => unexpectedExits.map((exit) => `${name}: ${exit}`));
+  const exits = nodes.flatMap((node) => node.unexpectedExits.map((exit) => `${nodeTitle(node)}: ${exit}`));
   const silent = nodes.flatMap(({ name, status }) => (status === undefined ? name : []));
   const statuses = nodes.map(({ status = {} }) => status);
   const table = (title: string, rows: readonly string[][]): Markup | false =>
-    rows.length > 0 && tableOf(`Nodes: ${title}`, [title, ...nodes.map(({ name }) => name)], rows, 1);
+    rows.length > 0 && tableOf(`Nodes: ${title}`, [title, ...nodes.map(nodeTitle)], rows, 1);
   const groups = namesIn(statuses, isRecord).map((name) =>
     table(name, rowsOf(statuses.map(({ [name]: group }) => (isRecord(group) ? group : {})))),
   );

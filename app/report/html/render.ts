@@ -8,7 +8,7 @@ import { decisiveFindings } from '../answer.js';
 import { checkersSection, findingsSection } from './anomalies.js';
 import { faultsSection } from './faults.js';
 import { findingsOf } from './finding.js';
-import { answerBlock, originLine } from './head.js';
+import { answerBlock, deploymentLine, originLine } from './head.js';
 import { exercisedSection, nodesSection } from './nodes.js';
 import { progressFigure } from './progress.js';
 import { proofFigure } from './proof.js';
@@ -59,7 +59,7 @@ export function renderHtml(input: ReportInput): string {
   const proof = results.kind === 'safety' && lead !== undefined ? proofFigure(lead, circumstances) : undefined;
   const symptom = symptomOf(lead, ops);
   const body = html`<header><a class="skip" href="#timeline">Skip to the timeline</a>
-    ${originLine(plan, run)}
+    ${originLine(plan, run)}${deploymentLine(plan)}
     ${answerBlock(results, runnableCommand(plan.command), lead, { explanation, messages })}
     ${proof ?? progressFigure(operations.list, spans, results.kind === 'liveness' ? simplest : undefined)}
     ${results.rounds && roundsPointer(results.rounds, symptom)}

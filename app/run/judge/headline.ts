@@ -3,6 +3,7 @@ import { systems } from '../../registry/built-ins.js';
 import { decisiveChecker, decisiveFindings, operationCount } from '../../report/answer.js';
 import { briefOf } from '../../shared/findings.js';
 import { plural, shellWord } from '../../shared/text.js';
+import { isInUse } from '../../store/deployed.js';
 import type { StoredChecker, StoredPlan, StoredResults } from '../../store/schema.js';
 import { crashCause, stuckCause, type Evidence } from './stuck-cause.js';
 import { pluginFlags } from '../../shared/plugin-files.js';
@@ -15,7 +16,7 @@ const ADAPTER_FINDINGS: readonly string[] = ['past-links', 'leader-not-found'];
 /** The sentence of a verdict. A stuck or unknown run also gets its likely cause and the next step. */
 export async function headlineOf(plan: StoredPlan, evidence: Evidence): Promise<Headline> {
   const { results } = evidence;
-  if (results.verdict === 'valid') return { headline: validSentence(plan, evidence), ...appendAdvice(plan, evidence) };
+  if (results.verdict === 'valid') return { headline: validSentence(plan, evidence), ...validAdvice(plan, evidence) };
   const checker = decisiveChecker(results);
   if (results.verdict === 'unknown') return unknownHeadline(plan, evidence, checker);
   const headline = briefOf(decisiveFindings(results)[0] ?? { message: checker?.summary ?? '' });
@@ -32,10 +33,12 @@ function validSentence({ promise }: StoredPlan, { results }: Evidence): string {
 }
 
 /** With --runs on real nodes, `append` follows the system's first workload. It shows bugs that a register hides. */
-function appendAdvice(
-  { system, workload, world, promise }: StoredPlan,
+function validAdvice(
+  { system, workload, world, promise, deployed, client }: StoredPlan,
   { results }: Evidence,
 ): Pick<Headline, 'advice'> {
+  if (isInUse(deployed)) return { advice: 'No faults were injected. To test under faults, use --compose or --attach.' };
+  if ((deployed ?? client) !== undefined) return {};
   const [first, ...others] = systems[system]?.workloads ?? [];
   const isNext = world === undefined && promise === undefined && workload === first && others.includes('append');
   return isNext && results.faults.length > 0
@@ -90,13 +93,20 @@ function unknownHeadline(plan: StoredPlan, evidence: Evidence, checker: StoredCh
   return {
     headline: briefOf({ message: gap?.brief ?? `Too little was tested: ${checker.summary.replace(/[:;] .*/s, '')}.` }),
     cause: crash === undefined ? reason : `${reason} ${crash.cause}`,
-    advice: crash?.advice ?? (isAdapter ? `Check the adapter: ${doctorCommand(plan)}` : remedy),
+    advice:
+      crash?.advice ??
+      (isAdapter ? `Check the ${plan.deployed ? 'client' : 'adapter'}: ${doctorCommand(plan)}` : remedy),
   };
 }
 
-function doctorCommand({ plugins = [], system, cluster, systemOptions: { bugs: _, ...options } }: StoredPlan): string {
+function doctorCommand({ plugins = [], system, cluster, client, deployed, systemOptions }: StoredPlan): string {
+  const { bugs: _, ...options } = systemOptions;
+  const { compose, at, attach } = deployed?.deployment ?? {};
+  const where = (compose ?? at)?.join(',') ?? attach;
   return [
-    `faultline doctor${pluginFlags(plugins)} --system ${system}`,
+    `faultline doctor${pluginFlags(plugins)}`,
+    where === undefined ? `--system ${system}` : `--${cluster} ${shellWord(where)}`,
+    ...(client === undefined ? [] : [`--client ${shellWord(client)}`]),
     ...(cluster === 'docker' ? ['--cluster docker'] : []),
     ...TEST_OPTIONS.option.format(options).map((setting) => `-o ${shellWord(setting)}`),
   ].join(' ');

@@ -67,7 +67,7 @@ export async function judgeRun(
     events: ops.length,
     faults: [...faults],
     leaderChanges: coverage.leaderChanges,
-    nodes: facts.nodes,
+    nodes: facts.nodes.map((node, i) => ({ ...node, ...defined({ label: plan.deployed?.instances[i]?.label }) })),
     ...defined({ exercised: facts.exercised, rounds }),
     troubles: [
       ...facts.troubles,

@@ -16,12 +16,12 @@ const RANKS: Partial<Record<keyof TestOptions, number>> = { plugin: -2, seed: -1
 const PATHS: readonly string[] = ['--plugin', '--suite', '--results', '--compose', '--client'];
 
 /** Applies the table's defaults: fills them in for required fields of the plan, and drops them from optional ones. */
-export function withDefaults(options: Partial<TestOptions>): Partial<TestOptions> {
+export function withDefaults(options: TargetOptions): TargetOptions {
   const entries = TEST_OPTION_ROWS.map(([key, { plan }]) => {
     const value = options[key] ?? plan?.defaultValue;
     return [key, plan?.schema.type === 'optional' && value === plan.defaultValue ? undefined : value] as const;
   });
-  return Object.fromEntries(entries);
+  return { ...options, ...Object.fromEntries(entries) };
 }
 
 /** The fields of a plan that store these options. */

@@ -8,7 +8,7 @@ import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
-import { nemeses } from '../../registry/built-ins.js';
+import { clusters, nemeses } from '../../registry/built-ins.js';
 import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
 import { lookUp } from '../../shared/suggest.js';
 import type { StoredPace, StoredPlan } from '../../store/schema.js';
@@ -39,7 +39,7 @@ export function chooseNemeses(
     if (few !== undefined)
       throw usageError(
         `--nemesis ${name}: ${few}`,
-        `Use --nodes ${leastNodes(nemesis)} or more, or remove this fault from --nemesis.`,
+        `${moreNodes(leastNodes(nemesis), host)}, or remove this fault from --nemesis.`,
       );
     if (host !== undefined && isHindered(nemesis)) throw unable(nemesis, host, system);
     return nemesis;
@@ -82,6 +82,19 @@ export function askedFaults(
   return { names: [...new Set(words.map(nameIn))], kinds };
 }
 
+function isDeployment(host: HostReport | undefined): boolean {
+  return clusters[host?.provider ?? '']?.layout !== undefined;
+}
+
+function moreNodes(least: number, host: HostReport | undefined): string {
+  return isDeployment(host) ? `Test a project with ${least} nodes or more` : `Use --nodes ${least} or more`;
+}
+
+function doctorHint(host: HostReport | undefined): string {
+  if (isDeployment(host)) return 'Without --nemesis, the run uses every fault that is available.';
+  return `Run faultline doctor --cluster ${host?.provider} to see what is available.`;
+}
+
 function nameIn(word: string): string {
   return word.split('/', 1)[0] ?? word;
 }
@@ -108,15 +121,13 @@ export function refuseKinds(
       if (nodes !== undefined && nodes < least)
         throw usageError(
           `${option}: it needs ${least} nodes, but the run has ${nodes}`,
-          `Use --nodes ${least} or more, or choose another kind of fault (faultline reference lists them).`,
+          `${moreNodes(least, host)}, or choose another kind of fault (faultline reference lists them).`,
         );
       const [obstacle] = host === undefined ? [] : obstacles({ needs: kindNeeds[kind] ?? [] }, host, system);
       if (obstacle !== undefined)
         throw usageError(
           `${option}: it needs to ${CAPABILITY_TEXTS[obstacle.capability]}, but ${obstacle.why}`,
-          [obstacle.remedy, `Run faultline doctor --cluster ${host?.provider} to see what is available.`]
-            .flatMap((text) => text ?? [])
-            .join(' '),
+          [obstacle.remedy, doctorHint(host)].flatMap((text) => text ?? []).join(' '),
         );
     }
   }
@@ -133,6 +144,8 @@ export interface Obstacle {
 export function obstacles(nemesis: Pick<Nemesis, 'needs'>, host: HostReport, system: System): readonly Obstacle[] {
   return nemesis.needs.flatMap((capability): readonly Obstacle[] => {
     const senseless = whySenseless(capability, system);
+    // The remedies are about adapters.
+    if (senseless !== undefined && isDeployment(host)) return [{ capability, why: senseless.why }];
     if (senseless !== undefined) return [{ capability, ...senseless }];
     if (system.capabilities?.includes(capability) === true) return [];
     const support = host.capabilities.get(capability);
@@ -184,7 +197,7 @@ function unable(nemesis: Nemesis, host: HostReport, system: System): FaultlineEr
   const remedies = found.flatMap(({ remedy }) => remedy ?? []);
   return usageError(
     `--nemesis ${nemesis.name} is not available on the ${host.provider} cluster: ${reasons}`,
-    [...new Set(remedies), `Run faultline doctor --cluster ${host.provider} to see what is available.`].join(' '),
+    [...new Set(remedies), doctorHint(host)].join(' '),
   );
 }
 
@@ -229,8 +242,9 @@ export function leftOutText(
   const partly = available === all.length ? ', some in part' : '';
   const count = `${available} of ${all.length} kinds of fault available${partly}`;
   const doctor = `faultline doctor${host.provider === 'local' ? '' : ` --cluster ${host.provider}`}`;
-  if (verbose) return `${count}, without ${reasons.join(', ')}; for details, run ${doctor}\n`;
+  const details = isDeployment(host) ? '' : `; for details, run ${doctor}`;
+  if (verbose) return `${count}, without ${reasons.join(', ')}${details}\n`;
   // `doctor` examines the host, so it cannot explain what the system or the number of nodes rules out.
-  const isHost = [...host.capabilities.values()].some((support) => !support.ok);
+  const isHost = !isDeployment(host) && [...host.capabilities.values()].some((support) => !support.ok);
   return `${count}; ${isHost ? `${doctor} shows how to get more` : '--verbose shows what is left out'}\n`;
 }

@@ -22,9 +22,9 @@ import type { RunParts } from '../record/provision.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
 import { systemNeeds } from '../../shared/system-needs.js';
 import { chooseLinks, refuseUnmetNeeds } from './links.js';
-import { chooseNemeses, meansAll, settledNodes } from './nemeses.js';
+import { askedFaults, chooseNames, chooseNemeses, meansAll, settledNodes } from './nemeses.js';
 import { loadOf } from './portfolio.js';
-import { planSchedule } from './schedule.js';
+import { planSchedule, SCHEDULES } from './schedule.js';
 import { swarm, type Pinned } from './swarm.js';
 import { checkedWorkload, workloadCycle } from './workloads.js';
 import { pluginFlags } from '../../shared/plugin-files.js';
@@ -111,6 +111,13 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
 /** A generous estimate of the final phase at the plan's rate. Waiting for its turn must not make a client stuck. */
 function finalReadsMs({ rate, timeMs, concurrency, nodes }: StoredPlan): number {
   return rate === 0 ? 0 : timeMs * Math.ceil(nodes / 10) + 1000 * Math.ceil((4 * concurrency + 10 * nodes) / rate);
+}
+
+/** Catches misspelled names before a deployment is started to find out what it supports. */
+export function refuseUnknownNames({ nemesis = ['all'], workload = ['all'], schedule = [] }: Options): void {
+  if (nemesis.join() !== 'none') chooseNames('nemesis', askedFaults(nemesis, nemeses).names, Object.keys(nemeses));
+  chooseNames('workload', workload, Object.keys(workloads));
+  for (const name of schedule) lookUp('schedule', name, SCHEDULES);
 }
 
 /** The number of runs after which the workloads repeat. */

@@ -118,15 +118,18 @@ export function buildRun(plan: StoredPlan, parts: RunParts, place: Pick<Run, 'id
   };
 }
 
-/** Lets the client clean up and removes the cluster. Returns a message if the cluster could not be removed. */
+/** Lets the client clean up and removes the cluster. Returns a message if something was left behind. */
 export async function tearDown(run: Run): Promise<string | undefined> {
   const { cluster, system } = run;
-  await system.client
-    .teardown?.(run)
-    .catch((error: unknown) => run.log(`the client of ${system.name}: teardown failed: ${messageOf(error)}`));
+  let left: string | undefined;
+  await system.client.teardown?.(run).catch((error: unknown) => {
+    run.log(`the client of ${system.name}: teardown failed: ${messageOf(error)}`);
+    // On other clusters, the data goes with the nodes.
+    if (['at', 'attach'].includes(cluster.provider)) left = `the run's data was not removed: ${messageOf(error)}`;
+  });
   try {
     await cluster[Symbol.asyncDispose]();
-    return undefined;
+    return left;
   } catch (error) {
     return `the cluster could not be removed: ${messageOf(error)} (run faultline clean to try again)`;
   }

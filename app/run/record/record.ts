@@ -114,7 +114,7 @@ async function recordPhases(recording: Recording): Promise<RunOutcome> {
   return collectOutcome(recording, monitor);
 }
 
-function startMonitor({ run, parts, sinks, recorder }: Recording): Monitor {
+function startMonitor({ plan, run, parts, sinks, recorder }: Recording): Monitor {
   const note = (f: string) => (value: unknown) => void recorder.note('monitor', f, value);
   const clocks = parts.nemeses.some(({ needs }) => needs.includes('clock')) ? note('clocks') : undefined;
   const monitor = new Monitor(run, {
@@ -122,7 +122,8 @@ function startMonitor({ run, parts, sinks, recorder }: Recording): Monitor {
     leading: note('leading'),
     ...defined({ clocks, state: sinks.state }),
   });
-  monitor.start();
+  // Polling would add to the load that --rate allows.
+  if (!isInUse(plan.deployed)) monitor.start();
   return monitor;
 }
 
