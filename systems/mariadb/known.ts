@@ -7,7 +7,7 @@ import { mysqlDialect, mysqlTable, show, sourcesOf, WORKLOADS } from './dialect.
 
 export interface MysqlServer extends Server {
   readonly id: number;
-  /** The IDs of the servers that it replicates, with 0 for one that it has not reached. Undefined if not known. */
+  /** The IDs of the servers that it replicates. Undefined if not known. */
   readonly sources: readonly number[] | undefined;
   /** Identifies its Galera cluster or replication group. */
   readonly group: string | undefined;
@@ -72,12 +72,17 @@ async function describe(sql: Sql): Promise<MysqlServer> {
   return {
     version: `${version.includes('MariaDB') ? 'MariaDB' : 'MySQL'} ${version.split('.', 2).join('.')}`,
     isPrimary: await mysqlDialect.isPrimary(sql),
+    follows: sources?.some(isRunning) ?? true,
     volatile: settings.innodb_flush_log_at_trx_commit === '0' ? 'innodb_flush_log_at_trx_commit=0' : unsafeReplica,
     id: Number(settings.server_id),
     sources: sources?.map((row) => Number(row['Source_Server_Id'] ?? row['Master_Server_Id'])),
     group: galera ?? (settings.group_replication_group_name || undefined),
     syncWait: galera === undefined ? undefined : Number(settings.wsrep_sync_wait),
   };
+}
+
+function isRunning(source: Readonly<Record<string, unknown>>): boolean {
+  return Object.entries(source).every(([name, value]) => !/_(IO|SQL)_Running$/.test(name) || value === 'Yes');
 }
 
 export function topology(servers: readonly Labeled<MysqlServer>[]): Topology {
@@ -94,11 +99,8 @@ export function topology(servers: readonly Labeled<MysqlServer>[]): Topology {
       'Set read_only on the replicas, or use an account that may run SHOW REPLICA STATUS.',
     );
   const found = replicated(servers, 'replica');
-  for (const { label, sources, isPrimary } of servers) {
-    if (isPrimary || sources === undefined || sources.some((id) => ids.has(id))) continue;
-    if (sources.every((id) => id === 0)) throw new Error(`${label} has not connected to a primary`);
-    throw unrelated(`${label} replicates a server that is not among them`);
-  }
+  const stranger = servers.find(({ isPrimary, sources }) => !isPrimary && sources?.every((id) => !ids.has(id)));
+  if (stranger !== undefined) throw unrelated(`${stranger.label} replicates a server that is not among them`);
   return found;
 }
 

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { messageOf, type Node } from '../../src/index.js';
 import { CHOOSE_NODES, firstBytes, isContainer, refusal, variable } from '../shared/deployed.js';
 import { knownSqlDatabase, labelsOf, replicated } from '../sql/known.js';
-import type { Labeled, Server, Topology } from '../sql/known.js';
+import type { Labeled, Server, SqlDatabase, Topology } from '../sql/known.js';
 import { codeOf, type Account, type Sql } from '../sql/session.js';
 import { postgresDialect, postgresTable, WORKLOADS } from './dialect.js';
 
@@ -21,6 +21,7 @@ export interface PostgresServer extends Server {
 const DESCRIBE = `SELECT
   'PostgreSQL ' || current_setting('server_version_num')::int / 10000 AS version,
   NOT current_setting('transaction_read_only')::bool AS "isPrimary",
+  EXISTS (SELECT FROM pg_stat_wal_receiver) AS follows,
   (SELECT system_identifier::text FROM pg_control_system()) AS cluster,
   current_setting('synchronous_commit') AS commit,
   current_setting('synchronous_standby_names') <> ''
@@ -28,7 +29,7 @@ const DESCRIBE = `SELECT
   current_setting('fsync')::bool AS fsync,
   (SELECT min(pubname::text) FROM pg_publication WHERE puballtables) AS publication`;
 
-export const knownPostgres = knownSqlDatabase({
+export const POSTGRES: SqlDatabase<PostgresServer> = {
   names: ['postgres', 'postgresql'],
   recognizes: async (endpoint, signal) => /^[SN]$/.test(await firstBytes(endpoint, SSL_REQUEST, signal)),
   dialect: postgresDialect,
@@ -43,7 +44,9 @@ export const knownPostgres = knownSqlDatabase({
   describe,
   topology,
   table: (name) => postgresTable(name),
-});
+};
+
+export const knownPostgres = knownSqlDatabase(POSTGRES);
 
 /** The variables for user, password and database: of the official and Bitnami images, and of psql. */
 const IMAGE = [

@@ -45,6 +45,10 @@ export interface Servers {
   lags?(workload: string): boolean;
 }
 
+export function tableName(runId: string): string {
+  return `faultline_${runId.toLowerCase().replace(/\W/g, '_').slice(-50)}`;
+}
+
 /** Clients that work on a table of their own, which exists only during the run. */
 export function sqlClients(servers: Servers): ClientAdapter {
   const { operations, refusals } = servers.dialect;
@@ -96,7 +100,7 @@ class Router implements Disposable {
   ) {
     const nodes = withClients(run.cluster.nodes);
     const sessionAt = (each: Node) => new Session(servers.dialect.driver, () => servers.loginAt(each, nodes));
-    this.table = servers.table(`faultline_${run.id.toLowerCase().replace(/\W/g, '_').slice(-50)}`, run);
+    this.table = servers.table(tableName(run.id), run);
     this.own = sessionAt(node);
     this.asked = node;
     this.#lags = servers.lags?.(run.workload) ?? false;

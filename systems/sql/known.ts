@@ -1,13 +1,22 @@
-import { FaultlineError, messageOf, type KnownDatabase, type Node, type Run } from '../../src/index.js';
+import {
+  FaultlineError,
+  messageOf,
+  type DeployedSystem,
+  type KnownDatabase,
+  type Node,
+  type Run,
+} from '../../src/index.js';
 import { CHOOSE_NODES, isContainer, labelOf, refusal, withClients } from '../shared/deployed.js';
-import { sqlClients, type Dialect, type Table } from './client.js';
-import { codeOf, Session, type Account, type Sql } from './session.js';
+import { sqlClients, tableName, type Dialect, type Table } from './client.js';
+import { codeOf, Session, type Account, type Login, type Sql } from './session.js';
 
 /** What one server says about itself. */
 export interface Server {
   /** The product and its version. */
   readonly version: string;
   readonly isPrimary: boolean;
+  /** For a replica, whether it is receiving changes, as far as the account can tell. */
+  readonly follows: boolean;
   /** The setting, if any, with which the server may lose data when it is killed. */
   readonly volatile: string | undefined;
 }
@@ -30,6 +39,8 @@ export interface Settings extends Omit<Topology, 'summary'> {
   readonly account: number;
   readonly hasDatabase: boolean;
   readonly durable: boolean;
+  /** Whether anything seems able to promote a replica. It affects only the schedule of faults. */
+  readonly failover: boolean;
 }
 
 export interface SqlDatabase<S extends Server> extends Pick<KnownDatabase, 'names' | 'recognizes'> {
@@ -49,7 +60,12 @@ export interface SqlDatabase<S extends Server> extends Pick<KnownDatabase, 'name
 
 const DAMAGED = 'the server trusts its files, so an operator must restore a damaged node';
 export const DAMAGE = { 'disk lost-directory': DAMAGED, 'disk bit-flip': DAMAGED, 'disk truncate': DAMAGED };
-const STOPPED = 'an operator must bootstrap the cluster after all nodes have stopped';
+const STOPPED = 'an operator must bootstrap the cluster after it has lost its quorum this way';
+/** Galera and Group Replication suspect a member after five seconds by default. */
+const GROUP = {
+  detectionMs: 5000,
+  unbearable: { ...DAMAGE, 'kill all': STOPPED, 'kill majority': STOPPED, 'terminate all': STOPPED },
+};
 
 export function labelsOf(servers: readonly Labeled<unknown>[]): string {
   return new Intl.ListFormat('en').format(servers.map(({ label }) => label));
@@ -67,6 +83,8 @@ export function replicated(servers: readonly Labeled<Server>[], replica: string)
     throw new FaultlineError('several-primaries', `${labelsOf(primaries)} each accept writes and follow no primary`, {
       hint: CHOOSE_NODES,
     });
+  const detached = servers.find(({ isPrimary, follows }) => !isPrimary && !follows);
+  if (detached !== undefined) throw new Error(`${detached.label} is not replicating from a primary`);
   if (servers.length === 1)
     return { summary: 'one server: every operation must be linearizable.', hasPrimary: false, lagging: 'none' };
   const replicas = servers.length === 2 ? `one ${replica}` : `${servers.length - 1} ${replica}s`;
@@ -77,51 +95,76 @@ export function replicated(servers: readonly Labeled<Server>[], replica: string)
   };
 }
 
-export function knownSqlDatabase<S extends Server>(database: SqlDatabase<S>): KnownDatabase {
-  const { names, dialect, workloads } = database;
+export function knownSqlDatabase(database: SqlDatabase<Server>): KnownDatabase {
   return {
-    names,
+    names: database.names,
     recognizes: database.recognizes,
     inspect: async (all, signal) => {
       const { servers, ...login } = await logIn(database, withClients(all), signal);
       const { summary, ...topology } = database.topology(servers);
       const volatile = servers.find((server) => server.volatile !== undefined)?.volatile;
+      const failover = topology.needsBootstrap === true || all.some(isManaged);
       const caveat = volatile === undefined ? '' : ` With ${volatile}, a crash may lose data, so no node is killed.`;
       return {
         summary: `${servers[0]?.version}, ${summary}${caveat}`,
-        settings: { ...topology, ...login, durable: volatile === undefined } satisfies Settings,
+        settings: { ...topology, ...login, failover, durable: volatile === undefined } satisfies Settings,
       };
     },
-    system: (facts) => {
-      const settings = facts.settings as unknown as Settings;
-      const { hasPrimary, lagging, durable, needsBootstrap = false } = settings;
-      // Only registers can be checked for monotonic reads. The other workloads read at the primary.
-      const lags = (workload: string): boolean => lagging !== 'none' && workload === 'register';
-      let account: Account | undefined;
-      let primaries: readonly string[] = [];
-      return {
-        workloads: lagging === 'all' ? ['register'] : workloads,
-        durable,
-        // Crash recovery can be slow, and a MySQL replica waits a minute before it connects again.
-        recoveryMs: 90_000,
-        unbearable: { ...DAMAGE, ...(needsBootstrap ? { 'kill all': STOPPED, 'terminate all': STOPPED } : {}) },
-        ...(needsBootstrap ? { detectionMs: 5000 } : {}),
-        ...(hasPrimary ? { primaries: async () => primaries } : {}),
-        promise: (workload) => (lags(workload) ? 'monotonic-reads' : undefined),
-        client: sqlClients({
-          dialect,
-          lags,
-          table: (name, run) => database.table(name, run, settings),
-          onPrimary: hasPrimary ? ({ name }) => void (primaries = [name]) : undefined,
-          loginAt: async (node, nodes) => {
-            account ??= (await accountsOf(database, nodes))[settings.account];
-            if (account === undefined) throw new Error('the variables for the login have changed since the first run');
-            return { ...node.endpoint('client'), ...account };
-          },
-        }),
-      };
-    },
+    system: ({ settings }) => systemOf(database, settings as unknown as Settings),
   };
+}
+
+function isManaged({ instance }: Node): boolean {
+  const words = [...Object.keys(instance?.env ?? {}), ...(instance?.argv ?? [])];
+  return words.some((word) => /patroni|spilo|repmgr|pg_autoctl|stolon/i.test(word));
+}
+
+function systemOf(database: SqlDatabase<Server>, settings: Settings): DeployedSystem {
+  const { dialect, workloads } = database;
+  const { hasPrimary, lagging, durable, failover, needsBootstrap = false } = settings;
+  // Only registers can be checked for monotonic reads. The other workloads read at the primary.
+  const lags = (workload: string): boolean => lagging !== 'none' && workload === 'register';
+  let account: Account | undefined;
+  let primaries: readonly string[] = [];
+  const loginAt = async (node: Node, nodes: readonly Node[]): Promise<Login> => {
+    account ??= (await accountsOf(database, nodes))[settings.account];
+    if (account === undefined) throw new Error('the variables for the login have changed since the first run');
+    return { ...node.endpoint('client'), ...account };
+  };
+  return {
+    workloads: lagging === 'all' ? ['register'] : workloads,
+    durable,
+    // Crash recovery can be slow, and a MySQL replica waits a minute before it connects again.
+    recoveryMs: 90_000,
+    unbearable: DAMAGE,
+    ...(needsBootstrap ? GROUP : {}),
+    ...(hasPrimary ? { failover, primaries: async () => primaries } : {}),
+    promise: (workload) => (lags(workload) ? 'monotonic-reads' : undefined),
+    footprint: (runId) =>
+      `to a new ${settings.hasDatabase ? 'table' : 'database'}, ${tableName(runId)}, and drops it afterward`,
+    complete: async (all, signal) => {
+      const nodes = withClients(all);
+      const servers = nodes.map(async (node) => describeAt(database, node, await loginAt(node, nodes), signal));
+      database.topology(await Promise.all(servers));
+    },
+    client: sqlClients({
+      dialect,
+      lags,
+      loginAt,
+      table: (name, run) => database.table(name, run, settings),
+      onPrimary: hasPrimary ? ({ name }) => void (primaries = [name]) : undefined,
+    }),
+  };
+}
+
+async function describeAt(database: SqlDatabase<Server>, node: Node, login: Login, signal: AbortSignal) {
+  const label = labelOf(node);
+  using session = new Session(database.dialect.driver, () => login);
+  try {
+    return { ...(await database.describe(session.until(signal))), label };
+  } catch (cause) {
+    throw cause instanceof FaultlineError ? cause : new Error(`${label}: ${messageOf(cause)}`, { cause });
+  }
 }
 
 async function accountsOf(database: SqlDatabase<Server>, nodes: readonly Node[]): Promise<readonly Account[]> {
@@ -129,22 +172,19 @@ async function accountsOf(database: SqlDatabase<Server>, nodes: readonly Node[])
 }
 
 /** Finds an account that every server accepts. A replica has its primary's accounts, whatever its own variables say. */
-async function logIn<S extends Server>(database: SqlDatabase<S>, nodes: readonly Node[], signal: AbortSignal) {
+async function logIn(database: SqlDatabase<Server>, nodes: readonly Node[], signal: AbortSignal) {
   let closest: { readonly score: number; readonly message: string } | undefined;
   for (const [index, account] of (await accountsOf(database, nodes)).entries()) {
-    const servers: Labeled<S>[] = [];
+    const servers: Labeled<Server>[] = [];
     let rejection = { message: '', lacksTls: false };
     for (const node of nodes) {
-      const label = labelOf(node);
-      using session = new Session(database.dialect.driver, () => ({ ...node.endpoint('client'), ...account }));
       try {
-        servers.push({ ...(await database.describe(session.until(signal))), label });
+        servers.push(await describeAt(database, node, { ...node.endpoint('client'), ...account }, signal));
       } catch (error) {
-        if (error instanceof FaultlineError) throw error;
-        const why = messageOf(error);
-        const lacksTls = account.tls !== undefined && /SSL|secure conn|certificate/.test(why);
-        if (!lacksTls && !database.badLogins.test(codeOf(error))) throw new Error(`${label}: ${why}`, { cause: error });
-        rejection = { message: `cannot log in to ${label} as ${account.user}: ${why}`, lacksTls };
+        const lacksTls = account.tls !== undefined && /SSL|secure conn|certificate/.test(messageOf(error));
+        const isRejected = database.badLogins.test(codeOf(error));
+        if (!lacksTls && !isRejected) throw error;
+        rejection = { message: `cannot log in as ${account.user} to ${messageOf(error)}`, lacksTls: !isRejected };
       }
     }
     if (servers.length === nodes.length)

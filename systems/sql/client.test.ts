@@ -1,0 +1,75 @@
+import type { Socket } from 'node:net';
+import { expect, it } from 'vitest';
+import { realClock, type Node, type Run } from '../../src/index.js';
+import { postgresDialect, postgresTable } from '../postgres/dialect.js';
+import { sqlClients } from './client.js';
+import type { Driver } from './session.js';
+
+const { signal } = new AbortController();
+
+/** A client at n2, with servers that record their statements. */
+async function clientAtReplica(workload = 'register') {
+  const state = { primary: 'n1', error: '', statements: [] as string[], sockets: [] as Socket[] };
+  const driver: Driver = async (socket, { host }) => {
+    state.sockets.push(socket);
+    return async (statement) => {
+      if (!statement.startsWith('SHOW')) state.statements.push(`${host}: ${statement}`);
+      if (statement.startsWith('INSERT') && state.error) throw Object.assign(new Error('no'), { code: state.error });
+      return { rows: [{ transaction_read_only: host === state.primary ? 'off' : 'on' }], matched: 1 };
+    };
+  };
+  const adapter = sqlClients({
+    dialect: { ...postgresDialect, driver: async () => driver },
+    loginAt: ({ name }) => ({ host: name, port: 0, user: '', password: '' }),
+    table: (name) => postgresTable(name),
+    onPrimary: () => undefined,
+    lags: (name) => name === 'register',
+  });
+  const nodes = ['n1', 'n2'].map((name) => ({ name, instance: {} })) as Node[];
+  const run = { id: 'fl-1', workload, clock: realClock(), cluster: { nodes }, system: {} } as unknown as Run;
+  const client = await adapter.open({ process: 0, thread: 0, node: nodes[1] as Node }, run, signal);
+  const call = (f: string) => client.invoke({ f, key: 'k', value: 1 }, signal);
+  const disconnect = () => state.sockets.forEach((socket) => socket.destroy());
+  return { state, adapter, run, call, disconnect };
+}
+
+it('writes to the current primary, and nowhere if there is none', async () => {
+  const { state, call, disconnect } = await clientAtReplica();
+  expect(await call('write')).toMatchObject({ type: 'ok', node: 'n1' });
+  disconnect();
+  state.primary = '';
+  expect(await call('write')).toMatchObject({ type: 'fail', error: { code: 'no-primary' } });
+  state.primary = 'n2';
+  expect(await call('write')).toMatchObject({ type: 'ok', node: 'n2' });
+  expect(state.statements.map((line) => line.slice(0, 10))).toEqual(['n1: INSERT', 'n2: INSERT']);
+});
+
+it('ends its session with its connection to a replica, which may restart with older data', async () => {
+  const { call, disconnect } = await clientAtReplica();
+  expect(await call('read')).toMatchObject({ type: 'ok', node: 'n2' });
+  disconnect();
+  expect(await call('read')).toMatchObject({ type: 'info' });
+});
+
+it('reads at the primary if the workload needs linearizability', async () => {
+  const { call } = await clientAtReplica('counter');
+  expect(await call('read')).toMatchObject({ type: 'ok', node: 'n1' });
+});
+
+it.each([
+  ['40001', 'fail'],
+  ['40003', 'info'],
+  ['57P01', 'info'],
+])('records a write with the error %s as %s', async (code, type) => {
+  const { state, call } = await clientAtReplica();
+  state.error = code;
+  expect(await call('write')).toMatchObject({ type });
+});
+
+it('creates its table at the primary, looks for it everywhere, and drops it', async () => {
+  const { state, adapter, run } = await clientAtReplica();
+  await adapter.setup?.(run, signal);
+  await adapter.teardown?.(run);
+  const verbs = state.statements.map((line) => /^(\S+ \w+) .* faultline_fl_1\b/.exec(line)?.[1]);
+  expect(verbs).toEqual(['n1: CREATE', 'n1: SELECT', 'n2: SELECT', 'n1: DROP']);
+});

@@ -1,0 +1,114 @@
+import { describe, expect, it } from 'vitest';
+import type { Node } from '../../src/index.js';
+import * as mysql from '../mariadb/known.js';
+import * as postgres from '../postgres/known.js';
+import { knownSqlDatabase } from './known.js';
+import type { Account } from './session.js';
+
+type Env = Readonly<Record<string, string>>;
+
+function nodesWith(envs: readonly Env[], argv = ['server']): readonly Node[] {
+  return envs.map((env, port) => ({
+    endpoint: () => ({ host: '127.0.0.1', port }),
+    instance: { env, argv, label: `db${port}`, readFile: async (path: string) => `from ${path}\n` },
+  })) as unknown as Node[];
+}
+
+const named = (accounts: readonly Account[]): readonly string[] => [
+  ...new Set(accounts.map(({ user, password, database = '' }) => `${user}:${password}@${database}`)),
+];
+
+describe('accounts', () => {
+  it.each<[string, Pick<typeof mysql, 'accounts'>, readonly Env[]]>([
+    ['shop:from /secret@shop', postgres, [{ POSTGRES_USER: 'shop', POSTGRES_PASSWORD_FILE: '/secret' }]],
+    ['a:b@c', postgres, [{ POSTGRESQL_USERNAME: 'a', POSTGRESQL_PASSWORD: 'b', POSTGRESQL_DATABASE: 'c' }]],
+    ['postgres:b@postgres', postgres, [{ PGUSER: 'replicator' }, { POSTGRES_PASSWORD: 'b' }]],
+    ['root:r@', mysql, [{ MYSQL_USER: 'a', MYSQL_PASSWORD: 'b', MYSQL_ROOT_PASSWORD: 'r' }]],
+    ['root:r@c', mysql, [{ MARIADB_MASTER_ROOT_PASSWORD: 'r' }, { MARIADB_DATABASE: 'c' }]],
+  ])('of containers start with %s', async (first, { accounts }, envs) => {
+    expect(named(await accounts(nodesWith(envs)))[0]).toBe(first);
+  });
+
+  it('of an address are only the one that the user named', async () => {
+    const env = { PGUSER: 'a', PGPASSWORD: 'b', POSTGRES_PASSWORD: 'x', MYSQL_USER: 'c', MYSQL_PWD: 'd' };
+    expect(named(await postgres.accounts(nodesWith([env], [])))).toEqual(['a:b@a']);
+    expect(named(await mysql.accounts(nodesWith([env], [])))).toEqual(['c:d@']);
+  });
+
+  it('never fall back to plain text if PGSSLMODE demands TLS', async () => {
+    const found = await postgres.accounts(nodesWith([{ PGSSLMODE: 'verify-full' }], []));
+    expect(found).toMatchObject([{ tls: { rejectUnauthorized: true } }]);
+  });
+});
+
+const SERVER = { version: 'SQL 1', isPrimary: true, follows: true, volatile: undefined };
+const POSTGRES = { ...SERVER, cluster: '1', waits: false, fsync: true, publication: null };
+const MYSQL = { ...SERVER, sources: [], group: undefined, syncWait: undefined };
+const pg = (...servers: readonly Partial<postgres.PostgresServer>[]) =>
+  postgres.topology(servers.map((server, i) => ({ ...POSTGRES, label: `db${i}`, ...server })));
+const my = (...servers: readonly Partial<mysql.MysqlServer>[]) =>
+  mysql.topology(servers.map((server, id) => ({ ...MYSQL, id, label: `db${id}`, ...server })));
+const galera = (syncWait: number) => ({ group: 'g', syncWait });
+
+describe('topology', () => {
+  it.each([
+    ['one server', 'none', false, () => pg({})],
+    ['a synchronous standby', 'replicas', true, () => pg({ isPrimary: false }, { waits: true })],
+    ['a replica', 'replicas', true, () => my({}, { isPrimary: false, sources: [0] })],
+    ['Galera whose reads wait', 'none', false, () => my(galera(1), galera(7))],
+    ['Galera where only the writes of one node wait', 'all', false, () => my(galera(1), galera(6))],
+    ['Group Replication', 'all', true, () => my({ group: 'g' }, { group: 'g', isPrimary: false })],
+  ])('of %s lets reads lag at: %s', (_, lagging, hasPrimary, topology) => {
+    expect(topology()).toMatchObject({ lagging, hasPrimary });
+  });
+
+  it.each([
+    ['system identifiers differ', () => pg({}, { isPrimary: false, cluster: '2' })],
+    ['db0 and db1 each accept writes', () => pg({}, {})],
+    ['found no primary', () => pg({ isPrimary: false })],
+    ['db1 is not replicating', () => pg({}, { isPrimary: false, follows: false })],
+    ['would stall its subscribers', () => pg({ publication: 'everything' })],
+    ['the same server_id', () => my({}, { id: 0 })],
+    ['not in the same Galera cluster', () => my(galera(1), {})],
+    ['db1 replicates a server that is not among them', () => my({}, { isPrimary: false, sources: [9] })],
+    ['cannot tell which', () => my({ sources: undefined }, { sources: undefined })],
+  ])('is refused: %s', (message, topology) => {
+    expect(topology).toThrow(message);
+  });
+});
+
+describe('inspect', () => {
+  /** Inspects a primary and a standby that accept these passwords. */
+  async function inspect(...passwords: readonly string[]) {
+    const database = knownSqlDatabase({
+      ...postgres.POSTGRES,
+      dialect: {
+        ...postgres.POSTGRES.dialect,
+        driver:
+          async () =>
+          async (_, { port, password, tls }) => {
+            if (tls !== undefined) throw new Error('no SSL');
+            if (password !== passwords[port]) throw Object.assign(new Error('wrong password'), { code: '28P01' });
+            return async () => ({ rows: [{ ...POSTGRES, isPrimary: port === 1, commit: 'off' }], matched: 0 });
+          },
+      },
+    });
+    const nodes = nodesWith([{ POSTGRES_PASSWORD: 'ignored' }, { POSTGRES_PASSWORD: 'secret' }]);
+    const facts = await database.inspect(nodes, new AbortController().signal);
+    return { facts, system: database.system(facts) };
+  }
+
+  it("logs in to a standby with its primary's password, which it does not store", async () => {
+    const { facts, system } = await inspect('secret', 'secret');
+    expect(JSON.stringify(facts)).not.toContain('secret');
+    expect(system.workloads.map((name) => system.promise?.(name))).toEqual(['monotonic-reads', undefined, undefined]);
+    expect(system).toMatchObject({ durable: false, failover: false });
+  });
+
+  it('names the variables if no account works', async () => {
+    await expect(inspect('other', 'other')).rejects.toMatchObject({
+      message: 'cannot log in as postgres to db1: wrong password',
+      hint: expect.stringContaining('POSTGRES_PASSWORD') as unknown,
+    });
+  });
+});
