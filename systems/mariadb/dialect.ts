@@ -76,11 +76,17 @@ export async function sourcesOf(sql: Sql): Promise<Result['rows'] | undefined> {
   return undefined;
 }
 
+/** Counts the writes that flush the log, because each must change its row. */
+let flushes = 0;
+
 /** A table with a row for each register or element. If the login names no database, the table gets its own. */
-export function mysqlTable(id: string, workload: string, { hasDatabase = true } = {}): Table {
+export function mysqlTable(id: string, workload: string, { hasDatabase = true, flushesReads = false } = {}): Table {
   const name = hasDatabase ? id : `${id}.${id}`;
   const sets = workload === 'set';
   const columns = `name VARCHAR(100), value INT NOT NULL, PRIMARY KEY (${sets ? 'name, value' : 'name'})`;
+  const insert = `INSERT INTO ${name} VALUES (?, ?)`;
+  const put = (sql: Sql, key: string, value: number) =>
+    sql(`${insert} ON DUPLICATE KEY UPDATE value = ?`, key, value, value);
   return {
     name,
     create: [
@@ -92,6 +98,8 @@ export function mysqlTable(id: string, workload: string, { hasDatabase = true } 
       const key = String(call.key);
       if (f === 'read') {
         const values = (await sql(`SELECT value FROM ${name} WHERE name = ?`, key)).rows.map(({ value }) => value);
+        // InnoDB writes its log in order, so a later commit makes everything that was read durable.
+        if (flushesReads) await put(sql, 'flush', ++flushes);
         return sets ? values : (values[0] ?? null);
       }
       if (f === 'cas') {
@@ -99,9 +107,7 @@ export function mysqlTable(id: string, workload: string, { hasDatabase = true } 
         return (await sql(`UPDATE ${name} SET value = ? WHERE name = ? AND value = ?`, to, key, from)).matched === 1;
       }
       const value = call.value as number;
-      const insert = `INSERT INTO ${name} VALUES (?, ?)`;
-      if (f === 'add') return void (await sql(insert, key, value));
-      return void (await sql(`${insert} ON DUPLICATE KEY UPDATE value = ?`, key, value, value));
+      return void (await (f === 'add' ? sql(insert, key, value) : put(sql, key, value)));
     },
   };
 }

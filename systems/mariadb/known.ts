@@ -7,6 +7,7 @@ import { mysqlDialect, mysqlTable, show, sourcesOf, WORKLOADS } from './dialect.
 
 export interface MysqlServer extends Server {
   readonly id: number;
+  readonly hasBinlog: boolean;
   /** The IDs of the servers that it replicates. Undefined if not known. */
   readonly sources: readonly number[] | undefined;
   /** Identifies its Galera cluster or replication group. */
@@ -32,7 +33,8 @@ export const knownMariadb = knownSqlDatabase({
   accounts,
   describe,
   topology,
-  table: (name, { workload }, settings) => mysqlTable(name, workload, settings),
+  table: (name, { workload, nemeses }, { hasDatabase, showsEarly = false }) =>
+    mysqlTable(name, workload, { hasDatabase, flushesReads: showsEarly && nemeses.length > 0 }),
 });
 
 export async function accounts(nodes: readonly Node[]): Promise<readonly Account[]> {
@@ -58,6 +60,7 @@ async function describe(sql: Sql): Promise<MysqlServer> {
   const { version = '', ...settings } = await show(sql, 'VARIABLES', [
     'version',
     'server_id',
+    'log_bin',
     'innodb_flush_log_at_trx_commit',
     'wsrep_on',
     'wsrep_sync_wait',
@@ -74,6 +77,7 @@ async function describe(sql: Sql): Promise<MysqlServer> {
     isPrimary: await mysqlDialect.isPrimary(sql),
     follows: sources?.some(isRunning) ?? true,
     volatile: settings.innodb_flush_log_at_trx_commit === '0' ? 'innodb_flush_log_at_trx_commit=0' : unsafeReplica,
+    hasBinlog: settings.log_bin === 'ON',
     id: Number(settings.server_id),
     sources: sources?.map((row) => Number(row['Source_Server_Id'] ?? row['Master_Server_Id'])),
     group: galera ?? (settings.group_replication_group_name || undefined),
@@ -101,7 +105,9 @@ export function topology(servers: readonly Labeled<MysqlServer>[]): Topology {
   const found = replicated(servers, 'replica');
   const stranger = servers.find(({ isPrimary, sources }) => !isPrimary && sources?.every((id) => !ids.has(id)));
   if (stranger !== undefined) throw unrelated(`${stranger.label} replicates a server that is not among them`);
-  return found;
+  if (servers.length > 1 || servers[0]?.hasBinlog === true) return found;
+  const caveat = 'Without a binary log, commits show before they are durable, so under faults reads wait for that.';
+  return { ...found, showsEarly: true, summary: `${found.summary} ${caveat}` };
 }
 
 function groupOf(servers: readonly Labeled<MysqlServer>[]): Topology {

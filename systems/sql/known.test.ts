@@ -43,7 +43,7 @@ describe('accounts', () => {
 
 const SERVER = { version: 'SQL 1', isPrimary: true, follows: true, volatile: undefined };
 const POSTGRES = { ...SERVER, cluster: '1', waits: false, fsync: true, publication: null };
-const MYSQL = { ...SERVER, sources: [], group: undefined, syncWait: undefined };
+const MYSQL = { ...SERVER, hasBinlog: true, sources: [], group: undefined, syncWait: undefined };
 const pg = (...servers: readonly Partial<postgres.PostgresServer>[]) =>
   postgres.topology(servers.map((server, i) => ({ ...POSTGRES, label: `db${i}`, ...server })));
 const my = (...servers: readonly Partial<mysql.MysqlServer>[]) =>
@@ -60,6 +60,10 @@ describe('topology', () => {
     ['Group Replication', 'all', true, () => my({ group: 'g' }, { group: 'g', isPrimary: false })],
   ])('of %s lets reads lag at: %s', (_, lagging, hasPrimary, topology) => {
     expect(topology()).toMatchObject({ lagging, hasPrimary });
+  });
+
+  it('of a server without a binary log shows commits early', () => {
+    expect([my({ hasBinlog: false }).showsEarly, my({}).showsEarly]).toEqual([true, undefined]);
   });
 
   it.each([

@@ -32,6 +32,8 @@ export interface Topology {
   readonly lagging: 'none' | 'replicas' | 'all';
   /** Whether the cluster needs an operator once all of its nodes have stopped. */
   readonly needsBootstrap?: boolean;
+  /** Whether a read can see a commit that is not yet durable. */
+  readonly showsEarly?: boolean;
 }
 
 export interface Settings extends Omit<Topology, 'summary'> {
