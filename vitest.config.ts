@@ -6,6 +6,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
  * order pairs a file that needs the processor with one that mostly waits.
  */
 const LONG = [
+  'tests/compose',
   'tests/ssh',
   'tests/install',
   'tests/doctor-system',

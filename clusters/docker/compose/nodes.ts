@@ -100,7 +100,8 @@ export function requireServices(setting: string, names: readonly string[], servi
 export function databaseOf(service: ServiceFacts): (typeof DATABASES)[number] | undefined {
   const image = lastPart(service.image).replace(/[:@].*/, '');
   const program = lastPart(service.argv.find((word) => !word.endsWith('.sh')) ?? '');
-  if (ACCESSORY.test(`${image} ${program}`)) return undefined;
+  const role = service.name.split(/[-_]/).at(-1);
+  if (ACCESSORY.test(`${image} ${program} ${SERVER.test(service.argv.join(' ')) ? '' : role}`)) return undefined;
   return (
     DATABASES.find(({ words }) => words.test(program)) ??
     DATABASES.find(({ words }) => words.test(image)) ??

@@ -1,0 +1,151 @@
+import { cpSync, mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { execa } from 'execa';
+import { beforeAll, describe, expect, it } from 'vitest';
+import type { StoredResults } from '../app/store/schema.js';
+import { findCompose } from '../clusters/docker/compose/resolve.js';
+import { connectEngine } from '../clusters/docker/engine/connect.js';
+import { LABEL } from '../clusters/docker/labels.js';
+import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
+import { BIN, scratchFolder } from './command.js';
+
+const ROOT = join(import.meta.dirname, '..');
+const PASSWORD = 'never-stored-7f3a';
+const COPY = '--compose compose.yaml';
+const CLIENT = '--client client.mjs';
+const CUT_PRIMARY = '--plugin cut-master.mjs --nemesis cut-master --time 10s';
+
+const obstacle = await composeObstacle();
+const longObstacle = obstacle ?? (process.env['LONG_RUNS'] === undefined ? 'set LONG_RUNS=1' : undefined);
+const skipped = (why: string | undefined): string => (why === undefined ? '' : ` (skipped: ${why})`);
+const scratch = scratchFolder().folder;
+const env = { ...process.env, POSTGRES_PASSWORD: PASSWORD, REDIS_PASSWORD: PASSWORD };
+
+beforeAll(async () => {
+  if (obstacle === undefined) Object.assign(env, await composeImages());
+});
+
+/** A project in its own folder. */
+function project(name: string, from = `examples/compose/${name}`): string {
+  const folder = mkdtempSync(join(scratch, `${name}-`));
+  cpSync(join(ROOT, from), folder, { recursive: true });
+  cpSync(join(ROOT, 'examples/redis/cut-master.mjs'), join(folder, 'cut-master.mjs'));
+  return folder;
+}
+
+/** Starts a project as its owner would. */
+async function original(cwd: string, ...services: string[]) {
+  const compose = await findCompose(env);
+  const call = (...args: string[]): Promise<string> => compose(args, { cwd });
+  const down = async (): Promise<void> => void (await call('down', '--volumes', '--timeout', '0'));
+  await call('up', '--wait', ...services).catch(async (error: unknown) => {
+    await down();
+    throw error;
+  });
+  return { call, name: basename(cwd).toLowerCase(), [Symbol.asyncDispose]: down };
+}
+
+const faultline = (cwd: string, line: string) =>
+  execa(process.execPath, [BIN, ...line.split(' ')], { cwd, env, reject: false, all: true, timeout: 280_000 });
+
+/** Runs a test, which must leave nothing on the engine and no password in its output or results. */
+async function test(cwd: string, verdict: 'valid' | 'invalid', flags: string) {
+  const { exitCode, all } = await faultline(cwd, `test --seed 1 --rate 50 ${flags}`);
+  expect(exitCode, all).toBe(verdict === 'valid' ? 0 : 1);
+  const { docker } = await connectEngine();
+  const filters = { label: [`${LABEL.folder}=${cwd}`] };
+  expect(await docker.listContainers({ all: true, filters })).toEqual([]);
+  expect(await docker.listNetworks({ filters })).toEqual([]);
+  expect((await docker.listVolumes({ filters })).Volumes).toEqual([]);
+  const stored = (path: string): string => readFileSync(join(cwd, 'results', path), 'utf8');
+  const leaks = readdirSync(join(cwd, 'results'), { recursive: true, encoding: 'utf8' }).filter(
+    (path) => statSync(join(cwd, 'results', path)).isFile() && stored(path).includes(PASSWORD),
+  );
+  expect(leaks).toEqual([]);
+  expect(all).not.toContain(PASSWORD);
+  const results = JSON.parse(stored('latest/results.json')) as StoredResults;
+  expect(
+    results.faults.some(({ effect }) => effect?.observed),
+    all,
+  ).toBe(!flags.includes('--nemesis none'));
+  return { output: all.replace(/\s+/g, ' '), results, stored };
+}
+
+it.each(['etcd', 'postgres', 'redis'])('the example client for %s has at most 25 lines', (name) => {
+  const text = readFileSync(join(ROOT, 'examples/compose', name, 'client.mjs'), 'utf8');
+  expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(25);
+});
+
+describe.skipIf(obstacle !== undefined)(`a copy${skipped(obstacle)}`, { timeout: 300_000 }, () => {
+  it('of etcd is valid without a client file', async () => {
+    const { output } = await test(project('etcd'), 'valid', `${COPY} --nemesis partition/one-node --time 4s`);
+    expect(output).toContain('Nodes: etcd1, etcd2, etcd3');
+  });
+
+  it('of etcd is valid with a client file', async () => {
+    await test(project('etcd'), 'valid', `${COPY} ${CLIENT} --nemesis kill --time 4s`);
+  });
+
+  it.each([
+    ['without', `${COPY} --nemesis pause`],
+    ['with', `${COPY} ${CLIENT} --nemesis partition/one-node`],
+  ])('of PostgreSQL has monotonic reads %s a client file', async (_, flags) => {
+    const { stored } = await test(project('postgres'), 'valid', `${flags} --workload register --time 4s`);
+    expect(stored('latest/results.json')).toContain('monotonic-reads');
+  });
+
+  it('of Redis is valid with a client file and no faults', async () => {
+    const { output } = await test(project('redis'), 'valid', `${COPY} ${CLIENT} --nemesis none --time 2s`);
+    expect(output).toContain('Nodes without clients: sentinel x3');
+  });
+
+  it('of Redis loses writes if its primary is cut off', async () => {
+    const { results } = await test(project('redis'), 'invalid', `${COPY} --workload set ${CUT_PRIMARY}`);
+    expect(results.checkers.find(({ name }) => name === 'lost')?.valid).toBe(false);
+  });
+
+  it('of an awkward project runs with the client from init, and leaves the original alone', async () => {
+    const cwd = project('awkward', 'tests/awkward-project');
+    await using running = await original(cwd, 'db');
+    const state = (): Promise<string> =>
+      running.call(
+        'exec',
+        '-T',
+        'db',
+        'sh',
+        '-c',
+        'redis-cli info | grep -E "run_id|sync_full"; cat /etc/db.conf /data/*/*.aof',
+      );
+    const before = await state();
+    await faultline(cwd, 'init compose');
+    const { output, stored } = await test(cwd, 'valid', `${COPY} ${CLIENT} --nemesis kill --time 4s`);
+    expect(output).toContain('Nodes: db, replica x2 (');
+    expect(output).toContain('Empty in the copy: ./data');
+    expect(stored('latest/services/exporter-1.log')).toContain('yes');
+    expect(await state()).toBe(before);
+    // These files belong to root.
+    await running.call('exec', '-T', 'db', 'sh', '-c', 'redis-cli config set save ""; rm -r /data/*');
+  });
+});
+
+describe.skipIf(longObstacle !== undefined)(`longer runs${skipped(longObstacle)}`, { timeout: 400_000 }, () => {
+  it.each([
+    ['postgres', 'valid', '--nemesis partition,kill,pause --time 20s'],
+    ['redis', 'invalid', `--workload set ${CUT_PRIMARY}`],
+  ] as const)('attached %s is %s, and runs afterward', async (name, verdict, flags) => {
+    const cwd = project(name);
+    await using running = await original(cwd);
+    const containers = async (): Promise<string[]> =>
+      (await running.call('ps', '--quiet', '--status', 'running')).split('\n').sort();
+    const before = await containers();
+    await test(cwd, verdict, `--attach ${running.name} --yes-harm-it ${flags}`);
+    expect(await containers()).toEqual(before);
+  });
+
+  it.each([
+    ['valid', '--nemesis none --time 10s'],
+    ['invalid', `${CLIENT} ${CUT_PRIMARY}`],
+  ] as const)('copied redis is %s with %s', async (verdict, flags) => {
+    await test(project('redis'), verdict, `${COPY} ${flags}`);
+  });
+});

@@ -1,0 +1,57 @@
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, it } from 'vitest';
+import { loadClientFile } from '../app/deployed/client-file/load.js';
+import { findCompose } from '../clusters/docker/compose/resolve.js';
+import { BIN, scratchFolder } from './command.js';
+
+const TEMPLATES = join(import.meta.dirname, '../examples/clients');
+const { folder } = scratchFolder();
+const isMissing = await findCompose().then(
+  () => false,
+  () => true,
+);
+
+async function init(files: Readonly<Record<string, string>>, ...args: string[]) {
+  const cwd = mkdtempSync(join(folder, 'project'));
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
+  const env = { DOCKER_HOST: `unix://${cwd}/no-engine` };
+  const result = await execa(process.execPath, [BIN, 'init', 'compose', ...args], {
+    cwd,
+    env,
+    reject: false,
+    all: true,
+  });
+  return { ...result, client: () => readFileSync(join(cwd, 'client.mjs'), 'utf8') };
+}
+
+describe('init compose', () => {
+  it.each(readdirSync(TEMPLATES))('has a well-formed %s', async (name) => {
+    const { system } = await loadClientFile(join(TEMPLATES, name));
+    expect(system.workloads).toEqual([name === 'rabbitmq.mjs' ? 'queue' : 'register']);
+  });
+
+  it('never replaces a client file', async () => {
+    const { all, client } = await init({ 'client.mjs': 'mine' }, 'valkey');
+    expect(all).toContain('client.mjs already exists');
+    expect(client()).toBe('mine');
+  });
+
+  it('needs a compose file or a database', async () => {
+    expect((await init({})).all).toContain('there is no compose file in this folder');
+  });
+
+  it.skipIf(isMissing).each([
+    ['mysql:8', 'a complete client for mariadb', 'port = 3306'],
+    ['own-store', 'store neither publishes nor exposes a port', 'Replace the two requests'],
+  ])(
+    `chooses the file for %s${isMissing ? ' (skipped: needs Docker Compose 2)' : ''}`,
+    async (image, said, written) => {
+      const { all, client } = await init({ 'docker-compose.yml': `services: { store: { image: '${image}' } }` });
+      expect(all).toContain(said);
+      expect(all).toContain(' test --compose docker-compose.yml --client client.mjs');
+      expect(client()).toContain(written);
+    },
+  );
+});
