@@ -35,6 +35,12 @@ it('lists differing settings, including nested ones', () => {
   ]);
 });
 
+it('gives the range of a load whose length depends on the elections', () => {
+  const other = { ...plan, leastTimeMs: 30_000, timeMs: 50_000 };
+  const rows = comparePlans(files, { ...files, plan: other }).filter(({ differs }) => differs);
+  expect(rows.map(({ name, values }) => `${name} ${values[1]}`)).toEqual(['time 30 s to 50 s']);
+});
+
 it('reports how much a figure changed', () => {
   const changed = compareFigures({ ...results, leaderChanges: 4 }, { ...results, leaderChanges: 3 }).filter(
     ({ differs }) => differs,

@@ -131,12 +131,12 @@ function row(name: string, first: string, second: string): ComparedRow {
 
 function settingsOf({ plan, run }: RunFiles): ReadonlyMap<string, string> {
   if (plan === undefined) return new Map();
-  const { nemeses, timeMs, script, ...rest } = plan;
+  const { nemeses, timeMs, leastTimeMs, script, ...rest } = plan;
   const scripted = script && { operations: script.load?.length, faults: script.faults?.length };
   return plannedOf({
     ...defined({ revision: run?.revision, script: scripted && defined(scripted) }),
     faults: nemeses,
-    time: showLength(timeMs),
+    time: leastTimeMs === undefined ? showLength(timeMs) : `${showLength(leastTimeMs)} to ${showLength(timeMs)}`,
     ...rest,
   });
 }

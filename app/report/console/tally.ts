@@ -63,7 +63,7 @@ export class Tally {
   }
 
   #note(op: Op): void {
-    if (op.process === 'runner' && op.f === 'round-end') this.unitMs = (op.value as RoundEnd).unitMs;
+    if (op.process === 'runner' && op.f === 'round-end') this.unitMs = (op.value as RoundEnd | null)?.unitMs ?? 0;
     const leader = leaderNote(op);
     if (leader !== undefined) {
       this.leader = leader;

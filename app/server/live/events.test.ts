@@ -47,6 +47,18 @@ function store(folder: TestResults, controllerPid: number): (...ops: readonly Pa
     );
 }
 
+it('corrects the length of the load once an election has been measured', async () => {
+  using folder = new TestResults();
+  const append = store(folder, process.pid);
+  folder.write(`${RUN}/plan.json`, { ...plan, leastTimeMs: 20_000, timeMs: 60_000 });
+  append({ process: 'runner', type: 'info', f: 'phase', value: 'load' });
+  const events = eventsOf(await folder.app().request(`/events/${RUN}`));
+  expect(await until(events, '0 s of')).toContain('0 s of 20 s');
+  append({ process: 'runner', type: 'info', f: 'round-end', value: { unitMs: 447 }, time: 3 * NS_PER_S });
+  expect(await until(events, '2 s of')).toContain('2 s of 45 s');
+  await events.return(undefined);
+});
+
 it('follows a run from its first event to its report', async () => {
   using folder = new TestResults();
   const append = store(folder, process.pid);

@@ -1,5 +1,7 @@
 import { join } from 'node:path';
+import { loadMsOf } from '../../store/rounds.js';
 import { FILES } from '../../store/run-folder.js';
+import type { StoredPlan } from '../../store/schema.js';
 import { readRunFiles } from '../run-files.js';
 import { RunTracker, parseEvent } from './run-tracker.js';
 import { Tail } from './tail.js';
@@ -12,10 +14,9 @@ export const DRAWN_SECONDS = 120;
 /** Follows the history of a run in progress. */
 export class LiveRun {
   readonly tracker = new RunTracker();
-  /** The planned length of the load phase; undefined if the plan cannot be read. */
-  readonly plannedMs: number | undefined;
   /** Whether the history holds more than was read so far. */
   behind = true;
+  readonly #plan: StoredPlan | undefined;
   readonly #tail: Tail;
   /** Successful operations by second since the load began. */
   readonly #ok = new Map<number, number>();
@@ -24,7 +25,15 @@ export class LiveRun {
   /** `dir` is the run's folder. */
   constructor(dir: string) {
     this.#tail = new Tail(join(dir, FILES.history));
-    this.plannedMs = readRunFiles(dir).plan?.timeMs;
+    this.#plan = readRunFiles(dir).plan;
+  }
+
+  /** The expected length of the load phase, which each measured election corrects. Undefined without a plan. */
+  get plannedMs(): number | undefined {
+    if (this.#plan?.leastTimeMs === undefined) return this.#plan?.timeMs;
+    const { seconds, tally } = this.tracker;
+    const expected = Math.max(seconds, loadMsOf(this.#plan, tally.unitMs) / 1000);
+    return Math.min(this.#plan.timeMs, Math.ceil(expected) * 1000);
   }
 
   /** Reads new events. Concurrent callers share one read. */

@@ -61,7 +61,9 @@ export function addPages(app: Hono, sources: PageSources): void {
 async function comparisonOf(root: string, a: RunPlace, b: RunPlace, signal: AbortSignal): Promise<string> {
   const first = { side: 'A', place: a, files: readRunFiles(a.path) } as const;
   const second = { side: 'B', place: b, files: readRunFiles(b.path) } as const;
-  const lengthMs = Math.max(...[first, second].map(({ files }) => files.plan?.timeMs ?? 0));
+  const lengthMs = Math.max(
+    ...[first, second].map(({ files }) => files.results?.rounds?.loadMs ?? files.plan?.timeMs ?? 0),
+  );
   const profileOf = async ({ dir }: RunPlace): Promise<LoadProfile | undefined> => {
     const history = findInside(root, [...dir.split('/'), FILES.history]);
     return history?.stats.isFile() === true ? await readLoadProfile(history.path, lengthMs, signal) : undefined;
