@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { systems } from '../app/registry/built-ins.js';
+import { run } from './command.js';
 
 it('docs/inside/mutants.md has a row for every bug and every control, in the order of the list', () => {
   const rows = readFileSync(new URL('../docs/inside/mutants.md', import.meta.url), 'utf8')
@@ -12,4 +13,14 @@ it('docs/inside/mutants.md has a row for every bug and every control, in the ord
     ...all.flatMap(({ controls = [] }) => controls.map(({ name }) => name)),
   ];
   expect([...rows].sort()).toEqual([...expected].sort());
+});
+
+it('mutants --except leaves bugs out, but not all of them', async () => {
+  const except = (names: string) =>
+    run(`mutants --only local-read,no-dedupe --seeds 1 --runs 1 --control 0 --jobs 1 --except ${names}`.split(' '));
+  const { out } = await except('no-dedupe');
+  expect(out).toContain('local-read');
+  expect(out).not.toContain('no-dedupe');
+  expect((await except('no-dedupe,local-read')).err).toContain('leaves no bug');
+  expect((await except('no-dedup')).err).toContain('Did you mean no-dedupe?');
 });

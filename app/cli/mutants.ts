@@ -46,6 +46,7 @@ const OPTIONS = {
     defaultText: 'all',
     parse: list,
   }),
+  except: option({ flag: '--except <names>', help: 'bugs to leave out, separated by commas', parse: list }),
   cluster: option({
     flag: '--cluster <name>',
     help: 'cluster to search on: sim, local or docker; real nodes need --only',
@@ -182,7 +183,9 @@ async function compare(
   const [system = 'paxos', ...more] = options.system ?? [];
   if (cluster !== 'sim' || more.length > 0)
     throw usageError('--schedule measures one system in simulation', 'Remove --cluster, and name at most one system.');
-  const unused = (['budget', 'told', 'shrink', 'markdown'] as const).find((name) => options[name] !== undefined);
+  const unused = (['except', 'budget', 'told', 'shrink', 'markdown'] as const).find(
+    (name) => options[name] !== undefined,
+  );
   if (unused !== undefined)
     throw usageError(`--${unused} cannot be combined with --schedule`, 'Remove one of the two.');
   const visible = (lookUp('system', system, systems).bugs ?? []).filter(({ survives }) => survives === undefined);
@@ -212,8 +215,12 @@ function mutantsOf(options: MutantsOptions, cluster: string, host: HostReport): 
   const hidden = candidates.flatMap((system) => (system.controls ?? []).map((each) => controlMutant(system, each)));
   const all = cluster === 'sim' ? [...bugs, ...hidden] : bugs;
   const table = Object.fromEntries(all.map(({ bug }) => [bug.name, bug]));
-  for (const name of options.only ?? []) lookUp('bug', name, table);
-  return all.filter(({ bug }) => options.only?.includes(bug.name) ?? true);
+  const { only = Object.keys(table), except = [] } = options;
+  for (const name of [...only, ...except]) lookUp('bug', name, table);
+  const chosen = all.filter(({ bug }) => only.includes(bug.name) && !except.includes(bug.name));
+  if (chosen.length === 0 && except.length > 0)
+    throw usageError('--except leaves no bug to search for', 'Leave out fewer bugs.');
+  return chosen;
 }
 
 /** The requested systems that can run on this cluster. */
