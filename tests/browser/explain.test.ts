@@ -166,7 +166,7 @@ describe.skipIf(chromiumPath === undefined)(`the explanation in a browser${skipR
   });
 
   it('opens a real run on the finding of its headline, and steps through it by mouse and keyboard', async () => {
-    const args = [FAULTLINE, 'test', '--cluster', 'sim', '--bug', 'local-read', '--seed', '5', '--results', folder];
+    const args = [FAULTLINE, 'test', '--cluster', 'sim', '--bug', 'local-read', '--seed', '12', '--results', folder];
     await new Promise((resolve) => execFile(process.execPath, args, resolve));
     const results = JSON.parse(readFileSync(join(folder, 'latest', 'results.json'), 'utf8')) as StoredResults;
     await page.goto(pathToFileURL(join(folder, 'latest', 'explain.html')).href);

@@ -23,7 +23,7 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
     symlinkSync(storeRuns(root, { count: 240 })[100] ?? '', join(root, 'middle'));
     for (const bug of [[], ['--bug', 'local-read']])
       await main(
-        ['test', '--cluster', 'sim', '--seed', '5', '--results', root, '--name', bug[1] ?? 'correct', ...bug],
+        ['test', '--cluster', 'sim', '--seed', '12', '--results', root, '--name', bug[1] ?? 'correct', ...bug],
         {
           out: () => undefined,
           err: () => undefined,
