@@ -23,7 +23,7 @@ function faultline(...argv: readonly string[]) {
 
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 
-describe("a user's adapter", () => {
+describe.concurrent("a user's adapter", () => {
   it.skipIf(!hasPython)(
     `may have a client in Python${hasPython ? '' : ' (skipped: there is no python3)'}`,
     async () => {

@@ -110,12 +110,12 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
 
   // The nemeses are split into two runs. In a single run, some would inject too few faults for one to take effect
   // reliably.
-  it.each([
+  it.concurrent.each([
     ['links', 'partition,slow,packet,clock,disk,members,transfer'],
     ['programs', 'kill,pause,terminate,memory,power'],
   ])('is valid under every supported fault, each taking effect, and leaves nothing behind: %s', async (name, half) => {
     const { exitCode, stderr } = await faultline(
-      onDocker(name, '--time', '45s', '--nemesis', half, '--schedule', 'independent'),
+      onDocker(name, '--time', '45s', '--rate', '40', '--nemesis', half, '--schedule', 'independent'),
     );
     expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
     const { faults, nodes, troubles } = resultsOf(name);

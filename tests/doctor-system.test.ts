@@ -151,7 +151,7 @@ const failed = (findings: readonly Finding[]): readonly string[] =>
   findings.flatMap(({ check, status }) => (status === 'failed' ? check : []));
 
 describe('faultline doctor --system', () => {
-  it('finds nothing wrong with a good adapter, and checks everything', async () => {
+  it.concurrent('finds nothing wrong with a good adapter, and checks everything', async () => {
     const { exitCode, findings } = await doctor('--plugin', './totals.mjs', '--system', 'totals');
     expect(findings.filter(({ status }) => status !== 'ok')).toEqual([]);
     expect(findings.map(({ check }) => check)).toEqual([
@@ -171,7 +171,7 @@ describe('faultline doctor --system', () => {
     expect(exitCode).toBe(0);
   }, 120_000);
 
-  it('calls the bundled system ready, and says how to test it', async () => {
+  it.concurrent('calls the bundled system ready, and says how to test it', async () => {
     const { exitCode, stdout } = await faultline('doctor', '--system', 'paxos', '--workload', 'append');
     expect(stdout).toMatch(/^Ready: [^]*\nNext: +bin.faultline.js test --system paxos --workload append$/);
     expect(stdout).not.toMatch(/^ +(ok|FAILED|skipped links) /m);
@@ -270,7 +270,7 @@ describe('faultline doctor --system', () => {
     });
   }, 120_000);
 
-  it('says that nothing else was checked when a node does not start', async () => {
+  it.concurrent('says that nothing else was checked when a node does not start', async () => {
     writeFileSync(
       join(folder, 'broken.mjs'),
       readFileSync(join(folder, 'totals.mjs'), 'utf8').replace('server.mjs', 'nowhere.mjs'),

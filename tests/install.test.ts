@@ -35,6 +35,8 @@ const env = {
     .filter((entry) => !entry.startsWith(ROOT))
     .join(delimiter),
   NODE_EXTRA_CA_CERTS: process.env['REGISTRY_CA_CERTS'] ?? '',
+  // npm and the compiler spend less time collecting garbage.
+  NODE_OPTIONS: '--max-semi-space-size=64',
   // No compiler is needed: the native add-ons of ssh2 are optional.
   CC: 'false',
   CXX: 'false',

@@ -70,7 +70,7 @@ async function run(system: string, nemesis: string, known = 'itself'): Promise<T
   return { exitCode, stderr, results: JSON.parse(file('results.json')) as StoredResults, report: file('report.html') };
 }
 
-describe('a fault at the leader', () => {
+describe.concurrent('a fault at the leader', () => {
   it('hits it where only the leader knows that it leads', async () => {
     const { exitCode, stderr, results } = await run('led', 'pause/leader');
     expect(exitCode, stderr).toBe(0);

@@ -61,7 +61,7 @@ async function links(
     .find(({ check }) => check === 'links');
 }
 
-describe('on relays, nodes that tell each other where they are', () => {
+describe.concurrent('on relays, nodes that tell each other where they are', () => {
   it('pass if they announce the address that goes through the links', async () => {
     const { exitCode, stderr } = await test('announced');
     expect(exitCode, stderr).toBe(0);
@@ -110,7 +110,7 @@ const obstacle = namespaceObstacle();
 
 describe.skipIf(obstacle !== undefined)(
   titled('with packets and no peer ports', obstacle),
-  { timeout: 120_000 },
+  { timeout: 120_000, concurrent: true },
   () => {
     /** A PATH on which nft, iptables and Python act as if they were not installed. */
     function barePath(): string {
@@ -160,7 +160,7 @@ const canBeAlone = spawnSync('unshare', alone('true').slice(1)).status === 0;
 
 const skipped = canBeAlone ? '' : ' (skipped: it takes a network of its own)';
 
-it.skipIf(!canBeAlone)(
+it.concurrent.skipIf(!canBeAlone)(
   `an alias that is dialled without its proxy is found by doctor, and is no neighbour's address${skipped}`,
   async () => {
     expect(await links('alias', alone(process.execPath, BIN))).toMatchObject({

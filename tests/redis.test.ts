@@ -81,7 +81,7 @@ function expectLoss({ exitCode, results: { verdict, checkers } }: Awaited<Return
 
 describe.skipIf(obstacle !== undefined)(
   `Redis with Sentinel${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`,
-  { timeout: 160_000 },
+  { timeout: 160_000, concurrent: true },
   () => {
     it('loses what a cut-off master acknowledged while another took over, and the report says so', async () => {
       expectLoss(await test('cut', '--links', 'relays', ...CUT));

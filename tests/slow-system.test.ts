@@ -143,7 +143,7 @@ describe('a slow system', () => {
     expect(text).not.toMatch(/los[te]\w* (its )?data/);
   }, 90_000);
 
-  it('gets the start time that it declares, also after a fault', async () => {
+  it.concurrent('gets the start time that it declares, also after a fault', async () => {
     const argv = ['test', 'patient', 'first=3000,later=3000,status=700', '--verbose'] as const;
     const { exitCode, text } = await faultline(...argv, '--nemesis', 'kill', '--time', '3s', '--seed', '1');
     expect(exitCode, text).toBe(0);
@@ -151,7 +151,7 @@ describe('a slow system', () => {
     expect(text).not.toContain('returned no status');
   }, 90_000);
 
-  it('gets a warning from doctor if it names its leader too slowly', async () => {
+  it.concurrent('gets a warning from doctor if it names its leader too slowly', async () => {
     const { text } = await faultline('doctor', 'unaware', 'status=700');
     expect(text).toContain(
       'FAILED leader unaware did not report its leader within 500 ms (raise statusMs in the adapter',

@@ -42,7 +42,7 @@ interface Closing {
   readonly flaky: readonly { readonly entry: string; readonly verdicts: readonly string[] }[];
 }
 
-const QUICK = 'defaults: { cluster: sim, time: 10s }\n';
+const QUICK = 'defaults: { cluster: sim, time: 6s, nodes: 3, rate: 60 }\n';
 
 describe('faultline test --suite', () => {
   let closing: Closing;
@@ -122,7 +122,7 @@ describe('faultline test --suite', () => {
   it('fails if an expected bug is missed, and starts no run once the budget is spent', async () => {
     write(
       'missed.yaml',
-      'name: missed\ndefaults: { cluster: sim, time: 1m }\nentries:\n  - { name: known, seeds: [1], expect: ' +
+      'name: missed\ndefaults: { nodes: 1, nemesis: none, time: 1s }\nentries:\n  - { name: known, seeds: [1], expect: ' +
         'invalid }\n  - { name: late }\n',
     );
     const { exitCode, stderr } = await faultline([
