@@ -33,9 +33,8 @@ export async function measureSchedule(trial: Trial, request: Request, context: C
   for (const { name, foundInRun } of mutants) print(`${name.padEnd(34)} ${foundInRun.map((n) => n ?? '-').join(' ')}`);
   const finds = mutants.flatMap(({ foundInRun }) => foundInRun.flatMap((n) => n ?? []));
   const within = Array.from({ length: runs }, (_, i) => finds.filter((n) => n <= i + 1).length / seeds.length);
-  print(
-    `Found within 1, 2, ... runs (mean of ${plural(seeds.length, 'seed')}): ${within.map((n) => n.toFixed(1)).join(', ')}`,
-  );
+  const means = within.map((n) => n.toFixed(1)).join(', ');
+  print(`Found within 1, 2, ... runs (mean of ${plural(seeds.length, 'seed')}): ${means}`);
   const control = { system, ...(await scheduleControl(trial, seeds[0] ?? 1, request.control)) };
   if (control.runs > 0) print(`${controlText(control)} ${serviceText(control)}`);
   if (json) context.out(`${JSON.stringify({ schedule: trial.options.schedule, seeds, mutants, within, control })}\n`);

@@ -60,7 +60,7 @@ function check(history: History, context: CheckContext): CheckResult {
   const rounds = roundsOf(history);
   const { untested, unreached } = byExcuse(unproven(faults, history, context), history, context);
   const without = untested.map(({ finding }) => finding);
-  // Rounds aim at the leader on their own accord, even in a system that has none.
+  // Rounds aim at the leader even in a system that has none, so a miss is no finding.
   const aimless = rounds.length === 0 ? astray(faults, without) : noFailover(rounds);
   const tolerated = without.length * TOLERATE_ONE_IN <= context.nemeses.length;
   const past = pastLinks(history);

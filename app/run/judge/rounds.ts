@@ -126,8 +126,8 @@ function sidesText({ targets, from, undoing }: RecordedFault, writes: readonly O
   const isInside = ({ invoke, completion }: Operation): boolean =>
     targets.includes(completion?.node ?? invoke.node ?? '');
   const [inside, outside] = [during.filter(isInside), during.filter((write) => !isInside(write))];
-  const share = (side: readonly Operation[]): string =>
-    `${side.filter(({ completion }) => completion?.type === 'ok' && completion.time < undoing).length} of ${side.length}`;
+  const isAcknowledged = ({ completion }: Operation): boolean => completion?.type === 'ok' && completion.time < undoing;
+  const share = (side: readonly Operation[]): string => `${side.filter(isAcknowledged).length} of ${side.length}`;
   const there = `at ${andList(targets.toSorted())}`;
   if (during.length === 0) return [];
   if (inside.length === 0 || outside.length === 0)

@@ -17,7 +17,8 @@ export const BLENDS: Readonly<Record<string, Blend>> = {
   ),
   quorums: blend(
     'Mixes the sequences that make a quorum depend on a single node.',
-    'restart-while-cut handover amnesia long-tail behind lost-replies revote narrow-quorums members ignorant-quorum outcast',
+    'restart-while-cut handover amnesia long-tail behind lost-replies revote narrow-quorums members ' +
+      'ignorant-quorum outcast',
   ),
   leaders: blend(
     'Mixes the sequences that leave two nodes believing that they lead.',
