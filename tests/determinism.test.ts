@@ -180,6 +180,12 @@ describe('a seed in virtual time', { timeout: 120_000 }, () => {
     for (const [i, plan] of PLANS.slice(0, 3).entries()) expect(await hashesOf(plan)).toEqual(together[i]);
   });
 
+  it('gives the same history with rounds, also in another process and with a patient clock', async () => {
+    const plan = planRun({ cluster: 'sim', schedule: ['mixed'], nodes: 3, time: 5000, rate: 40 }, 1, 0);
+    expect(await inProcess([plan], ELSEWHERE)).toEqual([await hashesOf(plan)]);
+    expect(await insideOf(plan, true)).toBe(await insideOf(plan, false));
+  });
+
   it('gives the same history with and without tracing', async () => {
     const [plan] = PLANS;
     if (plan === undefined) throw new Error('no plan');

@@ -32,8 +32,9 @@ describe('planning', () => {
   });
 
   it('skips entries that need other faults, and uses every named nemesis early', () => {
-    const { schedule, rounds = [] } = planOf({ schedule: ['portfolio'], nemesis: ['partition', 'kill', 'clock'] }, 1);
-    expect(schedule).toEqual(['restart-while-cut']);
+    const entries = PORTFOLIO.flatMap((_, n) => planOf({ schedule: ['portfolio'], nemesis: ['pause'] }, n).schedule);
+    expect(entries.slice(0, 3)).toEqual(['mixed', 'leaders', 'independent']);
+    const { rounds = [] } = planOf({ schedule: ['portfolio'], nemesis: ['partition', 'kill', 'clock'] }, 1);
     for (const some of [rounds, rounds.slice(0, 3)])
       expect([...nemesesIn(some)].sort()).toEqual(['clock', 'kill', 'partition']);
   });
@@ -125,8 +126,11 @@ describe('rounds', { timeout: 120_000 }, () => {
   });
 
   it('warn if the leader is never replaced', async () => {
-    const { verdict, checkers } = await play({}, { status: undefined, primaries: async () => ['n1'] });
-    expect(verdict).toBe('valid');
+    const { verdict, headline, checkers } = await play(
+      { nemesis: ['partition'] },
+      { status: undefined, primaries: async () => ['n1'] },
+    );
+    expect(verdict, headline).toBe('valid');
     expect(checkers.find(({ name }) => name === 'coverage')?.summary).toContain('no round replaced the leader');
   });
 

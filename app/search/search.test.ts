@@ -4,7 +4,7 @@ import type { StoredPlan } from '../store/schema.js';
 import { search, type SearchOptions, type SearchProgress, mutate } from './search.js';
 import type { RunSummary } from './summary.js';
 import { basePlan, valid } from './testing/plans.js';
-import { partsOf } from '../run/plan/plan.js';
+import { partsOf, planRun } from '../run/plan/plan.js';
 import { swarm } from '../run/plan/swarm.js';
 
 const never = new AbortController().signal;
@@ -170,7 +170,7 @@ describe('a search', () => {
   });
 });
 
-const plan = swarm(basePlan(1), partsOf(basePlan(1)), {
+const plan = swarm({ ...basePlan(1), schedule: ['independent'] }, partsOf(basePlan(1)), {
   nodes: false,
   nemeses: false,
   time: false,
@@ -192,6 +192,14 @@ describe('a mutation', () => {
     for (const mutant of mutants)
       expect(changed(mutant).filter((name) => name !== 'command').length).toBeLessThanOrEqual(1);
     expect(new Set(mutants.flatMap(changed))).toEqual(new Set(['seed', 'world', 'paces', 'rate']));
+  });
+
+  it('reorders the rounds of a plan that has them, except for the probe', () => {
+    const played = planRun({ cluster: 'sim', schedule: ['mixed'] }, 1, 0);
+    const orders = Array.from({ length: 30 }, (_, i) => mutate(played, Random.fromSeed(i)).rounds ?? []);
+    expect(new Set(orders.map((rounds) => JSON.stringify(rounds))).size).toBeGreaterThan(1);
+    for (const rounds of orders)
+      expect([rounds[0], new Set(rounds)]).toEqual([played.rounds?.[0], new Set(played.rounds)]);
   });
 
   it('is the same for the same random numbers', () => {

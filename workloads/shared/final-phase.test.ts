@@ -19,6 +19,21 @@ describe('the final phase', () => {
     expect(ops.filter(({ type }) => type === 'invoke').length).toBeLessThan(3 * 1000);
   });
 
+  it.each([
+    { concurrency: 12, rereads: false, readers: 3 },
+    { concurrency: 12, rereads: true, readers: 12 },
+    { concurrency: 8, rereads: true, readers: 6 },
+    { concurrency: 3, rereads: true, readers: 3 },
+  ])('reads every key once at every node: %j', ({ readers, ...run }) => {
+    const keys = Array.from({ length: 7 }, (_, i) => `k${i}`);
+    const phase = finalPhase({ ...RUN, ...run }, keys, { probe: (value) => ({ f: 'write', value }) });
+    const { ops } = gen.simulate(gen.clients(phase), { threads: run.concurrency, seed: 1 });
+    const reads = ops.filter(({ f, type }) => f === 'read' && type === 'ok');
+    for (const node of [0, 1, 2])
+      expect(reads.flatMap(({ process, key }) => (Number(process) % 3 === node ? key : [])).sort()).toEqual(keys);
+    expect(new Set(reads.map(({ process }) => process)).size).toBe(readers);
+  });
+
   it('writes negative values that are unique across rounds', () => {
     const written = [0, 1].flatMap((round) => {
       const model = ({ time }: gen.SimulatedCall): gen.SimulatedOutcome => ({

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { gen, type Run } from '../../src/index.js';
 import { registerWorkload } from '../register/index.js';
+import { rotatingKeys } from './rotating-keys.js';
 
 const NODES = 3;
 const CUT_OFF = 1;
@@ -31,6 +32,19 @@ describe('a load on rotating keys', () => {
     const there = load(2 * NODES).filter(({ process }) => Number(process) % NODES === CUT_OFF);
     expect(there.filter(({ f }) => f === 'read').length).toBeGreaterThan(20);
     expect(there.filter(({ f }) => f !== 'read').length).toBe(1);
+  });
+
+  it('with rereads, retires keys early and reads them again later', () => {
+    const calls = (rereads: boolean) => {
+      const keys = rotatingKeys({ width: 1, opsPerKey: 30, rereads, choose: () => ({ f: 'write', value: 1 }) });
+      const { ops } = gen.simulate(gen.clients(gen.limit(120, keys)), { threads: 1, seed: 1 });
+      return ops.filter(({ type }) => type === 'invoke').map(({ f, key }) => `${f} ${key}`);
+    };
+    expect([...new Set(calls(false))]).toEqual(['write k0', 'write k1', 'write k2', 'write k3']);
+    const all = calls(true);
+    expect(all.filter((call) => call === 'write k0')).toHaveLength(10);
+    expect(all.filter((call) => call.startsWith('read'))).toHaveLength(20);
+    expect(all.slice(all.indexOf('write k5')).join()).toMatch(/read k[0-3]\b/);
   });
 
   it('still writes if each node has only one client', () => {

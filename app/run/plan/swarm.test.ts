@@ -9,8 +9,9 @@ import { basePlan } from '../../search/testing/plans.js';
 const FREE: Pinned = { nodes: false, nemeses: false, time: false, rate: false, options: [] };
 const RUNS = 300;
 
+/** Draws a plan with independent faults. */
 function drawn(seed: number, pinned: Partial<Pinned> = {}, over: Partial<StoredPlan> = {}): StoredPlan {
-  const plan = { ...basePlan(seed), ...over };
+  const plan = { ...basePlan(seed), schedule: ['independent'], ...over };
   return swarm(plan, partsOf(plan), { ...FREE, ...pinned });
 }
 
@@ -76,6 +77,16 @@ describe('the plan drawn from a seed', () => {
     for (const [name, { kinds }] of Object.entries(nemeses))
       expect([...(kept[name] ?? [])].sort(), name).toEqual(Object.keys(kinds).sort());
   });
+});
+
+it('keeps the world and the explicit options in a plan with rounds', () => {
+  const asked = { nodes: 3, concurrency: 7, timeMs: 7000, rate: 17 };
+  const pinned = { ...FREE, nodes: true, concurrency: true, time: true, rate: true };
+  const base = { ...basePlan(1), ...asked };
+  const plan = swarm(base, partsOf(base), pinned);
+  const { world, systemOptions } = drawn(1, pinned, asked);
+  expect(plan.rounds?.[0]?.sequence).toBe('probe');
+  expect(plan).toMatchObject({ ...asked, world, systemOptions });
 });
 
 describe('an explicit option', () => {
