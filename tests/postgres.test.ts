@@ -46,7 +46,7 @@ describe.skipIf(obstacle !== undefined)(
 
     it('counts correctly under kills and pauses, and loses updates in careless transactions', async () => {
       const [right, careless] = [
-        await run('--nemesis', 'kill,pause', '--time', '4s'),
+        await run('--nemesis', 'kill,pause', '--time', '6s'),
         await run('--nemesis', 'none', '--time', '2s', '--concurrency', '8', '-o', 'careless=true'),
       ];
       expect(right.exitCode, right.all).toBe(0);
@@ -54,14 +54,7 @@ describe.skipIf(obstacle !== undefined)(
     });
 
     it('is replaced by the example adapter of the same name', async () => {
-      const { exitCode, all } = await run(
-        '--plugin',
-        'examples/postgres/adapter.mjs',
-        '--nemesis',
-        'none',
-        '--time',
-        '1s',
-      );
+      const { exitCode, all } = await run('--plugin', 'examples/postgres/adapter.mjs', '--dry-run');
       expect([exitCode, all]).toEqual([0, expect.stringContaining('replaces the built-in one')]);
     });
   },

@@ -19,7 +19,7 @@ async function driver(): Promise<Driver> {
     const client = new Client({
       ...login,
       stream,
-      ssl: tls ?? false,
+      ssl: tls === undefined ? false : { ...tls, host: login.host },
       application_name: 'faultline',
       // Without a password, pg's own error has no code and does not name the cause.
       password: () => {

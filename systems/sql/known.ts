@@ -91,7 +91,7 @@ export function replicated(servers: readonly Labeled<Server>[], replica: string)
     return { summary: 'one server: every operation must be linearizable.', hasPrimary: false, lagging: 'none' };
   const replicas = servers.length === 2 ? `one ${replica}` : `${servers.length - 1} ${replica}s`;
   return {
-    summary: `one primary and ${replicas}: reads there may lag behind, but must be monotonic.`,
+    summary: `one primary and ${replicas}: reads at replicas may lag behind, but must be monotonic.`,
     hasPrimary: true,
     lagging: 'replicas',
   };
