@@ -7,7 +7,8 @@ import type { Run } from '../../src/plugin/run-context.js';
 import { NS_PER_MS, type Clock } from '../../src/time/clock.js';
 import { heeding } from '../../src/time/within.js';
 
-const ATTEMPT_MS = 10_000;
+/** Long enough to try every handshake on a server that stays silent. */
+const ATTEMPT_MS = 20_000;
 const PAUSE_MS = 250;
 /** A new copy may have to create its database first, which takes much longer than a restart. */
 const FIRST_START_MS = 60_000;
@@ -19,9 +20,12 @@ export const labelOf = (node: Node): string => node.instance?.label ?? node.name
 export const isUsageError = (error: unknown): boolean =>
   error instanceof FaultlineError && error.exitCode === EXIT.usage;
 
+export const hintOf = (error: unknown): string | undefined =>
+  error instanceof FaultlineError ? error.hint : undefined;
+
 /** How long the nodes of a provider may take to answer for the first time. */
-export function firstAnswerMs(provider: string, usualMs: number): number {
-  return provider === 'compose' ? Math.max(FIRST_START_MS, usualMs) : usualMs;
+export function firstAnswerMs(provider: string, startMs = 0): number {
+  return provider === 'compose' ? Math.max(FIRST_START_MS, startMs) : ATTEMPT_MS;
 }
 
 /** Repeats an attempt until it succeeds or throws a usage error. Once `limit` aborts, throws its last error. */
@@ -56,14 +60,14 @@ async function assertComplete(system: DeployedSystem, { cluster }: Run, signal: 
 /** Runs the client's `setup` once the cluster is complete. Throws a usage error if it never is. */
 export async function setUpWhenComplete(system: DeployedSystem, run: Run, signal: AbortSignal): Promise<void> {
   const { clock, cluster } = run;
-  const limitMs = firstAnswerMs(cluster.provider, recoveryLimitMs(run.system));
+  const limitMs = firstAnswerMs(cluster.provider, run.system.startMs);
   try {
     await keepTrying((inTime) => assertComplete(system, run, inTime), clock, clock.within(limitMs, signal));
   } catch (cause) {
     if (isUsageError(cause)) throw cause;
     const message = `the cluster is not complete after ${formatDuration(limitMs)}: ${messageOf(cause)}`;
     const hint = "No fault was injected. Check the nodes' logs, and that the chosen nodes form one cluster.";
-    throw new FaultlineError('incomplete', message, { kind: 'usage', hint, cause });
+    throw new FaultlineError('incomplete', message, { kind: 'usage', hint: hintOf(cause) ?? hint, cause });
   }
   await system.client.setup?.(run, signal);
   if (system.complete === undefined && run.nemeses.length > 0 && cluster.nodes.length > 1)

@@ -16,7 +16,7 @@ import { heeding, within } from '../../src/time/within.js';
 import { KNOWN_DATABASES } from '../registry/built-ins.js';
 import { notice, type CliContext } from '../shared/context.js';
 import type { StoredDeployed } from '../store/deployed.js';
-import { firstAnswerMs, isUsageError, keepTrying, labelOf } from './complete.js';
+import { firstAnswerMs, hintOf, isUsageError, keepTrying, labelOf } from './complete.js';
 import { resolveHosts } from './resolve-hosts.js';
 import { secretHider } from './secrets.js';
 import { PORTS } from './system.js';
@@ -24,7 +24,6 @@ import { PORTS } from './system.js';
 type Database = NonNullable<StoredDeployed['database']>;
 
 const HANDSHAKE_MS = 2500;
-const ANSWER_MS = 10_000;
 /** A server that is starting may accept connections before it answers them. */
 const HANDSHAKE_ROUNDS = 12;
 
@@ -48,7 +47,7 @@ export async function recognize(
       log: () => undefined,
     });
     using _hosts = resolveHosts(cluster.nodes);
-    const limitMs = firstAnswerMs(provider.name, Math.max(ANSWER_MS, layout.startMs ?? 0));
+    const limitMs = firstAnswerMs(provider.name, layout.startMs);
     return await inspect(cluster, named, () => within(limitMs, signal));
   } finally {
     await rm(runDir, { recursive: true, force: true });
@@ -57,14 +56,13 @@ export async function recognize(
 
 async function inspect(cluster: Cluster, named: KnownDatabase | undefined, limit: () => AbortSignal) {
   const first = cluster.nodes[0] as Node;
-  const hint = 'Check the port, or describe the system in a client file and add --client client.mjs. ';
-  const help = `${hint}See docs/use/client-file.md.`;
+  const help = 'Check the port, or write a client file (docs/use/client-file.md) and add --client client.mjs.';
   const ask = <T>(what: string, attempt: (signal: AbortSignal) => Promise<T>): Promise<T> =>
     keepTrying(async (signal) => (refuseExited(cluster), attempt(signal)), realClock(), limit()).catch(
       (error: unknown) => {
         throw isUsageError(error)
           ? error
-          : usageError(`${what}: ${secretHider(cluster.nodes)(messageOf(error))}`, help);
+          : usageError(`${what}: ${secretHider(cluster.nodes)(messageOf(error))}`, hintOf(error) ?? help);
       },
     );
   const candidates = named === undefined ? KNOWN_DATABASES : [named];

@@ -17,6 +17,8 @@ import { resolveHosts } from './resolve-hosts.js';
 export const PORTS = { ports: ['client', 'peer'], peerPorts: ['peer'] } as const;
 /** A busy container or a distant server answers later than a local process. */
 const STATUS_MS = 1000;
+/** A database that recovers slowly may also start slowly, up to this limit. */
+const SLOW_START_MS = 90_000;
 const SPARED = 'faults that destroy files run only if --nemesis names their kind';
 
 /** Replaces the client of a system with a client file. */
@@ -52,8 +54,9 @@ export function deployedParts(deployed: StoredDeployed, client: string | undefin
     name,
     description: name,
     options: z.strictObject({}),
-    startMs: Math.max(startLimitMs({}), deployed.startMs ?? 0, described.recoveryMs ?? 0),
+    startMs: Math.max(startLimitMs({}), deployed.startMs ?? 0, Math.min(SLOW_START_MS, described.recoveryMs ?? 0)),
     unbearable: {
+      'disk torn-tail': 'faultline does not know which files are logs',
       ...Object.fromEntries(deployed.spared.map((fault) => [fault.replace('/', ' '), SPARED])),
       ...described.unbearable,
     },

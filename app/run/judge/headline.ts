@@ -95,14 +95,16 @@ function unknownHeadline(plan: StoredPlan, evidence: Evidence, checker: StoredCh
     cause: crash === undefined ? reason : `${reason} ${crash.cause}`,
     advice:
       crash?.advice ??
-      (isAdapter ? `Check the ${plan.deployed ? 'client' : 'adapter'}: ${doctorCommand(plan)}` : remedy),
+      (isAdapter && plan.cluster !== 'attach'
+        ? `Check the ${plan.deployed ? 'client' : 'adapter'}: ${doctorCommand(plan)}`
+        : remedy),
   };
 }
 
 function doctorCommand({ plugins = [], system, cluster, client, deployed, systemOptions }: StoredPlan): string {
   const { bugs: _, ...options } = systemOptions;
-  const { compose, at, attach } = deployed?.deployment ?? {};
-  const where = (compose ?? at)?.join(',') ?? attach;
+  const { compose, at } = deployed?.deployment ?? {};
+  const where = (compose ?? at)?.join(',');
   return [
     `faultline doctor${pluginFlags(plugins)}`,
     where === undefined ? `--system ${system}` : `--${cluster} ${shellWord(where)}`,
