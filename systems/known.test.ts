@@ -2,12 +2,14 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { EXIT, realClock, within, type KnownDatabase, type LiveInstance, type Node, type Run } from '../src/index.js';
 import { knownEtcd } from './etcd/known.js';
 import { knownNats } from './nats/known.js';
+import { knownRabbitmq } from './rabbitmq/known.js';
 import { knownRedis } from './redis/known/index.js';
 import { ask } from './redis/known/servers.js';
 import { freePorts } from './shared/testing/free-ports.js';
@@ -187,6 +189,18 @@ describe('a deployed etcd', () => {
     await checkRefused(knownEtcd, two, 'do not form one cluster');
     await checkRefused(knownEtcd, [plain], 'no JSON API');
   });
+});
+
+it.each([
+  ['RabbitMQ', '\x01\x00\x00 product RabbitMQ\xce', true],
+  ['another AMQP broker', '\x01\x00\x00 product Other\xce', false],
+  ['the management port', 'HTTP/1.1 400 Bad Request\r\n\r\nRabbitMQ', false],
+])('judges the answer of %s to the AMQP header', async (_, answer, isRabbitmq) => {
+  const server = createServer((socket) => socket.once('data', () => socket.end(answer, 'latin1'))).listen(0, HOST);
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  expect(await knownRabbitmq.recognizes({ host: HOST, port }, soon())).toBe(isRabbitmq);
 });
 
 describe('a deployed NATS', () => {

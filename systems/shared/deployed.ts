@@ -35,9 +35,9 @@ export async function firstBytes(
 
 /** Returns the first of the variables that is set, as NAME or NAME_FILE, in the node's environment or faultline's. */
 export async function variable(node: Node, ...names: readonly string[]): Promise<string | undefined> {
-  const own = { env: process.env, readFile: (path: string) => readFile(path, 'utf8') };
+  const controller = { env: process.env, readFile: (path: string) => readFile(path, 'utf8') };
   for (const name of names) {
-    for (const source of [node.instance ?? own, own]) {
+    for (const source of [node.instance ?? controller, controller]) {
       const { [name]: value = '', [`${name}_FILE`]: path = '' } = source.env;
       // The file comes first, because Bitnami's images give the plain variable a default.
       if (path !== '' && source.readFile !== undefined) {
@@ -117,7 +117,9 @@ export function refusal(message: string, hint: string): FaultlineError {
   return new FaultlineError('cannot-test', message, { kind: 'usage', hint });
 }
 
-export const CHOOSE_NODES = 'List the nodes of one cluster with --at, or in a client file: export const nodes = [...].';
+export const CHOOSE_NODES =
+  'List the nodes of one cluster with --at, or with "export const nodes = [...]" in a client file, ' +
+  'which "faultline init compose" writes.';
 
 export function unrelated(nodes: readonly Node[], why: string): FaultlineError {
   return refusal(`${nodes.map(labelOf).join(', ')} do not form one cluster: ${why}`, CHOOSE_NODES);
