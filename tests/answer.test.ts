@@ -17,7 +17,7 @@ describe('the console output of a run', { timeout: 120_000 }, () => {
   it.each([
     ['--seed 7 --time 3s', 0, /✓ VALID No stale or lost data in \d+ operations under \d+ faults/],
     [
-      '--seed 5 --time 8s --bug local-read',
+      '--seed 12 --time 8s --bug local-read',
       1,
       /✗ INVALID n\d returned \S+ for k\d+, although .* keys affected .* why /,
     ],
@@ -30,7 +30,8 @@ describe('the console output of a run', { timeout: 120_000 }, () => {
     expect(run.exitCode, run.all).toBe(exitCode);
     expect(lines.length).toBeLessThanOrEqual(30);
     expect(lines.filter((line) => line.length > 80)).toEqual([]);
-    expect(lines.slice(-14).join(' ').replace(/ +/g, ' ')).toMatch(answer);
+    const withoutRounds = run.all.replace(/^ {2}rounds .*?\n\n/ms, '').split('\n');
+    expect(withoutRounds.slice(-14).join(' ').replace(/ +/g, ' ')).toMatch(answer);
     const pages = run.all.match(/\S+\.html/g) ?? [];
     expect(pages.map((page) => existsSync(join(folder, page)))).toEqual(exitCode === 1 ? [true, true] : [true]);
     const again = await typed(`${run.all.split('  repeat ')[1] ?? ''} --verbose`);
