@@ -62,11 +62,11 @@ export class FileClient implements Client {
 }
 
 async function connectTo(session: Session, node: Node, signal: AbortSignal): Promise<Client> {
-  const { id, workload } = session.run;
+  const { workload } = session.run;
   const prefixed = (call: Call): Call =>
     withKeys(call, workload, (key) => {
-      if (call.f !== 'read') session.keys.add(`${id}-${key}`);
-      return `${id}-${key}`;
+      if (call.f !== 'read') session.keys.add(session.storedKey(key));
+      return session.storedKey(key);
     });
   if (session.programs !== undefined) {
     const program = await session.programs.open(node, signal);

@@ -39,6 +39,8 @@ async function imported(path: string): Promise<Readonly<Record<string, unknown>>
         `the package ${missing} is not installed`,
         `In ${dirname(resolve(path))}, run: npm install ${missing}`,
       );
+    if (/^(module|exports) is not defined/.test(message))
+      throw mistake('an ES module cannot use module.exports', 'Write export default { read, write } instead.');
     const syntax = /([^/\n]+:\d+):\d+: ERROR: (.*)/.exec(message);
     if (syntax !== null) throw mistake(`${syntax[2]} (${syntax[1]})`, 'Fix this syntax error.');
     throw mistake(

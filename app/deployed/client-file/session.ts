@@ -1,6 +1,7 @@
 import { EventEmitter } from 'node:events';
 import type { Cluster, Node } from '../../../src/control/cluster.js';
 import { FaultlineError } from '../../../src/errors.js';
+import { isRecord } from '../../../src/history/is-record.js';
 import type { OpError } from '../../../src/history/op.js';
 import { isSlip, messageWithPlace, opErrorOf } from '../../../src/plugin/client-errors.js';
 import { ClientPrograms } from '../../../src/plugin/command-client.js';
@@ -46,6 +47,7 @@ export class Session {
   readonly #port: string;
   readonly #hosts: Disposable;
   readonly #logged = new Set<string>();
+  readonly #closed = new WeakSet<object>();
   #usesAddress = false;
   #primary: { readonly node: Promise<Node>; expiresNs: number } | undefined;
 
@@ -67,6 +69,11 @@ export class Session {
   async end(): Promise<void> {
     this.#hosts[Symbol.dispose]();
     await this.programs?.end();
+  }
+
+  /** The prefix keeps a run apart from earlier runs and from real data. */
+  storedKey(key: string): string {
+    return `${this.run.id}-${key}`;
   }
 
   /** Makes an error fit for the history. */
@@ -103,12 +110,13 @@ export class Session {
     const watch = this.#watch();
     const work = (): Promise<unknown> => this.#enter(f, () => perform(connection.db, ...args, signal));
     const { result, isEarly } = this.isOnTrial
-      ? await watch.runStrictly(this.file.path, () => heeding(signal, work()))
+      ? await watch.runStrictly(this.file.path, work, signal)
       : { result: await heeding(signal, watch.run(work)), isEarly: false };
     if (isEarly)
       throw mistake(
         `${f} returned before the server answered`,
-        `Put await before every request in ${f}. If the driver takes a callback, wrap the call in a promise.`,
+        `Put await before every request in ${f}, and wait for the server's acknowledgment. ` +
+          'If the driver takes a callback, wrap the call in a promise.',
       );
     if (f !== 'setup') this.#requireAddress(f);
     // The function may have caught the error.
@@ -117,10 +125,10 @@ export class Session {
     return { result, status: watch.status };
   }
 
-  /** Calls `setup` or `remove`, for which the status `harmless` means that there was nothing to do. */
-  async callHook(f: string, connection: Connection, args: unknown[], harmless: number, signal: AbortSignal) {
+  async callHook(f: 'setup' | 'remove', connection: Connection, args: readonly unknown[], signal: AbortSignal) {
     const { status } = await this.call(f, connection, args, signal);
-    if (status >= 400 && status !== harmless) throw statusError(status);
+    const alreadyDone = f === 'setup' ? [409, 412] : [404];
+    if (status >= 400 && !alreadyDone.includes(status)) throw statusError(status);
   }
 
   /** Rejects if the node cannot be reached, which proves that an operation had no effect. */
@@ -138,7 +146,10 @@ export class Session {
       if (db === undefined || db === null)
         throw mistake('connect returned nothing', 'Return the connection, which the other functions receive as db.');
       this.#requireAddress('connect');
+      if (this.#closed.has(db))
+        throw mistake('connect returned a connection that was already closed', 'Open a new one in each call.');
       const connection: Connection = { db, [Symbol.asyncDispose]: () => this.#close(db) };
+      preventResending(db);
       // A pool may be shared by all clients.
       if (db instanceof EventEmitter) db.setMaxListeners(0).on('error', (error) => (connection.error = error));
       return connection;
@@ -215,6 +226,7 @@ export class Session {
     const methods = Object(db) as Functions;
     const method = CLOSERS.find((name) => typeof methods[name] === 'function') ?? 'close';
     const { close = () => methods[method]?.() } = this.functions;
+    if (method in methods && !('close' in this.functions)) this.#closed.add(methods);
     const signal = this.run.clock.within(CLOSE_MS);
     const closing = this.#watch().run(() => close(db, signal));
     await heeding(signal, closing).catch((error: unknown) => this.#log('close failed', error));
@@ -230,4 +242,11 @@ export class Session {
     this.#logged.add(line);
     this.run.log(line);
   }
+}
+
+/** By default, ioredis repeats unanswered commands after reconnecting, which makes a correct server look wrong. */
+function preventResending(db: unknown): void {
+  const options = isRecord(db) ? db['options'] : undefined;
+  if (isRecord(options) && 'autoResendUnfulfilledCommands' in options)
+    Object.assign(options, { autoResendUnfulfilledCommands: false });
 }

@@ -49,7 +49,11 @@ export function systemOf(file: ClientFile): DeployedSystem {
             [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
           };
         }),
-      teardown: (run) => inSession(run, (session) => removeKeys(session).finally(() => session.end())),
+      teardown: (run) =>
+        inSession(run, (session) => {
+          sessions.delete(run.cluster.nodes[0] as Node);
+          return removeKeys(session).finally(() => session.end());
+        }),
     },
   };
 }
@@ -66,7 +70,7 @@ async function removeKeys(session: Session): Promise<void> {
       const signal = run.clock.within(REMOVE_MS);
       connection = await session.connect(await session.writerFor(home, signal), signal);
       for (const key of keys) {
-        await session.callHook('remove', connection, [key], 404, run.clock.within(REMOVE_MS));
+        await session.callHook('remove', connection, [key], run.clock.within(REMOVE_MS));
         keys.delete(key);
       }
       return;

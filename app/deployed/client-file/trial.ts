@@ -4,6 +4,7 @@ import { FaultlineError } from '../../../src/errors.js';
 import type { Client, Outcome } from '../../../src/plugin/client.js';
 import { recoveryLimitMs } from '../../../src/plugin/limits.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
+import { firstAnswerMs } from '../complete.js';
 import { FileClient } from './client.js';
 import { isMistake, mistake, show } from './mistake.js';
 import { labelOf } from './nodes.js';
@@ -18,7 +19,9 @@ const POLL_MS = 25;
 /** How long a call on a closed connection gets. Some drivers never answer it. */
 const CLOSED_MS = 200;
 const HINTS: Readonly<Record<string, string>> = {
-  'open-failed': 'Check the port and the credentials, and that the promise of connect resolves.',
+  'open-failed':
+    'Check the port and the credentials, and that the promise of connect resolves. ' +
+    'To wait for a slow start, export ready(nodes).',
   'no-primary': 'primary must return one of the nodes that it receives, its service, or its host:port.',
 };
 
@@ -28,8 +31,9 @@ const HINTS: Readonly<Record<string, string>> = {
  */
 export async function prepare(session: Session, signal: AbortSignal): Promise<void> {
   const trial = new Trial(session, signal);
-  const { nodes } = session;
-  await trial.retry(() => trial.ready());
+  const { nodes, run } = session;
+  const startMs = firstAnswerMs(run.cluster.provider, recoveryLimitMs(run.system));
+  await trial.retry(() => trial.ready(), startMs);
   if (session.functions['setup'] !== undefined) await trial.retry((attempt) => trial.setup(attempt));
   await session.programs?.begin(signal);
   let key = '';
@@ -37,6 +41,7 @@ export async function prepare(session: Session, signal: AbortSignal): Promise<vo
   for (const node of nodes.slice(0, -1)) await trial.retry(() => trial.readElsewhere(node, key));
   if (session.functions['connect'] !== undefined && session.programs === undefined)
     await trial.retry(() => trial.refuseHiddenErrors());
+  if (session.functions['remove'] !== undefined) await trial.retry(() => trial.remove(key));
   session.isOnTrial = false;
 }
 
@@ -69,9 +74,9 @@ class Trial {
     this.#limitMs = recoveryLimitMs(system);
   }
 
-  async retry<T>(work: (attempt: number) => Promise<T>): Promise<T> {
+  async retry<T>(work: (attempt: number) => Promise<T>, limitMs = this.#limitMs): Promise<T> {
     const { clock } = this.session.run;
-    const deadline = clock.now() + this.#limitMs * NS_PER_MS;
+    const deadline = clock.now() + limitMs * NS_PER_MS;
     for (let attempt = 0; ; attempt++) {
       try {
         return await work(attempt);
@@ -91,6 +96,17 @@ class Trial {
 
   /** Takes the nodes in turn, because only one of them may accept writes. */
   async setup(attempt: number): Promise<void> {
+    const hint = 'Fix setup. It must also work a second time, as with CREATE TABLE IF NOT EXISTS.';
+    await this.#callHook('setup', [], attempt, hint);
+  }
+
+  async remove(key: string): Promise<void> {
+    const stored = this.session.storedKey(key);
+    await this.#callHook('remove', [stored], 0, "Fix remove, or the run's keys would stay in the database.");
+    this.session.keys.delete(stored);
+  }
+
+  async #callHook(f: 'setup' | 'remove', args: readonly unknown[], attempt: number, hint: string): Promise<void> {
     const { session } = this;
     const node = await session
       .writerFor(session.nodes[attempt % session.nodes.length] as Node, this.signal)
@@ -98,10 +114,9 @@ class Trial {
     const connection = await session
       .connect(node, this.#within(CALL_MS))
       .catch(this.#failure(`cannot connect to ${labelOf(node)}`, HINTS['open-failed']));
-    const hint = 'Fix setup. It must also work a second time, as with CREATE TABLE IF NOT EXISTS.';
     await session
-      .callHook('setup', connection, [], 409, this.#within(SETUP_MS))
-      .catch(this.#failure(`setup failed at ${labelOf(node)}`, hint))
+      .callHook(f, connection, args, this.#within(f === 'setup' ? SETUP_MS : CALL_MS))
+      .catch(this.#failure(`${f} failed at ${labelOf(node)}`, hint))
       .finally(() => connection[Symbol.asyncDispose]());
   }
 

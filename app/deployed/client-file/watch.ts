@@ -3,6 +3,7 @@ import { Socket } from 'node:net';
 import { basename } from 'node:path';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { promiseHooks } from 'node:v8';
+import { heeding } from '../../../src/time/within.js';
 import { strayErrors } from '../../shared/stray-errors.js';
 
 /** An HTTP request. It has no status until the response arrives. */
@@ -45,27 +46,36 @@ export class Watch {
    * Like `run`, and also finds out whether the function returned while its request was still under way. This is too
    * slow for the load.
    */
-  async runStrictly(file: string, work: () => unknown): Promise<{ result: unknown; isEarly: boolean }> {
+  async runStrictly(
+    file: string,
+    work: () => unknown,
+    signal: AbortSignal,
+  ): Promise<{ result: unknown; isEarly: boolean }> {
     const pending = new Set<Promise<unknown>>();
     const stopHooks = promiseHooks.createHook({
       init: (promise) => void (strayErrors.getStore() === this && pending.add(promise)),
       settled: (promise) => void pending.delete(promise),
     }) as () => void;
     const sent = new Map<Socket, number>();
-    const stopWrites = onSocketWrite(this, (socket) => isCalledFrom(file) && sent.set(socket, socket.bytesRead));
+    let hasSent = false;
+    const stopWrites = onSocketWrite(this, (socket) => {
+      hasSent = true;
+      if (isCalledFrom(file)) sent.set(socket, socket.bytesRead);
+    });
     try {
       // From here, the microtasks of the function run before any tick, and the tick before any I/O.
       await Promise.resolve();
       let hasWaited = false;
       process.nextTick(() => (hasWaited = true));
-      const result = await this.run(work);
+      const result = await heeding(signal, this.run(work));
       const wasInstant = !hasWaited;
       const unanswered = [...sent].filter(([socket, bytes]) => socket.bytesRead === bytes && socket.writable);
       const answered = this.exchanges.filter(({ status, hasFailed }) => status !== undefined || hasFailed).length;
-      const leftPromises = wasInstant && pending.size > 0;
-      await (unanswered.length > 0 ? sleep(LATE_ANSWER_MS) : nextTurn());
+      const leftPromises = pending.size > 0;
+      await (unanswered.length > 0 ? sleep(LATE_ANSWER_MS) : nextTurn().then(nextTurn));
+      const neverWaited = wasInstant && (leftPromises || hasSent);
       const isAnsweredLate = unanswered.some(([socket, bytes]) => socket.bytesRead > bytes);
-      return { result, isEarly: leftPromises || isAnsweredLate || this.exchanges.length > answered };
+      return { result, isEarly: neverWaited || isAnsweredLate || this.exchanges.length > answered };
     } finally {
       stopHooks();
       stopWrites();

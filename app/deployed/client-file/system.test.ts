@@ -1,0 +1,271 @@
+import { lookup } from 'node:dns/promises';
+import { once } from 'node:events';
+import { request } from 'node:http';
+import { connect as dial, type Socket } from 'node:net';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { realClock, within, type Endpoint, type FaultlineError, type Node, type Run } from '../../../src/index.js';
+import { readExports } from './exports.js';
+import { nodesMatching, type FileNode } from './nodes.js';
+import { systemOf } from './system.js';
+import { startStore } from './testing/store.js';
+import { outcomeOf, withKeys } from './values.js';
+
+type Exports = Record<string, unknown>;
+const PASSWORD = 'p@ss "word"';
+const FILE = 'system.test.ts';
+
+const send = (method: string) => (node: Endpoint, key: string, body?: unknown) =>
+  fetch(`http://${node.host}:${node.port}/${key}`, { method, body: method === 'GET' ? null : String(body) });
+const [write, push] = [send('PUT'), send('PATCH')];
+const read = async (node: Endpoint, key: string) => (await send('GET')(node, key)).text();
+const cas = (node: Endpoint, key: string, from: unknown, to: unknown) => send('POST')(node, key, [from, to].join(' '));
+const never = () => new Promise(() => undefined);
+const fail = (message: string) => () => Promise.reject(new Error(message));
+const connect = ({ host, port }: Endpoint) => ({ host, port, isClosed: false });
+const close = (db: Db) => (db.isClosed = true);
+type Db = ReturnType<typeof connect>;
+
+function nodeAt({ host, port }: Endpoint, index: number): Node {
+  const service = `db${index + 1}`;
+  const hosts = () => [service, `127.0.9.${index + 1}`];
+  const instance = { service, label: service, hasClients: true, env: { DB_PASSWORD: PASSWORD }, argv: [], hosts };
+  return { name: `n${index + 1}`, endpoint: () => ({ host, port }), instance } as unknown as Node;
+}
+
+/** A run of the exports on two nodes. */
+async function runOf(exports: Exports, { shared = true } = {}) {
+  const first = await startStore();
+  const second = await startStore(shared ? first.data : undefined);
+  const system = systemOf(readExports(FILE, exports));
+  const nodes = [first, second].map(nodeAt);
+  const parts = { cluster: { nodes }, system: { ports: ['client'], recoveryMs: 20 }, workload: system.workloads[0] };
+  const run = { id: 'run1', clock: realClock(), log: () => undefined, ...parts } as unknown as Run;
+  const teardown = async () => system.client.teardown?.(run);
+  onTestFinished(() => teardown().catch(() => undefined));
+  const open = (ms = 9000) => system.client.open({ process: 0, thread: 0, node: nodes[0] as Node }, run, within(ms));
+  const call = async (f: string, value: unknown = null) => (await open()).invoke({ f, key: 'k', value }, within(9000));
+  return { first, second, open, call, teardown, setup: async () => system.client.setup?.(run, within(20_000)) };
+}
+
+async function complaint(work: () => unknown): Promise<string> {
+  try {
+    await work();
+    return 'no complaint';
+  } catch (error) {
+    const { message, hint, exitCode } = error as FaultlineError;
+    expect(exitCode, message).toBe(254);
+    return `${message} | ${hint}`;
+  }
+}
+
+describe('the exports', () => {
+  it.each<[Exports, string]>([
+    [{}, 'Export at least read(db, key)'],
+    [{ raed: read, write }, 'Did you mean read?'],
+    [{ read, set: write }, 'Did you mean write?'],
+    [{ register: { read, write, compareAndSet: cas } }, 'Did you mean cas?'],
+    [{ read, write, primay: 'db' }, 'Did you mean primary?'],
+    [{ read }, 'also needs write'],
+    [{ read, write, acquire: write }, 'lock also needs release'],
+    [{ read, add: push }, 'export const set = { read, add };'],
+    [{ read, write, append: push }, 'register or append'],
+    [{ read: (key: string) => key, write }, 'Write it as read(db, key)'],
+    [{ read, write, port: 'db' }, 'export const port = 5432'],
+    [{ read, write, promise: 'monotonic-read' }, 'Did you mean monotonic-reads?'],
+    [{ command: 'python3 client.py' }, "['python3', 'client.py']"],
+    [{ default: class {} }, 'export default { read, write }'],
+  ])('refuses %o', async (exports, text) => {
+    expect(await complaint(() => readExports(FILE, exports))).toContain(text);
+  });
+
+  it('accepts groups, helpers and settings in their short form', () => {
+    const exports = { read, write, append: { read, append: push }, ask: read, post: write, nodes: 'db', port: '80' };
+    const { workloads, choice } = readExports(FILE, { default: exports });
+    expect([Object.keys(workloads), choice]).toEqual([['register', 'append'], { nodes: ['db'], port: 80 }]);
+  });
+});
+
+describe('results', () => {
+  it.each<[string, string, unknown[], unknown]>([
+    ['register', 'read', [-5, -5n, '-5\n', '"-5"', Buffer.from('-5'), ['-5']], -5],
+    ['register', 'read', [undefined, null, '', [], NaN, Buffer.alloc(0)], null],
+    ['set', 'read', [['1', 2n], new Set([1, 2]), '1,2,', '[1, 2]', ['', '1', '2']], [1, 2]],
+    ['append', 'append', [1, 'OK', { rowCount: 1 }, undefined], 9],
+    ['register', 'cas', [true, 1, 'OK', { rowCount: 1 }, [{ affectedRows: 1 }, undefined]], 9],
+    ['register', 'cas', [false, 0, '0', null, { rowCount: 0 }, { matchedCount: 0 }], 'fail'],
+  ])('%s: %s returning %o is %o', (workload, f, results, expected) => {
+    const outcomes = results.map((result) => outcomeOf(workload, { f, value: 9 }, result));
+    for (const outcome of outcomes) expect(outcome.type === 'ok' ? outcome.value : outcome.type).toEqual(expected);
+  });
+
+  it('prefixes the keys of a transaction, and records them without the prefix', () => {
+    const steps = (key: string, seen: unknown) => [
+      ['append', key, 1],
+      ['r', key, seen],
+    ];
+    const call = { f: 'txn', value: steps('x', null) };
+    expect(withKeys(call, '', (key) => `run-${key}`).value).toEqual(steps('run-x', null));
+    for (const result of [steps('run-x', ['1']), ['OK', ['1']], [['1']]])
+      expect(outcomeOf('lists', call, result)).toEqual({ type: 'ok', value: steps('x', [1]) });
+    expect(() => outcomeOf('lists', call, undefined)).toThrow('txn returned undefined');
+  });
+});
+
+describe('the trial', () => {
+  const items = async (node: Endpoint, key: string) => (await read(node, key)).split(',').slice(0, -1);
+  const drain = async (node: Endpoint, key: string) => await items(node, key).finally(() => write(node, key, ''));
+  const total = async (node: Endpoint, key: string) => (await items(node, key)).reduce((sum, n) => sum + Number(n), 0);
+  const acquire = (node: Endpoint, key: string, owner: number) => cas(node, key, '', owner);
+  class Methods {
+    readonly write = write;
+    readonly #read = read;
+    read(node: Endpoint, key: string) {
+      return this.#read(node, key);
+    }
+  }
+
+  it.each<[string, Exports]>([
+    ['register', { connect, close, read, write, cas }],
+    ['a class instance', { default: new Methods() }],
+    ['append', { read, append: push }],
+    ['set', { set: { read, add: push } }],
+    ['counter', { counter: { read: total, add: push } }],
+    ['queue', { enqueue: push, dequeue: drain, drain }],
+    ['lock', { acquire, release: (node: Endpoint, key: string, owner: number) => cas(node, key, owner, '') }],
+    ['consensus', { propose: async (...args: Parameters<typeof acquire>) => (await acquire(...args)).text() }],
+  ])('passes %s, whose keys have the prefix and are removed', async (_, exports) => {
+    const { setup, teardown, first } = await runOf({ ...exports, remove: send('DELETE') });
+    await setup();
+    expect(new Set([...first.data.keys()].map((key) => key.slice(0, 5)))).toEqual(new Set(['run1-']));
+    await teardown();
+    expect(first.data.size).toBe(0);
+  });
+
+  const early = 'write returned before the server answered';
+  const pool = { end: () => undefined };
+  const overSocket = {
+    connect: (node: Endpoint) => Object.assign(dial(connect(node)).resume(), connect(node)),
+    write: async (socket: Socket, _key: string, _value: number) => {
+      socket.write('GET /begin HTTP/1.1\r\nHost: db\r\n\r\n');
+      await once(socket, 'data');
+      socket.write('GET /commit HTTP/1.1\r\nHost: db\r\n\r\n');
+    },
+  };
+  it.each<[string, Exports, string]>([
+    ['no return', { read: async (db: Db, key: string) => void (await read(db, key)) }, 'read has a return'],
+    [
+      'no await',
+      { write: async (db: Db, key: string, value: number) => void write(db, key, value).catch(String) },
+      early,
+    ],
+    ['no await for a queued request', { write: () => void never() }, early],
+    ['no await for the last request', overSocket, early],
+    ['a Response', { read: send('GET') }, 'return response.text()'],
+    ['rows', { connect, read: () => [{ value: 1 }] }, 'rows[0]?.value'],
+    ['Number(null)', { connect, read: () => 0 }, 'returned 0 instead of null'],
+    ['a cas that does not compare', { cas: () => true }, 'returned true instead of false'],
+    ['a cas without return', { cas: () => undefined }, 'returned false or nothing instead of true'],
+    ['a typo', { read: (db: { gett(): void }, _key: string) => db.gett() }, `not a function (${FILE}:`],
+    ['a missing table', { read: fail('relation "kv" does not exist') }, 'function setup(db)'],
+    ['a connect without return', { connect: () => undefined }, 'connect returned nothing'],
+    ['a shared connection', { connect: (node: Endpoint) => Object.assign(pool, connect(node)) }, 'already closed'],
+    ['a fixed address', { connect: () => ({}) }, 'connect ignores the address'],
+    ['a wrong password', { connect: fail(`${PASSWORD} is wrong`) }, 'cannot connect to db1: *** is wrong'],
+    ['a broken setup', { setup: fail('syntax') }, 'setup failed at db'],
+    ['a broken remove', { remove: fail('syntax') }, 'remove failed at db1: syntax'],
+    ['an unknown primary', { primary: 'main' }, 'Choose from: db1, db2.'],
+    ['a primary without return', { primary: () => undefined }, 'primary returned undefined'],
+    ['an incomplete cluster', { ready: () => false }, 'ready returned false'],
+    [
+      'hidden read errors',
+      { connect, close, read: (db: Db, key: string) => (db.isClosed ? null : read(db, key)) },
+      'read hides errors',
+    ],
+    [
+      'hidden write errors',
+      { connect, close, write: (db: Db, key: string, n: number) => db.isClosed || write(db, key, n) },
+      'write hides errors',
+    ],
+  ])('explains %s', async (_, exports, text) => {
+    expect(await complaint((await runOf({ read, write, ...exports })).setup)).toContain(text);
+  });
+
+  it('names the node that accepts writes', async () => {
+    const { setup, second } = await runOf({ read, write });
+    second.refuse = (method) => (method === 'PUT' ? 403 : undefined);
+    expect(await complaint(setup)).toContain("export const primary = 'db1';");
+  });
+
+  it('refuses servers that are no cluster', async () => {
+    const { setup } = await runOf({ read, write, promise: 'monotonic-reads' }, { shared: false });
+    expect(await complaint(setup)).toContain('do not seem to share their data');
+  });
+});
+
+describe('outcomes', () => {
+  const viaHttp = ({ host, port }: Endpoint, key: string, value: number) =>
+    new Promise((resolve) => {
+      const options = { host, port, path: `/${key}`, method: 'PUT' };
+      request(options, (response) => resolve(response.resume()))
+        .on('error', () => resolve('ignored'))
+        .end(`${value}`);
+    });
+  const isOk = (...args: Parameters<typeof cas>) =>
+    cas(...args).then(
+      ({ ok }) => ok,
+      () => false,
+    );
+
+  it.each([503, 429, 'reset'] as const)('are unknown after %s, even if the file ignores it', async (refusal) => {
+    const { setup, call, first } = await runOf({ read, write: viaHttp, cas: isOk });
+    await setup();
+    expect(await call('cas', [1, 2])).toEqual({ type: 'fail', error: { code: 'cas-mismatch' } });
+    first.refuse = () => refusal;
+    const outcomes = [await call('read'), await call('write', 1), await call('cas', [1, 2])];
+    expect(outcomes.map(({ type }) => type)).toEqual(['info', 'info', 'info']);
+  });
+
+  it('contain no password', async () => {
+    const leak = fail(`${JSON.stringify(PASSWORD)} ?p=${encodeURIComponent(PASSWORD)} db://me:other@db1`);
+    const { call } = await runOf({ read, write: leak });
+    expect(await call('write', 1)).toMatchObject({ error: { message: '"***" ?p=*** db://me:***@db1' } });
+  });
+
+  it.each([
+    [undefined, 'n2'],
+    ['monotonic-reads', undefined],
+  ])('name the primary; promise %s', async (promise, reader) => {
+    const { setup, call, second } = await runOf({ read, write, promise, primary: (nodes: FileNode[]) => nodes[1] });
+    await setup();
+    expect([(await call('write', 1)).node, (await call('read')).node]).toEqual(['n2', reader]);
+    second.stop();
+    expect(await call('write', 2)).toMatchObject({ type: 'fail', error: { code: 'open-failed' } });
+  });
+});
+
+it('finds the primary by any of its names', () => {
+  const nodes = [1, 2].map((port, index) => nodeAt({ host: '127.0.0.1', port }, index));
+  for (const answer of ['db2', 'n2', 'localhost:2', ['127.0.9.2', '6379'], 'http://db2:80/', { host: 'db2' }])
+    expect(nodesMatching(answer, nodes, 'client')).toEqual([nodes[1]]);
+});
+
+it('gives up on a hanging connect, and closes the connection if it comes late', async () => {
+  const end = vi.fn();
+  let finish = (_db: unknown): void => undefined;
+  const { open } = await runOf({ read, write, connect: () => new Promise((resolve) => (finish = resolve)) });
+  await expect(open(10)).rejects.toThrow('10 ms');
+  finish({ end });
+  await vi.waitFor(() => expect(end).toHaveBeenCalled());
+});
+
+it('resolves service names, and gives up on a hanging close', async () => {
+  const client = await (await runOf({ read, write, connect, close: never })).open();
+  expect(await lookup('db2')).toEqual({ address: '127.0.9.2', family: 4 });
+  await client[Symbol.asyncDispose]();
+});
+
+it('keeps ioredis from repeating commands', async () => {
+  const options = { autoResendUnfulfilledCommands: true };
+  await (await runOf({ read, write, connect: (node: Endpoint) => ({ ...node, options }) })).open();
+  expect(options.autoResendUnfulfilledCommands).toBe(false);
+});
