@@ -4,12 +4,13 @@ import { join } from 'node:path';
 import { EXIT } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
+import { targetResolver } from '../deployed/resolve.js';
 import { examinationOf, examineTask } from '../doctor/examine-system.js';
 import type { Finding } from '../doctor/finding.js';
 import { tryNamespaces, type FirstTry } from '../doctor/try-namespaces.js';
-import { clusters, systems } from '../registry/built-ins.js';
+import { clusters } from '../registry/built-ins.js';
 import { runTask } from '../run/controller/outside.js';
-import { partsOf, planRun } from '../run/plan/plan.js';
+import { partsOf, planRun, targetOf } from '../run/plan/plan.js';
 import type { StoredPlan } from '../store/schema.js';
 import { notice, printLine, showProgress, type CliContext } from '../shared/context.js';
 import { lookUp } from '../shared/suggest.js';
@@ -22,6 +23,7 @@ import { pluginFlags } from '../shared/plugin-files.js';
 /** The options of `faultline doctor --system`. */
 export interface AdapterOptions {
   readonly system: string;
+  readonly client?: string | undefined;
   readonly cluster?: readonly string[] | undefined;
   readonly links?: TestOptions['links'];
   readonly nodes?: number | undefined;
@@ -45,9 +47,10 @@ export async function examineAdapter(asked: AdapterOptions, context: CliContext)
       `--cluster ${cluster.join(',')}: checking an adapter needs exactly one cluster of processes or containers`,
       'Use --cluster local or docker.',
     );
-  const system = lookUp('system', asked.system, systems);
+  const target = await targetResolver(context)({ system: asked.system, cluster: provider.name, client: asked.client });
+  const { system } = targetOf(target);
   const { links, option, workload = ['all'], nodes = system.nodes ?? 3 } = asked;
-  const options = { system: system.name, cluster: provider.name, nemesis: ['none'], links, option, workload, nodes };
+  const options = { ...target, nemesis: ['none'], links, option, workload, nodes };
   // Workloads take turns across runs, so one plan per workload covers all the requested ones.
   const names = new Set(system.workloads.map((_, number) => planRun(options, 1, number).workload));
   const plans = [...names].map((name) => planRun({ ...options, workload: [name] }, 1, 0));
@@ -106,14 +109,14 @@ async function linksAdvice(plan: StoredPlan, first: FirstTry, context: CliContex
   }
 }
 
-function newFolder(): string {
+export function newFolder(): string {
   const dir = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
   // The system may run as another user, who must be able to reach its subfolder.
   chmodSync(dir, 0o711);
   return dir;
 }
 
-function isFailure({ status }: Finding): boolean {
+export function isFailure({ status }: Finding): boolean {
   return status === 'failed';
 }
 
@@ -139,15 +142,15 @@ function conclusion(
 }
 
 /** The command that tests the same setup under faults. */
-function testCommand({ system, cluster, links, nodes, workload, option = {} }: AdapterOptions): string {
-  const flags = Object.entries({ system, cluster, links, nodes, workload }).flatMap(([name, value]) =>
+function testCommand({ system, client, cluster, links, nodes, workload, option = {} }: AdapterOptions): string {
+  const flags = Object.entries({ system, client, cluster, links, nodes, workload }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, String(value)],
   );
   const settings = TEST_OPTIONS.option.format(option).flatMap((setting) => ['-o', setting]);
   return `faultline test${pluginFlags()} ${[...flags, ...settings].map(shellWord).join(' ')}`;
 }
 
-function findingText({ check, status, detail, remedy = '' }: Finding, width: number): string {
+export function findingText({ check, status, detail, remedy = '' }: Finding, width: number): string {
   const head = `  ${MARKS[status].padEnd(7)} ${check.padEnd(11)} `;
   return [...hang(head, detail, width), ...hang('fix: '.padStart(head.length), remedy, width)].join('\n');
 }

@@ -53,7 +53,7 @@ function linksLines({ facts }: HostReport, width: number): readonly string[] {
 }
 
 /** Problems with the same remedy are listed together. Capabilities matter only once the cluster is ready. */
-function missingLines(report: HostReport, width: number): readonly string[] {
+export function missingLines(report: HostReport, width: number): readonly string[] {
   const problems = isReady(report)
     ? missingCapabilities(report)
     : report.facts.flatMap(({ ok, what, detail, remedy }) => (ok ? [] : { text: `${what}: ${detail}`, remedy }));

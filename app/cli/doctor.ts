@@ -9,6 +9,7 @@ import { EXIT, FaultlineError, messageOf } from '../../src/errors.js';
 import { clusters, nemeses, systems } from '../registry/built-ins.js';
 import type { System } from '../../src/plugin/system.js';
 import type { CliContext } from '../shared/context.js';
+import { checkDeployment } from './doctor-deployment.js';
 import { examineAdapter } from './doctor-system.js';
 import { defined } from '../shared/defined.js';
 import { chooseLinks } from '../run/plan/links.js';
@@ -37,9 +38,15 @@ const OPTIONS = {
     help: "check this system's adapter on real nodes instead of checking the host",
     parse: text,
   },
+  compose: {
+    ...TEST_OPTIONS.compose,
+    help: 'show the nodes and faults of this compose file, and try the client on a copy',
+  },
+  at: { ...TEST_OPTIONS.at, help: 'try the client at these host:port addresses, separated by commas' },
+  client: TEST_OPTIONS.client,
   workload: {
     flag: '--workload <names>',
-    help: 'workloads to check the adapter with; needs --system',
+    help: 'workloads to check the client with; needs --system, --compose or --at',
     defaultText: 'all that the system supports',
     parse: list,
   },
@@ -47,7 +54,7 @@ const OPTIONS = {
   option: TEST_OPTIONS.option,
   ...HOST_OPTIONS,
   verbose: { flag: '--verbose', help: 'show every check, including those that passed', parse: flag },
-  json: { flag: '--json', help: 'print one JSON object per cluster (with --system, per check)', parse: flag },
+  json: { flag: '--json', help: 'print one JSON object per cluster (for a system, per check)', parse: flag },
 } as const;
 
 /**
@@ -57,6 +64,9 @@ const OPTIONS = {
 export function doctorCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('doctor', OPTIONS).action(async (flags: Record<string, unknown>) => {
     const options = parseFlags(OPTIONS, flags);
+    const { compose, at, client, cluster } = options;
+    if ((compose ?? at) !== undefined || (client !== undefined && options.system === undefined))
+      return done(await checkDeployment({ ...options, cluster: cluster?.join() }, context));
     if (options.system !== undefined)
       return done(await examineAdapter({ ...options, system: options.system }, context));
     const system = lookUp('system', 'paxos', systems);

@@ -86,7 +86,7 @@ async function* examineSystem(examination: Examination, signal: AbortSignal): As
 }
 
 /** Whether the leader check applies. */
-function hasLeader(system: System, nodeCount: number): boolean {
+export function hasLeader(system: System, nodeCount: number): boolean {
   return nodeCount > 1 && system.primaries !== undefined;
 }
 
