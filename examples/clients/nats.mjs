@@ -52,7 +52,9 @@ export async function connect({ host, port, env }) {
     const payload = head + JSON.stringify(body);
     const verb = header ? `HPUB ${subject} ${replyTo} ${head.length}` : `PUB ${subject} ${replyTo}`;
     socket.write(`${verb} ${Buffer.byteLength(payload)}\r\n${payload}\r\n`);
-    await lineWith(`MSG ${replyTo} `);
+    // Without a leader, nobody answers.
+    const timer = setTimeout(() => socket.destroy(new Error('no reply')), 5000).unref();
+    await lineWith(`MSG ${replyTo} `).finally(() => clearTimeout(timer));
     const reply = JSON.parse(await lineWith(''));
     if (reply.error && (!allow || reply.error.err_code !== allow)) throw new Error(reply.error.description);
     return reply;
