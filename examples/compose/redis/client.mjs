@@ -1,13 +1,16 @@
 import { createConnection } from 'node:net';
-import { text } from 'node:stream/consumers';
 
-// Sends one command on a new connection, and returns the strings in the reply.
+// Sends one command on a new connection, and returns the strings in the reply. PONG marks its end.
 async function send({ host, port }, command, signal) {
   const socket = createConnection({ host, port, signal });
-  socket.write(`${command}\r\nQUIT\r\n`);
-  const lines = (await text(socket)).trim().split('\r\n');
-  if (lines.pop() !== '+OK' || !/^[+:$*]/.test(lines[0])) throw new Error(lines[0] ?? 'connection closed');
-  return lines.filter((line) => !/^[$*]/.test(line));
+  socket.write(`${command}\r\nPING\r\n`);
+  let reply = '';
+  for await (const chunk of socket) {
+    reply += chunk;
+    if (reply.startsWith('-')) break;
+    if (reply.endsWith('+PONG\r\n')) return reply.match(/^[^$*+\s].*/gm) ?? [];
+  }
+  throw new Error(reply || 'the connection was closed');
 }
 
 export const read = async (node, key, signal) => (await send(node, `GET ${key}`, signal))[0];
