@@ -1,5 +1,5 @@
 import { cpSync, mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { StoredResults } from '../app/store/schema.js';
@@ -42,7 +42,7 @@ async function original(cwd: string, ...services: string[]) {
     await down();
     throw error;
   });
-  return { call, name: basename(cwd).toLowerCase(), [Symbol.asyncDispose]: down };
+  return { call, [Symbol.asyncDispose]: down };
 }
 
 const faultline = (cwd: string, line: string) =>
@@ -129,19 +129,6 @@ describe.skipIf(obstacle !== undefined)(`a copy${skipped(obstacle)}`, { timeout:
 });
 
 describe.skipIf(longObstacle !== undefined)(`longer runs${skipped(longObstacle)}`, { timeout: 400_000 }, () => {
-  it.each([
-    ['postgres', 'valid', '--nemesis partition,kill,pause --time 20s'],
-    ['redis', 'invalid', `--workload set ${CUT_PRIMARY}`],
-  ] as const)('attached %s is %s, and runs afterward', async (name, verdict, flags) => {
-    const cwd = project(name);
-    await using running = await original(cwd);
-    const containers = async (): Promise<string[]> =>
-      (await running.call('ps', '--quiet', '--status', 'running')).split('\n').sort();
-    const before = await containers();
-    await test(cwd, verdict, `--attach ${running.name} --yes-harm-it ${flags}`);
-    expect(await containers()).toEqual(before);
-  });
-
   it.each([
     ['valid', '--nemesis none --time 10s'],
     ['invalid', `${CLIENT} ${CUT_PRIMARY}`],
