@@ -1,3 +1,4 @@
+import { networkInterfaces } from 'node:os';
 import type { ClusterCapability, Deployment, ProvisionRequest, Support } from '../../../src/index.js';
 import { needsLinks } from '../../shared/links/means.js';
 import { connectEngine, type Engine, type EngineFacts } from '../engine/connect.js';
@@ -11,6 +12,8 @@ import { layoutOf } from './services.js';
 
 /** The size of a data volume that can be filled. Until then it takes only as much memory as its files. */
 const VOLUME_BYTES = 2 ** 30;
+/** The host's address on the engine's default bridge, which is not listed while that bridge is unused. */
+const DEFAULT_GATEWAY = '172.17.0.1';
 
 /** A project and the means to copy it. */
 export interface Source {
@@ -50,6 +53,10 @@ export function draftOf(
       ...copy.file.services[service],
       container_name: containerName(purpose.runId, service),
     };
+  // Even an internal network reaches the host, where the original publishes its ports, unless its bridge has no address.
+  if (deployment.internet !== true && namesHost(copy, engine))
+    for (const network of Object.values(copy.file.networks ?? {}))
+      network['driver_opts'] = { 'com.docker.network.bridge.inhibit_ipv4': 'true' };
   if (!purpose.needs.includes('full-disk')) return copy;
   const bytes = Math.min(VOLUME_BYTES, Math.floor(engine.facts.memoryBytes / 4));
   for (const { volumes } of copy.nodes) {
@@ -57,6 +64,17 @@ export function draftOf(
     if (volume !== undefined) volume['driver_opts'] = { type: 'tmpfs', device: 'tmpfs', o: `size=${bytes},mode=755` };
   }
   return copy;
+}
+
+/** Whether the copy's settings contain an address of the engine's host. */
+function namesHost({ file }: Copy, { host }: Engine): boolean {
+  const words = new Set(JSON.stringify([file.services, file.configs]).split(/[^\w.-]+/));
+  const local = Object.values(networkInterfaces()).flatMap((addresses = []) =>
+    addresses.filter(({ internal }) => !internal),
+  );
+  return [DEFAULT_GATEWAY, ...(host === undefined ? local.map(({ address }) => address) : [host])].some((address) =>
+    words.has(address),
+  );
 }
 
 export const containerName = (runId: string, service: string): string => `faultline-${runId}-${service}`;

@@ -18,9 +18,10 @@ import { redactorOf, secretsInFiles } from '../secrets.js';
 import type { PlacedNode } from './copy.js';
 import { draftOf, limitsOf, loadProject, needsAgents } from './draft.js';
 import { guardCopy } from './guard.js';
+import { handOverVolumes } from './owners.js';
 import { refusal } from './project.js';
 import { endpointsOf } from './relay.js';
-import { CopyStarter } from './start.js';
+import { CopyStarter, serviceOf } from './start.js';
 
 /** How much is kept of the log of a service that is not a node. */
 const LOG_LINES = 10_000;
@@ -46,6 +47,12 @@ export async function provisionCopy(request: ProvisionRequest, context: ClusterC
   const agents = await createContainers(docker, starter, copy.nodes, request, context);
 
   const services = await starter.services();
+  await allOf(
+    services.map((info) => {
+      const name = copy.nodes.find(({ program }) => program === serviceOf(info))?.service ?? serviceOf(info);
+      return handOverVolumes(docker, info, source.project.file.services[name] ?? {}, { runId, image });
+    }),
+  );
   const redact = redactorOf(services, await secretsInFiles(docker, services));
   const unwatched = new Map(services.map((info) => [info.Id, info]));
   context.defer('collect', () => collectLogs(docker, [...unwatched.values()], redact, request));

@@ -64,7 +64,8 @@ export async function endpointsOf(
 
 /** Unless the network's bridge is on this machine, its addresses may belong to something else here. */
 async function isDirect({ networkId, ...endpoint }: Target): Promise<boolean> {
-  return `br-${networkId.slice(0, 12)}` in networkInterfaces() && isReachable(endpoint);
+  const bridge = networkInterfaces()[`br-${networkId.slice(0, 12)}`] ?? [];
+  return bridge.some(({ family }) => family === 'IPv4') && isReachable(endpoint);
 }
 
 const portKey = (index: number): string => `${FIRST_PORT + index}/tcp`;

@@ -19,7 +19,7 @@ const OFFLINE =
 
 type Info = Docker.ContainerInspectInfo;
 
-const serviceOf = ({ Config }: Info): string => Config.Labels['com.docker.compose.service'] ?? '';
+export const serviceOf = ({ Config }: Info): string => Config.Labels['com.docker.compose.service'] ?? '';
 
 /** Creates and starts the containers of a copy. */
 export class CopyStarter {

@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest';
+import { limitsOf } from './draft.js';
+
+it.each([
+  [[['a'], ['b'], []], 'amd64', []],
+  [
+    [
+      ['a', 'certs'],
+      ['b', 'certs'],
+    ],
+    'arm64',
+    ['clock'],
+  ],
+  [[['a'], ['b', 'a']], 'amd64', ['disk-damage', 'full-disk']],
+  [[[], []], 'amd64', ['disk-damage', 'full-disk']],
+])('nodes with the volumes %j on %s cannot have %j', (volumes, architecture, refused) => {
+  const nodes = volumes.map((own) => ({
+    label: 'db',
+    volumes: own.map((source) => ({ source, target: `/${source}` })),
+  }));
+  expect([...limitsOf(nodes, { architecture })].flatMap(([fault, { ok }]) => (ok ? [] : fault))).toEqual(refused);
+});
