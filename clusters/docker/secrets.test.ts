@@ -24,5 +24,10 @@ it.each(['GENERATED ROOT PASSWORD: ***', "CREATE ROLE r PASSWORD '***';", 'postg
 
 it('leaves other text alone', () => {
   const line = 'yes, chroot: password authentication failed (using password: YES)';
-  expect(redactor({ Env: ['ALLOW_EMPTY_PASSWORD=yes', 'PASSWORD=root', 'TOKEN=', 'SECRET'] })(line)).toBe(line);
+  expect(
+    redactor({
+      Env: ['ALLOW_EMPTY_PASSWORD=yes', 'PASSWORD=root', 'TOKEN=', 'SECRET'],
+      Cmd: ['echo $PASSWORD failed'],
+    })(line),
+  ).toBe(line);
 });

@@ -16,7 +16,7 @@ const EVIDENT = [
 /** Passwords in command lines and configuration files. */
 const SETTINGS = [
   new RegExp(
-    String.raw`(?:pass|passwd|password|secret|token|masterauth|--auth)(?<!auth-pass)"?[ :=]+(?!-)${VALUE}`,
+    String.raw`(?:pass|passwd|password|secret|token|masterauth|--auth)(?<!auth-pass|\$\w+)"?[ :=]+(?!-)${VALUE}`,
     'gi',
   ),
   new RegExp(String.raw`(?:auth-pass \S+ |-cli\b.* -a |\b(?:mysql|mariadb).* -p)${VALUE}`, 'g'),

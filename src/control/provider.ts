@@ -131,7 +131,7 @@ export interface ClusterProvider {
     readonly signal: AbortSignal;
   }): Promise<HostReport>;
   /** Set if the nodes come from a deployment. They then run when `provision` returns, with the port `client`. */
-  layout?(deployment: Deployment, signal: AbortSignal): Promise<Layout>;
+  layout?(deployment: Deployment, signal: AbortSignal, onProgress?: (line: string) => void): Promise<Layout>;
   provision(request: ProvisionRequest): Promise<Cluster>;
   /** Removes what killed runs left behind, and returns a line for each item. Never touches a run in progress. */
   clean(options: CleanOptions): Promise<readonly string[]>;

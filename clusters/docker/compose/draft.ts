@@ -29,12 +29,20 @@ interface Purpose extends Pick<ProvisionRequest, 'runId' | 'needs'> {
   readonly image: string;
 }
 
-export async function loadProject(deployment: Deployment | undefined, signal: AbortSignal): Promise<Source> {
+export async function loadProject(
+  deployment: Deployment | undefined,
+  signal: AbortSignal,
+  onProgress?: (line: string) => void,
+): Promise<Source> {
   if (deployment?.compose === undefined)
     throw refusal('the cluster "compose" needs a compose file', 'Use --compose FILE instead of --cluster.');
   const [engine, compose] = await Promise.all([connectEngine(process.env), findCompose()]);
   const resolved = await resolveProject(compose, deployment.compose, signal);
-  const project = await withImages(compose, engine.docker, resolved, { leaveOut: deployment.leaveOut, signal });
+  const project = await withImages(compose, engine.docker, resolved, {
+    leaveOut: deployment.leaveOut,
+    signal,
+    onProgress,
+  });
   return { engine, compose, deployment, project, layout: layoutOf(project, deployment) };
 }
 

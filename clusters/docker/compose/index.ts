@@ -1,15 +1,16 @@
 import { defineCluster, type HostReport } from '../../../src/index.js';
 import { examineDocker } from '../examine.js';
+import { dockerProvider } from '../index.js';
 import { draftOf, limitsOf, loadProject } from './draft.js';
 import { provisionCopy } from './provision.js';
 
-/** Runs a private copy of a compose project. The Docker provider cleans up after it. See docs/nodes/compose.md. */
+/** Runs a private copy of a compose project. See docs/nodes/compose.md. */
 export const composeProvider = defineCluster({
+  ...dockerProvider,
   name: 'compose',
   description: 'A private copy of a compose project, with empty volumes and internal networks (--compose).',
-  containers: true,
-  layout: async (deployment, signal) => {
-    const source = await loadProject(deployment, signal);
+  layout: async (deployment, signal, onProgress) => {
+    const source = await loadProject(deployment, signal, onProgress);
     const { name, instances, lines, startMs = 0 } = source.layout;
     return { name, instances, startMs, lines: [...lines, ...draftOf(source).notes] };
   },
