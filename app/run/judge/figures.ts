@@ -39,6 +39,9 @@ export function figuresOf(history: History, { outcomes }: Judgement): NonNullabl
   const liveness = outcomes.find(({ name }) => name === 'liveness');
   const { recoveryMs = {}, availability } =
     measured.safeParse(liveness?.status === 'judged' ? liveness.result.details : undefined).data ?? {};
+  // A deployment does most of its recovering before the final phase.
+  const healed = history.ops.find((op) => op.process === 'runner' && op.f === 'await-complete')?.time;
+  const waitedMs = healed === undefined ? 0 : Math.round(((phase('final') ?? healed) - healed) / NS_PER_MS);
   const recovered = Object.values(recoveryMs);
   const recovers = liveness?.status === 'judged' && liveness.result.valid === true && recovered.length > 0;
   return {
@@ -46,7 +49,7 @@ export function figuresOf(history: History, { outcomes }: Judgement): NonNullabl
     ...percentiles(latencies),
     okDuringFaults: availability?.okDuringFaults ?? null,
     okOtherwise: availability?.okOtherwise ?? null,
-    recoveryMs: recovers ? Math.max(...recovered) : null,
+    recoveryMs: recovers ? waitedMs + Math.max(...recovered) : null,
   };
 }
 

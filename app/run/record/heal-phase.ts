@@ -30,12 +30,17 @@ export async function healPhase(recording: Recording): Promise<void> {
   for (const failure of failures) recording.trouble(`not up after healing: ${failure}`);
   const bad = nemeses.size > 0 ? await unhealthyLinks(run, signal) : undefined;
   if (bad !== undefined && !signal.aborted) recording.trouble(`after healing: ${bad}`);
-  if (nemeses.size === 0 || failures.length > 0 || !recording.goesOn) return;
-  await recording.parts
-    .complete?.(run, run.clock.within(recording.plan.livenessBoundMs, signal))
-    .catch((error: unknown) => {
-      if (!signal.aborted) recording.trouble(`not complete after healing: ${messageOf(error)}`);
-    });
+  if (nemeses.size > 0 && failures.length === 0 && recording.goesOn) await awaitComplete(recording);
+}
+
+/** Lets a deployment finish its failovers, so that the final reads see which writes survived them. */
+async function awaitComplete(recording: Recording): Promise<void> {
+  const { plan, parts, run, signal, recorder } = recording;
+  if (parts.complete === undefined) return;
+  recorder.note('runner', 'await-complete', null);
+  await parts.complete(run, run.clock.within(plan.livenessBoundMs, signal)).catch((error: unknown) => {
+    if (!signal.aborted) recording.trouble(`not complete after healing: ${messageOf(error)}`);
+  });
 }
 
 async function heal(recording: Recording, name: string, nemesis: RunningNemesis): Promise<void> {

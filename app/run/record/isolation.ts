@@ -40,7 +40,8 @@ export function isolationHint(run: Run, text: string, hint: string): string {
 
 /** Adds the cause to the hint of an error, if the run is in namespaces. */
 export function explained(error: unknown, run: Run): unknown {
-  if (!isIsolated(run) || !(error instanceof FaultlineError) || error.code === 'not-installed') return error;
+  if (!isIsolated(run) || !(error instanceof FaultlineError) || ['not-installed', 'bad-option'].includes(error.code))
+    return error;
   return new FaultlineError(error.code, error.message, {
     cause: error.cause,
     kind: error.exitCode === EXIT.usage ? 'usage' : 'crash',
