@@ -24,9 +24,10 @@ const SPARED = 'faults that destroy files run only if --nemesis names their kind
 /** Replaces the client of a system with a client file. */
 export function withClientFile(system: System, path: string): System {
   const file = loadedClient(path).system;
+  const leadership = defined({ primaries: file.primaries?.bind(file), failover: file.failover });
   return {
     ...system,
-    ...defined({ primaries: file.primaries?.bind(file), failover: file.failover }),
+    ...leadership,
     client: file.client,
     workloads: file.workloads,
     promise: (options, workload = '') => file.promise?.(workload) ?? system.promise?.(options, workload),
