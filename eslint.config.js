@@ -38,8 +38,10 @@ export default tseslint.config(
     },
   },
   {
-    files: ['examples/{adapter,postgres}/**/*.mjs', 'tests/{beacon,gossip}/*.mjs'],
-    languageOptions: { globals: { process: 'readonly', URL: 'readonly', fetch: 'readonly', Buffer: 'readonly' } },
+    files: ['examples/{adapter,clients,compose,postgres}/**/*.mjs', 'tests/{beacon,gossip}/*.mjs'],
+    languageOptions: {
+      globals: { process: 'readonly', URL: 'readonly', fetch: 'readonly', Buffer: 'readonly', AbortSignal: 'readonly' },
+    },
   },
   {
     files: ['bin/*.js', 'eslint.config.js'],

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createConnection } from 'node:net';
 import { createInterface } from 'node:readline';
+import { clearTimeout, setTimeout } from 'node:timers';
 
 const NO_MESSAGE = 10037;
 const WRONG_SEQUENCE = 10071;
@@ -17,7 +18,7 @@ export async function read(db, key) {
   for (;;) {
     const query = { last_by_subj: `faultline.${key}` };
     const { message } = await db.request('$JS.API.STREAM.MSG.GET.faultline', query, { allow: NO_MESSAGE });
-    const value = message ? JSON.parse(atob(message.data)) : null;
+    const value = message ? JSON.parse(Buffer.from(message.data, 'base64')) : null;
     const header = `Nats-Expected-Last-Subject-Sequence: ${message?.seq ?? 0}`;
     const { error } = await db.request(`faultline.${key}`, value, { header, allow: WRONG_SEQUENCE });
     if (!error) return value;

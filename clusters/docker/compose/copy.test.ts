@@ -127,7 +127,8 @@ describe('the mounts of a copy', () => {
   const bound = (target: string, path: HostPath, more = ''): Copy =>
     copy(
       projectOf(
-        `db: { image: redis, volumes: [{ type: bind, source: /shop/x, target: ${target}, bind: { selinux: Z } }], ${more} }`,
+        `db: { image: redis,
+          volumes: [{ type: bind, source: /shop/x, target: ${target}, bind: { selinux: Z } }], ${more} }`,
         {},
         { '/shop/x': path },
       ),

@@ -30,7 +30,7 @@ export class Mounts {
           this.#folders.set(mount.source ?? '', this.#newVolume(name, mount.target));
   }
 
-  /** The mounts of a service. Those of a node, which has a `label`, all get names, so that its holder can share them. */
+  /** The mounts of a service. Those of a node, which has a `label`, get names so that its holder can share them. */
   of(name: string, service: Service, label?: string): Required<Pick<Service, 'volumes' | 'configs'>> {
     const configs = [...(service.configs ?? [])];
     const mounts = [...(service.volumes ?? []), ...(label === undefined ? [] : this.#implied(name, service))];

@@ -58,7 +58,7 @@ export function chooseNodes(services: Group, choice: ServiceChoice): { nodes: No
   const named = (setting: 'nodes' | 'withoutClients'): Group | undefined => {
     const names = choice[setting];
     requireServices(setting, names ?? [], namesOf(all));
-    return names && [...new Set(names)].flatMap((wanted) => all.filter(({ name }) => name === wanted));
+    return names && [...new Set(names)].flatMap((listed) => all.filter(({ name }) => name === listed));
   };
   const silent = named('withoutClients');
   const mayServe = (service: ServiceFacts): boolean => silent?.includes(service) !== true;

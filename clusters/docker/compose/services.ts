@@ -32,7 +32,8 @@ export function selectServices(
     if (shared !== undefined)
       throw refusal(
         `${name} uses ${shared}, so a copy would not be separate from the original`,
-        `Override that in a second file (--compose FILE,OVERRIDE), or add to the client file: export const leaveOut = ['${name}'];`,
+        'Override that in a second file (--compose FILE,OVERRIDE), ' +
+          `or add to the client file: export const leaveOut = ['${name}'];`,
       );
   }
   return { kept: Object.fromEntries(kept), omitted };
@@ -117,9 +118,9 @@ function healthMs({ healthcheck }: Service): number {
   return ms(interval) * retries + ms(start_period);
 }
 
-/** Returns `wanted`, with a suffix if that name is taken. */
-export function freeName(wanted: string, taken: object): string {
-  return Object.hasOwn(taken, wanted) ? freeName(`${wanted}-copy`, taken) : wanted;
+/** Returns `name`, with a suffix if that name is taken. */
+export function freeName(name: string, taken: object): string {
+  return Object.hasOwn(taken, name) ? freeName(`${name}-copy`, taken) : name;
 }
 
 /** The nodes of a project's copy. */
