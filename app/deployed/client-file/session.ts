@@ -151,7 +151,7 @@ export class Session {
       const connection: Connection = { db, [Symbol.asyncDispose]: () => this.#close(db) };
       preventResending(db);
       // A pool may be shared by all clients.
-      if (db instanceof EventEmitter) db.setMaxListeners(0).on('error', (error) => (connection.error = error));
+      if (db instanceof EventEmitter) db.setMaxListeners(0).on('error', (error: unknown) => (connection.error = error));
       return connection;
     } catch (error) {
       opening.then((late) => this.#close(late)).catch(() => undefined);

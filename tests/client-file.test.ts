@@ -1,0 +1,79 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, it, vi } from 'vitest';
+import { startStore } from '../app/deployed/client-file/testing/store.js';
+import { BIN, faultline, scratchFolder } from './command.js';
+
+const { folder, file } = scratchFolder();
+const FUNCTIONS = `const url = ({ host, port }, key) => 'http://' + host + ':' + port + '/' + key;
+const read = async (node, key) => (await fetch(url(node, key))).text();
+const write = (node, key, value) => fetch(url(node, key), { method: 'PUT', body: String(value) });
+const remove = (node, key) => fetch(url(node, key), { method: 'DELETE' });
+`;
+
+async function target(name: string, source: string) {
+  const store = await startStore();
+  return { store, flags: ['--at', `${store.host}:${store.port}`, '--client', file(name, source)] };
+}
+
+it.each([
+  ['windows.js', `\uFEFFrequire('pg');\n${FUNCTIONS}module.exports = { read, write };`.replaceAll('\n', '\r\n')],
+  ['typed.ts', `import 'mysql2/promise';\n${FUNCTIONS}export default { read, write } as object;`],
+])('doctor accepts %s', async (name, source) => {
+  const { stdout, stderr } = await faultline('doctor', ...(await target(name, source)).flags);
+  expect(stdout, stderr).toMatch(/Ready: .* for register\.\nNext: +\S+ test --at /);
+});
+
+it.each([
+  ['driver.mjs', "import 'absent-driver/promise';", 254, 'npm install absent-driver'],
+  ['syntax.js', '\nexport function read( {;', 254, '(syntax.js:2)'],
+  ['typo.cjs', '\n\nexports.read = exports.write = () => fetc();', 1, 'fetc is not defined (typo.cjs:3)'],
+])('doctor explains %s', async (name, source, code, text) => {
+  const { stdout, stderr, exitCode } = await faultline('doctor', ...(await target(name, source)).flags);
+  expect(`${stdout} ${stderr}`.replace(/\s+/g, ' ')).toContain(text);
+  expect(exitCode).toBe(code);
+});
+
+it('finds a correct server valid despite status 503, error events and open handles', async () => {
+  const { store, flags } = await target(
+    'careless.mjs',
+    `import { EventEmitter } from 'node:events';
+    ${FUNCTIONS} export { read, write };
+    export function connect({ host, port, env }) {
+      setInterval(() => new EventEmitter().emit('error', new Error('lost ' + env.DB_PASSWORD)), 100);
+      return { host, port };
+    }`,
+  );
+  let requests = 0;
+  store.refuse = () => (++requests > 20 && requests % 7 === 0 ? 503 : undefined);
+  const results = join(folder, 'careless');
+  const argv = [BIN, 'test', ...flags, '--time', '1s', '--results', results];
+  await execa(process.execPath, argv, { env: { DB_PASSWORD: 'opensesame' } });
+  const stored = (name: string) => readFileSync(join(results, 'latest', name), 'utf8');
+  expect(stored('history.ndjson')).toContain('http-503');
+  expect(stored('runner.log')).toContain('unhandled error: lost ***');
+});
+
+it('runs a command next to the file, and removes its keys after Ctrl-C', async () => {
+  file(
+    'program.mjs',
+    `import { createInterface } from 'node:readline';
+    ${FUNCTIONS} let node;
+    for await (const line of createInterface(process.stdin)) {
+      const { id, f, key, value, endpoints } = JSON.parse(line);
+      node ??= endpoints.client;
+      if (f === 'append') await fetch(url(node, key), { method: 'PATCH', body: String(value) });
+      const list = f === 'read' ? (await read(node, key)).split(',').slice(0, -1) : undefined;
+      console.log(JSON.stringify({ id, type: 'ok', value: list }));
+    }`,
+  );
+  const source = `${FUNCTIONS} export { remove }; export const command = [process.execPath, 'program.mjs'];`;
+  const { store, flags } = await target('command.mjs', source);
+  const command = faultline('test', ...flags, '--workload', 'append', '--results', join(folder, 'command'));
+  await vi
+    .waitFor(() => expect([...store.data.keys()].join()).toMatch(/-k\d/), 25_000)
+    .finally(() => command.kill('SIGINT'));
+  expect((await command).exitCode).toBe(130);
+  expect([...store.data.keys()]).toEqual([]);
+});
