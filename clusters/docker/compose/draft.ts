@@ -61,7 +61,7 @@ export function draftOf(
       ...copy.file.services[service],
       container_name: containerName(purpose.runId, service),
     };
-  // Even an internal network reaches the host, where the original publishes its ports, unless its bridge has no address.
+  // An internal network reaches the host, where the original publishes its ports, unless its bridge has no address.
   if (deployment.internet !== true && namesHost(copy, engine))
     for (const network of Object.values(copy.file.networks ?? {}))
       network['driver_opts'] = { 'com.docker.network.bridge.inhibit_ipv4': 'true' };

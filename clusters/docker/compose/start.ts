@@ -60,10 +60,10 @@ export class CopyStarter {
   async services(): Promise<Info[]> {
     const filters = { label: [`${LABEL.run}=${this.#request.runId}`, 'com.docker.compose.service'] };
     const all = await withDeadline('listing the copy', this.#docker.listContainers({ all: true, filters }));
-    const own = all.filter(({ Labels }) => Labels[LABEL.role] !== 'holder');
+    const services = all.filter(({ Labels }) => Labels[LABEL.role] !== 'holder');
     return withDeadline(
       'inspecting the copy',
-      Promise.all(own.map(({ Id }) => this.#docker.getContainer(Id).inspect())),
+      Promise.all(services.map(({ Id }) => this.#docker.getContainer(Id).inspect())),
     );
   }
 
@@ -102,7 +102,8 @@ export class CopyStarter {
     const found = open.find((listener) => listener.port === port);
     if (found !== undefined) return void this.bound.set(name, found.host);
     const others = [...new Set(open.map((listener) => listener.port))].join(', ');
-    return `accepts no connections from outside on port ${port}${others && `, but on ${others} (set \`port\` in the client file)`}`;
+    const instead = others && `, only on ${others} (set \`port\` in the client file)`;
+    return `accepts no connections from outside on port ${port}${instead}`;
   }
 
   /** Finds the service behind an error of Compose. */
@@ -126,12 +127,9 @@ export class CopyStarter {
     const log = await readLog(this.#docker.getContainer(info.Id), format).catch(() => '');
     const lines =
       log === '' ? [] : ['. Its last output:', ...log.split('\n').map((line) => line.slice(0, SHOWN_COLUMNS))];
-    const online = 'export const internet = true;';
-    const remedies = [
-      this.#source.deployment.internet !== true && OFFLINE.test(log + problem)
-        ? `The copy cannot reach the internet. To allow that, add to the client file: ${online}`
-        : `Check that it starts with empty volumes${this.#source.deployment.internet === true ? '.' : ` and offline. If it needs the internet, add to the client file: ${online}`}`,
-    ];
+    const isOffline = this.#source.deployment.internet !== true;
+    const remedies = isOffline && OFFLINE.test(log + problem) ? [] : ['Check that it can start with empty volumes.'];
+    if (isOffline) remedies.push('If it needs the internet, add to the client file: export const internet = true;');
     if (info.Config.Labels[LABEL.node] === undefined)
       remedies.push(`To test without it: export const leaveOut = ['${service}'];`);
     return new FaultlineError(
