@@ -22,15 +22,13 @@ interface Request {
 export async function measureSchedule(trial: Trial, request: Request, context: CliContext): Promise<boolean> {
   const { system, bugs, seeds, runs, json } = request;
   const print = (line: string): void => (json ? context.err(`${line}\n`) : printLine(context, line));
-  // The pool limits how many searches run at a time.
-  const searches = bugs.map(async (bug) => ({
-    name: bug.name,
-    foundInRun: await Promise.all(seeds.map((seed) => firstFind(trial, bug, seed, runs))),
-  }));
-  print(`Searching for ${plural(bugs.length, 'bug')} of ${system}, with at most ${plural(runs, 'run')} per seed.`);
-  const mutants = await Promise.all(searches);
+  const mutants: { name: string; foundInRun: (number | null)[] }[] = [];
   print(`${'BUG'.padEnd(34)} FOUND IN RUN, FOR EACH SEED`);
-  for (const { name, foundInRun } of mutants) print(`${name.padEnd(34)} ${foundInRun.map((n) => n ?? '-').join(' ')}`);
+  for (const bug of bugs) {
+    const foundInRun = await Promise.all(seeds.map((seed) => firstFind(trial, bug, seed, runs)));
+    mutants.push({ name: bug.name, foundInRun });
+    print(`${bug.name.padEnd(34)} ${foundInRun.map((n) => n ?? '-').join(' ')}`);
+  }
   const finds = mutants.flatMap(({ foundInRun }) => foundInRun.flatMap((n) => n ?? []));
   const within = Array.from({ length: runs }, (_, i) => finds.filter((n) => n <= i + 1).length / seeds.length);
   const means = within.map((n) => n.toFixed(1)).join(', ');
