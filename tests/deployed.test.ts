@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, utimesSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -117,7 +117,9 @@ describe('--at', { timeout: 60_000 }, () => {
     expect(Number(final.at(-1)?.time) - Number(final[0]?.time)).toBeGreaterThan((calls - 2) * 50e6);
 
     for (const path of [client, join(dir, 'report.html')]) rmSync(path);
-    expect((await run(['check', dir])).code).toBe(EXIT.valid);
+    // A history that has just grown counts as a run in progress, which gets no report.
+    utimesSync(join(dir, FILES.history), 0, 0);
+    expect((await faultline('check', dir)).exitCode).toBe(EXIT.valid);
     expect(readFileSync(join(dir, 'report.html'), 'utf8')).toContain(`n2 = ${B}`);
   });
 

@@ -63,12 +63,12 @@ function optionsOf(flags: Flags, context: CliContext): TestOptions {
  * Plans all requested runs. Invalid options are reported before the host is examined, and unsupported faults before the
  * first run starts.
  */
-async function batchOf(given: TestOptions, flags: Flags, context: CliContext): Promise<Batch> {
+async function batchOf(requested: TestOptions, flags: Flags, context: CliContext): Promise<Batch> {
   const resolve = targetResolver(context, (each, layout) => {
     refuseUnknownNames(each);
-    if (given.dryRun !== true) requireConsent(each, layout, flags);
+    if (requested.dryRun !== true) requireConsent(each, layout, flags);
   });
-  const options: TestOptions & TargetOptions = given.suite === undefined ? await resolve(given) : given;
+  const options: TestOptions & TargetOptions = requested.suite === undefined ? await resolve(requested) : requested;
   const seed = options.seed ?? freshSeed();
   const common = {
     options,

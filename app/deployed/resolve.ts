@@ -71,7 +71,9 @@ function once<T>(cache: Map<string, T>, input: object, compute: () => T): T {
 }
 
 async function showLayout(cluster: string, deployment: Deployment, context: CliContext): Promise<Layout> {
-  const layout = await lookUp('cluster', cluster, clusters).layout?.(deployment, context.signal);
+  const layout = await lookUp('cluster', cluster, clusters).layout?.(deployment, context.signal, (line) =>
+    notice(context, line),
+  );
   if (layout === undefined)
     throw usageError(`--${cluster}: a plug-in has replaced the cluster ${cluster}`, "Rename the plug-in's cluster.");
   if (layout.lines.length > 0) notice(context, layout.lines.join('\n'));
@@ -87,12 +89,14 @@ function deploymentKey(options: TargetOptions): (typeof DEPLOYMENT_KEYS)[number]
       `--${key} cannot be combined with --${other}`,
       'Choose one: --compose tests a private copy, --attach running containers, and --at addresses without faults.',
     );
-  const own = OWN_NODES.find((each) => options[each] !== undefined && (each !== 'cluster' || options[each] !== key));
-  if (own !== undefined) {
-    const flag = longFlag(TEST_OPTIONS[own]);
+  const conflict = OWN_NODES.find(
+    (each) => options[each] !== undefined && (each !== 'cluster' || options[each] !== key),
+  );
+  if (conflict !== undefined) {
+    const flag = longFlag(TEST_OPTIONS[conflict]);
     throw usageError(
       `${flag} cannot be combined with --${key}, which takes the system and its nodes as they are`,
-      `Remove ${flag}.${own === 'system' ? ' To name a known database or a client file, use --client.' : ''}`,
+      `Remove ${flag}.${conflict === 'system' ? ' To name a known database or a client file, use --client.' : ''}`,
     );
   }
   if (key !== 'compose' && options.keepRunning === true)

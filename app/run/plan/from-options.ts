@@ -33,9 +33,12 @@ export function planFields(options: Partial<TestOptions>): PlanFields {
 }
 
 /** The command that repeats a single run with these options. */
-export function runCommand(given: TargetOptions): string {
+export function runCommand(requested: TargetOptions): string {
   // A deployment determines these options.
-  const options = { ...given, ...(given.deployed && { system: undefined, cluster: undefined, nodes: undefined }) };
+  const options = {
+    ...requested,
+    ...(requested.deployed && { system: undefined, cluster: undefined, nodes: undefined }),
+  };
   const words = TEST_OPTION_ROWS.filter(([, { repeatIn }]) => repeatIn === undefined)
     .sort(([a], [b]) => (RANKS[a] ?? 0) - (RANKS[b] ?? 0))
     .flatMap(([key, row]) => wordsOf(row, options[key]));

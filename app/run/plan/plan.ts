@@ -60,6 +60,8 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
   const faultLength = hasFaults ? (options.faultLength ?? usualFaultMs) : undefined;
   // The nemeses of a slow system start one after the other, and each must get its turn.
   const faultsInLoad = Math.max(FAULTS_IN_LOAD, options.faultLength === undefined ? faults.nemeses.length : 0);
+  // A container takes seconds to restart, so its nemeses need longer to get a turn each.
+  const usualLoadMs = deployed !== undefined && hasFaults ? 60_000 : 30_000;
   const settled = withDefaults({
     ...options,
     plugin: pluginsInUse().length === 0 ? undefined : pluginsInUse(),
@@ -71,7 +73,7 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
     nodes,
     workload: [workload.name],
     nemesis: hasFaults ? faultNames(faults) : ['none'],
-    time: options.time ?? Math.max(30_000, faultsInLoad * (faultLength ?? 0)),
+    time: options.time ?? Math.max(usualLoadMs, faultsInLoad * (faultLength ?? 0)),
     faultLength,
     concurrency: { count: concurrency, perNode: false },
     livenessBound: options.livenessBound ?? recoveryLimitMs(system),
