@@ -56,7 +56,7 @@ export function projectOf(
   const replicasOf = (service: string): Inspected[] => containers.filter((info) => serviceOf(info) === service);
   const services = containers
     .filter((info) => replicasOf(serviceOf(info))[0] === info)
-    .map((info) => factsOf(info, replicasOf(serviceOf(info))));
+    .map((info) => factsOf(info, replicasOf(serviceOf(info)), containers));
   const { nodes, lines } = chooseNodes(services, choice);
   const targets = nodes.flatMap((node) =>
     replicasOf(node.service).map((info, i, { length }) => ({
@@ -86,24 +86,31 @@ function isSidecar(other: Inspected, node: Inspected): boolean {
   return upSince(other) !== undefined && [NetworkMode, PidMode, IpcMode].some((mode) => refersTo(mode, node));
 }
 
-function factsOf(info: Inspected, replicas: readonly Inspected[]): ServiceFacts {
+/** A stopped node must not pass for a job, or the rest of its cluster would be tested without it. */
+function isEndedJob({ Config, HostConfig, State }: Inspected, project: readonly Inspected[]): boolean {
+  const program = Config.Cmd?.[0] ?? 'sh';
+  const isTwin = (other: Inspected): boolean =>
+    other.State.Running && other.Config.Image === Config.Image && other.Config.Cmd?.[0] === program;
+  const isServer =
+    tcpPorts(HostConfig.PortBindings).length > 0 ||
+    ['always', 'unless-stopped'].includes(HostConfig.RestartPolicy?.Name ?? '') ||
+    (!/(sh|-c)$/.test(program) && project.some(isTwin));
+  return !State.Running && State.ExitCode < 128 && State.Health === undefined && !isServer;
+}
+
+function factsOf(info: Inspected, replicas: readonly Inspected[], project: readonly Inspected[]): ServiceFacts {
   const { Config, HostConfig, Mounts, State } = info;
-  const hasVolume = Mounts.some(({ RW, Type }) => RW && Type !== 'tmpfs');
-  const published = tcpPorts(HostConfig.PortBindings);
-  // A stopped node must not pass for a job that has ended, or the rest of its cluster would be tested without it.
-  const isServer = published.length > 0 || ['always', 'unless-stopped'].includes(HostConfig.RestartPolicy?.Name ?? '');
   return {
     name: serviceOf(info),
     image: Config.Image,
     replicas: replicas.length,
     argv: argvOf(info),
     env: environmentOf(info),
-    hasVolume,
-    published,
+    hasVolume: Mounts.some(({ RW, Type }) => RW && Type !== 'tmpfs'),
+    published: tcpPorts(HostConfig.PortBindings),
     exposed: tcpPorts(Config.ExposedPorts),
     hasHealthCheck: State.Health !== undefined,
-    isJob:
-      !isServer && State.Health === undefined && replicas.every(({ State }) => !State.Running && State.ExitCode < 128),
+    isJob: replicas.every((replica) => isEndedJob(replica, project)),
     sharesNetwork: HostConfig.NetworkMode?.startsWith('container:') === true,
   };
 }

@@ -37,6 +37,8 @@ interface Found {
 interface Seat {
   readonly node: ContainerNode;
   readonly address: NodeAddress;
+  /** From the last `die` event. */
+  exitCode?: number | undefined;
 }
 
 /** Finds the project without changing anything. Throws FaultlineError `cannot-attach` if it must be left alone. */
@@ -85,13 +87,16 @@ export async function provisionAttached(request: ProvisionRequest, context: Clus
         logsSince: new Date(sinceMs).toISOString(),
         hosts: () => address.hosts(),
         endpoint: () => address.endpoint() ?? closed.endpoint,
+        // Once a restart policy has started the container again, the engine tells those who wait for it exit code 0.
+        onUnexpectedExit: (exit) => context.onUnexpectedExit(exit.code === 0 ? { ...exit, code: seat.exitCode ?? 0 } : exit),
         aroundStart: async (start) => {
           await (net === undefined ? start() : net.admit(index, start));
           await address.refresh(docker);
         },
       });
       context.defer('collect', () => node[Symbol.asyncDispose]());
-      return { node, address };
+      const seat: Seat = { node, address };
+      return seat;
     }),
   );
   context.defer('stop', await watchEngine(docker, sinceMs, handlerOf(docker, seats, faults), context.onLost));
@@ -145,7 +150,7 @@ function handlerOf(
 ): (event: EngineEvent) => Promise<void> {
   const networks = seats.flatMap(({ address }) => networksOf(address.target.info)).map(({ network }) => network);
   const revivals = new Turns();
-  return async ({ Action, Actor: { ID } }) => {
+  return async ({ Action, Actor: { ID, Attributes } }) => {
     if (networks.includes(ID)) return faults?.net?.announce();
     const seat = seats.find(({ address }) => address.target.info.Id === ID);
     if (seat === undefined) return;
@@ -159,6 +164,7 @@ function handlerOf(
         },
       );
     if (Action === 'die') {
+      seat.exitCode = Attributes.exitCode;
       address.forget();
       await allOf([address.refresh(docker), faults?.net?.announce()]);
       return;

@@ -9,7 +9,7 @@ import { reasonOf, withDeadline } from '../deadline.js';
 const eventSchema = z.object({
   Action: z.enum(['start', 'die', 'destroy', 'connect', 'disconnect']),
   /** A container, or the network that one joins or leaves. */
-  Actor: z.object({ ID: z.string() }),
+  Actor: z.object({ ID: z.string(), Attributes: z.object({ exitCode: z.coerce.number().optional() }) }),
 });
 export type EngineEvent = z.infer<typeof eventSchema>;
 
