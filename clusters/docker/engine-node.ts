@@ -41,6 +41,8 @@ export interface EngineNodeSpec {
   readonly swapBytes?: number | undefined;
   /** The agent in the node's holder, which has its data mounted. */
   readonly agent?: AgentClient;
+  /** May throw to refuse a signal. */
+  readonly beforeSignal?: (signal: NodeSignal) => void;
   /** Wraps each restart of the program. */
   readonly aroundStart?: (start: () => Promise<void>) => Promise<void>;
 }
@@ -96,6 +98,7 @@ export abstract class EngineNode {
   }
 
   async signal(signal: NodeSignal): Promise<void> {
+    this.#spec.beforeSignal?.(signal);
     await this.turns.take(async () => {
       if (this.program?.alive !== true) return;
       await this.program.signal(signal);

@@ -131,6 +131,7 @@ export async function tearDown(run: Run): Promise<string | undefined> {
     await cluster[Symbol.asyncDispose]();
     return left;
   } catch (error) {
-    return `the cluster could not be removed: ${messageOf(error)} (run faultline clean to try again)`;
+    const undone = cluster.provider === 'attach' ? 'fully restored' : 'removed';
+    return `the cluster could not be ${undone}: ${messageOf(error)} (run faultline clean to try again)`;
   }
 }

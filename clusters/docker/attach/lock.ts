@@ -88,7 +88,7 @@ export async function takeLock(
   };
   const name = `faultline-attached-${project.name}`;
   const options = { name, Image: image, Cmd: ['true'], Labels: { [STATE_LABEL]: JSON.stringify(state) } };
-  const own = await withDeadline('locking the project', docker.createContainer(options)).catch((error: unknown) => {
+  const created = await withDeadline('locking the project', docker.createContainer(options)).catch((error: unknown) => {
     if (statusOf(error) !== 409) throw error;
     throw refusal(`"${project.name}" is already under test: the container ${name} exists`, 'Wait for that run to end.');
   });
@@ -96,10 +96,10 @@ export async function takeLock(
     // A label can select the same containers under another name.
     refuseLocked(
       project,
-      (await locksOn(docker)).filter(({ id }) => id !== own.id),
+      (await locksOn(docker)).filter(({ id }) => id !== created.id),
     );
   } catch (error) {
-    await removeContainer(own, 'the lock');
+    await removeContainer(created, 'the lock');
     throw error;
   }
 }

@@ -23,7 +23,7 @@ import { inspectAll, projectOf, type Project } from './discover.js';
 import { locksOn } from './lock.js';
 import { AttachedNet } from './net.js';
 import { protect } from './protect.js';
-import { refusal, refusedFaults, refuseRemote } from './refusals.js';
+import { refusal, refusedFaults, refuseRemote, refuseSignal } from './refusals.js';
 import { reviveSidecars } from './restore.js';
 import { watchEngine, type EngineEvent } from './watch.js';
 
@@ -88,8 +88,11 @@ export async function provisionAttached(request: ProvisionRequest, context: Clus
         hosts: () => address.hosts(),
         endpoint: () => address.endpoint() ?? closed.endpoint,
         // Once a restart policy has started the container again, the engine tells those who wait for it exit code 0.
-        onUnexpectedExit: (exit) => context.onUnexpectedExit(exit.code === 0 ? { ...exit, code: seat.exitCode ?? 0 } : exit),
+        onUnexpectedExit: (exit) =>
+          context.onUnexpectedExit(exit.code === 0 ? { ...exit, code: seat.exitCode ?? 0 } : exit),
+        beforeSignal: (signal) => refuseSignal(signal, faults?.capabilities),
         aroundStart: async (start) => {
+          if (faults === undefined) return;
           await (net === undefined ? start() : net.admit(index, start));
           await address.refresh(docker);
         },
@@ -117,20 +120,14 @@ interface Faults extends Pick<ClusterParts, 'capabilities'> {
 async function prepareFaults(found: Found, request: ProvisionRequest, context: ClusterContext): Promise<Faults> {
   const { engine, project } = found;
   const { docker } = engine;
-  const { runId, needs, log, signal, clock } = request;
+  const { runId, log, signal, clock } = request;
   const { tag: image } = await ensureImage({ engine, mode: 'auto', packages: [], log, signal });
   const report = await reportOf(engine, image, signal);
   const capabilities = new Map([...report.capabilities, ...(await refusedIn(found))]);
-  for (const need of needs) {
-    const support = capabilities.get(need);
-    if (support?.ok === false)
-      throw refusal(
-        `the run needs ${need}, but ${support.why}`,
-        support.remedy ?? 'Choose other faults with --nemesis.',
-      );
-  }
+  // The request also lists the needs of kinds that the run will skip.
+  const needs = request.needs.filter((need) => capabilities.get(need)?.ok === true);
   signal.throwIfAborted();
-  await protect(docker, project, image, request, context);
+  await protect(docker, project, image, { ...request, needs }, context);
   if (!needsLinks(needs)) return { image, capabilities };
   const net = new AttachedNet(
     { docker, runId, image, log, onLost: context.onLost },

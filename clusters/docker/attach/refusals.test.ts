@@ -16,7 +16,12 @@ type Changes = Partial<Record<'Labels' | 'Config' | 'State' | 'HostConfig' | 'Ne
 
 /** A running Redis of the project "shop", with a name such as `db-1`. */
 function container(name: string, changes: Changes = {}): Inspected {
-  const Labels = { [PROJECT]: 'shop', 'com.docker.compose.service': name.replace(/-\d+$/, ''), app: 'db', ...changes.Labels };
+  const Labels = {
+    [PROJECT]: 'shop',
+    'com.docker.compose.service': name.replace(/-\d+$/, ''),
+    app: 'db',
+    ...changes.Labels,
+  };
   const network = { NetworkID: 'net', IPAddress: '192.0.2.2', MacAddress: '02:00:00:00:00:02' };
   return {
     Id: name,
@@ -31,7 +36,10 @@ function container(name: string, changes: Changes = {}): Inspected {
 
 const shop = (...all: Inspected[]) => projectOf(all, { attach: 'shop' });
 const sidecar = (more = {}) =>
-  container('exporter-1', { Labels: { [PROJECT]: 'metrics' }, HostConfig: { NetworkMode: 'container:shop-db-1', ...more } });
+  container('exporter-1', {
+    Labels: { [PROJECT]: 'metrics' },
+    HostConfig: { NetworkMode: 'container:shop-db-1', ...more },
+  });
 const publishing = (HostIp: string) => ({ NetworkSettings: { Ports: { '6379/tcp': [{ HostIp, HostPort: '7000' }] } } });
 
 test('the nodes are the replicas, without jobs, proxies, one-off containers or other projects', () => {
@@ -86,7 +94,8 @@ describe('refuses', () => {
   });
 
   test('a node out of reach, unless it publishes its port', async () => {
-    const find = (changes = {}) => NodeAddress.of(shop(container('db-1', changes)).targets[0] as Target, async () => false);
+    const find = (changes = {}) =>
+      NodeAddress.of(shop(container('db-1', changes)).targets[0] as Target, async () => false);
     await expect(find()).rejects.toThrow('does not publish port 6379');
     expect((await find(publishing('0.0.0.0'))).endpoint()).toEqual({ host: '127.0.0.1', port: 7000 });
   });
@@ -107,6 +116,7 @@ describe('leaves out', () => {
     ['keeps /data on tmpfs', { Mounts: [{ ...DATA, Type: 'tmpfs' }] }, ENDING],
     ['keeps /data on tmpfs', { Mounts: [{ ...DATA, Name: 'in-memory' }] }, ENDING],
     ['no process namespace', { HostConfig: { PidMode: 'host' } }, ['clock', 'slow-disk']],
+    ['restart policy', { HostConfig: { RestartPolicy: { Name: 'always' } } }, ['out-of-memory']],
     ['no memory limit', { HostConfig: { Memory: 0 } }, ['out-of-memory']],
   ])('faults: %s', (words, changes, faults, ...others) => {
     const { targets } = shop(container('db-1', changes), ...others.filter((other) => other !== undefined));

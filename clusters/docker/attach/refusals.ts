@@ -1,4 +1,11 @@
-import { CAPABILITIES, FaultlineError, type Capability, type Support } from '../../../src/index.js';
+import {
+  CAPABILITIES,
+  FaultlineError,
+  type Capability,
+  type ClusterParts,
+  type NodeSignal,
+  type Support,
+} from '../../../src/index.js';
 import { needsLinks } from '../../shared/links/means.js';
 import { describeAddress, hostOf, type EngineAddress } from '../engine/address.js';
 import { LABEL } from '../labels.js';
@@ -47,6 +54,14 @@ export function refuseUnwell({ label, info: { State } }: Target): void {
   );
 }
 
+/** Stops a plug-in that does more than it declares. Without `capabilities`, nothing would restore the project. */
+export function refuseSignal(signal: NodeSignal, capabilities: ClusterParts['capabilities'] | undefined): void {
+  if (signal === 'SIGCONT') return;
+  const need = ({ SIGKILL: 'kill', SIGTERM: 'terminate', SIGSTOP: 'pause' } as const)[signal];
+  const support = capabilities?.get(need) ?? { ok: false, why: 'no nemesis of this run declares a fault' };
+  if (!support.ok) throw refusal(`cannot send ${signal}: ${support.why}`, `Add '${need}' to the needs of the nemesis.`);
+}
+
 /** The faults that could not be undone or would reach beyond the nodes. `inMemory` names the tmpfs volumes. */
 export function refusedFaults(
   targets: readonly Target[],
@@ -68,6 +83,8 @@ export function refusedFaults(
     if (info.HostConfig.PidMode) refuse(['clock', 'slow-disk'], `${label} has no process namespace of its own`);
     if (!info.HostConfig.Memory)
       refuse(['out-of-memory'], `${label} has no memory limit, and the engine cannot remove one once it is set`);
+    if ((info.HostConfig.RestartPolicy?.Name || 'no') !== 'no')
+      refuse(['out-of-memory'], `the restart policy of ${label} would start it again while its memory is short`);
   }
   return refused;
 }

@@ -13,5 +13,5 @@ export function addressesOf(peers: readonly Peer[], name: string): readonly stri
 /** The address of `to` in a network that `from` is also in. Undefined if they share none. */
 export function addressBetween(from: Peer, to: Peer): string | undefined {
   if (to.interfaces === undefined) return to.address;
-  return to.interfaces.find(({ network }) => from.interfaces?.some((own) => own.network === network))?.address;
+  return to.interfaces.find(({ network }) => from.interfaces?.some((local) => local.network === network))?.address;
 }
