@@ -12,6 +12,7 @@ const LONG = [
   'tests/doctor-system',
   'tests/adapter',
   'tests/docker',
+  'tests/attach',
   'tests/rabbitmq',
   'tests/mariadb',
   'tests/browser/',
