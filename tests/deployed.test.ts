@@ -124,7 +124,8 @@ describe('--at', { timeout: 60_000 }, () => {
   });
 
   it('warns about keys that it could not remove', async () => {
-    const client = file('stays.mjs', `${OPERATIONS} export function remove(db, key) { throw new Error('denied'); }`);
+    const remove = `let calls = 0; export function remove(db, key) { if (calls++ > 0) throw new Error('denied'); }`;
+    const client = file('stays.mjs', OPERATIONS + remove);
     const { out } = await run(['test', '--at', A, '--client', client, ...SHORT]);
     expect(parsed(out).results.troubles.join()).toMatch(/data was not removed.*denied/);
   });
