@@ -122,7 +122,7 @@ describe.skipIf(obstacle !== undefined)(`a copy${obstacle === undefined ? '' : `
       'setup did not start in the copy: it exited with code 3. Its last output:\n  download as *** failed',
     );
     expect(hint).toMatch(/internet = true.*leaveOut = \['setup'\]/s);
-    expect(project.read('services/setup.log')).toBe('download as *** failed\n');
+    expect(project.read('services/setup-1.log')).toBe('download as *** failed\n');
     expect(await project.left()).toEqual([]);
   });
 
