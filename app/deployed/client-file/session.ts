@@ -82,6 +82,7 @@ export class Session {
   }
 
   describe(error: unknown): string {
+    if (error instanceof AggregateError && error.errors.length > 0) return this.describe(error.errors[0]);
     const isPlain = typeof error === 'object' && error !== null && !(error instanceof Error);
     const source = isPlain ? ('message' in error ? error.message : show(error)) : error;
     return this.redact(opErrorOf(source)).message ?? '';

@@ -175,6 +175,7 @@ describe('the trial', () => {
     ['a broken remove', { remove: fail('syntax') }, 'remove failed at db1: syntax'],
     ['an unknown primary', { primary: 'main' }, 'Choose from: db1, db2.'],
     ['a primary without return', { primary: () => undefined }, 'primary returned undefined'],
+    ['Promise.any', { primary: () => Promise.any([fail('no sentinel')()]) }, 'no sentinel'],
     ['an incomplete cluster', { ready: () => false }, 'ready returned false'],
     [
       'hidden read errors',
