@@ -32,7 +32,7 @@ const HINTS: Readonly<Record<string, string>> = {
 export async function prepare(session: Session, signal: AbortSignal): Promise<void> {
   const trial = new Trial(session, signal);
   const { nodes, run } = session;
-  const startMs = firstAnswerMs(run.cluster.provider, recoveryLimitMs(run.system));
+  const startMs = run.cluster.provider === 'compose' ? firstAnswerMs('compose', run.system.startMs) : undefined;
   await trial.retry(() => trial.ready(), startMs);
   if (session.functions['setup'] !== undefined) await trial.retry((attempt) => trial.setup(attempt));
   await session.programs?.begin(signal);
