@@ -55,6 +55,28 @@ it('finds a correct server valid despite status 503, error events and open handl
   expect(stored('runner.log')).toContain('unhandled error: lost ***');
 });
 
+it.each([
+  ['atomic', '', 0],
+  ['interleaved', "await fetch(url(node, 'ping'));", 1],
+])('judges %s transactions', async (name, pause, code) => {
+  const source = `${FUNCTIONS} const lists = {};
+    export async function txn(node, steps) {
+      await fetch(url(node, 'ping'));
+      const results = [];
+      for (const [f, key, value] of steps) {
+        ${pause}
+        results.push(f === 'r' ? lists[key]?.join() : (lists[key] ??= []).push(value));
+      }
+      return results;
+    }`;
+  const { store, flags } = await target(`${name}.mjs`, source);
+  store.data.set('ping', '1');
+  const load = ['--time', '1s', '--rate', '0', '--concurrency', '8', '--results', join(folder, name)];
+  const { stdout, stderr, exitCode } = await faultline('test', ...flags, ...load);
+  expect(exitCode, stdout + stderr).toBe(code);
+  expect(stdout + stderr).toContain('list-append');
+});
+
 it('runs a command next to the file, and removes its keys after Ctrl-C', async () => {
   file(
     'program.mjs',

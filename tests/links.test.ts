@@ -160,7 +160,7 @@ const canBeAlone = spawnSync('unshare', alone('true').slice(1)).status === 0;
 
 const skipped = canBeAlone ? '' : ' (skipped: it takes a network of its own)';
 
-it.concurrent.skipIf(!canBeAlone)(
+it.skipIf(!canBeAlone).concurrent(
   `an alias that is dialled without its proxy is found by doctor, and is no neighbour's address${skipped}`,
   async () => {
     expect(await links('alias', alone(process.execPath, BIN))).toMatchObject({

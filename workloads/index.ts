@@ -3,6 +3,7 @@ import type { Workload } from '../src/index.js';
 import { appendWorkload } from './append/index.js';
 import { consensusWorkload } from './consensus/index.js';
 import { counterWorkload } from './counter/index.js';
+import { listAppendWorkload } from './list-append/index.js';
 import { lockWorkload } from './lock/index.js';
 import { queueWorkload } from './queue/index.js';
 import { registerWorkload } from './register/index.js';
@@ -17,4 +18,5 @@ export const WORKLOADS: readonly Workload[] = [
   lockWorkload,
   consensusWorkload,
   queueWorkload,
+  listAppendWorkload,
 ];

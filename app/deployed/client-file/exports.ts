@@ -209,9 +209,8 @@ function functionsOf(members: Exports, names: readonly string[]): Functions {
 function noOperations(exports: Exports): Error {
   if (typeof exports['default'] === 'function')
     return mistake('its default export is a function or class', 'Export an object: export default { read, write };');
-  const plugin = 'txn' in exports ? ' For txn, load a workload that uses it with --plugin.' : '';
   return mistake(
     'it exports the operations of no workload',
-    `Export at least ${signatureOf('read')} and ${signatureOf('write')}.${plugin}`,
+    `Export at least ${signatureOf('read')} and ${signatureOf('write')}.`,
   );
 }

@@ -36,6 +36,13 @@ const decides = (f: string, value: unknown, expected: boolean, when: string): St
   hint: `${f} must check its condition, and return true if it took effect and false if not.`,
 });
 const calls = (f: string, ...values: number[]): Step[] => values.map((value) => ({ f, value }));
+const transacts = (steps: readonly (readonly unknown[])[]): Step => ({
+  f: 'txn',
+  value: steps.map(([f, list, value]) => [f, list, f === 'r' ? null : value]),
+  expected: [steps],
+  when: 'without any concurrency',
+  hint: "Run the steps in order and commit them. For each 'r', return the list with its oldest element first.",
+});
 const TAKES = 'It must remove what it takes from the queue named by key, and return it.';
 const DECIDES = 'propose must store the value only if the key has none, and return what is stored.';
 
@@ -51,6 +58,18 @@ export const SCRIPTS: Readonly<Record<string, readonly Step[]>> = {
   append: [unwritten([]), ...calls('append', A, B, C), readBack([A, B, C], 'append', 'the oldest element comes first')],
   set: [unwritten([]), ...calls('add', A, B), readBack([B, A], 'add', 'add keeps the other elements')],
   counter: [unwritten(null, 0), ...calls('add', 2, 2, 3), readBack(7, 'adding 2, 2 and 3', 'add uses its amount')],
+  'list-append': [
+    transacts([
+      ['r', 'a', []],
+      ['append', 'a', A],
+      ['append', 'b', B],
+    ]),
+    transacts([
+      ['append', 'a', B],
+      ['r', 'a', [A, B]],
+      ['r', 'b', [B]],
+    ]),
+  ],
   lock: [
     decides('acquire', A, true, 'for a free lock'),
     { ...decides('acquire', B, false, 'for a lock that is held'), byRival: true },

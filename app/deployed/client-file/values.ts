@@ -74,7 +74,7 @@ export function outcomeOf(workload: string, call: Call, result: unknown): Outcom
   if (steps !== undefined)
     return result === false
       ? { type: 'fail', error: { code: 'aborted' } }
-      : { type: 'ok', value: completedSteps(steps, result) };
+      : { type: 'ok', value: completedSteps(steps, result, workload === 'list-append') };
   const code = REFUSALS[f];
   if (code !== undefined) return wasApplied(f, result) ? { type: 'ok', value } : { type: 'fail', error: { code } };
   if (!isBuiltIn(workload) && f !== 'write') {
@@ -93,7 +93,7 @@ function stepsOf({ f, value }: Call): readonly Step[] | undefined {
 }
 
 /** Accepts the steps with their reads filled in, one result for each step, or one for each read. */
-function completedSteps(steps: readonly Step[], result: unknown): readonly Step[] {
+function completedSteps(steps: readonly Step[], result: unknown, hasLists: boolean): readonly Step[] {
   const reads = steps.filter(([f]) => f === 'r' || f === 'read');
   if (reads.length === 0) return steps;
   const answered = [steps, reads].find(({ length }) => Array.isArray(result) && result.length === length);
@@ -103,7 +103,11 @@ function completedSteps(steps: readonly Step[], result: unknown): readonly Step[
     if (!reads.includes(step)) return step;
     const item = (result as readonly unknown[])[answered.indexOf(step)];
     const value: unknown = Array.isArray(item) && item[0] === step[0] ? item[2] : item;
-    return [step[0], step[1], (Array.isArray(value) && value.length > 0 ? listOf : numberOf)('txn', value)];
+    return [
+      step[0],
+      step[1],
+      (hasLists || (Array.isArray(value) && value.length > 0) ? listOf : numberOf)('txn', value),
+    ];
   });
 }
 
