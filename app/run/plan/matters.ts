@@ -35,6 +35,8 @@ interface MatterTraits {
   /** The first nemesis is always used. `others` lists how many of the rest may join it; duplicates add weight. */
   readonly nemeses: readonly [string, ...string[]];
   readonly others: readonly number[];
+  /** The sequences for runs with rounds. Defaults to all. */
+  readonly sequences?: readonly string[];
   /** Operations per second. */
   readonly rates: readonly number[];
   /** How many operations start at the same moment. */
@@ -50,6 +52,7 @@ const CHASING = [['leader-after-leader'], ['leader-after-leader'], ['leader-afte
 
 export const MATTERS: Readonly<Record<RunMatter, MatterTraits>> = {
   leaders: {
+    sequences: ['narrow-quorums', 'long-tail', 'leader-after-leader', 'lost-replies', 'revote'],
     nemeses: ['partition', 'kill', 'pause', 'transfer', 'slow', 'packet', 'power', 'members', 'memory'],
     others: [0, 1, 1, 2],
     rates: [15, 25, 50],
@@ -60,6 +63,7 @@ export const MATTERS: Readonly<Record<RunMatter, MatterTraits>> = {
     lengths: { partition: [0.5, 1.5] },
   },
   disks: {
+    sequences: ['amnesia', 'blackout', 'ignorant-quorum'],
     nemeses: ['power', 'disk', 'disk', 'kill', 'partition'],
     others: [0, 1, 1, 2],
     rates: [25, 50, 100],
@@ -83,6 +87,7 @@ export const MATTERS: Readonly<Record<RunMatter, MatterTraits>> = {
   },
   // Catching a node that still trusts its lease takes frequent requests for a few keys.
   time: {
+    sequences: ['depose', 'handover', 'freeze', 'overstay', 'restart-while-cut'],
     nemeses: ['partition', 'slow', 'slow', 'slow', 'transfer', 'transfer', 'transfer', 'clock', 'pause', 'terminate'],
     others: [1, 1, 1, 2],
     rates: [50, 100, 200],
@@ -95,6 +100,7 @@ export const MATTERS: Readonly<Record<RunMatter, MatterTraits>> = {
     lengths: { partition: [0.2, 0.5, 1], slow: [1, 2] },
   },
   members: {
+    sequences: ['members', 'outcast'],
     nemeses: ['members', 'partition', 'kill', 'pause', 'terminate'],
     others: [0, 1, 1, 2],
     rates: [25, 50, 100],

@@ -29,7 +29,7 @@ export interface Pinned {
 /** The probability that a nemesis takes part in a run of the style `everything`. */
 const SHARE = 0.4;
 /** The plans that play rounds. Duels have no leader to aim at, so this share of the others makes half of all plans. */
-const ROUNDS = { share: 0.64, timeMs: 6000, sequences: 5, leastRate: 60 };
+const ROUNDS = { share: 0.64, timeMs: 4000, sequences: 4, leastRate: 50 };
 
 /**
  * Expands the seed of a simulated run into a full configuration (swarm testing, Groce et al., ISSTA 2012). It draws the
@@ -81,17 +81,23 @@ export function swarm(plan: StoredPlan, parts: RunParts, pinned: Pinned): Stored
   const isOpen = !pinned.nemeses && [pinned.about, plan.schedule, plan.faultLengthMs].every((set) => set === undefined);
   const hasLeader = nodes > 1 && parts.system.primaries !== undefined && matter !== 'duels';
   return isOpen && hasLeader && plan.timeMs >= ROUNDS.timeMs && random.fork('schedule').float() < ROUNDS.share
-    ? withRounds(independent, plan.nemeses, parts, pinned)
+    ? withRounds(independent, plan.nemeses, traits?.sequences ?? Object.keys(SEQUENCES), parts, pinned)
     : independent;
 }
 
 /** Replaces the independent faults of a drawn plan with rounds. The world and the system's options stay. */
-function withRounds(drawn: StoredPlan, able: string[], { system }: RunParts, pinned: Pinned): StoredPlan {
+function withRounds(
+  drawn: StoredPlan,
+  able: string[],
+  sequences: readonly string[],
+  { system }: RunParts,
+  pinned: Pinned,
+): StoredPlan {
   const random = Random.fromSeed(drawn.seed).fork('schedule');
   const plan = { ...drawn, nemeses: able, timeMs: pinned.time ? drawn.timeMs : ROUNDS.timeMs };
   delete plan.paces;
   const faults = allowedFaults(plan, system, undefined);
-  const possible = suitable(Object.keys(SEQUENCES), system).filter((name) => isPossible(name, faults, random));
+  const possible = suitable(sequences, system).filter((name) => isPossible(name, faults, random));
   if (possible.length === 0) return drawn;
   const schedule = random.shuffle(possible).slice(0, ROUNDS.sequences);
   const rounds = drawRounds({ sequences: schedule, singles: [], faults, count: 3 * ROUNDS.sequences }, random);
