@@ -41,6 +41,8 @@ export function projectOf(
   const [key, value] = labelOf(attach);
   const containers = all
     .filter(({ Config: { Labels } }) => Labels[key] === value && Labels['com.docker.compose.oneoff'] !== 'True')
+    // An image that Compose has built passes the project's label on to containers that are not part of the project.
+    .filter(({ Config: { Labels } }) => key !== PROJECT || 'com.docker.compose.config-hash' in Labels)
     .sort((a, b) => nameOf(a).localeCompare(nameOf(b), 'en', { numeric: true }));
   const name = value.replace(/[^\w.-]/g, '-');
   refuseLocked({ name, containers }, locks);

@@ -19,6 +19,7 @@ function container(name: string, changes: Changes = {}): Inspected {
   const Labels = {
     [PROJECT]: 'shop',
     'com.docker.compose.service': name.replace(/-\d+$/, ''),
+    'com.docker.compose.config-hash': 'hash',
     app: 'db',
     ...changes.Labels,
   };
@@ -48,6 +49,7 @@ test('the nodes are the replicas, without jobs, proxies, one-off containers or o
     container('db-2'),
     container('db-3', { Labels: { 'com.docker.compose.oneoff': 'True' } }),
     container('db-4', { Labels: { [PROJECT]: 'shop2' } }),
+    container('from-its-image', { Config: { Labels: { [PROJECT]: 'shop', 'com.docker.compose.service': 'db' } } }),
     container('fill-1', { State: EXITED }),
     container('front-1', { Config: { Image: 'haproxy' }, Mounts: [] }),
   );
