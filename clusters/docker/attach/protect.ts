@@ -9,10 +9,10 @@ import type { Project, Target } from './discover.js';
 import { takeLock } from './lock.js';
 import { restoreRun } from './restore.js';
 
-/** The least time that a restored node gets to become healthy. */
+/** The time that a restored node gets to become healthy, in addition to what its health check allows. */
 const HEALTHY_MS = 15_000;
 
-/** Locks a project, and sees to it that it is restored however the run ends. Must precede the first fault. */
+/** Locks a project and ensures that it is restored however the run ends. Must precede the first fault. */
 export async function protect(
   docker: Docker,
   project: Project,
@@ -54,6 +54,6 @@ async function awaitHealth(
     if (now === undefined || signal.aborted) return true;
     return upSince(now) !== undefined && (now.State.Health?.Status ?? 'healthy') === 'healthy';
   };
-  const timeoutMs = Math.max(HEALTHY_MS, startMsOf(info));
+  const timeoutMs = HEALTHY_MS + startMsOf(info);
   await waitUntil(`${label} to be healthy again`, isDone, { clock, timeoutMs, intervalMs: 200 });
 }
