@@ -4,7 +4,7 @@ import type Docker from 'dockerode';
 import type { Endpoint } from '../../../src/index.js';
 import { Turns } from '../../shared/async.js';
 import { isReachable } from '../network/ports.js';
-import { inspect, nameOf, networksOf, upSince, type Inspected } from './containers.js';
+import { inspect, nameOf, networksOf, upSince, type Inspected } from '../inspect.js';
 import type { Target } from './discover.js';
 import { refusal } from './refusals.js';
 

@@ -3,7 +3,7 @@ import type { Deployment, Instance } from '../../../src/index.js';
 import { chooseNodes, type NodeService, type ServiceFacts } from '../compose/nodes.js';
 import { withDeadline } from '../deadline.js';
 import { argvOf, environmentOf } from '../secrets.js';
-import { inspect, nameOf, refersTo, serviceOf, tcpPorts, upSince, type Inspected } from './containers.js';
+import { inspect, nameOf, refersTo, serviceOf, tcpPorts, upSince, type Inspected } from '../inspect.js';
 import { refuseLocked, type Lock } from './lock.js';
 import { refusal, refuseManaged, refuseUnwell } from './refusals.js';
 

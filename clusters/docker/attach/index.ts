@@ -1,7 +1,7 @@
 import { defineCluster, realClock } from '../../../src/index.js';
 import { examineDocker } from '../examine.js';
 import { dockerProvider } from '../index.js';
-import { startMsOf } from './containers.js';
+import { startMsOf } from '../inspect.js';
 import { findProject, provisionAttached, refusedIn } from './provision.js';
 import { risksOf, watcherWarnings } from './risks.js';
 

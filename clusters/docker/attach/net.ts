@@ -13,7 +13,7 @@ import { AgentNet, type LinkedMember } from '../../shared/links/agent-net.js';
 import type { LinkMeans } from '../../shared/links/means.js';
 import { addressBetween } from '../../shared/links/peers.js';
 import { withDeadline } from '../deadline.js';
-import { inspect, networksOf, upSince, type Inspected } from './containers.js';
+import { inspect, networksOf, upSince, type Inspected } from '../inspect.js';
 import type { Target } from './discover.js';
 import { addCounts, startAgent, type AgentSite, type VisitingAgent } from './visiting-agent.js';
 

@@ -4,7 +4,7 @@ import type Docker from 'dockerode';
 import { FaultlineError, waitUntil, type ClusterContext, type ProvisionRequest } from '../../../src/index.js';
 import { allOf } from '../../shared/async.js';
 import { bundleFolder } from '../../shared/programs/bundle-files.js';
-import { inspect, startMsOf, upSince } from './containers.js';
+import { inspect, startMsOf, upSince } from '../inspect.js';
 import type { Project, Target } from './discover.js';
 import { takeLock } from './lock.js';
 import { restoreRun } from './restore.js';

@@ -18,7 +18,7 @@ import { reportOf } from '../examine.js';
 import { ensureImage } from '../image/ensure.js';
 import { redactorOf, secretsInFiles } from '../secrets.js';
 import { closedEndpoint, movedWarnings, NodeAddress } from './addresses.js';
-import { networksOf, type Inspected } from './containers.js';
+import { networksOf, type Inspected } from '../inspect.js';
 import { inspectAll, projectOf, type Project } from './discover.js';
 import { locksOn } from './lock.js';
 import { AttachedNet } from './net.js';

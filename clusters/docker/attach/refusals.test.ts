@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { engineAddress } from '../engine/address.js';
 import { controllerName } from '../labels.js';
 import { NodeAddress } from './addresses.js';
-import type { Inspected } from './containers.js';
+import type { Inspected } from '../inspect.js';
 import { projectOf, type Target } from './discover.js';
 import type { Lock } from './lock.js';
 import { refusedFaults, refuseRemote } from './refusals.js';

@@ -9,7 +9,7 @@ import {
 import { needsLinks } from '../../shared/links/means.js';
 import { describeAddress, hostOf, type EngineAddress } from '../engine/address.js';
 import { LABEL } from '../labels.js';
-import { nameOf, networksOf, type Inspected } from './containers.js';
+import { nameOf, networksOf, type Inspected } from '../inspect.js';
 import type { Target } from './discover.js';
 
 const USE_A_COPY = 'Test a private copy with --compose instead.';

@@ -7,7 +7,7 @@ import { sweepRun } from '../clean.js';
 import { ENGINE_MS, ignoringGone, reasonOf, removeContainer, withDeadline } from '../deadline.js';
 import { controllerLives, helperIdentity } from '../labels.js';
 import { runOnce } from '../program/exec.js';
-import { inspect, nameOf, upSince } from './containers.js';
+import { inspect, nameOf, upSince } from '../inspect.js';
 import { locksOn, type Lock } from './lock.js';
 
 /** How long a container may take to stop before a restart kills it. */

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { nameOf, networksOf, type Inspected } from './containers.js';
+import { nameOf, networksOf, type Inspected } from '../inspect.js';
 import type { Project } from './discover.js';
 
 const UNITS = [

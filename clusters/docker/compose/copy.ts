@@ -4,7 +4,7 @@ import { confine } from './confine.js';
 import { Mounts } from './mounts.js';
 import { escaped, imageOf, replicasOf, serviceIn } from './project.js';
 import type { ComposeFile, Project, Resource, Service } from './project.js';
-import { factsOf, freeName, hasOwnNetwork, selectServices, type CopiedNode } from './services.js';
+import { freeName, hasOwnNetwork, selectServices, type CopiedNode } from './services.js';
 
 export interface NodeVolume {
   /** Its key in the copy's `volumes`. */
@@ -31,8 +31,6 @@ export interface PlacedNode extends CopiedNode {
 export interface Copy {
   readonly file: ComposeFile;
   readonly nodes: readonly PlacedNode[];
-  /** The services that others wait for to end. */
-  readonly jobs: readonly string[];
   /** Tells the user how the copy differs from the original. */
   readonly notes: readonly string[];
 }
@@ -117,7 +115,6 @@ export function copyOf(project: Project, nodes: readonly CopiedNode[], options: 
   return {
     file: JSON.parse(JSON.stringify(file)) as ComposeFile,
     nodes: placed,
-    jobs: others.map(([name]) => name).filter((name) => factsOf(project, name).isJob),
     notes: Object.entries(changes).flatMap(([what, items]) =>
       items.size > 0 ? `${what}: ${[...items].join(', ')}` : [],
     ),

@@ -13,6 +13,7 @@ import type { Engine } from '../engine/connect.js';
 import { reportOf, requireMemory } from '../examine.js';
 import { connectAgent } from '../holder.js';
 import { ensureImage } from '../image/ensure.js';
+import { networksOf, serviceOf } from '../inspect.js';
 import { readLog } from '../program/log.js';
 import { redactorOf, secretsInFiles } from '../secrets.js';
 import type { PlacedNode } from './copy.js';
@@ -21,7 +22,7 @@ import { guardCopy } from './guard.js';
 import { handOverVolumes } from './owners.js';
 import { refusal } from './project.js';
 import { endpointsOf } from './relay.js';
-import { CopyStarter, serviceOf } from './start.js';
+import { CopyStarter } from './start.js';
 
 /** How much is kept of the log of a service that is not a node. */
 const LOG_LINES = 10_000;
@@ -134,11 +135,7 @@ async function takeOver(node: PlacedNode, starter: CopyStarter, { facts }: Engin
       starter.container(node.program).update({ ...limit, RestartPolicy: { Name: 'no' } }),
     );
   const [info, holder] = await Promise.all([starter.inspect(node.program), starter.inspect(node.holder)]);
-  const interfaces = Object.values(holder.NetworkSettings.Networks).map(({ NetworkID, IPAddress, MacAddress }) => ({
-    network: NetworkID,
-    address: IPAddress,
-    mac: MacAddress,
-  }));
+  const interfaces = networksOf(holder);
   const { address: host = '', network: networkId = '' } =
     interfaces.find(({ address }) => address === starter.bound.get(node.name)) ?? interfaces[0] ?? {};
   return { ...node, info, interfaces, target: { host, port: node.port, networkId } };

@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import { FaultlineError, messageOf, NS_PER_MS, type ProvisionRequest } from '../../../src/index.js';
 import { withDeadline } from '../deadline.js';
+import { serviceOf, type Inspected } from '../inspect.js';
 import { LABEL } from '../labels.js';
 import { EXEC_TIMEOUT_MS, execIn } from '../program/exec.js';
 import { readLog } from '../program/log.js';
@@ -16,10 +17,6 @@ const SHOWN_LINES = 8;
 const SHOWN_COLUMNS = 300;
 const OFFLINE =
   /unreachable|resol(ve|ution)|no such host|EAI_AGAIN|ENOTFOUND|ENETUNREACH|UnknownHost|bad address|download/i;
-
-type Info = Docker.ContainerInspectInfo;
-
-export const serviceOf = ({ Config }: Info): string => Config.Labels['com.docker.compose.service'] ?? '';
 
 /** Creates and starts the containers of a copy. */
 export class CopyStarter {
@@ -52,12 +49,12 @@ export class CopyStarter {
     return this.#docker.getContainer(containerName(this.#request.runId, service));
   }
 
-  async inspect(service: string): Promise<Info> {
+  async inspect(service: string): Promise<Inspected> {
     return withDeadline(`inspecting ${service}`, this.container(service).inspect());
   }
 
   /** The containers of the project's own services. */
-  async services(): Promise<Info[]> {
+  async services(): Promise<Inspected[]> {
     const filters = { label: [`${LABEL.run}=${this.#request.runId}`, 'com.docker.compose.service'] };
     const all = await withDeadline('listing the copy', this.#docker.listContainers({ all: true, filters }));
     const services = all.filter(({ Labels }) => Labels[LABEL.role] !== 'holder');
@@ -121,7 +118,7 @@ export class CopyStarter {
     });
   }
 
-  async #failure(info: Info, problem: string, redact: (text: string) => string): Promise<FaultlineError> {
+  async #failure(info: Inspected, problem: string, redact: (text: string) => string): Promise<FaultlineError> {
     const service = serviceOf(info);
     const format = { tty: info.Config.Tty, tail: SHOWN_LINES, redact };
     const log = await readLog(this.#docker.getContainer(info.Id), format).catch(() => '');
@@ -153,11 +150,11 @@ export class CopyStarter {
   }
 }
 
-function hasFailed({ State, RestartCount }: Info): boolean {
+function hasFailed({ State, RestartCount }: Inspected): boolean {
   return !State.Running || RestartCount > MAX_RESTARTS;
 }
 
-function problemOf({ State }: Info): string | undefined {
+function problemOf({ State }: Inspected): string | undefined {
   if (State.Error !== '') return `cannot be run (${State.Error})`;
   if (!State.Running || State.Restarting)
     return State.OOMKilled ? 'ran out of memory' : `exited with code ${State.ExitCode}`;

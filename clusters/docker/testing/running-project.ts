@@ -1,7 +1,7 @@
 import { execa } from 'execa';
 import { Random, realClock, type Capability, type Cluster } from '../../../src/index.js';
 import { attachProvider } from '../attach/index.js';
-import type { Inspected } from '../attach/containers.js';
+import type { Inspected } from '../inspect.js';
 import { findCompose } from '../compose/resolve.js';
 import { composeImages } from './compose-images.js';
 

@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
-import type { Peer } from '../../shared/helpers/agent-requests.js';
-import { statusOf, withDeadline } from '../deadline.js';
+import type { Peer } from '../shared/helpers/agent-requests.js';
+import { statusOf, withDeadline } from './deadline.js';
 
 /** The output of `docker inspect`. It contains passwords, so it is never stored. */
 export type Inspected = Docker.ContainerInspectInfo;
