@@ -52,13 +52,14 @@ export function redactorOf(containers: readonly Container[], more: readonly stri
 export async function secretsInFiles(
   docker: Docker,
   containers: readonly Docker.ContainerInspectInfo[],
+  morePaths: (info: Docker.ContainerInspectInfo) => readonly string[] = () => [],
 ): Promise<string[]> {
   const found = containers.flatMap((info) => {
     const named = Object.entries(environmentOf(info))
       .filter(([name]) => SECRET_NAME.test(name) && name.endsWith('_FILE'))
       .map(([, path]) => path);
-    const others = [...info.Mounts.map(({ Destination }) => Destination), ...argvOf(info)].filter((path) =>
-      /^\/(run\/secrets\/|\S*\.(conf|cnf|cfg|ini|toml|ya?ml)$)/.test(path),
+    const others = [...info.Mounts.map(({ Destination }) => Destination), ...argvOf(info), ...morePaths(info)].filter(
+      (path) => /^\/(run\/secrets\/|\S*\.(conf|cnf|cfg|ini|toml|ya?ml)$)/.test(path),
     );
     return [...new Set([...named, ...others])].map(async (path) => {
       const text = await readText(docker.getContainer(info.Id), path).catch(() => '');

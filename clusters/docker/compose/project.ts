@@ -37,6 +37,7 @@ export interface Service {
   volumes_from?: string[];
   tmpfs?: string[];
   configs?: { source: string; target?: string; mode?: number }[];
+  secrets?: { source: string; target?: string }[];
   read_only?: boolean;
   cap_add?: string[];
   security_opt?: string[];

@@ -15,7 +15,6 @@ import { connectAgent } from '../holder.js';
 import { ensureImage } from '../image/ensure.js';
 import { networksOf, serviceOf } from '../inspect.js';
 import { readLog } from '../program/log.js';
-import { redactorOf, secretsInFiles } from '../secrets.js';
 import type { PlacedNode } from './copy.js';
 import { draftOf, limitsOf, loadProject, needsAgents } from './draft.js';
 import { guardCopy } from './guard.js';
@@ -54,10 +53,10 @@ export async function provisionCopy(request: ProvisionRequest, context: ClusterC
       return handOverVolumes(docker, info, source.project.file.services[name] ?? {}, { runId, image });
     }),
   );
-  const redact = redactorOf(services, await secretsInFiles(docker, services));
+  const { redact } = starter;
   const unwatched = new Map(services.map((info) => [info.Id, info]));
   context.defer('collect', () => collectLogs(docker, [...unwatched.values()], redact, request));
-  await starter.start(redact);
+  await starter.start(services);
 
   const seats = await allOf(copy.nodes.map((node) => takeOver(node, starter, engine, request)));
   const endpoints = await endpointsOf(

@@ -1,5 +1,31 @@
+import { pack } from 'tar-stream';
 import { expect, it } from 'vitest';
-import { listenersIn } from './start.js';
+import type { ProvisionRequest } from '../../../src/index.js';
+import type { Inspected } from '../inspect.js';
+import type { Copy } from './copy.js';
+import type { Source } from './draft.js';
+import { CopyStarter, listenersIn } from './start.js';
+
+it('hides the passwords in files that Compose copies during a start, even if that fails', async () => {
+  let files: Record<string, string> = {};
+  const compose = async (): Promise<never> => {
+    files = { '/etc/db.conf': 'requirepass first', '/run/secrets/root': 'second' };
+    throw new Error('tried first and second');
+  };
+  const getArchive = async ({ path }: { path: string }) => {
+    const archive = pack();
+    archive.entry({ name: path }, files[path] ?? '');
+    archive.finalize();
+    return archive;
+  };
+  const docker = { getContainer: () => ({ getArchive }), listContainers: async () => [] };
+  const db = { configs: [{ source: 'conf', target: '/etc/db.conf' }], secrets: [{ source: 'root' }] };
+  const copy: Copy = { file: { services: { db } }, nodes: [], notes: [] };
+  const source = { compose, engine: { docker }, layout: {}, project: {} } as unknown as Source;
+  const starter = new CopyStarter(source, copy, { signal: new AbortController().signal } as ProvisionRequest);
+  const info = { Name: '/db', Config: { Labels: {} }, Mounts: [] } as unknown as Inspected;
+  await expect(starter.start([info])).rejects.toThrow('tried *** and ***');
+});
 
 it('finds the ports that accept connections from outside', () => {
   const any = '0'.repeat(32);

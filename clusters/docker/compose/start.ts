@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import { FaultlineError, messageOf, NS_PER_MS, type ProvisionRequest } from '../../../src/index.js';
 import { withDeadline } from '../deadline.js';
@@ -5,6 +6,7 @@ import { serviceOf, type Inspected } from '../inspect.js';
 import { LABEL } from '../labels.js';
 import { EXEC_TIMEOUT_MS, execIn } from '../program/exec.js';
 import { readLog } from '../program/log.js';
+import { redactorOf, secretsInFiles } from '../secrets.js';
 import type { Copy, PlacedNode } from './copy.js';
 import { containerName, type Source } from './draft.js';
 
@@ -26,6 +28,7 @@ export class CopyStarter {
   readonly #copy: Copy;
   readonly #request: ProvisionRequest;
   readonly #docker: Docker;
+  #redactor = redactorOf([]);
 
   constructor(source: Source, copy: Copy, request: ProvisionRequest) {
     this.#source = source;
@@ -43,6 +46,9 @@ export class CopyStarter {
     await this.#compose(['create', '--no-recreate', ...services], { timeoutMs: START_MS });
     this.#request.signal.throwIfAborted();
   }
+
+  /** Hides the project's passwords, which are known once `start` has succeeded or failed. */
+  readonly redact = (text: string): string => this.#redactor(text);
 
   /** The container of a node's program or holder. */
   container(service: string): Docker.Container {
@@ -68,13 +74,15 @@ export class CopyStarter {
    * Starts the services in the order of their dependencies, and waits until every node is healthy and listens. Throws
    * FaultlineError `copy-start`.
    */
-  async start(redact: (text: string) => string): Promise<void> {
+  async start(services: readonly Inspected[]): Promise<void> {
     const { signal, clock } = this.#request;
     const timeoutMs = START_MS + (this.#source.layout.startMs ?? 0);
-    await this.#compose(['start'], { signal, timeoutMs: 2 * timeoutMs }).catch(async (error: unknown) => {
-      signal.throwIfAborted();
-      throw await this.#blame(messageOf(error), redact);
-    });
+    await this.#compose(['start'], { signal, timeoutMs: 2 * timeoutMs })
+      .finally(() => this.#findPasswords(services))
+      .catch(async (error: unknown) => {
+        signal.throwIfAborted();
+        throw await this.#blame(messageOf(error));
+      });
     const deadline = clock.now() + timeoutMs * NS_PER_MS;
     for (const node of this.#copy.nodes) {
       for (;;) {
@@ -86,10 +94,22 @@ export class CopyStarter {
           hasFailed,
         );
         if (failed !== undefined || clock.now() > deadline)
-          throw await this.#failure(failed ?? info, problemOf(failed ?? info) ?? problem, redact);
+          throw await this.#failure(failed ?? info, problemOf(failed ?? info) ?? problem);
         await clock.sleep(POLL_MS, signal);
       }
     }
+  }
+
+  /** Compose 5 copies configs and secrets into a container only when it starts it. They are not among its mounts. */
+  async #findPasswords(services: readonly Inspected[]): Promise<void> {
+    const copiedInto = (info: Inspected): string[] => {
+      const { configs = [], secrets = [] } = this.#copy.file.services[serviceOf(info)] ?? {};
+      return [
+        ...configs.map(({ source, target = source }) => posix.resolve('/', target)),
+        ...secrets.map(({ source, target = source }) => posix.resolve('/run/secrets', target)),
+      ];
+    };
+    this.#redactor = redactorOf(services, await secretsInFiles(this.#docker, services, copiedInto));
   }
 
   async #portProblem({ name, holder, port, hasClients }: PlacedNode): Promise<string | undefined> {
@@ -104,7 +124,7 @@ export class CopyStarter {
   }
 
   /** Finds the service behind an error of Compose. */
-  async #blame(message: string, redact: (text: string) => string): Promise<FaultlineError> {
+  async #blame(message: string): Promise<FaultlineError> {
     const troubled = (await this.services()).filter(
       (info) => problemOf(info) !== undefined && (info.State.Running || info.State.ExitCode !== 0),
     );
@@ -112,15 +132,15 @@ export class CopyStarter {
       troubled.find((each) => message.includes(`${each.Name.slice(1)} `) || message.includes(`"${serviceOf(each)}"`)) ??
       troubled.find(({ State }) => State.Error !== '') ??
       troubled[0];
-    if (info !== undefined) return this.#failure(info, problemOf(info) ?? '', redact);
-    return new FaultlineError('copy-start', redact(message), {
+    if (info !== undefined) return this.#failure(info, problemOf(info) ?? '');
+    return new FaultlineError('copy-start', this.redact(message), {
       hint: 'Check that `docker compose up` starts the project.',
     });
   }
 
-  async #failure(info: Inspected, problem: string, redact: (text: string) => string): Promise<FaultlineError> {
+  async #failure(info: Inspected, problem: string): Promise<FaultlineError> {
     const service = serviceOf(info);
-    const format = { tty: info.Config.Tty, tail: SHOWN_LINES, redact };
+    const format = { tty: info.Config.Tty, tail: SHOWN_LINES, redact: this.redact };
     const log = await readLog(this.#docker.getContainer(info.Id), format).catch(() => '');
     const lines =
       log === '' ? [] : ['. Its last output:', ...log.split('\n').map((line) => line.slice(0, SHOWN_COLUMNS))];
@@ -131,7 +151,7 @@ export class CopyStarter {
       remedies.push(`To test without it: export const leaveOut = ['${service}'];`);
     return new FaultlineError(
       'copy-start',
-      `${service} did not start in the copy: it ${redact(problem)}${lines.join('\n  ')}`,
+      `${service} did not start in the copy: it ${this.redact(problem)}${lines.join('\n  ')}`,
       { hint: remedies.join('\n') },
     );
   }
