@@ -137,6 +137,7 @@ describe('the mounts of a copy', () => {
   it.each([
     ['/data', 'folder'],
     ['/etcd-data', 'folder'],
+    ['/bitnami/mariadb', 'folder'],
     ['/var/log/redis', 'folder'],
     ['/anywhere', 'empty'],
   ] as const)('put an empty volume at %s (%s)', (target, kind) => {
@@ -147,6 +148,7 @@ describe('the mounts of a copy', () => {
 
   it.each<[string, HostPath, string?]>([
     ['/docker-entrypoint-initdb.d', { kind: 'folder' }],
+    ['/bitnami/postgresql/conf', { kind: 'folder' }],
     ['/data/conf', { kind: 'folder' }],
     ['/dump.gz', { kind: 'file', mode: 0o644 }],
     ['/server.key', { ...text, mode: 0o600 }],

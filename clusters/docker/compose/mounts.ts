@@ -3,8 +3,8 @@ import { escaped, type Mount, type Project, type Resource, type Service } from '
 import { freeName } from './services.js';
 
 /** Where servers write, for images that declare no VOLUME. */
-const DATA_PATH = /^\/var\/(lib|log)\/|(data|datadir|\blogs?|storage|store)\d*(\/db)?$/;
-const CONFIG_PATH = /\b(etc|conf|config|certs?|initdb)\b/;
+const DATA_PATH = /^\/var\/(lib|log)\/|^\/bitnami(\/|$)|(data|datadir|\blogs?|storage|store)\d*(\/db)?$/;
+const CONFIG_PATH = /\b(etc|conf|config|certs?|(pre)?initdb)\b/;
 
 const isWithin = (path: string, folder: string): boolean => posix.join(path, '/').startsWith(posix.join(folder, '/'));
 const isSame = (a: string, b: string): boolean => isWithin(a, b) && isWithin(b, a);
