@@ -45,6 +45,13 @@ const DATABASES = [
   { name: 'zookeeper', port: 2181, words: /\bzookeeper\b/ },
 ] as const;
 const SENTINEL_PORT = 26379;
+/** The variables that replace each default port. A shared `env_file` also gives a service those of the others. */
+const PORT_VARIABLES: Readonly<Record<number, readonly string[]>> = {
+  5432: ['PGPORT', 'POSTGRESQL_PORT_NUMBER'],
+  3306: ['MYSQL_TCP_PORT', 'MYSQL_PORT_NUMBER', 'MARIADB_PORT_NUMBER'],
+  6379: ['REDIS_PORT_NUMBER', 'VALKEY_PORT_NUMBER'],
+  [SENTINEL_PORT]: ['REDIS_SENTINEL_PORT_NUMBER', 'VALKEY_SENTINEL_PORT_NUMBER'],
+};
 /** Ports of those databases that are often published, but are not for clients. */
 const OTHER_PORTS = [2380, 6222, 8001, 8008, 8080, 8222, 15672, 15692];
 const ACCESSORY = /exporter|proxy|bouncer|pgpool|router|admin|commander|insight|express|backup|dashboard|-(ui|box)\b/;
@@ -197,19 +204,17 @@ function portOf(service: ServiceFacts, group: Group): number | undefined {
   const published = service.published.length > 0 ? service.published : alike.flatMap((member) => member.published);
   const candidates = [...new Set(published)].filter((port) => usual === undefined || !OTHER_PORTS.includes(port));
   const only = candidates.length === 1 ? candidates[0] : undefined;
-  if (usual !== undefined) return configuredPort(service) ?? only ?? usual;
+  if (usual !== undefined) return configuredPort(service, usual) ?? only ?? usual;
   return [...(candidates.length > 0 ? candidates : service.exposed)].sort((a, b) => a - b)[0];
 }
 
-function configuredPort({ argv, env }: ServiceFacts): number | undefined {
+function configuredPort({ argv, env }: ServiceFacts, usual: number): number | undefined {
   const option = /(?:^| )(?:--port[ =]|-p |-c port=)(\d+)/;
   // In a shell script, the option may belong to a tool that connects to another node.
   const script = argv.some((word) => /[;&\n]/.test(word));
   const text =
     (script ? undefined : option.exec(argv.join(' '))?.[1]) ??
-    env['PGPORT'] ??
-    env['MYSQL_TCP_PORT'] ??
-    env['REDIS_PORT_NUMBER'];
+    PORT_VARIABLES[usual]?.map((name) => env[name]).find(Boolean);
   return Number(text) > 0 ? Number(text) : undefined;
 }
 

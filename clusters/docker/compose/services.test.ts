@@ -81,6 +81,13 @@ describe('the guess', () => {
       db: { image: private/db }
       replica: { image: postgres, command: [sh, -c, 'pg_basebackup -h db -R; exec postgres'] }`,
     ],
+    [
+      'services that share their variables',
+      'main:7000 (s:26379)',
+      `
+      main: { image: bitnami/redis, environment: &shared { PGPORT: '5433', REDIS_PORT_NUMBER: '7000' } }
+      s: { image: bitnami/redis-sentinel, environment: *shared }`,
+    ],
     ['RabbitMQ that publishes only its console', 'mq:5672', 'mq: { image: rabbitmq, ports: [{ target: 15672 }] }'],
     [
       'NATS without volumes',
