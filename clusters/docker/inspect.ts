@@ -44,8 +44,8 @@ export function tcpPorts(ports: unknown): number[] {
   return Object.keys(ports ?? {}).flatMap((key) => (key.endsWith('/tcp') ? [Number.parseInt(key, 10)] : []));
 }
 
-/** The time that a container's health check allows for a start, in milliseconds. Zero stands for Docker's default. */
-export function startMsOf({ Config, State }: Inspected): number {
-  const { Interval, Retries, StartPeriod = 0 } = Config.Healthcheck ?? {};
-  return State.Health === undefined ? 0 : ((Interval || 30e9) * (Retries || 3) + StartPeriod) / 1e6;
+/** The time that the health check of a container or image allows for a start. A setting of 0 means the default. */
+export function startMsOf({ Config }: { Config: Pick<Inspected['Config'], 'Healthcheck'> }): number {
+  const { Test, Interval, Retries, StartPeriod = 0 } = Config.Healthcheck ?? {};
+  return (Test?.[0] ?? 'NONE') === 'NONE' ? 0 : ((Interval || 30e9) * (Retries || 3) + StartPeriod) / 1e6;
 }

@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import { messageOf } from '../../../src/index.js';
 import { statusOf, withDeadline } from '../deadline.js';
+import { startMsOf, type Inspected } from '../inspect.js';
 import { imageOf, refusal, type ImageFacts, type Project } from './project.js';
 import type { Compose } from './resolve.js';
 import { selectServices } from './services.js';
@@ -53,11 +54,12 @@ export async function withImages(
 
 export async function inspectImage(docker: Docker, image: string): Promise<ImageFacts> {
   const info = await withDeadline(`inspecting ${image}`, docker.getImage(image).inspect());
-  const config: Partial<typeof info.Config> = info.Config;
+  const config: Partial<typeof info.Config> & Pick<Inspected['Config'], 'Healthcheck'> = info.Config;
   return {
     entrypoint: [config.Entrypoint ?? []].flat(),
     command: config.Cmd ?? [],
     volumes: Object.keys(config.Volumes ?? {}),
     exposed: Object.keys(config.ExposedPorts ?? {}),
+    startMs: startMsOf({ Config: config }),
   };
 }

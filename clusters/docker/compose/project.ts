@@ -74,6 +74,8 @@ export interface ImageFacts {
   readonly volumes: readonly string[];
   /** Such as `5432/tcp`. */
   readonly exposed: readonly string[];
+  /** The time that its HEALTHCHECK allows for a start. */
+  readonly startMs?: number;
 }
 
 /** The source of a bind mount. `empty` includes missing and unreadable folders; `special` is a socket or device. */

@@ -143,6 +143,11 @@ describe('a layout', () => {
     });
   });
 
+  it("allows for the health check of a node's image", () => {
+    const images = { db: { entrypoint: [], command: [], volumes: [], exposed: [], startMs: 90_000 } };
+    expect(layoutOf({ ...projectOf('db: { image: postgres }'), images }, {}).startMs).toBe(90_000);
+  });
+
   it('follows the client file', () => {
     expect(nodesOf(yaml, { nodes: ['web'], withoutClients: ['db'], port: 81 })).toBe('web:81 (db:5432)');
   });

@@ -107,8 +107,9 @@ export function factsOf(project: Project, name: string): ServiceFacts {
 export const hasOwnNetwork = (service: Service): boolean => !/^(none$|service:)/.test(service.network_mode ?? '');
 
 /** The time that a service's health check allows for its start. */
-function healthMs({ healthcheck }: Service): number {
-  if (healthcheck === undefined || healthcheck.disable === true || healthcheck.test?.[0] === 'NONE') return 0;
+function healthMs({ healthcheck }: Service, inheritedMs = 0): number {
+  if (healthcheck === undefined) return inheritedMs;
+  if (healthcheck.disable === true || healthcheck.test?.[0] === 'NONE') return 0;
   const { interval = '30s', retries = 3, start_period = '0s' } = healthcheck;
   const ms = (duration: string): number =>
     [...duration.matchAll(/([\d.]+)(ms|h|m|s)/g)].reduce(
@@ -158,6 +159,6 @@ export function layoutOf(project: Project, choice: ServiceChoice): Layout & { re
     nodes,
     instances: nodes.map(({ service, label, hasClients }) => ({ service, label, hasClients })),
     lines: [...chosen.lines, ...(left.length > 0 ? [`Left out: ${left.join(', ')}`] : [])],
-    startMs: Math.max(...nodes.map(({ service }) => healthMs(kept[service] ?? {}))),
+    startMs: Math.max(...nodes.map(({ service }) => healthMs(kept[service] ?? {}, project.images[service]?.startMs))),
   };
 }
