@@ -46,7 +46,7 @@ export async function recognize(
       runId: `fl-${wallClock().getTime().toString(36)}-${process.pid.toString(36)}-0`,
       log: () => undefined,
     });
-    using _hosts = resolveHosts(cluster.nodes);
+    using _hosts = resolveHosts(cluster);
     const limitMs = firstAnswerMs(provider.name, layout.startMs);
     return await inspect(cluster, named, () => within(limitMs, signal));
   } finally {

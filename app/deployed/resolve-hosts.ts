@@ -1,16 +1,18 @@
 import dns from 'node:dns';
 import { syncBuiltinESMExports } from 'node:module';
 import { isIP } from 'node:net';
-import type { Node } from '../../src/control/cluster.js';
+import type { Cluster } from '../../src/control/cluster.js';
 
-const clusters = new Set<{ readonly nodes: readonly Node[] }>();
+const clusters = new Set<Pick<Cluster, 'nodes'>>();
 let isInstalled = false;
 
 /**
  * Makes the host names of the nodes resolve in this process until the result is disposed. Many drivers connect to names
  * that the server tells them.
  */
-export function resolveHosts(nodes: readonly Node[]): Disposable {
+export function resolveHosts({ provider, nodes }: Pick<Cluster, 'provider' | 'nodes'>): Disposable {
+  // The names of --at already resolve, and the server may listen on only one of their addresses.
+  if (provider === 'at') return { [Symbol.dispose]: () => undefined };
   if (!isInstalled) {
     isInstalled = true;
     dns.lookup = translating(dns.lookup);

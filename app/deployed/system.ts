@@ -82,7 +82,7 @@ function clientOf(described: DeployedSystem): ClientAdapter {
     ...client,
     open: (...args) => client.open(...args),
     async setup(run, signal) {
-      hosts = resolveHosts(run.cluster.nodes);
+      hosts = resolveHosts(run.cluster);
       await setUpWhenComplete(described, run, signal);
     },
     async teardown(run) {

@@ -23,7 +23,7 @@ async function nodeAt(address: string, index: number, runDir: string): Promise<N
   // The second attempt allows for a slow name server or a lost packet.
   const why = (await whyUnreachable(endpoint)) === undefined ? undefined : await whyUnreachable(endpoint);
   if (why !== undefined)
-    throw new FaultlineError('unreachable', `--at: cannot connect to ${address}: ${why || 'connection refused'}`, {
+    throw new FaultlineError('unreachable', `--at: cannot connect to ${address}: ${why}`, {
       kind: 'usage',
       hint: 'Check the address, and that the server is running and accepts connections from this machine.',
     });

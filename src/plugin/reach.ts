@@ -13,6 +13,7 @@ export function whyUnreachable(endpoint: Endpoint): Promise<string | undefined> 
     };
     socket.once('connect', () => done());
     socket.once('timeout', () => done(`no response within ${CONNECT_MS / 1000} s`));
-    socket.once('error', (error) => done(error.message));
+    // For a name with several addresses, the error has a code but no message.
+    socket.once('error', ({ message, code }: NodeJS.ErrnoException) => done(message || `connect ${code}`));
   });
 }

@@ -60,7 +60,7 @@ export class Session {
     this.nodes = cluster.nodes.filter(({ instance }) => instance?.hasClients !== false);
     this.#port = system.ports.includes('client') ? 'client' : (system.ports[0] ?? 'client');
     this.#hide = secretHider(cluster.nodes);
-    this.#hosts = resolveHosts(cluster.nodes);
+    this.#hosts = resolveHosts(cluster);
     const log = (line: string): void => run.log(this.#hide(line));
     this.programs =
       file.command && new ClientPrograms(file.command, { ...run, log, cluster: { nodes: this.nodes } as Cluster });
@@ -138,7 +138,7 @@ export class Session {
     const address = fileNode(node, this.#port, () => (this.#usesAddress = true));
     if (connect === undefined) {
       const why = await heeding(signal, whyUnreachable(node.endpoint(this.#port)));
-      if (why !== undefined) throw new Error(why || 'the connection was refused');
+      if (why !== undefined) throw new Error(why);
       return { db: address, [Symbol.asyncDispose]: () => this.#close(address) };
     }
     const opening = this.#watch().run(() => this.#enter('connect', () => connect(address, signal)));
