@@ -130,6 +130,12 @@ describe('--at', { timeout: 60_000 }, () => {
     expect(parsed(out).results.troubles.join()).toMatch(/data was not removed.*denied/);
   });
 
+  it('warns about them even if the run fails', async () => {
+    const client = file('typo.mjs', `${OPERATIONS} export const remove = (db, key) => db.delet(key);`);
+    const { code, err } = await run(['test', '--at', A, '--client', client, ...SHORT]);
+    expect([code, err]).toEqual([EXIT.usage, expect.stringContaining("the run's data was not removed")]);
+  });
+
   it('plans without connecting, and prints a command that gives the same plan', async () => {
     const plan = await planOf('--at', `${A},${B}`, '--client', CLIENT);
     expect(await planOf(...plan.command.split(' ').slice(2))).toEqual(plan);

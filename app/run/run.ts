@@ -24,7 +24,7 @@ import { record } from './controller/record-task.js';
 import { judgeRun } from './judge/judge.js';
 import { announceKept, recordAndKeep, type KeptCluster, type Recorded } from './keep-running.js';
 import { partsOf } from './plan/plan.js';
-import type { RunParts, RunSinks } from './record/provision.js';
+import { LEFTOVER_MARK, type RunParts, type RunSinks } from './record/provision.js';
 import {
   headerText,
   progressOf,
@@ -88,8 +88,16 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   let results: StoredResults;
   let kept: KeptCluster | undefined;
   const mayKeep = plan.keepRunning === true && keepIf !== undefined && parts.provider.virtual === undefined;
+  const leftovers: string[] = [];
+  const logLine = (line: string): void => {
+    if (line.startsWith(LEFTOVER_MARK)) leftovers.push(line.slice(LEFTOVER_MARK.length));
+    log(line);
+  };
+  const warn = (troubles: readonly string[] = []): void => {
+    for (const trouble of troubles) notice(context, `faultline: ${trouble}`);
+  };
   try {
-    const recorded = await withFolderSinks(folder, log, progressOf(plan, context), async (folderSinks) => {
+    const recorded = await withFolderSinks(folder, logLine, progressOf(plan, context), async (folderSinks) => {
       const sinks: RunSinks = { ...folderSinks, runId, trace: (event) => trace.push(event) };
       if (mayKeep) return recordAndKeep(plan, sinks, context.signal);
       return { outcome: await record(plan, sinks, context.signal) };
@@ -102,6 +110,7 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   } catch (error) {
     kept?.remove();
     await kept?.gone;
+    warn(leftovers);
     if (context.signal.aborted) log(`interrupted: ${messageOf(error)}`);
     else crash(messageOf(error));
     throw error;
@@ -110,8 +119,9 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   await reportRun(folder, { plan, run, results, ops, trace }, context);
   if (!silent && verdictOf(results) !== quietIf)
     context.err(runSummary({ folder, plan, results }, summaryOptions(context, verbose)));
+  else warn(leftovers);
   const tidyUp = async (): Promise<void> => {
-    for (const trouble of (await kept?.gone) ?? []) notice(context, `faultline: ${trouble}`);
+    warn(await kept?.gone);
     if (results.verdict === 'valid' && !plan.keepData) folder.dropData();
   };
   if (kept !== undefined && keepIf?.(results) === true) {

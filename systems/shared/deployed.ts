@@ -137,10 +137,11 @@ export function namespaceOf({ id }: Pick<Run, 'id'>): string {
   return `faultline-${id}`;
 }
 
-/** Tries to remove a run's data through one node after another. */
+/** Tries to remove a run's data through one node after another. `what` names it in the error. */
 export async function removeData(
   run: Run,
   remove: (node: Node, signal: AbortSignal) => Promise<unknown>,
+  what = `${namespaceOf(run)}*`,
 ): Promise<void> {
   const nodes = withClients(run.cluster.nodes);
   const deadline = run.clock.within(REMOVAL_MS);
@@ -148,7 +149,7 @@ export async function removeData(
     try {
       return void (await remove(nodes[turn % nodes.length] as Node, run.clock.within(REMOVAL_ATTEMPT_MS)));
     } catch (cause) {
-      if (deadline.aborted) throw new Error(`cannot remove ${namespaceOf(run)}*: ${messageOf(cause)}`, { cause });
+      if (deadline.aborted) throw new Error(`cannot remove ${what}: ${messageOf(cause)}`, { cause });
       await run.clock.sleep(200);
     }
   }

@@ -186,10 +186,11 @@ async function createTable(servers: Servers, run: Run, signal: AbortSignal, onSe
 async function dropTable(servers: Servers, run: Run): Promise<void> {
   // The nodes of a bundled system are deleted anyway.
   if (run.cluster.nodes[0]?.instance === undefined) return;
-  await removeData(run, async (node, signal) => {
+  const drop = async (node: Node, signal: AbortSignal): Promise<void> => {
     using router = new Router(servers, run, node);
     await (await router.writer(signal)).until(signal)(router.table.drop);
-  });
+  };
+  await removeData(run, drop, tableName(run.id));
 }
 
 /** Repeats an attempt until it succeeds, a privilege is missing, or the signal aborts. */

@@ -118,20 +118,24 @@ export function buildRun(plan: StoredPlan, parts: RunParts, place: Pick<Run, 'id
   };
 }
 
-/** Lets the client clean up and removes the cluster. Returns a message if something was left behind. */
-export async function tearDown(run: Run): Promise<string | undefined> {
+/** Starts the log lines about what a run has left behind. A run that fails has no results to list it in. */
+export const LEFTOVER_MARK = 'left behind: ';
+
+/** Lets the client clean up and removes the cluster. Logs and returns a message for each thing that is left behind. */
+export async function tearDown(run: Run): Promise<readonly string[]> {
   const { cluster, system } = run;
-  let left: string | undefined;
+  const left: string[] = [];
   await system.client.teardown?.(run).catch((error: unknown) => {
     run.log(`the client of ${system.name}: teardown failed: ${messageOf(error)}`);
     // On other clusters, the data goes with the nodes.
-    if (['at', 'attach'].includes(cluster.provider)) left = `the run's data was not removed: ${messageOf(error)}`;
+    if (['at', 'attach'].includes(cluster.provider)) left.push(`the run's data was not removed: ${messageOf(error)}`);
   });
   try {
     await cluster[Symbol.asyncDispose]();
-    return left;
   } catch (error) {
     const undone = cluster.provider === 'attach' ? 'fully restored' : 'removed';
-    return `the cluster could not be ${undone}: ${messageOf(error)} (run faultline clean to try again)`;
+    left.push(`the cluster could not be ${undone}: ${messageOf(error)} (run faultline clean to try again)`);
   }
+  for (const message of left) run.log(LEFTOVER_MARK + message);
+  return left;
 }

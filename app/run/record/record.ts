@@ -59,12 +59,10 @@ export async function recordRun(
       await idle(run, signal);
     }
   } catch (error) {
-    const trouble = await tearDown(run);
-    if (trouble !== undefined) run.log(trouble);
+    await tearDown(run);
     throw error;
   }
-  const trouble = await tearDown(run);
-  return trouble === undefined ? outcome : { ...outcome, troubles: [...outcome.troubles, trouble] };
+  return { ...outcome, troubles: [...outcome.troubles, ...(await tearDown(run))] };
 }
 
 function keptNodes({ cluster, system }: Run): Promise<readonly KeptNode[]> {
