@@ -10,7 +10,7 @@ import { PROMISES, workloads } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
 import { editDistance, lookUp } from '../../shared/suggest.js';
 import { mistake, show } from './mistake.js';
-import { isBuiltIn, parametersOf, signatureOf } from './values.js';
+import { isBuiltIn, needsResult, parametersOf, signatureOf } from './values.js';
 
 export type UserFunction = (...args: unknown[]) => unknown;
 export type Functions = Readonly<Record<string, UserFunction>>;
@@ -31,6 +31,8 @@ export interface ClientFile {
 
 export const LINEARIZABLE = 'linearizable';
 const HOOKS = ['connect', 'setup', 'remove', 'close'];
+/** The start of a function whose body is a block rather than an expression. */
+const BLOCK_BODY = /^[\w\s]*\([^()]*\)\s*(=>\s*)?\{/;
 
 const name = z.string().min(1);
 const services = z.union([z.array(name), name.transform((one) => [one])]);
@@ -114,9 +116,8 @@ function membersOf(object: Exports): Exports {
   const members = [...methods, ...Object.keys(object)].map((key): [string, unknown] => {
     const value = object[key];
     if (typeof value !== 'function') return [key, value];
-    // With rest or default parameters, `length` says nothing about what the function takes.
-    const length = /^[^)]*(\.\.\.|=(?!>))/.test(String(value)) ? 0 : value.length;
-    return [key, Object.defineProperty(value.bind(object), 'length', { value: length })];
+    // A bound function hides its source, which `functionsOf` checks.
+    return [key, Object.assign(value.bind(object), { toString: () => String(value) })];
   });
   const inner = object['default'];
   return { ...Object.fromEntries(members), ...(isRecord(inner) && inner !== object ? membersOf(inner) : {}) };
@@ -175,7 +176,7 @@ function workloadsOf(exports: Exports, hasCommand: boolean): Readonly<Record<str
       const group = exports[workload.name];
       const members = isRecord(group) ? { ...exports, [workload.name]: undefined, ...membersOf(group) } : exports;
       refuseMisspelled(members);
-      const functions = functionsOf(members, [...HOOKS, ...Object.keys(workload.operations)]);
+      const functions = functionsOf(members, [...HOOKS, ...Object.keys(workload.operations)], workload.name);
       const missing = requiredBy(workload).filter((f) => functions[f] === undefined);
       if (missing.length === 0) return [workload.name, functions];
       throw mistake(
@@ -194,14 +195,19 @@ function isSubset(workload: Workload, other: Workload): boolean {
   return requiredBy(workload).every((f) => f in other.operations);
 }
 
-function functionsOf(members: Exports, names: readonly string[]): Functions {
+function functionsOf(members: Exports, names: readonly string[], workload = ''): Functions {
   const present = names.filter((f) => members[f] !== undefined);
   for (const f of present) {
     const value = members[f];
     const hint = `Write it as ${signatureOf(f)}. db is the result of connect, or { host, port } if there is none.`;
     if (typeof value !== 'function') throw mistake(`${f} is ${show(value)}, not a function`, hint);
-    if (value.length > 0 && value.length < (parametersOf(f)?.length ?? 0))
-      throw mistake(`${f} has too few parameters`, hint);
+    const source = String(value);
+    // With rest or default parameters, `length` says nothing about what the function takes.
+    const length = /^[^)]*(\.\.\.|=(?!>))/.test(source) ? 0 : value.length;
+    if (length > 0 && length < (parametersOf(f)?.length ?? 0)) throw mistake(`${f} has too few parameters`, hint);
+    // The trial would find this too, but only after waiting as it does for a replica that lags behind.
+    if (needsResult(workload, f) && BLOCK_BODY.test(source) && !/\breturn\b|\[native code\]/.test(source))
+      throw mistake(`${f} has no return statement`, `Return the result of ${signatureOf(f)}.`);
   }
   return Object.fromEntries(present.map((f) => [f, members[f] as UserFunction]));
 }

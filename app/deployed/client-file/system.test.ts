@@ -59,6 +59,10 @@ async function complaint(work: () => unknown): Promise<string> {
 }
 
 describe('the exports', () => {
+  async function forgetful(node: Endpoint, key: string) {
+    await read(node, key);
+  }
+
   it.each<[Exports, string]>([
     [{}, 'Export at least read(db, key)'],
     [{ raed: read, write }, 'Did you mean read?'],
@@ -70,6 +74,7 @@ describe('the exports', () => {
     [{ read, add: push }, 'export const set = { read, add };'],
     [{ read, write, append: push }, 'register or append'],
     [{ read: (key: string) => key, write }, 'Write it as read(db, key)'],
+    [{ register: { read: forgetful, write } }, 'read has no return statement'],
     [{ read, write, port: 'db' }, 'export const port = 5432'],
     [{ read, write, promise: 'monotonic-read' }, 'Did you mean monotonic-reads?'],
     [{ command: 'python3 client.py' }, "['python3', 'client.py']"],

@@ -44,6 +44,11 @@ export function isBuiltIn(workload: string): boolean {
   return workload in READERS;
 }
 
+/** Whether an operation is known to be useless without its result. */
+export function needsResult(workload: string, f: string): boolean {
+  return f in REFUSALS || READERS[workload]?.[f] !== undefined || (workload === 'list-append' && f === 'txn');
+}
+
 export function parametersOf(f: string): readonly string[] | undefined {
   return PARAMETERS[f];
 }
