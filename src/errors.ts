@@ -24,6 +24,11 @@ export class FaultlineError extends Error {
   }
 }
 
+/** Whether a thrown value reports a mistake by the user, so that trying again cannot help. */
+export function isUsageError(error: unknown): error is FaultlineError {
+  return error instanceof FaultlineError && error.exitCode === EXIT.usage;
+}
+
 /** Returns the message of any thrown value. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);

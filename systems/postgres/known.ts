@@ -14,8 +14,6 @@ export interface PostgresServer extends Server {
   /** Whether commits wait for a standby. */
   readonly waits: boolean;
   readonly fsync: boolean;
-  /** A publication that would include faultline's table. */
-  readonly publication: string | null;
 }
 
 const DESCRIBE = `SELECT
@@ -26,8 +24,15 @@ const DESCRIBE = `SELECT
   current_setting('synchronous_commit') AS commit,
   current_setting('synchronous_standby_names') <> ''
     AND current_setting('synchronous_commit') NOT IN ('off', 'local') AS waits,
-  current_setting('fsync')::bool AS fsync,
-  (SELECT min(pubname::text) FROM pg_publication WHERE puballtables) AS publication`;
+  current_setting('fsync')::bool AS fsync`;
+
+const PUBLISHING = `SELECT
+  to_regclass('pg_publication_namespace') IS NOT NULL AS "hasSchemas",
+  current_setting('synchronous_standby_names') <> ''
+    AND EXISTS (SELECT FROM pg_replication_slots WHERE database = current_database()) AS "awaitsSubscriber"`;
+/** Matches FOR TABLES IN SCHEMA, which exists since PostgreSQL 15. */
+const IN_OUR_SCHEMA = `oid IN (SELECT pnpubid FROM pg_publication_namespace
+  JOIN pg_namespace n ON n.oid = pnnspid WHERE nspname = current_schema())`;
 
 export const POSTGRES: SqlDatabase<PostgresServer> = {
   names: ['postgres', 'postgresql'],
@@ -43,7 +48,10 @@ export const POSTGRES: SqlDatabase<PostgresServer> = {
   accounts,
   describe,
   topology,
-  table: (name) => postgresTable(name),
+  table: (name, { cluster }) => ({
+    ...postgresTable(name),
+    check: (sql) => refusePublished(sql, cluster.provider === 'compose'),
+  }),
 };
 
 export const knownPostgres = knownSqlDatabase(POSTGRES);
@@ -102,15 +110,23 @@ async function describe(sql: Sql): Promise<PostgresServer> {
   return { ...server, volatile: commit === 'off' ? 'synchronous_commit=off' : undefined };
 }
 
+/** A subscriber stalls on a table that it does not have. In a copy, that matters only if commits wait for it. */
+async function refusePublished(sql: Sql, isCopy: boolean): Promise<void> {
+  const { hasSchemas, awaitsSubscriber } = (await sql(PUBLISHING)).rows[0] ?? {};
+  if (isCopy && awaitsSubscriber !== true) return;
+  const condition = hasSchemas === true ? `puballtables OR ${IN_OUR_SCHEMA}` : 'puballtables';
+  const name = (await sql(`SELECT pubname FROM pg_publication WHERE ${condition}`)).rows[0]?.['pubname'];
+  if (typeof name === 'string')
+    throw refusal(
+      `the publication ${name} includes every new table, so faultline's table would stall its subscribers`,
+      'Use another database of this server: set PGDATABASE for --at, or connect with a client file (--client).',
+    );
+}
+
 export function topology(servers: readonly Labeled<PostgresServer>[]): Topology {
   if (new Set(servers.map(({ cluster }) => cluster)).size > 1)
     throw refusal(`${labelsOf(servers)} are not one PostgreSQL cluster: their system identifiers differ`, CHOOSE_NODES);
-  const { publication = null, waits = false, fsync = true } = servers.find(({ isPrimary }) => isPrimary) ?? {};
-  if (publication !== null)
-    throw refusal(
-      `the publication ${publication} includes every new table, so faultline's table would stall its subscribers`,
-      'Use another database of this server: set PGDATABASE for --at, or connect with a client file (--client).',
-    );
+  const { waits = false, fsync = true } = servers.find(({ isPrimary }) => isPrimary) ?? {};
   // Even with remote_apply, a standby shows a commit before the primary does, so reads there are never linearizable.
   const found = replicated(servers, waits ? 'standby' : 'asynchronous standby');
   const notes = [

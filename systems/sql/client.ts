@@ -1,6 +1,7 @@
 import {
   defineClient,
   failed,
+  isUsageError,
   messageOf,
   NS_PER_S,
   type Call,
@@ -17,6 +18,8 @@ const SETUP_MS = 90_000;
 /** The table of one run. It has the columns `name` and `value`. */
 export interface Table {
   readonly name: string;
+  /** Throws a usage error if creating the table would do harm. */
+  check?(sql: Sql): Promise<void>;
   /** Statements that can be repeated. */
   readonly create: readonly string[];
   readonly drop: string;
@@ -173,9 +176,10 @@ async function createTable(servers: Servers, run: Run, signal: AbortSignal, onSe
     const { name, create } = router.table;
     for (const statement of i === 0 ? create : [])
       await persist(`cannot create the table ${name}`, servers, run, signal, async () => {
-        const session = await router.writer(signal);
+        const sql = (await router.writer(signal)).until(signal);
+        await router.table.check?.(sql);
         onSent();
-        await session.until(signal)(statement);
+        await sql(statement);
       });
     await persist(`the table ${name} did not reach ${labelOf(node)}`, servers, run, signal, () =>
       router.own.until(signal)(`SELECT 1 FROM ${name} LIMIT 1`),
@@ -193,7 +197,7 @@ async function dropTable(servers: Servers, run: Run): Promise<void> {
   await removeData(run, drop, tableName(run.id));
 }
 
-/** Repeats an attempt until it succeeds, a privilege is missing, or the signal aborts. */
+/** Repeats an attempt until it succeeds or is refused for good, or until the signal aborts. */
 async function persist(
   problem: string,
   { dialect }: Servers,
@@ -205,6 +209,7 @@ async function persist(
     try {
       return void (await attempt());
     } catch (error) {
+      if (isUsageError(error)) throw error;
       const message = `${problem}: ${messageOf(error)}`;
       if (dialect.denials.test(codeOf(error)))
         throw refusal(message, 'Use an account and a database in which faultline may create and drop a table.');

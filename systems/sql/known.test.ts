@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Node } from '../../src/index.js';
+import { realClock, type Node, type Run } from '../../src/index.js';
 import * as mysql from '../mariadb/known.js';
 import * as postgres from '../postgres/known.js';
 import { knownSqlDatabase } from './known.js';
@@ -42,7 +42,7 @@ describe('accounts', () => {
 });
 
 const SERVER = { version: 'SQL 1', isPrimary: true, follows: true, volatile: undefined };
-const POSTGRES = { ...SERVER, cluster: '1', waits: false, fsync: true, publication: null };
+const POSTGRES = { ...SERVER, cluster: '1', waits: false, fsync: true };
 const MYSQL = { ...SERVER, hasBinlog: true, sources: [], group: undefined, syncWait: undefined };
 const pg = (...servers: readonly Partial<postgres.PostgresServer>[]) =>
   postgres.topology(servers.map((server, i) => ({ ...POSTGRES, label: `db${i}`, ...server })));
@@ -71,7 +71,6 @@ describe('topology', () => {
     ['db0 and db1 each accept writes', () => pg({}, {})],
     ['found no primary', () => pg({ isPrimary: false })],
     ['db1 is not replicating', () => pg({}, { isPrimary: false, follows: false })],
-    ['would stall its subscribers', () => pg({ publication: 'everything' })],
     ['the same server_id', () => my({}, { id: 0 })],
     ['not in the same Galera cluster', () => my(galera(1), {})],
     ['db1 replicates a server that is not among them', () => my({}, { isPrimary: false, sources: [9] })],
@@ -115,4 +114,23 @@ describe('inspect', () => {
       hint: expect.stringContaining('POSTGRES_PASSWORD') as unknown,
     });
   });
+});
+
+it.each([
+  ['at', false, 'would stall its subscribers'],
+  ['attach', false, 'would stall its subscribers'],
+  ['compose', true, 'would stall its subscribers'],
+  ['compose', false, 'created'],
+])('a published table with --%s (synchronous subscriber: %s): %s', async (provider, awaitsSubscriber, expected) => {
+  let isCreated = false;
+  const sql = async (statement: string) => {
+    isCreated ||= statement.startsWith('CREATE');
+    return { rows: [{ awaitsSubscriber, pubname: 'everything' }], matched: 0 };
+  };
+  const dialect = { ...postgres.POSTGRES.dialect, driver: async () => async () => sql };
+  const database = knownSqlDatabase({ ...postgres.POSTGRES, dialect });
+  const { client } = database.system({ summary: '', settings: { account: 0 } });
+  const run = { id: 'fl-1', clock: realClock(), cluster: { provider, nodes: nodesWith([{}]) } } as unknown as Run;
+  const refusal = await client.setup?.(run, new AbortController().signal).catch(String);
+  expect(isCreated ? 'created' : refusal).toContain(expected);
 });
