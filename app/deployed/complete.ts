@@ -1,5 +1,5 @@
-import type { Node } from '../../src/control/cluster.js';
-import { EXIT, FaultlineError, messageOf } from '../../src/errors.js';
+import { labelOf } from '../../src/control/cluster.js';
+import { FaultlineError, isUsageError, messageOf } from '../../src/errors.js';
 import { formatDuration } from '../../src/options/option-spec.js';
 import type { DeployedSystem } from '../../src/plugin/known-database.js';
 import { recoveryLimitMs } from '../../src/plugin/limits.js';
@@ -14,11 +14,6 @@ const PAUSE_MS = 250;
 const FIRST_START_MS = 60_000;
 /** A system that cannot say whether it is complete counts as complete after working for this long. */
 const STEADY_MS = 10_000;
-
-export const labelOf = (node: Node): string => node.instance?.label ?? node.name;
-
-export const isUsageError = (error: unknown): boolean =>
-  error instanceof FaultlineError && error.exitCode === EXIT.usage;
 
 export const hintOf = (error: unknown): string | undefined =>
   error instanceof FaultlineError ? error.hint : undefined;

@@ -168,6 +168,11 @@ export function clientNodes({ nodes }: Pick<Cluster, 'nodes'>): readonly Node[] 
   return nodes.filter(({ instance }) => instance?.hasClients !== false);
 }
 
+/** Returns the service or address that a node stands for, or else its name. */
+export function labelOf({ instance, name }: Node): string {
+  return instance?.label ?? name;
+}
+
 /** How a program exited. */
 export interface ProgramEnd {
   /** The exit code, or null if a signal killed the program. */

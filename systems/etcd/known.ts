@@ -1,11 +1,17 @@
 import { z } from 'zod';
-import { messageOf, type DatabaseFacts, type DeployedSystem, type KnownDatabase, type Node } from '../../src/index.js';
+import {
+  labelOf,
+  messageOf,
+  type DatabaseFacts,
+  type DeployedSystem,
+  type KnownDatabase,
+  type Node,
+} from '../../src/index.js';
 import {
   CHOOSE_NODES,
   counted,
   firstBytes,
   flag,
-  labelOf,
   loginRefused,
   namespaceOf,
   refusal,

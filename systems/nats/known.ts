@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import {
   isRecord,
+  labelOf,
   messageOf,
   realClock,
   within,
@@ -14,7 +15,6 @@ import {
   counted,
   firstBytes,
   flag,
-  labelOf,
   loginRefused,
   namespaceOf,
   perNode,

@@ -1,6 +1,7 @@
 import {
   HttpClient,
   isRecord,
+  labelOf,
   messageOf,
   type DatabaseFacts,
   type KnownDatabase,
@@ -11,7 +12,6 @@ import {
   counted,
   firstBytes,
   isContainer,
-  labelOf,
   loginRefused,
   namespaceOf,
   perNode,

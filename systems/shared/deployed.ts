@@ -1,7 +1,16 @@
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
-import { FaultlineError, messageOf, within, type Endpoint, type Node, type Run } from '../../src/index.js';
+import {
+  clientNodes,
+  FaultlineError,
+  labelOf,
+  messageOf,
+  within,
+  type Endpoint,
+  type Node,
+  type Run,
+} from '../../src/index.js';
 
 const HANDSHAKE_MS = 2000;
 const MAX_GREETING_BYTES = 65_536;
@@ -95,12 +104,8 @@ export function perNode<T>(find: (node: Node) => Promise<T>): (node: Node) => Pr
   };
 }
 
-export function labelOf({ instance, name }: Node): string {
-  return instance?.label ?? name;
-}
-
 export function withClients(nodes: readonly Node[]): readonly Node[] {
-  return nodes.filter(({ instance }) => instance?.hasClients !== false);
+  return clientNodes({ nodes });
 }
 
 /** Whether the node is a container, rather than an address of `--at`. */

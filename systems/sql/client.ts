@@ -2,6 +2,7 @@ import {
   defineClient,
   failed,
   isUsageError,
+  labelOf,
   messageOf,
   NS_PER_S,
   type Call,
@@ -10,7 +11,7 @@ import {
   type Node,
   type Run,
 } from '../../src/index.js';
-import { labelOf, refusal, removeData, withClients } from '../shared/deployed.js';
+import { refusal, removeData, withClients } from '../shared/deployed.js';
 import { codeOf, Session, type Driver, type Login, type Sql } from './session.js';
 
 const SETUP_MS = 90_000;

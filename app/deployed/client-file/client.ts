@@ -1,7 +1,7 @@
 import type { Node } from '../../../src/control/cluster.js';
+import { isUsageError } from '../../../src/errors.js';
 import { Failed, opErrorOf } from '../../../src/plugin/client-errors.js';
 import type { Call, Client, Outcome } from '../../../src/plugin/client.js';
-import { isMistake } from './mistake.js';
 import type { Session } from './session.js';
 import { argumentsOf, outcomeOf, REFUSALS, throwIfError, withKeys } from './values.js';
 import { statusError } from './watch.js';
@@ -33,7 +33,7 @@ export class FileClient implements Client {
       connection = await this.#connectionTo(node, signal);
       outcome = await connection.invoke(call, signal);
     } catch (error) {
-      if (isMistake(error)) throw error;
+      if (isUsageError(error)) throw error;
       const message = session.describe(error);
       if (connection === undefined)
         outcome = { type: 'fail', error: { code: node === undefined ? 'no-primary' : 'open-failed', message } };

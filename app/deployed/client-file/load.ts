@@ -1,13 +1,13 @@
 import { statSync } from 'node:fs';
 import { dirname, extname, resolve } from 'node:path';
 import type { ServiceChoice } from '../../../src/control/deployment.js';
-import { messageOf } from '../../../src/errors.js';
+import { isUsageError, messageOf } from '../../../src/errors.js';
 import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import type { DeployedSystem } from '../../../src/plugin/known-database.js';
 import { importScript } from '../../registry/import-module.js';
 import { secretHider } from '../secrets.js';
 import { readExports } from './exports.js';
-import { isMistake, mistake } from './mistake.js';
+import { mistake } from './mistake.js';
 import { systemOf } from './system.js';
 
 /** Loads the file of `--client`. Throws FaultlineError `bad-client` (usage), which says what to change. */
@@ -16,7 +16,7 @@ export async function loadClientFile(path: string): Promise<{ choice: ServiceCho
     const file = readExports(path, await imported(path));
     return { choice: file.choice, system: systemOf(file) };
   } catch (error) {
-    if (!isMistake(error)) throw error;
+    if (!isUsageError(error)) throw error;
     throw mistake(`${path}: ${secretHider([])(error.message)}`, error.hint ?? 'Correct the name.');
   }
 }

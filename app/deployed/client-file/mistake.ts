@@ -1,13 +1,9 @@
 import { inspect } from 'node:util';
-import { EXIT, FaultlineError } from '../../../src/errors.js';
+import { FaultlineError } from '../../../src/errors.js';
 
 /** A mistake in the client file. It ends the run without a verdict. */
 export function mistake(message: string, hint: string): FaultlineError {
   return new FaultlineError('bad-client', message, { kind: 'usage', hint });
-}
-
-export function isMistake(error: unknown): error is FaultlineError {
-  return error instanceof FaultlineError && error.exitCode === EXIT.usage;
 }
 
 /** Shows a value on one line. Of an object, which may be a connection with its password, it shows only the keys. */

@@ -1,4 +1,4 @@
-import type { Endpoint, Node } from '../../../src/control/cluster.js';
+import { labelOf, type Endpoint, type Node } from '../../../src/control/cluster.js';
 import { isRecord } from '../../../src/history/is-record.js';
 
 /** A node as the client file sees it. */
@@ -6,10 +6,6 @@ export interface FileNode extends Endpoint {
   readonly name: string;
   readonly service: string;
   readonly env: Readonly<Record<string, string | undefined>>;
-}
-
-export function labelOf(node: Node): string {
-  return node.instance?.label ?? node.name;
 }
 
 /** The address is looked up on use: a restart may change it, and a stopped container may have none. */

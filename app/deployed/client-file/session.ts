@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
-import type { Cluster, Node } from '../../../src/control/cluster.js';
-import { FaultlineError } from '../../../src/errors.js';
+import { clientNodes, labelOf, type Cluster, type Node } from '../../../src/control/cluster.js';
+import { FaultlineError, isUsageError } from '../../../src/errors.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import type { OpError } from '../../../src/history/op.js';
 import { isSlip, messageWithPlace, opErrorOf } from '../../../src/plugin/client-errors.js';
@@ -13,8 +13,8 @@ import { clip } from '../../shared/text.js';
 import { resolveHosts } from '../resolve-hosts.js';
 import { secretHider } from '../secrets.js';
 import type { ClientFile, Functions, UserFunction } from './exports.js';
-import { isMistake, mistake, show } from './mistake.js';
-import { fileNode, labelOf, nodesMatching } from './nodes.js';
+import { mistake, show } from './mistake.js';
+import { fileNode, nodesMatching } from './nodes.js';
 import { throwIfError } from './values.js';
 import { statusError, Watch } from './watch.js';
 
@@ -57,7 +57,7 @@ export class Session {
   ) {
     const { cluster, system, workload } = run;
     this.functions = file.workloads[workload] ?? {};
-    this.nodes = cluster.nodes.filter(({ instance }) => instance?.hasClients !== false);
+    this.nodes = clientNodes(cluster);
     this.#port = system.ports.includes('client') ? 'client' : (system.ports[0] ?? 'client');
     this.#hide = secretHider(cluster.nodes);
     this.#hosts = resolveHosts(cluster);
@@ -94,7 +94,7 @@ export class Session {
       return await work();
     } catch (error) {
       const message = this.describe(error);
-      throw isMistake(error) ? mistake(`${this.file.path}: ${message}`, error.hint ?? '') : new Error(message);
+      throw isUsageError(error) ? mistake(`${this.file.path}: ${message}`, error.hint ?? '') : new Error(message);
     }
   }
 

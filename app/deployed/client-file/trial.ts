@@ -1,13 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Node } from '../../../src/control/cluster.js';
-import { FaultlineError } from '../../../src/errors.js';
+import { labelOf, type Node } from '../../../src/control/cluster.js';
+import { FaultlineError, isUsageError } from '../../../src/errors.js';
 import type { Client, Outcome } from '../../../src/plugin/client.js';
 import { recoveryLimitMs } from '../../../src/plugin/limits.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { firstAnswerMs } from '../complete.js';
 import { FileClient } from './client.js';
-import { isMistake, mistake, show } from './mistake.js';
-import { labelOf } from './nodes.js';
+import { mistake, show } from './mistake.js';
 import { CAS_SCRIPT, SCRIPTS, type Step } from './scripts.js';
 import type { Session } from './session.js';
 import { REFUSALS } from './values.js';
@@ -82,7 +81,7 @@ class Trial {
         return await work(attempt);
       } catch (error) {
         this.signal.throwIfAborted();
-        if (isMistake(error) || !(error instanceof FaultlineError)) throw error;
+        if (isUsageError(error) || !(error instanceof FaultlineError)) throw error;
         if (clock.now() >= deadline) throw mistake(error.message, error.hint ?? '');
       }
       await clock.sleep(Math.min(RETRY_MS, this.#limitMs), this.signal);
@@ -239,7 +238,7 @@ class Trial {
 
   #failure(what: string, hint?: string): (error: unknown) => never {
     return (error) => {
-      throw isMistake(error) ? error : setback(`${what}: ${this.session.describe(error)}`, hint);
+      throw isUsageError(error) ? error : setback(`${what}: ${this.session.describe(error)}`, hint);
     };
   }
 

@@ -1,4 +1,4 @@
-import { EXIT, FaultlineError, messageOf } from '../../../src/errors.js';
+import { FaultlineError, isUsageError, messageOf } from '../../../src/errors.js';
 import type { Node } from '../../../src/control/cluster.js';
 import { startLimitMs, whySilent } from '../../../src/plugin/limits.js';
 import { whyUnreachable } from '../../../src/plugin/reach.js';
@@ -25,7 +25,7 @@ export async function setUp(run: Run, signal: AbortSignal): Promise<void> {
     await client.setup?.(run, signal);
   } catch (error) {
     signal.throwIfAborted();
-    if (error instanceof FaultlineError && error.exitCode === EXIT.usage) throw error;
+    if (isUsageError(error)) throw error;
     const failure = new FaultlineError('setup', `the client of ${name}: setup failed: ${messageOf(error)}`, {
       cause: error,
       hint:
@@ -47,7 +47,7 @@ async function startNode(node: Node, run: Run, signal: AbortSignal): Promise<voi
     await Promise.race([system.ready(node, run, stop), deathOf(node, run, stop)]);
   } catch (error) {
     signal.throwIfAborted();
-    if (error instanceof FaultlineError && error.exitCode === EXIT.usage) throw error;
+    if (isUsageError(error)) throw error;
     throw endOf(node, run, 'during startup') ?? (await silence(node, run, error));
   } finally {
     ready.abort();

@@ -1,5 +1,4 @@
-import type { Node } from '../../../src/index.js';
-import { labelOf } from '../../shared/deployed.js';
+import { labelOf, type Node } from '../../../src/index.js';
 import type { Reply } from '../resp.js';
 import { pairsIn, type Belief } from '../status.js';
 import { look, primaryOf, type Settings } from './inspect.js';
