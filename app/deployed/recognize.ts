@@ -37,7 +37,7 @@ export async function recognize(
   const request = { nodeCount: layout.instances.length, deployment, signal };
   if (deployment.compose !== undefined) {
     await provider.examine({ ...request, prepare: (line) => notice(context, line) });
-    notice(context, "Starting a private copy to read the database's settings, and removing it again ...");
+    notice(context, "Starting a private copy to read the database's settings ...");
   }
   const runDir = await mkdtemp(join(tmpdir(), 'faultline-inspect-'));
   try {

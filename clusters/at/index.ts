@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { defineCluster, FaultlineError, whyUnreachable, type Instance, type Node } from '../../src/index.js';
 
-/** Nodes that are nothing but addresses. They can be asked, but not controlled. */
+/** Nodes that are only addresses. faultline can connect to them, but not control them. */
 export const atProvider = defineCluster({
   name: 'at',
   description: 'A running system at the addresses of --at, without faults.',

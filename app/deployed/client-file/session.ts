@@ -76,7 +76,7 @@ export class Session {
     return `${this.run.id}-${key}`;
   }
 
-  /** Makes an error fit for the history. */
+  /** Hides the passwords in an error and shortens it for the history. */
   redact({ code, message }: OpError): OpError {
     return message === undefined ? { code } : { code, message: clip(this.#hide(message || code), MAX_MESSAGE_LENGTH) };
   }

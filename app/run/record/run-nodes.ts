@@ -29,8 +29,10 @@ export async function setUp(run: Run, signal: AbortSignal): Promise<void> {
     const failure = new FaultlineError('setup', `the client of ${name}: setup failed: ${messageOf(error)}`, {
       cause: error,
       hint:
-        'setup runs as soon as every node is ready. If the database was still starting, define a ready function ' +
-        'that throws until the database can serve the requests of setup.',
+        run.cluster.nodes[0]?.instance === undefined
+          ? 'setup runs as soon as every node is ready. If the database was still starting, define a ready function ' +
+            'that throws until the database can serve the requests of setup.'
+          : "No fault was injected. Check the nodes' logs, and that the database accepts and replicates writes.",
     });
     throw explained(failure, run);
   }
@@ -72,7 +74,11 @@ async function silence(node: Node, run: Run, cause: unknown): Promise<FaultlineE
   const limitS = startLimitMs(run.system) / 1000;
   const limit = `within ${limitS} s of starting`;
   const more = `startMs: ${2000 * limitS} allows ${2 * limitS} s`;
-  const longer = `If the node needs more time, raise the limit in the adapter of ${run.system.name} (${more}).`;
+  const remedy =
+    node.instance === undefined
+      ? `raise the limit in the adapter of ${run.system.name} (${more})`
+      : 'give its container a health check with a longer start_period';
+  const longer = `If the node needs more time, ${remedy}.`;
   const log = `Its log is in ${node.logDir}.`;
   if (why !== undefined) {
     if (endpoint !== undefined && (await listensOnLoopback(node, endpoint.port, run)))
