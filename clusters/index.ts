@@ -28,3 +28,5 @@ export { liveNodes, type LiveNode } from './local/namespaces/enter.js';
 /** Exports for `faultline init compose`. */
 export { defaultFile as defaultComposeFile } from './docker/compose/resolve.js';
 export { surveyCompose } from './docker/compose/survey.js';
+
+export { redactor } from './shared/secrets.js';

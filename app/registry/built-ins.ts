@@ -29,6 +29,7 @@ export {
   ensureImage,
   listImages,
   liveNodes,
+  redactor,
   removeImages,
   surveyCompose,
   type ImageMode,
