@@ -5,6 +5,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { engineObstacle } from '../clusters/docker/testing/engine.js';
+import { run } from './command.js';
 import { readPage, strayCommands, type DocCommand, type DocFile } from './doc-commands.js';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
@@ -16,6 +17,9 @@ const PAGES = ['docs/use', 'docs/start']
   .flatMap((section) => readdirSync(join(ROOT, section)).map((name) => `${section}/${name}`))
   .filter((page) => page.endsWith('.md') && page !== 'docs/start/install.md')
   .concat('README.md');
+
+/** Options that name the reader's own system. Other tests run them on systems that they start. */
+const READERS_SYSTEM = / --(compose|attach|at|client) /;
 
 /** Stand-ins on the PATH. Everything is already installed, and a real `npm test` would recurse. */
 const PROGRAMS = {
@@ -107,6 +111,11 @@ describe.concurrent.each(PAGES)('%s', (page) => {
     const options = { concurrent: false, timeout: IMAGE_TIMEOUT_MS + COMMAND_TIMEOUT_MS };
     it(`line ${shown.line}: ${shown.command}`, options, async ({ skip }) => {
       const { command, exitCodes } = shortened(shown);
+      if (READERS_SYSTEM.test(command)) {
+        const { out } = await run(['help', /faultline (\w+)/.exec(command)?.[1] ?? '']);
+        expect(out.match(/--[\w-]+/g)).toEqual(expect.arrayContaining(command.match(/--[\w-]+/g) ?? []));
+        return;
+      }
       if (command.includes('--cluster docker')) {
         skip(noEngine !== undefined, `needs a Docker engine: ${noEngine ?? ''}`);
         const image = await shell('faultline image build --offline', project, {}, IMAGE_TIMEOUT_MS);
