@@ -168,7 +168,8 @@ describe('--at', { timeout: 60_000 }, () => {
 it('replaces the client of --system, also in a separate controller', { timeout: 60_000 }, async () => {
   const client = file(
     'memory.mjs',
-    `const data = new Map(), visit = ({ host, port }) => fetch(\`http://\${host}:\${port}/status\`).then((r) => r.text());
+    `const data = new Map();
+    const visit = ({ host, port }) => fetch(\`http://\${host}:\${port}/status\`).then((r) => r.text());
     export const read = (node, key) => visit(node).then(() => data.get(key));
     export const write = (node, key, value) => visit(node).then(() => void data.set(key, value));`,
   );

@@ -122,8 +122,8 @@ describe('faultline test --suite', () => {
   it('fails if an expected bug is missed, and starts no run once the budget is spent', async () => {
     write(
       'missed.yaml',
-      'name: missed\ndefaults: { nodes: 1, nemesis: none, time: 1s }\nentries:\n  - { name: known, seeds: [1], expect: ' +
-        'invalid }\n  - { name: late }\n',
+      'name: missed\ndefaults: { nodes: 1, nemesis: none, time: 1s }\nentries:\n' +
+        '  - { name: known, seeds: [1], expect: invalid }\n  - { name: late }\n',
     );
     const { exitCode, stderr } = await faultline([
       'test',

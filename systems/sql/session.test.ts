@@ -19,7 +19,7 @@ describe.each([
     return new Session(driver, () => ({ host: '127.0.0.1', port, user: 'user', password: '', database: 'test' }));
   }
 
-  it('fails definitely if the server hangs up before the login, and connects again for the next statement', async () => {
+  it('fails definitely if the server hangs up before the login, and reconnects for the next statement', async () => {
     let connections = 0;
     using session = await sessionWith((socket) => {
       connections++;
