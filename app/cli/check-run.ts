@@ -14,7 +14,8 @@ import { useStoredPlugins } from '../run/plan/stored-plugins.js';
 import { notice, outLayout, type CliContext } from '../shared/context.js';
 import { canPromiseLess } from '../run/plan/promised.js';
 import { exitCodeOf, judgeRun } from '../run/judge/judge.js';
-import { explainOptionsOf, writeExplanation } from '../run/explain-file.js';
+import { writeExplanation } from '../run/explain-file.js';
+import { explainOptionsOf } from '../run/explain-options.js';
 import { levelNamed, warnOfTornLine } from './history-input.js';
 import { lookUp } from '../shared/suggest.js';
 

@@ -6,19 +6,7 @@ import { openHistory, type OpenOptions } from '../formats/import/open-history.js
 import type { Op } from '../../src/history/op.js';
 import type { Explained } from '../report/explain/explained.js';
 import type { ExplainOptions } from '../report/explain/render.js';
-import { plural } from '../shared/text.js';
-import { nodesText } from '../store/deployed.js';
-import type { StoredPlan } from '../store/schema.js';
 import { notice, type CliContext } from '../shared/context.js';
-
-/** Returns the title and system description for a run's explanation page. */
-export function explainOptionsOf({ workload, seed, system, nodes, bugs, deployed }: StoredPlan): ExplainOptions {
-  const where = deployed === undefined ? plural(nodes, 'node') : nodesText(deployed);
-  return {
-    title: `${workload}, seed ${seed}`,
-    system: `${system} on ${where}${bugs.length === 0 ? '' : `, bugs switched on: ${bugs.join(', ')}`}`,
-  };
-}
 
 /**
  * Throws a usage error if the path exists (files are never overwritten) or its folder does not. Call it before the

@@ -11,7 +11,7 @@ import { MESSAGES_FILE, messagesHtml } from '../report/messages/render.js';
 import { defined } from '../shared/defined.js';
 import { readLogs } from '../store/node-logs.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
-import { explainOptionsOf } from './explain-file.js';
+import { explainOptionsOf } from './explain-options.js';
 
 /** The input for a run's report pages. */
 export interface JudgedRun extends Pick<ReportInput, 'plan' | 'run' | 'results' | 'ops'> {
