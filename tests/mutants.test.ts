@@ -5,6 +5,7 @@ import { run } from './command.js';
 
 it('docs/inside/mutants.md has a row for every bug and every control, in the order of the list', () => {
   const rows = readFileSync(new URL('../docs/inside/mutants.md', import.meta.url), 'utf8')
+    .replace(/.*^## Bugs found$/ms, '')
     .split('\n')
     .flatMap((line) => /^\| `([a-z0-9-]+)` \|/.exec(line)?.[1] ?? []);
   const all = Object.values(systems).filter(({ simulate }) => simulate !== undefined);

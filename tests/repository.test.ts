@@ -23,6 +23,9 @@ const CLOCKS = [
   /^bench\/|\.test\.ts$|\/testing\//,
 ];
 
+/** Handshakes and logins at real servers. They also happen before a run exists, and never in a simulation. */
+const LOGINS = /^systems\/(shared\/deployed|etcd\/login|nats\/known|redis\/known\/servers)\.ts$/;
+
 const linesOf = (name: string): readonly string[] => readFileSync(join(ROOT, name), 'utf8').trimEnd().split('\n');
 
 describe('the repository', () => {
@@ -72,7 +75,8 @@ describe('the repository', () => {
       .filter(
         (name) =>
           /^(src\/plugin|app\/run\/record|nemeses|workloads|systems)\/.*\.ts$/.test(name) &&
-          !/\.test\.ts$|\/testing\//.test(name),
+          !/\.test\.ts$|\/testing\//.test(name) &&
+          !LOGINS.test(name),
       )
       .filter((name) => /(?<![.\w])within\(|(?<![.\w])wallClock\(/.test(readFileSync(join(ROOT, name), 'utf8')));
     expect(culprits).toEqual([]);

@@ -103,7 +103,11 @@ describe('rounds', { timeout: 120_000 }, () => {
   it('are measured by mutants', async () => {
     const line = 'mutants --schedule portfolio --only local-read,faux-leader --seeds 1 --runs 1 --control 1 --json';
     const { stdout, exitCode } = await faultline(...line.split(' '), '--at-least', '2', '--jobs', '1');
-    const { mutants, within, control } = JSON.parse(stdout);
+    const { mutants, within, control } = JSON.parse(stdout) as {
+      mutants: unknown;
+      within: unknown;
+      control: { failures: unknown; succeeded: number; operations: number };
+    };
     expect(mutants).toEqual([
       { name: 'local-read', foundInRun: [1] },
       { name: 'faux-leader', foundInRun: [null] },

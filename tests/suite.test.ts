@@ -232,7 +232,7 @@ describe('faultline test --suite', () => {
       'append 3 2000 9',
       'append 5 2000 9',
       'register 5 2000 7',
-      'register 5 2000 8',
+      'append 5 2000 8',
     ];
     expect(await plans()).toEqual(all);
     expect(await plans('--shard', '2/4')).toEqual([all[1], all[5]]);

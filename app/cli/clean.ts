@@ -38,7 +38,7 @@ export function cleanCommand(context: CliContext, done: (code: number) => void):
     const providers = (names ?? Object.keys(clusters))
       .map((name) => lookUp('cluster', name, clusters))
       // Providers on the same engine share one cleanup.
-      .filter((provider, i, all) => all.findIndex(({ clean }) => clean === provider.clean) === i);
+      .filter((provider, i, all) => all.findIndex((other) => other.clean === provider.clean) === i);
     const withoutHosts = providers.filter(({ hosts }) => hosts === true && access === undefined);
     if (names !== undefined && withoutHosts[0] !== undefined)
       throw usageError(`--cluster ${withoutHosts[0].name} needs --hosts`, 'For example: --hosts user@h1,user@h2');

@@ -117,6 +117,7 @@ describe('a suite file', () => {
       'artifact',
       'json',
       'turn',
+      'yesHarmIt',
     ];
     expect([...SUITE_OPTION_KEYS, ...ofTheCommand].sort()).toEqual(Object.values(TEST_OPTIONS).map(optionKey).sort());
   });
