@@ -48,9 +48,13 @@ function readResults(suite: string): Results {
   return JSON.parse(readFileSync(join(latest(suite), 'results.json'), 'utf8')) as Results;
 }
 
-function historyLines(suite: string): number {
+/** Whether the history has enough successful reads and writes for a verdict. */
+function isUnderLoad(suite: string): boolean {
   const path = join(latest(suite), 'history.ndjson');
-  return existsSync(path) ? readFileSync(path, 'utf8').split('\n').length : 0;
+  const lines = existsSync(path) ? readFileSync(path, 'utf8').split('
+') : [];
+  const succeeded = lines.filter((line) => line.includes('"type":"ok"'));
+  return ['read', 'write'].every((f) => succeeded.filter((line) => line.includes(`"f":"${f}"`)).length >= 10);
 }
 
 async function until(what: string, condition: () => Promise<boolean> | boolean): Promise<void> {
@@ -171,7 +175,7 @@ describe('faultline test on real processes', () => {
 
   it('stops cleanly at SIGINT, with exit code 130 and a readable history', { timeout: 120_000 }, async () => {
     const running = faultline(testArguments('interrupted', '--time', '60s'));
-    await until('the load phase', () => historyLines('interrupted') > 50);
+    await until('the load phase', () => isUnderLoad('interrupted'));
     running.kill('SIGINT');
     const { exitCode, stderr } = await running;
     expect(exitCode, stderr).toBe(130);
@@ -182,7 +186,7 @@ describe('faultline test on real processes', () => {
 
   it('reaches its verdict after its output is closed', { timeout: 120_000 }, async () => {
     const running = faultline(testArguments('unread', '--time', '2s', '--nemesis', 'none'));
-    await until('the load phase', () => historyLines('unread') > 20);
+    await until('the load phase', () => isUnderLoad('unread'));
     running.stderr.destroy();
     expect((await running).exitCode).toBe(0);
     expect(readResults('unread').verdict).toBe('valid');
@@ -190,7 +194,7 @@ describe('faultline test on real processes', () => {
 
   it('keeps its history when it is killed, and clean removes the leftovers', { timeout: 120_000 }, async () => {
     const running = faultline(testArguments('killed', '--time', '60s', '--nemesis', 'pause'));
-    await until('the load phase', () => historyLines('killed') > 50);
+    await until('the load phase', () => isUnderLoad('killed'));
     running.kill('SIGKILL');
     await running;
     const checked = await faultline(['check', latest('killed'), '--model', 'cas-register']);
