@@ -120,6 +120,9 @@ export class KernelLinks {
     }).concat(peers === undefined ? [] : peerRules(this.#names, peers, outgoing, this.#spared));
     if (this.#routes !== undefined) await this.#routes.apply(incoming, outgoing);
     else if (rules.length > 0) await this.#nft.change(rules);
+    // Packets that wait for an ARP reply have passed the rules already, and would reach a peer that returns soon.
+    if (peers?.some(({ name, away }) => away !== undefined && outgoing.some(({ to, drop }) => to === name && drop)))
+      await run(['ip', 'neigh', 'flush', 'nud', 'incomplete']);
     const held = known === undefined || disturbed(incoming) !== disturbed([...known.incoming.values()]);
     const delayed = known === undefined || disturbed(outgoing) !== disturbed([...known.outgoing.values()]);
     if (this.#packets === 'nfqueue' && held) await this.#queues.apply(incoming, this.#peers);
