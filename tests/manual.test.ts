@@ -71,7 +71,7 @@ describe('a command on the other pages', () => {
       expect.arrayContaining(words.filter((word) => /^--?[a-z]/.test(word))),
     );
     // Even a dry run contacts the engine or the hosts.
-    if (words[0] !== 'test' || /--cluster (docker|ssh)/.test(command)) return;
+    if (words[0] !== 'test' || /--cluster (docker|ssh)|--(compose|attach|at) /.test(command)) return;
     const { code, err } = await run([...words, ...(words.includes('--runs') ? ['--runs', '2'] : []), '--dry-run']);
     // A fault that this machine cannot inject is not a mistake of the page.
     if (!/doctor/.test(err)) expect(code, err).toBe(0);
