@@ -6,6 +6,7 @@ import { composeImages, composeObstacle } from '../clusters/docker/testing/compo
 import { attachTo, docker, startProject, type RunningProject } from '../clusters/docker/testing/running-project.js';
 import type { Node } from '../src/index.js';
 import { faultline, scratchFolder } from './command.js';
+import { longerRuns } from './long-runs.js';
 
 const obstacle = await composeObstacle();
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
@@ -216,19 +217,13 @@ describe.skipIf(obstacle !== undefined)(`nodes in two networks, attached${skippe
   });
 });
 
-const notLong = obstacle ?? (process.env['LONG_RUNS'] === '1' ? undefined : 'needs LONG_RUNS=1');
-
-describe.skipIf(notLong !== undefined)(`longer runs${notLong === undefined ? '' : ` (skipped: ${notLong})`}`, () => {
+longerRuns(obstacle, () => {
   test.for([
     ['postgres', 'VALID', '--nemesis partition,kill,pause --time 20s'],
     ['redis', 'INVALID', '--workload set --plugin examples/redis/cut-master.mjs --nemesis cut-master --time 10s'],
-  ] as const)(
-    '%s, attached, is %s and is left as it was found',
-    { timeout: 2 * SLOW },
-    async ([kind, verdict, options]) => {
-      const project = await startProject(kind, [example(kind)]);
-      onTestFinished(async () => project[Symbol.asyncDispose](), SLOW);
-      await expectVerdict(project, options, verdict);
-    },
-  );
+  ] as const)('%s, attached, is %s and is left as it was found', async ([kind, verdict, options]) => {
+    const project = await startProject(kind, [example(kind)]);
+    onTestFinished(async () => project[Symbol.asyncDispose](), SLOW);
+    await expectVerdict(project, options, verdict);
+  });
 });

@@ -8,6 +8,7 @@ import { connectEngine } from '../clusters/docker/engine/connect.js';
 import { LABEL } from '../clusters/docker/labels.js';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { BIN, scratchFolder } from './command.js';
+import { longerRuns } from './long-runs.js';
 
 const ROOT = join(import.meta.dirname, '..');
 const PASSWORD = 'never-stored-7f3a';
@@ -16,8 +17,7 @@ const CLIENT = '--client client.mjs';
 const CUT_PRIMARY = '--plugin cut-master.mjs --nemesis cut-master --time 10s';
 
 const obstacle = await composeObstacle();
-const longObstacle = obstacle ?? (process.env['LONG_RUNS'] === undefined ? 'set LONG_RUNS=1' : undefined);
-const skipped = (why: string | undefined): string => (why === undefined ? '' : ` (skipped: ${why})`);
+const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
 const scratch = scratchFolder().folder;
 const env = { ...process.env, POSTGRES_PASSWORD: PASSWORD, REDIS_PASSWORD: PASSWORD };
 
@@ -76,7 +76,7 @@ it.each(['etcd', 'postgres', 'redis'])('the example client for %s has at most 25
   expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(25);
 });
 
-describe.skipIf(obstacle !== undefined)(`a copy${skipped(obstacle)}`, { timeout: 300_000 }, () => {
+describe.skipIf(obstacle !== undefined)(`a copy${skipped}`, { timeout: 300_000 }, () => {
   it('of etcd is valid without a client file', async () => {
     const { output } = await test(project('etcd'), 'valid', `${COPY} --nemesis partition/one-node --time 4s`);
     expect(output).toContain('Nodes: etcd1, etcd2, etcd3');
@@ -128,7 +128,7 @@ describe.skipIf(obstacle !== undefined)(`a copy${skipped(obstacle)}`, { timeout:
   });
 });
 
-describe.skipIf(longObstacle !== undefined)(`longer runs${skipped(longObstacle)}`, { timeout: 400_000 }, () => {
+longerRuns(obstacle, () => {
   it.each([
     ['valid', '--nemesis none --time 10s'],
     ['invalid', `${CLIENT} ${CUT_PRIMARY}`],

@@ -11,6 +11,7 @@ import { execIn } from '../clusters/docker/program/exec.js';
 import { engineObstacle } from '../clusters/docker/testing/engine.js';
 import { volumeImage, type VolumeImage } from '../clusters/docker/testing/volume-image.js';
 import { realClock, waitUntil } from '../src/index.js';
+import { longerRuns } from './long-runs.js';
 
 /** The command as a user runs it, on a real engine; `npm test` builds it first. */
 const BIN = fileURLToPath(new URL('../bin/faultline.js', import.meta.url));
@@ -108,40 +109,30 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
     nodeImage = stdout.split(' ')[0] ?? '';
   }, 300_000);
 
-  // The nemeses are split into two runs. In a single run, some would inject too few faults for one to take effect
-  // reliably.
-  it.concurrent.each([
-    ['links', 'partition,slow,packet,clock,disk,members,transfer'],
-    ['programs', 'kill,pause,terminate,memory,power'],
-  ])('is valid under every supported fault, each taking effect, and leaves nothing behind: %s', async (name, half) => {
-    const { exitCode, stderr } = await faultline(
-      onDocker(name, '--time', '45s', '--rate', '40', '--nemesis', half, '--schedule', 'independent'),
+  longerRuns(undefined, () => {
+    // The nemeses are split into two runs. In a single run, some would inject too few faults for one to take effect
+    // reliably.
+    it.concurrent.each([
+      ['links', 'partition,slow,packet,clock,disk,members,transfer'],
+      ['programs', 'kill,pause,terminate,memory,power'],
+    ])(
+      'is valid under every supported fault, each taking effect, and leaves nothing behind: %s',
+      async (name, half) => {
+        const { exitCode, stderr } = await faultline(
+          onDocker(name, '--time', '45s', '--rate', '40', '--nemesis', half, '--schedule', 'independent'),
+        );
+        expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
+        const { faults, nodes, troubles } = resultsOf(name);
+        expect(troubles).toEqual([]);
+        expect(nodes.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);
+        const seen = new Set(faults.flatMap(({ nemesis, effect }) => (effect?.observed === true ? [nemesis] : [])));
+        expect([...seen].sort()).toEqual(half.split(',').sort());
+        expect(readFileSync(join(results, name, 'latest', 'nodes', 'n1', 'log', 'paxos.log'), 'utf8')).toContain(
+          '"serving"',
+        );
+        expect(await leftOf(name)).toEqual([]);
+      },
     );
-    expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
-    const { faults, nodes, troubles } = resultsOf(name);
-    expect(troubles).toEqual([]);
-    expect(nodes.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);
-    const seen = new Set(faults.flatMap(({ nemesis, effect }) => (effect?.observed === true ? [nemesis] : [])));
-    expect([...seen].sort()).toEqual(half.split(',').sort());
-    expect(readFileSync(join(results, name, 'latest', 'nodes', 'n1', 'log', 'paxos.log'), 'utf8')).toContain(
-      '"serving"',
-    );
-    expect(await leftOf(name)).toEqual([]);
-    if (name !== 'links') return;
-
-    // A partition is applied to all nodes at once, and the results record how and when.
-    const starts = history(name).filter(
-      ({ process, type, f, value }) =>
-        process === 'nemesis/partition' && type === 'info' && f === 'start' && value !== null,
-    );
-    expect(starts.length).toBeGreaterThan(0);
-    for (const { value } of starts) {
-      const { by, interval } = value as { readonly by: string; readonly interval: readonly [number, number] };
-      expect([by, interval[1] > interval[0]]).toEqual(['nftables', true]);
-    }
-    for (const { by, appliedMs: [from, to] = [0, 0] } of faults.filter(({ nemesis }) => nemesis === 'partition'))
-      expect([by, to > from]).toEqual(['nftables', true]);
-    expect(readFileSync(join(results, name, 'latest', 'report.html'), 'utf8')).toMatch(/nftables, in \d/);
   });
 
   it('finds a stale read, and two runs at once do not disturb each other or leave volumes', async () => {
@@ -181,6 +172,22 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
     expect([correct.exitCode, correct.stderr]).toEqual([0, expect.stringContaining('VALID')]);
     expect(await leftOf('bug')).toEqual([]);
     await expectNothingLeft('correct', image);
+
+    // A partition is applied to all nodes at once, and the results record how and when.
+    const starts = history('correct').filter(
+      ({ process, type, f, value }) =>
+        process === 'nemesis/partition' && type === 'info' && f === 'start' && value !== null,
+    );
+    expect(starts.length).toBeGreaterThan(0);
+    for (const { value } of starts) {
+      const { by, interval } = value as { readonly by: string; readonly interval: readonly [number, number] };
+      expect([by, interval[1] > interval[0]]).toEqual(['nftables', true]);
+    }
+    for (const { by, appliedMs: [from, to] = [0, 0] } of resultsOf('correct').faults.filter(
+      ({ nemesis }) => nemesis === 'partition',
+    ))
+      expect([by, to > from]).toEqual(['nftables', true]);
+    expect(readFileSync(join(results, 'correct', 'latest', 'report.html'), 'utf8')).toMatch(/nftables, in \d/);
   });
 
   it('stops cleanly at Ctrl-C, and leaves no volumes', async () => {

@@ -2,9 +2,10 @@ import { existsSync, mkdirSync, readFileSync, realpathSync, symlinkSync } from '
 import { delimiter, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
-import { beforeAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { bulkTmpdir, scratchFolder } from './command.js';
-import { readPage } from './doc-commands.js';
+import { readPage, type DocCommand } from './doc-commands.js';
+import { longerRuns } from './long-runs.js';
 
 const ROOT = resolve(import.meta.dirname, '..');
 const { folder } = scratchFolder(bulkTmpdir());
@@ -12,13 +13,13 @@ symlinkSync(ROOT, join(folder, 'faultline'));
 
 /** A repository with the files of the working tree, so that the test does not depend on what is committed. */
 const origin = join(folder, 'origin.git');
-beforeAll(async () => {
+async function snapshot(): Promise<void> {
   await execa('git', ['init', '--bare', origin]);
   const { stdout: files } = await execa('git', ['ls-files'], { cwd: ROOT });
   const git = [`--git-dir=${origin}`, `--work-tree=${ROOT}`, '-c', 'user.name=test', '-c', 'user.email=test@localhost'];
   await execa('git', [...git, 'update-index', '--add', '--remove', '--stdin'], { cwd: ROOT, input: files });
   await execa('git', [...git, 'commit', '--no-gpg-sign', '-m', 'Snapshot'], { cwd: ROOT });
-});
+}
 
 const sections = readFileSync(join(ROOT, 'docs/start/install.md'), 'utf8').split(/^## /m).slice(1);
 const [packed = [], fromGit = [], check = []] = sections.map((text) => readPage(text).commands);
@@ -47,10 +48,7 @@ const env = {
   npm_config_yes: 'false',
 };
 
-it.each([
-  ['file', packed],
-  ['repository', fromGit],
-])('installs from a %s as the manual says, and runs there', { timeout: 600_000 }, async (name, install) => {
+async function installAndRun(name: string, install: readonly DocCommand[]): Promise<void> {
   const cwd = join(folder, name);
   mkdirSync(cwd);
   const imports = `node --input-type=module -e 'import { defineSystem } from "faultline"; import "faultline/checkers"'`;
@@ -62,4 +60,15 @@ it.each([
   expect(installed).toContain(realpathSync(cwd));
   expect(['LICENSE', 'docs/index.md'].filter((file) => !existsSync(join(installed, file)))).toEqual([]);
   expect(readFileSync(join(cwd, 'results/latest/report.html'), 'utf8')).toContain('stale read');
+}
+
+it('installs from a file as the manual says, and runs there', { timeout: 600_000 }, () =>
+  installAndRun('file', packed),
+);
+
+longerRuns(undefined, () => {
+  it('installs from a repository as the manual says, and runs there', async () => {
+    await snapshot();
+    await installAndRun('repository', fromGit);
+  });
 });
