@@ -26,6 +26,15 @@ const LONG = [
   'nemeses/',
 ];
 
+/**
+ * Quick test files, which share a process and its loaded modules. They must not change global state, for example by
+ * loading a plug-in, collect garbage, or leave a virtual clock running. Every other file gets a new process.
+ */
+const SHARED = [
+  '{src,workloads}/**/!(memory|within).test.ts',
+  'app/{formats,report,run,server,shared,store}/**/*.test.ts',
+];
+
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId }: TestSpecification): number =>
@@ -36,7 +45,10 @@ class LongestFirst extends BaseSequencer {
 
 export default defineConfig({
   test: {
-    include: ['**/*.test.ts'],
+    projects: [
+      { extends: true, test: { name: 'isolated', include: ['**/*.test.ts'], exclude: SHARED } },
+      { extends: true, test: { name: 'shared', include: SHARED, isolate: false } },
+    ],
     exclude: ['dist/**', 'node_modules/**', 'results/**'],
     setupFiles: ['tests/seed.ts'],
     // Extra certificates triple the start-up time of every Node process. Only npm needs them, in install.test.ts.
