@@ -51,8 +51,7 @@ function readResults(suite: string): Results {
 /** Whether the history has enough successful reads and writes for a verdict. */
 function isUnderLoad(suite: string): boolean {
   const path = join(latest(suite), 'history.ndjson');
-  const lines = existsSync(path) ? readFileSync(path, 'utf8').split('
-') : [];
+  const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n') : [];
   const succeeded = lines.filter((line) => line.includes('"type":"ok"'));
   return ['read', 'write'].every((f) => succeeded.filter((line) => line.includes(`"f":"${f}"`)).length >= 10);
 }
