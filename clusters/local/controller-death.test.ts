@@ -1,4 +1,5 @@
 import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { clockSupport, faketimeLeftovers, forgetFaketime } from '../shared/clocks/node-clock.js';
@@ -27,7 +28,8 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
-  controller?.kill('SIGKILL');
+  // `clean` spares the nodes of a controller that is still alive.
+  if (controller?.kill('SIGKILL') === true) await once(controller, 'exit');
   await localProvider.clean({ dryRun: false, resultsDir: results.path });
   await results[Symbol.asyncDispose]();
 });
