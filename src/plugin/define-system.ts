@@ -4,7 +4,7 @@ import { FaultlineError, messageOf } from '../errors.js';
 import type { ClientAdapter } from './client.js';
 import { whyUnreachable } from './reach.js';
 import type { Run } from './run-context.js';
-import type { System } from './system.js';
+import type { BugInfo, System } from './system.js';
 import { isSlip, messageWithPlace } from './client-errors.js';
 import { defineClient, type ClientParts } from './define-client.js';
 import { checked } from './define.js';
@@ -120,7 +120,11 @@ export function defineSystem<Options = unknown, C = unknown, F extends string = 
     statusMs: STATUS_MS,
     ...draft,
     ...network,
-    options: schemaOf(draft.name, draft.options ?? {}),
+    options: schemaOf(
+      draft.name,
+      draft.options ?? {},
+      Array.isArray(draft.bugs) ? draft.bugs.map(({ name }: BugInfo) => name) : [],
+    ),
     ...methodsOf(draft as SystemDraft, network.ports[0]),
   } as System);
 }

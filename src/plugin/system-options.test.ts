@@ -1,6 +1,7 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import { z } from 'zod';
 import { defineSystem } from './define-system.js';
+import type { BugInfo } from './system.js';
 import { schemaOf } from './system-options.js';
 
 const BASE = { name: 'mydb', workloads: ['register'], client: { connect: () => 0, operations: { read: () => null } } };
@@ -52,4 +53,12 @@ it('an array default in a zod schema stays an array', () => {
     start: (_, run) => void expectTypeOf(run.systemOptions.flags).toEqualTypeOf<string[]>(),
   });
   expect(options.parse({})).toEqual({ flags: ['a', 'b'] });
+});
+
+it('an adapter that declares bugs receives those of --bug as an option', () => {
+  const bugs: BugInfo[] = [
+    { name: 'stale', meaning: '', part: '', faults: [], workloads: [], symptom: '', kind: 'safety' },
+  ];
+  const { options } = defineSystem({ ...BASE, bugs, start: () => undefined });
+  expect([options.parse({}), options.parse({ bugs: ['stale'] })]).toEqual([{ bugs: [] }, { bugs: ['stale'] }]);
 });

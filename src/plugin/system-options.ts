@@ -4,17 +4,14 @@ import { FaultlineError } from '../errors.js';
 /** For each option, its default or a list of allowed values that starts with the default. */
 export type OptionDefaults<Options> = { readonly [K in keyof Options]: Options[K] | readonly Options[K][] };
 
-/** Builds a schema from the options' defaults, unless `options` already is one. */
-export function schemaOf(system: string, options: unknown): z.ZodType {
+/** Builds a schema from the options' defaults, unless `options` already is one. `--bug` sets the option `bugs`. */
+export function schemaOf(system: string, options: unknown, bugs: readonly string[] = []): z.ZodType {
   if (typeof (options as { readonly safeParse?: unknown }).safeParse === 'function') return options as z.ZodType;
-  return z.strictObject(
-    Object.fromEntries(
-      Object.entries(options as object).map(([name, value]: [string, unknown]) => [
-        name,
-        optionOf(system, name, value),
-      ]),
-    ),
-  );
+  const entries = Object.entries(options as Record<string, unknown>);
+  return z.strictObject({
+    ...(bugs.length === 0 ? {} : { bugs: z.array(z.enum(bugs)).default([]).describe('set by --bug') }),
+    ...Object.fromEntries(entries.map(([name, value]) => [name, optionOf(system, name, value)])),
+  });
 }
 
 function optionOf(system: string, name: string, value: unknown): z.ZodType {
