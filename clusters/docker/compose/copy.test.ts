@@ -161,6 +161,14 @@ describe('the mounts of a copy', () => {
     expect(notes).toEqual(['Read-only in the copy: ./x']);
   });
 
+  it('copy a small folder, which does not count as data', () => {
+    const { file, nodes, seeds } = bound('/etc/redis', { kind: 'folder', isSmall: true });
+    expect(file.services['db']?.volumes?.[0]).toMatchObject({ type: 'volume', source: 'db-etc-redis' });
+    expect([...seeds]).toEqual([['db-etc-redis', '/shop/x']]);
+    expect(nodes[0]?.volumes.map(({ target }) => target)).toEqual(['/data']);
+    expect(bound('/data', { kind: 'folder', isSmall: true }).seeds.size).toBe(0);
+  });
+
   it('copy a text file, which stays executable', () => {
     const { file } = bound('/init.sh', text);
     expect(file.configs).toEqual({ 'db-init-sh': { content: 'echo $$HOME' } });

@@ -31,6 +31,8 @@ export interface PlacedNode extends CopiedNode {
 export interface Copy {
   readonly file: ComposeFile;
   readonly nodes: readonly PlacedNode[];
+  /** For each volume that starts as a copy of a host folder, that folder. */
+  readonly seeds: ReadonlyMap<string, string>;
   /** Tells the user how the copy differs from the original. */
   readonly notes: readonly string[];
 }
@@ -115,6 +117,7 @@ export function copyOf(project: Project, nodes: readonly CopiedNode[], options: 
   return {
     file: JSON.parse(JSON.stringify(file)) as ComposeFile,
     nodes: placed,
+    seeds: mounts.seeds,
     notes: Object.entries(changes).flatMap(([what, items]) =>
       items.size > 0 ? `${what}: ${[...items].join(', ')}` : [],
     ),

@@ -85,6 +85,7 @@ function namesHost({ file }: Copy, { host }: Engine): boolean {
   );
 }
 
+export const projectName = (runId: string): string => `faultline-${runId}`.toLowerCase();
 export const containerName = (runId: string, service: string): string => `faultline-${runId}-${service}`;
 
 export function needsAgents(needs: Purpose['needs']): boolean {

@@ -1,5 +1,5 @@
 import { posix, relative } from 'node:path';
-import { escaped, type Mount, type Project, type Resource, type Service } from './project.js';
+import { escaped, unescaped, type Mount, type Project, type Resource, type Service } from './project.js';
 import { freeName } from './services.js';
 
 /** Where servers write, for images that declare no VOLUME. */
@@ -15,19 +15,27 @@ export class Mounts {
   /** The host paths that became empty volumes, and those that became read-only. */
   readonly emptied = new Set<string>();
   readonly frozen = new Set<string>();
+  /** For each volume that starts as a copy of a host folder, that folder. */
+  readonly seeds = new Map<string, string>();
   readonly #project: Project;
   readonly #taken: Record<string, unknown>;
   /** The volume for each data folder. Services that share the folder share the volume. */
   readonly #folders = new Map<string, string>();
+  /** The same for the other writable folders, if they are small enough to copy. */
+  readonly #smallFolders = new Map<string, string>();
 
   constructor(project: Project, nodes: readonly string[]) {
     this.#project = project;
     this.#taken = { ...project.file.volumes };
     this.configs = { ...project.file.configs };
     for (const [name, { volumes = [] }] of Object.entries(project.file.services))
-      for (const mount of volumes)
-        if (mount.type === 'bind' && this.#isData(name, mount, nodes.includes(name)))
-          this.#folders.set(mount.source ?? '', this.#newVolume(name, mount.target));
+      for (const mount of volumes.filter(({ type }) => type === 'bind')) {
+        const { source = '', target, read_only } = mount;
+        const path = project.paths[source];
+        if (this.#isData(name, mount, nodes.includes(name))) this.#folders.set(source, this.#newVolume(name, target));
+        else if (path?.kind === 'folder' && path.isSmall === true && read_only !== true)
+          this.#smallFolders.set(source, this.#newVolume(name, target));
+      }
   }
 
   /** The mounts of a service. Those of a node, which has a `label`, get names so that its holder can share them. */
@@ -43,6 +51,11 @@ export class Mounts {
       if (volume !== undefined) {
         this.emptied.add(this.#shown(source));
         return [{ type: 'volume', source: volume, target, read_only }];
+      }
+      const seeded = this.#smallFolders.get(source);
+      if (seeded !== undefined) {
+        this.seeds.set(seeded, unescaped(source));
+        return [{ type: 'volume', source: seeded, target, read_only, volume: { nocopy: true } }];
       }
       const file = this.#copyable(service, mount);
       if (file !== undefined) {
@@ -60,7 +73,7 @@ export class Mounts {
     return { volumes, configs };
   }
 
-  /** The writable volumes among a node's mounts, starting with the most likely place of its data. */
+  /** A node's writable volumes that start empty, beginning with the most likely place of its data. */
   dataOf(name: string, mounts: readonly Mount[]): { source: string; target: string }[] {
     const listed = this.#project.file.services[name]?.volumes ?? [];
     const rank = (target: string): number =>
@@ -68,7 +81,7 @@ export class Mounts {
       (listed.some((mount) => mount.target === target) ? 2 : 0) +
       (this.#declared(name).some((path) => isWithin(target, path)) || DATA_PATH.test(target) ? 1 : 0);
     return mounts
-      .filter(({ type, read_only }) => type === 'volume' && read_only !== true)
+      .filter(({ type, source = '', read_only }) => type === 'volume' && read_only !== true && !this.seeds.has(source))
       .map(({ source = '', target }) => ({ source, target }))
       .sort((a, b) => rank(b.target) - rank(a.target));
   }

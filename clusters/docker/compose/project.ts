@@ -80,7 +80,8 @@ export interface ImageFacts {
 
 /** The source of a bind mount. `empty` includes missing and unreadable folders; `special` is a socket or device. */
 export type HostPath =
-  | { readonly kind: 'folder' | 'empty' | 'special' }
+  | { readonly kind: 'empty' | 'special' }
+  | { readonly kind: 'folder'; readonly isSmall?: boolean }
   /** Only small text files have `text`. */
   | { readonly kind: 'file'; readonly mode: number; readonly text?: string };
 

@@ -18,10 +18,10 @@ import { readLog } from '../program/log.js';
 import type { PlacedNode } from './copy.js';
 import { draftOf, limitsOf, loadProject, needsAgents } from './draft.js';
 import { guardCopy } from './guard.js';
-import { handOverVolumes } from './owners.js';
 import { refusal } from './project.js';
 import { endpointsOf } from './relay.js';
 import { CopyStarter } from './start.js';
+import { handOverVolumes, seedVolumes } from './volumes.js';
 
 /** How much is kept of the log of a service that is not a node. */
 const LOG_LINES = 10_000;
@@ -46,6 +46,7 @@ export async function provisionCopy(request: ProvisionRequest, context: ClusterC
   context.defer('disconnect', guardCopy(runId, log));
   const agents = await createContainers(docker, starter, copy.nodes, request, context);
 
+  await seedVolumes(docker, copy.seeds, { runId, image });
   const services = await starter.services();
   await allOf(
     services.map((info) => {

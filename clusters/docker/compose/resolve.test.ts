@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -37,6 +37,14 @@ describe('findCompose', () => {
     const compose = await findCompose({ PATH: standalone('5.0.0', '/bin/sleep 200 & wait') });
     await expect(compose(['up'], { timeoutMs: 100 })).rejects.toThrow('timed out');
   });
+});
+
+it('finds out which mounted folders are small', async () => {
+  const folder = folderWith({ 'compose.yaml': '', 'small/a/b': 'text', 'large/a/b': '' });
+  truncateSync(join(folder, 'large/a/b'), 2 ** 25);
+  const volumes = ['small', 'large'].map((source) => ({ type: 'bind', source }));
+  const { paths } = await resolveProject(async () => JSON.stringify({ services: { db: { volumes } } }), [folder]);
+  expect(paths).toMatchObject({ small: { isSmall: true }, large: { isSmall: false } });
 });
 
 const isMissing = await findCompose().then(

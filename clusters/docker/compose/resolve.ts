@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { FaultlineError, messageOf, within } from '../../../src/index.js';
@@ -21,6 +21,7 @@ const OLDEST = '2.23.1';
 /** The files that Compose finds by itself, in its order of preference. */
 const DEFAULT_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 const MAX_COPIED_BYTES = 256 * 1024;
+const SMALL_FOLDER = { entries: 1000, bytes: 16 * 2 ** 20 };
 
 /** Points the docker command at the engine that faultline uses, whatever the current context is. */
 export function composeEnvironment(environment: Environment): Environment {
@@ -143,7 +144,8 @@ function examine(path: string): HostPath {
         ({ name }) => !/^\.(git)?(keep|ignore)$/.test(name),
       );
       // A socket leads to the original even through a read-only mount.
-      return entries.length === 0 || entries.some((entry) => entry.isSocket()) ? found : { kind: 'folder' };
+      if (entries.length === 0 || entries.some((entry) => entry.isSocket())) return found;
+      return { kind: 'folder', isSmall: isSmall(path) };
     }
     if (!stats.isFile() && !/^\/dev\/(null|zero|u?random)$/.test(path)) return { kind: 'special' };
     found = { kind: 'file', mode: stats.mode & 0o777 };
@@ -152,5 +154,23 @@ function examine(path: string): HostPath {
     return isUtf8(bytes) && !bytes.includes(0) ? { ...found, text: bytes.toString() } : found;
   } catch {
     return found;
+  }
+}
+
+/** Whether a folder is cheap to copy. One that is partly unreadable is not, because its size is unknown. */
+function isSmall(folder: string): boolean {
+  const paths = [join(folder, '/')];
+  let bytes = 0;
+  try {
+    // The loop also visits the paths that it adds.
+    for (const path of paths) {
+      const stats = lstatSync(path);
+      if (stats.isDirectory()) for (const name of readdirSync(path)) paths.push(join(path, name));
+      else bytes += stats.size;
+      if (paths.length > SMALL_FOLDER.entries || bytes > SMALL_FOLDER.bytes) return false;
+    }
+    return true;
+  } catch {
+    return false;
   }
 }

@@ -20,9 +20,12 @@ it('hides the passwords in files that Compose copies during a start, even if tha
   };
   const docker = { getContainer: () => ({ getArchive }), listContainers: async () => [] };
   const db = { configs: [{ source: 'conf', target: '/etc/db.conf' }], secrets: [{ source: 'root' }] };
-  const copy: Copy = { file: { services: { db } }, nodes: [], notes: [] };
+  const copy: Copy = { file: { services: { db } }, nodes: [], seeds: new Map(), notes: [] };
   const source = { compose, engine: { docker }, layout: {}, project: {} } as unknown as Source;
-  const starter = new CopyStarter(source, copy, { signal: new AbortController().signal } as ProvisionRequest);
+  const starter = new CopyStarter(source, copy, {
+    runId: 'r',
+    signal: new AbortController().signal,
+  } as ProvisionRequest);
   const info = { Name: '/db', Config: { Labels: {} }, Mounts: [] } as unknown as Inspected;
   await expect(starter.start([info])).rejects.toThrow('tried *** and ***');
 });

@@ -8,7 +8,7 @@ import { EXEC_TIMEOUT_MS, execIn } from '../program/exec.js';
 import { readLog } from '../program/log.js';
 import { redactorOf, secretsInFiles } from '../secrets.js';
 import type { Copy, PlacedNode } from './copy.js';
-import { containerName, type Source } from './draft.js';
+import { containerName, projectName, type Source } from './draft.js';
 
 /** The time for a start, in addition to what the health checks allow. */
 const START_MS = 90_000;
@@ -158,14 +158,7 @@ export class CopyStarter {
 
   async #compose(args: readonly string[], options: { signal?: AbortSignal; timeoutMs: number }): Promise<void> {
     const { compose, project } = this.#source;
-    const where = [
-      '-f',
-      '-',
-      '--project-directory',
-      project.directory,
-      '-p',
-      `faultline-${this.#request.runId}`.toLowerCase(),
-    ];
+    const where = ['-f', '-', '--project-directory', project.directory, '-p', projectName(this.#request.runId)];
     await compose([...where, ...args], { ...options, input: JSON.stringify(this.#copy.file) });
   }
 }

@@ -3,7 +3,35 @@ import { FaultlineError } from '../../../src/index.js';
 import { helperIdentity } from '../labels.js';
 import { EXEC_TIMEOUT_MS, runOnce } from '../program/exec.js';
 import { readText } from '../program/files.js';
+import { projectName } from './draft.js';
 import type { Service } from './project.js';
+
+interface Helper {
+  readonly runId: string;
+  readonly image: string;
+}
+
+/** Copies host folders into the volumes that replace them, with their owners and modes. */
+export async function seedVolumes(
+  docker: Docker,
+  seeds: ReadonlyMap<string, string>,
+  { runId, image }: Helper,
+): Promise<void> {
+  if (seeds.size === 0) return;
+  const mounts = [...seeds].flatMap(([volume, folder]): Docker.MountSettings[] => [
+    { Type: 'bind', Source: folder, Target: `/from/${volume}`, ReadOnly: true },
+    { Type: 'volume', Source: `${projectName(runId)}_${volume}`, Target: `/to/${volume}` },
+  ]);
+  const { exitCode, stderr } = await runOnce(
+    docker,
+    { Image: image, ...helperIdentity(runId, 'seed'), HostConfig: { NetworkMode: 'none', Mounts: mounts } },
+    { argv: ['cp', '-a', '/from/.', '/to'], timeoutMs: EXEC_TIMEOUT_MS },
+  );
+  if (exitCode !== 0)
+    throw new FaultlineError('copy-start', `cannot copy a mounted folder: ${stderr.trim()}`, {
+      hint: 'Mount the folder with :ro, so that it needs no copy.',
+    });
+}
 
 /**
  * Gives a container's user the volumes that replace folders of the host. The user could write to those folders, but a
@@ -13,7 +41,7 @@ export async function handOverVolumes(
   docker: Docker,
   { Id, Config, Mounts }: Docker.ContainerInspectInfo,
   { volumes = [] }: Service,
-  { runId, image }: { readonly runId: string; readonly image: string },
+  { runId, image }: Helper,
 ): Promise<void> {
   const [user = ''] = Config.User.split(':');
   const mounts = Mounts.filter(
