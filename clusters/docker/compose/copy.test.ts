@@ -110,6 +110,13 @@ describe('the networks of a copy', () => {
       lan: { internal: !internet, labels: labels('network') },
     });
   });
+
+  it('replace an external network', () => {
+    const networks = { edge: { name: 'traefik', external: true } };
+    const { file, notes } = copy(projectOf('db: { image: redis, networks: { edge: } }', { networks }));
+    expect(file.networks).toEqual({ edge: { internal: true, labels: labels('network') } });
+    expect(notes).toEqual(['External networks, replaced in the copy: edge']);
+  });
 });
 
 describe('the mounts of a copy', () => {

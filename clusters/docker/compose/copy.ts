@@ -113,6 +113,9 @@ export function copyOf(project: Project, nodes: readonly CopiedNode[], options: 
     'Empty in the copy': mounts.emptied,
     'Read-only in the copy': mounts.frozen,
     'Removed from the copy': removals,
+    'External networks, replaced in the copy': new Set(
+      Object.keys(file.networks ?? {}).filter((name) => Boolean(project.file.networks?.[name]?.['external'])),
+    ),
   };
   return {
     file: JSON.parse(JSON.stringify(file)) as ComposeFile,

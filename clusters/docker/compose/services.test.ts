@@ -164,7 +164,7 @@ describe('a layout', () => {
     ['network_mode: host', 'network_mode: host'],
     ["network_mode: 'container:x'", 'network_mode: container:x'],
     ["volumes_from: ['container:x']", 'volumes_from: container:x'],
-    ['networks: { edge: }', 'the external network edge'],
+    ['networks: { edge: { ipv4_address: 192.0.2.9 } }', 'a fixed address in the external network edge'],
     ['networks: { lan: { ipv4_address: 192.0.2.9 } }', 'a fixed address in the macvlan network lan'],
     [SOCKET, "db cannot be a node, because it mounts the engine's socket"],
   ])('refuses a database with %s, unless it is left out', (setting, message) => {

@@ -63,10 +63,10 @@ function sharedPart({ file }: Project, service: Service): string | undefined {
   if (mount !== undefined) return `a mount of type ${mount.type}`;
   for (const [name, attachment] of Object.entries(service.networks ?? {})) {
     const { external = false, driver = 'bridge' } = file.networks?.[name] ?? {};
-    if (external !== false) return `the external network ${name}`;
     // A bridge with the subnet of a real network would capture the host's traffic to that network.
-    if (driver !== 'bridge' && (attachment?.ipv4_address ?? attachment?.ipv6_address) !== undefined)
-      return `a fixed address in the ${driver} network ${name}`;
+    const kind = external === false ? driver : 'external';
+    if (kind !== 'bridge' && (attachment?.ipv4_address ?? attachment?.ipv6_address) !== undefined)
+      return `a fixed address in the ${kind} network ${name}`;
   }
   return undefined;
 }
