@@ -1,5 +1,6 @@
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { sweepCopy } from '../compose/sweep.js';
 import { connectEngine } from '../engine/connect.js';
 import { restoreRun } from './restore.js';
 
@@ -7,10 +8,10 @@ const TRIES = 5;
 const RETRY_MS = 1000;
 
 /**
- * Restores the project of a run if the controller dies, which closes standard input. A controller that gets to restore
- * the project itself kills this process.
+ * Restores the project of a run, or removes its copy, if the controller dies, which closes standard input. A controller
+ * that gets to do this itself kills this process.
  */
-async function main(runId: string): Promise<void> {
+async function main(runId: string, cleanUp: typeof restoreRun): Promise<void> {
   // Whatever stops the controller may signal all of its descendants.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => undefined);
   const { docker } = await connectEngine(process.env, 30_000);
@@ -18,13 +19,13 @@ async function main(runId: string): Promise<void> {
   await text(process.stdin).catch(() => undefined);
   for (let i = 0; i < TRIES; i++) {
     try {
-      return await restoreRun(docker, runId);
+      return await cleanUp(docker, runId);
     } catch {
-      // Nobody is left to tell. The lock stays, so the next run and `faultline clean` report the project.
+      // Nobody is left to tell. The next run and `faultline clean` report what remains.
       await sleep(RETRY_MS);
     }
   }
 }
 
-await main(process.argv[2] ?? '');
+await main(process.argv[2] ?? '', process.argv[3] === '--copy' ? sweepCopy : restoreRun);
 process.exit();

@@ -1,24 +1,14 @@
 import { spawn } from 'node:child_process';
-import { LABEL } from '../labels.js';
-import { composeEnvironment } from './resolve.js';
-
-/** Compose may still be creating or starting containers, so this looks again until it has found none three times. */
-const SCRIPT = `
-read -r _
-quiet=0 rounds=0
-while [ $((quiet += 1)) -le 3 ] && [ $((rounds += 1)) -le 60 ]; do
-  ids=$(docker ps --quiet --filter "label=$1" --filter "name=$2")
-  [ -z "$ids" ] || { quiet=0; docker rm --force --volumes $ids; }
-  sleep 1
-done`;
+import { join } from 'node:path';
+import { bundleFolder } from '../../shared/programs/bundle-files.js';
 
 /**
- * Starts a process that removes a copy's running containers if the controller is killed, which closes its standard
- * input. Returns a function that dismisses it.
+ * Starts a process that removes a copy if the controller is killed, which closes its standard input. Until then it is
+ * only a shell. Returns a function that dismisses it.
  */
 export function guardCopy(runId: string, log: (message: string) => void): () => void {
-  const guard = spawn('sh', ['-c', SCRIPT, 'faultline-guard', `${LABEL.run}=${runId}`, `faultline-${runId}-`], {
-    env: composeEnvironment(process.env),
+  const program = [process.execPath, join(bundleFolder(), 'attach-guard.js'), runId, '--copy'];
+  const guard = spawn('sh', ['-c', 'read -r _; exec "$@"', 'faultline-guard', ...program], {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
   });

@@ -24,7 +24,7 @@ const MAX_COPIED_BYTES = 256 * 1024;
 const SMALL_FOLDER = { entries: 1000, bytes: 16 * 2 ** 20 };
 
 /** Points the docker command at the engine that faultline uses, whatever the current context is. */
-export function composeEnvironment(environment: Environment): Environment {
+function composeEnvironment(environment: Environment): Environment {
   const host = describeAddress(engineAddress(environment)).replace(' with TLS', '');
   return { ...environment, DOCKER_HOST: host, DOCKER_CONTEXT: undefined, COMPOSE_ANSI: 'never' };
 }
