@@ -22,7 +22,7 @@ describe('findCompose', () => {
   const standalone = (version: string, script = ''): string =>
     folderWith({ 'docker-compose': `#!/bin/sh\nif [ "$1" = version ]; then echo ${version}; exit; fi\n${script}` });
 
-  it.each(['v2.23.1', '2.100.0-desktop.1', '5.0.0'])("points %s at faultline's engine", async (version) => {
+  it.each(['v2.23.1', '2.100.0-desktop.1', '5.0.0', 'dev'])("points %s at faultline's engine", async (version) => {
     const PATH = standalone(version, 'echo "$DOCKER_HOST,$DOCKER_CONTEXT"');
     const compose = await findCompose({ PATH, DOCKER_HOST: `unix://${root}/engine`, DOCKER_CONTEXT: 'other' });
     expect(await compose(['up'])).toBe(`unix://${root}/engine,`);

@@ -35,10 +35,12 @@ export async function findCompose(environment: Environment = process.env): Promi
   let found = 'it is not installed';
   for (const [program, ...prefix] of [['docker', 'compose'], ['docker-compose']] as const) {
     const compose: Compose = (args, options) => call(program, [...prefix, ...args], env, options);
-    const version = /\d+\.\d+\.\d+/.exec(await compose(['version', '--short'], { timeoutMs: 30_000 }).catch(() => ''));
-    if (version === null) continue;
-    if (version[0].localeCompare(OLDEST, 'en', { numeric: true }) >= 0) return compose;
-    found = `this machine has ${version[0]}`;
+    const answer = await compose(['version', '--short'], { timeoutMs: 30_000 }).catch(() => '');
+    // Some distributions' builds call themselves "dev".
+    const version = answer === 'dev' ? OLDEST : /\d+\.\d+\.\d+/.exec(answer)?.[0];
+    if (version === undefined) continue;
+    if (version.localeCompare(OLDEST, 'en', { numeric: true }) >= 0) return compose;
+    found = `this machine has ${version}`;
   }
   throw new FaultlineError('no-compose', `--compose needs Docker Compose ${OLDEST} or newer, but ${found}`, {
     kind: 'usage',
