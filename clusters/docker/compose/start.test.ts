@@ -4,7 +4,7 @@ import type { ProvisionRequest } from '../../../src/index.js';
 import type { Inspected } from '../inspect.js';
 import type { Copy } from './copy.js';
 import type { Source } from './draft.js';
-import { CopyStarter, listenersIn } from './start.js';
+import { CopyStarter, listenersIn, remediesFor } from './start.js';
 
 it('hides the passwords in files that Compose copies during a start, even if that fails', async () => {
   let files: Record<string, string> = {};
@@ -29,6 +29,12 @@ it('hides the passwords in files that Compose copies during a start, even if tha
   const info = { Name: '/db', Config: { Labels: {} }, Mounts: [] } as unknown as Inspected;
   await expect(starter.start([info])).rejects.toThrow('tried *** and ***');
 });
+
+it.each([
+  ['mkdir /app/node_modules: read-only file system', /^A large mounted folder .*OVERRIDE\.$/],
+  ['getaddrinfo EAI_AGAIN', /^If it needs the internet/],
+  ['no such table', /empty volumes.*internet/],
+])('suggests a remedy for "%s"', (output, remedy) => expect(remediesFor(output, true).join(' ')).toMatch(remedy));
 
 it('finds the ports that accept connections from outside', () => {
   const any = '0'.repeat(32);

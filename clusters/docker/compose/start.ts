@@ -144,15 +144,13 @@ export class CopyStarter {
     const log = await readLog(this.#docker.getContainer(info.Id), format).catch(() => '');
     const lines =
       log === '' ? [] : ['. Its last output:', ...log.split('\n').map((line) => line.slice(0, SHOWN_COLUMNS))];
-    const isOffline = this.#source.deployment.internet !== true;
-    const remedies = isOffline && OFFLINE.test(log + problem) ? [] : ['Check that it can start with empty volumes.'];
-    if (isOffline) remedies.push('If it needs the internet, add to the client file: export const internet = true;');
+    const remedies = remediesFor(log + problem, this.#source.deployment.internet !== true);
     if (info.Config.Labels[LABEL.node] === undefined)
       remedies.push(`To test without it: export const leaveOut = ['${service}'];`);
     return new FaultlineError(
       'copy-start',
       `${service} did not start in the copy: it ${this.redact(problem)}${lines.join('\n  ')}`,
-      { hint: remedies.join('\n') },
+      { hint: remedies.join('\n  ') },
     );
   }
 
@@ -161,6 +159,19 @@ export class CopyStarter {
     const where = ['-f', '-', '--project-directory', project.directory, '-p', projectName(this.#request.runId)];
     await compose([...where, ...args], { ...options, input: JSON.stringify(this.#copy.file) });
   }
+}
+
+/** What may help a service that said this and did not start. */
+export function remediesFor(output: string, isOffline: boolean): string[] {
+  if (/read-only file system|EROFS/i.test(output))
+    return [
+      'A large mounted folder is read-only in the copy. Create any missing mount point in it, and mount a volume',
+      'where the service writes. A second file can add that volume: --compose FILE,OVERRIDE.',
+    ];
+  const empty = 'Check that it can start with empty volumes.';
+  const internet = 'If it needs the internet, add to the client file: export const internet = true;';
+  if (!isOffline) return [empty];
+  return OFFLINE.test(output) ? [internet] : [empty, internet];
 }
 
 function hasFailed({ State, RestartCount }: Inspected): boolean {
