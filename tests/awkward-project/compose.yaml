@@ -43,5 +43,7 @@ services:
       db: { condition: service_healthy }
   exporter:
     <<: *service
-    command: sh -c 'while sleep 1; do redis-cli get filled; done'
+    user: root
+    command: sh /exporter/run.sh
+    volumes: ['./exporter:/exporter']
     network_mode: service:db
