@@ -1,15 +1,17 @@
-import { labelOf } from '../../src/control/cluster.js';
+import { clientNodes, labelOf, type Node } from '../../src/control/cluster.js';
 import { FaultlineError, isUsageError, messageOf } from '../../src/errors.js';
-import { formatDuration } from '../../src/options/option-spec.js';
+import { formatDuration, usageError } from '../../src/options/option-spec.js';
 import type { DeployedSystem } from '../../src/plugin/known-database.js';
 import { recoveryLimitMs } from '../../src/plugin/limits.js';
 import type { Run } from '../../src/plugin/run-context.js';
 import { NS_PER_MS, type Clock } from '../../src/time/clock.js';
 import { heeding } from '../../src/time/within.js';
+import { SCRIPTS } from './client-file/scripts.js';
 
 /** Long enough to try every handshake on a server that stays silent. */
 const ATTEMPT_MS = 20_000;
 const PAUSE_MS = 250;
+const WRITE_MS = 5000;
 /** A new copy may have to create its database first, which takes much longer than a restart. */
 const FIRST_START_MS = 60_000;
 /** A system that cannot say whether it is complete counts as complete after working for this long. */
@@ -65,8 +67,30 @@ export async function setUpWhenComplete(system: DeployedSystem, run: Run, signal
     throw new FaultlineError('incomplete', message, { kind: 'usage', hint: hintOf(cause) ?? hint, cause });
   }
   await system.client.setup?.(run, signal);
+  if (system.probe === undefined) await requireWrite(system, run, clock.within(limitMs, signal));
   if (system.complete === undefined && run.nemeses.length > 0 && cluster.nodes.length > 1)
     await untilSteady(system, run, signal);
+}
+
+/** An account that may not write, or a full database, would make a correct system look stuck. */
+async function requireWrite({ client }: DeployedSystem, run: Run, limit: AbortSignal): Promise<void> {
+  // All calls on a queue share it, so the element would turn up in the history.
+  const step = run.workload === 'queue' ? undefined : SCRIPTS[run.workload]?.find(({ f }) => f !== 'read');
+  if (step === undefined) return;
+  const node = clientNodes(run.cluster)[0] as Node;
+  let attempts = 0;
+  const write = async (signal: AbortSignal): Promise<void> => {
+    await using writer = await client.open({ node, process: 0, thread: 0 }, run, signal);
+    const call = { f: step.f, key: `trial${attempts++}`, value: step.value };
+    const outcome = await writer.invoke(call, run.clock.within(WRITE_MS, signal));
+    if (outcome.type !== 'ok') throw new Error(outcome.error.message ?? outcome.error.code);
+  };
+  await keepTrying(write, run.clock, limit).catch((error: unknown) => {
+    throw usageError(
+      `the database accepts no writes: ${messageOf(error)}`,
+      "Check that it has room for more data, and that the account may write the run's keys.",
+    );
+  });
 }
 
 /** Members may still be finding each other after every health check has passed. */

@@ -28,6 +28,9 @@ const PROTOCOL_HEADER = 'AMQP\x00\x00\x09\x01';
 const METHOD_FRAME = '\x01\x00\x00';
 const MANAGEMENT_PORT = 15_672;
 const MANAGEMENT_MS = 2000;
+const PERMISSIONS_MS = 5000;
+
+const clients = rabbitmqClients(brokerOf, namespaceOf);
 
 export const knownRabbitmq: KnownDatabase = {
   names: ['rabbitmq'],
@@ -47,7 +50,11 @@ export const knownRabbitmq: KnownDatabase = {
     footprint: (id) => `to a new queue, ${namespaceOf({ id })}, and removes it afterward`,
     complete: (nodes, signal) => checkClustered(withClients(nodes), signal),
     client: {
-      ...rabbitmqClients(brokerOf, namespaceOf),
+      ...clients,
+      setup: async (run, signal) => {
+        await clients.setup?.(run, signal);
+        await checkPermissions(run, signal);
+      },
       teardown: (run) =>
         removeData(run, (node, signal) => at(node, signal, ({ channel }) => channel.deleteQueue(namespaceOf(run)))),
     },
@@ -111,6 +118,23 @@ async function checkClustered(nodes: readonly Node[], signal: AbortSignal): Prom
       if (answer !== '' && !/RESOURCE.LOCKED/.test(answer)) throw new Error(`${labelOf(node)}: ${answer}`);
     }
   });
+}
+
+/** An account that may not use the queue would make a correct broker look stuck. The message reaches no queue. */
+async function checkPermissions(run: Run, signal: AbortSignal): Promise<void> {
+  const queue = namespaceOf(run);
+  const answer = await at(
+    run.cluster.nodes[0] as Node,
+    run.clock.within(PERMISSIONS_MS, signal),
+    async ({ channel }) => {
+      await new Promise((resolve, reject) => {
+        channel.once('error', reject).sendToQueue(`${queue}-none`, Buffer.alloc(0), {}, resolve);
+      });
+      await channel.get(queue);
+    },
+  ).then(() => '', messageOf);
+  if (/ACCESS.REFUSED/.test(answer))
+    throw refusal(`the account may not use its queue: ${answer}`, 'Let it write to amq.default and read faultline-*.');
 }
 
 /** AMQP does not tell where a queue's leader is. Without statistics, a node answers without waiting for the others. */

@@ -67,10 +67,11 @@ function clientsOf(settings: Settings): ClientAdapter {
         reach: (target, _, signal) => serverOf(target, signal),
       });
       return {
-        invoke: (call, signal) => {
+        invoke: async (call, signal) => {
           const key = `${namespaceOf(run)}/${call.key ?? ''}`;
-          keysOf(run).add(key);
-          return client.invoke({ ...call, key }, signal);
+          const outcome = await client.invoke({ ...call, key }, signal);
+          if (call.f !== 'read' && outcome.type !== 'fail') keysOf(run).add(key);
+          return outcome;
         },
         [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
       };
