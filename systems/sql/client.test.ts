@@ -14,7 +14,8 @@ async function clientAtReplica(workload = 'register') {
     state.sockets.push(socket);
     return async (statement) => {
       if (!statement.startsWith('SHOW')) state.statements.push(`${host}: ${statement}`);
-      if (statement.startsWith('INSERT') && state.error) throw Object.assign(new Error('no'), { code: state.error });
+      if (/^(INSERT|CREATE)/.test(statement) && state.error)
+        throw Object.assign(new Error('no'), { code: state.error });
       return { rows: [{ transaction_read_only: host === state.primary ? 'off' : 'on' }], matched: 1 };
     };
   };
@@ -72,4 +73,12 @@ it('creates its table at the primary, looks for it everywhere, and drops it', as
   await adapter.teardown?.(run);
   const verbs = state.statements.map((line) => /^(\S+ \w+) .* faultline_fl_1\b/.exec(line)?.[1]);
   expect(verbs).toEqual(['n1: CREATE', 'n1: SELECT', 'n2: SELECT', 'n1: DROP']);
+});
+
+it('does not try to drop a table that it was not allowed to create', async () => {
+  const { state, adapter, run } = await clientAtReplica();
+  state.error = '42501';
+  await expect(adapter.setup?.(run, signal)).rejects.toThrow('cannot create the table');
+  await adapter.teardown?.(run);
+  expect(state.statements).toHaveLength(1);
 });

@@ -179,8 +179,10 @@ async function createTable(servers: Servers, run: Run, signal: AbortSignal, onSe
       await persist(`cannot create the table ${name}`, servers, run, signal, async () => {
         const sql = (await router.writer(signal)).until(signal);
         await router.table.check?.(sql);
-        onSent();
-        await sql(statement);
+        await sql(statement).then(onSent, (error: unknown) => {
+          if (!servers.dialect.denials.test(codeOf(error))) onSent();
+          throw error;
+        });
       });
     await persist(`the table ${name} did not reach ${labelOf(node)}`, servers, run, signal, () =>
       router.own.until(signal)(`SELECT 1 FROM ${name} LIMIT 1`),
@@ -213,7 +215,10 @@ async function persist(
       if (isUsageError(error)) throw error;
       const message = `${problem}: ${messageOf(error)}`;
       if (dialect.denials.test(codeOf(error)))
-        throw refusal(message, 'Use an account and a database in which faultline may create and drop a table.');
+        throw refusal(
+          message,
+          'Use an account that may create tables. With --at, name its database in PGDATABASE or MYSQL_DATABASE.',
+        );
       await clock.sleep(100, signal).catch(() => {
         throw new Error(message, { cause: error });
       });
