@@ -2,8 +2,10 @@
 import mysql from 'mysql2/promise';
 
 export async function connect({ host, port, env }) {
-  const password = env.MARIADB_ROOT_PASSWORD ?? env.MYSQL_ROOT_PASSWORD ?? env.MYSQL_PWD;
-  const db = await mysql.createConnection({ host, port, user: 'root', password, connectTimeout: 2000 });
+  // The account needs all privileges on the database faultline.
+  const user = (env.MYSQL_PWD && env.MYSQL_USER) || 'root';
+  const password = env.MYSQL_PWD ?? env.MARIADB_ROOT_PASSWORD ?? env.MYSQL_ROOT_PASSWORD;
+  const db = await mysql.createConnection({ host, port, user, password, connectTimeout: 2000 });
   // Without these settings, Galera and Group Replication allow stale reads.
   for (const [name, value] of Object.entries({ wsrep_sync_wait: 7, group_replication_consistency: 'BEFORE' })) {
     const [found] = await db.query('SHOW VARIABLES LIKE ?', [name]);

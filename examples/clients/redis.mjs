@@ -6,8 +6,13 @@ import { createInterface } from 'node:readline';
 
 const CAS = "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('SET', KEYS[1], ARGV[2]) return 1";
 const isSentinel = ({ service, port }) => service.includes('sentinel') || port === 26379;
+const passwordOf = ({ env, argv }) =>
+  env.REDISCLI_AUTH ??
+  env.REDIS_PASSWORD ??
+  env.VALKEY_PASSWORD ??
+  /--requirepass "?([^\s"]+)/.exec(argv.join(' '))?.[1];
 
-export const connect = (node) => open(node, node.env.REDIS_PASSWORD ?? node.env.VALKEY_PASSWORD);
+export const connect = (node) => open(node, passwordOf(node));
 export const read = (db, key) => db.send('GET', key);
 export const write = (db, key, value) => db.send('SET', key, value);
 export const cas = async (db, key, from, to) => (await db.send('EVAL', CAS, 1, key, from, to)) === '1';

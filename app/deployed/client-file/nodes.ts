@@ -6,6 +6,8 @@ export interface FileNode extends Endpoint {
   readonly name: string;
   readonly service: string;
   readonly env: Readonly<Record<string, string | undefined>>;
+  /** The container's command line. */
+  readonly argv: readonly string[];
 }
 
 /** The address is looked up on use: a restart may change it, and a stopped container may have none. */
@@ -26,6 +28,7 @@ export function fileNode(node: Node, port: string, onUse = (): void => undefined
       return used(node.instance?.service ?? node.name);
     },
     env: node.instance?.env ?? process.env,
+    argv: node.instance?.argv ?? [],
   };
 }
 
