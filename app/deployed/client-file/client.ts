@@ -86,8 +86,8 @@ async function connectTo(session: Session, node: Node, signal: AbortSignal): Pro
       const { f } = call;
       const { result, status } = await session.call(f, connection, argumentsOf(prefixed(call)), deadline);
       if (status === 404 && ['read', 'dequeue', 'drain'].includes(f)) return outcomeOf(workload, call, null);
-      if (status >= 400) {
-        const isRefusal = status !== 429 && (result === false || result instanceof Response);
+      if (status >= 300) {
+        const isRefusal = status >= 400 && status !== 429 && (result === false || result instanceof Response);
         if (isRefusal && (f in REFUSALS || f === 'txn')) return outcomeOf(workload, call, false);
         // A proposal that lost may come back as a conflict, along with the decision.
         if (f !== 'propose' || status !== 409) throw statusError(status);

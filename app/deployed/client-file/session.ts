@@ -90,6 +90,8 @@ export class Session {
 
   /** Runs work on behalf of the runner. Its errors name the file, and lose their passwords and their cause. */
   async guarded<T>(work: () => Promise<T>): Promise<T> {
+    // Deadlines do not keep the process alive, so it would exit silently on a promise that never settles.
+    using _alive = setInterval(() => undefined, 60_000);
     try {
       return await work();
     } catch (error) {
@@ -129,7 +131,7 @@ export class Session {
   async callHook(f: 'setup' | 'remove', connection: Connection, args: readonly unknown[], signal: AbortSignal) {
     const { status } = await this.call(f, connection, args, signal);
     const alreadyDone = f === 'setup' ? [409, 412] : [404];
-    if (status >= 400 && !alreadyDone.includes(status)) throw statusError(status);
+    if (status >= 300 && !alreadyDone.includes(status)) throw statusError(status);
   }
 
   /** Rejects if the node cannot be reached, which proves that an operation had no effect. */

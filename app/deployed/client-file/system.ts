@@ -46,7 +46,7 @@ export function systemOf(file: ClientFile): DeployedSystem {
           await client.open(signal);
           return {
             invoke: (call, deadline) => session.guarded(() => client.invoke(call, deadline)),
-            [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
+            [Symbol.asyncDispose]: () => session.guarded(() => client[Symbol.asyncDispose]()),
           };
         }),
       teardown: (run) =>

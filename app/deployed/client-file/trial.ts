@@ -21,7 +21,7 @@ const HINTS: Readonly<Record<string, string>> = {
   'open-failed':
     'Check the port and the credentials, and that the promise of connect resolves. ' +
     'To wait for a slow start, export ready(nodes).',
-  'no-primary': 'primary must return one of the nodes that it receives, its service, or its host:port.',
+  'no-primary': 'Check that primary can log in, and that it returns one of its nodes, a service, or host:port.',
 };
 
 /**
