@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, rmSync, utimesSync } from 'node:fs';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { createServer as createTcpServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { clusters } from '../app/registry/built-ins.js';
 import { FILES } from '../app/store/run-folder.js';
 import type { StoredPlan, StoredResults } from '../app/store/schema.js';
@@ -41,6 +41,7 @@ const OPERATIONS = `
   export const write = async (node, key, value) => void (await ask(node, 'write', key, value));`;
 const SOURCE = `${OPERATIONS} export const remove = (node, key) => ask(node, 'remove', key);`;
 const CLIENT = file('client.mjs', SOURCE);
+const CHOICE = file('choice.mjs', "export const nodes = ['db'];");
 const SHORT = ['--time', '1s', '--seed', '1', '--results', folder, '--json'];
 
 const parsed = (out: string) => JSON.parse(out) as { dir: string; plan: StoredPlan; results: StoredResults };
@@ -92,6 +93,7 @@ it.each([
   [['--at', A, '--workload', 'regster'], 'unknown workload'],
   [['--cluster', 'at'], 'does not say what to test'],
   [['--client', 'etcd'], 'needs a database to connect to'],
+  [['--client', CHOICE, '--system', 'paxos'], 'exports no operations'],
   [['--client', CLIENT], 'needs a system to connect to'],
   [['--client', CLIENT, '--system', 'paxos', '--cluster', 'sim'], 'simulated nodes'],
 ])('refuses conflicting options before it connects (%#)', async (flags, message) => {
@@ -140,6 +142,16 @@ describe('--at', { timeout: 60_000 }, () => {
     const plan = await planOf('--at', `${A},${B}`, '--client', CLIENT);
     expect(await planOf(...plan.command.split(' ').slice(2))).toEqual(plan);
     expect(requests).toBe(0);
+  });
+
+  it('recognizes the database if the client file only chooses services', async () => {
+    const redis = createTcpServer((socket) =>
+      socket.on('error', () => undefined).on('data', () => socket.end('-DENIED protected mode\r\n')),
+    ).listen(0, '127.0.0.1');
+    onTestFinished(() => void redis.close());
+    await once(redis, 'listening');
+    const at = `127.0.0.1:${(redis.address() as AddressInfo).port}`;
+    expect((await run(['plan', '--at', at, '--client', CHOICE])).err).toContain(`${at} is in protected mode`);
   });
 
   it('replaces what a configuration file says about the nodes', async () => {

@@ -29,7 +29,7 @@ async function init(files: Readonly<Record<string, string>>, ...args: string[]) 
 describe('init compose', () => {
   it.each(readdirSync(TEMPLATES))('has a well-formed %s', async (name) => {
     const { system } = await loadClientFile(join(TEMPLATES, name));
-    expect(system.workloads).toEqual([name === 'rabbitmq.mjs' ? 'queue' : 'register']);
+    expect(system?.workloads).toEqual([name === 'rabbitmq.mjs' ? 'queue' : 'register']);
   });
 
   it('never replaces a client file', async () => {

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { usageError } from '../../src/options/option-spec.js';
-import type { KnownDatabase } from '../../src/plugin/known-database.js';
+import type { DeployedSystem, KnownDatabase } from '../../src/plugin/known-database.js';
 import { KNOWN_DATABASES } from '../registry/built-ins.js';
 import { guess } from '../shared/suggest.js';
 import type { loadClientFile } from './client-file/load.js';
@@ -27,9 +27,11 @@ export async function useClient(client: string | undefined): Promise<ClientFile 
   return files.get(client);
 }
 
-/** Returns a file that `useClient` has loaded. */
-export function loadedClient(client: string | undefined): ClientFile {
+/** Returns the system of a file that `useClient` has loaded. */
+export function loadedSystem(client: string | undefined): DeployedSystem {
   const file = files.get(client ?? '');
   if (file === undefined) throw new Error(`the client file ${client} has not been loaded`);
-  return file;
+  if (file.system === undefined)
+    throw usageError(`${client} exports no operations`, 'Export at least read(db, key) and write(db, key, value).');
+  return file.system;
 }

@@ -45,7 +45,7 @@ export function targetResolver(context: CliContext, approve?: (options: TargetOp
       notice(context, found.summary);
       return found;
     };
-    const database = file === undefined ? await once(databases, [deployment, client], inspect) : undefined;
+    const database = file?.system === undefined ? await once(databases, [deployment, client], inspect) : undefined;
     const name = at === undefined ? layout.name : (database?.name ?? parse(client ?? '').name);
     const deployed: StoredDeployed = {
       name:

@@ -10,7 +10,7 @@ import type { Run } from '../../src/plugin/run-context.js';
 import type { System } from '../../src/plugin/system.js';
 import { defined } from '../shared/defined.js';
 import type { StoredDeployed } from '../store/deployed.js';
-import { knownDatabase, loadedClient } from './clients.js';
+import { knownDatabase, loadedSystem } from './clients.js';
 import { keepTrying, setUpWhenComplete, untilComplete } from './complete.js';
 import { resolveHosts } from './resolve-hosts.js';
 
@@ -23,7 +23,7 @@ const SPARED = 'faults that destroy files run only if --nemesis names their kind
 
 /** Replaces the client of a system with a client file. */
 export function withClientFile(system: System, path: string): System {
-  const file = loadedClient(path).system;
+  const file = loadedSystem(path);
   const leadership = defined({ primaries: file.primaries?.bind(file), failover: file.failover });
   return {
     ...system,
@@ -36,7 +36,7 @@ export function withClientFile(system: System, path: string): System {
 
 /** The known database or the client file of a deployment. */
 export function describedSystem({ database }: StoredDeployed, client: string | undefined): DeployedSystem {
-  if (database === undefined) return loadedClient(client).system;
+  if (database === undefined) return loadedSystem(client);
   const known = knownDatabase(database.name);
   if (known === undefined) throw usageError(`this version has no client for ${database.name}`, 'Update faultline.');
   return known.system(database);

@@ -20,7 +20,7 @@ type Exports = Readonly<Record<string, unknown>>;
 export interface ClientFile {
   readonly path: string;
   readonly choice: ServiceChoice;
-  /** The operations and hooks of each available workload. */
+  /** The operations and hooks of each available workload. Empty if the file only chooses services. */
   readonly workloads: Readonly<Record<string, Functions>>;
   readonly command: CommandLine | undefined;
   readonly primary: string | UserFunction | undefined;
@@ -86,7 +86,8 @@ export function readExports(path: string, module: Exports): ClientFile {
     throw mistake(`${setting} cannot be ${show(exports[setting])}`, hint);
   }
   const { primary, ready, promise, command, ...choice } = parsed.data;
-  const available = workloadsOf(exports, command !== undefined);
+  const isOnlyChoice = Object.keys(exports).every((key) => key in choice || key === 'default');
+  const available = isOnlyChoice && Object.keys(choice).length > 0 ? {} : workloadsOf(exports, command !== undefined);
   for (const level of typeof promise === 'string' ? [promise] : Object.values(promise ?? {}))
     lookUp<unknown>('promise', level, { [LINEARIZABLE]: true, ...PROMISES });
   if (isRecord(promise)) for (const each of Object.keys(promise)) lookUp('workload in promise', each, available);
@@ -217,6 +218,7 @@ function noOperations(exports: Exports): Error {
     return mistake('its default export is a function or class', 'Export an object: export default { read, write };');
   return mistake(
     'it exports the operations of no workload',
-    `Export at least ${signatureOf('read')} and ${signatureOf('write')}.`,
+    `Export at least ${signatureOf('read')} and ${signatureOf('write')}. To keep the client of a known database, ` +
+      'export nothing but nodes, withoutClients, port, leaveOut or internet.',
   );
 }

@@ -4,17 +4,23 @@ import type { ServiceChoice } from '../../../src/control/deployment.js';
 import { isUsageError, messageOf } from '../../../src/errors.js';
 import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import type { DeployedSystem } from '../../../src/plugin/known-database.js';
+import { heeding } from '../../../src/time/within.js';
 import { importScript } from '../../registry/import-module.js';
 import { secretHider } from '../secrets.js';
 import { readExports } from './exports.js';
 import { mistake } from './mistake.js';
 import { systemOf } from './system.js';
 
-/** Loads the file of `--client`. Throws FaultlineError `bad-client` (usage), which says what to change. */
-export async function loadClientFile(path: string): Promise<{ choice: ServiceChoice; system: DeployedSystem }> {
+const LOAD_S = 60;
+
+/**
+ * Loads the file of `--client`. It has no system if it only chooses the services of a known database. Throws
+ * FaultlineError `bad-client` (usage), which says what to change.
+ */
+export async function loadClientFile(path: string): Promise<{ choice: ServiceChoice; system?: DeployedSystem }> {
   try {
     const file = readExports(path, await imported(path));
-    return { choice: file.choice, system: systemOf(file) };
+    return { choice: file.choice, ...(Object.keys(file.workloads).length === 0 ? {} : { system: systemOf(file) }) };
   } catch (error) {
     if (!isUsageError(error)) throw error;
     throw mistake(`${path}: ${secretHider([])(error.message)}`, error.hint ?? 'Correct the name.');
@@ -29,8 +35,11 @@ async function imported(path: string): Promise<Readonly<Record<string, unknown>>
       'a client file must be JavaScript or TypeScript',
       "For another language, write a client.mjs with: export const command = ['python3', 'client.py'];",
     );
+  // Top-level code may wait for a server that never answers.
+  const limit = new AbortController();
+  using _timer = setTimeout(() => limit.abort(new Error(`it is still waiting after ${LOAD_S} s`)), LOAD_S * 1000);
   try {
-    return await importScript(resolve(path));
+    return await heeding(limit.signal, importScript(resolve(path)));
   } catch (error) {
     const message = messageOf(error);
     const missing = /^Cannot find (?:package|module) '((?:@[\w.-]+\/)?\w[\w.-]*)/.exec(message)?.[1];
@@ -42,6 +51,7 @@ async function imported(path: string): Promise<Readonly<Record<string, unknown>>
     if (/^(module|exports) is not defined/.test(message))
       throw mistake('an ES module cannot use module.exports', 'Write export default { read, write } instead.');
     const syntax = /([^/\n]+:\d+):\d+: ERROR: (.*)/.exec(message);
+    if (syntax?.[2]?.includes('\uFFFD')) throw mistake('it is not UTF-8 text', 'Save it as UTF-8 instead of UTF-16.');
     if (syntax !== null) throw mistake(`${syntax[2]} (${syntax[1]})`, 'Fix this syntax error.');
     throw mistake(
       `it cannot be loaded: ${messageWithPlace(error)}`,

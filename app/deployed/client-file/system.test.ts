@@ -65,6 +65,7 @@ describe('the exports', () => {
 
   it.each<[Exports, string]>([
     [{}, 'Export at least read(db, key)'],
+    [{ nodes: 'db', promise: 'monotonic-reads' }, 'export nothing but nodes'],
     [{ raed: read, write }, 'Did you mean read?'],
     [{ read, set: write }, 'Did you mean write?'],
     [{ register: { read, write, compareAndSet: cas } }, 'Did you mean cas?'],
@@ -222,7 +223,7 @@ describe('outcomes', () => {
       () => false,
     );
 
-  it.each([503, 429, 'reset'] as const)('are unknown after %s, even if the file ignores it', async (refusal) => {
+  it.each([503, 429, 307, 'reset'] as const)('are unknown after %s, even if the file ignores it', async (refusal) => {
     const { setup, call, first } = await runOf({ read, write: viaHttp, cas: isOk });
     await setup();
     expect(await call('cas', [1, 2])).toEqual({ type: 'fail', error: { code: 'cas-mismatch' } });
@@ -268,6 +269,15 @@ it('resolves service names, and gives up on a hanging close', async () => {
   const client = await (await runOf({ read, write, connect, close: never })).open();
   expect(await lookup('db2')).toEqual({ address: '127.0.9.2', family: 4 });
   await client[Symbol.asyncDispose]();
+});
+
+it('keeps the process alive while a call hangs', async () => {
+  const timers = () => process.getActiveResourcesInfo().filter((name) => name === 'Timeout').length;
+  const { open } = await runOf({ read, write, connect: never });
+  const before = timers();
+  const opening = open(10);
+  expect(timers()).toBe(before + 1);
+  await expect(opening).rejects.toThrow('10 ms');
 });
 
 it('keeps ioredis from repeating commands', async () => {

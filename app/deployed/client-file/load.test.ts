@@ -1,0 +1,19 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { importScript } from '../../registry/import-module.js';
+import { loadClientFile } from './load.js';
+
+vi.mock('../../registry/import-module.js');
+
+it('gives up on top-level code that never ends', async () => {
+  const timers = vi.spyOn(globalThis, 'setTimeout');
+  onTestFinished(() => timers.mockRestore());
+  vi.mocked(importScript).mockReturnValue(new Promise(() => undefined));
+  const loading = loadClientFile(import.meta.filename);
+  timers.mock.calls[0]?.[0]();
+  await expect(loading).rejects.toThrow('it cannot be loaded: it is still waiting after 60 s');
+});
+
+it('recognizes a file that was saved as UTF-16', async () => {
+  vi.mocked(importScript).mockRejectedValue(new Error('/client.mjs:1:0: ERROR: Unexpected "\uFFFD"'));
+  await expect(loadClientFile(import.meta.filename)).rejects.toThrow('it is not UTF-8 text');
+});
