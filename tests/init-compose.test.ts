@@ -1,9 +1,13 @@
+import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { loadClientFile } from '../app/deployed/client-file/load.js';
+import { fileNode, type FileNode } from '../app/deployed/client-file/nodes.js';
 import { findCompose } from '../clusters/docker/compose/resolve.js';
+import type { Node } from '../src/index.js';
 import { BIN, scratchFolder } from './command.js';
 
 const TEMPLATES = join(import.meta.dirname, '../examples/clients');
@@ -30,6 +34,20 @@ describe('init compose', () => {
   it.each(readdirSync(TEMPLATES))('has a well-formed %s', async (name) => {
     const { system } = await loadClientFile(join(TEMPLATES, name));
     expect(system?.workloads).toEqual([name === 'rabbitmq.mjs' ? 'queue' : 'register']);
+  });
+
+  it('has a Redis client that finds the password on the command line', async () => {
+    let sent = '';
+    const server = createServer((socket) =>
+      socket.on('data', (data) => ((sent = String(data)), socket.end('+OK\r\n'))),
+    );
+    onTestFinished(() => void server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const endpoint = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+    const instance = { env: {}, argv: ['redis-server', '--requirepass', 's3cret'] };
+    const client = (await import(join(TEMPLATES, 'redis.mjs'))) as { connect(node: FileNode): Promise<unknown> };
+    await client.connect(fileNode({ endpoint: () => endpoint, instance } as unknown as Node, 'client'));
+    expect(sent).toMatch(/AUTH.*s3cret/s);
   });
 
   it('never replaces a client file', async () => {
