@@ -14,12 +14,13 @@ import { reportOf, requireMemory } from '../examine.js';
 import { connectAgent } from '../holder.js';
 import { ensureImage } from '../image/ensure.js';
 import { networksOf, serviceOf } from '../inspect.js';
+import { EXEC_TIMEOUT_MS, execIn } from '../program/exec.js';
 import { readLog } from '../program/log.js';
 import type { PlacedNode } from './copy.js';
 import { draftOf, limitsOf, loadProject, needsAgents } from './draft.js';
 import { guardCopy } from './guard.js';
 import { refusal } from './project.js';
-import { endpointsOf } from './relay.js';
+import { endpointsOf, namingClients } from './relay.js';
 import { CopyStarter } from './start.js';
 import { handOverVolumes, seedVolumes } from './volumes.js';
 
@@ -138,6 +139,8 @@ async function takeOver(node: PlacedNode, starter: CopyStarter, { facts }: Engin
   const interfaces = networksOf(holder);
   const { address: host = '', network: networkId = '' } =
     interfaces.find(({ address }) => address === starter.bound.get(node.name)) ?? interfaces[0] ?? {};
+  const argv = node.hasClients ? namingClients(networkId) : undefined;
+  if (argv !== undefined) await execIn(starter.container(node.holder), { argv, timeoutMs: EXEC_TIMEOUT_MS });
   return { ...node, info, interfaces, target: { host, port: node.port, networkId } };
 }
 

@@ -64,8 +64,20 @@ export async function endpointsOf(
 
 /** Unless the network's bridge is on this machine, its addresses may belong to something else here. */
 async function isDirect({ networkId, ...endpoint }: Target): Promise<boolean> {
-  const bridge = networkInterfaces()[`br-${networkId.slice(0, 12)}`] ?? [];
-  return bridge.some(({ family }) => family === 'IPv4') && isReachable(endpoint);
+  return bridgeAddress(networkId) !== undefined && isReachable(endpoint);
+}
+
+function bridgeAddress(networkId: string, interfaces = networkInterfaces()): string | undefined {
+  return interfaces[`br-${networkId.slice(0, 12)}`]?.find(({ family }) => family === 'IPv4')?.address;
+}
+
+/**
+ * The command that gives a name to the address from which clients connect directly, if they can. MariaDB looks up each
+ * client before it greets it, and in an internal network the engine leaves that question unanswered for ten seconds.
+ */
+export function namingClients(networkId: string, interfaces = networkInterfaces()): [string, ...string[]] | undefined {
+  const address = bridgeAddress(networkId, interfaces);
+  return address === undefined ? undefined : ['sh', '-c', `echo ${address} faultline-clients >> /etc/hosts`];
 }
 
 const portKey = (index: number): string => `${FIRST_PORT + index}/tcp`;
