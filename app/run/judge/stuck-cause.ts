@@ -165,7 +165,7 @@ function idleLeader(standstill: Standstill): Diagnosis | undefined {
   const node = steadyLeader(standstill);
   if (node === undefined) return undefined;
   return {
-    cause: `${node} was leader, so the requests stall after the election.`,
+    cause: `${node} was leader, so the problem is not a missing election.`,
     advice: `Read the log of ${node} in the report. If the system is only slow, raise --liveness-bound.`,
   };
 }
