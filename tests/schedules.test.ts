@@ -85,6 +85,7 @@ describe('rounds', { timeout: 120_000 }, () => {
 
   it.each([
     ['depose', 'lease-wall-clock'],
+    ['late-replies', 'read-index-old-acks'],
     ['narrow-quorums', 'count-acks-not-nodes'],
     ['blackout', 'skip-fsync'],
     ['amnesia', 'wiped-disk-rejoins'],
@@ -94,6 +95,25 @@ describe('rounds', { timeout: 120_000 }, () => {
   ])('of %s expose %s', async (name, bug) => {
     const { verdict, kind } = await play({ schedule: [name], bug: [bug], nodes: 5, rate: 200, time: 8000 });
     expect([verdict, kind]).toEqual(['invalid', 'safety']);
+  });
+
+  it('end if reads at a node stay stuck, before another fault can free them', async () => {
+    const { client } = partsOf(planOf({})).system;
+    const deaf = new Set<string>();
+    // After the first restart, reads fail at that node until another node goes down.
+    const open: typeof client.open = async (context, run, signal) => {
+      const inner = await client.open(context, run, signal);
+      const invoke: typeof inner.invoke = async (call, inTime) => {
+        for (const node of run.cluster.nodes) if ((await node.state()) === 'stopped') deaf.add(node.name);
+        const isStuck = call.f === 'read' && deaf.size === 1 && deaf.has(context.node.name);
+        return isStuck ? { type: 'fail', error: { code: 'behind', message: 'behind' } } : inner.invoke(call, inTime);
+      };
+      return { invoke, [Symbol.asyncDispose]: async () => inner[Symbol.asyncDispose]() };
+    };
+    const options = { schedule: ['catch-up'], time: 40_000, rate: 60, livenessBound: 4000 };
+    const { kind, rounds } = await play(options, { client: { ...client, open } });
+    expect([kind, rounds?.list.map(({ sequence }) => sequence)]).toEqual(['liveness', ['probe', 'catch-up']]);
+    expect(rounds?.loadMs).toBeLessThan(20_000);
   });
 
   it('do not take a handover for an election', async () => {

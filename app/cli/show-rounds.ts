@@ -5,9 +5,10 @@ import type { Round, Step, When } from '../store/rounds.js';
 export function roundsLines(rounds: readonly Round[], width: number): readonly string[] {
   return [
     'Rounds (played until the load ends; the first measures how long an election takes):',
-    ...rounds.flatMap(({ sequence, steps }, i) => [
+    ...rounds.flatMap(({ sequence, steps, patient }, i) => [
       `  round ${i + 1}: ${sequence}`,
       ...steps.flatMap((step, k) => hang(`    ${k + 1}. `, stepText(step), width)),
+      ...(patient === true ? ['    The next round waits until every node serves again.'] : []),
     ]),
   ];
 }

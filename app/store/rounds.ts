@@ -47,6 +47,8 @@ const stepSchema = z.object({
 export const roundSchema = z.object({
   sequence: z.string(),
   steps: z.array(stepSchema),
+  /** Whether every node gets the liveness bound to serve again. If one does not, the load ends. */
+  patient: z.boolean().exactOptional(),
   /** The pause after the service has recovered from the round, in elections. */
   calm: z.number().min(0),
 });

@@ -17,17 +17,18 @@ export const BLENDS: Readonly<Record<string, Blend>> = {
   ),
   quorums: blend(
     'Mixes the sequences that make a quorum depend on a single node.',
-    'restart-while-cut handover amnesia long-tail behind lost-replies revote narrow-quorums members ' +
+    'restart-while-cut handover amnesia long-tail behind lost-replies revote narrow-quorums catch-up members ' +
       'ignorant-quorum outcast',
   ),
   leaders: blend(
     'Mixes the sequences that leave two nodes believing that they lead.',
-    'overstay handover depose lost-replies freeze handover outcast restart-while-cut ignorant-quorum overstay ' +
-      'leader-after-leader late half-deaf bridge',
+    'overstay handover depose lost-replies freeze handover outcast restart-while-cut late-replies ignorant-quorum ' +
+      'overstay leader-after-leader late-replies late half-deaf bridge',
   ),
   restarts: blend(
     'Mixes the sequences that test what a node remembers after a restart.',
-    'restart-while-cut amnesia blackout ignorant-quorum narrow-quorums behind amnesia long-tail revote damage',
+    'restart-while-cut amnesia blackout ignorant-quorum narrow-quorums behind amnesia catch-up long-tail revote ' +
+      'catch-up damage',
   ),
 };
 

@@ -1,6 +1,7 @@
 import type { System } from '../../../src/plugin/system.js';
 import type { Random } from '../../../src/random/random.js';
 import { isBuiltInNemesis } from '../../registry/built-ins.js';
+import { defined } from '../../shared/defined.js';
 import type { Round, Step } from '../../store/rounds.js';
 import { CUT, replaced, SEQUENCES, type Dice } from './sequences.js';
 
@@ -47,7 +48,8 @@ export function drawRounds(
   const rounds: Round[] = [];
   const uses = new Map(random.shuffle(singles).map((name) => [name, 0]));
   const add = (sequence: string, steps: readonly Step[]): void => {
-    rounds.push({ sequence, steps: [...steps], calm: dice.between(0.1, 0.3) });
+    const patience = defined({ patient: SEQUENCES[sequence]?.patient });
+    rounds.push({ sequence, steps: [...steps], calm: dice.between(0.1, 0.3), ...patience });
     for (const name of steps.map(({ fault }) => nemesisIn(fault)))
       if (uses.has(name)) uses.set(name, (uses.get(name) ?? 0) + 1);
   };

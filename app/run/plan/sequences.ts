@@ -16,6 +16,8 @@ export interface Sequence {
   readonly description: string;
   /** Whether the system promises to survive the sequence. If not, it is played only when requested by name. */
   readonly suits?: (system: System) => boolean;
+  /** Whether it can leave a node stuck in a way that the next election would hide. */
+  readonly patient?: true;
   steps(dice: Dice): readonly Step[];
 }
 
@@ -111,6 +113,19 @@ export const SEQUENCES: Readonly<Record<string, Sequence>> = {
       ...maybe({ fault: fault(CUT), at: 'same', from: started(0), to: ended(0, between(0.2, 0.5)) }, 0.8),
     ],
   },
+  'late-replies': {
+    description: 'Holds back the replies to a leader, pauses it until it is replaced, and delivers them as it resumes.',
+    steps: ({ fault, between }) => [
+      {
+        fault: fault('slow/to-leader-delay'),
+        at: 'leader',
+        delay: between(1.8, 2.3),
+        to: ended(1, 0.1),
+        standby: true,
+      },
+      { fault: fault('pause/one'), at: 'leader', from: started(0, 0.45), to: replaced(0.1), standby: true },
+    ],
+  },
   overstay: {
     description: 'Silences the leader while late replies assure it that it still leads.',
     steps: ({ fault, between }) => [
@@ -144,6 +159,7 @@ export const SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   behind: {
     description: 'Keeps followers away until the log is compacted, then removes the leader as they catch up.',
+    patient: true,
     steps: ({ fault, maybe, between }) => [
       {
         fault: fault(CUT_MINORITY, 'partition/one-way', 'kill/minority'),
@@ -159,6 +175,17 @@ export const SEQUENCES: Readonly<Record<string, Sequence>> = {
         to: replaced(0.6),
       },
       ...maybe({ fault: fault('power/one'), at: 'same', from: started(1), to: {} }),
+    ],
+  },
+  'catch-up': {
+    description: 'Keeps a follower down until the log is compacted, then restarts it while it receives the snapshot.',
+    patient: true,
+    steps: ({ fault, between }) => [
+      { fault: fault('kill/one'), at: 'follower', to: { after: 'behind' } },
+      { fault: fault('slow/node-delay'), at: 'same', delay: 0.35, from: ending(0), to: started(3) },
+      // A transfer begins after two or three round trips, which cannot be seen from outside.
+      { fault: fault('kill/one'), at: 'same', from: ended(0, between(1.8, 2.8)), to: {} },
+      { fault: fault('kill/one'), at: 'same', from: ended(2, between(2.6, 3.6)), to: {} },
     ],
   },
   'lost-replies': {

@@ -15,6 +15,9 @@ const RECOVERY = 3;
 /** Rounds pause while a smaller share of all operations has succeeded, relative to the time without faults. */
 const MIN_SHARE = 0.85;
 
+/** The service before the first fault: how many nodes answered at all and to reads, and the share of successes. */
+type Usual = Readonly<Record<'serving' | 'reading' | 'share', number>>;
+
 /** Plays the rounds of a plan one after the other, and lets the service recover between them. */
 export class Conductor {
   readonly #stage: Stage;
@@ -81,7 +84,11 @@ export class Conductor {
     const isLed = async (): Promise<boolean> => (await leaders.current(tempo.signal)) !== undefined;
     if (system.primaries !== undefined) await tempo.until(isLed, RECOVERY * tempo.unitMs);
     await clock.sleep(WARM_UP_MS, tempo.signal);
-    const [serving, share] = [service.servedSince(0).length, service.share];
+    const usual = {
+      serving: service.servedSince(0).length,
+      reading: service.readSince(0).length,
+      share: service.share,
+    };
     // A round that starts later could not have an effect.
     for (let i = 0; i === 0 || this.#leftMs > tempo.unitMs; i++) {
       const round = rounds[i % rounds.length];
@@ -89,7 +96,7 @@ export class Conductor {
       // If the system names no leader, the first round tries one node after the other until writes pause.
       for (const { name } of cluster.nodes) {
         await this.#play(round, i === 0 ? name : undefined);
-        await this.#recover(serving, share);
+        await this.#recover(round, usual);
         if (i > 0 || leaders.hasSeen || tempo.unitFrom !== 'guess' || this.#leftMs < 3 * tempo.msSince(this.#startNs))
           break;
       }
@@ -119,20 +126,22 @@ export class Conductor {
     });
   }
 
-  /** Waits until the service is about as good as before the first fault, when `serving` nodes answered. */
-  async #recover(serving: number, share: number): Promise<void> {
+  /** Waits until the service is about as good as before the first fault. */
+  async #recover({ patient }: Round, { serving, reading, share }: Usual): Promise<void> {
     const { tempo, service } = this.#stage;
     const { cluster, clock } = this.recording.run;
     const endNs = clock.now();
     await this.#served();
     const states = await Promise.all(clientNodes(cluster).map((node) => node.state()));
-    const expected = Math.min(serving, states.filter((state) => state === 'running').length);
+    const running = states.filter((state) => state === 'running').length;
     // A run with time for few elections must not spend it waiting.
     const limitMs = Math.min(RECOVERY * tempo.unitMs, this.recording.plan.timeMs / 10);
-    await tempo.until(
-      () => service.servedSince(endNs).length >= expected && service.share >= MIN_SHARE * share,
-      limitMs,
-    );
+    const allServe = (): boolean => service.servedSince(endNs).length >= Math.min(serving, running);
+    await tempo.until(() => allServe() && service.share >= MIN_SHARE * share, limitMs);
+    // A node that cannot catch up may still forward writes.
+    const allRead = (): boolean => allServe() && service.readSince(endNs).length >= Math.min(reading, running);
+    // Further faults could free a node that is stuck, so the final phase judges this state.
+    if (patient === true && !(await tempo.until(allRead, this.recording.plan.livenessBoundMs))) this.stop();
   }
 
   /** Waits for the next successful operation. A system that is stuck gets further faults eventually. */

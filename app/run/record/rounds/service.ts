@@ -7,8 +7,9 @@ export class Service {
   #succeeded = 0;
   #completed = 0;
   readonly #open = new Map<ProcessId, Op>();
-  /** For the clients of each node, when their latest successful operation or write was invoked. */
+  /** For the clients of each node, when their latest successful operation, read or write was invoked. */
   readonly #servedNs = new Map<string, number>();
+  readonly #readNs = new Map<string, number>();
   readonly #wroteNs = new Map<string, number>();
 
   observe(op: Op): void {
@@ -20,7 +21,7 @@ export class Service {
     if (op.type !== 'ok') return;
     this.#succeeded++;
     this.#servedNs.set(node, time);
-    if (op.f === 'read') return;
+    if (op.f === 'read') return void this.#readNs.set(node, time);
     this.writes++;
     this.#wroteNs.set(node, time);
   }
@@ -33,6 +34,11 @@ export class Service {
   /** The nodes whose clients have completed an operation that began at this time or later. */
   servedSince(timeNs: number): readonly string[] {
     return since(this.#servedNs, timeNs);
+  }
+
+  /** The same for reads. */
+  readSince(timeNs: number): readonly string[] {
+    return since(this.#readNs, timeNs);
   }
 
   /** The same for writes. */
