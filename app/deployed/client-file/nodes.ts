@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { labelOf, type Endpoint, type Node } from '../../../src/control/cluster.js';
 import { isRecord } from '../../../src/history/is-record.js';
 
@@ -56,4 +57,15 @@ export function nodesMatching(answer: unknown, nodes: readonly Node[], portName:
   // A server knows its port inside the container, which may not be the one that clients use.
   if (onHost.length === 1 || port === undefined) return onHost;
   return onHost.filter((node) => endpointOf(node)?.port === Number(port));
+}
+
+export function isLoopback({ host }: Endpoint): boolean {
+  return host.startsWith('127.') || host === '::1';
+}
+
+/** Whether a connection to this IP address and port leads to the node, directly or through a published port. */
+export function leadsTo(peer: Endpoint, node: Node, portName: string): boolean {
+  const { host, port } = node.endpoint(portName);
+  const isPublished = port === peer.port && (host === peer.host || isIP(host) === 0);
+  return isPublished || node.instance?.hosts().includes(peer.host) === true;
 }

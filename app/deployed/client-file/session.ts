@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events';
-import { clientNodes, labelOf, type Cluster, type Node } from '../../../src/control/cluster.js';
+import { clientNodes, labelOf, type Cluster, type Endpoint, type Node } from '../../../src/control/cluster.js';
 import { FaultlineError, isUsageError } from '../../../src/errors.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import type { OpError } from '../../../src/history/op.js';
@@ -14,7 +14,7 @@ import { resolveHosts } from '../resolve-hosts.js';
 import { secretHider } from '../secrets.js';
 import type { ClientFile, Functions, UserFunction } from './exports.js';
 import { mistake, show } from './mistake.js';
-import { fileNode, nodesMatching } from './nodes.js';
+import { fileNode, isLoopback, leadsTo, nodesMatching } from './nodes.js';
 import { throwIfError } from './values.js';
 import { statusError, Watch } from './watch.js';
 
@@ -49,6 +49,8 @@ export class Session {
   readonly #logged = new Set<string>();
   readonly #closed = new WeakSet<object>();
   #usesAddress = false;
+  /** Set until the file has talked to a node of a copy, whose original may be listening nearby. */
+  #mayMissCopy: boolean;
   #primary: { readonly node: Promise<Node>; expiresNs: number } | undefined;
 
   constructor(
@@ -59,6 +61,7 @@ export class Session {
     this.functions = file.workloads[workload] ?? {};
     this.nodes = clientNodes(cluster);
     this.#port = system.ports.includes('client') ? 'client' : (system.ports[0] ?? 'client');
+    this.#mayMissCopy = cluster.provider === 'compose';
     this.#hide = secretHider(cluster.nodes);
     this.#hosts = resolveHosts(cluster);
     const log = (line: string): void => run.log(this.#hide(line));
@@ -111,6 +114,7 @@ export class Session {
     if (perform === undefined) throw mistake(`the workload ${this.run.workload} calls ${f}`, `Export ${f}.`);
     signal.throwIfAborted();
     const watch = this.#watch();
+    using _peers = this.#mayMissCopy && this.isOnTrial ? watch.notePeers() : undefined;
     const work = (): Promise<unknown> => this.#enter(f, () => perform(connection.db, ...args, signal));
     const { result, isEarly } = this.isOnTrial
       ? await watch.runStrictly(this.file.path, work, signal)
@@ -122,6 +126,7 @@ export class Session {
           'If the driver takes a callback, wrap the call in a promise.',
       );
     if (f !== 'setup') this.#requireAddress(f);
+    this.#requireCopy(f, watch.peers);
     // The function may have caught the error.
     throwIfError(connection.error);
     watch.throwIfInDoubt();
@@ -143,12 +148,16 @@ export class Session {
       if (why !== undefined) throw new Error(why);
       return { db: address, [Symbol.asyncDispose]: () => this.#close(address) };
     }
-    const opening = this.#watch().run(() => this.#enter('connect', () => connect(address, signal)));
+    const watch = this.#watch();
+    using _peers = this.#mayMissCopy && this.isOnTrial ? watch.notePeers() : undefined;
+    const opening = watch.run(() => this.#enter('connect', () => connect(address, signal)));
     try {
       const db = await heeding(signal, opening);
       if (db === undefined || db === null)
         throw mistake('connect returned nothing', 'Return the connection, which the other functions receive as db.');
       this.#requireAddress('connect');
+      // It may fetch a token from elsewhere, and leave the connection to the first operation.
+      this.#requireCopy('connect', watch.peers.filter(isLoopback));
       if (this.#closed.has(db))
         throw mistake('connect returned a connection that was already closed', 'Open a new one in each call.');
       const connection: Connection = { db, [Symbol.asyncDispose]: () => this.#close(db) };
@@ -221,6 +230,18 @@ export class Session {
     if (this.#usesAddress) return;
     throw mistake(
       `${f} ignores the address of the node`,
+      'Connect to the host and port of its first argument, instead of a fixed address.',
+    );
+  }
+
+  /** Reading the node's address is no proof, as in `{ host: 'localhost', port }`, so this goes by the connections. */
+  #requireCopy(f: string, peers: readonly Endpoint[]): void {
+    const { nodes } = this.run.cluster;
+    if (peers.some((peer) => nodes.some((node) => leadsTo(peer, node, this.#port)))) this.#mayMissCopy = false;
+    const [peer] = peers;
+    if (!this.#mayMissCopy || peer === undefined) return;
+    throw mistake(
+      `${f} talks to ${peer.host}:${peer.port}, which is not a node of the copy and may be your own database`,
       'Connect to the host and port of its first argument, instead of a fixed address.',
     );
   }

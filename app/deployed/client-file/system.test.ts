@@ -33,12 +33,16 @@ function nodeAt({ host, port }: Endpoint, index: number): Node {
 }
 
 /** A run of the exports on two nodes. */
-async function runOf(exports: Exports, { shared = true } = {}) {
+async function runOf(exports: Exports, { shared = true, provider = 'attach' } = {}) {
   const first = await startStore();
   const second = await startStore(shared ? first.data : undefined);
   const system = systemOf(readExports(FILE, exports));
   const nodes = [first, second].map(nodeAt);
-  const parts = { cluster: { nodes }, system: { ports: ['client'], recoveryMs: 20 }, workload: system.workloads[0] };
+  const parts = {
+    cluster: { nodes, provider },
+    system: { ports: ['client'], recoveryMs: 20 },
+    workload: system.workloads[0],
+  };
   const run = { id: 'run1', clock: realClock(), log: () => undefined, ...parts } as unknown as Run;
   const teardown = async () => system.client.teardown?.(run);
   onTestFinished(() => teardown().catch(() => undefined));
@@ -201,6 +205,30 @@ describe('the trial', () => {
     const { setup, second } = await runOf({ read, write });
     second.refuse = (method) => (method === 'PUT' ? 403 : undefined);
     expect(await complaint(setup)).toContain("export const primary = 'db1';");
+  });
+
+  it.each(['read', 'connect'])('refuses a %s that reaches the original instead of the copy', async (f) => {
+    const original = await startStore();
+    const misled = ({ host }: Endpoint) => ({ host, port: original.port });
+    const login = (node: Endpoint) =>
+      new Promise((resolve) => request(misled(node), (answer) => resolve(answer.resume())).end()).then(() =>
+        misled(node),
+      );
+    const { setup } = await runOf(
+      f === 'read'
+        ? {
+            read: (node: Endpoint, key: string) => read(misled(node), key),
+            write: (node: Endpoint, key: string, value: number) => write(misled(node), key, value),
+          }
+        : { read, write, connect: login },
+      { provider: 'compose' },
+    );
+    expect(await complaint(setup)).toContain(`${f} talks to 127.0.0.1:${original.port}, which is not a node`);
+    expect(original.data.size).toBe(0);
+  });
+
+  it('accepts a file that reaches the copy', async () => {
+    expect(await complaint((await runOf({ read, write }, { provider: 'compose' })).setup)).toBe('no complaint');
   });
 
   it('refuses servers that are no cluster', async () => {

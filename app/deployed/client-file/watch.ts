@@ -3,6 +3,7 @@ import { Socket } from 'node:net';
 import { basename } from 'node:path';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { promiseHooks } from 'node:v8';
+import type { Endpoint } from '../../../src/control/cluster.js';
 import { heeding } from '../../../src/time/within.js';
 import { strayErrors } from '../../shared/stray-errors.js';
 
@@ -20,6 +21,7 @@ const LATE_ANSWER_MS = 100;
 /** Observes one call into the client file, to notice failures that the function does not report. */
 export class Watch {
   readonly exchanges: Exchange[] = [];
+  readonly peers: Endpoint[] = [];
 
   constructor(readonly onStrayError: (error: unknown) => void) {
     subscribeOnce();
@@ -27,6 +29,17 @@ export class Watch {
 
   run(work: () => unknown): Promise<unknown> {
     return strayErrors.run(this, async () => await work());
+  }
+
+  /** Until the result is disposed, adds to `peers` the TCP servers that the call writes to. */
+  notePeers(): Disposable {
+    const note = ({ remoteAddress: host, remotePort: port }: Socket): void => {
+      if (host !== undefined && port !== undefined) this.peers.push({ host: host.replace(/^::ffff:/, ''), port });
+    };
+    const stop = onSocketWrite(this, (socket) =>
+      socket.connecting ? socket.once('connect', () => note(socket)) : note(socket),
+    );
+    return { [Symbol.dispose]: stop };
   }
 
   /** The status of the last response. An earlier 401 or 404 may be a normal step. */
@@ -59,6 +72,7 @@ export class Watch {
     const sent = new Map<Socket, number>();
     let hasSent = false;
     const stopWrites = onSocketWrite(this, (socket) => {
+      if (socket.remotePort === undefined) return;
       hasSent = true;
       if (isCalledFrom(file)) sent.set(socket, socket.bytesRead);
     });
@@ -113,18 +127,18 @@ function subscribeOnce(): void {
   });
 }
 
-const writeListeners = new Map<unknown, (socket: Socket) => unknown>();
+const writeListeners = new Map<(socket: Socket) => unknown, Watch>();
 
-/** Reports the writes to TCP sockets in the scope of `watch`, for which Node has no channel. Returns how to stop. */
+/** Reports the writes to sockets in the scope of `watch`, for which Node has no channel. Returns how to stop. */
 function onSocketWrite(watch: Watch, listener: (socket: Socket) => unknown): () => void {
   const stream = Object.getPrototypeOf(Socket.prototype) as { write(...args: unknown[]): boolean };
   Socket.prototype.write = function (this: Socket, ...args: unknown[]) {
-    if (this.remotePort !== undefined) writeListeners.get(strayErrors.getStore())?.(this);
+    for (const [each, scope] of writeListeners) if (scope === strayErrors.getStore()) each(this);
     return stream.write.apply(this, args);
   };
-  writeListeners.set(watch, listener);
+  writeListeners.set(listener, watch);
   return () => {
-    writeListeners.delete(watch);
+    writeListeners.delete(listener);
     if (writeListeners.size === 0) Reflect.deleteProperty(Socket.prototype, 'write');
   };
 }
