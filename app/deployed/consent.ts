@@ -15,7 +15,10 @@ export function requireConsent(
     ...(flags['yesHarmIt'] === true ? [] : ['--yes-harm-it']),
   ];
   if (missing.length === 0) return;
-  const harm = nemesis.join() === 'all' ? 'kill, pause and cut off' : `inject faults (${nemesis.join(', ')}) into`;
+  const harm =
+    nemesis.join() === 'all'
+      ? 'kill, pause, cut off and shift the clocks of'
+      : `inject faults (${nemesis.join(', ')}) into`;
   const whom = new Intl.ListFormat('en-US').format(instances.map(({ label }) => label));
   const where = attach.startsWith('label=') ? `(${attach})` : `of the running project "${attach}"`;
   const next = `Test a private copy instead: --compose docker-compose.yml. To go on, add ${missing.join(' ')}`;
