@@ -116,6 +116,18 @@ describe('rounds', { timeout: 120_000 }, () => {
     expect(rounds?.loadMs).toBeLessThan(20_000);
   });
 
+  it('restart a node that has crashed', async () => {
+    const simulate = partsOf(planOf({})).system.simulate as NonNullable<System['simulate']>;
+    const startsMs: number[] = [];
+    const crashOnce: typeof simulate.run = (file, argv, machine) => {
+      if (machine.node === 'n1' && startsMs.push(machine.wallMs()) === 1) machine.after(1000, () => machine.exit(1));
+      return simulate.run(file, argv, machine);
+    };
+    await play({ nemesis: ['partition'], nodes: 5, time: 20_000 }, { simulate: { ...simulate, run: crashOnce } });
+    const [first = 0, second = Infinity] = startsMs;
+    expect(second - first).toBeLessThan(10_000);
+  });
+
   it('do not take a handover for an election', async () => {
     expect((await play({ schedule: ['handover'] })).rounds?.unitMs).toBeGreaterThan(400);
   });

@@ -3,6 +3,7 @@ import type { Generator } from '../../../../src/generator/types.js';
 import type { RoundEnd, RoundStart } from '../../../../src/history/rounds.js';
 import { loadMsOf, type Round } from '../../../store/rounds.js';
 import type { Recording } from '../recording.js';
+import { reviveNodes } from '../run-nodes.js';
 import { LeaderWatch } from './leader-watch.js';
 import { RunningRound, type Stage } from './round.js';
 import { Service } from './service.js';
@@ -14,6 +15,7 @@ const WARM_UP_MS = 300;
 const RECOVERY = 3;
 /** Rounds pause while a smaller share of all operations has succeeded, relative to the time without faults. */
 const MIN_SHARE = 0.85;
+const MAX_CRASHES_PER_NODE = 2;
 
 /** The service before the first fault: how many nodes answered at all and to reads, and the share of successes. */
 type Usual = Readonly<Record<'serving' | 'reading' | 'share', number>>;
@@ -24,6 +26,7 @@ export class Conductor {
   readonly #end = new AbortController();
   readonly #startNs: number;
   #number = 0;
+  #crashes = 0;
 
   constructor(private readonly recording: Recording) {
     const { run, halted } = recording;
@@ -130,6 +133,7 @@ export class Conductor {
   async #recover({ patient }: Round, { serving, reading, share }: Usual): Promise<void> {
     const { tempo, service } = this.#stage;
     const { cluster, clock } = this.recording.run;
+    await this.#reviveCrashed();
     const endNs = clock.now();
     await this.#served();
     const states = await Promise.all(clientNodes(cluster).map((node) => node.state()));
@@ -142,6 +146,18 @@ export class Conductor {
     const allRead = (): boolean => allServe() && service.readSince(endNs).length >= Math.min(reading, running);
     // Further faults could free a node that is stuck, so the final phase judges this state.
     if (patient === true && !(await tempo.until(allRead, this.recording.plan.livenessBoundMs))) this.stop();
+  }
+
+  /** A node that has crashed would miss all further rounds. One that keeps crashing stays down until the healing. */
+  async #reviveCrashed(): Promise<void> {
+    const { tempo } = this.#stage;
+    const { run, plan } = this.recording;
+    const crashes = run.cluster.unexpectedExits().length;
+    if (crashes === this.#crashes || crashes > MAX_CRASHES_PER_NODE * plan.nodes) return;
+    // A nemesis with its own pace may be keeping nodes down.
+    if (plan.nemeses.some((name) => this.recording.hasFault(name))) return;
+    this.#crashes = crashes;
+    await reviveNodes(run, run.clock.within(RECOVERY * tempo.unitMs, tempo.signal));
   }
 
   /** Waits for the next successful operation. A system that is stuck gets further faults eventually. */
