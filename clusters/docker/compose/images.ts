@@ -43,7 +43,7 @@ export async function withImages(
         signal?.throwIfAborted();
         throw refusal(
           `cannot ${verb} ${image}, the image of ${name}. ${messageOf(error)}`,
-          `Run \`docker compose ${verb} ${name}\`, or add to the client file: export const leaveOut = ['${name}'];`,
+          `Run \`docker compose ${verb} ${name}\`, or add to a file for --client: export const leaveOut = ['${name}'];`,
         );
       });
       return inspectImage(docker, image);

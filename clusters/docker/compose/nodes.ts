@@ -73,7 +73,7 @@ export function chooseNodes(services: Group, choice: ServiceChoice): { nodes: No
   if (serving.length === 0)
     throw refusal(
       `none of the services looks like a node (${namesOf(all).join(', ') || 'there are none'})`,
-      `Name the nodes in the client file: export const nodes = ['${all[0]?.name ?? 'db'}'];`,
+      `Name the nodes in a file for --client: export const nodes = ['${all[0]?.name ?? 'db'}'];`,
     );
   const rest = all.filter((service) => !serving.includes(service));
   const hasRedis = serving.some((service) => databaseOf(service)?.name === 'redis');
@@ -90,7 +90,9 @@ export function chooseNodes(services: Group, choice: ServiceChoice): { nodes: No
   if (voting.length > 0) lines.push(`Nodes without clients: ${listOf(voting)}`);
   if (others.length > 0) lines.push(`Not nodes: ${others.map((other) => describeOther(other, serving)).join(', ')}`);
   if (choice.nodes === undefined && others.some((other) => whyNot(other) === undefined))
-    lines.push(`Wrong nodes? Name them in the client file: export const nodes = ['${namesOf(serving).join("', '")}'];`);
+    lines.push(
+      `Wrong nodes? Name them in a file for --client: export const nodes = ['${namesOf(serving).join("', '")}'];`,
+    );
   return { nodes, lines };
 }
 
@@ -221,7 +223,7 @@ function configuredPort({ argv, env }: ServiceFacts, usual: number): number | un
 function noPort({ name }: ServiceFacts): never {
   throw refusal(
     `${name} neither publishes nor exposes a port`,
-    'Name the port for clients in the client file, for example: export const port = 8080;',
+    'Name the port for clients in a file for --client, for example: export const port = 8080;',
   );
 }
 

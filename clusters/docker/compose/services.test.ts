@@ -137,7 +137,7 @@ describe('a layout', () => {
       lines: [
         'Nodes: db (a database); clients connect to port 5432',
         'Not nodes: web',
-        "Wrong nodes? Name them in the client file: export const nodes = ['db'];",
+        "Wrong nodes? Name them in a file for --client: export const nodes = ['db'];",
         "Left out: traefik (mounts the engine's socket), tunnel (cannot run without traefik)",
       ],
     });

@@ -33,7 +33,7 @@ export function selectServices(
       throw refusal(
         `${name} uses ${shared}, so a copy would not be separate from the original`,
         'Override that in a second file (--compose FILE,OVERRIDE), ' +
-          `or add to the client file: export const leaveOut = ['${name}'];`,
+          `or add to a file for --client: export const leaveOut = ['${name}'];`,
       );
   }
   return { kept: Object.fromEntries(kept), omitted };

@@ -169,7 +169,7 @@ export function remediesFor(output: string, isOffline: boolean): string[] {
       'where the service writes. A second file can add that volume: --compose FILE,OVERRIDE.',
     ];
   const empty = 'Check that it can start with empty volumes.';
-  const internet = 'If it needs the internet, add to the client file: export const internet = true;';
+  const internet = 'If it needs the internet, add to a file for --client: export const internet = true;';
   if (!isOffline) return [empty];
   return OFFLINE.test(output) ? [internet] : [empty, internet];
 }
