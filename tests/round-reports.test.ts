@@ -84,7 +84,7 @@ describe('the report of a run with rounds', () => {
     const screen = { write: (more: string) => void (text += more), terminal: true, columns: () => 80, color: false };
     const progress = new Progress({ ...screen, totalMs: 60_000, leastMs: 30_000 });
     progress.phase('load');
-    for (const op of changed(({ f }) => f === 'round-end', { unitMs: 400 })) progress.event(op);
+    for (const op of changed(({ f }) => f === 'round-end', { unitMs: 267 })) progress.event(op);
     progress.phase('load');
     progress.end();
     expect(text).toMatch(/of at least 30 s.*of about 40 s/s);

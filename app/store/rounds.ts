@@ -72,7 +72,7 @@ export const playedRoundsSchema = z.object({
 });
 
 /** Without --time, the load lasts this many elections, within the bounds of the plan. */
-const ELECTIONS_IN_LOAD = 100;
+const ELECTIONS_IN_LOAD = 150;
 
 /** The length of the load phase if an election takes `unitMs`. */
 export function loadMsOf(

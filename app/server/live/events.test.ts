@@ -54,7 +54,7 @@ it('corrects the length of the load once an election has been measured', async (
   append({ process: 'runner', type: 'info', f: 'phase', value: 'load' });
   const events = eventsOf(await folder.app().request(`/events/${RUN}`));
   expect(await until(events, '0 s of')).toContain('0 s of 20 s');
-  append({ process: 'runner', type: 'info', f: 'round-end', value: { unitMs: 447 }, time: 3 * NS_PER_S });
+  append({ process: 'runner', type: 'info', f: 'round-end', value: { unitMs: 298 }, time: 3 * NS_PER_S });
   expect(await until(events, '2 s of')).toContain('2 s of 45 s');
   await events.return(undefined);
 });
