@@ -21,7 +21,7 @@ async function main(runId: string, cleanUp: typeof restoreRun): Promise<void> {
     try {
       return await cleanUp(docker, runId);
     } catch {
-      // Nobody is left to tell. The next run and `faultline clean` report what remains.
+      // The guard has no console. The next run and `faultline clean` report what remains.
       await sleep(RETRY_MS);
     }
   }
