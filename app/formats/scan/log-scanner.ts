@@ -1,15 +1,21 @@
 import type { LogBuilder } from '../../../src/history/log/builder.js';
 import { SEND, STEPPED, type LogSteps, type Tape } from '../../../src/history/log/steps.js';
 import type { EventOrder } from '../event-order.js';
-import { EventScanner, FIRST_STEP } from './event-scanner.js';
-import type { Syntax } from './tokens.js';
+import { EventScanner } from './event-scanner.js';
+import { TextIds } from './text-ids.js';
+import { fourDigits, NARROW_DIGITS, type Syntax } from './tokens.js';
 
 const [QUOTE, COLON, LIST, LIST_END, MAP, MAP_END] = [0x22, 0x3a, 0x5b, 0x5d, 0x7b, 0x7d];
-const [SEND_WORD, POLL_WORD] = [FIRST_STEP, FIRST_STEP + 1];
-/** In place of a place on the tape, if the value needs the full parser. */
+const [SPACE, COMMA, ZERO] = [0x20, 0x2c, 0x30];
+const [SEND_NAME, POLL_NAME] = ['send', 'poll'].map((name) => Buffer.from(name).readInt32LE());
+/** What a scalar in a step stands for. */
+const [PARTITION, OFFSET, RECORD] = [0, 1, 2];
+/** In place of an offset in the bytes, if the value needs the full parser. */
 const UNUSUAL = -1;
-/** The forms of a value: steps, steps of which a send has its offset, the records of one partition, and a scalar. */
-const [STEPS, RESULTS, RECORDS, SCALAR] = [0, 1, 2, 3];
+/** A longer list of partitions is left to the full parser. */
+const MAX_NAMES = 1024;
+/** The forms of a value: steps, steps of which a send has its offset, the records of one partition, a scalar, and partitions. */
+const [STEPS, RESULTS, RECORDS, SCALAR, NAMES] = [0, 1, 2, 3, 4];
 
 /** Reads the common sends and polls of a log directly onto the tape of its steps. */
 export class LogScanner extends EventScanner {
@@ -22,34 +28,57 @@ export class LogScanner extends EventScanner {
   #isBare = false;
   /** By the ID of an operation's name, whether it has steps. */
   readonly #isStepped: boolean[] = [];
+  /** The last list of partitions, and the ID of each list by its bytes. */
+  readonly #codes = new Float64Array(MAX_NAMES);
+  #count = 0;
+  readonly #lists = new TextIds(() =>
+    this.#builder.values.id(Array.from(this.#codes.subarray(0, this.#count), (code) => this.#steps.decode(code))),
+  );
 
   constructor(builder: LogBuilder, order: EventOrder, syntax: Syntax) {
-    super(builder, builder.steps, order, syntax, ['send', 'poll']);
+    super(builder, builder.steps, order, syntax);
     this.#builder = builder;
     this.#steps = builder.steps;
   }
 
+  /** Most bytes of a log pass through here, so it keeps its place in a variable and takes only the usual blanks. */
   protected value(): number {
     const { tokens } = this;
-    const { tape, used } = this.#steps;
-    const isList = tokens.take(LIST);
-    this.#form = isList ? STEPS : SCALAR;
+    const { bytes, view, isEdn } = tokens;
+    const steps = this.#steps;
+    const { tape, used } = steps;
+    let { at } = tokens;
     this.#isBare = false;
-    if (!isList) return tokens.scalar();
-    const begin = tokens.at;
+    this.#form = bytes[at] === LIST ? STEPS : SCALAR;
+    if (bytes[at++] !== LIST) return tokens.scalar();
+    const head = bytes[at] === LIST ? bytes[at + 1] : 0;
+    if (head !== QUOTE && head !== COLON)
+      return head === 0 && bytes[at] !== LIST_END ? this.#names(at) : this.#ownRecords(at);
     let count = 0;
-    let at = used + 1;
-    do {
-      const head = tokens.take(LIST) ? tokens.peek() : UNUSUAL;
-      if (head !== QUOTE && head !== COLON) return count === 0 ? this.#ownRecords(begin) : NaN;
-      const word = this.wordOf(tokens.scalar());
-      at = word === SEND_WORD ? this.#send(tape, at) : word === POLL_WORD ? this.#poll(tape, at) : UNUSUAL;
-      if (at === UNUSUAL || !tokens.take(LIST_END)) return NaN;
+    let end = used + 1;
+    for (; at !== UNUSUAL; at = nextItem(bytes, at, isEdn)) {
+      const isKeyword = isEdn && bytes[at + 1] === COLON;
+      if (bytes[at] !== LIST || !(isKeyword || (bytes[at + 1] === QUOTE && bytes[at + 6] === QUOTE))) return NaN;
+      const name = view.getInt32(at + 2, true);
+      at += isKeyword ? 6 : 7;
+      if (name === POLL_NAME && bytes[at] === LIST_END) {
+        this.#isBare = true;
+        tape[end++] = 0;
+      } else {
+        at = nextItem(bytes, at, isEdn);
+        if (at === UNUSUAL || (name !== SEND_NAME && name !== POLL_NAME)) return NaN;
+        at = name === SEND_NAME ? this.#send(at, end) : this.#poll(at, end);
+        if (at === UNUSUAL || bytes[at] !== LIST_END) return NaN;
+        end = this.#end;
+      }
       count++;
-    } while (tokens.hasMore());
-    tape[used] = count;
-    this.#end = at;
-    return this.#steps.fits(at, tokens.hasWide) && tokens.take(LIST_END) ? count : NaN;
+      if (bytes[++at] !== LIST_END) continue;
+      tape[used] = count;
+      this.#end = end;
+      tokens.at = at + 1;
+      return steps.fits(end, tokens.hasWide) ? count : NaN;
+    }
+    return NaN;
   }
 
   protected ask(value: number, key: number, f: number): boolean {
@@ -59,6 +88,7 @@ export class LogScanner extends EventScanner {
     if (Number.isNaN(value)) return false;
     if (this.#form === STEPS)
       return (this.#isStepped[f] ??= STEPPED.includes(name)) && steps.keep(2 * builder.size, this.#end);
+    if (this.#form === NAMES) return name === 'assign' || name === 'subscribe';
     if (this.#form !== SCALAR) return false;
     this.first = value >= 0 ? builder.values.ofNumber(value) : builder.values.id(steps.decode(value));
     if (!(this.#isStepped[f] ??= STEPPED.includes(name)) && name !== 'consume') return true;
@@ -69,6 +99,7 @@ export class LogScanner extends EventScanner {
     const builder = this.#builder;
     const steps = this.#steps;
     if (this.#isBare) return false;
+    if (this.#form === NAMES) return steps.startOf(2 * row) === 0;
     if (this.#form !== SCALAR)
       return (this.#form === RECORDS) === steps.isKeyed(row) && steps.keep(2 * row + 1, this.#end);
     if (steps.startOf(2 * row) > 0) return steps.isOffset(value) && steps.confirmKeyed(row, value);
@@ -76,82 +107,120 @@ export class LogScanner extends EventScanner {
     return true;
   }
 
+  /** Reads a list of partitions. Consumers name the same ones again and again, so each list is looked up only once. */
+  #names(from: number): number {
+    const { tokens } = this;
+    const codes = this.#codes;
+    this.#form = NAMES;
+    tokens.at = from;
+    const count = tokens.items(codes, 0);
+    // The table keeps a pair as two values.
+    if (count < 0 || count === 2 || count > codes.length) return NaN;
+    this.#count = count;
+    this.first = this.#lists.of(tokens.bytes, from, tokens.at);
+    return 0;
+  }
+
   /** Reads the result of a poll that has its partition as its key. */
   #ownRecords(from: number): number {
+    const { tokens } = this;
     const steps = this.#steps;
     const { tape, used } = steps;
-    this.tokens.at = from;
     this.#form = RECORDS;
-    this.#end = this.#records(tape, used + 2, steps.own);
     tape[used] = tape[used + 1] = 1;
-    return this.#end !== UNUSUAL && steps.fits(this.#end, this.tokens.hasWide) ? 1 : NaN;
+    tape[used + 2] = steps.own;
+    tokens.at = this.#records(from, used + 3);
+    return tokens.at !== UNUSUAL && steps.fits(this.#end, tokens.hasWide) ? 1 : NaN;
   }
 
-  #send(tape: Tape, at: number): number {
-    const { tokens } = this;
-    const name = tokens.hasMore() ? tokens.scalar() : NaN;
-    if (!this.#isPartition(name) || !tokens.hasMore()) return UNUSUAL;
-    tape[at] = SEND;
-    tape[at + 1] = name;
-    if (tokens.peek() === LIST) {
+  // The next four write at tape[place], and return the offset after what they read, or UNUSUAL.
+
+  #send(from: number, place: number): number {
+    const { bytes, view, isEdn } = this.tokens;
+    const { tape, none } = this.#steps;
+    tape[place] = SEND;
+    let at = smallNumber(bytes, view, from, tape, place + 1);
+    if (at === UNUSUAL) at = this.#scalar(from, place + 1, PARTITION);
+    if (at === UNUSUAL || (at = nextItem(bytes, at, isEdn)) === UNUSUAL) return UNUSUAL;
+    const hasOffset = bytes[at] === LIST;
+    if (hasOffset) {
       this.#form = RESULTS;
-      return this.#pairs(tape, at + 2) === at + 4 ? at + 4 : UNUSUAL;
-    }
-    const value = tokens.scalar();
-    tape[at + 2] = this.#steps.none;
-    tape[at + 3] = value;
-    return Number.isNaN(value) ? UNUSUAL : at + 4;
+      const end = smallNumber(bytes, view, ++at, tape, place + 2);
+      at = end === UNUSUAL ? this.#scalar(at, place + 2, OFFSET) : end;
+      if (at === UNUSUAL || (at = nextItem(bytes, at, isEdn)) === UNUSUAL) return UNUSUAL;
+    } else tape[place + 2] = none;
+    const end = smallNumber(bytes, view, at, tape, place + 3);
+    at = end === UNUSUAL ? this.#scalar(at, place + 3, RECORD) : end;
+    this.#end = place + 4;
+    return at === UNUSUAL || !hasOffset ? at : bytes[at] === LIST_END ? at + 1 : UNUSUAL;
   }
 
-  #poll(tape: Tape, start: number): number {
-    const { tokens } = this;
+  #poll(from: number, place: number): number {
+    const { bytes, isEdn } = this.tokens;
+    const { tape } = this.#steps;
     let partitions = 0;
-    let at = start + 1;
-    tape[start] = 0;
-    if (!tokens.hasMore()) {
-      this.#isBare = true;
-      return at;
+    let at = from + 1;
+    this.#end = place + 1;
+    if (bytes[from] !== MAP) return UNUSUAL;
+    for (; bytes[at] !== MAP_END; partitions++) {
+      if (partitions > 0 && (at = nextItem(bytes, at, isEdn)) === UNUSUAL) return UNUSUAL;
+      if (!isEdn && bytes[at] !== QUOTE) return UNUSUAL;
+      at = this.#scalar(at, this.#end, PARTITION);
+      if (at === UNUSUAL || bytes[at++] !== (isEdn ? SPACE : COLON)) return UNUSUAL;
+      if (bytes[at] === SPACE) at++;
+      if (bytes[at] !== LIST || (at = this.#records(at + 1, this.#end + 1)) === UNUSUAL) return UNUSUAL;
     }
-    if (!tokens.take(MAP)) return UNUSUAL;
-    if (tokens.take(MAP_END)) return at;
-    do {
-      const name = tokens.isEdn ? tokens.scalar() : tokens.name();
-      at = this.#isPartition(name) && tokens.take(LIST) ? this.#records(tape, at, name) : UNUSUAL;
-      if (at === UNUSUAL) return UNUSUAL;
-      partitions++;
-    } while (tokens.hasMore());
-    tape[start] = partitions;
-    return tokens.take(MAP_END) ? at : UNUSUAL;
+    tape[place] = partitions;
+    return at + 1;
   }
 
   /** Reads the records of a partition and the bracket after them. */
-  #records(tape: Tape, head: number, partition: number): number {
+  #records(from: number, place: number): number {
+    const { bytes, view, isEdn } = this.tokens;
+    const { tape } = this.#steps;
+    let at = from;
+    let next = place + 1;
+    for (; bytes[at] !== LIST_END; next += 2) {
+      if (at > from && (at = nextItem(bytes, at, isEdn)) === UNUSUAL) return UNUSUAL;
+      if (bytes[at++] !== LIST) return UNUSUAL;
+      let end = smallNumber(bytes, view, at, tape, next);
+      at = end === UNUSUAL ? this.#scalar(at, next, OFFSET) : end;
+      if (at === UNUSUAL || (at = nextItem(bytes, at, isEdn)) === UNUSUAL) return UNUSUAL;
+      end = smallNumber(bytes, view, at, tape, next + 1);
+      at = end === UNUSUAL ? this.#scalar(at, next + 1, RECORD) : end;
+      if (at === UNUSUAL || bytes[at++] !== LIST_END) return UNUSUAL;
+    }
+    tape[place] = (next - place - 1) >> 1;
+    this.#end = next;
+    return at + 1;
+  }
+
+  #scalar(at: number, place: number, role: number): number {
     const { tokens } = this;
-    let at = head + 2;
-    if (tokens.peek() !== LIST_END)
-      do at = this.#pairs(tape, at);
-      while (at !== UNUSUAL && tokens.hasMore());
-    tape[head] = partition;
-    tape[head + 1] = (at - head - 2) >> 1;
-    return tokens.take(LIST_END) ? at : UNUSUAL;
+    const steps = this.#steps;
+    tokens.at = at;
+    const code = tokens.scalar();
+    steps.tape[place] = code;
+    if (Number.isNaN(code) || (role === OFFSET && !steps.isOffset(code))) return UNUSUAL;
+    return role !== PARTITION || code >= 0 || typeof steps.decode(code) === 'string' ? tokens.at : UNUSUAL;
   }
+}
 
-  /** Reads at least one pair of an offset and a value. */
-  #pairs(tape: Tape, at: number): number {
-    const end = this.tokens.pairs(tape, at);
-    return end > at ? end : this.#loosePair(tape, at);
-  }
+/** After an item of a list or map, returns where the next one begins. */
+function nextItem(bytes: Buffer, at: number, isEdn: boolean): number {
+  const byte = bytes[at];
+  if (byte === COMMA) return bytes[at + 1] === SPACE ? at + 2 : at + 1;
+  return byte === SPACE && isEdn ? at + 1 : UNUSUAL;
+}
 
-  #loosePair(tape: Tape, at: number): number {
-    const { tokens } = this;
-    const offset = tokens.take(LIST) ? tokens.scalar() : NaN;
-    const value = this.#steps.isOffset(offset) && tokens.hasMore() ? tokens.scalar() : NaN;
-    tape[at] = offset;
-    tape[at + 1] = value;
-    return !Number.isNaN(value) && tokens.take(LIST_END) ? at + 2 : UNUSUAL;
-  }
-
-  #isPartition(code: number): boolean {
-    return code >= 0 || (code < 0 && typeof this.#steps.decode(code) === 'string');
-  }
+/** Reads a natural number of at most nine digits onto the tape. The caller must check the byte after it. */
+function smallNumber(bytes: Buffer, view: DataView, from: number, tape: Tape, place: number): number {
+  let value = fourDigits(view, from);
+  let at = value < 0 ? from : from + 4;
+  if (value < 0) value = 0;
+  for (let digit = (bytes[at] as number) - ZERO; digit >>> 0 <= 9; digit = (bytes[++at] as number) - ZERO)
+    value = (Math.imul(value, 10) + digit) | 0;
+  if (at === from || at - from > NARROW_DIGITS || (at - from > 1 && bytes[from] === ZERO)) return UNUSUAL;
+  tape[place] = value;
+  return at;
 }

@@ -60,6 +60,14 @@ const LINES = {
   ndjson: ndjsonLine,
   edn: ({ key, ...op }: Op) => ednLine(op).replace(/}$/, key === undefined ? '}' : `, :key ${ednOf(key)}}`),
 };
+/** As Python and Clojure write them. */
+const OTHER_LINES = {
+  ndjson: (op: Op) => LINES.ndjson(op).replace(/[,:]/g, '$& '),
+  edn: (op: Op) =>
+    LINES.edn(op)
+      .replace(/\["(send|poll)"/g, '[:$1')
+      .replace(/"(\d+)" \[/g, '$1 ['),
+};
 
 it.each([
   ['logs', 'ndjson'],
@@ -74,7 +82,7 @@ it.each([
   let accepted = 0;
   for (let n = 0; n < 300; n++) {
     const whole = SAMPLES[kind](`scan ${n}`)
-      .map((op) => `${LINES[format](op).trimEnd()}\n`)
+      .map((op) => `${(n % 2 === 0 ? LINES : OTHER_LINES)[format](op).trimEnd()}\n`)
       .join('');
     const at = random.int(whole.length - 2);
     const slip = random.pick(['', ' ', '0', ',', '[', ']', 'x', '-', '"', ':', '{', '}']);

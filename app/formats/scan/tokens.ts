@@ -9,14 +9,14 @@ const COMMA = 0x2c;
 const MINUS = 0x2d;
 const ZERO = 0x30;
 const COLON = 0x3a;
-const LIST = 0x5b;
 const BACKSLASH = 0x5c;
 const LIST_END = 0x5d;
 const MAP_END = 0x7d;
 const DELETE = 0x7f;
 /** Integers of up to this many digits are exact as doubles. */
 const EXACT_DIGITS = 15;
-const NARROW_DIGITS = 9;
+/** And these fit into 32 bits. */
+export const NARROW_DIGITS = 9;
 /** The length of the longest word, `false`. */
 const LONGEST_WORD = 5;
 
@@ -168,32 +168,6 @@ export class Tokens {
       codes[next++] = code;
       if (!this.hasMore()) return this.take(LIST_END) ? next : -1;
     }
-  }
-
-  /**
-   * Reads pairs of small natural numbers, such as `[1,2],[3,4]`, into `codes` while they have no extra blanks.
-   * Returns the place after them, and stops after the last one's bracket.
-   */
-  pairs(codes: Int32Array | Float64Array, place: number): number {
-    const { bytes, view } = this;
-    const separator = this.#separator;
-    let next = place;
-    for (let { at } = this; bytes[at] === LIST; next += 2) {
-      for (let n = 0; n < 2; n++) {
-        const from = ++at;
-        let value = fourDigits(view, at);
-        if (value < 0) value = 0;
-        else at += 4;
-        let byte = bytes[at] as number;
-        for (; byte >= ZERO && byte < COLON; byte = bytes[++at] as number) value = (value * 10 + byte - ZERO) | 0;
-        if (byte !== (n === 0 ? separator : LIST_END) || at === from || at - from > NARROW_DIGITS) return next;
-        if (bytes[from] === ZERO && at - from > 1) return next;
-        codes[next + n] = value;
-      }
-      this.at = ++at;
-      if (bytes[at++] !== separator) return next + 2;
-    }
-    return next;
   }
 
   /** Moves to the end of a token that began with `head`, and returns whether it can end there. */
