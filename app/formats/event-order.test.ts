@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { Random } from '../../src/random/random.js';
 import { EventOrder, type Disorder } from './event-order.js';
 
 /** Returns the first ordering error in events written as `0 invoke 5 #2` (process, type, time, index). */
@@ -81,4 +82,30 @@ describe('EventOrder', () => {
   ])('refuses %s', (_what, field, message, events) => {
     expect(disorder(...events)).toEqual({ field, message: expect.stringMatching(message) as string });
   });
+});
+
+it('judges later events the same whether or not it took the short way for earlier ones', () => {
+  const random = Random.fromSeed('event order');
+  let [short, refused] = [0, 0];
+  for (let round = 0; round < 2000; round++) {
+    const [plain, fast] = [new EventOrder(), new EventOrder()];
+    const open = new Set<number>();
+    for (let n = 0; n < 30; n++) {
+      const process = random.int(4);
+      const type = open.delete(process) ? random.pick(['ok', 'ok', 'info'] as const) : 'invoke';
+      if (type === 'invoke') open.add(process);
+      const index = random.int(20) === 0 ? undefined : n;
+      const time = random.int(20) === 0 ? undefined : 100 * n + random.int(130);
+      const numbers = Float64Array.of(index ?? NaN, time ?? NaN, process);
+      const expected = [plain.add(process, type, index, time), plain.timeFor(time)];
+      const isNext = fast.isNext(numbers);
+      const found = isNext
+        ? [undefined, fast.addNext(numbers, type === 'invoke', type === 'ok')]
+        : [fast.add(process, type, index, time), fast.timeFor(time)];
+      expect(found).toEqual(expected);
+      if (isNext) short++;
+      if (expected[0] !== undefined) refused++;
+    }
+  }
+  expect(Math.min(short, refused)).toBeGreaterThan(100);
 });

@@ -41,14 +41,29 @@ export class EventOrder {
   /** For each process, a completion time that was logged before its open operation but is slightly later. */
   readonly #overtaken = new Map<ProcessId, number>();
 
-  /** An event is certainly in order if its index is above this and its time is at least `lastTime`. */
-  get lastIndex(): number {
-    return this.#index;
+  /** Whether an event is certainly in order. `numbers` has its index, time and process, with NaN for what it omits. */
+  isNext(numbers: Float64Array): boolean {
+    const time = numbers[1] as number;
+    return !((numbers[0] as number) <= this.#index || time < this.#begin || time < this.#end);
   }
 
-  /** The latest invocation or completion time so far. */
-  get lastTime(): number {
-    return Math.max(this.#begin, this.#end);
+  /** Does what `add` and `timeFor` do for such an event, without their checks. */
+  addNext(numbers: Float64Array, isInvoke: boolean, isOk: boolean): number {
+    const index = numbers[0] as number;
+    const time = numbers[1] as number;
+    const process = (numbers[2] as number) | 0;
+    const began = isOk ? this.#beganAt(process) : NaN;
+    if (index >= 0) this.#index = index;
+    else this.#indexed = false;
+    this.#setBegan(process, isInvoke ? time : NaN);
+    if (!isInvoke && this.#overtaken.size > 0) this.#overtaken.delete(process);
+    if (Number.isNaN(time)) return ++this.#time;
+    if (isInvoke || (isOk && Number.isNaN(began))) this.#begin = time;
+    if (isOk && time > this.#end) {
+      this.#end = time;
+      this.#endBegan = Number.isNaN(began) ? time : began;
+    }
+    return (this.#time = time);
   }
 
   /** Adds the next event. `index` and `time` are undefined if the event omits them. */
@@ -62,9 +77,7 @@ export class EventOrder {
       if (time !== undefined && time < this.#end && !this.#indexed) this.#overtaken.set(process, this.#end);
       return time === undefined ? undefined : this.#begins(time);
     }
-    const began =
-      (typeof process === 'number' && process < DENSE_PROCESSES ? this.#began[process] : this.#beganOf.get(process)) ??
-      NaN;
+    const began = this.#beganAt(process);
     this.#setBegan(process, NaN);
     const overtaken = this.#overtaken.size === 0 ? undefined : this.#overtaken.get(process);
     if (overtaken !== undefined) this.#overtaken.delete(process);
@@ -111,6 +124,11 @@ export class EventOrder {
 
   #tolerated(duration: number): number {
     return Math.min(MAX_BACK_NS, duration * (this.#indexed ? MAX_BACK_INDEXED : MAX_BACK));
+  }
+
+  #beganAt(process: ProcessId): number {
+    const isDense = typeof process === 'number' && process < DENSE_PROCESSES;
+    return (isDense ? this.#began[process] : this.#beganOf.get(process)) ?? NaN;
   }
 
   #setBegan(process: ProcessId, time: number): void {

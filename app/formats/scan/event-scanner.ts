@@ -12,6 +12,7 @@ const [LIST, LIST_END, MAP, MAP_END] = [0x5b, 0x5d, 0x7b, 0x7d];
 const NONE = -1;
 /** In place of a field, if the event needs the full parser. */
 const UNUSUAL = -2;
+const MAX_PROCESS = 2 ** 31;
 
 /** The texts that have a meaning. Their numbers are their places here, and the names of steps follow them. */
 const WORDS = [
@@ -41,6 +42,8 @@ export abstract class EventScanner {
   readonly #words: Uint8Array;
   /** The codes of the last event's fields, or NaN. */
   readonly #fields = new Float64Array(MESSAGE + 1);
+  /** Whether it has a key, a node or an error. */
+  #hasOthers = false;
   /** The bytes that led to each value of the last event. The next nearly always has the same. */
   readonly #leads = new Phrases();
   /** By negated code, the ID of an operation's name. */
@@ -92,6 +95,7 @@ export abstract class EventScanner {
     fields[KEY] = fields[NODE] = fields[ERROR] = fields[VALUE] = fields[MESSAGE] = NaN;
     this.first = this.#null;
     this.second = NONE;
+    this.#hasOthers = false;
     const leads = this.#leads;
     const { known } = leads;
     for (let at = from, place = 0; ; place++) {
@@ -122,6 +126,7 @@ export abstract class EventScanner {
       const code = field === VALUE ? this.value() : field === ERROR ? this.#error() : tokens.scalar();
       if (Number.isNaN(code)) return false;
       if (field >= 0 && field <= VALUE) fields[field] = code;
+      if (field >= KEY && field <= ERROR) this.#hasOthers = true;
       at = tokens.at;
     }
   }
@@ -152,47 +157,54 @@ export abstract class EventScanner {
     return !Number.isNaN(message) && tokens.take(isPair ? LIST_END : MAP_END) ? code : NaN;
   }
 
-  /** Adds the last event, if all its fields are as usual. */
+  /** Adds the last event, if all its fields are as usual. It is short, so that the compiler inlines what it calls. */
   #add(index: number): boolean {
     const builder = this.#builder;
-    const order = this.#order;
     const fields = this.#fields;
     const type = this.wordOf(fields[TYPE] as number);
-    const process = fields[PROCESS] as number;
-    const ownIndex = fields[INDEX] as number;
-    const time = fields[TIME] as number;
     const value = fields[VALUE] as number;
-    if (type < INVOKE || type > INFO || Number.isNaN(process)) return false;
-    if (ownIndex <= order.lastIndex || time < order.lastTime) return false;
-    if (!this.#isText(NODE) || !((fields[KEY] as number) >= 0 || this.#isText(KEY))) return false;
-    if (!Number.isNaN(fields[ERROR]) && !(this.#isText(ERROR) && this.#isText(MESSAGE))) return false;
-    const row = builder.openRow(process);
+    const process = fields[PROCESS] as number;
+    if (type < INVOKE || type > INFO || !(process < MAX_PROCESS) || !this.#order.isNext(fields)) return false;
+    if (this.#hasOthers && !this.#areOthersUsual()) return false;
+    const row = builder.openRow(process | 0);
     const f = this.#nameId(fields[F] as number);
     if (f === NONE || (type === INVOKE) !== row < 0) return false;
     if (type === INVOKE) {
       const key = this.#keyId();
       if (!this.ask(value, key, f)) return false;
-      builder.invoke(index, process, f, key, this.first, this.second);
+      builder.invoke(index, process | 0, f, key, this.first, this.second);
     } else if (type === OK) {
       if (Number.isNaN(value) || !this.answer(value, row)) return false;
-      builder.complete(index, process, OUTCOME.ok, this.first, this.second);
-    } else {
-      const outcome = type === FAIL ? OUTCOME.fail : OUTCOME.info;
-      if (Number.isNaN(fields[ERROR]) && value < 0) {
-        const event = { type: WORDS[type], f: builder.names[f], value: this.#codes.decode(value) };
-        if (errorIn(event) !== undefined) fields[ERROR] = value;
-      }
-      builder.complete(index, process, outcome, this.#textId(ERROR), this.#textId(MESSAGE));
-    }
-    order.add(
-      process,
-      type === INVOKE ? 'invoke' : type === OK ? 'ok' : 'info',
-      Number.isNaN(ownIndex) ? undefined : ownIndex,
-      Number.isNaN(time) ? undefined : time,
-    );
-    const { circumstances } = builder;
-    circumstances?.record(index, order.timeFor(Number.isNaN(time) ? undefined : time), this.#nodeId(circumstances));
+      builder.complete(index, process | 0, OUTCOME.ok, this.first, this.second);
+    } else this.#addError(index, type, f);
+    this.#place(index, type);
     return true;
+  }
+
+  #areOthersUsual(): boolean {
+    const fields = this.#fields;
+    if (!this.#isText(NODE) || !((fields[KEY] as number) >= 0 || this.#isText(KEY))) return false;
+    return Number.isNaN(fields[ERROR]) || (this.#isText(ERROR) && this.#isText(MESSAGE));
+  }
+
+  #addError(index: number, type: number, f: number): void {
+    const builder = this.#builder;
+    const fields = this.#fields;
+    const value = fields[VALUE] as number;
+    if (Number.isNaN(fields[ERROR]) && value < 0) {
+      const event = { type: WORDS[type], f: builder.names[f], value: this.#codes.decode(value) };
+      if (errorIn(event) !== undefined) fields[ERROR] = value;
+    }
+    const outcome = type === FAIL ? OUTCOME.fail : OUTCOME.info;
+    builder.complete(index, (fields[PROCESS] as number) | 0, outcome, this.#textId(ERROR), this.#textId(MESSAGE));
+  }
+
+  /** Notes when and where the last event happened. */
+  #place(index: number, type: number): void {
+    const fields = this.#fields;
+    const time = this.#order.addNext(fields, type === INVOKE, type === OK);
+    const { circumstances } = this.#builder;
+    circumstances?.record(index, time, this.#nodeId(circumstances));
   }
 
   #textId(field: number): number {

@@ -114,27 +114,31 @@ export class TableBuilder {
   }
 
   invoke(index: number, process: number, f: number, key: number, first: number, second: number): void {
-    const open = this.openRow(process);
-    if (open >= 0)
-      throw pairingError(
-        index,
-        `process ${this.#named.nameOf(process)} invokes ${this.names[f] ?? ''} while its ` +
-          `${this.names[this.#f[open] ?? 0] ?? ''} (#${this.#invoked[open]}) is still open`,
-      );
+    if (this.openRow(process) >= 0) throw this.#stillOpen(index, process, f);
     const row = this.#size++;
     if (row === this.#rows) this.#grow();
     this.#setOpen(process, row);
     this.#f[row] = f;
     this.#outcome[row] = OUTCOME.info;
-    this.#key[row] = key;
+    // Memory that is never written costs nothing.
+    if (key !== 0) this.#key[row] = key;
     this.#process[row] = process < 2 ** 31 ? process : this.#named.numberFor(String(process));
-    this.#argument[row] = first;
+    if (first !== 0) this.#argument[row] = first;
     this.#argument2[row] = second;
     this.#result[row] = -1;
     this.#result2[row] = -1;
     this.#invoked[row] = index;
     this.#completed[row] = -1;
     this.#events[this.#eventCount++] = 2 * row;
+  }
+
+  #stillOpen(index: number, process: number, f: number): Error {
+    const open = this.openRow(process);
+    return pairingError(
+      index,
+      `process ${this.#named.nameOf(process)} invokes ${this.names[f] ?? ''} while its ` +
+        `${this.names[this.#f[open] ?? 0] ?? ''} (#${this.#invoked[open]}) is still open`,
+    );
   }
 
   /** For `ok`, `first` and `second` hold the result. Otherwise they hold the error's code and message, or -1. */

@@ -27,7 +27,7 @@ export class Circumstances {
   record(index: number, time: number, node: number, routed = false): void {
     if (index >= this.#times.length) this.expect(2 * index);
     this.#times[index] = time;
-    this.#places[index] = 2 * node + (routed ? 1 : 0);
+    if (node > 0 || routed) this.#places[index] = 2 * node + (routed ? 1 : 0);
   }
 
   add(op: Op, isClient: boolean): void {
