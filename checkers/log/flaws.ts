@@ -2,10 +2,11 @@
 import { overtakings } from '../delivery/order.js';
 import type { Order } from '../delivery/promises.js';
 import type { Finding } from '../shared/brief.js';
-import { countBelow } from '../shared/sorted.js';
-import { NEVER, NONE, type Jump, type Ledger, type Partition, type Sighting } from './ledger.js';
-import type { Group, Replay, Sequence, Stretch } from './replay.js';
-import type { Gap, Kind, Words } from './words.js';
+import { countBelowNear, orderOf } from '../shared/sorted.js';
+import { NEVER, NONE, type Ledger, type Partition, type Sighting } from './ledger.js';
+import type { Group, Replay, Sequence } from './replay.js';
+import { Spans, type Span } from './spans.js';
+import type { Kind, Words } from './words.js';
 
 /** All anomalies are counted, but only this many of a kind are described. */
 const MAX_DESCRIBED = 5;
@@ -14,6 +15,12 @@ const MAX_DESCRIBED = 5;
 interface Known {
   readonly offsets: Float64Array;
   readonly slots: Int32Array;
+}
+
+interface Gaps {
+  readonly gaps: Spans;
+  readonly firsts: number[];
+  readonly counts: number[];
 }
 
 export class Flaws {
@@ -73,7 +80,8 @@ export class Flaws {
 
   /** Judges each record inside a jump once, by the latest reader that passed it, and then crosses it off. */
   #jumps(partition: Partition): void {
-    if (partition.jumps.length === 0) return;
+    const { jumps } = partition;
+    if (jumps.size === 0) return;
     const ledger = this.#ledger;
     const { offsets, slots } = this.#knownIn(partition);
     // For a slot that is crossed off, a later one that may not be.
@@ -83,30 +91,33 @@ export class Flaws {
       while (next[n] !== 0) n = next[n] = next[next[n] as number] || (next[n] as number);
       return n;
     };
-    for (const jump of partition.jumps.sort((a, b) => a.row - b.row).reverse()) {
-      const first = open(above(offsets, jump.from));
-      if (!((offsets[first] ?? Infinity) < jump.to)) continue;
+    const order = orderOf(new Float64Array(jumps.toRow.subarray(0, jumps.size)));
+    for (let rank = order.length - 1, near = 0; rank >= 0; rank--) {
+      const jump = order[rank] as number;
+      const row = jumps.toRow[jump] as number;
+      const to = jumps.to[jump] as number;
       let skipped: number[] | undefined;
       let vanished: number[] | undefined;
-      for (let n = first; (offsets[n] ?? Infinity) < jump.to; n = open(n)) {
+      near = above(offsets, jumps.from[jump] as number, near);
+      for (let n = open(near); n < offsets.length && (offsets[n] as number) < to; n = open(n)) {
         next[n] = n + 1;
         const slot = slots[n] as number;
         const record = ledger.holder[slot] as number;
         const read = ledger.lastRead[record] as number;
-        if (ledger.rivals.length > 0) this.#passedBy.set(slot, jump.row);
-        if (read === NONE) this.lost.set(record, jump.row);
-        else if (ledger.end(read) > ledger.begin(jump.row)) (skipped ??= []).push(slot);
+        if (ledger.rivals.length > 0) this.#passedBy.set(slot, row);
+        if (read === NONE) this.lost.set(record, row);
+        else if (ledger.end(read) > ledger.begin(row)) (skipped ??= []).push(slot);
         else {
           (vanished ??= []).push(slot);
           this.gone.add(record);
         }
       }
-      if (vanished !== undefined) this.#noteJump('vanished', jump, vanished);
-      if (skipped !== undefined) this.#noteJump('poll-skip', jump, skipped);
+      if (vanished !== undefined) this.#noteJump('vanished', jumps.at(jump), vanished);
+      if (skipped !== undefined) this.#noteJump('poll-skip', jumps.at(jump), skipped);
     }
   }
 
-  #noteJump(kind: 'vanished' | 'poll-skip', jump: Jump, slots: readonly number[]): void {
+  #noteJump(kind: 'vanished' | 'poll-skip', jump: Span, slots: readonly number[]): void {
     this.#note(kind, slots.length, () => this.#words.jump(kind, jump, slots));
   }
 
@@ -176,45 +187,58 @@ export class Flaws {
     const isMixed = isShared && group.name === '' && !group.commits;
     const doubts = group.commits ? [] : [...group.doubts, ...(isMixed ? others : [])].sort((a, b) => a - b);
     for (const [partition, stretches] of group.read) {
-      const gaps = this.#gapsIn(partition, stretches).filter(({ after, last }) => {
-        const read = ledger.slotRead[last] as number;
-        return !isMixed || read === NONE || ledger.begin(read) > ledger.end(after.row);
-      });
+      const { gaps, firsts, counts } = this.#gapsIn(partition, stretches, isMixed);
+      const ends = new Float64Array(gaps.toRow.subarray(0, gaps.size)).map((row) => ledger.end(row));
       const seeks = group.seeks.get(partition) ?? [];
+      const began = (rows: readonly number[], n: number): number =>
+        n < rows.length ? ledger.begin(rows[n] as number) : NEVER;
       let [doubt, seek] = [0, 0];
       // A poll without an answer, or a seek, explains one gap if it began before the group had read on.
-      for (const gap of gaps.sort((a, b) => ledger.end(a.after.row) - ledger.end(b.after.row))) {
-        const explains = (row?: number): boolean => row !== undefined && ledger.begin(row) < ledger.end(gap.after.row);
-        if (explains(doubts[doubt])) doubt++;
-        else if (explains(seeks[seek])) seek++;
+      for (const gap of orderOf(ends)) {
+        const count = counts[gap] as number;
+        if (began(doubts, doubt) < (ends[gap] as number)) doubt++;
+        else if (began(seeks, seek) < (ends[gap] as number)) seek++;
         else {
-          this.#note('group-skip', gap.count, () => this.#words.groupSkip(group.name, gap));
+          const describe = (): Finding => this.#words.groupSkip(group.name, gaps.at(gap), firsts[gap] as number, count);
+          this.#note('group-skip', count, describe);
           continue;
         }
-        this.excused += gap.count;
+        this.excused += count;
       }
     }
   }
 
-  #gapsIn(partition: Partition, stretches: Stretch[]): Gap[] {
-    const gaps: Gap[] = [];
+  /** The gaps between the stretches that have known records, with the first slot and the number of those. */
+  #gapsIn(partition: Partition, stretches: Spans, isMixed: boolean): Gaps {
+    const found: Gaps = { gaps: new Spans(), firsts: [], counts: [] };
     const ledger = this.#ledger;
-    let before: Stretch | undefined;
-    let earliest = NEVER;
-    for (const after of stretches.sort((a, b) => a.from - b.from)) {
-      if (before !== undefined && after.from <= before.to)
-        this.reread += Math.min(before.to, after.to) - after.from + 1;
-      else if (before !== undefined && after.from > before.to + 1) {
-        const { offsets, slots } = this.#knownIn(partition);
-        const [from, to] = [above(offsets, before.to), countBelow(offsets, after.from)];
-        // A group that began above the gap and went back later has not read past it.
-        if (from < to && earliest < ledger.end(after.row))
-          gaps.push({ before, after, first: slots[from] as number, last: slots[to - 1] as number, count: to - from });
+    const { offsets, slots } = this.#knownIn(partition);
+    const order = orderOf(stretches.from.subarray(0, stretches.size));
+    let [reached, reachedBy, earliest, next] = [NaN, NONE, NEVER, 0];
+    for (let rank = 0; rank < order.length; rank++) {
+      const n = order[rank] as number;
+      const from = stretches.from[n] as number;
+      const to = stretches.to[n] as number;
+      const row = stretches.fromRow[n] as number;
+      if (from <= reached) this.reread += Math.min(reached, to) - from + 1;
+      // A group that began above the gap and went back later has not read past it.
+      else if (from > reached + 1 && earliest < ledger.end(row)) {
+        const first = (next = above(offsets, reached, next));
+        const count = countBelowNear(offsets, from, first, offsets.length) - first;
+        const read = count > 0 ? (ledger.slotRead[slots[first + count - 1] as number] as number) : NONE;
+        if (count > 0 && (!isMixed || read === NONE || ledger.begin(read) > ledger.end(row))) {
+          found.gaps.add(reached, from, reachedBy, row);
+          found.firsts.push(slots[first] as number);
+          found.counts.push(count);
+        }
       }
-      if (before === undefined || after.to > before.to) before = after;
-      earliest = Math.min(earliest, ledger.begin(after.row));
+      if (!(to <= reached)) {
+        reached = to;
+        reachedBy = stretches.toRow[n] as number;
+      }
+      earliest = Math.min(earliest, ledger.begin(row));
     }
-    return gaps;
+    return found;
   }
 
   #order({ batched, sequences }: Replay, order: Order): void {
@@ -294,7 +318,7 @@ export class Flaws {
 }
 
 /** The index of the first offset above this one. */
-function above(offsets: Float64Array, offset: number): number {
-  const n = countBelow(offsets, offset);
-  return offsets[n] === offset ? n + 1 : n;
+function above(offsets: Float64Array, offset: number, near: number): number {
+  const n = countBelowNear(offsets, offset, near, offsets.length);
+  return n < offsets.length && offsets[n] === offset ? n + 1 : n;
 }

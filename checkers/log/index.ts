@@ -17,6 +17,7 @@ import { parseDelivery, type Delivery } from '../delivery/promises.js';
 import { clockOf, delayFigures, fullTable } from '../delivery/scene.js';
 import { Narrator } from '../delivery/story.js';
 import { lossesOf, type LostElement } from '../lost/losses.js';
+import { orderOf } from '../shared/sorted.js';
 import { otherTypesOf, typeQuestion } from '../shared/type-slips.js';
 import { showSpan, showValue } from '../shared/words.js';
 import { Flaws } from './flaws.js';
@@ -138,22 +139,26 @@ function tallyOf(ledger: Ledger): { confirmed: number; read: number; delays: Flo
   return { confirmed, read, delays: delays.subarray(0, timed) };
 }
 
-/** Its send and its poll are rebuilt only for the few records that are shown. */
+/** A history can lose a great many, so all that is known about one is looked up when it is needed. */
 class LostRecord implements LostElement {
-  readonly acknowledgment: NonNullable<LostElement['acknowledgment']>;
-  readonly key: Key;
   readonly wasRead = false;
 
   constructor(
     readonly ledger: Ledger,
     readonly record: number,
     readonly poll: number,
-  ) {
-    const { table } = ledger;
-    const row = ledger.send[record] as number;
+  ) {}
+
+  get acknowledgment(): NonNullable<LostElement['acknowledgment']> {
+    const { table, send } = this.ledger;
+    const row = send[this.record] as number;
+    const end = table.completed[row] as number;
     const node = table.answeredBy === undefined ? answeredBy(table.operation(row)) : table.answeredBy(row);
-    this.acknowledgment = { time: table.times?.[ledger.end(row)] ?? ledger.end(row), node };
-    this.key = ledger.partitionAt(record).name;
+    return { time: table.times?.[end] ?? end, node };
+  }
+
+  get key(): Key {
+    return this.ledger.partitionAt(this.record).name;
   }
 
   get add(): Operation {
@@ -169,8 +174,11 @@ class LostRecord implements LostElement {
 
 function lossesIn(ledger: Ledger, lost: ReadonlyMap<number, number>, words: Words, fate: string): Anomaly[] {
   const { confirmed } = ledger;
-  const elements = Array.from(lost, ([record, poll]) => new LostRecord(ledger, record, poll));
-  elements.sort((a, b) => (confirmed[a.record] as number) - (confirmed[b.record] as number));
+  const records = Int32Array.from(lost.keys());
+  const polls = [...lost.values()];
+  const elements: LostRecord[] = [];
+  for (const n of orderOf(Float64Array.from(records).map((record) => confirmed[record] as number)))
+    elements.push(new LostRecord(ledger, records[n] as number, polls[n] as number));
   const { faults, history } = words.narrator.scene;
   return lossesOf(elements, faults, history).map((loss) => {
     const { record, poll } = loss.example as LostRecord;

@@ -1,6 +1,7 @@
 import { wholeNumber, type Key, type OpTable } from '../../src/index.js';
 import { doubled, OWN_KEY, Pairs, type LogSteps } from '../../src/internal.js';
 import { NumberMap } from './number-map.js';
+import { Spans } from './spans.js';
 
 /** In a column of rows, records or slots. */
 export const NONE = -1;
@@ -15,22 +16,14 @@ const COLUMNS = [
   ...(['home', 'homeWitness', 'copies', 'holder', 'witness', 'slotRead'] as const),
 ];
 
-/** A reader went from one offset to another in one step. It passed what lies between them. */
-export interface Jump {
-  readonly from: number;
-  readonly to: number;
-  readonly row: number;
-  /** The operation that had left the reader at `from`. */
-  readonly since: number;
-}
-
 export interface Partition {
   readonly id: number;
   readonly name: Key;
   /** Its records and its slots. */
   readonly byValue: NumberMap;
   readonly byOffset: NumberMap;
-  readonly jumps: Jump[];
+  /** Where a reader went from one offset to another in one step, and passed what lies between them. */
+  readonly jumps: Spans;
   /**
    * The latest-sent record that a reader from the beginning got, with its poll and the operation that began there.
    * `isEnd` if that reader then found nothing more.
@@ -154,7 +147,7 @@ export class Ledger {
       name,
       byValue: new NumberMap(),
       byOffset: new NumberMap(),
-      jumps: [],
+      jumps: new Spans(),
       reach,
       hasRivals: false,
     };

@@ -1,4 +1,5 @@
 import { doubled } from '../../src/internal.js';
+import { countBelowNear } from '../shared/sorted.js';
 
 /** To keep the order, at most this many keys are moved for a new one. */
 const MAX_MOVED = 32;
@@ -33,7 +34,8 @@ export class NumberMap {
     const size = this.#size;
     if (size === this.#keys.length) [this.#keys, this.#ids] = [doubled(this.#keys), doubled(this.#ids)];
     const keys = this.#keys;
-    const at = size === 0 || key > (keys[size - 1] as number) ? size : this.#search(key);
+    const isLast = size === 0 || key > (keys[size - 1] as number);
+    const at = isLast ? size : (this.#finger = countBelowNear(keys, key, this.#finger, size));
     if (at < size && keys[at] === key) return this.#ids[at] as number;
     const stray = at < size && this.#strays.size > 0 ? this.#strays.get(key) : undefined;
     if (stray !== undefined || id < 0) return stray ?? id;
@@ -66,26 +68,5 @@ export class NumberMap {
     const ids = new Int32Array(keys.sort().length).map((_, n) => this.idOf(keys[n] as number, -1));
     [this.#keys, this.#ids, this.#size] = [keys, ids, keys.length];
     this.#strays.clear();
-  }
-
-  /** The place of the first key that is not below this one, which must exist. Gallops from the last place. */
-  #search(key: number): number {
-    const keys = this.#keys;
-    let low = this.#finger;
-    let high = low;
-    for (let step = 1; (keys[high] as number) < key; step *= 2) {
-      low = high + 1;
-      high = Math.min(high + step, this.#size - 1);
-    }
-    for (let step = 1; low > 0 && (keys[low - 1] as number) >= key; step *= 2) {
-      high = low - 1;
-      low = Math.max(low - 1 - step, 0);
-    }
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((keys[middle] as number) < key) low = middle + 1;
-      else high = middle;
-    }
-    return (this.#finger = low);
   }
 }

@@ -1,7 +1,8 @@
 /** Goes through the events once, fills in the ledger and follows each reader. */
 import { isNumber, isRecord, OUTCOME, valueOf, wholeNumber } from '../../src/index.js';
 import { isPartition, malformedLogOperation, Pairs, SEND, STEPPED } from '../../src/internal.js';
-import { NEVER, NONE, type Jump, type Ledger, type Partition } from './ledger.js';
+import { NEVER, NONE, type Ledger, type Partition } from './ledger.js';
+import { Spans, type Span } from './spans.js';
 
 /** Where an assigned reader is in a partition. */
 interface Position {
@@ -21,17 +22,10 @@ export interface Sequence {
   readonly rows: number[];
 }
 
-/** Consecutive offsets that a group read. `row` is the poll of the first, and `last` that of the last. */
-export interface Stretch {
-  readonly from: number;
-  to: number;
-  readonly row: number;
-  last: number;
-}
-
 export interface Group {
   readonly name: string;
-  readonly read: Map<Partition, Stretch[]>;
+  /** The stretches of consecutive offsets that it read. */
+  readonly read: Map<Partition, Spans>;
   /** Polls of its members that failed or are in doubt, and their seeks. */
   readonly doubts: number[];
   readonly seeks: Map<Partition, number[]>;
@@ -51,7 +45,7 @@ interface Reader {
 export class Replay {
   readonly groups = new Map<string, Group>();
   /** The steps of assigned readers that led backward, each with the record that it led to. */
-  readonly rewinds: (Jump & { readonly record: number })[] = [];
+  readonly rewinds: (Span & { readonly record: number })[] = [];
   readonly sequences: Sequence[] = [];
   /** Records that one operation sent to one partition, each with the next. */
   readonly batched: (readonly [number, number])[] = [];
@@ -192,7 +186,7 @@ export class Replay {
   }
 
   /** Notes the records of one partition at tape[from, to), for an assigned reader or for a group. */
-  #read(row: number, partition: Partition, from: number, to: number, position?: Position, read?: Stretch[]): void {
+  #read(row: number, partition: Partition, from: number, to: number, position?: Position, read?: Spans): void {
     const ledger = this.#ledger;
     ledger.reserve((to - from) >> 1);
     const { firstRead, lastRead, sent } = ledger;
@@ -230,8 +224,8 @@ export class Replay {
   }
 
   #jump({ at: from, since, hasRead }: Position, partition: Partition, to: number, record: number, row: number): void {
-    if (to > from + 1) partition.jumps.push({ from, to, row, since });
-    else if (to <= from && hasRead) this.rewinds.push({ from, to, row, since, record });
+    if (to > from + 1) partition.jumps.add(from, to, since, row);
+    else if (to <= from && hasRead) this.rewinds.push({ from, to, fromRow: since, toRow: row, record });
   }
 
   /** Applies an operation that changes what its process reads. */
@@ -308,7 +302,7 @@ const newReader = (): Reader => ({
   hasSubscribed: false,
   positions: new Map(),
 });
-const noStretches = (): Stretch[] => [];
+const noStretches = (): Spans => new Spans();
 const unknownPosition = (): Position => positionAt(NaN, NONE);
 
 /** An empty poll shows that a reader has come to the end wherever it still is the one that got furthest. */
@@ -321,12 +315,12 @@ function positionAt(next: number, since: number): Position {
   return { at: next - 1, since, hasRead: false, start: next === 0 ? since : NONE, sequence: undefined };
 }
 
-function extend(stretches: Stretch[], offset: number, row: number): void {
-  const last = stretches.at(-1);
-  if (last !== undefined && offset - last.to === 1) {
-    last.to = offset;
-    last.last = row;
-  } else stretches.push({ from: offset, to: offset, row, last: row });
+function extend(stretches: Spans, offset: number, row: number): void {
+  const last = stretches.size - 1;
+  if (last >= 0 && offset - (stretches.to[last] as number) === 1) {
+    stretches.to[last] = offset;
+    stretches.toRow[last] = row;
+  } else stretches.add(offset, offset, row, row);
 }
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {

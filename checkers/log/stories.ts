@@ -2,7 +2,8 @@
 import { answeredBy, type Operation } from '../../src/index.js';
 import { stepKey } from '../../src/internal.js';
 import { answerTo, received, sent, short, wrong, type Beat } from '../delivery/story.js';
-import { NONE, type Jump, type Ledger, type Sighting } from './ledger.js';
+import { NONE, type Ledger, type Sighting } from './ledger.js';
+import type { Span } from './spans.js';
 
 const MAX_LABEL = 20;
 
@@ -51,7 +52,7 @@ export class Beats {
     return this.read(row, `up to offset ${last}`, `read up to offset ${last}`);
   }
 
-  jump({ from, to, row }: Jump, record: number, slot: number, remark = ''): Beat {
+  jump({ from, to, toRow: row }: Span, record: number, slot: number, remark = ''): Beat {
     const ledger = this.#ledger;
     const next = ledger.showOffset(to);
     const way = `${from < 0 ? 'the beginning' : `offset ${ledger.showOffset(from)}`} straight to offset ${next}`;
@@ -65,7 +66,7 @@ export class Beats {
     const { jumps, reach } = ledger.partitionAt(record);
     const [slot, value] = [ledger.home[record] as number, this.#value(record)];
     const offset = slot === NONE ? NaN : ledger.offsetAt(slot);
-    const jump = jumps.find((one) => one.row === row && one.from < offset && offset < one.to);
+    const jump = jumps.across(offset, row);
     if (jump !== undefined) return this.jump(jump, record, slot, remark);
     if (slot !== NONE && ledger.slotRead[slot] === row) {
       const rivals = ledger.rivals.filter((one) => one.slot === slot).map((one) => one.record);

@@ -5,8 +5,8 @@ import { lossSentence, short, wrong, type Beat, type Narrator } from '../deliver
 import { tellLoss, type Loss } from '../lost/losses.js';
 import { brief, type Finding } from '../shared/brief.js';
 import { eventsOf, listOf, showRefusal, showSpan, showValue } from '../shared/words.js';
-import { NONE, type Jump, type Ledger, type Sighting } from './ledger.js';
-import type { Stretch } from './replay.js';
+import { NONE, type Ledger, type Sighting } from './ledger.js';
+import type { Span } from './spans.js';
 import { Beats } from './stories.js';
 
 export type Kind =
@@ -19,15 +19,6 @@ export type Kind =
   | 'poll-skip'
   | 'nonmonotonic-poll'
   | 'group-skip';
-
-/** Known records between two stretches that a group read: their number, and the slots of the first and the last. */
-export interface Gap {
-  readonly before: Stretch;
-  readonly after: Stretch;
-  readonly first: number;
-  readonly last: number;
-  readonly count: number;
-}
 
 interface Telling {
   readonly message: string;
@@ -110,8 +101,8 @@ export class Words {
     return this.#finding('unexpected-element', record, [poll, send], { message, template, story });
   }
 
-  jump(kind: 'vanished' | 'poll-skip', jump: Jump, slots: readonly number[]): Finding {
-    const { from, to, row, since } = jump;
+  jump(kind: 'vanished' | 'poll-skip', jump: Span, slots: readonly number[]): Finding {
+    const { from, to, fromRow: since, toRow: row } = jump;
     const ledger = this.#ledger;
     const slot = slots[0] as number;
     const record = ledger.holder[slot] as number;
@@ -152,7 +143,7 @@ export class Words {
     return this.#finding('vanished', record, [reach.row, reach.start, read], telling);
   }
 
-  rewind({ from, to, row, since }: Jump, record: number): Finding {
+  rewind({ from, to, fromRow: since, toRow: row }: Span, record: number): Finding {
     const [last, next] = [from, to].map((offset) => this.#ledger.showOffset(offset));
     const message =
       `A poll (${this.#span(row)}) returned offset ${next} of ${this.#partition(record)} after ` +
@@ -211,24 +202,24 @@ export class Words {
     return this.#finding('nonmonotonic-send', late.record, rows, { message, template, story, other: early.record });
   }
 
-  groupSkip(name: string, { before, after, first, count }: Gap): Finding {
+  /** `gap` lies between two stretches that the group read. It has `count` known records, from the slot `first` on. */
+  groupSkip(name: string, gap: Span, first: number, count: number): Finding {
     const ledger = this.#ledger;
     const record = ledger.holder[first] as number;
     const where = this.#offset(first);
     const more = count === 1 ? '' : ` and ${plural(count - 1, 'more record')}`;
     const message =
       `The consumer group${name === '' ? '' : ` ${showValue(name)}`} read ${this.#partition(record)} up to offset ` +
-      `${ledger.showOffset(before.to)} (${this.#span(before.last)}) and from offset ${ledger.showOffset(after.from)} ` +
-      `(${this.#span(after.row)}). No member got ${this.#value(record)} at ${where}${more} between them.`;
+      `${ledger.showOffset(gap.from)} (${this.#span(gap.fromRow)}) and from offset ${ledger.showOffset(gap.to)} ` +
+      `(${this.#span(gap.toRow)}). No member got ${this.#value(record)} at ${where}${more} between them.`;
     const template = `A consumer group read past record {0} at ${where} of partition {key}, which no member got.`;
     const witness = ledger.witness[first] as number;
-    const jump = { from: before.to, to: after.from, row: after.row, since: before.last };
     const story = [
       this.#beats.saw({ record, slot: first, row: witness }),
-      ...(before.last === after.row ? [] : [this.#beats.upTo(before.last, before.to)]),
-      this.#beats.jump(jump, record, first, '. No other member of its group got it'),
+      ...(gap.fromRow === gap.toRow ? [] : [this.#beats.upTo(gap.fromRow, gap.from)]),
+      this.#beats.jump(gap, record, first, '. No other member of its group got it'),
     ];
-    return this.#finding('group-skip', record, [after.row, before.last, witness], { message, template, story });
+    return this.#finding('group-skip', record, [gap.toRow, gap.fromRow, witness], { message, template, story });
   }
 
   /** The first of `rows` is at fault. */

@@ -1,7 +1,30 @@
+/** Beyond this average, an insertion sort is slower than a general one. */
+const MOVES_PER_KEY = 32;
+
 /** Counts the numbers below `limit` in an ascending list, which is the index of the first one that is not. */
 export function countBelow(sorted: ArrayLike<number>, limit: number): number {
   let low = 0;
   let high = sorted.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((sorted[middle] as number) < limit) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** The same among the first `size` numbers. It gallops from `near`, so it is fast if the answer is close to that. */
+export function countBelowNear(sorted: Float64Array, limit: number, near: number, size: number): number {
+  let low = near;
+  let high = near;
+  for (let step = 1; high < size && (sorted[high] as number) < limit; step *= 2) {
+    low = high + 1;
+    high = Math.min(high + step, size);
+  }
+  for (let step = 1; low > 0 && (sorted[low - 1] as number) >= limit; step *= 2) {
+    high = low - 1;
+    low = Math.max(high - step, 0);
+  }
   while (low < high) {
     const middle = (low + high) >>> 1;
     if ((sorted[middle] as number) < limit) low = middle + 1;
@@ -20,4 +43,20 @@ export function countRankedBelow(ids: readonly number[], rank: ArrayLike<number>
     else high = middle;
   }
   return low;
+}
+
+/** The indices of `keys`, sorted by their keys. It is stable, and takes linear time if each is near its place. */
+export function orderOf(keys: Float64Array): Int32Array {
+  const order = new Int32Array(keys.length);
+  let moves = 0;
+  for (let n = 0; n < keys.length; n++) {
+    let at = n;
+    for (; at > 0 && (keys[order[at - 1] as number] as number) > (keys[n] as number); at--)
+      order[at] = order[at - 1] as number;
+    order[at] = n;
+    moves += n - at;
+    if (moves > MOVES_PER_KEY * keys.length)
+      return order.map((_, index) => index).sort((a, b) => (keys[a] as number) - (keys[b] as number));
+  }
+  return order;
 }

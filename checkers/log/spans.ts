@@ -1,0 +1,44 @@
+import { doubled } from '../../src/internal.js';
+
+/** Two offsets of a partition, and the operations that reached them. */
+export interface Span {
+  readonly from: number;
+  readonly to: number;
+  readonly fromRow: number;
+  readonly toRow: number;
+}
+
+/** A list of spans in columns. A large history has a million, which as objects keep the garbage collector busy. */
+export class Spans {
+  size = 0;
+  from = new Float64Array(2);
+  to = new Float64Array(2);
+  fromRow = new Int32Array(2);
+  toRow = new Int32Array(2);
+
+  add(from: number, to: number, fromRow: number, toRow: number): void {
+    const n = this.size++;
+    if (n === this.from.length) this.#grow();
+    this.from[n] = from;
+    this.to[n] = to;
+    this.fromRow[n] = fromRow;
+    this.toRow[n] = toRow;
+  }
+
+  #grow(): void {
+    [this.from, this.to] = [doubled(this.from), doubled(this.to)];
+    [this.fromRow, this.toRow] = [doubled(this.fromRow), doubled(this.toRow)];
+  }
+
+  /** The first span that has this offset inside it and was ended by this operation. */
+  across(offset: number, toRow: number): Span | undefined {
+    const rows = this.toRow.subarray(0, this.size);
+    for (let n = rows.indexOf(toRow); n >= 0; n = rows.indexOf(toRow, n + 1))
+      if ((this.from[n] as number) < offset && offset < (this.to[n] as number)) return this.at(n);
+    return undefined;
+  }
+
+  at(n: number): Span {
+    return { from: this.from[n], to: this.to[n], fromRow: this.fromRow[n], toRow: this.toRow[n] } as Span;
+  }
+}
