@@ -51,8 +51,15 @@ export function clockOf({ times, invoked, size }: OpTable): Float64Array | undef
 export function delayFigures(ns: ArrayLike<number>, label = 'time to first delivery'): readonly Figure[] {
   if (ns.length === 0) return [];
   const delays = new Float64Array(ns);
-  // A delivery can overtake the confirmation.
-  const at = (share: number): string => showMs(Math.max(0, select(delays, Math.ceil(share * ns.length) - 1)) / 1e6);
+  // Each selection leaves the longer delays after its rank.
+  let shorter = 0;
+  const at = (share: number): string => {
+    const rank = Math.ceil(share * ns.length) - 1;
+    const delay = select(delays.subarray(shorter), rank - shorter);
+    shorter = rank;
+    // A delivery can overtake the confirmation.
+    return showMs(Math.max(0, delay) / 1e6);
+  };
   return [{ label, value: `median ${at(0.5)}, 99 % ${at(0.99)}, worst ${at(1)}` }];
 }
 
