@@ -27,6 +27,8 @@ export function runNode(args: readonly string[]): Promise<WholeProcess> {
   const begun = performance.now();
   const child = spawn(process.execPath, ['--import', REPORTER, ...args], {
     stdio: ['ignore', 'pipe', 'inherit', 'pipe'],
+    // With this variable, Node.js reads certificates for longer than it otherwise takes to start.
+    env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined },
   });
   let [output, usage] = ['', ''];
   child.stdout?.on('data', (chunk: Buffer) => (output += chunk.toString()));
