@@ -9,6 +9,7 @@ export * from './history/step-words.js';
 export * from './plugin/bank.js';
 export { EVENTUAL } from './plugin/workload.js';
 export * from './text.js';
+export { MEBIBYTE, readTextFile } from './text-file.js';
 export * from './time/retry.js';
 export { usableResult } from './plugin/check-result.js';
 export { INITIAL, UNKNOWN_READ, type Transactions } from './history/transactions/transactions.js';
