@@ -67,7 +67,7 @@ export async function provisionDocker(request: ProvisionRequest, context: Cluste
   const report = await reportOf(engine, images.helperImage, signal);
   const ports = numberPorts(request);
   const random = request.random.fork(`network of ${runId}`);
-  const network = await createNetwork(docker, { runId, random, local: engine.host === undefined });
+  const network = await createNetwork(engine, { runId, random });
   signal.throwIfAborted();
   const site = { engine, network, ports, image: images.helperImage };
   const seats = await allOf(context.names.map((name, index) => startHolder(name, index, site, request, context)));

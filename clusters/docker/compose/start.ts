@@ -15,6 +15,7 @@ import { listenersOf } from './listeners.js';
 import { dependenciesOf, Mentions } from './mentions.js';
 import type { Service } from './project.js';
 import { unneededHint, type Source } from './source.js';
+import { withSubnets } from './subnets.js';
 
 /** The time for a start, in addition to what the health checks allow. */
 const START_MS = 90_000;
@@ -87,7 +88,9 @@ export class CopyStarter {
   async create(services: readonly string[] = []): Promise<void> {
     this.#request.signal.throwIfAborted();
     const create = (names: readonly string[]): Promise<void> =>
-      this.#compose(['create', '--no-recreate', ...names], { timeoutMs: START_MS });
+      withSubnets(this.#source.engine, this.#copy.file, this.#request, () =>
+        this.#compose(['create', '--no-recreate', ...names], { timeoutMs: START_MS }),
+      );
     await create(services).catch(async (error: unknown) => {
       const optional = Object.keys(this.#copy.file.services).filter((name) => !this.#required.has(name));
       if (services.length > 0 || optional.length === 0) throw error;

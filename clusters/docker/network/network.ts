@@ -1,16 +1,15 @@
-import type Docker from 'dockerode';
 import { FaultlineError, type Random } from '../../../src/index.js';
 import { reasonOf, statusOf, withDeadline } from '../deadline.js';
 import { labelsOf } from '../labels.js';
 import {
   addressIn,
-  candidates,
   formatSubnet,
-  overlap,
-  localRoutes,
+  freeSubnets,
+  localNetworks,
   parseSubnet,
   type Subnet,
 } from '../../shared/links/subnet.js';
+import type { Engine } from '../engine/connect.js';
 
 /** The maximum number of subnets to try. Another run may take one between the check and the request. */
 const ATTEMPTS = 16;
@@ -26,19 +25,15 @@ export interface RunNetwork {
   address(index: number): string;
 }
 
-/**
- * Creates the run's network on a subnet that overlaps no other network of the engine and, for a local engine, no route.
- * Throws FaultlineError `no-subnet` or `network`.
- */
+/** Creates the run's network. Throws FaultlineError `no-subnet` or `network`. */
 export async function createNetwork(
-  docker: Docker,
-  request: { readonly runId: string; readonly random: Random; readonly local: boolean },
+  engine: Engine,
+  request: { readonly runId: string; readonly random: Random },
 ): Promise<RunNetwork> {
-  const taken = [...(await subnetsOf(docker)), ...(request.local ? localRoutes() : [])];
+  const { docker } = engine;
   const name = `faultline-${request.runId}`;
   let tried = 0;
-  for (const subnet of candidates(request.random.int(2 ** 31))) {
-    if (taken.some((other) => overlap(other, subnet))) continue;
+  for (const subnet of await subnetsFor(engine, request.random)) {
     if (++tried > ATTEMPTS) break;
     try {
       const network = await withDeadline(
@@ -69,14 +64,16 @@ export async function createNetwork(
       });
     }
   }
-  throw new FaultlineError('no-subnet', `found no free network in 10.200.0.0 to 10.254.255.0 after ${tried} attempts`, {
+  throw new FaultlineError('no-subnet', `found no free subnet for the nodes after ${tried} attempts`, {
     hint: 'List networks with docker network ls. Run faultline clean to remove leftovers of killed runs.',
   });
 }
 
-async function subnetsOf(docker: Docker): Promise<readonly Subnet[]> {
+/** The subnets that are free on the engine, best first. This machine's routes do not matter to a remote engine. */
+export async function subnetsFor({ docker, host }: Engine, random: Random): Promise<Iterable<Subnet>> {
   const networks = await withDeadline('listing networks', docker.listNetworks());
-  return networks.flatMap(({ IPAM }) =>
+  const taken = networks.flatMap(({ IPAM }) =>
     (IPAM?.Config ?? []).flatMap(({ Subnet: text }) => parseSubnet(text ?? '') ?? []),
   );
+  return freeSubnets(random.int(2 ** 31), taken, host === undefined ? localNetworks() : []);
 }

@@ -4,6 +4,7 @@ import {
   addressIn,
   candidates,
   formatSubnet,
+  freeSubnets,
   overlap,
   parseNetstat,
   parseRoutes,
@@ -55,7 +56,7 @@ describe('subnets', () => {
       }),
       { numRuns: 20 },
     );
-    expect([...candidates(0)]).toHaveLength(55 * 256);
+    expect([...candidates(0)]).toHaveLength(new Set([...candidates(5)].map(formatSubnet)).size);
   });
 
   it('provide addresses', () => {
@@ -94,6 +95,33 @@ describe('subnets', () => {
 });
 
 const parsed = (...texts: readonly string[]): readonly Subnet[] => texts.flatMap((text) => parseSubnet(text) ?? []);
+
+describe('the network of a run', () => {
+  const PRIVATE = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16'];
+
+  it.each([
+    ['no VPN', [], /^10\.2/],
+    ['a VPN for 10/8', ['10.0.0.0/8'], /^172\./],
+    ['a VPN for two ranges', PRIVATE.slice(0, 2), /^192\.168\./],
+    ['a VPN for every private range', PRIVATE, /^198\.1[89]\./],
+    ['a VPN for everything', [...PRIVATE, '196.0.0.0/6'], /^10\.2/],
+  ])('is found with %s', (_, routes, pattern) => {
+    const [first] = freeSubnets(42, [], parsed(...routes));
+    expect(formatSubnet(first as Subnet)).toMatch(pattern);
+  });
+
+  it("never hides a name server, a narrow route or one of the engine's networks", () => {
+    const [taken, narrow] = [parsed('10.201.0.0/16'), parsed('10.200.3.53/32', '10.202.0.0/20')];
+    const all = [...freeSubnets(7, taken, [...parsed(...PRIVATE), ...narrow])];
+    expect(all.filter((subnet) => [...taken, ...narrow].some((other) => overlap(other, subnet)))).toEqual([]);
+    expect(all).toHaveLength([...candidates(7)].length - 256 - 1 - 16);
+  });
+
+  it('avoids the routes of other tables', () => {
+    const text = 'default dev wg0 table 51820\n10.0.0.0/8 dev vpn table 52\n10.9.9.9 dev vpn\nlocal 127.0.0.1 dev lo\n';
+    expect(parseNetstat(text).map(formatSubnet)).toEqual(['10.0.0.0/8', '10.9.9.9/32']);
+  });
+});
 
 describe('the range of aliases', () => {
   it.each([

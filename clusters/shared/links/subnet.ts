@@ -1,4 +1,5 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { getServers } from 'node:dns';
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 
@@ -32,13 +33,18 @@ export function overlap(a: Subnet, b: Subnet): boolean {
 }
 
 /** The local routes, except the default route. Empty if they cannot be read. */
-export function localRoutes(): readonly Subnet[] {
+function localRoutes(): readonly Subnet[] {
   try {
-    if (process.platform === 'linux') return parseRoutes(readFileSync('/proc/net/route', 'utf8'));
+    if (process.platform === 'linux') return [...parseRoutes(readFileSync('/proc/net/route', 'utf8')), ...allTables()];
     return parseNetstat(execFileSync('netstat', ['-rn', '-f', 'inet'], { encoding: 'utf8', stdio: 'pipe' }));
   } catch {
     return [];
   }
+}
+
+/** /proc lists only the main table, but WireGuard and Tailscale keep their routes in others. */
+function allTables(): readonly Subnet[] {
+  return parseNetstat(spawnSync('ip', ['-4', 'route', 'show', 'table', 'all'], { encoding: 'utf8' }).stdout ?? '');
 }
 
 /** The routes in /proc/net/route. */
@@ -57,7 +63,7 @@ export function parseRoutes(text: string): readonly Subnet[] {
 
 /**
  * The routes that netstat lists on macOS, which leaves out zeros at the end: `10.1/16`, `127`, `192.168.1`,
- * `192.168.1.5`.
+ * `192.168.1.5`. The lines of `ip route` begin in the same way.
  */
 export function parseNetstat(text: string): readonly Subnet[] {
   return text.split('\n').flatMap((line) => {
@@ -75,14 +81,33 @@ function isDefault(prefix: number): boolean {
   return prefix < 2;
 }
 
-/** Yields rarely used private /24 networks for a run. `start` is any integer and determines the order. */
+/** Where a run's network may lie, best first: a first address, and the number of /24 networks from there on. */
+const RANGES = [
+  ['10.200.0.0', 55 * 256],
+  ['172.24.0.0', 8 * 256],
+  ['192.168.128.0', 120],
+  ['198.18.0.0', 2 * 256],
+] as const;
+
+/** Yields rarely used /24 networks for a run. `start` is any integer and determines the order within each range. */
 export function* candidates(start: number): Generator<Subnet> {
-  // 10.200.0.0 to 10.254.255.0 is 55 × 256 networks. A stride coprime to that visits each once.
-  const count = 55 * 256;
-  for (let i = 0; i < count; i++) {
-    const at = (Math.abs(start) + i * 7919) % count;
-    yield { base: ((10 << 24) | ((200 + Math.floor(at / 256)) << 16) | ((at % 256) << 8)) >>> 0, prefix: 24 };
+  for (const [first, count] of RANGES) {
+    const base = parseSubnet(`${first}/24`)?.base ?? 0;
+    // A stride that is coprime to the count visits each network once.
+    for (let i = 0; i < count; i++) yield { base: base + 256 * ((Math.abs(start) + i * 7919) % count), prefix: 24 };
   }
+}
+
+/**
+ * Yields the candidates that overlap nothing `taken`. Those that no route leads to come first. The rest hide a small
+ * part of a wide route, such as a VPN's.
+ */
+export function* freeSubnets(start: number, taken: readonly Subnet[], routes: readonly Subnet[]): Generator<Subnet> {
+  const avoids = (subnet: Subnet, others: readonly Subnet[]): boolean => !others.some((each) => overlap(each, subnet));
+  const narrow = routes.filter(({ prefix }) => prefix > 16);
+  for (const subnet of candidates(start)) if (avoids(subnet, taken) && avoids(subnet, routes)) yield subnet;
+  for (const subnet of candidates(start))
+    if (avoids(subnet, taken) && avoids(subnet, narrow) && !avoids(subnet, routes)) yield subnet;
 }
 
 function formatAddress(address: number): string {
@@ -114,10 +139,10 @@ export function unusedRange(taken: readonly Subnet[] = localNetworks()): Subnet 
   );
 }
 
-/** The networks that this machine is attached to or has a route to. */
-function localNetworks(): readonly Subnet[] {
-  const attached = Object.values(networkInterfaces()).flatMap((addresses) =>
-    (addresses ?? []).flatMap(({ cidr }) => parseSubnet(cidr ?? '') ?? []),
-  );
-  return [...attached, ...localRoutes()];
+/** The networks that this machine is attached to or has a route to, and its own and its name servers' addresses. */
+export function localNetworks(): readonly Subnet[] {
+  const own = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
+  const hosts = [...own.map(({ address }) => address), ...getServers()].map((address) => `${address}/32`);
+  const texts = [...own.map(({ cidr }) => cidr ?? ''), ...hosts];
+  return [...texts.flatMap((text) => parseSubnet(text) ?? []), ...localRoutes()];
 }
