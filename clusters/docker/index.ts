@@ -6,7 +6,7 @@ import { provisionDocker } from './provision.js';
 import { defineCluster, FaultlineError } from '../../src/index.js';
 
 /**
- * Runs nodes as containers on the engine in DOCKER_HOST, or the local one, with real packets, real limits and
+ * Runs nodes as containers on the engine that the docker command would use, with real packets, real limits and
  * unmodified images. See docs/nodes/docker-cluster.md.
  */
 export const dockerProvider = defineCluster({
@@ -26,7 +26,7 @@ export const dockerProvider = defineCluster({
     } catch (error) {
       // An engine that DOCKER_HOST names must answer. The default one may not be meant for this user at all.
       const isDefault = (process.env['DOCKER_HOST'] ?? '') === '';
-      if (!(isDefault && error instanceof FaultlineError && error.code === 'engine-down')) throw error;
+      if (!(isDefault && error instanceof FaultlineError && /^(engine-down|bad-docker-)/.test(error.code))) throw error;
       options.onUnchecked?.(error.message, error.hint);
       return [];
     }

@@ -3,7 +3,7 @@ import { lstatSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { FaultlineError, messageOf, within } from '../../../src/index.js';
-import { describeAddress, engineAddress, type Environment } from '../engine/address.js';
+import { contextOf, describeAddress, engineAddress, type Environment } from '../engine/address.js';
 import { hiderOf, unreadable, withoutNoise } from './errors.js';
 import { composeFiles } from './files.js';
 import { refusal, unescaped, type ComposeFile, type HostPath, type Project } from './project.js';
@@ -30,8 +30,9 @@ const MAX_TEXT_BYTES = 256 * 1024;
 const SMALL_FILE_BYTES = 64 * 2 ** 20;
 const SMALL_FOLDER = { entries: 1000, bytes: 16 * 2 ** 20 };
 
-/** Points the docker command at the engine that faultline uses, whatever the current context is. */
+/** Points the docker command at the engine that faultline uses. It finds that of a context by itself. */
 function composeEnvironment(environment: Environment): Environment {
+  if (contextOf(environment) !== undefined) return { ...environment, DOCKER_HOST: undefined, COMPOSE_ANSI: 'never' };
   const host = describeAddress(engineAddress(environment)).replace(' with TLS', '');
   return { ...environment, DOCKER_HOST: host, DOCKER_CONTEXT: undefined, COMPOSE_ANSI: 'never' };
 }

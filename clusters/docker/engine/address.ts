@@ -1,15 +1,15 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { FaultlineError, messageOf } from '../../../src/index.js';
+import { configFolder, currentContext, defaultSocket, type Context, type Environment } from './context.js';
 
-export type Environment = Readonly<Record<string, string | undefined>>;
+export type { Environment };
 
 /** The CA certificate and client credentials for TLS, in PEM format. */
 export interface TlsFiles {
-  readonly ca: string;
-  readonly cert: string;
-  readonly key: string;
+  readonly ca: string | undefined;
+  readonly cert: string | undefined;
+  readonly key: string | undefined;
 }
 
 /** Where an engine listens. */
@@ -27,48 +27,61 @@ export type EngineAddress =
       readonly user: string | undefined;
       readonly host: string;
       readonly port: number | undefined;
+      /** The engine's socket on that host, if it is not the default. */
+      readonly socket?: string;
       readonly source: string;
     };
 
-const LOCAL_SOCKET = '/var/run/docker.sock';
 const EXAMPLES =
   'Examples: unix:///var/run/docker.sock, tcp://10.0.0.5:2375, ssh://me@host:22. ' +
   'Unset DOCKER_HOST to use the local engine.';
 
 /**
- * Finds the engine from the docker command's variables: DOCKER_HOST (unix://, tcp://, ssh://), DOCKER_TLS_VERIFY and
- * DOCKER_CERT_PATH. Defaults to the local socket. The current context (`docker context use`) is ignored. Throws the
- * usage error `bad-docker-host` or `bad-docker-tls`, which names the variable.
+ * Finds the engine as the docker command does: from DOCKER_HOST (unix://, tcp://, ssh://) with DOCKER_TLS_VERIFY and
+ * DOCKER_CERT_PATH, or else from the current context. Throws the usage error `bad-docker-host`, `bad-docker-context` or
+ * `bad-docker-tls`, which names the setting.
  */
 export function engineAddress(environment: Environment): EngineAddress {
-  const text = environment['DOCKER_HOST']?.trim() ?? '';
-  if (text === '') return { kind: 'socket', path: localSocket(), source: 'the default, as DOCKER_HOST is not set' };
-  const source = 'from DOCKER_HOST';
+  const context = contextOf(environment);
+  const text = context?.host ?? environment['DOCKER_HOST']?.trim() ?? '';
+  if (text === '')
+    return { kind: 'socket', path: defaultSocket(environment), source: 'the default, as DOCKER_HOST is not set' };
+  const origin = context === undefined ? 'DOCKER_HOST' : `the Docker context "${context.name}"`;
+  const source = `from ${origin}`;
+  const bad = (why: string): FaultlineError =>
+    new FaultlineError(
+      'bad-docker-host',
+      `${origin}: "${text.replace(/(\/\/[^:/]*):.*@/, '$1:***@')}" is not a valid engine address: ${why}`,
+      { kind: 'usage', hint: EXAMPLES },
+    );
   if (text.startsWith('unix://')) {
     const path = text.slice('unix://'.length);
-    if (!path.startsWith('/')) throw badHost(text, 'unix:// requires an absolute path');
+    if (!path.startsWith('/')) throw bad('unix:// requires an absolute path');
     return { kind: 'socket', path, source };
   }
-  const url = parseUrl(text);
+  const url = parseUrl(text, bad);
   const port = url.port === '' ? undefined : Number(url.port);
-  if (port === 0) throw badHost(text, 'the port must not be 0');
+  if (port === 0) throw bad('the port must not be 0');
   const host = url.hostname.replace(/^\[|\]$/g, '');
-  if (host === '' || host.startsWith('-')) throw badHost(text, 'the host is missing or invalid');
+  if (host === '' || host.startsWith('-')) throw bad('the host is missing or invalid');
+  const hasPath = !/^\/*$/.test(url.pathname);
   if (url.protocol === 'ssh:') {
-    if (url.password !== '')
-      throw badHost(text.replace(`:${url.password}@`, ':***@'), 'passwords are not supported; use a key');
+    if (url.password !== '') throw bad('passwords are not supported; use a key');
     const user = decodeURIComponent(url.username);
-    if (/^-|[\s'"\\;&|$`]/.test(user)) throw badHost(text, 'the user name is invalid');
-    return { kind: 'ssh', user: user === '' ? undefined : user, host, port, source };
+    if (/^-|[\s'"\\;&|$`]/.test(user)) throw bad('the user name is invalid');
+    if (/[^\w./@+-]/.test(url.pathname)) throw bad("the socket's path may contain only letters, digits and ./@+-_");
+    const socket = hasPath && { socket: url.pathname };
+    return { kind: 'ssh', user: user === '' ? undefined : user, host, port, ...socket, source };
   }
-  const verified = (environment['DOCKER_TLS_VERIFY'] ?? '') !== '';
-  return {
-    kind: 'tcp',
-    host,
-    port: port ?? (verified ? 2376 : 2375),
-    tls: verified ? tlsFiles(environment) : undefined,
-    source,
-  };
+  if (hasPath) throw bad('nothing may follow the host and port');
+  if (context?.skipsVerification === true) throw bad("faultline always verifies the engine's certificate");
+  const tls = context === undefined ? tlsFiles(environment) : tlsOfContext(context);
+  return { kind: 'tcp', host, port: port ?? (tls === undefined ? 2375 : 2376), tls, source };
+}
+
+/** The context that names the engine. DOCKER_HOST overrides it. */
+export function contextOf(environment: Environment): Context | undefined {
+  return (environment['DOCKER_HOST']?.trim() ?? '') === '' ? currentContext(environment) : undefined;
 }
 
 /** Formats an address for display. */
@@ -78,7 +91,7 @@ export function describeAddress(address: EngineAddress): string {
   if (address.kind === 'tcp') return `tcp://${host}:${address.port}${address.tls === undefined ? '' : ' with TLS'}`;
   return (
     `ssh://${address.user === undefined ? '' : `${address.user}@`}${host}` +
-    `${address.port === undefined ? '' : `:${address.port}`}`
+    `${address.port === undefined ? '' : `:${address.port}`}${address.socket ?? ''}`
   );
 }
 
@@ -88,29 +101,29 @@ export function hostOf(address: EngineAddress): string | undefined {
   return address.host;
 }
 
-/** Docker Desktop may keep its socket in the home folder only. */
-function localSocket(): string {
-  const desktop = join(homedir(), '.docker/run/docker.sock');
-  return !existsSync(LOCAL_SOCKET) && existsSync(desktop) ? desktop : LOCAL_SOCKET;
-}
-
-function parseUrl(text: string): URL {
-  if (!/^(tcp|ssh):\/\//.test(text)) throw badHost(text, 'it must start with unix://, tcp:// or ssh://');
+function parseUrl(text: string, bad: (why: string) => Error): URL {
+  if (!/^(tcp|ssh):\/\//.test(text)) throw bad('it must start with unix://, tcp:// or ssh://');
   let url: URL;
   try {
     url = new URL(text);
   } catch (error) {
-    throw badHost(text, messageOf(error));
+    throw bad(messageOf(error));
   }
-  if ((url.pathname !== '' && url.pathname !== '/') || url.search !== '' || url.hash !== '')
-    throw badHost(text, 'nothing may follow the host and port');
-  if (url.protocol === 'tcp:' && url.username !== '') throw badHost(text, 'tcp:// does not accept a user name');
+  if (url.search !== '' || url.hash !== '') throw bad('it must not contain ? or #');
+  if (url.protocol === 'tcp:' && url.username !== '') throw bad('tcp:// does not accept a user name');
   return url;
 }
 
-function tlsFiles(environment: Environment): TlsFiles {
-  const named = environment['DOCKER_CERT_PATH'] ?? '';
-  const folder = named === '' ? join(homedir(), '.docker') : named;
+function tlsOfContext({ tlsFolder }: Context): TlsFiles | undefined {
+  const [ca, cert, key] = ['ca.pem', 'cert.pem', 'key.pem']
+    .map((name) => join(tlsFolder, name))
+    .map((file) => (existsSync(file) ? readFileSync(file, 'utf8') : undefined));
+  return (ca ?? cert) === undefined ? undefined : { ca, cert, key };
+}
+
+function tlsFiles(environment: Environment): TlsFiles | undefined {
+  if ((environment['DOCKER_TLS_VERIFY'] ?? '') === '') return undefined;
+  const folder = environment['DOCKER_CERT_PATH'] || configFolder(environment);
   const read = (name: string): string => {
     try {
       return readFileSync(join(folder, name), 'utf8');
@@ -124,11 +137,4 @@ function tlsFiles(environment: Environment): TlsFiles {
     }
   };
   return { ca: read('ca.pem'), cert: read('cert.pem'), key: read('key.pem') };
-}
-
-function badHost(text: string, why: string): FaultlineError {
-  return new FaultlineError('bad-docker-host', `DOCKER_HOST: "${text}" is not a valid engine address: ${why}`, {
-    kind: 'usage',
-    hint: EXAMPLES,
-  });
 }

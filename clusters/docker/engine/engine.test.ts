@@ -43,14 +43,16 @@ describe('DOCKER_HOST', () => {
     ['tcp://localhost:1/', 'tcp://localhost:1', undefined],
     ['ssh://me@host:2222', 'ssh://me@host:2222', 'host'],
     ['ssh://host', 'ssh://host', 'host'],
+    ['ssh://host/', 'ssh://host', 'host'],
+    ['ssh://me@host:22/run/user/1000/docker.sock', 'ssh://me@host:22/run/user/1000/docker.sock', 'host'],
   ])('%s', (text, shown, host) => {
     const address = engineAddress({ DOCKER_HOST: text });
     expect([describeAddress(address), hostOf(address)]).toEqual([shown, host]);
   });
 
   it('defaults to the local socket', () => {
-    expect(describeAddress(engineAddress({}))).toMatch(/^unix:\/\/.*docker\.sock$/);
-    expect(engineAddress({ DOCKER_HOST: ' ' })).toEqual(engineAddress({}));
+    expect(describeAddress(engineAddress({ HOME: folder }))).toMatch(/^unix:\/\/.*docker\.sock$/);
+    expect(engineAddress({ HOME: folder, DOCKER_HOST: ' ' })).toEqual(engineAddress({ HOME: folder }));
   });
 
   it.each([
@@ -65,6 +67,7 @@ describe('DOCKER_HOST', () => {
     'ssh://me:secret@x',
     'ssh://-oProxyCommand=x',
     'ssh://-oX=1@host',
+    'ssh://host/my sockets/docker.sock',
     'fd://',
   ])('refuses %s', (text) => {
     const refused = expect.objectContaining({

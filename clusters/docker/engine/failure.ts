@@ -20,7 +20,7 @@ export class NoAnswer extends Error {
 
 const START =
   'Start the engine (on Debian: `apt-get install docker.io`, then `systemctl start docker` or `dockerd` in the ' +
-  'background), or set DOCKER_HOST to another engine.';
+  'background), or choose another engine with DOCKER_HOST or `docker context use`.';
 
 function reasonAndRemedy(address: EngineAddress, error: unknown): readonly [string, string] {
   if (error instanceof NoAnswer)
