@@ -1,5 +1,5 @@
+import { canonical } from '../../../src/history/canonical.js';
 import { exactNumber, isNumber } from '../../../src/history/exact-number.js';
-import { jsonOf } from '../../../src/history/json.js';
 
 const CHARACTERS: Readonly<Record<string, string>> = {
   newline: '\n',
@@ -9,6 +9,11 @@ const CHARACTERS: Readonly<Record<string, string>> = {
   formfeed: '\f',
   backspace: '\b',
 };
+
+/** 0x1f, 017 and 2r101 */
+const OTHER_BASE = /^([+-]?)(?:0x([\da-f]+)N?|0([0-7]+)N?|([1-9]\d?)r([\da-z]+))$/i;
+/** The longest ratio or number in another base. Converting one takes quadratic time. */
+const MAX_CONVERTED = 2000;
 
 const BLANK = 1;
 const ENDS_TOKEN = 2;
@@ -30,6 +35,7 @@ export function endsToken(code: number): boolean {
 /** Parses a token without brackets or quotes. Returns undefined for a malformed number. */
 export function atomOf(token: string): EdnValue | undefined {
   if (token === 'nil') return null;
+  if (token === OMITTED.text) return OMITTED;
   if (token === 'true' || token === 'false') return token === 'true';
   const first = token.charCodeAt(0);
   const digit = first === 0x2b || first === 0x2d ? token.charCodeAt(1) : first;
@@ -40,14 +46,32 @@ export function atomOf(token: string): EdnValue | undefined {
 export function characterOf(name: string): string | undefined {
   if (name.length === 1) return name;
   if (/^u[0-9a-fA-F]{4}$/.test(name)) return String.fromCharCode(parseInt(name.slice(1), 16));
-  return CHARACTERS[name];
+  if (/^o[0-3]?[0-7]{1,2}$/.test(name)) return String.fromCharCode(parseInt(name.slice(1), 8));
+  return Object.hasOwn(CHARACTERS, name) ? CHARACTERS[name] : undefined;
 }
 
-function numberOf(token: string): EdnValue | undefined {
-  if (/^[+-]?\d+(N|(\.\d*)?([eE][+-]?\d+)?M?)$/.test(token)) return exactNumber(token.replace(/[MN]$/, ''));
-  const ratio = /^([+-]?\d+)\/(\d+)$/.exec(token);
-  const number = ratio === null ? NaN : Number(ratio[1]) / Number(ratio[2]);
-  return Number.isFinite(number) ? number : undefined;
+function numberOf(token: string): number | undefined {
+  if (!/^[+-]?0\d+N?$/.test(token) && /^[+-]?\d+(N|(\.\d*)?([eE][+-]?\d+)?M?)$/.test(token))
+    return exactNumber(token.replace(/[MN]$/, ''));
+  if (token.length > MAX_CONVERTED) return undefined;
+  const [, above, below] = /^([+-]?\d+)\/(0*[1-9]\d*)$/.exec(token) ?? [];
+  if (above !== undefined && below !== undefined) return ratioOf(BigInt(above), BigInt(below));
+  const [, sign, hex, octal, base, digits = hex ?? octal] = OTHER_BASE.exec(token) ?? [];
+  const radix = hex !== undefined ? 16 : octal !== undefined ? 8 : Number(base);
+  if (digits === undefined || radix < 2 || radix > 36) return undefined;
+  let whole = 0n;
+  for (const character of digits) {
+    const digit = parseInt(character, radix);
+    if (Number.isNaN(digit)) return undefined;
+    whole = whole * BigInt(radix) + BigInt(digit);
+  }
+  return exactNumber(String(sign === '-' ? -whole : whole));
+}
+
+function ratioOf(above: bigint, below: bigint): number | undefined {
+  if (above % below === 0n) return exactNumber(String(above / below));
+  const ratio = Number(above) / Number(below);
+  return Number.isFinite(ratio) ? ratio : undefined;
 }
 
 /** A keyword or symbol, as distinct from a string. The text of a keyword includes its colon. */
@@ -55,15 +79,18 @@ export class EdnName {
   constructor(readonly text: string) {}
 }
 
-/** A map with its entries in source order. */
+/** What Clojure prints for the part of a collection that *print-length* or *print-level* leaves out. */
+export const OMITTED = new EdnName('...');
+
+/** A map with its entries in source order, each key as the name of a JSON field. */
 export interface EdnMap {
   readonly kind: 'map';
-  readonly entries: readonly (readonly [EdnValue, EdnValue])[];
+  readonly entries: ReadonlyMap<string, EdnValue>;
 }
 
 /**
- * A value of an EDN text (https://github.com/edn-format/edn). Vectors, lists and sets are arrays; a tagged form is the
- * form without its tag.
+ * A value of an EDN text (https://github.com/edn-format/edn). Vectors and lists are arrays, and sets are sorted arrays.
+ * A tagged form is the form without its tag.
  */
 export type EdnValue = null | boolean | number | string | EdnName | EdnMap | readonly EdnValue[];
 
@@ -72,19 +99,33 @@ export function plain(value: EdnValue): unknown {
   if (value instanceof EdnName) return value.text.startsWith(':') ? value.text.slice(1) : value.text;
   if (value === null || typeof value !== 'object' || isNumber(value)) return value;
   if (Array.isArray(value)) return (value as readonly EdnValue[]).map(plain);
-  return Object.fromEntries((value as EdnMap).entries.map(([key, item]) => [keyText(plain(key)), plain(item)]));
+  return Object.fromEntries(Array.from((value as EdnMap).entries, ([name, item]) => [name, plain(item)]));
 }
 
-function keyText(key: unknown): string {
-  return typeof key === 'string' ? key : jsonOf(key);
+export function isMap(form: EdnValue): form is EdnMap {
+  return typeof form === 'object' && form !== null && 'kind' in form;
 }
 
-/** Qualifies a map's unqualified keyword keys, as `#:ns{...}` does. `:_/x` stays unqualified. */
-export function inNamespace(map: EdnMap, namespace: string): EdnMap {
-  const rename = (key: EdnValue): EdnValue => {
-    if (!(key instanceof EdnName) || !key.text.startsWith(':')) return key;
-    if (key.text.startsWith(':_/')) return new EdnName(`:${key.text.slice(3)}`);
-    return key.text.includes('/') ? key : new EdnName(`:${namespace}/${key.text.slice(1)}`);
-  };
-  return { kind: 'map', entries: map.entries.map(([key, item]) => [rename(key), item] as const) };
+/** Whether a print limit has removed a part of a form. */
+export function hasOmission(form: EdnValue): boolean {
+  if (isMap(form)) return [...form.entries.values()].some(hasOmission);
+  return form === OMITTED || (Array.isArray(form) && (form as readonly EdnValue[]).some(hasOmission));
+}
+
+/** Sorts the elements of a set, so that equal sets become equal arrays. Numbers come first, in ascending order. */
+export function sorted(elements: readonly EdnValue[]): readonly EdnValue[] {
+  const numbers = elements.filter((element) => typeof element === 'number').sort((a, b) => a - b);
+  const others = elements
+    .filter((element) => typeof element !== 'number')
+    .map((element) => ({ element, text: canonical(plain(element)) }))
+    .sort((a, b) => (a.text < b.text ? -1 : a.text > b.text ? 1 : 0));
+  return [...numbers, ...others.map(({ element }) => element)];
+}
+
+/** The name of the JSON field for a key. `namespace` qualifies the keywords and symbols of `#:ns{...}`. */
+export function fieldName(key: EdnValue, namespace?: string): string {
+  const name = plain(key);
+  if (typeof name !== 'string') return canonical(name);
+  if (namespace === undefined || !(key instanceof EdnName)) return name;
+  return name.startsWith('_/') ? name.slice(2) : name.includes('/') ? name : `${namespace}/${name}`;
 }

@@ -5,6 +5,7 @@ const [LIST, LIST_END, ROUND, ROUND_END, MAP, MAP_END] = [0x5b, 0x5d, 0x28, 0x29
 /** Integers of up to this many digits are exact as doubles. */
 const EXACT_DIGITS = 15;
 const MAX_DEPTH = 20;
+const MAX_FIELDS = 40;
 /** Size of the cache of recent names. Must be a power of two. */
 const RECENT = 256;
 
@@ -50,6 +51,7 @@ export class OrdinaryForms {
       error: unknown,
       final: unknown,
       index: unknown;
+    const names: unknown[] = [];
     this.end++;
     for (;;) {
       const code = this.#next();
@@ -58,7 +60,7 @@ export class OrdinaryForms {
       const name = this.#keyword();
       this.#next();
       const item = this.#form(1);
-      if (name === OTHER || item === OTHER) return undefined;
+      if (name === OTHER || item === OTHER || names.includes(name) || names.push(name) > MAX_FIELDS) return undefined;
       switch (name) {
         case 'type':
           type = item;
@@ -98,7 +100,8 @@ export class OrdinaryForms {
       }
     }
     this.end++;
-    return { type, f, value, process, time, key, node, error, final, index };
+    // What a map without a type is depends on its other fields.
+    return type === undefined ? undefined : { type, f, value, process, time, key, node, error, final, index };
   }
 
   #form(depth: number): unknown {
@@ -122,7 +125,7 @@ export class OrdinaryForms {
       const name = this.#keyword();
       this.#next();
       const value = name === '__proto__' ? OTHER : this.#form(depth);
-      if (name === OTHER || value === OTHER) return OTHER;
+      if (name === OTHER || value === OTHER || Object.hasOwn(fields, name as string)) return OTHER;
       fields[name as string] = value;
     }
     this.end++;
@@ -185,6 +188,8 @@ export class OrdinaryForms {
       number = number * 10 + (code - 0x30);
     if (at === start || at - start > EXACT_DIGITS || at === text.length || !endsToken(text.charCodeAt(at)))
       return OTHER;
+    // A leading zero makes it octal.
+    if (at - start > 1 && text.charCodeAt(start) === 0x30) return OTHER;
     this.end = at;
     return negative ? -number : number;
   }

@@ -1,11 +1,17 @@
 import type { FaultlineError } from '../../../src/errors.js';
+import { canonical } from '../../../src/history/canonical.js';
 import {
   atomOf,
   characterOf,
   endsToken,
   isBlank,
   EdnName,
-  inNamespace,
+  fieldName,
+  hasOmission,
+  isMap,
+  OMITTED,
+  plain,
+  sorted,
   type EdnMap,
   type EdnValue,
 } from './edn-atoms.js';
@@ -14,12 +20,17 @@ import { formatError, Places, type Place } from './text-error.js';
 export { EdnName, plain, type EdnMap, type EdnValue } from './edn-atoms.js';
 
 const HINT = 'The text must be EDN as Jepsen writes it: a vector of maps, or one map after the other.';
+const OMISSION_HINT =
+  'Clojure prints "..." or "#" for what exceeds *print-length* or *print-level*. Write the history again with both ' +
+  'set to nil.';
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f', '"': '"', '\\': '\\' };
 const SYMBOLIC: readonly string[] = ['Inf', '-Inf', 'NaN'];
 const [SEMICOLON, HASH, UNDERSCORE, QUOTE, BACKSLASH] = [0x3b, 0x23, 0x5f, 0x22, 0x5c];
 
 /** Maximum nesting depth. */
-const MAX_DEPTH = 200;
+const MAX_DEPTH = 500;
+/** The longest JSON text of a key that is a collection. Its escapes double with each map that is a key in a key. */
+const MAX_KEY = 2 ** 20;
 
 /** Thrown when a chunk ends inside a form and more input may follow. */
 export class EdnIncomplete extends Error {}
@@ -43,6 +54,7 @@ export class EdnReader {
   readonly #more: boolean;
   readonly #places: Places;
   #depth = 0;
+  #hasOmission = false;
 
   constructor(text: string, { source, more = false, begins = { line: 1, column: 1 } }: Piece) {
     this.#text = text;
@@ -69,9 +81,15 @@ export class EdnReader {
     }
   }
 
-  /** Reads the next form. Call `peek` first to make sure that there is one. */
+  /** Reads the next form. Call `peek` first to make sure that there is one. Rejects a value that is not whole. */
   next(): EdnValue {
-    return this.#form(this.peek() ?? '');
+    const character = this.peek() ?? '';
+    const start = this.at;
+    const form = this.#form(character);
+    if (this.#hasOmission && hasOmission(checkedPartOf(form)))
+      throw this.error('a print limit has cut off part of this value', start, OMISSION_HINT);
+    this.#hasOmission = false;
+    return form;
   }
 
   /** Creates a FaultlineError `history-format` (usage) for an offset. */
@@ -121,8 +139,13 @@ export class EdnReader {
     const start = this.at;
     const next = this.#text[++this.at];
     if (next === undefined) throw this.#cut();
-    if (next === '{') return this.#sequence('}');
-    if (next === '"') return this.#string();
+    if (next === '{') return sorted(this.#sequence('}'));
+    if (next === '"') return this.#upTo(/\\[^]|(")/g, 'a regular expression');
+    // Before version 1.7, Clojure printed objects as #<Class text>.
+    if (next === '<') return this.#upTo(/(>)(?=[\s,\])}]|$)/g, '"#<"');
+    if (next === '^') return this.#form(next);
+    if (next === "'") return new EdnName(`#${this.#token()}`);
+    if (/[\s,\])}]/.test(next)) return this.#omitted();
     if (next === '#') {
       this.at++;
       const name = this.#token();
@@ -131,13 +154,33 @@ export class EdnReader {
       return new EdnName(`##${name}`);
     }
     const tag = this.#token();
+    if (tag.startsWith(':') && this.peek() === '{') return this.#map(tag.replace(/^:+/, ''));
     const form = this.#required('a form after the tag');
-    return tag.startsWith(':') && isMap(form) ? inNamespace(form, tag.replace(/^:+/, '')) : form;
+    if (tag === 'uuid' && typeof form === 'string') return form.toLowerCase();
+    // In #object[class address text], equal objects have different addresses.
+    return tag === 'object' && Array.isArray(form) && form.length === 3 ? form.toSpliced(1, 1) : form;
+  }
+
+  /** Returns the text between the next character and the first match of `end` that has a group. */
+  #upTo(end: RegExp, what: string): string {
+    const start = this.at;
+    end.lastIndex = start + 1;
+    for (let found = end.exec(this.#text); found !== null; found = end.exec(this.#text)) {
+      if (found[1] === undefined || (this.#more && end.lastIndex === this.#text.length)) continue;
+      this.at = end.lastIndex;
+      return this.#text.slice(start + 1, found.index);
+    }
+    throw this.#cut(() => this.error(`${what} is not closed`, start - 1));
+  }
+
+  #omitted(): EdnValue {
+    this.#hasOmission = true;
+    return OMITTED;
   }
 
   #sequence(close: string): readonly EdnValue[] {
     const start = this.at++;
-    if (++this.#depth > MAX_DEPTH) throw this.error(`nested deeper than ${MAX_DEPTH}`);
+    if (++this.#depth > MAX_DEPTH) throw this.error(`nested deeper than ${MAX_DEPTH} levels`);
     const items: EdnValue[] = [];
     for (;;) {
       const character = this.peek();
@@ -152,12 +195,25 @@ export class EdnReader {
     return items;
   }
 
-  #map(): EdnMap {
+  #map(namespace?: string): EdnMap {
     const start = this.at;
-    const items = this.#sequence('}');
+    const items = [...this.#sequence('}')];
+    if (items.length % 2 === 1 && items.at(-1) === OMITTED) items.push(OMITTED);
     if (items.length % 2 === 1) throw this.error('a map with a key but no value', start);
-    const entries: (readonly [EdnValue, EdnValue])[] = [];
-    for (let i = 0; i < items.length; i += 2) entries.push([items[i] ?? null, items[i + 1] ?? null]);
+    const keys = items.filter((_, i) => i % 2 === 0);
+    const names = keys.map((key) => fieldName(key, namespace));
+    if (names.some((name, i) => name.length > MAX_KEY && typeof keys[i] !== 'string'))
+      throw this.error('the key of a map is too large', start);
+    const taken = new Set(names.filter((_, i) => typeof keys[i] !== 'string'));
+    const entries = new Map<string, EdnValue>();
+    for (const [i, own] of names.entries()) {
+      // Beside :a or 1, the key "a" or "1" keeps its quotes.
+      const name = typeof keys[i] === 'string' && taken.has(own) ? JSON.stringify(own) : own;
+      const [item = null, earlier] = [items[2 * i + 1], entries.get(name)];
+      if (earlier !== undefined && earlier !== OMITTED && canonical(plain(earlier)) !== canonical(plain(item)))
+        throw this.error(`a map has two values for the key ${name}`, start, 'Remove one of them.');
+      entries.set(name, this.#hasOmission && hasOmission(keys[i] ?? null) ? OMITTED : item);
+    }
     return { kind: 'map', entries };
   }
 
@@ -182,10 +238,10 @@ export class EdnReader {
     const start = this.at;
     const escape = this.#text[start + 1];
     if (escape === undefined || (escape === 'u' && this.#more && start + 6 > this.#text.length)) throw this.#cut();
-    const hex = escape === 'u' ? /^[0-9a-fA-F]{4}/.exec(this.#text.slice(start + 2, start + 6))?.[0] : undefined;
-    const meant = hex === undefined ? ESCAPES[escape] : String.fromCharCode(parseInt(hex, 16));
+    const [code, hex] = /^(?:u([0-9a-fA-F]{4})|[0-7]{1,3})/.exec(this.#text.slice(start + 1, start + 6)) ?? [];
+    const meant = code === undefined ? ESCAPES[escape] : String.fromCharCode(parseInt(hex ?? code, hex ? 16 : 8));
     if (meant === undefined) throw this.error(`unknown escape "\\${escape}" in a string`, start);
-    this.at += hex === undefined ? 2 : 6;
+    this.at += 1 + (code ?? escape).length;
     return meant;
   }
 
@@ -204,8 +260,9 @@ export class EdnReader {
     const start = this.at;
     const token = this.#token();
     const value = atomOf(token);
-    if (value === undefined) throw this.error(`"${token}" is not a number`, start);
-    return value;
+    if (value !== undefined) return value === OMITTED ? this.#omitted() : value;
+    const hint = /^[+-]?0\d+$/.test(token) ? 'In Clojure, a leading zero makes a number octal. Remove it.' : HINT;
+    throw this.error(`"${token.slice(0, 60)}" is not a number`, start, hint);
   }
 
   #token(): string {
@@ -220,13 +277,19 @@ export class EdnReader {
   }
 
   #required(what: string): EdnValue {
+    if (++this.#depth > MAX_DEPTH) throw this.error(`nested deeper than ${MAX_DEPTH} levels`);
     const character = this.peek();
     if (character === undefined) throw this.#cut(() => this.error(`${what} is missing`));
     if (character === ')' || character === ']' || character === '}') throw this.error(`${what} is missing`);
-    return this.#form(character);
+    const form = this.#form(character);
+    this.#depth--;
+    return form;
   }
 }
 
-function isMap(form: EdnValue): form is EdnMap {
-  return typeof form === 'object' && form !== null && !Array.isArray(form) && !(form instanceof EdnName);
+/** The part of an event or value that a verdict depends on. Errors and the values of a nemesis may be incomplete. */
+function checkedPartOf(form: EdnValue): EdnValue {
+  if (!isMap(form) || !form.entries.has('process') || form.entries.has(OMITTED.text)) return form;
+  const [process, ...checked] = ['process', 'key', 'value'].map((name) => form.entries.get(name) ?? null);
+  return plain(process ?? null) === 'nemesis' ? null : checked;
 }

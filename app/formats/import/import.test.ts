@@ -64,7 +64,7 @@ describe('readEdn', () => {
     ['"\\q"', 'x.edn:1:2: unknown escape "\\q" in a string'],
     ['12ab', 'x.edn:1:1: "12ab" is not a number'],
     ['#_', 'x.edn:1:3: a form after #_ is missing'],
-    ['['.repeat(300), 'x.edn:1:202: nested deeper than 200'],
+    ['['.repeat(600), 'x.edn:1:502: nested deeper than 500 levels'],
   ])('locates the error in %j', (text, message) => {
     expect(() => edn(text)).toThrow(message);
   });
