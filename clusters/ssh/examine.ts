@@ -145,8 +145,12 @@ function everywhere(
 ): Support {
   const answers = reports.map(({ name, facts }) => ({ name, support: of(facts) }));
   for (const { name, support } of answers) if (!support.ok) return { ...support, why: `${name}: ${support.why}` };
+  const [limit] = answers.flatMap(({ name, support }) =>
+    support.ok && support.libcOnly !== undefined ? { libcOnly: `${name}: ${support.libcOnly}` } : [],
+  );
   return {
     ok: true,
+    ...limit,
     by: [...new Set(answers.flatMap(({ support }) => (support.ok ? [support.by] : [])))].join(' or '),
   };
 }

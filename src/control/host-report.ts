@@ -2,7 +2,12 @@ import type { ClusterCapability } from './capability.js';
 
 /** Whether a host supports a capability, with either the mechanism, or the reason it does not and a remedy. */
 export type Support =
-  | { readonly ok: true; readonly by: string }
+  | {
+      readonly ok: true;
+      readonly by: string;
+      /** For clocks: why only the time of the C library can be changed here, if that is so. */
+      readonly libcOnly?: string;
+    }
   | { readonly ok: false; readonly why: string; readonly remedy?: string };
 
 /** A fact about a host that is worth knowing before a run. */

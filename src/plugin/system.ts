@@ -170,6 +170,11 @@ export interface System<Options = unknown> extends LogPatterns {
   readonly unbearable?: Readonly<Record<string, string>>;
   /** The nemeses that run only if `--nemesis` names them, such as `kill`, each with the reason. */
   readonly onlyIfNamed?: Readonly<Record<string, string>>;
+  /**
+   * Where the program gets the time: from the shared C library, or from the vDSO, as Go and static programs do. Clock
+   * faults reach the vDSO only on x86-64. On other processors, they run by default only with `libc`.
+   */
+  readonly readsClock?: 'libc' | 'vdso';
   /** The container image for the nodes. Defaults to faultline's own image, which is Debian with Node.js. */
   readonly image?: string;
   /**

@@ -12,6 +12,7 @@ import { askStatus, leadersOf, nodeStatusOf } from './status.js';
 export const etcdSystem = defineSystem({
   name: 'etcd',
   description: 'The etcd replicated key-value store (3.4 or newer must be installed).',
+  readsClock: 'vdso',
   // The metrics port responds even before the node has found its peers.
   ports: ['client', 'peer', 'metrics'],
   peerPorts: ['peer'],

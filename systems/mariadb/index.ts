@@ -17,6 +17,7 @@ const UNFLUSHED = 'Use -o flush=1 (innodb_flush_log_at_trx_commit=1), so that a 
 export const mariadbSystem = defineSystem({
   name: 'mariadb',
   description: 'MariaDB Galera Cluster, in which every node accepts writes (MariaDB and Galera 4 must be installed).',
+  readsClock: 'libc',
   // The first port shows that a node is up. The client port stays closed until it has joined a primary component.
   ports: { galera: 4567, client: 3306, ist: 4568, sst: 4444 },
   peerPorts: ['galera', 'ist', 'sst'],

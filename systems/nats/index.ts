@@ -25,6 +25,7 @@ const SYNCING = 'exec nats-server --config /dev/stdin "$@" <<END\njetstream { sy
 export const natsSystem = defineSystem({
   name: 'nats',
   description: 'Replicated message streams in NATS JetStream (2.9 or newer must be installed).',
+  readsClock: 'vdso',
   ports: ['client', 'peer', 'monitor'],
   peerPorts: ['peer'],
   links: 'packets',

@@ -13,6 +13,7 @@ import { askStatus, placeOf, type PaxosStatus } from './status.js';
 export const paxosSystem: System = {
   name: 'paxos',
   description: 'The bundled Multi-Paxos replicated register service, with switchable bugs.',
+  readsClock: 'libc',
   ...serviceDefaults(askStatus),
   ...SERVICE_LOGS,
   options: paxosOptions,

@@ -42,6 +42,7 @@ const options = z.strictObject({
 export const postgresSystem = defineSystem({
   name: 'postgres',
   description: 'PostgreSQL: one server, or with more nodes a primary and its standbys (PostgreSQL must be installed).',
+  readsClock: 'libc',
   links: 'packets',
   peerPorts: ['client'],
   nodes: 1,

@@ -17,6 +17,7 @@ const clients = rabbitmqClients((node) => {
 export const rabbitmqSystem = defineSystem({
   name: 'rabbitmq',
   description: 'A replicated queue in RabbitMQ (must be installed; tested with 3.10).',
+  readsClock: 'libc',
   ports: { client: 5672, peer: 25672, epmd: 4369, status: 5680 },
   peerPorts: ['peer', 'epmd'],
   needs: ['addresses'],

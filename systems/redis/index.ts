@@ -31,6 +31,7 @@ export const redisSystem: System = {
   name: 'redis',
   description:
     'Redis with asynchronous replication and Sentinel failover, which can lose acknowledged writes by design.',
+  readsClock: 'libc',
   ports: ['redis', 'sentinel'],
   peerPorts: ['redis', 'sentinel'],
   links: 'packets',

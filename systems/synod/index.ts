@@ -51,6 +51,7 @@ export const synodSystem: System = {
   description:
     'Single-decree Paxos (Paxos Made Simple), with no leader or log. Any ' +
     'node can propose, and each key is decided once.',
+  readsClock: 'libc',
   ...serviceDefaults(askStatus),
   ...SERVICE_LOGS,
   options: synodOptions,

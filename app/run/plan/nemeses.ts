@@ -32,7 +32,7 @@ export function chooseNemeses(
 ): Pick<StoredPlan, 'nemeses' | 'nemesisTraits' | 'paces'> {
   const isHindered = (nemesis: Nemesis): boolean => host !== undefined && obstacles(nemesis, host, system).length > 0;
   const able = Object.entries(nemeses).flatMap(([name, nemesis]) =>
-    (tooFew(nemesis, nodes) ?? system.onlyIfNamed?.[name]) !== undefined || isHindered(nemesis) ? [] : name,
+    (tooFew(nemesis, nodes) ?? whyIfNamed(nemesis, system, host)) !== undefined || isHindered(nemesis) ? [] : name,
   );
   const asked = askedFaults(words ?? ['all'], nemeses);
   const names = asked.names.join() === 'none' ? [] : chooseNames('nemesis', asked.names, Object.keys(nemeses), able);
@@ -186,7 +186,10 @@ export function obstacles(nemesis: Pick<Nemesis, 'needs'>, host: HostReport, sys
     if (senseless !== undefined) return [{ capability, ...senseless }];
     if (system.capabilities?.includes(capability) === true) return [];
     const support = host.capabilities.get(capability);
-    if (support?.ok === true) return [];
+    if (support?.ok === true)
+      return support.libcOnly !== undefined && system.readsClock === 'vdso'
+        ? [{ capability, why: `${support.libcOnly}, and ${system.name} is one`, remedy: 'Use nodes on x86-64.' }]
+        : [];
     if (support === undefined)
       return [{ capability, why: `neither the ${host.provider} cluster nor ${system.name} can` }];
     return [{ capability, why: support.why, ...(support.remedy === undefined ? {} : { remedy: support.remedy }) }];
@@ -200,6 +203,15 @@ export function settledNodes(
   system: System,
 ): number | undefined {
   return provider.virtual === undefined || options.nodes !== undefined ? nodeCountOf(options, system.nodes) : undefined;
+}
+
+/** Explains why a nemesis runs only if `--nemesis` names it, if that is so. */
+function whyIfNamed({ name, needs }: Nemesis, system: System, host: HostReport | undefined): string | undefined {
+  const clock =
+    needs.includes('clock') && system.readsClock === undefined ? host?.capabilities.get('clock') : undefined;
+  const limit = clock?.ok === true && system.capabilities?.includes('clock') !== true ? clock.libcOnly : undefined;
+  const unsure = limit && `${limit}, so it runs only if named or if the adapter sets readsClock: 'libc'`;
+  return system.onlyIfNamed?.[name] ?? unsure;
 }
 
 /** Returns a message if there are too few nodes for a nemesis. */
@@ -257,7 +269,7 @@ export function leftOutText(
   const leftOut = Object.values(nemeses).flatMap((nemesis) => {
     const { name, kindNeeds = {} } = nemesis;
     const [obstacle] = obstacles(nemesis, host, system);
-    const ifNamed = system.onlyIfNamed?.[name];
+    const ifNamed = whyIfNamed(nemesis, system, host);
     // The remedy alone would not bring the fault into the run.
     if (obstacle?.remedy !== undefined && ifNamed !== undefined && system.durable !== false)
       return [{ what: name, why: `${obstacle.why}, and ${ifNamed}` }];

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { FaultlineError, type ClockSetting } from '../../../src/index.js';
+import { FaultlineError, type ClockSetting, type Support } from '../../../src/index.js';
 
 const LIBRARY = 'libfaketimeMT.so.1';
 
@@ -10,6 +10,16 @@ const LIBRARY = 'libfaketimeMT.so.1';
  * timers with such a deadline are off by the wall-clock offset.
  */
 const LEFT_ALONE: ReadonlySet<string> = new Set(['clock_nanosleep', 'timer_settime', 'timerfd_settime']);
+
+/** Adds to the support for clocks what a processor rules out: the code that replaces the vDSO is for x86-64. */
+export function clockSupportOn(architecture: string, support: Support): Support {
+  if (!support.ok || ['x64', 'amd64', 'x86_64'].includes(architecture)) return support;
+  return {
+    ok: true,
+    by: `${support.by}, but not for Go or static programs`,
+    libcOnly: `on ${architecture}, the clock of a Go or static program cannot be changed`,
+  };
+}
 
 /** Where libfaketime is on this machine, or undefined. */
 export function findFaketime(): string | undefined {

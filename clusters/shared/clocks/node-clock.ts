@@ -12,7 +12,7 @@ import { endianness, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { FaultlineError, type Clock, type Support } from '../../../src/index.js';
 import { SHARED_HOME } from '../programs/node-home.js';
-import { faketimeEnvironment, faketimeText, copyFaketime, findFaketime } from './faketime.js';
+import { clockSupportOn, faketimeEnvironment, faketimeText, copyFaketime, findFaketime } from './faketime.js';
 import { SteppedClock } from './stepped-clock.js';
 import { DirectClocks } from './direct-clocks.js';
 
@@ -24,7 +24,7 @@ export function clockSupport(): Support {
   if (process.platform !== 'linux') return { ok: false, why: `libfaketime is not supported on ${process.platform}` };
   if (endianness() !== 'LE') return { ok: false, why: `libfaketime is not supported on ${process.arch}` };
   const library = findFaketime();
-  if (library !== undefined) return { ok: true, by: `libfaketime at ${library}` };
+  if (library !== undefined) return clockSupportOn(process.arch, { ok: true, by: `libfaketime at ${library}` });
   // Checked last, because a glibc system may have musl installed too.
   if (existsSync('/lib') && readdirSync('/lib').some((name) => name.startsWith('ld-musl')))
     return { ok: false, why: 'libfaketime does not work with musl' };

@@ -66,7 +66,7 @@ export const KEEPER_REQUESTS = {
 export type KeeperClient = HelperClient<typeof KEEPER_REQUESTS>;
 
 const support = z.union([
-  z.object({ ok: z.literal(true), by: z.string() }),
+  z.object({ ok: z.literal(true), by: z.string(), libcOnly: z.string().exactOptional() }),
   z.object({ ok: z.literal(false), why: z.string(), remedy: z.string().exactOptional() }),
 ]);
 
