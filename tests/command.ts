@@ -8,7 +8,11 @@ import { main } from '../app/cli/main.js';
 import { EXIT } from '../src/index.js';
 
 /** Runs a command line in this process. */
-export async function run(argv: readonly string[], stdin = '', environment: Record<string, string> = {}) {
+export async function run(
+  argv: readonly string[],
+  stdin: string | Buffer = '',
+  environment: Record<string, string> = {},
+) {
   let [out, err] = ['', ''];
   const code = await main(argv, {
     out: (text) => void (out += text),

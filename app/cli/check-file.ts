@@ -1,9 +1,9 @@
-import { closeSync, openSync, readSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { FaultlineError } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { ReadResult } from '../formats/read-history.js';
-import { detectFormat, FORMATS, SAMPLE_BYTES } from '../formats/formats.js';
+import { FORMATS } from '../formats/formats.js';
+import { scannableAs } from '../formats/import/open-history.js';
 import { jsonOf } from '../../src/history/json.js';
 import { scanHistory } from '../formats/scan/scan-history.js';
 import { builderOf } from '../formats/scan/stepped.js';
@@ -191,7 +191,7 @@ async function readTable(
   const isOperation = (f: string): boolean => Object.hasOwn(operations, f) || isAnyOperation(f);
   const mayScan = events === undefined && source !== '-' && keyed !== true;
   const steps = isLog ? 'log' : transactions && { ...transactions, initial: options.init?.value };
-  const scanned = mayScan ? (format ?? detectFormat(beginningOf(source), source)) : undefined;
+  const scanned = mayScan ? scannableAs(source, format) : undefined;
   const circumstances = inFull && new Circumstances();
   if (scanned === 'ndjson')
     return scanHistory(source, readProgress(source, context), isOperation, steps, circumstances);
@@ -249,14 +249,4 @@ function assertRegisterReads(table: OpTable, model: AnyModel, name: string): voi
 function asksForReads(value: unknown): boolean {
   const isAsking = (step: unknown): boolean => Array.isArray(step) && isRead(step[0]) && (step[2] ?? null) === null;
   return Array.isArray(value) && value.length > 0 && value.every(isAsking);
-}
-
-function beginningOf(path: string): Uint8Array {
-  const file = openSync(path, 'r');
-  try {
-    const sample = Buffer.alloc(SAMPLE_BYTES);
-    return sample.subarray(0, readSync(file, sample, 0, SAMPLE_BYTES, 0));
-  } finally {
-    closeSync(file);
-  }
 }

@@ -3,7 +3,8 @@ import { jsonOf } from '../../src/history/json.js';
 import type { Op } from '../../src/history/op.js';
 import type { ImportOptions } from './import/assemble.js';
 import type { LineEvents } from './import/jepsen-lines.js';
-import { readLines, isCompressed } from './lines.js';
+import { afterBlanks, piecewise } from './import/pieces.js';
+import { readLines } from './lines.js';
 import { readBatches, type ReadResult } from './read-history.js';
 
 /** The beginning of a file, by which its format is detected. */
@@ -38,8 +39,11 @@ interface Format {
 
 const isNdjson = ({ start, name }: Sample): boolean =>
   /^\{\s*"/.test(start) || (/^(\{\s*\}|$)/.test(start) && !name.endsWith('.edn'));
+/** Whether the first object goes on in the next line, as jq prints it. */
+const isIndentedJson = (start: string): boolean =>
+  /^\{\s*"/.test(start) && /[{[,]$/.test(start.slice(0, start.indexOf('\n') + 1).trimEnd());
 const isJson = ({ start, name }: Sample): boolean =>
-  /^\[\s*\{\s*"/.test(start) || (/^\[\s*\]/.test(start) && name.endsWith('.json'));
+  /^\[\s*\{\s*"/.test(start) || isIndentedJson(start) || (/^\[\s*\]/.test(start) && name.endsWith('.json'));
 const isJepsenLog = ({ text }: Sample): boolean => /^INFO\s+jepsen\.util\s+-\s/m.test(text);
 
 const EVENT_FORMATS = {
@@ -63,7 +67,7 @@ const EVENT_FORMATS = {
   edn: {
     example:
       '{:process 0, :type :invoke, :f :write, :value 3}, one after the other or in one vector; or [0 :invoke :write 3]',
-    looksLike: (sample) => /^([{[(#^]|$)/.test(sample.start) && !isNdjson(sample) && !isJson(sample),
+    looksLike: (sample) => /^([{[(#^;]|$)/.test(sample.start) && !isNdjson(sample) && !isJson(sample),
     open: async (chunks, options) => {
       const { EdnEvents } = await import('./import/jepsen-edn.js');
       return piecewise(chunks, new EdnEvents(options), options.source);
@@ -112,23 +116,33 @@ export type HistoryFormat = EventFormat | keyof typeof SESSION_FORMATS;
 export const FORMATS: Readonly<Record<HistoryFormat, Format>> = { ...EVENT_FORMATS, ...SESSION_FORMATS };
 export const FORMAT_NAMES = Object.keys(FORMATS) as readonly HistoryFormat[];
 
-/** The number of bytes used to detect a format. */
+/** The number of bytes that is first used to detect a format. */
 export const SAMPLE_BYTES = 64 * 1024;
+/** Fewer characters after the blanks and comments of a sample may be too few to tell the formats apart. */
+const TELLING = 256;
 
-/** Detects the format of a history by its first bytes. Throws FaultlineError `history-format` (usage). */
-export function detectFormat(sample: Uint8Array, name: string): HistoryFormat {
-  if (isCompressed(sample)) {
-    throw new FaultlineError('history-format', `${name}: the file is compressed`, {
-      kind: 'usage',
-      hint: 'Unpack it first, or pipe it: zcat FILE | faultline check - ...',
-    });
-  }
-  const text = Buffer.from(sample)
-    .toString('utf8')
-    .replace(/^\uFEFF/, '');
-  const start = text.replace(/^(\s|,|;[^\n]*\n)+/, '');
-  const detected = FORMAT_NAMES.findLast((format) => FORMATS[format].looksLike({ name, text, start }));
+function sampleOf(bytes: Buffer, name: string): Sample {
+  const text = bytes.toString().replace(/^\uFEFF/, '');
+  return { name, text, start: text.slice(afterBlanks(text, 0)) };
+}
+
+/** The format of a plain text with these first bytes, or undefined if none matches or more bytes are needed. */
+export function formatIn(bytes: Buffer, name: string, isAll: boolean): HistoryFormat | undefined {
+  const sample = sampleOf(bytes, name);
+  if (!isAll && (sample.start.length < TELLING || sample.start.startsWith(';'))) return undefined;
+  return FORMAT_NAMES.findLast((format) => FORMATS[format].looksLike(sample));
+}
+
+/** Detects the format of a plain text by its first bytes. Throws FaultlineError `history-format` (usage). */
+export function detectFormat(bytes: Buffer, name: string): HistoryFormat {
+  const detected = formatIn(bytes, name, true);
   if (detected !== undefined) return detected;
+  const { start } = sampleOf(bytes, name);
+  if (start.slice(0, TELLING).includes('\0'))
+    throw new FaultlineError('history-format', `${name}: the file holds binary data`, {
+      kind: 'usage',
+      hint: 'Pass a history as text, such as history.ndjson or history.edn.',
+    });
   const known = FORMAT_NAMES.map((format) => `${format}: ${FORMATS[format].example}`).join('; ');
   throw new FaultlineError(
     'history-format',
@@ -148,27 +162,6 @@ async function* withKeys(batches: Batches, options: ImportOptions): Batches {
   const { Assembler } = await import('./import/assemble.js');
   const assembler = new Assembler(options);
   for await (const batch of batches) yield batch.map((op) => assembler.add({ ...op, place: { line: op.index + 1 } }));
-}
-
-async function* piecewise(
-  chunks: AsyncIterable<Uint8Array>,
-  events: { feed(text: string, last: boolean): Iterable<Op> },
-  name: string,
-): Batches {
-  const decoder = new TextDecoder('utf-8', { fatal: true });
-  const decode = (chunk?: Uint8Array): string => {
-    try {
-      return decoder.decode(chunk, { stream: chunk !== undefined });
-    } catch (error) {
-      throw new FaultlineError('history-encoding', `${name}: not UTF-8 text`, {
-        kind: 'usage',
-        cause: error,
-        hint: 'Convert the history to UTF-8.',
-      });
-    }
-  };
-  for await (const chunk of chunks) yield [...events.feed(decode(chunk), false)];
-  yield [...events.feed(decode(), true)];
 }
 
 async function* linewise(chunks: AsyncIterable<Uint8Array>, events: LineEvents, name: string): Batches {

@@ -311,8 +311,8 @@ describe('readHistory', () => {
       code: 'history-encoding',
       message: 'b:2: not UTF-8 text',
     });
-    await expect(readHistory(chunksOf(Buffer.from([0x1f, 0x8b, 0x0a]), [9]), 'b')).rejects.toMatchObject({
-      hint: 'The file is compressed: unpack it first.',
+    await expect(readHistory(chunksOf(Buffer.from([0x1f, 0x8b, 0x0a, 0]), [9]), 'b')).rejects.toMatchObject({
+      message: 'b: the gzip file is damaged (unknown compression method)',
     });
   });
 

@@ -1,4 +1,5 @@
-import { JsonReader, JsonStop } from '../../src/history/json.js';
+import { END_OF_LINE, JsonReader, JsonStop } from '../../src/history/json.js';
+import type { Line } from './lines.js';
 
 /** The position of a JSON syntax error, and the input expected there. */
 export interface JsonError {
@@ -16,4 +17,22 @@ export function locateJsonError(text: string): JsonError | undefined {
     if (error instanceof JsonStop) return { offset: error.offset, expected: error.expected };
     throw error;
   }
+}
+
+/** What is left of a word, a number or an escape that was cut off. */
+const PART_OF_TOKEN = /^(t|tr|tru|f|fa|fal|fals|n|nu|nul|-|\.|[eE][+-]?|\\(u[\da-fA-F]{0,3})?)?$/;
+
+/** Describes a last line that is an object which ends early, as after a crash. Returns undefined for other lines. */
+export function tornLine({ text, number, terminated }: Line): { line: number; text: string } | undefined {
+  if (terminated) return undefined;
+  // After a power failure, zeros may stand for what was not written.
+  let end = text.length;
+  while (text.charCodeAt(end - 1) === 0) end--;
+  const written = text.slice(0, end).trimStart();
+  const error = locateJsonError(written);
+  const isTorn =
+    error === undefined
+      ? end < text.length
+      : /^(\{|$)/.test(written) && error.expected !== END_OF_LINE && PART_OF_TOKEN.test(written.slice(error.offset));
+  return isTorn ? { line: number, text: text.length > 200 ? `${text.slice(0, 200)} ...` : text } : undefined;
 }

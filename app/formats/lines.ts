@@ -1,9 +1,11 @@
 import { isUtf8 } from 'node:buffer';
 import { FaultlineError, messageOf } from '../../src/errors.js';
 
-/** Longer lines are rejected, because they cannot be events and could exhaust memory. */
-export const MAX_LINE_BYTES = 64 * 1024 * 1024;
+/** Longer events and lines are rejected, because they could exhaust memory. */
+export const MAX_EVENT_BYTES = 64 * 1024 * 1024;
+export const MAX_EVENT_TEXT = `${MAX_EVENT_BYTES / 1024 / 1024} MiB`;
 export const NEWLINE = 0x0a;
+export const RETURN = 0x0d;
 const BYTE_ORDER_MARK = '\uFEFF';
 
 export interface Line {
@@ -15,77 +17,63 @@ export interface Line {
 }
 
 /**
- * Splits a UTF-8 stream into batches of lines, dropping line endings (LF or CRLF) and any byte order mark. It buffers
- * at most one chunk and one line. Throws FaultlineError `history-encoding` or `history-line-length` (usage) with the
- * file and line.
+ * Splits the chunks of `plainText` into batches of lines, without line ends and empty lines. It buffers at most one
+ * chunk and one line. Throws FaultlineError `history-line-length` (usage) with the file and line.
  */
-export async function* readLines(
-  chunks: AsyncIterable<Uint8Array | string>,
-  file: string,
-): AsyncGenerator<readonly Line[]> {
-  let tail: Buffer[] = [];
-  let tailBytes = 0;
-  let number = 1;
+export async function* readLines(chunks: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<readonly Line[]> {
+  let [tail, tailBytes, number] = ['', 0, 1];
   for await (const chunk of chunks) {
-    const bytes =
-      typeof chunk === 'string' ? Buffer.from(chunk) : Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength);
-    const end = bytes.lastIndexOf(NEWLINE) + 1;
-    if (end > 0) {
-      const lines = split(Buffer.concat([...tail, bytes.subarray(0, end)]), number, file);
-      yield lines;
-      number += lines.length;
-      tail = [];
-      tailBytes = 0;
+    const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength);
+    const first = bytes.indexOf(NEWLINE);
+    if (tailBytes + (first < 0 ? bytes.length : first) >= MAX_EVENT_BYTES) throw longLineError(file, number);
+    tailBytes = (first < 0 ? tailBytes : 0) + bytes.length - bytes.lastIndexOf(NEWLINE) - 1;
+    const text = bytes.toString();
+    const lines: Line[] = [];
+    let from = 0;
+    for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', from)) {
+      const line = bareLine(tail + text.slice(from, end));
+      if (line !== '') lines.push({ text: line, number, terminated: true });
+      for (from = end; text.charCodeAt(from) === NEWLINE; from++) number++;
+      tail = '';
     }
-    if (end === bytes.length) continue;
-    // Copy the bytes, because the stream may reuse its buffer.
-    tail.push(Buffer.from(bytes.subarray(end)));
-    tailBytes += bytes.length - end;
-    if (tailBytes > MAX_LINE_BYTES) throw longLineError(file, number);
+    tail += text.slice(from);
+    yield lines;
   }
-  if (tailBytes === 0) return;
-  const last = Buffer.concat(tail);
-  // A torn last line may end inside a character.
-  yield [{ text: bareLine(last.toString('utf8'), number), number, terminated: false }];
+  if (tail !== '') yield [{ text: bareLine(tail), number, terminated: false }];
 }
 
-/** Splits a block that ends with a newline. */
-function split(block: Buffer, first: number, file: string): readonly Line[] {
-  if (!isUtf8(block)) throw encodingError(block, first, file);
-  const texts = block.toString('utf8').split('\n');
-  texts.pop();
-  return texts.map((text, i) => ({ text: bareLine(text, first + i), number: first + i, terminated: true }));
+/** Drops a carriage return at the end of a line, and the byte order mark of a file that began there. */
+export function bareLine(text: string): string {
+  return text.slice(text.startsWith(BYTE_ORDER_MARK) ? 1 : 0, text.endsWith('\r') ? -1 : text.length);
 }
 
-/** Drops a carriage return at the end of a line, and a byte order mark before the first. */
-export function bareLine(text: string, number: number): string {
-  const end = text.endsWith('\r') ? text.length - 1 : text.length;
-  return text.slice(number === 1 && text.startsWith(BYTE_ORDER_MARK) ? 1 : 0, end);
+/** Drops a character at the end that lacks some of its bytes. */
+export function wholeCharacters(bytes: Buffer): Buffer {
+  for (let back = 1; back <= 3; back++) {
+    const byte = bytes.at(-back) ?? 0;
+    if (byte < 0x80) break;
+    if (byte >= 0xc0) return back < (byte < 0xe0 ? 2 : byte < 0xf0 ? 3 : 4) ? bytes.subarray(0, -back) : bytes;
+  }
+  return bytes;
 }
 
 /** The error for a block of lines that is not UTF-8. `first` is the number of its first line. */
 export function encodingError(block: Buffer, first: number, file: string): FaultlineError {
-  let number = first;
-  for (let from = 0; from < block.length; number++) {
+  let [number, from] = [first, 0];
+  for (; ; number++) {
     const end = block.indexOf(NEWLINE, from) + 1;
     if (end === 0 || !isUtf8(block.subarray(from, end))) break;
     from = end;
   }
-  const hint =
-    first === 1 && isCompressed(block)
-      ? 'The file is compressed: unpack it first.'
-      : 'A history must be UTF-8 text with one JSON object per line.';
+  const hint = block.subarray(from, from + 1024).some((byte) => byte < 0x07)
+    ? 'It holds binary data, or mixes encodings. A history is text in UTF-8 or UTF-16.'
+    : 'Save it as UTF-8. If it is in Windows-1252 or Latin-1: iconv -f WINDOWS-1252 -t UTF-8 FILE > NEW';
   return new FaultlineError('history-encoding', `${file}:${number}: not UTF-8 text`, { kind: 'usage', hint });
 }
 
-/** Whether a file begins like gzip or zstd. */
-export function isCompressed(start: Uint8Array): boolean {
-  return (start[0] === 0x1f && start[1] === 0x8b) || (start[0] === 0x28 && start[1] === 0xb5);
-}
-
 export function longLineError(file: string, number: number): FaultlineError {
-  const message = `${file}:${number}: longer than ${MAX_LINE_BYTES / 1024 / 1024} MiB`;
-  const hint = 'A history must have one event per line.';
+  const message = `${file}:${number}: the line is longer than ${MAX_EVENT_TEXT}`;
+  const hint = 'Shorten its value. If it holds many JSON objects, add --format json.';
   return new FaultlineError('history-line-length', message, { kind: 'usage', hint });
 }
 

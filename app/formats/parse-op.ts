@@ -5,7 +5,7 @@ import { isNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
 import { locateJsonError } from './json-error.js';
 import { errorIn, withKafkaFields } from './broker-fields.js';
-import { parseJson } from '../../src/history/json.js';
+import { END_OF_LINE, parseJson } from '../../src/history/json.js';
 
 /**
  * The format number of `history.ndjson`. It is a field of the first event, because version 0.1 ignores unknown fields
@@ -59,6 +59,10 @@ export function parseOpLine(line: string, place: LinePlace): OpLine {
     raw = parseJson(line);
   } catch {
     const error = locateJsonError(line);
+    if (error?.expected === END_OF_LINE && /^(,?\s*\{|,\s*$)/.test(line.slice(error.offset))) {
+      const hint = 'Put one object on each line, or add --format json, which reads objects however they are laid out.';
+      throw lineError('history-json', place, error.offset + 1, `expected ${END_OF_LINE} after an object`, hint);
+    }
     throw lineError(
       'history-json',
       place,

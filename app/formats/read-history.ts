@@ -1,7 +1,8 @@
 import { createReadStream } from 'node:fs';
-import { FaultlineError } from '../../src/errors.js';
 import type { Key, Op } from '../../src/history/op.js';
 import { readLines, unreadableError, type Line } from './lines.js';
+import { tornLine } from './json-error.js';
+import { plainText } from './plain-text.js';
 import { EventOrder } from './event-order.js';
 import { assertInOrder, parseOpLine, type LinePlace, type OpLine } from './parse-op.js';
 import { identity } from '../../src/history/table/values.js';
@@ -17,7 +18,7 @@ export interface ReadResult {
 
 /**
  * Reads a history with one JSON object per line. Each has process, type, f and value, and optionally index, time, key,
- * node and error. Blank lines, CRLF, a byte order mark and a missing final newline are accepted. The text is not
+ * node and error. Blank lines, a missing final newline and whatever `plainText` reads are accepted. The text is not
  * retained, so the file may exceed the maximum string size.
  *
  * `source` is a path or a byte stream, and `name` identifies it in messages. Throws FaultlineError (usage)
@@ -29,14 +30,14 @@ export async function readHistory(
 ): Promise<ReadResult> {
   const ops: Op[] = [];
   const reader = new OpReader(name);
-  for await (const batch of reader.batches(typeof source === 'string' ? fileChunks(source) : source))
+  for await (const batch of reader.batches(plainText(chunksOf(source, name), name)))
     for (const op of batch) ops.push(op);
   return { ops, torn: reader.torn, renumbered: reader.renumbered };
 }
 
-/** Like `readHistory`, but yields batches so that memory use stays bounded. Calls `onTorn` at the end. */
+/** Like `readHistory`, but takes `plainText` and yields batches, to bound memory. Calls `onTorn` at the end. */
 export async function* readBatches(
-  chunks: AsyncIterable<Uint8Array | string>,
+  chunks: AsyncIterable<Uint8Array>,
   name: string,
   onTorn: (torn: ReadResult['torn']) => void,
 ): AsyncGenerator<readonly Op[]> {
@@ -47,11 +48,16 @@ export async function* readBatches(
 
 const CHUNK_BYTES = 256 * 1024;
 
-async function* fileChunks(path: string): AsyncGenerator<Uint8Array> {
+/** The bytes of a file or stream. Throws FaultlineError `history-file` (usage). */
+export async function* chunksOf(
+  source: string | AsyncIterable<Uint8Array | string>,
+  name: string,
+): AsyncGenerator<Uint8Array> {
   try {
-    for await (const chunk of createReadStream(path, { highWaterMark: CHUNK_BYTES })) yield chunk as Uint8Array;
+    const chunks = typeof source === 'string' ? createReadStream(source, { highWaterMark: CHUNK_BYTES }) : source;
+    for await (const chunk of chunks) yield typeof chunk === 'string' ? Buffer.from(chunk) : (chunk as Uint8Array);
   } catch (error) {
-    throw unreadableError(path, error);
+    throw unreadableError(name, error);
   }
 }
 
@@ -68,21 +74,17 @@ class OpReader {
     this.#file = file;
   }
 
-  async *batches(chunks: AsyncIterable<Uint8Array | string>): AsyncGenerator<readonly Op[]> {
+  async *batches(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<readonly Op[]> {
     for await (const lines of readLines(chunks, this.#file)) yield lines.flatMap((line) => this.#read(line) ?? []);
   }
 
   /** Returns undefined for a blank or truncated line. */
   #read(line: Line): Op | undefined {
     if (line.text.trim() === '') return undefined;
+    this.torn = tornLine(line);
+    if (this.torn !== undefined) return undefined;
     const place = { file: this.#file, line: line.number };
-    try {
-      return this.#place(parseOpLine(line.text, place), place, line.text);
-    } catch (error) {
-      if (line.terminated || !(error instanceof FaultlineError) || error.code !== 'history-json') throw error;
-      this.torn = { line: line.number, text: line.text.length > 200 ? `${line.text.slice(0, 200)} ...` : line.text };
-      return undefined;
-    }
+    return this.#place(parseOpLine(line.text, place), place, line.text);
   }
 
   /** Numbers the event after checking that its own index and time agree with its position. */

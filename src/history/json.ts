@@ -21,7 +21,12 @@ export function parseJson(text: string): unknown {
 }
 
 function isPerhapsDeep(text: string): boolean {
-  return text.length > 2 * MAX_DEPTH && (text.match(/[[{]/g)?.length ?? 0) > MAX_DEPTH;
+  if (text.length <= 2 * MAX_DEPTH) return false;
+  let opened = 0;
+  for (const bracket of '[{')
+    for (let at = text.indexOf(bracket); at >= 0; at = text.indexOf(bracket, at + 1))
+      if (++opened > MAX_DEPTH) return true;
+  return false;
 }
 
 /** Like JSON.stringify, including its errors, but writes numbers exactly and returns "null" instead of undefined. */
@@ -37,6 +42,9 @@ function exactJsonOf(value: unknown): string {
   const fields = Object.entries(value).filter(([, field]) => field !== undefined);
   return `{${fields.map(([name, field]) => `${JSON.stringify(name)}:${exactJsonOf(field)}`).join(',')}}`;
 }
+
+/** What a `JsonStop` expects after a whole value. */
+export const END_OF_LINE = 'the end of the line';
 
 /** A JSON syntax error and its position. */
 export class JsonStop extends Error {
@@ -62,7 +70,7 @@ export class JsonReader {
   all(): unknown {
     const value = this.#value(0);
     this.#skip(SPACE);
-    if (this.#at < this.#text.length) this.#fail('the end of the line');
+    if (this.#at < this.#text.length) this.#fail(END_OF_LINE);
     return value;
   }
 

@@ -4,11 +4,14 @@ import { Assembler, type ImportOptions } from './assemble.js';
 import { EdnIncomplete, EdnName, EdnReader, plain, type EdnValue } from './edn.js';
 import { OrdinaryForms } from './edn-ordinary.js';
 import { eventOf, opType, processOf } from './event-of.js';
+import { afterBlanks, endOfBrackets, type PieceEvents } from './pieces.js';
 import { formatError, type Place } from './text-error.js';
 
 const HINT =
   'Events are maps {:type :invoke, :f :write, :value 3, :process 0}, in one vector or one after the other; ' +
   'or tuples [0 :invoke :write 3].';
+/** A longer event is parsed only once it is whole, because the value of one that is too long would fill the memory. */
+const LONG = 1024 * 1024;
 
 /**
  * Reads a Jepsen history in EDN. It accepts a vector or list of maps, a sequence of maps, or one [process type f value]
@@ -16,12 +19,12 @@ const HINT =
  * maps become objects. Only the incomplete form at the end of a chunk is buffered. Throws FaultlineError
  * `history-format` (usage) with the line and column.
  */
-export class EdnEvents {
+export class EdnEvents implements PieceEvents {
+  held = '';
+  begins: Required<Place> = { line: 1, column: 1 };
   readonly #source: string;
   readonly #assembler: Assembler;
   readonly #ordinary = new OrdinaryForms();
-  #held = '';
-  #begins: Required<Place> = { line: 1, column: 1 };
   /** The bracket that closes the list of events, 'none' if there is no list, or undefined until that is known. */
   #close: ']' | ')' | 'none' | undefined;
   #closed = false;
@@ -31,10 +34,13 @@ export class EdnEvents {
     this.#assembler = new Assembler(options);
   }
 
-  /** Yields the events that this chunk completes. `last` marks the final chunk. */
   *feed(piece: string, last: boolean): Generator<Op> {
-    const text = this.#held + piece;
-    const reader = new EdnReader(text, { source: this.#source, more: !last, begins: this.#begins });
+    const text = this.held + piece;
+    if (!last && this.#close !== undefined && this.held.length > LONG && endOfBrackets(text, 0, true) < 0) {
+      this.held = text;
+      return;
+    }
+    const reader = new EdnReader(text, { source: this.#source, more: !last, begins: this.begins });
     let from = 0;
     try {
       if (this.#close === undefined) {
@@ -46,6 +52,11 @@ export class EdnEvents {
         const next = reader.peek();
         from = reader.at;
         if (next === undefined) break;
+        // `cat` leaves a byte order mark between two files.
+        if (next === '\uFEFF') {
+          from = ++reader.at;
+          continue;
+        }
         if (this.#closed) throw reader.error('unexpected text after the list of events');
         if (next === this.#close) {
           this.#closed = true;
@@ -67,9 +78,10 @@ export class EdnEvents {
         throw reader.error(`the list of events is not closed by "${this.#close}"`);
     } catch (error) {
       if (!(error instanceof EdnIncomplete)) throw error;
+      from = afterBlanks(text, from);
     }
-    this.#begins = reader.placeAt(from);
-    this.#held = text.slice(from);
+    this.begins = reader.placeAt(from);
+    this.held = text.slice(from);
   }
 
   #eventOf(form: EdnValue, place: Place): ForeignEvent {

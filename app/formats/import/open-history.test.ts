@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ednLine } from '../write-edn.js';
-import { ndjsonLine, detectFormat } from '../formats.js';
+import { ndjsonLine } from '../formats.js';
 import type { Op } from '../../../src/history/op.js';
 import { openHistory, type OpenOptions } from './open-history.js';
 import { readJepsenEdn } from './testing/whole-text.js';
@@ -95,10 +95,9 @@ describe('openHistory', () => {
   });
 
   it('quotes the start of a file in an unknown format', async () => {
-    await expect(read(pieces('<html>', []))).rejects.toThrow(
-      /h: unrecognized history format; the file begins with "<html>"/,
+    await expect(read(pieces('a,b,c', []))).rejects.toThrow(
+      /h: unrecognized history format; the file begins with "a,b,c"/,
     );
-    expect(() => detectFormat(Uint8Array.of(0x1f, 0x8b, 8), 'h.gz')).toThrow(/compressed/);
     await expect(read('/no/such/file')).rejects.toThrow(/cannot be read/);
   });
 

@@ -1,10 +1,10 @@
-import { createReadStream, statSync } from 'node:fs';
-import { FaultlineError } from '../../../src/errors.js';
+import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import type { Op } from '../../../src/history/op.js';
 import { unreadableError } from '../lines.js';
-import type { ReadResult } from '../read-history.js';
+import { isPlain, peeked, plainText } from '../plain-text.js';
+import { chunksOf, type ReadResult } from '../read-history.js';
 import type { IsOperation } from '../../../src/history/table/index.js';
-import { detectFormat, FORMATS, SAMPLE_BYTES, type HistoryFormat } from '../formats.js';
+import { detectFormat, formatIn, FORMATS, SAMPLE_BYTES, type HistoryFormat } from '../formats.js';
 
 /** Options for `openHistory`. */
 export interface OpenOptions {
@@ -29,7 +29,8 @@ export interface OpenedHistory {
   torn(): ReadResult['torn'];
 }
 
-const CHUNK_BYTES = 1024 * 1024;
+/** A log may print this much before its first event. */
+const MAX_SAMPLE_BYTES = 16 * 1024 * 1024;
 
 /**
  * Opens a history in any supported format as a stream, so memory use does not depend on its length. `source` is a path
@@ -40,13 +41,8 @@ export async function openHistory(
   options: OpenOptions,
 ): Promise<OpenedHistory> {
   const total = typeof source === 'string' ? sizeOf(source) : undefined;
-  const chunks = counted(
-    typeof source === 'string' ? createReadStream(source, { highWaterMark: CHUNK_BYTES }) : source,
-    options,
-    total,
-  );
-  const { sample, all } = await peeked(chunks[Symbol.asyncIterator]());
-  const format = options.format ?? detectFormat(sample, options.name);
+  const chunks = plainText(counted(chunksOf(source, options.name), options, total), options.name);
+  const { format, all } = await detected(chunks, options);
   let torn: ReadResult['torn'];
   const batches = await FORMATS[format].open(all, { ...options, source: options.name }, (line) => (torn = line));
   return { format, batches, torn: () => torn };
@@ -61,40 +57,42 @@ function sizeOf(path: string): number {
 }
 
 async function* counted(
-  source: AsyncIterable<Uint8Array | string>,
-  { onProgress, name }: OpenOptions,
+  chunks: AsyncIterable<Uint8Array>,
+  { onProgress }: OpenOptions,
   total: number | undefined,
 ): AsyncGenerator<Uint8Array> {
   let bytes = 0;
-  try {
-    for await (const chunk of source) {
-      const piece = typeof chunk === 'string' ? Buffer.from(chunk) : chunk;
-      bytes += piece.length;
-      yield piece;
-      onProgress?.(bytes, total);
-    }
-  } catch (error) {
-    throw error instanceof FaultlineError ? error : unreadableError(name, error);
+  for await (const chunk of chunks) {
+    yield chunk;
+    onProgress?.((bytes += chunk.length), total);
   }
 }
 
-/** Returns the first bytes, and a stream that still includes them. */
-async function peeked(
-  chunks: AsyncIterator<Uint8Array>,
-): Promise<{ readonly sample: Uint8Array; readonly all: AsyncIterable<Uint8Array> }> {
-  const first: Uint8Array[] = [];
-  let [bytes, ended] = [0, false];
-  while (bytes < SAMPLE_BYTES && !ended) {
-    const next = await chunks.next();
-    if (next.done === true) ended = true;
-    else {
-      first.push(Buffer.from(next.value));
-      bytes += next.value.length;
-    }
+/** Looks at more and more of a text until a format matches. Returns it, and a stream of the whole text. */
+async function detected(
+  chunks: AsyncIterable<Uint8Array>,
+  options: OpenOptions,
+  bytes = SAMPLE_BYTES,
+): Promise<{ readonly format: HistoryFormat; readonly all: AsyncIterable<Uint8Array> }> {
+  const { head, all } = await peeked(chunks, bytes);
+  const sample = head.subarray(0, bytes);
+  const isAll = head.length < bytes || bytes >= MAX_SAMPLE_BYTES;
+  const format = options.format ?? (isAll ? detectFormat(sample, options.name) : formatIn(sample, options.name, false));
+  return format === undefined ? detected(all, options, 16 * bytes) : { format, all };
+}
+
+/** The format of a file whose bytes can be scanned as they are, or undefined if only `openHistory` can read it. */
+export function scannableAs(path: string, format: HistoryFormat | undefined): HistoryFormat | undefined {
+  const buffer = Buffer.alloc(SAMPLE_BYTES);
+  let sample: Buffer;
+  try {
+    // A pipe cannot be read a second time.
+    if (!statSync(path).isFile()) return undefined;
+    const file = openSync(path, 'r');
+    sample = buffer.subarray(0, readSync(file, buffer));
+    closeSync(file);
+  } catch (error) {
+    throw unreadableError(path, error);
   }
-  async function* all(): AsyncGenerator<Uint8Array> {
-    yield* first;
-    for (let next = await chunks.next(); next.done !== true; next = await chunks.next()) yield next.value;
-  }
-  return { sample: Buffer.concat(first).subarray(0, SAMPLE_BYTES), all: all() };
+  return isPlain(sample, path) ? (format ?? formatIn(sample, path, sample.length < SAMPLE_BYTES)) : undefined;
 }

@@ -151,7 +151,9 @@ describe('scanHistory', () => {
     ],
     ['something after the object', '{"process":0,"type":"invoke","f":"read"} x\n'],
     ['a bad byte', Buffer.from('{"process":0,"type":"invoke","f":"re\xffad"}\n', 'latin1')],
-    ['a compressed file', Buffer.from([0x1f, 0x8b, 0x08, 0x00, 0x0a])],
+    ['a bad byte in the last line', Buffer.from('{"process":0,"type":"invoke","f":"re\xffad"}', 'latin1')],
+    ['joined lines', '{"process":0,"type":"invoke","f":"read"} {"process":1,"type":"invoke","f":"read"}'],
+    ['a mistake after a lone CR', '{"process":0,"type":"invoke","f":"read"}\r\r\n{"process":1,}\r'],
   ])('rejects %s with the same message', async (_what, text) => {
     const path = file(text);
     const expected = await readHistory(path).then(

@@ -1,8 +1,17 @@
 import { isUtf8 } from 'node:buffer';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import { FaultlineError } from '../../../src/errors.js';
 import { EventOrder } from '../event-order.js';
-import { encodingError, unreadableError, bareLine, longLineError, MAX_LINE_BYTES, NEWLINE } from '../lines.js';
+import { tornLine } from '../json-error.js';
+import {
+  encodingError,
+  unreadableError,
+  bareLine,
+  longLineError,
+  MAX_EVENT_BYTES,
+  NEWLINE,
+  wholeCharacters,
+  type Line,
+} from '../lines.js';
 import { assertInOrder, parseOpLine } from '../parse-op.js';
 import type { Circumstances } from '../../../src/history/table/circumstances.js';
 import type { IsOperation, OpTable, TableBuilder } from '../../../src/history/table/index.js';
@@ -41,7 +50,7 @@ export function scanHistory(
     let held = 0;
     let done = 0;
     for (;;) {
-      if (held >= MAX_LINE_BYTES) throw longLineError(path, reader.line);
+      if (held >= MAX_EVENT_BYTES) throw longLineError(path, reader.line);
       if (held + PADDING === buffer.length) buffer = Buffer.concat([buffer], 2 * held + PADDING);
       const got = readSync(file, buffer, held, buffer.length - PADDING - held, null);
       if (got === 0) break;
@@ -92,6 +101,7 @@ class TableReader {
     for (let from = 0; from < end; this.line++) {
       let next = this.#scanner.next(bytes, from, this.#count);
       if (next >= 0) this.#count++;
+      else if (bytes[from] === NEWLINE) next = from + 1;
       else {
         next = bytes.indexOf(NEWLINE, from) + 1;
         this.#slowly(bytes, from, next - 1, true);
@@ -110,36 +120,38 @@ class TableReader {
   }
 
   #slowly(bytes: Buffer, from: number, to: number, whole: boolean): void {
-    const place = { file: this.#file, line: this.line };
-    const text = this.#textOf(bytes, from, to, whole);
-    if (text.trim() === '') return;
-    try {
-      const line = parseOpLine(text, place);
-      assertInOrder(line, this.#order, place, text);
-      const { process, type, f, value, key, node, routed, error } = line;
-      const index = this.#count++;
-      this.#builder.add({
-        index,
-        time: this.#order.timeFor(line.time),
-        process,
-        type,
-        f,
-        value,
-        ...(key === undefined ? {} : { key }),
-        ...(node === undefined ? {} : { node }),
-        ...(routed === undefined ? {} : { routed }),
-        ...(error === undefined ? {} : { error }),
-      });
-    } catch (error) {
-      if (whole || !(error instanceof FaultlineError) || error.code !== 'history-json') throw error;
-      this.#torn = { line: this.line, text: text.length > 200 ? `${text.slice(0, 200)} ...` : text };
+    const block = bytes.subarray(from, to);
+    // A torn last line may end inside a character.
+    if (!isUtf8(whole ? block : wholeCharacters(block))) throw encodingError(block, this.line, this.#file);
+    // A lone CR ends a line too.
+    const texts = block.toString().split(whole ? /\r(?!$)/ : '\r');
+    for (const [i, text] of texts.entries()) {
+      if (i > 0) this.line++;
+      this.#parse({ text: bareLine(text), number: this.line, terminated: whole || i < texts.length - 1 });
     }
   }
 
-  #textOf(bytes: Buffer, from: number, to: number, whole: boolean): string {
-    const line = bytes.subarray(from, to);
-    // A torn last line may end inside a character.
-    if (whole && !isUtf8(line)) throw encodingError(line, this.line, this.#file);
-    return bareLine(line.toString('utf8'), this.line);
+  #parse(read: Line): void {
+    const { text } = read;
+    if (text.trim() === '') return;
+    this.#torn = tornLine(read);
+    if (this.#torn !== undefined) return;
+    const place = { file: this.#file, line: read.number };
+    const line = parseOpLine(text, place);
+    assertInOrder(line, this.#order, place, text);
+    const { process, type, f, value, key, node, routed, error } = line;
+    const index = this.#count++;
+    this.#builder.add({
+      index,
+      time: this.#order.timeFor(line.time),
+      process,
+      type,
+      f,
+      value,
+      ...(key === undefined ? {} : { key }),
+      ...(node === undefined ? {} : { node }),
+      ...(routed === undefined ? {} : { routed }),
+      ...(error === undefined ? {} : { error }),
+    });
   }
 }

@@ -15,21 +15,18 @@ import { PADDING } from './tokens.js';
 const BUFFER_BYTES = 4 * 1024 * 1024;
 const [QUOTE, BACKSLASH, MAP, MAP_END] = [0x22, 0x5c, 0x7b, 0x7d];
 const [NEWLINE, SPACE, COMMA] = [0x0a, 0x20, 0x2c];
-/** What may stand before the first event, between two, and after the last. Jepsen tags its events as records. */
+/** What may stand before the first event, and between two. Jepsen tags its events as records. */
 const GAPS = {
-  json: { first: /^[ \t\r\n]*\[[ \t\r\n]*$/, between: /^[ \t\r\n,]*$/, last: /^[ \t\r\n]*\][ \t\r\n]*$/ },
-  edn: {
-    first: /^[ \t\r\n]*\[?[ \t\r\n]*(#[a-z][\w.]*)?$/,
-    between: /^[ \t\r\n,]*(#[a-z][\w.]*)?$/,
-    last: /^[ \t\r\n]*\]?[ \t\r\n]*$/,
-  },
+  json: { first: /^(\xef\xbb\xbf)?[ \t\r\n]*(\[[ \t\r\n]*)?$/, between: /^[ \t\r\n,]*$/ },
+  edn: { first: /^(\xef\xbb\xbf)?[ \t\r\n]*(\[[ \t\r\n]*)?(#[a-z][\w.]*)?$/, between: /^[ \t\r\n,]*(#[a-z][\w.]*)?$/ },
 } as const;
+const LAST_GAP = /^[ \t\r\n]*(\][ \t\r\n]*)?$/;
 
 type Fields = Readonly<Record<string, unknown>>;
 type FieldsOf = (text: string) => Fields | undefined;
 
 /**
- * Reads a history from a JSON array or from EDN maps, as fast as `scanHistory` does from NDJSON. Returns
+ * Reads a history from JSON objects or EDN maps, as fast as `scanHistory` does from NDJSON. Returns
  * undefined if the file is malformed or has an unusual layout: `openHistory` then reads it or says what is wrong.
  */
 export function scanMaps(
@@ -83,7 +80,7 @@ export function scanMaps(
       onProgress?.(done, total);
     }
     const rest = bytes.toString('latin1', 0, held);
-    const isWhole = index > 0 && done === total && gaps.last.test(rest) && rest.includes(']') === isList;
+    const isWhole = index > 0 && done === total && LAST_GAP.test(rest) && rest.includes(']') === isList;
     return isWhole ? builder.build() : undefined;
   } catch (error) {
     if (error instanceof FaultlineError) return undefined;
