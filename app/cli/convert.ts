@@ -1,4 +1,4 @@
-import { closeSync, existsSync, openSync, renameSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, existsSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { parseFlags } from '../shared/load-options.js';
 import { flag, text, usageError, type OptionSpec } from '../../src/options/option-spec.js';
@@ -82,7 +82,7 @@ async function toFile(
   let closed = false;
   try {
     for await (const batch of batches) {
-      if (batch.length > 0) orRefuse(out, () => writeSync(file, `${batch.map(write).join('\n')}\n`));
+      if (batch.length > 0) orRefuse(out, () => writeFileSync(file, `${batch.map(write).join('\n')}\n`));
       events += batch.length;
       signal.throwIfAborted();
     }
