@@ -101,7 +101,12 @@ export async function judgeFile(
     table,
   );
   const ms = Math.round(clock.now() / NS_PER_MS);
-  const leftOut = { failed: evidence.failed, answersOf: evidence.echoes, events: table.passedOver ?? [] };
+  const leftOut = {
+    failed: evidence.failed,
+    answersOf: evidence.echoes,
+    events: table.passedOver ?? [],
+    fields: table.ignoredFields ?? [],
+  };
   const json = { source, model: options.model, level, operations: table.size, leftOut, ms, ...result };
   return { name, sentence, operations: table.size, ms, result, json };
 }

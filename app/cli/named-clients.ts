@@ -1,5 +1,6 @@
+import { shorten } from '../../src/history/call-text.js';
 import type { OpTable } from '../../src/history/table/index.js';
-import { plural, printable } from '../shared/text.js';
+import { andList, plural, printable } from '../shared/text.js';
 import type { CheckResult } from '../../src/plugin/checker.js';
 
 /** At most this many processes are listed in a message. */
@@ -7,10 +8,10 @@ const MAX_LISTED = 20;
 /** At most this many processes get a warning each. */
 const MAX_WARNINGS = 2;
 
-/** Warns about named processes that are not checked, and lists the numbers that findings use for named clients. */
+/** Warns about named processes and fields that are not checked, and lists the numbers that findings use for named clients. */
 export function processWarnings(
   { valid }: CheckResult,
-  { clients = new Map<string, number>(), passedOver = [] }: OpTable,
+  { clients = new Map<string, number>(), passedOver = [], ignoredFields = [] }: OpTable,
 ): readonly string[] {
   const warnings = passedOver.slice(0, MAX_WARNINGS).map(({ process, f, events }) => {
     const why = process.startsWith('nemesis')
@@ -20,6 +21,9 @@ export function processWarnings(
   });
   if (passedOver.length > MAX_WARNINGS)
     warnings.push(`in total, events of ${passedOver.length} processes are not checked; --json lists them`);
+  const fields = andList(ignoredFields.map((name) => shorten(name, 40)));
+  if (fields !== '')
+    warnings.push(`the ${ignoredFields.length === 1 ? `field ${fields} is` : `fields ${fields} are`} ignored`);
   const names = [...clients]
     .filter(([name, number]) => !new RegExp(`(^|\\D)0*${number}$`).test(name))
     .slice(0, MAX_LISTED)

@@ -1,5 +1,6 @@
 import { isRecord } from '../../src/history/is-record.js';
 import { STEPPED } from '../../src/history/log/steps.js';
+import type { OpError } from '../../src/history/op.js';
 
 const isList = (value: unknown): value is readonly unknown[] => Array.isArray(value);
 
@@ -14,7 +15,23 @@ export function withKafkaFields(fields: Readonly<Record<string, unknown>>): unkn
   return value.map((step) => (isList(step) && step[0] === 'poll' ? ['poll', step[1] ?? null, { rebalanced }] : step));
 }
 
-/** The error of an event. Jepsen's tests of queues give the reason why a dequeue failed as its value: `:exhausted`. */
+const ASKING: readonly unknown[] = ['read', 'get', 'dequeue', 'pop', 'extract-min', 'cas', 'delete'];
+
+/** The error of an event. Many tests give the reason why an operation failed as its value: `:exhausted`. */
 export function errorIn({ type, f, value, error }: Readonly<Record<string, unknown>>): unknown {
-  return error === undefined && type === 'fail' && f === 'dequeue' && typeof value === 'string' ? value : error;
+  return error ?? (type === 'fail' && typeof value === 'string' && ASKING.includes(f) ? value : undefined);
+}
+
+/**
+ * Converts an error to {code, message}. It may be a keyword, a string, a number, [code "message"] or such an object. Any
+ * other value is kept as JSON text in `code`.
+ */
+export function errorOf(error: unknown): OpError | undefined {
+  if (error === undefined || error === null || error === '') return undefined;
+  if (typeof error === 'string') return { code: error };
+  const fields = isRecord(error) ? error : {};
+  const [code, message] = isList(error) && error.length === 2 ? error : [fields.code, fields.message ?? fields.text];
+  const isCode = typeof code === 'string' || typeof code === 'number';
+  if (isCode && typeof message === 'string') return { code: String(code), message };
+  return { code: isCode && !isList(error) ? String(code) : JSON.stringify(error) };
 }

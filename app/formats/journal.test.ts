@@ -285,7 +285,6 @@ describe('readHistory', () => {
       'time: expected a non-negative number of nanoseconds',
     ],
     ['{"process":0,"type":"ok","f":"r","value":1,"node":1}\n', 'history-line', 'node: expected the name of a node'],
-    ['{"process":0,"type":"ok","f":"r","value":1,"error":{"message":1}}\n', 'history-line', 'error: expected {"code"'],
     [
       '{"index":1,"process":0,"type":"ok","f":"r","value":1}\n{"index":1,"process":0,"type":"ok","f":"r","value":1}\n',
       'history-order',

@@ -4,7 +4,9 @@ import { ORDER_HINT, type EventOrder } from './event-order.js';
 import { isNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
 import { locateJsonError } from './json-error.js';
-import { errorIn, withKafkaFields } from './broker-fields.js';
+import { errorIn, errorOf, withKafkaFields } from './broker-fields.js';
+import { ignoredIn, withoutColons, withUsualNames } from './fields.js';
+import { contradictionOf, type Invoked } from '../../src/history/completions.js';
 import { END_OF_LINE, parseJson } from '../../src/history/json.js';
 
 /**
@@ -27,6 +29,8 @@ export interface OpLine {
   readonly readOnly?: boolean;
   readonly final?: true;
   readonly error: OpError | undefined;
+  /** The names of its other fields. */
+  readonly ignored: readonly string[] | undefined;
 }
 
 /** The position of a line, for error messages. */
@@ -45,15 +49,14 @@ const EXPECTED = {
   f: 'the name of the operation, such as "read"',
   key: 'a string or a number',
   node: 'the name of a node',
-  error: '{"code": string, "message": string} or a string',
   value: 'the result of the operation (null if it has none)',
 } as const;
 
 /**
  * Parses a non-blank line. Throws FaultlineError `history-json` or `history-line` (usage) with the file, line, column
- * and expected input.
+ * and expected input. `isOwn` if faultline wrote the line, so that nothing in it needs interpreting.
  */
-export function parseOpLine(line: string, place: LinePlace): OpLine {
+export function parseOpLine(line: string, place: LinePlace, isOwn = false): OpLine {
   let raw: unknown;
   try {
     raw = parseJson(line);
@@ -72,9 +75,10 @@ export function parseOpLine(line: string, place: LinePlace): OpLine {
   }
   if (place.line === 1) assertKnownFormat(raw, line, place);
   if (!isRecord(raw) || Array.isArray(raw)) throw lineError('history-line', place, 1, 'expected a JSON object');
-  const result = lineOrWrongField(raw);
+  const fields = isOwn ? raw : withUsualNames(withoutColons(raw));
+  const result = lineOrWrongField(fields, isOwn);
   if (typeof result !== 'string') return result;
-  const found = raw[result] === undefined ? 'but it is missing' : `found ${JSON.stringify(raw[result])}`;
+  const found = fields[result] === undefined ? 'but it is missing' : `found ${JSON.stringify(fields[result])}`;
   throw lineError('history-line', place, columnOf(result, line), `${result}: expected ${EXPECTED[result]}, ${found}`);
 }
 
@@ -103,6 +107,19 @@ export function assertInOrder(
     );
 }
 
+/** Throws FaultlineError `history-line` (usage) if the line contradicts the invocation that it completes. */
+export function assertCompletes(line: OpLine, invoked: Invoked | undefined, place: LinePlace, text: string): void {
+  const found = invoked === undefined || line.type === 'invoke' ? undefined : contradictionOf(invoked, line);
+  if (found !== undefined)
+    throw lineError(
+      'history-line',
+      place,
+      columnOf(found.field, text),
+      `process ${line.process} ${found.message}`,
+      found.hint,
+    );
+}
+
 /** Creates a usage error for a position in a file. Columns start at 1. */
 export function lineError(
   code: string,
@@ -119,8 +136,11 @@ const FORMAT_HINT =
   'fields key, index, time, node and error are optional.';
 
 /** Validates without a schema library: reading a large history spends most of its time here. */
-function lineOrWrongField(raw: Readonly<Record<string, unknown>>): OpLine | keyof typeof EXPECTED {
-  const { index, time, process, type, f, value, key, node } = raw;
+function lineOrWrongField(raw: Readonly<Record<string, unknown>>, isOwn: boolean): OpLine | keyof typeof EXPECTED {
+  const { process, type, f, value } = raw;
+  // Many programs write null for what an event does not have.
+  const [index, time] = [raw.index ?? undefined, raw.time ?? undefined];
+  const [key, node] = [raw.key ?? undefined, raw.node ?? undefined];
   if (index !== undefined && !isNatural(index)) return 'index';
   if (time !== undefined && !(isNumber(time) && time >= 0)) return 'time';
   if (!isProcess(process)) return 'process';
@@ -128,10 +148,20 @@ function lineOrWrongField(raw: Readonly<Record<string, unknown>>): OpLine | keyo
   if (typeof f !== 'string' || f === '') return 'f';
   if (key !== undefined && typeof key !== 'string' && !isNumber(key)) return 'key';
   if (node !== undefined && typeof node !== 'string') return 'node';
-  const error = opError(errorIn(raw));
-  if (raw.error !== undefined && error === undefined) return 'error';
+  const error = errorOf(isOwn ? raw.error : errorIn(raw));
   if (value === undefined && type === 'ok') return 'value';
-  let line: OpLine = { index, time, process, type, f, value: withKafkaFields(raw), key, node, error };
+  let line: OpLine = {
+    index,
+    time,
+    process,
+    type,
+    f,
+    value: withKafkaFields(raw),
+    key,
+    node,
+    error,
+    ignored: ignoredIn(raw),
+  };
   if (typeof raw.readOnly === 'boolean') line = { ...line, readOnly: raw.readOnly };
   if (isMarkedFinal(raw)) line = { ...line, final: true };
   return raw.routed === true ? { ...line, routed: true } : line;
@@ -154,13 +184,4 @@ function isProcess(value: unknown): value is Op['process'] {
 
 function isNatural(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0;
-}
-
-/** Normalizes an error to an object. A plain string, as other tools write, becomes the code. */
-function opError(error: unknown): OpError | undefined {
-  if (typeof error === 'string') return { code: error };
-  if (typeof error !== 'object' || error === null) return undefined;
-  const { code, message } = error as Readonly<Record<string, unknown>>;
-  if (typeof code !== 'string' || !(message === undefined || typeof message === 'string')) return undefined;
-  return message === undefined ? { code } : { code, message };
 }

@@ -1,10 +1,11 @@
 import { createReadStream } from 'node:fs';
-import type { Key, Op } from '../../src/history/op.js';
+import type { Key, Op, ProcessId } from '../../src/history/op.js';
 import { readLines, unreadableError, type Line } from './lines.js';
 import { tornLine } from './json-error.js';
 import { plainText } from './plain-text.js';
 import { EventOrder } from './event-order.js';
-import { assertInOrder, parseOpLine, type LinePlace, type OpLine } from './parse-op.js';
+import { assertCompletes, assertInOrder, parseOpLine, type LinePlace, type OpLine } from './parse-op.js';
+import { mayBeClient, type ReadOp } from '../../src/history/table/index.js';
 import { identity } from '../../src/history/table/values.js';
 
 /** The result of reading a history. */
@@ -41,7 +42,7 @@ export async function* readBatches(
   name: string,
   onTorn: (torn: ReadResult['torn']) => void,
 ): AsyncGenerator<readonly Op[]> {
-  const reader = new OpReader(name);
+  const reader = new OpReader(name, new Map());
   yield* reader.batches(chunks);
   onTorn(reader.torn);
 }
@@ -69,9 +70,12 @@ class OpReader {
   readonly #names = new Map<unknown, Key>();
   #count = 0;
   readonly #order = new EventOrder();
+  readonly #open: Map<ProcessId, OpLine> | undefined;
 
-  constructor(file: string) {
+  /** With `open`, for the open invocation of each client, it reads a file that faultline may not have written. */
+  constructor(file: string, open?: Map<ProcessId, OpLine>) {
     this.#file = file;
+    this.#open = open;
   }
 
   async *batches(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<readonly Op[]> {
@@ -84,18 +88,27 @@ class OpReader {
     this.torn = tornLine(line);
     if (this.torn !== undefined) return undefined;
     const place = { file: this.#file, line: line.number };
-    return this.#place(parseOpLine(line.text, place), place, line.text);
+    return this.#place(parseOpLine(line.text, place, this.#open === undefined), place, line.text);
   }
 
   /** Numbers the event after checking that its own index and time agree with its position. */
   #place(line: OpLine, place: LinePlace, text: string): Op {
     assertInOrder(line, this.#order, place, text);
+    this.#pair(line, place, text);
     const index = this.#count++;
     if (line.index !== index) this.renumbered = true;
     return this.#op(line, index, this.#order.timeFor(line.time));
   }
 
-  #op(line: OpLine, index: number, time: number): Op {
+  #pair(line: OpLine, place: LinePlace, text: string): void {
+    const { process } = line;
+    if (this.#open === undefined || !mayBeClient(process)) return;
+    assertCompletes(line, this.#open.get(process), place, text);
+    if (line.type === 'invoke') this.#open.set(process, line);
+    else this.#open.delete(process);
+  }
+
+  #op(line: OpLine, index: number, time: number): ReadOp {
     const { process, type, value, key, node, routed, readOnly, final, error } = line;
     return {
       index,
@@ -110,6 +123,7 @@ class OpReader {
       ...(readOnly === undefined ? undefined : { readOnly }),
       ...(final === undefined ? undefined : { final }),
       ...(error === undefined ? undefined : { error }),
+      ...(this.#open && line.ignored && { ignored: line.ignored }),
     };
   }
 

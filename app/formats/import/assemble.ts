@@ -1,10 +1,15 @@
+import { errorIn, errorOf } from '../broker-fields.js';
+import { contradictionOf, type Invoked } from '../../../src/history/completions.js';
 import { EventOrder, ORDER_HINT } from '../event-order.js';
 import { isNumber } from '../../../src/history/exact-number.js';
 import type { Key, Op, ProcessId } from '../../../src/history/op.js';
-import { isNamedClient, type IsOperation } from '../../../src/history/table/index.js';
+import { isNamedClient, type IsOperation, type ReadOp } from '../../../src/history/table/index.js';
+import { keyOf } from './event-of.js';
 import type { ForeignEvent } from './foreign-event.js';
 import { Nameless } from './nameless.js';
 import { formatError } from './text-error.js';
+
+const STEP_NAMES: readonly unknown[] = ['r', 'read', 'w', 'write', 'append', 'send', 'poll'];
 
 /** Options for reading another tool's history. */
 export interface ImportOptions {
@@ -19,18 +24,13 @@ export interface ImportOptions {
   readonly isOperation?: IsOperation;
 }
 
-interface Invoked {
-  readonly value: unknown;
-  readonly key: Key | undefined;
-  readonly f: string;
-}
-
 /**
  * Builds a history from a stream of imported events. Events are numbered consecutively in file order, and `fail` and
  * `info` events get their invocation's argument as their value.
  *
  * Throws FaultlineError `history-format` (usage) if an index or time contradicts the event's position, a client
- * completes an operation it did not invoke or has two open at once, or a keyed value is not a pair.
+ * completes an operation that it did not invoke, contradicts its invocation or has two open at once, or a keyed value is
+ * not a pair.
  */
 export class Assembler {
   readonly #options: ImportOptions;
@@ -53,8 +53,8 @@ export class Assembler {
     const { isOperation = () => false } = this.#options;
     if (typeof process === 'string' && !isNamedClient(process, event, invoked !== undefined, isOperation))
       return this.#op(event, process, event.key, event.value);
-    const { key, value } =
-      this.#options.keyed === true && event.key === undefined ? splitKey(event, this.#options.source, invoked) : event;
+    const isPair = this.#options.keyed === true && event.key === undefined;
+    const { key, value } = isPair ? splitKey(event, this.#options.source, invoked) : event;
     if (event.type === 'invoke') {
       if (invoked !== undefined)
         throw formatError(
@@ -74,9 +74,13 @@ export class Assembler {
         'Every completion must follow an invocation by the same process.',
       );
     this.#open.delete(process);
-    return event.type === 'ok'
-      ? this.#op(event, process, key ?? invoked.key, value)
-      : this.#op(event, process, invoked.key, invoked.value);
+    const { type, f } = event;
+    const wrong = contradictionOf(invoked, { type, f, key, value, error: event.error });
+    if (wrong !== undefined)
+      throw formatError(this.#options.source, event.place, `process ${process} ${wrong.message}`, wrong.hint);
+    if (type === 'ok') return this.#op(event, process, invoked.key, value);
+    const error = isPair && event.error === undefined ? errorOf(errorIn({ type, f, value })) : undefined;
+    return this.#op(error === undefined ? event : { ...event, error }, process, invoked.key, invoked.value);
   }
 
   /** Jepsen's older tests of queues record the dequeues of a drain while the drain is open, under the same process. */
@@ -85,7 +89,7 @@ export class Assembler {
     return event.f === 'dequeue' && this.#open.get(process)?.f === 'drain' ? `drain-of-${process}` : process;
   }
 
-  #op(event: ForeignEvent, process: ProcessId, key: Key | undefined, value: unknown): Op {
+  #op(event: ForeignEvent, process: ProcessId, key: Key | undefined, value: unknown): ReadOp {
     return {
       index: this.#count++,
       time: this.#order.timeFor(event.time),
@@ -97,26 +101,34 @@ export class Assembler {
       ...(event.node === undefined ? undefined : { node: event.node }),
       ...(event.final === undefined ? undefined : { final: event.final }),
       ...(event.error === undefined ? undefined : { error: event.error }),
+      ...(event.ignored === undefined ? undefined : { ignored: event.ignored }),
     };
   }
 }
 
-function splitKey(
-  event: ForeignEvent,
-  source: string,
-  invoked: Invoked | undefined,
-): { readonly key: Key | undefined; readonly value: unknown } {
-  const { value } = event;
-  if (Array.isArray(value) && value.length === 2) {
-    const [key, inner] = value as readonly unknown[];
-    if (typeof key === 'string' || isNumber(key)) return { key, value: inner };
+function splitKey(event: ForeignEvent, source: string, invoked: Invoked | undefined): Omit<Invoked, 'f'> {
+  const { type, f, value } = event;
+  if (Array.isArray(value) && value.length === 2 && isKey(value[0])) {
+    const [written, inner] = value as readonly unknown[];
+    const key = keyOf(written);
+    // Failed and unknown outcomes often carry a reason instead, such as [:timeout "no answer"].
+    const isReason = (type === 'fail' || type === 'info') && !isNumber(written) && key !== invoked?.key;
+    if (!isReason || invoked === undefined) return { key, value: inner };
   }
-  // Failed and unknown outcomes often carry a reason instead of the pair.
-  if (invoked !== undefined && (event.type === 'fail' || event.type === 'info')) return { key: invoked.key, value };
+  // A client that has no value to answer with often forgets the key, which its invocation tells.
+  if (invoked !== undefined && (type !== 'ok' || !Array.isArray(value))) return { value };
   throw formatError(
     source,
     event.place,
-    `the value of ${event.f} is not a pair [key, value]`,
-    'Remove --keyed if the values contain no keys.',
+    `the value of ${f} is not a pair [key, value]`,
+    invoked === undefined
+      ? 'Remove --keyed if the values contain no keys.'
+      : 'Its invocation has a key. Repeat that key in the completion.',
   );
+}
+
+/** A key may be a tuple such as [table, row], but not the first step of a transaction. */
+function isKey(key: unknown): boolean {
+  if (!Array.isArray(key)) return typeof key === 'string' || isNumber(key);
+  return key.length > 0 && key.every(isKey) && !STEP_NAMES.includes(key[0]);
 }

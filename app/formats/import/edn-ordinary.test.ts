@@ -68,7 +68,7 @@ describe('OrdinaryForms', () => {
     expect(read).toBeGreaterThan(500);
   });
 
-  it('keeps only the event fields of a map', () => {
+  it('reads the fields of a map as the general reader does', () => {
     const named = fc.constantFrom(
       ':type',
       ':f',
@@ -94,10 +94,7 @@ describe('OrdinaryForms', () => {
         const found = forms.event(text, 0);
         if (found === undefined) return;
         expect(forms.end).toBe(text.length);
-        const { type, f, value, process, time, key, node, error, final, index } = readEdn(text, 'h').map(
-          plain,
-        )[0] as Readonly<Record<string, unknown>>;
-        expect(found).toStrictEqual({ type, f, value, process, time, key, node, error, final, index });
+        expect(found).toEqual(readEdn(text, 'h').map(plain)[0]);
       }),
       { numRuns: 3000 },
     );

@@ -51,6 +51,7 @@ export class OrdinaryForms {
       error: unknown,
       final: unknown,
       index: unknown;
+    let others: [unknown, unknown][] | undefined;
     const names: unknown[] = [];
     this.end++;
     for (;;) {
@@ -93,15 +94,13 @@ export class OrdinaryForms {
         case 'index':
           index = item;
           break;
-        // These change the value, and are rare enough for the general reader.
-        case 'seek-to-beginning?':
-        case 'rebalance-log':
-          return undefined;
+        default:
+          (others ??= []).push([name, item]);
       }
     }
     this.end++;
-    // What a map without a type is depends on its other fields.
-    return type === undefined ? undefined : { type, f, value, process, time, key, node, error, final, index };
+    const fields = { type, f, value, process, time, key, node, error, final, index };
+    return others === undefined ? fields : { ...fields, ...(Object.fromEntries(others) as object) };
   }
 
   #form(depth: number): unknown {

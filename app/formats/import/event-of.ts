@@ -1,7 +1,10 @@
+import { canonical } from '../../../src/history/canonical.js';
 import { TRANSACTION } from '../../../src/history/changes.js';
 import { exactNumber, isNumber } from '../../../src/history/exact-number.js';
-import type { OpError, OpType, ProcessId } from '../../../src/history/op.js';
-import { errorIn, withKafkaFields } from '../broker-fields.js';
+import { jsonOf } from '../../../src/history/json.js';
+import type { Key, OpType, ProcessId } from '../../../src/history/op.js';
+import { errorIn, errorOf, withKafkaFields } from '../broker-fields.js';
+import { ignoredIn, withUsualNames, type Fields } from '../fields.js';
 import { isMarkedFinal } from '../parse-op.js';
 import type { ForeignEvent } from './foreign-event.js';
 import { formatError, type Place } from './text-error.js';
@@ -30,8 +33,16 @@ export function processOf(process: unknown, source: string, place: Place): Proce
 }
 
 /** Builds an event from a map's fields. Throws FaultlineError `history-format` (usage). */
-export function eventOf(fields: Readonly<Record<string, unknown>>, source: string, place: Place): ForeignEvent {
-  const { type, f, key, node } = fields;
+export function eventOf(written: Fields, source: string, place: Place): ForeignEvent {
+  const fields = withUsualNames(written);
+  const { type, f, key = null, node = null } = fields;
+  if (type === undefined && 'valid?' in fields)
+    throw formatError(
+      source,
+      place,
+      "this is Jepsen's verdict, not a history",
+      'Pass history.edn from the same folder.',
+    );
   if (type === undefined) throw formatError(source, place, 'an event without a type', HINT);
   if (typeof type !== 'string')
     throw formatError(source, place, `type: expected invoke, ok, fail or info, found ${JSON.stringify(type)}`, HINT);
@@ -40,6 +51,7 @@ export function eventOf(fields: Readonly<Record<string, unknown>>, source: strin
   const index = numberIn(fields, 'index', source, place);
   const time = numberIn(fields, 'time', source, place);
   const error = errorOf(errorIn(fields));
+  const ignored = ignoredIn(fields);
   return {
     type: opType(type, source, place),
     // Elle's histories omit the name because they contain only transactions.
@@ -47,25 +59,26 @@ export function eventOf(fields: Readonly<Record<string, unknown>>, source: strin
     value: withKafkaFields(fields),
     process: processOf(fields.process, source, place),
     place,
-    ...(typeof key === 'string' || isNumber(key) ? { key } : {}),
+    ...(key === null ? {} : { key: keyOf(key) }),
     ...(index === undefined ? {} : { index }),
     ...(time === undefined ? {} : { time }),
-    ...(typeof node === 'string' ? { node } : {}),
+    ...(node === null ? {} : { node: typeof node === 'string' ? node : jsonOf(node) }),
     ...(isMarkedFinal(fields) ? { final: true } : {}),
     ...(error === undefined ? {} : { error }),
+    ...(ignored === undefined ? {} : { ignored }),
   };
+}
+
+/** A key that is neither a string nor a number, such as [table, row], is known by its text. */
+export function keyOf(key: unknown): Key {
+  return typeof key === 'string' || isNumber(key) ? key : canonical(key);
 }
 
 /**
  * Reads an index or time as a non-negative number or numeric string. A time may also be a date. Jepsen writes -1 for an
  * unknown value. Throws FaultlineError `history-format` (usage).
  */
-function numberIn(
-  fields: Readonly<Record<string, unknown>>,
-  name: 'index' | 'time',
-  source: string,
-  place: Place,
-): number | undefined {
+function numberIn(fields: Fields, name: 'index' | 'time', source: string, place: Place): number | undefined {
   const field = fields[name];
   if (field === undefined || field === null || field === -1) return undefined;
   const number =
@@ -87,26 +100,9 @@ function numberIn(
 }
 
 /** Converts a date such as 2026-01-31T12:00:00.000000001Z to nanoseconds since 1970, or undefined if invalid. */
-function nanosecondsOf(date: string): number | undefined {
+export function nanosecondsOf(date: string): number | undefined {
   const [, day, clock, fraction = '', zone = 'Z'] =
     /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:?\d\d)?$/.exec(date) ?? [];
   const ms = day === undefined ? NaN : Date.parse(`${day}T${clock}${zone}`);
   return ms > 0 ? exactNumber(`${ms / 1000}${fraction.padEnd(9, '0')}`) : undefined;
-}
-
-/**
- * Converts a Jepsen error (a keyword, a string or [:code "message"]) to {code, message}. Any other value is kept as
- * JSON text in `code`.
- */
-export function errorOf(error: unknown): OpError | undefined {
-  if (error === undefined || error === null) return undefined;
-  if (typeof error === 'string') return { code: error };
-  const fields = Array.isArray(error)
-    ? error.length === 2
-      ? { code: error[0] as unknown, message: error[1] as unknown }
-      : {}
-    : (error as { readonly code?: unknown; readonly message?: unknown });
-  const { code, message } = fields;
-  if (typeof code === 'string' && typeof message === 'string') return { code, message };
-  return { code: typeof code === 'string' && !Array.isArray(error) ? code : JSON.stringify(error) };
 }

@@ -15,6 +15,8 @@ export interface ForeignEvent {
   readonly node?: string;
   readonly final?: true;
   readonly error?: OpError;
+  /** The names of its other fields. */
+  readonly ignored?: readonly string[];
   /** The position in the file, for error messages. */
   readonly place: Place;
 }

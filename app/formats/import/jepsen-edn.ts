@@ -3,7 +3,7 @@ import type { ForeignEvent } from './foreign-event.js';
 import { Assembler, type ImportOptions } from './assemble.js';
 import { EdnIncomplete, EdnName, EdnReader, plain, type EdnValue } from './edn.js';
 import { OrdinaryForms } from './edn-ordinary.js';
-import { eventOf, opType, processOf } from './event-of.js';
+import { eventOf } from './event-of.js';
 import { afterBlanks, endOfBrackets, type PieceEvents } from './pieces.js';
 import { formatError, type Place } from './text-error.js';
 
@@ -119,19 +119,19 @@ function containerOf(reader: EdnReader, text: string, last: boolean): ']' | ')' 
 
 /** `[81 :invoke :read [8 nil]]` */
 function tupleEvent(form: readonly unknown[], source: string, place: Place): ForeignEvent {
-  const [process, type, f, value] = form;
+  const [process, type, f, value, error] = form;
   if (
     (typeof process !== 'number' && typeof process !== 'string') ||
     typeof type !== 'string' ||
-    typeof f !== 'string'
+    typeof f !== 'string' ||
+    form.length > 5
   ) {
-    throw formatError(source, place, `${JSON.stringify(form)} is not an event: expected [process type f value]`, HINT);
+    throw formatError(
+      source,
+      place,
+      `${JSON.stringify(form)} is not an event: expected [process type f value], and perhaps an error`,
+      HINT,
+    );
   }
-  return {
-    process: processOf(process, source, place),
-    type: opType(type, source, place),
-    f,
-    value: value ?? null,
-    place,
-  };
+  return eventOf({ process, type, f, value, error }, source, place);
 }

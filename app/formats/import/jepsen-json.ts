@@ -1,6 +1,7 @@
 import { locateJsonError } from '../json-error.js';
 import { parseJson } from '../../../src/history/json.js';
 import type { Op } from '../../../src/history/op.js';
+import { withoutColons, type Fields } from '../fields.js';
 import { Assembler, type ImportOptions } from './assemble.js';
 import { eventOf } from './event-of.js';
 import { endOfBrackets, isBlank, type PieceEvents } from './pieces.js';
@@ -72,20 +73,11 @@ export class JsonEvents implements PieceEvents {
   }
 }
 
-/**
- * Parses an object, or returns undefined. Strips the colon from keywords such as ":ok" in JSON that was converted from
- * EDN.
- */
-export function jsonFields(text: string): Readonly<Record<string, unknown>> | undefined {
-  let fields: Record<string, unknown>;
+/** Parses an object, or returns undefined. */
+export function jsonFields(text: string): Fields | undefined {
   try {
-    fields = parseJson(text) as Record<string, unknown>;
+    return withoutColons(parseJson(text) as Fields);
   } catch {
     return undefined;
   }
-  for (const name of ['type', 'f', 'process']) {
-    const value = fields[name];
-    if (typeof value === 'string' && value.startsWith(':')) fields[name] = value.slice(1);
-  }
-  return fields;
 }

@@ -2,9 +2,10 @@ import type { Op, OpType, ProcessId } from '../../../src/history/op.js';
 import { isNamedClient } from '../../../src/history/table/index.js';
 import { errorIn } from '../broker-fields.js';
 import type { ForeignEvent } from './foreign-event.js';
+import { errorOf } from '../broker-fields.js';
 import { Assembler, type ImportOptions } from './assemble.js';
 import { EdnReader, plain } from './edn.js';
-import { errorOf, opType } from './event-of.js';
+import { opType } from './event-of.js';
 import { formatError, type Place } from './text-error.js';
 
 /** Matches the console output of old Jepsen versions: `INFO  jepsen.util - 1 :invoke :cas [0 1]`. */

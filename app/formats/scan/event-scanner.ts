@@ -4,6 +4,7 @@ import { OUTCOME } from '../../../src/history/table/op-table.js';
 import type { Codes } from '../../../src/history/transactions/codes.js';
 import { errorIn } from '../broker-fields.js';
 import type { EventOrder } from '../event-order.js';
+import { MARKS, mayMatter } from '../fields.js';
 import { Phrases, slotAt } from './phrases.js';
 import { fourDigits, Tokens, type Syntax } from './tokens.js';
 
@@ -17,10 +18,10 @@ const MAX_PROCESS = 2 ** 31;
 /** The texts that have a meaning. Their numbers are their places here, and the names of steps follow them. */
 const WORDS = [
   ...['index', 'time', 'process', 'type', 'f', 'key', 'node', 'error', 'value', 'code', 'message'],
-  ...['invoke', 'ok', 'fail', 'info', 'routed'],
+  ...['invoke', 'ok', 'fail', 'info'],
 ];
 const [INDEX, TIME, PROCESS, TYPE, F, KEY, NODE, ERROR, VALUE, CODE, MESSAGE] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
-const [INVOKE, OK, FAIL, INFO, ROUTED] = [11, 12, 13, 14, 15];
+const [INVOKE, OK, FAIL, INFO] = [11, 12, 13, 14];
 /** What `wordOf` returns for the first name of a step. */
 export const FIRST_STEP = WORDS.length;
 
@@ -42,8 +43,9 @@ export abstract class EventScanner {
   readonly #words: Uint8Array;
   /** The codes of the last event's fields, or NaN. */
   readonly #fields = new Float64Array(MESSAGE + 1);
-  /** Whether it has a key, a node or an error. */
+  /** Whether it has a key, a node, an error or unknown fields, and then the codes of their names. */
   #hasOthers = false;
+  readonly #unknown: number[] = [];
   /** The bytes that led to each value of the last event. The next nearly always has the same. */
   readonly #leads = new Phrases();
   /** By negated code, the ID of an operation's name. */
@@ -68,6 +70,8 @@ export abstract class EventScanner {
   protected abstract value(): number;
   /** Adds the last value as the argument of the next row, if it can be one. `value` is NaN if the event has none. */
   protected abstract ask(value: number, key: number, f: number): boolean;
+  /** Whether the last value certainly writes nothing but what a row's invocation does. */
+  protected abstract repeats(value: number, row: number): boolean;
   /** Adds the last value as the result of a row. Returns false if their steps do not match. */
   protected abstract answer(value: number, row: number): boolean;
 
@@ -98,7 +102,7 @@ export abstract class EventScanner {
     this.#hasOthers = false;
     const leads = this.#leads;
     const { known } = leads;
-    for (let at = from, place = 0; ; place++) {
+    for (let at = from, place = 0, seen = 0; ; place++) {
       const slot = slotAt(place);
       let field = known[slot + 1] as number;
       if (leads.has(slot, view, at)) at += known[slot] as number;
@@ -109,6 +113,7 @@ export abstract class EventScanner {
         if (field === UNUSUAL) return false;
         at = tokens.at;
       }
+      if (field >= 0 && seen === (seen |= 1 << field)) return false;
       if (field >= INDEX && field <= PROCESS) {
         const digits = at;
         // Beginning with a double spares compiling this function again when the times outgrow 31 bits.
@@ -125,23 +130,38 @@ export abstract class EventScanner {
       tokens.at = at;
       const code = field === VALUE ? this.value() : field === ERROR ? this.#error() : tokens.scalar();
       if (Number.isNaN(code)) return false;
-      if (field >= 0 && field <= VALUE) fields[field] = code;
-      if (field >= KEY && field <= ERROR) this.#hasOthers = true;
+      if (field >= 0) fields[field] = code;
+      if (field < NONE || (field >= KEY && field <= ERROR)) this.#noteOther(field, code);
       at = tokens.at;
     }
+  }
+
+  #noteOther(field: number, code: number): void {
+    if (!this.#hasOthers) this.#unknown.length = 0;
+    this.#hasOthers = true;
+    if (field < NONE && this.#codes.decode(code) !== null) this.#unknown.push(field);
   }
 
   /** Reads the bytes up to the value of the next field, and returns that field. */
   #lead(from: number, place: number): number {
     const { tokens } = this;
     const name = (place === 0 ? tokens.take(MAP) : tokens.hasMore()) ? tokens.name() : NaN;
-    const field = this.wordOf(name);
-    if (Number.isNaN(name) || (field === ROUTED && this.#builder.circumstances !== undefined)) return UNUSUAL;
+    const field = Number.isNaN(name) ? UNUSUAL : this.#fieldOf(name);
+    if (field === UNUSUAL) return UNUSUAL;
     tokens.peek();
     const last = tokens.bytes[tokens.at - 1];
     // Without such an end, the lead could be the beginning of a longer name.
     if (last === SPACE || last === COLON) this.#leads.learn(slotAt(place), tokens.view, from, tokens.at, field);
     return field;
+  }
+
+  /** Returns NONE for a field that a table does without, and the code of its name for one that is not known. */
+  #fieldOf(name: number): number {
+    const field = this.wordOf(name);
+    if (field >= INDEX && field <= VALUE) return field;
+    const text = String(this.#codes.decode(name));
+    if (MARKS.includes(text)) return text === 'routed' && this.#builder.circumstances !== undefined ? UNUSUAL : NONE;
+    return mayMatter(text) || text.startsWith(':') ? UNUSUAL : name;
   }
 
   /** Reads a code, alone or with a message, and returns it or NaN. Under contention, most transactions have one. */
@@ -165,10 +185,10 @@ export abstract class EventScanner {
     const value = fields[VALUE] as number;
     const process = fields[PROCESS] as number;
     if (type < INVOKE || type > INFO || !(process < MAX_PROCESS) || !this.#order.isNext(fields)) return false;
-    if (this.#hasOthers && !this.#areOthersUsual()) return false;
     const row = builder.openRow(process | 0);
     const f = this.#nameId(fields[F] as number);
-    if (f === NONE || (type === INVOKE) !== row < 0) return false;
+    if (f === NONE || (type === INVOKE ? row >= 0 : row < 0 || !builder.hasName(row, f))) return false;
+    if (this.#hasOthers && !this.#areOthersUsual(type, row)) return false;
     if (type === INVOKE) {
       const key = this.#keyId();
       if (!this.ask(value, key, f)) return false;
@@ -176,27 +196,34 @@ export abstract class EventScanner {
     } else if (type === OK) {
       if (Number.isNaN(value) || !this.answer(value, row)) return false;
       builder.complete(index, process | 0, OUTCOME.ok, this.first, this.second);
-    } else this.#addError(index, type, f);
+    } else if (!this.#addError(index, type, f, row)) return false;
     this.#place(index, type);
     return true;
   }
 
-  #areOthersUsual(): boolean {
+  #areOthersUsual(type: number, row: number): boolean {
     const fields = this.#fields;
     if (!this.#isText(NODE) || !((fields[KEY] as number) >= 0 || this.#isText(KEY))) return false;
-    return Number.isNaN(fields[ERROR]) || (this.#isText(ERROR) && this.#isText(MESSAGE));
+    if (row >= 0 && !Number.isNaN(fields[KEY]) && !this.#builder.hasKey(row, this.#keyId())) return false;
+    const error = fields[ERROR] as number;
+    if (!Number.isNaN(error) && (type === OK || !this.#isText(MESSAGE))) return false;
+    if (!this.#isText(ERROR) || (error < 0 && this.#codes.decode(error) === '')) return false;
+    for (const name of this.#unknown) this.#builder.ignore(this.#codes.decode(name) as string);
+    return true;
   }
 
-  #addError(index: number, type: number, f: number): void {
+  #addError(index: number, type: number, f: number, row: number): boolean {
     const builder = this.#builder;
     const fields = this.#fields;
     const value = fields[VALUE] as number;
+    if (type === INFO && !Number.isNaN(value) && !this.repeats(value, row)) return false;
     if (Number.isNaN(fields[ERROR]) && value < 0) {
       const event = { type: WORDS[type], f: builder.names[f], value: this.#codes.decode(value) };
       if (errorIn(event) !== undefined) fields[ERROR] = value;
     }
     const outcome = type === FAIL ? OUTCOME.fail : OUTCOME.info;
     builder.complete(index, (fields[PROCESS] as number) | 0, outcome, this.#textId(ERROR), this.#textId(MESSAGE));
+    return true;
   }
 
   /** Notes when and where the last event happened. */

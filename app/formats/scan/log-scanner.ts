@@ -12,8 +12,8 @@ const [SEND_NAME, POLL_NAME] = ['send', 'poll'].map((name) => Buffer.from(name).
 const [PARTITION, OFFSET, RECORD] = [0, 1, 2];
 /** In place of an offset in the bytes, if the value needs the full parser. */
 const UNUSUAL = -1;
-/** A longer list of partitions is left to the full parser. */
-const MAX_NAMES = 1024;
+/** A list or poll with more partitions is left to the full parser. */
+const MAX_NAMES = 256;
 /** The forms of a value: steps, steps of which a send has its offset, the records of one partition, a scalar, and partitions. */
 const [STEPS, RESULTS, RECORDS, SCALAR, NAMES] = [0, 1, 2, 3, 4];
 
@@ -95,6 +95,10 @@ export class LogScanner extends EventScanner {
     return builder.keys[key] !== undefined && steps.askKeyed(builder.size, name, value) === undefined;
   }
 
+  protected repeats(_value: number, row: number): boolean {
+    return this.#form > RESULTS || this.#steps.answers(row);
+  }
+
   protected answer(value: number, row: number): boolean {
     const builder = this.#builder;
     const steps = this.#steps;
@@ -167,6 +171,7 @@ export class LogScanner extends EventScanner {
       if (!isEdn && bytes[at] !== QUOTE) return UNUSUAL;
       at = this.#scalar(at, this.#end, PARTITION);
       if (at === UNUSUAL || bytes[at++] !== (isEdn ? SPACE : COLON)) return UNUSUAL;
+      if (partitions === MAX_NAMES || (partitions > 0 && this.#isRepeated(place + 1))) return UNUSUAL;
       if (bytes[at] === SPACE) at++;
       if (bytes[at] !== LIST || (at = this.#records(at + 1, this.#end + 1)) === UNUSUAL) return UNUSUAL;
     }
@@ -193,6 +198,14 @@ export class LogScanner extends EventScanner {
     tape[place] = (next - place - 1) >> 1;
     this.#end = next;
     return at + 1;
+  }
+
+  /** Whether the partition that was just named is among those from tape[first] on. */
+  #isRepeated(first: number): boolean {
+    const { tape } = this.#steps;
+    let at = first;
+    while (tape[at] !== tape[this.#end]) at += 2 + 2 * (tape[at + 1] as number);
+    return at < this.#end;
   }
 
   #scalar(at: number, place: number, role: number): number {

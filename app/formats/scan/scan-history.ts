@@ -12,7 +12,7 @@ import {
   wholeCharacters,
   type Line,
 } from '../lines.js';
-import { assertInOrder, parseOpLine } from '../parse-op.js';
+import { assertCompletes, assertInOrder, parseOpLine } from '../parse-op.js';
 import type { Circumstances } from '../../../src/history/table/circumstances.js';
 import type { IsOperation, OpTable, TableBuilder } from '../../../src/history/table/index.js';
 import type { EventScanner } from './event-scanner.js';
@@ -139,7 +139,8 @@ class TableReader {
     const place = { file: this.#file, line: read.number };
     const line = parseOpLine(text, place);
     assertInOrder(line, this.#order, place, text);
-    const { process, type, f, value, key, node, routed, error } = line;
+    const { process, type, f, value, key, node, routed, error, ignored } = line;
+    if (type !== 'invoke') assertCompletes(line, this.#builder.invocationOf(process), place, text);
     const index = this.#count++;
     this.#builder.add({
       index,
@@ -152,6 +153,7 @@ class TableReader {
       ...(node === undefined ? {} : { node }),
       ...(routed === undefined ? {} : { routed }),
       ...(error === undefined ? {} : { error }),
+      ...(ignored === undefined ? {} : { ignored }),
     });
   }
 }

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { accessSync, closeSync, constants, openSync, readSync, statSync } from 'node:fs';
 import { FaultlineError } from '../../../src/errors.js';
+import { contradictionOf } from '../../../src/history/completions.js';
 import type { Circumstances } from '../../../src/history/table/circumstances.js';
 import type { IsOperation, OpTable, TableBuilder } from '../../../src/history/table/index.js';
 import { EventOrder } from '../event-order.js';
@@ -114,6 +115,8 @@ function addParsed(
   const event = eventOf(fields, '', { line: 1 });
   const { process } = event;
   if (process === undefined || order.add(process, event.type, event.index, event.time) !== undefined) return false;
+  const invoked = event.type === 'invoke' ? undefined : builder.invocationOf(process);
+  if (invoked !== undefined && contradictionOf(invoked, event) !== undefined) return false;
   builder.add({ ...event, index, time: order.timeFor(event.time), process });
   return true;
 }

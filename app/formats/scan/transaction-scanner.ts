@@ -78,6 +78,16 @@ export class TransactionScanner extends EventScanner {
     return true;
   }
 
+  protected repeats(count: number, row: number): boolean {
+    const steps = this.#steps;
+    const tape = this.#tape;
+    let step = steps.firstStep[row] as number;
+    if (step + count !== steps.firstStep[row + 1]) return false;
+    for (let at = 0; at < this.#length; at += 2 + Math.abs(tape[at] as number), step++)
+      if (tape[at] === WRITE && !steps.writes(step, tape[at + 1] as number, tape[at + 2] as number)) return false;
+    return true;
+  }
+
   protected answer(count: number, row: number): boolean {
     const steps = this.#steps;
     const tape = this.#tape;

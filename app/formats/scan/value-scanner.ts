@@ -8,11 +8,13 @@ const [LIST, LIST_END] = [0x5b, 0x5d];
 
 /** Reads the events whose value is a scalar or a pair of them directly into the columns of a table. */
 export class ValueScanner extends EventScanner {
+  readonly #builder: TableBuilder;
   readonly #codes: Codes;
 
   constructor(builder: TableBuilder, order: EventOrder, syntax: Syntax) {
     const codes = new Codes(builder.values);
     super(builder, codes, order, syntax);
+    this.#builder = builder;
     this.#codes = codes;
     // The checkers look these up.
     for (const value of [true, false]) builder.values.id(value);
@@ -33,6 +35,10 @@ export class ValueScanner extends EventScanner {
 
   protected ask(): boolean {
     return true;
+  }
+
+  protected repeats(_value: number, row: number): boolean {
+    return this.#builder.hasArgument(row, this.first, this.second);
   }
 
   protected answer(): boolean {

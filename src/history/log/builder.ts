@@ -64,6 +64,11 @@ export class LogBuilder extends TableBuilder {
     super.addValue(isOnTape ? { ...op, value: null } : op, process);
   }
 
+  protected override argumentOf(row: number): unknown {
+    const { steps } = this;
+    return steps.startOf(2 * row) === 0 || steps.isKeyed(row) ? super.argumentOf(row) : steps.rebuild(2 * row);
+  }
+
   override build(): OpTable {
     const bare = super.build();
     const { steps } = this;

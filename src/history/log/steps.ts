@@ -53,7 +53,7 @@ export class LogSteps extends Codes {
 
   /** Keeps the new value, which ends before `end`. Returns false if it is a result that does not fit its invocation. */
   keep(event: number, end: number): boolean {
-    if ((event & 1) === 1 && !this.#answers(this.startOf(event - 1))) return false;
+    if ((event & 1) === 1 && !this.answers(event >> 1)) return false;
     while (event >= this.#starts.length) this.#starts = doubled(this.#starts);
     this.#starts[event] = this.used;
     this.used = end;
@@ -189,8 +189,9 @@ export class LogSteps extends Codes {
     return undefined;
   }
 
-  /** Whether the new value has the sends and polls of the one at `asked`. */
-  #answers(asked: number): boolean {
+  /** Whether the new value has the sends and polls of a row's invocation. */
+  answers(row: number): boolean {
+    const asked = this.startOf(2 * row);
     const { tape } = this;
     if (asked === 0 || tape[asked] !== tape[this.used]) return false;
     for (let n = tape[asked] as number, a = asked + 1, b = this.used + 1; n > 0; n--) {

@@ -1,4 +1,5 @@
 import { FaultlineError } from '../../errors.js';
+import type { Invoked } from '../completions.js';
 import { pairingError } from '../history.js';
 import { type Key, type Op, type OpType, type ProcessId, isClientOp, type Operation } from '../op.js';
 import type { Circumstances } from './circumstances.js';
@@ -11,17 +12,24 @@ const MAX_NAMES = 255;
 /** The open operations of processes below this number are kept in an array. */
 const DENSE_PROCESSES = 1 << 20;
 
+/** At most this many names of ignored fields are kept. */
+const MAX_IGNORED = 20;
+
 const OUTCOMES: Readonly<Record<Exclude<OpType, 'invoke'>, number>> = {
   ok: OUTCOME.ok,
   fail: OUTCOME.fail,
   info: OUTCOME.info,
 };
 
+/** An event from a file, with the names of its fields that were not read. */
+export type ReadOp = Op & { readonly ignored?: readonly string[] };
+
 /** Builds an OpTable from a stream of events, pairing completions with invocations. */
 export class TableBuilder {
   readonly values = new ValueTable();
   readonly names: string[] = [];
   readonly keys: (Key | undefined)[] = [];
+  readonly #ignoredFields = new Set<string>();
   /** Set it before the first event to keep times, nodes and the events of other processes. */
   circumstances: Circumstances | undefined;
   readonly #nameIds = new Map<string, number>();
@@ -92,15 +100,52 @@ export class TableBuilder {
   }
 
   /** Adds an event for process `of`, ignoring non-clients. Throws FaultlineError `history-pairing` (usage). */
-  add(op: Op, of: ProcessId = op.process): void {
+  add(op: ReadOp, of: ProcessId = op.process): void {
     const { type, error } = op;
     const process = typeof of === 'number' ? of : this.#named.numberOf(of, op);
     this.circumstances?.add(op, process !== undefined);
     if (process === undefined) return;
+    op.ignored?.forEach((name) => this.ignore(name));
     if (type === 'fail' || type === 'info') {
       const idOf = (text: string | undefined): number => (text === undefined ? -1 : this.values.id(text));
       this.complete(op.index, process, OUTCOMES[type], idOf(error?.code), idOf(error?.message));
     } else this.addValue(op, process);
+  }
+
+  /** Notes that a client's event has a field that is not read. */
+  ignore(field: string): void {
+    if (this.#ignoredFields.size < MAX_IGNORED) this.#ignoredFields.add(field);
+  }
+
+  /** What the open operation of a client asked for. Its value is rebuilt only on demand. */
+  invocationOf(of: ProcessId): Invoked | undefined {
+    const process = typeof of === 'number' ? of : this.#named.find(of);
+    const row = process === undefined ? -1 : this.openRow(process);
+    if (row < 0) return undefined;
+    const argument = (): unknown => this.argumentOf(row);
+    return {
+      f: this.names[this.#f[row] as number] as string,
+      key: this.keys[this.#key[row] as number],
+      get value() {
+        return argument();
+      },
+    };
+  }
+
+  protected argumentOf(row: number): unknown {
+    return valueOf(this.values, this.#argument[row] as number, this.#argument2[row] as number);
+  }
+
+  hasName(row: number, f: number): boolean {
+    return this.#f[row] === f;
+  }
+
+  hasKey(row: number, key: number): boolean {
+    return this.#key[row] === key;
+  }
+
+  hasArgument(row: number, first: number, second: number): boolean {
+    return this.#argument[row] === first && this.#argument2[row] === second;
   }
 
   /** Adds an invocation, or a completion as `ok`. */
@@ -167,6 +212,7 @@ export class TableBuilder {
       keys,
       clients,
       passedOver: this.#named.passedOver,
+      ignoredFields: [...this.#ignoredFields],
       f: this.#f.subarray(0, size),
       key: this.#key.subarray(0, size),
       process,

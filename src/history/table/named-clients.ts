@@ -1,4 +1,4 @@
-import type { Op, OpType } from '../op.js';
+import type { Op, OpType, ProcessId } from '../op.js';
 
 /** Returns whether `f` names a client operation, as opposed to an action of a nemesis. */
 export type IsOperation = (f: string) => boolean;
@@ -27,8 +27,12 @@ export function isNamedClient(
   isOpen: boolean,
   isOperation: IsOperation,
 ): boolean {
-  return !process.startsWith('nemesis') && isOperation(f) && (type !== 'info' || isOpen);
+  return mayBeClient(process) && isOperation(f) && (type !== 'info' || isOpen);
 }
+
+/** Whether a process can be a client, whatever the model. */
+export const mayBeClient = (process: ProcessId): boolean =>
+  typeof process === 'number' || !process.startsWith('nemesis');
 
 /** Assigns numbers to clients that have names, or numbers too large for a column. */
 export class NamedClients {
@@ -51,6 +55,10 @@ export class NamedClients {
     else if (event.type === 'invoke' && (!process.startsWith('nemesis') || this.#isOperation(event.f)))
       this.#passedOver.set(process, { f: event.f, events: 1 });
     return undefined;
+  }
+
+  find(name: string): number | undefined {
+    return this.#numbers.get(name);
   }
 
   /** Returns a client's number, assigning one if necessary. */

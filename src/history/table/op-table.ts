@@ -37,6 +37,8 @@ export interface OpTable {
   readonly clients?: ReadonlyMap<string, number>;
   /** The events of other named processes, which have no rows. */
   readonly passedOver?: readonly PassedOver[];
+  /** The fields of the clients' events in a file that were not read. */
+  readonly ignoredFields?: readonly string[];
   /** False if the order of events says nothing about real time, as in formats that record only sessions. */
   readonly hasTime?: boolean;
   /** The time of each client event by its index, in nanoseconds. Only if the checker has asked for it. */

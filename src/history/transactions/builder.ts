@@ -41,6 +41,10 @@ export class TransactionBuilder extends TableBuilder {
     if (complaint !== undefined) this.malformed.set(2 * row + (type === 'invoke' ? 0 : 1), { value, complaint });
   }
 
+  protected override argumentOf(row: number): unknown {
+    return this.malformed.get(2 * row)?.value ?? this.steps.microOps(row, false);
+  }
+
   override build(): OpTable {
     const bare = super.build();
     const table: OpTable = { ...bare, operation: (row) => this.#withValues(bare.operation(row), row) };

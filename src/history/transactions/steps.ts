@@ -76,6 +76,13 @@ export class Steps extends Codes {
     return true;
   }
 
+  /** Whether a step is the write of this value under this name. */
+  writes(step: number, name: number, value: number): boolean {
+    const [key, version] = [this.key[step] as number, this.value[step] as number];
+    if (this.isWrite[step] !== 1 || this.#keys.second[key] !== name) return false;
+    return value === (version === INITIAL ? this.#initials[key] : this.#versions.second[version]);
+  }
+
   /** Adds a step to the row that is being collected. `written` is a version, or UNKNOWN_READ for a read. */
   add(key: number, written: number): void {
     const step = this.size++;
