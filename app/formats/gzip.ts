@@ -2,8 +2,10 @@ import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { FaultlineError, messageOf } from '../../src/errors.js';
 
-const GIBIBYTE = 2 ** 30;
-const MAX_UNPACKED_BYTES = 2 * GIBIBYTE;
+const MAX_BYTES = 2 * 2 ** 30;
+/** Above `ANY_RATIO_BYTES`, a file may grow by this factor. Only a run of a few equal bytes packs better. */
+const MAX_RATIO = 500;
+const ANY_RATIO_BYTES = 64 * 2 ** 20;
 const CHUNK_BYTES = 1024 * 1024;
 
 /**
@@ -11,21 +13,18 @@ const CHUNK_BYTES = 1024 * 1024;
  * time of parsing, so that no event comes from a file that is refused. The packed bytes stay in memory for the second.
  * Throws FaultlineError `history-format` (usage).
  */
-export async function* unpacked(
-  source: AsyncIterable<Uint8Array>,
-  name: string,
-  limit = MAX_UNPACKED_BYTES,
-): AsyncGenerator<Uint8Array> {
+export async function* unpacked(source: AsyncIterable<Uint8Array>, name: string): AsyncGenerator<Uint8Array> {
   const refusal = (problem: string, hint: string): FaultlineError =>
     new FaultlineError('history-format', `${name}: the gzip file ${problem}`, { kind: 'usage', hint });
-  const tooLarge = (): FaultlineError =>
-    refusal(`unpacks to more than ${limit / GIBIBYTE} GiB`, 'If it really is a history, unpack it first.');
+  const tooLarge = (limit = '2 GiB'): FaultlineError =>
+    refusal(`unpacks to more than ${limit}`, 'If it really is a history, unpack it first.');
   const packed: Buffer[] = [];
   let [packedBytes, bytes] = [0, 0];
   for await (const chunk of source) {
     packed.push(Buffer.from(chunk));
-    if ((packedBytes += chunk.length) > limit) throw tooLarge();
+    if ((packedBytes += chunk.length) > MAX_BYTES) throw tooLarge();
   }
+  const limit = Math.min(MAX_BYTES, Math.max(ANY_RATIO_BYTES, MAX_RATIO * packedBytes));
   const unpack = () => Readable.from(packed).pipe(createGunzip({ chunkSize: CHUNK_BYTES }));
   const trial = unpack();
   try {
@@ -35,7 +34,7 @@ export async function* unpacked(
       ? refusal('is cut off', 'Copy it again, or check what is left of it: gzip -dc FILE | faultline check - ...')
       : refusal(`is damaged (${messageOf(error)})`, 'Copy it again, or compress the history again.');
   }
-  if (bytes > limit) throw tooLarge();
+  if (bytes > limit) throw limit === MAX_BYTES ? tooLarge() : tooLarge(`${MAX_RATIO} times its size`);
   // zlib silently stops at a zero byte after a member. Only padding may follow.
   let unread = -trial.bytesWritten;
   for (const chunk of packed)

@@ -3,6 +3,7 @@ import type { Op, OpError, OpType } from '../../src/history/op.js';
 import { ORDER_HINT, type EventOrder } from './event-order.js';
 import { isNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
+import { shortened } from './import/text-error.js';
 import { locateJsonError } from './json-error.js';
 import { errorIn, errorOf, withKafkaFields } from './broker-fields.js';
 import { ignoredIn, withoutColons, withUsualNames } from './fields.js';
@@ -128,7 +129,10 @@ export function lineError(
   message: string,
   hint = FORMAT_HINT,
 ): FaultlineError {
-  return new FaultlineError(code, `${place.file}:${place.line}:${column}: ${message}`, { kind: 'usage', hint });
+  return new FaultlineError(code, `${place.file}:${place.line}:${column}: ${shortened(message)}`, {
+    kind: 'usage',
+    hint,
+  });
 }
 
 const FORMAT_HINT =

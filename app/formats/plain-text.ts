@@ -122,11 +122,10 @@ async function* lineFed(chunks: Chunks, name: string): AsyncGenerator<Buffer> {
 
 /** Replaces each lone CR before `end` by LF, and counts the lines. */
 function endLines(bytes: Buffer, end: number): number {
+  for (let at = bytes.indexOf(RETURN); at >= 0 && at < end; at = bytes.indexOf(RETURN, at + 1))
+    if (bytes[at + 1] !== NEWLINE) bytes[at] = NEWLINE;
   let lines = 0;
-  for (let at = 0; at < end; at++) {
-    if ((bytes[at] as number) > RETURN) continue;
-    if (bytes[at] === RETURN && bytes[at + 1] !== NEWLINE) bytes[at] = NEWLINE;
-    if (bytes[at] === NEWLINE) lines++;
-  }
+  for (let at = bytes.indexOf(NEWLINE); at >= 0; at = bytes.indexOf(NEWLINE, at))
+    for (; bytes[at] === NEWLINE; at++) lines++;
   return lines;
 }

@@ -6,7 +6,8 @@ const MAX_DEPTH = 500;
 /** Matches numbers that a double might not hold, because they have 16 or more digits or a large exponent. */
 const PERHAPS_INEXACT = /\d[\d.]{15}|\d[eE][+-]?\d{3}/;
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
-const PLAIN_STRING = /"[^"\\\p{Cc}]*"/uy;
+/** With the flag `u`, a long string would overflow the stack. */
+const PLAIN_STRING = /"[ !#-[\]-\uffff]*"/y;
 const ESCAPE = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
 const BACKSLASH = 0x5c;
 const SPACE = /[ \t\r\n]*/y;

@@ -9,7 +9,12 @@ export interface Place {
 /** Creates a FaultlineError `history-format` (usage) with the position of the problem. */
 export function formatError(source: string, place: Place, message: string, hint: string): FaultlineError {
   const where = place.column === undefined ? `${source}:${place.line}` : `${source}:${place.line}:${place.column}`;
-  return new FaultlineError('history-format', `${where}: ${message}`, { kind: 'usage', hint });
+  return new FaultlineError('history-format', `${where}: ${shortened(message)}`, { kind: 'usage', hint });
+}
+
+/** A message may quote a value of many megabytes. Its end often says what was expected. */
+export function shortened(message: string): string {
+  return message.length > 500 ? `${message.slice(0, 300)} ... ${message.slice(-100)}` : message;
 }
 
 /** Maps offsets in a text or chunk to lines and columns. Lookups in ascending order take one pass in total. */
