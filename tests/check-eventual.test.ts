@@ -35,7 +35,7 @@ describe('check --promise eventual', () => {
   it('is named for a history that only lags', async () => {
     expect((await check([...LAGS, ...final(1, '3')], 'counter')).out).toMatch(/INVALID[^]*--promise\s+eventual/);
     expect((await check([...LAGS, ...final(1, '4')], 'counter')).out).not.toContain('eventual');
-    expect((await check(BROADCAST, 'set')).err).toMatch(/--model\s+set\s+--promise\s+eventual/);
+    expect((await check(BROADCAST, 'set')).err).toMatch(/Add\s+--promise\s+eventual/);
   });
 
   it('is refused for a run of registers', async () => {

@@ -54,7 +54,7 @@ describe('check --model queue', () => {
 
   it('is suggested for a history with an ack', async () => {
     const { err } = await run(['check', '-', '--model', 'fifo-queue'], lines(...TWO, ...done(1, 'ack', 1)));
-    expect(err).toContain('Models that support all operations of this history: queue.');
+    expect(err).toContain('Use --model queue.');
   });
 
   it('takes the two parts of a promise in either order', async () => {
@@ -119,6 +119,6 @@ describe('the linearizable queues', () => {
 
   it.each(['unordered-queue', 'fifo-queue'])('%s names the model that allows a redelivery', async (model) => {
     const { out } = await run(['check', '-', '--model', model], lines(...TWO, ...taken(1, 1, 2)));
-    expect(out.replace(/\s+/g, ' ')).toContain('use --model queue');
+    expect(out.replace(/\s+/g, ' ')).toContain('Use --model queue. The history is then valid.');
   });
 });

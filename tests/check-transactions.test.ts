@@ -59,7 +59,7 @@ describe('check of transactions', () => {
     ['a read before the retry', retried(append('x', 1), r('x', [1]), true), LISTS, COMMITTED, 1, /INVALID +Aborted/],
     ['a read during the retry', retried(w('x', 1), r('x', 1), false), REGISTERS, [], 0, /✓ VALID/],
     ['a read during the retry', retried(append('x', 1), r('x', [1]), false), LISTS, [], 0, /✓ VALID/],
-    ['a forgotten initial value', inTurn([r('x', 0)]), REGISTERS, [], 1, /never written[^]*with `--init`/],
+    ['a forgotten initial value', inTurn([r('x', 0)]), REGISTERS, [], 1, /never written[^]*Add --init 0/],
     ['only writes', inTurn([w('x', 1)]), REGISTERS, [], 2, /proves nothing\.\s+1 operation/],
     ['a number read as text', inTurn([append('x', 1)], [r('x', '[1]')]), LISTS, [], 2, /UNKNOWN/],
   ])('judges %s (%#)', async (_, events, model, flags, exit, answer) => {
@@ -78,7 +78,7 @@ describe('check of transactions', () => {
     [SKEW, REGISTERS, [], /steps of the model list-append/],
     [inTurn([append('x', 1), w('y', 1)]), LISTS, [], /cannot mix the two/],
     [inTurn([['inc', 'x', 1]]), REGISTERS, [], /no step such as \["inc","x",1\]/],
-    [['{"process":0,"type":"invoke","f":"txn","value":[7,[["r",1,null]]]}'], LISTS, [], /is a pair .* \(--keyed\)/],
+    [['{"process":0,"type":"invoke","f":"txn","value":[7,[["r",1,null]]]}'], LISTS, [], /is a pair .* Add --keyed/],
     [[event(0, 'invoke', [w('x', 1)]), event(0, 'ok', [])], REGISTERS, [], /given \[\["w","x",1\]\] and returned \[\]/],
     [SKEW, LISTS, ['--init', '[1]'], /lists begin empty/],
     [byKind(FORK), 'register', [], /which is a transaction[^]*--model multi-register/],

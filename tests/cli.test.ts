@@ -201,7 +201,7 @@ describe('faultline check never ignores an option:', () => {
   });
 
   it('--init is refused if the model cannot use it', async () => {
-    expect(await run(['check', '-', '--model', 'counter', '--init', '"5"'], STALE)).toMatchObject({
+    expect(await run(['check', '-', '--model', 'counter', '--init', '"5"'])).toMatchObject({
       code: 254,
       err: expect.stringMatching(/--init: "5" is not a state of the model counter/) as string,
     });

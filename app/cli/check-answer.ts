@@ -3,6 +3,17 @@ import type { Answer } from '../shared/answer.js';
 import { resultAnswer } from '../shared/result-answer.js';
 import { plural } from '../shared/text.js';
 
+/** A likely misunderstanding of an invalid history. With `options` and after `edit`, the history is valid. */
+export interface Question {
+  /** The question and the remedy. */
+  readonly text: string;
+  /** All of `--model`, `--promise`, `--keyed` and `--init` that apply, as arguments. */
+  readonly options: readonly string[];
+  readonly edit?: string;
+}
+
+export type FileResult = CheckResult & { readonly question?: Question };
+
 /** A history file and its verdict. */
 export interface CheckedFile {
   /** The path, or "standard input". */
@@ -11,7 +22,7 @@ export interface CheckedFile {
   readonly sentence?: string | undefined;
   readonly operations: number;
   readonly ms: number;
-  readonly result: CheckResult;
+  readonly result: FileResult;
 }
 
 /**
@@ -24,5 +35,6 @@ export function fileAnswer({ result, operations, sentence }: CheckedFile): Answe
   // Most files are about one object, and "1 of 1 key affected" says nothing.
   const extent = [...(unit === 'key' && total <= 1 ? [] : answer.extent), ...remarks, plural(operations, 'operation')];
   if (result.valid === true) return { verdict: 'valid', sentence: sentence ?? answer.sentence, extent };
-  return { ...answer, verdict: result.valid === false ? 'invalid' : 'unknown', extent };
+  const advice = result.question?.text ?? answer.advice;
+  return { ...answer, verdict: result.valid === false ? 'invalid' : 'unknown', extent, advice };
 }

@@ -8,7 +8,7 @@ const MAX_LISTED = 20;
 /** At most this many processes get a warning each. */
 const MAX_WARNINGS = 2;
 
-/** Warns about named processes and fields that are not checked, and lists the numbers that findings use for named clients. */
+/** Warns about processes and fields that are not checked, and lists the numbers that findings use for named clients. */
 export function processWarnings(
   { valid }: CheckResult,
   { clients = new Map<string, number>(), passedOver = [], ignoredFields = [] }: OpTable,

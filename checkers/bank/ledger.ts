@@ -107,6 +107,6 @@ function transferOf(operation: Operation): readonly Transfer[] {
 }
 
 function misfit(message: string, example: string): FaultlineError {
-  const hint = `The model bank expects a value such as ${example}. For [key value] tuples, add --keyed.`;
+  const hint = `The model bank expects a value such as ${example}.`;
   return new FaultlineError('model-operation', message, { kind: 'usage', hint });
 }

@@ -160,10 +160,10 @@ function refusalOf(
       advice,
     });
     if (!names.includes(invoke.f))
-      return refuse(`the promise knows only ${orList(names)}`, 'Choose the --model that fits, or remove --promise.');
+      return refuse(`the promise knows only ${orList(names)}`, 'Record a history without this operation.');
     const value = invoke.f !== 'read' ? invoke.value : isDone(operation) ? operation.completion.value : null;
     if (invoke.f === 'read' && Array.isArray(invoke.value) && invoke.value.length === 2)
-      return refuse('a read takes no argument', 'If the values are [key value] tuples, add --keyed.');
+      return refuse('a read takes no argument', 'Invoke reads with null.');
     const fits =
       invoke.f === 'read' && value === null
         ? true
@@ -173,7 +173,7 @@ function refusalOf(
     if (!fits)
       return refuse(
         `expected ${isCounter ? 'a number' : 'a list'}`,
-        'Choose the --model that fits. If the values are [key value] tuples, add --keyed.',
+        'Make the client record values of the type that the model expects.',
       );
     if (model === 'grow-only-counter' && invoke.f === 'add' && (value as number) < 0)
       return refuse('the amount is negative', 'Use --model counter.');

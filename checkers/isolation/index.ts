@@ -63,15 +63,7 @@ export async function checkTransactions(
     return searched(table, model, options);
   });
   if (result.valid !== false || result.details?.levels === undefined) return result;
-  const advised = model === 'multi-register' && options.initial === undefined ? withInitAdvice(result) : result;
-  return promise === undefined ? withRemark(advised, 'no --promise was given') : advised;
-}
-
-/** A file does not say how its registers begin, so a correct read of that value looks like one of garbage. */
-function withInitAdvice(result: CheckResult): CheckResult {
-  const advice = 'If the registers did not begin as null, give their first value with `--init`, such as `--init 0`.';
-  const anomalies = result.anomalies.map((one) => (one.kind === 'never-written' ? { advice, ...one } : one));
-  return { ...result, anomalies };
+  return promise === undefined ? withRemark(result, 'no --promise was given') : result;
 }
 
 async function judged(

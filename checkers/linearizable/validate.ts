@@ -46,12 +46,10 @@ function assertFits(history: ObjectHistory, op: number, asked: ModelOp, model: A
   const known = Object.entries(model.operations)
     .map(([f, shape]) => `${f} (${shape})`)
     .join('; ');
-  const instead = isKnown
-    ? 'Choose another model, or read the history as keyed if its values are [key, value] pairs.'
-    : whoKnows(history.names);
+  const instead = isKnown ? '' : ` ${whoKnows(history.names)}`;
   throw new FaultlineError('model-operation', `${events}: not an operation of the model ${model.name}: ${complaint}`, {
     kind: 'usage',
-    hint: `It supports ${known}. ${instead}`,
+    hint: `It supports ${known}.${instead}`,
   });
 }
 

@@ -98,19 +98,18 @@ export function refusal(operation: Operation, complaint: string, hasLists: boole
 function remedy({ invoke: { f, value }, completion }: Operation, hasLists: boolean): string {
   const items = itemsOf(value);
   const fits = (steps: unknown): boolean => areSteps(steps, true) || areSteps(steps, false);
-  if (!NAMES.includes(f)) return 'Choose another model, or remove the operations that are not transactions.';
+  if (!NAMES.includes(f)) return 'This operation is not a transaction.';
   if (areSteps(value, hasLists)) {
     const returned = shorten(jsonOf(completion?.value ?? null), 100);
     return `This one was given ${shorten(jsonOf(value), 100)} and returned ${returned}.`;
   }
-  if (items.length === 2 && !fits([items[0]]) && fits(items[1]))
-    return 'This value is a pair [key, steps]: read the history as keyed (--keyed).';
+  if (items.length === 2 && !fits([items[0]]) && fits(items[1])) return 'This value is a pair [key, steps].';
   const odd = items.find((step) => !fits([step]));
   if (items.length > 0 && odd === undefined)
     return `These are steps of the model ${(hasLists ? REGISTERS : LISTS).model}. A history cannot mix the two.`;
   return Array.isArray(odd)
     ? `There is no step such as ${shorten(jsonOf(odd), 100)}.`
-    : 'Choose another model, or read the history as keyed if its values are [key, value] pairs.';
+    : 'This value is not a list of steps.';
 }
 
 function itemsOf(value: unknown): readonly unknown[] {

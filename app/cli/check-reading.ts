@@ -1,0 +1,130 @@
+import { isDeepStrictEqual } from 'node:util';
+import { FaultlineError } from '../../src/errors.js';
+import { jsonOf } from '../../src/history/json.js';
+import type { Op } from '../../src/history/op.js';
+import { OUTCOME, type OpTable } from '../../src/history/table/index.js';
+import { usageError } from '../../src/options/option-spec.js';
+import type { CheckResult } from '../../src/plugin/checker.js';
+import {
+  assertShapes,
+  evidenceIn,
+  MODELS,
+  unjudgedWords,
+  type AnyModel,
+  type Evidence,
+  type Guarantee,
+  type JudgeLimits,
+  type ModelRow,
+} from '../registry/models.js';
+import { choicesAmong, isDelivery, LINEARIZABLE, promiseName } from '../registry/promises.js';
+import { plural } from '../shared/text.js';
+import { unlessClientsLeftOut } from './named-clients.js';
+
+/** What the options of `check` say that a history is. */
+export interface Reading {
+  readonly row: ModelRow;
+  /** As it was spelled. */
+  readonly promise?: string | undefined;
+  readonly keyed?: boolean | undefined;
+  readonly init?: { readonly value: unknown } | undefined;
+}
+
+/** A history that has been read. */
+export interface ReadHistory {
+  readonly name: string;
+  readonly table: OpTable;
+  /** Only if the guarantee has no `checkTable`. */
+  readonly events?: readonly Op[] | undefined;
+  /** The initial state that its format prescribes. */
+  readonly initial?: unknown;
+}
+
+/** The guarantee to check. `level` is undefined for the model's own. Throws a usage error if the model lacks it. */
+export function guaranteeOf({ row, promise }: Reading): Guarantee & { readonly level?: string } {
+  const { name, promises } = row;
+  const level = promise === undefined ? LINEARIZABLE : promiseName(promise, promises);
+  const levels = Object.keys(promises);
+  // A broker's own guarantee is far from linearizable, so that word must not pass for it.
+  if (level === LINEARIZABLE && (promise === undefined || !levels.some(isDelivery))) return row;
+  const guarantee = promises[level];
+  if (guarantee !== undefined) return { ...guarantee, level };
+  const hint = levels.length === 0 ? 'This model has no promises.' : choicesAmong(levels);
+  throw usageError(`--promise ${level}: it does not apply to the model ${name}`, hint);
+}
+
+/** Checks a history. `judged` is what the checkers say, before the evidence is weighed. Throws usage errors. */
+export async function judgeAs(
+  reading: Reading,
+  history: ReadHistory,
+  limits: JudgeLimits & { readonly explain?: boolean },
+): Promise<{ readonly result: CheckResult; readonly judged: CheckResult; readonly evidence: Evidence }> {
+  const { row, init } = reading;
+  const { name, table, events = [] } = history;
+  const { level, checkTable, checkers: refs } = guaranteeOf(reading);
+  // Loaded on demand: most models do not need it.
+  const byEvents = checkTable === undefined ? await import('./check-events.js') : undefined;
+  const checkers = byEvents === undefined ? [] : refs.map(byEvents.checkerOf);
+  const models: readonly AnyModel[] = [row.sequential ?? [], ...checkers.map(({ model }) => model ?? [])].flat();
+  const isRegister = models.some(({ register }) => register !== undefined);
+  if (isRegister || (row === MODELS[row.name] && !(row.transactions ?? row.isLog)))
+    assertShapes(table, isRegister, `${name}: `);
+  if (level === undefined && row.transactions === undefined) assertOperations(table, row);
+  if (init !== undefined) for (const model of models) assertBegins(init.value, model, row);
+  const initial = init === undefined ? history.initial : init.value;
+  const how = { ...limits, ...(initial !== undefined && { initial }) };
+  const evidence = evidenceIn(table, models, row.ignores);
+  const judged = (await (checkTable?.(table, how) ??
+    byEvents?.checkEvents(checkers, events, table, how))) as CheckResult;
+  const countsFailed = !(byEvents ?? row.transactions) && row.sequential !== undefined;
+  const result = unlessClientsLeftOut(weighed(judged, countsFailed ? evidence : { ...evidence, failed: 0 }), table);
+  return { result, judged, evidence };
+}
+
+/** Rejects an operation that may have taken effect and that the model lacks. To ignore it would falsify the verdict. */
+function assertOperations(table: OpTable, { name, operations, ignores }: ModelRow): void {
+  const isStrange = table.names.map((f) => !Object.hasOwn(operations, f) && ignores?.test(f) !== true);
+  if (!isStrange.includes(true)) return;
+  const row = table.f.findIndex((f, i) => isStrange[f] === true && table.outcome[i] !== OUTCOME.fail);
+  if (row < 0) return;
+  const { invoke, completion } = table.operation(row);
+  const events = completion === undefined ? `event ${invoke.index}` : `events ${invoke.index} and ${completion.index}`;
+  const known = Object.entries(operations).map(([f, shape]) => `${f} (${shape})`);
+  const message = `${events}: not an operation of the model ${name}: the model has no operation "${invoke.f}"`;
+  throw new FaultlineError('model-operation', message, {
+    kind: 'usage',
+    hint: `It supports ${known.join('; ')}.`,
+  });
+}
+
+/** JSON texts of initial states that mean "empty"; every model accepts them. */
+const EMPTY_STATES: readonly string[] = ['null', '0', '""', 'false', '[]', '{}'];
+
+/** Rejects an initial state that the model would ignore. */
+function assertBegins(value: unknown, model: AnyModel, { transactions }: ModelRow): void {
+  const json = jsonOf(value);
+  if (EMPTY_STATES.includes(json) || !isDeepStrictEqual(model.init(value), model.init())) return;
+  const hint =
+    transactions?.hasLists === true
+      ? 'Its lists begin empty. Put a transaction that appends their first elements at the start of the history.'
+      : 'Use any value for a register, a number for a counter, a string for a string, ' +
+        'and an array of elements for a queue, stack, set or list.';
+  throw usageError(`--init: ${json} is not a state of the model ${model.name}`, hint);
+}
+
+/** Turns valid into unknown if the history proves nothing, and adds the skipped operations to the summary. */
+function weighed(result: CheckResult, { missing, failed, echoes }: Evidence): CheckResult {
+  const reason = {
+    kind: 'too-little-evidence',
+    brief: 'The history proves nothing.',
+    message: missing ?? '',
+    advice: 'Record a history in which clients read, and each kind of operation succeeds at least once.',
+  } as const;
+  const noLevels = result.extent?.unit === 'transaction' && { extent: { unit: 'transaction' } };
+  const weighty: CheckResult =
+    result.valid === true && missing !== undefined
+      ? { ...result, valid: 'unknown', summary: `the history proves nothing: ${missing}`, reason, ...noLevels }
+      : result;
+  const without =
+    failed === 0 ? [] : [`${plural(failed, 'operation')} failed and ${failed === 1 ? 'is' : 'are'} left out`];
+  return { ...weighty, summary: [weighty.summary, ...without, ...unjudgedWords(echoes)].join('; ') };
+}

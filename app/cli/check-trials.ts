@@ -1,0 +1,85 @@
+import type { Op, Operation } from '../../src/history/op.js';
+import { Circumstances } from '../../src/history/table/circumstances.js';
+import type { Anomaly, CheckResult } from '../../src/plugin/checker.js';
+import { NS_PER_MS, realClock } from '../../src/time/clock.js';
+import { builderOf } from '../formats/scan/stepped.js';
+import { sampleOf, type Rewrite } from '../registry/misreadings.js';
+import type { JudgeLimits } from '../registry/models.js';
+import { guaranteeOf, judgeAs, type ReadHistory, type Reading } from './check-reading.js';
+
+/** The share of the time limit that all trials get together, and the share of what is left that a sample gets. */
+const SHARE = 0.25;
+
+/** The result of a trial, or what it threw. */
+export type Outcome = Partial<CheckResult> & { readonly error?: unknown };
+
+/** Checks a history in other ways than it was asked for. It is not read again, which standard input would not allow. */
+export class Trials {
+  readonly sample: readonly Operation[];
+  readonly isWhole: boolean;
+  readonly #history: ReadHistory;
+  readonly #limits: JudgeLimits;
+  readonly #clock = realClock();
+  readonly #at: (row: number) => Operation;
+
+  constructor(history: ReadHistory, limits: JudgeLimits, finding?: Anomaly) {
+    const { table, events } = history;
+    this.#history = history;
+    this.#limits = limits;
+    // A table does not keep the marks of final reads, and seldom times or nodes.
+    const byIndex = new Map(events?.map((event) => [event.index, event]));
+    const whole = (event: Op): Op => ({ ...(byIndex.get(event.index) ?? event), process: event.process });
+    this.#at = (row) => {
+      const { invoke, completion } = table.operation(row);
+      return { invoke: whole(invoke), ...(completion && { completion: whole(completion) }) };
+    };
+    this.sample = sampleOf(table, finding, this.#at);
+    this.isWhole = this.sample.length === table.size;
+  }
+
+  all(): readonly Operation[] {
+    return this.isWhole ? this.sample : Array.from(this.#history.table.f, (_, row) => this.#at(row));
+  }
+
+  onSample(reading: Reading, rewrite?: Rewrite): Promise<Outcome> {
+    const build = (): ReadHistory => this.#built(reading, rewrite?.(this.sample) ?? this.sample);
+    return this.#judge(reading, build, this.isWhole ? 2 * SHARE : SHARE);
+  }
+
+  /** With a `share` of 0, this only finds out whether the history is refused. */
+  onWhole(reading: Reading, given: Reading | undefined, rewrite?: Rewrite, share = 1): Promise<Outcome> {
+    const isPlain = ({ row }: Reading): boolean => row.transactions === undefined && row.isLog === undefined;
+    const needsMore = reading.row.inFull === true && this.#history.table.times === undefined;
+    const build = (): ReadHistory =>
+      given && !rewrite && isPlain(given) && isPlain(reading) && !needsMore && guaranteeOf(reading).checkTable
+        ? this.#history
+        : this.#built(reading, rewrite?.(this.all()) ?? this.all());
+    return this.#judge(reading, build, share);
+  }
+
+  async #judge(reading: Reading, build: () => ReadHistory, share: number): Promise<Outcome> {
+    try {
+      const history = build();
+      const left = SHARE * this.#limits.timeLimitMs - this.#clock.now() / NS_PER_MS;
+      const limits = { ...this.#limits, timeLimitMs: Math.max(1, share * left), explain: false };
+      return (await judgeAs(reading, history, limits)).result;
+    } catch (error) {
+      return { error };
+    }
+  }
+
+  #built({ row, init }: Reading, operations: readonly Operation[]): ReadHistory {
+    const { table, initial, events: all = [] } = this.#history;
+    const isNote = ({ process }: Op): boolean => typeof process === 'string' && table.clients?.has(process) !== true;
+    const events = operations
+      .flatMap(({ invoke, completion }) => (completion === undefined ? invoke : [invoke, completion]))
+      .concat(table.notes ?? all.filter(isNote))
+      .sort((a, b) => a.index - b.index);
+    const steps = row.transactions && { ...row.transactions, initial: init === undefined ? initial : init.value };
+    const builder = builderOf(row.isLog ? 'log' : steps, operations.length);
+    builder.circumstances = row.inFull && new Circumstances();
+    for (const event of events) builder.add(event);
+    const { hasTime = true, passedOver = [] } = table;
+    return { ...this.#history, events, table: Object.assign(builder.build(), { hasTime, passedOver }) };
+  }
+}

@@ -1,0 +1,4 @@
+/** What a history that is refused or invalid may have meant. Separate from models.ts, because few checks need it. */
+export { guessesAbout, nounOf, sampleOf, type Guess } from '../../checkers/misreading/guesses.js';
+export { hasKey, withKeys, withoutKeys, type Rewrite } from '../../checkers/misreading/rewrites.js';
+export { FOREIGN_MODELS } from '../../checkers/misreading/foreign-models.js';

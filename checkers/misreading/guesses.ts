@@ -1,0 +1,120 @@
+import { canonical, type Anomaly, type Operation, type OpTable } from '../../src/index.js';
+import { initialStates } from './initial-states.js';
+import { hasKey, outermost, renamed, withKeys, type Rewrite } from './rewrites.js';
+
+/** What the owner of an invalid history may have meant. It counts only once the history is valid that way. */
+export interface Guess {
+  readonly question: string;
+  readonly model?: string;
+  /** Undefined as the value stands for the model's own initial state. */
+  readonly init?: { readonly value: unknown };
+  readonly keyed?: true;
+  readonly rewrite?: Rewrite;
+  /** What to change in the history, if no option does what `rewrite` does. */
+  readonly edit?: string;
+}
+
+/** A history of up to WHOLE operations is its own sample. Of a longer one, the first PART are taken. */
+const WHOLE = 20_000;
+const PART = 2000;
+/** Fewer removals fit another order by chance. */
+const MIN_REMOVALS = 3;
+
+/** The insertion and the removal of each model that hands out its elements in some order. */
+const ORDERS: Readonly<Record<string, readonly [string, string, string]>> = {
+  'fifo-queue': ['enqueue', 'dequeue', 'oldest'],
+  stack: ['push', 'pop', 'newest'],
+  'priority-queue': ['insert', 'extract-min', 'smallest'],
+};
+
+/**
+ * The beginning of a history, and that of the key of a finding. A misunderstanding affects a history throughout, so it
+ * shows there. What ends after the cut is left open, because it may have seen operations that are not in the sample.
+ */
+export function sampleOf(table: OpTable, finding?: Anomaly, at = (row: number) => table.operation(row)): Operation[] {
+  const { size, key, invoked, completed } = table;
+  if (size <= WHOLE) return Array.from(table.f, (_, row) => at(row));
+  const event = finding?.ops.at(-1) ?? -2;
+  const affected = key[Math.max(invoked.indexOf(event), completed.indexOf(event))];
+  const rows = Array.from({ length: PART }, (_, row) => row);
+  let count = rows.filter((row) => key[row] === affected).length;
+  let next = PART;
+  for (; affected !== undefined && next < size && count < PART; next++)
+    if (key[next] === affected) [count] = [count + 1, rows.push(next)];
+  return rows.map((row) => {
+    const cut = invoked[key[row] === affected ? next : PART] ?? Infinity;
+    return (completed[row] as number) < cut ? at(row) : { invoke: at(row).invoke };
+  });
+}
+
+/** The word for one object of a model. */
+export function nounOf(model: string): string {
+  const noun = /register|counter|queue|stack|set|list|string|bank|log|mutex/.exec(model)?.[0] ?? 'object';
+  return noun === 'mutex' ? 'lock' : noun;
+}
+
+/** The likely misunderstandings of a history that is invalid for a model, the most likely first. */
+export function guessesAbout(sample: readonly Operation[], model: string, initial: unknown): readonly Guess[] {
+  const isPlain = sample.every(({ invoke }) => invoke.key === undefined);
+  const keyed = { question: 'Are the values [key value] tuples?', keyed: true, rewrite: withKeys } as const;
+  const subject = `${isPlain && model !== 'multi-register' ? 'the' : 'each'} ${nounOf(model)}`;
+  const starts = initialStates(model, sample)
+    .filter((value) => canonical(value) !== canonical(initial))
+    .map((value) => ({ question: `Does ${subject} start ${startOf(value, model)}?`, init: { value } }));
+  return [...(isPlain && sample.every(hasKey) ? [keyed] : []), ...starts, ...otherModels(sample, model)];
+}
+
+function startOf(value: unknown, model: string): string {
+  if (value === undefined) return model.startsWith('bank') ? 'with the balances that were read first' : 'empty';
+  if (model.endsWith('mutex')) return 'out held';
+  if (typeof value !== 'object') return canonical(value).length > 40 ? 'with a value' : `at ${canonical(value)}`;
+  return 'with the values that were read first';
+}
+
+/** A weaker model excuses a real bug too, so each needs a sign in the history that it was meant. */
+function otherModels(sample: readonly Operation[], model: string): readonly Guess[] {
+  const done = sample.filter(({ completion }) => completion?.type === 'ok');
+  const named = (f: string): readonly Operation[] => done.filter(({ invoke }) => invoke.f === f);
+  const [put, take] = ORDERS[model] ?? ['enqueue', 'dequeue'];
+  const taken = named(take).flatMap(({ invoke, completion }) =>
+    (completion?.value ?? null) === null ? [] : [canonical([invoke.key, completion?.value])],
+  );
+  const owners = new Set(named('acquire').map(({ invoke }) => canonical(invoke.value)));
+  const orders = Object.entries(ORDERS).map(([other, [insert, remove, first]]): [boolean, Guess] => [
+    model in ORDERS && other !== model && taken.length >= MIN_REMOVALS,
+    {
+      question: `Should the ${first} element come out first?`,
+      model: other,
+      rewrite: renamed({ [put]: insert, [take]: remove }),
+      edit: `rename ${put} to ${insert} and ${take} to ${remove}`,
+    },
+  ]);
+  const signs: readonly (readonly [boolean, Guess])[] = [
+    ...orders,
+    [model === 'fifo-queue', { question: 'Does the queue promise no order?', model: 'unordered-queue' }],
+    [
+      model.endsWith('-queue') && new Set(taken).size < taken.length,
+      { question: "Is this a broker's queue, which may deliver a message again?", model: 'queue' },
+    ],
+    [
+      model.endsWith('mutex') && named('release').length > 1 && outermost(sample).length < sample.length - 1,
+      {
+        question: 'Is the lock reentrant?',
+        rewrite: outermost,
+        edit: 'record only the outermost acquire and release of a holder',
+      },
+    ],
+    [
+      model === 'fenced-mutex' && named('acquire').every((one) => one.invoke.value === one.completion?.value),
+      { question: 'Do the values name owners, and not fencing tokens?', model: 'owner-mutex' },
+    ],
+    [
+      model === 'owner-mutex' &&
+        named('release').length > 1 &&
+        named('release').every(({ invoke }) => !owners.has(canonical(invoke.value))),
+      { question: 'Are the values something other than owners?', model: 'mutex' },
+    ],
+    [model === 'bank', { question: 'May an account be overdrawn?', model: 'bank-with-overdraft' }],
+  ];
+  return signs.flatMap(([isShown, guess]) => (isShown ? [guess] : []));
+}
