@@ -111,7 +111,7 @@ async function readTable(
 ): Promise<{ readonly table: OpTable; readonly torn: ReadResult['torn']; readonly initial?: unknown }> {
   const { format, keyed } = formatOf(options);
   const isOperation = (f: string): boolean => Object.hasOwn(operations, f) || isAnyOperation(f);
-  const mayScan = events === undefined && source !== '-' && keyed !== true;
+  const mayScan = events === undefined && source !== '-' && keyed !== true && options.order === undefined;
   const steps = isLog ? 'log' : transactions && { ...transactions, initial: options.init?.value };
   const scanned = mayScan ? scannableAs(source, format) : undefined;
   const circumstances = inFull && new Circumstances();

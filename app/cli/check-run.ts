@@ -83,12 +83,12 @@ export async function checkRun(
 }
 
 /** Rejects options that would have no effect on a stored run. */
-function assertOfRuns({ init, format, keyed }: CheckOptions, path: string): void {
+function assertOfRuns({ init, format, keyed, order }: CheckOptions, path: string): void {
   if (init !== undefined) {
     const hint = "Remove --init, or add --model to check only the run's history.";
     throw usageError(`--init: ${path} is a stored run, whose workload defines the initial values`, hint);
   }
-  const flag = format !== undefined ? '--format' : keyed === true ? '--keyed' : undefined;
+  const flag = format !== undefined ? '--format' : keyed === true ? '--keyed' : order && '--order';
   if (flag === undefined) return;
   throw usageError(`${flag}: ${path} is a stored run, whose format is known`, 'Remove it from the options.');
 }

@@ -1,4 +1,5 @@
-import { existsSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Command } from 'commander';
 import { parseFlags } from '../shared/load-options.js';
 import { duration, flag, text, usageError, option, type OptionValues, size } from '../../src/options/option-spec.js';
@@ -8,7 +9,9 @@ import { printable } from '../shared/text.js';
 import { MODELS, DEFAULT_LIMITS, type JudgeLimits } from '../registry/models.js';
 import { notice, outLayout, type CliContext } from '../shared/context.js';
 import { explainTarget, writeExplanation } from '../run/explain-file.js';
-import { formatOption, keyedOption, formatOf } from './history-input.js';
+import { flagsFor, formatOption, keyedOption, orderOption, formatOf } from './history-input.js';
+import { historiesAt, type HistoryFile } from './history-path.js';
+import { judgeInAnyOrder } from './check-orders.js';
 import type { CheckedFile } from './check-answer.js';
 import { commandWith } from './options.js';
 import { filesText, fileText } from './check-text.js';
@@ -38,6 +41,7 @@ const OPTIONS = {
   }),
   format: formatOption,
   keyed: keyedOption,
+  order: orderOption,
   timeLimit: option({
     flag: '--time-limit <duration>',
     help: 'stop checking after this long; the verdict is then "unknown"',
@@ -72,7 +76,10 @@ type CheckOptions = OptionValues<typeof OPTIONS>;
 /** `faultline check`: checks a stored run again, or checks history files against a model. */
 export function checkCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('check', OPTIONS)
-    .argument('<run or file...>', 'a stored run such as results/latest, history files, or - for standard input')
+    .argument(
+      '<run or file...>',
+      'a stored run such as results/latest, a run of Jepsen, history files, or - for standard input',
+    )
     .action(async (sources: readonly [string, ...string[]], flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
       const limits = {
@@ -85,35 +92,51 @@ export function checkCommand(context: CliContext, done: (code: number) => void):
           `${absent}: there is no such file or folder`,
           'Pass a stored run such as results/latest, a history file, or - for standard input.',
         );
-      if (sources.length > 1) return done(await checkFiles(sources, options, limits, context));
       const [source] = sources;
+      const isRun = options.model === undefined && sources.some(isStoredRun);
+      if (isRun && sources.length > 1)
+        throw usageError(
+          'stored runs are checked one at a time',
+          'Pass a single run, or add --model to check only the histories.',
+        );
+      const [file, ...others] = isRun ? [] : sources.flatMap((path) => historiesAt(path, options.format));
+      if (file !== undefined && others.length > 0)
+        return done(await checkFiles([file, ...others], options, limits, context));
       if (options.explain !== undefined) explainTarget(options.explain);
-      if (isFolder(source) && options.model === undefined) {
-        const { checkRun } = await import('./check-run.js');
-        done(await checkRun(source, options, limits, context));
-      } else done(await checkFile(await historyPath(source), options, limits, context));
+      if (file !== undefined) return done(await checkFile(file, options, limits, context));
+      const { checkRun } = await import('./check-run.js');
+      done(await checkRun(source, options, limits, context));
     });
 }
 
-function isFolder(source: string): boolean {
-  return source !== '-' && statSync(source).isDirectory();
+function isStoredRun(source: string): boolean {
+  return ['plan.json', 'history.ndjson'].some((name) => existsSync(join(source, name)));
 }
 
-async function historyPath(source: string): Promise<string> {
-  if (!isFolder(source)) return source;
-  const { FILES, RunFolder } = await import('../store/run-folder.js');
-  return RunFolder.open(source).path(FILES.history);
+/** Returns the verdict of a file, and the options with which it was read. */
+async function judge(
+  history: HistoryFile,
+  given: CheckOptions,
+  limits: JudgeLimits,
+  context: CliContext,
+  prefix?: string,
+) {
+  const options = flagsFor(history, given, context);
+  const { order = options.order, ...file } = await judgeInAnyOrder(history.path, context, (how, flags) =>
+    judgeFile(history.path, { ...options, ...flags }, limits, how, prefix),
+  );
+  return { file, format: formatOf({ ...options, order }) };
 }
 
 async function checkFile(
-  source: string,
+  source: HistoryFile,
   options: CheckOptions,
   limits: JudgeLimits,
   context: CliContext,
 ): Promise<number> {
   const { explain, json = false, verbose = false } = options;
-  const file = await judgeFile(source, options, limits, context);
-  const history = source === '-' ? undefined : { file: source, format: formatOf(options) };
+  const { file, format } = await judge(source, options, limits, context);
+  const history = source.path === '-' ? undefined : { file: source.path, format };
   try {
     if (explain !== undefined) await writeExplanation(explain, file.result, { title: file.name }, context, history);
   } finally {
@@ -126,25 +149,21 @@ async function checkFile(
 }
 
 async function checkFiles(
-  sources: readonly string[],
+  sources: readonly HistoryFile[],
   options: CheckOptions,
   limits: JudgeLimits,
   context: CliContext,
 ): Promise<number> {
-  const { explain, model, json = false, verbose = false } = options;
+  const { explain, json = false, verbose = false } = options;
   if (explain !== undefined) throw usageError('--explain takes one history', 'Check the files one at a time.');
-  if (sources.includes('-')) throw usageError('standard input cannot be combined with files', 'Check it separately.');
-  if (model === undefined && sources.some(isFolder))
-    throw usageError(
-      'stored runs are checked one at a time',
-      'Pass a single run, or add --model to check only the histories.',
-    );
+  if (sources.some(({ path }) => path === '-'))
+    throw usageError('standard input cannot be combined with files', 'Check it separately.');
   const files = [];
   for (const source of sources) {
     try {
-      files.push(await judgeFile(await historyPath(source), options, limits, context, `${printable(source)}: `));
+      files.push((await judge(source, options, limits, context, `${printable(source.path)}: `)).file);
     } catch (error) {
-      notice(context, `faultline: stopped at ${printable(source)}`);
+      notice(context, `faultline: stopped at ${printable(source.path)}`);
       throw error;
     }
   }

@@ -7,7 +7,16 @@ import { FORMATS } from '../formats/formats.js';
 import type { Op } from '../../src/history/op.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { showCount } from '../shared/text.js';
-import { assertTimed, formatOption, keyedOption, openInput } from './history-input.js';
+import {
+  assertTimed,
+  flagsFor,
+  formatOption,
+  keyedOption,
+  openInput,
+  orderOption,
+  warnOfTornLine,
+} from './history-input.js';
+import { historiesAt } from './history-path.js';
 import { commandWith } from './options.js';
 import { lookUp } from '../shared/suggest.js';
 
@@ -31,25 +40,30 @@ const OPTIONS = {
   force: { flag: '--force', help: 'overwrite the output file if it exists', parse: flag } satisfies OptionSpec<boolean>,
   format: formatOption,
   keyed: keyedOption,
+  order: orderOption,
 } as const;
 
 /** `faultline convert`: streams a history from any supported format into another. */
 export function convertCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('convert', OPTIONS)
-    .argument('<file>', 'a history file, or - for standard input')
+    .argument('<file>', 'a history file, the folder of a run, or - for standard input')
     .action(async (source: string, flags: Record<string, unknown>) => {
-      const { to, out, force, format, keyed } = parseFlags(OPTIONS, flags);
+      const { to, out, force, format, keyed, order } = parseFlags(OPTIONS, flags);
       const write = await lookUp('output format', to ?? (out?.endsWith('.edn') === true ? 'edn' : 'ndjson'), WRITERS)();
       if (out !== undefined && existsSync(out) && force !== true)
         throw usageError(`${out} already exists`, 'Choose another name, or add --force to overwrite it.');
-      const history = await openInput(source, { format, keyed }, context);
+      const [file, another] = historiesAt(source, format);
+      if (another !== undefined)
+        throw usageError(`${source} holds several histories`, `Pass one, such as "${file.path}".`);
+      const history = await openInput(file.path, flagsFor(file, { format, keyed, order }, context), context);
       assertTimed(history.format, source);
       const events =
         out === undefined
           ? await toStream(history.batches, write, context)
           : await toFile(history.batches, write, out, context);
       const torn = history.torn();
-      if (torn !== undefined) notice(context, `faultline: line ${torn.line} was cut off and has been skipped`);
+      if (torn?.isKept) warnOfTornLine(torn, context);
+      else if (torn !== undefined) notice(context, `faultline: line ${torn.line} was cut off and has been skipped`);
       if (out !== undefined) notice(context, `${out}: ${showCount(events)} events (from ${history.format})`);
       done(EXIT.valid);
     });

@@ -1,4 +1,5 @@
 import { flag, text, usageError, type OptionSpec } from '../../src/options/option-spec.js';
+import { ORDERS, type Order } from '../formats/event-order.js';
 import { FORMATS, FORMAT_NAMES, type HistoryFormat } from '../formats/formats.js';
 import { openHistory, type OpenOptions } from '../formats/import/open-history.js';
 import { models } from '../registry/models.js';
@@ -6,6 +7,8 @@ import type { ReadResult } from '../formats/read-history.js';
 import { notice, showProgress, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { lookUp } from '../shared/suggest.js';
+import { printable } from '../shared/text.js';
+import type { HistoryFile } from './history-path.js';
 
 /** The `--format` option of `check` and `convert`. */
 export const formatOption: OptionSpec<string> = {
@@ -21,6 +24,12 @@ export const keyedOption: OptionSpec<boolean> = {
   parse: flag,
 };
 
+export const orderOption: OptionSpec<string> = {
+  flag: '--order <by>',
+  help: `what decides the order of events if these disagree: ${ORDERS.join(', ')}`,
+  parse: text,
+};
+
 const OPERATIONS: ReadonlySet<string> = new Set(
   Object.values(models).flatMap(({ operations }) => Object.keys(operations)),
 );
@@ -30,16 +39,20 @@ export function isOperation(f: string): boolean {
   return OPERATIONS.has(f);
 }
 
-/** The values of `--format` and `--keyed`. */
+/** The values of `--format`, `--keyed` and `--order`. */
 export interface FormatFlags {
   readonly format?: string | undefined;
   readonly keyed?: boolean | undefined;
+  readonly order?: string | undefined;
+  /** Stands for standard input, which can be read only once. */
+  readonly stdin?: AsyncIterable<Uint8Array> | undefined;
 }
 
-/** Validates the name of the format. Throws a usage error if it is unknown. */
-export function formatOf({ format, keyed }: FormatFlags): Pick<OpenOptions, 'format' | 'keyed'> {
+/** Validates the names of the format and the order. Throws a usage error if one is unknown. */
+export function formatOf({ format, keyed, order }: FormatFlags): Pick<OpenOptions, 'format' | 'keyed' | 'order'> {
   if (format !== undefined) lookUp('format', format, FORMATS);
-  return defined({ format: format as HistoryFormat | undefined, keyed });
+  if (order !== undefined) lookUp('order', order, Object.fromEntries(ORDERS.map((name) => [name, name])));
+  return defined({ format: format as HistoryFormat | undefined, keyed, order: order as Order | undefined });
 }
 
 /** What messages call a history that the command line names. */
@@ -50,7 +63,7 @@ export function inputName(source: string): string {
 /** Opens a history file, or standard input for `-`, and shows the progress of reading it. */
 export function openInput(source: string, flags: FormatFlags, context: CliContext, isClientCall = isOperation) {
   const name = inputName(source);
-  const input = source === '-' ? (context.stdin as AsyncIterable<Uint8Array>) : source;
+  const input = source === '-' ? (flags.stdin ?? (context.stdin as AsyncIterable<Uint8Array>)) : source;
   const progress = defined({ onProgress: readProgress(name, context) });
   return openHistory(input, { name, isOperation: isClientCall, ...formatOf(flags), ...progress });
 }
@@ -66,8 +79,18 @@ export function assertTimed(format: HistoryFormat, source: string): void {
 
 /** Warns that the last line of a history is incomplete and will not be checked. */
 export function warnOfTornLine(torn: ReadResult['torn'], context: CliContext, prefix = ''): void {
-  if (torn !== undefined)
-    notice(context, `faultline: ${prefix}line ${torn.line} was cut off; checking the lines before it`);
+  if (torn === undefined) return;
+  const what = torn.isKept
+    ? 'has no line end, so its value may be cut off'
+    : 'was cut off; checking the lines before it';
+  notice(context, `faultline: ${prefix}line ${torn.line} ${what}`);
+}
+
+/** Adds `--keyed` for a run that used jepsen.independent. */
+export function flagsFor<T extends FormatFlags>(file: HistoryFile, flags: T, context: CliContext): T {
+  if (file.isKeyed !== true || flags.keyed === true) return flags;
+  notice(context, `faultline: reading ${printable(file.path)} with --keyed, as Jepsen checked it key by key`);
+  return { ...flags, keyed: true };
 }
 
 /** Minimum input size for showing progress, in bytes. */

@@ -13,8 +13,15 @@ const DENSE_PROCESSES = 1 << 16;
 
 /** The hint for events that are out of order. */
 export const ORDER_HINT =
-  'Events must be listed in real-time order, so sort them by index or time. Check separate runs separately. If ' +
-  'the order is already correct, remove the index and time fields.';
+  'To sort them by index or time, check or convert the events with --order index or --order time. If the lines are ' +
+  "in real-time order already, as in Jepsen's files, use --order lines. Check separate runs separately.";
+
+/** What can decide the order of events. */
+export const ORDERS = ['lines', 'index', 'time'] as const;
+export type Order = (typeof ORDERS)[number];
+
+/** The index and time that an event has in its file. */
+export type Stamp = Readonly<Record<'index' | 'time', number | undefined>>;
 
 /** An index or time that contradicts earlier events. */
 export interface Disorder {
@@ -40,6 +47,12 @@ export class EventOrder {
   readonly #beganOf = new Map<ProcessId, number>();
   /** For each process, a completion time that was logged before its open operation but is slightly later. */
   readonly #overtaken = new Map<ProcessId, number>();
+  readonly #onStamp: ((stamp: Stamp) => void) | undefined;
+
+  /** With `onStamp`, `add` accepts any order and leaves it to the caller. */
+  constructor(onStamp?: (stamp: Stamp) => void) {
+    this.#onStamp = onStamp;
+  }
 
   /** Whether an event is certainly in order. `numbers` has its index, time and process, with NaN for what it omits. */
   isNext(numbers: Float64Array): boolean {
@@ -68,6 +81,7 @@ export class EventOrder {
 
   /** Adds the next event. `index` and `time` are undefined if the event omits them. */
   add(process: ProcessId, type: OpType, index: number | undefined, time: number | undefined): Disorder | undefined {
+    if (this.#onStamp !== undefined) return void this.#onStamp({ index, time });
     if (index === undefined) this.#indexed = false;
     else if (index <= this.#index)
       return { field: 'index', message: `expected a number above ${this.#index}, found ${index}` };

@@ -51,7 +51,7 @@ const EVENT_FORMATS = {
     example: '{"process":0,"type":"invoke","f":"write","value":3}, one per line',
     looksLike: isNdjson,
     open: async (chunks, options, onTorn) => {
-      const batches = readBatches(chunks, options.source, onTorn);
+      const batches = readBatches(chunks, options.source, onTorn, options.onStamp);
       return options.keyed === true ? withKeys(batches, options) : batches;
     },
     writer: async () => ndjsonLine,
@@ -160,7 +160,7 @@ export function ndjsonLine(op: Op): string {
 /** Splits [key, value] tuples into key and value. */
 async function* withKeys(batches: Batches, options: ImportOptions): Batches {
   const { Assembler } = await import('./import/assemble.js');
-  const assembler = new Assembler(options);
+  const assembler = new Assembler({ ...options, onStamp: () => undefined });
   for await (const batch of batches) yield batch.map((op) => assembler.add({ ...op, place: { line: op.index + 1 } }));
 }
 

@@ -3,7 +3,7 @@ import type { Key, Op, ProcessId } from '../../src/history/op.js';
 import { readLines, unreadableError, type Line } from './lines.js';
 import { tornLine } from './json-error.js';
 import { plainText } from './plain-text.js';
-import { EventOrder } from './event-order.js';
+import { EventOrder, type Stamp } from './event-order.js';
 import { assertCompletes, assertInOrder, parseOpLine, type LinePlace, type OpLine } from './parse-op.js';
 import { mayBeClient, type ReadOp } from '../../src/history/table/index.js';
 import { identity } from '../../src/history/table/values.js';
@@ -11,8 +11,8 @@ import { identity } from '../../src/history/table/values.js';
 /** The result of reading a history. */
 export interface ReadResult {
   readonly ops: readonly Op[];
-  /** The last line, if it was truncated. It is not included in the events. */
-  readonly torn: { readonly line: number; readonly text: string } | undefined;
+  /** The last line, if it was truncated. It is not included in the events, unless it may be whole and `isKept`. */
+  readonly torn: { readonly line: number; readonly text: string; readonly isKept?: true } | undefined;
   /** Whether the events were renumbered from 0 because indices were missing or had gaps. */
   readonly renumbered: boolean;
 }
@@ -41,8 +41,9 @@ export async function* readBatches(
   chunks: AsyncIterable<Uint8Array>,
   name: string,
   onTorn: (torn: ReadResult['torn']) => void,
+  onStamp?: (stamp: Stamp) => void,
 ): AsyncGenerator<readonly Op[]> {
-  const reader = new OpReader(name, new Map());
+  const reader = new OpReader(name, new Map(), new EventOrder(onStamp));
   yield* reader.batches(chunks);
   onTorn(reader.torn);
 }
@@ -69,11 +70,12 @@ class OpReader {
   readonly #file: string;
   readonly #names = new Map<unknown, Key>();
   #count = 0;
-  readonly #order = new EventOrder();
+  readonly #order: EventOrder;
   readonly #open: Map<ProcessId, OpLine> | undefined;
 
   /** With `open`, for the open invocation of each client, it reads a file that faultline may not have written. */
-  constructor(file: string, open?: Map<ProcessId, OpLine>) {
+  constructor(file: string, open?: Map<ProcessId, OpLine>, order = new EventOrder()) {
+    this.#order = order;
     this.#file = file;
     this.#open = open;
   }

@@ -1,6 +1,6 @@
 import { errorIn, errorOf } from '../broker-fields.js';
 import { contradictionOf, type Invoked } from '../../../src/history/completions.js';
-import { EventOrder, ORDER_HINT } from '../event-order.js';
+import { EventOrder, ORDER_HINT, type Stamp } from '../event-order.js';
 import { isNumber } from '../../../src/history/exact-number.js';
 import type { Key, Op, ProcessId } from '../../../src/history/op.js';
 import { isNamedClient, type IsOperation, type ReadOp } from '../../../src/history/table/index.js';
@@ -22,6 +22,8 @@ export interface ImportOptions {
   readonly keyed?: boolean;
   /** Identifies clients among named processes. Without it, no named process is a client. */
   readonly isOperation?: IsOperation;
+  /** Receives the index and time of each event, which may then contradict the order of the file. */
+  readonly onStamp?: (stamp: Stamp) => void;
 }
 
 /**
@@ -37,10 +39,11 @@ export class Assembler {
   readonly #open = new Map<ProcessId, Invoked>();
   readonly #nameless: Nameless;
   #count = 0;
-  readonly #order = new EventOrder();
+  readonly #order: EventOrder;
 
   constructor(options: ImportOptions) {
     this.#options = options;
+    this.#order = new EventOrder(options.onStamp);
     this.#nameless = new Nameless(options.source);
   }
 

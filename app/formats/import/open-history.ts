@@ -1,5 +1,6 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import type { Op } from '../../../src/history/op.js';
+import type { Order, Stamp } from '../event-order.js';
 import { unreadableError } from '../lines.js';
 import { isPlain, peeked, plainText } from '../plain-text.js';
 import { chunksOf, type ReadResult } from '../read-history.js';
@@ -14,6 +15,8 @@ export interface OpenOptions {
   readonly format?: HistoryFormat;
   /** Values are pairs [key, value]. */
   readonly keyed?: boolean;
+  /** What decides the order of events. By default, their indices and times must agree with their lines. */
+  readonly order?: Order;
   /** Identifies clients among named processes. */
   readonly isOperation?: IsOperation;
   /** Called after each chunk with the number of bytes read and the total, if known. */
@@ -44,7 +47,11 @@ export async function openHistory(
   const chunks = plainText(counted(chunksOf(source, options.name), options, total), options.name);
   const { format, all } = await detected(chunks, options);
   let torn: ReadResult['torn'];
-  const batches = await FORMATS[format].open(all, { ...options, source: options.name }, (line) => (torn = line));
+  const { name, order } = options;
+  const stamps: Stamp[] = [];
+  const how = { ...options, source: name, ...(order && { onStamp: (stamp: Stamp) => stamps.push(stamp) }) };
+  const read = await FORMATS[format].open(all, how, (line) => (torn = line));
+  const batches = order === undefined ? read : (await import('../reorder.js')).reordered(read, stamps, order, name);
   return { format, batches, torn: () => torn };
 }
 
