@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util';
 import { FaultlineError } from '../../src/errors.js';
 import { jsonOf } from '../../src/history/json.js';
 import type { Op } from '../../src/history/op.js';
@@ -44,7 +45,17 @@ const isIndentedJson = (start: string): boolean =>
   /^\{\s*"/.test(start) && /[{[,]$/.test(start.slice(0, start.indexOf('\n') + 1).trimEnd());
 const isJson = ({ start, name }: Sample): boolean =>
   /^\[\s*\{\s*"/.test(start) || isIndentedJson(start) || (/^\[\s*\]/.test(start) && name.endsWith('.json'));
-const isJepsenLog = ({ text }: Sample): boolean => /^INFO\s+jepsen\.util\s+-\s/m.test(text);
+/** A line of history.txt, perhaps after the time stamp of a CI service. */
+const isJepsenText = ({ start }: Sample): boolean =>
+  /^(\[?\d{4}-[\d\-T :.,]+Z?\]?\s+)?[\w:"]\S*\s+:[a-z]+\s+(:\S|nil\b)/.test(
+    stripVTControlCharacters(start.slice(0, 1000)),
+  );
+/** An event as a tuple or a map. Its error may quote a line of a log. */
+const FIRST_EVENT = /^[[(\s]*([\w:]+\s+:[a-z]+\s+:|(#[\w.]+\s*)?\{\s*:|\{[^]{0,4000}?"(f|value)"\s*:)/;
+const isJepsenLog = (sample: Sample): boolean =>
+  /j(epsen)?\.(util|print|core|cli)([ "\]\p{Cc}]|:[\s\d\p{Cc}])/u.test(sample.text) &&
+  !FIRST_EVENT.test(sample.start.slice(0, 5000)) &&
+  !isJepsenText(sample);
 
 const EVENT_FORMATS = {
   ndjson: {
@@ -75,19 +86,19 @@ const EVENT_FORMATS = {
     writer: async () => (await import('./write-edn.js')).ednLine,
   },
   'jepsen-log': {
-    example: 'INFO  jepsen.util - 0 :invoke :write 3, among other lines',
+    example: 'INFO [jepsen worker 0] jepsen.util: 0 :invoke :write 3, among other lines',
     looksLike: isJepsenLog,
-    open: async (chunks, options) => {
+    open: async (chunks, options, onTorn) => {
       const { logEvents } = await import('./import/jepsen-lines.js');
-      return linewise(chunks, logEvents(options), options.source);
+      return linewise(chunks, logEvents(options), options.source, onTorn);
     },
   },
   'jepsen-txt': {
     example: '0 :invoke :write 3, one per line',
-    looksLike: (sample) => /^[\w:"]\S*\s+:[a-z]+\s+:\S/.test(sample.start) && !isJepsenLog(sample),
-    open: async (chunks, options) => {
+    looksLike: isJepsenText,
+    open: async (chunks, options, onTorn) => {
       const { textEvents } = await import('./import/jepsen-lines.js');
-      return linewise(chunks, textEvents(options), options.source);
+      return linewise(chunks, textEvents(options), options.source, onTorn);
     },
   },
 } satisfies Record<string, Format>;
@@ -160,12 +171,18 @@ export function ndjsonLine(op: Op): string {
 /** Splits [key, value] tuples into key and value. */
 async function* withKeys(batches: Batches, options: ImportOptions): Batches {
   const { Assembler } = await import('./import/assemble.js');
+  // The reader has seen to the order.
   const assembler = new Assembler({ ...options, onStamp: () => undefined });
   for await (const batch of batches) yield batch.map((op) => assembler.add({ ...op, place: { line: op.index + 1 } }));
 }
 
-async function* linewise(chunks: AsyncIterable<Uint8Array>, events: LineEvents, name: string): Batches {
+async function* linewise(
+  chunks: AsyncIterable<Uint8Array>,
+  events: LineEvents,
+  name: string,
+  onTorn: (torn: ReadResult['torn']) => void,
+): Batches {
   for await (const lines of readLines(chunks, name))
-    yield lines.flatMap((line) => events.read(line.text, line.number) ?? []);
-  events.end();
+    yield lines.flatMap((line) => events.read(line.text, line.number, line.terminated) ?? []);
+  onTorn(events.end());
 }

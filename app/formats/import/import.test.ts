@@ -131,9 +131,10 @@ describe('readJepsenLog', () => {
     ].join('\n');
     expect(readJepsenLog(log, { source: 'x.log' })).toEqual([
       { index: 0, time: 0, process: 1, type: 'invoke', f: 'cas', value: [0, 1] },
-      { index: 1, time: 1, process: 4, type: 'invoke', f: 'read', value: null },
-      { index: 2, time: 2, process: 1, type: 'info', f: 'cas', value: [0, 1], error: { code: 'timed-out' } },
-      { index: 3, time: 3, process: 4, type: 'ok', f: 'read', value: null },
+      { index: 1, time: 1, process: 'nemesis', type: 'info', f: 'start', value: null },
+      { index: 2, time: 2, process: 4, type: 'invoke', f: 'read', value: null },
+      { index: 3, time: 3, process: 1, type: 'info', f: 'cas', value: [0, 1], error: { code: 'timed-out' } },
+      { index: 4, time: 4, process: 4, type: 'ok', f: 'read', value: null },
     ]);
   });
 

@@ -1,6 +1,10 @@
-import type { Op, OpType, ProcessId } from '../../../src/history/op.js';
+import { stripVTControlCharacters } from 'node:util';
+import { FaultlineError } from '../../../src/errors.js';
+import { TRANSACTION } from '../../../src/history/changes.js';
+import type { Op } from '../../../src/history/op.js';
 import { isNamedClient } from '../../../src/history/table/index.js';
 import { errorIn } from '../broker-fields.js';
+import type { ReadResult } from '../read-history.js';
 import type { ForeignEvent } from './foreign-event.js';
 import { errorOf } from '../broker-fields.js';
 import { Assembler, type ImportOptions } from './assemble.js';
@@ -8,128 +12,189 @@ import { EdnReader, plain } from './edn.js';
 import { opType } from './event-of.js';
 import { formatError, type Place } from './text-error.js';
 
-/** Matches the console output of old Jepsen versions: `INFO  jepsen.util - 1 :invoke :cas [0 1]`. */
-const LOG_EVENT = /^INFO\s+jepsen\.util\s+-\s+("[^"]+"|\S+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s+(.*)$/;
-/**
- * `94  :fail :write  0 :conn-not-ready`, `1	:info	:txn	[[:append 9 2]]	:timeout`: Jepsen's history.txt, and Knossos's.
- */
-const TEXT_EVENT = /^(\d+|:\S+|"[^"]+"|[A-Za-z]\S*)\s+:([a-z]+)\s+:(\S+)\s*(.*)$/;
-const REASON = /^:[a-z]/;
-/** The end of an event whose reason is prose, such as the message of an exception. That can run over several lines. */
-const PROSE = /\t:(info|fail)\t[^\t]*\t[^\t]*\t[A-Za-z][^\t]*$/;
-const BEGINS_LIKE_EVENT = /^\S+\t:/;
+/** Process, type and name, then the value and an optional error: `94  :fail :write  0 :conn-not-ready`. */
+const EVENT = /^(\d+|:\S+|"[^"]+"|[A-Za-z]\S*)\s+:([a-z]+)(?:\s+(?::(\S+)|(nil)\b)|\t([^\t]+)(?=\t))\s*([^]*)$/;
+const BEGINS_LIKE_EVENT = /^("[^"]+"|\S+)(\t:[a-z]+\t|\s+:(invoke|ok|fail|info)(\s|$))|^\d+\s+:/;
+const HAS_EVENT = /(^\d+\s+|\d\t):(invoke|ok|fail|info)\s+:\S/;
+/** The logger that Jepsen writes events with, in any layout. Some forks put a time in brackets before the event. */
+const LOGGER = /\bj(?:epsen)?\.(?:util|print)(?::\d+)?[\]:]?\s+(?:[-:|]\s+)?(?:\[[\d\s]+\]\s*)?/;
+/** What Jepsen logs before the first event of a run or after its last. */
+const BOUNDARY = /\bj(?:epsen)?\.(?:core|util)\b\W+(?:Running test|Relative time begins|Run complete|Analyzing)/;
+/** What CI services put before each line. */
+const TIMESTAMP = /^\[?\d{4}-\d\d-\d\d[T ][\d:.,]+Z?\]?\s+/;
 
 /** A reader for histories with one event per line. */
 export interface LineEvents {
   /** Returns the line's event, if any. Throws FaultlineError `history-format` (usage) with the position. */
-  read(line: string, number: number): Op | undefined;
-  /** Throws FaultlineError `history-format` (usage) if there was no event at all. */
-  end(): void;
+  read(line: string, number: number, terminated?: boolean): Op | undefined;
+  /** Returns the last line if it was cut off. Throws FaultlineError `history-format` (usage) if a log has no event. */
+  end(): ReadResult['torn'];
 }
 
-/**
- * Reads events from the console log of an old Jepsen version, as in Porcupine's etcd corpus. Other lines (startup,
- * nemesis, the final report) are skipped.
- */
+/** Reads the events in jepsen.log or in the console output of a run, as text or as JSON. Other lines are skipped. */
 export function logEvents(options: ImportOptions): LineEvents {
-  const assembler = new Assembler(options);
-  let found = 0;
+  const events = new EventLines(options);
+  const refusal = (line: number, message: string, hint: string) => formatError(options.source, { line }, message, hint);
+  let found = false;
+  /** The line at which the run ended, and the first that has an event but not Jepsen's logger. */
+  let boundary: number | undefined, stray: number | undefined;
+  /** Old versions end with a report that repeats events without any prefix. */
+  let isReport = false;
+  const assertNoStray = (): void => {
+    if (stray === undefined || (boundary !== undefined && boundary < stray)) return;
+    const hint = 'Restore the line, or pass the history.edn of this run.';
+    throw refusal(stray, 'an event that is damaged or lacks the name of its logger, jepsen.util', hint);
+  };
   return {
-    read: (line, number) => {
-      const text = line.trimEnd();
-      const match = LOG_EVENT.exec(text);
-      if (match === null) return undefined;
-      found++;
-      const [, who = '', type = '', f = '', rest = ''] = match;
-      const process = processNamed(who);
-      if (isOther(process, f, options)) return undefined;
-      const place = { line: number, column: text.length - rest.length + 1 };
-      // An error keyword may replace the value.
-      const { value, error } = REASON.test(rest)
-        ? { value: null, error: rest.slice(1) }
-        : valueAndReason(rest, options.source, place);
-      return assembler.add(
-        event(process, opType(type, options.source, { line: number }), f, value, error, { line: number }),
-      );
+    read: (line, number, terminated = true) => {
+      const text = loggedText(line);
+      const logger = LOGGER.exec(text);
+      const from = logger === null ? 0 : logger.index + logger[0].length;
+      const message = text.slice(from);
+      if (logger === null || !BEGINS_LIKE_EVENT.test(message)) {
+        if (found && BOUNDARY.test(text)) boundary ??= number;
+        else if (terminated && HAS_EVENT.test(text.replaceAll('\\t', '\t'))) {
+          stray ??= number;
+          isReport ||= stray === number && /^\d+\s/.test(text);
+        }
+        if (!terminated && boundary === undefined && text !== '') events.torn = { line: number, text };
+        return undefined;
+      }
+      if (boundary !== undefined && !message.startsWith(':nemesis')) {
+        const hint = `Split the log at line ${boundary}, and check each run separately.`;
+        throw refusal(number, 'the events of a second run begin here', hint);
+      }
+      assertNoStray();
+      if (LOGGER.test(message) && HAS_EVENT.test(message.slice(message.search(LOGGER))))
+        throw refusal(number, 'two events on one line', 'Put each event on a line of its own.');
+      found = true;
+      return events.read(message, { line: number, column: from + 1 }, terminated);
     },
     end: () => {
-      if (found === 0)
-        throw formatError(
-          options.source,
-          { line: 1 },
-          'no event line',
-          'Event lines look like "INFO  jepsen.util - 1 :invoke :cas [0 1]".',
-        );
+      if (!isReport) assertNoStray();
+      if (found) return events.torn;
+      const hint =
+        'The run may have ended before its first operation. Event lines look like ' +
+        '"INFO [jepsen worker 1] jepsen.util: 1 :invoke :cas [0 1]".';
+      throw refusal(1, 'no event line', hint);
     },
   };
 }
 
-/**
- * Reads Jepsen's history.txt (tab-separated) and Knossos logs (space-separated). The fields are process, type, name,
- * value and an optional reason.
- */
+/** Returns a line of a log without colors, and a record of --logging-json or of Docker's logs as a line of text. */
+function loggedText(line: string): string {
+  const text = stripVTControlCharacters(line).trimEnd();
+  const start = text.endsWith('}') ? text.indexOf('{"') : -1;
+  if (start < 0 || LOGGER.test(text.slice(0, start))) return text;
+  try {
+    const { logger_name, logger, message, log } = JSON.parse(text.slice(start)) as Readonly<Record<string, unknown>>;
+    const parts = [logger_name ?? logger, message ?? log].filter((part) => typeof part === 'string');
+    return parts.length === 0 ? text : stripVTControlCharacters(parts.join(': ')).trimEnd();
+  } catch {
+    return text;
+  }
+}
+
+/** Reads Jepsen's history.txt (tab-separated) and Knossos logs (space-separated). */
 export function textEvents(options: ImportOptions): LineEvents {
-  const assembler = new Assembler(options);
-  let isInProse = false;
+  const events = new EventLines(options);
+  /** Jepsen prints errors without quotes, so the message of an exception can run over several lines. */
+  let isInError = false;
   return {
-    read: (line, number) => {
-      const text = line.trimEnd();
-      if (text === '' || text.startsWith(';') || (isInProse && !BEGINS_LIKE_EVENT.test(text))) return undefined;
-      isInProse = PROSE.test(text);
-      const match = TEXT_EVENT.exec(text);
-      if (match === null)
-        throw formatError(
-          options.source,
-          { line: number, column: 1 },
-          `expected "process :type :name value", found ${JSON.stringify(text.slice(0, 60))}`,
-          'An event line looks like "1  :invoke  :write  3".',
-        );
-      const [, who = '', type = '', f = '', rest = ''] = match;
-      const process = processNamed(who);
-      // Nemesis values are often not valid EDN.
-      const { value, error } = isOther(process, f, options)
-        ? { value: rest === '' ? null : rest, error: undefined }
-        : valueAndReason(rest, options.source, { line: number, column: text.length - rest.length + 1 });
-      return assembler.add(
-        event(process, opType(type, options.source, { line: number }), f, value, error, { line: number }),
-      );
+    read: (line, number, terminated = true) => {
+      const whole = stripVTControlCharacters(line);
+      const text = whole.replace(TIMESTAMP, '').trim();
+      if (text === '' || text.startsWith(';')) return undefined;
+      if (isInError && !BEGINS_LIKE_EVENT.test(text) && !HAS_EVENT.test(text)) return undefined;
+      isInError = /\s:(info|fail)\s/.test(text) && /(\t[^\t]*){4}|\sindeterminate:/.test(whole);
+      return events.read(text, { line: number, column: whole.indexOf(text) + 1 }, terminated);
     },
-    end: () => undefined,
+    end: () => events.torn,
   };
 }
 
-/** `3`, `:nemesis`, `"worker 1"`, `worker-1` */
-function processNamed(who: string): ProcessId {
-  return /^\d+$/.test(who) ? Number(who) : who.replace(/^:|^"|"$/g, '');
+/** Assembles events from their text. */
+class EventLines {
+  torn: ReadResult['torn'];
+  readonly #options: ImportOptions;
+  readonly #assembler: Assembler;
+
+  constructor(options: ImportOptions) {
+    this.#options = options;
+    this.#assembler = new Assembler(options);
+  }
+
+  read(text: string, place: Required<Place>, terminated: boolean): Op | undefined {
+    if (terminated) return this.#assembler.add(this.#event(text, place));
+    const torn = { line: place.line, text: text.slice(0, 200) };
+    const event = attempt(() => this.#event(text, place));
+    // Such a line ends before its value, or within nil, true or false.
+    if (event === undefined || /^\S+\s+:ok\s+\S+(\s+(-|:|ni?|tr?u?|fa?l?s?))?$/.test(text)) {
+      this.torn = torn;
+      return undefined;
+    }
+    // Editors also save files without a last line end, so a line that may be whole is kept.
+    if (event.type === 'ok' && /(\d|:[^\s\])}"]+)$/.test(text)) this.torn = { ...torn, isKept: true };
+    return this.#assembler.add(event);
+  }
+
+  #event(text: string, { line, column }: Required<Place>): ForeignEvent {
+    const { source, isOperation = () => false } = this.#options;
+    const [, who, kind = '', keyword, nil, other = '', rest = ''] = EVENT.exec(text) ?? [];
+    if (who === undefined)
+      throw formatError(
+        source,
+        { line, column },
+        `expected "process :type :name value", found ${JSON.stringify(text.slice(0, 60))}`,
+        'An event line looks like "1  :invoke  :write  3".',
+      );
+    const process = /^\d+$/.test(who) ? Number(who) : who.replace(/^:|^"|"$/g, '');
+    const type = opType(kind, source, { line });
+    const f = keyword ?? (nil === undefined ? other.replace(/^"|"$/g, '') : TRANSACTION);
+    // Nemesis values are often not valid EDN.
+    if (typeof process === 'string' && !isNamedClient(process, { type: 'invoke', f }, false, isOperation))
+      return { process, type, f, value: rest === '' || rest === 'nil' ? null : rest, place: { line } };
+    const reader = new EdnReader(rest, { source, begins: { line, column: column + text.length - rest.length } });
+    const { value, reason } = type === 'fail' || type === 'info' ? failureIn(reader, rest) : valueIn(reader, rest);
+    const error = errorOf(errorIn({ type, f, value, error: reason }));
+    return { process, type, f, value, place: { line }, ...(error === undefined ? {} : { error }) };
+  }
 }
 
-/** Whether a process is not a client. */
-function isOther(process: ProcessId, f: string, { isOperation = () => false }: ImportOptions): boolean {
-  return typeof process === 'string' && !isNamedClient(process, { type: 'invoke', f }, false, isOperation);
+interface Outcome {
+  readonly value: unknown;
+  readonly reason?: unknown;
 }
 
-function event(
-  process: ProcessId,
-  type: OpType,
-  f: string,
-  value: unknown,
-  reason: unknown,
-  place: Place,
-): ForeignEvent {
-  const error = errorOf(errorIn({ type, f, value, error: reason }));
-  return { process, type, f, value, place, ...(error === undefined ? {} : { error }) };
+function valueIn(reader: EdnReader, text: string): Outcome {
+  const value = reader.peek() === undefined ? null : plain(reader.next());
+  const rest = text.slice(reader.at);
+  if (reader.peek() === undefined) return { value };
+  if (/^( *\t|\s+:)/.test(rest)) return { value, reason: reasonIn(rest.trim()) };
+  throw reader.error('unexpected text after the value', reader.at, 'A tab must separate an error from the value.');
 }
 
-function valueAndReason(
-  text: string,
-  source: string,
-  begins: Required<Place>,
-): { readonly value: unknown; readonly error: unknown } {
-  const reader = new EdnReader(text, { source, begins });
-  const [value = null, error] = [take(reader), take(reader)];
-  return { value, error };
+/** The value of a failed or unknown operation is that of its invocation, so an error may stand in its place. */
+function failureIn(reader: EdnReader, text: string): Outcome {
+  if (text === '') return { value: null };
+  const value = /^:[^\t]*$/.test(text) ? undefined : attempt(() => plain(reader.next()));
+  const rest = text.slice(value === undefined ? 0 : reader.at).trim();
+  return { value: value ?? null, reason: rest === '' ? undefined : reasonIn(rest) };
 }
 
-function take(reader: EdnReader): unknown {
-  return reader.peek() === undefined ? undefined : plain(reader.next());
+/** Reads an error as EDN if it is one form, and as text otherwise. */
+function reasonIn(text: string): unknown {
+  const reader = new EdnReader(text, { source: '' });
+  const form = attempt(() => plain(reader.next()));
+  return reader.at === text.length && form !== undefined ? form : text;
+}
+
+/** Returns undefined if the text is malformed. */
+function attempt<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof FaultlineError) return undefined;
+    throw error;
+  }
 }
