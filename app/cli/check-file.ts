@@ -22,7 +22,7 @@ import {
   openInput,
   type FormatFlags,
 } from './history-input.js';
-import { processWarnings } from './named-clients.js';
+import { assertSessions, processWarnings } from './named-clients.js';
 import { guaranteeOf, judgeAs, type Reading } from './check-reading.js';
 import type { CheckedFile } from './check-answer.js';
 import { lookUp } from '../shared/suggest.js';
@@ -64,6 +64,7 @@ export async function judgeFile(
   // The only check that keeps every event: most models do not need them.
   const events = checkTable === undefined ? [] : undefined;
   const { table, torn, initial } = await readTable(source, options, row, context, events);
+  assertSessions(table, level, row.isLog);
   warnOfTornLine(torn, context, prefix);
   const history = { name, table, events, initial: options.init === undefined ? initial : undefined };
   const {

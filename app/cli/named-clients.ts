@@ -1,6 +1,7 @@
 import { shorten } from '../../src/history/call-text.js';
 import type { OpTable } from '../../src/history/table/index.js';
 import { andList, plural, printable } from '../shared/text.js';
+import { usageError } from '../../src/options/option-spec.js';
 import type { CheckResult } from '../../src/plugin/checker.js';
 
 /** At most this many processes are listed in a message. */
@@ -43,4 +44,18 @@ export function unlessClientsLeftOut(result: CheckResult, { passedOver = [] }: O
     advice: 'Rename those operations to match the model, or remove them from the history if they change nothing.',
   } as const;
   return { ...result, valid: 'unknown', summary: `${reason.message}; without them: ${result.summary}`, reason };
+}
+
+/** The promises that are about the order in which each client worked. */
+const OF_SESSIONS =
+  /session|sequential|cache|causal|parallel|producer|^(monotonic|read-your|writes-follow)-(read|write)s$/;
+
+/** Rejects a check that needs the order of each client's operations, if the history does not tell it. */
+export function assertSessions({ strays = 0 }: OpTable, promise: string | undefined, isLog = false): void {
+  if (strays === 0 || !(isLog || OF_SESSIONS.test(promise ?? ''))) return;
+  throw usageError(
+    `${isLog ? 'a log' : promise} is checked for each client, but ${plural(strays, 'operation')} ` +
+      `${strays === 1 ? 'has' : 'have'} no process or start${strays === 1 ? 's' : ''} before the last of that process has ended`,
+    'Give each thread its own process, and take times so fine that no operation starts when the last one ends.',
+  );
 }

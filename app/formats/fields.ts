@@ -34,6 +34,11 @@ export const NAMES = {
 } as const;
 export const ARGUMENT_NAMES = ['value', 'val', 'v', 'input', 'argument', 'arg', 'args'] as const;
 export const RESULT_NAMES = ['result', 'output', 'response'] as const;
+/** The times of a record that is a whole operation. */
+export const TIME_NAMES = {
+  start: ['start', 'starttime', 'started', 'call', 'calltime', 'begin', 'invoked', 'invoketime'],
+  end: ['end', 'endtime', 'ended', 'return', 'returntime', 'finish', 'finished', 'completed', 'completetime'],
+} as const;
 const ALL_NAMES = new Set<string>([...Object.values(NAMES).flat(), ...ARGUMENT_NAMES, ...RESULT_NAMES]);
 
 /** `ClientId`, `client_id` and `:client-id` are all `clientid`. */
@@ -46,7 +51,6 @@ export const mayMatter = (name: string): boolean => KAFKA_FIELDS.includes(name) 
 export function ignoredIn(fields: Fields): readonly string[] | undefined {
   let names: string[] | undefined;
   for (const name in fields) if (!READ.has(name) && fields[name] !== null) (names ??= []).push(name);
-  if (fields.type === 'ok' && (fields.error ?? '') !== '') (names ??= []).push('error');
   return names;
 }
 
@@ -66,6 +70,13 @@ export function renamed(fields: Fields, names: Readonly<Record<string, readonly 
     if (found !== undefined) (entries[bare.indexOf(found)] as [string, unknown])[0] = name;
   }
   return Object.fromEntries(entries);
+}
+
+/** Whether the first record of a history is a whole operation, or one of Porcupine's events. */
+export function isOperationRecord(record: Fields): boolean {
+  const { start, type, process, kind, id } = renamed(record, { ...NAMES, ...TIME_NAMES, kind: ['kind'], id: ['id'] });
+  if (type === 'invoke' || String(process).startsWith('nemesis')) return false;
+  return start !== undefined || (typeof kind === 'boolean' && id !== undefined);
 }
 
 /** Takes the colons off the keywords of an event that was converted from EDN to JSON. */

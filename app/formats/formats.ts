@@ -2,9 +2,10 @@ import { stripVTControlCharacters } from 'node:util';
 import { FaultlineError } from '../../src/errors.js';
 import { jsonOf } from '../../src/history/json.js';
 import type { Op } from '../../src/history/op.js';
+import { isOperationRecord, type Fields } from './fields.js';
 import type { ImportOptions } from './import/assemble.js';
 import type { LineEvents } from './import/jepsen-lines.js';
-import { afterBlanks, piecewise } from './import/pieces.js';
+import { afterBlanks, endOfBrackets, piecewise } from './import/pieces.js';
 import { readLines } from './lines.js';
 import { readBatches, type ReadResult } from './read-history.js';
 
@@ -43,8 +44,19 @@ const isNdjson = ({ start, name }: Sample): boolean =>
 /** Whether the first object goes on in the next line, as jq prints it. */
 const isIndentedJson = (start: string): boolean =>
   /^\{\s*"/.test(start) && /[{[,]$/.test(start.slice(0, start.indexOf('\n') + 1).trimEnd());
+/** Whether the first line is a whole operation, which the reader of NDJSON does not take. */
+function hasOperations(start: string): boolean {
+  try {
+    return isOperationRecord(JSON.parse(start.slice(0, endOfBrackets(start, 0))) as Fields);
+  } catch {
+    return false;
+  }
+}
 const isJson = ({ start, name }: Sample): boolean =>
-  /^\[\s*\{\s*"/.test(start) || isIndentedJson(start) || (/^\[\s*\]/.test(start) && name.endsWith('.json'));
+  /^\[\s*\{\s*"/.test(start) ||
+  isIndentedJson(start) ||
+  hasOperations(start) ||
+  (/^\[\s*\]/.test(start) && name.endsWith('.json'));
 /** A line of history.txt, perhaps after the time stamp of a CI service. */
 const isJepsenText = ({ start }: Sample): boolean =>
   /^(\[?\d{4}-[\d\-T :.,]+Z?\]?\s+)?[\w:"]\S*\s+:[a-z]+\s+(:\S|nil\b)/.test(

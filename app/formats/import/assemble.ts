@@ -1,13 +1,15 @@
 import { errorIn, errorOf } from '../broker-fields.js';
 import { contradictionOf, type Invoked } from '../../../src/history/completions.js';
+import { isOperationRecord, type Fields } from '../fields.js';
 import { EventOrder, ORDER_HINT, type Stamp } from '../event-order.js';
 import { isNumber } from '../../../src/history/exact-number.js';
 import type { Key, Op, ProcessId } from '../../../src/history/op.js';
 import { isNamedClient, type IsOperation, type ReadOp } from '../../../src/history/table/index.js';
-import { keyOf } from './event-of.js';
+import { eventOf, keyOf } from './event-of.js';
 import type { ForeignEvent } from './foreign-event.js';
 import { Nameless } from './nameless.js';
-import { formatError } from './text-error.js';
+import { Operations } from './operations.js';
+import { formatError, type Place } from './text-error.js';
 
 const STEP_NAMES: readonly unknown[] = ['r', 'read', 'w', 'write', 'append', 'send', 'poll'];
 
@@ -38,6 +40,7 @@ export class Assembler {
   readonly #options: ImportOptions;
   readonly #open = new Map<ProcessId, Invoked>();
   readonly #nameless: Nameless;
+  #operations: Operations | undefined;
   #count = 0;
   readonly #order: EventOrder;
 
@@ -45,6 +48,19 @@ export class Assembler {
     this.#options = options;
     this.#order = new EventOrder(options.onStamp);
     this.#nameless = new Nameless(options.source);
+  }
+
+  /** Reads the fields of a map. Whole operations may come in any order, so their events follow at the `end`. */
+  read(fields: Fields, place: Place): Op | undefined {
+    const { source } = this.#options;
+    if (this.#count === 0 && isOperationRecord(fields)) this.#operations ??= new Operations(source);
+    if (this.#operations === undefined) return this.add(eventOf(fields, source, place));
+    this.#operations.add(fields, place);
+    return undefined;
+  }
+
+  *end(): Generator<Op> {
+    for (const event of this.#operations?.events() ?? []) yield this.add(event);
   }
 
   add(event: ForeignEvent): Op {
@@ -105,6 +121,7 @@ export class Assembler {
       ...(event.final === undefined ? undefined : { final: event.final }),
       ...(event.error === undefined ? undefined : { error: event.error }),
       ...(event.ignored === undefined ? undefined : { ignored: event.ignored }),
+      ...(event.isStray === undefined ? undefined : { isStray: event.isStray }),
     };
   }
 }

@@ -17,6 +17,8 @@ export interface ForeignEvent {
   readonly error?: OpError;
   /** The names of its other fields. */
   readonly ignored?: readonly string[];
+  /** Set if the process is made up, because the client is unknown or has another operation open. */
+  readonly isStray?: true;
   /** The position in the file, for error messages. */
   readonly place: Place;
 }

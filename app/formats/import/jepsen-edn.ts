@@ -1,4 +1,5 @@
 import type { Op } from '../../../src/history/op.js';
+import type { Fields } from '../fields.js';
 import type { ForeignEvent } from './foreign-event.js';
 import { Assembler, type ImportOptions } from './assemble.js';
 import { EdnIncomplete, EdnName, EdnReader, plain, type EdnValue } from './edn.js';
@@ -64,15 +65,12 @@ export class EdnEvents implements PieceEvents {
           continue;
         }
         const begun = from;
-        const data = this.#ordinary.event(text, begun);
-        if (data !== undefined) {
-          from = reader.at = this.#ordinary.end;
-          yield this.#assembler.add(this.#eventOfData(data, reader.placeAt(begun)));
-          continue;
-        }
-        const form = reader.next();
+        const usual = this.#ordinary.event(text, begun);
+        if (usual !== undefined) reader.at = this.#ordinary.end;
+        const data = usual ?? this.#dataOf(reader.next(), reader.placeAt(begun));
         from = reader.at;
-        yield this.#assembler.add(this.#eventOf(form, reader.placeAt(begun)));
+        const op = this.#read(data, reader.placeAt(begun));
+        if (op !== undefined) yield op;
       }
       if (last && (this.#close === ']' || this.#close === ')') && !this.#closed)
         throw reader.error(`the list of events is not closed by "${this.#close}"`);
@@ -82,18 +80,19 @@ export class EdnEvents implements PieceEvents {
     }
     this.begins = reader.placeAt(from);
     this.held = text.slice(from);
+    if (last) yield* this.#assembler.end();
   }
 
-  #eventOf(form: EdnValue, place: Place): ForeignEvent {
+  #dataOf(form: EdnValue, place: Place): object {
     if (form === null || typeof form !== 'object' || form instanceof EdnName)
       throw formatError(this.#source, place, `expected an event, found ${JSON.stringify(plain(form))}`, HINT);
-    return this.#eventOfData(plain(form) as object, place);
+    return plain(form) as object;
   }
 
-  #eventOfData(data: object, place: Place): ForeignEvent {
+  #read(data: object, place: Place): Op | undefined {
     return Array.isArray(data)
-      ? tupleEvent(data, this.#source, place)
-      : eventOf(data as Readonly<Record<string, unknown>>, this.#source, place);
+      ? this.#assembler.add(tupleEvent(data, this.#source, place))
+      : this.#assembler.read(data as Fields, place);
   }
 }
 

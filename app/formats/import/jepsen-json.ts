@@ -3,7 +3,6 @@ import { parseJson } from '../../../src/history/json.js';
 import type { Op } from '../../../src/history/op.js';
 import { withoutColons, type Fields } from '../fields.js';
 import { Assembler, type ImportOptions } from './assemble.js';
-import { eventOf } from './event-of.js';
 import { endOfBrackets, isBlank, type PieceEvents } from './pieces.js';
 import { formatError, Places, type Place } from './text-error.js';
 
@@ -40,12 +39,14 @@ export class JsonEvents implements PieceEvents {
       if (this.#state === 'start') this.#state = 'no list';
       const end = endOfBrackets(text, at);
       if (end < 0) break;
-      yield this.#event(text.slice(at, end));
+      const op = this.#event(text.slice(at, end));
+      if (op !== undefined) yield op;
       at = end;
     }
     this.held = text.slice(at);
     if (last && this.held !== '') throw this.#syntaxError(this.held);
     if (last && this.#state === 'list') throw this.#error('the list of events is not closed by "]"');
+    if (last) yield* this.#assembler.end();
   }
 
   /** Passes over a bracket of the list. */
@@ -55,9 +56,9 @@ export class JsonEvents implements PieceEvents {
     else throw this.#error(`expected ${EXPECTED[this.#state]}, found ${JSON.stringify(character)}`);
   }
 
-  #event(text: string): Op {
+  #event(text: string): Op | undefined {
     const fields = jsonFields(text);
-    if (fields !== undefined) return this.#assembler.add(eventOf(fields, this.#source, this.begins));
+    if (fields !== undefined) return this.#assembler.read(fields, this.begins);
     throw this.#syntaxError(text);
   }
 

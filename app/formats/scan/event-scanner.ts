@@ -206,7 +206,7 @@ export abstract class EventScanner {
     if (!this.#isText(NODE) || !((fields[KEY] as number) >= 0 || this.#isText(KEY))) return false;
     if (row >= 0 && !Number.isNaN(fields[KEY]) && !this.#builder.hasKey(row, this.#keyId())) return false;
     const error = fields[ERROR] as number;
-    if (!Number.isNaN(error) && (type === OK || !this.#isText(MESSAGE))) return false;
+    if (!Number.isNaN(error) && (type <= OK || !this.#isText(MESSAGE))) return false;
     if (!this.#isText(ERROR) || (error < 0 && this.#codes.decode(error) === '')) return false;
     for (const name of this.#unknown) this.#builder.ignore(this.#codes.decode(name) as string);
     return true;

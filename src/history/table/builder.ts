@@ -21,8 +21,8 @@ const OUTCOMES: Readonly<Record<Exclude<OpType, 'invoke'>, number>> = {
   info: OUTCOME.info,
 };
 
-/** An event from a file, with the names of its fields that were not read. */
-export type ReadOp = Op & { readonly ignored?: readonly string[] };
+/** An event from a file, with the names of its fields that were not read. `isStray` if its process is made up. */
+export type ReadOp = Op & { readonly ignored?: readonly string[]; readonly isStray?: true };
 
 /** Builds an OpTable from a stream of events, pairing completions with invocations. */
 export class TableBuilder {
@@ -38,6 +38,7 @@ export class TableBuilder {
   /** For each process, its open row plus one. */
   #open = new Int32Array(256);
   #rows: number;
+  #strays = 0;
   #size = 0;
   #eventCount = 0;
   #f: Uint8Array;
@@ -105,11 +106,15 @@ export class TableBuilder {
     const process = typeof of === 'number' ? of : this.#named.numberOf(of, op);
     this.circumstances?.add(op, process !== undefined);
     if (process === undefined) return;
+    if (op.isStray === true) this.#strays++;
     op.ignored?.forEach((name) => this.ignore(name));
     if (type === 'fail' || type === 'info') {
       const idOf = (text: string | undefined): number => (text === undefined ? -1 : this.values.id(text));
       this.complete(op.index, process, OUTCOMES[type], idOf(error?.code), idOf(error?.message));
-    } else this.addValue(op, process);
+      return;
+    }
+    if (error !== undefined) this.ignore('error');
+    this.addValue(op, process);
   }
 
   /** Notes that a client's event has a field that is not read. */
@@ -212,6 +217,7 @@ export class TableBuilder {
       keys,
       clients,
       passedOver: this.#named.passedOver,
+      strays: this.#strays,
       ignoredFields: [...this.#ignoredFields],
       f: this.#f.subarray(0, size),
       key: this.#key.subarray(0, size),

@@ -39,6 +39,8 @@ export interface OpTable {
   readonly passedOver?: readonly PassedOver[];
   /** The fields of the clients' events in a file that were not read. */
   readonly ignoredFields?: readonly string[];
+  /** The number of operations that belong to no session, because their client is unknown or had another open. */
+  readonly strays?: number;
   /** False if the order of events says nothing about real time, as in formats that record only sessions. */
   readonly hasTime?: boolean;
   /** The time of each client event by its index, in nanoseconds. Only if the checker has asked for it. */

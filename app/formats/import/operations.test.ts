@@ -1,0 +1,154 @@
+import { describe, expect, it } from 'vitest';
+import { checkLinearizable } from '../../../checkers/library.js';
+import { Random } from '../../../src/random/random.js';
+import { run } from '../../../tests/command.js';
+
+const lines = (records: readonly object[]): string => records.map((one) => `${JSON.stringify(one)}\n`).join('');
+
+async function check(text: string, model: string, ...flags: string[]) {
+  const { code, out, err } = await run(['check', '-', '--model', model, ...flags], text);
+  return { code, text: (out + err).replace(/\s+/g, ' ') };
+}
+
+/** A write that has returned, and then a read that sees `seen`. */
+const FORMS: Readonly<Record<string, readonly [model: string, text: (seen: string) => string]>> = {
+  'an array in any order': [
+    'register',
+    (result) =>
+      JSON.stringify(
+        [
+          { f: 'read', result, start: 0.3, end: 0.4 },
+          { f: 'write', value: 'a', start: 0.1, end: 0.2 },
+        ],
+        null,
+        2,
+      ),
+  ],
+  'lines with other names': [
+    'register',
+    (output) =>
+      lines([
+        {
+          client_id: 'alice',
+          op: 'write',
+          input: 'a',
+          call_time: '2031-05-01T10:00:00Z',
+          return_time: '2031-05-01T10:00:01Z',
+        },
+        {
+          client_id: 'bob',
+          op: 'read',
+          output,
+          call_time: '2031-05-01T10:00:02Z',
+          return_time: '2031-05-01T10:00:03Z',
+        },
+      ]),
+  ],
+  'EDN with times that a double would make equal': [
+    'register',
+    (seen) =>
+      '{:f :write, :value "a", :start 1900000000000000001, :end 1900000000000000002}\n' +
+      `{:f :read, :result "${seen}", :start 1900000000000000003, :end 1900000000000000004}`,
+  ],
+  'a read with its result as its value': [
+    'register',
+    (value) =>
+      lines([
+        { f: 'write', value: 'a', start: 1, end: 2 },
+        { f: 'read', value, start: 3, end: 4 },
+      ]),
+  ],
+  "Porcupine's operations": [
+    'kv',
+    (Value) =>
+      lines([
+        { ClientId: 0, Input: { Op: 1, Key: 'k', Value: 'a' }, Call: 5, Output: { Value: '' }, Return: 6 },
+        { ClientId: 0, Input: { Op: 1, Key: 'other', Value: 'b' }, Call: 7, Output: {}, Return: 8, Metadata: null },
+        { ClientId: 0, Input: { Op: 0, Key: 'k', Value: '' }, Call: 7, Output: { Value }, Return: 9 },
+      ]),
+  ],
+  "Porcupine's events": [
+    'kv',
+    (Value) =>
+      JSON.stringify([
+        { ClientId: 0, Kind: false, Value: { Op: 'Put', Key: 'k', Value: 'a' }, Id: 0 },
+        { ClientId: 0, Kind: true, Value: {}, Id: 0 },
+        { ClientId: 1, Kind: false, Value: { Op: 'Get', Key: 'k' }, Id: 1 },
+        { ClientId: 2, Kind: false, Value: { Op: 'Put', Key: 'k', Value: 'c' }, Id: 2 },
+        { ClientId: 1, Kind: true, Value: { Value }, Id: 1 },
+      ]),
+  ],
+};
+
+it.each(Object.entries(FORMS))('reads %s', async (_, [model, text]) => {
+  expect([(await check(text('a'), model)).code, (await check(text('b'), model)).code]).toEqual([0, 1]);
+});
+
+it.each([
+  {},
+  { end: null },
+  { end: -1 },
+  { end: 0 },
+  { end: 2 ** 63 },
+  { end: 4, error: 'timeout' },
+  { end: 4, type: 'info' },
+])('lets a write with %j take effect later', async (ending) => {
+  const records = [
+    { process: 0, f: 'write', value: 1, start: 3, ...ending },
+    { process: 0, f: 'read', result: null, start: 5, end: 6 },
+    { process: 0, f: 'read', result: 1, start: 7, end: 8 },
+    { process: 0, f: 'write', value: 2, start: 9, end: 10 },
+  ];
+  expect((await check(lines(records), 'register')).code).toBe(0);
+});
+
+it('gives the verdicts of the library, also where times are equal', async () => {
+  const random = Random.fromSeed('operations');
+  const verdicts = new Set<unknown>();
+  for (let round = 0; round < 100; round++) {
+    const records = ['write', 'write', 'read', 'read'].map((f, n) => {
+      const start = random.int(6);
+      const data = f === 'write' ? { value: n } : { result: random.int(2) };
+      return { process: random.int(2), f, ...data, start, end: start + random.int(3) };
+    });
+    const { valid } = checkLinearizable(records, 'register');
+    expect((await check(lines(records), 'register')).code, lines(records)).toBe(valid === true ? 0 : 1);
+    verdicts.add(valid);
+  }
+  expect(verdicts).toEqual(new Set([true, false]));
+});
+
+describe('refusals', () => {
+  const write = { f: 'write', value: 1, start: 1, end: 2 };
+
+  it.each<[object, string]>([
+    [{ f: 'read', start: 4, end: 3 }, 'ends before it starts'],
+    [{ f: 'read', result: 1, start: 4 }, 'has a result, but no end'],
+    [{ f: 'read', end: 4 }, 'start: expected a number or a date, found nothing'],
+    [{ process: 0, type: 'invoke', f: 'read', start: 4, end: 5 }, 'an event among operations'],
+    [{ Input: { Op: 'put', Key: 'k', Version: 3 }, Call: 3, Return: 4 }, 'the field Version of this operation'],
+    [{ Input: { Op: 2, Key: 'k', Value: '' }, Call: 3, Return: 4 }, 'the input {"Op":2'],
+    [{ Input: 7, Call: 3, Return: 4 }, 'has no name'],
+  ])('names the line of %j', async (record, message) => {
+    const { code, text } = await check(lines([write, record]), 'register');
+    expect([code, text]).toEqual([254, expect.stringContaining(message)]);
+    expect(text).toContain('standard input:2:1:');
+  });
+
+  it('checks a promise about sessions only if it knows them', async () => {
+    const read = { process: 0, f: 'read', result: null, end: 4 };
+    const verdict = async (start: number) =>
+      (
+        await check(
+          lines([
+            { ...write, process: 0 },
+            { ...read, start },
+          ]),
+          'register',
+          '--promise',
+          'sequential',
+        )
+      ).code;
+    expect([await verdict(3), await verdict(2)]).toEqual([1, 254]);
+  });
+});
