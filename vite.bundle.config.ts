@@ -30,6 +30,7 @@ const ENTRIES = {
   'power-layer': 'dist/clusters/shared/power/layer-program.js',
   'docker-clocks': 'dist/clusters/docker/clocks/clock-program.js',
   'name-filter': 'dist/clusters/docker/compose/names/filter-program.js',
+  tunnel: 'dist/clusters/docker/network/tunnel-program.js',
   guard: 'dist/clusters/docker/attach/guard-program.js',
   'ssh-host': 'dist/clusters/ssh/host/host-program.js',
   'run-worker': 'dist/app/search/run-worker.js',

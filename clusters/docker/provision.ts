@@ -6,6 +6,7 @@ import {
   messageOf,
   type ClusterContext,
   type ClusterParts,
+  type Endpoint,
   type ProvisionRequest,
 } from '../../src/index.js';
 import { allOf } from '../shared/async.js';
@@ -13,7 +14,7 @@ import { faketimeEnvironment } from '../shared/clocks/faketime.js';
 import { FIRST_PORT, numberPorts } from '../shared/ports.js';
 import { sweepRun } from './clean.js';
 import { withDeadline } from './deadline.js';
-import { connectEngine, type Engine } from './engine/connect.js';
+import { connectEngine, publishingHost, type Engine } from './engine/connect.js';
 import { reportOf, requireMemory } from './examine.js';
 import { Holder, VOLUME_DIR } from './holder.js';
 import { ensureImage } from './image/ensure.js';
@@ -22,8 +23,10 @@ import { imageId } from './image/request.js';
 import { linkCapabilities, needsLinks } from '../shared/links/means.js';
 import type { NetMember } from '../shared/links/agent-net.js';
 import { linkUp } from '../shared/links/link-up.js';
-import { directEndpoints, publishedEndpoints, publishedPorts, isReachable } from './network/ports.js';
+import { directEndpoints, publishedEndpoints, publishedPorts } from './network/ports.js';
 import { createNetwork, type RunNetwork } from './network/network.js';
+import { bridgeOf, isDirect } from './network/direct.js';
+import { openTunnel } from './network/tunnel.js';
 import { A_PROGRAM, DockerNode, type DockerNodeSpec } from './node.js';
 import { unpack } from '../shared/disks/archive.js';
 import { POWER_LAYER } from './power/probe.js';
@@ -74,11 +77,8 @@ export async function provisionDocker(request: ProvisionRequest, context: Cluste
   signal.throwIfAborted();
   const peerPorts = request.peerPorts.flatMap((port) => ports.get(port) ?? []);
   const { net, means } = await linkUp(seats, { between: 'containers', needs, clock, peerPorts }, report.means);
-  const direct =
-    engine.host === undefined &&
-    request.basePort === undefined &&
-    (await isReachable({ host: network.address(0), port: FIRST_PORT }));
-  const nodes = seats.map(({ name, address, holder, published }, index) => {
+  const endpoints = await endpointsOf(seats, site, request, context);
+  const nodes = seats.map(({ name, holder }, index) => {
     const node = new DockerNode(name, index, {
       ...images,
       docker,
@@ -86,9 +86,7 @@ export async function provisionDocker(request: ProvisionRequest, context: Cluste
       runDir,
       holder,
       ports,
-      endpoints: direct
-        ? directEndpoints(address, ports)
-        : publishedEndpoints(engine.host ?? '127.0.0.1', ports, published),
+      endpoints: endpoints[index] ?? new Map(),
       addresses: new Map(seats.map((seat) => [seat.name, seat.address])),
       environment: needs.includes('clock') ? faketimeEnvironment(FAKETIME_LIBRARY, FAKETIME_FILE) : {},
       memoryBytes: needs.includes('out-of-memory') ? PROGRAM_BYTES : undefined,
@@ -108,6 +106,23 @@ export async function provisionDocker(request: ProvisionRequest, context: Cluste
   const capabilities = new Map([...report.capabilities, ...linkCapabilities(means)]);
   if (needs.includes('power-loss')) capabilities.set('power-loss', POWER_LAYER);
   return { nodes, net, capabilities };
+}
+
+/** Where clients reach each node's ports. */
+async function endpointsOf(
+  seats: readonly Seat[],
+  { engine, network, image, ports }: Site,
+  request: ProvisionRequest,
+  context: ClusterContext,
+): Promise<readonly ReadonlyMap<string, Endpoint>[]> {
+  const host = publishingHost(engine);
+  if (request.basePort !== undefined && host !== undefined)
+    return seats.map(({ published }) => publishedEndpoints(host, ports, published));
+  const own = seats.map(({ address }) => directEndpoints(address, ports));
+  if (await isDirect({ host: network.address(0), port: FIRST_PORT }, bridgeOf(network.id))) return own;
+  const forward = await openTunnel(engine.docker, [network.id], { ...request, image }, context);
+  const forwarded = async ([name, target]: [string, Endpoint]) => [name, await forward(() => target)] as const;
+  return allOf(own.map(async (endpoints) => new Map(await allOf([...endpoints].map(forwarded)))));
 }
 
 /** Builds faultline's node image if necessary, and checks the system's image if it has one. */

@@ -2,8 +2,11 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import type Docker from 'dockerode';
 import type { Endpoint } from '../../../src/index.js';
-import { Turns } from '../../shared/async.js';
-import { isReachable } from '../network/ports.js';
+import { allOf, Turns } from '../../shared/async.js';
+import { withDeadline } from '../deadline.js';
+import type { Engine } from '../engine/connect.js';
+import { bridgeOf, isDirect } from '../network/direct.js';
+import type { Forward } from '../network/tunnel.js';
 import { inspect, nameOf, networksOf, upSince, type Inspected } from '../inspect.js';
 import type { Target } from './project.js';
 import { refusal } from './refusals.js';
@@ -16,6 +19,8 @@ export class NodeAddress {
   hasMoved = false;
   /** Undefined while it is down. */
   #now: Inspected | undefined;
+  /** The port on this machine that leads to it through the tunnel. */
+  #forwarded: Endpoint | undefined;
   readonly #turns = new Turns();
 
   /** `network` is the one in which clients reach the node. Without one, they use its published port. */
@@ -26,26 +31,49 @@ export class NodeAddress {
     this.#now = target.networkOwner;
   }
 
-  /** Throws a usage error if clients cannot reach the node. */
-  static async of(target: Target, canReach = isReachable): Promise<NodeAddress> {
-    const { networkOwner, port, label, service } = target;
-    for (const { network, address } of networksOf(networkOwner))
-      if (await canReach({ host: address, port })) return new NodeAddress(target, network);
+  /**
+   * Finds each node's own address or its published port, if that is sure to lead to it. The others get a `tunnel` into
+   * their networks. Throws a usage error if a node has no address.
+   */
+  static async ofAll(
+    targets: readonly Target[],
+    engine: Engine,
+    tunnel: (networks: readonly string[]) => Promise<Forward>,
+  ): Promise<readonly NodeAddress[]> {
+    const near = await allOf(targets.map((target) => NodeAddress.#near(target, engine)));
+    const all = targets.map((target, i) => near[i] ?? new NodeAddress(target, networkToJoin(target)));
+    const far = all.filter(({ network }, i) => near[i] === undefined && network !== undefined);
+    if (far.length === 0) return all;
+    const forward = await tunnel(far.flatMap(({ network }) => network ?? []));
+    for (const address of far) address.#forwarded = await forward(() => address.#onEngine());
+    return all;
+  }
+
+  static async #near(target: Target, engine: Engine): Promise<NodeAddress | undefined> {
+    for (const { network, address } of networksOf(target.networkOwner))
+      if (await isDirect({ host: address, port: target.port }, await bridgeNameOf(engine, network)))
+        return new NodeAddress(target, network);
     const published = new NodeAddress(target, undefined);
-    if (published.endpoint() !== undefined || !target.hasClients) return published;
-    throw refusal(
-      `clients cannot reach ${label}: it has no address that answers from here, and does not publish port ${port}`,
-      `Add ports: ['${LOOPBACK}::${port}'] to ${service}, or test a private copy with --compose.`,
-    );
+    // The host's network of a rootless engine is not this machine's.
+    const isHidden = engine.facts.security.includes('rootless') && isOnHost(target.networkOwner);
+    return engine.isHere && !isHidden && (published.endpoint() !== undefined || !target.hasClients)
+      ? published
+      : undefined;
   }
 
   /** Undefined while the node is down, when its last address may belong to another container. */
   endpoint(): Endpoint | undefined {
+    const endpoint = this.#onEngine();
+    return endpoint && (this.#forwarded ?? endpoint);
+  }
+
+  #onEngine(): Endpoint | undefined {
     const { port } = this.target;
     if (this.#now === undefined) return undefined;
-    if (this.#now.HostConfig.NetworkMode === 'host') return { host: LOOPBACK, port };
+    if (isOnHost(this.#now)) return { host: LOOPBACK, port };
     const direct = networksOf(this.#now).find(({ network }) => network === this.network);
     if (direct !== undefined) return { host: direct.address, port };
+    if (this.#forwarded !== undefined) return undefined;
     const [binding] = this.#now.NetworkSettings.Ports?.[`${port}/tcp`] ?? [];
     if (binding === undefined) return undefined;
     const { HostIp, HostPort } = binding;
@@ -70,6 +98,24 @@ export class NodeAddress {
       this.hasMoved ||= addressesOf(this.#now).some((address) => !addressesOf(networkOwner).includes(address));
     });
   }
+}
+
+const isOnHost = ({ HostConfig }: Inspected): boolean => HostConfig.NetworkMode === 'host';
+
+function networkToJoin({ networkOwner, hasClients, label, service }: Target): string | undefined {
+  const network = isOnHost(networkOwner) ? 'host' : networksOf(networkOwner)[0]?.network;
+  if (network !== undefined || !hasClients) return network;
+  throw refusal(
+    `clients cannot reach ${label}: it has no IPv4 address`,
+    `Connect ${service} to a network that has IPv4, or test a private copy with --compose.`,
+  );
+}
+
+/** A name such as docker0 is not unique, so it counts only if the engine's bridges are on this machine. */
+async function bridgeNameOf({ docker, isHere, facts }: Engine, id: string): Promise<string> {
+  if (!isHere || facts.security.includes('rootless')) return bridgeOf(id);
+  const { Options } = await withDeadline('inspecting a network', docker.getNetwork(id).inspect());
+  return Options?.['com.docker.network.bridge.name'] ?? bridgeOf(id);
 }
 
 export function movedWarnings(addresses: readonly NodeAddress[]): readonly string[] {

@@ -16,6 +16,7 @@ import { engineAddress } from '../engine/address.js';
 import { connectEngine, type Engine } from '../engine/connect.js';
 import { reportOf } from '../examine.js';
 import { ensureImage } from '../image/ensure.js';
+import { openTunnel } from '../network/tunnel.js';
 import { redactorOf, secretsInFiles } from '../secrets.js';
 import { closedEndpoint, movedWarnings, NodeAddress } from './addresses.js';
 import { networksOf, type Inspected } from '../inspect.js';
@@ -61,7 +62,7 @@ export async function refusedIn({ engine: { docker }, project }: Found): Promise
   );
 }
 
-/** Makes nodes of running containers. A run without faults only reads from the engine. */
+/** Makes nodes of running containers. A run without faults only reads from the engine, or adds a tunnel. */
 export async function provisionAttached(request: ProvisionRequest, context: ClusterContext): Promise<ClusterParts> {
   const sinceMs = request.clock.wallMs();
   const found = await findProject(request.deployment);
@@ -69,7 +70,10 @@ export async function provisionAttached(request: ProvisionRequest, context: Clus
   const { name, targets, containers } = found.project;
   if (targets.length !== request.nodeCount)
     throw refusal(`"${name}" now has ${targets.length} nodes instead of ${request.nodeCount}`, 'Start a new test.');
-  const addresses = await allOf(targets.map((target) => NodeAddress.of(target)));
+  const addresses = await NodeAddress.ofAll(targets, found.engine, async (networks) => {
+    request.waiting?.('the tunnel to the nodes');
+    return openTunnel(docker, networks, { ...request, image: await helperImage(found.engine, request) }, context);
+  });
   const redact = redactorOf(containers, await secretsInFiles(docker, containers));
   const closed = await closedEndpoint();
   context.defer('disconnect', closed.release);
@@ -118,12 +122,16 @@ interface Faults extends Pick<ClusterParts, 'capabilities'> {
   readonly net?: AttachedNet;
 }
 
+async function helperImage(engine: Engine, { deployment, log, signal }: ProvisionRequest): Promise<string> {
+  return (await ensureImage({ engine, mode: 'auto', pull: deployment?.pull, log, signal })).tag;
+}
+
 async function prepareFaults(found: Found, request: ProvisionRequest, context: ClusterContext): Promise<Faults> {
   const { engine, project } = found;
   const { docker } = engine;
   const { runId, log, signal, clock } = request;
   request.waiting?.('the helper containers that inject faults');
-  const { tag: image } = await ensureImage({ engine, mode: 'auto', pull: request.deployment?.pull, log, signal });
+  const image = await helperImage(engine, request);
   const report = await reportOf(engine, image, signal);
   const capabilities = new Map([...report.capabilities, ...(await refusedIn(found))]);
   // The request also lists the needs of kinds that the run will skip.

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { databaseHints } from '../../../app/registry/built-ins.js';
 import { engineAddress } from '../engine/address.js';
+import type { Engine } from '../engine/connect.js';
 import { controllerName } from '../labels.js';
 import { NodeAddress } from './addresses.js';
 import type { Inspected } from '../inspect.js';
-import type { Target } from './project.js';
 import { projectOf } from './discover.js';
 import type { Lock } from './lock.js';
 import { refusedFaults, refuseRemote } from './refusals.js';
@@ -98,12 +98,37 @@ describe('refuses', () => {
     expect(attach('db-2').targets).toHaveLength(1);
   });
 
-  test('a node out of reach, unless it publishes its port', async () => {
-    const find = (changes = {}) =>
-      NodeAddress.of(shop(container('db-1', changes)).targets[0] as Target, async () => false);
-    await expect(find()).rejects.toThrow('does not publish port 6379');
-    expect((await find(publishing('0.0.0.0'))).endpoint()).toEqual({ host: '127.0.0.1', port: 7000 });
+  test('a node without an address', async () => {
+    await expect(reach({ NetworkSettings: { Networks: {} } }, false)).rejects.toThrow('it has no IPv4 address');
   });
+});
+
+/** The endpoint of a node whose bridge is not on this machine, or the networks and the target of its tunnel. */
+async function reach(changes: Changes, isHere: boolean): Promise<unknown> {
+  const docker = { getNetwork: () => ({ inspect: async () => ({}) }) };
+  const engine = { docker, isHere, facts: { security: [] } } as unknown as Engine;
+  let tunnel: unknown;
+  const [address] = await NodeAddress.ofAll(shop(container('db-1', changes)).targets, engine, async (networks) => {
+    return async (target) => {
+      tunnel = [networks, target()];
+      return { host: '127.0.0.1', port: 1 };
+    };
+  });
+  return tunnel ?? address?.endpoint();
+}
+
+test.each<[string, Changes, boolean, unknown]>([
+  ['a published port of this machine', publishing('0.0.0.0'), true, { host: '127.0.0.1', port: 7000 }],
+  ['a tunnel if no port is published', {}, true, [['net'], { host: '192.0.2.2', port: 6379 }]],
+  ['a tunnel if the port is elsewhere', publishing('0.0.0.0'), false, [['net'], { host: '192.0.2.2', port: 6379 }]],
+  [
+    "a tunnel into another host's network",
+    { HostConfig: { NetworkMode: 'host' } },
+    false,
+    [['host'], { host: '127.0.0.1', port: 6379 }],
+  ],
+])('clients use %s', async (_, changes, isHere, way) => {
+  expect(await reach(changes, isHere)).toEqual(way);
 });
 
 describe('leaves out', () => {

@@ -34,8 +34,8 @@ export function refusal(message: string, hint: string): FaultlineError {
 export function refuseRemote(address: EngineAddress): void {
   if (address.kind !== 'ssh' && hostOf(address) === undefined) return;
   throw refusal(
-    `--attach needs an engine on this machine, but DOCKER_HOST is ${describeAddress(address)}`,
-    "Run faultline on the engine's machine, where clients can reach the containers.",
+    `--attach needs an engine on this machine, but the engine is at ${describeAddress(address)}`,
+    `Run faultline on the engine's machine, so that a lost connection cannot leave a fault in place. ${USE_A_COPY}`,
   );
 }
 

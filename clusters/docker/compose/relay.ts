@@ -2,12 +2,14 @@ import { once } from 'node:events';
 import { networkInterfaces } from 'node:os';
 import type Docker from 'dockerode';
 import { FaultlineError, type ClusterContext, type Endpoint, type ProvisionRequest } from '../../../src/index.js';
+import { allOf } from '../../shared/async.js';
 import { FIRST_PORT } from '../../shared/ports.js';
 import { withDeadline } from '../deadline.js';
-import type { Engine } from '../engine/connect.js';
+import { publishingHost, type Engine } from '../engine/connect.js';
 import { startFailure } from '../holder.js';
 import { helperIdentity } from '../labels.js';
-import { isReachable } from '../network/ports.js';
+import { bridgeOf, isDirect } from '../network/direct.js';
+import { openTunnel } from '../network/tunnel.js';
 import { ATTACHED, startAttached } from '../program/exec.js';
 
 const RELAY = `
@@ -29,18 +31,33 @@ export interface Target extends Endpoint {
 
 type RelayRequest = Pick<ProvisionRequest, 'runId' | 'basePort' | 'log'> & { readonly image: string };
 
-/**
- * Returns where clients reach each target. Internal networks cannot publish ports, so if their addresses are out of
- * reach, a relay joins them and publishes one port per node. The nodes themselves get no route to the outside.
- */
+/** Returns where clients reach each target: at a port that `basePort` asks for, at its own address, or by a tunnel. */
 export async function endpointsOf(
-  { docker, host }: Engine,
+  engine: Engine,
   targets: readonly Target[],
   request: RelayRequest,
-  { defer, onLost }: ClusterContext,
+  context: ClusterContext,
 ): Promise<readonly Endpoint[]> {
-  if (host === undefined && request.basePort === undefined && (await Promise.all(targets.map(isDirect))).every(Boolean))
-    return targets.map((target) => ({ host: target.host, port: target.port }));
+  const { basePort } = request;
+  if (basePort !== undefined) {
+    await publish(engine, targets, { ...request, basePort }, context);
+    const host = publishingHost(engine);
+    if (host !== undefined) return targets.map((_, i) => ({ host, port: basePort + i }));
+  }
+  const direct = await allOf(targets.map((target) => isDirect(target, bridgeOf(target.networkId))));
+  if (direct.every(Boolean)) return targets.map(({ host, port }) => ({ host, port }));
+  const networks = targets.map(({ networkId }) => networkId);
+  const forward = await openTunnel(engine.docker, networks, request, context);
+  return allOf(targets.map((target) => forward(() => target)));
+}
+
+/** Internal networks cannot publish ports, so a relay joins them. The nodes themselves get no route to the outside. */
+async function publish(
+  { docker, host }: Engine,
+  targets: readonly Target[],
+  request: Required<RelayRequest>,
+  { defer, onLost }: ClusterContext,
+): Promise<void> {
   try {
     const options = optionsOf(targets, host === undefined ? '127.0.0.1' : '0.0.0.0', request);
     const relay = await withDeadline('creating the relay', docker.createContainer(options));
@@ -55,20 +72,13 @@ export async function endpointsOf(
       input.end();
     });
     await withDeadline('starting the relay', once(output, 'data'));
-    const { Ports } = (await withDeadline('inspecting the relay', relay.inspect())).NetworkSettings;
-    return targets.map((_, i) => ({ host: host ?? '127.0.0.1', port: Number(Ports[portKey(i)]?.[0]?.HostPort) }));
   } catch (cause) {
     throw startFailure(request.runId, 'the relay', cause);
   }
 }
 
-/** Unless the network's bridge is on this machine, its addresses may belong to something else here. */
-async function isDirect({ networkId, ...endpoint }: Target): Promise<boolean> {
-  return bridgeAddress(networkId) !== undefined && isReachable(endpoint);
-}
-
 function bridgeAddress(networkId: string, interfaces = networkInterfaces()): string | undefined {
-  return interfaces[`br-${networkId.slice(0, 12)}`]?.find(({ family }) => family === 'IPv4')?.address;
+  return interfaces[bridgeOf(networkId)]?.find(({ family }) => family === 'IPv4')?.address;
 }
 
 /**
@@ -85,7 +95,7 @@ const portKey = (index: number): string => `${FIRST_PORT + index}/tcp`;
 function optionsOf(
   targets: readonly Target[],
   HostIp: string,
-  { runId, image, basePort }: RelayRequest,
+  { runId, image, basePort }: Required<RelayRequest>,
 ): Docker.ContainerCreateOptions {
   return {
     ...ATTACHED,
@@ -100,7 +110,7 @@ function optionsOf(
       Sysctls: { 'net.ipv4.ip_forward': '0' },
       LogConfig: { Type: 'none', Config: {} },
       PortBindings: Object.fromEntries(
-        targets.map((_, i) => [portKey(i), [{ HostIp, HostPort: basePort === undefined ? '' : String(basePort + i) }]]),
+        targets.map((_, i) => [portKey(i), [{ HostIp, HostPort: String(basePort + i) }]]),
       ),
     },
   };

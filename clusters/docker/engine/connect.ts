@@ -1,3 +1,4 @@
+import { hostname, release } from 'node:os';
 import type Docker from 'dockerode';
 import { FaultlineError, heeding } from '../../../src/index.js';
 import { reasonOf, statusOf } from '../deadline.js';
@@ -8,8 +9,10 @@ import { sshAgent, sshHostname } from './ssh-agent.js';
 /** A Docker engine that responded and meets the requirements. */
 export interface Engine {
   readonly docker: Docker;
-  /** The host on which the engine publishes ports, or undefined for this machine. */
+  /** The host on which the engine publishes ports, or undefined if its address is local. */
   readonly host: string | undefined;
+  /** Whether it is on this machine. A local address may also lead into a virtual machine or out of a container. */
+  readonly isHere: boolean;
   /** The address, formatted for display. */
   readonly describe: string;
   readonly facts: EngineFacts;
@@ -60,7 +63,13 @@ export async function connectEngine(environment: Environment = process.env, conn
     (docker.info as Ask).call(docker, { abortSignal }),
   );
   const host = hostOf(address.kind === 'ssh' ? { ...address, host: await sshHostname(address.host) } : address);
-  return { docker, host, describe: describeAddress(address), facts: factsOf(version, info) };
+  const isHere = host === undefined && info['Name'] === hostname() && version['KernelVersion'] === release();
+  return { docker, host, isHere, describe: describeAddress(address), facts: factsOf(version, info) };
+}
+
+/** Where clients reach the engine's published ports, or undefined if that is not known. */
+export function publishingHost({ host, isHere }: Engine): string | undefined {
+  return isHere ? '127.0.0.1' : host;
 }
 
 type Ask = (options: { readonly abortSignal: AbortSignal }) => Promise<unknown>;

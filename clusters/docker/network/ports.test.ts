@@ -16,7 +16,12 @@ describe("a node's published ports", () => {
       ]),
       host: '127.0.0.1',
     });
-    expect(publishedPorts({ ports, peerPorts: ['peer'], index: 0, host: 'big.example' }).host).toBe('0.0.0.0');
+  });
+
+  it("are open to a remote engine's network only with a base port", () => {
+    const remote = { ports, peerPorts: ['peer'], index: 0, host: 'big.example' };
+    expect(publishedPorts(remote).host).toBe('127.0.0.1');
+    expect(publishedPorts({ ...remote, basePort: 9000 }).host).toBe('0.0.0.0');
   });
 
   it('are consecutive, node after node', () => {

@@ -1,7 +1,4 @@
 import type { Endpoint } from '../../../src/index.js';
-import { connect } from 'node:net';
-
-const CONNECT_MS = 700;
 
 /** Maps a node's container ports to ports on the engine's host (0 picks a free one). `host` is the address to bind. */
 export interface PublishedPorts {
@@ -11,8 +8,8 @@ export interface PublishedPorts {
 
 /**
  * Publishes only client ports, because peer traffic is often unauthenticated and has the run's own network. If all
- * ports are peer ports, clients use those. Ports are bound to loopback for a local engine (`host` undefined), and to
- * all interfaces otherwise. With `basePort` they are numbered consecutively, node by node.
+ * ports are peer ports, clients use those. With `basePort` they are numbered consecutively, node by node, and a remote
+ * engine (`host`) binds them to all interfaces. Otherwise they are bound to loopback.
  */
 export function publishedPorts({
   ports,
@@ -31,7 +28,7 @@ export function publishedPorts({
   const chosen = (forClients.length === 0 ? [...ports] : forClients).map(([, port]) => port);
   return {
     ports: new Map(chosen.map((port, k) => [port, basePort === undefined ? 0 : basePort + index * chosen.length + k])),
-    host: host === undefined ? '127.0.0.1' : '0.0.0.0',
+    host: host === undefined || basePort === undefined ? '127.0.0.1' : '0.0.0.0',
   };
 }
 
@@ -52,18 +49,4 @@ export function publishedEndpoints(
       return outside === undefined ? [] : [[name, { host, port: outside }] as const];
     }),
   );
-}
-
-/** Whether an address is routable, meaning that a connection is either accepted or refused. */
-export function isReachable(endpoint: Endpoint): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect({ ...endpoint, timeout: CONNECT_MS });
-    const done = (reachable: boolean): void => {
-      socket.destroy();
-      resolve(reachable);
-    };
-    socket.once('connect', () => done(true));
-    socket.once('timeout', () => done(false));
-    socket.once('error', (error: NodeJS.ErrnoException) => done(error.code === 'ECONNREFUSED'));
-  });
 }

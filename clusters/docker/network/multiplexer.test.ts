@@ -1,0 +1,49 @@
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import type { NetworkInterfaceInfo } from 'node:os';
+import { PassThrough } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { afterAll, expect, it } from 'vitest';
+import type { Endpoint } from '../../../src/index.js';
+import { isDirect } from './direct.js';
+import { Multiplexer, SOCKET_OPTIONS } from './multiplexer.js';
+
+const servers: Server[] = [];
+afterAll(() => servers.forEach((server) => server.close()));
+
+async function serve(onSocket: (socket: Socket) => void): Promise<Endpoint> {
+  const server = createServer(SOCKET_OPTIONS, (socket) => onSocket(socket.on('error', () => undefined)));
+  servers.push(server);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+}
+
+const [there, back] = [new PassThrough(), new PassThrough()];
+const near = new Multiplexer(back, there, 'near');
+new Multiplexer(there, back, 'far');
+const dial = async (target: Endpoint): Promise<Socket> => connect(await serve((socket) => near.open(socket, target)));
+
+it('keeps connections apart, and carries the answer to one that is half closed', async () => {
+  const echo = await serve((socket) => socket.pipe(socket));
+  const deaf = await dial(await serve(() => undefined));
+  deaf.on('error', () => undefined).write(randomBytes(2 ** 23));
+  const isEchoed = async (bytes: Buffer): Promise<boolean> =>
+    (await buffer((await dial(echo)).end(bytes))).equals(bytes);
+  expect(await Promise.all([0, 1, 2 ** 20].map((size) => isEchoed(randomBytes(size))))).toEqual([true, true, true]);
+  deaf.destroy();
+});
+
+it('passes on a reset', async () => {
+  const socket = await dial(await serve((accepted) => accepted.once('data', () => accepted.resetAndDestroy())));
+  socket.write('request');
+  await expect(buffer(socket)).rejects.toMatchObject({ code: 'ECONNRESET' });
+});
+
+it("uses an address that answers only if the route to it leads into the node's bridge", async () => {
+  const endpoint = await serve((socket) => socket.destroy());
+  const bridgeAt = (address: string) => ({ bridge: [{ address }] as NetworkInterfaceInfo[] });
+  expect(await isDirect(endpoint, 'bridge', {})).toBe(false);
+  expect(await isDirect(endpoint, 'bridge', bridgeAt('192.0.2.1'))).toBe(false);
+  expect(await isDirect(endpoint, 'bridge', bridgeAt('127.0.0.1'))).toBe(true);
+});
