@@ -1,20 +1,11 @@
-import { readFileSync, statSync } from 'node:fs';
 import type Docker from 'dockerode';
-import { FaultlineError, messageOf } from '../../../src/index.js';
+import { FaultlineError } from '../../../src/index.js';
 import { withDeadline } from '../deadline.js';
 import { helperIdentity, labelsOf } from '../labels.js';
 import { EXEC_TIMEOUT_MS, runOnce, type ExecRequest } from '../program/exec.js';
 import { escaped, unescaped, type ComposeFile, type Mount } from './project.js';
 import type { Source } from './source.js';
 import type { Helper } from './volumes.js';
-
-/** Writes the files that arrive on its standard input. */
-const RECEIVE = `
-JSON.parse(fs.readFileSync(0, 'utf8')).forEach(({ base64, uid, gid, mode }, i) => {
-  fs.writeFileSync('/to/' + i, base64, 'base64');
-  fs.chownSync('/to/' + i, uid, gid);
-  fs.chmodSync('/to/' + i, mode);
-});`;
 
 /**
  * Copies the marked files into a volume of the run, with their owners and modes, and points their mounts at the copies.
@@ -42,11 +33,7 @@ export async function mountOwnFiles(
   const run = (request: Omit<ExecRequest, 'timeoutMs'>, from: readonly string[] = []): Promise<void> =>
     runOn(docker, Name, from, request, helper);
   // The helper can read private files that faultline's user cannot.
-  await run({ argv: ['cp', '-a', '/from/.', '/to'] }, paths).catch((error: unknown) => {
-    if (!messageOf(error).includes('source path does not exist')) throw error;
-    // The engine is on another machine, or faultline is in a container.
-    return run({ argv: ['node', '-e', RECEIVE], input: JSON.stringify(paths.map(contentOf)) });
-  });
+  await run({ argv: ['cp', '-a', '/from/.', '/to'] }, paths);
   // MySQL ignores a .cnf file that everyone may write.
   const open = paths.flatMap((path, i) => (isShared && !path.endsWith('.cnf') ? `/to/${i}` : []));
   if (open.length > 0) await run({ argv: ['chmod', 'a+w', ...open] });
@@ -57,11 +44,6 @@ export async function mountOwnFiles(
 }
 
 const pathOf = ({ source = '' }: Mount): string => unescaped(source);
-
-function contentOf(path: string): object {
-  const { uid, gid, mode } = statSync(path);
-  return { base64: readFileSync(path, 'base64'), uid, gid, mode: mode & 0o777 };
-}
 
 /** Runs a command that finds the volume at /to, and the host's files at /from/0, /from/1 and so on. */
 async function runOn(

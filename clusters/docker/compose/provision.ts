@@ -21,6 +21,7 @@ import type { PlacedNode } from './copy.js';
 import { disksOf, fillableBytes } from './disks.js';
 import { draftOf, limitsOf, needsAgents } from './draft.js';
 import { guardCopy } from './guard.js';
+import { sendHostPaths } from './host-paths.js';
 import { filterNames } from './names/names.js';
 import { mountOwnFiles } from './own-files.js';
 import { mountLayers } from './power.js';
@@ -53,6 +54,7 @@ export async function provisionCopy(request: ProvisionRequest, context: ClusterC
   context.defer('remove', () => sweepRun(docker, runId));
   context.defer('disconnect', guardCopy(runId, log));
   request.waiting?.('the containers to be created');
+  const seeds = await sendHostPaths(engine, copy, { runId, image });
   await mountOwnFiles(source, copy.file, { runId, image });
   const room = needs.includes('full-disk') ? fillableBytes(engine.facts.memoryBytes) : undefined;
   const caches = needs.includes('power-loss')
@@ -60,7 +62,7 @@ export async function provisionCopy(request: ProvisionRequest, context: ClusterC
     : [];
   const agents = await createContainers(docker, starter, copy.nodes, request, context);
 
-  await seedVolumes(docker, copy.seeds, { runId, image });
+  await seedVolumes(docker, seeds, { runId, image });
   const services = await starter.services();
   await allOf(
     services.map((info) => {
