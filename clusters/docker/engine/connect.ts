@@ -59,6 +59,7 @@ export async function connectEngine(environment: Environment = process.env, conn
     (docker.version as Ask).call(docker, { abortSignal }),
   );
   checkVersion(address, version);
+  Object.assign(docker.modem, { version: `v${apiToUse(version)}` });
   const info = await ask(address, '/info', connectMs, (abortSignal) =>
     (docker.info as Ask).call(docker, { abortSignal }),
   );
@@ -149,6 +150,11 @@ function checkVersion(address: EngineAddress, version: Readonly<Record<string, u
       { hint: 'Switch Docker Desktop to Linux containers, or set DOCKER_HOST to a Linux engine.' },
     );
   }
+}
+
+/** The version that faultline is tested with, or the nearest that the engine still serves. */
+function apiToUse({ MinAPIVersion: oldest }: Readonly<Record<string, unknown>>): string {
+  return typeof oldest === 'string' && isOlder(OLDEST_API, oldest) ? oldest : OLDEST_API;
 }
 
 function isOlder(version: string, than: string): boolean {

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer as createHttpServer, type Server } from 'node:http';
 import { createServer, type AddressInfo, type Server as NetServer } from 'node:net';
-import { tmpdir } from 'node:os';
+import { hostname, release, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { describeAddress, engineAddress, hostOf } from './address.js';
@@ -167,6 +167,26 @@ describe('a reachable engine', () => {
     await expect(
       connectEngine({ DOCKER_HOST: await fakeEngine({ ApiVersion: '1.50', Os: 'windows' }) }),
     ).rejects.toMatchObject({ code: 'engine-os' });
+  });
+
+  it.each([
+    ['1.24', '/v1.41/info'],
+    ['1.44', '/v1.44/info'],
+  ])('whose oldest API is %s is asked for %s', async (MinAPIVersion, path) => {
+    const paths: unknown[] = [];
+    const server = createHttpServer(({ url }, response) => {
+      paths.push(url);
+      response.end(JSON.stringify({ ApiVersion: '1.52', MinAPIVersion, Os: 'linux' }));
+    });
+    await connectEngine({ DOCKER_HOST: await listen(server) });
+    expect(paths).toEqual(['/version', path]);
+  });
+
+  it("is not taken for this machine's because its address is local", async () => {
+    const version = { ApiVersion: '1.50', Os: 'linux', KernelVersion: release() };
+    const isHere = async (Name: string): Promise<boolean> =>
+      (await connectEngine({ DOCKER_HOST: await fakeEngine(version, { Name }) })).isHere;
+    expect([await isHere(hostname()), await isHere(`not-${hostname()}`)]).toEqual([true, false]);
   });
 
   it('reports its properties', async () => {
