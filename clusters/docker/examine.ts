@@ -7,8 +7,9 @@ import {
   type Pull,
   type Support,
 } from '../../src/index.js';
-import { connectEngine, type Engine } from './engine/connect.js';
+import { connectEngine, type Engine, type EngineFacts } from './engine/connect.js';
 import { ensureImage, findImage } from './image/ensure.js';
+import { clockSupportOn } from '../shared/clocks/faketime.js';
 import { linkCapabilities, type LinkMeans } from '../shared/links/means.js';
 import { POWER_LAYER, probePower } from './power/probe.js';
 import { probeKernel, type KernelProbe } from './probe-kernel.js';
@@ -23,8 +24,7 @@ export interface EngineReport extends HostReport {
 }
 
 /**
- * Reports the capabilities of the engine in DOCKER_HOST. Probing the kernel needs the node image, which is built if
- * `prepare` is set.
+ * Reports the capabilities of the engine. Probing the kernel needs the node image, which is built if `prepare` is set.
  */
 export async function examineDocker(options: {
   readonly nodeCount: number;
@@ -87,7 +87,7 @@ export async function reportOf(engine: Engine, image: string, signal: AbortSigna
   return {
     provider: 'docker',
     facts: [...engineFacts(engine), { what: 'node image', ok: true, detail: image }],
-    capabilities: capabilitiesOf(kernel),
+    capabilities: capabilitiesOf(kernel, engine.facts),
     means: kernel,
   };
 }
@@ -122,7 +122,11 @@ function withoutImage(engine: Engine): HostReport {
           'faultline test also builds the image.',
       },
     ],
-    capabilities: new Map([...ALWAYS, ...tried.map((capability) => [capability, unknown] as const)]),
+    capabilities: new Map([
+      ...ALWAYS,
+      ...tried.map((capability) => [capability, unknown] as const),
+      ...lacking(engine.facts),
+    ]),
   };
 }
 
@@ -139,7 +143,7 @@ function engineFacts({ describe, facts }: Engine): readonly HostFact[] {
   ];
 }
 
-/** The capabilities of every engine. */
+/** The capabilities that need no probe. */
 const ALWAYS: readonly (readonly [ClusterCapability, Support])[] = [
   ['addresses', { ok: true, by: 'a container for each node' }],
   ['kill', { ok: true, by: 'the engine (SIGKILL)' }],
@@ -150,11 +154,33 @@ const ALWAYS: readonly (readonly [ClusterCapability, Support])[] = [
   ['full-disk', { ok: true, by: 'a ballast file on the small data volume' }],
 ];
 
-function capabilitiesOf(kernel: KernelProbe): ReadonlyMap<ClusterCapability, Support> {
+export function capabilitiesOf(kernel: KernelProbe, facts: EngineFacts): ReadonlyMap<ClusterCapability, Support> {
   return new Map<ClusterCapability, Support>([
     ...linkCapabilities(kernel),
     ...ALWAYS,
-    ['clock', kernel.faketime],
+    ['clock', clockSupportOn(facts.architecture, kernel.faketime)],
     ['slow-disk', kernel.strace],
+    ...lacking(facts),
   ]);
+}
+
+const NO_CGROUPS: Support = {
+  ok: false,
+  why: 'the engine has no cgroups, so it can neither freeze a container nor limit its memory',
+  remedy: 'A rootless engine needs cgroup v2 and systemd.',
+};
+
+function lacking({ hasCgroups, limitsMemory }: EngineFacts): readonly (readonly [ClusterCapability, Support])[] {
+  // A program is frozen while its clocks are replaced.
+  if (!hasCgroups) return (['pause', 'clock', 'out-of-memory'] as const).map((each) => [each, NO_CGROUPS]);
+  const remedy = "Enable the memory cgroup on the engine's host.";
+  return limitsMemory ? [] : [['out-of-memory', { ok: false, why: 'the engine cannot limit memory', remedy }]];
+}
+
+/** The support for clock faults in a project's containers, which have no libfaketime. */
+export function projectClocks({ architecture, hasCgroups }: Pick<EngineFacts, 'architecture' | 'hasCgroups'>): Support {
+  if (!hasCgroups) return NO_CGROUPS;
+  return architecture === 'amd64'
+    ? { ok: true, by: 'the vDSO of each process' }
+    : { ok: false, why: `the clocks of a project can be set only on amd64, and the engine runs on ${architecture}` };
 }

@@ -18,7 +18,7 @@ import { connectEngine, publishingHost, type Engine } from './engine/connect.js'
 import { reportOf, requireMemory } from './examine.js';
 import { Holder, VOLUME_DIR } from './holder.js';
 import { ensureImage } from './image/ensure.js';
-import { lookInto, requireGlibc } from './image/foreign.js';
+import { lookInto, requireGlibc, requireNative } from './image/foreign.js';
 import { imageId } from './image/request.js';
 import { linkCapabilities, needsLinks } from '../shared/links/means.js';
 import type { NetMember } from '../shared/links/agent-net.js';
@@ -143,6 +143,7 @@ async function prepareImages(
   await requireImage(engine.docker, image);
   const imageFacts = await lookInto(engine.docker, { image, runId, program: A_PROGRAM });
   if (needs.includes('clock')) requireGlibc(image, imageFacts);
+  if (needs.includes('clock')) await requireNative(engine, image);
   return { image, imageFacts, helperImage: tag };
 }
 

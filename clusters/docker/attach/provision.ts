@@ -14,7 +14,7 @@ import { ContainerNode } from '../container-node.js';
 import { withDeadline } from '../deadline.js';
 import { engineAddress } from '../engine/address.js';
 import { connectEngine, type Engine } from '../engine/connect.js';
-import { reportOf } from '../examine.js';
+import { projectClocks, reportOf } from '../examine.js';
 import { ensureImage } from '../image/ensure.js';
 import { openTunnel } from '../network/tunnel.js';
 import { redactorOf, secretsInFiles } from '../secrets.js';
@@ -53,13 +53,18 @@ export async function findProject(deployment: Deployment = {}): Promise<Found> {
   return { engine, project, all };
 }
 
-export async function refusedIn({ engine: { docker }, project }: Found): Promise<ReadonlyMap<Capability, Support>> {
+export async function refusedIn({
+  engine: { docker, facts },
+  project,
+}: Found): Promise<ReadonlyMap<Capability, Support>> {
   const { Volumes } = await withDeadline('listing volumes', docker.listVolumes());
   const inMemory = (Volumes ?? []).filter(({ Options }) => /^(tmp|ram)fs$/.test(Options?.['type'] ?? ''));
-  return refusedFaults(
+  const clocks = projectClocks(facts);
+  const refused = refusedFaults(
     project.targets,
     inMemory.map(({ Name }) => Name),
   );
+  return clocks.ok ? refused : new Map([...refused, ['clock', clocks]]);
 }
 
 /** Makes nodes of running containers. A run without faults only reads from the engine, or adds a tunnel. */

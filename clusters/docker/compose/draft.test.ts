@@ -18,5 +18,7 @@ it.each([
     label: `db-${i}`,
     volumes: sources.map((source) => ({ source, target: `/${source}` })),
   }));
-  expect([...limitsOf(nodes, { architecture })].flatMap(([fault, { ok }]) => (ok ? [] : fault))).toEqual(refused);
+  expect(
+    [...limitsOf(nodes, { architecture, hasCgroups: true })].flatMap(([fault, { ok }]) => (ok ? [] : fault)),
+  ).toEqual(refused);
 });

@@ -2,6 +2,7 @@ import { networkInterfaces } from 'node:os';
 import type { ClusterCapability, ProvisionRequest, Support } from '../../../src/index.js';
 import { needsLinks } from '../../shared/links/means.js';
 import type { Engine, EngineFacts } from '../engine/connect.js';
+import { projectClocks } from '../examine.js';
 import { holderCapabilities } from '../holder.js';
 import { labelsOf } from '../labels.js';
 import { copyOf, type Copy, type PlacedNode } from './copy.js';
@@ -77,16 +78,11 @@ function holderOf(self: string, { runId, needs, image }: Purpose): Service {
 /** Where the faults of a copy differ from those of the Docker cluster. */
 export function limitsOf(
   nodes: readonly Pick<PlacedNode, 'label' | 'volumes'>[],
-  { architecture }: Pick<EngineFacts, 'architecture'>,
+  facts: Pick<EngineFacts, 'architecture' | 'hasCgroups'>,
 ): ReadonlyMap<ClusterCapability, Support> {
   const limits = new Map<ClusterCapability, Support>([
     ['terminate', { ok: true, by: "the engine (the service's stop signal)" }],
-    [
-      'clock',
-      architecture === 'amd64'
-        ? { ok: true, by: 'the vDSO of each process' }
-        : { ok: false, why: `the clocks of a copy can be set only on amd64, and the engine runs on ${architecture}` },
-    ],
+    ['clock', projectClocks(facts)],
   ]);
   const obstacle = diskObstacle(nodes);
   return obstacle === undefined

@@ -153,7 +153,7 @@ async function takeOver(node: PlacedNode, starter: CopyStarter, { facts }: Engin
   const { Memory = 0, RestartPolicy } = (await starter.inspect(node.program)).HostConfig;
   // The engine can restore a memory limit, but not the absence of one.
   const limit =
-    needs.includes('out-of-memory') && Memory === 0
+    needs.includes('out-of-memory') && facts.limitsMemory && Memory === 0
       ? { Memory: facts.memoryBytes, MemorySwap: facts.memoryBytes }
       : undefined;
   if (limit !== undefined || RestartPolicy?.Name !== 'no')

@@ -34,6 +34,9 @@ export interface EngineFacts {
   readonly memoryBytes: number;
   /** `1`, `2`, or `?` if the engine does not report it. */
   readonly cgroupVersion: string;
+  /** False for a rootless engine with cgroup v1, or without systemd. */
+  readonly hasCgroups: boolean;
+  readonly limitsMemory: boolean;
   /** `seccomp`, `apparmor`, `rootless`, `userns` ... */
   readonly security: readonly string[];
 }
@@ -179,6 +182,8 @@ export function factsOf(
     cpus: number(info['NCPU']),
     memoryBytes: number(info['MemTotal']),
     cgroupVersion: text(info['CgroupVersion']),
+    hasCgroups: info['CgroupDriver'] !== 'none',
+    limitsMemory: info['CgroupDriver'] !== 'none' && info['MemoryLimit'] !== false,
     security: security
       .filter((option) => typeof option === 'string')
       .map((option) => /name=([^,]+)/.exec(option)?.[1] ?? option),

@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import { FaultlineError } from '../../../src/index.js';
 import { reasonOf, removeContainer, statusOf, withDeadline } from '../deadline.js';
+import type { Engine } from '../engine/connect.js';
 import { helperIdentity } from '../labels.js';
 
 /** Paths of the musl loader for each architecture, and the usual paths of glibc. */
@@ -55,6 +56,17 @@ export function requireGlibc(image: string, { musl }: ImageFacts): void {
       kind: 'usage',
       hint: 'Use an image based on Debian or another glibc system, or remove clock from --nemesis.',
     },
+  );
+}
+
+/** Throws FaultlineError `image-architecture` for an image that the engine emulates, which no clock fault reaches. */
+export async function requireNative({ docker, facts }: Engine, image: string): Promise<void> {
+  const { Architecture } = await withDeadline('inspecting the image', docker.getImage(image).inspect());
+  if (!Architecture || Architecture === facts.architecture) return;
+  throw new FaultlineError(
+    'image-architecture',
+    `the image "${image}" is for ${Architecture}, but clock faults need one for the engine's ${facts.architecture}`,
+    { kind: 'usage', hint: `Use an image for linux/${facts.architecture}, or remove clock from --nemesis.` },
   );
 }
 
