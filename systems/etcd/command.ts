@@ -50,7 +50,8 @@ export function etcdProgram(node: Node, run: Run, members: readonly Node[], stat
     node.alias === undefined ? {} : { HTTP_PROXY: `socks5://${node.alias.proxy.host}:${node.alias.proxy.port}` };
   return {
     argv: ['etcd', ...Object.entries(flags).map(([name, value]) => `--${name}=${value}`)],
-    env: proxy,
+    // Upstream's 3.4 refuses to start on arm64 without this. On other processors, etcd ignores it.
+    env: { ETCD_UNSUPPORTED_ARCH: 'arm64', ...proxy },
     logFile: 'etcd.log',
   };
 }
