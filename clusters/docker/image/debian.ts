@@ -16,6 +16,8 @@ const ELF_MACHINES: Readonly<Record<string, number>> = {
   s390x: 22,
   riscv64: 243,
 };
+/** What a build of Node.js may take from its system. Debian's base has zlib, but none of these for certain. */
+const LIBRARIES = ['libuv', 'openssl', 'cares', 'nghttp2', 'brotli', 'sqlite'];
 /** mmdebstrap takes a minute or two with a fast mirror. */
 const DEBIAN_MS = 15 * 60_000;
 /** How long mmdebstrap may take to clean up after SIGTERM. */
@@ -31,7 +33,7 @@ export function hostNode(): string {
 /** Why this machine's Node.js cannot be copied into an image, or undefined if it can. `built` has its build options. */
 export function nodeObstacle(architecture: string, built: object = process.config.variables): string | undefined {
   const isShared = (option: string): boolean => String(Reflect.get(built, option)) === 'true';
-  const library = isShared('node_shared') ? 'libnode' : isShared('node_shared_libuv') ? 'libuv' : undefined;
+  const library = isShared('node_shared') ? 'libnode' : LIBRARIES.find((name) => isShared(`node_shared_${name}`));
   if (library === undefined) return binaryObstacle(hostNode(), architecture);
   return (
     `${hostNode()} is linked to ${library}, which the image would lack; ` +

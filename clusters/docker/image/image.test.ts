@@ -240,6 +240,7 @@ describe('a machine that cannot bootstrap Debian', () => {
     writeFileSync(join(folder, 'script'), '#!/bin/sh\n');
     expect(binaryObstacle(join(folder, 'script'), 'amd64')).toContain('is not a Linux program');
     expect(nodeObstacle('amd64', { node_shared: true })).toMatch(/linked to libnode.*self-contained build/);
+    expect(nodeObstacle('amd64', { node_shared_openssl: true })).toContain('linked to openssl');
     expect(debianObstacle('/nonexistent', 0)).toMatch(/mmdebstrap is not installed|Linux machine/);
   });
 });
