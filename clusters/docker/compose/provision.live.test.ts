@@ -75,7 +75,7 @@ async function projectOf(services: Record<string, object>) {
 }
 
 describe.skipIf(obstacle !== undefined)(`a copy${obstacle === undefined ? '' : ` (${obstacle})`}`, () => {
-  it('has faults in a read-only, non-root service that is reached through the relay', async () => {
+  it('has faults in a read-only, non-root service that is reached through the tunnel', async () => {
     const project = await projectOf({
       db: {
         command: ['sh', '-c', 'sleep 0.5; exec node -e "$$0"', SERVER],

@@ -26,7 +26,7 @@ import { filterNames } from './names/names.js';
 import { mountOwnFiles } from './own-files.js';
 import { mountLayers } from './power.js';
 import { refusal } from './project.js';
-import { endpointsOf, namingClients } from './relay.js';
+import { endpointsOf, namingClients } from './endpoints.js';
 import { loadProject } from './source.js';
 import { CopyStarter } from './start.js';
 import { handOverVolumes, seedVolumes } from './volumes.js';
@@ -82,7 +82,7 @@ export async function provisionCopy(request: ProvisionRequest, context: ClusterC
   request.waiting?.('the connections to the nodes');
   const seats = await allOf(copy.nodes.map((node) => takeOver(node, starter, engine, request)));
   const endpoints = await endpointsOf(
-    engine,
+    docker,
     seats.map(({ target }) => target),
     { ...request, image },
     context,

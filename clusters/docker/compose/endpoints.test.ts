@@ -1,6 +1,6 @@
 import type { NetworkInterfaceInfo } from 'node:os';
 import { expect, it } from 'vitest';
-import { namingClients } from './relay.js';
+import { namingClients } from './endpoints.js';
 
 it("names the clients' address if the network's bridge is on this machine", () => {
   const bridge = [
