@@ -1,5 +1,5 @@
 import type { TransactionBuilder } from '../../../src/history/transactions/builder.js';
-import { NAMES, STEP_NAMES } from '../../../src/history/transactions/micro-ops.js';
+import { STEP_NAMES } from '../../../src/history/transactions/micro-ops.js';
 import { doubled } from '../../../src/history/transactions/pairs.js';
 import type { Steps } from '../../../src/history/transactions/steps.js';
 import { UNKNOWN_READ } from '../../../src/history/transactions/transactions.js';
@@ -16,7 +16,6 @@ const FIRST_WRITE = FIRST_STEP + STEP_NAMES.reads.length;
 /** Reads the common events of transactions directly into steps. */
 export class TransactionScanner extends EventScanner {
   readonly #steps: Steps;
-  readonly #names: readonly string[];
   readonly #null: number;
   /** The codes of the last event's steps. Each has WRITE or the number of values read, then its name and values. */
   #tape = new Float64Array(1024);
@@ -27,7 +26,6 @@ export class TransactionScanner extends EventScanner {
     const writes = steps.hasLists ? STEP_NAMES.ofLists : STEP_NAMES.ofRegisters;
     super(builder, steps, order, syntax, [...STEP_NAMES.reads, ...writes]);
     this.#steps = steps;
-    this.#names = builder.names;
     this.#null = steps.codeOf(null);
   }
 
@@ -64,8 +62,8 @@ export class TransactionScanner extends EventScanner {
     return length <= tape.length && tokens.take(LIST_END) ? count : NaN;
   }
 
-  protected ask(count: number, group: number, f: number): boolean {
-    if (Number.isNaN(count) || !NAMES.includes(this.#names[f] as string)) return false;
+  protected ask(count: number, group: number): boolean {
+    if (!(count > 0)) return false;
     const steps = this.#steps;
     const tape = this.#tape;
     for (let at = 0; at < this.#length;) {

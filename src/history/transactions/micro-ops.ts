@@ -7,8 +7,8 @@ import { UNKNOWN_READ } from './transactions.js';
 
 type Step = readonly [string, unknown, unknown?];
 
-/** Some tests name a transaction after its steps, if they are all reads or all writes. */
-export const NAMES: readonly string[] = ['txn', 'read', 'write'];
+/** The usual names of a transaction. Under any other name, it must have steps to be one. */
+const NAMES: readonly string[] = ['txn', 'read', 'write'];
 /** The spellings of the steps. */
 export const STEP_NAMES = { reads: ['r', 'read'], ofLists: ['append'], ofRegisters: ['w', 'write'] } as const;
 const PREDICATE_STEPS: readonly unknown[] = ['rp', 'insert', 'delete'];
@@ -36,7 +36,7 @@ export class MalformedTransaction extends FaultlineError {
 /** Adds a row with the steps of an invocation. Returns what is wrong with them, if anything. */
 export function ask(steps: Steps, f: string, group: number, value: unknown): string | undefined {
   const { hasLists } = steps;
-  const fits = NAMES.includes(f) && areSteps(value, hasLists);
+  const fits = areSteps(value, hasLists) && (value.length > 0 || NAMES.includes(f));
   if (fits)
     for (const step of value) {
       const key = steps.keyOf(group, steps.codeOf(step[1]));
@@ -44,8 +44,8 @@ export function ask(steps: Steps, f: string, group: number, value: unknown): str
     }
   steps.endRow();
   if (fits) return undefined;
-  if (!NAMES.includes(f)) return `the model has no operation "${f}"`;
-  return `the value of a ${f} must be ${(hasLists ? LISTS : REGISTERS).shape}`;
+  if (!isTransaction(f, value)) return `the model has no operation "${f}"`;
+  return `the value of a ${NAMES.includes(f) ? f : 'txn'} must be ${(hasLists ? LISTS : REGISTERS).shape}`;
 }
 
 /** Fills in the values of a row that completed as `ok`. Returns what is wrong with them, if anything. */
@@ -64,6 +64,10 @@ export function answer(steps: Steps, row: number, value: unknown): string | unde
     if (isList && seen !== null && seen !== values) return 'a read of a list must return an array';
   }
   return undefined;
+}
+
+function isTransaction(f: string, value: unknown): boolean {
+  return NAMES.includes(f) || itemsOf(value).some(Array.isArray);
 }
 
 function isRead(f: unknown): boolean {
@@ -88,7 +92,10 @@ export function refusal(operation: Operation, complaint: string, hasLists: boole
     .map((step) => itemsOf(step)[0])
     .find((f) => PREDICATE_STEPS.includes(f)) as string | undefined;
   if (predicate !== undefined) {
-    const hint = 'Record transactions that read and write single keys. Phantoms cannot be checked.';
+    const hint =
+      predicate === 'delete' && !hasLists
+        ? 'Record the delete of a single key as ["w", key, null]. Phantoms cannot be checked.'
+        : 'Record transactions that read and write single keys. Phantoms cannot be checked.';
     return new MalformedTransaction(operation, model, `the predicate step "${predicate}" is not supported`, hint);
   }
   const hint = `It supports txn (${shape}). ${remedy(operation, hasLists)}`;
@@ -98,7 +105,7 @@ export function refusal(operation: Operation, complaint: string, hasLists: boole
 function remedy({ invoke: { f, value }, completion }: Operation, hasLists: boolean): string {
   const items = itemsOf(value);
   const fits = (steps: unknown): boolean => areSteps(steps, true) || areSteps(steps, false);
-  if (!NAMES.includes(f)) return 'This operation is not a transaction.';
+  if (!isTransaction(f, value)) return 'This operation is not a transaction.';
   if (areSteps(value, hasLists)) {
     const returned = shorten(jsonOf(completion?.value ?? null), 100);
     return `This one was given ${shorten(jsonOf(value), 100)} and returned ${returned}.`;
