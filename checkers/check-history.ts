@@ -5,6 +5,7 @@ import type { CheckOptions } from './linearizable/judge.js';
 import { checkInParallel } from './linearizable/parallel.js';
 import type { AnyModel } from './linearizable/model.js';
 import { modelOf } from './linearizable/models/index.js';
+import { builtInName, fitted, interpreted } from './meaning/index.js';
 
 /** Longer histories are not checked for weaker promises. */
 const MAX_FOR_PROMISES = 200_000;
@@ -23,6 +24,10 @@ export async function checkHistory(
   options: CheckOptions,
 ): Promise<CheckResult> {
   const chosen = modelOf(model);
+  return interpreted(table, builtInName(chosen), options, (meant) => checkPlain(meant, fitted(chosen, meant), options));
+}
+
+async function checkPlain(table: OpTable, chosen: AnyModel, options: CheckOptions): Promise<CheckResult> {
   const result = (await checkInParallel(table, chosen, options)) ?? checkTable(table, chosen, options);
   const searched = result.details?.searched !== 0;
   if (

@@ -2,7 +2,16 @@
  * The checkers as a library: `import { checkLinearizable, registerModel } from 'faultline/checkers'`. It starts no
  * processes, reads no files, and loads no npm packages. See docs/use/library.md for examples.
  */
-import { assertModel, FaultlineError, tableOf, type Anomaly, type Operation, type Verdict } from '../src/index.js';
+import {
+  assertModel,
+  FaultlineError,
+  tableOf,
+  type Anomaly,
+  type CheckResult,
+  type Operation,
+  type OpTable,
+  type Verdict,
+} from '../src/index.js';
 import { transactionsIn } from '../src/internal.js';
 import { judgeLevel, PROMISES, type Level } from './consistency/index.js';
 import { decideIsolation } from './isolation/decide.js';
@@ -27,6 +36,7 @@ import {
   type TransactionModel,
 } from './linearizable/models/index.js';
 import { checkInParallel } from './linearizable/parallel.js';
+import { builtInName, fitted, interpreted, interpretedOperations, isDelete } from './meaning/index.js';
 import { budgetOf } from './shared/budget.js';
 
 export {
@@ -120,7 +130,8 @@ export function checkLinearizable(
   options: LibraryOptions = {},
 ): LinearizabilityResult {
   const { input, chosen, limits } = accepted(history, model, options);
-  return linearizabilityResult(checkTable(tableOf(input.operations), chosen, limits), input);
+  const check = (table: OpTable): CheckResult => checkTable(table, fitted(chosen, table), limits);
+  return linearizabilityResult(interpreted(tableOf(input.operations), builtInName(chosen), limits, check), input);
 }
 
 /** Like checkLinearizable, but uses all cores. This helps with long histories of many keys and a built-in model. */
@@ -130,11 +141,9 @@ export async function checkLinearizableParallel(
   options: LibraryOptions = {},
 ): Promise<LinearizabilityResult> {
   const { input, chosen, limits } = accepted(history, model, options);
-  const table = tableOf(input.operations);
-  return linearizabilityResult(
-    (await checkInParallel(table, chosen, limits)) ?? checkTable(table, chosen, limits),
-    input,
-  );
+  const check = async (table: OpTable): Promise<CheckResult> =>
+    (await checkInParallel(table, fitted(chosen, table), limits)) ?? checkTable(table, fitted(chosen, table), limits);
+  return linearizabilityResult(await interpreted(tableOf(input.operations), builtInName(chosen), limits, check), input);
 }
 
 /**
@@ -144,14 +153,17 @@ export async function checkLinearizableParallel(
  */
 export function checkPromise(level: Level, history: GivenHistory, options: LibraryOptions = {}): Result {
   if (!Object.hasOwn(PROMISES, level)) throw unknown('level', 'promise', level, Object.keys(PROMISES));
-  const input = acceptHistory(history, (f) => Object.hasOwn(casRegisterModel.operations, f));
+  const input = acceptHistory(history, (f) => Object.hasOwn(casRegisterModel.operations, f) || isDelete('register', f));
   if (!input.hasProcesses)
     throw new FaultlineError(
       'history-input',
       'operation 0: it has no process, but weaker promises are checked per process',
       { kind: 'usage', hint: 'Give every operation the process that it belongs to.' },
     );
-  const { valid, summary, anomalies } = judgeLevel(level, input.operations, { ...LIMITS, ...limitsOf(options) });
+  const limits = { ...LIMITS, ...limitsOf(options) };
+  const { valid, summary, anomalies } = interpretedOperations(input.operations, 'cas-register', limits, (meant) =>
+    judgeLevel(level, meant, limits),
+  );
   return { valid, summary, anomalies: located(anomalies, input) };
 }
 
@@ -205,8 +217,12 @@ function accepted(
 ): { readonly input: Accepted; readonly chosen: AnyModel; readonly limits: CheckOptions } {
   const chosen = typeof model === 'string' ? modelOf(model) : assertModel(Object(model) as AnyModel);
   const limits = { ...LIMITS, ...limitsOf(options) };
-  const input = acceptHistory(history, (f) => Object.hasOwn(chosen.operations, f));
-  const strange = input.operations.find(({ invoke }) => !Object.hasOwn(chosen.operations, invoke.f));
+  const name = builtInName(chosen);
+  const isKnown = (f: string): boolean => Object.hasOwn(chosen.operations, f) || isDelete(name, f);
+  const input = acceptHistory(history, (f) => isKnown(f) || (isTransactionModel(name) && /^(read|write)$/.test(f)));
+  const strange = input.operations.find(
+    ({ invoke }) => !isKnown(invoke.f) && !(isTransactionModel(name) && Array.isArray(invoke.value)),
+  );
   if (strange === undefined) return { input, chosen, limits };
   const known = Object.entries(chosen.operations)
     .map(([f, shape]) => `${f} (${shape})`)

@@ -1,6 +1,6 @@
 import type { CheckerRef, CheckResult, OpTable, Workload } from '../src/index.js';
 import { LOG_OPERATIONS } from '../src/internal.js';
-import { checkHistory, operationsIn } from './check-history.js';
+import { checkHistory } from './check-history.js';
 import { PROMISES as LEVELS, type Level } from './consistency/levels.js';
 import { judgeLevel } from './consistency/weaker-promises.js';
 import { DELIVERY_PROMISES, keptSentence, parseDelivery, type Delivery } from './delivery/promises.js';
@@ -11,6 +11,7 @@ import type { CheckOptions } from './linearizable/judge.js';
 import type { AnyModel } from './linearizable/model.js';
 import { isTransactionModel, modelOf, models, type TransactionModel } from './linearizable/models/index.js';
 import { unlessMistyped } from './linearizable/validate.js';
+import { interpreted, interpretedOperations, isDelete } from './meaning/index.js';
 
 /** What a history can be checked for, and how. */
 export interface Guarantee {
@@ -54,7 +55,8 @@ const REGISTERS: Pick<ModelRow, 'promises' | 'violation'> = {
       {
         sentence,
         checkers: [{ checker: 'consistency', options: { level } }],
-        checkTable: async (table, options) => judgeLevel(level as Level, operationsIn(table), options),
+        checkTable: async (table, options) =>
+          interpretedOperations(table, 'cas-register', options, (meant) => judgeLevel(level as Level, meant, options)),
       },
     ]),
   ),
@@ -86,6 +88,12 @@ export function deliveryGuarantees(
 
 const DRAIN = 'null -> the list of all messages that were left; in a run a batch of them, and [] only if there is none';
 
+const DELETE = {
+  delete: 'null -> whether the key existed, or anything else',
+  del: 'the same as `delete`',
+  remove: 'the same as `delete`',
+};
+
 const QUEUE: ModelRow = {
   name: 'queue',
   description: 'The queue of a broker, which may deliver a message again. `--promise` says what it must not do.',
@@ -97,7 +105,9 @@ const QUEUE: ModelRow = {
     drain: DRAIN,
   },
   ...deliveryGuarantees('queue', 'message', async (table, promise, options) =>
-    (await import('./queue/index.js')).checkQueue(table, promise, options),
+    interpreted(table, 'queue', options, async (meant) =>
+      (await import('./queue/index.js')).checkQueue(meant, promise, options),
+    ),
   ),
 };
 
@@ -122,10 +132,12 @@ function withDrain(row: ModelRow): ModelRow {
     operations: { ...operations, drain: DRAIN },
     inFull: true,
     checkTable: async (table, options) =>
-      (await import('./queue/exact.js')).checkExactQueue(
-        table,
-        { isFifo: name === 'fifo-queue', initial: Array.isArray(options.initial) ? options.initial.length : 0 },
-        (plain) => checkTable(plain, options),
+      interpreted(table, name, options, async (meant) =>
+        (await import('./queue/exact.js')).checkExactQueue(
+          meant,
+          { isFifo: name === 'fifo-queue', initial: Array.isArray(options.initial) ? options.initial.length : 0 },
+          (plain) => checkTable(plain, options),
+        ),
       ),
   };
 }
@@ -154,7 +166,7 @@ function linearizableRow(model: AnyModel): ModelRow {
   return {
     name,
     description,
-    operations,
+    operations: isDelete(name, 'delete') ? { ...operations, ...DELETE } : operations,
     sequential: model,
     sentence: `The history is linearizable for the model ${name}.`,
     checkers: [{ checker: 'linearizable', options: { model: name } }],

@@ -39,7 +39,7 @@ describe('check --model queue', () => {
     [[...TWO, ...done(1, 'take', null, 1), ...drain([])], [], 'the model has no operation "take"'],
     [[...TWO, ...drain([9, 1, 2]), ...drain([])], ['--init', '[9]'], 'a queue that starts empty'],
     [[...done(0, 'enqueue', ['a', 1]), ...done(1, 'dequeue', ['a', null], ['a', 1])], [], 'Add --keyed'],
-    [done(0, 'enqueue', null, 1), [], 'event 0 enqueues null'],
+    [done(0, 'enqueue', null, null), [], 'event 0 enqueues null'],
     [done(0, 'drain', null, 5), [], 'the result of a drain is no list'],
     [TWO, ['--promise', 'at-least-once+at-most-once'], 'both together are exactly-once'],
     [TWO, ['--promise', 'fifo+fifo-per-producer'], 'more than one order'],

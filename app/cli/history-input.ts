@@ -31,7 +31,9 @@ export const orderOption: OptionSpec<string> = {
 };
 
 const OPERATIONS: ReadonlySet<string> = new Set(
-  Object.values(models).flatMap(({ operations }) => Object.keys(operations)),
+  Object.values(models)
+    .flatMap(({ operations }) => Object.keys(operations))
+    .concat('delete', 'del'),
 );
 
 /** Whether any model has an operation with this name. Used to distinguish named clients from nemeses. */

@@ -1,5 +1,6 @@
 import { FaultlineError, type Checker } from '../../src/index.js';
 import { modelOf } from '../linearizable/models/index.js';
+import { interpretedOperations } from '../meaning/index.js';
 import { LEVELS, PROMISES, type Level } from './levels.js';
 import { judgeLevel } from './weaker-promises.js';
 
@@ -37,12 +38,16 @@ export function consistency({ level, init }: ConsistencyOptions): Checker {
     judges: 'safety',
     model: modelOf('cas-register'),
     check: async (history, context) => {
-      const { detail, ...result } = judgeLevel(level, history.clientOperations(), {
+      const options = {
         initial: init === undefined ? context.initial : init,
         timeLimitMs: context.timeLimitMs,
         memoryLimitBytes: context.memoryLimitBytes,
+        isRun: context.nodes.length > 0,
+      };
+      return interpretedOperations(history.clientOperations(), 'cas-register', options, (operations) => {
+        const { detail, ...result } = judgeLevel(level, operations, options);
+        return { ...result, details: { level, ...detail } };
       });
-      return { ...result, details: { level, ...detail } };
     },
   };
 }

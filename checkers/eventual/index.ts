@@ -6,7 +6,7 @@ import {
   type Call,
   type Checker,
   type CheckResult,
-  type History,
+  History,
   type Operation,
   type UnknownReason,
 } from '../../src/index.js';
@@ -17,6 +17,7 @@ import { typeSlips } from '../shared/type-slips.js';
 import { listOf, showOperation } from '../shared/words.js';
 import { isDone, readerOf, settingOf, type Context } from './final-reads.js';
 import { isWrong, judgePart, partsOf } from './keys.js';
+import { interpretedOperations } from '../meaning/index.js';
 import { lagsOf, usualLag, visibleMsOf, visibleWords } from './lags.js';
 import { EVENTUAL_WRITES, type EventualModel } from './promise.js';
 
@@ -36,9 +37,22 @@ export function eventual({ model, init }: { readonly model: EventualModel; reado
       'Reads of a set, list or counter may lag, but the final reads of all nodes agree and have every acknowledged ' +
       'write. No read has anything that failed or was never written.',
     judges: 'safety',
-    check: async (history, context) => checkEventual(history, model, { ...context, initial: init ?? context.initial }),
+    check: async (history, context) => {
+      const options = { ...context, initial: init ?? context.initial, isRun: context.nodes.length > 0 };
+      return interpretedOperations(history.clientOperations(), model, options, (meant) =>
+        checkEventual(withMeanings(history, meant), model, options),
+      );
+    },
     awaits: (history, { nodes }) => awaitedReads(history, model, init, nodes),
   };
+}
+
+/** A `remove` that failed has become a `contains`, which says nothing if reads may lag. */
+function withMeanings(history: History, operations: readonly Operation[]): History {
+  const changed = operations.filter(({ invoke, recorded }) => recorded !== undefined && invoke.f !== 'contains');
+  const events = changed.flatMap(({ invoke, completion }) => [invoke, completion ?? invoke]);
+  const byIndex = new Map(events.map((op) => [op.index, op]));
+  return changed.length === 0 ? history : History.from(history.ops.map((op) => byIndex.get(op.index) ?? op));
 }
 
 function awaitedReads(history: History, model: EventualModel, initial: unknown, nodes: readonly string[]): Call[] {

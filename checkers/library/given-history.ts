@@ -1,5 +1,6 @@
 import {
   FaultlineError,
+  isRecord,
   History,
   isNamedClient,
   notData,
@@ -30,6 +31,8 @@ export interface HistoryEvent {
   /** Used only in explanations. Defaults to the index in the array. */
   readonly time?: number | undefined;
   readonly node?: string | undefined;
+  /** Why it failed, as a code or an object with `code` and `message`. "No such key" and "empty" are answers. */
+  readonly error?: unknown;
 }
 
 /** An operation from its invocation to its completion. The order of the array does not matter. */
@@ -48,6 +51,8 @@ export interface HistoryOperation {
   readonly end?: number | undefined;
   /** `fail` means it definitely had no effect, and `info` means unknown. Defaults to `ok`, or `info` without `end`. */
   readonly type?: 'ok' | 'fail' | 'info' | undefined;
+  /** Why it failed, as in an event. */
+  readonly error?: unknown;
   /** The client. Set it on all operations or on none. */
   readonly process?: number | undefined;
   readonly key?: Key | undefined;
@@ -168,7 +173,14 @@ function eventOf(fields: Fields, index: number): Op {
     value: dataIn(fields, 'value', where),
     ...keyIn(fields, where),
     ...(typeof node === 'string' ? { node } : {}),
+    ...errorIn(fields),
   };
+}
+
+function errorIn({ error }: Fields): Pick<Op, 'error'> {
+  const given: unknown[] = Array.isArray(error) ? error : isRecord(error) ? [error['code'], error['message']] : [error];
+  const [code, message] = given.filter((part) => typeof part === 'string' || typeof part === 'number').map(String);
+  return code === undefined ? {} : { error: { code, ...(message !== undefined && { message }) } };
 }
 
 /** An event that has no index yet. */
@@ -255,7 +267,16 @@ function draftsOf(fields: Fields, item: number): readonly Draft[] {
     ? [invoke]
     : [
         invoke,
-        { item, event: { time: end, type, value: type === 'ok' ? dataIn(fields, 'result', where) : value, ...common } },
+        {
+          item,
+          event: {
+            time: end,
+            type,
+            value: type === 'ok' ? dataIn(fields, 'result', where) : value,
+            ...common,
+            ...errorIn(fields),
+          },
+        },
       ];
 }
 

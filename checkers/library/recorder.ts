@@ -36,7 +36,9 @@ export class Recorder {
       this.#events.push({ ...common, type: 'ok', value: result });
       return result;
     } catch (error) {
-      this.#events.push({ ...common, type: isFailure?.(error) === true ? 'fail' : 'info', value });
+      const { code, message } = Object(error) as Readonly<Record<string, unknown>>;
+      const outcome = isFailure?.(error) === true ? ({ type: 'fail', error: { code, message } } as const) : undefined;
+      this.#events.push({ ...common, type: 'info', value, ...outcome });
       throw error;
     }
   }

@@ -34,6 +34,7 @@ export function linearizable({ model, init }: LinearizableOptions): Checker {
         initial: init === undefined ? context.initial : init,
         timeLimitMs: context.timeLimitMs,
         memoryLimitBytes: context.memoryLimitBytes,
+        isRun: context.nodes.length > 0,
       }),
   };
 }

@@ -43,6 +43,8 @@ export interface CheckOptions {
   readonly draw?: boolean;
   /** Whether the `ok` values of additions and appends are checked. By default, this is inferred from the history. */
   readonly results?: Results;
+  /** Set for the history of a run, whose changes may return anything. */
+  readonly isRun?: boolean;
 }
 
 /** The result for one key, as stored in results.json. */

@@ -13,6 +13,7 @@ import {
   type Verdict,
 } from '../../src/index.js';
 import { plural } from '../../src/internal.js';
+import { interpretedOperations } from '../meaning/index.js';
 import { budgetOf, remainingMs } from '../shared/budget.js';
 import { listOf } from '../shared/words.js';
 import { checkOperations } from './check.js';
@@ -94,7 +95,9 @@ function checkKeys(history: History, modelName: string, context: CheckContext): 
   const keys = [...history.byKey().values()]
     .sort((a, b) => a.length - b.length)
     .map((ofKey) =>
-      checkOperations(ofKey, model, { ...context, timeLimitMs: remainingMs(budget), results, draw: false }),
+      interpretedOperations(ofKey, modelName, { ...context, isRun: true }, (meant) =>
+        checkOperations(meant, model, { ...context, timeLimitMs: remainingMs(budget), results, draw: false }),
+      ),
     );
   const valid = mergeVerdicts(keys.map((key) => key.valid));
   const open = keys.filter((key) => key.valid === 'unknown');

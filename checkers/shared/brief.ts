@@ -1,6 +1,6 @@
 /** Builds the one-sentence form of a finding. */
 import { answeredBy, canonical, type Anomaly, type Key, type Operation } from '../../src/index.js';
-import { callParts, shorten } from '../../src/internal.js';
+import { asAnswered, callParts, shorten } from '../../src/internal.js';
 
 const MAX_LENGTH = 120;
 /** The maximum length of one name or value, even if the sentence has room for more. */
@@ -25,18 +25,19 @@ export interface Finding extends Anomaly {
  * - `{0}`, `{1}` ...: `values`, as JSON.
  */
 export function brief(operation: Operation, template: string, ...values: readonly unknown[]): Brief {
-  const { invoke, completion } = operation;
+  const { invoke, completion, recorded = operation } = operation;
   const node = answeredBy(operation);
   const [from, to] = casOf(operation) ?? [];
   const names: Readonly<Record<string, string>> = {
     node: showName(node ?? ''),
     key: showName(invoke.key ?? ''),
-    f: showName(invoke.f),
+    f: showName(recorded.invoke.f),
     ...(invoke.f === 'txn' && { steps: stepsOf(operation) }),
   };
   const named: Readonly<Record<string, unknown>> = {
     argument: invoke.value,
     result: completion?.value,
+    answer: asAnswered(recorded).completion?.value,
     from,
     to,
   };
@@ -74,9 +75,13 @@ export function lastToSucceed(operations: readonly Operation[]): Operation {
 }
 
 function actionOf(operation: Operation): string {
-  const { invoke, completion } = operation;
+  const { invoke, completion, recorded = operation } = operation;
   // A proof names an operation of unknown outcome only if its effect was seen.
   const verb = completion?.type === 'ok' ? 'accepted' : 'applied';
+  if (recorded.invoke.f !== invoke.f || (completion?.type === 'ok' && recorded.completion?.type === 'fail')) {
+    const isSilent = completion?.type !== 'ok' || (asAnswered(recorded).completion?.value ?? null) === null;
+    if (invoke.f !== 'txn') return isSilent ? `${verb} {f} {on key}` : 'answered {f} {on key} with {answer}';
+  }
   if (casOf(operation) !== undefined) return `${verb} cas {from} → {to} {on key}`;
   const call = (invoke.value ?? null) === null ? '{f}' : invoke.f === 'txn' ? '{f} {steps}' : '{f} {argument}';
   if (completion?.type !== 'ok') return `${verb} ${call} {on key}`;

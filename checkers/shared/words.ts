@@ -1,5 +1,5 @@
 import { answeredBy, canonical, type Operation } from '../../src/index.js';
-import { andList, callText } from '../../src/internal.js';
+import { andList, asAnswered, callText } from '../../src/internal.js';
 
 /** The maximum length of a value and of a call in a message, in characters. */
 const VALUE_LENGTH = 60;
@@ -15,7 +15,8 @@ export function showValue(value: unknown): string {
 
 /** Formats a call for a sentence, in which `read 7` and `write 9` read better than `read → 7` and `write 9 → null`. */
 export function showCall(operation: Operation): string {
-  const { invoke, completion } = operation;
+  const { invoke, completion, recorded } = operation;
+  if (recorded !== undefined) return showCall(asAnswered(recorded));
   if ((invoke.value ?? null) === null) return callText(operation, CALL_LENGTH).replace(' → ', ' ');
   return callText(completion?.value === null ? { invoke } : operation, CALL_LENGTH);
 }
@@ -30,7 +31,7 @@ export function showProcess(operation: Operation): string {
 
 /** Formats an operation's events and process, such as `#80–#95, process 1`, and any outcome other than ok. */
 export function showSpan(operation: Operation): string {
-  const { invoke, completion } = operation;
+  const { invoke, completion } = operation.recorded ?? operation;
   const who = showProcess(operation);
   if (completion === undefined) return `#${invoke.index}, ${who}, never completed`;
   if (completion.type === 'info') return `#${invoke.index}–#${completion.index}, ${who}, outcome unknown`;

@@ -1,6 +1,7 @@
 import { isAnswered, OUTCOME, type Operation, type OpTable, type SequentialModel } from '../../src/index.js';
 import { plural } from '../../src/internal.js';
 import { ignoredResults, resultsOf } from '../linearizable/object-history.js';
+import { builtInName, likelyTable } from '../meaning/index.js';
 import { reasonOf } from '../shared/figures.js';
 import { listOf } from '../shared/words.js';
 
@@ -37,7 +38,13 @@ export interface Evidence {
  * succeeded, every operation with enough attempts must have been answered, and at least one result must be of a kind
  * that could have been wrong. Operations whose names match `ignores` need no answer.
  */
-export function evidenceIn(table: OpTable, models: readonly SequentialModel<unknown>[], ignores?: RegExp): Evidence {
+export function evidenceIn(
+  recorded: OpTable,
+  models: readonly SequentialModel<unknown>[],
+  ignores?: RegExp,
+  isRun = false,
+): Evidence {
+  const table = likelyTable(recorded, models.map(builtInName)[0] ?? '', { isRun });
   const { size, names, f, outcome } = table;
   const attempts = new Int32Array(names.length);
   const answered = new Uint8Array(names.length);
@@ -47,7 +54,7 @@ export function evidenceIn(table: OpTable, models: readonly SequentialModel<unkn
     attempts[name] = (attempts[name] as number) + 1;
     if (outcome[row] === OUTCOME.fail) failed++;
     if (outcome[row] === OUTCOME.ok) succeeded++;
-    else if (answered[name] === 1 || outcome[row] !== OUTCOME.fail || !isAnswered(table.operation(row))) continue;
+    else if (answered[name] === 1 || outcome[row] !== OUTCOME.fail || !isAnswered(recorded.operation(row))) continue;
     answered[name] = 1;
   }
   const unanswered = names.flatMap((name, i): readonly Unanswered[] => {

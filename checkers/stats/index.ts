@@ -34,12 +34,12 @@ export const stats: Checker = {
   check: async (history, context) => check(history, context),
 };
 
-function check(history: History, { models = [] }: CheckContext): CheckResult {
+function check(history: History, { models = [], nodes }: CheckContext): CheckResult {
   const operations = history.clientOperations();
   const byFunction = groupByName(operations, ({ invoke }) => invoke.f);
   const hasLists = models.some(({ name }) => name === 'list-append');
   const table = byFunction.has('txn') ? transactionTable(operations, { hasLists }) : tableOf(operations);
-  const evidence = unlessAborted(evidenceIn(table, models), history);
+  const evidence = unlessAborted(evidenceIn(table, models, undefined, nodes.length > 0), history);
   const { unanswered, missing, echoes } = evidence;
   const { faults, failed } = faultsOf(history);
   const total = figures(operations);

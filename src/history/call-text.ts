@@ -5,7 +5,9 @@ import { isLogCall, logCallParts } from './log/call-parts.js';
 import type { Operation } from './op.js';
 
 /** For these calls, unlike for a read, a null result carries no information. */
-const WITHOUT_RESULT = ['acquire', 'release', 'enqueue', 'ack', 'nack'];
+const WITHOUT_RESULT = ['acquire', 'release', 'enqueue', 'ack', 'nack', 'delete', 'del'];
+/** The steps by which a transaction of any name is known. */
+const STEP = /^(r|w|read|write|append)$/;
 /** A transaction drops steps before it gives a value fewer characters than this. */
 const STEP_VALUE = 16;
 
@@ -40,6 +42,7 @@ function argumentOf(invoke: Operation['invoke'], limit: number, about: string): 
  * Long lists and transactions keep the elements and steps that the text `about` mentions.
  */
 export function callText(operation: Operation, room: number, about = ''): string {
+  if (operation.recorded !== undefined) return callText(asAnswered(operation.recorded), room, about);
   const name = shorten(operation.invoke.f, Math.ceil(room / 2));
   const left = room - name.length - 1;
   const steps = stepsOf(operation);
@@ -50,6 +53,17 @@ export function callText(operation: Operation, room: number, about = ''): string
   const argument = argumentOf(operation.invoke, returned === undefined ? left : left >> 1, about);
   const call = argument === '' ? name : `${name} ${argument}`;
   return returned === undefined ? call : `${call} → ${valueText(returned, Math.max(4, room - call.length - 3), about)}`;
+}
+
+/** Puts the error of an operation that failed in the place of its result, for errors that are answers. */
+export function asAnswered({ invoke, completion }: Operation): Operation {
+  if (completion === undefined) return { invoke };
+  const { error } = completion;
+  const isAnswer = completion.type === 'fail' && error !== undefined;
+  if (!isAnswer) return { invoke, completion };
+  // A list has its JSON text as its code, and a number says little.
+  const value = /^\["([^"]+)"/.exec(error.code)?.[1] ?? ((/^\d+$/.test(error.code) && error.message) || error.code);
+  return { invoke, completion: { ...completion, type: 'ok', value } };
 }
 
 /** Whether `callText` shows only the request, because the completion adds nothing to it. */
@@ -104,7 +118,8 @@ function isSteps(value: unknown): value is readonly TransactionStep[] {
 
 /** The steps of a transaction. Undefined for other calls, and if the result does not answer the steps one by one. */
 function stepsOf({ invoke: { f: name, value: asked }, completion }: Operation): readonly Step[] | undefined {
-  if (name !== TRANSACTION || !isSteps(asked)) return undefined;
+  if (!isSteps(asked) || (name !== TRANSACTION && !asked.every((step) => step.length === 3 && STEP.test(step[0]))))
+    return undefined;
   const isOk = completion?.type === 'ok';
   const answered = isOk ? completion.value : asked;
   if (!isSteps(answered) || answered.length !== asked.length) return undefined;

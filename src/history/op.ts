@@ -57,6 +57,8 @@ export function isClientOp(op: Pick<Op, 'process'>): boolean {
 export interface Operation {
   readonly invoke: Op;
   readonly completion?: Op;
+  /** The events as the history has them, if a checker has put them another way, such as a delete as a write. */
+  readonly recorded?: Operation;
 }
 
 /** Returns the node that an operation is known to have gone to. A client that routes may have used any node. */

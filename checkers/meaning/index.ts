@@ -1,0 +1,137 @@
+/**
+ * Translates all that the events of a history say into the plain operations that the checkers know: a read that failed
+ * with "no such key" found nothing, a cas that returned false failed, and a delete wrote the first value again.
+ * docs/start/verdicts.md has the rules.
+ */
+import { OUTCOME, tableOf, type CheckResult, type Operation, type OpTable } from '../../src/index.js';
+import type { AnyModel } from '../linearizable/model.js';
+import { isTransactionModel, models } from '../linearizable/models/index.js';
+import { shorten } from '../shared/brief.js';
+import { listOf, showOperation } from '../shared/words.js';
+import { DELETE_FOUND, reviseAbsence, withDeletes } from './absence.js';
+import { reviseResults } from './results.js';
+import { revised, Revision, type Doubt, type Meaning } from './revision.js';
+import { isDelete, saysNothingThere, TERMS } from './terms.js';
+
+export { isDelete };
+
+export interface MeaningOptions {
+  readonly initial?: unknown;
+  /** A run knows what it wrote, and its clients record refusals as failures. Their changes may return anything. */
+  readonly isRun?: boolean | undefined;
+}
+
+/** The name by which `interpreted` knows a model. A model of the user's says for itself what its results mean. */
+export function builtInName(model: AnyModel): string {
+  return models[model.name] === model ? model.name : '';
+}
+
+/** The model that can check a table that `interpreted` has passed on. */
+export function fitted(model: AnyModel, { names }: OpTable): AnyModel {
+  return names.includes(DELETE_FOUND) ? withDeletes(model) : model;
+}
+
+/** The most likely meaning of a table. */
+export function likelyTable(table: OpTable, model: string, options: MeaningOptions = {}): OpTable {
+  return revised(table, revisionOf(table, model, options).likely);
+}
+
+/** Checks what a table means. If a violation rests on words that may mean something else, the verdict is unknown. */
+export function interpreted<R extends CheckResult | Promise<CheckResult>>(
+  table: OpTable,
+  model: string,
+  options: MeaningOptions,
+  check: (table: OpTable) => R,
+): R | CheckResult {
+  if (isTransactionModel(model)) return check(asTransactions(table));
+  return judged(revisionOf(table, model, options), (meanings) => check(revised(table, meanings)));
+}
+
+/** Like `interpreted`, for checkers of operations in memory. To them, a delete that found the key is only a write. */
+export function interpretedOperations<R extends CheckResult | Promise<CheckResult>>(
+  history: OpTable | readonly Operation[],
+  model: string,
+  options: MeaningOptions,
+  check: (operations: readonly Operation[]) => R,
+): R | CheckResult {
+  if (!('operation' in history) && history.every((operation) => isPlain(operation, model, options)))
+    return check(history);
+  const table = 'operation' in history ? history : tableOf(history);
+  return judged(revisionOf(table, model, options), (meanings) => {
+    const plain = ([row, meaning]: readonly [number, Meaning]): [number, Meaning] => [
+      row,
+      meaning.f === DELETE_FOUND ? { ...meaning, f: TERMS[model]?.replaces ?? '' } : meaning,
+    ];
+    const meant = revised(table, new Map([...meanings].map(plain)));
+    return check(Array.from(meant.f, (_, row) => meant.operation(row)));
+  });
+}
+
+/** Spares most histories the making of a table. */
+function isPlain({ invoke: { f, value }, completion }: Operation, model: string, { isRun }: MeaningOptions): boolean {
+  if (isDelete(model, f)) return false;
+  if (completion?.type !== 'ok') return !(completion?.error && saysNothingThere(f, completion.error));
+  if (f === TERMS[model]?.finds) return typeof completion.value !== 'string';
+  return isRun === true || completion.value === null || completion.value === value;
+}
+
+function revisionOf(table: OpTable, model: string, { initial, isRun }: MeaningOptions): Revision {
+  const revision = new Revision(table);
+  const terms = TERMS[model];
+  if (terms === undefined) return revision;
+  reviseAbsence(revision, terms, initial);
+  if (isRun !== true) reviseResults(revision, terms, initial);
+  return revision;
+}
+
+function judged<R extends CheckResult | Promise<CheckResult>>(
+  { table, likely, least, doubts, obstacle, acknowledged }: Revision,
+  check: (meanings: ReadonlyMap<number, Meaning>) => R,
+): R | CheckResult {
+  if (obstacle !== undefined) return unclear(table, obstacle);
+  const settled = after(check(likely), (result) => {
+    if (result.valid !== false || doubts.length === 0) return result;
+    const blamed = new Set(result.anomalies.flatMap(({ ops }) => ops));
+    const doubt = doubts.find(({ row }) => blamed.has(table.invoked[row] as number)) ?? (doubts[0] as Doubt);
+    return after(check(new Map([...likely, ...least])), (sure) =>
+      sure.valid === false ? sure : unclear(table, doubt),
+    );
+  });
+  return after(settled, (result) => {
+    if (acknowledged.size === 0) return result;
+    const remark = `results of ${listOf([...acknowledged])} were taken as acknowledgements`;
+    return {
+      ...result,
+      extent: { unit: 'key', ...result.extent, remarks: [...new Set([...(result.extent?.remarks ?? []), remark])] },
+    };
+  }) as R;
+}
+
+/** The library checks without promises, and the command with them. */
+function after<R extends CheckResult | Promise<CheckResult>>(
+  result: R,
+  next: (result: CheckResult) => R | CheckResult,
+) {
+  return (result instanceof Promise ? result.then(next) : next(result)) as R;
+}
+
+function unclear(table: OpTable, { row, whether, advice }: Doubt): CheckResult {
+  const recorded = table.operation(row);
+  const message = `${showOperation({ ...recorded, recorded })}: it is unclear whether ${whether}`;
+  const brief = `The verdict depends on what is meant by the ${shorten(recorded.invoke.f, 30)} of event ${
+    (recorded.completion ?? recorded.invoke).index
+  }.`;
+  const reason = { kind: 'too-little-evidence', brief, message: `${message}.`, advice } as const;
+  return { valid: 'unknown', summary: message, anomalies: [], reason };
+}
+
+/** Some tests name a transaction after what it does. */
+function asTransactions(table: OpTable): OpTable {
+  if (table.names.every((name) => name === 'txn')) return table;
+  const meanings = new Map<number, Meaning>();
+  for (let row = 0; row < table.size; row++) {
+    const { f, value } = table.operation(row).invoke;
+    if (f !== 'txn' && table.outcome[row] !== OUTCOME.fail && Array.isArray(value)) meanings.set(row, { f: 'txn' });
+  }
+  return revised(table, meanings);
+}
