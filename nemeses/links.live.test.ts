@@ -258,7 +258,7 @@ describe('partition', () => {
   });
 
   it('implements every static kind as described', async () => {
-    for (const [kind] of Object.entries(PARTITION_KINDS).filter(([, kind]) => 'shape' in kind)) {
+    for (const [kind] of Object.entries(PARTITION_KINDS).filter(([, kind]) => 'shape' in kind && !('groups' in kind))) {
       const value = await partition.start({ kind, order: ORDER, drop: 'stall' });
       const grudge = Object.entries(value.grudge ?? {}).flatMap(([to, senders]) =>
         senders.map((from) => `${from}${to}`),

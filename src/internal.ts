@@ -21,3 +21,4 @@ export { LOG_OPERATIONS, logStepsOf, logTable, malformedLogOperation } from './h
 export { LOG_PARTITIONS } from './history/log/partitions.js';
 export { exactNumber } from './history/exact-number.js';
 export { isPartition, OWN_KEY, SEND, STEPPED, type LogSteps } from './history/log/steps.js';
+export { joinKind, namesNodes, type NodeGroups } from './history/node-groups.js';

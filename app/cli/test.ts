@@ -65,7 +65,7 @@ function optionsOf(flags: Flags, context: CliContext): TestOptions {
  */
 async function batchOf(requested: TestOptions, flags: Flags, context: CliContext): Promise<Batch> {
   const resolve = targetResolver(context, (each, layout) => {
-    refuseUnknownNames(each);
+    refuseUnknownNames(each, layout.instances);
     if (requested.dryRun !== true) requireConsent(each, layout, flags);
   });
   const options: TestOptions & TargetOptions = requested.suite === undefined ? await resolve(requested) : requested;

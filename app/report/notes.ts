@@ -1,6 +1,7 @@
 import type { FaultNote } from '../../src/history/faults.js';
 import { clocksNote, type LeaderNote } from '../../src/history/notes.js';
 import type { Op } from '../../src/history/op.js';
+import { namesNodes } from '../../src/history/node-groups.js';
 
 /** ` (term 7)`. Empty if the number is only faultline's own count, which readers would take for the system's term. */
 export function termWords({ term, counted }: LeaderNote): string {
@@ -11,7 +12,7 @@ export function termWords({ term, counted }: LeaderNote): string {
 export function faultWords(nemesis: string, note: Pick<FaultNote, 'kind'> & Partial<FaultNote>): string {
   const { kind, targets = [], details: { drop, delayMs } = {} } = note;
   const how = [...(typeof drop === 'string' ? [drop] : []), ...(typeof delayMs === 'number' ? [`${delayMs} ms`] : [])];
-  const whom = targets.length === 0 ? '' : `: ${targets.join(', ')}`;
+  const whom = targets.length === 0 || namesNodes(kind) ? '' : `: ${targets.join(', ')}`;
   return `${nemesis} ${kind}${whom}${how.length === 0 ? '' : ` (${how.join(', ')})`}`;
 }
 

@@ -1,5 +1,5 @@
 import { NS_PER_MS, type Anomaly, type CheckContext, type RecordedFault, type Timing } from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+import { namesNodes, plural } from '../../src/internal.js';
 import { listOf } from '../shared/words.js';
 import { lengthMs, showSeconds } from './fault-words.js';
 import { isCut, type Failover, type Reign } from './failovers.js';
@@ -41,9 +41,14 @@ export function failoverEvidence(course: Course, timing: Timing, context: CheckC
   if (!timing.failover || !isPartitioned || isForced) return { words: seen };
   const cuts = course.faults.filter(isCut).map(firstStep);
   const long = longCuts(cuts, course.reigns, timing, context.nodes);
+  // Named nodes may never lead, and a reader must not take such a run for a test of the leader's loss.
+  const isSpared =
+    course.reigns.length > 0 &&
+    cuts.every(({ kind }) => namesNodes(kind)) &&
+    leaderCuts(cuts, course.reigns, context.nodes).length === 0;
   return long === undefined
     ? { words: seen, gap: tooShort(cuts, course, timing, context) }
-    : { words: `${long}; ${seen}` };
+    : { words: `${long}; ${isSpared ? 'the leader was never cut off; ' : ''}${seen}` };
 }
 
 /** A partition that flaps or moves holds each cut for only one step, however long it goes on. */

@@ -1,9 +1,10 @@
 import { NS_PER_MS, type RecordedFault } from '../../src/index.js';
+import { namesNodes } from '../../src/internal.js';
 import { listOf } from '../shared/words.js';
 
 /** `kill one of n2` */
 export function name({ nemesis, kind, targets }: RecordedFault): string {
-  return `${nemesis} ${kind}${targets.length === 0 ? '' : ` of ${listOf(targets)}`}`;
+  return `${nemesis} ${kind}${targets.length === 0 || namesNodes(kind) ? '' : ` of ${listOf(targets)}`}`;
 }
 
 export function events({ startIndex, endIndex }: RecordedFault): readonly number[] {

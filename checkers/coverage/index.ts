@@ -12,7 +12,7 @@ import {
   faultsOf,
   type RecordedFault,
 } from '../../src/index.js';
-import { isRunnerNote, leaderNote, phaseStart, plural } from '../../src/internal.js';
+import { isRunnerNote, leaderNote, namesNodes, phaseStart, plural } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { listOf } from '../shared/words.js';
 import { events, name } from './fault-words.js';
@@ -72,7 +72,7 @@ function check(history: History, context: CheckContext): CheckResult {
   const tolerated = isTolerated(untested, context);
   const past = pastLinks(history);
   const stalled = rounds.length > 0 && servedAmid(faults, history) ? [] : idle(faults, history, context);
-  const others = [...stalled, ...unserved(history, context), ...unended(faults)];
+  const others = [...stalled, ...unplayed(faults, context), ...unserved(history, context), ...unended(faults)];
   // Cuts that were too short say more than the nemeses that had no turn because of them.
   const early = evidence?.gaps.filter(({ kind, ops }) => kind === 'failover-untested' && ops.length > 0) ?? [];
   const missing = tolerated ? [] : without.filter(({ kind }) => early.length === 0 || kind !== 'no-effect');
@@ -192,6 +192,25 @@ function unproven(
       ];
     return [{ nemesis, finding: { kind: 'no-effect', message: `nemesis ${nemesis} ${why}`, brief, ops } }];
   });
+}
+
+/** Reports each fault between named nodes that never took effect: no other fault can stand in for it. */
+function unplayed(faults: readonly RecordedFault[], context: CheckContext): readonly Anomaly[] {
+  return context.nemeses.flatMap((nemesis) =>
+    (context.kinds?.[nemesis] ?? []).filter(namesNodes).flatMap((kind) => {
+      const started = faults.filter((fault) => fault.nemesis === nemesis && fault.kind === kind);
+      if (started.some(({ effect }) => effect?.observed === true)) return [];
+      const why =
+        started.length === 0 ? 'was never injected' : `had no observed effect: ${started[0]?.effect?.evidence ?? ''}`;
+      const brief = `The fault ${shorten(kind, 40)} did not take effect, so it was not tested.`;
+      return {
+        kind: 'no-effect',
+        message: `${nemesis}/${kind} ${why}`,
+        brief,
+        ops: started.map(({ startIndex }) => startIndex),
+      };
+    }),
+  );
 }
 
 /** Why a nemesis cannot work here, if one of its stops says so. That includes the stop after a failed start. */

@@ -41,7 +41,7 @@ export class ChangingPartition implements Fault {
     const { first, steps } = kind.course(start, order, drop, run);
     this.#value = {
       kind: start.kind,
-      targets: kind.targets(order),
+      targets: kind.targets(order, []),
       drop,
       ...(downMs === undefined ? {} : { downMs }),
       ...(upMs === undefined ? {} : { upMs }),

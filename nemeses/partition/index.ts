@@ -12,6 +12,7 @@ import {
   type LinkName,
   type Run,
 } from '../../src/index.js';
+import { joinKind } from '../../src/internal.js';
 import {
   changes,
   onceMet,
@@ -66,17 +67,23 @@ class Partition implements Fault {
     private readonly start: CutStart,
     private readonly kind: FixedKind,
   ) {
-    this.#value = { kind: start.kind, drop: start.drop };
+    this.#value = { kind: joinKind(start.kind, start.groups), drop: start.drop };
   }
 
   async begin(signal: AbortSignal): Promise<FaultValue> {
     const { run, start, kind } = this;
     const { order, ...leader } =
       kind.atLeader === true ? await aimAtLeader(run, start.order, signal) : { order: start.order };
-    const { drop } = start;
-    const grudge = kind.shape(order);
+    const { drop, groups = [] } = start;
+    const grudge = kind.shape(order, groups);
     const faults = grudgeFaults(grudge, drop);
-    this.#value = { kind: start.kind, targets: kind.targets(order), grudge: grudgeRecord(grudge), drop, ...leader };
+    this.#value = {
+      kind: this.#value.kind,
+      targets: kind.targets(order, groups),
+      grudge: grudgeRecord(grudge),
+      drop,
+      ...leader,
+    };
     this.#links = faults.map(({ from, to }) => ({ from, to }));
     this.inForce = true;
     this.#value = { ...this.#value, ...(await this.#apply(faults)) };

@@ -1,5 +1,6 @@
 import {
   bridge,
+  completeGrudge,
   deafenFirst,
   halves,
   isolateFirst,
@@ -11,18 +12,19 @@ import {
   type FaultKind,
   type Grudge,
 } from '../../src/index.js';
+import type { NodeGroups } from '../../src/internal.js';
 import { chases, flaps, moves, swizzles, type CourseKind } from './courses.js';
 
 /** A kind of partition. It either has a fixed `shape` or follows a changing `course`. */
 export type PartitionKind = FixedKind | ChangingKind;
-export type FixedKind = CutKind & { readonly shape: (order: readonly string[]) => Grudge };
+export type FixedKind = CutKind & { readonly shape: (order: readonly string[], groups: NodeGroups) => Grudge };
 export type ChangingKind = CutKind & CourseKind;
 
 interface CutKind extends FaultKind {
   /** With fewer nodes, it would cut nothing or be identical to another kind. */
   readonly minNodes: number;
   /** Returns the nodes to record as targets. */
-  readonly targets: (order: readonly string[]) => readonly string[];
+  readonly targets: (order: readonly string[], groups: NodeGroups) => readonly string[];
 }
 
 /** A changing partition lasts longer, because it consists of many cuts. */
@@ -31,6 +33,21 @@ const changing = (course: CourseKind): CourseKind & { lengthFactor: number } => 
 const first = (order: readonly string[]): readonly string[] => order.slice(0, 1);
 const minority = (order: readonly string[]): readonly string[] => order.slice(0, minoritySize(order.length));
 const half = (order: readonly string[]): readonly string[] => order.slice(0, Math.floor(order.length / 2));
+
+/**
+ * The nodes outside the largest set that stays connected. If that set is no majority, all nodes are targets, so that
+ * nobody expects the service to answer.
+ */
+function outsiders(order: readonly string[], groups: NodeGroups): readonly string[] {
+  const smaller = groups
+    .toSorted((a, b) => a.length - b.length)
+    .slice(0, -1)
+    .flat();
+  return smaller.length <= minoritySize(order.length) ? smaller : order;
+}
+
+const named = { minNodes: 2, onlyIfNamed: true, targets: outsiders };
+const apart = (_: readonly string[], groups: NodeGroups): Grudge => completeGrudge(groups);
 
 export const PARTITION_KINDS = {
   flapping: {
@@ -111,5 +128,23 @@ export const PARTITION_KINDS = {
     minNodes: 3,
     ...changing(swizzles),
     targets: (order) => order,
+  },
+  split: {
+    description: 'Separates named groups from each other and from the rest, as in `split:n1+n2` or `split:n1/n2`.',
+    ...named,
+    groups: { coversAll: true },
+    shape: apart,
+  },
+  between: {
+    description: 'Cuts only the links between named groups, as in `between:n1/n3`. Other nodes still reach all.',
+    ...named,
+    groups: {},
+    shape: apart,
+  },
+  'from-to': {
+    description: 'Blocks messages from one named group to another, as in `from-to:n1/n2+n3`, but not the other way.',
+    ...named,
+    groups: { max: 2 },
+    shape: (_, [senders = [], receivers = []]) => oneWay(receivers, senders),
   },
 } satisfies Record<string, PartitionKind>;

@@ -83,7 +83,9 @@ export const TEST_OPTIONS = {
   },
   nemesis: {
     flag: '--nemesis <names>',
-    help: 'faults to inject, separated by commas, or all or none; select a single kind as in partition/leader',
+    help:
+      'faults to inject, separated by commas, or all or none; select a single kind as in partition/leader, ' +
+      'or cut off named nodes as in partition/split:n1+n2',
     defaultText: 'all',
     ...NAMES,
   },

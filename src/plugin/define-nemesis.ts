@@ -9,7 +9,8 @@ import { assertShape, checked, METHOD } from './define.js';
 import { FaultLifecycle, NO_FAULT, type Fault } from './fault-lifecycle.js';
 import { faultSchedule, paceFor, type ScheduledKind } from './fault-schedule.js';
 import { chooseTargets, releaseNode, reserveNode, type FaultStart, type TargetRule } from './fault-targets.js';
-import type { FaultEnd, FaultValue, Nemesis } from './nemesis.js';
+import type { FaultEnd, FaultValue, GroupRule, Nemesis } from './nemesis.js';
+import { joinKind, splitKind } from '../history/node-groups.js';
 import type { Run } from './system.js';
 
 /** One kind of fault that a nemesis injects. Runs that do not meet its conditions skip it. */
@@ -23,6 +24,8 @@ export interface FaultKind extends Pick<TargetRule, 'count' | 'atLeader'> {
   readonly when?: (run: Run) => boolean;
   /** If set, a run uses this kind only if `--nemesis` names it, as `nemesis/kind`. It is then favored by default. */
   readonly onlyIfNamed?: boolean;
+  /** If set with `onlyIfNamed`, `--nemesis` must name nodes, as `nemesis/kind:n1+n2/n3`. The start has the `groups`. */
+  readonly groups?: GroupRule;
   /** Whether it comes early and often: the usual schedule plays all favored kinds before each of the others. */
   readonly favored?: (run: Run) => boolean;
   /** Multiplies the usual length of a fault. */
@@ -103,9 +106,10 @@ export function defineNemesis(draft: Nemesis | NemesisDraft): Nemesis {
   const byKind = <T>(pick: (kind: FaultKind) => T): Record<string, T> =>
     Object.fromEntries(Object.entries(draft.kinds).map(([key, kind]) => [key, pick(spelledOut(kind))]));
   const kindsIfNamed = Object.entries(byKind((kind) => kind.onlyIfNamed)).flatMap(([kind, is]) => (is ? kind : []));
+  const groups = Object.entries(byKind((kind) => kind.groups)).flatMap(([kind, rule]) => (rule ? [[kind, rule]] : []));
   const drawFault: Nemesis['drawFault'] = (kind, random, run) =>
     possibleKinds(draft, run).some((each) => each.name === kind)
-      ? (draft.parameters?.draw(kind, random, run) ?? {})
+      ? (draft.parameters?.draw(parseKind(draft, kind).kind, random, run) ?? {})
       : undefined;
   return checked('nemesis', {
     ...(draft.schedule === undefined ? { drawFault } : {}),
@@ -117,6 +121,7 @@ export function defineNemesis(draft: Nemesis | NemesisDraft): Nemesis {
     kindNeeds: byKind((kind) => kind.needs ?? []),
     kindNodes: byKind((kind) => kind.minNodes ?? 1),
     ...(kindsIfNamed.length === 0 ? {} : { kindsIfNamed }),
+    ...(groups.length === 0 ? {} : { kindGroups: Object.fromEntries(groups) as Record<string, GroupRule> }),
     create: (run) =>
       new FaultLifecycle({
         oneAtATime,
@@ -133,13 +138,22 @@ function spelledOut(kind: string | FaultKind): FaultKind {
   return typeof kind === 'string' ? { description: kind } : kind;
 }
 
+/** A plug-in's own kind may have a colon in its name. */
+function parseKind({ kinds }: NemesisDraft, text: string): ReturnType<typeof splitKind> {
+  return text in kinds ? { kind: text } : splitKind(text);
+}
+
 function usualSchedule(draft: NemesisDraft, run: Run, random: Random): Generator {
   const nodes = run.cluster.nodes.map(({ name }) => name);
   return faultSchedule({
     random,
     pace: paceFor(run, draft.name),
     kinds: possibleKinds(draft, run),
-    choose: (kind, chance) => ({ kind, order: chance.shuffle(nodes), ...draft.parameters?.draw(kind, chance, run) }),
+    choose: (kind, chance) => ({
+      kind,
+      order: chance.shuffle(nodes),
+      ...draft.parameters?.draw(parseKind(draft, kind).kind, chance, run),
+    }),
   });
 }
 
@@ -152,9 +166,11 @@ function possibleKinds(draft: NemesisDraft, run: Run): readonly ScheduledKind[] 
     const { minNodes = 1, needs = [], when, onlyIfNamed, favored, lengthFactor = 1 } = spelledOut(kind);
     if (minNodes > cluster.nodes.length || system.unbearable?.[`${draft.name} ${name}`] !== undefined) return [];
     if (!needs.every(isSupported) || when?.(run) === false) return [];
-    if (onlyIfNamed === true && run.paces?.[draft.name]?.kinds?.includes(name) !== true) return [];
+    const asked = run.paces?.[draft.name]?.kinds ?? [];
+    const names = onlyIfNamed === true ? asked.filter((each) => parseKind(draft, each).kind === name) : [name];
+    if (names.length === 0) return [];
     const factor = typeof lengthFactor === 'number' ? lengthFactor : lengthFactor(run);
-    return [{ name, lengthFactor: factor, isFavored: favored?.(run) ?? onlyIfNamed === true }];
+    return names.map((name) => ({ name, lengthFactor: factor, isFavored: favored?.(run) ?? onlyIfNamed === true }));
   });
 }
 
@@ -169,10 +185,11 @@ function parseStart(draft: NemesisDraft, run: Run, recorded: unknown): FaultStar
     const issues = [start, drawn].flatMap((result) => result?.error?.issues ?? []);
     throw bad([...new Set(issues.map(({ path, message }) => `${path.join('.')}: ${message}`))].join('; '));
   }
-  if (!kinds.includes(start.data.kind)) throw bad(`no kind "${start.data.kind}"`, `Use one of: ${kinds.join(', ')}.`);
-  const stranger = start.data.order.find((node) => !nodes.includes(node));
+  const named = parseKind(draft, start.data.kind);
+  if (!kinds.includes(named.kind)) throw bad(`no kind "${named.kind}"`, `Use one of: ${kinds.join(', ')}.`);
+  const stranger = [...start.data.order, ...(named.groups?.flat() ?? [])].find((node) => !nodes.includes(node));
   if (stranger !== undefined) throw bad(`no node "${stranger}"`, `The nodes are: ${nodes.join(', ')}.`);
-  return { ...start.data, ...drawn?.data };
+  return { ...start.data, ...named, ...drawn?.data };
 }
 
 /** A fault defined by a `start` function. If the nemesis stops programs, the nodes are reserved until healed. */
@@ -198,7 +215,11 @@ class PlainFault implements Fault {
     const rule = { ...spelledOut(draft.kinds[start.kind] ?? ''), unreserved: endsPrograms };
     const chosen = await chooseTargets(run, start, rule, signal);
     const nodes = endsPrograms ? await this.#reserve(chosen.nodes) : chosen.nodes;
-    this.#value = { ...chosen.value, targets: nodes.map(({ name }) => name) };
+    this.#value = {
+      ...chosen.value,
+      ...(start.groups && { kind: joinKind(start.kind, start.groups) }),
+      targets: nodes.map(({ name }) => name),
+    };
     const [first, ...others] = nodes;
     if (first === undefined) return this.#value;
     const started = await draft.start({ ...start, nodes: [first, ...others] }, run, signal);

@@ -8,6 +8,8 @@ import { whoLeads } from './who-leads.js';
 export interface FaultStart<Kind extends string = string> {
   readonly kind: Kind;
   readonly order: readonly string[];
+  /** The nodes that the user has named, if the kind takes `groups`. */
+  readonly groups?: readonly (readonly string[])[];
 }
 
 /** Which nodes a fault hits. */

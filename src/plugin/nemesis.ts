@@ -25,6 +25,14 @@ export interface FaultEnd extends FaultValue {
   readonly obstacle?: string;
 }
 
+/** Which groups of nodes a kind of fault takes. There are at least two: after a single one, the rest is the second. */
+export interface GroupRule {
+  /** The largest number of groups. */
+  readonly max?: number;
+  /** If set, the nodes that are not named always form a further group. */
+  readonly coversAll?: boolean;
+}
+
 export interface NemesisCall {
   /** `start` injects a fault, and `stop` heals it. */
   readonly f: 'start' | 'stop';
@@ -54,6 +62,8 @@ export interface Nemesis {
   readonly kindNodes?: Readonly<Record<string, number>>;
   /** The kinds that a run uses only if `--nemesis` names them. */
   readonly kindsIfNamed?: readonly string[];
+  /** The kinds for which `--nemesis` names groups of nodes, as in `partition/split:n1+n2/n3`. */
+  readonly kindGroups?: Readonly<Record<string, GroupRule>>;
   /**
    * Returns the random parameters of a fault of this kind, or undefined if the run does not allow the kind. A round of
    * faults adds `kind` and `order` (the nodes, targets first) to make the value of a `start`. A nemesis without this

@@ -1,4 +1,5 @@
 import type { RecordedFault } from '../../../src/history/faults.js';
+import { namesNodes, splitKind } from '../../../src/history/node-groups.js';
 import { andList } from '../../shared/text.js';
 
 /** What the built-in faults do. The first match of `nemesis/kind` counts, and `@` stands for the targets. */
@@ -48,11 +49,21 @@ export function faultPhrase(fault: RecordedFault, leader: string | undefined, no
   const { nemesis, kind, targets, harm } = fault;
   const name = `${nemesis}/${kind}`;
   if (targets.length === 0) return `The fault ${name} hit no particular node`;
+  if (nemesis === 'partition' && namesNodes(kind)) return namedCut(kind) + length;
   if (nemesis === 'transfer') return `Leader ${targets[0]} asked to hand over to ${targets[1] ?? 'another node'}`;
   const state = harm.stateLabel ?? (harm.state === 'killed' || harm.state === 'paused' ? harm.state : `hit by ${name}`);
   const lasting = PHRASES.find(([pattern]) => pattern.test(name))?.[1] ?? `@ ${state}`;
   const phrase = EVENTS[name] ?? (state === 'killed' ? lasting.replace('killed', '$& and down') : lasting) + length;
   return phrase.replace('@', whom(targets, leader, nodes)).replace(/^(?!n\d)./, (letter) => letter.toUpperCase());
+}
+
+function namedCut(text: string): string {
+  const { kind, groups = [] } = splitKind(text);
+  const sides = groups.map((group) => group.join(', '));
+  if (kind === 'from-to') return `Messages from ${sides.join(' to ')} blocked`;
+  return kind === 'split'
+    ? `Cluster split into ${sides.join(' | ')}`
+    : `Only the links between ${sides.join(' | ')} cut`;
 }
 
 function whom(targets: readonly string[], leader: string | undefined, nodes: number): string {

@@ -1,4 +1,5 @@
 import { TEST_OPTIONS } from '../../../src/options/test-options.js';
+import { namesNodes } from '../../../src/history/node-groups.js';
 import { systems, workloads } from '../../registry/built-ins.js';
 import { modelFor, promisesOf } from '../../registry/models.js';
 import { EVENTUAL, promiseInWords } from '../../registry/promises.js';
@@ -8,6 +9,7 @@ import { briefOf } from '../../shared/findings.js';
 import { resultAnswer } from '../../shared/result-answer.js';
 import { plural, shellWord } from '../../shared/text.js';
 import { isInUse } from '../../store/deployed.js';
+import { faultNames } from '../../store/fault-names.js';
 import type { StoredAnomaly, StoredChecker, StoredPlan, StoredResults } from '../../store/schema.js';
 import { goneIn } from '../record/gone-servers.js';
 import { LOGGED } from './log-findings.js';
@@ -179,6 +181,8 @@ function remedyFor(gap: string | undefined, plan: StoredPlan): string {
   if (!isAboutLength || timing?.failover !== true) return runLonger(plan);
   if (timing.declared?.by === 'electionTimeoutMs')
     return `Repeat it with longer faults: --fault-length ${Math.ceil(timing.declared.ms / 1000)}s, and without --time.`;
+  if (timing.declared?.by !== '--fault-length' && faultNames(plan).some(namesNodes))
+    return 'Say how long the cut must last for the system to react: repeat it with, for example, --fault-length 30s.';
   if (gap === 'failover-untested' && timing.needsLeaderCut === true && rounds === undefined)
     return 'Repeat it without --time, or with --nemesis partition/leader.';
   if (timing.declared !== undefined || leastTimeMs !== undefined) return runLonger(plan);

@@ -15,7 +15,7 @@ import { defined } from '../../shared/defined.js';
 import { lookUp } from '../../shared/suggest.js';
 import type { StoredChecker, StoredPlan, StoredResults } from '../../store/schema.js';
 import { livenessBoundOf } from '../../store/timing.js';
-import { askedKinds } from '../plan/nemeses.js';
+import { askedKinds } from '../../store/fault-names.js';
 import { promisedCheckers } from '../plan/promised.js';
 import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import { goneIn } from '../record/gone-servers.js';

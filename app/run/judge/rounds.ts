@@ -31,7 +31,7 @@ const UNIT_WORDS: Readonly<Record<RoundEnd['unitFrom'], string>> = {
 const NO_FAILOVER = 'No failover was expected, so the faults had fixed lengths.';
 
 /** The faults that split the cluster into their targets and the rest. */
-const SPLITS = /^partition\/(one-node|halves|leader|node|.*-minority)$/;
+const SPLITS = /^partition\/(one-node|halves|leader|node|.*-minority|split:.*)$/;
 
 /**
  * The nemeses that the verdict does not require, because one run has too few rounds for all. Those that --nemesis names

@@ -11,9 +11,10 @@ import type { System } from '../../../src/plugin/system.js';
 import { FULL_DISK_SPARED } from '../../deployed/spared.js';
 import { clusters, nemeses } from '../../registry/built-ins.js';
 import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
-import { lookUp } from '../../shared/suggest.js';
+import { guess, lookUp } from '../../shared/suggest.js';
 import type { StoredPace, StoredPlan } from '../../store/schema.js';
 import { systemNeeds } from '../../shared/system-needs.js';
+import { GROUPS_HINT, kindIn } from './named-nodes.js';
 import { hasLayer, LAYER_KINDS, usesLayer } from './power.js';
 import { nemesisIn } from './rounds.js';
 
@@ -95,13 +96,25 @@ export function askedFaults(
   nemeses: Readonly<Record<string, Nemesis>>,
 ): { readonly names: readonly string[]; readonly kinds: AskedKinds } {
   const kinds: Record<string, readonly string[]> = {};
-  for (const word of words.filter((each) => each.includes('/'))) {
+  for (const [i, word] of words.entries()) {
     const name = nemesisIn(word);
-    const { kinds: known, kindsIfNamed = [] } = lookUp<Nemesis>('nemesis', name, nemeses);
-    const kind = word.slice(name.length + 1);
+    // A comma between nodes starts another word.
+    if (!(name in nemeses) && kindIn(words[i - 1] ?? '', nemeses).groups !== undefined)
+      throw usageError(`unknown nemesis "${name}".${guess(name, Object.keys(nemeses))}`, GROUPS_HINT);
+    if (!(name in nemeses) && name.includes(':')) throw usageError(`unknown nemesis "${name}"`, GROUPS_HINT);
+    if (!word.includes('/')) continue;
+    const { kinds: known, kindsIfNamed = [], kindGroups } = lookUp<Nemesis>('nemesis', name, nemeses);
+    const { kind, groups } = kindIn(word, nemeses);
+    if (kindGroups !== undefined && !(kind in known) && /[:+|=]|^n\d/.test(kind))
+      throw usageError(
+        `--nemesis ${word}: the kinds that take nodes are ${Object.keys(kindGroups).join(', ')}`,
+        GROUPS_HINT,
+      );
     lookUp(`kind of ${name}`, kind, known);
+    if (kindGroups?.[kind] !== undefined && groups === undefined)
+      throw usageError(`--nemesis ${word}: the nodes are missing`, GROUPS_HINT);
     if (!words.includes(name) || kindsIfNamed.includes(kind))
-      kinds[name] = [...new Set([...(kinds[name] ?? []), kind])];
+      kinds[name] = [...new Set([...(kinds[name] ?? []), word.slice(name.length + 1)])];
   }
   return { names: [...new Set(words.map(nemesisIn))], kinds };
 }
@@ -143,7 +156,7 @@ function kindRefusal(
   host: HostReport | undefined,
 ): readonly [why: string, remedy: string] | undefined {
   const { name, kindNodes = {}, kindNeeds = {} } = nemesis ?? {};
-  const unbearable = system.unbearable?.[`${name} ${kind}`];
+  const unbearable = system.unbearable?.[`${name} ${kindIn(`${name}/${kind}`).kind}`];
   if (unbearable !== undefined)
     return [`${system.name} is not designed to survive this fault: ${unbearable}`, 'Remove it from the options.'];
   const least = kindNodes[kind] ?? 1;
@@ -248,12 +261,6 @@ function unable(nemesis: Nemesis, host: HostReport, system: System): FaultlineEr
     `--nemesis ${nemesis.name} is not available on the ${host.provider} cluster: ${reasons}`,
     [...new Set(remedies), doctorHint(host)].join(' '),
   );
-}
-
-/** Returns the fault kinds that the user requested. Empty once a simulated world is drawn, as the seed chose those. */
-export function askedKinds({ paces = {}, world }: StoredPlan): AskedKinds {
-  const entries = world === undefined ? Object.entries(paces) : [];
-  return Object.fromEntries(entries.flatMap(([name, { kinds }]) => (kinds === undefined ? [] : [[name, kinds]])));
 }
 
 /**

@@ -7,6 +7,7 @@ import { usageError } from '../../../src/options/option-spec.js';
 import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import { noticedFaultMs, recoveryLimitMs } from '../../../src/plugin/limits.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
+import { namesNodes } from '../../../src/history/node-groups.js';
 import type { System } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
 import { Random } from '../../../src/random/random.js';
@@ -26,6 +27,7 @@ import type { RunParts } from '../record/provision.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
 import { systemNeeds } from '../../shared/system-needs.js';
 import { chooseLinks, refuseUnmetNeeds } from './links.js';
+import { withNumberedNodes, type NodeSources } from './named-nodes.js';
 import { askedFaults, chooseNames, chooseNemeses, leftOutText, meansAll, settledNodes } from './nemeses.js';
 import { loadOf } from './portfolio.js';
 import { powerAnswer, skipsLayer, withPowerAdvice, withPowerIfPromised } from './power.js';
@@ -61,7 +63,14 @@ function draftPlan(options: Options, firstSeed: number, number: number, host?: H
   const workloadName = cycle[number % cycle.length] ?? '';
   const promise = promiseFor(workloadName);
   const limited = withDisksSpared(withPowerIfPromised(system, provider, survivesPower), promise);
-  const faults = chooseNemeses(options.nemesis, limited, settledNodes(options, provider, system), host);
+  const sources = { count: nodes, hosts: options.hosts, instances: options.deployed?.instances };
+  const words = new Map(options.nemesis?.map((word) => [withNumberedNodes(word, sources), word]));
+  const faults = chooseNemeses(
+    options.nemesis && [...words.keys()],
+    limited,
+    settledNodes(options, provider, system),
+    host,
+  );
   const workload = checkedWorkload(workloadName, options, system, promise);
   refuseUnsimulated(options, provider, system);
   if (host !== undefined) refuseUnmetNeeds(system, host);
@@ -98,7 +107,9 @@ function draftPlan(options: Options, firstSeed: number, number: number, host?: H
     nodes,
     workload: [workload.name],
     promise: askedPromise(options.promise, workload.name),
-    nemesis: hasFaults ? [...new Set([...faultNames(faults), ...(deployed?.unspared ?? [])])] : ['none'],
+    nemesis: hasFaults
+      ? [...new Set([...faultNames(faults).map((name) => words.get(name) ?? name), ...(deployed?.unspared ?? [])])]
+      : ['none'],
     time,
     faultLength,
     rate: rateFor(time),
@@ -164,7 +175,12 @@ function finalReadsMs({ rate, timeMs, concurrency, nodes }: StoredPlan): number 
 }
 
 /** Catches misspelled names before a deployment is started to find out what it supports. */
-export function refuseUnknownNames({ nemesis = ['all'], workload = ['all'], schedule = [], promise }: Options): void {
+export function refuseUnknownNames(
+  { nemesis = ['all'], workload = ['all'], schedule = [], promise }: Options,
+  instances?: NodeSources['instances'],
+): void {
+  if (instances !== undefined)
+    for (const word of nemesis) withNumberedNodes(word, { count: instances.length, instances });
   if (nemesis.join() !== 'none') chooseNames('nemesis', askedFaults(nemesis, nemeses).names, Object.keys(nemeses));
   chooseNames(
     'workload',
@@ -315,7 +331,8 @@ function refuseUnsimulated({ about }: Options, provider: ClusterProvider, { name
 /** Draws the unspecified options of a simulated run from its seed. The repeat command must omit the same options. */
 function drawWorld(plan: StoredPlan, options: Options, settled: Options): StoredPlan {
   const pinned: Pinned = {
-    nodes: options.nodes !== undefined,
+    // The sides of a named cut depend on the number of nodes.
+    nodes: options.nodes !== undefined || faultNames(plan).some(namesNodes),
     nemeses: !meansAll(options.nemesis),
     // The length of the faults determines that of the load phase.
     time: options.time !== undefined || options.faultLength !== undefined,

@@ -1,3 +1,4 @@
+import { namesNodes } from '../../../src/history/node-groups.js';
 import type { System } from '../../../src/plugin/system.js';
 import type { Random } from '../../../src/random/random.js';
 import { isBuiltInNemesis } from '../../registry/built-ins.js';
@@ -81,11 +82,11 @@ export function drawRounds(
       },
     ]);
   const single = (name: string): void => {
-    const fault = dice.fault(...faults.filter((each) => nemesisIn(each) === name));
+    const fault = dice.fault(...faults.filter((each) => [each, nemesisIn(each)].includes(name)));
     add('single', [{ fault, at: dice.pick('leader', 'any'), to: { plus: dice.between(1, 2) } }]);
   };
-  // The user has loaded a plug-in's nemesis on purpose, so even a short run must reach it.
-  for (const name of singles) if (!isBuiltInNemesis(name)) single(name);
+  // The user has named these nodes or loaded a plug-in's nemesis on purpose, so even a short run must reach them.
+  for (const name of [...faults.filter(namesNodes), ...singles.filter((each) => !isBuiltInNemesis(each))]) single(name);
   const deck = [...sequences];
   while (rounds.length < count) {
     const [rarest] = [...uses].sort((a, b) => a[1] - b[1])[0] ?? [];

@@ -2,6 +2,7 @@ import type { HostReport } from '../../../src/control/host-report.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { kindsOn } from '../../../src/plugin/nemesis.js';
+import { namesNodes } from '../../../src/history/node-groups.js';
 import type { System } from '../../../src/plugin/system.js';
 import { Random } from '../../../src/random/random.js';
 import { clusters, nemeses } from '../../registry/built-ins.js';
@@ -149,6 +150,7 @@ export function allowedFaults(plan: StoredPlan, system: System, host: HostReport
       (named?.includes(kind) ?? nemesis.kindsIfNamed?.includes(kind) !== true) &&
       (isLayered || !LAYER_KINDS.includes(`${name}/${kind}`)) &&
       (host === undefined || obstacles({ needs: nemesis.kindNeeds?.[kind] ?? [] }, host, system).length === 0);
-    return kindsOn(plan.nodes, nemesis).flatMap((kind) => (isAllowed(kind) ? `${name}/${kind}` : []));
+    const kinds = new Set([...kindsOn(plan.nodes, nemesis).filter(isAllowed), ...(named?.filter(namesNodes) ?? [])]);
+    return [...kinds].map((kind) => `${name}/${kind}`);
   });
 }

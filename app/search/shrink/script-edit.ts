@@ -1,3 +1,5 @@
+import { namesNodes } from '../../../src/history/node-groups.js';
+import { faultNote } from '../../../src/history/faults.js';
 import type { StoredPlan, StoredScript, StoredTimedFault, StoredTimedOp } from '../../store/schema.js';
 
 /** A scripted operation and its phase. */
@@ -89,7 +91,9 @@ function nodesIn(plan: ScriptedPlan): readonly string[] {
 /** Moves the plan to fewer nodes and renumbers them. Returns undefined if the script needs more nodes. */
 export function onFewerNodes(plan: ScriptedPlan, nodes: number): ScriptedPlan | undefined {
   const used = nodesIn(plan);
-  if (used.length > nodes || plan.nodes <= nodes) return undefined;
+  // A cut that the user has named must keep its nodes and their names.
+  const isNamed = plan.script.faults?.some(({ value }) => namesNodes(faultNote(value)?.kind ?? '')) === true;
+  if (isNamed || used.length > nodes || plan.nodes <= nodes) return undefined;
   const all = Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`);
   const kept = [...used, ...all.filter((name) => !used.includes(name))].slice(0, nodes).sort();
   const names = new Map(kept.map((name, i) => [name, `n${i + 1}`]));
