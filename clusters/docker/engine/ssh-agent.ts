@@ -2,15 +2,18 @@ import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { Agent } from 'node:http';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { Duplex, type DuplexOptions } from 'node:stream';
 import { FaultlineError } from '../../../src/index.js';
+import { tryOr } from '../../shared/fallback.js';
 import type { EngineAddress } from './address.js';
 
 const CONNECT_SECONDS = 5;
 /** Idle connections close after this time. */
 const PERSIST_SECONDS = 15;
 const KEPT_CHARACTERS = 2000;
+/** macOS has 104 bytes for a socket's path. ssh appends 17 characters while it sets up, and a NUL follows. */
+const LONGEST_CONTROL_PATH = 104 - 17 - 1;
 
 /**
  * An HTTP agent that connects through `ssh <host> docker system dial-stdio`, like the docker command, so ssh's keys,
@@ -32,24 +35,33 @@ export function sshAgent(address: Extract<EngineAddress, { kind: 'ssh' }>): Agen
     '--',
     target,
     'docker',
+    ...(address.socket === undefined ? [] : [`--host=unix://${address.socket}`]),
     'system',
     'dial-stdio',
   ];
   return Object.assign(agent, { createConnection: () => connectionOf(args) });
 }
 
-/** Options for multiplexing all sessions over one connection. The control socket is in a private folder. */
+/** Options for multiplexing all sessions over one connection, or none if there is no place for the control socket. */
 function sharing(): readonly string[] {
-  const folder = mkdtempSync(join(tmpdir(), 'fl-ssh-'));
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
-  return [
-    '-o',
-    'ControlMaster=auto',
-    '-o',
-    `ControlPath=${join(folder, '%C')}`,
-    '-o',
-    `ControlPersist=${PERSIST_SECONDS}`,
-  ];
+  const socket = controlPath([tmpdir(), '/tmp']);
+  if (socket === undefined) return [];
+  process.once('exit', () => rmSync(dirname(socket), { recursive: true, force: true }));
+  return ['-o', 'ControlMaster=auto', '-o', `ControlPath=${socket}`, '-o', `ControlPersist=${PERSIST_SECONDS}`];
+}
+
+/**
+ * Creates a private folder below the first parent that ssh can use, and returns the path for a socket in it. ssh
+ * interprets spaces, quotes, `%` and `$` in the path.
+ */
+export function controlPath(parents: readonly string[]): string | undefined {
+  const fits = (parent: string): boolean =>
+    /^\/[\w/.+@-]*$/.test(parent) && join(parent, 'fl-ssh-XXXXXX', 'socket').length <= LONGEST_CONTROL_PATH;
+  for (const parent of parents.filter(fits)) {
+    const folder = tryOr(() => mkdtempSync(join(parent, 'fl-ssh-')), undefined);
+    if (folder !== undefined) return join(folder, 'socket');
+  }
+  return undefined;
 }
 
 /** A stream with the socket methods that an HTTP agent needs. It keeps the process alive only while in use. */
