@@ -1,6 +1,7 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { FaultlineError, type ClockSetting, type Support } from '../../../src/index.js';
+import { tryOr } from '../fallback.js';
 
 const LIBRARY = 'libfaketimeMT.so.1';
 
@@ -21,13 +22,30 @@ export function clockSupportOn(architecture: string, support: Support): Support 
   };
 }
 
-/** Where libfaketime is on this machine, or undefined. */
-export function findFaketime(): string | undefined {
+/** Where distributions and `make install` put libraries. Debian has a further folder for each architecture. */
+const LIBRARY_FOLDERS = ['usr/lib', 'usr/lib64', 'usr/local/lib', 'usr/local/lib64'];
+/** The numbers of the architectures in an ELF header. */
+const MACHINES: Readonly<Record<string, number>> = { x64: 62, arm64: 183 };
+
+/**
+ * Where libfaketime is on this machine, or undefined. It skips builds for other processors, which lie beside it on
+ * systems with several architectures, and builds for musl.
+ */
+export function findFaketime(root = '/', architecture: string = process.arch): string | undefined {
   if (process.platform !== 'linux') return undefined;
-  const folders = existsSync('/usr/lib')
-    ? readdirSync('/usr/lib').map((name) => join('/usr/lib', name, 'faketime'))
-    : [];
-  return folders.map((folder) => join(folder, LIBRARY)).find((path) => existsSync(path));
+  const folders = LIBRARY_FOLDERS.map((folder) => join(root, folder)).flatMap((folder) => [
+    ...tryOr(() => readdirSync(folder), []).flatMap((name) => (name.includes('-linux-') ? join(folder, name) : [])),
+    folder,
+  ]);
+  const suits = (file: Buffer): boolean =>
+    isElf64(file) && [undefined, file.readUInt16LE(18)].includes(MACHINES[architecture]) && file.includes('libc.so.6');
+  return folders
+    .flatMap((folder) => [join(folder, 'faketime', LIBRARY), join(folder, LIBRARY)])
+    .find((path) => tryOr(() => suits(readFileSync(path)), false));
+}
+
+function isElf64(file: Buffer): boolean {
+  return file.length >= 64 && file.readUInt32BE(0) === 0x7f454c46 && file[4] === 2 && file[5] === 1;
 }
 
 /**
@@ -47,8 +65,7 @@ const DYNAMIC_SYMBOLS = 11;
  * those of the next library. Throws FaultlineError `no-clock` unless the file is 64-bit little-endian ELF (elf(5)).
  */
 export function withoutFunctions(library: Buffer, names: ReadonlySet<string>): Buffer {
-  if (library.length < 64 || library.readUInt32BE(0) !== 0x7f454c46 || library[4] !== 2 || library[5] !== 1)
-    throw new FaultlineError('no-clock', 'libfaketime is not a 64-bit little-endian library');
+  if (!isElf64(library)) throw new FaultlineError('no-clock', 'libfaketime is not a 64-bit little-endian library');
   const changed = Buffer.from(library);
   const headers = Number(library.readBigUInt64LE(40));
   const section = (

@@ -28,7 +28,12 @@ export function clockSupport(): Support {
   // Checked last, because a glibc system may have musl installed too.
   if (existsSync('/lib') && readdirSync('/lib').some((name) => name.startsWith('ld-musl')))
     return { ok: false, why: 'libfaketime does not work with musl' };
-  return { ok: false, why: 'libfaketime is not installed', remedy: 'apt-get install libfaketime' };
+  return { ok: false, why: 'libfaketime is not installed', remedy: `${installer()} libfaketime` };
+}
+
+function installer(): string {
+  if (existsSync('/usr/bin/dnf')) return 'dnf install';
+  return existsSync('/etc/arch-release') ? 'pacman -S' : 'apt-get install';
 }
 
 /**
