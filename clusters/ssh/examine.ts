@@ -66,7 +66,8 @@ export async function namedHosts(
       { kind: 'usage', hint: 'Pass --hosts user@h1,user@h2,user@h3, or a file with one host per line.' },
     );
   }
-  return { hosts: access.hosts.slice(0, nodeCount).map(parseAddress), credentials: await credentialsOf(access) };
+  const hosts = access.hosts.slice(0, nodeCount).map(parseAddress);
+  return { hosts, credentials: await credentialsOf(access, hosts) };
 }
 
 /** The mechanisms for link faults that every host supports. */

@@ -1,7 +1,7 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { judgeKey, knownName, knownTypes, parseKnownHosts } from './known-hosts.js';
+import { judgeHost, judgeKey, knownName, knownTypes, parseKnownHosts } from './known-hosts.js';
 
 const [hostKey, other] = [Buffer.from('own key'), Buffer.from('other key')];
 const [keyText, otherText] = [hostKey.toString('base64'), other.toString('base64')];
@@ -30,6 +30,20 @@ describe('the keys of known hosts', () => {
       'unknown',
       'unknown',
     ]);
+  });
+
+  it.each([
+    [`h1 ssh-ed25519 ${keyText}`, 'known'],
+    [`h1 ssh-ed25519 ${otherText}`, 'unknown'],
+    [`h1 ssh-ed25519 ${keyText}\n[h1]:2222 ssh-ed25519 ${otherText}`, 'changed'],
+    [`h1 ssh-ed25519 ${keyText}\n@revoked h1 ssh-ed25519 ${keyText}`, 'revoked'],
+  ])('count for another port only if that has no entry: %j', (text, kind) => {
+    expect(judgeHost(parseKnownHosts(text, 'known'), 'h1', 2222, hostKey).kind).toBe(kind);
+  });
+
+  it('can have many wildcards', () => {
+    const text = `${'*?'.repeat(40)}x ssh-ed25519 ${keyText}`;
+    expect([judge(text, 'a'.repeat(200)), judge(text, `${'a'.repeat(200)}x`)]).toEqual(['unknown', 'known']);
   });
 
   it('can have hashed names', () => {

@@ -1,8 +1,8 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { FaultlineError, messageOf } from '../../../src/index.js';
+import { MEBIBYTE, readTextFile } from '../../../src/internal.js';
 
 /** A line of a known_hosts file (sshd(8), SSH_KNOWN_HOSTS FILE FORMAT). */
 export interface KnownKey {
@@ -28,16 +28,13 @@ export function usualKnownHosts(): readonly string[] {
 
 /** Reads known_hosts files. Throws the usage error `known-hosts` if one is unreadable. */
 export function readKnownHosts(files: readonly string[]): readonly KnownKey[] {
-  return files.flatMap((file) => {
-    try {
-      return parseKnownHosts(readFileSync(file, 'utf8'), file);
-    } catch (cause) {
-      throw new FaultlineError('known-hosts', `cannot read the known hosts in ${file}: ${messageOf(cause)}`, {
-        cause,
-        kind: 'usage',
-      });
-    }
-  });
+  const options = {
+    code: 'known-hosts',
+    label: 'the known hosts in ',
+    maxBytes: 64 * MEBIBYTE,
+    lenient: true,
+  } as const;
+  return files.flatMap((file) => parseKnownHosts(readTextFile(file, options), file));
 }
 
 /** Skips comments, incomplete lines and certificate authorities, which are not supported. */
@@ -61,6 +58,14 @@ export function parseKnownHosts(text: string, file: string): readonly KnownKey[]
 /** A host's name in known_hosts, which is `[host]:port` unless the port is 22. */
 export function knownName(host: string, port: number): string {
   return port === 22 ? host.toLowerCase() : `[${host.toLowerCase()}]:${port}`;
+}
+
+/** Like ssh, also accepts a key that is known without the port, if there is no entry with the port. */
+export function judgeHost(known: readonly KnownKey[], host: string, port: number, shown: Buffer): KeyVerdict {
+  const exact = judgeKey(known, knownName(host, port), shown);
+  if (exact.kind !== 'unknown') return exact;
+  const portless = judgeKey(known, knownName(host, 22), shown);
+  return portless.kind === 'changed' ? exact : portless;
 }
 
 /** Checks a host's key as ssh does with StrictHostKeyChecking=yes. */
@@ -97,9 +102,14 @@ function namesHost(hosts: string, name: string): boolean {
   return patterns.some((pattern) => !pattern.startsWith('!') && matches(pattern, name));
 }
 
+/** Goes back only to the latest `*`, because a regular expression can take exponential time. */
 function matches(pattern: string, name: string): boolean {
-  const source = [...pattern]
-    .map((letter) => (letter === '*' ? '.*' : letter === '?' ? '.' : letter.replace(/[\\^$.*+?()[\]{}|/-]/g, '\\$&')))
-    .join('');
-  return new RegExp(`^${source}$`).test(name);
+  let [at, star, resume] = [0, -1, 0];
+  for (let i = 0; i < name.length;) {
+    if (pattern[at] === '*') [star, resume] = [at++, i];
+    else if (pattern[at] === '?' || pattern[at] === name[i]) [at, i] = [at + 1, i + 1];
+    else if (star < 0) return false;
+    else [at, i] = [star + 1, ++resume];
+  }
+  return /^\**$/.test(pattern.slice(at));
 }
