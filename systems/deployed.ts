@@ -1,5 +1,4 @@
 import { once } from 'node:events';
-import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import {
   clientNodes,
@@ -16,7 +15,7 @@ import {
   type Run,
   type System,
 } from '../src/index.js';
-import { retry } from '../src/internal.js';
+import { retry, readTextFile } from '../src/internal.js';
 
 const HANDSHAKE_MS = 2000;
 const MAX_GREETING_BYTES = 65_536;
@@ -56,7 +55,7 @@ export async function firstBytes(
 
 /** Returns the first of the variables that is set, as NAME or NAME_FILE, in the node's environment or faultline's. */
 export async function variable(node: Node, ...names: readonly string[]): Promise<string | undefined> {
-  const controller = { env: process.env, readFile: (path: string) => readFile(path, 'utf8') };
+  const controller = { env: process.env, readFile: async (path: string) => readTextFile(path) };
   for (const name of names) {
     for (const source of [node.instance ?? controller, controller]) {
       const { [name]: value = '', [`${name}_FILE`]: path = '' } = source.env;

@@ -51,7 +51,7 @@ describe('options', () => {
     [{}, { FAULTLINE_TIME: 'soon' }, '{}', /FAULTLINE_TIME: "soon" is not a duration/],
     [{}, {}, '{"rate": -1}', /faultline\.json: rate/],
     [{}, {}, '{"node": 3}', /faultline\.json: unknown option "node"/],
-    [{}, {}, '{"nodes": }', /faultline\.json: not JSON/],
+    [{}, {}, '{"nodes": }', /faultline\.json:1: not JSON/],
     [{}, {}, '[1]', /faultline\.json/],
     [{ concurrency: 'many' }, {}, '{}', /--concurrency/],
     [{ option: 'q1' }, {}, '{}', /--option: "q1" is not key=value/],

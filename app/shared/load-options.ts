@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
-import { FaultlineError, messageOf } from '../../src/errors.js';
+import { existsSync } from 'node:fs';
+import { FaultlineError } from '../../src/errors.js';
 import {
   optionKey,
   optionVariable,
@@ -8,6 +8,8 @@ import {
   type OptionTable,
   type OptionValues,
 } from '../../src/options/option-spec.js';
+import { readTextFile } from '../../src/text-file.js';
+import { lineAt, parseJsonFile } from './json-file.js';
 import { unknownName } from './suggest.js';
 
 /** The file that is read from the working directory, if present, when --config is not set. */
@@ -104,16 +106,12 @@ export interface ConfigFile {
 /** Reads a configuration file. Throws a usage error if it is unreadable or invalid. */
 export function readConfigFile(path: string | undefined): ConfigFile {
   const name = path ?? DEFAULT_CONFIG_FILE;
-  let source: string;
-  try {
-    source = readFileSync(name, 'utf8');
-  } catch (error) {
-    if (path === undefined && (error as NodeJS.ErrnoException).code === 'ENOENT') return { path: name, values: {} };
-    throw new FaultlineError('bad-config', `cannot read the configuration file ${name}: ${messageOf(error)}`, {
-      kind: 'usage',
-      hint: 'Point --config to a readable JSON file.',
-    });
-  }
+  if (path === undefined && !existsSync(name)) return { path: name, values: {} };
+  const source = readTextFile(name, {
+    label: 'cannot read the configuration file ',
+    code: 'bad-config',
+    hint: 'Point --config to a JSON file with options.',
+  });
   return { path: name, values: parseConfig(name, source) };
 }
 
@@ -121,17 +119,27 @@ export function readConfigFile(path: string | undefined): ConfigFile {
 function parseConfig(name: string, source: string): ConfigFile['values'] {
   const hint = 'Write an object of options, e.g. {"nodes": 3, "time": "10s"}.';
   const refusal = (message: string) => new FaultlineError('bad-config', `${name}: ${message}`, { kind: 'usage', hint });
-  let json: unknown;
-  try {
-    json = JSON.parse(source);
-  } catch (error) {
-    throw refusal(`not JSON: ${messageOf(error)}`);
-  }
+  const json = parseJsonFile(name, source, 'bad-config', hint);
   if (typeof json !== 'object' || json === null || Array.isArray(json)) throw refusal('expected a JSON object');
   const isItem = (value: unknown): boolean => typeof value === 'string' || Number.isFinite(value);
   for (const [key, value] of Object.entries(json)) {
     if (typeof value === 'boolean' || [value].flat().every(isItem)) continue;
     throw refusal(`${key}: expected a string, a number, true, false, or a list of strings and numbers`);
   }
+  refuseRepeatedKeys(name, source);
   return json as ConfigFile['values'];
+}
+
+/** JSON.parse lets the last of two equal keys win without a word. */
+function refuseRepeatedKeys(name: string, source: string): void {
+  const seen = new Set<string>();
+  for (const { 1: key = '', 2: colon, index } of source.matchAll(/("(?:[^"\\]|\\.)*")(\s*:)?/g)) {
+    if (colon === undefined) continue;
+    if (seen.has(key))
+      throw new FaultlineError('bad-config', `${name}:${lineAt(source, index)}: the key ${key} occurs twice`, {
+        kind: 'usage',
+        hint: 'Remove one of them. For several values, write a list.',
+      });
+    seen.add(key);
+  }
 }

@@ -1,5 +1,5 @@
-import { readFileSync, statSync } from 'node:fs';
-import { messageOf } from '../errors.js';
+import { existsSync, statSync } from 'node:fs';
+import { readTextFile } from '../text-file.js';
 import { list, longFlag, text, usageError, type OptionValues } from './option-spec.js';
 
 /** The host and SSH options, shared by all commands that work with the user's own machines. */
@@ -63,24 +63,32 @@ export function nodeCountOf(
 
 /** Parses a comma-separated list, or reads one host per line if the value names a file. `#` starts a comment. */
 function hostList(value: string, source: string): readonly string[] {
-  const hosts = isFile(value) ? linesOf(value, source) : list(value);
-  if (hosts.length === 0) throw usageError(`${source}: "${value}" names no host`);
-  const twice = hosts.find((host, i) => hosts.indexOf(host) !== i);
-  if (twice !== undefined) throw usageError(`${source}: ${twice} is named twice`, 'Each node needs its own host.');
-  return hosts;
-}
-
-function isFile(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
-}
-
-function linesOf(path: string, source: string): readonly string[] {
-  try {
-    return readFileSync(path, 'utf8')
-      .split('\n')
-      .map((line) => line.replace(/#.*/, '').trim())
-      .filter((line) => line !== '');
-  } catch (error) {
-    throw usageError(`${source}: cannot read ${path}: ${messageOf(error)}`);
+  const named = isFile(value) ? linesOf(value, source) : list(value).map((host) => ({ host, at: source }));
+  if (named.length === 0) throw usageError(`${source}: "${value}" names no host`);
+  const hosts = new Set<string>();
+  for (const { host, at } of named) {
+    if (hosts.has(host)) throw usageError(`${at}: ${host} is named twice`, 'Each node needs its own host.');
+    hosts.add(host);
   }
+  return [...hosts];
+}
+
+/** A misspelled path must not be taken for a host, nor a host for the folder that has its name. */
+function isFile(value: string): boolean {
+  return /^[^@,]*(?:[/\\][^@,/\\]*|\.txt)$/.test(value) || (existsSync(value) && !statSync(value).isDirectory());
+}
+
+/** Spaces, quotes and invisible characters, a list item of YAML, or a group in an Ansible inventory. */
+const NOT_A_HOST = /[\s;"'“”‘’\p{C}]|^-|^\[[^:]*(?::\w+)?\]$/u;
+
+function linesOf(path: string, source: string): readonly { readonly host: string; readonly at: string }[] {
+  const hint = 'Write one host per line, as host, user@host or user@host:port. A comment begins with #.';
+  const text = readTextFile(path, { label: `${source}: `, code: 'bad-option', hint, lenient: 'comments' });
+  return text.split('\n').flatMap((line, i) =>
+    list(line.replace(/#.*/, '')).map((host) => {
+      const at = `${source}: ${path}:${i + 1}`;
+      if (NOT_A_HOST.test(host)) throw usageError(`${at}: ${JSON.stringify(host.slice(0, 60))} is not a host`, hint);
+      return { host, at };
+    }),
+  );
 }

@@ -162,9 +162,13 @@ export const TEST_OPTIONS = {
     parse: keyValues,
     repeatable: true,
     format: (values: object) => Object.entries(values).map(keyValueText),
-    suiteType: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]), {
-      error: 'a map of settings, like { q1: 4 }',
-    }),
+    suiteType: z.record(
+      z.string(),
+      z.union([z.string(), z.number(), z.boolean()], 'a string, a number, true or false'),
+      {
+        error: 'a map of settings, like { q1: 4 }',
+      },
+    ),
     suiteHelp: 'options of the system, e.g. { q1: 4 }',
   },
   callTimeout: {

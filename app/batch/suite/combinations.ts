@@ -1,3 +1,4 @@
+import { groupBy } from '../../../src/history/group-by.js';
 import { optionText } from '../../shared/load-options.js';
 import type { SuiteEntry } from '../../../src/options/suite-schema.js';
 
@@ -29,14 +30,15 @@ export function combinationsOf(
     values === undefined ? [] : [[key, values as readonly unknown[]] as const],
   );
   const all = product(lists.map(([key, values]) => [key, overrides[key] === undefined ? values : [overrides[key]]]));
+  const [tests, written] = [exclude.map(matcher), product(lists)];
   return {
     chosen: all
-      .filter((values) => !exclude.some((item) => fits(item, values)))
+      .filter((values) => !tests.some((fits) => fits(values)))
       .map((values) => ({
         name: lists.length === 0 ? name : `${name} (${Object.entries(values).map(label).join(', ')})`,
         values,
       })),
-    idle: exclude.flatMap((item, index) => (product(lists).some((values) => fits(item, values)) ? [] : [index])),
+    idle: tests.flatMap((fits, index) => (written.some(fits) ? [] : [index])),
   };
 }
 
@@ -47,13 +49,30 @@ function product(lists: readonly (readonly [string, readonly unknown[]])[]): rea
   );
 }
 
-/** Whether a combination has all the values of an item. */
-function fits(item: Values, values: Values): boolean {
-  const conditions = Object.entries(item);
-  return (
-    conditions.length > 0 &&
-    conditions.every(([key, value]) => key in values && optionText(values[key]) === optionText(value))
-  );
+/** Returns a test of whether a combination has all the values of an item. */
+function matcher(item: Values): (values: Values) => boolean {
+  const conditions = Object.entries(item).map(([key, value]) => [key, optionText(value)] as const);
+  return (values) =>
+    conditions.length > 0 && conditions.every(([key, text]) => key in values && optionText(values[key]) === text);
+}
+
+/**
+ * Returns a function that gives a combination the name that it had in earlier runs (`known`, oldest first), if only the
+ * order of the matrix's keys has changed since. `names` are all that the suite has now.
+ */
+export function earlierNames(names: readonly string[], known: readonly string[]): (name: string) => string {
+  const [now, before] = [groupBy(names, unordered), groupBy(known, unordered)];
+  return (name) => {
+    const earlier = before.get(unordered(name));
+    // With two options that have the same values, `a (5s, 9s)` and `a (9s, 5s)` are different tests.
+    const isAmbiguous = now.get(unordered(name))?.length !== 1;
+    return isAmbiguous || earlier?.includes(name) === true ? name : (earlier?.at(-1) ?? name);
+  };
+}
+
+function unordered(name: string): string {
+  const at = name.lastIndexOf(' (') + 2;
+  return at < 2 ? name : name.slice(0, at) + name.slice(at, -1).split(', ').sort().join(', ');
 }
 
 function label([key, value]: readonly [string, unknown]): string {

@@ -65,13 +65,14 @@ export function draftsOf(source: SuiteSource, suite: Suite, entry: SuiteEntry, s
       message: `${place(source, [...path, 'exclude'])}: every combination of the matrix is excluded`,
       hint: 'Remove an item from exclude.',
     });
+  const configured = fileLayer(TEST_OPTIONS, sources.configFile);
   const drafts = chosen.map(({ name, values }): Draft => {
     const layers = [
       ...callLayers,
       layerOf(values, source, [...path, 'matrix']),
       layerOf(entry, source, path),
       layerOf(suite.defaults ?? {}, source, ['defaults']),
-      fileLayer(TEST_OPTIONS, sources.configFile),
+      configured,
     ];
     const read = readOptions(layers);
     mistakes.push(...read.mistakes);

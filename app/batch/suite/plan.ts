@@ -1,7 +1,9 @@
 import type { TestOptions } from '../../../src/options/test-options.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { EXIT, FaultlineError, isUsageError, messageOf } from '../../../src/errors.js';
-import { mistaken, parseSuite, type Mistake } from './mistakes.js';
+import { indexRows } from '../../store/run-index.js';
+import { earlierNames } from './combinations.js';
+import { limitRuns, mistaken, parseSuite, type Mistake } from './mistakes.js';
 import { useSuitePlugins } from './plugins.js';
 import { readSuiteFile } from './read-file.js';
 import { itemsOf, type BatchItem, isSearch } from '../batch-item.js';
@@ -33,12 +35,18 @@ export async function planSuite(
   const suite = parseSuite(source);
   const adapters = await useSuitePlugins(source, suite);
   const read = suite.entries.map((entry) => draftsOf(source, suite, entry, sources));
+  const written = read.flatMap((entry) => entry.drafts);
+  let runs = 0;
+  for (const { seeds, options, at } of written) {
+    runs += seeds.length * (isSearch(options) ? 1 : (options.runs ?? 1));
+    limitRuns(runs, () => at('runs'));
+  }
   const drafts: Draft[] = [];
   const unresolved: Mistake[] = [];
   const outages = new Map<Draft, unknown>();
   const isOutage = async (draft: Draft, error: unknown): Promise<boolean> =>
     goesOn() && !blamesOption(error) && isSoundDeployment(draft, sources.flags);
-  for (const draft of read.flatMap((entry) => entry.drafts)) {
+  for (const draft of withEarlierNames(written)) {
     try {
       drafts.push({ ...draft, options: await resolve(draft.options) });
     } catch (error) {
@@ -52,9 +60,12 @@ export async function planSuite(
       unresolved.push({ message: `${where}: ${error.message}`, hint: error.hint });
     }
   }
-  const promising = drafts.filter((draft) => !outages.has(draft) && usesPromise(draft));
+  const promising = new Set(drafts.filter((draft) => !outages.has(draft) && usesPromise(draft)));
+  // A promise that is set once for several entries applies to those that know it.
+  const shared = new Set([...promising].map(promiseOrigin));
   for (const [index, draft] of drafts.entries())
-    if (!outages.has(draft) && !promising.includes(draft)) drafts[index] = withoutSharedPromise(draft, promising);
+    if (!outages.has(draft) && !promising.has(draft) && shared.has(promiseOrigin(draft)))
+      drafts[index] = { ...draft, options: { ...draft.options, promise: undefined } };
   const resolved = drafts.filter((draft) => !outages.has(draft));
   refuse(file, [
     ...read.flatMap(({ mistakes }) => mistakes),
@@ -105,12 +116,19 @@ function usesPromise({ options }: Draft): boolean {
   }
 }
 
-/** A promise that is set once for several entries applies to those that know it. */
-function withoutSharedPromise(draft: Draft, promising: readonly Draft[]): Draft {
-  const isShared = promising.some(
-    ({ options, whence }) => options.promise === draft.options.promise && whence('promise') === draft.whence('promise'),
+function promiseOrigin({ options, whence }: Draft): string {
+  return JSON.stringify([options.promise, whence('promise')]);
+}
+
+/** Trends follow names, which must therefore survive a new order of the keys in a matrix. */
+function withEarlierNames(drafts: readonly Draft[]): readonly Draft[] {
+  const { results = 'results', name: suite } = drafts[0]?.options ?? {};
+  const known = indexRows(results).flatMap((row) => (row.suite === suite ? (row.entry ?? []) : []));
+  const earlier = earlierNames(
+    drafts.map(({ name }) => name),
+    known,
   );
-  return isShared ? { ...draft, options: { ...draft.options, promise: undefined } } : draft;
+  return drafts.map((draft) => (draft.entry.matrix === undefined ? draft : { ...draft, name: earlier(draft.name) }));
 }
 
 /** Errors about the machine or the system may name an option too, but have codes of their own. */
@@ -171,8 +189,9 @@ function missingSystem({ options, at }: Draft, adapters: readonly string[]): rea
 
 /** Names must be unique, because reports and the verdict history identify entries by name. */
 function twins(drafts: readonly Draft[]): readonly Mistake[] {
+  const firsts = new Map(drafts.map(({ name }, index) => [name, index] as const).reverse());
   return drafts.flatMap(({ name, at }, index) =>
-    drafts.findIndex((other) => other.name === name) < index
+    firsts.get(name) !== index
       ? [{ message: `${at('name')}: there is another entry "${name}"`, hint: 'Give each entry a unique name.' }]
       : [],
   );

@@ -1,8 +1,11 @@
-import { readFileSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
 import { isMap, isPair, isScalar, isSeq, LineCounter, parseDocument, type Document } from 'yaml';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
+import { MEBIBYTE, readTextFile, type TextFileOptions } from '../../../src/text-file.js';
 import { importModule } from '../../registry/import-module.js';
+import { lineAt, parseJsonFile } from '../../shared/json-file.js';
+import { clip } from '../../shared/text.js';
+import { excessIn, textMistakeIn, type TextMistake } from './yaml-mistakes.js';
 
 /** The contents of a suite file before validation. */
 export interface SuiteSource {
@@ -22,24 +25,33 @@ const MODULES = ['.js', '.mjs', '.ts', '.mts', '.cts'];
 export async function readSuiteFile(file: string): Promise<SuiteSource> {
   return MODULES.includes(extname(file))
     ? { file, value: await defaultExport(file), line: () => undefined }
-    : fromText(file, textOf(file));
+    : fromText(file, textOf(file, { lenient: 'comments' }));
 }
 
 /** JSON is valid YAML, and parsing it as YAML provides line numbers. */
 function fromText(file: string, text: string): SuiteSource {
+  const refuse = (mistake: TextMistake | undefined): void => {
+    if (mistake !== undefined)
+      throw badSuite(`${file}:${lineAt(text, mistake.offset)}: ${clip(mistake.what, 200)}`, mistake.hint);
+  };
+  refuse(excessIn(text));
   const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, merge: true });
-  const [error] = document.errors;
-  if (error !== undefined) {
-    const [what = ''] = error.message.split(/ at line \d+|\n/);
-    throw badSuite(
-      `${file}:${error.linePos?.[0].line ?? 1}: ${what}`,
-      extname(file) === '.json'
-        ? 'Fix the JSON syntax at that line.'
-        : 'This is not valid YAML. Check the indentation, and look for unclosed quotes or brackets.',
-    );
+  const document = parseDocument(text, { lineCounter: lines, merge: true, prettyErrors: false, uniqueKeys: false });
+  // YAML would take a comment in the style of JavaScript for a part of the next key.
+  if (extname(file).toLowerCase() === '.json' && (document.errors.length > 0 || UNQUOTED_MISTAKE.test(unquoted(text))))
+    parseJsonFile(file, text, 'bad-suite', 'Fix the JSON syntax at that line.');
+  refuse(textMistakeIn(document));
+  try {
+    return { file, value: document.toJS({ maxAliasCount: -1 }), line: (path) => lineOf(document, lines, path) };
+  } catch (error) {
+    throw badSuite(`${file}: ${messageOf(error)}`, 'Write the suite without tags and nested aliases.');
   }
-  return { file, value: document.toJS(), line: (path) => lineOf(document, lines, path) };
+}
+
+const UNQUOTED_MISTAKE = /\/[/*]|[“”„‘’]/;
+
+function unquoted(json: string): string {
+  return json.replace(/"(?:[^"\\\n]|\\.)*"?|'[^'\n]*'|#.*/g, '');
 }
 
 function lineOf(document: Document, lines: LineCounter, path: readonly PropertyKey[]): number | undefined {
@@ -59,20 +71,13 @@ function lineOf(document: Document, lines: LineCounter, path: readonly PropertyK
   return start === undefined ? undefined : lines.linePos(start).line;
 }
 
-function textOf(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    throw badSuite(
-      `--suite ${file}: ${code === 'ENOENT' ? 'there is no such file' : messageOf(error)}`,
-      'Pass the path of a suite file; faultline init writes one. To name the folder in results/, use --name.',
-    );
-  }
+function textOf(file: string, options: TextFileOptions): string {
+  const hint = 'Pass the path of a suite file; faultline init writes one. To name the folder in results/, use --name.';
+  return readTextFile(file, { label: '--suite ', code: 'bad-suite', hint, ...options });
 }
 
 async function defaultExport(file: string): Promise<unknown> {
-  textOf(file);
+  textOf(file, { lenient: true, maxBytes: 64 * MEBIBYTE });
   let module: { readonly default?: unknown };
   try {
     module = await importModule(resolve(file));

@@ -77,7 +77,7 @@ describe('a suite file', () => {
     ['name: n\n', /^x\.yaml:1: entries is missing/],
     ['name: a b\nentries: [{ name: a }]\n', /^x\.yaml:1: name is "a b"/],
     ['name: n\nentries:\n  - name: a\n   nodes: 3\n', /^x\.yaml:\d: /],
-    ['name: n\nname: m\nentries: [{ name: a }]\n', /^x\.yaml:2: Map keys must be unique/],
+    ['name: n\nname: m\nentries: [{ name: a }]\n', /^x\.yaml:2: the key name occurs twice/],
     ['', /^x\.yaml is empty/],
     ['- a\n', /^x\.yaml:1 is \["a"\], but must be a suite/],
   ])('with %j is rejected with file, line and key', async (text, message) => {

@@ -139,7 +139,9 @@ function merged(name: string, all: readonly Use[]): Variable {
 /** Returns as much as can be read. Reporting mistakes is left to Compose. */
 function parsed(file: string): Record<string, unknown> {
   try {
-    return map(parseDocument(textOf(file), { merge: true, logLevel: 'silent' }).toJS({ maxAliasCount: 10_000 }));
+    const document = parseDocument(textOf(file), { merge: true, logLevel: 'silent', uniqueKeys: false });
+    // JSON refuses an alias that contains itself.
+    return map(JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 10_000 }))));
   } catch {
     return {};
   }
