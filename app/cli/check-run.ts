@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { basename } from 'node:path';
 import { phaseStart } from '../../src/history/notes.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { readHistory } from '../formats/journal.js';
@@ -21,7 +22,9 @@ import { notice, outLayout, type CliContext } from '../shared/context.js';
 import { exitCodeOf, judgeRun } from '../run/judge/judge.js';
 import { writeExplanation } from '../run/explain-file.js';
 import { explainOptionsOf } from '../run/explain-options.js';
+import { earlierRun } from './earlier-run.js';
 import { warnOfTornLine, type FormatFlags } from './history-input.js';
+import { showCount } from '../shared/text.js';
 import { lookUp } from '../shared/suggest.js';
 
 /** The options of `check` that a stored run uses or rejects. */
@@ -51,21 +54,28 @@ export async function checkRun(
   const plan = options.level === undefined ? stored : withPromise(stored, options.level, workload);
   const { ops, torn } = await readHistory(folder.path(FILES.history));
   warnOfTornLine(torn, context);
-  const before = folder.has(FILES.results) ? folder.results() : undefined;
-  const nodes = before?.nodes.map(({ name, unexpectedExits }) => ({ name, unexpectedExits })) ?? [];
+  const { run, results: before, isIntact } = earlierRun(folder, context);
+  const nodes = before?.nodes?.map(({ name, unexpectedExits }) => ({ name, unexpectedExits })) ?? [];
   const isComplete = phaseStart(ops, 'done') !== undefined;
+  const { events = 0, interrupted = !isComplete } = before ?? {};
+  const isCut = !isComplete && ops.length < events;
+  if (isCut)
+    notice(
+      context,
+      `faultline: the history has only ${showCount(ops.length)} of the ${showCount(events)} events that were recorded`,
+    );
   const facts = {
-    interrupted: before === undefined && !isComplete,
     durationMs: 0,
     ...before,
-    runId: folder.run().id,
+    interrupted: interrupted || isCut,
+    runId: run.id ?? before?.runId ?? basename(folder.dir),
     nodes,
-    troubles: before?.troubles.filter((trouble) => trouble.startsWith('not up after healing')) ?? [],
+    troubles: before?.troubles?.filter((trouble) => trouble.startsWith('not up after healing')) ?? [],
   };
   const logs = { readLogs: () => readLogs(folder), nodeLogs: () => storedLogs(folder.dir) };
   const results = await judgeRun(plan, ops, { ...facts, ...logs }, limits);
-  const isSameVerdict = options.level === undefined && results.verdict === (before ?? results).verdict;
-  if (isSameVerdict && !folder.has(FILES.report)) {
+  const isSameVerdict = options.level === undefined && results.verdict === (before?.verdict ?? results.verdict);
+  if (isSameVerdict && isIntact && !folder.has(FILES.report)) {
     if (goesOn(controllerOf(folder.dir), folder.path(FILES.history)))
       notice(context, 'This run may still be in progress. To get a report, check it again ten seconds after it ends.');
     else await reportRun(folder, { plan, run: folder.run(), results, ops, trace: [] }, context);

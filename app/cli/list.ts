@@ -5,7 +5,7 @@ import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { parseFlags } from '../shared/load-options.js';
 import { flag, type OptionSpec } from '../../src/options/option-spec.js';
 import { EXIT } from '../../src/errors.js';
-import { storedRuns } from '../store/run-index.js';
+import { storedRuns, type DamagedRun } from '../store/run-index.js';
 import { verdictWord, type RunRow } from '../store/run-row.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { commandWith } from './options.js';
@@ -29,16 +29,30 @@ export function listCommand(context: CliContext, done: (code: number) => void): 
     const root = options.results ?? 'results';
     const { rows, damaged } = storedRuns(root);
     const path = ({ dir }: { readonly dir: string }): string => resolve(root, dir);
-    for (const run of damaged) notice(context, `faultline: ${run.message}`);
+    const listed = [...damaged.map(unreadableLine), ...rows.map((row) => ({ ...row, verdict: verdictWord(row) }))];
     if (options.json === true)
-      for (const row of rows) context.out(`${JSON.stringify({ ...row, verdict: verdictWord(row), dir: path(row) })}\n`);
-    else if (rows.length === 0) context.out('No stored runs.\n');
-    else context.out(`${tableOf(rows, root, options.verbose === true ? undefined : context.columns).join('\n')}\n`);
+      for (const line of listed) context.out(`${JSON.stringify({ ...line, dir: path(line) })}\n`);
+    else if (listed.length === 0) context.out('No stored runs.\n');
+    else context.out(`${tableOf(listed, root, options.verbose === true ? undefined : context.columns).join('\n')}\n`);
+    for (const [hint = '', runs] of groupBy(damaged, (run) => run.hint)) {
+      for (const { message } of runs) notice(context, `faultline: ${printable(message)}`);
+      if (hint !== '') notice(context, printable(hint));
+    }
     if (options.json !== true) for (const line of crashLines(rows)) notice(context, line);
     if (options.json !== true && rows.some((row) => verdictWord(row) === 'unfinished'))
       notice(context, 'To check an unfinished run and write its report, run: faultline check FOLDER');
     done(EXIT.valid);
   });
+}
+
+/** What the table shows of a run. Of an unreadable one, only the folder is known. */
+interface Line extends Partial<Pick<RunRow, 'headline' | 'seed' | 'workload' | 'bugs' | 'nemeses'>> {
+  readonly dir: string;
+  readonly verdict: string;
+}
+
+function unreadableLine({ dir, message }: DamagedRun): Line {
+  return { dir, verdict: 'unreadable', headline: message };
 }
 
 const MAX_CAUSES = 5;
@@ -58,20 +72,20 @@ const MIN_BUGS_WIDTH = 8;
  * One line for each run. The folder is never cut, because other commands take it. To fit `width`, the seed and the
  * workload go first (the folder usually names both), then the bugs are shortened.
  */
-function tableOf(rows: readonly RunRow[], root: string, width: number | undefined): readonly string[] {
-  const column = (title: string, cell: (row: RunRow) => string): readonly string[] => [
+function tableOf(rows: readonly Line[], root: string, width: number | undefined): readonly string[] {
+  const column = (title: string, cell: (row: Line) => string | undefined): readonly string[] => [
     title,
-    ...rows.map((row) => printable(cell(row))),
+    ...rows.map((row) => printable(cell(row) ?? '?')),
   ];
-  const verdicts = column('VERDICT', verdictWord);
-  const seeds = column('SEED', ({ seed }) => String(seed));
+  const verdicts = column('VERDICT', ({ verdict }) => verdict);
+  const seeds = column('SEED', ({ seed }) => seed?.toString());
   const workloads = column('WORKLOAD', ({ workload }) => workload);
-  const bugs = column('BUGS', (row) => row.bugs.join(',') || '-');
+  const bugs = column('BUGS', (row) => row.bugs && (row.bugs.join(',') || '-'));
   const folders = column('FOLDER', ({ dir }) => shellWord(shortestPath(resolve(root, dir))));
   const table = (...middle: readonly (readonly string[])[]): readonly string[] =>
     columns(verdicts.map((_, i) => [verdicts, ...middle, folders].map((cells) => cells[i] ?? '')));
   if (width === undefined) {
-    const faults = column('FAULTS', ({ nemeses }) => nemeses.join(',') || 'none');
+    const faults = column('FAULTS', ({ nemeses }) => nemeses && (nemeses.join(',') || 'none'));
     return table(seeds, workloads, faults, bugs);
   }
   const room = width - widthOf([verdicts, folders]) - GAP;

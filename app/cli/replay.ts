@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { EXIT } from '../../src/errors.js';
+import type { Op } from '../../src/history/op.js';
 import { flag, integer, option, usageError, type OptionValues } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { requireConsent } from '../deployed/consent.js';
@@ -20,6 +21,7 @@ import { parseFlags } from '../shared/load-options.js';
 import { version } from '../shared/version.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
+import { earlierRun } from './earlier-run.js';
 import { commandWith } from './options.js';
 
 const OPTIONS = {
@@ -72,16 +74,18 @@ async function replayVirtual(
   options: ReplayOptions,
   context: CliContext,
 ): Promise<number> {
+  // A history that cannot be compared is reported before anything is stored.
+  const { ops } = await readHistory(folder.path(FILES.history));
   const again = await repeat({ ...plan, origin: plan.origin ?? folder.dir }, folder, options, context);
   const events = (run: RunFolder): string => withoutFormat(readFileSync(run.path(FILES.history), 'utf8'));
   const isIdentical = events(folder) === events(again.folder);
-  const difference = isIdentical ? undefined : await firstDifference(folder, again.folder);
+  const difference = isIdentical ? undefined : await firstDifference(ops, again.folder);
   if (difference === undefined) {
     const how = isIdentical ? 'byte for byte' : 'apart from notes and wording';
     notice(context, `the same history, ${how}: ${again.results.events} events\n`);
     return exitCodeOf(again.results);
   }
-  const by = folder.run().version;
+  const by = earlierRun(folder, context).run.version ?? version();
   const why =
     by === version()
       ? 'the code has changed since, or the run was cut short'
@@ -91,9 +95,8 @@ async function replayVirtual(
 }
 
 /** The index of the first event at which two runs took a different course, if they did. */
-async function firstDifference(first: RunFolder, second: RunFolder): Promise<number | undefined> {
-  const read = async (run: RunFolder) => courseOf((await readHistory(run.path(FILES.history))).ops);
-  const [before, after] = [await read(first), await read(second)];
+async function firstDifference(first: readonly Op[], second: RunFolder): Promise<number | undefined> {
+  const [before, after] = [courseOf(first), courseOf((await readHistory(second.path(FILES.history))).ops)];
   return (before.find(({ text }, i) => text !== after[i]?.text) ?? after[before.length])?.index;
 }
 
@@ -111,7 +114,7 @@ async function replayLive(
       `${folder.dir}: this run has no faults to replay`,
       'Use faultline test --seed to repeat its plan.',
     );
-  const before = folder.has(FILES.results) ? folder.results() : undefined;
+  const before = earlierRun(folder, context).results;
   const times = options.times ?? 1;
   // Rounds are played again, because the leader will not be the same node at the same time.
   const script = plan.rounds === undefined ? { script: { ...plan.script, faults } } : {};

@@ -1,8 +1,9 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { EXIT } from '../../src/errors.js';
 import { replaceFile } from './replace-file.js';
+import { readStored } from './stored-json.js';
 
 const FOLDER = 'batches';
 
@@ -69,7 +70,7 @@ export function recordFiles(root: string): readonly string[] {
 /** Undefined if the file is damaged or has another format. */
 export function readRecord(path: string): BatchRecord | undefined {
   try {
-    return batchRecordSchema.safeParse(JSON.parse(readFileSync(path, 'utf8'))).data;
+    return readStored(path, batchRecordSchema);
   } catch {
     return undefined;
   }

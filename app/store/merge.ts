@@ -1,6 +1,6 @@
 import { cpSync, existsSync, lstatSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { FILES } from './run-folder.js';
+import { FILES, isRunFolder } from './run-folder.js';
 import { appendLines, indexLines, runFolders, type IndexLine } from './run-index.js';
 
 /** Merges results folders into one. Existing runs and index lines are never changed or duplicated. */
@@ -21,7 +21,7 @@ export class ResultsMerger {
     const rows = new Map(lines.map((line) => [line.dir, line]));
     const places = new Map<string, string>();
     for (const dir of runFolders(source)) {
-      if (existsSync(join(source, dir, FILES.plan))) places.set(dir, this.#copy(join(source, dir), dir, rows.get(dir)));
+      if (isRunFolder(join(source, dir))) places.set(dir, this.#copy(join(source, dir), dir, rows.get(dir)));
     }
     const added: IndexLine[] = [];
     for (const line of lines) {

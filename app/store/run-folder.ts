@@ -7,7 +7,6 @@ import {
   mkdirSync,
   openSync,
   readdirSync,
-  readFileSync,
   readlinkSync,
   renameSync,
   rmSync,
@@ -15,10 +14,11 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import type { z } from 'zod';
 import { FaultlineError, messageOf } from '../../src/errors.js';
+import { shellWord } from '../shared/text.js';
 import { anyResultsSchema } from './older-results.js';
 import { planSchema, runSchema, type StoredPlan, type StoredResults, type StoredRun } from './schema.js';
+import { readStored } from './stored-json.js';
 import { returnToSudoUser } from './sudo.js';
 
 /** Names of the files of a run. */
@@ -72,7 +72,7 @@ export class RunFolder {
   /** Opens a run's folder, such as `results/latest`. Throws FaultlineError (usage) if it is not a stored run. */
   static open(path: string): RunFolder {
     const dir = resolve(path);
-    if (!existsSync(join(dir, FILES.plan))) {
+    if (!isRunFolder(dir)) {
       throw new FaultlineError('no-run', `${path} is not the folder of a stored run: it has no ${FILES.plan}`, {
         kind: 'usage',
         hint: 'Pass the folder of a run, such as results/latest.',
@@ -120,7 +120,8 @@ export class RunFolder {
   }
 
   plan(): StoredPlan {
-    return this.#read(FILES.plan, planSchema);
+    const command = `faultline check ${shellWord(this.path(FILES.history))} --model MODEL`;
+    return readStored(this.path(FILES.plan), planSchema, `Its history can be checked alone: ${command}`);
   }
 
   /** The plan, to repeat or check the run. Throws FaultlineError (usage) if it has only placeholders. */
@@ -134,11 +135,15 @@ export class RunFolder {
   }
 
   run(): StoredRun {
-    return this.#read(FILES.run, runSchema);
+    return readStored(this.path(FILES.run), runSchema);
   }
 
   results(): StoredResults {
-    return this.#read(FILES.results, anyResultsSchema);
+    return readStored(
+      this.path(FILES.results),
+      anyResultsSchema,
+      'The command check can judge the run without this file.',
+    );
   }
 
   /** Removes the nodes' data folders. */
@@ -147,28 +152,12 @@ export class RunFolder {
     if (!existsSync(nodes)) return;
     for (const name of readdirSync(nodes)) rmSync(join(nodes, name, 'data'), { recursive: true, force: true });
   }
+}
 
-  #read<T extends z.ZodType>(name: string, schema: T): z.infer<T> {
-    const path = this.path(name);
-    let json: unknown;
-    try {
-      json = JSON.parse(readFileSync(path, 'utf8'));
-    } catch (error) {
-      throw new FaultlineError('stored-file', `${path} cannot be read: ${messageOf(error)}`, {
-        kind: 'usage',
-        cause: error,
-        hint: 'The run may have been killed. You can still check its history with --model.',
-      });
-    }
-    const parsed = schema.safeParse(json);
-    if (parsed.success) return parsed.data;
-    const issue = parsed.error.issues[0];
-    throw new FaultlineError(
-      'stored-file',
-      `${path}: ${issue?.path.join('.') ?? ''}: ${issue?.message ?? 'not understood'}`,
-      { kind: 'usage', hint: 'The file may have been edited, or written by another version of faultline.' },
-    );
-  }
+/** Whether a folder holds a run, even one that has lost its plan. */
+export function isRunFolder(dir: string): boolean {
+  const has = (name: string): boolean => existsSync(join(dir, name));
+  return has(FILES.plan) || (has(FILES.history) && (has(FILES.run) || has(FILES.results)));
 }
 
 function makeFresh(path: string): string {

@@ -10,8 +10,8 @@ import {
   readSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { messageOf } from '../../src/errors.js';
-import { FILES, RunFolder } from './run-folder.js';
+import { hintOf, messageOf } from '../../src/errors.js';
+import { isRunFolder, RunFolder } from './run-folder.js';
 import { rowOf, runRowSchema, type RunRow } from './run-row.js';
 
 /**
@@ -62,6 +62,7 @@ export function appendLines(root: string, lines: readonly object[]): void {
 export interface DamagedRun {
   readonly dir: string;
   readonly message: string;
+  readonly hint: string | undefined;
 }
 
 export interface StoredRuns {
@@ -80,9 +81,9 @@ export function storedRuns(root: string, known: ReadonlyMap<string, RunRow> = re
     const row = known.get(dir);
     if (row !== undefined) return [row];
     try {
-      return existsSync(join(root, dir, FILES.plan)) ? [rowOf(RunFolder.open(join(root, dir)), root)] : [];
+      return isRunFolder(join(root, dir)) ? [rowOf(RunFolder.open(join(root, dir)), root)] : [];
     } catch (error) {
-      damaged.push({ dir, message: messageOf(error) });
+      damaged.push({ dir, message: messageOf(error), hint: hintOf(error) });
       return [];
     }
   });
@@ -121,7 +122,7 @@ function rowsOf(lines: readonly IndexLine[]): readonly RunRow[] {
 function parseLines(text: string): readonly IndexLine[] {
   return text.split('\n').flatMap((line) => {
     try {
-      return line.trimStart().startsWith('{') ? [JSON.parse(line) as IndexLine] : [];
+      return line.trimStart().startsWith('{') ? [JSON.parse(line.trim()) as IndexLine] : [];
     } catch {
       return [];
     }

@@ -4,6 +4,7 @@ import type { Listing } from '../catalog.js';
 import { RUN_COLUMNS, showStarted, type RunColumn } from '../run-columns.js';
 import { CHOICE_NAMES, CHOICES, queryUrl, select, type Choice, type RunQuery } from '../run-query.js';
 import { countStates } from '../series.js';
+import type { DamagedRun } from '../../store/run-index.js';
 import { sinceMatching, sinceText } from '../../store/since.js';
 import { hasFailed, type ListedRun } from '../state.js';
 import { fileUrl, runUrl } from '../urls.js';
@@ -19,6 +20,7 @@ const MAX_CHOICES = 500;
 
 const NO_RUNS = html`<h1>No runs yet</h1>
   <p>Start one with <code>faultline test</code>. It is listed here as soon as it begins.</p>`;
+const NONE_READABLE = html`<h1>No run can be read</h1>`;
 const NO_MATCH = html`<h1>No run matches these filters</h1><p class="actions">${action('/', 'Show all runs')}</p>`;
 
 /** The table of runs, filtered and sorted by the query. */
@@ -32,7 +34,8 @@ export function runsPage({ runs, history, damaged }: Listing, query: RunQuery): 
     <form id="compare" action="/compare" method="get" class="choice">
       <span class="meta" role="status">Select two runs to compare them.</span> <button>Compare</button></form>`;
   const gone = history.length - runs.length;
-  const body = html`<div id="summary" role="status">${summary(found, runs.length)}</div>${runs.length > 0 && list}
+  const head = runs.length === 0 && damaged.length > 0 ? NONE_READABLE : summary(found, runs.length);
+  const body = html`<div id="summary" role="status">${head}</div>${runs.length > 0 && list}
     ${gone > 0 && html`<p>The index lists ${plural(gone, 'more run')}: see ${link('/trends', 'the trends')}.</p>`}
     ${damagedRuns(damaged)}`;
   return pageHtml({ title: 'Runs', tab: 'Runs', body });
@@ -66,7 +69,8 @@ function filters(runs: readonly ListedRun[], query: RunQuery): Markup {
   const choices = CHOICE_NAMES.map((name) => choice(name, valuesOf(name, runs), query.chosen[name]));
   return html`<form id="filters" class="controls" action="/" method="get" role="search">
     <label>Search <input type="search" name="q" value="${query.text}" placeholder="reason, seed, bug …"></label>
-    <details open><summary>Filter and sort</summary><div class="controls">
+    <details open>
+    <summary>Filter and sort</summary><div class="controls">
       ${choices}${sortChoice(query)}<button>Filter</button><a href="/">Show all</a></div></details></form>`;
 }
 
@@ -139,10 +143,13 @@ function paging(query: RunQuery, pages: number): Markup | undefined {
     ${to(query.page - 1, 'Previous')} <span>Page ${query.page} of ${pages}</span> ${to(query.page + 1, 'Next')}</nav>`;
 }
 
-function damagedRuns(damaged: Listing['damaged']): Markup | undefined {
+/** Names the runs that no list or trend can show, each with its problem. */
+export function damagedRuns(damaged: Listing['damaged']): Markup | undefined {
   if (damaged.length === 0) return undefined;
   const listed = damaged.slice(0, MAX_CHOICES);
-  return html`<details class="damaged"><summary>${plural(damaged.length, 'folder')} could not be read as a run</summary>
-    <ul>${listed.map(({ dir, message }) => html`<li>${link(`${fileUrl(dir)}/`, dir)}: ${message}</li>`)}</ul>
+  const item = ({ dir, message, hint }: DamagedRun): Markup =>
+    html`<li>${link(`${fileUrl(dir)}/`, dir)}: ${message}. ${hint}</li>`;
+  return html`<details class="damaged" open><summary>${plural(damaged.length, 'folder')} could not be read as a run</summary>
+    <ul>${listed.map(item)}</ul>
   </details>`;
 }

@@ -12,6 +12,8 @@ import { trendGroups, type LengthOf, type TrendGroup } from '../trend.js';
 import { trendCharts } from './trend-charts.js';
 import { action, pageHtml } from './layout.js';
 import { link } from '../../report/html/parts.js';
+import type { DamagedRun } from '../../store/run-index.js';
+import { damagedRuns } from './runs.js';
 
 /** The number of recent runs drawn per series: four weeks of nights in the overview, and more on its own page. */
 const MAX_RUNS = 28;
@@ -52,6 +54,7 @@ export function trendsPage(
   query: TrendsQuery,
   lengthOf: LengthOf,
   isIncomplete: (suite: string) => boolean,
+  damaged: readonly DamagedRun[] = [],
 ): string {
   const latestFirst = [...all].sort((a, b) => (lastStart(a) > lastStart(b) ? -1 : 1));
   const suite = query.suite ?? latestFirst[0]?.suite;
@@ -67,7 +70,7 @@ export function trendsPage(
   const body = html`${summary(assessed, suite !== undefined && isIncomplete(suite))}
     ${unlisted > 0 && html`<p class="meta">Not shown: ${plural(unlisted, 'more test')}.</p>`}
     ${suites.length > 0 && html`<nav class="actions" aria-label="Suites">Suite: ${suites.map(suiteLink)}</nav>`}
-    ${shown.map(seriesSection)}`;
+    ${shown.map(seriesSection)}${damagedRuns(damaged)}`;
   return pageHtml({ title, tab: 'Trends', body });
 }
 

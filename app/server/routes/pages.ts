@@ -30,16 +30,11 @@ export interface PageSources {
 export function addPages(app: Hono, sources: PageSources): void {
   const { root, catalog, live, clock, signal } = sources;
   app.get('/', (c) => c.html(runsPage(catalog.list(), parseQuery(new URL(c.req.url).searchParams))));
-  app.get('/trends', (c) =>
-    c.html(
-      trendsPage(
-        seriesOf(catalog.list().history),
-        c.req.query(),
-        (run) => catalog.lengthOf(run),
-        (suite) => isNightIncomplete(root, suite),
-      ),
-    ),
-  );
+  app.get('/trends', (c) => {
+    const { history, damaged } = catalog.list();
+    const isIncomplete = (suite: string): boolean => isNightIncomplete(root, suite);
+    return c.html(trendsPage(seriesOf(history), c.req.query(), (run) => catalog.lengthOf(run), isIncomplete, damaged));
+  });
   app.get('/compare', async (c) => {
     const chosen = c.req.queries('run') ?? [];
     if (chosen.length !== 2) return c.html(chooseTwoPage(chosen, catalog.list().runs));
