@@ -54,8 +54,8 @@ const OF_SESSIONS =
 export function assertSessions({ strays = 0 }: OpTable, promise: string | undefined, isLog = false): void {
   if (strays === 0 || !(isLog || OF_SESSIONS.test(promise ?? ''))) return;
   throw usageError(
-    `${isLog ? 'a log' : promise} is checked for each client, but ${plural(strays, 'operation')} ` +
-      `${strays === 1 ? 'has' : 'have'} no process or start${strays === 1 ? 's' : ''} before the last of that process has ended`,
-    'Give each thread its own process, and take times so fine that no operation starts when the last one ends.',
+    `${isLog ? 'a log' : promise} needs the order in which each client worked, which is unknown for ` +
+      `${plural(strays, 'operation')}: the process is missing, or its previous operation has not ended`,
+    'Give each thread its own process, and use a clock that advances between two of its operations.',
   );
 }

@@ -23,8 +23,8 @@ export function errorIn({ type, f, value, error }: Readonly<Record<string, unkno
 }
 
 /**
- * Converts an error to {code, message}. It may be a keyword, a string, a number, [code "message"] or such an object. Any
- * other value is kept as JSON text in `code`.
+ * Converts an error to {code, message}. It may be a keyword, a string, a number, [code "message"] or such an object.
+ * Any other value is kept as JSON text in `code`.
  */
 export function errorOf(error: unknown): OpError | undefined {
   if (error === undefined || error === null || error === '') return undefined;

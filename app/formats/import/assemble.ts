@@ -33,8 +33,8 @@ export interface ImportOptions {
  * `info` events get their invocation's argument as their value.
  *
  * Throws FaultlineError `history-format` (usage) if an index or time contradicts the event's position, a client
- * completes an operation that it did not invoke, contradicts its invocation or has two open at once, or a keyed value is
- * not a pair.
+ * completes an operation that it did not invoke, contradicts its invocation or has two open at once, or a keyed value
+ * is not a pair.
  */
 export class Assembler {
   readonly #options: ImportOptions;

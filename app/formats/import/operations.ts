@@ -99,7 +99,7 @@ export class Operations {
     // An append of nothing is rather a delete, in another numbering.
     if (name === undefined || strange !== undefined || (f === 2 && isEmpty(value))) {
       const what = strange === undefined ? `the input ${shorten(jsonOf(written), 60)}` : `the field ${strange[0]}`;
-      const hint = `Only the model that you gave Porcupine knows its meaning, so write the operations in this form. ${HINT}`;
+      const hint = `Only your own model knows its meaning, so rewrite the operations. ${HINT}`;
       throw formatError(this.#source, place, `${what} of this operation is not known`, hint);
     }
     // Go writes the empty value of each field that an operation does not use.

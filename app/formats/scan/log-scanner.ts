@@ -14,7 +14,7 @@ const [PARTITION, OFFSET, RECORD] = [0, 1, 2];
 const UNUSUAL = -1;
 /** A list or poll with more partitions is left to the full parser. */
 const MAX_NAMES = 256;
-/** The forms of a value: steps, steps of which a send has its offset, the records of one partition, a scalar, and partitions. */
+/** The forms of a value: steps, steps with the offset of a send, one partition's records, a scalar, partitions. */
 const [STEPS, RESULTS, RECORDS, SCALAR, NAMES] = [0, 1, 2, 3, 4];
 
 /** Reads the common sends and polls of a log directly onto the tape of its steps. */
