@@ -6,6 +6,7 @@ export * from './history/call-text.js';
 export { isReadStep, stepsOf } from './history/changes.js';
 export * from './history/notes.js';
 export * from './history/step-words.js';
+export * from './log-tail.js';
 export * from './plugin/bank.js';
 export { EVENTUAL } from './plugin/workload.js';
 export * from './text.js';

@@ -11,7 +11,15 @@ export interface ImportRule {
   readonly pure?: readonly string[];
 }
 
-const DATA = ['src/errors.ts', 'src/text.ts', 'src/text-file.ts', 'src/history/', 'src/random/', 'src/time/'];
+const DATA = [
+  'src/errors.ts',
+  'src/text.ts',
+  'src/text-file.ts',
+  'src/log-tail.ts',
+  'src/history/',
+  'src/random/',
+  'src/time/',
+];
 /** What built-in plug-ins may use: the public interface, and the tools that the package does not export. */
 export const ENTRIES = ['src/index.ts', 'src/internal.ts'];
 const PLUGINS = ['clusters/', 'systems/', 'nemeses/', 'workloads/', 'checkers/'];
@@ -31,6 +39,7 @@ export const IMPORT_RULES: readonly ImportRule[] = [
   { from: 'src/errors.ts', to: [], pure: [] },
   { from: 'src/text.ts', to: [], pure: [] },
   { from: 'src/text-file.ts', to: ['src/errors.ts'] },
+  { from: 'src/log-tail.ts', to: ['src/text.ts'], pure: [] },
   { from: 'src/history/', to: DATA },
   { from: 'src/random/', to: ['src/errors.ts'] },
   { from: 'src/time/', to: ['src/errors.ts'] },

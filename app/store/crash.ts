@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { traceMessage } from '../../src/log-tail.js';
 import { FILES, type RunFolder } from './run-folder.js';
 
 /** Starts the last entry in the runner.log of a crashed run. The error follows, and may take several lines. */
@@ -19,6 +20,8 @@ export function readCrash(folder: Pick<RunFolder, 'path'>): string | undefined {
 /** Shortens an error to one line. Of a quoted log, it keeps the first line that names an error, or else the last. */
 export function crashHeadline(message: string): string {
   const [first = '', ...quote] = message.trim().split(/\s*\n\s*/);
-  const cause = quote.find((line) => /(error|exception|fatal|panic)\b/i.test(line)) ?? quote.at(-1);
+  const indent = /\n */.exec(message)?.[0] ?? '\n';
+  const trace = traceMessage(message.split(indent).slice(1).join('\n'));
+  const cause = trace ?? quote.find((line) => /(error|exception|fatal|panic)\b/i.test(line)) ?? quote.at(-1);
   return (cause === undefined ? first : `${first} ${cause}`).slice(0, MAX_HEADLINE);
 }

@@ -1,6 +1,7 @@
 import type { z } from 'zod';
 import type { ExecResult, Node, StopSignal } from '../control/cluster.js';
 import { FaultlineError, messageOf } from '../errors.js';
+import { lastOutput } from '../log-tail.js';
 import { retry } from '../time/retry.js';
 import { whyUnreachable } from './reach.js';
 import type { BugInfo, System, ClientAdapter, Run } from './system.js';
@@ -97,8 +98,8 @@ const ATTEMPT_MS = 2000;
 const PAUSE_MS = 50;
 /** The default timeout for `status`. */
 const STATUS_MS = 500;
-/** The maximum number of characters quoted from the output of a failed command. */
-const MAX_QUOTED_LENGTH = 500;
+/** The number of lines quoted from the output of a failed command. */
+const QUOTED_LINES = 8;
 
 /**
  * Defines a system to test: how to start a node, when it is ready, and how clients talk to it. Throws FaultlineError
@@ -200,7 +201,7 @@ async function installed(draft: SystemDraft, node: Node, run: Run): Promise<void
   if (typeof result !== 'object' || result.exitCode === 0) return;
   throw new Error(
     `${node.name}: a command ended with exit code ${result.exitCode}: ` +
-      `${(result.stderr.trim() || result.stdout.trim()).slice(-MAX_QUOTED_LENGTH)}`,
+      lastOutput(result.stderr.trim() || result.stdout.trim(), QUOTED_LINES),
   );
 }
 

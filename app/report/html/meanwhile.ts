@@ -1,4 +1,5 @@
 import { answeredBy, type Operation } from '../../../src/history/op.js';
+import { lastMessages } from '../../../src/log-tail.js';
 import { NS_PER_MS, NS_PER_S } from '../../../src/time/clock.js';
 import { formatDuration, showTime } from '../../shared/text.js';
 import { grudgeWords } from '../grudge-words.js';
@@ -13,11 +14,11 @@ import {
   type Spans,
 } from '../spans.js';
 import { html, type Markup } from './escape.js';
-import { logTail } from './log-tail.js';
 import { folded } from './parts.js';
 
 /** The maximum number of faults listed. */
 const MAX_LISTED = 4;
+const LAST_MESSAGES = 4;
 /** How far back to look for a fault that the node recovered from, and for its log lines. */
 const RECENT_FAULT_NS = 3 * NS_PER_S;
 const RECENT_LOG_NS = 10 * NS_PER_S;
@@ -115,7 +116,10 @@ export function meanwhile(
       lately === undefined || (isLost && inForce.some(hurts)) ? undefined : withWords({ ...lately, to: over(lately) }),
     leader: leaders.findLast((leader) => leader.from <= to && leader.to >= from),
     isLed: leaders.length > 0,
-    lastLines: logTail(log.filter(({ source, time }) => source === node && time <= to && time > from - RECENT_LOG_NS)),
+    lastLines: lastMessages(
+      log.filter(({ source, time }) => source === node && time <= to && time > from - RECENT_LOG_NS),
+      LAST_MESSAGES,
+    ),
   };
 }
 

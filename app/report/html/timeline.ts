@@ -1,4 +1,5 @@
 import type { PlacedLines } from '../log-lines.js';
+import { lastOutput } from '../../../src/log-tail.js';
 import { plural } from '../../shared/text.js';
 import { OUTCOME_LABELS, OUTCOMES, type RunData, type ClockLine } from '../browser/viewer/format.js';
 import { html, type Markup } from './escape.js';
@@ -90,14 +91,10 @@ function eventList({ log }: RunData): Markup {
 }
 
 function undatedLog({ source, lines }: PlacedLines['undated'][number]): Markup {
-  const shown = lines.slice(-MAX_UNDATED_LINES);
-  const which =
-    shown.length < lines.length
-      ? `the last ${shown.length} of ${plural(lines.length, 'line')}`
-      : plural(lines.length, 'line');
+  const which = `${lines.length > MAX_UNDATED_LINES ? 'the end of ' : ''}${plural(lines.length, 'line')}`;
   return html`<details class="note">
     <summary>The log of ${source} has no timestamps: ${which}, in file order</summary>
-    <pre>${shown.join('\n')}</pre></details>`;
+    <pre>${lastOutput(lines.join('\n'), MAX_UNDATED_LINES)}</pre></details>`;
 }
 
 /** The legend cycles through colors and then dash patterns, in the same order as the viewer. */

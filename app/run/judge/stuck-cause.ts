@@ -3,6 +3,7 @@ import { commonestError } from '../../../src/history/commonest-error.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import type { History } from '../../../src/history/history.js';
 import { servedInPart } from '../../../src/history/served-in-part.js';
+import { traceMessage } from '../../../src/log-tail.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { decisiveFindings } from '../../report/answer.js';
 import { logText, placeLines } from '../../report/log-lines.js';
@@ -74,7 +75,7 @@ export function crashCause({ results }: Evidence): Diagnosis | undefined {
   if (node === undefined) return undefined;
   const [, how = '', tail = ''] = /^(.*?): (.*)$/s.exec(node.unexpectedExits.at(-1) ?? '') ?? [];
   const lines = tail.trim().split('\n');
-  const line = lines.findLast((text) => /error|fatal|panic/i.test(text) && !/^\s+at /.test(text)) ?? lines.at(-1);
+  const line = traceMessage(tail) ?? lines.findLast((text) => /error|fatal|panic/i.test(text)) ?? lines.at(-1);
   const quote = line ? `: "${clip(logText(line), MAX_QUOTE)}"` : '';
   const more = others.length === 0 ? '' : ` So did ${plural(others.length, 'other node')}.`;
   return {

@@ -1,4 +1,5 @@
 import { FaultlineError, NS_PER_MS, type Jobs, type ProvisionRequest } from '../../../src/index.js';
+import { lastOutput, traceMessage } from '../../../src/internal.js';
 import { inspect, serviceOf, type Inspected } from '../inspect.js';
 import { LABEL } from '../labels.js';
 import { isIdle, mainProcessOf } from './activity.js';
@@ -142,5 +143,7 @@ function hasExitedBadly({ State }: Inspected): boolean {
 /** The last line that says something. A stack trace and the version of Node.js may follow it. */
 export function lastLineOf(log: string): string {
   const lines = log.split(/[\r\n]+/).filter((line) => /\w/.test(line) && !/^Node\.js v\d/.test(line));
-  return (lines.findLast((line) => /^\S/.test(line)) ?? lines.at(-1) ?? '').trim().slice(0, SHOWN_COLUMNS);
+  return (traceMessage(lastOutput(log)) ?? lines.findLast((line) => /^\S/.test(line)) ?? lines.at(-1) ?? '')
+    .trim()
+    .slice(0, SHOWN_COLUMNS);
 }

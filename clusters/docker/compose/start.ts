@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import { FaultlineError, messageOf, NS_PER_MS, type Jobs, type ProvisionRequest } from '../../../src/index.js';
+import { lastOutput, LOOK_BACK } from '../../../src/internal.js';
 import { withDeadline } from '../deadline.js';
 import { serviceOf, type Inspected } from '../inspect.js';
 import { LABEL } from '../labels.js';
@@ -74,7 +75,7 @@ export class CopyStarter {
     this.#copy = copy;
     this.#request = request;
     this.#docker = source.engine.docker;
-    this.setup = new SetupWatcher(source, request, (info) => this.#logOf(info, SHOWN_LINES));
+    this.setup = new SetupWatcher(source, request, async (info) => lastOutput(await this.#logOf(info), SHOWN_LINES));
     this.#required = withDependencies(
       copy.nodes.map(({ program }) => program),
       (name) => dependenciesOf(copy.file.services[name] ?? {}),
@@ -318,14 +319,14 @@ export class CopyStarter {
     });
   }
 
-  async #logOf({ Id, Config }: Inspected, tail: number): Promise<string> {
+  async #logOf({ Id, Config }: Inspected, tail: number = LOOK_BACK.lines): Promise<string> {
     return readLog(this.#docker.getContainer(Id), { tty: Config.Tty, tail, redact: this.redact }).catch(() => '');
   }
 
   /** `failedJob` comes first in the message, as the likely cause. */
   async #failure(info: Inspected, problem: string, failedJob?: string): Promise<FaultlineError> {
     const service = serviceOf(info);
-    const log = await this.#logOf(info, SHOWN_LINES);
+    const log = lastOutput(await this.#logOf(info), SHOWN_LINES);
     const lines =
       log === '' ? [] : ['. Its last output:', ...log.split('\n').map((line) => line.slice(0, SHOWN_COLUMNS))];
     const cause = failedJob === undefined ? '' : `${failedJob}\n  `;

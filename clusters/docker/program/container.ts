@@ -9,6 +9,7 @@ import {
   type ProgramEnd,
   type ProgramState,
 } from '../../../src/index.js';
+import { lastOutput } from '../../../src/internal.js';
 import { endsWithin } from '../../shared/async.js';
 import { reasonOf, removeContainer, statusOf, withDeadline } from '../deadline.js';
 import { MISSING_FILE_HINT } from './files.js';
@@ -291,7 +292,8 @@ export class ProgramContainer {
     // A later `expectEnd` must not apply to this exit.
     const { asked } = life;
     const [tail, outOfMemory] = await Promise.all([
-      readLog(this.#container, { ...this.#format, since }).catch(
+      readLog(this.#container, { ...this.#format, since }).then(
+        lastOutput,
         (error: unknown) => `(its log cannot be read: ${messageOf(error)})`,
       ),
       this.#inspect().then(

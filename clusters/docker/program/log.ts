@@ -1,9 +1,9 @@
 import { appendFileSync } from 'node:fs';
 import { PassThrough, type Readable } from 'node:stream';
 import type Docker from 'dockerode';
+import { LOOK_BACK } from '../../../src/internal.js';
 import { withDeadline } from '../deadline.js';
 
-const TAIL_LINES = 20;
 /** How long to wait for the rest of the log after an exit. */
 const LOG_GRACE_MS = 2000;
 /** The longest line that is held back until it is complete. */
@@ -19,7 +19,7 @@ export interface LogFormat {
 /** The last lines of a container's output. `since` comes from `engineSeconds`. */
 export async function readLog(
   container: Docker.Container,
-  { tty, redact, since = '0', tail = TAIL_LINES }: LogFormat & { readonly since?: string; readonly tail?: number },
+  { tty, redact, since = '0', tail = LOOK_BACK.lines }: LogFormat & { readonly since?: string; readonly tail?: number },
 ): Promise<string> {
   const options = { stdout: true, stderr: true, follow: false, tail, since: since as unknown as number } as const;
   const raw = await withDeadline('reading the log', container.logs(options));

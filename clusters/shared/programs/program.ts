@@ -10,6 +10,7 @@ import {
   type ProgramState,
   type StopSignal,
 } from '../../../src/index.js';
+import { lastOutput, LOOK_BACK } from '../../../src/internal.js';
 import { endsWithin } from '../async.js';
 import { Family, familyMark } from './family.js';
 import { groupGuard } from './group-guard.js';
@@ -22,8 +23,6 @@ const SIGNAL_MS = 5000;
 /** How long a program may take to exit after its stop signal. */
 const TERMINATE_MS = 2000;
 const POLL_MS = 2;
-const TAIL_BYTES = 4096;
-const TAIL_LINES = 20;
 
 export interface LaunchRequest extends Command {
   readonly home: NodeHome;
@@ -246,13 +245,7 @@ function openLog(path: string): number {
 function readTail(path: string, from: number): string {
   try {
     const bytes = readFileSync(path).subarray(from);
-    return bytes
-      .subarray(Math.max(0, bytes.length - TAIL_BYTES))
-      .toString('utf8')
-      .trimEnd()
-      .split('\n')
-      .slice(-TAIL_LINES)
-      .join('\n');
+    return lastOutput(bytes.subarray(-LOOK_BACK.bytes).toString('utf8'));
   } catch {
     return '';
   }
