@@ -14,7 +14,8 @@ import { hasColor, shortPath } from '../run/report.js';
 import { runAndStore, storeCrash, type HeldRun, type StoreOptions } from '../run/run.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
-import { reportFailure } from '../shared/failure.js';
+import { lacksDisk, reportFailure } from '../shared/failure.js';
+import { diskError } from '../shared/full-disk.js';
 import { formatDuration } from '../shared/text.js';
 import type { BatchRecord } from '../store/batch-record.js';
 import { batchId } from '../store/latest-night.js';
@@ -122,13 +123,17 @@ export async function runBatch(batch: Batch, context: CliContext): Promise<numbe
     if (number > 0 && run.outcome !== 'interrupted') noteTurn(item);
     record.runs.push({ ...run, ...defined({ dir: run.dir && relative(root, run.dir) }) });
     codes.push(code);
-    const stopped = reasonToStop(batch, code, hold !== undefined && run.outcome !== 'passed');
+    const stopped =
+      run.outcome === 'crashed' && lacksDisk(context)
+        ? 'the previous run could not be stored'
+        : reasonToStop(batch, code, hold !== undefined && run.outcome !== 'passed');
     if (stopped !== undefined) record.stopped = stopped;
     const report = save({});
     if (brief) context.err(`${log.end(number)}${runLine(run, hasColor(context))}`);
     if (annotate) context.err(annotate.run(report.runs.find(({ name }) => name === run.name) ?? run, report));
   }
-  const exitCode = context.signal.aborted ? EXIT.interrupted : worstExitCode(codes);
+  if (lacksDisk(context) && !codes.includes(EXIT.usage)) codes.push(EXIT.crash);
+  const exitCode = context.signal.aborted && !lacksDisk(context) ? EXIT.interrupted : worstExitCode(codes);
   const report = save({ exitCode });
   if (annotate) context.err(annotate.end(report));
   if (brief) context.err(batchSummaryText(report, { columns: context.columns, color: hasColor(context) }));
@@ -183,7 +188,8 @@ async function attempt(
       printJson(item, { dir: run.folder.dir, plan: run.plan, results: run.results }, context);
       result = { ...resultOf(run), ...defined({ hold: run.hold }) };
     }
-  } catch (error) {
+  } catch (thrown) {
+    const error = diskError(thrown) ?? thrown;
     const code = reportFailure(error, context);
     printJson(item, { seed: plan.seed, error: messageOf(error), dir }, context);
     const advice = error instanceof FaultlineError ? error.hint : undefined;

@@ -1,9 +1,9 @@
 import { appendFileSync, existsSync, readFileSync, statSync } from 'node:fs';
-import { messageOf } from '../../src/errors.js';
 import type { ReportedBatch } from '../report/batch.js';
 import { junitXml } from '../report/ci/junit.js';
 import { stepSummary } from '../report/ci/step-summary.js';
-import { notice, type CliContext } from '../shared/context.js';
+import type { CliContext } from '../shared/context.js';
+import { reportUnwritten } from '../shared/failure.js';
 import { writeRecord, type BatchRecord } from '../store/batch-record.js';
 import { replaceFile } from '../store/replace-file.js';
 import { isGithub } from './ci-environment.js';
@@ -51,7 +51,7 @@ export class ReportFiles {
     try {
       write();
     } catch (error) {
-      if (!this.#warned.has(what)) notice(this.#context, `faultline: ${what} cannot be written: ${messageOf(error)}`);
+      if (!this.#warned.has(what)) reportUnwritten(what, error, this.#context);
       this.#warned.add(what);
     }
   }

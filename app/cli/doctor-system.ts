@@ -14,6 +14,7 @@ import { partsOf, planRun, targetOf } from '../run/plan/plan.js';
 import type { StoredPlan } from '../store/schema.js';
 import { notice, printLine, showProgress, type CliContext } from '../shared/context.js';
 import { lookUp } from '../shared/suggest.js';
+import { isFull, noRoom } from '../shared/full-disk.js';
 import { hang, hangCommand, plural, shellWord, wrap } from '../shared/text.js';
 import { textWidth } from '../shared/answer.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
@@ -77,6 +78,7 @@ async function examinePlan(plan: StoredPlan, asked: AdapterOptions, context: Cli
   let answeredMs = 0;
   const receive = (finding: DoctorFinding): void => {
     showProgress(context, '');
+    if (isFailure(finding) && isFull(dir)) throw noRoom(dir);
     if (finding.check === 'answers') answeredMs = (clock.now() - startNs) / NS_PER_MS;
     if (!json && !verbose && isFailure(finding) && !findings.some(isFailure)) printLine(context, `Not ready: ${title}`);
     findings.push(finding);

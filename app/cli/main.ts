@@ -2,7 +2,7 @@ import { Command, CommanderError } from 'commander';
 import { EXIT } from '../../src/errors.js';
 import { COMMANDS } from './commands.js';
 import type { CliContext } from '../shared/context.js';
-import { reportFailure } from '../shared/failure.js';
+import { lacksDisk, reportFailure } from '../shared/failure.js';
 import { version } from '../shared/version.js';
 import { existsSync } from 'node:fs';
 import { DEFAULT_CONFIG_FILE, readConfigFile } from '../shared/load-options.js';
@@ -41,7 +41,7 @@ export async function main(argv: readonly string[], context: CliContext): Promis
     const plugins = called === undefined || called.withoutPlugins ? [] : pluginsNamed(argv, context);
     if (plugins.length > 0) await (await import('../registry/registered.js')).usePlugins(plugins);
     await program.parseAsync([...argv], { from: 'user' });
-    return exitCode;
+    return lacksDisk(context) && exitCode !== EXIT.usage ? EXIT.crash : exitCode;
   } catch (error) {
     const isParsing = error instanceof CommanderError;
     if (isParsing && error.exitCode === 0) return EXIT.valid;

@@ -1,10 +1,17 @@
-import { EXIT, FaultlineError } from '../../src/errors.js';
+import { fstatSync, writeFileSync } from 'node:fs';
+import { EXIT, FaultlineError, messageOf } from '../../src/errors.js';
+import { NS_PER_S, realClock, type Clock } from '../../src/time/clock.js';
 import { notice, requestedColumns, type CliContext } from '../shared/context.js';
+import { reportFailure } from '../shared/failure.js';
+import { diskError } from '../shared/full-disk.js';
 import { handleStrayError } from '../shared/stray-errors.js';
+import { isUnderNohup, outliveTerminal } from '../shared/terminal.js';
 import { main } from './main.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
 
 const DEFAULT_COLUMNS = 100;
+/** How long after a signal another one may be a copy of it. */
+const ECHO_NS = NS_PER_S;
 
 /**
  * Runs the command line with this process's signals and streams, then exits.
@@ -17,13 +24,16 @@ const DEFAULT_COLUMNS = 100;
 export async function runProcess(): Promise<void> {
   const abort = new AbortController();
   let expectsSignal = false;
+  const isRepeat = repeatedSignals(process.env);
   const onSignal = (signal: NodeJS.Signals): void => {
-    if (abort.signal.aborted) {
+    if (isRepeat(signal)) {
       notice(context, 'faultline: stopped immediately; run faultline clean to remove any leftovers\n');
       process.exit(EXIT.interrupted);
     }
+    if (abort.signal.aborted) return;
     const action = expectsSignal ? 'removing the nodes' : 'stopping gracefully';
-    notice(context, `\nfaultline: ${signal}: ${action}; repeat the signal to stop immediately\n`);
+    const haste = signal === 'SIGHUP' ? '' : '; repeat the signal to stop immediately';
+    notice(context, `\nfaultline: ${signal}: ${action}${haste}\n`);
     abort.abort(new Error(`interrupted by ${signal}`));
   };
   let listening = false;
@@ -33,7 +43,10 @@ export async function runProcess(): Promise<void> {
     // Later errors are usually caused by the first.
     if (crashed) return;
     crashed = true;
-    const unhandled = unhandledError(error);
+    const full = diskError(error);
+    // The command reports it once it has stopped.
+    if (full !== undefined && listening && !abort.signal.aborted) return abort.abort(full);
+    const unhandled = full ?? unhandledError(error);
     notice(
       context,
       `\nfaultline: ${unhandled.message}\n  ${unhandled.hint}\n` +
@@ -42,24 +55,25 @@ export async function runProcess(): Promise<void> {
     if (!listening) process.exit(EXIT.crash);
     abort.abort(unhandled);
   });
+  const ignoresHangup = isUnderNohup(process.env);
+  if (ignoresHangup) process.on('SIGHUP', () => undefined);
+  outliveTerminal();
   const listen = (): void => {
     if (listening) return;
     listening = true;
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, onSignal);
+    process.on('SIGINT', onSignal).on('SIGTERM', onSignal);
+    if (!ignoresHangup) process.on('SIGHUP', onSignal);
   };
-  // A closed pipe, as with `| head`, does not fail the run.
-  for (const stream of [process.stdout, process.stderr]) {
-    stream.on('error', (error: NodeJS.ErrnoException) => {
-      if (error.code !== 'EPIPE') throw error;
-    });
-  }
+  // The command goes on without its output, so that a run keeps its verdict.
+  let lost: Error | undefined;
+  const onLost = (error: Error): void => void (lost ??= error);
   const context: CliContext = {
-    out: (text) => void process.stdout.write(text),
+    out: writerTo(process.stdout, 'standard output', onLost),
     drained: () =>
       process.stdout.writableNeedDrain && !process.stdout.destroyed
         ? new Promise((resolve) => void process.stdout.once('drain', resolve).once('close', resolve))
         : Promise.resolve(),
-    err: (text) => void process.stderr.write(text),
+    err: writerTo(process.stderr, 'standard error', onLost),
     environment: process.env,
     get signal() {
       listen();
@@ -77,16 +91,56 @@ export async function runProcess(): Promise<void> {
   };
   const code = await main(process.argv.slice(2), context);
   await Promise.all([process.stdout, process.stderr].map(flushed));
+  const failure = diskError(abort.signal.reason) ?? lost;
+  if (failure !== undefined) reportFailure(failure, { ...context, signal: new AbortController().signal });
+  await flushed(process.stderr);
   // Everything is closed by now. Exit explicitly, because Node 20 can spin forever in its own cleanup after the pipes
   // of child processes have been destroyed.
-  process.exit(crashed ? EXIT.crash : abort.signal.aborted && !expectsSignal ? EXIT.interrupted : code);
+  if (crashed || failure !== undefined) process.exit(EXIT.crash);
+  process.exit(abort.signal.aborted && !expectsSignal ? EXIT.interrupted : code);
+}
+
+/**
+ * Returns a function that takes each signal, and tells whether somebody has asked to stop for the second time. A closed
+ * terminal sends SIGHUP several times, and a logout adds SIGTERM. Service managers and `timeout` signal both a process
+ * and its group, and npm forwards what the terminal has already sent.
+ */
+export function repeatedSignals(environment: NodeJS.ProcessEnv, clock: Pick<Clock, 'now'> = realClock()) {
+  const isForwarded = environment['npm_lifecycle_script']?.includes('faultline') === true;
+  let first: number | undefined;
+  return (signal: NodeJS.Signals): boolean => {
+    if (signal === 'SIGHUP') return false;
+    const isFirst = first === undefined;
+    first ??= clock.now();
+    return !isFirst && (clock.now() - first >= ECHO_NS || (signal === 'SIGINT' && !isForwarded));
+  };
+}
+
+/** Returns a function that writes to a standard stream. A closed pipe, as with `| head`, or terminal is no error. */
+function writerTo(stream: NodeJS.WriteStream & { fd: number }, name: string, onLost: (error: Error) => void) {
+  const isFile = fstatSync(stream.fd).isFile();
+  const fail = (cause: NodeJS.ErrnoException): void => {
+    if (!isFile && ['EPIPE', 'ECONNRESET', 'EIO'].includes(cause.code ?? '')) return;
+    onLost(new FaultlineError('output', `${name} cannot be written: ${messageOf(cause)}`, { cause }));
+  };
+  stream.on('error', fail);
+  return (text: string): void => {
+    try {
+      // The stream would not notice if only a part of the text fits on the disk.
+      if (isFile) writeFileSync(stream.fd, text);
+      else stream.write(text);
+    } catch (error) {
+      fail(error as Error);
+    }
+  };
 }
 
 /** Resolves when pending output has been written or the reader has gone. */
 function flushed(stream: NodeJS.WriteStream): Promise<void> {
   return new Promise((resolve) => {
-    if (stream.destroyed) resolve();
-    else stream.write('', () => resolve());
+    // The `error` event of a failed write comes in a later tick.
+    if (stream.destroyed || stream.writableLength === 0) setImmediate(resolve);
+    else stream.write('', () => setImmediate(resolve));
   });
 }
 

@@ -8,6 +8,8 @@ import { isLive, wantsColor } from '../shared/style.js';
 import { summaryText, type SummaryOptions } from '../report/console/summary.js';
 import type { NextStep } from '../shared/answer.js';
 import { messageWidth, notice, type CliContext } from '../shared/context.js';
+import { reportFailure } from '../shared/failure.js';
+import { diskError } from '../shared/full-disk.js';
 import { formatDuration, plural, shellWord } from '../shared/text.js';
 import { nodesText } from '../store/deployed.js';
 import { faultNames } from '../store/fault-names.js';
@@ -30,7 +32,9 @@ export async function reportRun(folder: RunFolder, judged: JudgedRun, context: C
     const { writePages } = await import('./report-pages.js');
     await writePages(folder, judged);
   } catch (error) {
-    notice(context, `faultline: could not write the report: ${messageOf(error)}`);
+    // A run on a read-only disk can still be checked.
+    if (diskError(error) !== undefined && !messageOf(error).includes('EROFS')) reportFailure(error, context);
+    else notice(context, `faultline: could not write the report: ${messageOf(error)}`);
   }
 }
 

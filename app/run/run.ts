@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { messageOf } from '../../src/errors.js';
-import type { Op } from '../../src/history/op.js';
+import { isClientOp, type Op } from '../../src/history/op.js';
 import type { TraceEvent } from '../../src/history/trace.js';
 import { NS_PER_MS, realClock, wallClock } from '../../src/time/clock.js';
 import { JournalWriter } from '../formats/journal.js';
@@ -13,6 +13,7 @@ import { verdictOf, type RunVerdict } from '../report/batch.js';
 import type { Progress } from '../report/console/progress.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
+import { diskError } from '../shared/full-disk.js';
 import { shellWord } from '../shared/text.js';
 import { version } from '../shared/version.js';
 import { logWaits } from '../shared/waiting.js';
@@ -24,6 +25,7 @@ import { addToIndex } from '../store/run-index.js';
 import { crashedRow, runRow, type RunRow } from '../store/run-row.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../store/schema.js';
 import { record } from './controller/record-task.js';
+import { DiskWatch } from './disk-watch.js';
 import { judgeRun } from './judge/judge.js';
 import { announceKept, recordAndKeep, type KeptCluster, type Recorded } from './keep-running.js';
 import { partsOf } from './plan/plan.js';
@@ -92,35 +94,50 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   let kept: KeptCluster | undefined;
   const mayKeep = plan.keepRunning === true && keepIf !== undefined && parts.provider.virtual === undefined;
   const leftovers: string[] = [];
-  const logLine = (line: string): void => {
+  using disk = new DiskWatch(plan, folder.dir, context.signal);
+  const logLine = disk.guard((line: string): void => {
     if (line.startsWith(LEFTOVER_MARK)) leftovers.push(line.slice(LEFTOVER_MARK.length));
     log(line);
-  };
+  });
   const warn = (troubles: readonly string[] = []): void => {
     for (const trouble of troubles) notice(context, `faultline: ${trouble}`);
   };
   try {
-    const recorded = await withFolderSinks(folder, logLine, progressOf(plan, context), async (folderSinks) => {
+    const recorded = await withFolderSinks(folder, disk, logLine, progressOf(plan, context), async (folderSinks) => {
       const watch = plan.logPatterns && watchLogs(folder.dir, parts.provider.virtual !== undefined);
+      let hasOperations = false;
       const event = (op: Op): void => {
+        hasOperations ||= isClientOp(op);
         folderSinks.event?.(op);
         watch?.(op);
       };
       const sinks: RunSinks = { ...folderSinks, runId, event, trace: (step) => trace.push(step) };
-      if (mayKeep) return recordAndKeep(plan, sinks, context.signal);
-      return { outcome: await record(plan, sinks, context.signal) };
+      try {
+        return mayKeep
+          ? await recordAndKeep(plan, sinks, disk.signal)
+          : { outcome: await record(plan, sinks, disk.signal) };
+      } catch (error) {
+        // A logout signals every process, which also ends the namespaces and helpers. The history is still sound.
+        if (!context.signal.aborted || !hasOperations) throw error;
+        logLine(`interrupted: ${messageOf(error)}`);
+        const nodes = Array.from({ length: plan.nodes }, (_, i) => ({ name: `n${i + 1}`, unexpectedExits: [] }));
+        return { outcome: { nodes, troubles: leftovers, interrupted: true } };
+      }
     });
     kept = recorded.kept;
+    disk.confirm();
     ({ ops } = await readHistory(folder.path(FILES.history)));
     const durationMs = clock.now() / NS_PER_MS;
     const logs = { readLogs: () => readLogs(folder), nodeLogs: () => storedLogs(folder.dir) };
     results = await judgeRun(plan, ops, { ...recorded.outcome, runId, durationMs, ...logs });
+    await disk.confirmResults(results, logs.readLogs);
     finish(results);
-  } catch (error) {
+  } catch (thrown) {
+    const error = disk.blame(thrown);
     kept?.remove();
     await kept?.gone;
     warn(leftovers);
-    if (context.signal.aborted) log(`interrupted: ${messageOf(error)}`);
+    if (context.signal.aborted && diskError(error) === undefined) logLine(`interrupted: ${messageOf(error)}`);
     else crash(messageOf(error));
     throw error;
   }
@@ -219,11 +236,15 @@ export async function runInMemory(
     state: (fingerprint) => states.add(fingerprint),
     ...(options.trace === true ? { trace: (event: TraceEvent) => trace.push(event) } : {}),
   };
+  using disk = hasRealNodes ? new DiskWatch(plan, runDir, signal) : undefined;
   try {
-    const outcome = await record({ ...plan, failFast: false }, sinks, signal);
+    const outcome = await record({ ...plan, failFast: false }, sinks, disk?.signal ?? signal);
+    disk?.confirm();
     const durationMs = clock.now() / NS_PER_MS;
     const results = await judgeRun(plan, ops, { ...outcome, runId: sinks.runId, durationMs, nodeLogs: logs.all });
     return { ops, results, trace, states: [...states] };
+  } catch (error) {
+    throw disk?.blame(error) ?? error;
   } finally {
     if (hasRealNodes) await rm(sinks.runDir, { recursive: true, force: true });
   }
@@ -242,17 +263,19 @@ export function runIdOf({ seed, cluster }: Pick<StoredPlan, 'seed' | 'cluster'>)
 /** Calls `record` with sinks that write the history and the logs to the folder and update the progress line. */
 async function withFolderSinks(
   folder: RunFolder,
+  disk: DiskWatch,
   log: (message: string) => void,
   progress: Progress,
   record: (sinks: Omit<RunSinks, 'runId'>) => Promise<Recorded>,
 ): Promise<Recorded> {
   using journal = new JournalWriter(folder.path(FILES.history));
+  const append = disk.guard((op: Op) => journal.append(op));
   const logWait = logWaits(log);
   try {
     return await record({
       runDir: folder.dir,
       event: (op) => {
-        journal.append(op);
+        append(op);
         progress.event(op);
       },
       phase: (phase, limitMs) => {
@@ -265,7 +288,7 @@ async function withFolderSinks(
         logWait(what);
         progress.waiting(what);
       },
-      nodeLog: (node, text) => folder.appendNodeLog(node, text),
+      nodeLog: disk.guard((node, text) => folder.appendNodeLog(node, text)),
     });
   } finally {
     logWait();

@@ -9,7 +9,7 @@ export interface CliContext {
   /** Resolves when standard output has drained. Use it for long output. */
   drained?(): Promise<void>;
   /** Writes messages to standard error. */
-  err(text: string): void;
+  readonly err: (text: string) => void;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Aborted at the first SIGINT or SIGTERM. */
   readonly signal: AbortSignal;

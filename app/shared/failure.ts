@@ -1,10 +1,15 @@
 import { EXIT, FaultlineError, messageOf } from '../../src/errors.js';
 import { notice, type CliContext } from './context.js';
+import { diskError } from './full-disk.js';
 import { printableLines } from './text.js';
 import { errorOrigin } from './plugin-files.js';
 
+/** The commands that have reported a full disk, by their standard error. It fails one write after another. */
+const lackingDisk = new WeakSet<CliContext['err']>();
+
 /** The message of an error, with its remedy on an indented line below. */
-export function failureText(error: unknown): string {
+export function failureText(thrown: unknown): string {
+  const error = diskError(thrown) ?? thrown;
   const hint =
     error instanceof FaultlineError
       ? error.hint
@@ -13,8 +18,13 @@ export function failureText(error: unknown): string {
 }
 
 /** Prints an error with its remedy and returns the exit code. FAULTLINE_DEBUG=1 adds the stack trace. */
-export function reportFailure(error: unknown, context: CliContext): number {
-  if (context.signal.aborted) {
+export function reportFailure(thrown: unknown, context: CliContext): number {
+  const full = diskError(thrown) ?? diskError(context.signal.reason);
+  const error = full ?? thrown;
+  if (full !== undefined) {
+    if (lacksDisk(context)) return full.exitCode;
+    lackingDisk.add(context.err);
+  } else if (context.signal.aborted) {
     context.err('faultline: interrupted\n');
     return EXIT.interrupted;
   }
@@ -22,4 +32,16 @@ export function reportFailure(error: unknown, context: CliContext): number {
   if (context.environment['FAULTLINE_DEBUG'] === '1' && error instanceof Error)
     context.err(`${error.stack ?? ''}\n${error.cause instanceof Error ? `caused by ${error.cause.stack}\n` : ''}`);
   return error instanceof FaultlineError ? error.exitCode : EXIT.crash;
+}
+
+/** Reports an output that the command can do without. Only a full or read-only disk changes the exit code. */
+export function reportUnwritten(what: string, cause: unknown, context: CliContext): void {
+  const error = new FaultlineError('output', `${what} cannot be written: ${messageOf(cause)}`, { cause });
+  if (diskError(error) === undefined) notice(context, `faultline: ${error.message}`);
+  else reportFailure(error, context);
+}
+
+/** Whether the command has reported a disk that is full or read-only. It must then end with an error. */
+export function lacksDisk(context: CliContext): boolean {
+  return lackingDisk.has(context.err);
 }

@@ -101,9 +101,10 @@ export class RunFolder {
       closeSync(file);
       renameSync(temporary, path);
     } catch (error) {
+      if (existsSync(temporary)) rmSync(temporary);
       throw new FaultlineError('store-write', `cannot write ${path}: ${messageOf(error)}`, {
         cause: error,
-        hint: 'Check whether the disk is full.',
+        hint: 'Check that the folder exists and is writable.',
       });
     }
   }

@@ -1,8 +1,8 @@
 import { appendFileSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
-import { FaultlineError, messageOf } from '../../../src/errors.js';
-import { notice, type CliContext } from '../../shared/context.js';
-import { failureText } from '../../shared/failure.js';
+import { FaultlineError } from '../../../src/errors.js';
+import type { CliContext } from '../../shared/context.js';
+import { failureText, lacksDisk, reportUnwritten } from '../../shared/failure.js';
 import { runnable } from '../../shared/invocation.js';
 import { failureXml } from './junit.js';
 import { annotationLines, type Annotation } from './log.js';
@@ -21,12 +21,12 @@ export function reportFailureToCi({ name, error, started, junit }: FailedCommand
   const { GITHUB_ACTIONS, GITHUB_STEP_SUMMARY, GITHUB_WORKSPACE = '.' } = context.environment;
   const isSuite = error instanceof FaultlineError && error.code === 'bad-suite';
   const title = isSuite ? 'The suite has a mistake, so nothing was tested' : `faultline ${name} gave no verdict`;
-  const message = context.signal.aborted ? 'It was interrupted.' : runnable(failureText(error));
+  const message = context.signal.aborted && !lacksDisk(context) ? 'It was interrupted.' : runnable(failureText(error));
   const write = (file: string | undefined, action: (file: string) => void): void => {
     try {
       if (file) action(file);
     } catch (cause) {
-      notice(context, `faultline: ${file} cannot be written: ${messageOf(cause)}`);
+      reportUnwritten(file ?? '', cause, context);
     }
   };
   if (GITHUB_ACTIONS === 'true') {

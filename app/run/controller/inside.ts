@@ -3,6 +3,7 @@ import { jsonOf, parseJson } from '../../../src/history/json.js';
 import { useClient } from '../../deployed/clients.js';
 import { usePlugins } from '../../registry/registered.js';
 import { handleStrayError } from '../../shared/stray-errors.js';
+import { outliveTerminal } from '../../shared/terminal.js';
 import { packError, unpackError, type ControllerTask, type FromController, type ToController } from './protocol.js';
 
 /** The longest time that a message is buffered. Waking the command for every event would slow the clients down. */
@@ -40,4 +41,5 @@ export function serveTasks(tasks: readonly ControllerTask[]): void {
     process.on(signal, () => abort.abort(new Error(`interrupted by ${signal}`)));
   // An adapter's output to a closed pipe, as with `| head`, does not fail the run.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
+  outliveTerminal();
 }

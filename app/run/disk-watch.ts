@@ -1,0 +1,100 @@
+import { messageOf, type FaultlineError } from '../../src/errors.js';
+import { diskError, fullDisk, isFull, noRoom } from '../shared/full-disk.js';
+import { clip } from '../shared/text.js';
+import type { LogFile } from '../store/node-logs.js';
+import type { StoredPlan, StoredResults } from '../store/schema.js';
+import { partsOf } from './plan/plan.js';
+import { clusterNeeds } from './record/provision.js';
+
+const LOOK_MS = 100;
+const MAX_QUOTE = 300;
+const NO_SPACE = /no space left on device|disk quota exceeded/i;
+/** The kernel gives the same error when other resources run out. */
+const NO_DISK = /inotify|watch|shared memory|\bshm|semget|semaphore|keyring|unshare/i;
+
+/**
+ * Ends a run when its folder cannot be written. Such a run gets no verdict: the nodes may share that disk, and would be
+ * judged for a fault that nobody planned.
+ */
+export class DiskWatch implements Disposable {
+  /** Aborts with the command's signal, or when the disk fails. */
+  readonly signal: AbortSignal;
+  readonly #abort = new AbortController();
+  readonly #plan: StoredPlan;
+  readonly #dir: string;
+  readonly #outer: AbortSignal;
+  readonly #timer: NodeJS.Timeout | undefined;
+  #failure: Error | undefined;
+
+  constructor(plan: StoredPlan, dir: string, signal: AbortSignal) {
+    [this.#plan, this.#dir, this.#outer] = [plan, dir, signal];
+    this.signal = AbortSignal.any([signal, this.#abort.signal]);
+    // Real nodes write on their own, and may free the space again when they fail.
+    if (partsOf(plan).provider.virtual === undefined) this.#timer = setInterval(() => this.#look(), LOOK_MS).unref();
+  }
+
+  /** Wraps a write so that it never throws. It may be called from a timer, a node's program or the clean-up. */
+  guard<Args extends unknown[]>(write: (...args: Args) => void): (...args: Args) => void {
+    return (...args) => {
+      try {
+        write(...args);
+      } catch (error) {
+        this.#fail(diskError(error, this.#dir) ?? (error as Error));
+      }
+    };
+  }
+
+  /** Call it when the recording has ended. Throws if the disk has failed. */
+  confirm(): void {
+    if (this.#timer !== undefined) this.#look();
+    const failure = this.#failure ?? diskError(this.#outer.reason, this.#dir);
+    if (failure !== undefined) throw failure;
+    clearInterval(this.#timer);
+  }
+
+  /** Throws if the nodes' logs show that a full disk, such as the engine's, may have decided the results. */
+  async confirmResults({ verdict, nodes }: StoredResults, logs: () => Promise<readonly LogFile[]>): Promise<void> {
+    if (verdict === 'valid' && nodes.every(({ unexpectedExits }) => unexpectedExits.length === 0)) return;
+    if (!this.#trustsNodes()) return;
+    for (const { node, lines } of await logs()) {
+      const failure = node === undefined ? undefined : ranOut(node, lines);
+      if (failure !== undefined) throw failure;
+    }
+  }
+
+  /** Returns the disk's failure if it is the likely cause of an error, and otherwise the error. */
+  blame(error: unknown): unknown {
+    const named = this.#failure ?? diskError(error, this.#dir) ?? diskError(this.#outer.reason, this.#dir);
+    const reported = this.#trustsNodes() ? ranOut('a node', messageOf(error).split('\n')) : undefined;
+    return named ?? (isFull(this.#dir) ? noRoom(this.#dir) : reported) ?? error;
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#timer);
+  }
+
+  /** Whether a node that reports a full disk can only mean the real one. */
+  #trustsNodes(): boolean {
+    const { nemeses } = partsOf(this.#plan);
+    // A plug-in may fill a disk without the cluster's help.
+    const mayFill = nemeses.some(({ name }) => name !== 'disk' && /disk|fill|full|space|quota/i.test(name));
+    return this.#timer !== undefined && !mayFill && !clusterNeeds(this.#plan, nemeses).includes('full-disk');
+  }
+
+  #look(): void {
+    if (isFull(this.#dir)) this.#fail(noRoom(this.#dir));
+  }
+
+  #fail(error: Error): void {
+    this.#failure ??= error;
+    // The event that is being recorded must be complete first.
+    queueMicrotask(() => this.#abort.abort(this.#failure));
+  }
+}
+
+function ranOut(node: string, lines: readonly string[]): FaultlineError | undefined {
+  const line = lines.find((text) => NO_SPACE.test(text) && !NO_DISK.test(text));
+  if (line === undefined) return undefined;
+  const message = `${node} ran out of disk space, which no fault had asked for: "${clip(line.trim(), MAX_QUOTE)}"`;
+  return fullDisk(message, "The disk that holds the nodes' data is full. Free some space there, and run it again.");
+}

@@ -1,0 +1,98 @@
+import { accessSync, constants as access, statfsSync } from 'node:fs';
+import { constants, tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { FaultlineError, isUsageError, messageOf } from '../../src/errors.js';
+
+const CODE = 'disk-full';
+/** Many file systems refuse writes before their last block is gone. */
+const LEAST_BYTES = 64 * 1024;
+const REMEDIES = {
+  ENOSPC: 'The disk is full, or out of inodes. Free some space',
+  EDQUOT: 'Your disk quota is used up. Free some space',
+  EROFS: 'The disk is read-only. Mount it for writing',
+};
+type Trouble = keyof typeof REMEDIES;
+
+/** The codes of the errors that concern the results folder. */
+const IN_RESULTS = ['results-folder', 'store-write', 'journal-write'];
+/** A failed write of faultline's own, as opposed to one that a node or a client reports. */
+const FAILED_WRITE = /^(?:.*\bcannot (?:be )?(?:writ|create|open).*: )?(ENOSPC|EDQUOT|EROFS): /;
+/** How Node reports that it could not make a parent of the folder, whatever the reason was. */
+const FAILED_MKDIR = /ENOENT: no such file or directory, mkdir '(.*)'/;
+
+/**
+ * If a disk that is full or read-only caused the error, returns one that says so, with the place and the remedy.
+ * `runDir` is the folder of the run that had the error.
+ */
+export function diskError(error: unknown, runDir?: string): FaultlineError | undefined {
+  if (error instanceof FaultlineError && error.code === CODE) return error;
+  const trouble = troubleOf(error);
+  if (trouble === undefined) return undefined;
+  const said = messageOf(error)
+    .replace(FAILED_MKDIR, "EROFS: read-only file system, mkdir '$1'")
+    .replace(/(UNKNOWN: unknown error|(Unknown system error -\d+): \2),/, 'EDQUOT: disk quota exceeded,');
+  if (error instanceof FaultlineError) {
+    const setting = IN_RESULTS.includes(error.code) ? '--results' : settingOf(said, runDir);
+    return fullDisk(said, remedy(trouble, setting), error);
+  }
+  // An error in writing to an open file does not name it.
+  const { path = /'(\/.*?)'/.exec(said)?.[1] } = error as NodeJS.ErrnoException;
+  const folder = path === undefined ? ([runDir ?? '.', tmpdir()].find(isFull) ?? runDir) : dirname(path);
+  const message = `cannot write to ${folder === '.' ? process.cwd() : (folder ?? 'a file')}: ${said}`;
+  return fullDisk(message, remedy(trouble, folder === tmpdir() ? 'TMPDIR' : settingOf(message, runDir)), error);
+}
+
+/** The error for the folder of a run that `isFull`. */
+export function noRoom(runDir: string): FaultlineError {
+  return fullDisk(`cannot write to ${runDir}: no space left on device`, remedy('ENOSPC', settingOf(runDir, runDir)));
+}
+
+/** An error that `diskError` recognizes. */
+export function fullDisk(message: string, hint: string, cause?: unknown): FaultlineError {
+  return new FaultlineError(CODE, message, { hint, cause, kind: isUsageError(cause) ? 'usage' : 'crash' });
+}
+
+/** Whether the disk that holds a folder has no room for this user. */
+export function isFull(folder: string): boolean {
+  try {
+    const { blocks, bfree, bavail, bsize, files, ffree } = statfsSync(folder);
+    const free = process.getuid?.() === 0 ? bfree : bavail;
+    // A file system without a limit reports a total of zero.
+    return (blocks > 0 && free * bsize < LEAST_BYTES) || (files > 0 && ffree === 0);
+  } catch {
+    return false;
+  }
+}
+
+function troubleOf(error: unknown): Trouble | undefined {
+  if (!(error instanceof Error)) return undefined;
+  // Node 20 has no name for EDQUOT.
+  const errno = -constants.errno.EDQUOT;
+  if ((error as NodeJS.ErrnoException).errno === errno || error.message.includes(`system error ${errno}`))
+    return 'EDQUOT';
+  const folder = FAILED_MKDIR.exec(error.message)?.[1];
+  if (folder !== undefined && isReadOnly(folder)) return 'EROFS';
+  return (FAILED_WRITE.exec(error.message)?.[1] as Trouble | undefined) ?? troubleOf(error.cause);
+}
+
+function isReadOnly(path: string): boolean {
+  try {
+    accessSync(path, access.W_OK);
+    return false;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    return code === 'EROFS' || (code === 'ENOENT' && dirname(path) !== path && isReadOnly(dirname(path)));
+  }
+}
+
+/** The option or variable that chose the folder in a message. */
+function settingOf(message: string, runDir: string | undefined): string | undefined {
+  const rest = message.split(join(tmpdir(), '/')).slice(1);
+  if (rest.some((name) => /^(faultline|fl)-/.test(name))) return 'TMPDIR';
+  return runDir !== undefined && message.includes(runDir) ? '--results' : undefined;
+}
+
+function remedy(trouble: Trouble, setting: string | undefined): string {
+  const move = setting === undefined ? 'write to' : `set ${setting} to a folder on`;
+  return `${REMEDIES[trouble]}, or ${move} another disk.`;
+}
