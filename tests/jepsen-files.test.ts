@@ -198,6 +198,8 @@ describe('times that contradict the order of the lines', () => {
 
   it.each([
     ['a false alarm', inPairs, 'invalid by the order of its lines, and valid by time', 1],
+    ['a false alarm by microseconds', inPairs.with(1, [0, 'ok', 'write', 5, 20.25]), 'and valid by time', 1],
+    ['a false pass by microseconds', lateCompletion.with(2, [0, 'ok', 'write', 5, 49.75]), 'and invalid by time', 0],
     ['a false pass', lateCompletion, 'is valid by the order of its lines, and invalid by time', 0],
   ])('are refused where the lines could give %s, and the advice works', async (_, history, message, byLines) => {
     for (const ran of await everywhere(history))
@@ -207,6 +209,11 @@ describe('times that contradict the order of the lines', () => {
       const converted = await run(['convert', '-', '--order', order], ednOf(history));
       expect(await piped(converted.out)).toMatchObject({ code, err: '' });
     }
+  });
+
+  it('pass without a word if they differ by microseconds that decide nothing', async () => {
+    const history = inPairs.with(1, [0, 'ok', 'write', 5, 20.25]).with(3, [1, 'ok', 'read', 5, 60]);
+    for (const ran of await everywhere(history)) expect(ran).toMatchObject({ code: 0, err: '' });
   });
 
   it('do not order operations that touch', async () => {

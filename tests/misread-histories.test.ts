@@ -110,7 +110,9 @@ describe('events whose order contradicts their indices or times', () => {
       1_766_417_303_102_999_001n,
       1_766_417_303_105_000_007n,
     ];
-    const [ndjson = ['', '']] = placed(written.map((event, i) => [...event, i, i]));
+    const [ndjson = ['', '']] = placed(
+      [...written.slice(0, 3), [1, 'ok', 'read', 2] as const].map((event, i) => [...event, i, i]),
+    );
     const text = ndjson[1].replace(/"time":(\d)/g, (_, i: string) => `"time":${times[Number(i)]}`);
     expect((await run(['check', file('back.ndjson', text), '--model', 'register'])).code).toBe(1);
     const edn = (await run(['convert', '-', '--to', 'edn'], text)).out;

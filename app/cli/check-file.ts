@@ -117,7 +117,7 @@ async function readTable(
   const scanned = mayScan ? scannableAs(source, format) : undefined;
   const circumstances = inFull && new Circumstances();
   if (scanned === 'ndjson')
-    return scanHistory(source, readProgress(source, context), isOperation, steps, circumstances);
+    return scanHistory(source, readProgress(source, context), isOperation, steps, circumstances, options);
   if (scanned === 'json' || scanned === 'edn') {
     const { scanMaps } = await import('../formats/scan/scan-maps.js');
     const table = scanMaps(
@@ -127,6 +127,7 @@ async function readTable(
       readProgress(source, context),
       isOperation,
       inFull && new Circumstances(),
+      options,
     );
     if (table !== undefined) return { table, torn: undefined };
   }

@@ -4,11 +4,10 @@ import type { Verdict } from '../../src/history/op.js';
 import { ORDER_HINT, type Order } from '../formats/event-order.js';
 import { notice, type CliContext } from '../shared/context.js';
 import type { CheckedFile } from './check-answer.js';
-import type { FormatFlags } from './history-input.js';
+import { inputName, type FormatFlags } from './history-input.js';
 
 /** Sorting holds a history in memory, so a larger one is only sorted on request. */
 const MAX_BYTES = 128 * 2 ** 20;
-const WORDS: Readonly<Record<Order, string>> = { lines: 'the order of its lines', index: 'index', time: 'time' };
 
 /**
  * Judges a history. If its indices or times contradict its lines, nothing in it says which are right: Jepsen's threads
@@ -21,36 +20,61 @@ export async function judgeInAnyOrder<T extends CheckedFile>(
   judge: (context: CliContext, flags: FormatFlags) => Promise<T>,
 ): Promise<T & { readonly order?: Order }> {
   const stdin = source === '-' ? new Replayable(context.stdin as AsyncIterable<Uint8Array>) : undefined;
-  let disorder: FaultlineError;
-  try {
-    return await judge(context, { stdin });
-  } catch (error) {
-    if (!(error instanceof FaultlineError) || error.hint !== ORDER_HINT) throw error;
-    if (!(stdin?.isWhole ?? (statSync(source).isFile() && statSync(source).size <= MAX_BYTES))) throw error;
-    disorder = error;
+  const canRepeat = () => stdin?.isWhole ?? (statSync(source).isFile() && statSync(source).size <= MAX_BYTES);
+  const quiet = { ...context, err: () => undefined };
+  const by = (order: Order, how: CliContext) => orError(judge(how, { stdin, order }), isUnsortable);
+  const seen = { doubt: false };
+  const onDoubt = () => void (seen.doubt = true);
+  const first = await orError(judge(context, { stdin, onDoubt }), ({ hint }) => hint === ORDER_HINT);
+  if (!(first instanceof FaultlineError)) {
+    const { valid } = first.result;
+    if (!seen.doubt || valid === 'unknown') return first;
+    const second = canRepeat() ? await by('time', quiet) : undefined;
+    const timed = second === undefined || second instanceof FaultlineError ? 'unknown' : second.result.valid;
+    const message = `${inputName(source)}: some times contradict the order of the lines by up to 1 ms`;
+    if (timed === 'unknown') notice(context, `faultline: ${message}. The verdict goes by the lines.`);
+    else if (timed !== valid)
+      throw refusal({ code: 'history-order', message }, differing({ lines: valid, time: timed }));
+    return first;
   }
-  const refusal = (hint: string) => new FaultlineError(disorder.code, disorder.message, { kind: 'usage', hint });
-  const by = async (order: Order, how: CliContext): Promise<T> => {
-    try {
-      return await judge(how, { stdin, order });
-    } catch (error) {
-      if (!(error instanceof FaultlineError) || error.code !== 'history-unsortable') throw error;
-      throw refusal(order === 'time' ? `${error.message}. ${ORDER_HINT}` : (error.hint ?? ORDER_HINT));
-    }
+  if (!canRepeat()) throw first;
+  const verdicts: Partial<Record<Order, Verdict>> = {};
+  const note = async (order: Order, how: CliContext): Promise<T> => {
+    const file = await by(order, how);
+    if (file instanceof FaultlineError)
+      throw refusal(first, order === 'time' ? `${file.message}. ${ORDER_HINT}` : (file.hint ?? ORDER_HINT));
+    verdicts[order] = file.result.valid;
+    return file;
   };
-  const others: readonly Order[] = / index: expected /.test(disorder.message) ? ['index', 'lines'] : ['lines'];
-  const verdicts: (readonly [Order, Verdict])[] = [];
-  for (const order of others)
-    verdicts.push([order, (await by(order, { ...context, err: () => undefined })).result.valid]);
-  const file = await by('time', context);
-  if (verdicts.some(([, valid]) => valid !== file.result.valid)) {
-    const each = [...verdicts, ['time', file.result.valid] as const].map(
-      ([order, valid]) => `${valid === 'unknown' ? valid : valid ? 'valid' : 'invalid'} by ${WORDS[order]}`,
-    );
-    throw refusal(`The history is ${each.join(', and ')}. ${ORDER_HINT}`);
-  }
-  notice(context, `faultline: ${disorder.message}. The verdict is the same in either order; findings go by time.`);
+  if (/ index: expected /.test(first.message)) await note('index', quiet);
+  await note('lines', quiet);
+  const file = await note('time', context);
+  if (new Set(Object.values(verdicts)).size > 1) throw refusal(first, differing(verdicts));
+  notice(context, `faultline: ${first.message}. The verdict is the same in either order; findings go by time.`);
   return { ...file, order: 'time' };
+}
+
+const isUnsortable = ({ code }: FaultlineError): boolean => code === 'history-unsortable';
+
+async function orError<T>(work: Promise<T>, isExpected: (error: FaultlineError) => boolean) {
+  try {
+    return await work;
+  } catch (error) {
+    if (error instanceof FaultlineError && isExpected(error)) return error;
+    throw error;
+  }
+}
+
+function refusal({ code, message }: Pick<FaultlineError, 'code' | 'message'>, hint: string): FaultlineError {
+  return new FaultlineError(code, message, { kind: 'usage', hint });
+}
+
+function differing(verdicts: Partial<Record<Order, Verdict>>): string {
+  const each = Object.entries(verdicts).map(([order, valid]) => {
+    const verdict = valid === 'unknown' ? valid : valid ? 'valid' : 'invalid';
+    return `${verdict} by ${order === 'lines' ? 'the order of its lines' : order}`;
+  });
+  return `The history is ${each.join(', and ')}. ${ORDER_HINT}`;
 }
 
 /** A stream that can be read again from its beginning, as long as it is short. */

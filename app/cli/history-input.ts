@@ -1,5 +1,5 @@
 import { flag, text, usageError, type OptionSpec } from '../../src/options/option-spec.js';
-import { ORDERS, type Order } from '../formats/event-order.js';
+import { ORDERS, type Order, type OrderWatch } from '../formats/event-order.js';
 import { FORMATS, FORMAT_NAMES, type HistoryFormat } from '../formats/formats.js';
 import { openHistory, type OpenOptions } from '../formats/import/open-history.js';
 import { models } from '../registry/models.js';
@@ -42,7 +42,7 @@ export function isOperation(f: string): boolean {
 }
 
 /** The values of `--format`, `--keyed` and `--order`. */
-export interface FormatFlags {
+export interface FormatFlags extends Pick<OrderWatch, 'onDoubt'> {
   readonly format?: string | undefined;
   readonly keyed?: boolean | undefined;
   readonly order?: string | undefined;
@@ -67,7 +67,13 @@ export function openInput(source: string, flags: FormatFlags, context: CliContex
   const name = inputName(source);
   const input = source === '-' ? (flags.stdin ?? (context.stdin as AsyncIterable<Uint8Array>)) : source;
   const progress = defined({ onProgress: readProgress(name, context) });
-  return openHistory(input, { name, isOperation: isClientCall, ...formatOf(flags), ...progress });
+  return openHistory(input, {
+    name,
+    isOperation: isClientCall,
+    onDoubt: flags.onDoubt,
+    ...formatOf(flags),
+    ...progress,
+  });
 }
 
 /** Rejects a format without real time, because the order of its events would be taken for one. */

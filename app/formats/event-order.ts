@@ -23,6 +23,14 @@ export type Order = (typeof ORDERS)[number];
 /** The index and time that an event has in its file. */
 export type Stamp = Readonly<Record<'index' | 'time', number | undefined>>;
 
+/** Who wants to know about the order of a file. */
+export interface OrderWatch {
+  /** Receives the index and time of each event, which may then be in any order. */
+  readonly onStamp?: ((stamp: Stamp) => void) | undefined;
+  /** Called when an end and a beginning have changed places, even by so little that it is tolerated. */
+  readonly onDoubt?: (() => void) | undefined;
+}
+
 /** An index or time that contradicts earlier events. */
 export interface Disorder {
   readonly field: 'index' | 'time';
@@ -47,11 +55,10 @@ export class EventOrder {
   readonly #beganOf = new Map<ProcessId, number>();
   /** For each process, a completion time that was logged before its open operation but is slightly later. */
   readonly #overtaken = new Map<ProcessId, number>();
-  readonly #onStamp: ((stamp: Stamp) => void) | undefined;
+  readonly #watch: OrderWatch;
 
-  /** With `onStamp`, `add` accepts any order and leaves it to the caller. */
-  constructor(onStamp?: (stamp: Stamp) => void) {
-    this.#onStamp = onStamp;
+  constructor(watch: OrderWatch = {}) {
+    this.#watch = watch;
   }
 
   /** Whether an event is certainly in order. `numbers` has its index, time and process, with NaN for what it omits. */
@@ -81,7 +88,7 @@ export class EventOrder {
 
   /** Adds the next event. `index` and `time` are undefined if the event omits them. */
   add(process: ProcessId, type: OpType, index: number | undefined, time: number | undefined): Disorder | undefined {
-    if (this.#onStamp !== undefined) return void this.#onStamp({ index, time });
+    if (this.#watch.onStamp !== undefined) return void this.#watch.onStamp({ index, time });
     if (index === undefined) this.#indexed = false;
     else if (index <= this.#index)
       return { field: 'index', message: `expected a number above ${this.#index}, found ${index}` };
@@ -112,7 +119,7 @@ export class EventOrder {
 
   #begins(time: number): Disorder | undefined {
     if (time > this.#begin) this.#begin = time;
-    if (time >= this.#end || this.#end - time <= this.#tolerated(this.#end - this.#endBegan)) return undefined;
+    if (time >= this.#end || this.#tolerates(this.#end - time, this.#end - this.#endBegan)) return undefined;
     return {
       field: 'time',
       message:
@@ -122,7 +129,7 @@ export class EventOrder {
   }
 
   #ends(time: number, began: number): Disorder | undefined {
-    if (time < this.#begin && this.#begin - time > this.#tolerated(time - began)) {
+    if (time < this.#begin && !this.#tolerates(this.#begin - time, time - began)) {
       return {
         field: 'time',
         message:
@@ -136,8 +143,9 @@ export class EventOrder {
     return undefined;
   }
 
-  #tolerated(duration: number): number {
-    return Math.min(MAX_BACK_NS, duration * (this.#indexed ? MAX_BACK_INDEXED : MAX_BACK));
+  #tolerates(back: number, duration: number): boolean {
+    this.#watch.onDoubt?.();
+    return back <= Math.min(MAX_BACK_NS, duration * (this.#indexed ? MAX_BACK_INDEXED : MAX_BACK));
   }
 
   #beganAt(process: ProcessId): number {

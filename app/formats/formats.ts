@@ -74,7 +74,7 @@ const EVENT_FORMATS = {
     example: '{"process":0,"type":"invoke","f":"write","value":3}, one per line',
     looksLike: isNdjson,
     open: async (chunks, options, onTorn) => {
-      const batches = readBatches(chunks, options.source, onTorn, options.onStamp);
+      const batches = readBatches(chunks, options.source, onTorn, options);
       return options.keyed === true ? withKeys(batches, options) : batches;
     },
     writer: async () => ndjsonLine,

@@ -3,7 +3,7 @@ import type { Key, Op, ProcessId } from '../../src/history/op.js';
 import { readLines, unreadableError, type Line } from './lines.js';
 import { tornLine } from './json-error.js';
 import { plainText } from './plain-text.js';
-import { EventOrder, type Stamp } from './event-order.js';
+import { EventOrder, type OrderWatch } from './event-order.js';
 import { assertCompletes, assertInOrder, parseOpLine, type LinePlace, type OpLine } from './parse-op.js';
 import { mayBeClient, type ReadOp } from '../../src/history/table/index.js';
 import { identity } from '../../src/history/table/values.js';
@@ -41,9 +41,9 @@ export async function* readBatches(
   chunks: AsyncIterable<Uint8Array>,
   name: string,
   onTorn: (torn: ReadResult['torn']) => void,
-  onStamp?: (stamp: Stamp) => void,
+  watch?: OrderWatch,
 ): AsyncGenerator<readonly Op[]> {
-  const reader = new OpReader(name, new Map(), new EventOrder(onStamp));
+  const reader = new OpReader(name, new Map(), new EventOrder(watch));
   yield* reader.batches(chunks);
   onTorn(reader.torn);
 }

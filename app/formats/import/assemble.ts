@@ -1,7 +1,7 @@
 import { errorIn, errorOf } from '../broker-fields.js';
 import { contradictionOf, type Invoked } from '../../../src/history/completions.js';
 import { isOperationRecord, type Fields } from '../fields.js';
-import { EventOrder, ORDER_HINT, type Stamp } from '../event-order.js';
+import { EventOrder, ORDER_HINT, type OrderWatch } from '../event-order.js';
 import { isNumber } from '../../../src/history/exact-number.js';
 import type { Key, Op, ProcessId } from '../../../src/history/op.js';
 import { isNamedClient, type IsOperation, type ReadOp } from '../../../src/history/table/index.js';
@@ -14,7 +14,7 @@ import { formatError, type Place } from './text-error.js';
 const STEP_NAMES: readonly unknown[] = ['r', 'read', 'w', 'write', 'append', 'send', 'poll'];
 
 /** Options for reading another tool's history. */
-export interface ImportOptions {
+export interface ImportOptions extends OrderWatch {
   /** The file name, for error messages. */
   readonly source: string;
   /**
@@ -24,8 +24,6 @@ export interface ImportOptions {
   readonly keyed?: boolean;
   /** Identifies clients among named processes. Without it, no named process is a client. */
   readonly isOperation?: IsOperation;
-  /** Receives the index and time of each event, which may then contradict the order of the file. */
-  readonly onStamp?: (stamp: Stamp) => void;
 }
 
 /**
@@ -46,7 +44,7 @@ export class Assembler {
 
   constructor(options: ImportOptions) {
     this.#options = options;
-    this.#order = new EventOrder(options.onStamp);
+    this.#order = new EventOrder(options);
     this.#nameless = new Nameless(options.source);
   }
 

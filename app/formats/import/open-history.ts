@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import type { Op } from '../../../src/history/op.js';
-import type { Order, Stamp } from '../event-order.js';
+import type { Order, OrderWatch, Stamp } from '../event-order.js';
 import { unreadableError } from '../lines.js';
 import { isPlain, peeked, plainText } from '../plain-text.js';
 import { chunksOf, type ReadResult } from '../read-history.js';
@@ -8,7 +8,7 @@ import type { IsOperation } from '../../../src/history/table/index.js';
 import { detectFormat, formatIn, FORMATS, SAMPLE_BYTES, type HistoryFormat } from '../formats.js';
 
 /** Options for `openHistory`. */
-export interface OpenOptions {
+export interface OpenOptions extends Pick<OrderWatch, 'onDoubt'> {
   /** The name of the history in messages. */
   readonly name: string;
   /** Detected from the first bytes by default. */

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import { EventOrder } from '../event-order.js';
+import { EventOrder, type OrderWatch } from '../event-order.js';
 import { tornLine } from '../json-error.js';
 import {
   encodingError,
@@ -39,13 +39,14 @@ export function scanHistory(
   isOperation?: IsOperation,
   steps?: Stepped,
   circumstances?: Circumstances,
+  watch?: OrderWatch,
 ): ScannedHistory {
   const file = opened(path);
   try {
     const total = fstatSync(file).size;
     const rows = expectedIn(total);
     circumstances?.expect(2 * rows);
-    const reader = new TableReader(path, Object.assign(builderOf(steps, rows, isOperation), { circumstances }));
+    const reader = new TableReader(path, Object.assign(builderOf(steps, rows, isOperation), { circumstances }), watch);
     let buffer = Buffer.allocUnsafe(CHUNK_BYTES + PADDING);
     let held = 0;
     let done = 0;
@@ -87,10 +88,11 @@ class TableReader {
   readonly #builder: TableBuilder;
   readonly #scanner: EventScanner;
   #count = 0;
-  readonly #order = new EventOrder();
+  readonly #order: EventOrder;
   #torn: ScannedHistory['torn'];
 
-  constructor(file: string, builder: TableBuilder) {
+  constructor(file: string, builder: TableBuilder, watch: OrderWatch | undefined) {
+    this.#order = new EventOrder(watch);
     this.#file = file;
     this.#builder = builder;
     this.#scanner = scannerOf(builder, this.#order, 'ndjson');

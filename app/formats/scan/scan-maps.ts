@@ -4,7 +4,7 @@ import { FaultlineError } from '../../../src/errors.js';
 import { contradictionOf } from '../../../src/history/completions.js';
 import type { Circumstances } from '../../../src/history/table/circumstances.js';
 import type { IsOperation, OpTable, TableBuilder } from '../../../src/history/table/index.js';
-import { EventOrder } from '../event-order.js';
+import { EventOrder, type OrderWatch } from '../event-order.js';
 import { EdnReader, plain } from '../import/edn.js';
 import { OrdinaryForms } from '../import/edn-ordinary.js';
 import { eventOf } from '../import/event-of.js';
@@ -37,12 +37,13 @@ export function scanMaps(
   onProgress?: (bytes: number, total: number) => void,
   isOperation?: IsOperation,
   circumstances?: Circumstances,
+  watch?: OrderWatch,
 ): OpTable | undefined {
   const total = sizeOf(path);
   if (total === 0) return undefined;
   const builder = Object.assign(builderOf(steps, expectedIn(total), isOperation), { circumstances });
   circumstances?.expect(2 * expectedIn(total));
-  const order = new EventOrder();
+  const order = new EventOrder(watch);
   const scanner = scannerOf(builder, order, syntax);
   const fieldsOf = syntax === 'json' ? jsonFields : ednFields(new OrdinaryForms());
   const gaps = GAPS[syntax];
