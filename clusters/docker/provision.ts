@@ -118,11 +118,11 @@ async function endpointsOf(
   const host = publishingHost(engine);
   if (request.basePort !== undefined && host !== undefined)
     return seats.map(({ published }) => publishedEndpoints(host, ports, published));
-  const own = seats.map(({ address }) => directEndpoints(address, ports));
-  if (await isDirect({ host: network.address(0), port: FIRST_PORT }, bridgeOf(network.id))) return own;
+  const direct = seats.map(({ address }) => directEndpoints(address, ports));
+  if (await isDirect({ host: network.address(0), port: FIRST_PORT }, bridgeOf(network.id))) return direct;
   const forward = await openTunnel(engine.docker, [network.id], { ...request, image }, context);
   const forwarded = async ([name, target]: [string, Endpoint]) => [name, await forward(() => target)] as const;
-  return allOf(own.map(async (endpoints) => new Map(await allOf([...endpoints].map(forwarded)))));
+  return allOf(direct.map(async (endpoints) => new Map(await allOf([...endpoints].map(forwarded)))));
 }
 
 /** Builds faultline's node image if necessary, and checks the system's image if it has one. */

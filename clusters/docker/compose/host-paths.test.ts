@@ -24,7 +24,7 @@ function engineWith(paths: Record<string, Date>, received: string[]): Engine {
     const headers = { 'x-docker-container-path-stat': btoa(JSON.stringify({ mtime: paths[Source] })) };
     const putArchive = async (archive: Readable): Promise<void> => {
       const entries = extract();
-      archive.pipe(entries as unknown as NodeJS.WritableStream);
+      archive.pipe(entries);
       for await (const entry of entries) {
         const { name, type, mode = 0 } = entry.header;
         received.push(`${name} ${type === 'file' ? mode.toString(8) : type}`);

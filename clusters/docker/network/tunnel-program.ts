@@ -3,4 +3,4 @@ import { Multiplexer } from './multiplexer.js';
 // The far end of a tunnel. Its first line, which resets no connection, says that it is ready.
 new Multiplexer(process.stdin, process.stdout, 'far');
 process.stdin.on('end', () => process.exit());
-console.log(JSON.stringify([0, 'reset']));
+process.stdout.write(`${JSON.stringify([0, 'reset'])}\n`);

@@ -141,8 +141,8 @@ export function unusedRange(taken: readonly Subnet[] = localNetworks()): Subnet 
 
 /** The networks that this machine is attached to or has a route to, and its own and its name servers' addresses. */
 export function localNetworks(): readonly Subnet[] {
-  const own = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
-  const hosts = [...own.map(({ address }) => address), ...getServers()].map((address) => `${address}/32`);
-  const texts = [...own.map(({ cidr }) => cidr ?? ''), ...hosts];
+  const attached = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
+  const hosts = [...attached.map(({ address }) => address), ...getServers()].map((address) => `${address}/32`);
+  const texts = [...attached.map(({ cidr }) => cidr ?? ''), ...hosts];
   return [...texts.flatMap((text) => parseSubnet(text) ?? []), ...localRoutes()];
 }
