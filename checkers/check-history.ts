@@ -32,6 +32,7 @@ async function checkPlain(table: OpTable, chosen: AnyModel, options: CheckOption
   const searched = result.details?.searched !== 0;
   if (
     result.valid !== false ||
+    options.explain === false ||
     chosen.register === undefined ||
     table.size > (searched ? MAX_TO_SEARCH : MAX_FOR_PROMISES)
   )

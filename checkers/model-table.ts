@@ -47,6 +47,17 @@ export interface ModelRow extends Guarantee, Pick<Workload, 'name' | 'descriptio
   readonly sequential?: AnyModel;
 }
 
+/** From this size on, the columns that linearizability is checked on save much time and memory. */
+const LONG = 50_000;
+
+/** A result for every weaker promise, if a long history of registers is soon proven linearizable. */
+async function provenLinearizable(table: OpTable, options: CheckOptions): Promise<CheckResult | undefined> {
+  if (table.size < LONG) return undefined;
+  const brief = { ...options, timeLimitMs: options.timeLimitMs / 4, explain: false };
+  const { valid } = await checkHistory(table, 'cas-register', brief);
+  return valid === true ? { valid, summary: 'holds because the history is linearizable', anomalies: [] } : undefined;
+}
+
 const REGISTERS: Pick<ModelRow, 'promises' | 'violation'> = {
   violation: 'stale or lost data',
   promises: Object.fromEntries(
@@ -56,6 +67,7 @@ const REGISTERS: Pick<ModelRow, 'promises' | 'violation'> = {
         sentence,
         checkers: [{ checker: 'consistency', options: { level } }],
         checkTable: async (table, options) =>
+          (await provenLinearizable(table, options)) ??
           interpretedOperations(table, 'cas-register', options, (meant) => judgeLevel(level as Level, meant, options)),
       },
     ]),
@@ -182,7 +194,7 @@ function laggingRow(model: EventualModel): ModelRow {
     ...row,
     checkTable: async (table, options) => {
       const result = await unlessMistyped(() => checkHistory(table, model, options));
-      if (result.valid !== false) return result;
+      if (result.valid !== false || options.explain === false) return result;
       return (await import('./eventual/lag-hint.js')).withLagHint(result, table, model, options);
     },
     promises: { [EVENTUAL]: { sentence: EVENTUAL_SENTENCE, checkers: [{ checker: EVENTUAL, options: { model } }] } },

@@ -53,6 +53,7 @@ describe('check of transactions', () => {
     ['transactions named by kind', byKind(inTurn([w('x', 1)], [r('x', 1)])), REGISTERS, [], 0, /✓ VALID/],
     ['an initial value', inTurn([r('x', 7), w('x', 1)], [r('x', 1)]), REGISTERS, ['--init', '7'], 0, /✓ VALID/],
     ['repeated values', REPEATED, REGISTERS, [], 0, /✓ VALID[^]*values repeat/],
+    ['repeated values at a weaker level', REPEATED, REGISTERS, ['--promise', 'causal'], 0, /✓ VALID[^]*values repeat/],
     ['repeated values named by kind', byKind(REPEATED), REGISTERS, [], 0, /✓ VALID[^]*values repeat/],
     ['repeated values and a stale read', [...REPEATED, ...inTurn([r('x', 2)])], REGISTERS, [], 1, /✗ INVALID/],
     ['a read before the retry', retried(w('x', 1), r('x', 1), true), REGISTERS, COMMITTED, 1, /INVALID +Aborted read/],
@@ -69,8 +70,18 @@ describe('check of transactions', () => {
   });
 
   it.each([
-    [REPEATED, REGISTERS, ['--promise', 'serializable'], /#0–#1[^]*#4–#5[^]*write 1 to "x"[^]*value of its own/],
-    [inTurn([w('x', 0)], [r('x', 0)]), REGISTERS, ['--init', '0', '--promise', 'causal'], /writes the initial value/],
+    [
+      [...REPEATED, ...inTurn([r('x', 2)])],
+      REGISTERS,
+      ['--promise', 'serializable'],
+      /#0–#1[^]*#4–#5[^]*write 1 to "x"[^]*value of its own/,
+    ],
+    [
+      inTurn([w('x', 0)], [w('x', 1)], [r('x', 0)]),
+      REGISTERS,
+      ['--init', '0', '--promise', 'causal'],
+      /writes the initial value/,
+    ],
     [SKEW, LISTS, ['--promise', 'whenever'], /unknown promise "whenever"[^]*Choose from: strict-serializable, /],
     [SKEW, LISTS, ['--promise', 'snapshot-isolaton'], /Did you mean snapshot-isolation\?/],
     [SKEW, LISTS, ['--promise', 'REPEATABLE READ'], /setting of SQL[^]*use snapshot-isolation/],

@@ -38,11 +38,21 @@ export function cacheOfKeys(history: Steps, budget: Budget): readonly KeyResult[
     const fault = cacheFault(history, register, blocks);
     return { register, valid: fault === undefined, anomalies: fault === undefined ? [] : [fault] };
   });
-  let searches = found.filter((result) => result === undefined).length;
-  return found.map(
-    (result, i) =>
-      result ?? bySearch(history, history.registers[i] as Register, atMost(budget, remainingMs(budget) / searches--)),
-  );
+  const isOpen = (result: KeyResult | undefined): boolean => result === undefined || result.limit === 'time-limit';
+  const round = (time: Budget): void => {
+    let searches = found.filter(isOpen).length;
+    for (const [i, register] of history.registers.entries())
+      if (isOpen(found[i])) found[i] = bySearch(history, register, atMost(time, remainingMs(time) / searches--));
+  };
+  if (found.length > 1 && found.includes(undefined)) {
+    // The keys that are easy leave their time to the others, and to the stronger promise of one order for all keys.
+    round(atMost(budget, remainingMs(budget) / 4));
+    const mayHold = found.some(isOpen) && found.every((result) => result?.valid !== false);
+    if (mayHold && sequential(history, atMost(budget, remainingMs(budget) / 2)).valid === true)
+      return history.registers.map((register) => ({ register, valid: true, anomalies: [] }));
+  }
+  round(budget);
+  return found as readonly KeyResult[];
 }
 
 /** Merges the results of all keys. */

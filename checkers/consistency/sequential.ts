@@ -7,6 +7,7 @@ import { explainCycle, explainExhausted } from './explain-order.js';
 import type { LevelResult } from './levels.js';
 import { saturate } from './saturate.js';
 import type { Register, Steps } from './steps.js';
+import { isLinearizable } from './stronger.js';
 import { findWitness } from './witness.js';
 
 /**
@@ -19,8 +20,10 @@ import { findWitness } from './witness.js';
  * 2. Derive ordering constraints until they contradict each other.
  * 3. Search for an order. This is fast if the history is nearly linearizable. Otherwise it runs until it has tried
  *    everything or hits a limit.
+ *
+ * If a short search finds no order, half of the time goes to proving linearizability, unless that is known to fail.
  */
-export function sequential(history: Steps, budget: Budget): LevelResult {
+export function sequential(history: Steps, budget: Budget, mayBeLinearizable = true): LevelResult {
   const faults = history.registers.flatMap((register) => valueFaults(history, register));
   if (faults.length > 0)
     return {
@@ -38,7 +41,7 @@ export function sequential(history: Steps, budget: Budget): LevelResult {
       summary: `not sequentially consistent: cache consistency already fails on ${plural(incoherent.length, 'key')}`,
       anomalies: incoherent,
     };
-  return byStages(history, blocks, budget);
+  return byStages(history, blocks, budget, mayBeLinearizable);
 }
 
 /**
@@ -52,7 +55,7 @@ const STAGES = [
   { lanes: Infinity, deadEnds: Infinity },
 ] as const;
 
-function byStages(history: Steps, blocks: Blocks, budget: Budget): LevelResult {
+function byStages(history: Steps, blocks: Blocks, budget: Budget, mayBeLinearizable: boolean): LevelResult {
   const graph = demandGraph(history, blocks);
   const of = history.steps.filter(({ required }) => required).length;
   let open: LevelResult | undefined;
@@ -88,6 +91,8 @@ function byStages(history: Steps, blocks: Blocks, budget: Budget): LevelResult {
         detail,
       };
     }
+    if (lanes === 0 && mayBeLinearizable && isLinearizable(history, atMost(budget, remainingMs(budget) / 2)))
+      return { valid: true, summary: 'sequentially consistent, because it is linearizable', anomalies: [], detail };
     const reached = `${showCount(found.placed)} of ${plural(of, 'operation')}`;
     const message = `the ${found.limit} limit was hit after ordering ${reached}`;
     open = {

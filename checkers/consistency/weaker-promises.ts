@@ -70,7 +70,7 @@ function judgeAll(operations: readonly Operation[], options: PromiseOptions): Re
   // Keys with repeated values are searched one by one, so reserve half of the time for them.
   const searches = history.registers.some(({ repeated }) => repeated !== undefined);
   const first = searches ? budgetFor({ ...options, timeLimitMs: options.timeLimitMs / 2 }) : budget;
-  const whole = sequential(history, first);
+  const whole = sequential(history, first, options.linearizable !== false);
   if (whole.valid === true) return { sequential: whole, ...implied('sequential', ['cache', ...GUARANTEES]) };
   const keys = cacheOfKeys(history, budget);
   const cache = cacheLevel(keys);

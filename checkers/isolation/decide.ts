@@ -22,10 +22,10 @@ const TELLING: readonly IsolationLevel[] = ['update-serializable', 'snapshot-iso
 const LONG = 20_000;
 /** The cycles that a search collects at the promised level. Weaker ones need fewer, and the rest only a verdict. */
 const CYCLES = 1000;
-/** The effort that a level other than the promised one gets: a constant, and an amount for each step of the history. */
+/** The work of a brief search, which most levels get: a constant, and an amount for each step of the history. */
 const WORK = 20_000_000;
 const WORK_PER_STEP = 200;
-/** The share of the remaining time that such a level gets. */
+/** The share of the remaining time that such a search gets. */
 const TIME_SHARE = 0.25;
 /** The work between two looks at the clock. */
 const CHECK_EVERY = 20_000;
@@ -34,13 +34,13 @@ const BYTES_PER_EDGE = 250;
 
 /**
  * Judges a history at every isolation level, and finds the violations of the promised one. With `onlyPromise`, the
- * other levels are unknown unless they follow from it.
+ * other levels are unknown unless they follow from it. `effort` scales the work of a brief search.
  */
 export function decideIsolation(
   transactions: Transactions,
   promise: IsolationLevel,
   budget: Budget,
-  { onlyPromise = false } = {},
+  { onlyPromise = false, effort = 1 } = {},
 ): Decision | RepeatedValue {
   const steps = indexSteps(transactions);
   if ('repeated' in steps) return steps;
@@ -53,7 +53,13 @@ export function decideIsolation(
     (level) => implies(level, promise) && RULES[level] !== RULES[promise],
   );
   const sequence = onlyPromise ? [promise] : [...strongest, ...above, promise, ...TELLING, ...ISOLATION_LEVELS];
-  return new Judge(observe(steps, tally), tally, promise, budget).decide(sequence);
+  return new Judge(observe(steps, tally), tally, promise, budget, onlyPromise ? Infinity : effort).decide(sequence);
+}
+
+/** What one search may use. */
+interface Effort {
+  readonly budget: Budget;
+  readonly maxWork: number;
 }
 
 class Judge {
@@ -67,9 +73,13 @@ class Judge {
   /** The chains of the levels that forbid lost updates, and, once needed, those of the others. */
   readonly #updateChains: Chains;
   #observedChains: Chains | undefined;
+  readonly #maxWork: number;
   #limit: Limit | undefined;
+  /** Whether the last search was stopped. */
+  #isCut = false;
 
-  constructor(history: Observed, tally: Tally, promise: IsolationLevel, budget: Budget) {
+  constructor(history: Observed, tally: Tally, promise: IsolationLevel, budget: Budget, effort: number) {
+    this.#maxWork = effort * (WORK + WORK_PER_STEP * history.steps);
     this.#history = history;
     this.#tally = tally;
     this.#promise = promise;
@@ -84,11 +94,11 @@ class Judge {
     for (const level of ruledOut) this.#record(level, false);
     // Reads that are wrong by themselves must not hide the cycles among the others.
     if (verdicts.get('read-committed') === false && implies(this.#promise, 'read-committed'))
-      this.#judge('read-committed');
+      this.#judge('read-committed', this.#promise === 'read-committed' ? this.#full() : this.#brief());
     for (const level of sequence) {
       if (verdicts.has(level) || (level !== this.#promise && expired(this.#budget))) continue;
-      const verdict = needsTime(level) && !this.#history.hasTime ? 'unknown' : this.#judge(level);
-      for (const same of ISOLATION_LEVELS) if (RULES[same] === RULES[level]) this.#record(same, verdict);
+      if (level === this.#promise) this.#judgePromise();
+      else this.#settle(level, this.#brief());
     }
     const entries = ISOLATION_LEVELS.map((level) => [level, verdicts.get(level) ?? 'unknown']);
     const levels = Object.fromEntries(entries) as Decision['levels'];
@@ -102,6 +112,40 @@ class Judge {
     };
   }
 
+  /** If a brief search leaves the promise open, the stronger levels get half of the time: they have fewer orders. */
+  #judgePromise(): void {
+    const promise = this.#promise;
+    const isOpen = (level: IsolationLevel): boolean => typeof this.#verdicts.get(level) !== 'boolean';
+    const mayProve = (level: IsolationLevel): boolean =>
+      RULES[level] !== RULES[promise] && implies(level, promise) && isOpen(level) && this.#canJudge(level);
+    if (this.#maxWork < Infinity && ISOLATION_LEVELS.some(mayProve)) {
+      this.#settle(promise, this.#brief());
+      if (!isOpen(promise) || !this.#isCut) return;
+      const half = atMost(this.#budget, remainingMs(this.#budget) / 2);
+      for (const level of ISOLATION_LEVELS)
+        if (isOpen(promise) && mayProve(level) && !expired(half))
+          this.#settle(level, { budget: atMost(half, remainingMs(half) / 2), maxWork: Infinity });
+    }
+    if (isOpen(promise)) this.#settle(promise, this.#full());
+  }
+
+  #brief(): Effort {
+    return { budget: atMost(this.#budget, TIME_SHARE * remainingMs(this.#budget)), maxWork: this.#maxWork };
+  }
+
+  #full(): Effort {
+    return { budget: this.#budget, maxWork: Infinity };
+  }
+
+  #canJudge(level: IsolationLevel): boolean {
+    return !needsTime(level) || this.#history.hasTime;
+  }
+
+  #settle(level: IsolationLevel, effort: Effort): void {
+    const verdict = this.#canJudge(level) ? this.#judge(level, effort) : 'unknown';
+    for (const same of ISOLATION_LEVELS) if (RULES[same] === RULES[level]) this.#record(same, verdict);
+  }
+
   /** Records a verdict, and all that follow from it. */
   #record(level: IsolationLevel, verdict: Verdict): void {
     if (verdict === 'unknown') this.#verdicts.set(level, this.#verdicts.get(level) ?? verdict);
@@ -110,7 +154,7 @@ class Judge {
         if (verdict ? implies(level, other) : implies(other, level)) this.#verdicts.set(other, verdict);
   }
 
-  #judge(name: IsolationLevel): Verdict {
+  #judge(name: IsolationLevel, effort: Effort): Verdict {
     const history = this.#history;
     const chains = implies(name, 'cursor-stability')
       ? this.#updateChains
@@ -121,7 +165,9 @@ class Judge {
     const isPromised = implies(this.#promise, name);
     if (level.closing.length > 0 && !isPromised) return false;
     const enough = name === this.#promise ? CYCLES : isPromised ? CYCLES / 10 : 1;
-    const cycles = level.closing.length > 0 ? shortCycles(level) : searchOrders(level, enough, this.#limiter(name));
+    const cycles =
+      level.closing.length > 0 ? shortCycles(level) : searchOrders(level, enough, this.#limiter(name, effort));
+    this.#isCut = cycles === undefined;
     if (cycles === undefined) return 'unknown';
     if (cycles.length === 0) return history.isBroken.includes(1) ? 'unknown' : true;
     if (isPromised) for (const cycle of cycles) this.#cycles.push(dependenciesOf(level, cycle));
@@ -129,12 +175,10 @@ class Judge {
   }
 
   /** Returns a function that says whether the search for orders must stop. */
-  #limiter(name: IsolationLevel): () => boolean {
+  #limiter(name: IsolationLevel, { budget, maxWork }: Effort): () => boolean {
     const graph = this.#graph;
     const known = graph.edges;
     const isPromise = name === this.#promise;
-    const maxWork = isPromise ? Infinity : WORK + WORK_PER_STEP * this.#history.steps;
-    const budget = isPromise ? this.#budget : atMost(this.#budget, TIME_SHARE * remainingMs(this.#budget));
     let nextCheck = CHECK_EVERY;
     let limit: Limit | undefined;
     return () => {

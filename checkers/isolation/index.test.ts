@@ -36,10 +36,19 @@ describe('the checker isolation', () => {
     expect(ISOLATION_LEVELS.filter((level) => checker(level).monitor !== undefined)).toEqual(['strict-serializable']);
   });
 
-  it('searches a run with repeated values at the strict level, and leaves the others unknown', async () => {
+  it('searches a run with repeated values at the strict level, which can only prove the others', async () => {
     const check = (level: IsolationLevel) => checker(level, 'multi-register').check(History.from(REPEATED), CONTEXT);
     expect(await check('strict-serializable')).toMatchObject({ valid: true });
-    expect(await check('serializable')).toMatchObject({ valid: 'unknown', reason: { kind: 'repeated-values' } });
+    for (const level of ISOLATION_LEVELS) expect(await check(level)).toMatchObject({ valid: true });
+    const stale = History.from(
+      script(
+        ...[1, 2, 1].flatMap((value) => txn(0, `[["w","x",${value}]]`)),
+        ...txn(1, '[["r","x",null]]', '[["r","x",1]]'),
+        ...txn(1, '[["r","x",null]]', '[["r","x",2]]'),
+      ),
+    );
+    const open = await checker('serializable', 'multi-register').check(stale, CONTEXT);
+    expect(open).toMatchObject({ valid: 'unknown', reason: { kind: 'repeated-values' } });
   });
 
   it.each(['isolation', 'linearizable'])('stands in for %s at every level, beside lost', (name) => {

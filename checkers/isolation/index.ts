@@ -37,8 +37,9 @@ export function isolation({ model, level, init }: IsolationOptions): Checker {
       const options = { initial: init === undefined ? initial : init, timeLimitMs, memoryLimitBytes };
       const table = transactionTable(history.clientOperations(), { hasLists: model === 'list-append', ...options });
       const firstFault = pairFaults(history.operations).faults[0]?.start.invoke.index;
-      const result = await judged(table, model, level, { ...options, firstFault }, (error) => {
-        if (level === STRICT) return searched(table, model, options);
+      const result = await judged(table, model, level, { ...options, firstFault }, async (error) => {
+        const found = await searched(table, model, options);
+        if (level === STRICT || found.valid === true) return found;
         const reason = { kind: 'repeated-values', message: error.message, advice: error.hint ?? '' } as const;
         return { valid: 'unknown', summary: error.message, anomalies: [], reason };
       });
@@ -49,8 +50,9 @@ export function isolation({ model, level, init }: IsolationOptions): Checker {
 }
 
 /**
- * Checks a history file. Without a promise, it is judged as strictly as it can be, and by search if values repeat.
- * Throws FaultlineError (usage) for a malformed transaction, and if the history cannot be judged at the promised level.
+ * Checks a history file. Without a promise, it is judged as strictly as it can be. If values repeat, only the strict
+ * level can be decided, and it proves the others. Throws FaultlineError (usage) for a malformed transaction, and if the
+ * history cannot be judged at the promised level.
  */
 export async function checkTransactions(
   table: OpTable,
@@ -58,9 +60,10 @@ export async function checkTransactions(
   promise: IsolationLevel | undefined,
   options: CheckOptions,
 ): Promise<CheckResult> {
-  const result = await judged(table, model, promise, options, (error, { hasTime }) => {
-    if (promise !== undefined || !hasTime) throw error;
-    return searched(table, model, options);
+  const result = await judged(table, model, promise, options, async (error, { hasTime }) => {
+    const found = hasTime ? await searched(table, model, options) : undefined;
+    if (found !== undefined && (found.valid === true || (promise ?? STRICT) === STRICT)) return found;
+    throw error;
   });
   if (result.valid !== false || result.details?.levels === undefined) return result;
   return promise === undefined ? withRemark(result, 'no --promise was given') : result;
