@@ -7,6 +7,8 @@ const READS: readonly string[] = ['read', 'get', 'balances'];
 const REMOVALS: readonly string[] = ['dequeue', 'pop', 'extract-min'];
 /** A strange value that is seen only after writes must be seen this often. Otherwise it is more likely garbage. */
 const OFTEN = 3;
+/** A value that is written this often belongs to a small range, in which the initial value may lie too. */
+const COMMON = 10;
 const MAX_STATES = 6;
 
 /** An operation, or a step of a transaction. */
@@ -64,7 +66,11 @@ function statesOf(model: string, accesses: readonly Access[], writers: ReadonlyM
   return earlyReads(accesses).flatMap(({ result, end }) => {
     const same = writers.get(canonical(result)) ?? [];
     const isAborted = same.some(({ f, type, start }) => f !== 'cas' && type === 'fail' && start < end);
-    return result === null || isAborted || (same.length === 1 && !BLANK.includes(canonical(result))) ? [] : [result];
+    return result === null ||
+      isAborted ||
+      (same.length > 0 && same.length < COMMON && !BLANK.includes(canonical(result)))
+      ? []
+      : [result];
   });
 }
 
