@@ -22,6 +22,7 @@ import { repeatedError } from './isolation/repeated.js';
 import { isolationResult } from './isolation/result.js';
 import { withTypeSlips } from './isolation/type-slips.js';
 import { acceptHistory, type Accepted, type GivenHistory } from './library/given-history.js';
+import { withQuestion } from './library/question.js';
 import { checkTable } from './linearizable/check.js';
 import type { CheckOptions, KeyFinding } from './linearizable/judge.js';
 import type { Explained } from './linearizable/explanation.js';
@@ -83,6 +84,8 @@ export interface Result {
   /** One line. */
   readonly summary: string;
   readonly anomalies: readonly LocatedAnomaly[];
+  /** A likely misunderstanding, such as another initial value, without which an invalid history is valid. */
+  readonly question?: string;
 }
 
 /** The result of a linearizability check. */
@@ -130,8 +133,7 @@ export function checkLinearizable(
   options: LibraryOptions = {},
 ): LinearizabilityResult {
   const { input, chosen, limits } = accepted(history, model, options);
-  const check = (table: OpTable): CheckResult => checkTable(table, fitted(chosen, table), limits);
-  return linearizabilityResult(interpreted(tableOf(input.operations), builtInName(chosen), limits, check), input);
+  return asked(linearizabilityResult(linearizable(input.operations, chosen, limits), input), input, chosen, limits);
 }
 
 /** Like checkLinearizable, but uses all cores. This helps with long histories of many keys and a built-in model. */
@@ -143,7 +145,22 @@ export async function checkLinearizableParallel(
   const { input, chosen, limits } = accepted(history, model, options);
   const check = async (table: OpTable): Promise<CheckResult> =>
     (await checkInParallel(table, fitted(chosen, table), limits)) ?? checkTable(table, fitted(chosen, table), limits);
-  return linearizabilityResult(await interpreted(tableOf(input.operations), builtInName(chosen), limits, check), input);
+  const result = await interpreted(tableOf(input.operations), builtInName(chosen), limits, check);
+  return asked(linearizabilityResult(result, input), input, chosen, limits);
+}
+
+function linearizable(operations: readonly Operation[], model: AnyModel, limits: CheckOptions): CheckResult {
+  const check = (table: OpTable): CheckResult => checkTable(table, fitted(model, table), limits);
+  return interpreted(tableOf(operations), builtInName(model), limits, check);
+}
+
+function asked<R extends Result>(result: R, { operations }: Accepted, chosen: AnyModel, limits: CheckOptions): R {
+  const model = builtInName(chosen);
+  return withQuestion(
+    result,
+    { operations, model, limits },
+    (other, name, how) => linearizable(other, name === model ? chosen : modelOf(name), how).valid,
+  );
 }
 
 /**
@@ -161,10 +178,12 @@ export function checkPromise(level: Level, history: GivenHistory, options: Libra
       { kind: 'usage', hint: 'Give every operation the process that it belongs to.' },
     );
   const limits = { ...LIMITS, ...limitsOf(options) };
-  const { valid, summary, anomalies } = interpretedOperations(input.operations, 'cas-register', limits, (meant) =>
-    judgeLevel(level, meant, limits),
-  );
-  return { valid, summary, anomalies: located(anomalies, input) };
+  const judge = (operations: readonly Operation[], how: CheckOptions): CheckResult =>
+    interpretedOperations(operations, 'cas-register', how, (meant) => judgeLevel(level, meant, how));
+  const { valid, summary, anomalies } = judge(input.operations, limits);
+  const given = { operations: input.operations, model: 'cas-register', limits };
+  const result = { valid, summary, anomalies: located(anomalies, input) };
+  return withQuestion(result, given, (other, _, how) => judge(other, how).valid);
 }
 
 /**
@@ -190,7 +209,12 @@ export function checkIsolation(history: GivenHistory, options: IsolationOptions 
   const { valid, summary, anomalies } = withTypeSlips(result, transactions, limits.initial);
   const { levels, coverage } = decision;
   const strongest = strongestOf(ISOLATION_LEVELS.filter((each) => levels[each] === true));
-  return { valid, summary, anomalies: located(anomalies, input), levels, strongest, coverage };
+  const whole = { valid, summary, anomalies: located(anomalies, input), levels, strongest, coverage };
+  return withQuestion(whole, { operations: input.operations, model: name, limits }, (other, _, how) => {
+    const steps = transactionsIn(other, { hasLists: name === 'list-append', initial: how.initial });
+    const again = decideIsolation(steps, level, budgetOf(how), { onlyPromise: true });
+    return 'levels' in again && again.levels[level];
+  });
 }
 
 /** The first write tells lists from registers. Without one, an initial value or a read of an array does. */
