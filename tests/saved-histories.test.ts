@@ -85,9 +85,10 @@ const NAMED: readonly (readonly [RegExp, Save])[] = [
   [/git lfs pull/, () => utf8(lines('version https://git-lfs.github.com/spec/v1', 'oid sha256:00', 'size 300'))],
 ];
 
-function saved(bytes: Buffer, name = 'history'): string {
-  writeFileSync(join(folder, name), bytes);
-  return join(folder, name);
+function saved(bytes: Buffer): string {
+  const path = join(folder, 'history');
+  writeFileSync(path, bytes);
+  return path;
 }
 
 describe.each(FORMAT_NAMES)('a history in %s', (format) => {
@@ -166,7 +167,19 @@ it.each([
   expect(await run(['check', saved(utf8(text)), '--model', 'register'])).toMatchObject({ code: 1, err: '' });
 });
 
+it.each(['```json\n', '// exported on Monday\n\n', 'Results of the second run\n'])(
+  'points at the title %j',
+  async (title) => {
+    const { code, err } = await run(['convert', '-'], title + TEXTS.ndjson('thé'));
+    expect([code, err]).toEqual([
+      254,
+      expect.stringContaining(`line ${title.split('\n').length} it looks like ndjson`),
+    ]);
+  },
+);
+
 it('knows Fressian by the name of its file', async () => {
-  const { err } = await run(['convert', saved(Buffer.from('c0e8cadf6e616d65', 'hex'), 'test.fressian')]);
-  expect(err).toMatch(/Fressian.*history\.edn/s);
+  const path = join(folder, 'test.fressian');
+  writeFileSync(path, Buffer.from('c0e8cadf6e616d65', 'hex'));
+  expect((await run(['convert', path])).err).toMatch(/Fressian.*history\.edn/s);
 });

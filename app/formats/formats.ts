@@ -160,7 +160,7 @@ export function formatIn(bytes: Buffer, name: string, isAll: boolean): HistoryFo
 export function detectFormat(bytes: Buffer, name: string): HistoryFormat {
   const detected = formatIn(bytes, name, true);
   if (detected !== undefined) return detected;
-  const { start } = sampleOf(bytes, name);
+  const { text, start } = sampleOf(bytes, name);
   if (start.slice(0, TELLING).includes('\0'))
     throw new FaultlineError('history-format', `${name}: the file holds binary data`, {
       kind: 'usage',
@@ -170,8 +170,20 @@ export function detectFormat(bytes: Buffer, name: string): HistoryFormat {
   throw new FaultlineError(
     'history-format',
     `${name}: unrecognized history format; the file begins with ${JSON.stringify(start.slice(0, 40))}`,
-    { kind: 'usage', hint: `Specify the format with --format. The formats are ${known}.` },
+    { kind: 'usage', hint: titleHint(text, name) ?? `Specify the format with --format. The formats are ${known}.` },
   );
+}
+
+/** The remedy if a history begins after a few other lines, such as a title or the fence of Markdown. */
+function titleHint(text: string, name: string): string | undefined {
+  const lines = text.slice(0, SAMPLE_BYTES).split('\n', 20);
+  for (const [i, line] of lines.entries()) {
+    const format =
+      /^\s*(\[\s*$|[[{]+\s*[":{]|\{\s*$|[\drw])/.test(line) &&
+      formatIn(Buffer.from(lines.slice(i).join('\n')), name, true);
+    if (format) return `From line ${i + 1} it looks like ${format}. Remove the lines around the history.`;
+  }
+  return undefined;
 }
 
 /** An event as one JSON object, its fields always in the same order. */
