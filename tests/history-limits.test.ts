@@ -70,6 +70,12 @@ describe('a long event', () => {
     expect([code, err.length < 1000]).toEqual([254, true]);
   });
 
+  it.each(['ndjson', 'edn'] as const)('in %s may not have an endless exponent', async (format) => {
+    const convert = (digits: number) =>
+      run(['convert', '-'], TEXTS[format]([['invoke', 'write', `1e${'7'.repeat(digits)}`]]));
+    expect([await convert(1000), await convert(1001)]).toMatchObject([{ code: 0 }, { code: 254 }]);
+  });
+
   it('is not made of the comments before it', async () => {
     // Each chunk ends within a comment.
     const comments = repeated(`${TEXTS.edn([['invoke', 'read', 'nil']])};`, `${'x'.repeat(1021)}\n; `, 66);

@@ -6,6 +6,8 @@ const MAX_DEPTH = 500;
 /** Matches numbers that a double might not hold, because they have 16 or more digits or a large exponent. */
 const PERHAPS_INEXACT = /\d[\d.]{15}|\d[eE][+-]?\d{3}/;
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
+/** The time to convert an exponent grows faster than its length. */
+const LONG_EXPONENT = /[eE][+-]?\d{1001}/;
 /** With the flag `u`, a long string would overflow the stack. */
 const PLAIN_STRING = /"[ !#-[\]-\uffff]*"/y;
 const ESCAPE = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
@@ -88,6 +90,7 @@ export class JsonReader {
         return this.#string('a string');
       default: {
         const number = this.#skip(NUMBER);
+        if (number !== undefined && LONG_EXPONENT.test(number)) this.#fail('an exponent of at most 1,000 digits');
         return number === undefined
           ? (JSON.parse(this.#skip(WORD) ?? this.#fail('a value')) as unknown)
           : exactNumber(number);

@@ -51,7 +51,7 @@ export function characterOf(name: string): string | undefined {
 }
 
 function numberOf(token: string): number | undefined {
-  if (!/^[+-]?0\d+N?$/.test(token) && /^[+-]?\d+(N|(\.\d*)?([eE][+-]?\d+)?M?)$/.test(token))
+  if (!/^[+-]?0\d+N?$/.test(token) && /^[+-]?\d+(N|(\.\d*)?([eE][+-]?\d{1,1000})?M?)$/.test(token))
     return exactNumber(token.replace(/[MN]$/, ''));
   if (token.length > MAX_CONVERTED) return undefined;
   const [, above, below] = /^([+-]?\d+)\/(0*[1-9]\d*)$/.exec(token) ?? [];
