@@ -22,7 +22,7 @@ export class ReportFiles {
   }
 
   writeRecord(root: string, record: BatchRecord): void {
-    this.#orWarn('the record for faultline collect', () => writeRecord(root, record));
+    this.#orWarn(`the record of this batch in ${root}`, () => writeRecord(root, record));
   }
 
   /** Writes GitHub's summary and the JUnit file. A pipe or device cannot be rewritten, and gets the final text only. */

@@ -1,10 +1,11 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Command } from 'commander';
 import { usageError } from '../../src/options/option-spec.js';
 import { EXIT, messageOf } from '../../src/errors.js';
 import { lookUp } from '../shared/suggest.js';
 import { messageWidth, notice, type CliContext } from '../shared/context.js';
+import { createFile } from '../store/replace-file.js';
 import { commandWith } from './options.js';
 import { adapterProject } from './init-adapter.js';
 import { composeClient } from './init-compose.js';
@@ -47,7 +48,7 @@ export function initCommand(context: CliContext, done: (code: number) => void): 
 function writeNew(path: string, text: string): void {
   try {
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text, { flag: 'wx' });
+    createFile(path, text);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST')
       throw usageError(

@@ -1,4 +1,4 @@
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { usageError } from '../../src/options/option-spec.js';
 import { messageOf } from '../../src/errors.js';
@@ -12,6 +12,7 @@ import { eventsNamed, examplesFirst, operationAt, simplestFirst } from '../share
 import type { StoredResults } from '../store/schema.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
+import { createFile } from '../store/replace-file.js';
 
 /**
  * Throws a usage error if the path exists (files are never overwritten) or its folder does not. Call it before the
@@ -71,7 +72,7 @@ export async function writeExplanation(
         ? walkHtml(walked, { ...options, operations, remarks: remarksOf(results) })
         : findingsHtml(findings, { ...options, operations });
   try {
-    writeFileSync(path, page, { flag: 'wx' });
+    createFile(path, page);
   } catch (error) {
     throw usageError(`--explain: cannot write ${path}: ${messageOf(error)}`);
   }
