@@ -10,7 +10,7 @@ import { limitedSystem, planRun, targetOf, workloadPeriod } from '../run/plan/pl
 import { pluginsInUse } from '../registry/registered.js';
 import { textWidth } from '../shared/answer.js';
 import { notice, showProgress, type CliContext } from '../shared/context.js';
-import { isFull, noRoom } from '../shared/full-disk.js';
+import { ruleOutFullDisk } from '../shared/full-disk.js';
 import { hang, hangCommand, plural } from '../shared/text.js';
 import { showWaits } from '../shared/waiting.js';
 import { findingText, isFailure, newFolder } from './doctor-system.js';
@@ -43,7 +43,7 @@ export async function checkDeployment(
     using display = showWaits(context);
     for await (const finding of examineDeployment([...plans.values()], dir, context.signal, display.waiting)) {
       showProgress(context, '');
-      if (isFailure(finding) && isFull(dir)) throw noRoom(dir);
+      if (isFailure(finding)) ruleOutFullDisk(finding.detail, dir, false);
       if (json) context.out(`${JSON.stringify(finding)}\n`);
       if (verbose && finding.workload !== findings.at(-1)?.workload) print([`Workload ${finding.workload}`]);
       if (verbose || isFailure(finding)) print([findingText(finding, width)]);

@@ -14,8 +14,8 @@ import { partsOf, planRun, targetOf } from '../run/plan/plan.js';
 import type { StoredPlan } from '../store/schema.js';
 import { notice, printLine, showProgress, type CliContext } from '../shared/context.js';
 import { lookUp } from '../shared/suggest.js';
-import { isFull, noRoom } from '../shared/full-disk.js';
-import { hang, hangCommand, plural, shellWord, wrap } from '../shared/text.js';
+import { ruleOutFullDisk } from '../shared/full-disk.js';
+import { hang, printableLines, hangCommand, plural, shellWord, wrap } from '../shared/text.js';
 import { textWidth } from '../shared/answer.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
 import { lookForLeftovers } from './leftovers.js';
@@ -78,7 +78,7 @@ async function examinePlan(plan: StoredPlan, asked: AdapterOptions, context: Cli
   let answeredMs = 0;
   const receive = (finding: DoctorFinding): void => {
     showProgress(context, '');
-    if (isFailure(finding) && isFull(dir)) throw noRoom(dir);
+    if (isFailure(finding)) ruleOutFullDisk(finding.detail, dir, plan.cluster === 'local');
     if (finding.check === 'answers') answeredMs = (clock.now() - startNs) / NS_PER_MS;
     if (!json && !verbose && isFailure(finding) && !findings.some(isFailure)) printLine(context, `Not ready: ${title}`);
     findings.push(finding);
@@ -154,5 +154,10 @@ function testCommand({ system, client, cluster, links, nodes, workload, option =
 
 export function findingText({ check, status, detail, remedy = '' }: DoctorFinding, width: number): string {
   const head = `  ${MARKS[status].padEnd(7)} ${check.padEnd(11)} `;
-  return [...hang(head, detail, width), ...hang('fix: '.padStart(head.length), remedy, width)].join('\n');
+  const [words = '', ...log] = detail.split(/\n(?= {4})/);
+  return [
+    ...hang(head, words, width),
+    ...printableLines(log.join('\n')).filter((line) => line !== ''),
+    ...hang('fix: '.padStart(head.length), remedy, width),
+  ].join('\n');
 }

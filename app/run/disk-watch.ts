@@ -1,16 +1,11 @@
-import { messageOf, type FaultlineError } from '../../src/errors.js';
-import { diskError, fullDisk, isFull, noRoom } from '../shared/full-disk.js';
-import { clip } from '../shared/text.js';
+import { messageOf } from '../../src/errors.js';
+import { diskError, isFull, noRoom, ranOut } from '../shared/full-disk.js';
 import type { LogFile } from '../store/node-logs.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { partsOf } from './plan/plan.js';
 import { clusterNeeds } from './record/provision.js';
 
 const LOOK_MS = 100;
-const MAX_QUOTE = 300;
-const NO_SPACE = /no space left on device|disk quota exceeded/i;
-/** The kernel gives the same error when other resources run out. */
-const NO_DISK = /inotify|watch|shared memory|\bshm|semget|semaphore|keyring|unshare/i;
 
 /**
  * Ends a run when its folder cannot be written. Such a run gets no verdict: the nodes may share that disk, and would be
@@ -57,7 +52,7 @@ export class DiskWatch implements Disposable {
     if (verdict === 'valid' && nodes.every(({ unexpectedExits }) => unexpectedExits.length === 0)) return;
     if (!this.#trustsNodes()) return;
     for (const { node, lines } of await logs()) {
-      const failure = node === undefined ? undefined : ranOut(node, lines);
+      const failure = node === undefined ? undefined : ranOut(node, lines, this.#dataDir);
       if (failure !== undefined) throw failure;
     }
   }
@@ -65,12 +60,16 @@ export class DiskWatch implements Disposable {
   /** Returns the disk's failure if it is the likely cause of an error, and otherwise the error. */
   blame(error: unknown): unknown {
     const named = this.#failure ?? diskError(error, this.#dir) ?? diskError(this.#outer.reason, this.#dir);
-    const reported = this.#trustsNodes() ? ranOut('a node', messageOf(error).split('\n')) : undefined;
+    const reported = this.#trustsNodes() ? ranOut('a node', messageOf(error).split('\n'), this.#dataDir) : undefined;
     return named ?? (isFull(this.#dir) ? noRoom(this.#dir) : reported) ?? error;
   }
 
   [Symbol.dispose](): void {
     clearInterval(this.#timer);
+  }
+
+  get #dataDir(): string | undefined {
+    return this.#plan.cluster === 'local' ? this.#dir : undefined;
   }
 
   /** Whether a node that reports a full disk can only mean the real one. */
@@ -90,11 +89,4 @@ export class DiskWatch implements Disposable {
     // The event that is being recorded must be complete first.
     queueMicrotask(() => this.#abort.abort(this.#failure));
   }
-}
-
-function ranOut(node: string, lines: readonly string[]): FaultlineError | undefined {
-  const line = lines.find((text) => NO_SPACE.test(text) && !NO_DISK.test(text));
-  if (line === undefined) return undefined;
-  const message = `${node} ran out of disk space, which no fault had asked for: "${clip(line.trim(), MAX_QUOTE)}"`;
-  return fullDisk(message, "The disk that holds the nodes' data is full. Free some space there, and run it again.");
 }

@@ -19,7 +19,7 @@ export function failureText(thrown: unknown): string {
 
 /** Prints an error with its remedy and returns the exit code. FAULTLINE_DEBUG=1 adds the stack trace. */
 export function reportFailure(thrown: unknown, context: CliContext): number {
-  const full = diskError(thrown) ?? diskError(context.signal.reason);
+  const full = diskError(context.signal.reason) ?? diskError(thrown);
   const error = full ?? thrown;
   if (full !== undefined) {
     if (lacksDisk(context)) return full.exitCode;

@@ -19,6 +19,10 @@ const IN_RESULTS = ['results-folder', 'store-write', 'journal-write'];
 const FAILED_WRITE = /^(?:.*\bcannot (?:be )?(?:writ|create|open).*: )?(ENOSPC|EDQUOT|EROFS): /;
 /** How Node reports that it could not make a parent of the folder, whatever the reason was. */
 const FAILED_MKDIR = /ENOENT: no such file or directory, mkdir '(.*)'/;
+const NO_SPACE = /no space left on device|disk quota exceeded/i;
+/** The kernel gives the same error when other resources run out. */
+const NO_DISK = /inotify|watch|shared memory|\bshm|semget|semaphore|keyring|unshare/i;
+const MAX_QUOTE = 200;
 
 /**
  * If a disk that is full or read-only caused the error, returns one that says so, with the place and the remedy.
@@ -47,8 +51,23 @@ export function noRoom(runDir: string): FaultlineError {
   return fullDisk(`cannot write to ${runDir}: no space left on device`, remedy('ENOSPC', settingOf(runDir, runDir)));
 }
 
-/** An error that `diskError` recognizes. */
-export function fullDisk(message: string, hint: string, cause?: unknown): FaultlineError {
+/** The error for a node whose log reports a full disk. `runDir` is the run's folder if that holds the node's data. */
+export function ranOut(node: string, lines: readonly string[], runDir?: string): FaultlineError | undefined {
+  const line = lines.find((text) => NO_SPACE.test(text) && !NO_DISK.test(text));
+  if (line === undefined) return undefined;
+  const quote = line.length > MAX_QUOTE ? NO_SPACE.exec(line)?.[0] : line.trim();
+  const message = `${node} ran out of disk space${runDir === undefined ? '' : ` in ${runDir}`}: "${quote}"`;
+  const elsewhere = "The disk is full where the nodes keep their data, such as the Docker engine's. Free some space.";
+  return fullDisk(message, runDir === undefined ? elsewhere : remedy('ENOSPC', settingOf(runDir, runDir)));
+}
+
+/** Throws if a full disk explains a problem with nodes that had no faults. */
+export function ruleOutFullDisk(problem: string, runDir: string, holdsData: boolean): void {
+  const error = isFull(runDir) ? noRoom(runDir) : ranOut('a node', problem.split('\n'), holdsData ? runDir : undefined);
+  if (error !== undefined) throw error;
+}
+
+function fullDisk(message: string, hint: string, cause?: unknown): FaultlineError {
   return new FaultlineError(CODE, message, { hint, cause, kind: isUsageError(cause) ? 'usage' : 'crash' });
 }
 
