@@ -62,6 +62,7 @@ const TRACES = {
     ...['  crasher:', ...times(6, '    pid: <0.9.0>'), '    exception error: no_quorum'],
     ...times(40, '      in call from peer:init/1 (peer.erl, line 7)'),
   ].map((line) => `2026-01-02 03:04:06.100+00:00 [error] <0.9.0> ${line}`),
+  'Elixir in color': ['\u001b[31m** (exit) no quorum', ...times(40, '\u001b[31m    (peer) lib/peer.ex:7: run/0')],
   Elixir: ['** (RuntimeError) no quorum', ...times(40, '    (peer 0.1.0) lib/peer.ex:7: Peer.run/0')],
   'C++': [
     "terminate called after throwing an instance of 'quorum_error'",

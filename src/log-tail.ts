@@ -15,6 +15,7 @@ const MAX_FIELD_CHARS = 200;
 
 /** What a logger puts before every line of a trace: a time, and in Erlang a level and a process. */
 const PREFIX = /^\[?\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(Z|[+-][\d:]+)?\]? (\[\w+\] <[\d.]+> )?/;
+const COLOR = /\p{Cc}\[[\d;]*m/gu;
 const isFrame = matcher(
   // Java, Node, .NET and Rust. A frame may lose its indentation if it has its own timestamp.
   /^\s*(at \S|\.\.\. \d+ (more|common frames))|^\s+\d+: \S/,
@@ -155,7 +156,7 @@ function keeping<T extends Line>(lines: readonly T[], keeps: (index: number) => 
 }
 
 function bare({ text }: Line): string {
-  return text.replace(PREFIX, '');
+  return text.replace(COLOR, '').replace(PREFIX, '');
 }
 
 function matcher(...patterns: readonly RegExp[]): (line: Line | undefined) => boolean {

@@ -15,6 +15,9 @@ import { reasonOf, removeContainer, statusOf, withDeadline } from '../deadline.j
 import { MISSING_FILE_HINT } from './files.js';
 import { followLog, readLog, type LogFormat } from './log.js';
 
+/** How much of its log is read when a program is stopped, as opposed to crashing. */
+const TAIL_LINES = 20;
+
 const SIGNAL_MS = 10_000;
 /** How long a program may take to exit after its stop signal. */
 const TERMINATE_MS = 2000;
@@ -292,7 +295,7 @@ export class ProgramContainer {
     // A later `expectEnd` must not apply to this exit.
     const { asked } = life;
     const [tail, outOfMemory] = await Promise.all([
-      readLog(this.#container, { ...this.#format, since }).then(
+      readLog(this.#container, { ...this.#format, since, ...(asked && { tail: TAIL_LINES }) }).then(
         lastOutput,
         (error: unknown) => `(its log cannot be read: ${messageOf(error)})`,
       ),

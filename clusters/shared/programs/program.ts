@@ -23,6 +23,8 @@ const SIGNAL_MS = 5000;
 /** How long a program may take to exit after its stop signal. */
 const TERMINATE_MS = 2000;
 const POLL_MS = 2;
+/** How much of its log is read when a program is stopped, as opposed to crashing. */
+const TAIL_BYTES = 4096;
 
 export interface LaunchRequest extends Command {
   readonly home: NodeHome;
@@ -97,7 +99,7 @@ export class Program implements ProcessName {
       mark,
       request,
       exited.then(async (end) => {
-        program.#end = { ...end, tail: readTail(request.logPath, logStart) };
+        program.#end = { ...end, tail: readTail(request.logPath, logStart, program.#asked) };
         if (!program.#asked && !program.#mayEnd) request.onUnexpectedEnd(program.#end);
         await program.#endRest();
       }),
@@ -242,10 +244,10 @@ function openLog(path: string): number {
   }
 }
 
-function readTail(path: string, from: number): string {
+function readTail(path: string, from: number, wasAsked: boolean): string {
   try {
     const bytes = readFileSync(path).subarray(from);
-    return lastOutput(bytes.subarray(-LOOK_BACK.bytes).toString('utf8'));
+    return lastOutput(bytes.subarray(-(wasAsked ? TAIL_BYTES : LOOK_BACK.bytes)).toString('utf8'));
   } catch {
     return '';
   }
