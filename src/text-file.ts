@@ -114,7 +114,8 @@ function bytesOf(path: string, maxBytes: number, refuse: Refuse): Buffer {
   const known = piped.get(path);
   if (known !== undefined) return known;
   const chunks: Buffer[] = [];
-  let [file, size, waitedMs, isPipe] = [-1, 0, 0, false];
+  let [file, size, waitedMs] = [-1, 0, 0];
+  let isPipe: boolean;
   try {
     file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     isPipe = fstatSync(file).isFIFO();
