@@ -149,7 +149,8 @@ export function damagedRuns(damaged: Listing['damaged']): Markup | undefined {
   const listed = damaged.slice(0, MAX_CHOICES);
   const item = ({ dir, message, hint }: DamagedRun): Markup =>
     html`<li>${link(`${fileUrl(dir)}/`, dir)}: ${message}. ${hint}</li>`;
-  return html`<details class="damaged" open><summary>${plural(damaged.length, 'folder')} could not be read as a run</summary>
+  const title = `${plural(damaged.length, 'folder')} could not be read as a run`;
+  return html`<details class="damaged" open><summary>${title}</summary>
     <ul>${listed.map(item)}</ul>
   </details>`;
 }
