@@ -3,9 +3,9 @@
  * with "no such key" found nothing, a cas that returned false failed, and a delete wrote the first value again.
  * docs/start/verdicts.md has the rules.
  */
-import { OUTCOME, tableOf, type CheckResult, type Operation, type OpTable } from '../../src/index.js';
+import { canonical, OUTCOME, tableOf, type CheckResult, type Operation, type OpTable } from '../../src/index.js';
 import type { AnyModel } from '../linearizable/model.js';
-import { isTransactionModel, models } from '../linearizable/models/index.js';
+import { isTransactionModel, modelOf, models } from '../linearizable/models/index.js';
 import { shorten } from '../shared/brief.js';
 import { listOf, showOperation } from '../shared/words.js';
 import { DELETE_FOUND, reviseAbsence, withDeletes } from './absence.js';
@@ -28,7 +28,8 @@ export function builtInName(model: AnyModel): string {
 
 /** The model that can check a table that `interpreted` has passed on. */
 export function fitted(model: AnyModel, { names }: OpTable): AnyModel {
-  return names.includes(DELETE_FOUND) ? withDeletes(model) : model;
+  const plain = TERMS[builtInName(model)]?.replaces === 'put' && isRenamed(names) ? modelOf('register') : model;
+  return names.includes(DELETE_FOUND) ? withDeletes(plain) : plain;
 }
 
 /** The most likely meaning of a table. */
@@ -44,6 +45,8 @@ export function interpreted<R extends CheckResult | Promise<CheckResult>>(
   check: (table: OpTable) => R,
 ): R | CheckResult {
   if (isTransactionModel(model)) return check(asTransactions(table));
+  if (TERMS[model]?.replaces === 'put' && holdsMoreThanText(table))
+    return interpreted(asRegisters(table), 'register', options, check);
   return judged(revisionOf(table, model, options), (meanings) => check(revised(table, meanings)));
 }
 
@@ -75,8 +78,15 @@ function isPlain({ invoke: { f, value }, completion }: Operation, model: string,
   return isRun === true || completion.value === null || completion.value === value;
 }
 
+/** A table is usually asked for twice: to weigh its evidence, and to check it. */
+const LAST = new WeakMap<OpTable, { readonly question: string; readonly revision: Revision }>();
+
 function revisionOf(table: OpTable, model: string, { initial, isRun }: MeaningOptions): Revision {
+  const question = canonical([model, initial ?? null, isRun === true]);
+  const last = LAST.get(table);
+  if (last?.question === question) return last.revision;
   const revision = new Revision(table);
+  LAST.set(table, { question, revision });
   const terms = TERMS[model];
   if (terms === undefined) return revision;
   reviseAbsence(revision, terms, initial);
@@ -116,13 +126,36 @@ function after<R extends CheckResult | Promise<CheckResult>>(
 }
 
 function unclear(table: OpTable, { row, whether, advice }: Doubt): CheckResult {
-  const recorded = table.operation(row);
+  const { recorded = table.operation(row) } = table.operation(row);
   const message = `${showOperation({ ...recorded, recorded })}: it is unclear whether ${whether}`;
   const brief = `The verdict depends on what is meant by the ${shorten(recorded.invoke.f, 30)} of event ${
     (recorded.completion ?? recorded.invoke).index
   }.`;
   const reason = { kind: 'too-little-evidence', brief, message: `${message}.`, advice } as const;
   return { valid: 'unknown', summary: message, anomalies: [], reason };
+}
+
+const AS_REGISTER = new Map(Object.entries({ get: 'read', put: 'write' }));
+
+/** Whether a key-value store is given other values than strings. Nothing can be appended to those. */
+function holdsMoreThanText({ names, f, values, argument, argument2 }: OpTable): boolean {
+  const put = names.indexOf('put');
+  const isText = (row: number): boolean =>
+    argument2[row] === -1 && typeof values.value(argument[row] ?? 0) === 'string';
+  return !names.includes('append') && f.some((name, row) => name === put && !isText(row));
+}
+
+function asRegisters(table: OpTable): OpTable {
+  const renamed = (f: string): string => AS_REGISTER.get(f) ?? f;
+  const operation = (row: number): Operation => {
+    const recorded = table.operation(row);
+    return { ...recorded, invoke: { ...recorded.invoke, f: renamed(recorded.invoke.f) }, recorded };
+  };
+  return { ...table, names: table.names.map(renamed), operation };
+}
+
+function isRenamed(names: readonly string[]): boolean {
+  return names.includes('write') && !names.some((f) => AS_REGISTER.has(f));
 }
 
 /** Some tests name a transaction after what it does. */

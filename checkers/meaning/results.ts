@@ -113,13 +113,15 @@ function storedBy(revision: Revision, row: number, byResult: boolean): unknown {
  */
 function areStored(revision: Revision, terms: Terms, rows: readonly number[], initial: unknown): boolean {
   const { events, key, outcome, values } = revision.table;
+  const hasNoValues = rows.every((row) => storedBy(revision, row, false) === null);
+  if (!hasNoValues && !mayBeSeen(revision, terms, rows)) return false;
   const [ARGUMENT, RESULT] = [1, 2];
   const differs = new Set(rows);
   const versions = new Pairs();
   /** For each value of a key, what has explained it so far, and the last of `rows` that did. */
   const [sources, writers]: [number[], number[]] = [[], []];
   const versionOf = (row: number, value: unknown): number => versions.id(key[row] as number, values.id(value));
-  const first = new Set([null, initial, ...(Array.isArray(initial) ? (initial as unknown[]) : [])]);
+  const first = new Set([null, '', initial, ...(Array.isArray(initial) ? (initial as unknown[]) : [])]);
   /** By key, a change whose outcome is unknown, and with it the value that it may have stored. */
   const open = new Map<number, number>();
   const unfinished: number[] = [];
@@ -145,7 +147,7 @@ function areStored(revision: Revision, terms: Terms, rows: readonly number[], in
         else if (sources[version] === undefined && byNeither < 0) byNeither = open.get(key[row] as number) ?? -1;
       }
   }
-  if (byResult < 0 && !rows.every((row) => storedBy(revision, row, false) === null)) return false;
+  if (byResult < 0 && !hasNoValues) return false;
   if (byArgument >= 0)
     revision.obstacle ??= {
       row: byResult,
@@ -161,6 +163,17 @@ function areStored(revision: Revision, terms: Terms, rows: readonly number[], in
   // Their values are unknown, and nothing saw them.
   for (const row of unfinished) if (storedBy(revision, row, false) === null) revision.likely.set(row, { type: 'fail' });
   return true;
+}
+
+/** A quick test that rules out most revisions: no other operation has any of these results. */
+function mayBeSeen({ table }: Revision, { isList }: Terms, rows: readonly number[]): boolean {
+  const { values, names, argument, result, result2 } = table;
+  if (isList || names.includes('drain') || rows.some((row) => result2[row] !== -1)) return true;
+  const [isResult, differs] = [new Uint8Array(values.size), new Uint8Array(table.size)];
+  for (const row of rows) isResult[result[row] as number] = differs[row] = 1;
+  return result.some(
+    (id, row) => isResult[argument[row] as number] === 1 || (differs[row] === 0 && isResult[id] === 1),
+  );
 }
 
 /** The stored values that a successful operation has seen. */

@@ -76,13 +76,14 @@ export function revised(table: OpTable, meanings: ReadonlyMap<number, Meaning>):
     else if (meaning.result !== undefined) put(row, meaning.result, result, result2);
   }
   const operation = (row: number): Operation => {
-    const [recorded, meaning] = [table.operation(row), meanings.get(row)];
-    if (meaning === undefined) return recorded;
-    const { f = recorded.invoke.f, argument: value = recorded.invoke.value } = meaning;
-    const invoke = { ...recorded.invoke, f, value };
-    if (recorded.completion === undefined) return { invoke, recorded };
-    const { type = recorded.completion.type, result = recorded.completion.value } = meaning;
-    return { invoke, completion: { ...recorded.completion, f, type, value: type === 'ok' ? result : value }, recorded };
+    const [given, meaning] = [table.operation(row), meanings.get(row)];
+    if (meaning === undefined) return given;
+    const { f = given.invoke.f, argument: value = given.invoke.value } = meaning;
+    const { completion, recorded = given } = given;
+    const invoke = { ...given.invoke, f, value };
+    if (completion === undefined) return { invoke, recorded };
+    const { type = completion.type, result = completion.value } = meaning;
+    return { invoke, completion: { ...completion, f, type, value: type === 'ok' ? result : value }, recorded };
   };
   return { ...table, names, f, outcome, argument, argument2, result, result2, operation };
 }

@@ -55,22 +55,22 @@ export function isDelete(model: string, f: string): boolean {
 /** `maybe` marks words that clients also use for something else. */
 export type Certainty = 'surely' | 'maybe' | undefined;
 
-const NO_KEY =
-  /(?<![a-z])key\W*(does\W*not\W*exist|doesn.?t\W*exist|(was\W*|is\W*)?not\W*found|missing)|no\W*such\W*key/;
-const NO_KEY_CODE = /^((err)?no(key|node|value)|missingkey|(no)?(document|record|row|entry|item|object)notfound)$/;
+const NO_KEY = /(?<![a-z])key\W*(does\W*n.?t\W*exist|(was\W*|is\W*)?not\W*found|missing)|no\W*such\W*key|nonode(?!@)/;
+const NO_KEY_CODE = /^((err)?no(key|value)|missingkey|(no)?(document|record|row|entry|item|object)notfound)$/;
 const NOT_FOUND = /^(err)?(notfound|doesnotexist|nonexistent|absent)$/;
 const NO_ELEMENT = /^((queue|stack|heap)?(is)?empty(queue|stack|heap)?|no(such)?(element|item)s?)(exception|error)?$/;
+/** Keys that are no data. MySQL's codes begin with ER_, and MongoDB says KeyNotFound of the key for an HMAC. */
+const OTHER_KEY = /\b(api|ssh|host|access|encryption|signing|private|public|primary|foreign|shard)\W*key|^er\W|hmac/;
 /** Things that may be missing although the key is not. */
 const OTHER_THING =
   /\b(table|column|bucket|database|collection|index|host|route|service|session|lease|leader|shard|region|page|file)\b/;
 /** 20 is Maelstrom's code. Clients of Kafka say `exhausted` when a poll has timed out. */
-const MAYBE = /^(20|(http|status)?404|missing|exhausted|nothing|no(message|job)s?)$/;
+const MAYBE = /^(20|(http|status)?404|missing|exhausted|nothing|no(message|job)s?|nonode)$/;
 
 /** Whether an error says that there is no such key, or for an operation that takes elements, that there is none. */
 export function saysNothingThere(f: string, { code, message = '' }: OpError): Certainty {
   const text = `${code} ${message}`.toLowerCase().replaceAll('_', ' ');
-  if (/timed?\W*out|unavailable|refused|\b(api|ssh|host|access|encryption|private|public)\W*key/.test(text))
-    return undefined;
+  if (/timed?\W*out|unavailable|refused/.test(text) || OTHER_KEY.test(text)) return undefined;
   const isTake = TAKES.includes(f);
   if (!isTake && NO_KEY.test(text)) return 'surely';
   // An error that is a list or a map has its JSON text as its code.

@@ -79,7 +79,7 @@ function actionOf(operation: Operation): string {
   // A proof names an operation of unknown outcome only if its effect was seen.
   const verb = completion?.type === 'ok' ? 'accepted' : 'applied';
   if (recorded.invoke.f !== invoke.f || (completion?.type === 'ok' && recorded.completion?.type === 'fail')) {
-    const isSilent = completion?.type !== 'ok' || (asAnswered(recorded).completion?.value ?? null) === null;
+    const isSilent = completion?.type !== 'ok' || callParts(asAnswered(recorded), MAX_PART).result === '';
     if (invoke.f !== 'txn') return isSilent ? `${verb} {f} {on key}` : 'answered {f} {on key} with {answer}';
   }
   if (casOf(operation) !== undefined) return `${verb} cas {from} → {to} {on key}`;
