@@ -38,6 +38,8 @@ describe.skipIf(obstacle !== undefined)(
   () => {
     let sshd: ChildProcess;
     let path = '';
+    /** Longer than the temporary folder of macOS, and with characters that ssh interprets. */
+    const awkward = join(folder, '100% of my files'.padEnd(60, 'x'));
 
     beforeAll(async () => {
       const port = await freePort();
@@ -73,7 +75,7 @@ describe.skipIf(obstacle !== undefined)(
         mode: 0o755,
       });
       path = `${folder}:${process.env['PATH'] ?? ''}`;
-      execaSync('mkdir', ['-p', '/run/sshd']);
+      execaSync('mkdir', ['-p', '/run/sshd', awkward]);
       sshd = spawn(SSHD, ['-D', '-e', '-f', join(folder, 'sshd_config')], { stdio: 'ignore' });
       for (let i = 0; ; i++) {
         const { exitCode } = await execa('ssh', ['-o', 'BatchMode=yes', 'engine-of-tests', 'true'], {
@@ -98,7 +100,7 @@ describe.skipIf(obstacle !== undefined)(
         timeout: 100_000,
         killSignal: 'SIGKILL',
         stdin: 'ignore',
-        env: { PATH: path, DOCKER_HOST: 'ssh://root@engine-of-tests' },
+        env: { PATH: path, TMPDIR: awkward, DOCKER_HOST: 'ssh://root@engine-of-tests/var/run/docker.sock' },
       });
 
     it('reaches the nodes through an ssh alias, and leaves nothing behind', async () => {
