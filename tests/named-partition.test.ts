@@ -44,7 +44,7 @@ describe('a partition between named nodes', () => {
   });
 
   it('says if the leader was never cut off', async () => {
-    expect((await simulate('split:n1+n2')).coverage).toContain('the leader was never cut off');
+    expect((await simulate('split:n1+n2')).coverage).toContain('the leader was never fully cut off');
   });
 
   it('is not valid if one of the cuts had no turn', async () => {

@@ -48,7 +48,7 @@ export function failoverEvidence(course: Course, timing: Timing, context: CheckC
     leaderCuts(cuts, course.reigns, context.nodes).length === 0;
   return long === undefined
     ? { words: seen, gap: tooShort(cuts, course, timing, context) }
-    : { words: `${long}; ${isSpared ? 'the leader was never cut off; ' : ''}${seen}` };
+    : { words: `${long}; ${isSpared ? 'the leader was never fully cut off; ' : ''}${seen}` };
 }
 
 /** A partition that flaps or moves holds each cut for only one step, however long it goes on. */

@@ -34,18 +34,19 @@ export function withNumberedNodes(word: string, sources: NodeSources): string {
   const { kind, groups } = kindIn(word);
   const rule = nemeses[nemesisIn(word)]?.kindGroups?.[kind];
   if (groups === undefined || rule === undefined) return word;
-  const nodes = Array.from({ length: sources.count }, (_, i) => ({ node: `n${i + 1}`, own: ownNames(sources, i) }));
-  const list = `The nodes are: ${nodes.map(({ node, own }) => [node, ...own.slice(0, 1)].join(' = ')).join(', ')}.`;
+  const nodes = Array.from({ length: sources.count }, (_, i) => ({ node: `n${i + 1}`, aliases: ownNames(sources, i) }));
+  const labels = nodes.map(({ node, aliases }) => [node, ...aliases.slice(0, 1)].join(' = '));
+  const list = `The nodes are: ${labels.join(', ')}.`;
   const refuse = (why: string, hint = `${list} ${GROUPS_HINT}`): never => {
     throw usageError(`--nemesis ${word}: ${why}`, hint);
   };
   const find = (name: string): readonly string[] => {
     // A service may itself be called n1 without being the first node.
-    const owners = nodes.filter(({ own }) => own.includes(name));
+    const owners = nodes.filter(({ aliases }) => aliases.includes(name));
     const found = owners.length > 0 ? owners : nodes.filter(({ node }) => node === name);
     if (found.length > 0) return found.map(({ node }) => node);
     if (name === '') return refuse('a name is missing');
-    const known = [...nodes.flatMap(({ own }) => own), ...nodes.map(({ node }) => node), REST];
+    const known = [...nodes.flatMap(({ aliases }) => aliases), ...nodes.map(({ node }) => node), REST];
     return name === REST
       ? [REST]
       : refuse(`there is no node "${name}".${/^n\d+$/.test(name) ? '' : guess(name, known)}`);
