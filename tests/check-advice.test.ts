@@ -47,7 +47,8 @@ describe('advice on the options of check', () => {
       { model: 'multi-register', promise: 'serializable' },
       { model: 'counter', promise: 'exactly-once' },
       { model: 'register', init: '3' },
-    ].flatMap((options) => [options, { ...options, keyed: true }]);
+      // The reader refuses a needless --keyed whatever the model is, so a few models stand for all.
+    ].flatMap((options, i) => (keyed || i % 8 === 0 ? [options, { ...options, keyed: true }] : options));
     for (const [i, start] of wrong.entries()) {
       let [options, ran] = [start, await check(history, start)];
       for (let step = 0; step < 2 && isStuck(ran); step++) {
@@ -75,6 +76,15 @@ describe('advice on the options of check', () => {
 
   it.each([
     ['lin-kv', 'cas-register', [1, 2], 'Use --model cas-register, and add --keyed'],
+    [
+      'set',
+      'set',
+      [
+        ['users', 1],
+        ['users', 2],
+      ],
+      'Add --keyed',
+    ],
     ['txn-list-append', 'list-append', undefined, 'Use --model list-append.'],
     ['elle-rw-register', 'multi-register', undefined, 'Use --model multi-register.'],
     ['g-set', 'set', undefined, 'Use --model set, and add --promise eventual.'],
@@ -88,6 +98,16 @@ describe('advice on the options of check', () => {
   ])('answers --model %s on a history of %s', async (model, sample, keys, advice) => {
     const { code, said } = await check(historyOf(SAMPLES[sample]!, keys), { model });
     expect([code, said]).toEqual([EXIT.usage, expect.stringContaining(advice)]);
+  });
+
+  it('answers the name of another tool on a format without real time', async () => {
+    const { said } = await check('w(1,2,1,1)\nr(1,2,2,2)\n', { model: 'txn-rw-register' });
+    expect(said).toContain('Use --model multi-register.');
+  });
+
+  it('offers no promises of a model that the history does not fit', async () => {
+    const { said } = await check(historyOf(SAMPLES['list-append']!), { model: 'register', promise: 'serializable' });
+    expect(said).toMatch(/model register Use --model list-append\. $/);
   });
 
   it('names the operation without a key, where --keyed would be refused too', async () => {
@@ -131,6 +151,12 @@ describe('the question about an invalid history', () => {
     [{ model: 'append-list' }, 'read>[8] append:1 read>[8,1]', "Add --init '[8]'."],
     [{ model: 'fifo-queue' }, 'dequeue>8 enqueue:1 dequeue>9 dequeue>1', "Add --init '[8,9]'."],
     [{ model: 'stack' }, 'pop>9 push:1 pop>1 pop>8', "Add --init '[8,9]'."],
+    [
+      { model: 'bank', init: '9' },
+      'read>[5,5] transfer:{"from":0,"to":1,"amount":1} read>[4,6]',
+      "Use --init '[5,5]'.",
+    ],
+    [{ model: 'bank' }, 'read>[5,5] transfer:{"from":0,"to":1,"amount":6} read>[-1,11]', 'bank-with-overdraft'],
     [{ model: 'mutex' }, 'release acquire release', 'Add --init true.'],
     [{ model: 'multi-register' }, 'txn:[["r",1,null]]>[["r",1,0]] txn:[["w",1,2]]', 'Add --init 0.'],
     [{ model: 'multi-register' }, 'txn:[["r",1,null],["r",2,null]]>[["r",1,5],["r",2,6]]', `--init '{"1":5,"2":6}'`],
@@ -160,6 +186,7 @@ describe('the question about an invalid history', () => {
     ['register', 'write:3 read>0', 'garbage after a write'],
     ['register', 'read>3 write:3', 'a read from the future'],
     ['register', 'read>0 write:3 read>0', 'a stale read besides'],
+    ['cas-register', 'cas:[3,3] write:3 write:3', 'a value that only later writes have'],
     ['counter', 'add:1 read>2', 'an addition applied twice'],
     ['counter', 'add:5 read>0', 'a lost addition'],
     ['set', 'add:1 read>[1,9]', 'an element from nowhere'],

@@ -2,7 +2,7 @@
 export type Done = readonly [f: string, argument: unknown, result?: unknown, process?: number];
 
 /** Operations one after another as NDJSON. With `keys`, each is made on every key, as a [key value] tuple. */
-export function historyOf(operations: readonly Done[], keys?: readonly (string | number)[]): string {
+export function historyOf(operations: readonly Done[], keys?: readonly unknown[]): string {
   const events = operations.flatMap(([f, argument, result = argument, process = 0]) =>
     (keys ?? [undefined]).flatMap((key) =>
       [argument, result].map((value, isOk) => ({

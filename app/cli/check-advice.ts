@@ -27,6 +27,8 @@ export async function withQuestion(
   given: Reading,
   limits: JudgeLimits,
 ): Promise<FileResult> {
+  // Their steps allow no other reading, and take long to put together.
+  if (result.valid === false && (given.row.isLog ?? given.row.transactions?.hasLists)) return result;
   const trials = new Trials(history, limits, result.anomalies[0]);
   if (result.reason?.kind === 'wrong-type') {
     const advice = await remedy(trials, given);
@@ -86,12 +88,15 @@ export async function withBetterOptions(
   const [meantModel = nearest ?? '', meantPromise = promise] = row ? [name] : (foreign ?? []);
   const meant = fileModels[meantModel] && { ...given, row: fileModels[meantModel], promise: promise ?? meantPromise };
   const advice = history?.table.size ? await remedy(new Trials(history, limits), given, meant) : undefined;
-  if (row !== undefined) return usageError(error.message, [error.hint, advice].join(' ').trim());
-  const message =
-    options.model === undefined || advice?.includes(`--model ${nearest}`) ? error.message : `unknown model "${model}"`;
+  // The model's other promises are no help if the history needs another model.
+  if (row !== undefined)
+    return usageError(error.message, advice?.includes('--model') ? advice : [error.hint, advice].join(' ').trim());
+  const isTypo = foreign === undefined && advice?.includes(`--model ${nearest}`) === true;
+  const message = options.model === undefined || isTypo ? error.message : `unknown model "${model}"`;
   if (advice !== undefined) return usageError(message, advice);
-  const isOther = foreign !== undefined && meant !== undefined;
-  return isOther ? usageError(message, `Here it is called ${meant.row.name}, and the history does not fit it.`) : error;
+  if (foreign === undefined || meant === undefined) return error;
+  const doubt = history?.table.size ? ', but no model accepts this history' : '';
+  return usageError(message, `Here that is ${optionsOf(meant).join(' ')}${doubt}.`);
 }
 
 /** Says which options accept the history, with as few changes to `meant` as possible. */

@@ -106,10 +106,11 @@ function rowOf(source: string, model: string | undefined): ModelRow {
 async function readTable(
   source: string,
   options: FileOptions,
-  { operations, transactions, isLog, inFull }: ModelRow,
+  row: ModelRow,
   context: CliContext,
   events: Op[] | undefined,
 ): Promise<{ readonly table: OpTable; readonly torn: ReadResult['torn']; readonly initial?: unknown }> {
+  const { operations, transactions, isLog, inFull } = row;
   const { format, keyed } = formatOf(options);
   const isOperation = (f: string): boolean => Object.hasOwn(operations, f) || isAnyOperation(f);
   const mayScan = events === undefined && source !== '-' && keyed !== true && options.order === undefined;
@@ -132,7 +133,7 @@ async function readTable(
     if (table !== undefined) return { table, torn: undefined };
   }
   const history = await openInput(source, options, context, isOperation);
-  if (transactions?.hasLists !== false) assertTimed(history.format, source);
+  if (row !== ANY_ROW && transactions?.hasLists !== false) assertTimed(history.format, source);
   const { sessions } = FORMATS[history.format];
   const initial = options.init === undefined ? sessions?.initial : options.init.value;
   const builder = builderOf(typeof steps === 'object' ? { ...steps, initial } : steps, undefined, isOperation);

@@ -27,8 +27,7 @@ export class Trials {
     this.#history = history;
     this.#limits = limits;
     // A table does not keep the marks of final reads, and seldom times or nodes.
-    const byIndex = new Map(events?.map((event) => [event.index, event]));
-    const whole = (event: Op): Op => ({ ...(byIndex.get(event.index) ?? event), process: event.process });
+    const whole = (event: Op): Op => ({ ...(events?.[event.index] ?? event), process: event.process });
     this.#at = (row) => {
       const { invoke, completion } = table.operation(row);
       return { invoke: whole(invoke), ...(completion && { completion: whole(completion) }) };

@@ -1,10 +1,18 @@
-import { isNumber, type Key, type Op, type Operation } from '../../src/index.js';
+import { canonical, isNumber, type Key, type Op, type Operation } from '../../src/index.js';
 
 /** Another way to read the operations of a history. */
 export type Rewrite = (operations: readonly Operation[]) => readonly Operation[];
 
-function isTuple(value: unknown): value is readonly [Key, unknown] {
-  return Array.isArray(value) && value.length === 2 && (typeof value[0] === 'string' || isNumber(value[0]));
+const STEPS: readonly unknown[] = ['r', 'read', 'w', 'write', 'append'];
+
+/** A key may be a tuple such as [table, row], but not the first step of a transaction. */
+function isKey(key: unknown): boolean {
+  if (!Array.isArray(key)) return typeof key === 'string' || isNumber(key);
+  return key.length > 0 && key.every(isKey) && !STEPS.includes(key[0]);
+}
+
+function isTuple(value: unknown): value is readonly [unknown, unknown] {
+  return Array.isArray(value) && value.length === 2 && isKey(value[0]);
 }
 
 /** Whether `--keyed` can read the operation. */
@@ -23,8 +31,9 @@ function eachEvent(change: (event: Op, invoke: Op) => Op): Rewrite {
 /** Takes [key value] tuples apart, as `--keyed` does. */
 export const withKeys: Rewrite = eachEvent((event, { key: own, value: asked }) => {
   if (own !== undefined || !isTuple(asked)) return event;
-  const [key] = asked;
-  return { ...event, key, value: isTuple(event.value) && event.value[0] === key ? event.value[1] : event.value };
+  const name = canonical(asked[0]);
+  const value = isTuple(event.value) && canonical(event.value[0]) === name ? event.value[1] : event.value;
+  return { ...event, key: Array.isArray(asked[0]) ? name : (asked[0] as Key), value };
 });
 
 /** Puts together what `--keyed` has taken apart. */
