@@ -181,9 +181,9 @@ export function checkPromise(level: Level, history: GivenHistory, options: Libra
   const judge = (operations: readonly Operation[], how: CheckOptions): CheckResult =>
     interpretedOperations(operations, 'cas-register', how, (meant) => judgeLevel(level, meant, how));
   const { valid, summary, anomalies } = judge(input.operations, limits);
-  const given = { operations: input.operations, model: 'cas-register', limits };
+  const subject = { operations: input.operations, model: 'cas-register', limits };
   const result = { valid, summary, anomalies: located(anomalies, input) };
-  return withQuestion(result, given, (other, _, how) => judge(other, how).valid);
+  return withQuestion(result, subject, (other, _, how) => judge(other, how).valid);
 }
 
 /**

@@ -14,7 +14,7 @@ import type { ReadHistory, Reading } from './check-reading.js';
 import { Trials, type Outcome } from './check-trials.js';
 
 /** The options as they were given. They may name no model. */
-type Given = Partial<Reading>;
+type Stated = Partial<Reading>;
 
 const MAX_MODELS = 4;
 /** A longer initial state is given in full only by --json. */
@@ -24,29 +24,30 @@ const MAX_INIT = 400;
 export async function withQuestion(
   result: CheckResult,
   history: ReadHistory,
-  given: Reading,
+  stated: Reading,
   limits: JudgeLimits,
 ): Promise<FileResult> {
   // Their steps allow no other reading, and take long to put together.
-  if (result.valid === false && (given.row.isLog ?? given.row.transactions?.hasLists)) return result;
+  if (result.valid === false && (stated.row.isLog ?? stated.row.transactions?.hasLists)) return result;
   const trials = new Trials(history, limits, result.anomalies[0]);
   if (result.reason?.kind === 'wrong-type') {
-    const advice = await remedy(trials, given);
+    const advice = await remedy(trials, stated);
     return advice === undefined ? result : { ...result, reason: { ...result.reason, advice } };
   }
   // Without real time, nothing was read "before" a write.
-  const guesses = history.table.hasTime === false ? [] : guessesAbout(trials.sample, given.row.name, given.init?.value);
-  if (guesses.length === 0 || (!trials.isWhole && (await trials.onSample(given)).valid !== false)) return result;
-  for (const { question, model = given.row.name, init, keyed = given.keyed, rewrite, edit } of guesses) {
-    const state = init === undefined ? given.init : init.value === undefined ? undefined : init;
-    const reading = { ...given, row: fileModels[model] ?? given.row, keyed, init: state };
+  const guesses =
+    history.table.hasTime === false ? [] : guessesAbout(trials.sample, stated.row.name, stated.init?.value);
+  if (guesses.length === 0 || (!trials.isWhole && (await trials.onSample(stated)).valid !== false)) return result;
+  for (const { question, model = stated.row.name, init, keyed = stated.keyed, rewrite, edit } of guesses) {
+    const state = init === undefined ? stated.init : init.value === undefined ? undefined : init;
+    const reading = { ...stated, row: fileModels[model] ?? stated.row, keyed, init: state };
     const first = await trials.onSample(reading, rewrite);
     const isOpen = !trials.isWhole && first.error === undefined && first.valid !== false;
-    if ((isOpen ? await trials.onWhole(reading, given, rewrite) : first).valid !== true) continue;
-    const text = `${question} ${sentence([edit ?? [], changes(given, reading)].flat())} The history is then valid.`;
+    if ((isOpen ? await trials.onWhole(reading, stated, rewrite) : first).valid !== true) continue;
+    const text = `${question} ${sentence([edit ?? [], changes(stated, reading)].flat())} The history is then valid.`;
     return { ...result, question: { text, options: optionsOf(reading), ...(edit && { edit }) } };
   }
-  return guesses.some(({ init }) => init?.value === 0) && given.row.transactions ? withInitAdvice(result) : result;
+  return guesses.some(({ init }) => init?.value === 0) && stated.row.transactions ? withInitAdvice(result) : result;
 }
 
 /** Reads of the initial value would hide what else is wrong with these transactions. */
@@ -61,12 +62,12 @@ function withInitAdvice(result: CheckResult): CheckResult {
 export async function withBetterReading(
   error: unknown,
   history: ReadHistory,
-  given: Reading,
+  stated: Reading,
   limits: JudgeLimits,
 ): Promise<unknown> {
   if (!isUsageError(error) || error.code !== 'model-operation') return error;
   const trials = new Trials(history, limits);
-  const advice = (await remedy(trials, given)) ?? (await deadEnd(trials, given, error));
+  const advice = (await remedy(trials, stated)) ?? (await deadEnd(trials, stated, error));
   const hint = error.hint === undefined ? advice : `${error.hint} ${advice}`;
   return new FaultlineError(error.code, error.message, { kind: 'usage', hint, cause: error });
 }
@@ -75,19 +76,19 @@ export async function withBetterReading(
 export async function withBetterOptions(
   error: unknown,
   history: ReadHistory | undefined,
-  options: Omit<Given, 'row'> & { readonly model?: string | undefined; readonly level?: string | undefined },
+  options: Omit<Stated, 'row'> & { readonly model?: string | undefined; readonly level?: string | undefined },
   limits: JudgeLimits,
 ): Promise<unknown> {
   if (!isUsageError(error) || error.message.startsWith('unknown promise')) return error;
   const { model = '', level: promise, keyed, init } = options;
   const name = ownName(model, fileModels);
   const row = Object.hasOwn(fileModels, name) ? fileModels[name] : undefined;
-  const given = { promise, keyed, init, ...(row && { row }) };
+  const stated = { promise, keyed, init, ...(row && { row }) };
   const nearest = /mean (.*)\?/.exec(guess(model, Object.keys(fileModels)))?.[1];
   const foreign = FOREIGN_MODELS.get(model.replace(/^(knossos|elle|jepsen|porcupine|maelstrom)-/, ''));
   const [meantModel = nearest ?? '', meantPromise = promise] = row ? [name] : (foreign ?? []);
-  const meant = fileModels[meantModel] && { ...given, row: fileModels[meantModel], promise: promise ?? meantPromise };
-  const advice = history?.table.size ? await remedy(new Trials(history, limits), given, meant) : undefined;
+  const meant = fileModels[meantModel] && { ...stated, row: fileModels[meantModel], promise: promise ?? meantPromise };
+  const advice = history?.table.size ? await remedy(new Trials(history, limits), stated, meant) : undefined;
   // The model's other promises are no help if the history needs another model.
   if (row !== undefined)
     return usageError(error.message, advice?.includes('--model') ? advice : [error.hint, advice].join(' ').trim());
@@ -100,12 +101,12 @@ export async function withBetterOptions(
 }
 
 /** Says which options accept the history, with as few changes to `meant` as possible. */
-async function remedy(trials: Trials, given: Given, meant: Given = given): Promise<string | undefined> {
+async function remedy(trials: Trials, stated: Stated, meant: Stated = stated): Promise<string | undefined> {
   const fitting: { reading: Reading; rank: number }[] = [];
-  const rewriteFor = ({ keyed }: Reading) => (!keyed === !given.keyed ? undefined : keyed ? withKeys : withoutKeys);
-  const rewritable = given.keyed === true || (trials.sample.every(hasKey) && trials.all().every(hasKey));
+  const rewriteFor = ({ keyed }: Reading) => (!keyed === !stated.keyed ? undefined : keyed ? withKeys : withoutKeys);
+  const rewritable = stated.keyed === true || (trials.sample.every(hasKey) && trials.all().every(hasKey));
   for (const reading of readings(trials, meant, rewritable)) {
-    if (optionsOf(reading).join() === optionsOf(given).join()) continue;
+    if (optionsOf(reading).join() === optionsOf(stated).join()) continue;
     const outcome = await trials.onSample(reading, rewriteFor(reading));
     if (!isAccepted(outcome)) continue;
     const distance = [
@@ -126,11 +127,11 @@ async function remedy(trials: Trials, given: Given, meant: Given = given): Promi
     const whole = trials.isWhole ? undefined : await trials.onWhole(reading, undefined, rewriteFor(reading), 0);
     if (whole === undefined || isAccepted(whole)) chosen.push(reading);
   }
-  return chosen[0] && sentence(changes(given, chosen[0], chosen));
+  return chosen[0] && sentence(changes(stated, chosen[0], chosen));
 }
 
 /** Each model with and without keys. The promise and the initial state may have to go. */
-function readings({ sample }: Trials, meant: Given, rewritable: boolean): readonly Reading[] {
+function readings({ sample }: Trials, meant: Stated, rewritable: boolean): readonly Reading[] {
   const names = new Set(sample.flatMap(({ invoke, completion }) => (completion?.type === 'fail' ? [] : invoke.f)));
   const promises = new Set([meant.promise, names.has('broadcast') ? EVENTUAL : undefined]);
   const isKnown = (reading: Reading): boolean => {
@@ -150,19 +151,19 @@ function isAccepted({ error, reason }: Outcome): boolean {
 }
 
 /** Why no option helps. It names none, which would send the user in a circle. */
-async function deadEnd(trials: Trials, given: Reading, { hint }: FaultlineError): Promise<string> {
-  const isOfTuples = hint === undefined && !given.keyed && trials.sample.some(hasKey);
+async function deadEnd(trials: Trials, stated: Reading, { hint }: FaultlineError): Promise<string> {
+  const isOfTuples = hint === undefined && !stated.keyed && trials.sample.some(hasKey);
   const plain = isOfTuples ? trials.all().find((operation) => !hasKey(operation)) : undefined;
   if (plain !== undefined)
     return `But event ${plain.invoke.index} (${callText(plain, 60)}) has no key. Give every operation one, or none.`;
-  const { error } = isOfTuples ? await trials.onWhole({ ...given, keyed: true }, given, withKeys, 0) : {};
+  const { error } = isOfTuples ? await trials.onWhole({ ...stated, keyed: true }, stated, withKeys, 0) : {};
   return error === undefined
     ? 'No other model accepts this history.'
     : `No model accepts this history. With its keys taken apart: ${messageOf(error)}.`;
 }
 
 /** The steps from one reading to another, or to any of several that differ only in the model. */
-function changes(from: Given, to: Reading, alike: readonly Reading[] = [to]): readonly string[] {
+function changes(from: Stated, to: Reading, alike: readonly Reading[] = [to]): readonly string[] {
   const init = to.init && shellWord(jsonOf(to.init.value));
   const state = init !== undefined && init.length > MAX_INIT ? 'with the value that --json shows' : init;
   const step = (flag: string, old: unknown, value: string | undefined): string =>
@@ -181,7 +182,7 @@ function sentence(steps: readonly string[]): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
-function optionsOf({ row, promise, keyed, init }: Given): readonly string[] {
+function optionsOf({ row, promise, keyed, init }: Stated): readonly string[] {
   return [
     ...(row ? ['--model', row.name] : []),
     ...(promise === undefined ? [] : ['--promise', promise]),

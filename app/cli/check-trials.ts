@@ -46,11 +46,11 @@ export class Trials {
   }
 
   /** With a `share` of 0, this only finds out whether the history is refused. */
-  onWhole(reading: Reading, given: Reading | undefined, rewrite?: Rewrite, share = 1): Promise<Outcome> {
+  onWhole(reading: Reading, stated: Reading | undefined, rewrite?: Rewrite, share = 1): Promise<Outcome> {
     const isPlain = ({ row }: Reading): boolean => row.transactions === undefined && row.isLog === undefined;
     const needsMore = reading.row.inFull === true && this.#history.table.times === undefined;
     const build = (): ReadHistory =>
-      given && !rewrite && isPlain(given) && isPlain(reading) && !needsMore && guaranteeOf(reading).checkTable
+      stated && !rewrite && isPlain(stated) && isPlain(reading) && !needsMore && guaranteeOf(reading).checkTable
         ? this.#history
         : this.#built(reading, rewrite?.(this.all()) ?? this.all());
     return this.#judge(reading, build, share);

@@ -3,7 +3,7 @@ import { canonical, isNumber, type Key, type Op, type Operation } from '../../sr
 /** Another way to read the operations of a history. */
 export type Rewrite = (operations: readonly Operation[]) => readonly Operation[];
 
-const STEPS: readonly unknown[] = ['r', 'read', 'w', 'write', 'append'];
+const STEPS: readonly unknown[] = ['r', 'read', 'w', 'write', 'append', 'send', 'poll'];
 
 /** A key may be a tuple such as [table, row], but not the first step of a transaction. */
 function isKey(key: unknown): boolean {
@@ -29,8 +29,8 @@ function eachEvent(change: (event: Op, invoke: Op) => Op): Rewrite {
 }
 
 /** Takes [key value] tuples apart, as `--keyed` does. */
-export const withKeys: Rewrite = eachEvent((event, { key: own, value: asked }) => {
-  if (own !== undefined || !isTuple(asked)) return event;
+export const withKeys: Rewrite = eachEvent((event, { key: ownKey, value: asked }) => {
+  if (ownKey !== undefined || !isTuple(asked)) return event;
   const name = canonical(asked[0]);
   const value = isTuple(event.value) && canonical(event.value[0]) === name ? event.value[1] : event.value;
   return { ...event, key: Array.isArray(asked[0]) ? name : (asked[0] as Key), value };
