@@ -178,8 +178,8 @@ function eventOf(fields: Fields, index: number): Op {
 }
 
 function errorIn({ error }: Fields): Pick<Op, 'error'> {
-  const given: unknown[] = Array.isArray(error) ? error : isRecord(error) ? [error['code'], error['message']] : [error];
-  const [code, message] = given.filter((part) => typeof part === 'string' || typeof part === 'number').map(String);
+  const parts: unknown[] = Array.isArray(error) ? error : isRecord(error) ? [error['code'], error['message']] : [error];
+  const [code, message] = parts.filter((part) => typeof part === 'string' || typeof part === 'number').map(String);
   return code === undefined ? {} : { error: { code, ...(message !== undefined && { message }) } };
 }
 

@@ -100,9 +100,10 @@ function judged<R extends CheckResult | Promise<CheckResult>>(
 ): R | CheckResult {
   if (obstacle !== undefined) return unclear(table, obstacle);
   const settled = after(check(likely), (result) => {
-    if (result.valid !== false || doubts.length === 0) return result;
+    const [first] = doubts;
+    if (result.valid !== false || first === undefined) return result;
     const blamed = new Set(result.anomalies.flatMap(({ ops }) => ops));
-    const doubt = doubts.find(({ row }) => blamed.has(table.invoked[row] as number)) ?? (doubts[0] as Doubt);
+    const doubt = doubts.find(({ row }) => blamed.has(table.invoked[row] as number)) ?? first;
     return after(check(new Map([...likely, ...least])), (sure) =>
       sure.valid === false ? sure : unclear(table, doubt),
     );
@@ -114,7 +115,7 @@ function judged<R extends CheckResult | Promise<CheckResult>>(
       ...result,
       extent: { unit: 'key', ...result.extent, remarks: [...new Set([...(result.extent?.remarks ?? []), remark])] },
     };
-  }) as R;
+  });
 }
 
 /** The library checks without promises, and the command with them. */

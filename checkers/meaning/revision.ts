@@ -76,11 +76,11 @@ export function revised(table: OpTable, meanings: ReadonlyMap<number, Meaning>):
     else if (meaning.result !== undefined) put(row, meaning.result, result, result2);
   }
   const operation = (row: number): Operation => {
-    const [given, meaning] = [table.operation(row), meanings.get(row)];
-    if (meaning === undefined) return given;
-    const { f = given.invoke.f, argument: value = given.invoke.value } = meaning;
-    const { completion, recorded = given } = given;
-    const invoke = { ...given.invoke, f, value };
+    const [original, meaning] = [table.operation(row), meanings.get(row)];
+    if (meaning === undefined) return original;
+    const { f = original.invoke.f, argument: value = original.invoke.value } = meaning;
+    const { completion, recorded = original } = original;
+    const invoke = { ...original.invoke, f, value };
     if (completion === undefined) return { invoke, recorded };
     const { type = completion.type, result = completion.value } = meaning;
     return { invoke, completion: { ...completion, f, type, value: type === 'ok' ? result : value }, recorded };
