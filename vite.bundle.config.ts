@@ -67,7 +67,7 @@ const CHUNKS = [
   { name: 'cli', test: /\/node_modules\/commander\/|\/dist\/app\/(shared\/(?!entropy)|cli\/options\.js)/ },
   {
     name: 'models',
-    test: /\/dist\/checkers\/(check-history|stats\/evidence|linearizable\/mistyped|isolation\/words|\w+\/promises?)\.js$/,
+    test: /\/checkers\/(check-history|stats\/evidence|linearizable\/mistyped|isolation\/words|\w+\/promises?)\.js$/,
   },
   { name: 'formats', test: /\/dist\/app\/formats\/(import\/open-history|read-history|scan\/scan-history)\.js$/ },
   { name: 'input', test: /\/dist\/app\/cli\/history-(input|path)\.js$/ },
