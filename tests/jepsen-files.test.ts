@@ -69,6 +69,10 @@ describe('the log of a run of Jepsen', () => {
     expect(await piped(text)).toMatchObject({ code: 254, err: expect.stringMatching(message) as string });
   });
 
+  it('keeps an escape sequence that is part of a value', async () => {
+    expect((await run(['convert', '-'], logOf('"\u001b[1mx"'))).out).toContain('"value":"\\u001b[1mx"');
+  });
+
   it.each(['41', '[4 1]', 'nil'])('warns wherever its last event, a read of %s, is cut off', async (read) => {
     const log = logOf(read).replace(/\n.*\n$/, '');
     for (const text of [log, events(read).join('\n')])
@@ -82,7 +86,14 @@ describe('the log of a run of Jepsen', () => {
   });
 });
 
-type Event = readonly [process: number, type: string, f: string, value: unknown, ms?: number, index?: number];
+type Event = readonly [
+  process: number,
+  type: string,
+  f: string,
+  value: string | number | null,
+  ms?: number,
+  index?: number,
+];
 
 const ednOf = (history: readonly Event[]): string =>
   lines(

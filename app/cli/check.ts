@@ -116,12 +116,12 @@ function isStoredRun(source: string): boolean {
 /** Returns the verdict of a file, and the options with which it was read. */
 async function judge(
   history: HistoryFile,
-  given: CheckOptions,
+  asked: CheckOptions,
   limits: JudgeLimits,
   context: CliContext,
   prefix?: string,
 ) {
-  const options = flagsFor(history, given, context);
+  const options = flagsFor(history, asked, context);
   const { order = options.order, ...file } = await judgeInAnyOrder(history.path, context, (how, flags) =>
     judgeFile(history.path, { ...options, ...flags }, limits, how, prefix),
   );

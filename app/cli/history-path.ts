@@ -31,8 +31,8 @@ export function historiesAt(source: string, format?: string): readonly [HistoryF
     assertNoOtherFile(path);
     return [{ path }];
   }
-  const own = historyIn(path, format);
-  if (own !== undefined) return [{ path: own, isKeyed: isFolder(join(path, 'independent')) }];
+  const history = historyIn(path, format);
+  if (history !== undefined) return [{ path: history, isKeyed: isFolder(join(path, 'independent')) }];
   const below = runsBelow(path, 3);
   const [first, ...others] = below.flatMap((run) => historyIn(run) ?? []).map((file) => ({ path: file }));
   if (first !== undefined && basename(resolve(path)) === 'independent') return [first, ...others];

@@ -37,9 +37,9 @@ function sorted(ops: readonly Op[], stamps: readonly Stamp[], field: keyof Stamp
       kind: 'usage',
       hint: 'If the file holds several runs, check each separately. If its lines are in order, use --order lines.',
     });
-  const own = stamps.flatMap((stamp) => stamp[field] ?? []);
-  if (own.length === 0) throw refusal(`its events have no ${field}`);
-  if (field === 'index' && new Set(own).size < own.length) throw refusal('two events have the same index');
+  const numbers = stamps.flatMap((stamp) => stamp[field] ?? []);
+  if (numbers.length === 0) throw refusal(`its events have no ${field}`);
+  if (field === 'index' && new Set(numbers).size < numbers.length) throw refusal('two events have the same index');
   const last = new Map<ProcessId, Placed>();
   let [previous, latest] = [-1, -1];
   const events = ops.map((op, i) => {

@@ -206,9 +206,9 @@ export class EdnReader {
       throw this.error('the key of a map is too large', start);
     const taken = new Set(names.filter((_, i) => typeof keys[i] !== 'string'));
     const entries = new Map<string, EdnValue>();
-    for (const [i, own] of names.entries()) {
+    for (const [i, bare] of names.entries()) {
       // Beside :a or 1, the key "a" or "1" keeps its quotes.
-      const name = typeof keys[i] === 'string' && taken.has(own) ? JSON.stringify(own) : own;
+      const name = typeof keys[i] === 'string' && taken.has(bare) ? JSON.stringify(bare) : bare;
       const [item = null, earlier] = [items[2 * i + 1], entries.get(name)];
       if (earlier !== undefined && earlier !== OMITTED && canonical(plain(earlier)) !== canonical(plain(item)))
         throw this.error(`a map has two values for the key ${name}`, start, 'Remove one of them.');

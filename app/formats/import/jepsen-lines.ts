@@ -82,16 +82,22 @@ export function logEvents(options: ImportOptions): LineEvents {
 
 /** Returns a line of a log without colors, and a record of --logging-json or of Docker's logs as a line of text. */
 function loggedText(line: string): string {
-  const text = stripVTControlCharacters(line).trimEnd();
+  const text = withoutColors(line).trimEnd();
   const start = text.endsWith('}') ? text.indexOf('{"') : -1;
   if (start < 0 || LOGGER.test(text.slice(0, start))) return text;
   try {
     const { logger_name, logger, message, log } = JSON.parse(text.slice(start)) as Readonly<Record<string, unknown>>;
     const parts = [logger_name ?? logger, message ?? log].filter((part) => typeof part === 'string');
-    return parts.length === 0 ? text : stripVTControlCharacters(parts.join(': ')).trimEnd();
+    return parts.length === 0 ? text : withoutColors(parts.join(': ')).trimEnd();
   } catch {
     return text;
   }
+}
+
+/** An escape sequence within a string is part of a value, and stays. */
+function withoutColors(line: string): string {
+  if (!line.includes('\u001b')) return line;
+  return line.replace(/"[^"]*"|[^"]+/g, (part) => (part.startsWith('"') ? part : stripVTControlCharacters(part)));
 }
 
 /** Reads Jepsen's history.txt (tab-separated) and Knossos logs (space-separated). */
@@ -101,7 +107,7 @@ export function textEvents(options: ImportOptions): LineEvents {
   let isInError = false;
   return {
     read: (line, number, terminated = true) => {
-      const whole = stripVTControlCharacters(line);
+      const whole = withoutColors(line);
       const text = whole.replace(TIMESTAMP, '').trim();
       if (text === '' || text.startsWith(';')) return undefined;
       if (isInError && !BEGINS_LIKE_EVENT.test(text) && !HAS_EVENT.test(text)) return undefined;
@@ -133,7 +139,7 @@ class EventLines {
       return undefined;
     }
     // Editors also save files without a last line end, so a line that may be whole is kept.
-    if (event.type === 'ok' && /(\d|:[^\s\])}"]+)$/.test(text)) this.torn = { ...torn, isKept: true };
+    if (event.type === 'ok' && /(\d|:[^\s\])}"]+)$/.test(text.slice(-200))) this.torn = { ...torn, isKept: true };
     return this.#assembler.add(event);
   }
 
