@@ -19,7 +19,7 @@ const HOMONYMS = [
   'batch/search-runs.ts: write in write: (text) => context.err(text)',
   "cli/process.ts: drain in process.stdout.once('drain', resolve)",
   'deployed/client-file/advice.ts: read in /read.?only|not.{0,9}(leader|primary|mas',
-  'formats/import/jepsen-lines.ts: read in read: (line, number) => { const text = l',
+  'formats/import/jepsen-lines.ts: read in read: (line, number, terminated = true) ',
   'run/report.ts: write in write: (text) => context.err(text)',
   "store/older-results.ts: write in unit: 'write'",
 ];
