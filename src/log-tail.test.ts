@@ -77,18 +77,18 @@ const TRACES = {
 };
 
 describe.each(Object.entries(TRACES))('a log that ends with a trace of %s', (_name, trace) => {
-  const wanted = trace.filter((line) => line.includes('quorum'));
+  const messages = trace.filter((line) => line.includes('quorum'));
 
   it.each(['\n', '\r\n'])('is quoted briefly, with the message (%j)', (end) => {
     for (const height of [8, 20]) {
       const shown = lastOutput([...CHATTER, ...trace, ''].join(end), height).split('\n');
-      expect(shown).toEqual(expect.arrayContaining([...wanted, trace.at(-1)]));
+      expect(shown).toEqual(expect.arrayContaining([...messages, trace.at(-1)]));
       expect(shown.length).toBeLessThanOrEqual(30);
     }
   });
 
   it('has that message as its cause', () => {
-    expect(traceMessage(lastOutput([...CHATTER, ...trace].join('\n')))).toContain(wanted.at(-1)?.trim());
+    expect(traceMessage(lastOutput([...CHATTER, ...trace].join('\n')))).toContain(messages.at(-1)?.trim());
   });
 });
 

@@ -12,7 +12,6 @@ import { eventsNamed, examplesFirst, operationAt, simplestFirst } from '../share
 import type { StoredResults } from '../store/schema.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
-import { createFile } from '../store/replace-file.js';
 
 /**
  * Throws a usage error if the path exists (files are never overwritten) or its folder does not. Call it before the
@@ -71,6 +70,7 @@ export async function writeExplanation(
       : walked.length > 0
         ? walkHtml(walked, { ...options, operations, remarks: remarksOf(results) })
         : findingsHtml(findings, { ...options, operations });
+  const { createFile } = await import('../store/replace-file.js');
   try {
     createFile(path, page);
   } catch (error) {
