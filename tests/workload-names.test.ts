@@ -11,8 +11,13 @@ NAMES.delete('transfer');
 // And this is what a node or the runner writes.
 NAMES.delete('log');
 
-/** These readers know the format of Jepsen's tests of brokers. */
-const FORMATS = ['formats/broker-fields.ts', 'formats/import/assemble.ts', 'formats/scan/log-scanner.ts'];
+/** These readers know the format of Jepsen's tests of brokers, and the operations of Porcupine's. */
+const FORMATS = [
+  'formats/broker-fields.ts',
+  'formats/import/assemble.ts',
+  'formats/import/operations.ts',
+  'formats/scan/log-scanner.ts',
+];
 
 /** The places where such a word means something else. */
 const HOMONYMS = [

@@ -2,6 +2,7 @@ import { shorten } from '../../src/history/call-text.js';
 import type { OpTable } from '../../src/history/table/index.js';
 import { andList, plural, printable } from '../shared/text.js';
 import { usageError } from '../../src/options/option-spec.js';
+import { isOfSessions } from '../registry/promises.js';
 import type { CheckResult } from '../../src/plugin/checker.js';
 
 /** At most this many processes are listed in a message. */
@@ -46,13 +47,9 @@ export function unlessClientsLeftOut(result: CheckResult, { passedOver = [] }: O
   return { ...result, valid: 'unknown', summary: `${reason.message}; without them: ${result.summary}`, reason };
 }
 
-/** The promises that are about the order in which each client worked. */
-const OF_SESSIONS =
-  /session|sequential|cache|causal|parallel|producer|^(monotonic|read-your|writes-follow)-(read|write)s$/;
-
 /** Rejects a check that needs the order of each client's operations, if the history does not tell it. */
 export function assertSessions({ strays = 0 }: OpTable, promise: string | undefined, isLog = false): void {
-  if (strays === 0 || !(isLog || OF_SESSIONS.test(promise ?? ''))) return;
+  if (strays === 0 || !(isLog || isOfSessions(promise ?? ''))) return;
   throw usageError(
     `${isLog ? 'a log' : promise} needs the order in which each client worked, which is unknown for ` +
       `${plural(strays, 'operation')}: the process is missing, or its previous operation has not ended`,

@@ -1,3 +1,4 @@
+import { PROMISES as REGISTER_PROMISES } from '../../checkers/consistency/levels.js';
 import {
   DELIVERY_CHOICES,
   DELIVERY_PARTS,
@@ -29,6 +30,11 @@ export function spelledPromise(text: string): string {
 /** Whether this is a promise of queues and logs. */
 export function isDelivery(name: string): boolean {
   return Object.hasOwn(DELIVERY_PROMISES, name);
+}
+
+/** Whether a promise is about the order in which each client worked. */
+export function isOfSessions(name: string): boolean {
+  return Object.hasOwn(REGISTER_PROMISES, name) || /session|causal|parallel|producer/.test(name);
 }
 
 /** A sentence that offers these promises. Those of queues and logs are offered by their parts. */
