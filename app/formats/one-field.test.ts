@@ -21,7 +21,7 @@ type Item = Readonly<Record<string, unknown>>;
 const IGNORED: Readonly<Record<string, (before: Item, after: Item) => boolean>> = {
   '`index`, apart from its order': (a, b) => a.index !== b.index,
   'the value of a `fail` event': (a, b) => a.value !== b.value && a.type === 'fail',
-  'the value of an `info` event, unless it is another value to write': (a, b) =>
+  "the value of an `info` event, unless a write's value differs": (a, b) =>
     a.value !== b.value && a.type === 'info' && !(a.f === 'write' && typeof b.value === 'number'),
   'the `result` of an operation that did not succeed': (a, b) => a.result !== b.result && a.type !== 'ok',
 };
