@@ -4,7 +4,7 @@ import { plural } from './text.js';
 /** How much of a log to read for a quote. Go prints the stack of every goroutine. */
 export const LOOK_BACK = { lines: 10_000, bytes: 1 << 20 } as const;
 
-/** The lines kept at each end of a long message, and of its causes in between. Python puts the error last. */
+/** How many lines of a long message are kept: at its start, at its end (Python's error), and as causes in between. */
 const HEAD_LINES = 5;
 const TAIL_LINES = 3;
 const CAUSE_LINES = 3;
@@ -46,7 +46,7 @@ const isFatal = matcher(
   /\b(got|crashed by) signal:? (4|6|7|8|11)\b|^# +SIG[A-Z]+ |\bERROR: \w+Sanitizer/,
   /\bAssertion .* failed|\bCheck failed: /,
 );
-/** These lines leave the reason to the next one. */
+/** After these lines, the next one gives the reason. */
 const leadsOn = matcher(/panicked at .*:$|^terminate called after|^\*\* Reason for termination ==$/);
 const isPythonFrame = matcher(/^\s*File "/);
 
@@ -142,7 +142,7 @@ function shortened<T extends Line>(message: readonly T[]): readonly T[] {
   return keeping(message, (i) => i < HEAD_LINES || i >= message.length - TAIL_LINES || kept.includes(i));
 }
 
-/** Replaces the other lines with their number. */
+/** Replaces each run of lines that are not kept with a count of them. */
 function keeping<T extends Line>(lines: readonly T[], keeps: (index: number) => boolean): readonly T[] {
   let from = 0;
   return lines.flatMap((line, i) => {

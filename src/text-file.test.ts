@@ -37,7 +37,7 @@ it.each([
   [':2: not UTF-8 text', latin1('a\r\nÅrhus')],
   [':1: not UTF-8 text, but UTF-32', Buffer.from('fffe000061000000', 'hex')],
   [':2: not UTF-16 text', utf16('\uFEFFa\nbc').subarray(0, -1)],
-  [':2: not text: the line has zero bytes', Buffer.concat([Buffer.from('one\n'), utf16('two\r\n')])],
+  [':2: not text: the line contains NUL bytes', Buffer.concat([Buffer.from('one\n'), utf16('two\r\n')])],
   [':1: not text', Buffer.alloc(64)],
   [': this is a gzip file', gzipSync(TEXT)],
   [': this is rich text', '{\\rtf1\\ansi name: a}'],

@@ -44,17 +44,17 @@ export function readTextFile(path: string, options: TextFileOptions = {}): strin
   };
   check(
     lines.findIndex((line) => line.includes('\0')),
-    'not text: the line has zero bytes',
-    'The file is binary or damaged, or a part of it is UTF-16, which >> appends in PowerShell. Write it again.',
+    'not text: the line contains NUL bytes',
+    "The file is binary or damaged, or PowerShell's >> has appended UTF-16 to it. Create it again.",
   );
   if (encoding === 'utf-8') check(foreignLine(bytes, lenient === 'comments'), 'not UTF-8 text', SAVE_AS_UTF8);
   else
     check(
       lines.findIndex((line) => line.includes('\uFFFD')),
-      'not UTF-16 text, although the file begins as such',
+      'not UTF-16 text, although the file begins as UTF-16',
       SAVE_AS_UTF8,
     );
-  // Files that were joined have a mark each.
+  // Concatenated files can have several byte order marks.
   return lines.join('\n').replace(/^\uFEFF+/gm, '');
 }
 
@@ -78,7 +78,7 @@ const SIGNATURES = [
 ] as const;
 
 /** Says what a file is, if its first bytes show that it is not plain text. */
-export function nonTextKind(start: Uint8Array): string | undefined {
+function nonTextKind(start: Uint8Array): string | undefined {
   const hex = Buffer.from(start.subarray(0, 5)).toString('hex');
   return SIGNATURES.find(([signature]) => hex.startsWith(signature))?.[1];
 }
@@ -98,9 +98,9 @@ const PROBLEMS: Readonly<Record<string, string>> = {
   ENOENT: 'there is no such file',
   ENOTDIR: 'there is no such file',
   EISDIR: 'this is a folder, not a file',
-  EACCES: 'you have no permission to read it',
+  EACCES: 'you do not have permission to read it',
   ENXIO: 'this is a socket, not a file',
-  EAGAIN: 'this is a pipe or terminal whose text did not end within a minute',
+  EAGAIN: 'this is a pipe or terminal, and its input did not end within a minute',
 };
 
 /** A pipe gives its bytes only once, but a command may ask for them again. */
@@ -109,7 +109,7 @@ const POLL_MS = 10;
 const WRITER_WAIT_MS = 1000;
 const PIPE_WAIT_MS = 60_000;
 
-/** Stops reading soon after `maxBytes`. Never blocks, because Ctrl-C could not end that. */
+/** Stops reading soon after `maxBytes`. Never blocks, because Ctrl-C could not interrupt the read. */
 function bytesOf(path: string, maxBytes: number, refuse: Refuse): Buffer {
   const known = piped.get(path);
   if (known !== undefined) return known;
@@ -141,7 +141,7 @@ function bytesOf(path: string, maxBytes: number, refuse: Refuse): Buffer {
   return bytes;
 }
 
-/** Empty at the end of the file. Undefined if a pipe has nothing yet. */
+/** Returns an empty buffer at the end of the file, and undefined if a pipe has no data yet. */
 function nextChunk(file: number, mayWait: boolean): Buffer | undefined {
   const chunk = Buffer.allocUnsafe(2 ** 16);
   try {

@@ -22,7 +22,7 @@ export function earlierRun(folder: RunFolder, context: CliContext): EarlierRun {
       return read();
     } catch (error) {
       if (!isUsageError(error)) throw error;
-      notice(context, `faultline: ${printable(error.message)}; going on with the plan and the history`);
+      notice(context, `faultline: ${printable(error.message)}; continuing with the plan and the history`);
       isIntact = false;
       return undefined;
     }

@@ -45,7 +45,7 @@ export function listCommand(context: CliContext, done: (code: number) => void): 
   });
 }
 
-/** What the table shows of a run. Of an unreadable one, only the folder is known. */
+/** A row of the table. For an unreadable run, only the folder is known. */
 interface Line extends Partial<Pick<RunRow, 'headline' | 'seed' | 'workload' | 'bugs' | 'nemeses'>> {
   readonly dir: string;
   readonly verdict: string;

@@ -10,7 +10,7 @@ import { main } from './main.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
 
 const DEFAULT_COLUMNS = 100;
-/** How long after a signal another one may be a copy of it. */
+/** A second signal within this time may be a duplicate of the first. */
 const ECHO_NS = NS_PER_S;
 
 /**
@@ -101,7 +101,7 @@ export async function runProcess(): Promise<void> {
 }
 
 /**
- * Returns a function that takes each signal, and tells whether somebody has asked to stop for the second time. A closed
+ * Returns a function that takes each signal, and tells whether it is a deliberate second request to stop. A closed
  * terminal sends SIGHUP several times, and a logout adds SIGTERM. Service managers and `timeout` signal both a process
  * and its group, and npm forwards what the terminal has already sent.
  */
@@ -116,7 +116,7 @@ export function repeatedSignals(environment: NodeJS.ProcessEnv, clock: Pick<Cloc
   };
 }
 
-/** Returns a function that writes to a standard stream. A closed pipe, as with `| head`, or terminal is no error. */
+/** Returns a function that writes to a standard stream. A closed terminal or pipe (`| head`) is not an error. */
 function writerTo(stream: NodeJS.WriteStream & { fd: number }, name: string, onLost: (error: Error) => void) {
   const isFile = fstatSync(stream.fd).isFile();
   const fail = (cause: NodeJS.ErrnoException): void => {

@@ -60,7 +60,7 @@ export const SYSTEM_FIELDS: Readonly<Record<keyof SystemDraft, string>> = {
   ignoredLogPatterns: 'Lines that are no finding although they match, such as that of a deliberate exit.',
   onlyIfNamed: 'The nemeses that run only if `--nemesis` names them, each with the reason: `{ kill: why }`.',
   readsClock:
-    "`'vdso'` for a Go or static program, otherwise `'libc'`. It decides about " +
+    "`'vdso'` for a Go or static program, otherwise `'libc'`. It determines the support for " +
     '[clock faults on arm64](../nodes/clock-faults.md#on-arm64).',
   unbearable:
     "Faults that the system is not designed to survive, each with a reason: `{ 'disk lost-directory': '...' }`. " +

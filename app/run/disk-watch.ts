@@ -72,7 +72,7 @@ export class DiskWatch implements Disposable {
     return this.#plan.cluster === 'local' ? this.#dir : undefined;
   }
 
-  /** Whether a node that reports a full disk can only mean the real one. */
+  /** Whether a node's report of a full disk is certain not to come from an injected fault. */
   #trustsNodes(): boolean {
     const { nemeses } = partsOf(this.#plan);
     // A plug-in may fill a disk without the cluster's help.

@@ -4,7 +4,7 @@ import { diskError } from './full-disk.js';
 import { printableLines } from './text.js';
 import { errorOrigin } from './plugin-files.js';
 
-/** The commands that have reported a full disk, by their standard error. It fails one write after another. */
+/** The standard error of each command that has reported a full disk. Many writes fail, but one report is enough. */
 const lackingDisk = new WeakSet<CliContext['err']>();
 
 /** The message of an error, with its remedy on an indented line below. */

@@ -57,7 +57,7 @@ export function ranOut(node: string, lines: readonly string[], runDir?: string):
   if (line === undefined) return undefined;
   const quote = line.length > MAX_QUOTE ? NO_SPACE.exec(line)?.[0] : line.trim();
   const message = `${node} ran out of disk space${runDir === undefined ? '' : ` in ${runDir}`}: "${quote}"`;
-  const elsewhere = "The disk is full where the nodes keep their data, such as the Docker engine's. Free some space.";
+  const elsewhere = "Free some space on the disk that holds the nodes' data, such as the Docker engine's.";
   return fullDisk(message, runDir === undefined ? elsewhere : remedy('ENOSPC', settingOf(runDir, runDir)));
 }
 

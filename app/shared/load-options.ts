@@ -130,7 +130,7 @@ function parseConfig(name: string, source: string): ConfigFile['values'] {
   return json as ConfigFile['values'];
 }
 
-/** JSON.parse lets the last of two equal keys win without a word. */
+/** JSON.parse silently keeps the last of two equal keys. */
 function refuseRepeatedKeys(name: string, source: string): void {
   const seen = new Set<string>();
   for (const { 1: key = '', 2: colon, index } of source.matchAll(/("(?:[^"\\]|\\.)*")(\s*:)?/g)) {

@@ -2,7 +2,7 @@ import { closeSync, fstatSync, readSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { isatty } from 'node:tty';
 
-/** Node restores the modes of its terminal when it exits, and aborts if that is gone. It skips closed descriptors. */
+/** On exit, Node restores its terminal's modes, and aborts if the terminal is gone. It skips closed descriptors. */
 export function outliveTerminal(): void {
   // A terminal that is gone is still a device.
   const devices = [0, 1, 2].filter((fd) => fstatSync(fd).isCharacterDevice());
@@ -11,13 +11,13 @@ export function outliveTerminal(): void {
   });
 }
 
-/** Whether nohup started this process. It has SIGHUP ignored, but Node undoes that before any script can look. */
+/** Whether nohup started this process. nohup ignores SIGHUP, but Node resets that before any script runs. */
 export function isUnderNohup(environment: NodeJS.ProcessEnv): boolean {
   const input = fstatSync(0);
   if (process.platform === 'win32' || !input.isCharacterDevice()) return false;
-  // Shells pass on the program that they started.
+  // Shells set $_ to the program that they started.
   if (basename(environment['_'] ?? '') === 'nohup') return true;
-  // GNU's replaces a terminal with a /dev/null that cannot be read, which shows through npx and scripts too.
+  // GNU nohup replaces a terminal's input with an unreadable /dev/null, which npx and scripts pass on.
   try {
     if (input.rdev === statSync('/dev/null').rdev) readSync(0, Buffer.alloc(1));
     return false;

@@ -122,7 +122,7 @@ export class RunFolder {
 
   plan(): StoredPlan {
     const command = `faultline check ${shellWord(this.path(FILES.history))} --model MODEL`;
-    return readStored(this.path(FILES.plan), planSchema, `Its history can be checked alone: ${command}`);
+    return readStored(this.path(FILES.plan), planSchema, `You can still check its history: ${command}`);
   }
 
   /** The plan, to repeat or check the run. Throws FaultlineError (usage) if it has only placeholders. */
@@ -143,7 +143,7 @@ export class RunFolder {
     return readStored(
       this.path(FILES.results),
       anyResultsSchema,
-      'The command check can judge the run without this file.',
+      'faultline check can judge the run without this file.',
     );
   }
 

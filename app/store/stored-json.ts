@@ -31,7 +31,7 @@ export function readStored<T extends z.ZodType>(path: string, schema: T, instead
   throw refusal(clip(what, 200), 'The file may have been edited, or written by another version of faultline.');
 }
 
-/** The fields of a file that are right by themselves, however wrong the others are. */
+/** Returns the fields that are valid on their own, and drops the others. */
 export function salvage<T extends z.ZodObject>(path: string, { shape }: T): Partial<z.infer<T>> {
   try {
     const fields = Object.entries(jsonIn(path, '') as object).flatMap(([key, value]) => {

@@ -5,7 +5,7 @@ export type Support =
   | {
       readonly ok: true;
       readonly by: string;
-      /** For clocks: why only the time of the C library can be changed here, if that is so. */
+      /** Set if clock faults reach only programs that use the C library here. It gives the reason. */
       readonly libcOnly?: string;
     }
   | { readonly ok: false; readonly why: string; readonly remedy?: string };

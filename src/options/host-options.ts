@@ -73,7 +73,7 @@ function hostList(value: string, source: string): readonly string[] {
   return [...hosts];
 }
 
-/** A misspelled path must not be taken for a host, nor a host for the folder that has its name. */
+/** A misspelled path must not be mistaken for a host, nor a host for a folder of the same name. */
 function isFile(value: string): boolean {
   return /^[^@,]*(?:[/\\][^@,/\\]*|\.txt)$/.test(value) || (existsSync(value) && !statSync(value).isDirectory());
 }

@@ -24,7 +24,7 @@ export interface FaultKind extends Pick<TargetRule, 'count' | 'atLeader'> {
   readonly when?: (run: Run) => boolean;
   /** If set, a run uses this kind only if `--nemesis` names it, as `nemesis/kind`. It is then favored by default. */
   readonly onlyIfNamed?: boolean;
-  /** If set with `onlyIfNamed`, `--nemesis` must name nodes, as `nemesis/kind:n1+n2/n3`. The start has the `groups`. */
+  /** If set with `onlyIfNamed`, `--nemesis` must name nodes, as `nemesis/kind:n1+n2/n3`. `start` gets `groups`. */
   readonly groups?: GroupRule;
   /** Whether it comes early and often: the usual schedule plays all favored kinds before each of the others. */
   readonly favored?: (run: Run) => boolean;

@@ -25,7 +25,7 @@ export interface FaultEnd extends FaultValue {
   readonly obstacle?: string;
 }
 
-/** Which groups of nodes a kind of fault takes. There are at least two: after a single one, the rest is the second. */
+/** Which groups of nodes a kind of fault takes. If only one is named, the other nodes form a second. */
 export interface GroupRule {
   /** The largest number of groups. */
   readonly max?: number;

@@ -120,7 +120,7 @@ function promiseOrigin({ options, whence }: Draft): string {
   return JSON.stringify([options.promise, whence('promise')]);
 }
 
-/** Trends follow names, which must therefore survive a new order of the keys in a matrix. */
+/** Trends are matched by name, so names must not change when the keys of a matrix are reordered. */
 function withEarlierNames(drafts: readonly Draft[]): readonly Draft[] {
   const { results = 'results', name: suite } = drafts[0]?.options ?? {};
   const known = indexRows(results).flatMap((row) => (row.suite === suite ? (row.entry ?? []) : []));

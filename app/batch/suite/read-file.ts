@@ -37,7 +37,7 @@ function fromText(file: string, text: string): SuiteSource {
   refuse(excessIn(text));
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, merge: true, prettyErrors: false, uniqueKeys: false });
-  // YAML would take a comment in the style of JavaScript for a part of the next key.
+  // YAML would read a JavaScript-style comment as part of the next key.
   if (extname(file).toLowerCase() === '.json' && (document.errors.length > 0 || UNQUOTED_MISTAKE.test(unquoted(text))))
     parseJsonFile(file, text, 'bad-suite', 'Fix the JSON syntax at that line.');
   refuse(textMistakeIn(document));

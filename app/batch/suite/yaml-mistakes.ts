@@ -13,7 +13,7 @@ import {
 } from 'yaml';
 import { showCount } from '../../shared/text.js';
 
-/** A mistake in the text of a suite, as opposed to its contents. */
+/** A mistake in the YAML of a suite, as opposed to its settings. */
 export interface TextMistake {
   readonly offset: number;
   readonly what: string;
@@ -23,7 +23,7 @@ export interface TextMistake {
 const MAX_DEPTH = 50;
 const MAX_ALIASES = 2000;
 const MAX_TOKENS = 200_000;
-/** In what an alias stands for, this many characters count as one more token. */
+/** When an alias is expanded, this many characters count as one more token. */
 const TOKEN_LENGTH = 20;
 
 const TOO_LARGE = `the suite has more than ${showCount(MAX_TOKENS)} keys, values and punctuation marks`;
@@ -105,7 +105,7 @@ class Walk {
     if (key !== 'name' && /^[“„‘].*[“”’]$/.test(source))
       this.#fail(
         node,
-        'a text is in curly quotes',
+        'the value is in curly quotes',
         'Use straight quotes ("). A word processor may have replaced them.',
       );
   }
@@ -113,7 +113,7 @@ class Walk {
   #alias(node: unknown, name: string): void {
     const size = this.#sizes.get(name);
     if (size === undefined)
-      return this.#fail(node, `*${name} refers to nothing that is complete before this line`, QUOTE_IT);
+      return this.#fail(node, `*${name} does not refer to an anchor that ends before this line`, QUOTE_IT);
     this.#values += size;
     if (++this.#aliases > MAX_ALIASES)
       this.#fail(node, `the suite has more than ${showCount(MAX_ALIASES)} aliases`, SHARE_IT);
