@@ -98,7 +98,7 @@ export function askedFaults(
   const kinds: Record<string, readonly string[]> = {};
   for (const [i, word] of words.entries()) {
     const name = nemesisIn(word);
-    // A comma between nodes starts another word.
+    // The user has probably separated nodes with a comma instead of +.
     if (!(name in nemeses) && kindIn(words[i - 1] ?? '', nemeses).groups !== undefined)
       throw usageError(`unknown nemesis "${name}".${guess(name, Object.keys(nemeses))}`, GROUPS_HINT);
     if (!(name in nemeses) && name.includes(':')) throw usageError(`unknown nemesis "${name}"`, GROUPS_HINT);

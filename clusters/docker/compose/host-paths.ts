@@ -16,7 +16,7 @@ import { escaped, unescaped } from './project.js';
 import type { Helper } from './volumes.js';
 
 const UPLOAD_MS = 5 * 60_000;
-/** Paths that mean the engine's own machine. */
+/** Paths that refer to the engine's host, and so are never uploaded. */
 const OF_THE_MACHINE = /^\/($|(proc|sys|dev|lib|var\/(log|lib\/docker))(\/|$))/;
 
 /**
@@ -104,7 +104,7 @@ async function packExactly(archive: Pack, path: string, name: string, found: Sta
     await packExactly(archive, join(path, child), `${name}/${child}`, await lstat(join(path, child)));
 }
 
-/** Lends `use` a container that is never started. */
+/** Calls `use` with a temporary container that has the mount and is never started. */
 async function withMount<T>(
   docker: Docker,
   mount: Docker.MountSettings,

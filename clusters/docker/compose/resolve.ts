@@ -30,7 +30,7 @@ const MAX_TEXT_BYTES = 256 * 1024;
 const SMALL_FILE_BYTES = 64 * 2 ** 20;
 const SMALL_FOLDER = { entries: 1000, bytes: 16 * 2 ** 20 };
 
-/** Points the docker command at the engine that faultline uses. It finds that of a context by itself. */
+/** Points the docker command at the engine that faultline uses. It resolves a context by itself. */
 function composeEnvironment(environment: Environment): Environment {
   if (contextOf(environment) !== undefined) return { ...environment, DOCKER_HOST: undefined, COMPOSE_ANSI: 'never' };
   const host = describeAddress(engineAddress(environment)).replace(' with TLS', '');

@@ -16,7 +16,7 @@ const ELF_MACHINES: Readonly<Record<string, number>> = {
   s390x: 22,
   riscv64: 243,
 };
-/** What a build of Node.js may take from its system. Debian's base has zlib, but none of these for certain. */
+/** Libraries that Node.js may link dynamically. Debian's base image has zlib, but may lack these. */
 const LIBRARIES = ['libuv', 'openssl', 'cares', 'nghttp2', 'brotli', 'sqlite'];
 /** mmdebstrap takes a minute or two with a fast mirror. */
 const DEBIAN_MS = 15 * 60_000;

@@ -12,7 +12,7 @@ const LIBRARY = 'libfaketimeMT.so.1';
  */
 const LEFT_ALONE: ReadonlySet<string> = new Set(['clock_nanosleep', 'timer_settime', 'timerfd_settime']);
 
-/** Adds to the support for clocks what a processor rules out: the code that replaces the vDSO is for x86-64. */
+/** Limits clock faults to libc unless the processor is x86-64, the only one whose vDSO can be replaced. */
 export function clockSupportOn(architecture: string, support: Support): Support {
   if (!support.ok || ['x64', 'amd64', 'x86_64'].includes(architecture)) return support;
   return {

@@ -102,7 +102,7 @@ function namesHost(hosts: string, name: string): boolean {
   return patterns.some((pattern) => !pattern.startsWith('!') && matches(pattern, name));
 }
 
-/** Goes back only to the latest `*`, because a regular expression can take exponential time. */
+/** Backtracks only to the latest `*`. A regular expression could take exponential time. */
 function matches(pattern: string, name: string): boolean {
   let [at, star, resume] = [0, -1, 0];
   for (let i = 0; i < name.length;) {
