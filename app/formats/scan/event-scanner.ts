@@ -2,7 +2,7 @@ import type { Circumstances } from '../../../src/history/table/circumstances.js'
 import type { TableBuilder } from '../../../src/history/table/index.js';
 import { OUTCOME } from '../../../src/history/table/op-table.js';
 import type { Codes } from '../../../src/history/transactions/codes.js';
-import { errorIn } from '../broker-fields.js';
+import { errorIn, errorOf } from '../broker-fields.js';
 import type { EventOrder } from '../event-order.js';
 import { MARKS, mayMatter } from '../fields.js';
 import { Phrases, slotAt } from './phrases.js';
@@ -219,7 +219,7 @@ export abstract class EventScanner {
     if (type === INFO && !Number.isNaN(value) && !this.repeats(value, row)) return false;
     if (Number.isNaN(fields[ERROR]) && value < 0) {
       const event = { type: WORDS[type], f: builder.names[f], value: this.#codes.decode(value) };
-      if (errorIn(event) !== undefined) fields[ERROR] = value;
+      if (errorOf(errorIn(event)) !== undefined) fields[ERROR] = value;
     }
     const outcome = type === FAIL ? OUTCOME.fail : OUTCOME.info;
     builder.complete(index, (fields[PROCESS] as number) | 0, outcome, this.#textId(ERROR), this.#textId(MESSAGE));

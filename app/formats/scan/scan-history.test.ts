@@ -7,6 +7,7 @@ import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import { exactNumber } from '../../../src/history/exact-number.js';
 import { jsonOf } from '../../../src/history/json.js';
+import { openHistory } from '../import/open-history.js';
 import { readHistory } from '../read-history.js';
 import { scanHistory } from './scan-history.js';
 
@@ -106,11 +107,13 @@ const lines = fc
   });
 
 describe('scanHistory', () => {
-  it('agrees with readHistory however the lines are formatted', async () => {
+  it('agrees with the general reader however the lines are formatted', async () => {
     await fc.assert(
       fc.asyncProperty(lines, fc.constantFrom('\n', '\r\n', '\n\n'), fc.boolean(), async (all, end, closed) => {
         const path = file(all.join(end) + (closed && all.length > 0 ? end : ''));
-        const { ops } = await readHistory(path);
+        const ops: Op[] = [];
+        for await (const batch of (await openHistory(path, { name: path, format: 'ndjson' })).batches)
+          ops.push(...batch);
         const { table, events } = scanHistory(path);
         expect(events).toBe(ops.length);
         const operations = History.from(ops).clientOperations();
