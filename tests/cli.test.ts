@@ -1,3 +1,4 @@
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { run, scratchFolder } from './command.js';
@@ -244,7 +245,7 @@ describe('mistakes end with one clear message, no stack trace, and exit code 254
       ['check', file('tuples.edn', '[0 :invoke :read [8 nil]]\n[0 :ok :read [8 3]]'), '--model', 'cas-register'],
       /event 0 reads \[8,null\], which is a \[key value\] tuple\n.*--keyed/,
     ],
-    [['check', folder], /not the folder of a stored run/],
+    [['check', mkdtempSync(join(folder, 'empty-'))], /not the folder of a stored run/],
   ])('%j', async (argv, message) => {
     const { code, err, out } = await run(argv);
     expect(err).toMatch(message);
