@@ -115,11 +115,32 @@ export function hasOmission(form: EdnValue): boolean {
 /** Sorts the elements of a set, so that equal sets become equal arrays. Numbers come first, in ascending order. */
 export function sorted(elements: readonly EdnValue[]): readonly EdnValue[] {
   const numbers = elements.filter((element) => typeof element === 'number').sort((a, b) => a - b);
-  const others = elements
-    .filter((element) => typeof element !== 'number')
-    .map((element) => ({ element, text: canonical(plain(element)) }))
-    .sort((a, b) => (a.text < b.text ? -1 : a.text > b.text ? 1 : 0));
-  return [...numbers, ...others.map(({ element }) => element)];
+  return [...numbers, ...elements.filter((element) => typeof element !== 'number').sort(compare)];
+}
+
+/** Stops at the first difference, so that a large element of nested sets is not read again at each level. */
+function compare(a: EdnValue, b: EdnValue): number {
+  const [[kind, x], [otherKind, y]] = [sortKeyOf(a), sortKeyOf(b)];
+  if (kind !== otherKind) return kind - otherKind;
+  if (typeof x === 'string' || typeof y === 'string') return x < y ? -1 : x > y ? 1 : 0;
+  for (let i = 0; i < x.length && i < y.length; i++) {
+    const order = compare(x[i] ?? null, y[i] ?? null);
+    if (order !== 0) return order;
+  }
+  return x.length - y.length;
+}
+
+/** The keys and values of the maps that have been compared, in the order of their keys. */
+const flatMaps = new WeakMap<EdnMap, readonly EdnValue[]>();
+
+function sortKeyOf(form: EdnValue): readonly [kind: number, content: string | readonly EdnValue[]] {
+  if (Array.isArray(form)) return [2, form as readonly EdnValue[]];
+  if (isMap(form)) {
+    if (!flatMaps.has(form)) flatMaps.set(form, [...form.entries].sort(([a], [b]) => (a < b ? -1 : 1)).flat());
+    return [3, flatMaps.get(form) ?? []];
+  }
+  const atom = plain(form);
+  return typeof atom === 'string' ? [0, atom] : [1, canonical(atom)];
 }
 
 /** The name of the JSON field for a key. `namespace` qualifies the keywords and symbols of `#:ns{...}`. */

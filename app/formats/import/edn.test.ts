@@ -1,8 +1,8 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { jsonOf } from '../../../src/history/json.js';
 import { Random } from '../../../src/random/random.js';
 import { FaultlineError } from '../../../src/errors.js';
-import { plain } from './edn.js';
+import { EdnReader, plain } from './edn.js';
 import { EdnEvents } from './jepsen-edn.js';
 import { readEdn, readJepsenEdn } from './testing/whole-text.js';
 
@@ -85,5 +85,35 @@ describe('what Clojure prints', () => {
         expect(error).toBeInstanceOf(FaultlineError);
       }
     }
+  });
+});
+
+describe('sets', () => {
+  const data = (text: string): unknown => plain(new EdnReader(text, { source: 'text' }).next());
+
+  it('are equal in any order, whatever they hold', () => {
+    const elements = [
+      '"b"',
+      ':a',
+      'nil',
+      'true',
+      '7',
+      '[1 2]',
+      '[1]',
+      '[:x]',
+      '{:a [1] :b 2}',
+      '{:b 1 :a [1]}',
+      '#{2 0}',
+    ];
+    const reversed = elements.toReversed().join(' ').replace('{:a [1] :b 2}', '{:b 2 :a [1]}');
+    expect(data(`#{${reversed}}`)).toEqual(data(`#{${elements.join(' ')}}`));
+  });
+
+  it('do not read a large element again at each level', () => {
+    const stringify = vi.spyOn(JSON, 'stringify');
+    data(`${'#{[] '.repeat(50)}"large"${'}'.repeat(50)}`);
+    const reads = stringify.mock.calls.filter(([value]) => value === 'large').length;
+    stringify.mockRestore();
+    expect(reads).toBe(0);
   });
 });
