@@ -64,9 +64,19 @@ describe('the log of a run of Jepsen', () => {
     ['a damaged logger', logOf('41').replace('print: 0\t:ok', 'pr 0\t:ok'), /:5: an event that is damaged/],
     ['a damaged last event', logOf('41').replace('print: 2\t:ok', 'pr 2\t:ok'), /:11: an event that is damaged/],
     ['joined lines', logOf('41').replace('Unreadable {\n', ''), /:4: two events on one line/],
+    [
+      'bare events at its end',
+      logOf('41').replace(/^.*print: (?=2\t)|^.*Run complete.*\n/gm, ''),
+      /:10: an event that/,
+    ],
     ['no events', lines(stored('jepsen.core', 'Test crashed!')), /no event line/],
   ])('is refused with %s', async (_, text, message) => {
     expect(await piped(text)).toMatchObject({ code: 254, err: expect.stringMatching(message) as string });
+  });
+
+  it('skips the events that an old version repeats in its report', async () => {
+    const report = lines('Not linearizable. Linearizable prefix was:', '0\t:invoke\t:write\t41', '0\t:ok\t:write\t41');
+    expect(await piped(logOf('nil').replace(/.*Run complete.*\n/, report))).toMatchObject({ code: 1, err: '' });
   });
 
   it('keeps an escape sequence that is part of a value', async () => {
@@ -83,6 +93,31 @@ describe('the log of a run of Jepsen', () => {
         );
         expect([cut, code, err]).toEqual([cut, 0, expect.stringContaining('cut off')]);
       }
+  });
+});
+
+describe('history.txt', () => {
+  const call = (process: number, f: string, value: string, type = 'ok'): string =>
+    lines(`${process}\t:invoke\t:${f}\t${f === 'read' ? 'nil' : value}`, `${process}\t:${type}\t:${f}\t${value}`);
+  /** Two threads, of which the second goes on as `next` after a timeout. */
+  const runOf = (next: number): string =>
+    call(0, 'read', 'nil') + call(1, 'write', '5', 'info') + call(next, 'read', '5').repeat(20);
+
+  it('is refused if a process that Jepsen replaced comes back', async () => {
+    expect(await piped(runOf(3))).toMatchObject({ code: 0 });
+    const { code, err } = await piped(runOf(3) + runOf(3));
+    expect([code, err]).toEqual([254, expect.stringMatching(/:47: the file seems to hold two runs: process 1/)]);
+  });
+
+  it('lets the processes of other tools go on after a timeout', async () => {
+    const short = call(0, 'write', '5', 'info') + call(1, 'read', '5') + call(0, 'read', '5');
+    expect(await piped(short)).toMatchObject({ code: 0 });
+    expect(await piped(runOf(1) + call(3, 'read', '5') + call(1, 'read', '5'))).toMatchObject({ code: 0 });
+  });
+
+  it('is refused if its lines were joined', async () => {
+    const { code, err } = await piped(runOf(3).replaceAll('\n', ' '));
+    expect([code, err]).toEqual([254, expect.stringContaining(':1: two events on one line')]);
   });
 });
 

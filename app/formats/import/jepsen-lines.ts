@@ -9,6 +9,7 @@ import type { ForeignEvent } from './foreign-event.js';
 import { Assembler, type ImportOptions } from './assemble.js';
 import { EdnReader, plain } from './edn.js';
 import { opType } from './event-of.js';
+import { RunWatch } from './run-watch.js';
 import { formatError, type Place } from './text-error.js';
 
 /** Process, type and name, then the value and an optional error: `94  :fail :write  0 :conn-not-ready`. */
@@ -19,8 +20,13 @@ const HAS_EVENT = /(^\d+\s+|\d\t):(invoke|ok|fail|info)\s+:\S/;
 const LOGGER = /\bj(?:epsen)?\.(?:util|print)(?::\d+)?[\]:]?\s+(?:[-:|]\s+)?(?:\[[\d\s]+\]\s*)?/;
 /** What Jepsen logs before the first event of a run or after its last. */
 const BOUNDARY = /\bj(?:epsen)?\.(?:core|util)\b\W+(?:Running test|Relative time begins|Run complete|Analyzing)/;
+/** How old versions begin a final report that repeats events without any prefix. */
+const REPORT = /linearizable|^\W*(FAIL in|Analysis|History)/i;
+/** The beginning of an event in the middle of a line. */
+const NEXT_EVENT = /(?<=\s)\d+\s+:(invoke|ok|fail|info)\s+:[a-z]/;
 /** What CI services put before each line. */
 const TIMESTAMP = /^\[?\d{4}-\d\d-\d\d[T ][\d:.,]+Z?\]?\s+/;
+const OWN_LINES = 'Put each event on a line of its own.';
 
 /** A reader for histories with one event per line. */
 export interface LineEvents {
@@ -37,11 +43,12 @@ export function logEvents(options: ImportOptions): LineEvents {
   let found = false;
   /** The line at which the run ended, and the first that has an event but not Jepsen's logger. */
   let boundary: number | undefined, stray: number | undefined;
-  /** Old versions end with a report that repeats events without any prefix. */
   let isReport = false;
+  /** A bare copy of the last event says nothing new. */
+  let last = '';
   const assertNoStray = (): void => {
     if (stray === undefined || (boundary !== undefined && boundary < stray)) return;
-    const hint = 'Restore the line, or pass the history.edn of this run.';
+    const hint = 'Restore the line, remove it if it only repeats an event, or pass the history.edn of this run.';
     throw refusal(stray, 'an event that is damaged or lacks the name of its logger, jepsen.util', hint);
   };
   return {
@@ -52,10 +59,8 @@ export function logEvents(options: ImportOptions): LineEvents {
       const message = text.slice(from);
       if (logger === null || !BEGINS_LIKE_EVENT.test(message)) {
         if (found && BOUNDARY.test(text)) boundary ??= number;
-        else if (terminated && HAS_EVENT.test(text.replaceAll('\\t', '\t'))) {
-          stray ??= number;
-          isReport ||= stray === number && /^\d+\s/.test(text);
-        }
+        else if (terminated && text !== last && HAS_EVENT.test(text.replaceAll('\\t', '\t'))) stray ??= number;
+        else isReport ||= stray === undefined && REPORT.test(text);
         if (!terminated && boundary === undefined && text !== '') events.torn = { line: number, text };
         return undefined;
       }
@@ -65,8 +70,9 @@ export function logEvents(options: ImportOptions): LineEvents {
       }
       assertNoStray();
       if (LOGGER.test(message) && HAS_EVENT.test(message.slice(message.search(LOGGER))))
-        throw refusal(number, 'two events on one line', 'Put each event on a line of its own.');
+        throw refusal(number, 'two events on one line', OWN_LINES);
       found = true;
+      [isReport, last] = [false, message];
       return events.read(message, { line: number, column: from + 1 }, terminated);
     },
     end: () => {
@@ -105,6 +111,7 @@ export function textEvents(options: ImportOptions): LineEvents {
   const events = new EventLines(options);
   /** Jepsen prints errors without quotes, so the message of an exception can run over several lines. */
   let isInError = false;
+  const runs = new RunWatch(options.source);
   return {
     read: (line, number, terminated = true) => {
       const whole = withoutColors(line);
@@ -112,7 +119,9 @@ export function textEvents(options: ImportOptions): LineEvents {
       if (text === '' || text.startsWith(';')) return undefined;
       if (isInError && !BEGINS_LIKE_EVENT.test(text) && !HAS_EVENT.test(text)) return undefined;
       isInError = /\s:(info|fail)\s/.test(text) && /(\t[^\t]*){4}|\sindeterminate:/.test(whole);
-      return events.read(text, { line: number, column: whole.indexOf(text) + 1 }, terminated);
+      const op = events.read(text, { line: number, column: whole.indexOf(text) + 1 }, terminated);
+      if (op !== undefined) runs.add(op, number);
+      return op;
     },
     end: () => events.torn,
   };
@@ -131,6 +140,9 @@ class EventLines {
 
   read(text: string, place: Required<Place>, terminated: boolean): Op | undefined {
     if (terminated) return this.#assembler.add(this.#event(text, place));
+    // Lines that have lost their ends would pass for one that was cut off.
+    if (NEXT_EVENT.test(text.replace(/"[^"]*"/g, '""')))
+      throw formatError(this.#options.source, { line: place.line }, 'two events on one line', OWN_LINES);
     const torn = { line: place.line, text: text.slice(0, 200) };
     const event = attempt(() => this.#event(text, place));
     // Such a line ends before its value, or within nil, true or false.
