@@ -59,6 +59,7 @@ describe('the log of a run of Jepsen', () => {
   it.each([
     ['two runs', logOf('41') + logOf('41'), /:15: the events of a second run begin here\n.*line 12/],
     ['a print limit', logOf('[1 2 ...]'), /:11:\d+: a print limit/],
+    ['a byte array', logOf('#object["[B" 0x5e "[B@5e"]'), /:11:\d+: this value has the address of a Java array/],
     ['a value without quotes', logOf('two words'), /:11:\d+: unexpected text after the value/],
     ['an unknown type', logOf('41').replace(':ok', ':okay'), /:5: "okay" is not an event type/],
     ['a damaged logger', logOf('41').replace('print: 0\t:ok', 'pr 0\t:ok'), /:5: an event that is damaged/],

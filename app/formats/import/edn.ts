@@ -20,9 +20,17 @@ import { formatError, Places, type Place } from './text-error.js';
 export { EdnName, plain, type EdnMap, type EdnValue } from './edn-atoms.js';
 
 const HINT = 'The text must be EDN as Jepsen writes it: a vector of maps, or one map after the other.';
-const OMISSION_HINT =
+/** Why a part of a value is missing, and the remedy. */
+type Omission = readonly [message: string, hint: string];
+const PRINT_LIMIT: Omission = [
+  'a print limit has cut off part of this value',
   'Clojure prints "..." or "#" for what exceeds *print-length* or *print-level*. Write the history again with both ' +
-  'set to nil.';
+    'set to nil.',
+];
+const JAVA_ARRAY: Omission = [
+  'this value has the address of a Java array in place of its contents',
+  'Have the client turn arrays into strings or vectors before it records them.',
+];
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f', '"': '"', '\\': '\\' };
 const SYMBOLIC: readonly string[] = ['Inf', '-Inf', 'NaN'];
 const [SEMICOLON, HASH, UNDERSCORE, QUOTE, BACKSLASH] = [0x3b, 0x23, 0x5f, 0x22, 0x5c];
@@ -54,7 +62,7 @@ export class EdnReader {
   readonly #more: boolean;
   readonly #places: Places;
   #depth = 0;
-  #hasOmission = false;
+  #omission: Omission | undefined;
 
   constructor(text: string, { source, more = false, begins = { line: 1, column: 1 } }: Piece) {
     this.#text = text;
@@ -86,9 +94,9 @@ export class EdnReader {
     const character = this.peek() ?? '';
     const start = this.at;
     const form = this.#form(character);
-    if (this.#hasOmission && hasOmission(checkedPartOf(form)))
-      throw this.error('a print limit has cut off part of this value', start, OMISSION_HINT);
-    this.#hasOmission = false;
+    if (this.#omission && hasOmission(checkedPartOf(form)))
+      throw this.error(this.#omission[0], start, this.#omission[1]);
+    this.#omission = undefined;
     return form;
   }
 
@@ -157,8 +165,10 @@ export class EdnReader {
     if (tag.startsWith(':') && this.peek() === '{') return this.#map(tag.replace(/^:+/, ''));
     const form = this.#required('a form after the tag');
     if (tag === 'uuid' && typeof form === 'string') return form.toLowerCase();
+    if (tag !== 'object' || !Array.isArray(form) || form.length !== 3) return form;
+    if (typeof form[2] === 'string' && /^\[[\w.;$[]+@[\da-f]+$/.test(form[2])) return this.#omitted(JAVA_ARRAY);
     // In #object[class address text], equal objects have different addresses.
-    return tag === 'object' && Array.isArray(form) && form.length === 3 ? form.toSpliced(1, 1) : form;
+    return form.toSpliced(1, 1);
   }
 
   /** Returns the text between the next character and the first match of `end` that has a group. */
@@ -173,8 +183,8 @@ export class EdnReader {
     throw this.#cut(() => this.error(`${what} is not closed`, start - 1));
   }
 
-  #omitted(): EdnValue {
-    this.#hasOmission = true;
+  #omitted(why = PRINT_LIMIT): EdnValue {
+    this.#omission = why;
     return OMITTED;
   }
 
@@ -212,7 +222,7 @@ export class EdnReader {
       const [item = null, earlier] = [items[2 * i + 1], entries.get(name)];
       if (earlier !== undefined && earlier !== OMITTED && canonical(plain(earlier)) !== canonical(plain(item)))
         throw this.error(`a map has two values for the key ${name}`, start, 'Remove one of them.');
-      entries.set(name, this.#hasOmission && hasOmission(keys[i] ?? null) ? OMITTED : item);
+      entries.set(name, this.#omission && hasOmission(keys[i] ?? null) ? OMITTED : item);
     }
     return { kind: 'map', entries };
   }
