@@ -82,6 +82,19 @@ describe.each(
     expect([code, text]).toEqual([254, expect.stringContaining('completes read of key 4 with key 5')]);
   });
 
+  it.each([
+    [2, 0],
+    [1, 1],
+  ])('reads a cas as [key from to], before a read of %i', async (seen, code) => {
+    const events = [
+      ...call('write', ['a', 1]),
+      ...call('cas', ['a', 1, 2]),
+      ...call('read', ['a', null], { value: ['a', seen] }),
+    ];
+    expect((await check(events, '--model', 'cas-register', '--keyed')).code).toBe(code);
+    expect((await check(events, '--model', 'cas-register')).text).toMatch(/add --keyed/i);
+  });
+
   it('keeps apart keys that are tuples', async () => {
     const events = [...call('write', [['t', 1], 9]), ...call('read', [['t', 2], null])];
     expect((await check(events, '--model', 'register', '--keyed')).code).toBe(0);

@@ -15,9 +15,14 @@ function isTuple(value: unknown): value is readonly [unknown, unknown] {
   return Array.isArray(value) && value.length === 2 && isKey(value[0]);
 }
 
+/** A cas may also be [key from to]. */
+function paired({ f, value }: Op): unknown {
+  return f === 'cas' && Array.isArray(value) && value.length === 3 ? [value[0], value.slice(1)] : value;
+}
+
 /** Whether `--keyed` can read the operation. */
 export function hasKey({ invoke }: Operation): boolean {
-  return invoke.key !== undefined || isTuple(invoke.value);
+  return invoke.key !== undefined || isTuple(paired(invoke));
 }
 
 function eachEvent(change: (event: Op, invoke: Op) => Op): Rewrite {
@@ -29,10 +34,11 @@ function eachEvent(change: (event: Op, invoke: Op) => Op): Rewrite {
 }
 
 /** Takes [key value] tuples apart, as `--keyed` does. */
-export const withKeys: Rewrite = eachEvent((event, { key: ownKey, value: asked }) => {
-  if (ownKey !== undefined || !isTuple(asked)) return event;
+export const withKeys: Rewrite = eachEvent((event, invoke) => {
+  const [asked, said] = [paired(invoke), paired(event)];
+  if (invoke.key !== undefined || !isTuple(asked)) return event;
   const name = canonical(asked[0]);
-  const value = isTuple(event.value) && canonical(event.value[0]) === name ? event.value[1] : event.value;
+  const value = isTuple(said) && canonical(said[0]) === name ? said[1] : event.value;
   return { ...event, key: Array.isArray(asked[0]) ? name : (asked[0] as Key), value };
 });
 

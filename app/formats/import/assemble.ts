@@ -12,6 +12,12 @@ import { Operations } from './operations.js';
 import { formatError, type Place } from './text-error.js';
 
 const STEP_NAMES: readonly unknown[] = ['r', 'read', 'w', 'write', 'append', 'send', 'poll'];
+const UNPAIRED_HINT =
+  'Every completion must follow an invocation by the same process. An excerpt cannot be checked, because it lacks ' +
+  'the earlier writes.';
+const NO_INVOCATIONS_HINT =
+  'If the file has only completions, put an invocation before each, and choose a --promise that needs no real time, ' +
+  'such as serializable or sequential.';
 
 /** Options for reading another tool's history. */
 export interface ImportOptions extends OrderWatch {
@@ -40,6 +46,7 @@ export class Assembler {
   readonly #nameless: Nameless;
   #operations: Operations | undefined;
   #count = 0;
+  #hasInvoked = false;
   readonly #order: EventOrder;
 
   constructor(options: ImportOptions) {
@@ -71,7 +78,7 @@ export class Assembler {
     if (typeof process === 'string' && !isNamedClient(process, event, invoked !== undefined, isOperation))
       return this.#op(event, process, event.key, event.value);
     const isPair = this.#options.keyed === true && event.key === undefined;
-    const { key, value } = isPair ? splitKey(event, this.#options.source, invoked) : event;
+    const { key, value } = isPair ? splitKey(event, this.#options.source, invoked, this.#hasInvoked) : event;
     if (event.type === 'invoke') {
       if (invoked !== undefined)
         throw formatError(
@@ -81,6 +88,7 @@ export class Assembler {
           'A process can have only one open operation at a time.',
         );
       this.#open.set(process, { value, key, f: event.f });
+      this.#hasInvoked = true;
       return this.#op(event, process, key, value);
     }
     if (invoked === undefined)
@@ -88,7 +96,7 @@ export class Assembler {
         this.#options.source,
         event.place,
         `process ${process} completes ${event.f} (${event.type}) that it did not invoke`,
-        'Every completion must follow an invocation by the same process.',
+        this.#hasInvoked ? UNPAIRED_HINT : `${UNPAIRED_HINT} ${NO_INVOCATIONS_HINT}`,
       );
     this.#open.delete(process);
     const { type, f } = event;
@@ -124,8 +132,17 @@ export class Assembler {
   }
 }
 
-function splitKey(event: ForeignEvent, source: string, invoked: Invoked | undefined): Omit<Invoked, 'f'> {
-  const { type, f, value } = event;
+/** `hasKeys` if earlier operations had keys. */
+function splitKey(
+  event: ForeignEvent,
+  source: string,
+  invoked: Invoked | undefined,
+  hasKeys: boolean,
+): Omit<Invoked, 'f'> {
+  const { type, f } = event;
+  // Programs that do without jepsen.independent often write a cas as [key from to].
+  const isFlat = f === 'cas' && Array.isArray(event.value) && event.value.length === 3;
+  const value = isFlat ? [(event.value as unknown[])[0], (event.value as unknown[]).slice(1)] : event.value;
   if (Array.isArray(value) && value.length === 2 && isKey(value[0])) {
     const [written, inner] = value as readonly unknown[];
     const key = keyOf(written);
@@ -139,9 +156,11 @@ function splitKey(event: ForeignEvent, source: string, invoked: Invoked | undefi
     source,
     event.place,
     `the value of ${f} is not a pair [key, value]`,
-    invoked === undefined
-      ? 'Remove --keyed if the values contain no keys.'
-      : 'Its invocation has a key. Repeat that key in the completion.',
+    invoked !== undefined
+      ? 'Its invocation has a key. Repeat that key in the completion.'
+      : hasKeys
+        ? 'The operations before it have keys. Give it one too, or remove --keyed if those are not keys.'
+        : 'Remove --keyed if the values contain no keys.',
   );
 }
 
