@@ -15,7 +15,11 @@ export function withKafkaFields(fields: Readonly<Record<string, unknown>>): unkn
   return value.map((step) => (isList(step) && step[0] === 'poll' ? ['poll', step[1] ?? null, { rebalanced }] : step));
 }
 
-const ASKING: readonly unknown[] = ['read', 'get', 'dequeue', 'pop', 'extract-min', 'cas', 'delete'];
+export const READS: readonly unknown[] = ['read', 'get'];
+/** The operations that were refused if their result is `false`. */
+export const REFUSABLE: readonly unknown[] = ['write', 'put', 'cas', 'append', 'enqueue', 'push', 'acquire', 'release'];
+/** The operations that may find nothing. */
+export const ASKING: readonly unknown[] = ['read', 'get', 'dequeue', 'pop', 'extract-min', 'cas', 'delete'];
 
 /** The error of an event. Many tests give the reason why an operation failed as its value: `:exhausted`. */
 export function errorIn({ type, f, value, error }: Readonly<Record<string, unknown>>): unknown {

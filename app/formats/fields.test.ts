@@ -114,6 +114,36 @@ describe.each(
     expect((await check(events, '--model', 'register')).code).toBe(code);
   });
 
+  it('reads types and names that begin with a capital, and a timeout as a type', async () => {
+    const events = (seen: number) =>
+      [
+        ...call('Write', 1, { type: 'Timeout' }, { type: 'Invoke', process: undefined, p: 1 }),
+        ...call('Read', null, { type: 'Ok', value: seen }, { type: 'Invoke' }),
+      ].map((event) => JSON.parse(JSON.stringify(event)) as Event);
+    const codes = [await check(events(1), '--model', 'register'), await check(events(2), '--model', 'register')];
+    expect(codes.map(({ code }) => code)).toEqual([0, 1]);
+  });
+
+  it.each([
+    ['timestamp', (n: number) => n * 1e9],
+    ['time_ns', (n: number) => n * 1e9],
+    ['time', (n: number) => `2031-05-01T10:00:0${n}Z`],
+  ])('does not accuse a read that overlaps a write by its %s', async (name, at) => {
+    const events = [
+      ...call('write', 1, { [name]: at(5) }, { [name]: at(1) }),
+      ...call('read', null, { [name]: at(3) }, { [name]: at(2), process: 1 }),
+    ];
+    expect((await check(events, '--model', 'register', '--order', 'time')).code).toBe(0);
+  });
+
+  it('takes a field that says a read found nothing, or a cas did not swap', async () => {
+    const nothing = call('read', null, { value: 0, found: false });
+    const unswapped = call('cas', [7, 8], { success: false });
+    expect((await check([...nothing, ...WARM, ...unswapped], '--model', 'cas-register')).code).toBe(0);
+    const lost = [...WARM, ...call('write', 0), ...nothing];
+    expect((await check(lost, '--model', 'cas-register')).code).toBe(1);
+  });
+
   it('takes null and an empty error for absent fields', async () => {
     const events = [...WARM, ...call('read', null, { value: 1 }, { key: null, node: null, error: '', time: null })];
     const { code, text } = await check(events, '--model', 'register');

@@ -1,6 +1,7 @@
 /** What all readers know about the names of an event's fields. */
-import { isNumber } from '../../src/history/exact-number.js';
+import { exactNumber, isNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
+import { READS, REFUSABLE } from './broker-fields.js';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -24,9 +25,9 @@ const READ = new Set([
 /** What people call the fields, as `bareName` spells it. The first that an event has counts. */
 export const NAMES = {
   index: ['index'],
-  time: ['time'],
+  time: ['time', 'timestamp', 'timens', 'timeus', 'timems', 'tns'],
   type: ['type', 'status', 'outcome'],
-  process: ['process', 'processid', 'client', 'clientid', 'thread', 'threadid', 'worker', 'session'],
+  process: ['process', 'processid', 'client', 'clientid', 'thread', 'threadid', 'worker', 'session', 'proc', 'p'],
   f: ['f', 'op', 'operation', 'fn', 'function', 'method', 'command'],
   key: ['key', 'k'],
   node: ['node'],
@@ -34,12 +35,40 @@ export const NAMES = {
 } as const;
 export const ARGUMENT_NAMES = ['value', 'val', 'v', 'input', 'argument', 'arg', 'args'] as const;
 export const RESULT_NAMES = ['result', 'output', 'response'] as const;
+/** Fields in which `false` takes back what a completion seems to say. */
+export const FLAG_NAMES = {
+  found: ['found', 'exists'],
+  ok: ['ok', 'success', 'succeeded', 'swapped', 'applied'],
+} as const;
+const withUnits = (...stems: string[]): readonly string[] =>
+  ['', 'time', 'at', 'ts', 'ns', 'us', 'ms', 'timens'].flatMap((unit) => stems.map((stem) => stem + unit));
 /** The times of a record that is a whole operation. */
 export const TIME_NAMES = {
-  start: ['start', 'starttime', 'started', 'call', 'calltime', 'begin', 'invoked', 'invoketime'],
-  end: ['end', 'endtime', 'ended', 'return', 'returntime', 'finish', 'finished', 'completed', 'completetime'],
+  start: withUnits('start', 'started', 'call', 'begin', 'invoked', 'invoke'),
+  end: withUnits('end', 'ended', 'return', 'returned', 'finish', 'finished', 'completed', 'complete'),
 } as const;
-const ALL_NAMES = new Set<string>([...Object.values(NAMES).flat(), ...ARGUMENT_NAMES, ...RESULT_NAMES]);
+const ALL_NAMES = new Set<string>([
+  ...Object.values({ ...NAMES, ...FLAG_NAMES }).flat(),
+  ...ARGUMENT_NAMES,
+  ...RESULT_NAMES,
+]);
+const TYPES: Readonly<Record<string, string>> = {
+  invoke: 'invoke',
+  ok: 'ok',
+  success: 'ok',
+  fail: 'fail',
+  info: 'info',
+  unknown: 'info',
+  timeout: 'info',
+};
+
+const isUsualType = (type: unknown): boolean =>
+  type === 'invoke' || type === 'ok' || type === 'fail' || type === 'info';
+
+/** The type of event that a word such as `OK` or `timeout` stands for. */
+export function typeCalled(word: unknown): string | undefined {
+  return typeof word === 'string' && Object.hasOwn(TYPES, word.toLowerCase()) ? TYPES[word.toLowerCase()] : undefined;
+}
 
 /** `ClientId`, `client_id` and `:client-id` are all `clientid`. */
 export const bareName = (name: string): string => name.toLowerCase().replace(/[-_ :]/g, '');
@@ -56,9 +85,54 @@ export function ignoredIn(fields: Fields): readonly string[] | undefined {
 
 /** Gives the fields of an event their usual names. A field with another name counts only in place of a missing one. */
 export function withUsualNames(fields: Fields): Fields {
-  if (ignoredIn(fields) === undefined) return fields;
-  const usual = renamed(fields, NAMES);
-  return renamed(usual, { value: usual.type === 'ok' ? [...RESULT_NAMES, 'value', 'val', 'v'] : ARGUMENT_NAMES });
+  if (ignoredIn(fields) === undefined && isUsualType(fields.type)) return fields;
+  const usual = withUsualType(
+    renamed(fields, fields.time !== undefined || hasOtherTime(fields) ? NAMES : { ...NAMES, time: ['time'] }),
+  );
+  if (usual.type !== 'ok') return renamed(usual, { value: ARGUMENT_NAMES });
+  return withFlags(renamed(usual, { value: [...RESULT_NAMES, 'value', 'val', 'v'] }));
+}
+
+/** A field such as `timestamp` may also hold something else. */
+function hasOtherTime(fields: Fields): boolean {
+  const { time } = renamed(fields, { time: NAMES.time });
+  return typeof time === 'string' ? nanosecondsOf(time) !== undefined : isNumber(time) && time >= 0;
+}
+
+/** Programs that write the variants of an enumeration, such as `Invoke`, spell their operations in the same way. */
+function withUsualType(fields: Fields): Fields {
+  const { type, f } = fields;
+  const usual = typeCalled(type) ?? type;
+  if (usual === type) return fields;
+  const isCapital = /^[A-Z]/.test(type as string) && typeof f === 'string';
+  return { ...fields, type: usual, ...(isCapital && { f: f.toLowerCase() }) };
+}
+
+/** A read that found nothing has no value, although Go writes 0 or "". A change that was refused returns false. */
+function withFlags(fields: Fields): Fields {
+  const name = READS.includes(fields.f) ? 'found' : REFUSABLE.includes(fields.f) ? 'ok' : undefined;
+  if (name === undefined) return fields;
+  const { [name]: flag, ...others } = renamed(fields, { [name]: FLAG_NAMES[name] });
+  if (typeof flag !== 'boolean') return fields;
+  return flag ? { value: null, ...others } : { ...others, value: name === 'found' ? null : false };
+}
+
+/** Converts a date such as 2026-01-31T12:00:00.000000001Z to nanoseconds since 1970, or undefined if invalid. */
+export function nanosecondsOf(date: string): number | undefined {
+  const [, day, clock, fraction = '', zone = 'Z'] =
+    /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:?\d\d)?$/.exec(date) ?? [];
+  const ms = day === undefined ? NaN : Date.parse(`${day}T${clock}${zone}`);
+  return ms > 0 ? exactNumber(`${ms / 1000}${fraction.padEnd(9, '0')}`) : undefined;
+}
+
+/** The cause and remedy if a record is no event, but holds the whole history in one of its fields. */
+export function wrapperProblem(fields: Fields): readonly [message: string, hint: string] | undefined {
+  if ((fields.type ?? fields.process ?? fields.f) !== undefined) return undefined;
+  const isHistory = (list: unknown): boolean => Array.isArray(list) && isRecord(list[0]) && !isNumber(list[0]);
+  const name = Object.keys(fields).find((one) => one !== 'value' && isHistory(fields[one]));
+  if (name === undefined) return undefined;
+  const hint = `Pass only that list. In JSON, jq '.[${JSON.stringify(name)}]' takes it out.`;
+  return [`this is no event, but its field ${name} has a list of records`, hint];
 }
 
 /** Gives each name in `names` that is missing to the first field that is called by one of its other names. */
@@ -75,7 +149,7 @@ export function renamed(fields: Fields, names: Readonly<Record<string, readonly 
 /** Whether the first record of a history is a whole operation, or one of Porcupine's events. */
 export function isOperationRecord(record: Fields): boolean {
   const { start, type, process, kind, id } = renamed(record, { ...NAMES, ...TIME_NAMES, kind: ['kind'], id: ['id'] });
-  if (type === 'invoke' || String(process).startsWith('nemesis')) return false;
+  if (typeCalled(type) === 'invoke' || String(process).startsWith('nemesis')) return false;
   return start !== undefined || (typeof kind === 'boolean' && id !== undefined);
 }
 

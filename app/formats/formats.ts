@@ -170,9 +170,22 @@ export function detectFormat(bytes: Buffer, name: string): HistoryFormat {
   throw new FaultlineError(
     'history-format',
     `${name}: unrecognized history format; the file begins with ${JSON.stringify(start.slice(0, 40))}`,
-    { kind: 'usage', hint: titleHint(text, name) ?? `Specify the format with --format. The formats are ${known}.` },
+    {
+      kind: 'usage',
+      hint:
+        titleHint(text, name) ??
+        (isTable(start)
+          ? TABLE_HINT
+          : `Specify the format with --format, or rewrite the history in one. The formats are ${known}.`),
+    },
   );
 }
+
+const isTable = (start: string): boolean =>
+  /^"?[\w ]+"?([,;\t])("?[\w ]+"?\1){2,}"?[\w ]+"?\r?\n/.test(start.slice(0, 1000));
+const TABLE_HINT =
+  'It looks like a table. Write each row as a JSON object on a line of its own, such as ' +
+  '{"process":0,"f":"write","key":"x","value":3,"start":10,"end":12}.';
 
 /** The remedy if a history begins after a few other lines, such as a title or the fence of Markdown. */
 function titleHint(text: string, name: string): string | undefined {

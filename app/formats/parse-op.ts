@@ -6,7 +6,7 @@ import { isRecord } from '../../src/history/is-record.js';
 import { shortened } from './import/text-error.js';
 import { locateJsonError } from './json-error.js';
 import { errorIn, errorOf, withKafkaFields } from './broker-fields.js';
-import { ignoredIn, withoutColons, withUsualNames } from './fields.js';
+import { ignoredIn, nanosecondsOf, withoutColons, withUsualNames, wrapperProblem } from './fields.js';
 import { contradictionOf, type Invoked } from '../../src/history/completions.js';
 import { END_OF_LINE, parseJson } from '../../src/history/json.js';
 
@@ -79,6 +79,8 @@ export function parseOpLine(line: string, place: LinePlace, isOwn = false): OpLi
   const fields = isOwn ? raw : withUsualNames(withoutColons(raw));
   const result = lineOrWrongField(fields, isOwn);
   if (typeof result !== 'string') return result;
+  const wrapper = wrapperProblem(fields);
+  if (wrapper !== undefined) throw lineError('history-line', place, 1, ...wrapper);
   const found = fields[result] === undefined ? 'but it is missing' : `found ${JSON.stringify(fields[result])}`;
   throw lineError('history-line', place, columnOf(result, line), `${result}: expected ${EXPECTED[result]}, ${found}`);
 }
@@ -143,7 +145,8 @@ const FORMAT_HINT =
 function lineOrWrongField(raw: Readonly<Record<string, unknown>>, isOwn: boolean): OpLine | keyof typeof EXPECTED {
   const { process, type, f, value } = raw;
   // Many programs write null for what an event does not have.
-  const [index, time] = [raw.index ?? undefined, raw.time ?? undefined];
+  const index = raw.index ?? undefined;
+  const time = typeof raw.time === 'string' ? (nanosecondsOf(raw.time) ?? raw.time) : (raw.time ?? undefined);
   const [key, node] = [raw.key ?? undefined, raw.node ?? undefined];
   if (index !== undefined && !isNatural(index)) return 'index';
   if (time !== undefined && !(isNumber(time) && time >= 0)) return 'time';

@@ -4,7 +4,7 @@ import { exactNumber, isNumber } from '../../../src/history/exact-number.js';
 import { jsonOf } from '../../../src/history/json.js';
 import type { Key, OpType, ProcessId } from '../../../src/history/op.js';
 import { errorIn, errorOf, withKafkaFields } from '../broker-fields.js';
-import { ignoredIn, withUsualNames, type Fields } from '../fields.js';
+import { ignoredIn, nanosecondsOf, withUsualNames, wrapperProblem, type Fields } from '../fields.js';
 import { isMarkedFinal } from '../parse-op.js';
 import type { ForeignEvent } from './foreign-event.js';
 import { formatError, type Place } from './text-error.js';
@@ -43,7 +43,8 @@ export function eventOf(written: Fields, source: string, place: Place): ForeignE
       "this is Jepsen's verdict, not a history",
       'Pass history.edn from the same folder.',
     );
-  if (type === undefined) throw formatError(source, place, 'an event without a type', HINT);
+  if (type === undefined)
+    throw formatError(source, place, ...(wrapperProblem(fields) ?? ['an event without a type', HINT]));
   if (typeof type !== 'string')
     throw formatError(source, place, `type: expected invoke, ok, fail or info, found ${JSON.stringify(type)}`, HINT);
   if (!(f === undefined || f === null || (typeof f === 'string' && f !== '')))
@@ -97,12 +98,4 @@ function numberIn(fields: Fields, name: 'index' | 'time', source: string, place:
       `found ${JSON.stringify(field)}`,
     'Remove this field if the events are already in the correct order.',
   );
-}
-
-/** Converts a date such as 2026-01-31T12:00:00.000000001Z to nanoseconds since 1970, or undefined if invalid. */
-export function nanosecondsOf(date: string): number | undefined {
-  const [, day, clock, fraction = '', zone = 'Z'] =
-    /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:?\d\d)?$/.exec(date) ?? [];
-  const ms = day === undefined ? NaN : Date.parse(`${day}T${clock}${zone}`);
-  return ms > 0 ? exactNumber(`${ms / 1000}${fraction.padEnd(9, '0')}`) : undefined;
 }

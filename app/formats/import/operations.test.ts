@@ -152,3 +152,62 @@ describe('refusals', () => {
     expect([await verdict(3), await verdict(2)]).toEqual([1, 254]);
   });
 });
+
+describe('operations as programs record them', () => {
+  /** One after the other, with a value of 1 in place. */
+  const after = (...records: object[]): string =>
+    lines(
+      [{ op: 'write', value: 1 }, ...records].map((one, n) => ({ ...one, invoke_ns: 2 * n + 1, return_ns: 2 * n + 2 })),
+    );
+  const one = { op: 'read', value: 1 };
+
+  it.each<[string, object[], number]>([
+    ['a cas that did not succeed', [{ op: 'cas', value: [2, 3], success: false }, one], 0],
+    ['a cas that succeeded', [{ op: 'cas', value: [2, 3], success: true }, one], 1],
+    ['a write that did not succeed', [{ op: 'write', value: 2, ok: false }, one], 0],
+    ['a read that found nothing', [{ op: 'delete' }, { op: 'read', value: 0, found: false }], 0],
+    [
+      'a lost key',
+      [
+        { op: 'write', value: 0 },
+        { op: 'read', value: 0, exists: false },
+      ],
+      1,
+    ],
+    ['a lost key as an error', [one, { op: 'read', ok: false, error: 'key not found' }], 1],
+    ['a write that timed out', [{ op: 'write', value: 2, timeout: true }, one], 0],
+    ['a write that did not time out', [{ op: 'write', value: 2, timeout: false }, one], 1],
+    ['a flag that is a number', [{ op: 'write', value: 2, ok: 0 }, one], 254],
+    ['answers in an unknown field', [{ op: 'read', got: 1 }], 254],
+    ['a timeout', [one, { op: 'read', ok: false, error: 'timeout' }], 0],
+    ['a read that did not succeed for no reason', [one, { op: 'read', ok: false }], 254],
+    [
+      'the name as a type',
+      [
+        { type: 'Write', value: 2 },
+        { kind: 'READ', value: 2, status: 'OK' },
+      ],
+      0,
+    ],
+    ["Porcupine's output", [{ op: 'delete' }, { Input: { Op: 'read' }, Output: { Value: 0, Found: false } }], 0],
+  ])('reads %s', async (_, records, code) => {
+    expect(await check(after(...records), 'cas-register')).toEqual({
+      code,
+      text: expect.not.stringContaining('ignored') as string,
+    });
+  });
+
+  it("reads Redis's commands", async () => {
+    const commands = [{ op: 'SET', value: 'a' }, { op: 'DEL' }, { op: 'GET', result: 'a' }];
+    const text = lines(commands.map((command, n) => ({ ...command, key: 'x', start: 2 * n + 1, end: 2 * n + 2 })));
+    expect((await check(text, 'kv')).code).toBe(1);
+  });
+
+  it.each([
+    [JSON.stringify({ seed: 1, ops: [one] }), `jq '.["ops"]'`],
+    [JSON.stringify({ seed: 1, ops: [one] }, null, 2), `jq '.["ops"]'`],
+    ['client,op,value,start,end\n0,read,1,1,2\n', 'Write each row as a JSON object'],
+  ])('says how to rewrite %j', async (text, remedy) => {
+    expect(await check(text, 'register')).toEqual({ code: 254, text: expect.stringContaining(remedy) as string });
+  });
+});

@@ -4,22 +4,41 @@ import { isRecord } from '../../../src/history/is-record.js';
 import { jsonOf } from '../../../src/history/json.js';
 import { shorten } from '../../../src/history/call-text.js';
 import type { ProcessId } from '../../../src/history/op.js';
-import { ARGUMENT_NAMES, NAMES, renamed, RESULT_NAMES, TIME_NAMES, type Fields } from '../fields.js';
-import { eventOf, nanosecondsOf } from './event-of.js';
+import type { IsOperation } from '../../../src/history/table/index.js';
+import { ASKING, errorOf, READS, REFUSABLE } from '../broker-fields.js';
+import {
+  ARGUMENT_NAMES,
+  FLAG_NAMES,
+  NAMES,
+  nanosecondsOf,
+  renamed,
+  RESULT_NAMES,
+  TIME_NAMES,
+  typeCalled,
+  type Fields,
+} from '../fields.js';
+import { eventOf } from './event-of.js';
 import type { ForeignEvent } from './foreign-event.js';
 import { formatError, type Place } from './text-error.js';
 
 const { type, process, f, key, node, error } = NAMES;
-const FIELDS = { type, process, f, key, node, error, value: ARGUMENT_NAMES, result: RESULT_NAMES, ...TIME_NAMES };
+const FIELDS = {
+  ...{ type, process, f: [...f, 'optype', 'kind', 'action'], key, node, error },
+  ...{ value: ARGUMENT_NAMES, result: RESULT_NAMES, ...TIME_NAMES, ...FLAG_NAMES },
+  unknown: ['unknown', 'timedout', 'indeterminate'],
+};
 const INPUT = { f: [...f, 'type'], key, value: ARGUMENT_NAMES };
-const OUTPUT = { result: ['value', 'val', 'result'], error, unknown: ['unknown'] };
+const OUTPUT = { result: ['value', 'val', 'result'], error, unknown: ['unknown'], found: FLAG_NAMES.found };
 /** How Porcupine's own tests, and the courses that use them, number the operations of a key-value store. */
 const NUMBERED = ['get', 'put', 'append'];
 /** Programs write such an end, or a negative one, for a call that never returned. */
 const NEVER = 2 ** 62;
+const NOTHING = /^(err)?(key|queue(is)?)?(notfound|doesnotexist|empty|no(such)?(key|element))$/i;
 const HINT =
   'An operation is {"f":"write","key":"x","value":3,"result":null,"start":10,"end":12,"process":0}, with no end if ' +
   'its outcome is unknown. Only f and start are needed.';
+const UNCLEAR_HINT =
+  'Add an error such as "key not found", or a type: "fail" if it had no effect, "info" if that is unknown.';
 
 interface Call {
   readonly invoke: ForeignEvent;
@@ -33,15 +52,18 @@ interface Call {
 /** Collects operations, which may come in any order, and turns them into events. Throws FaultlineError (usage). */
 export class Operations {
   readonly #source: string;
+  readonly #isOperation: IsOperation;
   readonly #calls: Call[] = [];
   /** The first start, from which the times count so that they stay exact. */
   #origin: number | undefined;
   /** Porcupine's events of calls that have not returned, by their ID, and the number of its events so far. */
   readonly #called = new Map<string, readonly [Fields, Place]>();
   #events = 0;
+  #hasAnswers = false;
 
-  constructor(source: string) {
+  constructor(source: string, isOperation: IsOperation = () => false) {
     this.#source = source;
+    this.#isOperation = isOperation;
   }
 
   add(record: Fields, place: Place): void {
@@ -64,8 +86,12 @@ export class Operations {
   }
 
   #add(record: Fields, place: Place): void {
-    const fields = (record.f ?? null) === null && isMap(record.value) ? this.#unwrapped(record, place) : record;
-    const { start: called, end: returned, result = null, type = null, error = null, unknown, ...rest } = fields;
+    const fields = this.#named(record, place);
+    const { start: called, end: returned, result = null, type = null, error = null, unknown, ...flagged } = fields;
+    const { ok, found, ...rest } = flagged;
+    for (const [name, flag] of Object.entries({ ok, found, unknown }))
+      if (typeof (flag ?? false) !== 'boolean')
+        throw this.#error(place, `${name}: expected true or false, found ${shorten(jsonOf(flag), 60)}`);
     const start = this.#time(called, 'start', place);
     const hasEnd = (returned ?? '') !== '' && !(Number(returned) < 0 || Number(returned) >= NEVER);
     // Go writes 0 for an end that was never set.
@@ -77,12 +103,43 @@ export class Operations {
     if (type === 'invoke') throw this.#error(place, 'an event among operations');
     if ((rest.f ?? null) === null && !Array.isArray(rest.value)) throw this.#error(place, 'the operation has no name');
     const invoke = eventOf({ ...rest, type: 'invoke' }, this.#source, place);
-    const outcome = type ?? (isInDoubt ? 'info' : 'ok');
+    const isRead = READS.includes(invoke.f);
+    // A failure may say that nothing is there. It is safe for any read, which has no effect to be in doubt about.
+    const code = errorOf(error)?.code.replace(/[\W_]/g, '');
+    const hasFailed = code !== undefined && (isRead || (ASKING.includes(invoke.f) && NOTHING.test(code)));
+    const outcome = type ?? (hasFailed ? 'fail' : isInDoubt ? 'info' : 'ok');
+    if (
+      type === null &&
+      outcome === 'ok' &&
+      ok === false &&
+      !REFUSABLE.includes(invoke.f) &&
+      !(isRead && found === false)
+    )
+      throw formatError(this.#source, place, `this ${invoke.f} did not succeed, but nothing says why`, UNCLEAR_HINT);
     // Without a result, the value is both the argument and the answer, as in Jepsen's events.
     const answer = fields.result === undefined || invoke.f === 'txn' ? (result ?? rest.value) : result;
-    const last = { ...rest, type: outcome, error, value: outcome === 'ok' ? answer : null };
+    const flag = outcome !== 'ok' ? {} : isRead ? { found } : REFUSABLE.includes(invoke.f) ? { ok } : { found };
+    const last = { ...rest, type: outcome, error, value: outcome === 'ok' ? answer : null, ...flag };
     const completion = end === undefined ? undefined : eventOf(last, this.#source, place);
+    if (isRead && (fields.result !== undefined || rest.value !== undefined)) this.#hasAnswers = true;
     this.#calls.push({ invoke, start, completion, end: end ?? Infinity });
+  }
+
+  /** Gives an operation the name and type that the models know, where it has another spelling. */
+  #named(record: Fields, place: Place): Fields {
+    const isTypeName = (record.f ?? null) === null && typeof record.type === 'string' && !typeCalled(record.type);
+    const flat = isTypeName ? { ...record, f: record.type, type: null } : record;
+    const fields = (flat.f ?? null) === null && isMap(flat.value) ? this.#unwrapped(flat, place) : flat;
+    const { f, type } = fields;
+    // A number there is a setting.
+    const doubt = typeof fields.timeout === 'boolean' && { unknown: fields.timeout || fields.unknown, timeout: null };
+    const names = typeof f === 'string' ? [f, f.toLowerCase(), f.toLowerCase().replace(/^set$/, 'put')] : [];
+    return {
+      ...fields,
+      ...doubt,
+      f: names.find((name) => this.#isOperation(name)) ?? f,
+      type: typeCalled(type) ?? type,
+    };
   }
 
   /** Takes the name, key and value out of Porcupine's input, and the result out of its output. */
@@ -92,6 +149,7 @@ export class Operations {
       result = null,
       error,
       unknown,
+      found,
       ...output
     } = isMap(answered) ? renamed(answered, OUTPUT) : { result: answered };
     const name = typeof f === 'string' ? f.toLowerCase() : key === undefined ? undefined : NUMBERED[f as number];
@@ -103,7 +161,7 @@ export class Operations {
       throw formatError(this.#source, place, `${what} of this operation is not known`, hint);
     }
     // Go writes the empty value of each field that an operation does not use.
-    const reads = name === 'get' || name === 'read';
+    const reads = READS.includes(name);
     const [argument, answer] = [reads && isEmpty(value) ? null : value, !reads && result === '' ? null : result];
     return {
       ...others,
@@ -112,6 +170,7 @@ export class Operations {
       value: argument,
       result: answer,
       error: error || others.error,
+      found: reads || found === true ? found : undefined,
       unknown,
     };
   }
@@ -131,6 +190,7 @@ export class Operations {
   /** The events in the order of their times. Equal times prove no order, so such operations overlap. */
   *events(): Generator<ForeignEvent> {
     for (const [call, place] of this.#called.values()) this.add(call, place);
+    this.#assertAnswers();
     const calls = this.#calls.sort((a, b) => a.start - b.start);
     const ends = calls.filter(({ completion }) => completion !== undefined).sort((a, b) => a.end - b.end);
     const clients = new Clients(calls);
@@ -142,6 +202,17 @@ export class Operations {
       if (isCall) yield { ...call.invoke, ...clients.assign(call), time };
       else yield { ...(call.completion as ForeignEvent), process: call.process, time };
     }
+  }
+
+  /** Reads whose answers are in an unknown field would all seem to have found nothing. */
+  #assertAnswers(): void {
+    if (this.#hasAnswers) return;
+    for (const { completion: read } of this.#calls)
+      if (read?.type === 'ok' && READS.includes(read.f) && read.ignored !== undefined) {
+        const hint = 'Put the answer into the field result, or null if nothing was found.';
+        const others = shorten(read.ignored.join(', '), 60);
+        throw formatError(this.#source, read.place, `no read has a result, and this one has only ${others}`, hint);
+      }
   }
 
   #error(place: Place, message: string): Error {
