@@ -4,9 +4,11 @@ import { parseFlags } from '../shared/load-options.js';
 import { flag, text, usageError, type OptionSpec } from '../../src/options/option-spec.js';
 import { EXIT, messageOf } from '../../src/errors.js';
 import { FORMATS } from '../formats/formats.js';
+import { shorten } from '../../src/history/call-text.js';
 import type { Op } from '../../src/history/op.js';
+import { mayBeClient, type ReadOp } from '../../src/history/table/index.js';
 import { notice, type CliContext } from '../shared/context.js';
-import { showCount } from '../shared/text.js';
+import { andList, printable, showCount } from '../shared/text.js';
 import {
   assertTimed,
   flagsFor,
@@ -23,6 +25,9 @@ import { lookUp } from '../shared/suggest.js';
 const WRITERS = Object.fromEntries(
   Object.entries(FORMATS).flatMap(([name, { writer }]) => (writer === undefined ? [] : [[name, writer] as const])),
 );
+
+/** At most this many fields are named in the warning. */
+const MAX_DROPPED = 10;
 
 const OPTIONS = {
   to: {
@@ -57,10 +62,17 @@ export function convertCommand(context: CliContext, done: (code: number) => void
         throw usageError(`${source} holds several histories`, `Pass one, such as "${file.path}".`);
       const history = await openInput(file.path, flagsFor(file, { format, keyed, order }, context), context);
       assertTimed(history.format, source);
+      const dropped = new Set<string>();
+      const lineOf = (op: ReadOp): string => {
+        if (op.ignored !== undefined && mayBeClient(op.process))
+          for (const name of op.ignored) if (dropped.size < MAX_DROPPED) dropped.add(printable(shorten(name, 40)));
+        return write(op);
+      };
       const events =
         out === undefined
-          ? await toStream(history.batches, write, context)
-          : await toFile(history.batches, write, out, context);
+          ? await toStream(history.batches, lineOf, context)
+          : await toFile(history.batches, lineOf, out, context);
+      if (dropped.size > 0) notice(context, `faultline: fields that were dropped: ${andList([...dropped])}`);
       const torn = history.torn();
       if (torn?.isKept) warnOfTornLine(torn, context);
       else if (torn !== undefined) notice(context, `faultline: line ${torn.line} was cut off and has been skipped`);

@@ -157,6 +157,7 @@ describe.each(
     expect((await check(events, '--model', 'register')).text).toContain(
       'the fields latency, shard and error are ignored',
     );
+    expect((await run(['convert', '-'], write(events))).err).toContain('fields that were dropped: latency and shard');
   });
 
   it('begins a log again for an assignment that says so in a field of its own', async () => {
