@@ -119,6 +119,8 @@ export function textEvents(options: ImportOptions): LineEvents {
       if (text === '' || text.startsWith(';')) return undefined;
       if (isInError && !BEGINS_LIKE_EVENT.test(text) && !HAS_EVENT.test(text)) return undefined;
       isInError = /\s:(info|fail)\s/.test(text) && /(\t[^\t]*){4}|\sindeterminate:/.test(whole);
+      // A keyword is a whole error.
+      isInError &&= !/\t:\S+$/.test(text);
       const op = events.read(text, { line: number, column: whole.indexOf(text) + 1 }, terminated);
       if (op !== undefined) runs.add(op, number);
       return op;
