@@ -1,5 +1,5 @@
 /** The operations that find a key missing or a queue empty, and those that delete a key. */
-import { OUTCOME, type OpError } from '../../src/index.js';
+import { isRefusal, OUTCOME, type OpError } from '../../src/index.js';
 import type { AnyModel } from '../linearizable/model.js';
 import type { Meaning, Revision } from './revision.js';
 import { DELETES, saysNothingThere, TAKES, type Certainty, type Terms } from './terms.js';
@@ -12,7 +12,7 @@ const IF_UNSURE =
   'If that is what it means, record it as ok with the result null. If not, record another error, such as timeout.';
 
 /** Turns the failures that say that nothing is there into the reads that they are, and deletes into writes. */
-export function reviseAbsence(revision: Revision, terms: Terms, initial: unknown): void {
+export function reviseAbsence(revision: Revision, terms: Terms, initial: unknown, isRun: boolean): void {
   const { finds, replaces } = terms;
   if (finds === undefined || terms.mayWithhold) return;
   const { size, names, f, outcome, values, argument, argument2, result, result2 } = revision.table;
@@ -34,10 +34,13 @@ export function reviseAbsence(revision: Revision, terms: Terms, initial: unknown
       if (result[row] === none) readsNull = true;
       else if (words.length > 0 && words.includes(result[row] as number)) answers.set(row, 'surely');
     } else if (outcome[row] === OUTCOME.fail && asks[name]) {
-      const same = result[row] === -1 ? '' : `${name} ${result[row]} ${result2[row]}`;
-      if (same !== '' && !said.has(same)) said.set(same, saysNothingThere(revision.name(row), errorOf(revision, row)));
+      const same = `${name} ${result[row]} ${result2[row]}`;
+      if (!said.has(same)) {
+        const error = errorOf(revision, row);
+        said.set(same, saysNothingThere(revision.name(row), error, isRun));
+        tellsMismatch ||= names[name] === 'cas' && said.get(same) === undefined && isRefusal('cas', error);
+      }
       if (said.get(same) !== undefined) answers.set(row, said.get(same));
-      else if (names[name] === 'cas') tellsMismatch = true;
     }
   }
   // A client that reads null tells a deleted key from one that has its first value.
@@ -51,13 +54,13 @@ export function reviseAbsence(revision: Revision, terms: Terms, initial: unknown
       revision.name(row) === 'cas' && !tellsMismatch && !/key/i.test(JSON.stringify(errorOf(revision, row)));
     const whether = `that means that ${isTake ? 'there was no element' : 'the key did not exist'}`;
     if (certainty === 'surely' && !mayDiffer) revision.likely.set(row, meaning);
-    else revision.doubt({ row, whether, advice: IF_UNSURE }, meaning, revision.likely.get(row) ?? {});
+    else if (!isRun) revision.doubt({ row, whether, advice: IF_UNSURE }, meaning, revision.likely.get(row) ?? {});
   }
 }
 
 function errorOf({ table: { values, result, result2 } }: Revision, row: number): OpError {
-  const [code = '', message = ''] = [result[row], result2[row]].map((id) => values.value(id as number) as string);
-  return { code, message };
+  const textOf = (id = -1): string => (id < 0 ? '' : (values.value(id) as string));
+  return { code: textOf(result[row]), message: textOf(result2[row]) };
 }
 
 function reviseDeletes(

@@ -73,7 +73,7 @@ export function interpretedOperations<R extends CheckResult | Promise<CheckResul
 /** Spares most histories the making of a table. */
 function isPlain({ invoke: { f, value }, completion }: Operation, model: string, { isRun }: MeaningOptions): boolean {
   if (isDelete(model, f)) return false;
-  if (completion?.type !== 'ok') return !(completion?.error && saysNothingThere(f, completion.error));
+  if (completion?.type !== 'ok') return !(completion?.error && saysNothingThere(f, completion.error, isRun));
   if (f === TERMS[model]?.finds) return typeof completion.value !== 'string';
   return isRun === true || completion.value === null || completion.value === value;
 }
@@ -89,7 +89,7 @@ function revisionOf(table: OpTable, model: string, { initial, isRun }: MeaningOp
   LAST.set(table, { question, revision });
   const terms = TERMS[model];
   if (terms === undefined) return revision;
-  reviseAbsence(revision, terms, initial);
+  reviseAbsence(revision, terms, initial, isRun === true);
   if (isRun !== true) reviseResults(revision, terms, initial);
   return revision;
 }

@@ -63,6 +63,7 @@ describe('an answer that nothing is there', () => {
     ['cas-register', 'cas [6,7] ! key-does-not-exist; write 6; cas [5,7] ! precondition-failed', true],
     ['cas-register', 'write 6; cas [5,7] ! not-found', 'unknown'],
     ['cas-register', 'write 6; cas [5,7] !; cas [6,7] ! not-found', false],
+    ['cas-register', 'write 6; cas [5,7] ! connection-refused; cas [5,7] ! not-found', 'unknown'],
     ['kv', 'put "a"; get ! ErrNoKey', false],
     ['kv', 'get ! ErrNoKey; append "a"; get > "a"', true],
     ['set', 'add 6; read ! not-found', false],
@@ -96,6 +97,17 @@ describe('an answer that nothing is there', () => {
     ['er-key-not-found', 'Cannot find record', undefined],
     ['KeyNotFound', 'No keys found for HMAC', undefined],
     ['no-node', '', 'maybe'],
+    ['ErrKeyNotFound', '', 'surely'],
+    ['error', 'key "colour" does not exist', 'surely'],
+    ['error', 'Key r/17 not found', 'surely'],
+    ['KeeperException$NoNodeException', '', 'surely'],
+    ['NoNodeAvailableException', '', undefined],
+    ['error', 'no such keyspace', undefined],
+    ['error', 'key range not found', undefined],
+    ['error', 'routing key not found', undefined],
+    ['not-found', 'stream "registers" was not found', undefined],
+    ['open-failed', 'NoNode for /service/current', undefined],
+    ['no-primary', 'n1: key not found', undefined],
     ['resource-exhausted', '', undefined],
     ['error', 'empty reply from server', undefined],
   ])('takes the error %s %s of a read as %s', (code, message, certainty) => {
@@ -121,6 +133,34 @@ describe('an answer that nothing is there', () => {
     for (const checker of [linearizable({ model: 'register' }), consistency({ level: 'sequential' })])
       expect((await checker.check(historyOf('write 6; read ! not-found'), run)).valid).toBe(false);
     expect((await counter.check(historyOf('add 6; read ! not-found'), run)).valid).toBe(false);
+  });
+
+  it.each<[string, string, string | undefined, boolean]>([
+    ['read', 'exception', 'Not Found', true],
+    ['read', 'not-found', 'nothing answers at this address', true],
+    ['read', 'http-404', undefined, true],
+    ['read', 'no-node', 'there is no node to connect to', true],
+    ['read', 'enotfound', 'getaddrinfo ENOTFOUND n2', true],
+    ['read', 'exception', 'empty', true],
+    ['read', 'open-failed', 'key not found', true],
+    ['cas', 'not-found', undefined, true],
+    ['cas', 'row-not-found', undefined, true],
+    ['dequeue', 'exception', 'empty', true],
+    ['dequeue', 'no-message', undefined, true],
+    ['read', 'exception', 'store: key not found', false],
+    ['cas', 'key-not-found', undefined, false],
+    ['dequeue', 'empty', undefined, false],
+    ['dequeue', 'exception', 'Queue is empty', false],
+  ])('in a run, a %s that fails with %s (%s) after a write leaves the verdict %s', async (f, code, message, valid) => {
+    const calls = f === 'dequeue' ? 'enqueue 6; dequeue !' : `write 6; ${f === 'cas' ? 'cas [5,7]' : f} !`;
+    const error = { code, ...(message && { message }) };
+    const history = History.from(events(calls).map((op) => (op.type === 'fail' ? { ...op, error } : op)));
+    const checkers =
+      f === 'dequeue'
+        ? [linearizable({ model: 'fifo-queue' })]
+        : [linearizable({ model: 'cas-register' }), consistency({ level: 'sequential' })];
+    for (const checker of checkers)
+      expect((await checker.check(history, { ...CONTEXT, nodes: ['n1'] })).valid).toBe(valid);
   });
 
   it('is recorded by the library', async () => {
