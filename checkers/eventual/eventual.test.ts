@@ -84,7 +84,14 @@ describe('a set', () => {
     ['lags for good', '0 add 1; wait; 1 read []; 0 read [1]', 'replicas-disagree'],
     ['is read sooner than it lags', '0 add 1; wait; 1 read []; 1 read [1]; 0 add 2; 1 read [1]', 'unknown'],
     ['is read later', '0 add 1; wait; 1 read []; 1 read [1]; 0 add 2; wait; wait; 1 read [1]', 'lost-acknowledged'],
-    ['has removals', '0 add 1; 0 remove 1; 1 read []', 'unknown'],
+    ['has removals', '0 add 1; 0 add 2; 0 add 3; 0 remove 1; 1 read [2,3]; 0 read [3,2]', 'true'],
+    ['has removals and lags', '0 add 1; 1 read []; 0 remove 1; 1 read []', 'unknown'],
+    ['keeps what was removed', '0 add 1; 0 remove 1; 1 read [1]', 'unknown'],
+    ['is not read after a removal', '0 add 1; 1 read [1]; 0 remove 1', 'unknown'],
+    ['is read at one node after a removal', '0@n1 add 1; 1@n2 read [1]; 0@n1 remove 1; 0@n1 read []', 'unknown'],
+    ['is read during a removal', '0 add 1; 0 remove 1 ...; 1 read [1]; 0 ok 1', 'unknown'],
+    ['differs by a removal in doubt', '0 add 1; 2 remove 1 info; 0 read [1]; 1 read []', 'unknown'],
+    ['has removals and a read of another type', '0 add 1; 0 remove 1; 1 read 0', 'unknown'],
     ['is read as a number', '0 add 1; 1 read 1', 'unknown'],
   ])('that %s', async (_, text, expected) => expect(await outcome('set', text)).toBe(expected));
 
@@ -164,5 +171,16 @@ describe('a counter', () => {
     const sums = sumsOf(amounts);
     for (let n = -9n; n < 36n; n++)
       for (const sum of [n * scale, n * scale + 1n]) expect(sums.has(sum)).toBe(all.includes(sum));
+  });
+});
+
+describe('additions in doubt with too many sums', () => {
+  const amounts = Array.from({ length: 250 }, (_, i) => (i < 249 ? i + 1 : 1e9));
+  const totals = amounts.map((_, i) => amounts.reduce((sum, one, j) => (j <= i && j !== 200 ? sum + one : sum), 1));
+
+  it('are settled by the reads between them, if those never lag', async () => {
+    const steps = amounts.map((amount, i) => `${i + 1} add ${amount} info; 0 read ${totals[i]}`);
+    expect(await outcome('counter', ['0 add 1', ...steps].join('; '))).toBe('true');
+    expect(await outcome('counter', ['0 add 1', '0 read 0', ...steps].join('; '))).toBe('unknown');
   });
 });

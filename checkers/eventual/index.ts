@@ -20,6 +20,7 @@ import { isWrong, judgePart, partsOf } from './keys.js';
 import { interpretedOperations } from '../meaning/index.js';
 import { lagsOf, usualLag, visibleMsOf, visibleWords } from './lags.js';
 import { EVENTUAL_WRITES, type EventualModel } from './promise.js';
+import { byLinearizability } from './stronger.js';
 
 /** The findings of at most this many keys are listed. */
 const MAX_KEYS = 100;
@@ -39,9 +40,11 @@ export function eventual({ model, init }: { readonly model: EventualModel; reado
     judges: 'safety',
     check: async (history, context) => {
       const options = { ...context, initial: init ?? context.initial, isRun: context.nodes.length > 0 };
-      return interpretedOperations(history.clientOperations(), model, options, (meant) =>
-        checkEventual(withMeanings(history, meant), model, options),
-      );
+      return interpretedOperations(history.clientOperations(), model, options, (operations) => {
+        const meant = withMeanings(history, operations);
+        const result = checkEventual(meant, model, options);
+        return (result.valid === 'unknown' && byLinearizability(meant, model, options)) || result;
+      });
     },
     awaits: (history, { nodes }) => awaitedReads(history, model, init, nodes),
   };
@@ -174,7 +177,12 @@ function refusalOf(
       advice,
     });
     if (!names.includes(invoke.f))
-      return refuse(`the promise knows only ${orList(names)}`, 'Record a history without this operation.');
+      return refuse(
+        `the promise knows only ${orList(names)}`,
+        model === 'set' && (invoke.f === 'remove' || invoke.f === 'contains')
+          ? 'With this operation, the history must be linearizable, and end with reads at every node that agree.'
+          : 'Record a history without this operation.',
+      );
     const value = invoke.f !== 'read' ? invoke.value : isDone(operation) ? operation.completion.value : null;
     if (invoke.f === 'read' && Array.isArray(invoke.value) && invoke.value.length === 2)
       return refuse('a read takes no argument', 'Invoke reads with null.');
