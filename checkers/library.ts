@@ -23,6 +23,7 @@ import { isolationResult } from './isolation/result.js';
 import { withTypeSlips } from './isolation/type-slips.js';
 import { acceptHistory, type Accepted, type GivenHistory } from './library/given-history.js';
 import { withQuestion } from './library/question.js';
+import { decisionBySearch } from './library/repeated-values.js';
 import { checkTable } from './linearizable/check.js';
 import type { CheckOptions, KeyFinding } from './linearizable/judge.js';
 import type { Explained } from './linearizable/explanation.js';
@@ -189,7 +190,7 @@ export function checkPromise(level: Level, history: GivenHistory, options: Libra
 /**
  * Checks whether transactions keep an isolation level (see ISOLATION_LEVELS), and finds the strongest levels that they
  * keep. Each process is a session. Throws FaultlineError (usage) for an unknown level or model, a malformed history, or
- * a value that was read and had been written to its key more than once.
+ * if a weaker level cannot be decided because a value that was read had been written to its key more than once.
  *
  * @example checkIsolation(history, { promise: 'snapshot-isolation' }).anomalies[0]?.brief;
  */
@@ -203,17 +204,23 @@ export function checkIsolation(history: GivenHistory, options: IsolationOptions 
   if (!isTransactionModel(name)) throw unknown('model', 'model of transactions', name, TRANSACTION_MODELS);
   const transactions = transactionsIn(input.operations, { hasLists: name === 'list-append', initial: limits.initial });
   const decision = decideIsolation(transactions, level, budgetOf(limits));
-  if ('repeated' in decision) throw repeatedError(transactions, decision);
-  const explained = limits.explain === false ? { ...decision, groups: [] } : decision;
-  const result = isolationResult(transactions, explained, level);
-  const { valid, summary, anomalies } = withTypeSlips(result, transactions, limits.initial);
-  const { levels, coverage } = decision;
+  const judged = (): CheckResult & Pick<IsolationResult, 'levels' | 'coverage'> => {
+    if ('repeated' in decision) {
+      const found = linearizable(input.operations, modelOf(name), limits);
+      if (found.valid !== true && level !== STRICT) throw repeatedError(transactions, decision);
+      return { ...found, ...decisionBySearch(transactions, found) };
+    }
+    const explained = limits.explain === false ? { ...decision, groups: [] } : decision;
+    const result = isolationResult(transactions, explained, level);
+    return { ...withTypeSlips(result, transactions, limits.initial), ...decision };
+  };
+  const { valid, summary, anomalies, levels, coverage } = judged();
   const strongest = strongestOf(ISOLATION_LEVELS.filter((each) => levels[each] === true));
   const whole = { valid, summary, anomalies: located(anomalies, input), levels, strongest, coverage };
   return withQuestion(whole, { operations: input.operations, model: name, limits }, (other, _, how) => {
     const steps = transactionsIn(other, { hasLists: name === 'list-append', initial: how.initial });
     const again = decideIsolation(steps, level, budgetOf(how), { onlyPromise: true });
-    return 'levels' in again && again.levels[level];
+    return 'levels' in again ? again.levels[level] : linearizable(other, modelOf(name), how).valid;
   });
 }
 

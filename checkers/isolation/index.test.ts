@@ -115,10 +115,26 @@ describe('checkIsolation', () => {
     });
   });
 
-  it('refuses unknown names and repeated values, which checkLinearizable accepts', () => {
+  it('refuses unknown names', () => {
     expect(() => checkIsolation([], { promise: 'cache' as 'causal' })).toThrow('there is no isolation level "cache"');
     expect(() => checkIsolation([], { model: 'set' as 'list-append' })).toThrow('no model of transactions "set"');
-    expect(() => checkIsolation(REPEATED)).toThrow(expect.objectContaining({ code: 'repeated-values' }) as Error);
+  });
+
+  it('decides the strict level if values repeat, which proves the others', () => {
     expect(checkLinearizable(REPEATED, 'rw-register').valid).toBe(true);
+    for (const promise of ISOLATION_LEVELS)
+      expect(checkIsolation(REPEATED, { promise })).toMatchObject({
+        valid: true,
+        strongest: ['strict-serializable'],
+        coverage: { committed: 3, reads: 1, readsOfOthers: 1, keys: 1 },
+      });
+    const stale = script(
+      ...[1, 1, 2].flatMap((value) => txn(0, `[["w","x",${value}]]`)),
+      ...txn(1, '[["r","x",null]]', '[["r","x",1]]'),
+    );
+    expect(checkIsolation(stale)).toMatchObject({ valid: false, levels: { serializable: 'unknown' }, strongest: [] });
+    expect(() => checkIsolation(stale, { promise: 'serializable' })).toThrow(
+      expect.objectContaining({ code: 'repeated-values' }) as Error,
+    );
   });
 });

@@ -1,0 +1,33 @@
+import { OUTCOME, type CheckResult } from '../../src/index.js';
+import type { Transactions } from '../../src/internal.js';
+import type { Coverage, Decision } from '../isolation/decision.js';
+import { ISOLATION_LEVELS } from '../isolation/levels.js';
+import { STRICT } from '../isolation/names.js';
+
+/** What the verdict of the search for a strictly serializable order says about all levels. */
+export function decisionBySearch(
+  transactions: Transactions,
+  { valid }: CheckResult,
+): Pick<Decision, 'levels' | 'coverage'> {
+  const levels = ISOLATION_LEVELS.map((level) => [level, valid === true || level === STRICT ? valid : 'unknown']);
+  return { levels: Object.fromEntries(levels) as Decision['levels'], coverage: coverageOf(transactions) };
+}
+
+/** Only the counts that do not depend on which write a read saw. */
+function coverageOf({ size, outcome, firstStep, isWrite, key, value }: Transactions): Coverage {
+  const count = (type: keyof typeof OUTCOME): number => outcome.filter((one) => one === OUTCOME[type]).length;
+  const lastWriter = new Map<number | undefined, number>();
+  let [reads, readsOfOthers] = [0, 0];
+  for (let row = 0; row < size; row++) {
+    if (outcome[row] !== OUTCOME.ok) continue;
+    for (let step = firstStep[row] as number; step < (firstStep[row + 1] as number); step++) {
+      if (isWrite[step] === 1) lastWriter.set(key[step], row);
+      else reads++;
+      if (lastWriter.get(key[step]) !== row && (value[step] as number) >= 0) readsOfOthers++;
+    }
+  }
+  return {
+    ...{ committed: count('ok'), failed: count('fail'), unknown: count('info'), reads, readsOfOthers },
+    ...{ keys: lastWriter.size, unknownButSeen: 0, keysReadLast: 0, openPairs: 0, missingAppends: 0 },
+  };
+}
