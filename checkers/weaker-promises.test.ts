@@ -4,6 +4,7 @@ import { transactionsIn } from '../src/internal.js';
 import { judgeLevel, LEVELS } from './consistency/index.js';
 import { isLinearizable } from './consistency/stronger.js';
 import { stepsOf } from './consistency/steps.js';
+import { judged, logSample } from './delivery/testing/samples.js';
 import { decideIsolation } from './isolation/decide.js';
 import { implies, ISOLATION_LEVELS } from './isolation/levels.js';
 import { STORE_MODES, storeHistory } from './isolation/testing/store.js';
@@ -98,9 +99,10 @@ describe('a weaker promise is no harder to check than a stronger one', () => {
         : { result: state[0] ?? null, state: state.slice(1) },
   };
 
+  const parts = (name: string): readonly string[] =>
+    name.replace('exactly-once', 'at-least-once+at-most-once').replace(/fifo$/, 'fifo+fifo-per-producer').split('+');
+
   it('a queue keeps each part of a promise that it keeps', async () => {
-    const parts = (name: string): readonly string[] =>
-      name.replace('exactly-once', 'at-least-once+at-most-once').replace(/fifo$/, 'fifo+fifo-per-producer').split('+');
     for (let seed = 0; seed < 20; seed++) {
       const table = tableWith([...longRun(queue, { clients: 4, seed, calls: 40 + 2 * seed, crashes: 0.02 })]);
       const held: string[] = [];
@@ -111,4 +113,21 @@ describe('a weaker promise is no harder to check than a stronger one', () => {
       expect(held).toContain('at-most-once');
     }
   });
+
+  it.each([undefined, 'loses', 'skips', 'rewinds', 'repeats', 'reorders-a-producer', 'reorders-producers'] as const)(
+    'a log keeps each part of a promise that it keeps, with the bug %s',
+    async (bug) => {
+      const held = new Set<string>();
+      for (let seed = 0; seed < 10; seed++) {
+        const sample = logSample(`weaker ${seed}`, { bugs: bug ? [bug] : [], doubt: 0.1 * (seed % 2) });
+        const kept: string[] = [];
+        for (const name of Object.keys(MODELS['log']?.promises ?? {})) {
+          if ((await judged(sample, name)).valid === true) kept.push(name);
+          else expect(kept.filter((one) => parts(name).every((part) => parts(one).includes(part)))).toEqual([]);
+        }
+        for (const name of kept) held.add(name);
+      }
+      expect(held.size).toBeGreaterThan(1);
+    },
+  );
 });
