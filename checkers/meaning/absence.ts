@@ -10,6 +10,8 @@ export const DELETE_FOUND = 'delete-found';
 const WORDS = ['empty', 'not-found', 'key-does-not-exist', 'key-not-found'];
 const IF_UNSURE =
   'If that is what it means, record it as ok with the result null. If not, record another error, such as timeout.';
+const FOUND_OR_REMOVED = 'its result says that the key existed, or is the value that it removed';
+const AS_NULL = 'Let a delete return null, or record one that found no key as fail with the error key-not-found.';
 
 /** Turns the failures that say that nothing is there into the reads that they are, and deletes into writes. */
 export function reviseAbsence(revision: Revision, terms: Terms, initial: unknown, isRun: boolean): void {
@@ -46,7 +48,7 @@ export function reviseAbsence(revision: Revision, terms: Terms, initial: unknown
   // A client that reads null tells a deleted key from one that has its first value.
   const absent = isTake || (deletes.length > 0 && readsNull) ? null : (initial ?? null);
   const foundNothing: Meaning = { f: finds, argument: null, type: 'ok', result: absent };
-  reviseDeletes(revision, deletes, terms, foundNothing, answers, (initial ?? '') === '');
+  reviseDeletes(revision, deletes, terms, foundNothing, answers, initial ?? null);
   for (const [row, certainty] of answers) {
     const meaning = isMember[f[row] as number] ? ({ f: 'contains', type: 'ok', result: false } as const) : foundNothing;
     // An update that matches no row is "not found" too.
@@ -69,24 +71,27 @@ function reviseDeletes(
   { replaces = '' }: Terms,
   foundNothing: Meaning,
   answers: ReadonlyMap<number, Certainty>,
-  beginsAbsent: boolean,
+  initial: unknown,
 ): void {
   if (rows.length === 0) return;
   const { f, outcome, names, keys, key } = revision.table;
   const absent = foundNothing.result ?? (replaces === 'put' ? '' : null);
   const write: Meaning = { f: replaces, argument: absent, result: null };
   const results = rows.map((row) => (outcome[row] === OUTCOME.ok ? revision.result(row) : undefined));
-  const counts = results.includes(1) && results.every((result) => typeof result !== 'number' || result <= 1);
-  const storesAbsent = (name: number, row: number): boolean => {
-    const value = revision.argument(row);
-    if (names[name] === 'cas') return Array.isArray(value) && value[1] === absent;
-    return (names[name] === replaces || names[name] === 'append') && value === absent;
-  };
+  const counts = results.includes(1) && results.every((result) => result === undefined || result === 0 || result === 1);
+  const isStored = (wanted: unknown): boolean =>
+    f.some((name, row) => {
+      const value = revision.argument(row);
+      if (names[name] === 'cas') return Array.isArray(value) && value[1] === wanted;
+      return (names[name] === replaces || names[name] === 'append') && value === wanted;
+    });
   // Unless some delete says that it found nothing, true only acknowledges.
   const tellsFound =
     (results.includes(false) || (counts && results.includes(0)) || rows.some((row) => answers.has(row))) &&
-    beginsAbsent &&
-    !f.some(storesAbsent);
+    (initial ?? '') === '' &&
+    !isStored(absent);
+  // Some stores answer a delete with the value that it removed.
+  const mayBeRemoved = (counts ? [0, 1] : [false]).every((value) => value === initial || isStored(value));
   for (const [i, row] of rows.entries()) {
     const result = results[i];
     if (
@@ -102,6 +107,8 @@ function reviseDeletes(
     else if (tellsFound && (result === true || (counts && result === 1)))
       revision.likely.set(row, { ...write, f: DELETE_FOUND });
     else revision.likely.set(row, write);
+    if (mayBeRemoved && (counts || typeof result === 'boolean') && result !== undefined)
+      revision.doubt({ row, whether: FOUND_OR_REMOVED, advice: AS_NULL }, revision.likely.get(row) ?? write, write);
     if (result !== undefined && result !== null && result !== '' && typeof result !== 'boolean' && !counts)
       revision.acknowledged.add(revision.name(row));
   }

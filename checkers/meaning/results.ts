@@ -64,10 +64,11 @@ function reviseExpected(revision: Revision, row: number): boolean {
 /** Whether these rows are exceptions among writes that repeat their argument. Revisions may do that by chance. */
 function contradict({ table }: Revision, rows: readonly number[]): boolean {
   const { f, key, outcome, values, argument, argument2, result, result2 } = table;
-  const name = f[rows[0] ?? -1];
+  if (rows.length === 0) return false;
+  const name = f[rows[0] as number];
   const returned = new Pairs();
   let [echoes, numbers] = [0, 0];
-  for (let row = 0; name !== undefined && row < f.length; row++) {
+  for (let row = 0; row < f.length; row++) {
     if (f[row] !== name || outcome[row] !== OUTCOME.ok) continue;
     if (result[row] === argument[row] && result2[row] === argument2[row]) echoes++;
     if (result2[row] !== -1 || typeof values.value(result[row] as number) !== 'number') continue;
@@ -75,7 +76,9 @@ function contradict({ table }: Revision, rows: readonly number[]): boolean {
     numbers++;
   }
   const isCount = rows.every((row) => values.value(result[row] as number) === 1 && result2[row] === -1);
-  return echoes > rows.length && !isCount && (numbers < echoes || returned.size < numbers);
+  const status = result[rows[0] as number];
+  const isStatus = f.every((other, row) => other !== name || outcome[row] !== OUTCOME.ok || result[row] === status);
+  return echoes > rows.length && !isCount && !isStatus && (numbers < echoes || returned.size < numbers);
 }
 
 /** Whether a list that a cas returned may be its pair [from, to], rather than a flag and a value. */
