@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { MODELS } from '../checkers/model-table.js';
 import { EXIT } from '../src/index.js';
 import { run } from './command.js';
@@ -6,7 +6,23 @@ import { historyOf, SAMPLES, type Done } from './sample-histories.js';
 
 type Options = Readonly<Record<string, string | true | undefined>>;
 
-async function check(history: string, options: Options) {
+// The advice comes from many thousands of refusals, whose stack traces would take much of the time.
+const { stackTraceLimit } = Error;
+beforeAll(() => void (Error.stackTraceLimit = 0));
+afterAll(() => void (Error.stackTraceLimit = stackTraceLimit));
+
+/** Most advice leads to the same few options, and some models share a sample. */
+const known = new Map<string, ReturnType<typeof checkAnew>>();
+
+function check(history: string, options: Options): ReturnType<typeof checkAnew> {
+  const given = Object.entries(options).filter(([, value]) => value !== undefined);
+  const id = `${given.map(String).sort().join(' ')} ${history}`;
+  const ran = known.get(id) ?? checkAnew(history, options);
+  known.set(id, ran);
+  return ran;
+}
+
+async function checkAnew(history: string, options: Options) {
   const flags = Object.entries(options).flatMap(([name, value]) =>
     value === undefined ? [] : value === true ? `--${name}` : [`--${name}`, value],
   );
@@ -203,12 +219,11 @@ describe('the question about an invalid history', () => {
   });
 
   it('is checked on all of a long history, also if only a late key shows the start', async () => {
-    const keys = Array.from({ length: 10_001 }, (_, key) => key);
-    const start = historyOf(SAMPLES['register']!, keys) + historyOf([['read', null, 0]], ['late']);
+    const start = historyOf(SAMPLES['register']!, [1, 2]).repeat(5001) + historyOf([['read', null, 0]], ['late']);
     const options = { model: 'register', keyed: true, 'time-limit': '1h' } as const;
     expect((await ask(start, options))?.options).toEqual(['--model', 'register', '--keyed', '--init', '0']);
     expect(
-      await ask(historyOf([['read', null, 0]], ['early']) + start + historyOf([['read', null, 0]], [9000]), options),
+      await ask(historyOf([['read', null, 0]], ['early']) + start + historyOf(parsed('write:4 read>0'), [3]), options),
     ).toBeUndefined();
   });
 });
