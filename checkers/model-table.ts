@@ -1,4 +1,4 @@
-import type { CheckerRef, CheckResult, OpTable, Workload } from '../src/index.js';
+import type { CheckerRef, CheckResult, Operation, OpTable, Workload } from '../src/index.js';
 import { LOG_OPERATIONS } from '../src/internal.js';
 import { checkHistory } from './check-history.js';
 import { PROMISES as LEVELS, type Level } from './consistency/levels.js';
@@ -12,6 +12,7 @@ import type { AnyModel } from './linearizable/model.js';
 import { isTransactionModel, modelOf, models, type TransactionModel } from './linearizable/models/index.js';
 import { unlessMistyped } from './linearizable/validate.js';
 import { interpreted, interpretedOperations, isDelete } from './meaning/index.js';
+import { budgetOf, remainingMs } from './shared/budget.js';
 
 /** What a history can be checked for, and how. */
 export interface Guarantee {
@@ -66,9 +67,14 @@ const REGISTERS: Pick<ModelRow, 'promises' | 'violation'> = {
       {
         sentence,
         checkers: [{ checker: 'consistency', options: { level } }],
-        checkTable: async (table, options) =>
-          (await provenLinearizable(table, options)) ??
-          interpretedOperations(table, 'cas-register', options, (meant) => judgeLevel(level as Level, meant, options)),
+        checkTable: async (table, options) => {
+          const budget = budgetOf(options);
+          const judge = (meant: readonly Operation[]): CheckResult =>
+            judgeLevel(level as Level, meant, { ...options, timeLimitMs: remainingMs(budget) });
+          return (
+            (await provenLinearizable(table, options)) ?? interpretedOperations(table, 'cas-register', options, judge)
+          );
+        },
       },
     ]),
   ),
