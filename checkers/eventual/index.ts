@@ -176,13 +176,13 @@ function refusalOf(
       message: `${showOperation(operation)}: ${why}`,
       advice,
     });
-    if (!names.includes(invoke.f))
+    if (model === 'set' && (invoke.f === 'remove' || invoke.f === 'contains'))
       return refuse(
-        `the promise knows only ${orList(names)}`,
-        model === 'set' && (invoke.f === 'remove' || invoke.f === 'contains')
-          ? 'With this operation, the history must be linearizable, and end with reads at every node that agree.'
-          : 'Record a history without this operation.',
+        'with this operation, the history must be linearizable and end with reads at every node that agree',
+        'Record such reads, or a history without this operation.',
       );
+    if (!names.includes(invoke.f))
+      return refuse(`the promise knows only ${orList(names)}`, 'Record a history without this operation.');
     const value = invoke.f !== 'read' ? invoke.value : isDone(operation) ? operation.completion.value : null;
     if (invoke.f === 'read' && Array.isArray(invoke.value) && invoke.value.length === 2)
       return refuse('a read takes no argument', 'Invoke reads with null.');
