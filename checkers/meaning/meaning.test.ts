@@ -120,6 +120,17 @@ describe('an answer that nothing is there', () => {
     expect(finding?.message).toContain('cas 6 → 7 → "no-such-key" (#2–#3, process 0, failed)');
   });
 
+  it('is not shown as a total that the system returned', async () => {
+    const [finding] = (await check('counter', 'add 6; read ! not-found')).anomalies;
+    expect(finding?.brief).toContain('answered "not-found", which is a total of 0');
+  });
+
+  it('is shown by its message if its code says nothing', () => {
+    const error = { code: 'exception', message: 'no such key' };
+    const history = events('write 6; read !').map((op) => (op.type === 'fail' ? { ...op, error } : op));
+    expect(checkLinearizable(history, 'register').anomalies[0]?.brief).toContain('with "no such key"');
+  });
+
   it('counts as a read, and is not left out', () => {
     const table = tableOf(historyOf('read ! not-found; write 6; read ! timeout').clientOperations());
     expect(evidenceIn(table, [MODELS['register']?.sequential ?? []].flat())).toMatchObject({

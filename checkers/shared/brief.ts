@@ -43,6 +43,9 @@ export function brief(operation: Operation, template: string, ...values: readonl
   };
   const parts = template
     .replace('{did}', () => actionOf(operation))
+    .replace('returned a total of {0} {for key}', (words) =>
+      recorded.completion?.type === 'fail' ? 'answered {answer} {for key}, which is a total of {0}' : words,
+    )
     .replace(/ \{(\w+) key\}/g, invoke.key === undefined ? '' : ` $1 ${isPlain(invoke.key) ? '' : 'key '}{key}`)
     .replace('{node}', node === undefined ? 'the system' : `${isPlain(node) ? '' : 'node '}{node}`)
     .split(/\{(\w+)\}/)

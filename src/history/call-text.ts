@@ -61,8 +61,9 @@ export function asAnswered({ invoke, completion }: Operation): Operation {
   const { error } = completion;
   const isAnswer = completion.type === 'fail' && error !== undefined;
   if (!isAnswer) return { invoke, completion };
-  // A list has its JSON text as its code, and a number says little.
-  const value = /^\["([^"]+)"/.exec(error.code)?.[1] ?? ((/^\d+$/.test(error.code) && error.message) || error.code);
+  // A list has its JSON text as its code, and a number or the word "exception" says little.
+  const isVague = /^(\d+|error|exception)$/i.test(error.code);
+  const value = /^\["([^"]+)"/.exec(error.code)?.[1] ?? ((isVague && error.message) || error.code);
   return { invoke, completion: { ...completion, type: 'ok', value } };
 }
 
