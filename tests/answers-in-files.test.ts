@@ -84,3 +84,23 @@ describe.each([
     expect(ran.code).toBe(code);
   });
 });
+
+it.each([
+  ['register', 'write', 4],
+  ['register --promise sequential', 'write', 4],
+  ['counter --promise eventual', 'add', 4],
+])('takes an error in the history of a run as the run does, for %s', async (model, f, value) => {
+  const error = { code: 'exception', message: 'Not Found' };
+  const events = [
+    { process: 'runner', type: 'info', f: 'phase', value: 'load' },
+    ...['invoke', 'ok'].map((type) => ({ process: 0, type, f, value })),
+    { process: 'runner', type: 'info', f: 'phase', value: 'final' },
+    ...[
+      { type: 'ok', value },
+      { type: 'fail', error },
+    ].flatMap((end) => [{ type: 'invoke' }, end].map((event) => ({ process: 0, f: 'read', value: null, ...event }))),
+  ];
+  const history = lines(...events.map((event) => JSON.stringify(event)));
+  for (const source of ['-', file('of-a-run.ndjson', history)])
+    expect((await run(['check', source, '--model', ...model.split(' ')], history)).code).toBe(0);
+});

@@ -78,7 +78,7 @@ export class Trials {
     const builder = builderOf(row.isLog ? 'log' : steps, operations.length);
     builder.circumstances = row.inFull && new Circumstances();
     for (const event of events) builder.add(event);
-    const { hasTime = true, passedOver = [] } = table;
-    return { ...this.#history, events, table: Object.assign(builder.build(), { hasTime, passedOver }) };
+    const { hasTime = true, passedOver = [], isOfRun = false } = table;
+    return { ...this.#history, events, table: Object.assign(builder.build(), { hasTime, passedOver, isOfRun }) };
   }
 }

@@ -10,7 +10,7 @@ import {
   type Operation,
   type UnknownReason,
 } from '../../src/index.js';
-import { orList, plural, showMs } from '../../src/internal.js';
+import { orList, phaseStart, plural, showMs } from '../../src/internal.js';
 import { lossBrief, lossesOf, tellLoss } from '../lost/losses.js';
 import type { Finding } from '../shared/brief.js';
 import { typeSlips } from '../shared/type-slips.js';
@@ -39,7 +39,8 @@ export function eventual({ model, init }: { readonly model: EventualModel; reado
       'write. No read has anything that failed or was never written.',
     judges: 'safety',
     check: async (history, context) => {
-      const options = { ...context, initial: init ?? context.initial, isRun: context.nodes.length > 0 };
+      const isRun = context.nodes.length > 0 || phaseStart(history.ops, 'load') !== undefined;
+      const options = { ...context, initial: init ?? context.initial, isRun };
       return interpretedOperations(history.clientOperations(), model, options, (operations) => {
         const meant = withMeanings(history, operations);
         const result = checkEventual(meant, model, options);

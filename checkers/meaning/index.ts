@@ -81,16 +81,17 @@ function isPlain({ invoke: { f, value }, completion }: Operation, model: string,
 /** A table is usually asked for twice: to weigh its evidence, and to check it. */
 const LAST = new WeakMap<OpTable, { readonly question: string; readonly revision: Revision }>();
 
-function revisionOf(table: OpTable, model: string, { initial, isRun }: MeaningOptions): Revision {
-  const question = canonical([model, initial ?? null, isRun === true]);
+function revisionOf(table: OpTable, model: string, { initial, ...options }: MeaningOptions): Revision {
+  const isRun = options.isRun === true || table.isOfRun === true;
+  const question = canonical([model, initial ?? null, isRun]);
   const last = LAST.get(table);
   if (last?.question === question) return last.revision;
   const revision = new Revision(table);
   LAST.set(table, { question, revision });
   const terms = TERMS[model];
   if (terms === undefined) return revision;
-  reviseAbsence(revision, terms, initial, isRun === true);
-  if (isRun !== true) reviseResults(revision, terms, initial);
+  reviseAbsence(revision, terms, initial, isRun);
+  if (!isRun) reviseResults(revision, terms, initial);
   return revision;
 }
 

@@ -1,6 +1,7 @@
 import { FaultlineError } from '../../errors.js';
 import type { Invoked } from '../completions.js';
 import { pairingError } from '../history.js';
+import { isRunnerNote } from '../notes.js';
 import { type Key, type Op, type OpType, type ProcessId, isClientOp, type Operation } from '../op.js';
 import type { Circumstances } from './circumstances.js';
 import { OUTCOME, valueOf, type OpTable } from './op-table.js';
@@ -39,6 +40,7 @@ export class TableBuilder {
   #open = new Int32Array(256);
   #rows: number;
   #strays = 0;
+  #isOfRun = false;
   #size = 0;
   #eventCount = 0;
   #f: Uint8Array;
@@ -105,7 +107,7 @@ export class TableBuilder {
     const { type, error } = op;
     const process = typeof of === 'number' ? of : this.#named.numberOf(of, op);
     this.circumstances?.add(op, process !== undefined);
-    if (process === undefined) return;
+    if (process === undefined) return void (this.#isOfRun ||= isRunnerNote(op, 'phase'));
     if (op.isStray === true) this.#strays++;
     op.ignored?.forEach((name) => this.ignore(name));
     if (type === 'fail' || type === 'info') {
@@ -218,6 +220,7 @@ export class TableBuilder {
       clients,
       passedOver: this.#named.passedOver,
       strays: this.#strays,
+      isOfRun: this.#isOfRun,
       ignoredFields: [...this.#ignoredFields],
       f: this.#f.subarray(0, size),
       key: this.#key.subarray(0, size),

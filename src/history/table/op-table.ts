@@ -37,6 +37,8 @@ export interface OpTable {
   readonly clients?: ReadonlyMap<string, number>;
   /** The events of other named processes, which have no rows. */
   readonly passedOver?: readonly PassedOver[];
+  /** Set if the history has the phases of a run of faultline. */
+  readonly isOfRun?: boolean;
   /** The fields of the clients' events in a file that were not read. */
   readonly ignoredFields?: readonly string[];
   /** The number of operations that belong to no session, because their client is unknown or had another open. */
