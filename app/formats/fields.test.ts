@@ -174,7 +174,12 @@ describe.each(
 it.each(['ndjson', 'json'] as const)('reads %s whose keywords have kept their colons', async (format) => {
   const events = (seen: number) =>
     [...call('txn', [[':w', ':x', 1]]), ...call('txn', [[':r', ':x', null]], { value: [[':r', ':x', seen]] })].map(
-      ({ process, type, value }) => ({ ':process': process, ':type': `:${type}`, ':f': ':txn', ':value': value }),
+      ({ process, type, value }) => ({
+        ':process': process,
+        ':type': `:${String(type)}`,
+        ':f': ':txn',
+        ':value': value,
+      }),
     );
   const check = async (seen: number) =>
     (await run(['check', '-', '--model', 'multi-register'], WRITERS[format](events(seen)))).code;

@@ -168,7 +168,7 @@ export class EdnReader {
     if (tag !== 'object' || !Array.isArray(form) || form.length !== 3) return form;
     if (typeof form[2] === 'string' && /^\[[\w.;$[]+@[\da-f]+$/.test(form[2])) return this.#omitted(JAVA_ARRAY);
     // In #object[class address text], equal objects have different addresses.
-    return form.toSpliced(1, 1);
+    return (form as readonly EdnValue[]).toSpliced(1, 1);
   }
 
   /** Returns the text between the next character and the first match of `end` that has a group. */
