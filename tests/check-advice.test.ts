@@ -15,8 +15,8 @@ afterAll(() => void (Error.stackTraceLimit = stackTraceLimit));
 const known = new Map<string, ReturnType<typeof checkAnew>>();
 
 function check(history: string, options: Options): ReturnType<typeof checkAnew> {
-  const given = Object.entries(options).filter(([, value]) => value !== undefined);
-  const id = `${given.map(String).sort().join(' ')} ${history}`;
+  const flags = Object.entries(options).filter(([, value]) => value !== undefined);
+  const id = `${flags.map(String).sort().join(' ')} ${history}`;
   const ran = known.get(id) ?? checkAnew(history, options);
   known.set(id, ran);
   return ran;

@@ -35,7 +35,8 @@ export function reviseAbsence(revision: Revision, terms: Terms, initial: unknown
     if (outcome[row] === OUTCOME.ok && name === find && result2[row] === -1) {
       if (result[row] === none) readsNull = true;
       else if (words.length > 0 && words.includes(result[row] as number)) answers.set(row, 'surely');
-    } else if (outcome[row] === OUTCOME.fail && asks[name]) {
+    } else if (outcome[row] === OUTCOME.fail && result[row] === -1) tellsMismatch ||= names[name] === 'cas';
+    else if (outcome[row] === OUTCOME.fail && asks[name]) {
       const same = `${name} ${result[row]} ${result2[row]}`;
       if (!said.has(same)) {
         const error = errorOf(revision, row);
@@ -79,11 +80,11 @@ function reviseDeletes(
   const write: Meaning = { f: replaces, argument: absent, result: null };
   const results = rows.map((row) => (outcome[row] === OUTCOME.ok ? revision.result(row) : undefined));
   const counts = results.includes(1) && results.every((result) => result === undefined || result === 0 || result === 1);
-  const isStored = (wanted: unknown): boolean =>
+  const isStored = (state: unknown): boolean =>
     f.some((name, row) => {
       const value = revision.argument(row);
-      if (names[name] === 'cas') return Array.isArray(value) && value[1] === wanted;
-      return (names[name] === replaces || names[name] === 'append') && value === wanted;
+      if (names[name] === 'cas') return Array.isArray(value) && value[1] === state;
+      return (names[name] === replaces || names[name] === 'append') && value === state;
     });
   // Unless some delete says that it found nothing, true only acknowledges.
   const tellsFound =
