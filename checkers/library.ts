@@ -85,7 +85,7 @@ export interface Result {
   /** One line. */
   readonly summary: string;
   readonly anomalies: readonly LocatedAnomaly[];
-  /** A likely misunderstanding, such as another initial value, without which an invalid history is valid. */
+  /** Suggests a change that would make an invalid history valid, such as another initial value. */
   readonly question?: string;
 }
 

@@ -27,7 +27,7 @@ export async function withQuestion(
   stated: Reading,
   limits: JudgeLimits,
 ): Promise<FileResult> {
-  // Their steps allow no other reading, and take long to put together.
+  // The steps of logs and lists have only one interpretation, and are slow to rebuild.
   if (result.valid === false && (stated.row.isLog ?? stated.row.transactions?.hasLists)) return result;
   const trials = new Trials(history, limits, result.anomalies[0]);
   if (result.reason?.kind === 'wrong-type') {
@@ -53,12 +53,12 @@ export async function withQuestion(
 /** Reads of the initial value would hide what else is wrong with these transactions. */
 function withInitAdvice(result: CheckResult): CheckResult {
   const advice =
-    'A register was read as 0 before any write. If all begin so, add `--init 0` to see what else is wrong.';
+    'A register was read as 0 before any write. If all start at 0, add `--init 0` to see what else is wrong.';
   const anomalies = result.anomalies.map((one) => (one.kind === 'never-written' ? { advice, ...one } : one));
   return { ...result, anomalies };
 }
 
-/** Adds to the refusal of an operation how the history can be checked. Returns any other error as it is. */
+/** Extends the refusal of an operation with options that would work. Returns any other error as it is. */
 export async function withBetterReading(
   error: unknown,
   history: ReadHistory,
@@ -130,7 +130,7 @@ async function remedy(trials: Trials, stated: Stated, meant: Stated = stated): P
   return chosen[0] && sentence(changes(stated, chosen[0], chosen));
 }
 
-/** Each model with and without keys. The promise and the initial state may have to go. */
+/** Each model with and without keys. The promise and the initial state are dropped where they do not fit. */
 function readings({ sample }: Trials, meant: Stated, rewritable: boolean): readonly Reading[] {
   const names = new Set(sample.flatMap(({ invoke, completion }) => (completion?.type === 'fail' ? [] : invoke.f)));
   const promises = new Set([meant.promise, names.has('broadcast') ? EVENTUAL : undefined]);
@@ -150,7 +150,7 @@ function isAccepted({ error, reason }: Outcome): boolean {
   return error === undefined && reason?.kind !== 'wrong-type';
 }
 
-/** Why no option helps. It names none, which would send the user in a circle. */
+/** Explains why no option helps. Suggesting one anyway would send the user in circles. */
 async function deadEnd(trials: Trials, stated: Reading, { hint }: FaultlineError): Promise<string> {
   const isOfTuples = hint === undefined && !stated.keyed && trials.sample.some(hasKey);
   const plain = isOfTuples ? trials.all().find((operation) => !hasKey(operation)) : undefined;
@@ -159,7 +159,7 @@ async function deadEnd(trials: Trials, stated: Reading, { hint }: FaultlineError
   const { error } = isOfTuples ? await trials.onWhole({ ...stated, keyed: true }, stated, withKeys, 0) : {};
   return error === undefined
     ? 'No other model accepts this history.'
-    : `No model accepts this history. With its keys taken apart: ${messageOf(error)}.`;
+    : `No model accepts this history. With the keys split from the values: ${messageOf(error)}.`;
 }
 
 /** The steps from one reading to another, or to any of several that differ only in the model. */

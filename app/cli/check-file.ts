@@ -49,7 +49,7 @@ export async function judgeFile(
     reading = { row: rowOf(source, options.model), promise: options.level, keyed: options.keyed, init: options.init };
     guaranteeOf(reading);
   } catch (error) {
-    // Only the history can tell which model to suggest. Nobody should have to type one to learn of a missing option.
+    // Suggesting a model needs the history, but nobody should have to type one in to learn that --model is missing.
     if (source === '-' && options.model === undefined) throw error;
     const read = await readTable(source, options, ANY_ROW, context, undefined).catch((unread: unknown) => {
       if (options.keyed === true) throw unread;

@@ -21,7 +21,7 @@ export async function judgeInAnyOrder<T extends CheckedFile>(
 ): Promise<T & { readonly order?: Order }> {
   const stdin = source === '-' ? new Replayable(context.stdin as AsyncIterable<Uint8Array>) : undefined;
   const canRepeat = () => stdin?.isWhole ?? (statSync(source).isFile() && statSync(source).size <= MAX_BYTES);
-  // A copy would read `signal`, after which Ctrl-C no longer ends the process.
+  // Spreading the context would call the getter `signal`, after which Ctrl-C no longer ends the process.
   const quiet = Object.create(context, { err: { value: () => undefined } }) as CliContext;
   const by = (order: Order, how: CliContext) => orError(judge(how, { stdin, order }), isUnsortable);
   const seen = { doubt: false };

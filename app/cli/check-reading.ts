@@ -80,7 +80,7 @@ export async function judgeAs(
   return { result, judged, evidence };
 }
 
-/** Rejects an operation that may have taken effect and that the model lacks. To ignore it would falsify the verdict. */
+/** Rejects an operation that may have taken effect and that the model lacks. Ignoring it could change the verdict. */
 function assertOperations(table: OpTable, { name, operations, ignores }: ModelRow): void {
   const isStrange = table.names.map((f) => !Object.hasOwn(operations, f) && ignores?.test(f) !== true);
   if (!isStrange.includes(true)) return;

@@ -13,7 +13,7 @@ const SHARE = 0.25;
 /** The result of a trial, or what it threw. */
 export type Outcome = Partial<CheckResult> & { readonly error?: unknown };
 
-/** Checks a history in other ways than it was asked for. It is not read again, which standard input would not allow. */
+/** Checks a history with other options than the user's. It reuses the table, as standard input cannot be reread. */
 export class Trials {
   readonly sample: readonly Operation[];
   readonly isWhole: boolean;
@@ -26,7 +26,7 @@ export class Trials {
     const { table, events } = history;
     this.#history = history;
     this.#limits = limits;
-    // A table does not keep the marks of final reads, and seldom times or nodes.
+    // A table drops the marks of final reads, and usually times and nodes.
     const whole = (event: Op): Op => ({ ...(events?.[event.index] ?? event), process: event.process });
     this.#at = (row) => {
       const { invoke, completion } = table.operation(row);

@@ -23,7 +23,7 @@ export type Order = (typeof ORDERS)[number];
 /** The index and time that an event has in its file. */
 export type Stamp = Readonly<Record<'index' | 'time', number | undefined>>;
 
-/** Who wants to know about the order of a file. */
+/** Callbacks that observe the order of a file's events. */
 export interface OrderWatch {
   /** Receives the index and time of each event, which may then be in any order. */
   readonly onStamp?: ((stamp: Stamp) => void) | undefined;

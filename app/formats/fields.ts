@@ -22,7 +22,7 @@ const READ = new Set([
   ...KAFKA_FIELDS,
 ]);
 
-/** What people call the fields, as `bareName` spells it. The first that an event has counts. */
+/** Common names for each field, normalized by `bareName`. The first one that an event has is used. */
 export const NAMES = {
   index: ['index'],
   time: ['time', 'timestamp', 'timens', 'timeus', 'timems', 'tns'],
@@ -35,7 +35,7 @@ export const NAMES = {
 } as const;
 export const ARGUMENT_NAMES = ['value', 'val', 'v', 'input', 'argument', 'arg', 'args'] as const;
 export const RESULT_NAMES = ['result', 'output', 'response'] as const;
-/** Fields in which `false` takes back what a completion seems to say. */
+/** Flags whose value `false` overrides what a completion seems to say. */
 export const FLAG_NAMES = {
   found: ['found', 'exists'],
   ok: ['ok', 'success', 'succeeded', 'swapped', 'applied'],
@@ -71,7 +71,7 @@ export function typeCalled(word: unknown): string | undefined {
 }
 
 /** `ClientId`, `client_id` and `:client-id` are all `clientid`. */
-export const bareName = (name: string): string => name.toLowerCase().replace(/[-_ :]/g, '');
+const bareName = (name: string): string => name.toLowerCase().replace(/[-_ :]/g, '');
 
 /** Whether a field that is not one of the usual may change what an event says. */
 export const mayMatter = (name: string): boolean => KAFKA_FIELDS.includes(name) || ALL_NAMES.has(bareName(name));
@@ -99,7 +99,7 @@ function hasOtherTime(fields: Fields): boolean {
   return typeof time === 'string' ? nanosecondsOf(time) !== undefined : isNumber(time) && time >= 0;
 }
 
-/** Programs that write the variants of an enumeration, such as `Invoke`, spell their operations in the same way. */
+/** A program that capitalizes types, as in `Invoke`, capitalizes its operations too. */
 function withUsualType(fields: Fields): Fields {
   const { type, f } = fields;
   const usual = typeCalled(type) ?? type;
@@ -125,14 +125,14 @@ export function nanosecondsOf(date: string): number | undefined {
   return ms > 0 ? exactNumber(`${ms / 1000}${fraction.padEnd(9, '0')}`) : undefined;
 }
 
-/** The cause and remedy if a record is no event, but holds the whole history in one of its fields. */
+/** The cause and remedy if a record is not an event, but holds the whole history in one of its fields. */
 export function wrapperProblem(fields: Fields): readonly [message: string, hint: string] | undefined {
   if ((fields.type ?? fields.process ?? fields.f) !== undefined) return undefined;
   const isHistory = (list: unknown): boolean => Array.isArray(list) && isRecord(list[0]) && !isNumber(list[0]);
   const name = Object.keys(fields).find((one) => one !== 'value' && isHistory(fields[one]));
   if (name === undefined) return undefined;
-  const hint = `Pass only that list. In JSON, jq '.[${JSON.stringify(name)}]' takes it out.`;
-  return [`this is no event, but its field ${name} has a list of records`, hint];
+  const hint = `Pass only that list. In JSON, jq '.[${JSON.stringify(name)}]' extracts it.`;
+  return [`this is not an event, but its field ${name} has a list of records`, hint];
 }
 
 /** Gives each name in `names` that is missing to the first field that is called by one of its other names. */

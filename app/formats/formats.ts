@@ -141,7 +141,7 @@ export const FORMAT_NAMES = Object.keys(FORMATS) as readonly HistoryFormat[];
 
 /** The number of bytes that is first used to detect a format. */
 export const SAMPLE_BYTES = 64 * 1024;
-/** Fewer characters after the blanks and comments of a sample may be too few to tell the formats apart. */
+/** How many characters a sample needs after its blanks and comments to tell the formats apart. */
 const TELLING = 256;
 
 function sampleOf(bytes: Buffer, name: string): Sample {
@@ -176,7 +176,7 @@ export function detectFormat(bytes: Buffer, name: string): HistoryFormat {
         titleHint(text, name) ??
         (isTable(start)
           ? TABLE_HINT
-          : `Specify the format with --format, or rewrite the history in one. The formats are ${known}.`),
+          : `Specify the format with --format, or rewrite the history in a supported one. The formats are ${known}.`),
     },
   );
 }
@@ -208,7 +208,7 @@ export function ndjsonLine(op: Op): string {
 /** Splits [key, value] tuples into key and value. */
 async function* withKeys(batches: Batches, options: ImportOptions): Batches {
   const { Assembler } = await import('./import/assemble.js');
-  // The reader has seen to the order.
+  // The reader has already checked the order.
   const assembler = new Assembler({ ...options, onStamp: () => undefined });
   for await (const batch of batches) yield batch.map((op) => assembler.add({ ...op, place: { line: op.index + 1 } }));
 }

@@ -13,7 +13,7 @@ const UNPACK = 'Unpack it, and pass the history in it, such as history.ndjson or
 const JEPSEN = 'Pass history.edn or history.txt from the same folder.';
 const piped = (program: string): string => `Unpack it first, or pipe it: ${program} -dc FILE | faultline check - ...`;
 
-/** Files that are taken for histories: a pattern of their first bytes, what they are, and the remedy. */
+/** Files that people mistake for histories: a pattern of their first bytes, what they are, and the remedy. */
 const OTHER_FILES: readonly (readonly [start: RegExp, what: string, hint: string])[] = [
   [/^504b0(304|506)/, 'a zip archive', UNPACK],
   [/^.{514}7573746172(00|2020)/, 'a tar archive', UNPACK],

@@ -12,7 +12,7 @@ interface Limits {
 /** Checks the operations as another model, or from another initial state. */
 type Check = (operations: readonly Operation[], model: string, limits: Limits) => Verdict;
 
-/** Adds a likely misunderstanding to an invalid result, if the history is valid without it. */
+/** Adds a `question` to an invalid result if a likely change would make the history valid. */
 export function withQuestion<R extends { readonly valid: Verdict; readonly anomalies: readonly Anomaly[] }>(
   result: R,
   { operations, model, limits }: { operations: readonly Operation[]; model: string; limits: Limits },

@@ -208,7 +208,7 @@ export class Flaws {
     }
   }
 
-  /** The gaps between the stretches that have known records, with the first slot and the number of those. */
+  /** Finds the gaps between stretches that contain known records, each with its first slot and its record count. */
   #gapsIn(partition: Partition, stretches: Spans, isMixed: boolean): Gaps {
     const found: Gaps = { gaps: new Spans(), firsts: [], counts: [] };
     const ledger = this.#ledger;

@@ -139,7 +139,7 @@ function tallyOf(ledger: Ledger): { confirmed: number; read: number; delays: Flo
   return { confirmed, read, delays: delays.subarray(0, timed) };
 }
 
-/** A history can lose a great many, so all that is known about one is looked up when it is needed. */
+/** A history can lose a great many records, so their details are looked up on demand. */
 class LostRecord implements LostElement {
   readonly wasRead = false;
 

@@ -21,7 +21,7 @@ export interface MeaningOptions {
   readonly isRun?: boolean | undefined;
 }
 
-/** The name by which `interpreted` knows a model. A model of the user's says for itself what its results mean. */
+/** The name by which `interpreted` knows a model. A custom model has none, as it interprets its own results. */
 export function builtInName(model: AnyModel): string {
   return models[model.name] === model ? model.name : '';
 }
@@ -70,7 +70,7 @@ export function interpretedOperations<R extends CheckResult | Promise<CheckResul
   });
 }
 
-/** Spares most histories the making of a table. */
+/** Whether an operation needs no interpretation. If none does, no table is built. */
 function isPlain({ invoke: { f, value }, completion }: Operation, model: string, { isRun }: MeaningOptions): boolean {
   if (isDelete(model, f)) return false;
   if (completion?.type !== 'ok') return !(completion?.error && saysNothingThere(f, completion.error, isRun));
@@ -119,7 +119,7 @@ function judged<R extends CheckResult | Promise<CheckResult>>(
   });
 }
 
-/** The library checks without promises, and the command with them. */
+/** Handles both kinds of result, because the library checks synchronously and the command asynchronously. */
 function after<R extends CheckResult | Promise<CheckResult>>(
   result: R,
   next: (result: CheckResult) => R | CheckResult,
@@ -139,7 +139,7 @@ function unclear(table: OpTable, { row, whether, advice }: Doubt): CheckResult {
 
 const AS_REGISTER = new Map(Object.entries({ get: 'read', put: 'write' }));
 
-/** Whether a key-value store is given other values than strings. Nothing can be appended to those. */
+/** Whether a key-value store is given values other than strings. Nothing can be appended to those. */
 function holdsMoreThanText({ names, f, values, argument, argument2 }: OpTable): boolean {
   const put = names.indexOf('put');
   const isText = (row: number): boolean =>

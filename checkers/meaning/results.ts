@@ -1,11 +1,11 @@
-/** The changes whose completion says more than that they happened. */
+/** Interprets the results of writes and other changes: refusals, stored values and mere acknowledgments. */
 import { OUTCOME } from '../../src/index.js';
 import { Pairs } from '../../src/internal.js';
 import type { Revision } from './revision.js';
 import { replyOf, type Terms } from './terms.js';
 
 const CONDITIONAL = ['cas', 'acquire', 'release'];
-const AS_FAILURE = 'Record it as fail if it had no effect, as info if that is unknown, and else with the result true.';
+const AS_FAILURE = 'Record it as fail if it had no effect, as info if that is unknown, or else as ok with true.';
 const AS_WRITTEN = 'Record the value that was stored in the invocation too, or let the completion return null.';
 
 const CONTRADICTS = 'the invocation or the completion is right: they contradict each other';

@@ -19,13 +19,13 @@ export interface Doubt {
 /** Collects what the operations of a table amount to, without changing the table. */
 export class Revision {
   readonly table: OpTable;
-  /** What the words most likely mean, and what they mean at the least. */
+  /** For each row, its most likely meaning and its weakest one. */
   readonly likely = new Map<number, Meaning>();
   readonly least = new Map<number, Meaning>();
   readonly doubts: Doubt[] = [];
   /** A doubt that leaves nothing to check. */
   obstacle: Doubt | undefined;
-  /** The names of the changes that returned something else than their argument, such as a revision. */
+  /** The names of the changes that returned something other than their argument, such as a revision. */
   readonly acknowledged = new Set<string>();
 
   constructor(table: OpTable) {

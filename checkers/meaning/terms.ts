@@ -15,7 +15,7 @@ export interface Terms {
   readonly checks?: 'number' | 'boolean';
   /** Set if `finds` returns a list of what was stored. */
   readonly isList?: true;
-  /** Set if an answer that there is nothing shows nothing. */
+  /** Set if "empty" proves nothing, because the object may hold elements back. */
   readonly mayWithhold?: true;
 }
 
@@ -55,14 +55,14 @@ export function isDelete(model: string, f: string): boolean {
 /** `maybe` marks words that clients also use for something else. */
 export type Certainty = 'surely' | 'maybe' | undefined;
 
-/** Between its words may stand the key itself, in quotes or with a digit: `key "x" not found`. */
+/** The key itself may appear between the words, if it is quoted or has a digit: `key "x" not found`. */
 const NO_KEY = /(?<![a-z])(err)?key( (["']|\S{0,40}\d)\S{0,40})?\W*(does\W*n.?t\W*exist|((wa|i)s\W*)?not\W*found)/;
-/** ZooKeeper says NoNode of a key. NoNodeAvailable is an outage, and nonode@nohost an Erlang node. */
+/** NoNode is ZooKeeper's missing key. NoNodeAvailable is an outage, and nonode@nohost an Erlang node. */
 const NO_SUCH_KEY = /(?<![a-z])key\W*missing|no\W*such\W*key(?!space|store)|nonode(exception|error)?(?![a-z@])/;
 const NO_KEY_CODE = /^((err)?no(key|value)|missingkey|(no)?(document|record|row|entry|item|object)notfound)$/;
 const NOT_FOUND = /^(err)?(notfound|doesnotexist|nonexistent|absent)$/;
 const NO_ELEMENT = /^((queue|stack|heap)?(is)?empty(queue|stack|heap)?|no(such)?(element|item)s?)(exception|error)?$/;
-/** Keys that are no data. MySQL's codes begin with ER_, and MongoDB says KeyNotFound of the key for an HMAC. */
+/** Keys that do not name data. MySQL's codes begin with ER_, and MongoDB's KeyNotFound is about HMACs. */
 const OTHER_KEY = [
   /\b(api|ssh|tls|host|access|auth|secret|encryption|signing|private|public|license|session|config\w*)\W*key/,
   /\b(primary|foreign|shard|partition|routing|idempotency|leader|master)\W*key|^er\W|hmac/,

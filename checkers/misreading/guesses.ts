@@ -2,11 +2,11 @@ import { canonical, type Anomaly, type Operation, type OpTable } from '../../src
 import { initialStates } from './initial-states.js';
 import { hasKey, outermost, renamed, withKeys, type Rewrite } from './rewrites.js';
 
-/** What the owner of an invalid history may have meant. It counts only once the history is valid that way. */
+/** What the user may have meant by an invalid history. It is suggested only if it makes the history valid. */
 export interface Guess {
   readonly question: string;
   readonly model?: string;
-  /** Undefined as the value stands for the model's own initial state. */
+  /** A `value` of undefined selects the model's default initial state. */
   readonly init?: { readonly value: unknown };
   readonly keyed?: true;
   readonly rewrite?: Rewrite;
@@ -14,10 +14,10 @@ export interface Guess {
   readonly edit?: string;
 }
 
-/** A history of up to WHOLE operations is its own sample. Of a longer one, the first PART are taken. */
+/** A history of up to WHOLE operations is sampled whole. A longer one is cut to its first PART. */
 const WHOLE = 20_000;
 const PART = 2000;
-/** Fewer removals fit another order by chance. */
+/** With fewer removals, another order could fit by chance. */
 const MIN_REMOVALS = 3;
 
 /** The insertion and the removal of each model that hands out its elements in some order. */
@@ -28,7 +28,7 @@ const ORDERS: Readonly<Record<string, readonly [string, string, string]>> = {
 };
 
 /**
- * The beginning of a history, and that of the key of a finding. A misunderstanding affects a history throughout, so it
+ * Samples the start of a history, and the start of a finding's key. A misunderstanding affects the whole history, so it
  * shows there. What ends after the cut is left open, because it may have seen operations that are not in the sample.
  */
 export function sampleOf(table: OpTable, finding?: Anomaly, at = (row: number) => table.operation(row)): Operation[] {

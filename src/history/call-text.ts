@@ -6,7 +6,7 @@ import type { Operation } from './op.js';
 
 /** For these calls, unlike for a read, a null result carries no information. */
 const WITHOUT_RESULT = ['acquire', 'release', 'enqueue', 'ack', 'nack', 'delete', 'del'];
-/** The steps by which a transaction of any name is known. */
+/** The steps that identify a transaction, whatever its name. */
 const STEP = /^(r|w|read|write|append)$/;
 /** A transaction drops steps before it gives a value fewer characters than this. */
 const STEP_VALUE = 16;

@@ -57,7 +57,7 @@ export function isClientOp(op: Pick<Op, 'process'>): boolean {
 export interface Operation {
   readonly invoke: Op;
   readonly completion?: Op;
-  /** The events as the history has them, if a checker has put them another way, such as a delete as a write. */
+  /** The original events, if a checker has rewritten them, for example a delete as a write. */
   readonly recorded?: Operation;
 }
 

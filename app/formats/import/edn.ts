@@ -37,7 +37,7 @@ const [SEMICOLON, HASH, UNDERSCORE, QUOTE, BACKSLASH] = [0x3b, 0x23, 0x5f, 0x22,
 
 /** Maximum nesting depth. */
 const MAX_DEPTH = 500;
-/** The longest JSON text of a key that is a collection. Its escapes double with each map that is a key in a key. */
+/** The longest JSON text of a key that is a collection. Its escapes double with each level of nested keys. */
 const MAX_KEY = 2 ** 20;
 
 /** Thrown when a chunk ends inside a form and more input may follow. */

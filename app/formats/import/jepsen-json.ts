@@ -49,7 +49,7 @@ export class JsonEvents implements PieceEvents {
     if (last) yield* this.#assembler.end();
   }
 
-  /** Passes over a bracket of the list. */
+  /** Consumes a bracket of the list. */
   #pass(character: string): void {
     if (character === '[' && this.#state === 'start') this.#state = 'list';
     else if (character === ']' && this.#state === 'list') this.#state = 'closed';

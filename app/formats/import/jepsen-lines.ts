@@ -142,7 +142,7 @@ class EventLines {
 
   read(text: string, place: Required<Place>, terminated: boolean): Op | undefined {
     if (terminated) return this.#assembler.add(this.#event(text, place));
-    // Lines that have lost their ends would pass for one that was cut off.
+    // Several lines without their line ends would look like one that was cut off.
     if (NEXT_EVENT.test(text.replace(/"[^"]*"/g, '""')))
       throw formatError(this.#options.source, { line: place.line }, 'two events on one line', OWN_LINES);
     const torn = { line: place.line, text: text.slice(0, 200) };

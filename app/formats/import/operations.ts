@@ -104,7 +104,7 @@ export class Operations {
     if ((rest.f ?? null) === null && !Array.isArray(rest.value)) throw this.#error(place, 'the operation has no name');
     const invoke = eventOf({ ...rest, type: 'invoke' }, this.#source, place);
     const isRead = READS.includes(invoke.f);
-    // A failure may say that nothing is there. It is safe for any read, which has no effect to be in doubt about.
+    // A failure may say that nothing is there. Any read can safely count as failed, as it has no effect.
     const code = errorOf(error)?.code.replace(/[\W_]/g, '');
     const hasFailed = code !== undefined && (isRead || (ASKING.includes(invoke.f) && NOTHING.test(code)));
     const outcome = type ?? (hasFailed ? 'fail' : isInDoubt ? 'info' : 'ok');
@@ -154,7 +154,7 @@ export class Operations {
     } = isMap(answered) ? renamed(answered, OUTPUT) : { result: answered };
     const name = typeof f === 'string' ? f.toLowerCase() : key === undefined ? undefined : NUMBERED[f as number];
     const [strange] = Object.entries({ ...input, ...output }).filter(([, field]) => !isEmpty(field));
-    // An append of nothing is rather a delete, in another numbering.
+    // An empty append is probably a delete from a model that numbers its operations differently.
     if (name === undefined || strange !== undefined || (f === 2 && isEmpty(value))) {
       const what = strange === undefined ? `the input ${shorten(jsonOf(written), 60)}` : `the field ${strange[0]}`;
       const hint = `Only your own model knows its meaning, so rewrite the operations. ${HINT}`;
