@@ -4,6 +4,7 @@ export { holdsData, isJournal } from './history/data-files.js';
 export * from './history/group-by.js';
 export * from './history/call-text.js';
 export { isReadStep, stepsOf } from './history/changes.js';
+export { keyedPair } from './history/keyed-pair.js';
 export * from './history/notes.js';
 export * from './history/step-words.js';
 export * from './log-tail.js';

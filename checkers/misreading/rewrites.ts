@@ -1,28 +1,12 @@
-import { canonical, isNumber, type Key, type Op, type Operation } from '../../src/index.js';
+import { canonical, type Key, type Op, type Operation } from '../../src/index.js';
+import { keyedPair } from '../../src/internal.js';
 
 /** Another way to read the operations of a history. */
 export type Rewrite = (operations: readonly Operation[]) => readonly Operation[];
 
-const STEPS: readonly unknown[] = ['r', 'read', 'w', 'write', 'append', 'send', 'poll'];
-
-/** A key may be a tuple such as [table, row], but not the first step of a transaction. */
-function isKey(key: unknown): boolean {
-  if (!Array.isArray(key)) return typeof key === 'string' || isNumber(key);
-  return key.length > 0 && key.every(isKey) && !STEPS.includes(key[0]);
-}
-
-function isTuple(value: unknown): value is readonly [unknown, unknown] {
-  return Array.isArray(value) && value.length === 2 && isKey(value[0]);
-}
-
-/** A cas may also be [key from to]. */
-function paired({ f, value }: Op): unknown {
-  return f === 'cas' && Array.isArray(value) && value.length === 3 ? [value[0], value.slice(1)] : value;
-}
-
 /** Whether `--keyed` can read the operation. */
 export function hasKey({ invoke }: Operation): boolean {
-  return invoke.key !== undefined || isTuple(paired(invoke));
+  return invoke.key !== undefined || keyedPair(invoke.f, invoke.value) !== undefined;
 }
 
 function eachEvent(change: (event: Op, invoke: Op) => Op): Rewrite {
@@ -35,10 +19,10 @@ function eachEvent(change: (event: Op, invoke: Op) => Op): Rewrite {
 
 /** Takes [key value] tuples apart, as `--keyed` does. */
 export const withKeys: Rewrite = eachEvent((event, invoke) => {
-  const [asked, said] = [paired(invoke), paired(event)];
-  if (invoke.key !== undefined || !isTuple(asked)) return event;
+  const [asked, said] = [keyedPair(invoke.f, invoke.value), keyedPair(event.f, event.value)];
+  if (invoke.key !== undefined || asked === undefined) return event;
   const name = canonical(asked[0]);
-  const value = isTuple(said) && canonical(said[0]) === name ? said[1] : event.value;
+  const value = said !== undefined && canonical(said[0]) === name ? said[1] : event.value;
   return { ...event, key: Array.isArray(asked[0]) ? name : (asked[0] as Key), value };
 });
 

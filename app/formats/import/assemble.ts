@@ -3,6 +3,7 @@ import { contradictionOf, type Invoked } from '../../../src/history/completions.
 import { isOperationRecord, type Fields } from '../fields.js';
 import { EventOrder, ORDER_HINT, type OrderWatch } from '../event-order.js';
 import { isNumber } from '../../../src/history/exact-number.js';
+import { keyedPair } from '../../../src/history/keyed-pair.js';
 import type { Key, Op, ProcessId } from '../../../src/history/op.js';
 import { isNamedClient, type IsOperation, type ReadOp } from '../../../src/history/table/index.js';
 import { eventOf, keyOf } from './event-of.js';
@@ -11,7 +12,6 @@ import { Nameless } from './nameless.js';
 import { Operations } from './operations.js';
 import { formatError, type Place } from './text-error.js';
 
-const STEP_NAMES: readonly unknown[] = ['r', 'read', 'w', 'write', 'append', 'send', 'poll'];
 const UNPAIRED_HINT =
   'Every completion must follow an invocation by the same process. An excerpt cannot be checked, because it lacks ' +
   'the earlier writes.';
@@ -139,12 +139,10 @@ function splitKey(
   invoked: Invoked | undefined,
   hasKeys: boolean,
 ): Omit<Invoked, 'f'> {
-  const { type, f } = event;
-  // Programs that do without jepsen.independent often write a cas as [key from to].
-  const isFlat = f === 'cas' && Array.isArray(event.value) && event.value.length === 3;
-  const value = isFlat ? [(event.value as unknown[])[0], (event.value as unknown[]).slice(1)] : event.value;
-  if (Array.isArray(value) && value.length === 2 && isKey(value[0])) {
-    const [written, inner] = value as readonly unknown[];
+  const { type, f, value } = event;
+  const pair = keyedPair(f, value);
+  if (pair !== undefined) {
+    const [written, inner] = pair;
     const key = keyOf(written);
     // Failed and unknown outcomes often carry a reason instead, such as [:timeout "no answer"].
     const isReason = (type === 'fail' || type === 'info') && !isNumber(written) && key !== invoked?.key;
@@ -162,10 +160,4 @@ function splitKey(
         ? 'The operations before it have keys. Give it one too, or remove --keyed if those are not keys.'
         : 'Remove --keyed if the values contain no keys.',
   );
-}
-
-/** A key may be a tuple such as [table, row], but not the first step of a transaction. */
-function isKey(key: unknown): boolean {
-  if (!Array.isArray(key)) return typeof key === 'string' || isNumber(key);
-  return key.length > 0 && key.every(isKey) && !STEP_NAMES.includes(key[0]);
 }
