@@ -56,8 +56,13 @@ describe('advice on the options of check', () => {
 
   it.each(files)('leads to a verdict on $model (keyed: $keyed) in two steps', async ({ model, keyed, history }) => {
     expect((await check(history, { model, keyed })).code).toBe(EXIT.valid);
+    // The models that know none of its operations all refuse it by their names, so they take turns.
+    const turn = files.findIndex((file) => file.model === model && file.keyed === keyed) % 8;
+    const others = Object.values(MODELS).flatMap(({ name, operations, transactions }, i) =>
+      i % 8 === turn || transactions || SAMPLES[model]!.some(([f]) => f in operations) ? name : [],
+    );
     const wrong: Options[] = [
-      ...[...Object.keys(MODELS), 'lin-kv', 'nonsense'].map((other) => ({ model: other })),
+      ...[...others, 'lin-kv', 'nonsense'].map((other) => ({ model: other })),
       { model: 'set', promise: 'eventual' },
       { model: 'register', promise: 'sequential' },
       { model: 'multi-register', promise: 'serializable' },
