@@ -8,6 +8,7 @@ export { keyedPair } from './history/keyed-pair.js';
 export * from './history/notes.js';
 export * from './history/step-words.js';
 export * from './log-tail.js';
+export { noteForwarder } from './control/forwarders.js';
 export * from './plugin/bank.js';
 export { EVENTUAL } from './plugin/workload.js';
 export * from './text.js';

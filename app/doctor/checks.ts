@@ -1,4 +1,5 @@
 import type { Node } from '../../src/control/cluster.js';
+import { forwarderAt } from '../../src/control/forwarders.js';
 import { messageOf } from '../../src/errors.js';
 import { changesData } from '../../src/history/changes.js';
 import type { Op } from '../../src/history/op.js';
@@ -169,10 +170,10 @@ export async function checkUnreachable(trial: DoctorTrial): Promise<readonly Doc
           'or through a service manager.',
       ),
     ];
-  return [ok('stopping', 'a killed node no longer accepts connections'), await unreachableOf(trial)];
+  return [ok('stopping', 'a killed node no longer accepts connections'), await unreachableOf(trial, node)];
 }
 
-async function unreachableOf(trial: DoctorTrial): Promise<DoctorFinding> {
+async function unreachableOf(trial: DoctorTrial, node: Node): Promise<DoctorFinding> {
   // The first operation may hit the broken connection and end as unknown.
   const [, ...completions] = await trial.perform({ count: 8, thread: 0 });
   const hung = completions.find(
@@ -185,6 +186,9 @@ async function unreachableOf(trial: DoctorTrial): Promise<DoctorFinding> {
       'Turn off reconnecting and queueing in the client library, so that a refused connection fails immediately.',
     );
   const doubtful = completions.find(({ type }) => type === 'info');
+  const [port] = trial.run.system.ports;
+  if (doubtful !== undefined && port !== undefined && forwarderAt(node.endpoint(port)) !== undefined)
+    return notChecked('unreachable', 'the tunnel to a stopped node still accepts connections');
   if (doubtful !== undefined)
     return failure(
       'unreachable',

@@ -1,10 +1,13 @@
 import { connect } from 'node:net';
 import type { Endpoint } from '../control/cluster.js';
+import { forwarderAt } from '../control/forwarders.js';
 
 const CONNECT_MS = 1000;
 
 /** Tries to connect to an address. Returns the reason if that fails, or undefined if it succeeds. */
 export function whyUnreachable(endpoint: Endpoint): Promise<string | undefined> {
+  const probe = forwarderAt(endpoint);
+  if (probe !== undefined) return probe();
   return new Promise((resolve) => {
     const socket = connect({ ...endpoint, timeout: CONNECT_MS });
     const done = (why?: string): void => {

@@ -40,6 +40,24 @@ it('passes on a reset', async () => {
   await expect(buffer(socket)).rejects.toMatchObject({ code: 'ECONNRESET' });
 });
 
+it('tells whether the far end can connect', async () => {
+  const endpoint = await serve((socket) => socket.destroy());
+  expect(await near.probe(endpoint)).toBeUndefined();
+  await once((servers.pop() as Server).close(), 'close');
+  expect(await near.probe(endpoint)).toContain('ECONNREFUSED');
+});
+
+it('ends all that waits, and all that follows, if its input breaks off within a message', async () => {
+  const input = new PassThrough();
+  const broken = new Multiplexer(input, new PassThrough(), 'near');
+  const entrance = await serve((socket) => broken.open(socket, entrance));
+  const probing = broken.probe(entrance);
+  input.end('[1,"data","aGFsZiBv');
+  expect(await probing).toBe('the tunnel has closed');
+  expect(await broken.probe(entrance)).toBe('the tunnel has closed');
+  await expect(buffer(connect(entrance))).rejects.toMatchObject({ code: 'ECONNRESET' });
+});
+
 it("uses an address that answers only if the route to it leads into the node's bridge", async () => {
   const endpoint = await serve((socket) => socket.destroy());
   const bridgeAt = (address: string) => ({ bridge: [{ address }] as NetworkInterfaceInfo[] });

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import type Docker from 'dockerode';
 import { FaultlineError, type ClusterContext, type Endpoint, type ProvisionRequest } from '../../../src/index.js';
+import { noteForwarder } from '../../../src/internal.js';
 import { removeContainer, withDeadline } from '../deadline.js';
 import { startFailure } from '../holder.js';
 import { helperIdentity } from '../labels.js';
@@ -54,12 +55,18 @@ export async function openTunnel(
     return async (target) => {
       const server = createServer(SOCKET_OPTIONS, (socket) => {
         const endpoint = target();
-        if (endpoint === undefined) socket.resetAndDestroy();
+        if (endpoint === undefined) socket.on('error', () => undefined).resetAndDestroy();
         else multiplexer.open(socket, endpoint);
       });
       defer('release', () => void server.close());
       await once(server.listen(0, '127.0.0.1'), 'listening');
-      return { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+      const here = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+      const noted = noteForwarder(here, async () => {
+        const endpoint = target();
+        return endpoint === undefined ? 'the node is down' : multiplexer.probe(endpoint);
+      });
+      defer('release', () => noted[Symbol.dispose]());
+      return here;
     };
   } catch (cause) {
     throw startFailure(runId, 'the tunnel', cause);
