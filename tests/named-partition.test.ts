@@ -4,6 +4,7 @@ import { faultPhrase } from '../app/run/judge/fault-phrase.js';
 import { planRun } from '../app/run/plan/plan.js';
 import { runInMemory } from '../app/run/run.js';
 import { onFewerNodes } from '../app/search/shrink/script-edit.js';
+import { faultNames } from '../app/store/fault-names.js';
 import { faultsOf, History } from '../src/index.js';
 
 const { signal } = new AbortController();
@@ -41,6 +42,7 @@ describe('a partition between named nodes', () => {
     expect(verdict).toBe('invalid');
     const script = { faults: [{ nemesis: 'partition', atMs: 0, untilMs: 1, value: { kind: faults[0]?.kind } }] };
     expect(onFewerNodes({ ...plan, script }, 3)).toBeUndefined();
+    expect(faultNames({ nemeses: plan.nemeses, script })).toEqual(['partition/split:n1+n2/n3+n4+n5']);
   });
 
   it('says if the leader was never cut off', async () => {

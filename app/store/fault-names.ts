@@ -1,3 +1,4 @@
+import { faultNote } from '../../src/history/faults.js';
 import { namesNodes } from '../../src/history/node-groups.js';
 import type { StoredPlan } from './schema.js';
 
@@ -14,7 +15,16 @@ export function askedKinds({
 }
 
 /** The faults of a plan in `--nemesis` syntax: `kill`, or `partition/leader` if only some kinds were requested. */
-export function faultNames(plan: Pick<StoredPlan, 'nemeses' | 'paces' | 'world'>): readonly string[] {
+export function faultNames(plan: Pick<StoredPlan, 'nemeses' | 'paces' | 'world' | 'script'>): readonly string[] {
   const asked = askedKinds(plan);
-  return plan.nemeses.flatMap((name) => asked[name]?.map((kind) => `${name}/${kind}`) ?? [name]);
+  const kindsOf = (name: string) => scriptedCuts(plan, name) ?? asked[name];
+  return plan.nemeses.flatMap((name) => kindsOf(name)?.map((kind) => `${name}/${kind}`) ?? [name]);
+}
+
+/** The kinds of a nemesis that are left in a shrunk run, if any of them names nodes. */
+function scriptedCuts({ script }: Pick<StoredPlan, 'script'>, name: string): readonly string[] | undefined {
+  const kinds = script?.faults?.flatMap(({ nemesis, value }) =>
+    nemesis === name ? (faultNote(value)?.kind ?? []) : [],
+  );
+  return kinds?.some(namesNodes) === true ? [...new Set(kinds)] : undefined;
 }
