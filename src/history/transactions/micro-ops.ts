@@ -112,8 +112,10 @@ function remedy({ invoke: { f, value }, completion }: Operation, hasLists: boole
   }
   if (items.length === 2 && !fits([items[0]]) && fits(items[1])) return 'This value is a pair [key, steps].';
   const odd = items.find((step) => !fits([step]));
-  if (items.length > 0 && odd === undefined)
-    return `These are steps of the model ${(hasLists ? REGISTERS : LISTS).model}. A history cannot mix the two.`;
+  if (items.length > 0 && odd === undefined) {
+    const mixed = areSteps(value, !hasLists) ? '' : ' A history cannot mix the two.';
+    return `These are steps of the model ${(hasLists ? REGISTERS : LISTS).model}.${mixed}`;
+  }
   return Array.isArray(odd)
     ? `There is no step such as ${shorten(jsonOf(odd), 100)}.`
     : 'This value is not a list of steps.';
