@@ -104,7 +104,8 @@ export async function withBetterOptions(
 async function remedy(trials: Trials, stated: Stated, meant: Stated = stated): Promise<string | undefined> {
   const fitting: { reading: Reading; rank: number }[] = [];
   const rewriteFor = ({ keyed }: Reading) => (!keyed === !stated.keyed ? undefined : keyed ? withKeys : withoutKeys);
-  const rewritable = stated.keyed === true || (trials.sample.every(hasKey) && trials.all().every(hasKey));
+  const hasPairs = trials.sample.some(({ invoke }) => invoke.key === undefined) && trials.sample.every(hasKey);
+  const rewritable = stated.keyed === true || (hasPairs && trials.all().every(hasKey));
   for (const reading of readings(trials, meant, rewritable)) {
     if (optionsOf(reading).join() === optionsOf(stated).join()) continue;
     const outcome = await trials.onSample(reading, rewriteFor(reading));

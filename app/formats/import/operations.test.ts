@@ -135,6 +135,14 @@ describe('refusals', () => {
     expect(text).toContain('standard input:2:1:');
   });
 
+  it('suggests no --keyed if the keys have a field of their own', async () => {
+    const records = [
+      { f: 'put', key: 'k', value: 'a', start: 1, end: 2 },
+      { f: 'get', key: 'k', result: 'a', start: 3, end: 4 },
+    ];
+    expect((await check(lines(records), 'register')).text).toMatch(/Use --model [a-z -]+\. $/);
+  });
+
   it('checks a promise about sessions only if it knows them', async () => {
     const read = { process: 0, f: 'read', result: null, end: 4 };
     const verdict = async (start: number) =>
