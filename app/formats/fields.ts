@@ -83,19 +83,22 @@ export function ignoredIn(fields: Fields): readonly string[] | undefined {
   return names;
 }
 
+const TIME = { time: NAMES.time };
+const TIMELESS = { ...NAMES, time: ['time'] };
+const ARGUMENT = { value: ARGUMENT_NAMES };
+const RESULT = { value: [...RESULT_NAMES, 'value', 'val', 'v'] };
+
 /** Gives the fields of an event their usual names. A field with another name counts only in place of a missing one. */
 export function withUsualNames(fields: Fields): Fields {
   if (ignoredIn(fields) === undefined && isUsualType(fields.type)) return fields;
-  const usual = withUsualType(
-    renamed(fields, fields.time !== undefined || hasOtherTime(fields) ? NAMES : { ...NAMES, time: ['time'] }),
-  );
-  if (usual.type !== 'ok') return renamed(usual, { value: ARGUMENT_NAMES });
-  return withFlags(renamed(usual, { value: [...RESULT_NAMES, 'value', 'val', 'v'] }));
+  const usual = withUsualType(renamed(fields, fields.time !== undefined || hasOtherTime(fields) ? NAMES : TIMELESS));
+  if (usual.type !== 'ok') return renamed(usual, ARGUMENT);
+  return withFlags(renamed(usual, RESULT));
 }
 
 /** A field such as `timestamp` may also hold something else. */
 function hasOtherTime(fields: Fields): boolean {
-  const { time } = renamed(fields, { time: NAMES.time });
+  const { time } = renamed(fields, TIME);
   return typeof time === 'string' ? nanosecondsOf(time) !== undefined : isNumber(time) && time >= 0;
 }
 
@@ -135,15 +138,31 @@ export function wrapperProblem(fields: Fields): readonly [message: string, hint:
   return [`this is not an event, but its field ${name} has a list of records`, hint];
 }
 
+type Names = Readonly<Record<string, readonly string[]>>;
+
+/** For each table of names, the last fields that it was used for. The records of a file mostly have the same. */
+const LAST = new WeakMap<Names, { readonly written: readonly string[]; readonly usual: readonly string[] }>();
+
 /** Gives each name in `names` that is missing to the first field that is called by one of its other names. */
-export function renamed(fields: Fields, names: Readonly<Record<string, readonly string[]>>): Fields {
-  const entries = Object.entries(fields).filter(([, field]) => field !== undefined);
-  const bare = entries.map(([name]) => (Object.hasOwn(names, name) ? '' : bareName(name)));
+export function renamed(fields: Fields, names: Names): Fields {
+  const written = Object.keys(fields).filter((name) => fields[name] !== undefined);
+  let last = LAST.get(names);
+  if (last?.written.length !== written.length || last.written.some((name, n) => name !== written[n]))
+    LAST.set(names, (last = { written, usual: usualNames(written, names) }));
+  const made: Record<string, unknown> = {};
+  // To assign to __proto__ would not make a field.
+  last.usual.forEach((name, n) => (made[name === '__proto__' ? 'proto' : name] = fields[written[n] as string]));
+  return made;
+}
+
+function usualNames(written: readonly string[], names: Names): readonly string[] {
+  const usual = [...written];
+  const bare = written.map((name) => (Object.hasOwn(names, name) ? '' : bareName(name)));
   for (const [name, others] of Object.entries(names)) {
-    const found = fields[name] !== undefined ? undefined : others.find((other) => bare.includes(other));
-    if (found !== undefined) (entries[bare.indexOf(found)] as [string, unknown])[0] = name;
+    const found = written.includes(name) ? undefined : others.find((other) => bare.includes(other));
+    if (found !== undefined) usual[bare.indexOf(found)] = name;
   }
-  return Object.fromEntries(entries);
+  return usual;
 }
 
 /** Whether the first record of a history is a whole operation, or one of Porcupine's events. */

@@ -58,7 +58,8 @@ export class Assembler {
   /** Reads the fields of a map. Whole operations may come in any order, so their events follow at the `end`. */
   read(fields: Fields, place: Place): Op | undefined {
     const { source, isOperation } = this.#options;
-    if (this.#count === 0 && isOperationRecord(fields)) this.#operations ??= new Operations(source, isOperation);
+    if (this.#count === 0 && this.#operations === undefined && isOperationRecord(fields))
+      this.#operations = new Operations(source, isOperation);
     if (this.#operations === undefined) return this.add(eventOf(fields, source, place));
     this.#operations.add(fields, place);
     return undefined;

@@ -27,6 +27,7 @@ const FIELDS = {
   ...{ value: ARGUMENT_NAMES, result: RESULT_NAMES, ...TIME_NAMES, ...FLAG_NAMES },
   unknown: ['unknown', 'timedout', 'indeterminate'],
 };
+const HALF = { kind: ['kind'], id: ['id'] };
 const INPUT = { f: [...f, 'type'], key, value: ARGUMENT_NAMES };
 const OUTPUT = { result: ['value', 'val', 'result'], error, unknown: ['unknown'], found: FLAG_NAMES.found };
 /** How Porcupine's own tests, and the courses that use them, number the operations of a key-value store. */
@@ -67,7 +68,7 @@ export class Operations {
   }
 
   add(record: Fields, place: Place): void {
-    const fields = renamed(record, { kind: ['kind'], id: ['id'] });
+    const fields = renamed(record, HALF);
     if (typeof fields.kind === 'boolean' && 'id' in fields) this.#addHalf(renamed(fields, { value: ['value'] }), place);
     else this.#add(renamed(record, FIELDS), place);
   }
