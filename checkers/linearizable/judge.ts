@@ -1,7 +1,7 @@
 import type { Anomaly, Key, Operation, OpTable, Verdict } from '../../src/index.js';
 import { plural, showCount } from '../../src/internal.js';
 import { givenBrief, noOrder, type Finding } from '../shared/brief.js';
-import { atMost, expired, remainingMs, type Budget, type Limit } from '../shared/budget.js';
+import { atMost, expired, remainingMs, type Budget, type Limit, type Limits } from '../shared/budget.js';
 import { eventsOf } from '../shared/words.js';
 import { coreAmong, coreBefore, type Core } from './core.js';
 import { decide, type Context, type Decision } from './decide.js';
@@ -25,11 +25,9 @@ import type { UniqueFault } from './unique-blocks.js';
 import { UniqueChecker } from './unique.js';
 
 /** Options for a check. */
-export interface CheckOptions {
+export interface CheckOptions extends Limits {
   /** The initial state of each object. Defaults to the model's initial state. */
   readonly initial?: unknown;
-  readonly timeLimitMs: number;
-  readonly memoryLimitBytes: number;
   /** `search` skips the near-linear algorithms, for comparison. Defaults to `auto`. */
   readonly algorithm?: 'auto' | 'search';
   /**

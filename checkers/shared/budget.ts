@@ -1,5 +1,14 @@
 import { getHeapStatistics } from 'node:v8';
-import { NS_PER_MS, realClock, type Clock } from '../../src/index.js';
+import { NS_PER_MS, realClock, type CheckResult, type Clock } from '../../src/index.js';
+import { deadlineIn, msLeft, until, type Deadline } from '../../src/internal.js';
+
+/** The limits of a check, or of one of its stages. */
+export interface Limits {
+  readonly timeLimitMs: number;
+  readonly memoryLimitBytes: number;
+  /** The end of all work on the history. A stage ends then, even if its own `timeLimitMs` is not over. */
+  readonly deadline?: Deadline | undefined;
+}
 
 /** The remaining resources of a check. Hitting a limit makes the verdict unknown, never false. */
 export interface Budget {
@@ -9,6 +18,8 @@ export interface Budget {
   readonly memoryBytes: number;
   /** The original time limit, for the summary. */
   readonly timeMs: number;
+  /** The end of all work on the history. Undefined if `clock` does not show real time. */
+  readonly end?: Deadline | undefined;
 }
 
 /** The limit that ended a search. `heap` is Node's heap limit. */
@@ -20,17 +31,39 @@ const HEAP_SHARE = 0.6;
 /** Configurations that a search visits between two calls of limitHit. */
 export const CHECK_EVERY = 256;
 
+const REAL_CLOCK = realClock();
+
 /** A budget that starts now. */
-export function budgetOf(
-  limits: { readonly timeLimitMs: number; readonly memoryLimitBytes: number },
-  clock: Clock = realClock(),
-): Budget {
+export function budgetOf({ timeLimitMs, memoryLimitBytes, deadline }: Limits, clock = REAL_CLOCK): Budget {
+  const ms = Math.min(timeLimitMs, deadline === undefined ? Infinity : msLeft(deadline));
   return {
     clock,
-    deadline: clock.now() + limits.timeLimitMs * NS_PER_MS,
-    memoryBytes: limits.memoryLimitBytes,
-    timeMs: limits.timeLimitMs,
+    deadline: clock.now() + ms * NS_PER_MS,
+    memoryBytes: memoryLimitBytes,
+    timeMs: deadline?.limitMs ?? timeLimitMs,
+    end: clock === REAL_CLOCK ? (deadline ?? deadlineIn(timeLimitMs)) : undefined,
   };
+}
+
+/** The same limits with a deadline, so that all stages share the time. */
+export function withDeadline<L extends Limits>(limits: L): L & { readonly deadline: Deadline } {
+  return { ...limits, deadline: limits.deadline ?? deadlineIn(limits.timeLimitMs) };
+}
+
+/** Runs a whole stage, and returns undefined if it is interrupted soon after the time limit. See `until`. */
+export function within<T>({ end }: Budget, work: () => T): T | undefined {
+  return end === undefined ? work() : until(end, work);
+}
+
+/** Runs a check, which is unknown if it has to be interrupted. Of an asynchronous one, only the start can be. */
+export function inTime<R>(limits: Limits, check: () => R): R | CheckResult {
+  const budget = budgetOf(limits);
+  return within(budget, check) ?? outOfTime(budget.timeMs);
+}
+
+export function outOfTime(limitMs: number, what = 'the check'): CheckResult {
+  const message = `${what} had not ended within ${limitMs / 1000} s`;
+  return { valid: 'unknown', summary: `undecided: ${message}`, anomalies: [], reason: { kind: 'time-limit', message } };
 }
 
 /** Returns the same budget with at most `ms` milliseconds left. */
