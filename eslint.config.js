@@ -47,7 +47,11 @@ export default tseslint.config(
     },
   },
   {
-    files: ['bin/*.js', '.ci/*.js', 'eslint.config.js'],
+    files: ['bin/*.js', '.ci/*.js', '*.js', '*.cjs'],
     languageOptions: { globals: { process: 'readonly', console: 'readonly', URL: 'readonly' } },
+  },
+  {
+    files: ['bin/*.js', '*.cjs'],
+    languageOptions: { sourceType: 'commonjs', globals: { __dirname: 'readonly', Buffer: 'readonly' } },
   },
 );

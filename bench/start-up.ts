@@ -21,9 +21,9 @@ export function benchStartUp(): void {
     );
     writeFileSync(join(cwd, 'history.ndjson'), events.join('\n'));
     writeFileSync(join(cwd, 'reporter.cjs'), REPORTER);
-    writeFileSync(join(cwd, 'empty.mjs'), '');
+    writeFileSync(join(cwd, 'empty.cjs'), '');
     processorMs([BIN, 'test', '--cluster', 'sim', '--nemesis', 'none', '--time', '1s', '--seed', '1'], cwd);
-    const programs = [['empty.mjs'], ...COMMANDS.map((command) => [BIN, ...command.split(' ')])];
+    const programs = [['empty.cjs'], ...COMMANDS.map((command) => [BIN, ...command.split(' ')])];
     // The programs take turns, so that a change in the machine's load affects all alike.
     const rounds = Array.from({ length: ROUNDS }, () => programs.map((argv) => processorMs(argv, cwd)));
     const median = (i: number): number =>
@@ -41,6 +41,8 @@ export function benchStartUp(): void {
 function processorMs(argv: readonly string[], cwd: string): number {
   const { status, stderr, output } = spawnSync(process.execPath, ['--require', './reporter.cjs', ...argv], {
     cwd,
+    // Loading these certificates takes longer than the rest of an empty program, and would flatter every ratio.
+    env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined },
     encoding: 'utf8',
     stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
   });

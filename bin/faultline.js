@@ -1,17 +1,22 @@
 #!/usr/bin/env node
-// The command's entry point. It is plain JavaScript so that it exists, with its execute bit, before the first build.
-import { existsSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+// The command's entry point. It is plain JavaScript so that it exists, with its execute bit, before the first build. It
+// is CommonJS because Node's loader of ES modules would add a tenth to the time of a short check.
+'use strict';
+const { existsSync } = require('node:fs');
+const { join } = require('node:path');
 
 const [major, minor] = process.versions.node.split('.').map(Number);
 if (major < 20 || (major === 20 && minor < 19)) {
   process.stderr.write(`faultline needs Node 20.19 or newer; this is ${process.versions.node}.\n`);
   process.exit(254);
 }
-const entry = new URL('../dist/bundle/faultline.js', import.meta.url);
-if (!existsSync(fileURLToPath(entry))) {
+if (!existsSync(join(__dirname, '../dist/bundle/faultline.js'))) {
   process.stderr.write('faultline is not built yet: run `npm ci` (or `npm run build`) in its folder first.\n');
   process.exit(254);
 }
-const { runProcess } = await import(entry.href);
-await runProcess();
+// Every command ends with process.exit. One that waits for a promise that cannot settle must not look like a success.
+process.once('beforeExit', () => (process.exitCode = process.exitCode || 13));
+
+const quick = process.argv[2] === 'check' ? require('./quick-scripts.js').loadQuickCheck() : undefined;
+if (quick && quick.suffices(process.argv.slice(2), process.env)) quick.runProcess({ mayBlock: true });
+else import('../dist/bundle/faultline.js').then(({ runProcess }) => runProcess());

@@ -1,8 +1,10 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { COMMANDS } from '../app/cli/commands.js';
+import { suffices } from '../app/cli/quick-check.js';
 import { bugCatalogues } from '../app/registry/bug-catalogues.js';
 import { systems } from '../app/registry/built-ins.js';
 import { BIN, lines, run, scratchFolder } from './command.js';
@@ -40,8 +42,7 @@ describe('the start of a command', () => {
     ['--help', ['--help'], ['commander']],
     ['bugs', ['bugs'], ['commander']],
     ['list', ['list'], ['commander', 'zod']],
-    ['check of NDJSON', ['check', ndjson, '--model', 'register'], ['commander']],
-    ['check of EDN', ['check', edn, '--model', 'register'], ['commander']],
+    ['convert', ['convert', edn, '--to', 'ndjson'], ['commander']],
   ])('%s loads few files, and no cluster, nemesis or report', async (_, argv, expected) => {
     const { files, modules, packages } = await loadedBy(argv);
     expect(packages).toEqual(expected);
@@ -58,5 +59,56 @@ describe('the start of a command', () => {
   it('bugs lists the catalogue of every system without loading it', () => {
     const withBugs = Object.values(systems).filter(({ bugs = [] }) => bugs.length > 0);
     expect([...bugCatalogues.values()]).toEqual(withBugs.map(({ name, bugs, controls }) => ({ name, bugs, controls })));
+  });
+});
+
+describe('the quick bundle', () => {
+  const spy = file(
+    'spy.cjs',
+    `const vm = require('node:vm');
+    const cached = [];
+    vm.Script = class extends vm.Script {
+      constructor(...parameters) { super(...parameters); cached.push(this.cachedDataRejected === false); }
+    };
+    const before = process.moduleLoadList.length;
+    process.on('exit', () =>
+      require('node:fs').writeSync(2, JSON.stringify({ cached, modules: process.moduleLoadList.slice(before) })));`,
+  );
+  async function check(history: string, bin = BIN, flags: readonly string[] = []) {
+    const argv = [...flags, '--require', spy, bin, 'check', history, '--model', 'register'];
+    const { stdout, stderr } = await execa(process.execPath, argv, { cwd: folder, env: { NODE_OPTIONS: '' } });
+    return { stdout, ...(JSON.parse(stderr) as { cached: boolean[]; modules: string[] }) };
+  }
+
+  it.each([ndjson, edn])('checks with compiled code, and without the slow modules of Node (%#)', async (history) => {
+    const { stdout, cached, modules } = await check(history);
+    expect(stdout).toContain('✓ VALID');
+    expect(cached[0]).toBe(true);
+    expect(modules.filter((name) => / (.*esm\/module_job|child_process|net|stream|v8)$/.test(name))).toEqual([]);
+  });
+
+  it('compiles the source under other flags of V8', async () => {
+    const { stdout, cached } = await check(ndjson, BIN, ['--no-opt']);
+    expect(stdout).toContain('✓ VALID');
+    expect(cached).not.toContain(true);
+  });
+
+  it('ignores the cache of a source that has changed, even if its length has not', async () => {
+    const copy = join(folder, 'copy');
+    for (const path of ['package.json', 'bin', 'dist/quick', 'dist/bundle/faultline.js'])
+      cpSync(join(BIN, '../..', path), join(copy, path), { recursive: true });
+    const script = join(copy, 'dist/quick/check.js');
+    writeFileSync(script, readFileSync(script, 'utf8').replaceAll('Checked ', 'Changed '));
+    expect((await check(ndjson, join(copy, 'bin/faultline.js'))).stdout).toMatch(/^Changed /);
+  });
+
+  it('leaves plug-ins, pages and stored runs to the main bundle', () => {
+    const serves = (words: readonly string[], environment = {}) => suffices(['check', ndjson, ...words], environment);
+    expect(serves(['--model', 'register', '--json'])).toBe(true);
+    expect(serves(['--plugin=./mine.mjs'])).toBe(false);
+    expect(serves([], { FAULTLINE_PLUGIN: './mine.mjs' })).toBe(false);
+    expect(serves(['--config', file('with-plugin.json', '{"plugin": ["./mine.mjs"]}')])).toBe(false);
+    expect(serves(['--explain=page.html'])).toBe(false);
+    expect(serves([folder])).toBe(false);
   });
 });

@@ -109,7 +109,7 @@ export function checkCommand(context: CliContext, done: (code: number) => void):
     });
 }
 
-function isStoredRun(source: string): boolean {
+export function isStoredRun(source: string): boolean {
   return ['plan.json', 'history.ndjson'].some((name) => existsSync(join(source, name)));
 }
 

@@ -78,7 +78,10 @@ function junitNamed(argv: readonly string[], { environment }: CliContext): strin
  * Collects the plug-ins from `--plugin`, FAULTLINE_PLUGIN and the configuration file. They are loaded before the
  * command is parsed, because other options may refer to them. Throws a usage error if the file is invalid.
  */
-function pluginsNamed(argv: readonly string[], { environment }: Pick<CliContext, 'environment'>): readonly string[] {
+export function pluginsNamed(
+  argv: readonly string[],
+  { environment }: Pick<CliContext, 'environment'>,
+): readonly string[] {
   const file = valuesOf(argv, '--config')[0] ?? DEFAULT_CONFIG_FILE;
   const inFile = existsSync(file) ? readConfigFile(file).values['plugin'] : undefined;
   return [

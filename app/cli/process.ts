@@ -1,12 +1,12 @@
-import { fstatSync, writeFileSync } from 'node:fs';
-import { EXIT, FaultlineError, messageOf } from '../../src/errors.js';
+import { EXIT, FaultlineError } from '../../src/errors.js';
 import { NS_PER_S, realClock, type Clock } from '../../src/time/clock.js';
 import { notice, requestedColumns, type CliContext } from '../shared/context.js';
 import { reportFailure } from '../shared/failure.js';
 import { diskError } from '../shared/full-disk.js';
 import { handleStrayError } from '../shared/stray-errors.js';
-import { isUnderNohup, outliveTerminal } from '../shared/terminal.js';
+import { isTerminal, isUnderNohup, outliveTerminal } from '../shared/terminal.js';
 import { main } from './main.js';
+import { StandardOutput } from './standard-output.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
 
 const DEFAULT_COLUMNS = 100;
@@ -20,8 +20,10 @@ const ECHO_NS = NS_PER_S;
  * history is closed and nothing is left running. A second signal ends the process and its nodes immediately. Other
  * commands have nothing to clean up, so the first signal kills them even during a long computation. An unhandled error
  * stops the command in the same way, with the exit code for a crash.
+ *
+ * `mayBlock` says that the command has nothing else to do while it waits for a slow reader of its output.
  */
-export async function runProcess(): Promise<void> {
+export async function runProcess({ mayBlock = false } = {}): Promise<void> {
   const abort = new AbortController();
   let expectsSignal = false;
   const isRepeat = repeatedSignals(process.env);
@@ -67,33 +69,35 @@ export async function runProcess(): Promise<void> {
   // The command goes on without its output, so that a run keeps its verdict.
   let lost: Error | undefined;
   const onLost = (error: Error): void => void (lost ??= error);
+  const out = new StandardOutput('stdout', mayBlock, onLost);
+  const err = new StandardOutput('stderr', mayBlock, onLost);
   const context: CliContext = {
-    out: writerTo(process.stdout, 'standard output', onLost),
-    drained: () =>
-      process.stdout.writableNeedDrain && !process.stdout.destroyed
-        ? new Promise((resolve) => void process.stdout.once('drain', resolve).once('close', resolve))
-        : Promise.resolve(),
-    err: writerTo(process.stderr, 'standard error', onLost),
+    out: (text) => out.write(text),
+    drained: () => out.drained(),
+    err: (text) => err.write(text),
     environment: process.env,
     get signal() {
       listen();
       return abort.signal;
     },
     expectSignal: () => void (expectsSignal = true),
-    terminal: process.stderr.isTTY === true,
-    outTerminal: process.stdout.isTTY,
-    inTerminal: process.stdin.isTTY,
-    get columns() {
-      const terminal = [process.stderr, process.stdout].find((stream) => stream.isTTY && stream.columns > 0);
-      return terminal?.columns ?? requestedColumns(process.env) ?? DEFAULT_COLUMNS;
+    terminal: err.isTerminal,
+    outTerminal: out.isTerminal,
+    get inTerminal() {
+      return isTerminal(0);
     },
-    stdin: process.stdin,
+    get columns() {
+      return err.columns ?? out.columns ?? requestedColumns(process.env) ?? DEFAULT_COLUMNS;
+    },
+    get stdin() {
+      return process.stdin;
+    },
   };
   const code = await main(process.argv.slice(2), context);
-  await Promise.all([process.stdout, process.stderr].map(flushed));
+  await Promise.all([out.flushed(), err.flushed()]);
   const failure = diskError(abort.signal.reason) ?? lost;
   if (failure !== undefined) reportFailure(failure, { ...context, signal: new AbortController().signal });
-  await flushed(process.stderr);
+  await err.flushed();
   // Everything is closed by now. Exit explicitly, because Node 20 can spin forever in its own cleanup after the pipes
   // of child processes have been destroyed.
   if (crashed || failure !== undefined) process.exit(EXIT.crash);
@@ -114,34 +118,6 @@ export function repeatedSignals(environment: NodeJS.ProcessEnv, clock: Pick<Cloc
     first ??= clock.now();
     return !isFirst && (clock.now() - first >= ECHO_NS || (signal === 'SIGINT' && !isForwarded));
   };
-}
-
-/** Returns a function that writes to a standard stream. A closed terminal or pipe (`| head`) is not an error. */
-function writerTo(stream: NodeJS.WriteStream & { fd: number }, name: string, onLost: (error: Error) => void) {
-  const isFile = fstatSync(stream.fd).isFile();
-  const fail = (cause: NodeJS.ErrnoException): void => {
-    if (!isFile && ['EPIPE', 'ECONNRESET', 'EIO'].includes(cause.code ?? '')) return;
-    onLost(new FaultlineError('output', `${name} cannot be written: ${messageOf(cause)}`, { cause }));
-  };
-  stream.on('error', fail);
-  return (text: string): void => {
-    try {
-      // The stream would not notice if only a part of the text fits on the disk.
-      if (isFile) writeFileSync(stream.fd, text);
-      else stream.write(text);
-    } catch (error) {
-      fail(error as Error);
-    }
-  };
-}
-
-/** Resolves when pending output has been written or the reader has gone. */
-function flushed(stream: NodeJS.WriteStream): Promise<void> {
-  return new Promise((resolve) => {
-    // The `error` event of a failed write comes in a later tick.
-    if (stream.destroyed || stream.writableLength === 0) setImmediate(resolve);
-    else stream.write('', () => setImmediate(resolve));
-  });
 }
 
 /** Explains an unhandled error. The usual cause is an `error` event of a client library that has no listener. */

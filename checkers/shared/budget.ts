@@ -25,9 +25,11 @@ export interface Budget {
 /** The limit that ended a search. `heap` is Node's heap limit. */
 export type Limit = 'time' | 'memory' | 'heap';
 
-/** Node's heap limit, which applies regardless of the memory limit, and the fraction that a search may use. */
-const HEAP_BYTES = getHeapStatistics().heap_size_limit;
+/** The fraction of Node's heap limit that a search may use, regardless of the memory limit. */
 const HEAP_SHARE = 0.6;
+/** Any heap has room for this much, so a short search need not load node:v8 to ask. */
+const FEW_BYTES = 1 << 20;
+let heapBytes: number | undefined;
 /** Configurations that a search visits between two calls of limitHit. */
 export const CHECK_EVERY = 256;
 
@@ -82,7 +84,8 @@ export function remainingMs(budget: Budget): number {
 
 /** The limit that a search has reached, if any. Typed arrays lie outside Node's heap. */
 export function limitHit(budget: Budget, objectBytes: number, arrayBytes: number): Limit | undefined {
-  if (objectBytes > HEAP_SHARE * HEAP_BYTES) return 'heap';
+  if (objectBytes > FEW_BYTES && objectBytes > HEAP_SHARE * (heapBytes ??= getHeapStatistics().heap_size_limit))
+    return 'heap';
   if (objectBytes + arrayBytes > budget.memoryBytes) return 'memory';
   return expired(budget) ? 'time' : undefined;
 }

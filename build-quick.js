@@ -1,0 +1,49 @@
+// Makes dist/quick: `faultline check` of history files as plain scripts, with V8's code cache. bin/quick-scripts.js
+// loads them, and app/cli/quick-check.ts says which command lines they serve.
+import { execFileSync } from 'node:child_process';
+import { build } from 'vite';
+
+/** Imports that these command lines never reach: the other commands, plug-ins, stored runs and pages. */
+const leaveOut = {
+  name: 'leave-out',
+  enforce: 'pre',
+  resolveDynamicImport(id, importer) {
+    const isOtherCommand = /\/cli\/(commands|main)\.js$/.test(importer) && id !== './check.js';
+    return isOtherCommand || id === './check-run.js' || importer.endsWith('/explain-file.js') ? false : undefined;
+  },
+};
+
+await build({
+  configFile: false,
+  logLevel: 'warn',
+  plugins: [leaveOut],
+  define: { 'import.meta.url': 'metaUrl' },
+  ssr: { noExternal: true },
+  build: {
+    ssr: true,
+    target: 'node20',
+    outDir: 'dist/quick',
+    minify: false,
+    rollupOptions: {
+      input: { check: 'dist/app/cli/quick-check.js' },
+      preserveEntrySignatures: 'allow-extension',
+      checks: { ineffectiveDynamicImport: false },
+      treeshake: { moduleSideEffects: (id) => id.includes('/node_modules/commander/') },
+      output: {
+        format: 'cjs',
+        // As in vite.bundle.config.ts.
+        topLevelVar: false,
+        comments: false,
+        dynamicImportInCjs: false,
+        entryFileNames: '[name].js',
+        chunkFileNames: '[name]-[hash].js',
+        codeSplitting: { groups: [{ name: 'check', tags: ['$initial'] }] },
+        postBanner: "(function (exports, require, metaUrl) { 'use strict';",
+        postFooter: '})',
+      },
+    },
+  },
+});
+
+// In a process of its own, because a cache is valid only for the flags of V8 with which it was made.
+execFileSync(process.execPath, ['build-quick-cache.cjs'], { stdio: ['ignore', 'ignore', 'inherit'], env: {} });
