@@ -14,7 +14,7 @@ const ndjson = file(
   'history.ndjson',
   lines('{"process":0,"type":"invoke","f":"read"}', '{"process":0,"type":"ok","f":"read","value":null}'),
 );
-const edn = file('history.edn', lines('[0 :invoke :read nil]', '[0 :ok :read nil]'));
+const edn = file('history.edn', lines('{:process 0, :type :invoke, :f :read}', '{:process 0, :type :ok, :f :read}'));
 file(
   'hooks.mjs',
   `import { writeSync } from 'node:fs';
