@@ -2,7 +2,8 @@ import { canonical } from '../../../src/index.js';
 import type { Model } from '../model.js';
 import { showValue } from '../../shared/words.js';
 import type { ObjectHistory, Quick } from '../object-history.js';
-import { about, invalid, LocalIds, NONE, notApplicable, resultId, showOp, startsFilled } from '../quick/shared.js';
+import { ElementIds } from '../quick/element-ids.js';
+import { about, invalid, NONE, notApplicable, resultId, showOp, startsFilled } from '../quick/shared.js';
 
 /** A generator of unique IDs. The state, including the initial state, is the list of IDs already issued. */
 export const uniqueIds: Model<readonly string[]> = {
@@ -27,22 +28,18 @@ export const uniqueIds: Model<readonly string[]> = {
  */
 function uniqueIdsQuick(history: ObjectHistory, initial: unknown): Quick {
   if (startsFilled(initial)) return notApplicable('identifiers had been given before');
-  const ids = new LocalIds(history);
-  const firstOpById: number[] = [];
-  for (let op = 0; op < history.size; op++) {
-    const id = resultId(history, op);
-    if (id === NONE) continue;
-    const first = firstOpById[ids.find(id)];
-    if (first !== undefined) {
-      return invalid(
-        'duplicate-id',
-        about(history, op, '{node} issued the identifier {result} {for key}, which another request also got.'),
-        `${showValue(history.values.value(id))} was issued twice: ` +
-          `${showOp(history, first)} and ${showOp(history, op)}.`,
-        [first, op],
-      );
-    }
-    firstOpById[ids.of(id)] = op;
+  const { size, result, result2 } = history;
+  const firstOps = new ElementIds(history);
+  for (let op = 0; op < size; op++) {
+    if (result[op] === NONE || firstOps.set(result[op] as number, result2[op] as number, op)) continue;
+    const first = firstOps.get(result[op] as number, result2[op] as number);
+    return invalid(
+      'duplicate-id',
+      about(history, op, '{node} issued the identifier {result} {for key}, which another request also got.'),
+      `${showValue(history.values.value(resultId(history, op)))} was issued twice: ` +
+        `${showOp(history, first)} and ${showOp(history, op)}.`,
+      [first, op],
+    );
   }
   return { kind: 'valid' };
 }

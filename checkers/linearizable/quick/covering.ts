@@ -5,7 +5,8 @@ export class Covering {
 
   /** Creates `gaps` uncovered gaps. */
   constructor(gaps: number) {
-    this.#next = Int32Array.from({ length: gaps + 1 }, (_, gap) => gap);
+    this.#next = new Int32Array(gaps + 1);
+    for (let gap = 0; gap <= gaps; gap++) this.#next[gap] = gap;
   }
 
   /** Covers the gaps between two positions. */

@@ -1,7 +1,7 @@
 import { showOperation } from '../../shared/words.js';
 import { operationOf, PENDING, type ObjectHistory, type Quick } from '../object-history.js';
+import { ElementIds } from './element-ids.js';
 import { about, argumentOf, foundNothing, notApplicable } from './shared.js';
-import type { ValueTable } from '../../../src/index.js';
 import type { Brief } from '../../shared/brief.js';
 
 /**
@@ -55,7 +55,7 @@ export type Refusal = Exclude<Quick, { kind: 'valid' }>;
  */
 export function lifetimesOf(history: ObjectHistory, initial: unknown, words: Words): Lifetimes | Refusal {
   const initialElements = Array.isArray(initial) ? (initial as readonly unknown[]) : [];
-  const ids = new ElementIds(history.values, history.size);
+  const ids = new ElementIds(history);
   const insert: number[] = initialElements.map(() => -1);
   if (initialElements.some((value) => value === null || value === undefined))
     return notApplicable('null was there from the beginning');
@@ -237,47 +237,4 @@ export function operationsOf({ insert, remove, open }: Lifetimes, elements: read
     .flatMap((element) => [insert[element] as number, remove[element] as number])
     .filter((op) => op >= 0);
   return elements.some((element) => (remove[element] as number) < 0) ? [...known, ...open.slice(0, 1)] : known;
-}
-
-/** The dense table is used if it needs at most `times` × elements + `plus` entries. */
-const DENSE = { times: 8, plus: 1024 };
-
-/** Maps a value ID, or a pair of them, to an element index. */
-class ElementIds {
-  readonly #values: ValueTable;
-  /** The element index + 1 for each value ID. */
-  readonly #dense: Int32Array | undefined;
-  readonly #many = new Map<number, number>();
-
-  /** `expected` is the approximate number of elements. */
-  constructor(values: ValueTable, expected: number) {
-    this.#values = values;
-    if (values.size <= DENSE.times * expected + DENSE.plus) this.#dense = new Int32Array(values.size);
-  }
-
-  /** The element with this value, or -1. */
-  get(first: number, second: number): number {
-    if (second < 0 && this.#dense !== undefined) return (this.#dense[first] as number) - 1;
-    return this.#many.get(this.#key(first, second)) ?? -1;
-  }
-
-  /** Assigns a value to an element. Returns false if another element has that value. */
-  set(first: number, second: number, element: number): boolean {
-    if (this.get(first, second) >= 0) return false;
-    if (second < 0 && this.#dense !== undefined) this.#dense[first] = element + 1;
-    else this.#many.set(this.#key(first, second), element);
-    return true;
-  }
-
-  /** Like `set`, but takes a value. If the history does not contain it, nothing will look the element up. */
-  setValue(value: unknown, element: number): boolean {
-    const pair = Array.isArray(value) && value.length === 2 ? (value as readonly unknown[]) : undefined;
-    const first = this.#values.find(pair === undefined ? value : pair[0]);
-    const second = pair === undefined ? -1 : this.#values.find(pair[1]);
-    return first < 0 || (pair !== undefined && second < 0) || this.set(first, second, element);
-  }
-
-  #key(first: number, second: number): number {
-    return first * (this.#values.size + 1) + second + 1;
-  }
 }
