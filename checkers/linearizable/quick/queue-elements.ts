@@ -1,21 +1,23 @@
 import { showValue } from '../../shared/words.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
-import { about, argumentId, invalid, LocalIds, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
+import { ElementIds } from './element-ids.js';
+import { about, argumentId, invalid, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
 
-/** The relevant elements of a queue or bag, each enqueued once, with bounds on when they entered and left. */
+/** The parts of the operations that are not the enqueue of a returned element. */
+export const STAYS = -1;
+export const DROPPED = -2;
+export const TAKES = -3;
+export const EMPTY = -4;
+export const UNKNOWN = -5;
+
+/** The elements of a queue or bag, each enqueued once. An element has the number of its enqueue. */
 export interface Elements {
-  /** The operations on each element. `dequeue` is NONE if no dequeue returned it. */
-  readonly enqueue: Int32Array;
-  readonly dequeue: Int32Array;
-  /** It entered between these positions, and no later than its dequeue's completion. */
-  readonly inFrom: Int32Array;
-  readonly inTo: Int32Array;
-  /** It left between these positions, and no earlier than its enqueue's invocation. PENDING if never known to leave. */
-  readonly outFrom: Int32Array;
-  readonly outTo: Int32Array;
-  readonly size: number;
-  /** The empty dequeues and the indeterminate ones, in order of invocation. */
-  readonly empties: readonly number[];
+  /**
+   * For an enqueue, the dequeue that returned its element. If there is none, the element STAYS, or is DROPPED if the
+   * enqueue is indeterminate. A dequeue TAKES an element, finds the queue EMPTY, or has an UNKNOWN outcome.
+   */
+  readonly part: Int32Array;
+  /** The indeterminate dequeues, in order of invocation. */
   readonly unknown: readonly number[];
 }
 
@@ -25,79 +27,81 @@ export interface Elements {
  * was dequeued twice, too early, or without being enqueued. Does not apply if one was enqueued twice.
  */
 export function elementsOf(history: ObjectHistory): Elements | Quick {
-  const { size, values, ret, inv, f } = history;
-  const enqueues = nameOf(history, 'enqueue');
-  const ids = new LocalIds(history);
-  const put: number[] = [];
-  const taken: number[] = [];
-  for (let op = 0; op < size; op++) {
-    if (f[op] !== enqueues) continue;
-    const id = ids.of(argumentId(history, op));
-    if (id < put.length)
-      return notApplicable(`${showValue(values.value(argumentId(history, op)))} is enqueued more than once`);
-    put.push(op);
-    taken.push(NONE);
-  }
-  const empties: number[] = [];
-  const unknown: number[] = [];
-  const nothing = values.find(null);
-  for (let op = 0; op < size; op++) {
-    if (f[op] === enqueues) continue;
-    const value = resultId(history, op);
-    if (value === NONE && ret[op] !== PENDING) return notApplicable('a dequeue succeeded, but its result is unknown');
-    if (value === NONE || value === nothing) {
-      (value === NONE ? unknown : empties).push(op);
-      continue;
-    }
-    const id = ids.find(value);
-    const name = showValue(values.value(value));
-    if (id === NONE)
-      return invalid(
-        'never-added',
-        about(history, op, '{node} {did}, although it was never successfully enqueued.'),
-        `${showOp(history, op)} returned ${name}, which was never enqueued.`,
-        [op],
-      );
-    const [enqueue, other] = [put[id] as number, taken[id] as number];
-    if (other !== NONE)
-      return invalid(
-        'duplicate-delivery',
-        about(history, op, '{node} returned {result} {from key} a second time, although it was enqueued only once.'),
-        `${name} was enqueued once (${showOp(history, enqueue)}) and came out twice: ` +
-          `${showOp(history, other)} and ${showOp(history, op)}.`,
-        [enqueue, other, op],
-      );
-    if ((ret[op] as number) < (inv[enqueue] as number))
-      return invalid(
-        'too-early',
-        about(history, op, '{node} {did} before it was enqueued.'),
-        `${name} was dequeued too early: ${showOp(history, op)} had ended before ${showOp(history, enqueue)} began.`,
-        [enqueue, op],
-      );
-    taken[id] = op;
-  }
-  return { ...bounds(history, put, taken), empties, unknown };
+  const ids = new ElementIds(history);
+  const elements = { part: new Int32Array(history.size), unknown: [] };
+  const again = readEnqueues(history, ids, elements.part);
+  if (again !== NONE) return notApplicable(`${nameOfElement(history, again)} is enqueued more than once`);
+  const wrong = readDequeues(history, ids, elements.part, elements.unknown);
+  return wrong === NONE ? elements : refuse(history, ids, elements.part, wrong);
 }
 
-function bounds(
-  { inv, ret }: ObjectHistory,
-  put: readonly number[],
-  taken: readonly number[],
-): Omit<Elements, 'empties' | 'unknown'> {
-  const kept = put.flatMap((op, id) => (ret[op] === PENDING && taken[id] === NONE ? [] : [id]));
-  const enqueue = Int32Array.from(kept, (id) => put[id] as number);
-  const dequeue = Int32Array.from(kept, (id) => taken[id] as number);
-  const out = (times: Int32Array, element: number): number =>
-    dequeue[element] === NONE ? PENDING : (times[dequeue[element] as number] as number);
-  const inFrom = enqueue.map((op) => inv[op] as number);
-  const outTo = enqueue.map((_, element) => out(ret, element));
-  return {
-    enqueue,
-    dequeue,
-    inFrom,
-    outTo,
-    inTo: enqueue.map((op, element) => Math.min(ret[op] as number, outTo[element] as number)),
-    outFrom: enqueue.map((_, element) => Math.max(out(inv, element), inFrom[element] as number)),
-    size: kept.length,
-  };
+export function nameOfElement(history: ObjectHistory, enqueue: number): string {
+  return showValue(history.values.value(argumentId(history, enqueue)));
+}
+
+/** Returns the first enqueue that repeats an element, or NONE. */
+function readEnqueues(history: ObjectHistory, ids: ElementIds, part: Int32Array): number {
+  const { size, f, ret, argument, argument2 } = history;
+  const enqueue = nameOf(history, 'enqueue');
+  for (let op = 0; op < size; op++) {
+    if (f[op] !== enqueue) continue;
+    if (!ids.set(argument[op] as number, argument2[op] as number, op)) return op;
+    part[op] = ret[op] === PENDING ? DROPPED : STAYS;
+  }
+  return NONE;
+}
+
+/** Returns the first dequeue that cannot be paired, or NONE. */
+function readDequeues(history: ObjectHistory, ids: ElementIds, part: Int32Array, unknown: number[]): number {
+  const { size, f, inv, ret, result, result2 } = history;
+  const enqueue = nameOf(history, 'enqueue');
+  const nothing = history.values.find(null);
+  for (let op = 0; op < size; op++) {
+    if (f[op] === enqueue) continue;
+    const first = result[op] as number;
+    const second = result2[op] as number;
+    if (first === NONE) {
+      if (ret[op] !== PENDING) return op;
+      part[op] = UNKNOWN;
+      unknown.push(op);
+    } else if (first === nothing && second === NONE) part[op] = EMPTY;
+    else {
+      const element = ids.get(first, second);
+      if (element === NONE || (part[element] as number) >= 0 || (ret[op] as number) < (inv[element] as number))
+        return op;
+      part[element] = op;
+      part[op] = TAKES;
+    }
+  }
+  return NONE;
+}
+
+/** Says why a dequeue cannot be paired. */
+function refuse(history: ObjectHistory, ids: ElementIds, part: Int32Array, op: number): Quick {
+  const value = resultId(history, op);
+  if (value === NONE) return notApplicable('a dequeue succeeded, but its result is unknown');
+  const name = showValue(history.values.value(value));
+  const enqueue = ids.get(history.result[op] as number, history.result2[op] as number);
+  if (enqueue === NONE)
+    return invalid(
+      'never-added',
+      about(history, op, '{node} {did}, although it was never successfully enqueued.'),
+      `${showOp(history, op)} returned ${name}, which was never enqueued.`,
+      [op],
+    );
+  const other = part[enqueue] as number;
+  if (other >= 0)
+    return invalid(
+      'duplicate-delivery',
+      about(history, op, '{node} returned {result} {from key} a second time, although it was enqueued only once.'),
+      `${name} was enqueued once (${showOp(history, enqueue)}) and came out twice: ` +
+        `${showOp(history, other)} and ${showOp(history, op)}.`,
+      [enqueue, other, op],
+    );
+  return invalid(
+    'too-early',
+    about(history, op, '{node} {did} before it was enqueued.'),
+    `${name} was dequeued too early: ${showOp(history, op)} had ended before ${showOp(history, enqueue)} began.`,
+    [enqueue, op],
+  );
 }

@@ -1,8 +1,8 @@
-import { type ObjectHistory, type Quick, PENDING } from '../object-history.js';
-import { elementsOf, type Elements } from './queue-elements.js';
+import { listOf } from '../../shared/words.js';
+import type { ObjectHistory, Quick } from '../object-history.js';
+import { elementsOf, EMPTY, nameOfElement, STAYS, UNKNOWN, type Elements } from './queue-elements.js';
 import { outOfOrder, tooManyGone } from './queue-order.js';
-import { argumentId, argumentOf, foundNothing, invalid, NONE, notApplicable, showOp, startsFilled } from './shared.js';
-import { listOf, showValue } from '../../shared/words.js';
+import { argumentOf, foundNothing, invalid, NONE, notApplicable, showOp, startsFilled } from './shared.js';
 
 /**
  * Decides a FIFO queue with unique elements in O(n log n). It uses the bad patterns of Henzinger, Sezgin & Vafeiadis
@@ -27,7 +27,7 @@ import { listOf, showValue } from '../../shared/words.js';
  * dequeue, so all pairs are in order.
  *
  * *Empty dequeues.* Each moment at which the queue must be empty is another deadline for all elements that entered
- * before it (see emptyWhileFilled). An element that entered after a moment g has its order deadline after g, because b
+ * before it (see sweep). An element that entered after a moment g has its order deadline after g, because b
  * entered later still. So the elements due by g are those that entered before g. The elements due by an order deadline
  * d form, in order of entry, the longer of two prefixes: those due by order, and those due by the last empty moment
  * before d. By Hall's theorem, a complete matching exists if each deadline by itself leaves enough dequeues. Between
@@ -52,13 +52,26 @@ function judge(history: ObjectHistory, initial: unknown, fifo: boolean): Quick {
   if (startsFilled(initial)) return notApplicable('the queue is not empty initially');
   const elements = elementsOf(history);
   if ('kind' in elements) return elements;
-  const order = fifo ? (outOfOrder(history, elements) ?? tooManyGone(history, elements)) : undefined;
-  return order ?? emptyWhileFilled(history, elements) ?? { kind: 'valid' };
+  const { overtaken, overtaker, empty } = sweep(history, elements, fifo);
+  if (overtaker !== NONE) return outOfOrder(history, elements, overtaken, overtaker);
+  const lost = fifo ? tooManyGone(history, elements) : undefined;
+  return lost ?? (empty === NONE ? { kind: 'valid' } : falseEmpty(history, elements, empty));
+}
+
+/** The violations that one pass finds, or NONE. */
+interface Swept {
+  readonly overtaken: number;
+  readonly overtaker: number;
+  readonly empty: number;
 }
 
 /**
- * Finds a dequeue that returned "empty" although the queue cannot have been empty at any time during it. The queue can
- * be empty at a moment g only if both of these hold:
+ * Makes one chronological pass. Among the returned elements whose enqueue has ended, it tracks the one whose dequeue
+ * begins last. No element enqueued from then on may leave before that. (If a dequeue ends before the enqueue of its
+ * element, the element is gone by inTo and constrains nothing later.)
+ *
+ * The pass also finds the first dequeue that returned "empty" although the queue cannot have been empty at any time
+ * during it. The queue can be empty at a moment g only if both of these hold:
  *
  * - No element with a known dequeue is definitely present (inTo < g < outFrom).
  * - At least as many indeterminate dequeues began before g as there are other elements with inTo < g.
@@ -70,68 +83,61 @@ function judge(history: ObjectHistory, initial: unknown, fifo: boolean): Quick {
  * all depend only on inTo. Finally, counting dequeues at each moment is enough by Hall's theorem, because the elements
  * due by an earlier moment are a subset of those due by a later one, and so are the dequeues that can take them.
  */
-function emptyWhileFilled(history: ObjectHistory, elements: Elements): Quick | undefined {
-  if (elements.empties.length === 0) return undefined;
-  const { positions, inv, ret } = history;
-  const { inTo, outFrom, outTo, size, unknown } = elements;
-  // Moment m lies between positions m and m + 1. These arrays hold the changes in how many elements are definitely
-  // present, and in how many still need an indeterminate dequeue.
-  const inside = new Int32Array(positions + 1);
-  const owed = new Int32Array(positions + 1);
-  for (let element = 0; element < size; element++) {
-    const [from, to] = [inTo[element] as number, outFrom[element] as number];
-    if (outTo[element] === PENDING) owed[from] = (owed[from] as number) + 1;
-    else if (from < to) {
-      inside[from] = (inside[from] as number) + 1;
-      inside[to] = (inside[to] as number) - 1;
-    }
+function sweep({ events, positions, inv, ret }: ObjectHistory, { part }: Elements, fifo: boolean): Swept {
+  let latest = NONE;
+  let filledUntil = 0;
+  // How many elements still need an indeterminate dequeue, and the last position after which the queue may be empty.
+  let owed = 0;
+  let lastFree = NONE;
+  let empty = NONE;
+  for (let position = 0; position < positions; position++) {
+    const event = events[position] as number;
+    const op = event >> 1;
+    const its = part[op] as number;
+    if ((event & 1) === 0) {
+      if (its === UNKNOWN) owed--;
+      else if (fifo && its >= 0 && (ret[its] as number) < filledUntil)
+        return { overtaken: latest, overtaker: op, empty };
+    } else if (its >= 0) {
+      if ((inv[its] as number) > filledUntil) {
+        latest = op;
+        filledUntil = inv[its] as number;
+      }
+    } else if (its === STAYS) owed++;
+    else if (its === EMPTY && lastFree < (inv[op] as number) && (empty === NONE || op < empty)) empty = op;
+    if (filledUntil <= position && owed <= 0) lastFree = position;
   }
-  for (const op of unknown) owed[inv[op] as number] = (owed[inv[op] as number] as number) - 1;
-  const free = new Int32Array(positions + 1);
-  for (let moment = 0, filled = 0, debt = 0; moment < positions; moment++) {
-    filled += inside[moment] as number;
-    debt += owed[moment] as number;
-    free[moment + 1] = (free[moment] as number) + (filled === 0 && debt <= 0 ? 1 : 0);
-  }
-  const wrong = elements.empties.find((op) => free[ret[op] as number] === free[inv[op] as number]);
-  return wrong === undefined ? undefined : explain(history, elements, wrong);
+  return { overtaken: NONE, overtaker: NONE, empty };
 }
 
 /**
  * Picks a few elements that keep the queue non-empty throughout an operation. For each moment, it picks either the
  * definitely present element that stays longest, or more elements than can have been taken.
  */
-function explain(history: ObjectHistory, elements: Elements, empty: number): Quick {
-  const { inTo, outFrom, outTo, enqueue, dequeue, unknown } = elements;
-  const byStart = Array.from({ length: elements.size }, (_, element) => element).sort(
-    (a, b) => (inTo[a] as number) - (inTo[b] as number),
-  );
-  const taken = byStart.filter((element) => outTo[element] !== PENDING);
-  const left = byStart.filter((element) => outTo[element] === PENDING);
+function falseEmpty(history: ObjectHistory, { part, unknown }: Elements, empty: number): Quick {
+  const { events, inv, ret } = history;
+  const left: number[] = [];
   const chosen: number[] = [];
   // The first `stays` elements of `left` are chosen. `begun` counts the indeterminate dequeues invoked so far.
   let [stays, begun] = [0, 0];
-  let [next, best, covered] = [0, NONE, NONE];
-  for (let moment = history.inv[empty] as number; moment < (history.ret[empty] as number); moment++) {
-    while (begun < unknown.length && (history.inv[unknown[begun] as number] as number) <= moment) begun++;
-    for (; next < taken.length && (inTo[taken[next] as number] as number) <= moment; next++) {
-      const element = taken[next] as number;
-      if (best === NONE || (outFrom[element] as number) > (outFrom[best] as number)) best = element;
-    }
-    if (covered > moment || stays > begun) continue;
-    const more = left[begun];
-    const enough = more !== undefined && (inTo[more] as number) <= moment;
-    if (best !== NONE && (outFrom[best] as number) > moment && !(enough && begun === 0)) {
+  let [best, until, covered] = [NONE, 0, NONE];
+  for (let moment = 0; moment < (ret[empty] as number); moment++) {
+    const event = events[moment] as number;
+    const its = part[event >> 1] as number;
+    if (its === UNKNOWN) begun++;
+    else if ((event & 1) === 1 && its === STAYS) left.push(event >> 1);
+    else if ((event & 1) === 1 && its >= 0 && (inv[its] as number) > until)
+      [best, until] = [event >> 1, inv[its] as number];
+    if (moment < (inv[empty] as number) || covered > moment || stays > begun) continue;
+    if (until > moment && !(left.length > 0 && begun === 0)) {
       chosen.push(best);
-      covered = outFrom[best] as number;
+      covered = until;
     } else stays = begun + 1;
   }
   const named = [...left.slice(0, stays), ...chosen];
-  const names = listOf(
-    named.map((element) => showValue(history.values.value(argumentId(history, enqueue[element] as number)))),
-  );
+  const names = listOf(named.map((element) => nameOfElement(history, element)));
   const takers = stays > 1 ? '. The dequeues with an unknown outcome cannot have taken them all' : '';
-  const operations = named.flatMap((element) => [enqueue[element] as number, dequeue[element] as number]);
+  const operations = named.flatMap((element) => [element, part[element] as number]);
   return invalid(
     'false-empty',
     foundNothing(history, empty, named.length, argumentOf(history, operations[0] as number)),
