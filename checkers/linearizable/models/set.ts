@@ -59,13 +59,9 @@ function sameElements(set: readonly string[], read: readonly unknown[]): boolean
  * left to the search.
  */
 function setQuick(history: ObjectHistory, initial: unknown): Quick {
-  if (startsFilled(initial)) return notApplicable('the set is not empty initially');
-  const [read, remove, contains] = [nameOf(history, 'read'), nameOf(history, 'remove'), nameOf(history, 'contains')];
-  let [reads, others] = [false, false];
-  for (const f of history.f) {
-    if (f === read) reads = true;
-    else if (f === remove || f === contains) others = true;
-  }
-  if (!others) return readsQuick(history);
-  return reads ? notApplicable('full reads are mixed with removals or membership tests') : membersQuick(history);
+  const has = (f: string): boolean => history.f.includes(nameOf(history, f));
+  if (!has('remove') && !has('contains') && !startsFilled(initial)) return readsQuick(history);
+  return has('read')
+    ? notApplicable('full reads are mixed with initial elements, removals or membership tests')
+    : membersQuick(history, initial);
 }

@@ -6,6 +6,7 @@ import type { Model } from '../model.js';
 import { type ObjectHistory, type Quick } from '../object-history.js';
 import { partOf } from '../part.js';
 import { States } from '../states.js';
+import { Members } from './members.js';
 import { argumentId, nameOf, notApplicable, together } from './shared.js';
 
 /** Elements are checked one by one only if full reads × elements is at most this. */
@@ -13,15 +14,17 @@ const MAX_VIEWS = 100_000;
 
 /**
  * Without full reads, a set is the product of its elements, so it is linearizable if each element is (Herlihy & Wing).
- * Each element is searched separately, because it has two states while the set has one per subset. A full read is
- * projected onto each element as a membership test. Only one direction then holds: if any element is impossible, so is
- * the set.
+ * Each element that Members leaves open is searched separately, because it has two states while the set has one per
+ * subset. A full read is projected onto each element as a membership test. Only one direction then holds: if any
+ * element is impossible, so is the set.
  */
 export function eachElement(history: ObjectHistory, initial: unknown, set: Model<unknown>, budget: Budget): Quick {
   const read = nameOf(history, 'read');
   const reads: number[] = [];
   const elements = new Map<number, number[]>();
+  const members = history.f.includes(read) ? undefined : new Members(history, initial);
   for (let op = 0; op < history.size; op++) {
+    if (members?.standingOf(members.elementOf(op)) === 'possible') continue;
     const id = argumentId(history, op);
     const ofElement = elements.get(id);
     if (history.f[op] === read) reads.push(op);

@@ -1,119 +1,81 @@
 import { noOrder, type Brief } from '../../shared/brief.js';
 import { showValue } from '../../shared/words.js';
 import { operationOf, PENDING, type ObjectHistory, type Quick } from '../object-history.js';
-import { about, argumentId, invalid, LocalIds, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
+import { Members } from './members.js';
+import { about, argumentId, invalid, nameOf, NONE, notApplicable, resultId, showOp, startsFilled } from './shared.js';
 
-/** The operations on one element. Missing ones are NONE. */
+/** The operations on an element that is added and removed at most once. Missing ones are NONE. */
 interface Member {
-  readonly value: number;
-  adds: number;
-  removes: number;
-  add: number;
-  remove: number;
+  readonly add: number;
+  readonly remove: number;
   /** Among the lookups that found it, the first to end and the last to begin. */
-  firstFound: number;
-  lastFound: number;
+  readonly firstFound: number;
+  readonly lastFound: number;
   /** The lookups that missed it. */
-  readonly missed: number[];
+  readonly missed: readonly number[];
 }
 
 /**
  * Without full reads, a set is the product of its elements, so it is linearizable if each element is (Herlihy & Wing).
- * An element that is added and removed at most once each is decided exactly, in linear time. Let A be its addition, R
- * its removal, F the lookups that found it, and M those that missed it. The element starts absent, so every order has
- * one of three forms:
- *
- * 1. There is no A. Neither a lookup nor R found the element.
- * 2. No R follows A. The order is M and R in any order, then A, then F.
- * 3. A precedes R. The order is some of M, then A, F, R, and the rest of M.
- *
- * Any order works within a part, and the order of the parts respects real time if no operation ended before one in an
- * earlier part began. In case 3, a miss goes in front if none of A, F and R ended before it began, and at the back
- * otherwise. A miss m2 at the back cannot have ended before a miss m1 in front began: m1 began before any of A, F and R
- * ended, so m2 would have too and would be in front.
- *
- * An indeterminate operation never ends and may be omitted (A in case 1, R in case 2). A returns true in cases 2 and 3,
- * since the element was absent. R returns true only in case 3, and false only in cases 1 and 2. Elements with more
- * additions or removals are left to the search, but any element without an order makes the set invalid.
+ * Elements with several additions or removals are left to the search, but any element without an order makes the set
+ * invalid.
  */
-export function membersQuick(history: ObjectHistory): Quick {
-  let skipped: string | undefined;
-  for (const member of membersOf(history)) {
-    if (member.adds > 1 || member.removes > 1)
-      skipped ??= `${showValue(history.values.value(member.value))} is added or removed more than once`;
-    else if (!possible(history, member)) return explain(history, member);
+export function membersQuick(history: ObjectHistory, initial: unknown): Quick {
+  const members = new Members(history, initial);
+  let twice = NONE;
+  let repeats = false;
+  for (let element = 0; element < members.count; element++) {
+    const standing = members.standingOf(element);
+    if (standing === 'possible') continue;
+    if (startsFilled(initial)) return notApplicable('the explanation may need an initial element');
+    if (standing === 'impossible') return explain(history, members, operationsOn(history, members, element));
+    if (standing === 'removed-twice' && twice === NONE) twice = element;
+    repeats = true;
   }
-  return skipped === undefined ? { kind: 'valid' } : notApplicable(skipped);
+  if (twice !== NONE) return removedTwice(history, operationsOn(history, members, twice));
+  return repeats ? notApplicable('an element is added or removed more than once') : { kind: 'valid' };
 }
 
-function membersOf(history: ObjectHistory): readonly Member[] {
-  const [add, remove] = [nameOf(history, 'add'), nameOf(history, 'remove')];
-  const yes = history.values.find(true);
-  const ids = new LocalIds(history);
-  const members: Member[] = [];
-  for (let op = 0; op < history.size; op++) {
-    const value = argumentId(history, op);
-    const member = (members[ids.of(value)] ??= {
-      value,
-      adds: 0,
-      removes: 0,
-      add: NONE,
-      remove: NONE,
-      firstFound: NONE,
-      lastFound: NONE,
-      missed: [],
-    });
-    if (history.f[op] === add) {
-      member.adds++;
-      member.add = op;
-    } else if (history.f[op] === remove) {
-      member.removes++;
-      member.remove = op;
-    } else if (history.ret[op] !== PENDING && resultId(history, op) !== NONE) {
-      if (resultId(history, op) === yes) found(history, member, op);
-      else member.missed.push(op);
-    }
-  }
-  return members;
+function operationsOn({ size }: ObjectHistory, members: Members, element: number): readonly number[] {
+  const operations: number[] = [];
+  for (let op = 0; op < size; op++) if (members.elementOf(op) === element) operations.push(op);
+  return operations;
 }
 
-function found({ ret }: ObjectHistory, member: Member, op: number): void {
-  if (member.firstFound === NONE || (ret[op] as number) < (ret[member.firstFound] as number)) member.firstFound = op;
-  // Operations come in order of invocation.
-  member.lastFound = op;
+function named(history: ObjectHistory, operations: readonly number[], f: string): readonly number[] {
+  const name = nameOf(history, f);
+  return operations.filter((op) => history.f[op] === name);
 }
 
-function possible(history: ObjectHistory, member: Member): boolean {
-  const [added, removed] = [answer(history, member.add), answer(history, member.remove)];
-  const optional = (op: number): boolean => op === NONE || history.ret[op] === PENDING;
-  if (optional(member.add) && member.firstFound === NONE && removed !== true) return true;
-  if (member.add === NONE || added === false) return false;
-  return (
-    (removed !== true && staysIn(history, member, optional(member.remove))) ||
-    (member.remove !== NONE && removed !== false && comesAndGoes(history, member))
+function nameOfElement(history: ObjectHistory, op: number): string {
+  return showValue(history.values.value(argumentId(history, op)));
+}
+
+function removedTwice(history: ObjectHistory, operations: readonly number[]): Quick {
+  const [add = NONE] = named(history, operations, 'add');
+  const [first = NONE, second = NONE] = named(history, operations, 'remove').filter(
+    (op) => answer(history, op) === true,
+  );
+  return invalid(
+    'removed-twice',
+    about(history, second, '{node} removed {argument} {from key} a second time, although it was added only once.'),
+    `Element ${nameOfElement(history, add)} was added once (${showOp(history, add)}), but two removals found it: ` +
+      `${showOp(history, first)} and ${showOp(history, second)}.`,
+    [add, first, second],
   );
 }
 
-/** Case 2: the misses and the removal (unless it can be omitted), then the addition, then the finds. */
-function staysIn(
-  { inv, ret }: ObjectHistory,
-  { add, remove, firstFound, missed }: Member,
-  withoutRemoval: boolean,
-): boolean {
-  const lastMissed = Math.max(inv[missed.at(-1) ?? NONE] ?? -1, withoutRemoval ? -1 : (inv[remove] as number));
-  const firstFoundEnd = ret[firstFound] ?? PENDING;
-  return lastMissed < Math.min(ret[add] as number, firstFoundEnd) && (inv[add] as number) < firstFoundEnd;
-}
-
-/** Case 3: some misses, the addition, the finds, the removal, and the other misses. */
-function comesAndGoes({ inv, ret }: ObjectHistory, { add, remove, firstFound, lastFound, missed }: Member): boolean {
-  const firstFoundEnd = ret[firstFound] ?? PENDING;
-  const lastFoundBegin = inv[lastFound] ?? -1;
-  if ((inv[add] as number) > Math.min(firstFoundEnd, ret[remove] as number) || lastFoundBegin > (ret[remove] as number))
-    return false;
-  const firstEnd = Math.min(ret[add] as number, firstFoundEnd, ret[remove] as number);
-  const lastBegin = Math.max(inv[add] as number, lastFoundBegin, inv[remove] as number);
-  return missed.every((op) => (inv[op] as number) < firstEnd || (ret[op] as number) > lastBegin);
+function memberOf(history: ObjectHistory, operations: readonly number[]): Member {
+  const { ret } = history;
+  const lookups = named(history, operations, 'contains').filter((op) => resultId(history, op) !== NONE);
+  const found = lookups.filter((op) => answer(history, op) === true);
+  return {
+    add: named(history, operations, 'add')[0] ?? NONE,
+    remove: named(history, operations, 'remove')[0] ?? NONE,
+    firstFound: found.reduce((first, op) => ((ret[op] as number) < (ret[first] ?? PENDING) ? op : first), NONE),
+    lastFound: found.at(-1) ?? NONE,
+    missed: lookups.filter((op) => answer(history, op) !== true),
+  };
 }
 
 /** Returns an operation's result if it is a boolean that must be checked. */
@@ -124,9 +86,10 @@ function answer(history: ObjectHistory, op: number): unknown {
 }
 
 /** Reports a small impossible set of the element's operations. Misses are tried singly and then in pairs. */
-function explain(history: ObjectHistory, member: Member): Quick {
+function explain(history: ObjectHistory, members: Members, all: readonly number[]): Quick {
+  const member = memberOf(history, all);
   const { add, remove, firstFound, lastFound, missed } = member;
-  const name = showValue(history.values.value(member.value));
+  const name = nameOfElement(history, all[0] as number);
   const kind =
     add === NONE && (firstFound !== NONE || remove !== NONE)
       ? 'never-added'
@@ -135,10 +98,8 @@ function explain(history: ObjectHistory, member: Member): Quick {
         : missed.length > 0
           ? 'lost-element'
           : 'stale-read';
-  const culprits = missed.length <= 2 ? missed : fewestMissed(history, member);
-  const operations = [add, remove, firstFound, lastFound, ...culprits].filter(
-    (op, i, all) => op !== NONE && all.indexOf(op) === i,
-  );
+  const others = [...new Set([add, remove, firstFound, lastFound])].filter((op) => op !== NONE);
+  const operations = [...others, ...(missed.length <= 2 ? missed : fewestMissed(members, others, missed))];
   const words = operations.map((op) => showOp(history, op)).join('; ');
   const why =
     kind === 'never-added'
@@ -171,12 +132,12 @@ function briefOf(history: ObjectHistory, member: Member, operations: readonly nu
  * Looks for at most two misses that are impossible together with the other operations: a single one, or one paired with
  * the miss that began last. Falls back to all of them.
  */
-function fewestMissed(history: ObjectHistory, member: Member): readonly number[] {
-  const impossible = (missed: number[]): boolean => !possible(history, { ...member, missed });
-  const last = member.missed.at(-1) as number;
-  if (impossible([])) return [];
-  const alone = member.missed.find((op) => impossible([op]));
+function fewestMissed(members: Members, others: readonly number[], missed: readonly number[]): readonly number[] {
+  const impossible = (...some: number[]): boolean => members.standingWith([...others, ...some]) === 'impossible';
+  const last = missed.at(-1) as number;
+  if (impossible()) return [];
+  const alone = missed.find((op) => impossible(op));
   if (alone !== undefined) return [alone];
-  const other = member.missed.find((op) => impossible(op === last ? [op] : [op, last]));
-  return other === undefined ? member.missed : [other, last];
+  const other = missed.find((op) => impossible(op, last));
+  return other === undefined ? missed : [other, last];
 }
