@@ -1,5 +1,6 @@
-import { Random, type Op } from '../src/index.js';
-import { showCount } from '../src/text.js';
+import { longRun } from '../checkers/testing/long-run.js';
+import { Random, TableBuilder, type Op, type OpTable } from '../src/index.js';
+import type { Ordinary, Values } from './ordinary.js';
 
 /** Which operations a generated history has. */
 export type Kind = 'uniq' | 'uniqcas' | 'small';
@@ -18,18 +19,6 @@ export interface HistorySpec {
 }
 
 const SMALL_VALUES = 5;
-
-/** `uniqcas c50 n1,000,000 bad, 2% unknown`. */
-export function nameOf({ kind, clients, operations, valid, keys = 1, indeterminate = 0 }: HistorySpec): string {
-  const rest = [
-    ...(keys > 1 ? [`${keys} keys`] : []),
-    ...(indeterminate > 0 ? [`${indeterminate * 100}% unknown`] : []),
-  ];
-  return (
-    `${kind} c${clients} n${showCount(operations)}${valid ? '' : ' bad'}` +
-    `${rest.map((text) => `, ${text}`).join('')}`
-  );
-}
 
 interface Client {
   /** -1: idle. */
@@ -52,11 +41,12 @@ export function* generate(spec: HistorySpec): Generator<Op> {
   let index = 0;
   for (let key = 0; key < (spec.keys ?? 1); key++) {
     const of = spec.keys === undefined ? undefined : key;
-    for (const event of generateKey(
+    for (const { process, type, f, value } of generateKey(
       { ...spec, operations: Math.round(spec.operations * share) },
       random.fork(`key ${key}`),
     )) {
-      yield { ...event, index, time: index++ * 1000, ...(of === undefined ? {} : { key: of }) };
+      const op = { index, time: index++ * 1000, process, type, f, value };
+      yield of === undefined ? op : { ...op, key: of };
     }
   }
 }
@@ -133,4 +123,63 @@ function* generateKey(spec: HistorySpec, random: Random): Generator<Omit<Op, 'in
       if (client.outcome === 'info') client.process = nextProcess++;
     }
   }
+}
+
+/** An ordinary history: how long it is, and what makes it hard. */
+export interface Setting {
+  readonly operations: number;
+  readonly clients: number;
+  readonly valid: boolean;
+  /** Default: unique. */
+  readonly values?: Values;
+  /** The fraction of operations with an unknown outcome. */
+  readonly doubt?: number;
+  readonly seed?: number;
+}
+
+/** The number of client steps for which an operation is open. Its outcome can become unknown at each. */
+const STEPS = 2;
+
+/** The clients run 60% of the operations, pause for the error if there is one, and then run the rest. */
+export function* historyOf<S>(ordinary: Ordinary<S>, setting: Setting): Generator<Op> {
+  const { operations, clients, valid, values = 'unique', doubt = 0, seed = 1 } = setting;
+  const service = ordinary.service(values);
+  const calls = Math.floor(operations * 0.6);
+  const run = { clients, crashes: doubt / STEPS };
+  let index = 0;
+  const next = ({ process, type, f, value }: Omit<Op, 'index' | 'time'>): Op => ({
+    index,
+    time: index++,
+    process,
+    type,
+    f,
+    value,
+  });
+  const first = longRun(service, { ...run, seed, calls });
+  let step = first.next();
+  for (; step.done !== true; step = first.next()) yield next(step.value);
+  let state = step.value;
+  const fresh = 2 * operations;
+  if (!valid) {
+    const { calls: wrong, after = state } = ordinary.error(state);
+    state = after;
+    for (const { f, value, result } of wrong) {
+      yield next({ process: fresh, type: 'invoke', f, value });
+      yield next({ process: fresh, type: 'ok', f, value: result });
+    }
+  }
+  const rest = {
+    ...service,
+    init: state,
+    ask: (serial: number, now: S, random: Random) => service.ask(serial + calls, now, random),
+  };
+  for (const op of longRun(rest, { ...run, seed: seed + 1000, calls: operations - calls })) {
+    yield next({ ...op, process: (op.process as number) + fresh + 1 });
+  }
+}
+
+export function tableOf(ops: Iterable<Op>): OpTable {
+  const builder = new TableBuilder();
+  for (const op of ops) builder.add(op);
+  return builder.build();
 }

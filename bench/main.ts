@@ -3,6 +3,7 @@ import { benchConsistency } from './consistency.js';
 import { benchDocker } from './docker.js';
 import { benchEtcd } from './etcd.js';
 import { benchExplore } from './explore.js';
+import { benchGrowth } from './growth.js';
 import { benchInterpreter } from './interpreter.js';
 import { benchLinks } from './links.js';
 import { benchPaxos } from './paxos.js';
@@ -18,6 +19,7 @@ const BENCHES: Readonly<Record<string, () => Promise<unknown>>> = {
   'start-up': async () => benchStartUp(),
   interpreter: () => benchInterpreter(),
   checkers: () => benchCheckers(),
+  growth: async () => benchGrowth(),
   transactions: () => benchTransactions(),
   streams: () => benchStreams(),
   consistency: async () => benchConsistency(),

@@ -18,9 +18,11 @@ export interface Ordinary<S> {
    * Returns sequential operations with at least one wrong answer, for an idle object in `state`. They are impossible
    * regardless of any unknown outcomes. The object continues from `after`, which defaults to `state`.
    */
-  readonly error: (state: S) => { readonly calls: readonly Answered[]; readonly after?: S };
+  error(state: S): { readonly calls: readonly Answered[]; readonly after?: S };
   /** An operation with an unknown outcome could explain the error, so histories with such operations omit it. */
   readonly excusable?: true;
+  /** A read returns all that was ever added, so the size of a history grows with the square of its length. */
+  readonly grows?: true;
 }
 
 const call = (f: string, value: unknown = null): Call => ({ f, value });
@@ -32,7 +34,7 @@ const pick =
     values === 'unique' ? serial : random.int(values);
 
 /** Values that no client uses otherwise. */
-const [A, B] = [1_000_001, 1_000_002];
+const [A, B] = [100_000_001, 100_000_002];
 
 function register(withCas: boolean): Ordinary<number | null> {
   return {
@@ -55,7 +57,7 @@ function register(withCas: boolean): Ordinary<number | null> {
 }
 
 /** A collection in which `take` chooses the element to remove. Unique elements are inserted out of order. */
-function container(put: string, get: string, take: (items: readonly number[]) => number): Ordinary<readonly number[]> {
+function container(put: string, get: string, take: (items: readonly number[]) => number): Ordinary<number[]> {
   const element =
     (values: Values) =>
     (serial: number, random: Random): number =>
@@ -65,12 +67,8 @@ function container(put: string, get: string, take: (items: readonly number[]) =>
       init: [],
       ask: (serial, _state, random) => (random.int(2) === 0 ? call(put, element(values)(serial, random)) : call(get)),
       answer: (items, f, value) => {
-        if (f === put) return same(value, [...items, value as number]);
-        const at = take(items);
-        return same(
-          items[at] ?? null,
-          items.filter((_, i) => i !== at),
-        );
+        if (f === put) items.push(value as number);
+        return same(f === put ? value : (items.splice(take(items), 1)[0] ?? null), items);
       },
     }),
     error: () => ({ calls: [answered(put, A, A), answered(get, null, A), answered(get, null, A)] }),
@@ -78,7 +76,7 @@ function container(put: string, get: string, take: (items: readonly number[]) =>
 }
 
 /** The second of two elements is dequeued first, which violates FIFO order. */
-const overtakes: Ordinary<readonly number[]>['error'] = () => ({
+const overtakes: Ordinary<number[]>['error'] = () => ({
   calls: [
     answered('enqueue', A, A),
     answered('enqueue', B, B),
@@ -109,6 +107,39 @@ const set: Ordinary<readonly number[]> = {
     },
   }),
   error: (items) => ({ calls: [answered('add', A, true), answered('read', null, items)], after: [...items, A] }),
+  grows: true,
+};
+
+interface Members {
+  readonly all: Set<number>;
+  readonly removable: number[];
+  firstRemoved?: number;
+}
+
+/** A set without reads. Each element is added once and removed at most once, and clients ask about recent ones. */
+export const MEMBERS: Ordinary<Members> = {
+  service: () => ({
+    init: { all: new Set(), removable: [] },
+    ask: (serial, { removable }, random) => {
+      const kind = removable.length === 0 ? 0 : random.int(3);
+      if (kind === 0) return call('add', serial);
+      if (kind === 1) return call('contains', Math.max(1, serial - random.int(100)));
+      return call('remove', removable.splice(random.int(removable.length), 1)[0]);
+    },
+    answer: (members, f, value) => {
+      const [{ all, removable }, element] = [members, value as number];
+      if (f === 'contains') return same(all.has(element), members);
+      if (f === 'remove') {
+        members.firstRemoved ??= element;
+        return same(all.delete(element), members);
+      }
+      all.add(element);
+      removable.push(element);
+      return same(true, members);
+    },
+  }),
+  error: ({ firstRemoved }) => ({ calls: [answered('remove', firstRemoved, true)] }),
+  excusable: true,
 };
 
 const counter: Ordinary<number> = {
@@ -193,6 +224,7 @@ const appendList: Ordinary<readonly number[]> = {
     calls: [answered('append', A, null), answered('append', B, null), answered('read', null, [...list, B, A])],
     after: [...list, A, B],
   }),
+  grows: true,
 };
 
 const strings: Ordinary<string> = {
@@ -258,8 +290,27 @@ function transactions(write: string, written: (before: unknown, value: number) =
 
 const growing = transactions('append', (list, value) => [...((list as readonly unknown[] | undefined) ?? []), value]);
 
-/** One entry for each model that `faultline check --model` supports. */
-export const ORDINARY: Readonly<Record<string, Ordinary<never>>> = {
+/** Five accounts, none of which may be overdrawn. */
+export const BANK: Ordinary<readonly number[]> = {
+  service: () => ({
+    init: [20, 20, 20, 20, 20],
+    ask: (_serial, _state, random) => {
+      if (random.int(2) === 0) return call('balances');
+      const from = random.int(5);
+      return call('transfer', { from, to: (from + 1 + random.int(4)) % 5, amount: 1 + random.int(5) });
+    },
+    answer: (balances, f, value) => {
+      if (f === 'balances') return same(balances, balances);
+      const { from, to, amount } = value as Readonly<Record<'from' | 'to' | 'amount', number>>;
+      const after = balances.map((balance, i) => balance + (i === to ? amount : i === from ? -amount : 0));
+      return after.some((balance) => balance < 0) ? undefined : same(value, after);
+    },
+  }),
+  error: ([first = 0, ...rest]) => ({ calls: [answered('balances', null, [first + 1, ...rest])] }),
+};
+
+/** One entry for each model that is checked for linearizability. */
+export const ORDINARY: Readonly<Record<string, Ordinary<unknown>>> = {
   register: register(false),
   'cas-register': register(true),
   'fifo-queue': { ...container('enqueue', 'dequeue', () => 0), error: overtakes },
@@ -278,5 +329,5 @@ export const ORDINARY: Readonly<Record<string, Ordinary<never>>> = {
   'append-string': strings,
   kv: strings,
   'multi-register': transactions('w', (_before, value) => value),
-  'list-append': growing,
-} as unknown as Readonly<Record<string, Ordinary<never>>>;
+  'list-append': { ...growing, grows: true },
+};

@@ -13,27 +13,27 @@ import { median, printProcess, runCommand, runNode, verdictOf, writeHistory } fr
 interface Row {
   readonly name: string;
   readonly model: 'queue' | 'log';
-  readonly events: (operations: number) => Iterable<Op>;
+  readonly events: (operations: number, doubt?: number) => Iterable<Op>;
   readonly valid: boolean;
   readonly isEdn?: true;
 }
 
-const CONDITIONS = { seed: 1, doubt: 0.01 };
+const DOUBT = 0.01;
 const PROMISE = 'exactly-once+fifo';
 
-function queueRow(name: string, hasAcks: boolean, bug?: QueueBug): Row {
-  const events = (operations: number): Iterable<Op> => {
-    const options = { ...CONDITIONS, operations, hasAcks, ...(bug && { bugs: [bug] }), ...(!hasAcks && { doubt: 0 }) };
+export function queueRow(name: string, hasAcks: boolean, bug?: QueueBug): Row {
+  const events = (operations: number, doubt = hasAcks ? DOUBT : 0): Iterable<Op> => {
+    const options = { seed: 1, doubt, operations, hasAcks, ...(bug && { bugs: [bug] }) };
     const dice = new Dice(options);
     return simulate(queueBroker(options, dice), dice);
   };
   return { name, model: 'queue', events, valid: bug === undefined };
 }
 
-function logRow(name: string, bug?: LogBug): Row {
-  const events = (operations: number): Iterable<Op> => {
+export function logRow(name: string, bug?: LogBug): Row {
+  const events = (operations: number, doubt = DOUBT): Iterable<Op> => {
     const partitions = [0, 1, 2, 3, 4, 5, 6, 7];
-    const options = { ...CONDITIONS, operations, partitions, isSteady: true, ...(bug && { bugs: [bug] }) };
+    const options = { seed: 1, doubt, operations, partitions, isSteady: true, ...(bug && { bugs: [bug] }) };
     const dice = new Dice(options);
     return simulate(logBroker(options, dice), dice);
   };

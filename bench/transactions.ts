@@ -16,7 +16,7 @@ interface Row {
 }
 
 /** A key takes 50 writes, so 100,000 transactions use about 2,500 keys, and a read returns about 25 elements. */
-const STORE: StoreOptions = { clients: 20, keys: 100, writesPerKey: 50, unknown: 0.01, finalReads: true };
+export const STORE: StoreOptions = { clients: 20, keys: 100, writesPerKey: 50, unknown: 0.01, finalReads: true };
 const STRICT = 'strict-serializable';
 const SNAPSHOTS = 'snapshot-isolation';
 

@@ -14,7 +14,7 @@ export interface WholeProcess {
   readonly output: string;
 }
 
-const REPORTER = fileURLToPath(new URL('./report-usage.js', import.meta.url));
+const REPORTER = fileURLToPath(new URL('./report-usage.cjs', import.meta.url));
 const COMMAND = fileURLToPath(new URL('../../bin/faultline.js', import.meta.url));
 
 /** Runs `faultline` in a child process. */
@@ -25,7 +25,7 @@ export function runCommand(args: readonly string[]): Promise<WholeProcess> {
 /** Runs Node.js in a child process. */
 export function runNode(args: readonly string[]): Promise<WholeProcess> {
   const begun = performance.now();
-  const child = spawn(process.execPath, ['--import', REPORTER, ...args], {
+  const child = spawn(process.execPath, ['--require', REPORTER, ...args], {
     stdio: ['ignore', 'pipe', 'inherit', 'pipe'],
     // With this variable, Node.js reads certificates for longer than it otherwise takes to start.
     env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined },
@@ -69,11 +69,30 @@ export async function writeHistory(
   await new Promise<void>((resolve) => out.end(() => resolve()));
 }
 
-/** The run with the median elapsed time. */
+/** A command that takes longer is not repeated. */
+const PATIENCE_SECONDS = 10;
+
+/**
+ * Returns each command's run with the median processor time. The commands take turns, so that a change in the machine's
+ * load affects all alike.
+ */
+export async function inTurn(rounds: number, runs: readonly (() => Promise<WholeProcess>)[]): Promise<WholeProcess[]> {
+  const commands = runs.map((run) => ({ run, done: [] as WholeProcess[] }));
+  for (let round = 0; round < rounds; round++)
+    for (const { run, done } of commands) if ((done[0]?.seconds ?? 0) < PATIENCE_SECONDS) done.push(await run());
+  return commands.map(
+    ({ done }) => done.sort((a, b) => a.processorSeconds - b.processorSeconds)[done.length >> 1] as WholeProcess,
+  );
+}
+
+/** The run with the median processor time. */
 export async function median(rounds: number, run: () => Promise<WholeProcess>): Promise<WholeProcess> {
-  const all: WholeProcess[] = [];
-  while (all.length < rounds) all.push(await run());
-  return all.sort((a, b) => a.seconds - b.seconds)[rounds >> 1] as WholeProcess;
+  return (await inTurn(rounds, [run]))[0] as WholeProcess;
+}
+
+/** The value of `--name=value` on the benchmark's command line. */
+export function optionOf(name: string): string | undefined {
+  return process.argv.find((argument) => argument.startsWith(`--${name}=`))?.slice(name.length + 3);
 }
 
 /** The verdict of a `check` command, marked with "!" if it is not the expected one. */
@@ -86,6 +105,6 @@ export function printProcess(label: string, verdict: string, measured: WholeProc
   const { seconds, processorSeconds, megabytes } = measured;
   process.stdout.write(
     `  ${label.padEnd(66)} ${verdict.padEnd(8)} ${seconds.toFixed(2).padStart(6)} s ` +
-      `${processorSeconds.toFixed(2).padStart(6)} s CPU ${megabytes.toFixed(0).padStart(5)} MB${more}\n`,
+      `${processorSeconds.toFixed(3).padStart(6)} s CPU ${megabytes.toFixed(0).padStart(5)} MB${more}\n`,
   );
 }
