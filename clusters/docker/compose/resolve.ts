@@ -1,7 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { lstatSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { execa } from 'execa';
 import { FaultlineError, messageOf, within } from '../../../src/index.js';
 import { contextOf, describeAddress, engineAddress, type Environment } from '../engine/address.js';
 import { hiderOf, unreadable, withoutNoise } from './errors.js';
@@ -75,6 +74,8 @@ async function call(
   { env, hide }: { env: Environment; hide: (text: string) => string },
   { input = '', cwd = '.', signal, timeoutMs = 600_000, onStderr }: CallOptions = {},
 ): Promise<string> {
+  // Loaded on demand: its 140 files would slow the start of every run.
+  const { execa } = await import('execa');
   signal?.throwIfAborted();
   const child = execa(program, args, { env, extendEnv: false, input, cwd, reject: false, detached: true });
   const kill = (): void => {
