@@ -15,6 +15,21 @@ const publicApi: Plugin = {
     id === PUBLIC_API ? `export * from ${JSON.stringify(join(import.meta.dirname, 'dist/src/index.js'))};` : undefined,
 };
 
+/** Gives d3-node only the parts of d3 that app/report/charts/d3-node.d.ts declares, and a small DOM. */
+const D3_PARTS = join(import.meta.dirname, 'dist/d3-parts.js');
+const lightD3Node: Plugin = {
+  name: 'light-d3-node',
+  enforce: 'pre',
+  resolveId(id, importer) {
+    if (importer?.includes('/node_modules/d3-node/') !== true) return undefined;
+    return { d3: D3_PARTS, jsdom: join(import.meta.dirname, 'dist/app/report/charts/svg-dom.js') }[id];
+  },
+  load: (id) =>
+    id === D3_PARTS
+      ? "export { curveStepAfter, line, scaleLinear, scaleLog, scaleSymlog, select } from 'd3';"
+      : undefined,
+};
+
 /**
  * Bundles the compiled code into a few files, which halves the start-up time of the command and of the bundled nodes.
  * All entries share one module graph, so the command and a plug-in that imports the package use the same copy of
@@ -55,7 +70,7 @@ function systemPrograms(): Readonly<Record<string, string>> {
 }
 
 /** The other dependencies stay outside the bundle, because they read files of their own or are seldom needed. */
-const BUNDLED = ['@hono/node-server', 'commander', 'hono', 'yaml', 'yazl', 'zod'];
+const BUNDLED = ['@hono/node-server', 'commander', 'd3-node', 'hono', 'yaml', 'yazl', 'zod'];
 const EXTERNAL = Object.keys(manifest.dependencies).filter((name) => !BUNDLED.includes(name));
 
 /**
@@ -76,7 +91,7 @@ const CHUNKS = [
 
 export default defineConfig({
   logLevel: 'warn',
-  plugins: [publicApi],
+  plugins: [publicApi, lightD3Node],
   build: {
     ssr: true,
     target: 'node20',
@@ -87,7 +102,10 @@ export default defineConfig({
       input: ENTRIES,
       external: (id) => EXTERNAL.some((name) => id === name || id.startsWith(`${name}/`)),
       // Only the entries have side effects when they are loaded, so unused modules can be dropped.
-      treeshake: { moduleSideEffects: (id) => !id.startsWith(join(import.meta.dirname, 'dist')) },
+      treeshake: {
+        moduleSideEffects: (id) =>
+          !id.startsWith(join(import.meta.dirname, 'dist')) && !/\/node_modules\/d3\b/.test(id),
+      },
       output: {
         // Vite would turn each top-level const into a var, which the optimizing compiler cannot treat as a constant.
         topLevelVar: false,

@@ -5,8 +5,13 @@ import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { COMMANDS } from '../app/cli/commands.js';
 import { suffices } from '../app/cli/quick-check.js';
+import { readHistory } from '../app/formats/read-history.js';
 import { bugCatalogues } from '../app/registry/bug-catalogues.js';
 import { systems } from '../app/registry/built-ins.js';
+import { clockChart } from '../app/report/charts/clock.js';
+import { latencyChart } from '../app/report/charts/latency.js';
+import { throughputChart } from '../app/report/charts/throughput.js';
+import type { StoredPlan } from '../app/store/schema.js';
 import { BIN, lines, run, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();
@@ -48,6 +53,19 @@ describe('the start of a command', () => {
     expect(packages).toEqual(expected);
     expect(modules.filter((path) => /\.\.\/(clusters|nemeses|workloads|app\/report)\//.test(path))).toEqual([]);
     expect(files.length).toBeLessThanOrEqual(20);
+  });
+
+  it('a run draws the charts that jsdom would, without loading it or any other package from its files', async () => {
+    const { files } = await loadedBy(
+      'test --cluster sim --nemesis clock --time 4s --seed 1 --results drawn'.split(' '),
+    );
+    expect(files.filter((url) => url.includes('/node_modules/'))).toEqual([]);
+    const stored = (name: string) => readFileSync(join(folder, 'drawn/latest', name), 'utf8');
+    const { ops } = await readHistory(join(folder, 'drawn/latest/history.ndjson'));
+    const { nemesisTraits } = JSON.parse(stored('plan.json')) as StoredPlan;
+    expect(stored('latency.svg')).toBe(latencyChart(ops));
+    expect(stored('throughput.svg')).toBe(throughputChart(ops));
+    expect(stored('clock.svg')).toBe(clockChart(ops, nemesisTraits));
   });
 
   it.each(COMMANDS)('the table has the arguments that $name really takes', async ({ name, usage }) => {

@@ -28,7 +28,7 @@ export interface FinishedRun {
 /** Writes the pages of a run. A failure is reported and does not change the verdict. */
 export async function reportRun(folder: RunFolder, judged: JudgedRun, context: CliContext): Promise<void> {
   try {
-    // Loaded on demand, because the chart library takes longer to load than most commands take to run.
+    // Loaded on demand, so that the start of a run does not wait for it.
     const { writePages } = await import('./report-pages.js');
     await writePages(folder, judged);
   } catch (error) {
