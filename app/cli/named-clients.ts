@@ -26,11 +26,11 @@ export function processWarnings(
   const fields = andList(ignoredFields.map((name) => shorten(name, 40)));
   if (fields !== '')
     warnings.push(`the ${ignoredFields.length === 1 ? `field ${fields} is` : `fields ${fields} are`} ignored`);
-  const names = [...clients]
-    .filter(([name, number]) => !new RegExp(`(^|\\D)0*${number}$`).test(name))
-    .slice(0, MAX_LISTED)
-    .map(([name, number]) => `${number} is ${name}`);
-  if (valid === false && names.length > 0) warnings.push(`names of the processes: ${names.join(', ')}`);
+  const names: string[] = [];
+  for (const [name, number] of valid === false ? clients : []) {
+    if (Number(/\d+$/.exec(name)?.[0]) !== number && names.push(`${number} is ${name}`) === MAX_LISTED) break;
+  }
+  if (names.length > 0) warnings.push(`names of the processes: ${names.join(', ')}`);
   return warnings.map(printable);
 }
 
