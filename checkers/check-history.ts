@@ -1,8 +1,7 @@
 import type { CheckResult, Operation, OpTable } from '../src/index.js';
 import { LEVELS, weakerPromises } from './consistency/index.js';
-import { checkTable } from './linearizable/check.js';
+import { checkInParallel } from './linearizable/check.js';
 import type { CheckOptions } from './linearizable/judge.js';
-import { checkInParallel } from './linearizable/parallel.js';
 import type { AnyModel } from './linearizable/model.js';
 import { modelOf } from './linearizable/models/index.js';
 import { builtInName, fitted, interpreted } from './meaning/index.js';
@@ -28,7 +27,7 @@ export async function checkHistory(
 }
 
 async function checkPlain(table: OpTable, chosen: AnyModel, options: CheckOptions): Promise<CheckResult> {
-  const result = (await checkInParallel(table, chosen, options)) ?? checkTable(table, chosen, options);
+  const result = await checkInParallel(table, chosen, options);
   const searched = result.details?.searched !== 0;
   if (
     result.valid !== false ||

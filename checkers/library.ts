@@ -24,7 +24,7 @@ import { withTypeSlips } from './isolation/type-slips.js';
 import { acceptHistory, type Accepted, type GivenHistory } from './library/given-history.js';
 import { withQuestion } from './library/question.js';
 import { decisionBySearch } from './library/repeated-values.js';
-import { checkTable } from './linearizable/check.js';
+import { checkInParallel, checkTable } from './linearizable/check.js';
 import type { CheckOptions, KeyFinding } from './linearizable/judge.js';
 import type { Explained } from './linearizable/explanation.js';
 import { isRead, microOpsOf } from './linearizable/micro-ops.js';
@@ -37,7 +37,6 @@ import {
   whoKnows,
   type TransactionModel,
 } from './linearizable/models/index.js';
-import { checkInParallel } from './linearizable/parallel.js';
 import { builtInName, fitted, interpreted, interpretedOperations, isDelete } from './meaning/index.js';
 import { budgetOf } from './shared/budget.js';
 
@@ -144,8 +143,7 @@ export async function checkLinearizableParallel(
   options: LibraryOptions = {},
 ): Promise<LinearizabilityResult> {
   const { input, chosen, limits } = accepted(history, model, options);
-  const check = async (table: OpTable): Promise<CheckResult> =>
-    (await checkInParallel(table, fitted(chosen, table), limits)) ?? checkTable(table, fitted(chosen, table), limits);
+  const check = (table: OpTable): Promise<CheckResult> => checkInParallel(table, fitted(chosen, table), limits);
   const result = await interpreted(tableOf(input.operations), builtInName(chosen), limits, check);
   return asked(linearizabilityResult(result, input), input, chosen, limits);
 }

@@ -1,12 +1,13 @@
 import { mergeVerdicts, tableOf, type CheckResult, type Clock, type Operation, type OpTable } from '../../src/index.js';
 import { plural, showCount } from '../../src/internal.js';
-import { budgetOf } from '../shared/budget.js';
+import { atMost, budgetOf, expired, withDeadline, type Budget } from '../shared/budget.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { listOf } from '../shared/words.js';
-import { ignoredResults, resultsOf, objectsOf, type ObjectHistory } from './object-history.js';
+import { ignoredResults, Objects, resultsOf, type ObjectHistory } from './object-history.js';
 import { inOrder, Judge, type CheckOptions, type Judged, type KeyFinding } from './judge.js';
 import type { AnyModel } from './model.js';
-import { modelOf } from './models/index.js';
+import { modelOf, models } from './models/index.js';
+import { plainProver } from './plain-search.js';
 import { assertOperations } from './validate.js';
 
 /** Like checkTable, but takes the operations as objects. */
@@ -19,10 +20,10 @@ export function checkOperations(
 }
 
 /**
- * Checks a history against a model. Linearizability is local (Herlihy & Wing), so each key is checked separately. Keys
- * with unique written values use the linear register algorithm or the model's own algorithm. The others are searched,
- * smallest first. Throws FaultlineError (usage) for an unknown model or operation. `clock` measures the time limit and
- * defaults to real time.
+ * Checks a history against a model. Linearizability is local (Herlihy & Wing), so each key is checked separately. A
+ * plain search proves most short keys valid. Of the rest, keys with unique written values use the linear register
+ * algorithm or the model's own algorithm. The others are searched, smallest first. Throws FaultlineError (usage) for an
+ * unknown model or operation. `clock` measures the time limit and defaults to real time.
  */
 export function checkTable(
   table: OpTable,
@@ -30,67 +31,113 @@ export function checkTable(
   options: CheckOptions,
   clock?: Clock,
 ): CheckResult {
-  const parts = new Parts(table, modelOf(model), options, clock);
-  return parts.result(parts.hard.map((object) => parts.search(object)));
+  return new Parts(table, modelOf(model), options, clock).result();
 }
 
-/**
- * Like checkTable, but passes the indexes of the objects that need a search (smallest first) to `search`. That function
- * can call `here` to search any of them in this thread.
- */
-export async function checkParts(
+/** Like checkTable, but distributes the keys over worker threads once their search has proved slow. */
+export async function checkInParallel(
   table: OpTable,
   model: AnyModel,
   options: CheckOptions,
-  search: (hard: readonly number[], here: (object: number) => Judged) => Promise<readonly Judged[]>,
+  clock?: Clock,
 ): Promise<CheckResult> {
-  const parts = new Parts(table, model, options);
-  return parts.result(await search(parts.hard, (object) => parts.search(object)));
+  const limited = withDeadline(options);
+  const parts = new Parts(table, model, limited, clock);
+  // A worker can only look up built-in models by name.
+  if (models[model.name] === model && parts.provesSlow()) await parts.searchInThreads();
+  return parts.result();
 }
 
-/** Splits a table into objects, and immediately decides those that need no search. */
+/** Threads are not worth their start for fewer operations, or if a search of this length gets through half of them. */
+const MIN_FOR_THREADS = 50_000;
+const TRIAL_MS = 500;
+
+/** Splits a table into objects, and immediately decides those that need no general search. */
 class Parts {
-  /** The indexes of the objects that need a search, smallest first. */
-  readonly hard: readonly number[];
-  readonly #table: OpTable;
+  readonly #objects: Objects;
   readonly #model: AnyModel;
-  readonly #objects: readonly ObjectHistory[];
+  readonly #options: CheckOptions;
+  readonly #budget: Budget;
   readonly #judge: Judge;
-  readonly #quick: readonly Judged[];
-  readonly #initial: unknown;
+  /** The objects that are left to search, with the indexes of their keys, largest first. */
+  readonly #hard: { readonly key: number; readonly history: ObjectHistory }[] = [];
+  /** How many keys each algorithm has judged. Only those that are not valid leave a record. */
+  readonly #counts: Counts = { unique: 0, quick: 0, search: 0 };
+  readonly #notValid: Judged[] = [];
 
   constructor(table: OpTable, model: AnyModel, options: CheckOptions, clock?: Clock) {
-    this.#table = table;
-    this.#initial = options.initial;
-    this.#model = model;
     const results = options.results ?? resultsOf(table, model);
-    this.#objects = objectsOf(table, results, ignoredResults(model, results));
-    this.#judge = new Judge(table, model, options, budgetOf(options, clock));
-    const quick: Judged[] = [];
-    const hard: number[] = [];
-    for (const [i, object] of this.#objects.entries()) {
-      assertOperations(object, model);
-      const judged = options.algorithm === 'search' ? undefined : this.#judge.quickly(object);
-      if (judged === undefined) hard.push(i);
-      else quick.push(judged);
+    this.#model = model;
+    this.#options = { ...options, results };
+    this.#budget = budgetOf(options, clock);
+    this.#objects = new Objects(table, results, ignoredResults(model, results));
+    this.#judge = new Judge(table, model, options, this.#budget);
+    const isAuto = options.algorithm !== 'search';
+    const plainly = isAuto ? plainProver(this.#objects, model, options.initial, this.#budget) : undefined;
+    for (let key = 0; key < table.keys.length; key++) {
+      if (!this.#objects.has(key)) continue;
+      const algorithm = plainly?.(key);
+      if (algorithm === undefined) this.#judgeQuickly(key, isAuto);
+      else this.#counts[algorithm]++;
     }
-    this.#quick = quick;
-    this.hard = hard.sort((a, b) => (this.#objects[a]?.size ?? 0) - (this.#objects[b]?.size ?? 0));
+    this.#hard.sort((a, b) => b.history.size - a.history.size || b.key - a.key);
   }
 
-  search(object: number): Judged {
-    return this.#judge.bySearch(this.#objects[object] as ObjectHistory);
+  /**
+   * Searches in this thread for as long as that makes good progress. Returns whether enough is left for threads. A
+   * trial may be cut short, so it explains nothing, and a key that it finds invalid is searched again.
+   */
+  provesSlow(): boolean {
+    const left = (): number => this.#hard.reduce((sum, { history }) => sum + history.size, 0);
+    if (left() < MIN_FOR_THREADS) return false;
+    for (let before = Infinity; this.#hard.length > 1 && !expired(this.#budget);) {
+      if (2 * left() > before) return true;
+      before = left();
+      const budget = atMost(this.#budget, TRIAL_MS);
+      const trial = new Judge(this.#objects.table, this.#model, { ...this.#options, explain: false }, budget);
+      for (let next = this.#hard.at(-1); next !== undefined; next = this.#hard.at(-1)) {
+        const judged = trial.bySearch(next.history);
+        if (judged.limit?.kind === 'time-limit') break;
+        this.#add(judged.finding.valid === false ? this.#judge.bySearch(next.history) : judged);
+        this.#hard.pop();
+      }
+    }
+    return false;
   }
 
-  result(searched: readonly Judged[]): CheckResult {
-    const slips = typeSlips(this.#table, this.#initial);
-    return resultOf(
-      [...this.#quick, ...searched].map((judged) => withSlips(judged, slips)),
-      this.#model,
-      this.#table.size,
-    );
+  async searchInThreads(): Promise<void> {
+    const { inThreads } = await import('./parallel.js');
+    const keys = this.#hard.map(({ key }) => key).reverse();
+    const found = await inThreads(this.#objects.table, this.#model.name, this.#options, keys);
+    if (found === undefined) return;
+    for (const judged of found) this.#add(judged);
+    this.#hard.length = 0;
+  }
+
+  /** Searches the objects that are left, and sums up. */
+  result(): CheckResult {
+    for (let next = this.#hard.pop(); next !== undefined; next = this.#hard.pop())
+      this.#add(this.#judge.bySearch(next.history));
+    const slips = typeSlips(this.#objects.table, this.#options.initial);
+    const notValid = this.#notValid.map((judged) => withSlips(judged, slips));
+    return resultOf(notValid, this.#counts, this.#model, this.#objects.table);
+  }
+
+  #judgeQuickly(key: number, isAuto: boolean): void {
+    const history = this.#objects.history(key);
+    assertOperations(history, this.#model);
+    const judged = isAuto ? this.#judge.quickly(history) : undefined;
+    if (judged === undefined) this.#hard.push({ key, history });
+    else this.#add(judged);
+  }
+
+  #add(judged: Judged): void {
+    this.#counts[judged.finding.algorithm]++;
+    if (judged.finding.valid !== true) this.#notValid.push(judged);
   }
 }
+
+type Counts = Record<KeyFinding['algorithm'], number>;
 
 /** Adds a likely type mismatch to the findings and the explanation. */
 function withSlips(judged: Judged, slips: ReturnType<typeof typeSlips>): Judged {
@@ -105,25 +152,26 @@ function withSlips(judged: Judged, slips: ReturnType<typeof typeSlips>): Judged 
   };
 }
 
-function resultOf(judged: readonly Judged[], model: AnyModel, operations: number): CheckResult {
+/** `judged` holds the keys that are not valid. */
+function resultOf(judged: readonly Judged[], counts: Counts, model: AnyModel, table: OpTable): CheckResult {
+  const operations = table.size;
+  const keys = counts.unique + counts.quick + counts.search;
   const valid = mergeVerdicts(judged.map(({ finding }) => finding.valid));
   const bad = judged.filter(({ finding }) => finding.valid === false);
   const reasons = judged.flatMap(({ limit }) => limit ?? []);
   const limits = reasons.map(({ message }) => message);
-  const scope = judged.length === 1 && judged[0]?.finding.key === undefined ? '' : `${plural(judged.length, 'key')}, `;
+  const scope = keys === 1 && table.keys[table.key[0] as number] === undefined ? '' : `${plural(keys, 'key')}, `;
   const size = `${scope}${plural(operations, 'operation')}`;
   const where =
     bad.length === 1
       ? `${badKey(bad)} (${size})`
-      : `${showCount(bad.length)} of ${plural(judged.length, 'key')} affected (${plural(operations, 'operation')})`;
+      : `${showCount(bad.length)} of ${plural(keys, 'key')} affected (${plural(operations, 'operation')})`;
   const summary =
     valid === true
       ? `linearizable as ${model.name} (${size})`
       : valid === 'unknown'
         ? `undecided: ${listOf(limits, 3)}`
         : `not linearizable as ${model.name}: ${where}`;
-  const byAlgorithm = (algorithm: KeyFinding['algorithm']): number =>
-    judged.filter(({ finding }) => finding.algorithm === algorithm).length;
   return {
     valid,
     summary,
@@ -131,16 +179,16 @@ function resultOf(judged: readonly Judged[], model: AnyModel, operations: number
     ...(valid === 'unknown' && reasons[0] && { reason: reasons[0] }),
     // A history without keys is about one object.
     ...(scope !== '' && {
-      extent: { unit: 'key', total: judged.length, affected: bad.length, undecided: limits.length },
+      extent: { unit: 'key', total: keys, affected: bad.length, undecided: limits.length },
     }),
     details: {
       model: model.name,
       operations,
-      keys: judged.length,
-      unique: byAlgorithm('unique'),
-      quick: byAlgorithm('quick'),
-      searched: byAlgorithm('search'),
-      findings: judged.map(({ finding }) => finding).filter((finding) => finding.valid !== true),
+      keys,
+      unique: counts.unique,
+      quick: counts.quick,
+      searched: counts.search,
+      findings: judged.map(({ finding }) => finding),
       ...(limits.length === 0 ? {} : { limits }),
     },
   };

@@ -19,7 +19,7 @@ export type Results = 'judge' | 'ignore';
 /**
  * The operations on one object, stored as columns and numbered from 0 in order of invocation. Failed operations
  * constrain nothing and are omitted. Positions number the object's own events consecutively from 0. Operation a
- * precedes b in real time if and only if ret[a] < inv[b].
+ * precedes b in real time if and only if ret[a] < inv[b]. The columns may be the table's own, and must not be changed.
  */
 export interface ObjectHistory {
   readonly key: Key | undefined;
@@ -111,87 +111,150 @@ export function failedOperations({ table, key }: ObjectHistory): readonly Operat
 
 /** Splits a table by object. The results of the operations named in `ignored` are dropped. */
 export function objectsOf(table: OpTable, results: Results, ignored: readonly string[]): readonly ObjectHistory[] {
-  const { keys, key, outcome, size } = table;
-  const sizes = new Int32Array(keys.length);
-  const positions = new Int32Array(keys.length);
-  for (let row = 0; row < size; row++) {
-    if (outcome[row] === OUTCOME.fail) continue;
-    const of = key[row] as number;
-    sizes[of] = (sizes[of] as number) + 1;
-    positions[of] = (positions[of] as number) + (outcome[row] === OUTCOME.ok ? 2 : 1);
+  const objects = new Objects(table, results, ignored);
+  return table.keys.flatMap((_, key) => (objects.has(key) ? [objects.history(key)] : []));
+}
+
+/** The events of a table, grouped by key. Keys are given by their index in the table. */
+export class Objects {
+  readonly table: OpTable;
+  /** The events of a key lie from starts[key] to starts[key + 1], in the table's order and encoding. */
+  readonly events: Int32Array;
+  readonly starts: Int32Array;
+  /** 1 for each name whose results are dropped. */
+  readonly silent: Uint8Array;
+  readonly #results: Results;
+  /** The number of each row within its object. */
+  #numbers: Int32Array | undefined;
+
+  constructor(table: OpTable, results: Results, ignored: readonly string[]) {
+    const { keys, key, events } = table;
+    this.table = table;
+    this.#results = results;
+    this.silent = Uint8Array.from(table.names, (name) => (ignored.includes(name) ? 1 : 0));
+    this.starts = keys.length === 1 ? Int32Array.of(0, events.length) : new Int32Array(keys.length + 2);
+    this.events = keys.length === 1 ? events : groupByKey(events, key, this.starts);
   }
-  const silent = Uint8Array.from(table.names, (name) => (ignored.includes(name) ? 1 : 0));
-  const objects = keys.map((name, of) => emptyObject(table, name, sizes[of] ?? 0, positions[of] ?? 0, results));
-  fill(table, objects, silent);
-  // A key whose operations all failed counts as a linearizable object. A key without operations does not count.
-  const seen = new Uint8Array(keys.length);
-  for (let row = 0; row < size; row++) seen[key[row] as number] = 1;
-  return seen.includes(0) ? objects.filter((_object, of) => seen[of] === 1) : objects;
+
+  /** A key whose operations all failed counts as a linearizable object. A key without operations does not count. */
+  has(key: number): boolean {
+    return this.starts[key] !== this.starts[key + 1];
+  }
+
+  history(key: number): ObjectHistory {
+    const { table, silent } = this;
+    const { names, values, outcome } = table;
+    const own = this.events.subarray(this.starts[key], this.starts[key + 1]);
+    const size = countOperations(own, outcome);
+    // An object with all the rows of the table shares its columns, as far as they are the same.
+    const isWhole = size === table.size;
+    const [row, inv, ret] = [new Int32Array(size), new Int32Array(size), new Int32Array(size)];
+    const events = isWhole && !outcome.includes(OUTCOME.info) ? own : new Int32Array(own.length);
+    const numbers = isWhole ? row : (this.#numbers ??= new Int32Array(table.size));
+    const positions = number(own, outcome, numbers, row, inv, ret, events);
+    const column = (of: Int32Array): Int32Array => (isWhole ? of : pick(of, row, new Int32Array(size)));
+    const f = isWhole ? table.f : pick(table.f, row, new Uint8Array(size));
+    return {
+      key: table.keys[key],
+      size,
+      positions,
+      table,
+      results: this.#results,
+      names,
+      values,
+      inv,
+      ret,
+      argument: column(table.argument),
+      argument2: column(table.argument2),
+      result: dropUnjudged(column(table.result), isWhole, ret, f, silent),
+      result2: dropUnjudged(column(table.result2), isWhole, ret, f, silent),
+      row,
+      f,
+      events: positions === events.length ? events : events.subarray(0, positions),
+    };
+  }
 }
 
-function emptyObject(
-  table: OpTable,
-  key: Key | undefined,
-  size: number,
-  positions: number,
-  results: Results,
-): ObjectHistory {
-  const column = (): Int32Array => new Int32Array(size);
-  return {
-    key,
-    size,
-    positions,
-    table,
-    results,
-    names: table.names,
-    values: table.values,
-    inv: column(),
-    ret: column().fill(PENDING),
-    argument: column(),
-    argument2: column(),
-    result: column().fill(-1),
-    result2: column().fill(-1),
-    row: column(),
-    f: new Uint8Array(size),
-    events: new Int32Array(positions),
-  };
+/** A counting sort, which leaves the first place of each key in `starts`. */
+function groupByKey(events: Int32Array, key: Int32Array, starts: Int32Array): Int32Array {
+  countEvents(events, key, starts);
+  for (let of = 2; of < starts.length; of++) (starts[of] as number) += starts[of - 1] as number;
+  return placeEvents(events, key, starts, new Int32Array(events.length));
 }
 
-function fill(table: OpTable, objects: readonly ObjectHistory[], silent: Uint8Array): void {
-  const { events, outcome, key } = table;
-  const numbers = new Int32Array(table.size);
-  const nextOp = new Int32Array(objects.length);
-  const nextPosition = new Int32Array(objects.length);
+// Each loop over all events has a function of its own, which V8 compiles sooner and only once.
+
+function countEvents(events: Int32Array, key: Int32Array, starts: Int32Array): void {
+  for (let i = 0; i < events.length; i++) (starts[(key[(events[i] as number) >> 1] as number) + 2] as number)++;
+}
+
+function placeEvents(events: Int32Array, key: Int32Array, starts: Int32Array, grouped: Int32Array): Int32Array {
   for (let i = 0; i < events.length; i++) {
     const event = events[i] as number;
-    const row = event >> 1;
-    const ended = (event & 1) === 1;
-    const how = outcome[row] as number;
-    if (how === OUTCOME.fail || (ended && how !== OUTCOME.ok)) continue;
-    const of = key[row] as number;
-    const object = objects[of] as ObjectHistory;
-    const position = nextPosition[of] as number;
-    nextPosition[of] = position + 1;
-    if (ended) {
-      const op = numbers[row] as number;
-      object.ret[op] = position;
-      object.events[position] = 2 * op + 1;
-      if (silent[table.f[row] as number] === 0) {
-        object.result[op] = table.result[row] as number;
-        object.result2[op] = table.result2[row] as number;
-      }
-      continue;
-    }
-    const op = nextOp[of] as number;
-    nextOp[of] = op + 1;
-    numbers[row] = op;
-    object.row[op] = row;
-    object.inv[op] = position;
-    object.events[position] = 2 * op;
-    object.f[op] = table.f[row] as number;
-    object.argument[op] = table.argument[row] as number;
-    object.argument2[op] = table.argument2[row] as number;
+    grouped[(starts[(key[event >> 1] as number) + 1] as number)++] = event;
   }
+  return grouped;
+}
+
+function countOperations(events: Int32Array, outcome: Uint8Array): number {
+  if (outcome.length * 2 === events.length && !outcome.includes(OUTCOME.fail)) return outcome.length;
+  let count = 0;
+  for (let i = 0; i < events.length; i++) {
+    const event = events[i] as number;
+    if ((event & 1) === 0 && outcome[event >> 1] !== OUTCOME.fail) count++;
+  }
+  return count;
+}
+
+/** Numbers the operations and positions of one object, fills in its four columns and returns how many positions. */
+function number(
+  own: Int32Array,
+  outcome: Uint8Array,
+  numbers: Int32Array,
+  rows: Int32Array,
+  inv: Int32Array,
+  ret: Int32Array,
+  events: Int32Array,
+): number {
+  let size = 0;
+  let position = 0;
+  for (let i = 0; i < own.length; i++) {
+    const event = own[i] as number;
+    const row = event >> 1;
+    if ((event & 1) === 0 && outcome[row] !== OUTCOME.fail) {
+      numbers[row] = size;
+      rows[size] = row;
+      inv[size] = position;
+      ret[size] = PENDING;
+      events[position++] = 2 * size++;
+    } else if (outcome[row] === OUTCOME.ok) {
+      const op = numbers[row] as number;
+      ret[op] = position;
+      events[position++] = 2 * op + 1;
+    }
+  }
+  return position;
+}
+
+function pick<A extends Int32Array | Uint8Array>(column: A, rows: Int32Array, picked: A): A {
+  for (let i = 0; i < rows.length; i++) picked[i] = column[rows[i] as number] as number;
+  return picked;
+}
+
+/** Sets the results that are unknown or ignored to -1. A shared column is copied before its first change. */
+function dropUnjudged(
+  results: Int32Array,
+  isShared: boolean,
+  ret: Int32Array,
+  f: Uint8Array,
+  silent: Uint8Array,
+): Int32Array {
+  let judged = isShared ? undefined : results;
+  for (let op = 0; op < results.length; op++) {
+    if (results[op] !== -1 && (ret[op] === PENDING || silent[f[op] as number] === 1))
+      (judged ??= results.slice())[op] = -1;
+  }
+  return judged ?? results;
 }
 
 /**

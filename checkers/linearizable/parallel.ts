@@ -4,7 +4,6 @@ import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import {
   messageOf,
-  type CheckResult,
   type OpTable,
   answeredBy,
   canonical,
@@ -13,21 +12,14 @@ import {
   ValueTable,
   type Key,
 } from '../../src/index.js';
-import { checkParts } from './check.js';
 import type { CheckOptions, Judged } from './judge.js';
-import type { AnyModel } from './model.js';
-import { models } from './models/index.js';
-import { objectsOf, ignoredResults, resultsOf } from './object-history.js';
-
-/** Threads pay off once this many operations need a search. Starting one takes about 100 ms. */
-const MIN_OPERATIONS = 50_000;
 
 /** The input of a worker thread. */
 export interface SearchTask {
   readonly table: SharedTable;
   readonly model: string;
   readonly options: CheckOptions;
-  /** The objects to search, smallest first. All threads share the cursor `next`. */
+  /** The indexes of the keys to search, smallest first. All threads share the cursor `next`. */
   readonly objects: readonly number[];
   readonly next: Int32Array;
 }
@@ -39,39 +31,24 @@ export type SearchAnswer =
   | { readonly done: true };
 
 /**
- * Like checkTable, but distributes the keys that need a search over worker threads. Returns undefined if that would not
- * pay off, or for a custom model, since a worker can only look up built-in models by name.
+ * Searches keys of a table, given by index, in worker threads. Returns their results in the same order, or undefined if
+ * there is only one core or no compiled worker.
  */
-export async function checkInParallel(
+export async function inThreads(
   table: OpTable,
-  model: AnyModel,
+  model: string,
   options: CheckOptions,
-  threads = availableParallelism(),
-): Promise<CheckResult | undefined> {
-  if (threads < 2 || table.keys.length < 2 || table.size < MIN_OPERATIONS || models[model.name] !== model)
-    return undefined;
-  const script = workerScript();
-  if (script === undefined) return undefined;
-  const results = options.results ?? resultsOf(table, model);
-  const sizes = objectsOf(table, results, ignoredResults(model, results)).map(({ size }) => size);
-  return checkParts(table, model, { ...options, results }, async (hard, here) => {
-    const operations = hard.reduce((sum, object) => sum + (sizes[object] ?? 0), 0);
-    if (hard.length < 2 || operations < MIN_OPERATIONS) return hard.map(here);
-    return inThreads(
-      script,
-      {
-        table: sharedTable(table),
-        model: model.name,
-        options: { ...options, results, memoryLimitBytes: options.memoryLimitBytes / threads },
-        objects: hard,
-        next: new Int32Array(new SharedArrayBuffer(4)),
-      },
-      Math.min(threads, hard.length),
-    );
-  });
-}
-
-async function inThreads(script: string, task: SearchTask, threads: number): Promise<readonly Judged[]> {
+  objects: readonly number[],
+): Promise<readonly Judged[] | undefined> {
+  const [threads, script] = [Math.min(availableParallelism(), objects.length), workerScript()];
+  if (threads < 2 || script === undefined) return undefined;
+  const task: SearchTask = {
+    table: sharedTable(table),
+    model,
+    options: { ...options, memoryLimitBytes: options.memoryLimitBytes / threads },
+    objects,
+    next: new Int32Array(new SharedArrayBuffer(4)),
+  };
   const found = new Map<number, Judged>();
   const workers: Worker[] = [];
   try {
