@@ -52,10 +52,10 @@ function decades(y: ContinuousScale): readonly { readonly y: number; readonly la
 }
 
 function drawPoints({ svg, x }: Frame, y: ContinuousScale, completed: readonly Completed[], outcome: Outcome): void {
-  const cells = new Map<string, number>();
+  const cells = new Map<number, number>();
   for (const point of completed) {
     if (point.outcome !== outcome) continue;
-    const cell = `${Math.round(x(point.invoked) / CELL) * CELL} ${Math.round(y(latencyMs(point)) / CELL) * CELL}`;
+    const cell = Math.round(x(point.invoked) / CELL) * SIZE.height + Math.round(y(latencyMs(point)) / CELL);
     cells.set(cell, (cells.get(cell) ?? 0) + 1);
   }
   const levels = [
@@ -70,9 +70,8 @@ function drawPoints({ svg, x }: Frame, y: ContinuousScale, completed: readonly C
   }
 }
 
-function place(cell: string): [number, number] {
-  const [x = 0, y = 0] = cell.split(' ').map(Number);
-  return [x, y];
+function place(cell: number): [number, number] {
+  return [Math.floor(cell / SIZE.height) * CELL, (cell % SIZE.height) * CELL];
 }
 
 /** ok: a square; fail: a triangle; unknown: a diamond. */
@@ -102,7 +101,7 @@ function drawQuantile(
   let part: [number, number][] = [];
   const parts = [part];
   windows.forEach((window, i) => {
-    const sorted = window.sort((a, b) => a - b);
+    const sorted = new Float64Array(window).sort();
     const value = sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))];
     if (value !== undefined && sorted.length >= MIN_SAMPLES) part.push([x(((i + 0.5) / WINDOWS) * end), y(value)]);
     else parts.push((part = []));

@@ -30,29 +30,27 @@ export function resultOf(operation: Operation, limit: number): string {
 export interface Operations {
   readonly list: readonly Operation[];
   /** Index of an event -> position in `list`. */
-  readonly positions: ReadonlyMap<number, number>;
+  readonly positions: Pick<ReadonlyMap<number, number>, 'get'>;
   /**
    * The lane of each operation. A client gets a new process after an unknown outcome, so processes that do not overlap
    * in time can share a lane.
    */
   readonly lanes: readonly number[];
-  readonly laneCount: number;
 }
 
 /** Arranges the clients' operations of a history. */
 export function operationsOf(ops: readonly Op[]): Operations {
   const list = History.from(ops).clientOperations();
-  const positions = new Map<number, number>();
-  list.forEach(({ invoke, completion }, position) => {
-    positions.set(invoke.index, position);
-    if (completion !== undefined) positions.set(completion.index, position);
+  // The events of a history are numbered from 0, so a column is much cheaper than a map.
+  const column = new Int32Array(ops.reduce((size, { index }) => Math.max(size, index + 1), 0)).fill(-1);
+  list.forEach(({ invoke, completion = invoke }, position) => {
+    column[invoke.index] = column[completion.index] = position;
   });
   const laneOf = assignLanes(list);
   return {
     list,
-    positions,
+    positions: { get: (index) => (column[index] === -1 ? undefined : column[index]) },
     lanes: list.map(({ invoke }) => laneOf.get(invoke.process) ?? 0),
-    laneCount: Math.max(0, ...laneOf.values()) + (laneOf.size > 0 ? 1 : 0),
   };
 }
 

@@ -4,7 +4,6 @@ import { clip, showCount, showTime } from '../../shared/text.js';
 import type { Spans } from '../spans.js';
 import { html, type Markup } from './escape.js';
 import { axis, band, bar, caption, lane, type Stretch } from './lanes.js';
-import { outcomeOf } from './operations.js';
 
 /** The run is drawn in this many slices, however long it is. */
 const SLICES = 160;
@@ -38,14 +37,14 @@ export function progressFigure(
   if (stuck?.key !== undefined)
     groups.push([`key ${stuck.key}`, operations.filter(({ invoke }) => invoke.key === stuck.key)]);
   const rows = groups
-    .map(([name, group]) => ({ name, group, ok: completions(group, 'ok') }))
+    .map(([name, group]) => ({ name, group, ...completions(group, end) }))
     .sort((a, b) => latest(a.ok) - latest(b.ok))
     .slice(0, MAX_ROWS)
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }))
-    .map(({ name, group, ok }) => {
+    .map(({ name, group, ok, fail, unknown, successes }) => {
       const lastOk = ok.length === 0 ? 'never ok' : `last ok at ${showTime(latest(ok), 1)}`;
-      const shapes = ['fail', 'unknown', 'ok'].flatMap((outcome) => bars(outcome, completions(group, outcome)));
-      return row(name, stuck ? lastOk : `${showCount(ok.length)} of ${showCount(group.length)} ok`, shapes);
+      const shapes = [...bars('fail', fail), ...bars('unknown', unknown), ...bars('ok', ok)];
+      return row(name, stuck ? lastOk : `${showCount(successes)} of ${showCount(group.length)} ok`, shapes);
     });
   const ticks = [0, 0.25, 0.5, 0.75, 1].map((at) => caption(at % 1 === 0 ? '' : 'minor', at, showTime(at * end, 1)));
   return html`<figure class="lanes progress"><ul aria-label="Progress of the run">
@@ -57,10 +56,25 @@ export function progressFigure(
     </figcaption></figure>`;
 }
 
-function completions(operations: readonly Operation[], outcome: string): readonly Stretch[] {
-  return operations
-    .filter((operation) => outcomeOf(operation) === outcome)
-    .map(({ invoke, completion = invoke }) => ({ from: completion.time, to: completion.time }));
+/** For each outcome, the last completion in each slice. */
+function completions(operations: readonly Operation[], end: number) {
+  const none = () => new Float64Array(SLICES).fill(-1);
+  const last = { ok: none(), fail: none(), info: none() };
+  let successes = 0;
+  for (const { completion } of operations) {
+    if (completion === undefined || completion.type === 'invoke') continue;
+    const times = last[completion.type];
+    const slice = sliceAt(completion.time, end);
+    times[slice] = Math.max(times[slice] ?? -1, completion.time);
+    if (completion.type === 'ok') successes++;
+  }
+  const moments = (times: Float64Array): readonly Stretch[] =>
+    [...times].flatMap((time) => (time < 0 ? [] : { from: time, to: time }));
+  return { ok: moments(last.ok), fail: moments(last.fail), unknown: moments(last.info), successes };
+}
+
+function sliceAt(time: number, end: number): number {
+  return Math.min(SLICES - 1, Math.floor((time / end) * SLICES));
 }
 
 function latest(times: readonly Stretch[]): number {
@@ -69,9 +83,8 @@ function latest(times: readonly Stretch[]): number {
 
 /** The slices of the run that the times touch, with neighbors joined. */
 function sliced(times: readonly Stretch[], end: number): readonly Stretch[] {
-  const slice = (time: number): number => Math.min(SLICES - 1, Math.floor((time / end) * SLICES));
   const touched = new Array<boolean>(SLICES + 1).fill(false);
-  for (const { from, to } of times) touched.fill(true, slice(from), slice(to) + 1);
+  for (const { from, to } of times) touched.fill(true, sliceAt(from, end), sliceAt(to, end) + 1);
   return touched.flatMap((isTouched, i) =>
     isTouched && touched[i - 1] !== true ? { from: i / SLICES, to: touched.indexOf(false, i) / SLICES } : [],
   );

@@ -83,20 +83,20 @@ export function filesSection({ explanation, messages }: PagesBeside, withClocks:
 
 /** Operation counts and latencies by function and outcome, with a summary of availability. */
 export function latenciesSection({ list }: Operations, { figures }: StoredResults): Markup {
-  const groups = groupBy(list, (operation) => `${operation.invoke.f}\n${outcomeOf(operation)}`);
-  const functions = [...new Set(list.map(({ invoke }) => invoke.f))].sort();
-  const rows = functions.flatMap((f) =>
-    OUTCOMES.flatMap((outcome) => {
-      const sorted = groups
-        .get(`${f}\n${outcome}`)
-        ?.map(({ invoke, completion = invoke }) => (completion.time - invoke.time) / NS_PER_MS)
-        .sort((a, b) => a - b);
-      if (sorted === undefined) return [];
+  const groups = groupBy(list, ({ invoke }) => invoke.f);
+  const rows = [...groups.keys()].sort().flatMap((f) => {
+    const outcomes = groupBy(groups.get(f) ?? [], outcomeOf);
+    return OUTCOMES.flatMap((outcome) => {
+      const times = outcomes
+        .get(outcome)
+        ?.map(({ invoke, completion = invoke }) => (completion.time - invoke.time) / NS_PER_MS);
+      if (times === undefined) return [];
+      const sorted = new Float64Array(times).sort();
       const quantiles = QUANTILES.map((q) => sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))]);
       const latencies = quantiles.map((ms) => (outcome === 'open' ? '–' : showMs(ms ?? null)));
       return [[html`<code>${f}</code>`, outcomeMark(outcome), showCount(sorted.length), ...latencies]];
-    }),
-  );
+    });
+  });
   const head = ['operation', 'outcome', 'count', 'p50', 'p90', 'p99', 'p99.9', 'max'];
   const table = tableOf('Operations by function and outcome', head, rows, 2);
   const content = rows.length === 0 ? html`<p>No operation was recorded.</p>` : [serviceWords(figures), table];
