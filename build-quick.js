@@ -33,7 +33,8 @@ await build({
         format: 'cjs',
         // As in vite.bundle.config.ts.
         topLevelVar: false,
-        comments: false,
+        comments: { legal: true, annotation: false, jsdoc: false },
+        minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
         dynamicImportInCjs: false,
         entryFileNames: '[name].js',
         chunkFileNames: '[name]-[hash].js',

@@ -109,6 +109,10 @@ export default defineConfig({
       output: {
         // Vite would turn each top-level const into a var, which the optimizing compiler cannot treat as a constant.
         topLevelVar: false,
+        // Node would scan a megabyte of comments at every start. Licenses stay.
+        comments: { legal: true, annotation: false, jsdoc: false },
+        // A single character outside Latin-1 would make V8 keep its whole file in two bytes per character.
+        minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
         entryFileNames: '[name].js',
         chunkFileNames: '[name]-[hash].js',
         codeSplitting: { groups: CHUNKS.map((chunk, i) => ({ ...chunk, priority: CHUNKS.length - i })) },
