@@ -3,6 +3,7 @@ import { searchOf, type Context, type Stuck } from './decide.js';
 import { PENDING, type ObjectHistory } from './object-history.js';
 import { orderOf } from './order.js';
 import { partOf, withSources } from './part.js';
+import { argumentId } from './quick/shared.js';
 import { classify, type Classified } from './timeline.js';
 
 /**
@@ -171,25 +172,31 @@ function orderIn(part: Part, context: Context, budget: Budget): Order | undefine
 
 /**
  * Returns a function that selects the operations that can affect a given set. These are the sources of the observed
- * values if the model knows them, and otherwise all operations that began before the last of the set ended. For a
- * register, the number of each kind is bounded by the size of the set, because the register need not hold any value
- * twice between two operations of the set.
+ * values if the model knows them, and otherwise operations that began before the last of the set ended. Of those that
+ * do the same, the earliest can stand in for the others, and the model says how many can matter. A register need not
+ * hold any value twice between two operations of the set.
  */
-function bearingOn(history: ObjectHistory, { model, kinds }: Context): (some: readonly number[]) => readonly number[] {
+function bearingOn(history: ObjectHistory, context: Context): (some: readonly number[]) => readonly number[] {
+  const { model, kinds, initial } = context;
   const sources = model.sources?.(history);
   if (sources !== undefined) return (some) => withSources(some, sources);
   const kind = kinds.isRegister ? kinds.of(history) : undefined;
   return (some) => {
     const end = some.reduce((last, op) => Math.max(last, history.ret[op] as number), -1);
     const isKnown = isIn(some);
+    const quota = model.bearing?.(history, some, initial) ?? (() => (kind === undefined ? Infinity : some.length + 1));
     const uses = new Map<number, number>();
+    const isWanted = (op: number): boolean => {
+      const most = quota(op);
+      if (most === 0 || most === Infinity) return most > 0;
+      const alike = kind?.[op] ?? argumentId(history, op) * history.names.length + (history.f[op] as number);
+      const used = uses.get(alike) ?? 0;
+      if (used < most) uses.set(alike, used + 1);
+      return used < most;
+    };
     const chosen: number[] = [];
-    for (let op = 0; op < history.size && (history.inv[op] as number) < end; op++) {
-      const used = kind === undefined || isKnown(op) ? 0 : (uses.get(kind[op] as number) ?? 0);
-      if (used > some.length) continue;
-      if (kind !== undefined) uses.set(kind[op] as number, used + 1);
-      chosen.push(op);
-    }
+    for (let op = 0; op < history.size && (history.inv[op] as number) < end; op++)
+      if (isKnown(op) || isWanted(op)) chosen.push(op);
     return chosen;
   };
 }

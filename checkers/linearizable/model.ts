@@ -1,5 +1,6 @@
 import type { AnomalyEdge, ModelOp, SequentialModel } from '../../src/index.js';
 import type { Budget } from '../shared/budget.js';
+import type { Bearing } from './bearing.js';
 import type { ObjectHistory, Quick } from './object-history.js';
 
 export type { ModelOp };
@@ -34,6 +35,8 @@ export interface Model<S> extends SequentialModel<S> {
    * cannot be determined.
    */
   sources?(history: ObjectHistory): (op: number) => readonly number[];
+  /** Limits the operations that the explanation of a violation searches besides the suspects. Defaults to all. */
+  readonly bearing?: Bearing;
   /** Explains why operations are impossible together by a cycle of edges. Returns none if it finds no such cycle. */
   cycle?(history: ObjectHistory, operations: readonly number[], initial: unknown): readonly AnomalyEdge[];
   /** A slower algorithm for histories that `quick` cannot decide. It gives up when the budget runs out. */

@@ -15,6 +15,9 @@ const DONE: Readonly<Record<string, string>> = {
   insert: 'inserted',
 };
 
+/** The operations that say whether a value is there. Their true is not a stored 1. */
+const YES_OR_NO: readonly string[] = ['contains', 'remove'];
+
 /** Says how a value entered the system, such as "written". Returns undefined if it never did. */
 type Origins = (value: unknown) => string | undefined;
 
@@ -112,7 +115,8 @@ function rowsOf(events: readonly number[], { invoked, outcome, names, f }: OpTab
   return events.flatMap((event) => {
     const row = countBelow(invoked, event);
     const isOk = invoked[row] === event && outcome[row] === OUTCOME.ok;
-    return isOk && !Object.hasOwn(DONE, names[f[row] as number] ?? '') ? [row] : [];
+    const name = names[f[row] as number] ?? '';
+    return isOk && !Object.hasOwn(DONE, name) && !YES_OR_NO.includes(name) ? [row] : [];
   });
 }
 

@@ -1,4 +1,5 @@
 import { canonical, isNumber, wholeNumber } from '../../../src/index.js';
+import { onOwners } from '../bearing.js';
 import type { Model, ModelOp } from '../model.js';
 import { fencedQuick } from '../quick/fenced.js';
 import { mutexQuick } from '../quick/mutex.js';
@@ -44,6 +45,7 @@ export const ownerMutex: Model<string> = {
   show: (holder) => (holder === '' ? 'free' : `held by ${holder}`),
   silent: ['acquire', 'release'],
   representatives: (ops) => ['', ...new Set(ops.map((op) => canonical(op.argument))), '?'],
+  bearing: onOwners,
   quick: ownerMutexQuick,
 };
 

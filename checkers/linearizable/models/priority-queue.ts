@@ -1,4 +1,5 @@
 import { canonical, parseJson } from '../../../src/index.js';
+import { onElements } from '../bearing.js';
 import type { Model } from '../model.js';
 import { leastFirst } from '../quick/disciplines.js';
 import { replayEqual } from '../quick/equal-elements.js';
@@ -35,6 +36,7 @@ export const priorityQueue: Model<readonly Content[]> = {
   observes: (op) => op.f === 'extract-min' && op.result === null,
   blind: (op) => op.f === 'insert',
   silent: ['insert'],
+  bearing: onElements('insert'),
   quick: quickPriorityQueue,
   thorough: (history, initial, budget) =>
     replayEqual(

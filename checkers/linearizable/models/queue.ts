@@ -1,4 +1,5 @@
 import { canonical } from '../../../src/index.js';
+import { onElements } from '../bearing.js';
 import type { Model, ModelOp } from '../model.js';
 import { firstInFirstOut, leastFirst } from '../quick/disciplines.js';
 import { replayEqual } from '../quick/equal-elements.js';
@@ -26,6 +27,7 @@ export const fifoQueue: Model<readonly string[]> = {
   observes: isEmpty,
   blind: (op) => op.f === 'enqueue',
   silent: ['enqueue'],
+  bearing: onElements('enqueue'),
   quick: fifoQuick,
   thorough: (history, initial, budget) =>
     replayEqual(history, initial, { insert: 'enqueue', discipline: firstInFirstOut }, budget),
@@ -57,6 +59,7 @@ export const unorderedQueue: Model<Bag> = {
   observes: () => false,
   blind: (op) => op.f === 'enqueue',
   silent: ['enqueue'],
+  bearing: onElements('enqueue'),
   quick: bagQuick,
   thorough: (history, initial, budget) =>
     replayEqual(history, initial, { insert: 'enqueue', discipline: leastFirst }, budget),

@@ -1,4 +1,5 @@
 import { canonical } from '../../../src/index.js';
+import { onMembers } from '../bearing.js';
 import type { Model, ModelOp } from '../model.js';
 import { eachElement } from '../quick/each-element.js';
 import type { ObjectHistory, Quick } from '../object-history.js';
@@ -38,6 +39,7 @@ export const setModel: Model<readonly string[]> = {
   observes: (op) => op.f === 'read' || op.f === 'contains' || changesNothing(op),
   blind: (op) => (op.f === 'add' || op.f === 'remove') && typeof op.result !== 'boolean',
   echoes: ['add', 'remove'],
+  bearing: onMembers,
   quick: setQuick,
   thorough: (history, initial, budget) => eachElement(history, initial, setModel, budget),
 };

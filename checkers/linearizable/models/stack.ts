@@ -1,4 +1,5 @@
 import { canonical } from '../../../src/index.js';
+import { onElements } from '../bearing.js';
 import type { Model } from '../model.js';
 import { replayEqual } from '../quick/equal-elements.js';
 import { lastInFirstOut } from '../quick/last-in-first-out.js';
@@ -30,6 +31,7 @@ export const stack: Model<readonly unknown[]> = {
   observes: (op) => op.f === 'pop' && op.result === null,
   blind: (op) => op.f === 'push',
   silent: ['push'],
+  bearing: onElements('push'),
   quick: quickStack,
   thorough: (history, initial, budget) =>
     replayEqual(history, initial, { insert: 'push', discipline: lastInFirstOut, confirmBy: stack }, budget),
