@@ -5,7 +5,6 @@ import { eventsOf, listOf, showCall, showOperation, showRefusal, showValue } fro
 import type { ModelOp, RegisterRole } from './model.js';
 import { failedOperations, modelOp, operationOf, type ObjectHistory } from './object-history.js';
 import type { BlockEnds as BlockEndNumbers, UniqueFault as FaultNumbers } from './unique-blocks.js';
-import type { UniqueChecker } from './unique.js';
 
 /** A finding and its counterexample: operations that are impossible by themselves. */
 export interface Explanation {
@@ -48,12 +47,12 @@ interface BlockEnds {
   readonly chain: readonly Entry[];
 }
 
-/** Explains the violation that `checker` has just found in a register with unique values. */
+/** Explains a violation in a register with unique values. `proofOf` finds who saw an indeterminate write. */
 export function explainUnique(
   fault: FaultNumbers,
-  checker: UniqueChecker,
   history: ObjectHistory,
   roles: Readonly<Record<string, RegisterRole>>,
+  proofOf?: (op: number) => number | undefined,
 ): Explanation {
   const entries = new Map<number, Entry>();
   const numbers = new Map<Operation, number>();
@@ -65,12 +64,12 @@ export function explainUnique(
     numbers.set(made.operation, op);
     return made;
   };
-  const described = tell(resolved(fault, checker, entry), () => failedOperations(history), roles);
+  const described = tell(resolved(fault, history, entry), () => failedOperations(history), roles);
   const operations = new Set(described.operations);
   const reasons: string[] = [];
   // Iterating a Set also visits items added along the way. The witness of an operation may need a witness itself.
   for (const operation of operations) {
-    const by = checker.proofOf(numbers.get(operation) ?? -1);
+    const by = proofOf?.(numbers.get(operation) ?? -1);
     if (by === undefined || operations.has(entry(by).operation)) continue;
     operations.add(entry(by).operation);
     reasons.push(
@@ -95,23 +94,23 @@ function entryOf(history: ObjectHistory, number: number): Entry {
   };
 }
 
-function resolved(fault: FaultNumbers, checker: UniqueChecker, entry: (op: number) => Entry): UniqueFault {
+function resolved(fault: FaultNumbers, { values }: ObjectHistory, entry: (op: number) => Entry): UniqueFault {
   const ends = (block: BlockEndNumbers): BlockEnds => ({
     firstEnd: block.firstEnd < 0 ? undefined : entry(block.firstEnd),
     lastBegin: entry(block.lastBegin),
-    firstValue: checker.value(block.firstValue),
-    lastValue: checker.value(block.lastValue),
+    firstValue: values.value(block.firstValue),
+    lastValue: values.value(block.lastValue),
     chain: block.chain.map(entry),
   });
   switch (fault.kind) {
     case 'never-written':
-      return { kind: fault.kind, seen: entry(fault.seen), value: checker.value(fault.value) };
+      return { kind: fault.kind, seen: entry(fault.seen), value: values.value(fault.value) };
     case 'consumed-twice':
       return {
         kind: fault.kind,
         first: entry(fault.first),
         second: entry(fault.second),
-        value: checker.value(fault.value),
+        value: values.value(fault.value),
         writer: fault.writer < 0 ? undefined : entry(fault.writer),
       };
     case 'cas-cycle':

@@ -3,6 +3,7 @@ import { plural } from '../../src/internal.js';
 import { lastToSucceed, noOrder } from '../shared/brief.js';
 import type { Budget } from '../shared/budget.js';
 import { showCall, eventsOf, listOf, showOperation } from '../shared/words.js';
+import { Accesses } from './accesses.js';
 import { orderOfSome, type Core } from './core.js';
 import { searchOf, type Context, type Stuck } from './decide.js';
 import { ignoredResults, objectsOf, operationOf, type ObjectHistory, TOGETHER } from './object-history.js';
@@ -193,8 +194,8 @@ function violationAlone(
   const [alone] = objectsOf(table, object.results, ignoredResults(model, object.results));
   if (alone === undefined) return undefined;
   if (model.register !== undefined) {
-    const found = new UniqueChecker(model, initial, table.names, table.values).check(alone);
-    return found.kind === 'invalid' ? found.fault.kind : found.kind === 'valid' ? undefined : found.kind;
+    const accesses = new Accesses(model, initial, table.names, table.values);
+    return accesses.load(alone) ? new UniqueChecker(accesses).faultOf(alone)?.kind : 'not-applicable';
   }
   const found = model.quick?.(alone, initial);
   return found?.kind === 'invalid' ? found.violation.kind : found?.kind === 'valid' ? undefined : 'not-applicable';

@@ -3,13 +3,11 @@ import { plural, showCount } from '../../src/internal.js';
 import { givenBrief, noOrder, type Finding } from '../shared/brief.js';
 import { atMost, expired, remainingMs, type Budget, type Limit, type Limits } from '../shared/budget.js';
 import { eventsOf } from '../shared/words.js';
+import { Accesses } from './accesses.js';
 import { coreAmong, coreBefore, type Core } from './core.js';
 import { decide, type Context, type Decision } from './decide.js';
 import { explainCore, explainedByCore, explainedByOperations, type Ending, type Explained } from './explanation.js';
-import { explainUnique, type Explanation } from './explain-unique.js';
-import { firstInvalidPrefix, prefixOf, withoutUnseen } from './part.js';
-import { shortProof } from './short-proof.js';
-import { staleReads, staleWords } from './stale-reads.js';
+import { withoutUnseen } from './part.js';
 import { Kinds } from './kinds.js';
 import type { AnyModel } from './model.js';
 import {
@@ -21,8 +19,9 @@ import {
   type Violation,
 } from './object-history.js';
 import { States } from './states.js';
-import type { UniqueFault } from './unique-blocks.js';
+import { simplestFinding } from './unique-finding.js';
 import { UniqueChecker } from './unique.js';
+import { Zones } from './zones.js';
 
 /** Options for a check. */
 export interface CheckOptions extends Limits {
@@ -85,7 +84,7 @@ export class Judge {
   readonly #model: AnyModel;
   readonly #budget: Budget;
   readonly #context: Context;
-  readonly #unique: UniqueChecker | undefined;
+  readonly #unique: { readonly checker: UniqueChecker; readonly zones: Zones } | undefined;
   readonly #explains: boolean;
   readonly #draws: boolean;
   readonly #searchesOnly: boolean;
@@ -102,27 +101,22 @@ export class Judge {
     this.#budget = budget;
     const kinds = new Kinds(model, table.values);
     this.#context = { model, initial, kinds, states: new States(model, kinds) };
-    if (model.register !== undefined) this.#unique = new UniqueChecker(model, initial, table.names, table.values);
+    if (model.register === undefined) return;
+    const accesses = new Accesses(model, initial, table.names, table.values);
+    this.#unique = { checker: new UniqueChecker(accesses), zones: new Zones(accesses) };
   }
 
   quickly(object: ObjectHistory): Judged | undefined {
-    const operations = object.size;
-    if (this.#unique !== undefined) {
-      const result = this.#unique.check(object);
-      if (result.kind === 'not-applicable') return undefined;
-      const base = { ...keyed(object.key), algorithm: 'unique' as const, operations };
-      if (result.kind === 'valid' || !this.#explains) return { finding: { ...base, valid: result.kind === 'valid' } };
-      const roles = this.#model.register ?? {};
-      const explanation = simplestFinding(object, this.#unique, roles);
-      const all = staleWords(staleReads(object, roles, this.#model.init(this.#context.initial)), object.key);
-      const anomaly =
-        all === undefined
-          ? explanation.anomaly
-          : { ...explanation.anomaly, message: `${explanation.anomaly.message} ${all}` };
-      const finding = this.#findingOf(object, base, anomaly.message, explanation.operations);
-      return { finding, anomalies: [{ ...anomaly, ...keyed(object.key) }] };
-    }
-    return this.#judged(object, this.#model.quick?.(object, this.#context.initial, this.#budget));
+    if (this.#unique === undefined)
+      return this.#judged(object, this.#model.quick?.(object, this.#context.initial, this.#budget));
+    const { checker, zones } = this.#unique;
+    if (!checker.accesses.load(object)) return undefined;
+    const first = zones.firstImpossible(object);
+    const base = { ...keyed(object.key), algorithm: 'unique' as const, operations: object.size };
+    if (first < 0 || !this.#explains) return { finding: { ...base, valid: first < 0 } };
+    const { anomaly, operations } = simplestFinding(object, checker, first, this.#model.register ?? {});
+    const finding = this.#findingOf(object, base, anomaly.message, operations);
+    return { finding, anomalies: [{ ...anomaly, ...keyed(object.key) }] };
   }
 
   /** Converts the result of a model's own algorithm. Returns undefined if it reached no verdict. */
@@ -193,7 +187,8 @@ export class Judge {
   ): KeyFinding {
     const finding = { ...base, valid: false, counterexample };
     if (!this.#draws) return finding;
-    const ending = this.#ending(object, counterexample);
+    const isAmongFirst = this.#shrunk++ < SHRUNK_KEYS;
+    const ending = this.#ending(object, counterexample, isAmongFirst);
     const explained =
       core === undefined
         ? explainedByOperations(object, this.#context, message, counterexample, this.#budget, ending)
@@ -205,12 +200,12 @@ export class Judge {
    * Finds the point that no order of the object gets past, which near-linear algorithms do not report. Returns
    * undefined if that takes too long, or if the point belongs to a different violation.
    */
-  #ending(object: ObjectHistory, counterexample: readonly Operation[]): Ending | undefined {
+  #ending(object: ObjectHistory, counterexample: readonly Operation[], isAmongFirst: boolean): Ending | undefined {
     const last = Math.max(
       ...counterexample.map(({ completion }) => (completion?.type === 'ok' ? completion.index : -1)),
     );
     const mayLead = this.#mayLead(counterexample.length, last);
-    if ((this.#shrunk++ >= SHRUNK_KEYS && !mayLead) || object.size > MAX_FOR_ENDING) return undefined;
+    if ((!isAmongFirst && !mayLead) || object.size > MAX_FOR_ENDING) return undefined;
     const decision = decide(object, this.#context, atMost(this.#budget, ENDING_MS));
     if (decision.valid !== false) return undefined;
     const { stuck } = decision;
@@ -307,32 +302,6 @@ function briefOf(object: ObjectHistory, violation: Violation): Pick<Finding, 'br
   if (brief !== undefined) return { ...givenBrief(brief), ...(culprit !== undefined && { culprit }) };
   const operations = operationsOf(object, violation);
   return operations.length > 0 ? noOrder(operations) : givenBrief(violation.message);
-}
-
-/** The earliest finding of an invalid register, unless a later one needs fewer operations. */
-function simplestFinding(
-  object: ObjectHistory,
-  unique: UniqueChecker,
-  roles: NonNullable<AnyModel['register']>,
-): Explanation {
-  const faultOf = (history: ObjectHistory): UniqueFault | undefined => {
-    const result = unique.check(history);
-    return result.kind === 'invalid' ? result.fault : undefined;
-  };
-  /** A value that a prefix never writes may be written after it. */
-  const lateWriter = (history: ObjectHistory): number => {
-    const fault = faultOf(history);
-    return fault?.kind === 'never-written' ? unique.accesses(object).makes.indexOf(fault.value) : -1;
-  };
-  let history = firstInvalidPrefix(object, (prefix) => faultOf(prefix) !== undefined);
-  const writer = lateWriter(history);
-  if (writer >= 0) {
-    history = prefixOf(object, (object.inv[writer] as number) + 1);
-    if (lateWriter(history) >= 0) history = object;
-  }
-  const earliest = explainUnique(faultOf(history) as UniqueFault, unique, history, roles);
-  const shorter = shortProof(object, unique.accesses(object), earliest.operations.length);
-  return shorter === undefined ? earliest : explainUnique(shorter, unique, object, roles);
 }
 
 function limitInWords(key: Key | undefined, decision: Extract<Decision, { valid: 'unknown' }>, budget: Budget): string {

@@ -6,6 +6,7 @@ import { bruteForce } from '../testing/brute-force.js';
 import { stringMachine } from '../testing/machines.js';
 import { script } from '../testing/script.js';
 import { budgetOf } from '../shared/budget.js';
+import { Accesses } from './accesses.js';
 import { checkOperations } from './check.js';
 import { searchOf } from './decide.js';
 import { ignoredResults, resultsOf, modelOp, objectsOf, PENDING } from './object-history.js';
@@ -112,8 +113,8 @@ describe('the near-linear algorithm', () => {
       fc.property(historyOf(registerMachine('unique'), { maxOps: 60, processes: 10, edited: true }), (ops) => {
         const table = tableOf(operationsOf(ops));
         for (const object of objectsOf(table, 'judge', ignoredResults(model, 'judge'))) {
-          const checker = new UniqueChecker(model, null, table.names, table.values);
-          if (checker.check(object).kind !== 'valid') continue;
+          const checker = new UniqueChecker(new Accesses(model, null, table.names, table.values));
+          if (!checker.accesses.load(object) || checker.faultOf(object) !== undefined) continue;
           applied++;
           let state: unknown = null;
           let latest = -1;

@@ -1,3 +1,4 @@
+import { countBelow } from '../shared/sorted.js';
 import type { AnyModel } from './model.js';
 import { PENDING, type ObjectHistory } from './object-history.js';
 
@@ -63,31 +64,8 @@ export function withoutUnseen(history: ObjectHistory, model: AnyModel): ObjectHi
  * indeterminate.
  */
 export function prefixOf(history: ObjectHistory, positions: number): ObjectHistory {
-  let size = 0;
-  while (size < history.size && (history.inv[size] as number) < positions) size++;
-  const ended = (op: number): boolean => (history.ret[op] as number) < positions;
-  return {
-    ...history,
-    size,
-    positions,
-    ret: history.ret.slice(0, size).map((at, op) => (ended(op) ? at : PENDING)),
-    result: history.result.slice(0, size).map((value, op) => (ended(op) ? value : -1)),
-  };
-}
-
-/**
- * Finds the shortest invalid prefix of an invalid history, which is the first moment at which the violation was
- * detectable. Bisection works because later events cannot repair an invalid prefix.
- */
-export function firstInvalidPrefix(
-  history: ObjectHistory,
-  isInvalid: (prefix: ObjectHistory) => boolean,
-): ObjectHistory {
-  let [valid, invalid] = [0, history.positions];
-  while (invalid - valid > 1) {
-    const middle = (valid + invalid) >>> 1;
-    if (isInvalid(prefixOf(history, middle))) invalid = middle;
-    else valid = middle;
-  }
-  return prefixOf(history, invalid);
+  const size = countBelow(history.inv, positions);
+  const [ret, result] = [history.ret.slice(0, size), history.result.slice(0, size)];
+  for (let op = 0; op < size; op++) if ((ret[op] as number) >= positions) [ret[op], result[op]] = [PENDING, -1];
+  return { ...history, size, positions, ret, result };
 }

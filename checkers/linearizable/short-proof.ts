@@ -1,110 +1,127 @@
-/** Finds a short proof that a register with unique values is not linearizable. */
+/** Finds a short proof that a register with unique values is not linearizable, and its stale reads. */
+import { UNWRITTEN, type Accesses } from './accesses.js';
 import { failedOperations, PENDING, type ObjectHistory } from './object-history.js';
 import { NONE } from './quick/shared.js';
 import type { BlockEnds, UniqueFault } from './unique-blocks.js';
 
-/** The IDs of the values that each register operation must find and writes, or NONE. */
-export interface Accesses {
-  readonly initial: number;
-  readonly needs: Int32Array;
-  readonly makes: Int32Array;
-}
-
-type Proof = readonly [operations: number, fault: UniqueFault];
-
 /**
- * Returns the earliest of the smallest violations, if it has fewer than `limit` operations. This takes linear time,
- * because each successful operation is compared with a fixed number of others. It finds values that were never written,
- * seen too early, replaced twice or seen after being overwritten, but does not follow cas chains.
+ * Compares each successful operation with a fixed number of others, which takes linear time. It finds values that were
+ * never written, seen too early, replaced twice or seen after being overwritten, but does not follow cas chains.
  */
-export function shortProof(history: ObjectHistory, accesses: Accesses, limit: number): UniqueFault | undefined {
-  const proofs = new Proofs(history, accesses);
-  let [fewest, best]: readonly [number, UniqueFault?] = [limit];
-  for (const event of history.events) {
-    if ((event & 1) === 0 || accesses.needs[event >> 1] === NONE) continue;
-    for (const proof of proofs.against(event >> 1)) if (proof[0] < fewest) [fewest, best] = proof;
-  }
-  return best;
-}
-
-class Proofs {
+export class ShortProofs {
+  /** The earliest of the smallest violations. */
+  best: UniqueFault | undefined;
+  /** Its number of operations. */
+  size = Infinity;
+  /**
+   * The plainly stale reads: another value was written after the one they returned, and that write ended before they
+   * began. Reads that are stale only in light of other reads are not listed, nor are those of unwritten values.
+   */
+  readonly stale: number[] = [];
   readonly #history: ObjectHistory;
   readonly #accesses: Accesses;
-  // Each value's writer, the first operation that saw it, and the first cas that replaced it.
-  readonly #writer = new Map<number, number>();
-  readonly #observer = new Map<number, number>();
-  readonly #consumer = new Map<number, number>();
-  // Among the mutators that began at or after each position, the first to end and the first to be confirmed.
+  // For each source, the first operation that saw its value and the first cas that replaced it.
+  readonly #observer: Int32Array;
+  readonly #consumer: Int32Array;
+  // Among the mutators that began at or after each position, the first to end and the first to be confirmed. They are
+  // filled in from the end, down to `#filled`.
   readonly #firstEnded: Int32Array;
   readonly #firstConfirmed: Int32Array;
+  #filled: number;
   #failedValues: ReadonlySet<number> | undefined;
 
-  constructor(history: ObjectHistory, accesses: Accesses) {
+  /** `accesses` has loaded the history, which is linearizable before the position `first`. */
+  constructor(history: ObjectHistory, accesses: Accesses, first: number) {
+    const { size, events, positions } = history;
     this.#history = history;
     this.#accesses = accesses;
-    for (const event of history.events) {
-      const op = event >> 1;
-      const [needs, makes] = [accesses.needs[op] as number, accesses.makes[op] as number];
-      if (makes !== NONE) this.#writer.set(makes, op);
-      if ((event & 1) === 0 || needs === NONE) continue;
-      if (!this.#observer.has(needs)) this.#observer.set(needs, op);
-      if (makes !== NONE && !this.#consumer.has(needs)) this.#consumer.set(needs, op);
-    }
-    this.#firstEnded = this.#firstWriters((op) => this.#end(op));
-    this.#firstConfirmed = this.#firstWriters((op) => this.#end(this.#confirmation(op)));
+    this.#observer = new Int32Array(size + 1).fill(NONE);
+    this.#consumer = new Int32Array(size + 1).fill(NONE);
+    this.#firstEnded = new Int32Array(positions + 1).fill(NONE, positions);
+    this.#firstConfirmed = new Int32Array(positions + 1).fill(NONE, positions);
+    this.#filled = positions;
+    this.#findObservers();
+    for (let position = first; position < positions; position++)
+      if (((events[position] as number) & 1) === 1) this.#against((events[position] as number) >> 1);
   }
 
-  /** Proofs that a successful read or cas cannot have found its value. */
-  against(op: number): readonly Proof[] {
-    const { initial, needs, makes } = this.#accesses;
-    const value = needs[op] as number;
-    const writer = this.#writer.get(value) ?? NONE;
-    if (writer === NONE && value !== initial)
-      return [[this.#hasFailedWrite(value) ? 2 : 1, { kind: 'never-written', seen: op, value }]];
-    if (writer === op) return [[1, { kind: 'cas-cycle', cas: [op] }]];
-    if (this.#precedes(op, writer)) return [[2, { kind: 'too-early', earlier: writer, later: op, chain: [] }]];
-    const proofs: Proof[] = [];
-    const cas = this.#consumer.get(value) ?? NONE;
+  #findObservers(): void {
+    const { size, ret } = this.#history;
+    const { source, makes } = this.#accesses;
+    for (let op = 0; op < size; op++) {
+      const from = source[op] as number;
+      const end = ret[op] as number;
+      if (from < 0) continue;
+      if (end < this.#end(this.#observer[from] as number)) this.#observer[from] = op;
+      if (makes[op] !== NONE && end < this.#end(this.#consumer[from] as number)) this.#consumer[from] = op;
+    }
+  }
+
+  /** Looks for proofs that a successful read or cas cannot have found its value. */
+  #against(op: number): void {
+    const { source, makes } = this.#accesses;
+    const from = source[op] as number;
+    if (from === NONE) return;
+    if (from === UNWRITTEN) {
+      const value = this.#needs(op);
+      return this.#offer(this.#hasFailedWrite(value) ? 2 : 1, { kind: 'never-written', seen: op, value });
+    }
+    const writer = from === this.#history.size ? NONE : from;
+    if (writer === op) return this.#offer(1, { kind: 'cas-cycle', cas: [op] });
+    if (this.#precedes(op, writer)) return this.#offer(2, { kind: 'too-early', earlier: writer, later: op, chain: [] });
+    const cas = this.#consumer[from] as number;
     if (makes[op] !== NONE && cas !== op) {
       const [first, second] = [Math.min(cas, op), Math.max(cas, op)];
-      proofs.push([writer === NONE ? 2 : 3, { kind: 'consumed-twice', first, second, value, writer }]);
-    } else if (this.#precedes(cas, op)) proofs.push([2, { kind: 'too-early', earlier: op, later: cas, chain: [cas] }]);
-    this.#addOverwritten(proofs, op, writer, writer);
-    if (writer !== NONE) this.#addOverwritten(proofs, op, writer, this.#confirmation(writer));
-    return proofs;
+      this.#offer(writer === NONE ? 2 : 3, { kind: 'consumed-twice', first, second, value: this.#needs(op), writer });
+    } else if (this.#precedes(cas, op)) this.#offer(2, { kind: 'too-early', earlier: op, later: cas, chain: [cas] });
+    if (this.#overwritten(op, writer, writer) && makes[op] === NONE) this.stale.push(op);
+    if (writer !== NONE && this.size > 3) this.#overwritten(op, writer, this.#confirmation(writer));
   }
 
-  /** Adds a proof based on a write between `evidence` and `op`. `evidence` shows that `writer` had taken effect. */
-  #addOverwritten(proofs: Proof[], op: number, writer: number, evidence: number): void {
+  /**
+   * Looks for a proof based on a write between `evidence` and `op`. `evidence` shows that `writer` had taken effect.
+   * Returns whether such a write had ended before `op` began.
+   */
+  #overwritten(op: number, writer: number, evidence: number): boolean {
     const since = evidence === NONE ? 0 : this.#end(evidence);
-    if (since === PENDING) return;
+    if (since === PENDING) return false;
+    if (since < this.#filled) this.#fill(since);
     const ended = this.#firstEnded[since] as number;
-    const newer = this.#precedes(ended, op) ? ended : (this.#firstConfirmed[since] as number);
+    const isPlain = this.#precedes(ended, op);
+    const newer = isPlain ? ended : (this.#firstConfirmed[since] as number);
     const confirmation = this.#precedes(newer, op) ? newer : this.#confirmation(newer);
-    if (!this.#precedes(confirmation, op) || newer === writer || newer === op) return;
-    const { needs, makes } = this.#accesses;
-    const a = blockOf(needs[op] as number, writer, evidence, op);
-    const b = blockOf(makes[newer] as number, newer, confirmation, newer);
-    const operations = new Set([writer, evidence, newer, confirmation, op].filter((other) => other !== NONE));
-    proofs.push([operations.size, { kind: 'crossed', a, b }]);
+    if (!this.#precedes(confirmation, op) || newer === writer || newer === op) return isPlain;
+    const named = [writer, evidence, newer, confirmation, op];
+    const size = named.filter((other, i) => other !== NONE && named.indexOf(other) === i).length;
+    const a = blockOf(this.#needs(op), writer, evidence, op);
+    const b = blockOf(this.#accesses.makes[newer] as number, newer, confirmation, newer);
+    this.#offer(size, { kind: 'crossed', a, b });
+    return isPlain;
   }
 
-  #firstWriters(timeOf: (op: number) => number): Int32Array {
-    const { events, positions } = this.#history;
-    const first = new Int32Array(positions);
-    let [best, earliest] = [NONE, PENDING];
-    for (let position = positions - 1; position >= 0; position--) {
-      const event = events[position] as number;
-      const time = (event & 1) === 0 && this.#accesses.makes[event >> 1] !== NONE ? timeOf(event >> 1) : PENDING;
-      if (time < earliest) [best, earliest] = [event >> 1, time];
-      first[position] = best;
+  #offer(size: number, fault: UniqueFault): void {
+    if (size < this.size) [this.size, this.best] = [size, fault];
+  }
+
+  #fill(downTo: number): void {
+    let ended = this.#firstEnded[this.#filled] as number;
+    let confirmed = this.#firstConfirmed[this.#filled] as number;
+    for (let position = this.#filled - 1; position >= downTo; position--) {
+      const event = this.#history.events[position] as number;
+      const op = event >> 1;
+      if ((event & 1) === 0 && this.#accesses.makes[op] !== NONE) {
+        if (this.#end(op) < this.#end(ended)) ended = op;
+        if (this.#end(this.#confirmation(op)) < this.#end(this.#confirmation(confirmed))) confirmed = op;
+      }
+      this.#firstEnded[position] = ended;
+      this.#firstConfirmed[position] = confirmed;
     }
-    return first;
+    this.#filled = downTo;
   }
 
   /** The operation whose end first shows that a write took effect: the write itself, or one that saw its value. */
   #confirmation(write: number): number {
-    const observer = this.#observer.get(this.#accesses.makes[write] ?? NONE) ?? NONE;
+    const observer = write === NONE ? NONE : (this.#observer[write] as number);
     return this.#end(observer) < this.#end(write) ? observer : write;
   }
 
@@ -115,6 +132,10 @@ class Proofs {
       ),
     );
     return this.#failedValues.has(value);
+  }
+
+  #needs(op: number): number {
+    return this.#accesses.needs(this.#history, op);
   }
 
   #end(op: number): number {

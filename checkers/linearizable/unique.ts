@@ -1,7 +1,6 @@
-import type { ValueTable } from '../../src/index.js';
-import type { Model } from './model.js';
+import { UNWRITTEN, type Accesses } from './accesses.js';
 import { PENDING, type ObjectHistory } from './object-history.js';
-import type { Accesses } from './short-proof.js';
+import { NONE } from './quick/shared.js';
 import { Blocks, type BlockEnds, type UniqueFault } from './unique-blocks.js';
 
 /**
@@ -22,59 +21,27 @@ import { Blocks, type BlockEnds, type UniqueFault } from './unique-blocks.js';
  *
  * An indeterminate mutator whose value no kept operation needs can be removed from any linearization, because only a
  * write can follow it, and a write has no precondition.
+ *
+ * zones.ts reaches the same verdict faster. This class names the operations at fault, or gives an order.
  */
-export type UniqueResult =
-  | { readonly kind: 'not-applicable'; readonly reason: string }
-  | { readonly kind: 'valid' }
-  | { readonly kind: 'invalid'; readonly fault: UniqueFault };
-
-const NONE = -1;
-const READ = 0;
-const WRITE = 1;
-const CAS = 2;
-const ROLES = { read: READ, write: WRITE, cas: CAS } as const;
-
-/** Checks the unique-value registers of one table in turn, reusing its buffers. */
 export class UniqueChecker {
-  readonly #values: ValueTable;
-  readonly #root: number;
-  /** The role of each operation name. */
-  readonly #roles: Uint8Array;
-  // Indexed by value. An entry is valid only if its stamp matches the current epoch.
-  #stamp = new Int32Array(0);
-  #writer = new Int32Array(0);
+  readonly accesses: Accesses;
+  #history: ObjectHistory | undefined;
+  #size = 0;
+  // These columns are indexed by operation. The first two describe its value, with the initial value at the end.
   #consumer = new Int32Array(0);
   #firstReader = new Int32Array(0);
-  #epoch = 0;
-  // The columns below are indexed by operation.
-  #size = 0;
-  #role = new Uint8Array(0);
-  #needs = new Int32Array(0);
-  #makes = new Int32Array(0);
   #nextReader = new Int32Array(0);
   #kept = new Uint8Array(0);
   #keptCount = 0;
   /** Maps an indeterminate operation to the one that proves it happened. */
   readonly #proof = new Map<number, number>();
   readonly #blocks = new Blocks();
-  #startsAt = new Int32Array(0);
   #inv: Int32Array = new Int32Array(0);
   #ret: Int32Array = new Int32Array(0);
 
-  constructor(
-    model: Pick<Model<unknown>, 'init' | 'register'>,
-    initial: unknown,
-    names: readonly string[],
-    values: ValueTable,
-  ) {
-    this.#values = values;
-    this.#root = values.id(model.init(initial));
-    this.#roles = Uint8Array.from(names, (name) => ROLES[model.register?.[name] ?? 'read']);
-  }
-
-  /** Resolves a value ID from a violation. */
-  value(id: number): unknown {
-    return this.#values.value(id);
+  constructor(accesses: Accesses) {
+    this.accesses = accesses;
   }
 
   /** Returns the operation that saw an indeterminate operation's value, which proves that it happened. */
@@ -82,19 +49,18 @@ export class UniqueChecker {
     return this.#proof.get(op);
   }
 
-  /** Returns the values that each operation needs and writes. Discards the last check and is valid until the next. */
-  accesses(history: ObjectHistory): Accesses {
-    this.#begin(history);
-    return { initial: this.#root, needs: this.#needs, makes: this.#makes.subarray(0, history.size) };
-  }
-
-  /** Does not apply if a value is written twice or the initial value is written. */
-  check(history: ObjectHistory): UniqueResult {
-    this.#begin(history);
-    const reason = this.#findWriters();
-    if (reason !== undefined) return { kind: 'not-applicable', reason };
-    const fault = this.#link() ?? this.#walkBlocks() ?? this.#sweep(history.positions);
-    return fault === undefined ? { kind: 'valid' } : { kind: 'invalid', fault };
+  /** Returns undefined if the history is linearizable. Its values must be unique. */
+  faultOf(history: ObjectHistory): UniqueFault | undefined {
+    const { size, inv, ret } = history;
+    this.accesses.load(history);
+    [this.#history, this.#size, this.#inv, this.#ret, this.#keptCount] = [history, size, inv, ret, 0];
+    this.#consumer = new Int32Array(size + 1).fill(NONE);
+    this.#firstReader = new Int32Array(size + 1).fill(NONE);
+    this.#nextReader = new Int32Array(size);
+    this.#kept = new Uint8Array(size);
+    this.#proof.clear();
+    this.#blocks.clear();
+    return this.#link() ?? this.#walkBlocks() ?? this.#sweep(history.positions);
   }
 
   /** Returns the kept operations in a legal order. Call this only after a valid verdict. */
@@ -114,71 +80,12 @@ export class UniqueChecker {
     return placed.flatMap(({ block }) => this.#members(head[block] as number));
   }
 
-  #begin(history: ObjectHistory): void {
-    const { size, inv, ret, f, argument, argument2, result, result2, values } = history;
-    this.#size = size;
-    this.#inv = inv;
-    this.#ret = ret;
-    if (this.#role.length < size) {
-      const room = Math.max(size, 2 * this.#role.length);
-      this.#role = new Uint8Array(room);
-      this.#needs = new Int32Array(room);
-      this.#makes = new Int32Array(room);
-      this.#nextReader = new Int32Array(room);
-      this.#kept = new Uint8Array(room);
-    }
-    const scalar = (first: number, second: number): number =>
-      second < 0 ? first : values.id([values.value(first), values.value(second)]);
-    for (let i = 0; i < size; i++) {
-      const role = (this.#role[i] = this.#roles[f[i] as number] as number);
-      this.#needs[i] =
-        role === READ
-          ? ret[i] === PENDING
-            ? NONE
-            : scalar(result[i] as number, result2[i] as number)
-          : role === CAS
-            ? (argument[i] as number)
-            : NONE;
-      this.#makes[i] =
-        role === WRITE
-          ? scalar(argument[i] as number, argument2[i] as number)
-          : role === CAS
-            ? (argument2[i] as number)
-            : NONE;
-      this.#kept[i] = 0;
-    }
-    if (this.#stamp.length < values.size) {
-      this.#stamp = new Int32Array(values.size).fill(this.#epoch);
-      this.#writer = new Int32Array(values.size);
-      this.#consumer = new Int32Array(values.size);
-      this.#firstReader = new Int32Array(values.size);
-    }
-    this.#epoch++;
-    this.#keptCount = 0;
-    this.#proof.clear();
-    this.#blocks.clear();
+  #needs(op: number): number {
+    return this.accesses.needs(this.#history as ObjectHistory, op);
   }
 
-  /** Resets a value's entries if they belong to an earlier history. */
-  #touch(value: number): void {
-    if (this.#stamp[value] === this.#epoch) return;
-    this.#stamp[value] = this.#epoch;
-    this.#writer[value] = this.#consumer[value] = this.#firstReader[value] = NONE;
-  }
-
-  #findWriters(): string | undefined {
-    const makes = this.#makes;
-    this.#touch(this.#root);
-    for (let i = 0; i < this.#size; i++) {
-      const value = makes[i] as number;
-      if (value === NONE) continue;
-      if (value === this.#root) return 'the initial value is written again';
-      this.#touch(value);
-      if (this.#writer[value] !== NONE)
-        return `the value ${JSON.stringify(this.value(value))} is written more than once`;
-      this.#writer[value] = i;
-    }
-    return undefined;
+  #isRead(op: number): boolean {
+    return this.accesses.makes[op] === NONE;
   }
 
   /**
@@ -206,27 +113,25 @@ export class UniqueChecker {
   }
 
   #need(op: number, pending: number[]): UniqueFault | undefined {
-    const value = this.#needs[op] as number;
-    if (value === NONE) return undefined;
-    this.#touch(value);
-    const writer = this.#writer[value] as number;
-    if (writer === NONE) {
-      if (value !== this.#root) return { kind: 'never-written', seen: op, value };
-    } else if (this.#kept[writer] === 0 && this.#ret[writer] === PENDING) {
+    const from = this.accesses.source[op] as number;
+    if (from === NONE) return undefined;
+    if (from === UNWRITTEN) return { kind: 'never-written', seen: op, value: this.#needs(op) };
+    const writer = from === this.#size ? NONE : from;
+    if (writer !== NONE && this.#kept[writer] === 0 && this.#ret[writer] === PENDING) {
       this.#keep(writer);
       this.#proof.set(writer, op);
-      if (this.#role[writer] === CAS) pending.push(writer);
+      pending.push(writer);
     }
-    if (this.#role[op] === READ) {
-      this.#nextReader[op] = this.#firstReader[value] as number;
-      this.#firstReader[value] = op;
+    if (this.#isRead(op)) {
+      this.#nextReader[op] = this.#firstReader[from] as number;
+      this.#firstReader[from] = op;
       return undefined;
     }
-    const rival = this.#consumer[value] as number;
-    if (rival !== NONE)
-      return { kind: 'consumed-twice', first: Math.min(rival, op), second: Math.max(rival, op), value, writer };
-    this.#consumer[value] = op;
-    return undefined;
+    const rival = this.#consumer[from] as number;
+    this.#consumer[from] = op;
+    if (rival === NONE) return undefined;
+    const [first, second] = [Math.min(rival, op), Math.max(rival, op)];
+    return { kind: 'consumed-twice', first, second, value: this.#needs(op), writer };
   }
 
   /**
@@ -236,7 +141,7 @@ export class UniqueChecker {
     const fault = this.#walk(NONE);
     if (fault !== undefined) return fault;
     for (let i = 0; i < this.#size; i++) {
-      if (this.#role[i] !== WRITE || this.#kept[i] === 0) continue;
+      if (this.accesses.source[i] !== NONE || this.#kept[i] === 0) continue;
       const fault = this.#walk(i);
       if (fault !== undefined) return fault;
     }
@@ -251,7 +156,7 @@ export class UniqueChecker {
     let firstEnd = NONE;
     let lastBegin = NONE;
     let members = 0;
-    let value = head < 0 ? this.#root : (this.#makes[head] as number);
+    let writer = head < 0 ? this.#size : head;
     for (let mutator = head; ;) {
       if (mutator >= 0) {
         const end = ret[mutator] as number;
@@ -268,7 +173,7 @@ export class UniqueChecker {
       }
       let latest = s;
       let latestReader = lastBegin;
-      for (let r = this.#firstReader[value] as number; r !== NONE; r = this.#nextReader[r] as number) {
+      for (let r = this.#firstReader[writer] as number; r !== NONE; r = this.#nextReader[r] as number) {
         const end = ret[r] as number;
         if (end < s) return this.#tooEarly(head, lastBegin, r);
         if (end < f) {
@@ -283,9 +188,9 @@ export class UniqueChecker {
       }
       s = latest;
       lastBegin = latestReader;
-      mutator = this.#consumer[value] as number;
+      mutator = this.#consumer[writer] as number;
       if (mutator === NONE) break;
-      value = this.#makes[mutator] as number;
+      writer = mutator;
     }
     if (members > 0) this.#blocks.add(head, f, s, firstEnd, lastBegin, members);
     return undefined;
@@ -294,8 +199,7 @@ export class UniqueChecker {
   /** Looks for two blocks that must each precede the other. */
   #sweep(positions: number): UniqueFault | undefined {
     const { f, s, size } = this.#blocks;
-    if (this.#startsAt.length < positions) this.#startsAt = new Int32Array(positions);
-    const startsAt = this.#startsAt.fill(0, 0, positions);
+    const startsAt = new Int32Array(positions);
     let owner = NONE;
     let end = NONE;
     for (let block = 0; block < size; block++) {
@@ -324,15 +228,15 @@ export class UniqueChecker {
   /** The kept operations of a block, in order. */
   #members(head: number): readonly number[] {
     const members: number[] = head < 0 ? [] : [head];
-    let value = head < 0 ? this.#root : (this.#makes[head] as number);
+    let writer = head < 0 ? this.#size : head;
     for (;;) {
       const readers: number[] = [];
-      for (let r = this.#firstReader[value] as number; r !== NONE; r = this.#nextReader[r] as number) readers.push(r);
-      members.push(...readers.reverse());
-      const mutator = this.#consumer[value] as number;
+      for (let r = this.#firstReader[writer] as number; r !== NONE; r = this.#nextReader[r] as number) readers.push(r);
+      for (const reader of readers.reverse()) members.push(reader);
+      const mutator = this.#consumer[writer] as number;
       if (mutator === NONE) return members;
       members.push(mutator);
-      value = this.#makes[mutator] as number;
+      writer = mutator;
     }
   }
 
@@ -340,7 +244,7 @@ export class UniqueChecker {
   #tooEarly(head: number, earlier: number, later: number): UniqueFault {
     const members = this.#members(head);
     const between = members.slice(members.indexOf(earlier), members.indexOf(later) + 1);
-    return { kind: 'too-early', earlier, later, chain: between.filter((i) => i !== earlier && this.#role[i] !== READ) };
+    return { kind: 'too-early', earlier, later, chain: between.filter((i) => i !== earlier && !this.#isRead(i)) };
   }
 
   /**
@@ -355,7 +259,7 @@ export class UniqueChecker {
     const path: number[] = [];
     while (!path.includes(at)) {
       path.push(at);
-      at = this.#writer[this.#needs[at] as number] as number;
+      at = this.accesses.source[at] as number;
     }
     return path.slice(path.indexOf(at)).reverse();
   }
@@ -365,16 +269,16 @@ export class UniqueChecker {
     const lastBegin = this.#blocks.lastBegin[block] as number;
     const members = this.#members(this.#blocks.head[block] as number);
     const valueAt = (i: number): number =>
-      i === NONE ? this.#root : ((this.#role[i] === READ ? this.#needs[i] : this.#makes[i]) as number);
+      i === NONE ? this.accesses.initial : this.#isRead(i) ? this.#needs(i) : (this.accesses.makes[i] as number);
     const [from = 0, to = 0] = [members.indexOf(firstEnd), members.indexOf(lastBegin)].sort((a, b) => a - b);
     const first = members[Math.max(from, 0)] ?? NONE;
-    const isSource = (i: number): boolean => this.#role[first] === READ && this.#makes[i] === this.#needs[first];
+    const isSource = (i: number): boolean => this.#isRead(first) && this.accesses.source[first] === i;
     return {
       firstEnd,
       lastBegin,
       firstValue: valueAt(firstEnd),
       lastValue: valueAt(lastBegin),
-      chain: members.filter((i, at) => this.#role[i] !== READ && at <= to && (at >= from || isSource(i))),
+      chain: members.filter((i, at) => !this.#isRead(i) && at <= to && (at >= from || isSource(i))),
     };
   }
 }
