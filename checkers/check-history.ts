@@ -1,7 +1,8 @@
 import type { CheckResult, Operation, OpTable } from '../src/index.js';
 import { LEVELS, weakerPromises } from './consistency/index.js';
+import { promisesNear } from './consistency/neighborhood.js';
 import { checkInParallel } from './linearizable/check.js';
-import type { CheckOptions } from './linearizable/judge.js';
+import type { CheckOptions, KeyFinding } from './linearizable/judge.js';
 import type { AnyModel } from './linearizable/model.js';
 import { modelOf } from './linearizable/models/index.js';
 import { builtInName, fitted, interpreted } from './meaning/index.js';
@@ -36,12 +37,15 @@ async function checkPlain(table: OpTable, chosen: AnyModel, options: CheckOption
     table.size > (searched ? MAX_TO_SEARCH : MAX_FOR_PROMISES)
   )
     return result;
-  const promises = weakerPromises(operationsIn(table), {
+  const how = {
     initial: chosen.init(options.initial),
     linearizable: false,
     timeLimitMs: Math.min(searched ? SEARCHED_MS : PROMISES_MS, options.timeLimitMs),
     memoryLimitBytes: options.memoryLimitBytes,
-  });
+  };
+  const suspect = new Set((result.details?.findings as readonly KeyFinding[]).map(({ key }) => key));
+  const promises =
+    options.details === false ? promisesNear(table, chosen, suspect, how) : weakerPromises(operationsIn(table), how);
   const isKnown = promises.undecided.length < LEVELS.length;
   return {
     ...result,

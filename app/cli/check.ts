@@ -122,8 +122,9 @@ async function judge(
   prefix?: string,
 ) {
   const options = flagsFor(history, asked, context);
+  const details = options.json === true || options.explain !== undefined;
   const { order = options.order, ...file } = await judgeInAnyOrder(history.path, context, (how, flags) =>
-    judgeFile(history.path, { ...options, ...flags }, limits, how, prefix),
+    judgeFile(history.path, { ...options, ...flags }, { ...limits, details }, how, prefix),
   );
   return { file, format: formatOf({ ...options, order }) };
 }

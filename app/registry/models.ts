@@ -15,6 +15,8 @@ export const fileModels: Record<string, ModelRow> = { ...MODELS };
 export interface JudgeLimits {
   readonly timeLimitMs: number;
   readonly memoryLimitBytes: number;
+  /** False if nothing will show the `details` of the result. */
+  readonly details?: boolean;
 }
 
 export const DEFAULT_LIMITS: JudgeLimits = { timeLimitMs: 60_000, memoryLimitBytes: 2 * 1024 ** 3 };

@@ -38,6 +38,8 @@ export interface CheckOptions extends Limits {
    * for drawing it. Set to false to list every finding and draw none.
    */
   readonly draw?: boolean;
+  /** Set to false if nothing will show `details`. The rest of the result is the same, and takes less time. */
+  readonly details?: boolean;
   /** Whether the `ok` values of additions and appends are checked. By default, this is inferred from the history. */
   readonly results?: Results;
   /** Set for the history of a run, whose changes may return anything. */
@@ -87,13 +89,15 @@ export class Judge {
   readonly #unique: { readonly checker: UniqueChecker; readonly zones: Zones } | undefined;
   readonly #explains: boolean;
   readonly #draws: boolean;
+  readonly #hasDetails: boolean;
   readonly #searchesOnly: boolean;
   #shrunk = 0;
   /** The simplest proof so far, and how many proofs have been the simplest. */
   #simplest = { size: Infinity, last: Infinity, count: 0 };
 
   constructor(table: OpTable, model: AnyModel, options: CheckOptions, budget: Budget) {
-    const { initial, algorithm, explain = true, draw = true } = options;
+    const { initial, algorithm, explain = true, draw = true, details = true } = options;
+    this.#hasDetails = details;
     this.#draws = draw;
     this.#explains = explain;
     this.#searchesOnly = algorithm === 'search';
@@ -156,7 +160,7 @@ export class Judge {
     const first = reported[0] as Violation;
     const core = this.#coreOf(object, first);
     // Without their premises, the operations named in the message are not a counterexample.
-    if (core === undefined && first.premises !== undefined)
+    if (core === undefined && first.premises !== undefined && this.#hasDetails)
       return { finding: { ...base, valid: false, counterexample: [] }, anomalies };
     return {
       finding: this.#findingOf(object, base, first.message, operationsOf(object, core ?? first), core),
@@ -166,7 +170,7 @@ export class Judge {
 
   /** Finds a core for a violation with premises, using only the named operations if they suffice. */
   #coreOf(object: ObjectHistory, { operations, premises }: Violation): Core | undefined {
-    if (premises === undefined || !this.#draws || this.#shrunk >= SHRUNK_KEYS) return undefined;
+    if (premises === undefined || !this.#draws || !this.#hasDetails || this.#shrunk >= SHRUNK_KEYS) return undefined;
     const effort = atMost(this.#budget, SHRINK_MS);
     // Try nearby premises first, because distant ones may prove a different violation.
     const last = Math.max(...operations);
@@ -188,6 +192,7 @@ export class Judge {
     const finding = { ...base, valid: false, counterexample };
     if (!this.#draws) return finding;
     const isAmongFirst = this.#shrunk++ < SHRUNK_KEYS;
+    if (!this.#hasDetails) return finding;
     const ending = this.#ending(object, counterexample, isAmongFirst);
     const explained =
       core === undefined
@@ -267,7 +272,7 @@ export class Judge {
     const linked = operations.filter(({ invoke }) => edges.some(({ from }) => from === invoke.index));
     const cycle = { ...(linked.length > 0 && noOrder(linked)), ...(edges.length > 0 && { edges }) };
     const explained =
-      core === undefined || !this.#draws
+      core === undefined || !this.#draws || !this.#hasDetails
         ? undefined
         : explainedByCore(history, this.#context, core, anomaly.message, this.#budget, ending);
     return {

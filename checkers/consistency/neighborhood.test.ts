@@ -1,0 +1,58 @@
+import { describe, expect, it, vi } from 'vitest';
+import { tableOf, type Op } from '../../src/index.js';
+import { checkHistory } from '../check-history.js';
+import { operationsOf } from '../testing/arbitrary.js';
+import { longRun, registerService } from '../testing/long-run.js';
+import { CONTEXT, script } from '../testing/script.js';
+import { withWrongReads } from '../testing/wrong-reads.js';
+
+const check = (ops: readonly Op[], details: boolean) =>
+  checkHistory(tableOf(operationsOf(ops)), 'cas-register', { ...CONTEXT, details });
+
+const numbered = (ops: readonly Op[]): readonly Op[] => ops.map((op, index) => ({ ...op, index, time: index }));
+
+describe('a check without details', () => {
+  it('gives the same summary and findings', async () => {
+    const summaries = new Set<string>();
+    for (let seed = 0; seed < 100; seed++) {
+      const ops = numbered(
+        Array.from({ length: 1 + (seed % 2) }, (_, key) =>
+          withWrongReads({ clients: 2 + (seed % 7), seed: 2 * seed + key, calls: 30 }, 15).map((op) => ({
+            ...op,
+            key,
+          })),
+        ).flat(),
+      );
+      const [{ summary, anomalies }, short] = [await check(ops, true), await check(ops, false)];
+      expect(short, `seed ${seed}`).toMatchObject({ summary, anomalies });
+      summaries.add(summary.replace(/.*that hold/, ''));
+    }
+    expect(summaries.size).toBeGreaterThan(4);
+  });
+
+  it('sees that sessions contradict each other across keys', async () => {
+    const calls = [
+      '0 write 1',
+      '0 ok 1',
+      '1 write 1',
+      '1 ok 1',
+      '0 read null',
+      '0 ok null',
+      '1 read null',
+      '1 ok null',
+    ];
+    const ops = script(...calls).map((op, i) => ({ ...op, key: 'xxyyyyxx'.charAt(i) }));
+    expect((await check(ops, false)).summary).toContain('that hold: cache consistency');
+  });
+
+  it('looks only at the operations near the violation, and draws nothing', async () => {
+    const stale = script('0 write -1', '0 ok -1', '0 write -2', '0 ok -2', '1 read null', '1 ok -1');
+    const ops = numbered([...longRun(registerService('unique'), { clients: 5, seed: 1, calls: 2000 }), ...stale]);
+    const table = tableOf(operationsOf(ops));
+    const built = vi.spyOn(table, 'operation');
+    const { summary, details } = await checkHistory(table, 'cas-register', { ...CONTEXT, details: false });
+    expect(summary).toContain('that hold: sequential consistency');
+    expect(built.mock.calls.length).toBeLessThan(30);
+    expect(details?.findings).toEqual([expect.not.objectContaining({ explained: expect.anything() as unknown })]);
+  });
+});
