@@ -83,6 +83,8 @@ export interface Judged {
 
 /** Checks the objects of one table. They share a cache of the model's states and transitions. */
 export class Judge {
+  /** While a violation is being explained, the result to report if that is interrupted. */
+  proved: Judged | undefined;
   readonly #model: AnyModel;
   readonly #budget: Budget;
   readonly #context: Context;
@@ -111,6 +113,18 @@ export class Judge {
   }
 
   quickly(object: ObjectHistory): Judged | undefined {
+    const judged = this.#quickly(object);
+    this.proved = undefined;
+    return judged;
+  }
+
+  bySearch(object: ObjectHistory): Judged {
+    const judged = this.#bySearch(object);
+    this.proved = undefined;
+    return judged;
+  }
+
+  #quickly(object: ObjectHistory): Judged | undefined {
     if (this.#unique === undefined)
       return this.#judged(object, this.#model.quick?.(object, this.#context.initial, this.#budget));
     const { checker, zones } = this.#unique;
@@ -118,9 +132,11 @@ export class Judge {
     const first = zones.firstImpossible(object);
     const base = { ...keyed(object.key), algorithm: 'unique' as const, operations: object.size };
     if (first < 0 || !this.#explains) return { finding: { ...base, valid: first < 0 } };
+    this.proved = unexplained(base, operationOf(object, (object.events[first] as number) >> 1));
     const { anomaly, operations } = simplestFinding(object, checker, first, this.#model.register ?? {});
-    const finding = this.#findingOf(object, base, anomaly.message, operations);
-    return { finding, anomalies: [{ ...anomaly, ...keyed(object.key) }] };
+    const anomalies = [{ ...anomaly, ...keyed(object.key) }];
+    this.proved = { finding: { ...base, valid: false, counterexample: operations }, anomalies };
+    return { finding: this.#findingOf(object, base, anomaly.message, operations), anomalies };
   }
 
   /** Converts the result of a model's own algorithm. Returns undefined if it reached no verdict. */
@@ -129,6 +145,7 @@ export class Judge {
     const operations = object.size;
     const base = { ...keyed(object.key), algorithm: 'quick' as const, operations };
     if (result.kind === 'valid' || !this.#explains) return { finding: { ...base, valid: result.kind === 'valid' } };
+    this.proved = unexplained(base);
     const { violation, others = [] } = result;
     return violation.kind !== TOGETHER
       ? this.#violatedBy(object, base, [violation, ...others])
@@ -158,10 +175,10 @@ export class Judge {
       ...keyed(object.key),
     }));
     const first = reported[0] as Violation;
+    const plain = (this.proved = { finding: { ...base, valid: false, counterexample: [] }, anomalies });
     const core = this.#coreOf(object, first);
     // Without their premises, the operations named in the message are not a counterexample.
-    if (core === undefined && first.premises !== undefined && this.#hasDetails)
-      return { finding: { ...base, valid: false, counterexample: [] }, anomalies };
+    if (core === undefined && first.premises !== undefined && this.#hasDetails) return plain;
     return {
       finding: this.#findingOf(object, base, first.message, operationsOf(object, core ?? first), core),
       anomalies,
@@ -228,7 +245,7 @@ export class Judge {
     return true;
   }
 
-  bySearch(object: ObjectHistory): Judged {
+  #bySearch(object: ObjectHistory): Judged {
     const base = { ...keyed(object.key), algorithm: 'search' as const, operations: object.size };
     const budget = this.#budget;
     if (expired(budget))
@@ -271,20 +288,22 @@ export class Judge {
     // A read that only reveals the order of two writes is a witness, however late it came.
     const linked = operations.filter(({ invoke }) => edges.some(({ from }) => from === invoke.index));
     const cycle = { ...(linked.length > 0 && noOrder(linked)), ...(edges.length > 0 && { edges }) };
-    const explained =
-      core === undefined || !this.#draws || !this.#hasDetails
-        ? undefined
-        : explainedByCore(history, this.#context, core, anomaly.message, this.#budget, ending);
-    return {
-      finding: {
-        ...found,
-        valid: false,
-        counterexample: operations,
-        ...(explained === undefined ? {} : { explained }),
-      },
-      anomalies: [{ ...anomaly, ...keyed(history.key), ...cycle }],
-    };
+    const finding = { ...found, valid: false, counterexample: operations };
+    const anomalies = [{ ...anomaly, ...keyed(history.key), ...cycle }];
+    this.proved = { finding, anomalies };
+    if (core === undefined || !this.#draws || !this.#hasDetails) return this.proved;
+    const explained = explainedByCore(history, this.#context, core, anomaly.message, this.#budget, ending);
+    return { finding: { ...finding, explained }, anomalies };
   }
+}
+
+/** The result for a key that is known to be invalid, and perhaps the first operation that no order includes. */
+function unexplained(base: BaseFinding, stuck?: Operation): Judged {
+  const message = 'No order of the operations explains their results. The time ran out before the cause was found.';
+  const blame =
+    stuck === undefined ? { ...givenBrief(message), ops: [] } : { ...noOrder([stuck]), ops: eventsOf([stuck]) };
+  const anomaly = { kind: TOGETHER, message, ...blame, ...keyed(base.key) };
+  return { finding: { ...base, valid: false, counterexample: [] }, anomalies: [anomaly] };
 }
 
 /** Sorts findings by their last event, which is the order in which they became detectable. */
