@@ -9,6 +9,7 @@ import {
   type Run,
   type System,
 } from '../../src/index.js';
+import { compiledWhenHot } from './compiled.js';
 import { pieceName, piecesAmong } from './disk/files.js';
 import { COPY, powerLoss } from './disk/power-loss.js';
 import { addressText } from './flags.js';
@@ -21,10 +22,11 @@ export type StatusReader<T> = (node: Node, run: Run, limit: ExchangeLimit) => Pr
 
 /** Creates a reader that validates GET /status against a schema. */
 export function statusReader<T>(schema: z.ZodType<T>): StatusReader<T> {
+  const current = compiledWhenHot(schema);
   return async (node, run, limit) => {
     using http = exchangerFor(run.cluster);
     const exchange = await http.exchange('GET', node.endpoint('client'), '/status', undefined, limit);
-    return exchange.kind === 'answer' ? schema.safeParse(exchange.body).data : undefined;
+    return exchange.kind === 'answer' ? current().safeParse(exchange.body).data : undefined;
   };
 }
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { READ_MODES, type Operation, type ReadMode, type Request } from '../core/index.js';
-import { MAX_KEY_LENGTH, memberSchema, operationSchema } from './wire.js';
+import { isScalar, MAX_KEY_LENGTH, memberSchema, operationSchema } from './wire.js';
 
 /** An invalid request, with the status, code and message of its response. */
 export class RequestError extends Error {
@@ -96,8 +96,10 @@ export function operation(input: unknown): Request {
   };
 }
 
+const transferSchema = z.strictObject({ to: z.int().min(1).exactOptional() });
+
 function transfer(body: unknown): Request {
-  const parsed = z.strictObject({ to: z.int().min(1).exactOptional() }).safeParse(body);
+  const parsed = transferSchema.safeParse(body);
   if (!parsed.success) throw bad(parsed.error);
   return { kind: 'transfer', ...parsed.data };
 }
@@ -206,12 +208,6 @@ function operationOf({ f, key, value, from, to }: Body): Operation | undefined {
     default:
       return undefined;
   }
-}
-
-function isScalar(value: unknown): value is null | boolean | number | string {
-  return typeof value === 'number'
-    ? Number.isFinite(value)
-    : value === null || typeof value === 'string' || typeof value === 'boolean';
 }
 
 function isCount(value: unknown): value is number {

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Endpoint } from '../../../src/index.js';
+import { compiledWhenHot } from '../../shared/compiled.js';
 import { SERVER_EXIT, ServerError } from '../../shared/failure.js';
 import { addressOf, checkFlags, NODE_FLAGS, readFlags } from '../../shared/flags.js';
 import type { LogLevel } from '../../shared/log.js';
@@ -113,6 +114,7 @@ const schema = z.object({
   'log-level': z.enum(['debug', 'info', 'warn', 'error']),
 });
 
+const flagsSchema = compiledWhenHot(schema);
 const initSchema = schema.pick({ cluster: true, data: true }).extend({ id: whole });
 
 /**
@@ -122,7 +124,7 @@ const initSchema = schema.pick({ cluster: true, data: true }).extend({ id: whole
 export function parseOptions(argv: readonly string[], nodeIn: (data: string) => NodeId): ServerOptions | 'help' {
   const values = readFlags(argv, FLAGS);
   if (values.help === true) return 'help';
-  const options = checkFlags(schema, values);
+  const options = checkFlags(flagsSchema(), values);
   const id = options.id ?? nodeIn(options.data);
   const places = parsePlaces(values.places ?? '');
   const peers = parsePeers(values.peers ?? '', places);
@@ -147,7 +149,7 @@ export function parseOptions(argv: readonly string[], nodeIn: (data: string) => 
     snapshotEvery: options['snapshot-every'],
     bugs: new Set<string>(options.bug.filter((bug) => CORE_BUGS.some(({ name }) => name === bug))),
   };
-  const problem = configProblem({ ...core, seed: 0 });
+  const problem = configProblem({ seed: 0, ...core });
   if (problem !== undefined) throw new ServerError(SERVER_EXIT.usage, problem);
   const { cluster, client, peer, data } = options;
   const sync = values['no-sync'] !== true && !options.bug.includes('skip-fsync');

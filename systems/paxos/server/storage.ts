@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { FileSystem } from '../../../src/index.js';
+import { compiledWhenHot } from '../../shared/compiled.js';
 import { crc32c } from '../../shared/disk/crc32c.js';
 import { FILES, listData, pieceName, snapshotName, withFile } from '../../shared/disk/files.js';
 import { HEADER_BYTES, scanLog } from '../../shared/disk/wal-format.js';
@@ -20,6 +21,8 @@ const latest: ({ readonly record: Accepted; readonly text: string } | undefined)
   { length: CACHE_SIZE },
   () => undefined,
 );
+
+const recordsSchema = compiledWhenHot(walRecordsSchema);
 
 /** The fsync delay with the bug ack-before-fsync. */
 const IDLE_MS = 100;
@@ -71,12 +74,12 @@ export class Storage {
     const { damaged, ...found } = newestSnapshot(files, folder);
     const from = compactsEarly(options) ? Math.max(found.from, listData(files, folder).pieces[0] ?? 0) : found.from;
     const { wal, records, tornBytes } = Wal.open<WalRecord>(folder, {
-      ...options,
       from,
-      schema: walRecordsSchema,
+      schema: recordsSchema(),
       textOf: recordText,
       skipFolderSync: skipsFolderSync(options),
       idleMs: options.bugs.includes('ack-before-fsync') ? IDLE_MS : 0,
+      ...options,
     });
     for (const { path, why } of damaged) putAside(folder, path, why, missingSlot(found, records), options);
     if (tornBytes > 0) options.onWarning(`the last write was torn; truncated ${tornBytes} bytes from the log`);
@@ -100,8 +103,8 @@ export class Storage {
     this.#saving = {
       generation,
       file: new SnapshotFile(join(this.#folder, snapshotName(generation)), {
-        ...this.#options,
         skipFolderSync: skipsFolderSync(this.#options),
+        ...this.#options,
       }),
     };
     if (compactsEarly(this.#options))

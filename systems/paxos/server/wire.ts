@@ -19,12 +19,28 @@ const membership = z.strictObject({
 export const MAX_KEY_LENGTH = 1024;
 const key = z.string().max(MAX_KEY_LENGTH);
 
+export function isScalar(value: unknown): value is null | boolean | number | string {
+  return typeof value === 'number'
+    ? Number.isFinite(value)
+    : value === null || typeof value === 'string' || typeof value === 'boolean';
+}
+
+const anyJson = z.json();
+/** Hides the recursion of `z.json()`, which slows down every schema around it and keeps it from being compiled. */
+const json = z.unknown().transform((value, context) => {
+  if (isScalar(value)) return value;
+  const { data, error } = anyJson.safeParse(value);
+  if (error === undefined) return data;
+  context.addIssue({ code: 'custom', message: 'Invalid input' });
+  return z.NEVER;
+});
+
 /** The wire format of operations, for both clients and peers. */
 export const operationSchema = z.discriminatedUnion('f', [
   z.strictObject({ f: z.literal('read'), key }),
-  z.strictObject({ f: z.literal('write'), key, value: z.json() }),
-  z.strictObject({ f: z.literal('cas'), key, from: z.json(), to: z.json() }),
-  z.strictObject({ f: z.literal('append'), key, value: z.json() }),
+  z.strictObject({ f: z.literal('write'), key, value: json }),
+  z.strictObject({ f: z.literal('cas'), key, from: json, to: json }),
+  z.strictObject({ f: z.literal('append'), key, value: json }),
   z.strictObject({ f: z.literal('add'), key, value: z.number() }),
 ]);
 
@@ -56,7 +72,7 @@ export const requestSchema = z.discriminatedUnion('kind', [
 ]);
 
 const replySchema = z.discriminatedUnion('ok', [
-  z.strictObject({ ok: z.literal(true), value: z.json(), at: count.exactOptional() }),
+  z.strictObject({ ok: z.literal(true), value: json, at: count.exactOptional() }),
   z.strictObject({
     ok: z.literal(false),
     code: z.enum([
@@ -72,7 +88,7 @@ const replySchema = z.discriminatedUnion('ok', [
     ]),
     message: z.string(),
     definite: z.boolean(),
-    actual: z.json().exactOptional(),
+    actual: json.exactOptional(),
     leader: nodeId.exactOptional(),
   }),
 ]);
