@@ -1,6 +1,7 @@
 /** Tools that the built-in plug-ins share with the application. The package does not export them. */
 export * from './control/wrong-guess.js';
 export { holdsData, isJournal } from './history/data-files.js';
+export { withKey, withThread } from './generator/ask.js';
 export * from './history/group-by.js';
 export * from './history/call-text.js';
 export { isReadStep, stepsOf } from './history/changes.js';
@@ -14,6 +15,7 @@ export { EVENTUAL } from './plugin/workload.js';
 export * from './text.js';
 export { MEBIBYTE, readTextFile } from './text-file.js';
 export * from './time/retry.js';
+export { callOff, timeoutError } from './time/within.js';
 export { usableResult } from './plugin/check-result.js';
 export { INITIAL, UNKNOWN_READ, type Transactions } from './history/transactions/transactions.js';
 export { transactionsIn, transactionsOf, transactionTable } from './history/transactions/builder.js';

@@ -1,4 +1,5 @@
 import { FaultlineError, type Clock } from '../../src/index.js';
+import { timeoutError } from '../../src/internal.js';
 
 /** A scheduled action. Set `run` to undefined to cancel it. */
 export interface Due {
@@ -50,6 +51,8 @@ export class SimClock implements Clock {
   #before = 0;
   #onStorm: ((error: FaultlineError) => void) | undefined;
   #broken = false;
+  /** The reasons of `within` by duration. Most deadlines pass long after their work, so few are ever read. */
+  readonly #timeouts = new Map<number, DOMException>();
 
   /** For tests, `patient` drains microtasks after every action, including plain ones. */
   constructor({ patient = false }: { readonly patient?: boolean } = {}) {
@@ -110,7 +113,7 @@ export class SimClock implements Clock {
         signal?.removeEventListener('abort', abort);
         resolve();
       });
-      signal?.addEventListener('abort', abort, { once: true });
+      signal?.addEventListener('abort', abort);
     });
   }
 
@@ -125,8 +128,10 @@ export class SimClock implements Clock {
     const deadline = new AbortController();
     const either = AbortSignal.any([...signals, deadline.signal]);
     this.in(ms, () => {
-      if (!either.aborted)
-        deadline.abort(new DOMException(`The operation was aborted: not done within ${ms} ms`, 'TimeoutError'));
+      if (either.aborted) return;
+      const reason = this.#timeouts.get(ms) ?? timeoutError(ms);
+      this.#timeouts.set(ms, reason);
+      deadline.abort(reason);
     });
     return either;
   }

@@ -36,7 +36,7 @@ export function exchange(
     const late = (): void => end({ kind: 'lost', code: 'timeout', message: 'no answer in time' });
     const deadline = clock.in(timeoutMs, late, 'plain');
     if (signal?.aborted === true) return late();
-    signal?.addEventListener('abort', late, { once: true });
+    signal?.addEventListener('abort', late);
     afterTransit(() => {
       const program = node.program;
       const serves = program?.serves === true;
@@ -69,7 +69,7 @@ export function exchange(
               `${answer.status === 200 ? '' : `${answer.status} `}` + `${method === 'GET' ? '' : wordsOf(answer.body)}`,
             ...(method === 'GET' ? { routine: true } : {}),
           });
-          end({ kind: 'answer', ...answer });
+          end({ kind: 'answer', status: answer.status, body: answer.body });
         });
       });
     });

@@ -13,6 +13,7 @@ import {
   type Run,
   type TargetRule,
 } from '../../src/index.js';
+import { callOff } from '../../src/internal.js';
 import { ALIVE, NodeFault, targetKinds, type Findings } from './node-fault.js';
 
 /** A way to bring nodes down. */
@@ -105,7 +106,7 @@ export abstract class Downing<Start extends DowningStart> extends NodeFault<Star
     } catch (error) {
       throw new FaultlineError('silent', whySilent(error, bounded, signal, this.run.system), { cause: error });
     } finally {
-      over.abort();
+      callOff(over);
       await crashed.catch(() => undefined);
     }
   }

@@ -20,6 +20,7 @@ import {
   type Run,
   type TargetRule,
 } from '../../src/index.js';
+import { callOff } from '../../src/internal.js';
 
 /** The target sets for process faults. Faults that break the quorum are shorter, or the run would show very little. */
 const TARGET_KINDS = {
@@ -147,7 +148,7 @@ export async function comebackOf(
   try {
     return await Promise.any([answers, ended]).catch((error: AggregateError) => silent(error.errors[0]));
   } finally {
-    over.abort();
+    callOff(over);
     await Promise.allSettled([answers, ended]);
   }
 }

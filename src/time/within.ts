@@ -7,13 +7,21 @@
  */
 export function within(timeoutMs: number, ...signals: readonly AbortSignal[]): AbortSignal {
   const deadline = new AbortController();
-  const timer = setTimeout(
-    () =>
-      deadline.abort(new DOMException(`The operation was aborted: not done within ${timeoutMs} ms`, 'TimeoutError')),
-    timeoutMs,
-  );
+  const timer = setTimeout(() => deadline.abort(timeoutError(timeoutMs)), timeoutMs);
   timer.unref();
   return AbortSignal.any([...signals, deadline.signal]);
+}
+
+/** The reason of a signal from `within` whose time is up. */
+export function timeoutError(timeoutMs: number): DOMException {
+  return new DOMException(`The operation was aborted: not done within ${timeoutMs} ms`, 'TimeoutError');
+}
+
+let notNeeded: DOMException | undefined;
+
+/** Aborts work that is no longer needed. Unlike `controller.abort()`, it takes no stack trace for the reason. */
+export function callOff(controller: AbortController): void {
+  controller.abort((notNeeded ??= new DOMException('This operation was aborted', 'AbortError')));
 }
 
 /** Waits for `work`, but rejects as soon as the signal aborts, even if the work ignores the signal. */

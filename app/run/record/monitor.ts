@@ -53,6 +53,8 @@ export class Monitor implements AsyncDisposable {
   #term: string | undefined;
   #leader: { readonly note: LeaderNote; leads: boolean; missed: number } | undefined;
   #loop: Promise<void> | undefined;
+  /** Shared by all polls, because a stack trace is expensive. */
+  #late: FaultlineError | undefined;
 
   constructor(run: Run, notes: MonitorNotes) {
     this.#run = run;
@@ -83,7 +85,7 @@ export class Monitor implements AsyncDisposable {
     const answers = new Map<string, NodeStatus>();
     // Share one deadline and cancel it afterward. Letting it expire costs more than the rest of the poll.
     const deadline = new AbortController();
-    const late = new FaultlineError('timeout', `no status within ${this.#answerMs} ms`);
+    const late = (this.#late ??= new FaultlineError('timeout', `no status within ${this.#answerMs} ms`));
     const inTime = this.#run.clock.after(this.#answerMs, () => deadline.abort(late));
     const offsets = await Promise.all(
       cluster.nodes.map(async (node) => {

@@ -3,6 +3,7 @@ import { labelOf, type Node } from '../../../src/control/cluster.js';
 import { startLimitMs, whySilent } from '../../../src/plugin/limits.js';
 import { whyUnreachable } from '../../../src/plugin/reach.js';
 import type { Run } from '../../../src/plugin/system.js';
+import { callOff } from '../../../src/time/within.js';
 import { blameJob } from '../../shared/jobs.js';
 import { explained, listensOnLoopback, ONLY_LOOPBACK } from './isolation.js';
 
@@ -68,7 +69,7 @@ async function startNode(node: Node, run: Run, signal: AbortSignal, onStep: (ste
     if (isUsageError(error)) throw error;
     throw endOf(node, run, 'during startup') ?? (await silence(node, run, error));
   } finally {
-    ready.abort();
+    callOff(ready);
   }
 }
 
