@@ -11,6 +11,11 @@ export function pending(rest: Generator, until?: number): Next {
   return until === undefined ? { kind: 'pending', rest } : { kind: 'pending', rest, until };
 }
 
+/** Returns the same result with another rest. */
+export function withRest(next: Exclude<Next, { readonly kind: 'done' }>, rest: Generator): Next {
+  return next.kind === 'op' ? { kind: 'op', op: next.op, rest } : pending(rest, next.until);
+}
+
 /** Returns the earlier of two optional times. */
 export function earlier(a: number | undefined, b: number | undefined): number | undefined {
   if (a === undefined) return b;

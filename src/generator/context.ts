@@ -34,6 +34,8 @@ export class Scope {
 
   /** Returns the given threads that are in this scope. */
   of(threads: readonly ThreadId[]): readonly ThreadId[] {
+    // The scope of each nemesis has one thread.
+    if (this.threads.length === 1) return threads.includes(this.threads[0] as ThreadId) ? this.threads : [];
     if (this.#latest?.threads !== threads)
       this.#latest = { threads, own: threads.filter((thread) => this.#members.has(thread)) };
     return this.#latest.own;

@@ -1,3 +1,4 @@
+import { pending } from '../generator/ask.js';
 import type { Generator, GeneratorContext, Next } from '../generator/types.js';
 import { harmByName } from '../history/harm.js';
 import type { Op } from '../history/op.js';
@@ -135,6 +136,9 @@ interface Position {
 }
 
 class Scheduled implements Generator {
+  /** Drawn only once, because a fault that is postponed is polled after every event. */
+  #drawn: ScheduledKind | undefined;
+
   constructor(
     private readonly schedule: FaultSchedule,
     private readonly position: Position,
@@ -147,8 +151,10 @@ class Scheduled implements Generator {
     const beganNs = this.position.beganNs ?? context.time;
     const dueNs = this.position.dueNs ?? context.time + this.#pauseMs() * NS_PER_MS;
     if (!inForce && dueNs > beganNs + this.schedule.pace.lastStart * NS_PER_MS) return { kind: 'done' };
-    if (dueNs > context.time)
-      return { kind: 'pending', until: dueNs, rest: new Scheduled(this.schedule, { fault, inForce, beganNs, dueNs }) };
+    if (dueNs > context.time) {
+      const isKnown = this.position.dueNs !== undefined;
+      return pending(isKnown ? this : new Scheduled(this.schedule, { fault, inForce, beganNs, dueNs }), dueNs);
+    }
     if (inForce)
       return {
         kind: 'op',
@@ -182,6 +188,10 @@ class Scheduled implements Generator {
   }
 
   #kind(): ScheduledKind {
+    return (this.#drawn ??= this.#drawKind());
+  }
+
+  #drawKind(): ScheduledKind {
     const { kinds, random } = this.schedule;
     const favored = kinds.filter(({ isFavored }) => isFavored === true);
     const others = kinds.filter((kind) => !favored.includes(kind));

@@ -1,5 +1,5 @@
 import { clientNodes, gen, type Generator, type Key, type OpDraft, type Run } from '../../src/index.js';
-import { EVENTUAL } from '../../src/internal.js';
+import { EVENTUAL, withKey } from '../../src/internal.js';
 
 /**
  * After this many failures, a client pauses between retries. Otherwise it would send thousands of useless requests to a
@@ -62,11 +62,11 @@ export function finalPhase(run: Run, keys: readonly Key[], plan: FinalPhase, rou
         ? []
         : [untilShown({ ...look, key }, (result) => valuesIn(result).some(isProbe))];
     const probes =
-      key === undefined ? [] : [probeUntilOk(run, thread, round, (value) => ({ ...plan.probe(value), key }))];
+      key === undefined ? [] : [probeUntilOk(run, thread, round, (value) => withKey(plan.probe(value), key))];
     const from = plan.apart === true ? Math.floor((thread * keys.length) / nodes) : 0;
     const reads = [...keys.slice(from), ...keys.slice(0, from)]
       .filter((_key, i) => i % readers === Math.floor(thread / nodes))
-      .map((each) => untilOk(() => ({ ...look, key: each })));
+      .map((each) => untilOk(() => withKey(look, each)));
     return gen.concat(...probes, ...waits, ...reads);
   });
 }

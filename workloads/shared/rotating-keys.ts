@@ -9,7 +9,7 @@ import {
   type Run,
   type ThreadPredicate,
 } from '../../src/index.js';
-import { EVENTUAL } from '../../src/internal.js';
+import { EVENTUAL, withThread } from '../../src/internal.js';
 
 /**
  * A load on a rotating window of keys. Only a few keys are in use at a time, so that clients compete for them. Each key
@@ -115,7 +115,7 @@ class RotatingKeysGenerator implements Generator {
       free === undefined || op.f === READ
         ? undefined
         : free[Math.floor(context.draw(this.serial * DRAWS_PER_OP + DRAWS_PER_OP - 1) * free.length)];
-    return thread === undefined ? this.#answer.next : { kind, op: { ...op, thread }, rest };
+    return thread === undefined ? this.#answer.next : { kind, op: withThread(op, thread), rest };
   }
 
   #next(context: GeneratorContext, mayChange: boolean): OpNext {
@@ -136,11 +136,12 @@ class RotatingKeysGenerator implements Generator {
           seen: state.seen,
           draw: (i) => context.draw(base + 1 + i),
         });
-    const spent = state.used - state.spared + 1 >= opsPerKey / (rereads && this.nextKey < BRIEF_KEYS ? 3 : 1);
-    const window = this.window.with(at, spent ? freshKey(this.nextKey) : { ...state, used: state.used + 1 });
+    const { key, used, spared, seen } = state;
+    const spent = used - spared + 1 >= opsPerKey / (rereads && this.nextKey < BRIEF_KEYS ? 3 : 1);
+    const window = this.window.with(at, spent ? freshKey(this.nextKey) : { key, used: used + 1, spared, seen });
     return {
       kind: 'op',
-      op: { f: chosen.f, value: chosen.value, key: state.key },
+      op: { f: chosen.f, value: chosen.value, key },
       rest: new RotatingKeysGenerator(this.plan, window, this.nextKey + (spent ? 1 : 0), this.serial + 1),
     };
   }
@@ -151,13 +152,14 @@ class RotatingKeysGenerator implements Generator {
     const state = this.window[at];
     if (state === undefined) return this;
     const { plan, window, nextKey, serial } = this;
-    const changed = (change: Partial<KeyState>): Generator =>
-      new RotatingKeysGenerator(plan, window.with(at, { ...state, ...change }), nextKey, serial);
+    const { key, used } = state;
+    const changed = (spared: number, seen: readonly unknown[]): Generator =>
+      new RotatingKeysGenerator(plan, window.with(at, { key, used, spared, seen }), nextKey, serial);
     if (event.type === 'fail')
-      return state.spared < (plan.spareFailures ?? 0) ? changed({ spared: state.spared + 1 }) : this;
+      return state.spared < (plan.spareFailures ?? 0) ? changed(state.spared + 1, state.seen) : this;
     const observed = plan.observe?.(event);
     return observed === undefined
       ? this
-      : changed({ seen: [observed.value, ...state.seen].slice(0, plan.memory ?? 0) });
+      : changed(state.spared, [observed.value, ...state.seen].slice(0, plan.memory ?? 0));
   }
 }

@@ -1,3 +1,4 @@
+import { withRest } from '../../../src/generator/ask.js';
 import type { Generator, GeneratorContext, Next } from '../../../src/generator/index.js';
 import { harmOf } from '../../../src/history/harm.js';
 import { isClientOp, type Op } from '../../../src/history/op.js';
@@ -52,7 +53,7 @@ class Breather implements Generator {
       next.rest === this.faults && !this.state.held
         ? this
         : new Breather(next.rest, this.patienceMs, { ...this.state, held: false });
-    return { ...next, rest };
+    return withRest(next, rest);
   }
 
   update(context: GeneratorContext, event: Op): Generator {
@@ -138,10 +139,7 @@ class InTurn implements Generator {
       const until = this.#fromNs();
       if (until > context.time) return { kind: 'pending', until, rest: this };
     }
-    return {
-      ...next,
-      rest: next.rest === this.faults ? this : new InTurn(this.name, next.rest, this.turns, this.state),
-    };
+    return withRest(next, next.rest === this.faults ? this : new InTurn(this.name, next.rest, this.turns, this.state));
   }
 
   update(context: GeneratorContext, event: Op): Generator {

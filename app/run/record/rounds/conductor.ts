@@ -1,3 +1,4 @@
+import { tell, withRest } from '../../../../src/generator/ask.js';
 import { clientNodes } from '../../../../src/control/cluster.js';
 import { minoritySize } from '../../../../src/control/grudges.js';
 import type { Generator } from '../../../../src/generator/types.js';
@@ -60,13 +61,15 @@ export class Conductor {
 
   /** Wraps the load, so that it spares the clients on standby and ends with the rounds. */
   steer(load: Generator): Generator {
-    return {
+    const steered = (rest: Generator): Generator => (rest === load ? self : this.steer(rest));
+    const self: Generator = {
       next: (context) => {
         const next = this.isOver ? ({ kind: 'done' } as const) : this.#context.standby.next(load, context);
-        return next.kind === 'done' ? next : { ...next, rest: this.steer(next.rest) };
+        return next.kind === 'done' ? next : withRest(next, steered(next.rest));
       },
-      update: (context, event) => this.steer(load.update?.(context, event) ?? load),
+      update: (context, event) => steered(tell(load, context, event)),
     };
+    return self;
   }
 
   stop(): void {
