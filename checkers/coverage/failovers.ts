@@ -30,7 +30,7 @@ export function reignsOf({ ops }: History, faults: readonly RecordedFault[]): re
   const seen = ops.flatMap((op): readonly Reign[] => {
     const { time } = op;
     const note = leaderNote(op);
-    if (note !== undefined) return [{ ...note, time }];
+    if (note !== undefined) return [{ time, ...note }];
     if (isRunnerNote(op, 'round')) return named(roundStartNote(op)?.leader, time);
     return (roundEndNote(op)?.elections ?? []).flatMap(({ fault, to, ms }) =>
       named(to, (faults.find(({ startIndex }) => startIndex === fault)?.from ?? time) + ms * NS_PER_MS),

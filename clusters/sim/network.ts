@@ -287,7 +287,7 @@ export class SimNetwork implements Net {
   #cutOff(link: Link): void {
     for (const { flight, arrival } of link.ways.takeAll()) {
       arrival.run = undefined;
-      if (link.trouble.drop === 'stall') this.#hold(link, { ...flight, again: true });
+      if (link.trouble.drop === 'stall') this.#hold(link, { again: true, ...flight });
       else this.#refuse(link, flight);
     }
     link.lastArrivalNs = 0;

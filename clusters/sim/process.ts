@@ -53,13 +53,7 @@ export class SimProcess implements Machine {
     this.#random = options.random;
     this.node = options.node;
     this.life = options.life;
-    this.files = options.files({
-      get nowMs() {
-        return options.clock.nowMs;
-      },
-      after: (ms, run, plain) => void options.clock.in(ms, run, plain),
-      deliver: (run) => this.deliver(run),
-    });
+    this.files = options.files(new HostOfDisk(options.clock, this));
   }
 
   get paused(): boolean {
@@ -227,5 +221,25 @@ export class SimProcess implements Machine {
     this.#options.onEnd(this.#end);
     for (const run of this.#over) run();
     this.#over.clear();
+  }
+}
+
+/** A class, because every object literal with a getter has a shape of its own, which slows down all that use it. */
+class HostOfDisk implements DiskHost {
+  constructor(
+    private readonly clock: SimClock,
+    private readonly program: SimProcess,
+  ) {}
+
+  get nowMs(): number {
+    return this.clock.nowMs;
+  }
+
+  after(ms: number, run: () => void, plain?: 'plain'): void {
+    this.clock.in(ms, run, plain);
+  }
+
+  deliver(run: () => void): void {
+    this.program.deliver(run);
   }
 }

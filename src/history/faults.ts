@@ -173,8 +173,7 @@ function recordedFault(
 ): RecordedFault | undefined {
   const note = faultNote(start.completion?.value);
   if (note === undefined) return undefined;
-  return {
-    ...note,
+  return Object.assign(note, {
     nemesis,
     harm: harmByName(nemesis, traits),
     startIndex: start.invoke.index,
@@ -185,7 +184,7 @@ function recordedFault(
     undoing,
     effect: observationIn(stop?.completion?.value, 'effect'),
     healed: observationIn(stop?.completion?.value, 'healed'),
-  };
+  });
 }
 
 function failedFault(operation: Operation): FailedFault {

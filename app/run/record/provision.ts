@@ -123,8 +123,9 @@ export function buildRun(
   const { seed, concurrency, timeMs, rate, damage = 'minority', keys, paces, faultLengthMs, nemesisTraits } = plan;
   const { system, systemOptions, workload, nemeses } = parts;
   return {
+    seed,
     ...place,
-    ...{ seed, concurrency, timeMs, rate, damage, system, systemOptions },
+    ...{ concurrency, timeMs, rate, damage, system, systemOptions },
     ...defined({ keys, rereads: plan.rereads, promise: plan.promise, paces, faultLengthMs, nemesisTraits }),
     random: Random.fromSeed(seed).fork('run'),
     workload: workload.name,

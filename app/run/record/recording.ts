@@ -103,9 +103,9 @@ export class Recording {
   /** Performs and records the operations of a generator. All their events get the `marks`. */
   async interpret(generator: Generator, marks?: Pick<Op, 'final'>): Promise<void> {
     this.#processes = await interpret({
+      generator,
       ...clientSettings(this.run, this.plan.callTimeoutMs),
       ...defined({ processes: this.#processes }),
-      generator,
       nemeses: new Map([...this.nemeses].map(([name, nemesis]) => [name, this.#invoker(name, nemesis)])),
       record: (event) => this.recorder.record(marks === undefined ? event : { ...event, ...marks }),
       nemesisTimeoutMs: CALL_MS + this.slowStartsMs,

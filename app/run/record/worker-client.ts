@@ -142,7 +142,7 @@ export class ClientWorker implements Worker {
     if (this.#call !== call) return;
     this.#call = undefined;
     const { op, process } = call;
-    this.#host.completed(op, process, outcome.type === 'ok' ? outcome : { ...outcome, value: op.value });
+    this.#host.completed(op, process, outcome.type === 'ok' ? outcome : { value: op.value, ...outcome });
     if (outcome.type === 'fail') return this.#releaseAfterFailure(call);
     this.#failures = 0;
     if (outcome.type === 'info') this.#drop();

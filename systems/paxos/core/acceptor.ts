@@ -120,7 +120,7 @@ function confirm(state: ReplicaState, to: NodeId, ack: HeartbeatAck): void {
   const lsn = grantLease(state, ack.ballot, ack.leaseMs, ack.sentAt);
   state.out.whenDurable(lsn, () => {
     if (sameBallot(state.promised, ack.ballot))
-      state.out.send(to, isVoter(state) ? ack : { ...ack, upTo: state.log.chosenUpTo });
+      state.out.send(to, isVoter(state) ? ack : { upTo: state.log.chosenUpTo, ...ack });
   });
 }
 

@@ -173,7 +173,7 @@ function casReply(machine: Machine, key: string, from: Json): Reply {
   const found = cell === undefined ? null : 'list' in cell ? cell.list : cell.value;
   if (jsonEqual(found, from)) return { ok: true, value: null };
   const actual = cell === undefined ? null : contentOf(cell);
-  return { ...refusal('cas-mismatch', 'the key holds another value', true), actual };
+  return { ok: false, code: 'cas-mismatch', message: 'the key holds another value', definite: true, actual };
 }
 
 function append(machine: Machine, key: string, element: Json): Reply {

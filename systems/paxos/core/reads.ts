@@ -67,7 +67,7 @@ export function sendHeartbeats(state: ReplicaState, leader: Leader): void {
   // A peer that has replied in this ballot is in its epoch and knows the members. A learner, or a node that missed an
   // epoch, may not know any member that it could catch up from.
   const members = state.membership.voters.filter(({ at }) => at !== '');
-  const introduction: Heartbeat = members.length === 0 ? message : { ...message, members };
+  const introduction: Heartbeat = members.length === 0 ? message : { members, ...message };
   for (const [peer, { nonceAcked }] of leader.peers) state.out.send(peer, nonceAcked === 0 ? introduction : message);
   for (const learner of leader.learners.keys()) state.out.send(learner, introduction);
 }
@@ -92,7 +92,7 @@ export function finishReadRounds(state: ReplicaState, leader: Leader): void {
 export function onReadIndex(state: ReplicaState, from: NodeId, { id, epoch, lease }: ReadIndex): void {
   if (state.role.kind === 'leader') return takeRead(state, state.role, { kind: 'peer', node: from, id, epoch }, lease);
   const refusal = { type: 'read-index-reply', id, epoch, index: null, ballot: state.promised } as const;
-  state.out.send(from, state.leader === undefined ? refusal : { ...refusal, leader: state.leader });
+  state.out.send(from, state.leader === undefined ? refusal : { leader: state.leader, ...refusal });
 }
 
 /** Serves the local reads whose index has been applied. */

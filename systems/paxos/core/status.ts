@@ -13,13 +13,13 @@ export interface ReplicaStatus {
   readonly ballot: string;
   readonly promised: string;
   /** The leader, as far as this node knows. */
-  readonly leader?: NodeId;
+  readonly leader?: NodeId | undefined;
   /** Whether it is a leader whose barrier is chosen, and can therefore serve requests. */
   readonly established: boolean;
   /** The time left on this leader's lease, in milliseconds, or 0 if it has none. */
   readonly leaseMs: number;
   /** The holder of the lease that this acceptor has granted, and the time left in milliseconds. */
-  readonly grant?: { readonly to: NodeId; readonly forMs: number };
+  readonly grant?: { readonly to: NodeId; readonly forMs: number } | undefined;
   readonly commit: Slot;
   readonly applied: Slot;
   /** The lowest slot that the log still has. */
@@ -76,12 +76,11 @@ export function status(state: ReplicaState): ReplicaStatus {
     role: role.kind,
     ballot: ballotText(ballot),
     promised: ballotText(state.promised),
-    ...(leader === undefined ? {} : { leader }),
+    leader,
     established: role.kind === 'leader' && state.log.chosenUpTo >= role.barrier,
     leaseMs: readable === undefined ? 0 : Math.round(readable - now),
-    ...(grant === undefined || grant.until <= now
-      ? {}
-      : { grant: { to: grant.to, forMs: Math.round(grant.until - now) } }),
+    grant:
+      grant === undefined || grant.until <= now ? undefined : { to: grant.to, forMs: Math.round(grant.until - now) },
     commit: state.log.chosenUpTo,
     applied: state.applied,
     first: state.log.first,

@@ -42,7 +42,7 @@ export function refuse(state: ReplicaState, waiter: Waiter): void {
   state.counters.refused++;
   const { leader } = state;
   const reply = failure('not-leader', leader === undefined ? 'no leader is known' : `try node ${leader}`, true);
-  settle(state, waiter, leader === undefined ? reply : { ...reply, leader });
+  settle(state, waiter, leader === undefined ? reply : { leader, ...reply });
 }
 
 /** Reports an unknown outcome for a request that may have been proposed. */

@@ -82,7 +82,7 @@ export class Host {
       onFailure: (error) => this.#fatal(diskFailure(error)),
     });
     this.#storage = storage;
-    this.#state = restore({ ...server.core, seed }, recovered, this.#now());
+    this.#state = restore({ seed, ...server.core }, recovered, this.#now());
     const { promised, applied } = this.status();
     log.info('recovered', {
       snapshot: recovered.snapshot?.slot ?? null,

@@ -48,7 +48,7 @@ function serve(options: ServerOptions, machine: ServerMachine): undefined {
 
   const onMessages = (from: NodeId, messages: readonly Message[]): void => host.receive(from, messages);
   const network = { self: id, cluster, genesis: host.genesis, listen: peer, peers, schema: messageSchema, log };
-  machine.connect<Message>({ ...network, onMessages }, (transport) => {
+  machine.connect<Message>({ onMessages, ...network }, (transport) => {
     host.join(transport);
     // Transfer leadership first, so that the others do not have to wait for an election timeout.
     machine.onTerminate((signal) => void host.handOver(HAND_OVER_MS).then(() => end(signal)));

@@ -154,8 +154,8 @@ function makeDurably(files: FileSystem, path: string): void {
 
 /** Returns the single line of identity.json. It includes a checksum, so that a corrupted digit is detected. */
 function identityText({ cluster, node, incarnation }: Identity): string {
-  const fields = { format: FORMAT, cluster, node, incarnation };
-  return `${JSON.stringify({ ...fields, crc: crc32c(Buffer.from(JSON.stringify(fields))) })}\n`;
+  const fields = JSON.stringify({ format: FORMAT, cluster, node, incarnation });
+  return `${fields.slice(0, -1)},"crc":${crc32c(Buffer.from(fields))}}\n`;
 }
 
 /** Throws a ServerError (data) unless the file exactly matches the output of `identityText`. */
