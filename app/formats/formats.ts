@@ -65,8 +65,8 @@ const isJepsenText = ({ start }: Sample): boolean =>
 /** An event as a tuple or a map. Its error may quote a line of a log. */
 const FIRST_EVENT = /^[[(\s]*([\w:]+\s+:[a-z]+\s+:|(#[\w.]+\s*)?\{\s*:|\{[^]{0,4000}?"(f|value)"\s*:)/;
 const isJepsenLog = (sample: Sample): boolean =>
-  /j(epsen)?\.(util|print|core|cli)([ "\]\p{Cc}]|:[\s\d\p{Cc}])/u.test(sample.text) &&
   !FIRST_EVENT.test(sample.start.slice(0, 5000)) &&
+  /j(epsen)?\.(util|print|core|cli)([ "\]\p{Cc}]|:[\s\d\p{Cc}])/u.test(sample.text) &&
   !isJepsenText(sample);
 
 const EVENT_FORMATS = {
