@@ -113,11 +113,11 @@ async function readTable(
   const { operations, transactions, isLog, inFull } = row;
   const { format, keyed } = formatOf(options);
   const isOperation = (f: string): boolean => Object.hasOwn(operations, f) || isAnyOperation(f);
-  const mayScan = events === undefined && source !== '-' && keyed !== true && options.order === undefined;
+  const mayScan = events === undefined && source !== '-' && options.order === undefined;
   const steps = isLog ? 'log' : transactions && { ...transactions, initial: options.init?.value };
   const scanned = mayScan ? scannableAs(source, format) : undefined;
   const circumstances = inFull && new Circumstances();
-  if (scanned === 'ndjson')
+  if (scanned === 'ndjson' && keyed !== true)
     return scanHistory(source, readProgress(source, context), isOperation, steps, circumstances, options);
   if (scanned === 'json' || scanned === 'edn') {
     const { scanMaps } = await import('../formats/scan/scan-maps.js');

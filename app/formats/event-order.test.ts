@@ -96,11 +96,11 @@ it('judges later events the same whether or not it took the short way for earlie
       if (type === 'invoke') open.add(process);
       const index = random.int(20) === 0 ? undefined : n;
       const time = random.int(20) === 0 ? undefined : 100 * n + random.int(130);
-      const numbers = Float64Array.of(index ?? NaN, time ?? NaN, process);
+      const numbers = Float64Array.of(index ?? NaN, time ?? NaN);
       const expected = [plain.add(process, type, index, time), plain.timeFor(time)];
       const isNext = fast.isNext(numbers);
       const found = isNext
-        ? [undefined, fast.addNext(numbers, type === 'invoke', type === 'ok')]
+        ? [undefined, fast.addNext(numbers, process, type === 'invoke', type === 'ok')]
         : [fast.add(process, type, index, time), fast.timeFor(time)];
       expect(found).toEqual(expected);
       if (isNext) short++;

@@ -61,20 +61,21 @@ export class EventOrder {
     this.#watch = watch;
   }
 
-  /** Whether an event is certainly in order. `numbers` has its index, time and process, with NaN for what it omits. */
+  /** Whether an event is certainly in order. `numbers` has its index and time, with NaN for what it omits. */
   isNext(numbers: Float64Array): boolean {
     const time = numbers[1] as number;
     return !((numbers[0] as number) <= this.#index || time < this.#begin || time < this.#end);
   }
 
   /** Does what `add` and `timeFor` do for such an event, without their checks. */
-  addNext(numbers: Float64Array, isInvoke: boolean, isOk: boolean): number {
+  addNext(numbers: Float64Array, process: ProcessId, isInvoke: boolean, isOk: boolean): number {
     const index = numbers[0] as number;
     const time = numbers[1] as number;
-    const process = (numbers[2] as number) | 0;
-    const began = isOk ? this.#beganAt(process) : NaN;
     if (index >= 0) this.#index = index;
     else this.#indexed = false;
+    // Until an event has a time, there is none to forget.
+    if (Number.isNaN(time) && this.#begin === -Infinity) return ++this.#time;
+    const began = isOk ? this.#beganAt(process) : NaN;
     this.#setBegan(process, isInvoke ? time : NaN);
     if (!isInvoke && this.#overtaken.size > 0) this.#overtaken.delete(process);
     if (Number.isNaN(time)) return ++this.#time;

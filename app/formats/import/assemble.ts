@@ -1,13 +1,11 @@
-import { errorIn, errorOf } from '../broker-fields.js';
 import { contradictionOf, type Invoked } from '../../../src/history/completions.js';
 import { isOperationRecord, type Fields } from '../fields.js';
 import { EventOrder, ORDER_HINT, type OrderWatch } from '../event-order.js';
-import { isNumber } from '../../../src/history/exact-number.js';
-import { keyedPair } from '../../../src/history/keyed-pair.js';
 import type { Key, Op, ProcessId } from '../../../src/history/op.js';
 import { isNamedClient, type IsOperation, type ReadOp } from '../../../src/history/table/index.js';
-import { eventOf, keyOf } from './event-of.js';
+import { eventOf } from './event-of.js';
 import type { ForeignEvent } from './foreign-event.js';
+import { keyedEvent } from './keyed-event.js';
 import { Nameless } from './nameless.js';
 import { Operations } from './operations.js';
 import { formatError, type Place } from './text-error.js';
@@ -78,8 +76,8 @@ export class Assembler {
     const { isOperation = () => false } = this.#options;
     if (typeof process === 'string' && !isNamedClient(process, event, invoked !== undefined, isOperation))
       return this.#op(event, process, event.key, event.value);
-    const isPair = this.#options.keyed === true && event.key === undefined;
-    const { key, value } = isPair ? splitKey(event, this.#options.source, invoked, this.#hasInvoked) : event;
+    const split = this.#options.keyed ? keyedEvent(event, this.#options.source, invoked, this.#hasInvoked) : event;
+    const { key, value } = split;
     if (event.type === 'invoke') {
       if (invoked !== undefined)
         throw formatError(
@@ -100,13 +98,10 @@ export class Assembler {
         this.#hasInvoked ? UNPAIRED_HINT : `${UNPAIRED_HINT} ${NO_INVOCATIONS_HINT}`,
       );
     this.#open.delete(process);
-    const { type, f } = event;
-    const wrong = contradictionOf(invoked, { type, f, key, value, error: event.error });
+    const wrong = contradictionOf(invoked, split);
     if (wrong !== undefined)
       throw formatError(this.#options.source, event.place, `process ${process} ${wrong.message}`, wrong.hint);
-    if (type === 'ok') return this.#op(event, process, invoked.key, value);
-    const error = isPair && event.error === undefined ? errorOf(errorIn({ type, f, value })) : undefined;
-    return this.#op(error === undefined ? event : { ...event, error }, process, invoked.key, invoked.value);
+    return this.#op(split, process, invoked.key, event.type === 'ok' ? value : invoked.value);
   }
 
   /** Jepsen's older tests of queues record the dequeues of a drain while the drain is open, under the same process. */
@@ -131,34 +126,4 @@ export class Assembler {
       ...(event.isStray === undefined ? undefined : { isStray: event.isStray }),
     };
   }
-}
-
-/** `hasKeys` if earlier operations had keys. */
-function splitKey(
-  event: ForeignEvent,
-  source: string,
-  invoked: Invoked | undefined,
-  hasKeys: boolean,
-): Omit<Invoked, 'f'> {
-  const { type, f, value } = event;
-  const pair = keyedPair(f, value);
-  if (pair !== undefined) {
-    const [written, inner] = pair;
-    const key = keyOf(written);
-    // Failed and unknown outcomes often carry a reason instead, such as [:timeout "no answer"].
-    const isReason = (type === 'fail' || type === 'info') && !isNumber(written) && key !== invoked?.key;
-    if (!isReason || invoked === undefined) return { key, value: inner };
-  }
-  // A client that has no value to answer with often forgets the key, which its invocation tells.
-  if (invoked !== undefined && (type !== 'ok' || !Array.isArray(value))) return { value };
-  throw formatError(
-    source,
-    event.place,
-    `the value of ${f} is not a pair [key, value]`,
-    invoked !== undefined
-      ? 'Its invocation has a key. Repeat that key in the completion.'
-      : hasKeys
-        ? 'The operations before it have keys. Give it one too, or remove --keyed if those are not keys.'
-        : 'Remove --keyed if the values contain no keys.',
-  );
 }

@@ -1,271 +1,234 @@
+import type { ProcessId } from '../../../src/history/op.js';
 import type { Circumstances } from '../../../src/history/table/circumstances.js';
 import type { TableBuilder } from '../../../src/history/table/index.js';
 import { OUTCOME } from '../../../src/history/table/op-table.js';
 import type { Codes } from '../../../src/history/transactions/codes.js';
 import { errorIn, errorOf } from '../broker-fields.js';
 import type { EventOrder } from '../event-order.js';
-import { MARKS, mayMatter } from '../fields.js';
-import { Phrases, slotAt } from './phrases.js';
-import { fourDigits, Tokens, type Syntax } from './tokens.js';
+import { ABSENT, FIELD, GAPS, Layouts, TYPE, VARIES, type Layout } from './layouts.js';
+import { digitsIn, EXACT_DIGITS, numberIn, POWERS, Tokens, type Syntax } from './tokens.js';
 
-const [NEWLINE, SPACE, ZERO, COLON] = [0x0a, 0x20, 0x30, 0x3a];
-const [LIST, LIST_END, MAP, MAP_END] = [0x5b, 0x5d, 0x7b, 0x7d];
+const [ZERO, LIST, LIST_END, MAP, MAP_END] = [0x30, 0x5b, 0x5d, 0x7b, 0x7d];
 const NONE = -1;
-/** In place of a field, if the event needs the full parser. */
-const UNUSUAL = -2;
-const MAX_PROCESS = 2 ** 31;
+/** The IDs of smaller keys are kept in an array. */
+const DENSE_KEYS = 1 << 16;
 
-/** The texts that have a meaning. Their numbers are their places here, and the names of steps follow them. */
-const WORDS = [
-  ...['index', 'time', 'process', 'type', 'f', 'key', 'node', 'error', 'value', 'code', 'message'],
-  ...['invoke', 'ok', 'fail', 'info'],
-];
-const [INDEX, TIME, PROCESS, TYPE, F, KEY, NODE, ERROR, VALUE, CODE, MESSAGE] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
-const [INVOKE, OK, FAIL, INFO] = [11, 12, 13, 14];
-/** What `wordOf` returns for the first name of a step. */
-export const FIRST_STEP = WORDS.length;
+/** How a scanner reads its file. With `isKeyed`, each value begins with its key. */
+export interface Scan {
+  readonly order: EventOrder;
+  readonly syntax: Syntax;
+  readonly isKeyed?: boolean;
+}
 
 /**
- * A fast path that reads common events from JSON or EDN bytes into a table. It never reports errors; any other event is
- * left to the full parser.
+ * A fast path that reads common events from JSON or EDN bytes into a table. It compares the text between the values
+ * with the layouts that it has learned. It never reports errors; any other event is left to the full parser. A value
+ * is a scalar or a pair of them, unless a subclass reads `steps`.
  */
-export abstract class EventScanner {
+export class EventScanner {
+  /** The number of events so far. The caller counts those that it parses. */
+  events = 0;
   protected readonly tokens: Tokens;
-  /** What the columns of the table get for the last value. */
+  /** What the table gets for the last value. */
   protected first = NONE;
-  protected second = NONE;
   readonly #builder: TableBuilder;
   readonly #codes: Codes;
   readonly #order: EventOrder;
-  readonly #isLines: boolean;
+  readonly #layouts: Layouts;
   readonly #null: number;
-  /** For each negated code, its place among the words plus one. */
-  readonly #words: Uint8Array;
-  /** The codes of the last event's fields, or NaN. */
-  readonly #fields = new Float64Array(MESSAGE + 1);
-  /** Whether it has a key, a node, an error or unknown fields, and then the codes of their names. */
-  #hasOthers = false;
-  readonly #unknown: number[] = [];
-  /** The bytes that led to each value of the last event. The next nearly always has the same. */
-  readonly #leads = new Phrases();
-  /** By negated code, the ID of an operation's name. */
-  readonly #nameIds: (number | undefined)[] = [];
+  /** The codes of the values that vary in the last event. Its index and time may be NaN. */
+  readonly #fields = new Float64Array(FIELD.error + 1);
+  #message = NaN;
+  /** Whether the scanner stopped at an event that needs the full parser although its layout is known. */
+  #isUnusual = false;
+  /** The IDs plus one of the keys that are numbers. */
+  readonly #numberedKeys = new Int32Array(DENSE_KEYS);
   /** By negated code, the IDs of keys and nodes that are texts. */
   readonly #keyIds: (number | undefined)[] = [];
   readonly #nodeIds: (number | undefined)[] = [];
 
-  /** `steps` are the names of the steps that a value may have. */
-  constructor(builder: TableBuilder, codes: Codes, order: EventOrder, syntax: Syntax, steps: readonly string[] = []) {
+  constructor(builder: TableBuilder, codes: Codes, { order, syntax, isKeyed = false }: Scan) {
     this.#builder = builder;
     this.#codes = codes;
     this.#order = order;
-    this.#isLines = syntax === 'ndjson';
     this.#null = builder.values.id(null);
     this.tokens = new Tokens(syntax, codes);
-    const ids = [...WORDS, ...steps].map((word) => -codes.codeOf(word));
-    this.#words = Uint8Array.from({ length: Math.max(...ids) + 1 }, (_, id) => ids.indexOf(id) + 1);
+    this.#layouts = new Layouts(this.tokens, codes, {
+      gap: GAPS[syntax],
+      isKeyed,
+      isRouted: builder.circumstances !== undefined,
+      steps: this.steps?.bind(this),
+      error: () => this.#error(),
+    });
   }
 
   /** Reads the value of an event. Returns its code or its number of steps, or NaN if it needs the full parser. */
-  protected abstract value(): number;
-  /** Adds the last value as the argument of the next row, if it can be one. `value` is NaN if the event has none. */
-  protected abstract ask(value: number, key: number, f: number): boolean;
-  /** Whether the last value certainly writes nothing but what a row's invocation does. */
-  protected abstract repeats(value: number, row: number): boolean;
-  /** Adds the last value as the result of a row. Returns false if their steps do not match. */
-  protected abstract answer(value: number, row: number): boolean;
+  protected steps?(): number;
+  /** Adds the last steps as the argument of the next row, if they can be one. `value` is NaN if the event has none. */
+  protected ask?(value: number, key: number, f: number): boolean;
+  /** Adds the last steps as the result of a row. Returns false if they do not match its own. */
+  protected answer?(value: number, row: number): boolean;
+  /** Whether the last steps certainly write nothing but what a row's invocation does. */
+  protected repeats?(value: number, row: number): boolean;
 
   /**
-   * Reads event number `index` at bytes[from], and the end of its line if the syntax has lines. Returns the offset
-   * after that, or -1 if it needs the full parser. The bytes must end with PADDING.
+   * Reads the events in bytes[from, end), with the line end after each or the gap before it. Returns the offset at
+   * which it stops, because an event needs the full parser or is cut off. The bytes must end with PADDING.
    */
-  next(bytes: Buffer, from: number, index: number): number {
-    const { tokens } = this;
-    if (tokens.bytes !== bytes) tokens.look(bytes);
-    if (!this.#event(bytes, from) || (this.#isLines && !tokens.take(NEWLINE))) return NONE;
-    return this.#add(index) ? tokens.at : NONE;
-  }
-
-  protected wordOf(code: number): number {
-    return code < 0 && -code < this.#words.length ? (this.#words[-code | 0] as number) - 1 : NONE;
-  }
-
-  /** This is the hot loop for large files, so it reads the numbers of the usual fields by itself. */
-  #event(bytes: Buffer, from: number): boolean {
-    const { tokens } = this;
-    const { view } = tokens;
-    const fields = this.#fields;
-    fields[INDEX] = fields[TIME] = fields[PROCESS] = fields[TYPE] = fields[F] = NaN;
-    fields[KEY] = fields[NODE] = fields[ERROR] = fields[VALUE] = fields[MESSAGE] = NaN;
-    this.first = this.#null;
-    this.second = NONE;
-    this.#hasOthers = false;
-    const leads = this.#leads;
-    const { known } = leads;
-    for (let at = from, place = 0, seen = 0; ; place++) {
-      const slot = slotAt(place);
-      let field = known[slot + 1] as number;
-      if (leads.has(slot, view, at)) at += known[slot] as number;
-      else {
-        tokens.at = at;
-        if (place > 0 && tokens.take(MAP_END)) return true;
-        field = this.#lead(at, place);
-        if (field === UNUSUAL) return false;
-        at = tokens.at;
-      }
-      if (field >= 0 && seen === (seen |= 1 << field)) return false;
-      if (field >= INDEX && field <= PROCESS) {
-        const digits = at;
-        // Beginning with a double spares compiling this function again when the times outgrow 31 bits.
-        let value = -0;
-        for (let four = fourDigits(view, at); four >= 0; four = fourDigits(view, (at += 4)))
-          value = value * 10_000 + four;
-        for (let byte = bytes[at] as number; byte >= ZERO && byte < COLON; byte = bytes[++at] as number)
-          value = value * 10 + (byte - ZERO);
-        if (at === digits || bytes[at] === COLON || (bytes[digits] === ZERO && at - digits > 1)) return false;
-        if (value > Number.MAX_SAFE_INTEGER && field !== TIME) return false;
-        fields[field] = value > Number.MAX_SAFE_INTEGER ? Number(bytes.toString('latin1', digits, at)) : value;
-        continue;
-      }
-      tokens.at = at;
-      const code = field === VALUE ? this.value() : field === ERROR ? this.#error() : tokens.scalar();
-      if (Number.isNaN(code)) return false;
-      if (field >= 0) fields[field] = code;
-      if (field < NONE || (field >= KEY && field <= ERROR)) this.#noteOther(field, code);
-      at = tokens.at;
+  scan(bytes: Buffer, from: number, end: number): number {
+    if (this.tokens.bytes !== bytes) this.tokens.look(bytes);
+    for (let at = from; ;) {
+      this.#isUnusual = false;
+      at = this.#known(bytes, at, end);
+      if (at >= end || this.#isUnusual || !this.#layouts.learn(at)) return at;
     }
   }
 
-  #noteOther(field: number, code: number): void {
-    if (!this.#hasOthers) this.#unknown.length = 0;
-    this.#hasOthers = true;
-    if (field < NONE && this.#codes.decode(code) !== null) this.#unknown.push(field);
+  /** Reads events as long as their layouts are known. This is the hot loop, so it reads plain numbers by itself. */
+  #known(bytes: Buffer, from: number, end: number): number {
+    const { view } = this.tokens;
+    const fields = this.#fields;
+    const { first } = this.#layouts;
+    let done = from;
+    for (let at = from, segment = first; done < end;) {
+      while (segment !== undefined && segment.offset >= 0)
+        segment = segment.branches[(bytes[at + segment.offset] as number) & 0x7f];
+      if (segment === undefined || !segment.isAt(bytes, view, at)) break;
+      const start = (at += segment.length);
+      const { field, head, end: layout } = segment;
+      if (layout !== undefined) {
+        if ((this.#isUnusual = !this.#add(layout))) break;
+        done = at;
+        segment = first;
+        continue;
+      }
+      segment = segment.after;
+      if (head === 0 && field < FIELD.steps) {
+        // Beginning with a double spares compiling this function again when the times outgrow 31 bits.
+        let value = -0;
+        for (let count = 4; count === 4; at += count) {
+          const word = view.getInt32(at, true);
+          count = digitsIn(word);
+          value = value * (POWERS[count] as number) + numberIn(word, count);
+        }
+        fields[field] = value;
+        const digits = at - start;
+        if (digits > 0 && digits <= EXACT_DIGITS && (bytes[start] !== ZERO || digits === 1)) continue;
+      }
+      if ((at = this.#other(field, head, start)) === NONE) break;
+    }
+    return done;
   }
 
-  /** Reads the bytes up to the value of the next field, and returns that field. */
-  #lead(from: number, place: number): number {
+  /** Reads any other value, and returns the offset after it, or NONE. */
+  #other(field: number, head: number, from: number): number {
     const { tokens } = this;
-    const name = (place === 0 ? tokens.take(MAP) : tokens.hasMore()) ? tokens.name() : NaN;
-    const field = Number.isNaN(name) ? UNUSUAL : this.#fieldOf(name);
-    if (field === UNUSUAL) return UNUSUAL;
-    tokens.peek();
-    const last = tokens.bytes[tokens.at - 1];
-    // Without such an end, the lead could be the beginning of a longer name.
-    if (last === SPACE || last === COLON) this.#leads.learn(slotAt(place), tokens.view, from, tokens.at, field);
-    return field;
-  }
-
-  /** Returns NONE for a field that a table does without, and the code of its name for one that is not known. */
-  #fieldOf(name: number): number {
-    const field = this.wordOf(name);
-    if (field >= INDEX && field <= VALUE) return field;
-    const text = String(this.#codes.decode(name));
-    if (MARKS.includes(text)) return text === 'routed' && this.#builder.circumstances !== undefined ? UNUSUAL : NONE;
-    return mayMatter(text) || text.startsWith(':') ? UNUSUAL : name;
+    const byte = tokens.bytes[from] as number;
+    if (head === 0 ? (byte - ZERO) >>> 0 > 9 : byte !== head) return NONE;
+    tokens.at = from;
+    if (field === FIELD.steps) this.first = this.#null;
+    const code =
+      field === FIELD.steps
+        ? (this.steps?.() as number)
+        : field === FIELD.error
+          ? this.#error()
+          : head === 0 && field <= FIELD.key
+            ? tokens.longNumber(field === FIELD.time)
+            : tokens.scalar();
+    this.#fields[field] = code;
+    return (this.#isUnusual = Number.isNaN(code)) ? NONE : tokens.at;
   }
 
   /** Reads a code, alone or with a message, and returns it or NaN. Under contention, most transactions have one. */
   #error(): number {
-    const tokens = this.tokens;
+    const { tokens } = this;
+    const text = (): number => {
+      const code = tokens.scalar();
+      return code < 0 && typeof this.#codes.decode(code) === 'string' && this.#codes.decode(code) !== '' ? code : NaN;
+    };
     const isPair = tokens.isEdn && tokens.take(LIST);
-    this.#fields[MESSAGE] = NaN;
-    if (!isPair && !tokens.take(MAP)) return tokens.scalar();
-    const code = isPair || this.wordOf(tokens.name()) === CODE ? tokens.scalar() : NaN;
+    const named = (name: string): number => (isPair || this.#codes.decode(tokens.name() | 0) === name ? text() : NaN);
+    this.#message = NaN;
+    if (!isPair && !tokens.take(MAP)) return text();
+    const code = named('code');
     if (Number.isNaN(code) || !tokens.hasMore()) return !isPair && tokens.take(MAP_END) ? code : NaN;
-    const message = isPair || this.wordOf(tokens.name()) === MESSAGE ? tokens.scalar() : NaN;
-    this.#fields[MESSAGE] = message;
-    return !Number.isNaN(message) && tokens.take(isPair ? LIST_END : MAP_END) ? code : NaN;
+    this.#message = named('message');
+    return !Number.isNaN(this.#message) && tokens.take(isPair ? LIST_END : MAP_END) ? code : NaN;
   }
 
-  /** Adds the last event, if all its fields are as usual. It is short, so that the compiler inlines what it calls. */
-  #add(index: number): boolean {
+  /** Adds the last event, if it fits the events before it. */
+  #add(layout: Layout): boolean {
+    const index = this.events;
     const builder = this.#builder;
     const fields = this.#fields;
-    const type = this.wordOf(fields[TYPE] as number);
-    const value = fields[VALUE] as number;
-    const process = fields[PROCESS] as number;
-    if (type < INVOKE || type > INFO || !(process < MAX_PROCESS) || !this.#order.isNext(fields)) return false;
-    const row = builder.openRow(process | 0);
-    const f = this.#nameId(fields[F] as number);
-    if (f === NONE || (type === INVOKE ? row >= 0 : row < 0 || !builder.hasName(row, f))) return false;
-    if (this.#hasOthers && !this.#areOthersUsual(type, row)) return false;
-    if (type === INVOKE) {
-      const key = this.#keyId();
-      if (!this.ask(value, key, f)) return false;
-      builder.invoke(index, process | 0, f, key, this.first, this.second);
-    } else if (type === OK) {
-      if (Number.isNaN(value) || !this.answer(value, row)) return false;
-      builder.complete(index, process | 0, OUTCOME.ok, this.first, this.second);
-    } else if (!this.#addError(index, type, f, row)) return false;
-    this.#place(index, type);
-    return true;
-  }
-
-  #areOthersUsual(type: number, row: number): boolean {
-    const fields = this.#fields;
-    if (!this.#isText(NODE) || !((fields[KEY] as number) >= 0 || this.#isText(KEY))) return false;
-    if (row >= 0 && !Number.isNaN(fields[KEY]) && !this.#builder.hasKey(row, this.#keyId())) return false;
-    const error = fields[ERROR] as number;
-    if (!Number.isNaN(error) && (type <= OK || !this.#isText(MESSAGE))) return false;
-    if (!this.#isText(ERROR) || (error < 0 && this.#codes.decode(error) === '')) return false;
-    for (const name of this.#unknown) this.#builder.ignore(this.#codes.decode(name) as string);
-    return true;
-  }
-
-  #addError(index: number, type: number, f: number, row: number): boolean {
-    const builder = this.#builder;
-    const fields = this.#fields;
-    const value = fields[VALUE] as number;
-    if (type === INFO && !Number.isNaN(value) && !this.repeats(value, row)) return false;
-    if (Number.isNaN(fields[ERROR]) && value < 0) {
-      const event = { type: WORDS[type], f: builder.names[f], value: this.#codes.decode(value) };
-      if (errorOf(errorIn(event)) !== undefined) fields[ERROR] = value;
+    const { type, first, second, hasSteps } = layout;
+    if (!layout.hasIndex) fields[FIELD.index] = NaN;
+    if (!layout.hasTime) fields[FIELD.time] = NaN;
+    const who = fields[FIELD.process] as number;
+    const process = who >= 0 ? who : this.#numberOf(who);
+    if (process === undefined || !this.#order.isNext(fields) || (layout.f < 0 && !this.#admit(layout))) return false;
+    const row = builder.openRow(process);
+    if (type === TYPE.invoke ? row >= 0 : row < 0 || !builder.hasName(row, layout.f)) return false;
+    const key = layout.hasKey || type === TYPE.invoke ? this.#keyId(layout, row) : 0;
+    if (key === NONE) return false;
+    const value = hasSteps ? (fields[FIELD.steps] as number) : first === ABSENT ? NaN : 0;
+    if (first === VARIES) this.first = this.#codes.idOf(fields[FIELD.value] as number);
+    else if (!hasSteps) this.first = first === ABSENT ? this.#null : first;
+    const other = second === VARIES ? this.#codes.idOf(fields[FIELD.second] as number) : second;
+    if (type === TYPE.invoke) {
+      if (this.ask?.(value, key, layout.f) === false) return false;
+      builder.invoke(index, process, layout.f, key, this.first, other);
+    } else if (type === TYPE.ok) {
+      if (Number.isNaN(value) || this.answer?.(value, row) === false) return false;
+      builder.complete(index, process, OUTCOME.ok, this.first, other);
+    } else {
+      const mayDiffer = type === TYPE.info && !Number.isNaN(value);
+      if (mayDiffer && !(this.repeats?.(value, row) ?? builder.hasArgument(row, this.first, other))) return false;
+      this.#addError(layout, index, process);
     }
-    const outcome = type === FAIL ? OUTCOME.fail : OUTCOME.info;
-    builder.complete(index, (fields[PROCESS] as number) | 0, outcome, this.#textId(ERROR), this.#textId(MESSAGE));
+    const name = who >= 0 ? who : (this.#codes.decode(who) as ProcessId);
+    const time = this.#order.addNext(fields, name, type === TYPE.invoke, type === TYPE.ok);
+    builder.circumstances?.record(index, time, layout.hasNode ? this.#nodeId(builder.circumstances) : 0);
+    this.events++;
     return true;
   }
 
-  /** Notes when and where the last event happened. */
-  #place(index: number, type: number): void {
+  /** The number of a client with a name, once the full parser has seen it. */
+  #numberOf(code: number): number | undefined {
+    return this.#builder.numberOf(this.#codes.decode(code) as string);
+  }
+
+  /** Takes events of this layout from now on, if the full parser has seen the name of their operation. */
+  #admit(layout: Layout): boolean {
+    layout.f = this.#builder.names.indexOf(layout.name as string);
+    if (layout.f >= 0) for (const name of layout.ignored) this.#builder.ignore(name);
+    return layout.f >= 0;
+  }
+
+  #addError({ type, name, first, second, hasSteps, hasError }: Layout, index: number, process: number): void {
     const fields = this.#fields;
-    const time = this.#order.addNext(fields, type === INVOKE, type === OK);
-    const { circumstances } = this.#builder;
-    circumstances?.record(index, time, this.#nodeId(circumstances));
+    const idOf = (code: number): number => (code < 0 ? this.#builder.values.id(this.#codes.decode(code)) : NONE);
+    const isScalar = first === VARIES && second === ABSENT;
+    const value = hasSteps ? (fields[FIELD.steps] as number) : isScalar ? (fields[FIELD.value] as number) : 0;
+    const event = value < 0 && type === TYPE.fail && { type: 'fail', f: name, value: this.#codes.decode(value) };
+    const code = hasError ? (fields[FIELD.error] as number) : event && errorOf(errorIn(event)) ? value : 0;
+    const outcome = type === TYPE.fail ? OUTCOME.fail : OUTCOME.info;
+    this.#builder.complete(index, process, outcome, idOf(code), hasError ? idOf(this.#message) : NONE);
   }
 
-  #textId(field: number): number {
-    const code = this.#fields[field] as number;
-    return Number.isNaN(code) ? NONE : this.#builder.values.id(this.#codes.decode(code));
-  }
-
-  /** Whether a field is a string, if it is there. */
-  #isText(field: number): boolean {
-    const code = this.#fields[field] as number;
-    return Number.isNaN(code) || typeof this.#codes.decode(code) === 'string';
-  }
-
-  /** Returns the ID of the name of an operation, once the full parser has seen it. */
-  #nameId(code: number): number {
-    if (!(code < 0)) return NONE;
-    const known = this.#nameIds[-code | 0];
-    if (known !== undefined) return known;
-    const id = this.#builder.names.indexOf(this.#codes.decode(code) as string);
-    if (id !== NONE) this.#nameIds[-code] = id;
-    return id;
-  }
-
-  #keyId(): number {
-    const code = this.#fields[KEY] as number;
-    if (code >= 0) return this.#builder.keyId(code);
-    // No text has the code 0, which NaN becomes.
-    return (this.#keyIds[-code | 0] ??= this.#builder.keyId(
-      code < 0 ? (this.#codes.decode(code) as string) : undefined,
-    ));
+  /** The ID of the key of an invocation. For the completion of a row, NONE if it names another key. */
+  #keyId({ hasKey }: Layout, row: number): number {
+    const code = this.#fields[FIELD.key] as number;
+    const builder = this.#builder;
+    if (row >= 0) return builder.keyAt(row) === this.#codes.decode(code) ? 0 : NONE;
+    // No text has the code 0.
+    if (!hasKey) return (this.#keyIds[0] ??= builder.keyId(undefined));
+    if (code < 0) return (this.#keyIds[-code | 0] ??= builder.keyId(this.#codes.decode(code) as string));
+    return code < DENSE_KEYS ? (this.#numberedKeys[code | 0] ||= builder.keyId(code) + 1) - 1 : builder.keyId(code);
   }
 
   #nodeId(circumstances: Circumstances): number {
-    const code = this.#fields[NODE] as number;
-    return code < 0 ? (this.#nodeIds[-code | 0] ??= circumstances.nodeId(this.#codes.decode(code) as string)) : 0;
+    const code = this.#fields[FIELD.node] as number;
+    return (this.#nodeIds[-code | 0] ??= circumstances.nodeId(this.#codes.decode(code) as string));
   }
 }

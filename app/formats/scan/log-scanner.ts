@@ -1,9 +1,8 @@
 import type { LogBuilder } from '../../../src/history/log/builder.js';
 import { SEND, STEPPED, type LogSteps, type Tape } from '../../../src/history/log/steps.js';
-import type { EventOrder } from '../event-order.js';
-import { EventScanner } from './event-scanner.js';
+import { EventScanner, type Scan } from './event-scanner.js';
 import { TextIds } from './text-ids.js';
-import { fourDigits, NARROW_DIGITS, type Syntax } from './tokens.js';
+import { digitsIn, NARROW_DIGITS, numberIn, POWERS } from './tokens.js';
 
 const [QUOTE, COLON, LIST, LIST_END, MAP, MAP_END] = [0x22, 0x3a, 0x5b, 0x5d, 0x7b, 0x7d];
 const [SPACE, COMMA, ZERO] = [0x20, 0x2c, 0x30];
@@ -35,14 +34,14 @@ export class LogScanner extends EventScanner {
     this.#builder.values.id(Array.from(this.#codes.subarray(0, this.#count), (code) => this.#steps.decode(code))),
   );
 
-  constructor(builder: LogBuilder, order: EventOrder, syntax: Syntax) {
-    super(builder, builder.steps, order, syntax);
+  constructor(builder: LogBuilder, scan: Scan) {
+    super(builder, builder.steps, scan);
     this.#builder = builder;
     this.#steps = builder.steps;
   }
 
   /** Most bytes of a log pass through here, so it keeps its place in a variable and takes only the usual blanks. */
-  protected value(): number {
+  protected override steps(): number {
     const { tokens } = this;
     const { bytes, view, isEdn } = tokens;
     const steps = this.#steps;
@@ -81,7 +80,7 @@ export class LogScanner extends EventScanner {
     return NaN;
   }
 
-  protected ask(value: number, key: number, f: number): boolean {
+  protected override ask(value: number, key: number, f: number): boolean {
     const builder = this.#builder;
     const steps = this.#steps;
     const name = builder.names[f] as string;
@@ -95,11 +94,11 @@ export class LogScanner extends EventScanner {
     return builder.keys[key] !== undefined && steps.askKeyed(builder.size, name, value) === undefined;
   }
 
-  protected repeats(_value: number, row: number): boolean {
+  protected override repeats(_value: number, row: number): boolean {
     return this.#form > RESULTS || this.#steps.answers(row);
   }
 
-  protected answer(value: number, row: number): boolean {
+  protected override answer(value: number, row: number): boolean {
     const builder = this.#builder;
     const steps = this.#steps;
     if (this.#isBare) return false;
@@ -228,11 +227,13 @@ function nextItem(bytes: Buffer, at: number, isEdn: boolean): number {
 
 /** Reads a natural number of at most nine digits onto the tape. The caller must check the byte after it. */
 function smallNumber(bytes: Buffer, view: DataView, from: number, tape: Tape, place: number): number {
-  let value = fourDigits(view, from);
-  let at = value < 0 ? from : from + 4;
-  if (value < 0) value = 0;
-  for (let digit = (bytes[at] as number) - ZERO; digit >>> 0 <= 9; digit = (bytes[++at] as number) - ZERO)
-    value = (Math.imul(value, 10) + digit) | 0;
+  let value = 0;
+  let at = from;
+  for (let count = 4; count === 4; at += count) {
+    const word = view.getInt32(at, true);
+    count = digitsIn(word);
+    value = (Math.imul(value, POWERS[count] as number) + numberIn(word, count)) | 0;
+  }
   if (at === from || at - from > NARROW_DIGITS || (at - from > 1 && bytes[from] === ZERO)) return UNUSUAL;
   tape[place] = value;
   return at;

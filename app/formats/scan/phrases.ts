@@ -1,9 +1,9 @@
 const [SLOT_BITS, WIDTH] = [9, 5];
 /** Three words of four bytes cover a phrase. */
-export const LONGEST = 12;
+const LONGEST = 12;
 
 /**
- * Remembers what short runs of bytes meant, such as `,"time":` or `:invoke`. A history repeats a few of them all the
+ * Remembers what short runs of bytes meant, such as `"append"` or `nil`. A history repeats a few of them all the
  * time, and three comparisons then replace the reading of each byte. LONGEST bytes must follow any offset.
  */
 export class Phrases {
@@ -34,9 +34,6 @@ export class Phrases {
     known[slot + 4] = view.getInt32(to - 4, true);
   }
 }
-
-/** The slot of a phrase that is known by its place, which is the fastest. Only the first place has the first slot. */
-export const slotAt = (place: number): number => WIDTH * Math.min(place, (1 << SLOT_BITS) - 1);
 
 /** The slot of a phrase by its first bytes. */
 export const slotOf = (view: DataView, at: number): number =>

@@ -87,7 +87,6 @@ class TableReader {
   readonly #file: string;
   readonly #builder: TableBuilder;
   readonly #scanner: EventScanner;
-  #count = 0;
   readonly #order: EventOrder;
   #torn: ScannedHistory['torn'];
 
@@ -95,20 +94,20 @@ class TableReader {
     this.#order = new EventOrder(watch);
     this.#file = file;
     this.#builder = builder;
-    this.#scanner = scannerOf(builder, this.#order, 'ndjson');
+    this.#scanner = scannerOf(builder, { order: this.#order, syntax: 'ndjson' });
   }
 
   /** Reads the lines in bytes[0, end), which must end with a newline. */
   lines(bytes: Buffer, end: number): void {
+    const scanner = this.#scanner;
     for (let from = 0; from < end; this.line++) {
-      let next = this.#scanner.next(bytes, from, this.#count);
-      if (next >= 0) this.#count++;
-      else if (bytes[from] === NEWLINE) next = from + 1;
-      else {
-        next = bytes.indexOf(NEWLINE, from) + 1;
-        this.#slowly(bytes, from, next - 1, true);
-      }
-      from = next;
+      const before = scanner.events;
+      from = scanner.scan(bytes, from, end);
+      this.line += scanner.events - before;
+      if (from === end) return;
+      const to = bytes.indexOf(NEWLINE, from);
+      if (to > from) this.#slowly(bytes, from, to, true);
+      from = to + 1;
     }
   }
 
@@ -118,7 +117,7 @@ class TableReader {
   }
 
   finish(): ScannedHistory {
-    return { table: this.#builder.build(), events: this.#count, torn: this.#torn };
+    return { table: this.#builder.build(), events: this.#scanner.events, torn: this.#torn };
   }
 
   #slowly(bytes: Buffer, from: number, to: number, whole: boolean): void {
@@ -143,7 +142,7 @@ class TableReader {
     assertInOrder(line, this.#order, place, text);
     const { process, type, f, value, key, node, routed, error, ignored } = line;
     if (type !== 'invoke') assertCompletes(line, this.#builder.invocationOf(process), place, text);
-    const index = this.#count++;
+    const index = this.#scanner.events++;
     this.#builder.add({
       index,
       time: this.#order.timeFor(line.time),

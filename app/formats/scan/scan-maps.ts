@@ -3,23 +3,24 @@ import { accessSync, closeSync, constants, openSync, readSync, statSync } from '
 import { FaultlineError } from '../../../src/errors.js';
 import { contradictionOf } from '../../../src/history/completions.js';
 import type { Circumstances } from '../../../src/history/table/circumstances.js';
-import type { IsOperation, OpTable, TableBuilder } from '../../../src/history/table/index.js';
+import { isNamedClient, type IsOperation, type OpTable } from '../../../src/history/table/index.js';
 import { EventOrder, type OrderWatch } from '../event-order.js';
 import { EdnReader, plain } from '../import/edn.js';
 import { OrdinaryForms } from '../import/edn-ordinary.js';
 import { eventOf } from '../import/event-of.js';
 import { jsonFields } from '../import/jepsen-json.js';
+import { keyedEvent } from '../import/keyed-event.js';
+import { GAPS } from './layouts.js';
 import { builderOf, CHUNK_BYTES, expectedIn, scannerOf, type Stepped } from './stepped.js';
 import { PADDING } from './tokens.js';
 
 /** A longer event sends the whole file to the full parser. */
 const BUFFER_BYTES = 4 * 1024 * 1024;
 const [QUOTE, BACKSLASH, MAP, MAP_END] = [0x22, 0x5c, 0x7b, 0x7d];
-const [NEWLINE, SPACE, COMMA] = [0x0a, 0x20, 0x2c];
-/** What may stand before the first event, and between two. Jepsen tags its events as records. */
-const GAPS = {
-  json: { first: /^(\xef\xbb\xbf)?[ \t\r\n]*(\[[ \t\r\n]*)?$/, between: /^[ \t\r\n,]*$/ },
-  edn: { first: /^(\xef\xbb\xbf)?[ \t\r\n]*(\[[ \t\r\n]*)?(#[a-z][\w.]*)?$/, between: /^[ \t\r\n,]*(#[a-z][\w.]*)?$/ },
+/** What may stand before the first event. */
+const FIRST_GAPS = {
+  json: /^(\xef\xbb\xbf)?[ \t\r\n]*(\[[ \t\r\n]*)?$/,
+  edn: /^(\xef\xbb\xbf)?[ \t\r\n]*(\[[ \t\r\n]*)?(#[a-z][\w.]*)?$/,
 } as const;
 const LAST_GAP = /^[ \t\r\n]*(\][ \t\r\n]*)?$/;
 
@@ -35,22 +36,34 @@ export function scanMaps(
   syntax: 'json' | 'edn',
   steps: Stepped | undefined,
   onProgress?: (bytes: number, total: number) => void,
-  isOperation?: IsOperation,
+  isOperation: IsOperation = () => false,
   circumstances?: Circumstances,
-  watch?: OrderWatch,
+  watch?: OrderWatch & { readonly keyed?: boolean | undefined },
 ): OpTable | undefined {
   const total = sizeOf(path);
   if (total === 0) return undefined;
   const builder = Object.assign(builderOf(steps, expectedIn(total), isOperation), { circumstances });
   circumstances?.expect(2 * expectedIn(total));
   const order = new EventOrder(watch);
-  const scanner = scannerOf(builder, order, syntax);
+  const isKeyed = watch?.keyed === true;
+  const scanner = scannerOf(builder, { order, syntax, isKeyed });
   const fieldsOf = syntax === 'json' ? jsonFields : ednFields(new OrdinaryForms());
-  const gaps = GAPS[syntax];
+  /** Returns false if the event is out of order, contradicts its invocation or has no process. */
+  const addParsed = (fields: Fields, index: number): boolean => {
+    const written = eventOf(fields, '', { line: 1 });
+    const { process, type, time } = written;
+    if (process === undefined || order.add(process, type, written.index, time) !== undefined) return false;
+    const invoked = type === 'invoke' ? undefined : builder.invocationOf(process);
+    const isClient = typeof process === 'number' || isNamedClient(process, written, invoked !== undefined, isOperation);
+    const event = isKeyed && isClient ? keyedEvent(written, '', invoked, true) : written;
+    if (invoked !== undefined && contradictionOf(invoked, event) !== undefined) return false;
+    builder.add({ ...event, index, time: order.timeFor(time), process });
+    return true;
+  };
   const bytes = Buffer.allocUnsafe(BUFFER_BYTES + PADDING);
   const file = openSync(path, 'r');
   try {
-    let [index, held, done, isList] = [0, 0, 0, false];
+    let [held, done, isList] = [0, 0, false];
     for (;;) {
       const got = readSync(file, bytes, held, Math.min(CHUNK_BYTES + held, BUFFER_BYTES - held), null);
       if (got === 0) break;
@@ -58,22 +71,17 @@ export function scanMaps(
       bytes[held] = 0;
       let at = 0;
       for (;;) {
-        let from = at;
-        while (index > 0 && (bytes[from] === NEWLINE || bytes[from] === SPACE || bytes[from] === COMMA)) from++;
-        if (index === 0 || bytes[from] !== MAP) {
-          from = bytes.indexOf(MAP, at);
-          if (from < 0 || from >= held) break;
-          const gap = bytes.toString('latin1', at, from);
-          if (!(index === 0 ? gaps.first : gaps.between).test(gap)) return undefined;
-          isList ||= gap.includes('[');
-        }
-        let to = scanner.next(bytes, from, index);
-        if (to < 0) {
-          to = endOfMap(bytes, from, held);
-          if (to < 0) break;
-          if (!addParsed(bytes.subarray(from, to), fieldsOf, index, order, builder)) return undefined;
-        }
-        index++;
+        if (scanner.events > 0) at = scanner.scan(bytes, at, held);
+        const from = bytes.subarray(0, held).indexOf(MAP, at);
+        if (from < 0) break;
+        const gap = bytes.toString('latin1', at, from);
+        if (!(scanner.events === 0 ? FIRST_GAPS : GAPS)[syntax].test(gap)) return undefined;
+        isList ||= gap.includes('[');
+        const to = endOfMap(bytes, from, held);
+        if (to < 0) break;
+        const map = bytes.subarray(from, to);
+        const fields = isUtf8(map) ? fieldsOf(map.toString()) : undefined;
+        if (fields === undefined || !addParsed(fields, scanner.events++)) return undefined;
         at = to;
       }
       bytes.copyWithin(0, at, held);
@@ -82,7 +90,7 @@ export function scanMaps(
       onProgress?.(done, total);
     }
     const rest = bytes.toString('latin1', 0, held);
-    const isWhole = index > 0 && done === total && LAST_GAP.test(rest) && rest.includes(']') === isList;
+    const isWhole = scanner.events > 0 && done === total && LAST_GAP.test(rest) && rest.includes(']') === isList;
     return isWhole ? builder.build() : undefined;
   } catch (error) {
     if (error instanceof FaultlineError) return undefined;
@@ -101,25 +109,6 @@ function sizeOf(path: string): number {
   } catch {
     return 0;
   }
-}
-
-/** Adds an event with the full parser. Returns false if it is malformed, out of order or without a process. */
-function addParsed(
-  bytes: Buffer,
-  fieldsOf: FieldsOf,
-  index: number,
-  order: EventOrder,
-  builder: TableBuilder,
-): boolean {
-  const fields = isUtf8(bytes) ? fieldsOf(bytes.toString()) : undefined;
-  if (fields === undefined) return false;
-  const event = eventOf(fields, '', { line: 1 });
-  const { process } = event;
-  if (process === undefined || order.add(process, event.type, event.index, event.time) !== undefined) return false;
-  const invoked = event.type === 'invoke' ? undefined : builder.invocationOf(process);
-  if (invoked !== undefined && contradictionOf(invoked, event) !== undefined) return false;
-  builder.add({ ...event, index, time: order.timeFor(event.time), process });
-  return true;
 }
 
 function ednFields(ordinary: OrdinaryForms): FieldsOf {

@@ -1,13 +1,11 @@
 import { LogBuilder } from '../../../src/history/log/builder.js';
 import type { IsOperation, TableBuilder } from '../../../src/history/table/index.js';
 import { builderFor, TransactionBuilder } from '../../../src/history/transactions/builder.js';
+import { Codes } from '../../../src/history/transactions/codes.js';
 import type { TransactionOptions } from '../../../src/history/transactions/steps.js';
-import type { EventOrder } from '../event-order.js';
-import type { EventScanner } from './event-scanner.js';
+import { EventScanner, type Scan } from './event-scanner.js';
 import { LogScanner } from './log-scanner.js';
-import type { Syntax } from './tokens.js';
 import { TransactionScanner } from './transaction-scanner.js';
-import { ValueScanner } from './value-scanner.js';
 
 /** A chunk of this size is still in the processor's cache when it is scanned. */
 export const CHUNK_BYTES = 256 * 1024;
@@ -26,8 +24,10 @@ export function builderOf(steps: Stepped | undefined, expected?: number, isOpera
 }
 
 /** The fast path for a builder. */
-export function scannerOf(builder: TableBuilder, order: EventOrder, syntax: Syntax): EventScanner {
-  if (builder instanceof LogBuilder) return new LogScanner(builder, order, syntax);
-  if (builder instanceof TransactionBuilder) return new TransactionScanner(builder, order, syntax);
-  return new ValueScanner(builder, order, syntax);
+export function scannerOf(builder: TableBuilder, scan: Scan): EventScanner {
+  if (builder instanceof LogBuilder) return new LogScanner(builder, scan);
+  if (builder instanceof TransactionBuilder) return new TransactionScanner(builder, scan);
+  // The checkers look these up.
+  for (const value of [null, true, false]) builder.values.id(value);
+  return new EventScanner(builder, new Codes(builder.values), scan);
 }

@@ -1,6 +1,7 @@
 import { exactNumber } from '../../../src/history/exact-number.js';
 import type { Codes } from '../../../src/history/transactions/codes.js';
-import { LONGEST, Phrases, slotOf } from './phrases.js';
+import { Phrases, slotOf } from './phrases.js';
+import { LONGEST_SEGMENT } from './segments.js';
 import { TextIds } from './text-ids.js';
 
 const SPACE = 0x20;
@@ -14,7 +15,7 @@ const LIST_END = 0x5d;
 const MAP_END = 0x7d;
 const DELETE = 0x7f;
 /** Integers of up to this many digits are exact as doubles. */
-const EXACT_DIGITS = 15;
+export const EXACT_DIGITS = 15;
 /** And these fit into 32 bits. */
 export const NARROW_DIGITS = 9;
 /** The length of the longest word, `false`. */
@@ -25,11 +26,11 @@ const ENDS = 2;
 const LETTER = 4;
 
 /** How many bytes a buffer must have after its input. The first must belong to no token. */
-export const PADDING = 2 * LONGEST;
+export const PADDING = LONGEST_SEGMENT + 16;
 
 /** The syntaxes that have a fast path. */
 export type Syntax = 'ndjson' | 'json' | 'edn';
-const BLANKS: Readonly<Record<Syntax, string>> = { ndjson: ' \t\r', json: ' \t\r\n', edn: ' \t\r\n,' };
+const BLANKS: Readonly<Record<Syntax, string>> = { ndjson: ' \t', json: ' \t\r\n', edn: ' \t\r\n,' };
 
 /**
  * Reads the common scalars of JSON and EDN from bytes, as their `Codes`: integers, plain ASCII strings,
@@ -143,6 +144,14 @@ export class Tokens {
     return digits > EXACT_DIGITS ? this.#codes.codeOf(exactNumber(bytes.toString('latin1', from, at))) : value;
   }
 
+  /** Reads a natural number of any length. Returns NaN if a double does not hold it, unless it `mayRound`. */
+  longNumber(mayRound: boolean): number {
+    const { bytes, at: from } = this;
+    while (((bytes[this.at] as number) - ZERO) >>> 0 <= 9) this.at++;
+    const value = bytes[from] === ZERO ? NaN : Number(bytes.toString('latin1', from, this.at));
+    return value <= Number.MAX_SAFE_INTEGER || (mayRound && value < Infinity) ? value : NaN;
+  }
+
   /**
    * Reads the items of a list into `codes` from `place` on, and returns the place after them, or -1. Most bytes of a
    * history are lists of small integers, which the inner loop reads by itself.
@@ -197,11 +206,18 @@ export class Tokens {
   }
 }
 
-/** The number that the four bytes at `at` spell, or -1 if they are not all digits. */
-export function fourDigits(view: DataView, at: number): number {
-  const word = view.getInt32(at, true);
-  const digits = (word - 0x30303030) | 0;
-  if (((digits | (word + 0x46464646)) & 0x80808080) !== 0) return -1;
+/** How many digits four bytes begin with. Neither function branches, as the length of a number is hard to predict. */
+export function digitsIn(word: number): number {
+  const others = ((word - 0x30303030) | (word + 0x46464646)) & 0x80808080;
+  return (32 - Math.clz32(~others & (others - 1))) >> 3;
+}
+
+/** The number that the first `count` of four bytes spell. */
+export function numberIn(word: number, count: number): number {
+  const digits = ((word & 0x0f0f0f0f) << (16 - 4 * count)) << (16 - 4 * count);
   const pairs = (Math.imul(digits, 10) + (digits >>> 8)) & 0x00ff00ff;
   return (Math.imul(pairs, 100) + (pairs >>> 16)) & 0xffff;
 }
+
+/** Ten to the power of such a count. */
+export const POWERS = Int32Array.of(1, 10, 100, 1000, 10_000);

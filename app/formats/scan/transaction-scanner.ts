@@ -3,33 +3,33 @@ import { STEP_NAMES } from '../../../src/history/transactions/micro-ops.js';
 import { doubled } from '../../../src/history/transactions/pairs.js';
 import type { Steps } from '../../../src/history/transactions/steps.js';
 import { UNKNOWN_READ } from '../../../src/history/transactions/transactions.js';
-import type { EventOrder } from '../event-order.js';
-import { EventScanner, FIRST_STEP } from './event-scanner.js';
-import type { Syntax } from './tokens.js';
+import { EventScanner, type Scan } from './event-scanner.js';
 
 const [LIST, LIST_END] = [0x5b, 0x5d];
 const NONE = -1;
 /** On the tape, in place of the number of values that a read returned. */
 const WRITE = -1;
-const FIRST_WRITE = FIRST_STEP + STEP_NAMES.reads.length;
 
 /** Reads the common events of transactions directly into steps. */
 export class TransactionScanner extends EventScanner {
   readonly #steps: Steps;
   readonly #null: number;
+  /** The codes of the names of steps, reads first. */
+  readonly #names: readonly number[];
   /** The codes of the last event's steps. Each has WRITE or the number of values read, then its name and values. */
   #tape = new Float64Array(1024);
   #length = 0;
 
-  constructor(builder: TransactionBuilder, order: EventOrder, syntax: Syntax) {
+  constructor(builder: TransactionBuilder, scan: Scan) {
     const { steps } = builder;
     const writes = steps.hasLists ? STEP_NAMES.ofLists : STEP_NAMES.ofRegisters;
-    super(builder, steps, order, syntax, [...STEP_NAMES.reads, ...writes]);
+    super(builder, steps, scan);
+    this.#names = [...STEP_NAMES.reads, ...writes].map((name) => steps.codeOf(name));
     this.#steps = steps;
     this.#null = steps.codeOf(null);
   }
 
-  protected value(): number {
+  protected override steps(): number {
     const tokens = this.tokens;
     const tape = this.#tape;
     const { hasLists } = this.#steps;
@@ -37,9 +37,9 @@ export class TransactionScanner extends EventScanner {
     let count = 0;
     if (!tokens.take(LIST)) return NaN;
     do {
-      const f = tokens.take(LIST) ? this.wordOf(tokens.scalar()) : NONE;
-      const reads = f < FIRST_WRITE;
-      if (f < FIRST_STEP || !tokens.hasMore()) return NaN;
+      const f = tokens.take(LIST) ? this.#names.indexOf(tokens.scalar()) : NONE;
+      const reads = f < STEP_NAMES.reads.length;
+      if (f === NONE || !tokens.hasMore()) return NaN;
       const name = tokens.scalar();
       if (Number.isNaN(name) || !tokens.hasMore()) return NaN;
       const first = length + 2;
@@ -62,7 +62,7 @@ export class TransactionScanner extends EventScanner {
     return length <= tape.length && tokens.take(LIST_END) ? count : NaN;
   }
 
-  protected ask(count: number, group: number): boolean {
+  protected override ask(count: number, group: number): boolean {
     if (!(count > 0)) return false;
     const steps = this.#steps;
     const tape = this.#tape;
@@ -76,7 +76,7 @@ export class TransactionScanner extends EventScanner {
     return true;
   }
 
-  protected repeats(count: number, row: number): boolean {
+  protected override repeats(count: number, row: number): boolean {
     const steps = this.#steps;
     const tape = this.#tape;
     let step = steps.firstStep[row] as number;
@@ -86,7 +86,7 @@ export class TransactionScanner extends EventScanner {
     return true;
   }
 
-  protected answer(count: number, row: number): boolean {
+  protected override answer(count: number, row: number): boolean {
     const steps = this.#steps;
     const tape = this.#tape;
     let step = steps.firstStep[row] as number;

@@ -10,7 +10,7 @@ import { identity, ValueTable } from './values.js';
 
 /** The maximum number of distinct operation names in a history. */
 const MAX_NAMES = 255;
-/** The open operations of processes below this number are kept in an array. */
+/** The open operations of processes below this number, or below the number of operations, are kept in an array. */
 const DENSE_PROCESSES = 1 << 20;
 
 /** At most this many names of ignored fields are kept. */
@@ -25,6 +25,13 @@ const OUTCOMES: Readonly<Record<Exclude<OpType, 'invoke'>, number>> = {
 /** An event from a file, with the names of its fields that were not read. `isStray` if its process is made up. */
 export type ReadOp = Op & { readonly ignored?: readonly string[]; readonly isStray?: true };
 
+/** A process with a large or negative number. `row` is its open operation, and `column` its number in the table. */
+interface Sparse {
+  readonly process: number;
+  row: number;
+  column: number | undefined;
+}
+
 /** Builds an OpTable from a stream of events, pairing completions with invocations. */
 export class TableBuilder {
   readonly values = new ValueTable();
@@ -35,7 +42,10 @@ export class TableBuilder {
   circumstances: Circumstances | undefined;
   readonly #nameIds = new Map<string, number>();
   readonly #keyIds = new Map<unknown, number>();
-  readonly #openMany = new Map<number, number>();
+  /** The processes that `#open` has no place for, and the one of them that was looked up last. */
+  readonly #sparse = new Map<number, Sparse>();
+  #last: Sparse | undefined;
+  readonly #denseProcesses: number;
   /** For each process, its open row plus one. */
   #open = new Int32Array(256);
   #rows: number;
@@ -64,6 +74,7 @@ export class TableBuilder {
   constructor(expected = 1024, isOperation: IsOperation = () => false) {
     this.#named = new NamedClients(isOperation);
     const rows = (this.#rows = Math.max(16, expected));
+    this.#denseProcesses = Math.max(DENSE_PROCESSES, rows);
     this.#f = new Uint8Array(rows);
     this.#outcome = new Uint8Array(rows);
     this.#key = new Int32Array(rows);
@@ -132,7 +143,7 @@ export class TableBuilder {
     const argument = (): unknown => this.argumentOf(row);
     return {
       f: this.names[this.#f[row] as number] as string,
-      key: this.keys[this.#key[row] as number],
+      key: this.keyAt(row),
       get value() {
         return argument();
       },
@@ -147,8 +158,14 @@ export class TableBuilder {
     return this.#f[row] === f;
   }
 
-  hasKey(row: number, key: number): boolean {
-    return this.#key[row] === key;
+  keyAt(row: number): Key | undefined {
+    return this.keys[this.#key[row] as number];
+  }
+
+  /** The number of a client with a name, if it has had an event. */
+  numberOf(name: string): number | undefined {
+    // Large numbers are listed by their digits.
+    return /\D/.test(name) ? this.#named.find(name) : undefined;
   }
 
   hasArgument(row: number, first: number, second: number): boolean {
@@ -174,7 +191,7 @@ export class TableBuilder {
     this.#outcome[row] = OUTCOME.info;
     // Memory that is never written costs nothing.
     if (key !== 0) this.#key[row] = key;
-    this.#process[row] = process < 2 ** 31 ? process : this.#named.numberFor(String(process));
+    this.#process[row] = process < 2 ** 31 ? process : this.#columnOf(process);
     if (first !== 0) this.#argument[row] = first;
     this.#argument2[row] = second;
     this.#result[row] = -1;
@@ -239,19 +256,32 @@ export class TableBuilder {
 
   /** Returns the row of the open operation of a process, or -1. */
   openRow(process: number): number {
-    if (process >= 0 && process < this.#open.length) return (this.#open[process] as number) - 1;
-    return this.#openMany.get(process) ?? -1;
+    if (process >= 0 && process < this.#open.length) return (this.#open[process | 0] as number) - 1;
+    return process >= 0 && process < this.#denseProcesses ? -1 : this.#sparseOf(process).row;
   }
 
   #setOpen(process: number, row: number): void {
-    if (process >= this.#open.length && process < DENSE_PROCESSES) {
-      const open = new Int32Array(Math.max(process + 1, 2 * this.#open.length));
-      open.set(this.#open);
-      this.#open = open;
-    }
-    if (process >= 0 && process < this.#open.length) this.#open[process] = row + 1;
-    else if (row < 0) this.#openMany.delete(process);
-    else this.#openMany.set(process, row);
+    if (process >= 0 && process < this.#open.length) this.#open[process | 0] = row + 1;
+    else this.#setOpenBeyond(process, row);
+  }
+
+  #setOpenBeyond(process: number, row: number): void {
+    if (process < 0 || process >= this.#denseProcesses) return void (this.#sparseOf(process).row = row);
+    const open = new Int32Array(Math.min(this.#denseProcesses, 2 * process));
+    open.set(this.#open);
+    open[process] = row + 1;
+    this.#open = open;
+  }
+
+  #sparseOf(process: number): Sparse {
+    if (this.#last?.process === process) return this.#last;
+    let sparse = this.#sparse.get(process);
+    if (sparse === undefined) this.#sparse.set(process, (sparse = { process, row: -1, column: undefined }));
+    return (this.#last = sparse);
+  }
+
+  #columnOf(process: number): number {
+    return (this.#sparseOf(process).column ??= this.#named.numberFor(String(process)));
   }
 
   #grow(): void {

@@ -1,0 +1,72 @@
+const ZERO = 0x30;
+/** The longest segment. This many bytes must follow any offset at which one is looked for. */
+export const LONGEST_SEGMENT = 240;
+/** In the text of a segment, stands for any digit. */
+export const ANY_DIGIT = '\0';
+
+/**
+ * The bytes between two values that vary, such as `,"type":"ok","f":"read","value":`. The segments that can begin at
+ * one place form a tree, whose forks each look at a byte in which they differ. Forks have the same class, so that the
+ * scanner's loop sees only one kind of object.
+ */
+export class Segment<End> {
+  /** For a fork, the offset of its byte, and the segments by that byte. */
+  offset = -1;
+  readonly branches: (Segment<End> | undefined)[] = [];
+  /** The tree of the segments after the value. */
+  after: Segment<End> | undefined;
+  /** What the event means, if it ends here. */
+  end: End | undefined;
+  /** The bytes, and the first one of the value. */
+  readonly text: string;
+  readonly length: number;
+  /** The first byte of the value, or 0 for any digit. */
+  readonly head: number;
+  /** The field that the value belongs to. */
+  readonly field: number;
+  /** Each eight bytes as a double, the last of which overlaps. Printable bytes never spell NaN or zero. */
+  readonly #words = [NaN];
+  readonly #bytes: Buffer;
+
+  /** `text` is ASCII. `head` is empty at the end of an event. */
+  constructor(text: string, head: string, field: number) {
+    this.text = text + head;
+    this.length = text.length;
+    this.head = head === '' ? -1 : head.charCodeAt(0);
+    this.field = field;
+    this.#bytes = Buffer.from(text, 'latin1');
+    for (let at = 0; text.length >= 8 && at < text.length; at += 8)
+      this.#words[at >> 3] = this.#bytes.readDoubleLE(Math.min(at, text.length - 8));
+  }
+
+  isAt(bytes: Buffer, view: DataView, at: number): boolean {
+    const { length } = this;
+    if (length < 8) {
+      for (let i = 0; i < length; i++) if (bytes[at + i] !== this.#bytes[i]) return false;
+      return true;
+    }
+    const words = this.#words;
+    const last = words.length - 1;
+    for (let i = 0; i < last; i++) if (view.getFloat64(at + 8 * i, true) !== words[i]) return false;
+    return view.getFloat64(at + length - 8, true) === words[last];
+  }
+}
+
+/** Returns the tree with one more segment. No text may be the beginning of another. */
+export function withSegment<End>(tree: Segment<End> | undefined, segment: Segment<End>): Segment<End> {
+  if (tree === undefined) return segment;
+  const { text } = segment;
+  let same = 0;
+  while (same < text.length && text[same] === tree.text[same]) same++;
+  const branch = (fork: Segment<End>, to: Segment<End>): Segment<End> => {
+    const isDigit = to.text[fork.offset] === ANY_DIGIT;
+    const byte = isDigit ? ZERO : to.text.charCodeAt(fork.offset);
+    while (fork.branches.length < 0x80) fork.branches.push(undefined);
+    fork.branches.fill(withSegment(fork.branches[byte], to), byte, byte + (isDigit ? 10 : 1));
+    return fork;
+  };
+  if (tree.offset >= 0 && same >= tree.offset) return branch(tree, segment);
+  const fork = new Segment<End>(text, '', 0);
+  fork.offset = same;
+  return branch(branch(fork, tree), segment);
+}
