@@ -9,6 +9,7 @@ import {
   type ValueTable,
 } from '../../src/index.js';
 import type { Brief } from '../shared/brief.js';
+import { censusOf } from '../shared/census.js';
 
 /** The position of an unknown completion, which is after all others. */
 export const PENDING = 2 ** 31 - 1;
@@ -265,11 +266,7 @@ function dropUnjudged(
 export function resultsOf(table: OpTable, model: SequentialModel<unknown>): Results {
   const echoes = table.names.map((name) => model.echoes?.includes(name) === true);
   if (!echoes.includes(true)) return 'judge';
-  for (let row = 0; row < table.size; row++) {
-    if (table.outcome[row] !== OUTCOME.ok || echoes[table.f[row] as number] !== true) continue;
-    if (table.argument[row] !== table.result[row] || table.argument2[row] !== table.result2[row]) return 'judge';
-  }
-  return 'ignore';
+  return censusOf(table).some((name, i) => echoes[i] === true && name.echoes < name.ok) ? 'judge' : 'ignore';
 }
 
 /** Lists the operations whose results are not checked. */

@@ -8,20 +8,17 @@ import { otherTypesOf, typeQuestion } from '../shared/type-slips.js';
 
 /** Throws FaultlineError `model-operation` (usage) if an operation of the history is not one of the model's. */
 export function assertOperations(history: ObjectHistory, model: AnyModel): void {
-  const { size, f, names } = history;
+  const { size, f, names, argument2 } = history;
   const { register } = model;
-  // Register operations are validated from the columns, which is faster. Only suspicious ones go to the model.
-  const strange = Uint8Array.from(names, (name) =>
-    !Object.hasOwn(model.operations, name) || (register === undefined && model.complaint !== undefined)
-      ? 1
-      : register?.[name] === 'cas'
-        ? 2
-        : 0,
-  );
-  for (let i = 0; i < size; i++) {
-    const how = strange[f[i] as number] as number;
-    if (how === 1 || (how === 2 && (history.argument2[i] as number) < 0))
-      assertFits(history, i, modelOp(history, i), model);
+  const isKnown = names.map((name) => Object.hasOwn(model.operations, name));
+  if (!isKnown.includes(false) && model.complaint === undefined) return;
+  // The columns tell whether a register operation fits. Only a cas without a pair does not.
+  const isCas = names.map((name) => register?.[name] === 'cas');
+  for (let op = 0; op < size; op++) {
+    const name = f[op] as number;
+    const mustAsk = register === undefined || (isCas[name] === true && argument2[op] === -1);
+    if (isKnown[name] === false || (mustAsk && model.complaint?.(modelOp(history, op)) !== undefined))
+      assertFits(history, op, modelOp(history, op), model);
   }
 }
 

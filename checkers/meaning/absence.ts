@@ -1,6 +1,7 @@
 /** The operations that find a key missing or a queue empty, and those that delete a key. */
 import { isRefusal, OUTCOME, type OpError } from '../../src/index.js';
 import type { AnyModel } from '../linearizable/model.js';
+import { censusOf } from '../shared/census.js';
 import type { Meaning, Revision } from './revision.js';
 import { DELETES, saysNothingThere, TAKES, type Certainty, type Terms } from './terms.js';
 
@@ -24,6 +25,8 @@ export function reviseAbsence(revision: Revision, terms: Terms, initial: unknown
   const asks = names.map((name, i) => name === finds || (name === 'cas' && !!replaces) || isDelete[i] || isMember[i]);
   const isUsed = (id: number): boolean => id >= 0 && (argument.includes(id) || argument2.includes(id));
   const words = WORDS.map((word) => values.find(word)).filter((id) => id >= 0 && !isUsed(id));
+  const mayBeAbsent = censusOf(revision.table).some(({ errors }, i) => isDelete[i] || (asks[i] && errors > 0));
+  if (words.length === 0 && !mayBeAbsent) return;
   const [find, none] = [names.indexOf(finds), values.find(null)];
   const said = new Map<string, Certainty>();
   const answers = new Map<number, Certainty>();

@@ -1,6 +1,7 @@
 /** Interprets the results of writes and other changes: refusals, stored values and mere acknowledgments. */
 import { OUTCOME } from '../../src/index.js';
 import { Pairs } from '../../src/internal.js';
+import { censusOf, type Census } from '../shared/census.js';
 import type { Revision } from './revision.js';
 import { replyOf, type Terms } from './terms.js';
 
@@ -15,6 +16,9 @@ export function reviseResults(revision: Revision, terms: Terms, initial: unknown
   const { size, names, f, outcome, values, argument, argument2, result, result2 } = revision.table;
   const { stores = [], changes = [], checks } = terms;
   const isChange = names.map((name) => stores.includes(name) || changes.includes(name));
+  const saysMore = ({ ok, echoes, nulls, booleans }: Census, name: number): boolean =>
+    isChange[name] === true && ok > echoes + nulls + (checks === 'boolean' ? booleans : 0);
+  if (!censusOf(revision.table).some(saysMore)) return;
   const none = values.find(null);
   const others: number[] = [];
   for (let row = 0; row < size; row++) {

@@ -26,7 +26,7 @@ export function assertShapes(table: OpTable, isRegister: boolean, prefix: string
   if (steps !== undefined) throw refusal(first, steps, 'a transaction');
   const [asks, acquire] = [names.map((name) => ASKING.includes(name)), names.indexOf('acquire')];
   let lock: number | undefined;
-  for (let row = 0; row < size && nothing >= 0; row++) {
+  for (let row = nothing < 0 ? -1 : argument2.indexOf(nothing); row >= 0 && row < size; row++) {
     if (argument2[row] !== nothing || keys[key[row] as number] !== undefined) continue;
     if (asks[f[row] as number] === true || (f[row] === acquire && (lock ??= argument[row]) !== argument[row]))
       throw refusal(row, table.operation(row).invoke.value, 'a [key value] tuple');

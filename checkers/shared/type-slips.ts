@@ -96,14 +96,16 @@ function originsIn(table: OpTable, initial: unknown): Origins {
   const add = (value: unknown, how: string): void => {
     for (const part of partsOf(value)) if (!parts.has(canonical(part))) parts.set(canonical(part), how);
   };
+  const take = (id: number, name: number): void => {
+    taken[id] = name + 1;
+    if (typeof values.value(id) === 'object') add(values.value(id), done[name] ?? '');
+  };
   for (let row = 0; row < size; row++) {
     const name = f[row] as number;
-    const [first, second] = [argument[row] as number, argument2[row] as number];
-    for (const id of [first, second]) {
-      if (id < 0 || taken[id] !== 0) continue;
-      taken[id] = name + 1;
-      if (typeof values.value(id) === 'object') add(values.value(id), done[name] ?? '');
-    }
+    const first = argument[row] as number;
+    const second = argument2[row] as number;
+    if (first >= 0 && taken[first] === 0) take(first, name);
+    if (second >= 0 && taken[second] === 0) take(second, name);
     // A pair is one value, except in a cas, where it is two.
     if (second >= 0 && names[name] !== 'cas') add(argumentOf(table, row), done[name] ?? '');
   }

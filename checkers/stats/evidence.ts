@@ -46,22 +46,22 @@ export function evidenceIn(
 ): Evidence {
   const table = likelyTable(recorded, models.map(builtInName)[0] ?? '', { isRun });
   const { size, names, f, outcome } = table;
-  const attempts = new Int32Array(names.length);
-  const answered = new Uint8Array(names.length);
-  let [succeeded, failed] = [0, 0];
-  for (let row = 0; row < size; row++) {
-    const name = f[row] as number;
-    attempts[name] = (attempts[name] as number) + 1;
-    if (outcome[row] === OUTCOME.fail) failed++;
-    if (outcome[row] === OUTCOME.ok) succeeded++;
-    else if (answered[name] === 1 || outcome[row] !== OUTCOME.fail || !isAnswered(recorded.operation(row))) continue;
-    answered[name] = 1;
-  }
-  const unanswered = names.flatMap((name, i): readonly Unanswered[] => {
-    if (attempts[i] === 0 || answered[i] === 1 || ignores?.test(name) === true) return [];
-    return [{ f: name, attempts: attempts[i] as number, operations: firstRows(table, (row) => f[row] === i) }];
+  const counts = countOutcomes(f, outcome, new Int32Array(3 * names.length));
+  const census = names.map((_, name) => {
+    const [ok = 0, failed = 0, unknown = 0] = counts.subarray(3 * name);
+    return { ok, failed, attempts: ok + failed + unknown };
   });
-  if (answered[names.indexOf('txn')] === 1)
+  const succeeded = census.reduce((sum, name) => sum + name.ok, 0);
+  const failed = census.reduce((sum, name) => sum + name.failed, 0);
+  const isRefused = (name: number): boolean =>
+    f.some((of, row) => of === name && outcome[row] === OUTCOME.fail && isAnswered(recorded.operation(row)));
+  const answered = census.map(({ ok, failed }, name) => ok > 0 || (failed > 0 && isRefused(name)));
+  const unanswered = census.flatMap(({ attempts }, i): readonly Unanswered[] => {
+    const name = names[i] as string;
+    if (attempts === 0 || answered[i] === true || ignores?.test(name) === true) return [];
+    return [{ f: name, attempts, operations: firstRows(table, (row) => f[row] === i) }];
+  });
+  if (answered[names.indexOf('txn')] === true)
     unanswered.push(...models.flatMap((model) => unansweredWrites(table, model)));
   const untested = unanswered.filter((operation) => operation.attempts >= ENOUGH_ATTEMPTS);
   const ignored = models.flatMap((model) => (resultsOf(table, model) === 'ignore' ? (model.echoes ?? []) : []));
@@ -77,6 +77,12 @@ export function evidenceIn(
   const errors = succeeded === 0 ? because(firstRows(table, () => true)) : '';
   const missing = lack !== undefined ? lack + errors : untested.length > 0 ? unansweredWords(untested) : undefined;
   return { unanswered, missing, lack, untested, failed, echoes };
+}
+
+/** Counts at 3 * name + outcome. `censusOf` would make a table of transactions or of a log compute its values. */
+function countOutcomes(f: Uint8Array, outcome: Uint8Array, counts: Int32Array): Int32Array {
+  for (let row = 0; row < f.length; row++) (counts[3 * (f[row] as number) + (outcome[row] as number)] as number)++;
+  return counts;
 }
 
 /** The transactions that write, if none succeeded. They share their name with those that only read. */
