@@ -6,6 +6,7 @@ import type { CheckOptions, KeyFinding } from './linearizable/judge.js';
 import type { AnyModel } from './linearizable/model.js';
 import { modelOf } from './linearizable/models/index.js';
 import { builtInName, fitted, interpreted } from './meaning/index.js';
+import { budgetOf, inTime, withDeadline, within } from './shared/budget.js';
 
 /** Longer histories are not checked for weaker promises. */
 const MAX_FOR_PROMISES = 200_000;
@@ -24,11 +25,14 @@ export async function checkHistory(
   options: CheckOptions,
 ): Promise<CheckResult> {
   const chosen = modelOf(model);
-  return interpreted(table, builtInName(chosen), options, (meant) => checkPlain(meant, fitted(chosen, meant), options));
+  const limits = withDeadline(options);
+  return inTime(limits, () =>
+    interpreted(table, builtInName(chosen), limits, (meant) => checkPlain(meant, fitted(chosen, meant), limits)),
+  );
 }
 
 async function checkPlain(table: OpTable, chosen: AnyModel, options: CheckOptions): Promise<CheckResult> {
-  const result = await checkInParallel(table, chosen, options);
+  const result = await inTime(options, () => checkInParallel(table, chosen, options));
   const searched = result.details?.searched !== 0;
   if (
     result.valid !== false ||
@@ -42,10 +46,13 @@ async function checkPlain(table: OpTable, chosen: AnyModel, options: CheckOption
     linearizable: false,
     timeLimitMs: Math.min(searched ? SEARCHED_MS : PROMISES_MS, options.timeLimitMs),
     memoryLimitBytes: options.memoryLimitBytes,
+    deadline: options.deadline,
   };
   const suspect = new Set((result.details?.findings as readonly KeyFinding[]).map(({ key }) => key));
-  const promises =
-    options.details === false ? promisesNear(table, chosen, suspect, how) : weakerPromises(operationsIn(table), how);
+  const promises = within(budgetOf(options), () =>
+    options.details === false ? promisesNear(table, chosen, suspect, how) : weakerPromises(operationsIn(table), how),
+  );
+  if (promises === undefined) return result;
   const isKnown = promises.undecided.length < LEVELS.length;
   return {
     ...result,

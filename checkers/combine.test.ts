@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { FaultlineError, type Checker, type CheckResult, type Verdict } from '../src/index.js';
+import { FaultlineError, type CheckContext, type Checker, type CheckResult, type Verdict } from '../src/index.js';
+import { deadlineIn } from '../src/internal.js';
 import { judge } from './combine.js';
 import { checkerOf, checkers, standardCheckers } from './index.js';
 import { CONTEXT, history } from './testing/script.js';
@@ -27,6 +28,35 @@ function throwing(error: unknown): Checker {
 const of = (...parts: readonly Checker[]): ReturnType<typeof judge> => judge(parts, history(), CONTEXT);
 
 describe('judge', () => {
+  const spin = (): never => {
+    for (;;);
+  };
+
+  it.each([
+    ['never returns', spin],
+    ['never answers', () => new Promise<never>(() => undefined)],
+  ])('stops a checker that %s', async (_, check) => {
+    const deadline = { ...deadlineIn(0), graceMs: 20, limitMs: 2000 };
+    const stuck = { ...fake('safety', true), name: 'stuck', check };
+    expect(await judge([stuck], history(), { ...CONTEXT, deadline })).toMatchObject({
+      valid: 'unknown',
+      summary: 'unknown: undecided: the checker stuck had not ended within 2 s',
+    });
+  });
+
+  it('gives each checker what is left of one limit, and keeps some for the next', async () => {
+    const seen: CheckContext[] = [];
+    const spy: Checker = {
+      ...fake('safety', true),
+      check: (ops, context) => (seen.push(context), fake('safety', true).check(ops, context)),
+    };
+    const deadline = deadlineIn(100_000, 40_000);
+    await judge([spy, spy], history(), { ...CONTEXT, timeLimitMs: 100_000, deadline });
+    expect(seen[0]?.deadline?.graceMs).toBeLessThan(deadline.graceMs);
+    expect(seen[1]?.deadline).toBe(deadline);
+    expect(seen[1]?.timeLimitMs).toBeLessThanOrEqual(60_000);
+  });
+
   it.each([
     [['safety', true], ['liveness', true], true, undefined],
     [['safety', false], ['liveness', false], false, 'safety'],

@@ -9,8 +9,9 @@ import {
   type History,
   type Verdict,
 } from '../src/index.js';
-import { usableResult } from '../src/internal.js';
+import { deadlineIn, leavingTime, msLeft, untilAsync, usableResult, type Deadline } from '../src/internal.js';
 import { unlessMistyped } from './linearizable/validate.js';
+import { outOfTime } from './shared/budget.js';
 
 /** The outcome of one checker. A checker that crashed has no verdict. */
 export type CheckerOutcome =
@@ -44,13 +45,18 @@ export interface Judgement {
 const BY_WEIGHT: readonly Checker['judges'][] = ['safety', 'liveness', 'coverage'];
 
 /**
- * Runs the checkers on a history in sequence. A crash in one does not affect the others. Throws only FaultlineError
- * (usage), because an unsuitable history or option is the caller's mistake.
+ * Runs the checkers on a history in sequence, all within one time limit. If one crashes or does not end, the others
+ * still run. Throws only FaultlineError (usage), because an unsuitable history or option is the caller's mistake.
  */
 export async function judge(checkers: readonly Checker[], history: History, context: CheckContext): Promise<Judgement> {
   const outcomes: CheckerOutcome[] = [];
   const models = checkers.flatMap(({ model }) => model ?? []);
-  for (const checker of checkers) outcomes.push(await outcomeOf(checker, history, { ...context, models }));
+  const end = context.deadline ?? deadlineIn(context.timeLimitMs);
+  for (const [i, checker] of checkers.entries()) {
+    const deadline = i === checkers.length - 1 ? end : leavingTime(end, history.ops.length);
+    const timeLimitMs = Math.max(0, Math.ceil(msLeft(deadline)));
+    outcomes.push(await outcomeOf(checker, history, { ...context, models, timeLimitMs, deadline }));
+  }
   const judged = outcomes.flatMap((outcome) =>
     outcome.status === 'judged' ? [{ ...outcome, valid: verdictOf(outcome) }] : [],
   );
@@ -64,10 +70,17 @@ export async function judge(checkers: readonly Checker[], history: History, cont
   return { valid, kind, crashed, summary: summaryOf(valid, kind, crashed, decisive?.result.summary), outcomes };
 }
 
-async function outcomeOf(checker: Checker, history: History, context: CheckContext): Promise<CheckerOutcome> {
+async function outcomeOf(
+  checker: Checker,
+  history: History,
+  context: CheckContext & { readonly deadline: Deadline },
+): Promise<CheckerOutcome> {
   const { name, judges } = checker;
   try {
-    const result = await unlessMistyped(() => checker.check(history, context));
+    const { deadline } = context;
+    const { result } = (await untilAsync(deadline, async () => ({
+      result: await unlessMistyped(() => checker.check(history, context)),
+    }))) ?? { result: outOfTime(deadline.limitMs, `the checker ${name}`) };
     return { name, judges, status: 'judged', result: usableResult(name, result) };
   } catch (error) {
     if (error instanceof FaultlineError && error.exitCode === EXIT.usage) throw error;

@@ -23,7 +23,8 @@ import { isolationResult } from './isolation/result.js';
 import { withTypeSlips } from './isolation/type-slips.js';
 import { acceptHistory, type Accepted, type GivenHistory } from './library/given-history.js';
 import { withQuestion } from './library/question.js';
-import { decisionBySearch } from './library/repeated-values.js';
+import { decisionBySearch, NO_LEVELS } from './library/repeated-values.js';
+import { timed } from './library/timed.js';
 import { checkInParallel, checkTable } from './linearizable/check.js';
 import type { CheckOptions, KeyFinding } from './linearizable/judge.js';
 import type { Explained } from './linearizable/explanation.js';
@@ -38,7 +39,7 @@ import {
   type TransactionModel,
 } from './linearizable/models/index.js';
 import { builtInName, fitted, interpreted, interpretedOperations, isDelete } from './meaning/index.js';
-import { budgetOf } from './shared/budget.js';
+import { budgetOf, inTime } from './shared/budget.js';
 
 export {
   defineModel,
@@ -64,7 +65,7 @@ export type { Coverage, KeyFinding };
 export interface LibraryOptions {
   /** The initial state of each object. Defaults to the model's initial state. */
   readonly initial?: unknown;
-  /** The time limit in milliseconds. If it is reached, the verdict is unknown. Defaults to 60,000. */
+  /** The time limit for the whole call, in milliseconds. What is undecided by then is unknown. Defaults to 60,000. */
   readonly timeLimitMs?: number;
   /** The memory limit in bytes. If it is reached, the verdict is unknown. Defaults to 2 GiB. */
   readonly memoryLimitBytes?: number;
@@ -114,7 +115,7 @@ export interface IsolationResult extends Result {
   readonly coverage: Coverage;
 }
 
-const LIMITS = { timeLimitMs: 60_000, memoryLimitBytes: 2 ** 31 };
+const NO_FINDINGS = { explained: [], findings: [] };
 
 /**
  * Checks whether a history is linearizable, that is, whether every operation could have taken effect at one instant
@@ -132,8 +133,10 @@ export function checkLinearizable(
   model: string | AnyModel,
   options: LibraryOptions = {},
 ): LinearizabilityResult {
-  const { input, chosen, limits } = accepted(history, model, options);
-  return asked(linearizabilityResult(linearizable(input.operations, chosen, limits), input), input, chosen, limits);
+  return timed({ history, model }, options, NO_FINDINGS, (limits) => {
+    const { input, chosen } = accepted(history, model);
+    return asked(linearizabilityResult(linearizable(input.operations, chosen, limits), input), input, chosen, limits);
+  });
 }
 
 /** Like checkLinearizable, but uses all cores. This helps with long histories of many keys and a built-in model. */
@@ -142,10 +145,13 @@ export async function checkLinearizableParallel(
   model: string | AnyModel,
   options: LibraryOptions = {},
 ): Promise<LinearizabilityResult> {
-  const { input, chosen, limits } = accepted(history, model, options);
-  const check = (table: OpTable): Promise<CheckResult> => checkInParallel(table, fitted(chosen, table), limits);
-  const result = await interpreted(tableOf(input.operations), builtInName(chosen), limits, check);
-  return asked(linearizabilityResult(result, input), input, chosen, limits);
+  return timed({ history, model }, options, NO_FINDINGS, async (limits) => {
+    const { input, chosen } = accepted(history, model);
+    const check = async (table: OpTable): Promise<CheckResult> =>
+      inTime(limits, () => checkInParallel(table, fitted(chosen, table), limits));
+    const result = await interpreted(tableOf(input.operations), builtInName(chosen), limits, check);
+    return asked(linearizabilityResult(result, input), input, chosen, limits);
+  });
 }
 
 function linearizable(operations: readonly Operation[], model: AnyModel, limits: CheckOptions): CheckResult {
@@ -169,6 +175,10 @@ function asked<R extends Result>(result: R, { operations }: Accepted, chosen: An
  */
 export function checkPromise(level: Level, history: GivenHistory, options: LibraryOptions = {}): Result {
   if (!Object.hasOwn(PROMISES, level)) throw unknown('level', 'promise', level, Object.keys(PROMISES));
+  return timed({ history }, options, {}, (limits) => promiseResult(level, history, limits));
+}
+
+function promiseResult(level: Level, history: GivenHistory, limits: CheckOptions): Result {
   const input = acceptHistory(history, (f) => Object.hasOwn(casRegisterModel.operations, f) || isDelete('register', f));
   if (!input.hasProcesses)
     throw new FaultlineError(
@@ -176,7 +186,6 @@ export function checkPromise(level: Level, history: GivenHistory, options: Libra
       'operation 0: it has no process, but weaker promises are checked per process',
       { kind: 'usage', hint: 'Give every operation the process that it belongs to.' },
     );
-  const limits = { ...LIMITS, ...limitsOf(options) };
   const judge = (operations: readonly Operation[], how: CheckOptions): CheckResult =>
     interpretedOperations(operations, 'cas-register', how, (meant) => judgeLevel(level, meant, how));
   const { valid, summary, anomalies } = judge(input.operations, limits);
@@ -195,7 +204,15 @@ export function checkPromise(level: Level, history: GivenHistory, options: Libra
 export function checkIsolation(history: GivenHistory, options: IsolationOptions = {}): IsolationResult {
   const level = spelledPromise(String(options.promise ?? STRICT));
   if (!isLevel(level)) throw unknown('level', 'isolation level', options.promise, ISOLATION_LEVELS);
-  const limits = { ...LIMITS, ...limitsOf(options) };
+  return timed({ history }, options, NO_LEVELS, (limits) => levelsResult(level, history, options, limits));
+}
+
+function levelsResult(
+  level: IsolationLevel,
+  history: GivenHistory,
+  options: IsolationOptions,
+  limits: CheckOptions,
+): IsolationResult {
   const input = acceptHistory(history, (f) => f === 'txn' || Object.hasOwn(registerModel.operations, f));
   const { model = inferredModel(input.operations, limits.initial) } = options;
   const name = ownName(typeof model === 'string' ? model : String(model?.name));
@@ -242,17 +259,15 @@ function unknown(code: 'level' | 'model', what: string, name: unknown, names: re
 function accepted(
   history: GivenHistory,
   model: string | AnyModel,
-  options: LibraryOptions,
-): { readonly input: Accepted; readonly chosen: AnyModel; readonly limits: CheckOptions } {
+): { readonly input: Accepted; readonly chosen: AnyModel } {
   const chosen = typeof model === 'string' ? modelOf(model) : assertModel(Object(model) as AnyModel);
-  const limits = { ...LIMITS, ...limitsOf(options) };
   const name = builtInName(chosen);
   const isKnown = (f: string): boolean => Object.hasOwn(chosen.operations, f) || isDelete(name, f);
   const input = acceptHistory(history, (f) => isKnown(f) || (isTransactionModel(name) && /^(read|write)$/.test(f)));
   const strange = input.operations.find(
     ({ invoke }) => !isKnown(invoke.f) && !(isTransactionModel(name) && Array.isArray(invoke.value)),
   );
-  if (strange === undefined) return { input, chosen, limits };
+  if (strange === undefined) return { input, chosen };
   const known = Object.entries(chosen.operations)
     .map(([f, shape]) => `${f} (${shape})`)
     .join('; ');
@@ -260,23 +275,6 @@ function accepted(
   const message = `${where}: the model ${chosen.name} has no operation ${JSON.stringify(strange.invoke.f)}`;
   const hint = `It supports ${known}. ${whoKnows(input.operations.map(({ invoke }) => invoke.f))}`;
   throw new FaultlineError('model-operation', message, { kind: 'usage', hint });
-}
-
-function limitsOf(options: LibraryOptions): Partial<CheckOptions> {
-  const { initial, timeLimitMs, memoryLimitBytes, explain } = options;
-  for (const [name, limit] of Object.entries({ timeLimitMs, memoryLimitBytes })) {
-    if (limit !== undefined && !(limit > 0))
-      throw new FaultlineError('bad-option', `${name}: expected a number above 0, found ${String(limit)}`, {
-        kind: 'usage',
-        hint: 'Leave it out for the default.',
-      });
-  }
-  return {
-    ...(initial === undefined ? {} : { initial }),
-    ...(timeLimitMs === undefined ? {} : { timeLimitMs }),
-    ...(memoryLimitBytes === undefined ? {} : { memoryLimitBytes }),
-    ...(explain === undefined ? {} : { explain }),
-  };
 }
 
 function linearizabilityResult(

@@ -12,7 +12,7 @@ import type { AnyModel } from './linearizable/model.js';
 import { isTransactionModel, modelOf, models, type TransactionModel } from './linearizable/models/index.js';
 import { unlessMistyped } from './linearizable/validate.js';
 import { interpreted, interpretedOperations, isDelete } from './meaning/index.js';
-import { budgetOf, remainingMs } from './shared/budget.js';
+import { budgetOf, inTime, withDeadline, within } from './shared/budget.js';
 
 /** What a history can be checked for, and how. */
 export interface Guarantee {
@@ -67,12 +67,12 @@ const REGISTERS: Pick<ModelRow, 'promises' | 'violation'> = {
       {
         sentence,
         checkers: [{ checker: 'consistency', options: { level } }],
-        checkTable: async (table, options) => {
-          const budget = budgetOf(options);
-          const judge = (meant: readonly Operation[]): CheckResult =>
-            judgeLevel(level as Level, meant, { ...options, timeLimitMs: remainingMs(budget) });
+        checkTable: async (table, given) => {
+          const options = withDeadline(given);
+          const judge = (meant: readonly Operation[]): CheckResult => judgeLevel(level as Level, meant, options);
           return (
-            (await provenLinearizable(table, options)) ?? interpretedOperations(table, 'cas-register', options, judge)
+            (await provenLinearizable(table, options)) ??
+            inTime(options, () => interpretedOperations(table, 'cas-register', options, judge))
           );
         },
       },
@@ -123,9 +123,10 @@ const QUEUE: ModelRow = {
     drain: DRAIN,
   },
   ...deliveryGuarantees('queue', 'message', async (table, promise, options) =>
-    interpreted(table, 'queue', options, async (meant) =>
-      (await import('./queue/index.js')).checkQueue(meant, promise, options),
-    ),
+    interpreted(table, 'queue', options, async (meant) => {
+      const { checkQueue } = await import('./queue/index.js');
+      return inTime(options, () => checkQueue(meant, promise, options));
+    }),
   ),
 };
 
@@ -136,9 +137,10 @@ const LOG: ModelRow = {
   isLog: true,
   besides: ['markers'],
   ignores: /^(crash|debug(-.*)?)$/,
-  ...deliveryGuarantees('log', 'record', async (table, promise, options) =>
-    (await import('./log/index.js')).checkLog(table, promise, options),
-  ),
+  ...deliveryGuarantees('log', 'record', async (table, promise, options) => {
+    const { checkLog } = await import('./log/index.js');
+    return inTime(options, () => checkLog(table, promise, options));
+  }),
 };
 
 /** Adds `drain` to the row of a linearizable queue. */
@@ -150,13 +152,10 @@ function withDrain(row: ModelRow): ModelRow {
     operations: { ...operations, drain: DRAIN },
     inFull: true,
     checkTable: async (table, options) =>
-      interpreted(table, name, options, async (meant) =>
-        (await import('./queue/exact.js')).checkExactQueue(
-          meant,
-          { isFifo: name === 'fifo-queue', initial: Array.isArray(options.initial) ? options.initial.length : 0 },
-          (plain) => checkTable(plain, options),
-        ),
-      ),
+      interpreted(table, name, options, async (meant) => {
+        const { checkExactQueue } = await import('./queue/exact.js');
+        return checkExactQueue(meant, name === 'fifo-queue', options, (plain) => checkTable(plain, options));
+      }),
   };
 }
 
@@ -201,7 +200,8 @@ function laggingRow(model: EventualModel): ModelRow {
     checkTable: async (table, options) => {
       const result = await unlessMistyped(() => checkHistory(table, model, options));
       if (result.valid !== false || options.explain === false) return result;
-      return (await import('./eventual/lag-hint.js')).withLagHint(result, table, model, options);
+      const { withLagHint } = await import('./eventual/lag-hint.js');
+      return within(budgetOf(options), () => withLagHint(result, table, model, options)) ?? result;
     },
     promises: { [EVENTUAL]: { sentence: EVENTUAL_SENTENCE, checkers: [{ checker: EVENTUAL, options: { model } }] } },
     // It takes a read that lags for a loss.

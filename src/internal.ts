@@ -27,4 +27,15 @@ export { LOG_PARTITIONS } from './history/log/partitions.js';
 export { exactNumber } from './history/exact-number.js';
 export { isPartition, OWN_KEY, SEND, STEPPED, type LogSteps } from './history/log/steps.js';
 export { joinKind, namesNodes, type NodeGroups } from './history/node-groups.js';
-export { deadlineIn, GRACE_MS, ifTimeAllows, MAX_DELAY_MS, msLeft, until, type Deadline } from './time/deadline.js';
+export {
+  beforeDeadline,
+  deadlineIn,
+  ifLate,
+  ifTimeAllows,
+  leavingTime,
+  OutOfTime,
+  msLeft,
+  until,
+  untilAsync,
+  type Deadline,
+} from './time/deadline.js';

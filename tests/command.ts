@@ -5,6 +5,7 @@ import { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { afterAll } from 'vitest';
 import { main } from '../app/cli/main.js';
+import type { CliContext } from '../app/shared/context.js';
 import { EXIT } from '../src/index.js';
 
 /** Runs a command line in this process. */
@@ -12,6 +13,7 @@ export async function run(
   argv: readonly string[],
   stdin: string | Buffer = '',
   environment: Record<string, string> = {},
+  more: Partial<CliContext> = {},
 ) {
   let [out, err] = ['', ''];
   const code = await main(argv, {
@@ -22,6 +24,7 @@ export async function run(
     terminal: false,
     columns: Number(environment['COLUMNS'] ?? 100),
     stdin: Readable.from([Buffer.from(stdin)]),
+    ...more,
   });
   return { code, out, err };
 }

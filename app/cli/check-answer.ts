@@ -32,8 +32,10 @@ export interface CheckedFile {
 export function fileAnswer({ result, operations, sentence }: CheckedFile): Answer {
   const answer = resultAnswer(result);
   const { unit, total = Infinity, remarks = [] } = result.extent ?? {};
+  // A history that was not read to its end has no known size.
+  const size = operations === 0 && result.reason?.kind === 'time-limit' ? [] : [plural(operations, 'operation')];
   // Most files are about one object, and "1 of 1 key affected" says nothing.
-  const extent = [...(unit === 'key' && total <= 1 ? [] : answer.extent), ...remarks, plural(operations, 'operation')];
+  const extent = [...(unit === 'key' && total <= 1 ? [] : answer.extent), ...remarks, ...size];
   if (result.valid === true) return { verdict: 'valid', sentence: sentence ?? answer.sentence, extent };
   const advice = result.question?.text ?? answer.advice;
   return { ...answer, verdict: result.valid === false ? 'invalid' : 'unknown', extent, advice };

@@ -16,7 +16,7 @@ export async function checkEvents(
   checkers: readonly Checker[],
   events: readonly Op[],
   { clients }: OpTable,
-  options: Pick<CheckContext, 'initial' | 'timeLimitMs' | 'memoryLimitBytes'>,
+  options: Pick<CheckContext, 'initial' | 'timeLimitMs' | 'memoryLimitBytes' | 'deadline'>,
 ): Promise<CheckResult> {
   // Checkers know clients by number.
   const numbered = events.map((op) => {

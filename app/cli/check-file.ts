@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs';
 import { usageError } from '../../src/options/option-spec.js';
 import type { ReadResult } from '../formats/read-history.js';
 import { FORMATS } from '../formats/formats.js';
@@ -9,9 +10,19 @@ import { Circumstances } from '../../src/history/table/circumstances.js';
 import type { OpTable } from '../../src/history/table/index.js';
 import { briefOf } from '../shared/findings.js';
 import { printable } from '../shared/text.js';
-import { fileModels, MODELS, ownName, type JudgeLimits, type ModelRow } from '../registry/models.js';
+import {
+  fileModels,
+  MODELS,
+  outOfTime,
+  ownName,
+  type Evidence,
+  type ModelRow,
+  type TimedLimits,
+} from '../registry/models.js';
+import { ifLate, untilAsync } from '../../src/time/deadline.js';
+import { step, type ReadTimer } from '../formats/read-timer.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
-import { notice, type CliContext } from '../shared/context.js';
+import { notice, showProgress, type CliContext } from '../shared/context.js';
 import {
   assertTimed,
   isOperation as isAnyOperation,
@@ -20,11 +31,12 @@ import {
   formatOf,
   inputName,
   openInput,
+  unreadResult,
   type FormatFlags,
 } from './history-input.js';
 import { assertSessions, processWarnings } from './named-clients.js';
 import { guaranteeOf, judgeAs, type Reading } from './check-reading.js';
-import type { CheckedFile } from './check-answer.js';
+import type { CheckedFile, FileResult } from './check-answer.js';
 import { lookUp } from '../shared/suggest.js';
 
 /** The options of `check` that control how a file is read and checked. */
@@ -32,18 +44,22 @@ interface FileOptions extends FormatFlags {
   readonly model?: string | undefined;
   readonly level?: string | undefined;
   readonly init?: { readonly value: unknown } | undefined;
+  readonly timer: ReadTimer;
 }
 
 /** Reads and checks one history. Its warnings start with `prefix`. */
 export async function judgeFile(
   source: string,
   options: FileOptions,
-  limits: JudgeLimits,
+  limits: TimedLimits,
   context: CliContext,
   prefix = '',
 ): Promise<CheckedFile & { readonly json: unknown }> {
   const name = inputName(source);
-  const advice = () => import('./check-advice.js');
+  const advised = async <T>(plain: T, improve: (advice: typeof import('./check-advice.js')) => Promise<T>) => {
+    const advice = await import('./check-advice.js');
+    return (await untilAsync(limits.deadline, () => improve(advice))) ?? plain;
+  };
   let reading: Reading;
   try {
     reading = { row: rowOf(source, options.model), promise: options.level, keyed: options.keyed, init: options.init };
@@ -51,10 +67,14 @@ export async function judgeFile(
   } catch (error) {
     // Suggesting a model needs the history, but nobody should have to type one in to learn that --model is missing.
     if (source === '-' && options.model === undefined) throw error;
-    const read = await readTable(source, options, ANY_ROW, context, undefined).catch((unread: unknown) => {
-      if (options.keyed === true) throw unread;
-    });
-    throw await (await advice()).withBetterOptions(error, read ? { ...read, name } : undefined, options, limits);
+    const read = await readTable(source, options, ANY_ROW, context, undefined)
+      .catch(ifLate)
+      .catch((unread: unknown) => {
+        if (options.keyed === true) throw unread;
+      });
+    throw await advised(error, (advice) =>
+      advice.withBetterOptions(error, read ? { ...read, name } : undefined, options, limits),
+    );
   }
   const { row } = reading;
   if (row !== (MODELS[row.name] ?? row))
@@ -63,32 +83,42 @@ export async function judgeFile(
   const clock = realClock();
   // The only check that keeps every event: most models do not need them.
   const events = checkTable === undefined ? [] : undefined;
-  const { table, torn, initial } = await readTable(source, options, row, context, events);
+  const checked = (result: FileResult, table?: OpTable, evidence?: Evidence) => {
+    const [ms, operations] = [Math.round(clock.now() / NS_PER_MS), table?.size ?? 0];
+    const leftOut = {
+      failed: evidence?.failed ?? 0,
+      answersOf: evidence?.echoes ?? [],
+      events: table?.passedOver ?? [],
+      fields: table?.ignoredFields ?? [],
+    };
+    const json = { source, model: options.model, level, operations, leftOut, ms, ...result };
+    return { name, sentence, operations, ms, result, json };
+  };
+  const read = await readTable(source, options, row, context, events).catch(ifLate);
+  if (read === undefined) {
+    showProgress(context, '');
+    return checked(unreadResult(options.timer));
+  }
+  const { table, torn, initial } = read;
   assertSessions(table, level, row.isLog);
   warnOfTornLine(torn, context, prefix);
   const history = { name, table, events, initial: options.init === undefined ? initial : undefined };
-  const {
-    judged,
-    evidence,
-    result: weighty,
-  } = await judgeAs(reading, history, limits).catch(async (error: unknown) => {
-    throw await (await advice()).withBetterReading(error, history, reading, limits);
-  });
+  const outcome = await judgeAs(reading, history, limits)
+    .catch(ifLate)
+    .catch(async (error: unknown) => {
+      throw await advised(error, (advice) => advice.withBetterReading(error, history, reading, limits));
+    });
+  if (outcome === undefined) return checked(outOfTime(limits.timeLimitMs), table);
+  const { judged, evidence, result: weighty } = outcome;
   // As in a run, the findings of a workload's checker that does not fail are warnings.
   const doubts = events === undefined || judged.valid === false ? [] : judged.anomalies.slice(0, 1).map(briefOf);
   for (const warning of [...processWarnings(judged, table), ...doubts.map(printable)])
     notice(context, `faultline: ${prefix}${warning}`);
   const isOdd = weighty.valid === false || weighty.reason?.kind === 'wrong-type';
-  const result = isOdd ? await (await advice()).withQuestion(weighty, history, reading, limits) : weighty;
-  const ms = Math.round(clock.now() / NS_PER_MS);
-  const leftOut = {
-    failed: evidence.failed,
-    answersOf: evidence.echoes,
-    events: table.passedOver ?? [],
-    fields: table.ignoredFields ?? [],
-  };
-  const json = { source, model: options.model, level, operations: table.size, leftOut, ms, ...result };
-  return { name, sentence, operations: table.size, ms, result, json };
+  const result = isOdd
+    ? await advised(weighty, (advice) => advice.withQuestion(weighty, history, reading, limits))
+    : weighty;
+  return checked(result, table, evidence);
 }
 
 /** Reads a history without taking its values apart. */
@@ -117,18 +147,19 @@ async function readTable(
   const steps = isLog ? 'log' : transactions && { ...transactions, initial: options.init?.value };
   const scanned = mayScan ? scannableAs(source, format) : undefined;
   const circumstances = inFull && new Circumstances();
+  const { timer } = options;
+  const show = readProgress(source, context);
+  const onProgress = (bytes: number, total: number): void => {
+    show?.(bytes, total);
+    timer.reached(bytes, total);
+  };
+  const scan = <T>(work: () => T): T => step(timer, (timer.total = statSync(source).size), 'bytes', work);
   if (scanned === 'ndjson' && keyed !== true)
-    return scanHistory(source, readProgress(source, context), isOperation, steps, circumstances, options);
+    return scan(() => scanHistory(source, onProgress, isOperation, steps, circumstances, options));
   if (scanned === 'json' || scanned === 'edn') {
     const { scanMaps } = await import('../formats/scan/scan-maps.js');
-    const table = scanMaps(
-      source,
-      scanned,
-      steps,
-      readProgress(source, context),
-      isOperation,
-      inFull && new Circumstances(),
-      options,
+    const table = scan(() =>
+      scanMaps(source, scanned, steps, onProgress, isOperation, inFull && new Circumstances(), options),
     );
     if (table !== undefined) return { table, torn: undefined };
   }
@@ -139,9 +170,12 @@ async function readTable(
   const builder = builderOf(typeof steps === 'object' ? { ...steps, initial } : steps, undefined, isOperation);
   builder.circumstances = circumstances;
   for await (const batch of history.batches)
-    for (const op of batch) {
-      builder.add(op);
-      events?.push(op);
-    }
-  return { table: Object.assign(builder.build(), { hasTime: sessions === undefined }), torn: history.torn(), initial };
+    step(timer, batch.length, 'events', () => {
+      for (const op of batch) {
+        builder.add(op);
+        events?.push(op);
+      }
+    });
+  const table = step(timer, timer.bytes, 'bytes', () => builder.build());
+  return { table: Object.assign(table, { hasTime: sessions === undefined }), torn: history.torn(), initial };
 }

@@ -40,17 +40,26 @@ export async function judgeInAnyOrder<T extends CheckedFile>(
   }
   if (!canRepeat()) throw first;
   const verdicts: Partial<Record<Order, Verdict>> = {};
+  let late: T | undefined;
   const note = async (order: Order, how: CliContext): Promise<T> => {
     const file = await by(order, how);
     if (file instanceof FaultlineError)
       throw refusal(first, order === 'time' ? `${file.message}. ${ORDER_HINT}` : (file.hint ?? ORDER_HINT));
-    verdicts[order] = file.result.valid;
+    if (file.result.reason?.kind === 'time-limit') late ??= file;
+    else verdicts[order] = file.result.valid;
     return file;
   };
   if (/ index: expected /.test(first.message)) await note('index', quiet);
   await note('lines', quiet);
   const file = await note('time', context);
   if (new Set(Object.values(verdicts)).size > 1) throw refusal(first, differing(verdicts));
+  if (late !== undefined) {
+    notice(
+      context,
+      `faultline: ${first.message}. There was no time to check it in each order; choose one with --order.`,
+    );
+    return late;
+  }
   notice(context, `faultline: ${first.message}. The verdict is the same in either order; findings go by time.`);
   return { ...file, order: 'time' };
 }

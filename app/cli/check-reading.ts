@@ -5,6 +5,7 @@ import type { Op } from '../../src/history/op.js';
 import { OUTCOME, type OpTable } from '../../src/history/table/index.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { CheckResult } from '../../src/plugin/checker.js';
+import { beforeDeadline, deadlineIn } from '../../src/time/deadline.js';
 import {
   assertShapes,
   evidenceIn,
@@ -52,7 +53,10 @@ export function guaranteeOf({ row, promise }: Reading): Guarantee & { readonly l
   throw usageError(`--promise ${level}: it does not apply to the model ${name}`, hint);
 }
 
-/** Checks a history. `judged` is what the checkers say, before the evidence is weighed. Throws usage errors. */
+/**
+ * Checks a history. `judged` is what the checkers say, before the evidence is weighed. Throws usage errors, and
+ * OutOfTime if the checkers could not even begin.
+ */
 export async function judgeAs(
   reading: Reading,
   history: ReadHistory,
@@ -66,15 +70,20 @@ export async function judgeAs(
   const checkers = byEvents === undefined ? [] : refs.map(byEvents.checkerOf);
   const models: readonly AnyModel[] = [row.sequential ?? [], ...checkers.map(({ model }) => model ?? [])].flat();
   const isRegister = models.some(({ register }) => register !== undefined);
-  if (isRegister || (row === MODELS[row.name] && !(row.transactions ?? row.isLog)))
-    assertShapes(table, isRegister, `${name}: `);
-  if (level === undefined && row.transactions === undefined) assertOperations(table, row);
-  if (init !== undefined) for (const model of models) assertBegins(init.value, model, row);
+  const { deadline = deadlineIn(limits.timeLimitMs) } = limits;
+  const evidence = beforeDeadline(deadline, () => {
+    if (isRegister || (row === MODELS[row.name] && !(row.transactions ?? row.isLog)))
+      assertShapes(table, isRegister, `${name}: `);
+    if (level === undefined && row.transactions === undefined) assertOperations(table, row);
+    if (init !== undefined) for (const model of models) assertBegins(init.value, model, row);
+    return evidenceIn(table, models, row.ignores);
+  });
   const initial = init === undefined ? history.initial : init.value;
-  const how = { ...limits, ...(initial !== undefined && { initial }) };
-  const evidence = evidenceIn(table, models, row.ignores);
-  const judged = (await (checkTable?.(table, how) ??
-    byEvents?.checkEvents(checkers, events, table, how))) as CheckResult;
+  const how = { ...limits, deadline, ...(initial !== undefined && { initial }) };
+  const judged = (await beforeDeadline(
+    deadline,
+    () => checkTable?.(table, how) ?? byEvents?.checkEvents(checkers, events, table, how),
+  )) as CheckResult;
   const countsFailed = !(byEvents ?? row.transactions) && row.sequential !== undefined;
   const result = unlessClientsLeftOut(weighed(judged, countsFailed ? evidence : { ...evidence, failed: 0 }), table);
   return { result, judged, evidence };

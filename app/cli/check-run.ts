@@ -2,6 +2,8 @@ import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { phaseStart } from '../../src/history/notes.js';
 import { usageError } from '../../src/options/option-spec.js';
+import { ifLate, msLeft, RESERVE_PER_EVENT_MS } from '../../src/time/deadline.js';
+import { ReadTimer } from '../formats/read-timer.js';
 import { readHistory } from '../formats/journal.js';
 import { summaryText } from '../report/console/summary.js';
 import type { NextStep } from '../shared/answer.js';
@@ -9,7 +11,7 @@ import { nextSteps, reportRun } from '../run/report.js';
 import { controllerOf, goesOn } from '../server/controller.js';
 import { storedLogs } from '../store/log-growth.js';
 import { readLogs } from '../store/node-logs.js';
-import { promisesOf, type JudgeLimits } from '../registry/models.js';
+import { promisesOf, type TimedLimits } from '../registry/models.js';
 import { choicesAmong, knows, promiseName } from '../registry/promises.js';
 import { judgedPromise } from '../run/plan/promised.js';
 import { defined } from '../shared/defined.js';
@@ -19,11 +21,11 @@ import type { Workload } from '../../src/plugin/workload.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { useStoredPlugins } from '../run/plan/stored-plugins.js';
 import { notice, outLayout, type CliContext } from '../shared/context.js';
-import { exitCodeOf, judgeRun } from '../run/judge/judge.js';
+import { exitCodeOf, judgeRun, unjudgedRun } from '../run/judge/judge.js';
 import { writeExplanation } from '../run/explain-file.js';
 import { explainOptionsOf } from '../run/explain-options.js';
 import { earlierRun } from './earlier-run.js';
-import { warnOfTornLine, type FormatFlags } from './history-input.js';
+import { unreadResult, warnOfTornLine, type FormatFlags } from './history-input.js';
 import { showCount } from '../shared/text.js';
 import { lookUp } from '../shared/suggest.js';
 
@@ -43,7 +45,7 @@ interface CheckOptions extends FormatFlags {
 export async function checkRun(
   path: string,
   options: CheckOptions,
-  limits: JudgeLimits,
+  limits: TimedLimits,
   context: CliContext,
 ): Promise<number> {
   const folder = RunFolder.open(path);
@@ -52,13 +54,16 @@ export async function checkRun(
   await useStoredPlugins(stored, context);
   const workload = lookUp('workload', stored.workload, workloads);
   const plan = options.level === undefined ? stored : withPromise(stored, options.level, workload);
-  const { ops, torn } = await readHistory(folder.path(FILES.history));
+  const file = folder.path(FILES.history);
+  const timer = new ReadTimer(limits.deadline);
+  const read = await readHistory(file, file, timer).catch(ifLate);
+  const { ops = [], torn } = read ?? {};
   warnOfTornLine(torn, context);
   const { run, results: before, isIntact } = earlierRun(folder, context);
   const nodes = before?.nodes?.map(({ name, unexpectedExits }) => ({ name, unexpectedExits })) ?? [];
   const isComplete = phaseStart(ops, 'done') !== undefined;
-  const { events = 0, interrupted = !isComplete } = before ?? {};
-  const isCut = !isComplete && ops.length < events;
+  const { events = 0, interrupted = read !== undefined && !isComplete } = before ?? {};
+  const isCut = read !== undefined && !isComplete && ops.length < events;
   if (isCut)
     notice(
       context,
@@ -73,16 +78,20 @@ export async function checkRun(
     troubles: before?.troubles?.filter((trouble) => trouble.startsWith('not up after healing')) ?? [],
   };
   const logs = { readLogs: () => readLogs(folder), nodeLogs: () => storedLogs(folder.dir) };
-  const results = await judgeRun(plan, ops, { ...facts, ...logs }, limits);
+  const results =
+    read === undefined
+      ? unjudgedRun(facts, unreadResult(timer))
+      : await judgeRun(plan, ops, { ...facts, ...logs }, limits);
   const isSameVerdict = options.level === undefined && results.verdict === (before?.verdict ?? results.verdict);
-  if (isSameVerdict && isIntact && !folder.has(FILES.report)) {
+  const hasTime = msLeft(limits.deadline) > RESERVE_PER_EVENT_MS * ops.length;
+  if (isSameVerdict && isIntact && hasTime && !folder.has(FILES.report)) {
     if (goesOn(controllerOf(folder.dir), folder.path(FILES.history)))
       notice(context, 'This run may still be in progress. To get a report, check it again ten seconds after it ends.');
     else await reportRun(folder, { plan, run: folder.run(), results, ops, trace: [] }, context);
   }
-  const history = { file: folder.path(FILES.history), format: {} };
+  const history = { file, format: {} };
   if (options.explain !== undefined)
-    await writeExplanation(options.explain, results, explainOptionsOf(plan), context, history);
+    await writeExplanation(options.explain, results, explainOptionsOf(plan), context, history, limits.deadline);
   const why: readonly NextStep[] =
     options.explain !== undefined && existsSync(options.explain) ? [['why', options.explain]] : [];
   // The stored pages and the run's command belong to the original verdict.

@@ -2,6 +2,7 @@ import type { Op, Operation } from '../../src/history/op.js';
 import { Circumstances } from '../../src/history/table/circumstances.js';
 import type { Anomaly, CheckResult } from '../../src/plugin/checker.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
+import { beforeDeadline, deadlineIn, OutOfTime } from '../../src/time/deadline.js';
 import { builderOf } from '../formats/scan/stepped.js';
 import { sampleOf, type Rewrite } from '../registry/misreadings.js';
 import type { JudgeLimits } from '../registry/models.js';
@@ -37,7 +38,9 @@ export class Trials {
   }
 
   all(): readonly Operation[] {
-    return this.isWhole ? this.sample : Array.from(this.#history.table.f, (_, row) => this.#at(row));
+    return this.isWhole
+      ? this.sample
+      : this.#inTime(() => Array.from(this.#history.table.f, (_, row) => this.#at(row)));
   }
 
   onSample(reading: Reading, rewrite?: Rewrite): Promise<Outcome> {
@@ -58,13 +61,20 @@ export class Trials {
 
   async #judge(reading: Reading, build: () => ReadHistory, share: number): Promise<Outcome> {
     try {
-      const history = build();
+      const history = this.#inTime(build);
       const left = SHARE * this.#limits.timeLimitMs - this.#clock.now() / NS_PER_MS;
       const limits = { ...this.#limits, timeLimitMs: Math.max(1, share * left), explain: false };
-      return (await judgeAs(reading, history, limits)).result;
+      const { result } = await judgeAs(reading, history, limits);
+      // A trial that was interrupted has not shown that the history is accepted.
+      return this.#inTime(() => result);
     } catch (error) {
+      if (error instanceof OutOfTime) throw error;
       return { error };
     }
+  }
+
+  #inTime<T>(work: () => T): T {
+    return beforeDeadline(this.#limits.deadline ?? deadlineIn(Infinity), work);
   }
 
   #built({ row, init }: Reading, operations: readonly Operation[]): ReadHistory {

@@ -5,8 +5,10 @@ import { parseFlags } from '../shared/load-options.js';
 import { duration, flag, text, usageError, option, type OptionValues, size } from '../../src/options/option-spec.js';
 import { EXIT, FaultlineError } from '../../src/errors.js';
 import { parseJson } from '../../src/history/json.js';
+import { deadlineIn } from '../../src/time/deadline.js';
+import { ReadTimer } from '../formats/read-timer.js';
 import { printable } from '../shared/text.js';
-import { MODELS, DEFAULT_LIMITS, type JudgeLimits } from '../registry/models.js';
+import { MODELS, DEFAULT_LIMITS, type TimedLimits } from '../registry/models.js';
 import { notice, outLayout, type CliContext } from '../shared/context.js';
 import { explainTarget, writeExplanation } from '../run/explain-file.js';
 import { flagsFor, formatOption, keyedOption, orderOption, formatOf } from './history-input.js';
@@ -44,7 +46,7 @@ const OPTIONS = {
   order: orderOption,
   timeLimit: option({
     flag: '--time-limit <duration>',
-    help: 'stop checking after this long; the verdict is then "unknown"',
+    help: 'stop after this long for each history, reading included; the verdict is then "unknown"',
     defaultText: '60s',
     parse: duration(1),
   }),
@@ -82,10 +84,7 @@ export function checkCommand(context: CliContext, done: (code: number) => void):
     )
     .action(async (sources: readonly [string, ...string[]], flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
-      const limits = {
-        timeLimitMs: options.timeLimit ?? DEFAULT_LIMITS.timeLimitMs,
-        memoryLimitBytes: options.memoryLimit ?? DEFAULT_LIMITS.memoryLimitBytes,
-      };
+      const limits = limitsOf(options, context.uptimeMs?.());
       const absent = sources.find((source) => source !== '-' && !existsSync(source));
       if (absent !== undefined)
         throw usageError(
@@ -109,6 +108,13 @@ export function checkCommand(context: CliContext, done: (code: number) => void):
     });
 }
 
+/** The limits for one history, on which `spentMs` have been spent already. */
+function limitsOf({ timeLimit, memoryLimit }: CheckOptions, spentMs?: number): TimedLimits {
+  const timeLimitMs = timeLimit ?? DEFAULT_LIMITS.timeLimitMs;
+  const memoryLimitBytes = memoryLimit ?? DEFAULT_LIMITS.memoryLimitBytes;
+  return { timeLimitMs, memoryLimitBytes, deadline: deadlineIn(timeLimitMs, spentMs) };
+}
+
 export function isStoredRun(source: string): boolean {
   return ['plan.json', 'history.ndjson'].some((name) => existsSync(join(source, name)));
 }
@@ -117,29 +123,31 @@ export function isStoredRun(source: string): boolean {
 async function judge(
   history: HistoryFile,
   asked: CheckOptions,
-  limits: JudgeLimits,
+  limits: TimedLimits,
   context: CliContext,
   prefix?: string,
 ) {
   const options = flagsFor(history, asked, context);
   const details = options.json === true || options.explain !== undefined;
-  const { order = options.order, ...file } = await judgeInAnyOrder(history.path, context, (how, flags) =>
-    judgeFile(history.path, { ...options, ...flags }, { ...limits, details }, how, prefix),
-  );
+  const { order = options.order, ...file } = await judgeInAnyOrder(history.path, context, (how, flags) => {
+    const timer = new ReadTimer(limits.deadline, options.timeLimit === undefined);
+    return judgeFile(history.path, { ...options, ...flags, timer }, { ...limits, details }, how, prefix);
+  });
   return { file, format: formatOf({ ...options, order }) };
 }
 
 async function checkFile(
   source: HistoryFile,
   options: CheckOptions,
-  limits: JudgeLimits,
+  limits: TimedLimits,
   context: CliContext,
 ): Promise<number> {
   const { explain, json = false, verbose = false } = options;
   const { file, format } = await judge(source, options, limits, context);
   const history = source.path === '-' ? undefined : { file: source.path, format };
   try {
-    if (explain !== undefined) await writeExplanation(explain, file.result, { title: file.name }, context, history);
+    if (explain !== undefined)
+      await writeExplanation(explain, file.result, { title: file.name }, context, history, limits.deadline);
   } finally {
     // The answer comes last, and is not lost if the page cannot be written.
     const page = explain !== undefined && existsSync(explain) ? explain : undefined;
@@ -152,7 +160,7 @@ async function checkFile(
 async function checkFiles(
   sources: readonly HistoryFile[],
   options: CheckOptions,
-  limits: JudgeLimits,
+  limits: TimedLimits,
   context: CliContext,
 ): Promise<number> {
   const { explain, json = false, verbose = false } = options;
@@ -160,9 +168,10 @@ async function checkFiles(
   if (sources.some(({ path }) => path === '-'))
     throw usageError('standard input cannot be combined with files', 'Check it separately.');
   const files = [];
-  for (const source of sources) {
+  for (const [i, source] of sources.entries()) {
     try {
-      files.push((await judge(source, options, limits, context, `${printable(source.path)}: `)).file);
+      const own = i === 0 ? limits : limitsOf(options);
+      files.push((await judge(source, options, own, context, `${printable(source.path)}: `)).file);
     } catch (error) {
       notice(context, `faultline: stopped at ${printable(source.path)}`);
       throw error;

@@ -1,13 +1,15 @@
 import { flag, text, usageError, type OptionSpec } from '../../src/options/option-spec.js';
+import type { CheckResult } from '../../src/plugin/checker.js';
 import { ORDERS, type Order, type OrderWatch } from '../formats/event-order.js';
 import { FORMATS, FORMAT_NAMES, type HistoryFormat } from '../formats/formats.js';
 import { openHistory, type OpenOptions } from '../formats/import/open-history.js';
 import { models } from '../registry/models.js';
 import type { ReadResult } from '../formats/read-history.js';
+import type { ReadTimer } from '../formats/read-timer.js';
 import { notice, showProgress, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { lookUp } from '../shared/suggest.js';
-import { printable } from '../shared/text.js';
+import { plural, printable, showCount } from '../shared/text.js';
 import type { HistoryFile } from './history-path.js';
 
 /** The `--format` option of `check` and `convert`. */
@@ -48,6 +50,7 @@ export interface FormatFlags extends Pick<OrderWatch, 'onDoubt'> {
   readonly order?: string | undefined;
   /** Stands for standard input, which can be read only once. */
   readonly stdin?: AsyncIterable<Uint8Array> | undefined;
+  readonly timer?: ReadTimer | undefined;
 }
 
 /** Validates the names of the format and the order. Throws a usage error if one is unknown. */
@@ -71,6 +74,7 @@ export function openInput(source: string, flags: FormatFlags, context: CliContex
     name,
     isOperation: isClientCall,
     onDoubt: flags.onDoubt,
+    timer: flags.timer,
     ...formatOf(flags),
     ...progress,
   });
@@ -92,6 +96,27 @@ export function warnOfTornLine(torn: ReadResult['torn'], context: CliContext, pr
     ? 'has no line end, so its value may be cut off'
     : 'was cut off; checking the lines before it';
   notice(context, `faultline: ${prefix}line ${torn.line} ${what}`);
+}
+
+/** The result for a history that could not be read in time. */
+export function unreadResult({ bytes, total, deadline }: ReadTimer): CheckResult {
+  const amount = (count: number): string =>
+    count < MEBIBYTE ? plural(count, 'byte') : `${showCount(Math.floor(count / MEBIBYTE))} MiB`;
+  const progress =
+    bytes === total
+      ? `all ${amount(total)} had been read, but not yet turned into operations`
+      : total === undefined
+        ? `${amount(bytes)} had been read, and the input had not ended`
+        : `${Math.floor((100 * bytes) / total)} % of ${amount(total)} had been read`;
+  const message = `after ${deadline.limitMs / 1000} s (--time-limit), ${progress}`;
+  const brief = 'The time ran out while the history was being read, so nothing was checked.';
+  const advice = 'Run faultline check with a higher --time-limit.';
+  return {
+    valid: 'unknown',
+    summary: `undecided: ${message}`,
+    anomalies: [],
+    reason: { kind: 'time-limit', brief, message, advice },
+  };
 }
 
 /** Adds `--keyed` for a run that used jepsen.independent. */

@@ -80,6 +80,7 @@ export async function runProcess({ mayBlock = false } = {}): Promise<void> {
       listen();
       return abort.signal;
     },
+    uptimeMs: () => 1000 * process.uptime(),
     expectSignal: () => void (expectsSignal = true),
     terminal: err.isTerminal,
     outTerminal: out.isTerminal,

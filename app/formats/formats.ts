@@ -6,7 +6,7 @@ import { isOperationRecord, type Fields } from './fields.js';
 import type { ImportOptions } from './import/assemble.js';
 import type { LineEvents } from './import/jepsen-lines.js';
 import { afterBlanks, endOfBrackets, piecewise } from './import/pieces.js';
-import { readLines } from './lines.js';
+import { eachLine, readLines } from './lines.js';
 import { readBatches, type ReadResult } from './read-history.js';
 
 /** The beginning of a file, by which its format is detected. */
@@ -84,7 +84,7 @@ const EVENT_FORMATS = {
     looksLike: isJson,
     open: async (chunks, options) => {
       const { JsonEvents } = await import('./import/jepsen-json.js');
-      return piecewise(chunks, new JsonEvents(options), options.source);
+      return piecewise(chunks, new JsonEvents(options), options.source, options.timer);
     },
   },
   edn: {
@@ -93,7 +93,7 @@ const EVENT_FORMATS = {
     looksLike: (sample) => /^([{[(#^;]|$)/.test(sample.start) && !isNdjson(sample) && !isJson(sample),
     open: async (chunks, options) => {
       const { EdnEvents } = await import('./import/jepsen-edn.js');
-      return piecewise(chunks, new EdnEvents(options), options.source);
+      return piecewise(chunks, new EdnEvents(options), options.source, options.timer);
     },
     writer: async () => (await import('./write-edn.js')).ednLine,
   },
@@ -102,7 +102,7 @@ const EVENT_FORMATS = {
     looksLike: isJepsenLog,
     open: async (chunks, options, onTorn) => {
       const { logEvents } = await import('./import/jepsen-lines.js');
-      return linewise(chunks, logEvents(options), options.source, onTorn);
+      return linewise(chunks, logEvents(options), options, onTorn);
     },
   },
   'jepsen-txt': {
@@ -110,7 +110,7 @@ const EVENT_FORMATS = {
     looksLike: isJepsenText,
     open: async (chunks, options, onTorn) => {
       const { textEvents } = await import('./import/jepsen-lines.js');
-      return linewise(chunks, textEvents(options), options.source, onTorn);
+      return linewise(chunks, textEvents(options), options, onTorn);
     },
   },
 } satisfies Record<string, Format>;
@@ -119,13 +119,13 @@ const SESSION_FORMATS = {
   plume: {
     example: 'w(7,1,0,3) for key, value, session and transaction, one per line',
     looksLike: ({ start }) => /^[rw]\s*\(/.test(start),
-    open: async (chunks, { source }) => (await import('./import/sessions.js')).plumeEvents(chunks, source),
+    open: async (chunks, options) => (await import('./import/sessions.js')).plumeEvents(chunks, options),
     sessions: { initial: 0 },
   },
   awdit: {
     example: 'w 7 1 for key and value, one per line, with ----- between transactions and ===== between sessions',
     looksLike: ({ start }) => /^([-=]+\s+)*[rw]\s+-?\d+\s+-?\d/.test(start),
-    open: async (chunks, { source }) => (await import('./import/sessions.js')).awditEvents(chunks, source),
+    open: async (chunks, options) => (await import('./import/sessions.js')).awditEvents(chunks, options),
     sessions: {},
   },
 } satisfies Record<string, Format>;
@@ -216,10 +216,10 @@ async function* withKeys(batches: Batches, options: ImportOptions): Batches {
 async function* linewise(
   chunks: AsyncIterable<Uint8Array>,
   events: LineEvents,
-  name: string,
+  { source, timer }: ImportOptions,
   onTorn: (torn: ReadResult['torn']) => void,
 ): Batches {
-  for await (const lines of readLines(chunks, name))
-    yield lines.flatMap((line) => events.read(line.text, line.number, line.terminated) ?? []);
+  for await (const lines of readLines(chunks, source))
+    yield eachLine(lines, timer, (line) => events.read(line.text, line.number, line.terminated));
   onTorn(events.end());
 }

@@ -1,6 +1,8 @@
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { FaultlineError, messageOf } from '../../src/errors.js';
+import { OutOfTime } from '../../src/time/deadline.js';
+import type { ReadTimer } from './read-timer.js';
 
 const MAX_BYTES = 2 * 2 ** 30;
 /** Above `ANY_RATIO_BYTES`, a file may grow by this factor. Only a run of a few equal bytes packs better. */
@@ -13,7 +15,11 @@ const CHUNK_BYTES = 1024 * 1024;
  * time of parsing, so that no event comes from a file that is refused. The packed bytes stay in memory for the second.
  * Throws FaultlineError `history-format` (usage).
  */
-export async function* unpacked(source: AsyncIterable<Uint8Array>, name: string): AsyncGenerator<Uint8Array> {
+export async function* unpacked(
+  source: AsyncIterable<Uint8Array>,
+  name: string,
+  timer?: ReadTimer,
+): AsyncGenerator<Uint8Array> {
   const refusal = (problem: string, hint: string): FaultlineError =>
     new FaultlineError('history-format', `${name}: the gzip file ${problem}`, { kind: 'usage', hint });
   const tooLarge = (limit = '2 GiB'): FaultlineError =>
@@ -28,8 +34,12 @@ export async function* unpacked(source: AsyncIterable<Uint8Array>, name: string)
   const unpack = () => Readable.from(packed).pipe(createGunzip({ chunkSize: CHUNK_BYTES }));
   const trial = unpack();
   try {
-    for await (const chunk of trial) if ((bytes += (chunk as Buffer).length) > limit) break;
+    for await (const chunk of trial) {
+      if ((bytes += (chunk as Buffer).length) > limit) break;
+      timer?.reached(0, undefined);
+    }
   } catch (error) {
+    if (error instanceof OutOfTime) throw error;
     throw (error as NodeJS.ErrnoException).code === 'Z_BUF_ERROR'
       ? refusal('is cut off', 'Copy it again, or check what is left of it: gzip -dc FILE | faultline check - ...')
       : refusal(`is damaged (${messageOf(error)})`, 'Copy it again, or compress the history again.');
@@ -40,5 +50,9 @@ export async function* unpacked(source: AsyncIterable<Uint8Array>, name: string)
   for (const chunk of packed)
     if ((unread += chunk.length) > 0 && chunk.subarray(-unread).some((byte) => byte !== 0))
       throw refusal('is followed by other data', 'Compress the whole history again.');
-  yield* unpack() as AsyncIterable<Buffer>;
+  let done = 0;
+  for await (const chunk of unpack() as AsyncIterable<Buffer>) {
+    timer?.reached((done += chunk.length), bytes);
+    yield chunk;
+  }
 }

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { FaultlineError, messageOf } from '../../src/errors.js';
+import { step, type ReadTimer } from './read-timer.js';
 
 /** Longer events and lines are rejected, because they could exhaust memory. */
 export const MAX_EVENT_BYTES = 64 * 1024 * 1024;
@@ -40,6 +41,15 @@ export async function* readLines(chunks: AsyncIterable<Uint8Array>, file: string
     yield lines;
   }
   if (tail !== '') yield [{ text: bareLine(tail), number, terminated: false }];
+}
+
+/** The events in a batch of `readLines`. Only its first line can be longer than a chunk. */
+export function eachLine<T>(
+  lines: readonly Line[],
+  timer: ReadTimer | undefined,
+  read: (line: Line) => T | undefined,
+): T[] {
+  return step(timer, lines[0]?.text.length ?? 0, 'bytes', () => lines.flatMap((line) => read(line) ?? []));
 }
 
 /** Drops a carriage return at the end of a line, and the byte order mark of a file that began there. */

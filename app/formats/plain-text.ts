@@ -3,6 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { FaultlineError } from '../../src/errors.js';
 import { encodingOf } from '../../src/text-file.js';
 import { encodingError, NEWLINE, RETURN, wholeCharacters } from './lines.js';
+import type { ReadTimer } from './read-timer.js';
 
 type Chunks = AsyncIterable<Uint8Array>;
 
@@ -36,10 +37,10 @@ const OTHER_TEXTS: typeof OTHER_FILES = [
  * Unpacks gzip, decodes UTF-16, drops a byte order mark and turns a lone CR into LF. Each chunk of the result is valid
  * UTF-8 by itself. Throws FaultlineError `history-format` or `history-encoding` (usage) for anything but text.
  */
-export async function* plainText(source: Chunks, name: string): AsyncGenerator<Buffer> {
+export async function* plainText(source: Chunks, name: string, timer?: ReadTimer): AsyncGenerator<Buffer> {
   let { head, all } = await peeked(source, HEAD_BYTES);
   if (head.toString('latin1', 0, 2) === GZIP)
-    ({ head, all } = await peeked((await import('./gzip.js')).unpacked(all, name), HEAD_BYTES));
+    ({ head, all } = await peeked((await import('./gzip.js')).unpacked(all, name, timer), HEAD_BYTES));
   const other = otherFile(head, name);
   if (other !== undefined) throw other;
   const encoding = encodingOf(head);

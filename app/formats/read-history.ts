@@ -1,8 +1,10 @@
-import { createReadStream } from 'node:fs';
+import { constants, createReadStream, openSync, statSync } from 'node:fs';
+import { Socket } from 'node:net';
 import type { Key, Op, ProcessId } from '../../src/history/op.js';
-import { readLines, unreadableError, type Line } from './lines.js';
+import { eachLine, readLines, unreadableError, type Line } from './lines.js';
 import { tornLine } from './json-error.js';
 import { plainText } from './plain-text.js';
+import type { ReadTimer } from './read-timer.js';
 import { EventOrder, type OrderWatch } from './event-order.js';
 import { assertCompletes, assertInOrder, parseOpLine, type LinePlace, type OpLine } from './parse-op.js';
 import { mayBeClient, type ReadOp } from '../../src/history/table/index.js';
@@ -28,11 +30,12 @@ export interface ReadResult {
 export async function readHistory(
   source: string | AsyncIterable<Uint8Array | string>,
   name = typeof source === 'string' ? source : 'standard input',
+  timer?: ReadTimer,
 ): Promise<ReadResult> {
   const ops: Op[] = [];
   const reader = new OpReader(name);
-  for await (const batch of reader.batches(plainText(chunksOf(source, name), name)))
-    for (const op of batch) ops.push(op);
+  const chunks = timer?.timed(chunksOf(source, name), sizeOf(source)) ?? chunksOf(source, name);
+  for await (const batch of reader.batches(plainText(chunks, name, timer), timer)) for (const op of batch) ops.push(op);
   return { ops, torn: reader.torn, renumbered: reader.renumbered };
 }
 
@@ -41,26 +44,45 @@ export async function* readBatches(
   chunks: AsyncIterable<Uint8Array>,
   name: string,
   onTorn: (torn: ReadResult['torn']) => void,
-  watch?: OrderWatch,
+  watch?: OrderWatch & { readonly timer?: ReadTimer | undefined },
 ): AsyncGenerator<readonly Op[]> {
   const reader = new OpReader(name, new Map(), new EventOrder(watch));
-  yield* reader.batches(chunks);
+  yield* reader.batches(chunks, watch?.timer);
   onTorn(reader.torn);
 }
 
 const CHUNK_BYTES = 256 * 1024;
 
+/** The size of a file, or undefined for a pipe. Throws FaultlineError `history-file` (usage). */
+export function sizeOf(source: string | AsyncIterable<unknown>): number | undefined {
+  if (typeof source !== 'string') return undefined;
+  try {
+    const stats = statSync(source);
+    return stats.isFile() ? stats.size : undefined;
+  } catch (error) {
+    throw unreadableError(source, error);
+  }
+}
+
 /** The bytes of a file or stream. Throws FaultlineError `history-file` (usage). */
 export async function* chunksOf(
   source: string | AsyncIterable<Uint8Array | string>,
   name: string,
+  mayGiveUp = false,
 ): AsyncGenerator<Uint8Array> {
   try {
-    const chunks = typeof source === 'string' ? createReadStream(source, { highWaterMark: CHUNK_BYTES }) : source;
+    const chunks = typeof source === 'string' ? streamOf(source, mayGiveUp) : source;
     for await (const chunk of chunks) yield typeof chunk === 'string' ? Buffer.from(chunk) : (chunk as Uint8Array);
   } catch (error) {
     throw unreadableError(name, error);
   }
+}
+
+/** A process cannot exit while one of its threads waits for a named pipe. Linux can poll one instead. */
+function streamOf(path: string, mayGiveUp: boolean): AsyncIterable<Buffer> {
+  if (!mayGiveUp || process.platform !== 'linux' || !statSync(path).isFIFO())
+    return createReadStream(path, { highWaterMark: CHUNK_BYTES });
+  return new Socket({ fd: openSync(path, constants.O_RDONLY | constants.O_NONBLOCK), writable: false });
 }
 
 /** Turns lines into events, one after the other. */
@@ -80,8 +102,8 @@ class OpReader {
     this.#open = open;
   }
 
-  async *batches(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<readonly Op[]> {
-    for await (const lines of readLines(chunks, this.#file)) yield lines.flatMap((line) => this.#read(line) ?? []);
+  async *batches(chunks: AsyncIterable<Uint8Array>, timer?: ReadTimer): AsyncGenerator<readonly Op[]> {
+    for await (const lines of readLines(chunks, this.#file)) yield eachLine(lines, timer, (line) => this.#read(line));
   }
 
   /** Returns undefined for a blank or truncated line. */

@@ -1,6 +1,7 @@
 import { FaultlineError } from '../../src/errors.js';
 import type { Op, ProcessId } from '../../src/history/op.js';
 import type { Order, Stamp } from './event-order.js';
+import { step, type ReadTimer } from './read-timer.js';
 
 type Batches = AsyncIterable<readonly Op[]>;
 
@@ -19,16 +20,22 @@ const [BEGINS, ENDS_AND_BEGINS, ENDS] = [0, 1, 2];
  * time that each event has in the file while `batches` is read. Any order but that of the lines holds all events in
  * memory, and throws FaultlineError `history-unsortable` (usage) if they have no such order.
  */
-export async function* reordered(batches: Batches, stamps: Stamp[], order: Order, name: string): Batches {
+export async function* reordered(
+  batches: Batches,
+  stamps: Stamp[],
+  order: Order,
+  name: string,
+  timer?: ReadTimer,
+): Batches {
   let [index, latest] = [0, 0];
   const placed = (op: Op): Op => ({ ...op, index: index++, time: (latest = op.time > latest ? op.time : latest) });
   const ops: Op[] = [];
   for await (const batch of batches) {
     if (order !== 'lines') for (const op of batch) ops.push(op);
-    else yield batch.map(placed);
+    else yield step(timer, batch.length, 'events', () => batch.map(placed));
     if (order === 'lines') stamps.length = 0;
   }
-  if (order !== 'lines') yield sorted(ops, stamps, order, name).map(placed);
+  if (order !== 'lines') yield step(timer, ops.length, 'events', () => sorted(ops, stamps, order, name).map(placed));
 }
 
 function sorted(ops: readonly Op[], stamps: readonly Stamp[], field: keyof Stamp, name: string): readonly Op[] {

@@ -1,22 +1,26 @@
 /** The checkers for history files. Separate from built-ins.ts so that `check` loads no cluster, system or nemesis. */
 import { MODELS, type ModelRow } from '../../checkers/model-table.js';
+import type { Limits } from '../../checkers/shared/budget.js';
+import type { Deadline } from '../../src/time/deadline.js';
 
 export { checkHistory } from '../../checkers/check-history.js';
 export type { AnyModel } from '../../checkers/linearizable/model.js';
 export { models, ownName, TRANSACTION_MODELS } from '../../checkers/linearizable/models/index.js';
 export { modelFor, MODELS, PROMISES, promisesOf, type Guarantee, type ModelRow } from '../../checkers/model-table.js';
 export { assertShapes } from '../../checkers/misreading/shapes.js';
+export { outOfTime } from '../../checkers/shared/budget.js';
 export { evidenceIn, unjudgedWords, type Evidence } from '../../checkers/stats/evidence.js';
 
 /** What a file can be checked as: the built-in models, and the workloads of the loaded plug-ins. */
 export const fileModels: Record<string, ModelRow> = { ...MODELS };
 
 /** Limits of the checkers. */
-export interface JudgeLimits {
-  readonly timeLimitMs: number;
-  readonly memoryLimitBytes: number;
+export interface JudgeLimits extends Limits {
   /** False if nothing will show the `details` of the result. */
   readonly details?: boolean;
 }
+
+/** The limits for a history whose time is running. */
+export type TimedLimits = JudgeLimits & { readonly deadline: Deadline };
 
 export const DEFAULT_LIMITS: JudgeLimits = { timeLimitMs: 60_000, memoryLimitBytes: 2 * 1024 ** 3 };

@@ -2,6 +2,8 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { usageError } from '../../src/options/option-spec.js';
 import { messageOf } from '../../src/errors.js';
+import { deadlineIn, ifLate, leavingTime, msLeft, until } from '../../src/time/deadline.js';
+import { ReadTimer } from '../formats/read-timer.js';
 import { FORMATS } from '../formats/formats.js';
 import { openHistory, type OpenOptions } from '../formats/import/open-history.js';
 import { answeredBy, isClientOp, type Op, type Operation, type ProcessId } from '../../src/history/op.js';
@@ -12,6 +14,8 @@ import { eventsNamed, examplesFirst, operationAt, simplestFirst } from '../share
 import type { StoredResults } from '../store/schema.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
+
+const NO_TIME = 'no time was left to draw a page (--time-limit)';
 
 /**
  * Throws a usage error if the path exists (files are never overwritten) or its folder does not. Call it before the
@@ -38,6 +42,7 @@ export async function writeExplanation(
   options: ExplainOptions,
   context: CliContext,
   history?: { readonly file: string; readonly format: Omit<OpenOptions, 'name'> },
+  deadline = deadlineIn(Infinity),
 ): Promise<void> {
   // Loaded on demand: most checks explain nothing.
   const { MOST_KEYS, parseExplained } = await import('../report/explain/explained.js');
@@ -48,7 +53,9 @@ export async function writeExplanation(
   if (explained.length + findings.length === 0) {
     const why = ('checkers' in results ? results.verdict === 'valid' : results.valid === true)
       ? 'the history is valid, so there is nothing to explain'
-      : '--explain draws the operations that prove a violation, and none were found';
+      : msLeft(deadline) <= 0
+        ? NO_TIME
+        : '--explain draws the operations that prove a violation, and none were found';
     notice(context, `faultline: ${why}; ${path} was not written`);
     return;
   }
@@ -60,8 +67,10 @@ export async function writeExplanation(
     ),
     ...walked.flatMap(eventsNamed),
   ]);
-  const operations = history === undefined ? [] : await operationsIn(history.file, history.format, events);
-  const page =
+  const timer = new ReadTimer(leavingTime(deadline, 0));
+  const read = history && (await operationsIn(history.file, { ...history.format, timer }, events).catch(ifLate));
+  const operations = read ?? [];
+  const page = until(deadline, () =>
     explained.length > 0
       ? explainHtml(
           explained.map((one) => timed(one, operations)),
@@ -69,7 +78,11 @@ export async function writeExplanation(
         )
       : walked.length > 0
         ? walkHtml(walked, { ...options, operations, remarks: remarksOf(results) })
-        : findingsHtml(findings, { ...options, operations });
+        : findingsHtml(findings, { ...options, operations }),
+  );
+  if (page === undefined) return notice(context, `faultline: ${NO_TIME}; ${path} was not written`);
+  if (history !== undefined && read === undefined)
+    notice(context, `faultline: ${path} lacks details such as times and nodes; to get them, raise --time-limit`);
   const { createFile } = await import('../store/replace-file.js');
   try {
     createFile(path, page);

@@ -24,6 +24,8 @@ export interface CliContext {
   /** The width of the terminal, or else COLUMNS, or else a default. */
   readonly columns: number;
   readonly stdin: NodeJS.ReadableStream;
+  /** How long the command has been running, in milliseconds, if it has its own process. */
+  uptimeMs?(): number;
 }
 
 /** The width that COLUMNS asks for, if it is a positive whole number. */

@@ -1,6 +1,7 @@
-import type { Anomaly, Checker, CheckResult, History } from '../../src/index.js';
-import { plural, showCount } from '../../src/internal.js';
+import type { Anomaly, Checker, CheckResult, History, Operation } from '../../src/index.js';
+import { ifTimeAllows, OutOfTime, plural, showCount } from '../../src/internal.js';
 import { fewCommits } from '../shared/aborts.js';
+import { unexplained } from '../shared/budget.js';
 import { finalPhaseOf } from '../shared/final-phase.js';
 import { findingOf, flawsOf, wrongBalance, type Flaw } from './findings.js';
 import { ledgerOf, type Ledger, type Reading } from './ledger.js';
@@ -29,7 +30,7 @@ function check(history: History, init: unknown, mayOverdraw: boolean): CheckResu
   const final = finalPhaseOf(history);
   const anomalies: Anomaly[] = [];
   const wrong = new Set<Reading>();
-  for (const operations of history.byKey().values()) {
+  const judge = (operations: readonly Operation[]): void => {
     const ledger = ledgerOf(operations, init);
     ledgers.push(ledger);
     const flawed = new Map<Flaw, Reading[]>();
@@ -40,11 +41,15 @@ function check(history: History, init: unknown, mayOverdraw: boolean): CheckResu
         wrong.add(reading);
       }
     for (const [flaw, readings] of flawed) anomalies.push(findingOf(flaw, readings, ledger));
-    if (flawed.size > 0) continue;
+    if (flawed.size > 0) return;
     const finals = ledger.readings.filter(({ operation }) => final.includes(operation));
     const found = wrongBalance(finals, final, ledger);
     anomalies.push(...found);
     if (found.length > 0) for (const reading of finals) wrong.add(reading);
+  };
+  if (ifTimeAllows(() => [...history.byKey().values()].map(judge)) === undefined) {
+    if (wrong.size === 0) throw new OutOfTime();
+    if (anomalies.length === 0) anomalies.push(unexplained('A read showed impossible balances.'));
   }
   const reads = ledgers.flatMap(({ readings }) => readings).length;
   const transfers = ledgers.flatMap((ledger) => ledger.transfers.map(({ operation }) => operation));

@@ -41,6 +41,7 @@ export function consistency({ level, init }: ConsistencyOptions): Checker {
       const options = {
         initial: init === undefined ? context.initial : init,
         timeLimitMs: context.timeLimitMs,
+        deadline: context.deadline,
         memoryLimitBytes: context.memoryLimitBytes,
         isRun: context.nodes.length > 0,
       };

@@ -9,7 +9,7 @@ import type { Steps } from './steps.js';
  */
 export function isLinearizable({ steps, versions }: Steps, budget: Budget): boolean {
   const operations = steps.map(({ operation }) => operation);
-  const limits = { timeLimitMs: remainingMs(budget), memoryLimitBytes: budget.memoryBytes };
+  const limits = { timeLimitMs: remainingMs(budget), memoryLimitBytes: budget.memoryBytes, deadline: budget.end };
   const options = { ...limits, initial: versions[0]?.value, explain: false };
   return (
     keepsSessions(operations) && checkTable(tableOf(operations), 'cas-register', options, budget.clock).valid === true

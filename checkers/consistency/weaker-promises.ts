@@ -1,5 +1,6 @@
 import { tableOf, type Clock, type Operation, type Verdict } from '../../src/index.js';
-import { budgetOf, type Budget } from '../shared/budget.js';
+import { ifTimeAllows } from '../../src/internal.js';
+import { budgetOf, type Budget, type Limits } from '../shared/budget.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { listOf } from '../shared/words.js';
 import { GUARANTEES, LEVELS, type Guarantee, type Level, type LevelResult } from './levels.js';
@@ -12,6 +13,7 @@ export interface PromiseOptions {
   /** The state of a key that was never written. Defaults to null. */
   readonly initial?: unknown;
   readonly timeLimitMs: number;
+  readonly deadline?: Limits['deadline'];
   /** Defaults to 512 MiB. */
   readonly memoryLimitBytes?: number;
   /** The verdict on linearizability, if known. `true` implies every weaker promise. */
@@ -61,7 +63,8 @@ export function judgeLevel(level: Level, operations: readonly Operation[], optio
   if (result.anomalies.length === 0) return result;
   // Sequential consistency is not checked key by key, and stops at the first kind of violation.
   const { extent = { unit: 'key', affected: new Set(result.anomalies.flatMap(({ key }) => key ?? [])).size } } = result;
-  return { ...result, extent, anomalies: result.anomalies.map(typeSlips(tableOf(operations), options.initial)) };
+  const anomalies = ifTimeAllows(() => result.anomalies.map(typeSlips(tableOf(operations), options.initial)));
+  return { ...result, extent, anomalies: anomalies ?? result.anomalies };
 }
 
 function judgeAll(operations: readonly Operation[], options: PromiseOptions): Readonly<Record<Level, LevelResult>> {
@@ -90,8 +93,8 @@ function judgeAll(operations: readonly Operation[], options: PromiseOptions): Re
   return { sequential: found, cache, ...guarantees };
 }
 
-function budgetFor({ timeLimitMs, memoryLimitBytes = MEMORY_BYTES, clock }: PromiseOptions): Budget {
-  return budgetOf({ timeLimitMs, memoryLimitBytes }, clock);
+function budgetFor({ timeLimitMs, memoryLimitBytes = MEMORY_BYTES, deadline, clock }: PromiseOptions): Budget {
+  return budgetOf({ timeLimitMs, memoryLimitBytes, deadline }, clock);
 }
 
 function implied<L extends Level>(by: string, levels: readonly L[]): Readonly<Record<L, LevelResult>> {

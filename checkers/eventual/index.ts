@@ -13,6 +13,7 @@ import {
 import { orList, phaseStart, plural, showMs } from '../../src/internal.js';
 import { lossBrief, lossesOf, tellLoss } from '../lost/losses.js';
 import type { Finding } from '../shared/brief.js';
+import { explainedInTime } from '../shared/budget.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { listOf, showOperation } from '../shared/words.js';
 import { isDone, readerOf, settingOf, type Context } from './final-reads.js';
@@ -86,40 +87,44 @@ export function checkEventual(history: History, model: EventualModel, context: C
     .flatMap(({ key, lost: elements = [] }) => elements.map((element) => ({ ...element, key })))
     .sort((a, b) => a.add.completion.index - b.add.completion.index);
   const partial = judged.reduce((sum, part) => sum + (part.partial ?? 0), 0);
-  const losses = lossesOf(lost, healing.faults, history).map((loss): Finding => {
-    const story = tellLoss(loss);
-    const message = hasTimes ? story : story.replace(/ (at|between \S+ s and) \S+ s\b/, '');
-    return {
-      kind: 'lost-acknowledged',
-      message,
-      ...lossBrief(loss),
-      culprit: loss.example.read.invoke.index,
-      ops: loss.ops,
-    };
-  });
   const broken = judged.filter(({ subject, findings }) => subject.impossible.length + findings.length > 0);
-  const slips = broken.some(({ subject }) => subject.impossible.length > 0)
-    ? typeSlips(tableOf(operations), context.initial)
-    : undefined;
   const waited = `the nodes had ${showMs(patience / NS_PER_MS)} to catch up`;
-  const tooSoon = !hasMarks && !run && { advice: `If the last reads only came too soon: ${lowered(READ_AGAIN)}` };
-  const advised = (finding: Finding): Finding => ({
-    ...finding,
-    ...tooSoon,
-    ...(run && { message: `${finding.message} After the last fault and the last write, ${waited}.` }),
-    // For a loss, the system may know the setting that prevents it.
-    ...(run && finding.kind.endsWith('-disagree') && { advice: WAIT_LONGER }),
-  });
-  const anomalies = [
-    ...broken.slice(0, MAX_KEYS).flatMap(({ key, subject, findings }) =>
-      [
-        // A client that returns another type makes every write look lost, so these findings lead.
-        ...subject.impossible.map((finding) => ({ ...(slips?.(finding) ?? finding), rank: -1 })),
-        ...findings.map(advised),
-      ].map((finding) => ({ ...finding, ...(key !== undefined && { key }) })),
-    ),
-    ...losses.map(advised),
-  ];
+  const explain = (): readonly Finding[] => {
+    const losses = lossesOf(lost, healing.faults, history).map((loss): Finding => {
+      const story = tellLoss(loss);
+      const message = hasTimes ? story : story.replace(/ (at|between \S+ s and) \S+ s\b/, '');
+      return {
+        kind: 'lost-acknowledged',
+        message,
+        ...lossBrief(loss),
+        culprit: loss.example.read.invoke.index,
+        ops: loss.ops,
+      };
+    });
+    const slips = broken.some(({ subject }) => subject.impossible.length > 0)
+      ? typeSlips(tableOf(operations), context.initial)
+      : undefined;
+    const tooSoon = !hasMarks && !run && { advice: `If the last reads only came too soon: ${lowered(READ_AGAIN)}` };
+    const advised = (finding: Finding): Finding => ({
+      ...finding,
+      ...tooSoon,
+      ...(run && { message: `${finding.message} After the last fault and the last write, ${waited}.` }),
+      // For a loss, the system may know the setting that prevents it.
+      ...(run && finding.kind.endsWith('-disagree') && { advice: WAIT_LONGER }),
+    });
+    return [
+      ...broken.slice(0, MAX_KEYS).flatMap(({ key, subject, findings }) =>
+        [
+          // A client that returns another type makes every write look lost, so these findings lead.
+          ...subject.impossible.map((finding) => ({ ...(slips?.(finding) ?? finding), rank: -1 })),
+          ...findings.map(advised),
+        ].map((finding) => ({ ...finding, ...(key !== undefined && { key }) })),
+      ),
+      ...losses.map(advised),
+    ];
+  };
+  const anomalies =
+    broken.length + lost.length === 0 ? [] : explainedInTime('The history is not eventually consistent.', explain);
 
   const visibleMs = visibleMsOf(lags, parts, setting);
   const unread = [...new Set(parts.flatMap(({ ending, acknowledged }) => (acknowledged > 0 ? ending.unread : [])))];

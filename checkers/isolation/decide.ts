@@ -1,5 +1,5 @@
 import type { Verdict } from '../../src/index.js';
-import type { Transactions } from '../../src/internal.js';
+import { ifTimeAllows, type Transactions } from '../../src/internal.js';
 import { atMost, expired, limitHit, remainingMs, type Budget, type Limit } from '../shared/budget.js';
 import { chainsOf, linkUpdates, type Chains } from './chains.js';
 import { classify } from './classify.js';
@@ -89,9 +89,27 @@ class Judge {
   }
 
   decide(sequence: readonly IsolationLevel[]): Decision {
-    const { ruledOut } = this.#tally;
     const verdicts = this.#verdicts;
-    for (const level of ruledOut) this.#record(level, false);
+    const coverage = coverageOf(this.#history, this.#updateChains);
+    for (const level of this.#tally.ruledOut) this.#record(level, false);
+    const levelsNow = () =>
+      Object.fromEntries(
+        ISOLATION_LEVELS.map((level) => [level, verdicts.get(level) ?? 'unknown']),
+      ) as Decision['levels'];
+    // If this is interrupted, the verdicts so far stand.
+    const groups = ifTimeAllows(() => {
+      this.#judgeAll(sequence);
+      const levels = levelsNow();
+      for (const cycle of this.#cycles) this.#tally.addCycle(classify(this.#history, cycle, levels));
+      return this.#tally.groups();
+    });
+    const levels = levelsNow();
+    const limit = levels[this.#promise] !== 'unknown' ? undefined : groups === undefined ? 'time' : this.#limit;
+    return { levels, groups: groups ?? [], coverage, ...(limit && { limit }) };
+  }
+
+  #judgeAll(sequence: readonly IsolationLevel[]): void {
+    const verdicts = this.#verdicts;
     // Reads that are wrong by themselves must not hide the cycles among the others.
     if (verdicts.get('read-committed') === false && implies(this.#promise, 'read-committed'))
       this.#judge('read-committed', this.#promise === 'read-committed' ? this.#full() : this.#brief());
@@ -100,16 +118,6 @@ class Judge {
       if (level === this.#promise) this.#judgePromise();
       else this.#settle(level, this.#brief());
     }
-    const entries = ISOLATION_LEVELS.map((level) => [level, verdicts.get(level) ?? 'unknown']);
-    const levels = Object.fromEntries(entries) as Decision['levels'];
-    for (const cycle of this.#cycles) this.#tally.addCycle(classify(this.#history, cycle, levels));
-    const limit = verdicts.get(this.#promise) === 'unknown' ? this.#limit : undefined;
-    return {
-      levels,
-      groups: this.#tally.groups(),
-      coverage: coverageOf(this.#history, this.#updateChains),
-      ...(limit && { limit }),
-    };
   }
 
   /** If a brief search leaves the promise open, the stronger levels get half of the time: they have fewer orders. */
@@ -164,6 +172,7 @@ class Judge {
     const level = beginning !== undefined && beginning.closing.length > 0 ? beginning : build();
     const isPromised = implies(this.#promise, name);
     if (level.closing.length > 0 && !isPromised) return false;
+    if (level.closing.length > 0) this.#record(name, false);
     const enough = name === this.#promise ? CYCLES : isPromised ? CYCLES / 10 : 1;
     const cycles =
       level.closing.length > 0 ? shortCycles(level) : searchOrders(level, enough, this.#limiter(name, effort));

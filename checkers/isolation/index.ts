@@ -1,11 +1,11 @@
 import { FaultlineError, pairFaults, type Checker, type CheckResult, type OpTable } from '../../src/index.js';
-import { transactionsOf, transactionTable, type Transactions } from '../../src/internal.js';
+import { ifTimeAllows, transactionsOf, transactionTable, type Transactions } from '../../src/internal.js';
 import { checkHistory } from '../check-history.js';
 import type { CheckOptions } from '../linearizable/judge.js';
 import { modelOf, type TransactionModel } from '../linearizable/models/index.js';
 import { withMonitor } from '../linearizable/monitor.js';
 import { withoutLosses } from '../lost/symptoms.js';
-import { budgetOf } from '../shared/budget.js';
+import { budgetOf, inTime, within } from '../shared/budget.js';
 import { detailsByGroup } from './by-group.js';
 import { decideIsolation } from './decide.js';
 import type { Decision } from './decision.js';
@@ -33,8 +33,8 @@ export function isolation({ model, level, init }: IsolationOptions): Checker {
     description: `Transactions keep an isolation level, here ${level}. ${LEVEL_SENTENCES[level]}`,
     judges: 'safety',
     model: modelOf(model),
-    check: async (history, { initial, timeLimitMs, memoryLimitBytes }) => {
-      const options = { initial: init === undefined ? initial : init, timeLimitMs, memoryLimitBytes };
+    check: async (history, { initial, timeLimitMs, memoryLimitBytes, deadline }) => {
+      const options = { initial: init === undefined ? initial : init, timeLimitMs, memoryLimitBytes, deadline };
       const table = transactionTable(history.clientOperations(), { hasLists: model === 'list-append', ...options });
       const firstFault = pairFaults(history.operations).faults[0]?.start.invoke.index;
       const result = await judged(table, model, level, { ...options, firstFault }, async (error) => {
@@ -43,7 +43,7 @@ export function isolation({ model, level, init }: IsolationOptions): Checker {
         const reason = { kind: 'repeated-values', message: error.message, advice: error.hint ?? '' } as const;
         return { valid: 'unknown', summary: error.message, anomalies: [], reason };
       });
-      return withoutLosses(result, history);
+      return within(budgetOf(options), () => withoutLosses(result, history)) ?? result;
     },
   };
   return level === STRICT ? withMonitor(checker, modelOf(model), init) : checker;
@@ -60,11 +60,13 @@ export async function checkTransactions(
   promise: IsolationLevel | undefined,
   options: CheckOptions,
 ): Promise<CheckResult> {
-  const result = await judged(table, model, promise, options, async (error, { hasTime }) => {
-    const found = hasTime ? await searched(table, model, options) : undefined;
-    if (found !== undefined && (found.valid === true || (promise ?? STRICT) === STRICT)) return found;
-    throw error;
-  });
+  const result = await inTime(options, () =>
+    judged(table, model, promise, options, async (error, { hasTime }) => {
+      const found = hasTime ? await searched(table, model, options) : undefined;
+      if (found !== undefined && (found.valid === true || (promise ?? STRICT) === STRICT)) return found;
+      throw error;
+    }),
+  );
   if (result.valid !== false || result.details?.levels === undefined) return result;
   return promise === undefined ? withRemark(result, 'no --promise was given') : result;
 }
@@ -91,7 +93,10 @@ async function judged(
   const decision = decideIsolation(transactions, level, budgetOf(options));
   if ('repeated' in decision) return ifRepeated(repeatedError(transactions, decision), transactions);
   const worded = isolationResult(transactions, decision, level, options.firstFault);
-  const result = withTypeSlips(worded, transactions, options.initial);
+  const result =
+    worded.valid !== false
+      ? worded
+      : (ifTimeAllows(() => withTypeSlips(worded, transactions, options.initial)) ?? worded);
   const details = { model, operations: table.size, ...detailsByGroup(table, result.anomalies), ...result.details };
   return unlessNothingSeen({ ...result, details }, decision);
 }

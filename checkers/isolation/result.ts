@@ -1,6 +1,7 @@
 /** Puts a decision into words and data for the console, the reports and `--json`. */
 import type { Anomaly, AnomalyEdge, CheckResult, Figure, UnknownReason } from '../../src/index.js';
 import { andList, plural, showCount, showTime, type Transactions } from '../../src/internal.js';
+import { explainedInTime } from '../shared/budget.js';
 import { eventsOf } from '../shared/words.js';
 import type { Coverage, Decision, Dependency, Violation, ViolationGroup } from './decision.js';
 import { reasonOf, withCases } from './explain-edge.js';
@@ -35,15 +36,21 @@ export function isolationResult(
   const isMisnamed = promise === 'repeatable-read' && levels['snapshot-isolation'] === true;
   // A lost update is easiest to grasp if both transactions read the same state.
   const effort = (scene: Scene): number => Number(scene.rivalRead() === undefined);
-  const findings = groups.flatMap((group) =>
-    group.examples
-      .map((violation) => ({
-        scene: new Scene(transactions, violation),
-        tally: tallyOf(transactions, group, firstFault),
-      }))
-      .sort((a, b) => effort(a.scene) - effort(b.scene)),
-  );
   const advice = isMisnamed && { advice: SQL_NAME };
+  let cycles: readonly unknown[] = [];
+  const explain = (): readonly Anomaly[] => {
+    const findings = groups.flatMap((group) =>
+      group.examples
+        .map((violation) => ({
+          scene: new Scene(transactions, violation),
+          tally: tallyOf(transactions, group, firstFault),
+        }))
+        .sort((a, b) => effort(a.scene) - effort(b.scene)),
+    );
+    cycles = findings.flatMap(({ scene }) => (scene.cycle.length === 0 ? [] : [cycleData(scene)]));
+    return findings.map(({ scene, tally }, i) => ({ ...anomalyOf(scene, promise), tally, rank: i + 1, ...advice }));
+  };
+  const anomalies = valid === false ? explainedInTime(`The history breaks ${name}.`, explain) : explain();
   const committed = plural(coverage.committed, 'committed transaction');
   const [summary, remark] =
     valid === true
@@ -57,17 +64,11 @@ export function isolationResult(
   return {
     valid,
     summary,
-    anomalies: findings.map(({ scene, tally }, i) => ({ ...anomalyOf(scene, promise), tally, rank: i + 1, ...advice })),
+    anomalies,
     ...(valid === 'unknown' && { reason: whyUnknown(decision, name) }),
     extent: { unit: 'transaction', remarks: [remark ?? [], kept ?? none, missing].flat() },
     figures: figuresOf(coverage),
-    details: {
-      level: promise,
-      levels,
-      strongest,
-      cycles: findings.flatMap(({ scene }) => (scene.cycle.length === 0 ? [] : [cycleData(scene)])),
-      coverage,
-    },
+    details: { level: promise, levels, strongest, cycles, coverage },
   };
 }
 
@@ -171,8 +172,10 @@ function whyUnknown({ limit, coverage }: Decision, level: string): UnknownReason
     kind: `${limit}-limit`,
     brief: `The check of ${level} ran out of ${limit === 'time' ? 'time' : 'memory'}.`,
     message:
-      `No read shows the order of ${plural(coverage.openPairs, 'pair')} of writes. The search neither found an ` +
-      'order that keeps the level, nor ruled out all of them.',
+      coverage.openPairs === 0
+        ? 'The dependencies between the transactions had not all been examined.'
+        : `No read shows the order of ${plural(coverage.openPairs, 'pair')} of writes. The search neither found an ` +
+          'order that keeps the level, nor ruled out all of them.',
     advice:
       `Run faultline check with a higher ${setting}, or record a history that shows the order: read each register ` +
       'before writing it, and each list at the end.',

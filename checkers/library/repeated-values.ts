@@ -4,6 +4,18 @@ import type { Coverage, Decision } from '../isolation/decision.js';
 import { ISOLATION_LEVELS } from '../isolation/levels.js';
 import { STRICT } from '../isolation/names.js';
 
+const NO_COVERAGE: Coverage = {
+  ...{ committed: 0, failed: 0, unknown: 0, reads: 0, readsOfOthers: 0 },
+  ...{ keys: 0, unknownButSeen: 0, keysReadLast: 0, openPairs: 0, missingAppends: 0 },
+};
+
+/** What is known if a check had to be interrupted. */
+export const NO_LEVELS = {
+  levels: Object.fromEntries(ISOLATION_LEVELS.map((level) => [level, 'unknown'])) as Decision['levels'],
+  strongest: [],
+  coverage: NO_COVERAGE,
+};
+
 /** What the verdict of the search for a strictly serializable order says about all levels. */
 export function decisionBySearch(
   transactions: Transactions,
@@ -26,8 +38,6 @@ function coverageOf({ size, outcome, firstStep, isWrite, key, value }: Transacti
       if (lastWriter.get(key[step]) !== row && (value[step] as number) >= 0) readsOfOthers++;
     }
   }
-  return {
-    ...{ committed: count('ok'), failed: count('fail'), unknown: count('info'), reads, readsOfOthers },
-    ...{ keys: lastWriter.size, unknownButSeen: 0, keysReadLast: 0, openPairs: 0, missingAppends: 0 },
-  };
+  const outcomes = { committed: count('ok'), failed: count('fail'), unknown: count('info') };
+  return { ...NO_COVERAGE, ...outcomes, reads, readsOfOthers, keys: lastWriter.size };
 }

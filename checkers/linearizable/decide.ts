@@ -61,9 +61,16 @@ const LONGEST_PIECE = 2048;
 
 /**
  * Decides one object by search, with look-ahead if the model supports it. When the search stalls, it tries pieces of
- * the history in isolation. This refutes most invalid histories locally, however long they are.
+ * the history in isolation. This refutes most invalid histories locally, however long they are. `onInvalid` is
+ * called before the proof is explained.
  */
-export function decide(history: ObjectHistory, context: Context, budget: Budget, explain = true): Decision {
+export function decide(
+  history: ObjectHistory,
+  context: Context,
+  budget: Budget,
+  explain = true,
+  onInvalid?: () => void,
+): Decision {
   const classified = classify(history, context.kinds);
   const line = layOut(classified, { begin: 0, end: history.positions });
   const search = new Search(line, context.kinds, context.states, [startOf(context)], true);
@@ -75,11 +82,13 @@ export function decide(history: ObjectHistory, context: Context, budget: Budget,
     if (outcome === 'time' || outcome === 'memory' || outcome === 'heap')
       return { ...found, valid: 'unknown', limit: outcome };
     if (outcome === 'invalid' && !explain) return { ...found, valid: false, stuck: undefined };
+    if (outcome === 'invalid') onInvalid?.();
     const op = line.op[line.returns[search.deepest] as number] as number;
     const piece =
       impossiblePiece(classified, context, (history.ret[op] as number) + 1, patience, budget) ??
       (outcome === 'invalid' ? { begin: 0, end: history.positions } : undefined);
     if (piece === undefined) continue;
+    if (outcome !== 'invalid') onInvalid?.();
     const stuck = explain ? stuckAt(classified, context, piece, budget, { search, line }) : undefined;
     return { ...found, ordered: stuck?.steps ?? search.deepest, valid: false, stuck };
   }

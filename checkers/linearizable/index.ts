@@ -33,6 +33,7 @@ export function linearizable({ model, init }: LinearizableOptions): Checker {
       checkHistory(tableOf(history.clientOperations()), chosen, {
         initial: init === undefined ? context.initial : init,
         timeLimitMs: context.timeLimitMs,
+        deadline: context.deadline,
         memoryLimitBytes: context.memoryLimitBytes,
         isRun: context.nodes.length > 0,
       }),

@@ -15,6 +15,8 @@ export type Outcome = 'valid' | 'invalid' | 'stalled' | Limit;
  * last two groups, ordinary operations come first, then overwrites, then indeterminate operations.
  */
 const TIERS = 7;
+/** With many open operations, a configuration is costly. The limits are then checked after this many slots. */
+const SLOTS_PER_CHECK = 2 ** 22;
 
 /**
  * Searches depth-first for an order, using just-in-time linearization (Lowe, "Testing for linearizability", CCPE 29(4),
@@ -103,7 +105,15 @@ export class Search {
   /** Runs the search. Returns `stalled` after `stallAfter` configurations without progress; call again to resume. */
   run(budget: Budget, stallAfter: number): Outcome {
     this.#progressAt = this.visited;
+    const slots = this.#moves.length;
+    let work = 0;
     while (this.#depth > 0) {
+      if ((work += slots) > SLOTS_PER_CHECK) {
+        work = 0;
+        const objectBytes = this.#states.bytes + this.#uses.bytes;
+        const limit = limitHit(budget, objectBytes, this.#visited.bytes + this.#stack.byteLength);
+        if (limit !== undefined) return limit;
+      }
       this.#pop();
       let worthIt: boolean;
       // Simplifying may also discharge the next completion.
@@ -114,17 +124,13 @@ export class Search {
       if (!worthIt) continue;
       this.#id = this.#visited.add(this.#at, 0);
       if (this.#id < 0) continue;
-      this.#expand();
+      work += slots * this.#expand();
       const step = this.#at[STEP] as number;
       if (step > this.deepest) {
         this.deepest = step;
         this.#progressAt = this.#visited.size;
       }
-      if (this.#visited.size % CHECK_EVERY === 0) {
-        const objectBytes = this.#states.bytes + this.#uses.bytes;
-        const limit = limitHit(budget, objectBytes, this.#visited.bytes + this.#stack.byteLength);
-        if (limit !== undefined) return limit;
-      }
+      if (this.#visited.size % CHECK_EVERY === 0) work = SLOTS_PER_CHECK + 1;
       if (this.#visited.size - this.#progressAt > stallAfter && this.#depth > 0) return 'stalled';
     }
     return 'invalid';
@@ -203,8 +209,8 @@ export class Search {
     }
   }
 
-  /** Pushes every configuration that one operation leads to, the most promising on top. */
-  #expand(): void {
+  /** Pushes every configuration that one operation leads to, the most promising on top. Returns their number. */
+  #expand(): number {
     const target = this.#line.returns[this.#at[STEP] as number] as number;
     const count = this.#gather(target);
     for (let tier = TIERS - 1; tier >= 0; tier--) {
@@ -216,6 +222,7 @@ export class Search {
     // A free operation need not be seen to take effect.
     if ((((this.#at[free] as number) >>> (slot & 31)) & 1) === 1)
       this.#use(this.#push(this.#at[STATE] as number, -1), slot);
+    return count;
   }
 
   /** Collects the moves that are possible now, in order of completion. */

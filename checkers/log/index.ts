@@ -20,6 +20,7 @@ import { lossesOf, type LostElement } from '../lost/losses.js';
 import { orderOf } from '../shared/sorted.js';
 import { otherTypesOf, typeQuestion } from '../shared/type-slips.js';
 import { showSpan, showValue } from '../shared/words.js';
+import { explainedInTime } from '../shared/budget.js';
 import { Flaws } from './flaws.js';
 import { Ledger, NEVER, NONE } from './ledger.js';
 import { Replay } from './replay.js';
@@ -107,12 +108,14 @@ export function checkLog(table: OpTable, promise: Delivery, { initial, nemesisTr
   const summed = (text: string): string => [text, ...remarks].join('; ');
   const slip = flaws.counts.has('unexpected-element') ? typeSlipIn(ledger) : undefined;
   if (forbidden.length > 0 && slip === undefined) {
-    const anomalies = forbidden.flatMap(({ kind, rank, tally, title }) => {
-      const examples = flaws.examples.get(kind)?.map((describe) => describe());
-      return (examples ?? lossesIn(ledger, flaws.lost, words, gone === 0 ? 'lost' : 'lost before any read')).map(
-        (one) => ({ ...one, rank, tally, title }),
-      );
-    });
+    const anomalies = explainedInTime(`The log breaks ${promise.name}.`, () =>
+      forbidden.flatMap(({ kind, rank, tally, title }) => {
+        const examples = flaws.examples.get(kind)?.map((describe) => describe());
+        return (examples ?? lossesIn(ledger, flaws.lost, words, gone === 0 ? 'lost' : 'lost before any read')).map(
+          (one) => ({ ...one, rank, tally, title }),
+        );
+      }),
+    );
     return { ...facts, valid: false, summary: summed(andList(forbidden.map(({ text }) => text))), anomalies };
   }
   const reason = slip ?? doubtOf(ledger, confirmed, read, promise.losesNothing ? flaws.unread : []);

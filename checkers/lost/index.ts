@@ -2,6 +2,7 @@ import {
   canonical,
   tableOf,
   type CheckContext,
+  type Anomaly,
   type Checker,
   type CheckResult,
   type History,
@@ -11,6 +12,7 @@ import {
 } from '../../src/index.js';
 import { plural } from '../../src/internal.js';
 import { explainedOperation, type Explained } from '../linearizable/explanation.js';
+import { explainedInTime } from '../shared/budget.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { lossBrief, lossesOf, tellLoss, type Loss, type LostElement } from './losses.js';
 import { lostInTransactions } from './transactions.js';
@@ -41,20 +43,24 @@ function check(history: History, { nemesisTraits }: CheckContext): CheckResult {
   const elements = [...(additions.length > 0 ? lostElements(history) : []), ...transactions.elements].sort(
     (a, b) => (a.add.completion?.index ?? 0) - (b.add.completion?.index ?? 0),
   );
-  const losses = lossesOf(elements, faultsOf(history, nemesisTraits).faults, history);
-  const slips = typeSlips(tableOf(additions.length > 0 ? history.clientOperations() : []), undefined);
-  const anomalies = losses.map((loss) =>
-    slips({
-      kind: 'lost-acknowledged',
-      message: tellLoss(loss),
-      brief: lossBrief(loss).brief,
-      ops: loss.ops,
-      culprit: loss.example.read.invoke.index,
-      ...(loss.example.step && { title: 'lost write', tally: plural(elements.length, 'write') }),
-    }),
-  );
-  const [largest] = losses;
-  const explained = largest && explanationOf(largest, anomalies[0]?.message ?? '', history);
+  let explained: Explained | undefined;
+  const explain = (): readonly Anomaly[] => {
+    const losses = lossesOf(elements, faultsOf(history, nemesisTraits).faults, history);
+    const slips = typeSlips(tableOf(additions.length > 0 ? history.clientOperations() : []), undefined);
+    const anomalies = losses.map((loss) =>
+      slips({
+        kind: 'lost-acknowledged',
+        message: tellLoss(loss),
+        brief: lossBrief(loss).brief,
+        ops: loss.ops,
+        culprit: loss.example.read.invoke.index,
+        ...(loss.example.step && { title: 'lost write', tally: plural(elements.length, 'write') }),
+      }),
+    );
+    const [largest] = losses;
+    explained = largest && explanationOf(largest, anomalies[0]?.message ?? '', history);
+    return anomalies;
+  };
   return {
     valid: elements.length === 0,
     summary:
@@ -62,7 +68,7 @@ function check(history: History, { nemesisTraits }: CheckContext): CheckResult {
         ? `no acknowledged ${noun} was lost (${plural(total, noun)})`
         : `${elements.length} of ${plural(total, `acknowledged ${noun}`)} ` +
           `${elements.length === 1 ? 'is' : 'are'} missing from the final reads`,
-    anomalies,
+    anomalies: elements.length === 0 ? [] : explainedInTime(`An acknowledged ${noun} was lost.`, explain),
     extent: { unit: 'write', total, affected: elements.length, state: 'lost' },
     details: { acknowledged: total, lost: elements.length, ...(explained && { explained }) },
   };

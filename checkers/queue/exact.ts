@@ -1,5 +1,6 @@
 /** Lets the linearizable models of queues judge the histories of brokers, which end with a drain. */
 import { OUTCOME, tableOf, type CheckResult, type Operation, type OpTable } from '../../src/index.js';
+import { inTime, type Limits } from '../shared/budget.js';
 import { drainsInBatches } from './index.js';
 import { Findings } from './findings.js';
 import { drained, Messages } from './messages.js';
@@ -7,23 +8,27 @@ import { reorderedIn } from './reordered.js';
 
 const AGAIN = 'A broker may deliver a message again. To count that and still find losses, use --model queue.';
 
-/** `check` judges enqueues and dequeues. `initial` is the number of elements that each queue begins with. */
+/** `check` judges enqueues and dequeues. */
 export async function checkExactQueue(
   table: OpTable,
-  { isFifo, initial }: { readonly isFifo: boolean; readonly initial: number },
+  isFifo: boolean,
+  options: Limits & { readonly initial?: unknown },
   check: (table: OpTable) => Promise<CheckResult>,
 ): Promise<CheckResult> {
   const hasDrains = table.names.includes('drain');
-  const result = await check(hasDrains ? withoutDrains(table, initial) : table);
+  const initial = Array.isArray(options.initial) ? options.initial.length : 0;
+  const result = await (hasDrains ? inTime(options, () => check(withoutDrains(table, initial))) : check(table));
   const anomalies = result.anomalies.map((anomaly) =>
     /^(duplicate-delivery|\w+-twice)$/.test(anomaly.kind) ? { ...anomaly, advice: AGAIN } : anomaly,
   );
   if (!hasDrains || !isFifo || result.valid === false) return { ...result, anomalies };
   // The dequeues of a drain overlap, so their order has not been checked yet.
-  const messages = new Messages(table);
-  const reordered = new Findings(table, messages, 'fifo').reordered(reorderedIn(table, messages, 'fifo', false));
-  if (reordered.length === 0) return result;
-  return { valid: false, summary: 'a drain returned messages out of order', anomalies: reordered };
+  return inTime(options, () => {
+    const messages = new Messages(table);
+    const reordered = new Findings(table, messages, 'fifo').reordered(reorderedIn(table, messages, 'fifo', false));
+    if (reordered.length === 0) return result;
+    return { valid: false, summary: 'a drain returned messages out of order', anomalies: reordered };
+  });
 }
 
 /** A drain stands for a dequeue of each of its messages and one that finds nothing, each at some time during it. */

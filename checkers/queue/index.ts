@@ -1,6 +1,7 @@
 import {
   canonical,
   FaultlineError,
+  type Anomaly,
   type CheckContext,
   type Checker,
   type CheckResult,
@@ -10,6 +11,7 @@ import {
 import { isRunnerNote, plural, showCount } from '../../src/internal.js';
 import { parseDelivery, type Delivery } from '../delivery/promises.js';
 import { clockOf, delayFigures, fullTable } from '../delivery/scene.js';
+import { explainedInTime } from '../shared/budget.js';
 import { fatesOf, type Fates } from './fates.js';
 import { Findings } from './findings.js';
 import { Messages, NONE } from './messages.js';
@@ -60,14 +62,6 @@ export function checkQueue(table: OpTable, promise: Delivery, options: QueueOpti
   const { acknowledged, redelivered, repeated } = totals;
   const { lost, notRedelivered, duplicates, unexpected, excused } = fates;
 
-  const findings = new Findings(table, messages, name, options.nemesisTraits);
-  const anomalies = [
-    ...(losesNothing ? findings.lost(fates) : []),
-    ...findings.unexpected(unexpected),
-    ...(losesNothing ? findings.notRedelivered(notRedelivered) : []),
-    ...(repeatsNothing ? findings.duplicates(duplicates) : []),
-    ...findings.reordered(reordered),
-  ];
   const confirmed = plural(acknowledged, 'confirmed message');
   const gone = lost.length + notRedelivered.length;
   const violations = [
@@ -80,6 +74,17 @@ export function checkQueue(table: OpTable, promise: Delivery, options: QueueOpti
     ...counted(repeatsNothing ? duplicates.length : 0, 'came more than once'),
     ...counted(reordered.length, 'came out of order'),
   ];
+  const explain = (): readonly Anomaly[] => {
+    const findings = new Findings(table, messages, name, options.nemesisTraits);
+    return [
+      ...(losesNothing ? findings.lost(fates) : []),
+      ...findings.unexpected(unexpected),
+      ...(losesNothing ? findings.notRedelivered(notRedelivered) : []),
+      ...(repeatsNothing ? findings.duplicates(duplicates) : []),
+      ...findings.reordered(reordered),
+    ];
+  };
+  const anomalies = violations.length === 0 ? [] : explainedInTime(`The queue breaks ${name}.`, explain);
   const shared = repeatsNothing ? sharedIn(messages) : 0;
   const allowed = [
     ...counted(losesNothing ? 0 : gone + fates.hidden + fates.postponed + fates.unseen, 'did not come'),

@@ -1,6 +1,6 @@
 import { getHeapStatistics } from 'node:v8';
-import { NS_PER_MS, realClock, type CheckResult, type Clock } from '../../src/index.js';
-import { deadlineIn, msLeft, until, type Deadline } from '../../src/internal.js';
+import { NS_PER_MS, realClock, type Anomaly, type CheckResult, type Clock } from '../../src/index.js';
+import { beforeDeadline, deadlineIn, ifLate, ifTimeAllows, msLeft, until, type Deadline } from '../../src/internal.js';
 
 /** The limits of a check, or of one of its stages. */
 export interface Limits {
@@ -18,7 +18,7 @@ export interface Budget {
   readonly memoryBytes: number;
   /** The original time limit, for the summary. */
   readonly timeMs: number;
-  /** The end of all work on the history. Undefined if `clock` does not show real time. */
+  /** The end of all work on the history. Without one, nothing is interrupted. */
   readonly end?: Deadline | undefined;
 }
 
@@ -33,17 +33,15 @@ let heapBytes: number | undefined;
 /** Configurations that a search visits between two calls of limitHit. */
 export const CHECK_EVERY = 256;
 
-const REAL_CLOCK = realClock();
-
 /** A budget that starts now. */
-export function budgetOf({ timeLimitMs, memoryLimitBytes, deadline }: Limits, clock = REAL_CLOCK): Budget {
+export function budgetOf({ timeLimitMs, memoryLimitBytes, deadline }: Limits, clock = realClock()): Budget {
   const ms = Math.min(timeLimitMs, deadline === undefined ? Infinity : msLeft(deadline));
   return {
     clock,
     deadline: clock.now() + ms * NS_PER_MS,
     memoryBytes: memoryLimitBytes,
     timeMs: deadline?.limitMs ?? timeLimitMs,
-    end: clock === REAL_CLOCK ? (deadline ?? deadlineIn(timeLimitMs)) : undefined,
+    end: deadline,
   };
 }
 
@@ -59,13 +57,33 @@ export function within<T>({ end }: Budget, work: () => T): T | undefined {
 
 /** Runs a check, which is unknown if it has to be interrupted. Of an asynchronous one, only the start can be. */
 export function inTime<R>(limits: Limits, check: () => R): R | CheckResult {
-  const budget = budgetOf(limits);
-  return within(budget, check) ?? outOfTime(budget.timeMs);
+  const { deadline } = withDeadline(limits);
+  try {
+    return beforeDeadline(deadline, check);
+  } catch (error) {
+    return ifLate(error) ?? outOfTime(deadline.limitMs);
+  }
 }
 
 export function outOfTime(limitMs: number, what = 'the check'): CheckResult {
   const message = `${what} had not ended within ${limitMs / 1000} s`;
   return { valid: 'unknown', summary: `undecided: ${message}`, anomalies: [], reason: { kind: 'time-limit', message } };
+}
+
+/** The findings of a proved violation. If there is no time to explain it, there is one that only states it. */
+export function explainedInTime(brief: string, explain: () => readonly Anomaly[]): readonly Anomaly[] {
+  return ifTimeAllows(explain) ?? [unexplained(brief)];
+}
+
+export function unexplained(brief: string): Anomaly & { readonly brief: string } {
+  const advice = 'The violation is proved, but there was no time to explain it. To see why, raise --time-limit.';
+  return {
+    kind: 'unexplained-violation',
+    brief,
+    message: `${brief} The time limit was reached before it could be explained.`,
+    ops: [],
+    advice,
+  };
 }
 
 /** Returns the same budget with at most `ms` milliseconds left. */

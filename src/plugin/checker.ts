@@ -2,6 +2,7 @@ import type { Key, Op, Verdict } from '../history/op.js';
 import type { TraitsByNemesis } from '../history/harm.js';
 import type { History } from '../history/history.js';
 import type { Timing } from '../history/rounds.js';
+import type { Deadline } from '../time/deadline.js';
 import type { SequentialModel } from './model.js';
 
 /** A checker's finding, as data for the console, a report or a ticket. */
@@ -140,7 +141,10 @@ export interface CheckResult {
 export interface CheckContext {
   /** The state of a key that was never written. */
   readonly initial?: unknown;
+  /** The time that is left for this checker. Soon after, it is stopped, and its verdict is unknown. */
   readonly timeLimitMs: number;
+  /** The same as a point in time, for the built-in checkers. */
+  readonly deadline?: Deadline | undefined;
   readonly memoryLimitBytes: number;
   /** The names of the nodes. Empty for a history without a plan. */
   readonly nodes: readonly string[];

@@ -3,6 +3,7 @@ import { isOperationRecord, type Fields } from '../fields.js';
 import { EventOrder, ORDER_HINT, type OrderWatch } from '../event-order.js';
 import type { Key, Op, ProcessId } from '../../../src/history/op.js';
 import { isNamedClient, type IsOperation, type ReadOp } from '../../../src/history/table/index.js';
+import type { ReadTimer } from '../read-timer.js';
 import { eventOf } from './event-of.js';
 import type { ForeignEvent } from './foreign-event.js';
 import { keyedEvent } from './keyed-event.js';
@@ -28,6 +29,7 @@ export interface ImportOptions extends OrderWatch {
   readonly keyed?: boolean;
   /** Identifies clients among named processes. Without it, no named process is a client. */
   readonly isOperation?: IsOperation;
+  readonly timer?: ReadTimer | undefined;
 }
 
 /**

@@ -3,7 +3,8 @@ import type { Op } from '../../../src/history/op.js';
 import type { Order, OrderWatch, Stamp } from '../event-order.js';
 import { unreadableError } from '../lines.js';
 import { isPlain, peeked, plainText } from '../plain-text.js';
-import { chunksOf, type ReadResult } from '../read-history.js';
+import { chunksOf, sizeOf, type ReadResult } from '../read-history.js';
+import type { ReadTimer } from '../read-timer.js';
 import type { IsOperation } from '../../../src/history/table/index.js';
 import { detectFormat, formatIn, FORMATS, SAMPLE_BYTES, type HistoryFormat } from '../formats.js';
 
@@ -19,6 +20,8 @@ export interface OpenOptions extends Pick<OrderWatch, 'onDoubt'> {
   readonly order?: Order;
   /** Identifies clients among named processes. */
   readonly isOperation?: IsOperation;
+  /** Makes reading throw OutOfTime at its deadline. */
+  readonly timer?: ReadTimer | undefined;
   /** Called after each chunk with the number of bytes read and the total, if known. */
   readonly onProgress?: (bytes: number, total: number | undefined) => void;
 }
@@ -43,24 +46,19 @@ export async function openHistory(
   source: string | AsyncIterable<Uint8Array | string>,
   options: OpenOptions,
 ): Promise<OpenedHistory> {
-  const total = typeof source === 'string' ? sizeOf(source) : undefined;
-  const chunks = plainText(counted(chunksOf(source, options.name), options, total), options.name);
+  const total = sizeOf(source);
+  const { timer } = options;
+  const raw = chunksOf(source, options.name, timer?.excusesWaiting === false);
+  const chunks = plainText(counted(timer?.timed(raw, total) ?? raw, options, total), options.name, timer);
   const { format, all } = await detected(chunks, options);
   let torn: ReadResult['torn'];
   const { name, order } = options;
   const stamps: Stamp[] = [];
   const how = { ...options, source: name, ...(order && { onStamp: (stamp: Stamp) => stamps.push(stamp) }) };
   const read = await FORMATS[format].open(all, how, (line) => (torn = line));
-  const batches = order === undefined ? read : (await import('../reorder.js')).reordered(read, stamps, order, name);
+  const batches =
+    order === undefined ? read : (await import('../reorder.js')).reordered(read, stamps, order, name, timer);
   return { format, batches, torn: () => torn };
-}
-
-function sizeOf(path: string): number {
-  try {
-    return statSync(path).size;
-  } catch (error) {
-    throw unreadableError(path, error);
-  }
 }
 
 async function* counted(

@@ -1,6 +1,7 @@
 /** What the readers of JSON arrays and EDN share: their events may span lines and chunks. */
 import type { Op } from '../../../src/history/op.js';
 import { MAX_EVENT_BYTES, MAX_EVENT_TEXT } from '../lines.js';
+import { step, type ReadTimer } from '../read-timer.js';
 import { formatError, type Place } from './text-error.js';
 
 const [NEWLINE, QUOTE, SEMICOLON, BACKSLASH] = [0x0a, 0x22, 0x3b, 0x5c];
@@ -20,6 +21,7 @@ export async function* piecewise(
   chunks: AsyncIterable<Uint8Array>,
   events: PieceEvents,
   name: string,
+  timer?: ReadTimer,
 ): AsyncGenerator<readonly Op[]> {
   let [piece, bytes, held] = ['', 0, 0];
   for await (const chunk of chunks) {
@@ -27,13 +29,14 @@ export async function* piecewise(
     bytes += chunk.length;
     // An unfinished event is tried again only when it has doubled, which keeps the time linear.
     if (bytes < held && held + bytes <= MAX_EVENT_BYTES) continue;
-    yield [...events.feed(piece, false)];
+    yield step(timer, held + bytes, 'bytes', () => [...events.feed(piece, false)]);
     [piece, bytes, held] = ['', 0, Buffer.byteLength(events.held)];
     if (held <= MAX_EVENT_BYTES) continue;
     const hint = 'Shorten its value, or look for a bracket or quote that is not closed.';
     throw formatError(name, events.begins, `an event is longer than ${MAX_EVENT_TEXT}`, hint);
   }
-  yield [...events.feed(piece, true)];
+  // The end of a file of whole operations releases all its events.
+  yield step(timer, Infinity, 'bytes', () => [...events.feed(piece, true)]);
 }
 
 /** Returns the offset after the first bracket that closes all those opened since `start`, or -1. It builds nothing. */

@@ -3,6 +3,8 @@ import { TRANSACTION } from '../../../src/history/changes.js';
 import { exactNumber } from '../../../src/history/exact-number.js';
 import type { Op } from '../../../src/history/op.js';
 import { readLines } from '../lines.js';
+import { step } from '../read-timer.js';
+import type { ImportOptions } from './assemble.js';
 import { formatError } from './text-error.js';
 
 type Step = readonly [f: string, key: number, value: number];
@@ -22,17 +24,20 @@ const AWDIT_HINT = 'A step has two integers, as in "w 7 1". Dashes end a transac
 const BATCH = 8192;
 
 /** The text format of Plume, PolySI and IsoVista. Throws FaultlineError `history-format` (usage). */
-export async function* plumeEvents(chunks: AsyncIterable<Uint8Array>, source: string): AsyncGenerator<readonly Op[]> {
+export async function* plumeEvents(
+  chunks: AsyncIterable<Uint8Array>,
+  { source, timer }: ImportOptions,
+): AsyncGenerator<readonly Op[]> {
   const sessions: Sessions = new Map();
   const known = new Map<string, Transaction>();
   await eachLine(chunks, source, (text, line) => {
     const [, f = '', key = '', value = '', session, id] = PLUME.exec(text) ?? [];
     if (id === undefined) throw formatError(source, { line }, unexpected('r(…) or w(…)', text), PLUME_HINT);
     const process = Number(session);
-    const step: Step = [f, exactNumber(key), exactNumber(value)];
+    const one: Step = [f, exactNumber(key), exactNumber(value)];
     // Aborted steps do not say which of them belong together.
-    if (id === '-1') return void begin(sessions, process, 'fail').steps.push(step);
-    if (f === 'w' && step[2] === 0) {
+    if (id === '-1') return void begin(sessions, process, 'fail').steps.push(one);
+    if (f === 'w' && one[2] === 0) {
       // Some files begin by writing the initial state.
       if (sessions.get(process)?.some(({ type }) => type === 'ok') !== true) return;
       const hint = 'Write only other values, each once per key. Only the first steps of a session may write 0.';
@@ -41,13 +46,16 @@ export async function* plumeEvents(chunks: AsyncIterable<Uint8Array>, source: st
     const name = `${process} ${id}`;
     const transaction = known.get(name) ?? begin(sessions, process, 'ok');
     known.set(name, transaction);
-    transaction.steps.push(step);
+    transaction.steps.push(one);
   });
-  yield* interleaved(sessions);
+  yield* interleaved(sessions, timer);
 }
 
 /** The format of AWDIT's tests. Throws FaultlineError `history-format` (usage). */
-export async function* awditEvents(chunks: AsyncIterable<Uint8Array>, source: string): AsyncGenerator<readonly Op[]> {
+export async function* awditEvents(
+  chunks: AsyncIterable<Uint8Array>,
+  { source, timer }: ImportOptions,
+): AsyncGenerator<readonly Op[]> {
   const sessions: Sessions = new Map();
   let process = 0;
   let open: Transaction | undefined;
@@ -60,7 +68,7 @@ export async function* awditEvents(chunks: AsyncIterable<Uint8Array>, source: st
       if (text.startsWith('=')) process++;
     } else throw formatError(source, { line }, unexpected('a step, "-----" or "====="', text), AWDIT_HINT);
   });
-  yield* interleaved(sessions);
+  yield* interleaved(sessions, timer);
 }
 
 async function eachLine(
@@ -88,14 +96,16 @@ function begin(sessions: Sessions, process: number, type: Transaction['type']): 
  * Lists the transactions as if all sessions had run for the same time. No verdict depends on this order, but the
  * checker's guesses about the order of writes start from it.
  */
-function* interleaved(sessions: Sessions): Generator<readonly Op[]> {
-  const all = [...sessions.values()]
-    .flatMap((session) => session.map((transaction, i) => ({ transaction, at: i / session.length })))
-    .sort((a, b) => a.at - b.at);
+function* interleaved(sessions: Sessions, timer: ImportOptions['timer']): Generator<readonly Op[]> {
+  const all = step(timer, Infinity, 'events', () =>
+    [...sessions.values()]
+      .flatMap((session) => session.map((transaction, i) => ({ transaction, at: i / session.length })))
+      .sort((a, b) => a.at - b.at),
+  );
   for (let from = 0; from < all.length; from += BATCH)
     yield all.slice(from, from + BATCH).flatMap(({ transaction: { process, type, steps } }, i): readonly Op[] => {
       const index = 2 * (from + i);
-      const asked = steps.map((step) => (step[0] === 'r' ? ['r', step[1], null] : step));
+      const asked = steps.map((one) => (one[0] === 'r' ? ['r', one[1], null] : one));
       return [
         { index, time: index, process, type: 'invoke', f: TRANSACTION, value: asked },
         { index: index + 1, time: index + 1, process, type, f: TRANSACTION, value: type === 'ok' ? steps : asked },

@@ -1,7 +1,9 @@
 import { EXIT } from '../../../src/errors.js';
 import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
+import type { CheckResult } from '../../../src/plugin/checker.js';
 import { NS_PER_MS, realClock } from '../../../src/time/clock.js';
+import { deadlineIn, leavingTime, until } from '../../../src/time/deadline.js';
 import {
   checkerOf,
   judge,
@@ -10,8 +12,9 @@ import {
   type CheckerOutcome,
   type Judgement,
 } from '../../registry/built-ins.js';
-import { DEFAULT_LIMITS, type JudgeLimits } from '../../registry/models.js';
+import { DEFAULT_LIMITS, outOfTime, type JudgeLimits } from '../../registry/models.js';
 import { defined } from '../../shared/defined.js';
+import { resultAnswer } from '../../shared/result-answer.js';
 import { lookUp } from '../../shared/suggest.js';
 import type { StoredChecker, StoredPlan, StoredResults } from '../../store/schema.js';
 import { livenessBoundOf } from '../../store/timing.js';
@@ -41,7 +44,9 @@ export async function judgeRun(
   limits: JudgeLimits = DEFAULT_LIMITS,
 ): Promise<StoredResults> {
   const clock = realClock();
-  const history = History.from(ops);
+  const { deadline = deadlineIn(limits.timeLimitMs) } = limits;
+  const history = until(deadline, () => History.from(ops));
+  if (history === undefined) return unjudgedRun(facts, outOfTime(limits.timeLimitMs));
   const workload = lookUp('workload', plan.workload, workloads);
   const checkers = [
     ...promisedCheckers(workload, plan.promise),
@@ -55,6 +60,7 @@ export async function judgeRun(
   const livenessBoundMs = livenessBoundOf(plan, latestRound(ops));
   const judgement = await judge(checkers, history, {
     ...limits,
+    deadline: leavingTime(deadline, ops.length),
     nodes: Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`),
     nemeses: plan.nemeses,
     optionalNemeses: optionalNemeses(plan, history),
@@ -76,8 +82,10 @@ export async function judgeRun(
     verdict: verdictOf(judgement, goneIn(ops) !== undefined),
     ...(judgement.kind === undefined ? {} : { kind: judgement.kind }),
     checkers: judgement.outcomes.map(storedChecker),
-    operations: operationCounts(history.clientOperations()),
-    figures: figuresOf(history, judgement),
+    ...(until(deadline, () => ({
+      operations: operationCounts(history.clientOperations()),
+      figures: figuresOf(history, judgement),
+    })) ?? { operations: [] }),
     livenessBoundMs,
     events: ops.length,
     faults: [...faults],
@@ -104,6 +112,20 @@ export async function judgeRun(
     verdict,
     ...(await headlineOf(plan, { results, history, readLogs: facts.readLogs })),
     ...details,
+  };
+}
+
+/** The results of a run whose checkers had no time to begin. */
+export function unjudgedRun(
+  { runId, nodes, troubles, interrupted, durationMs }: RunOutcome & Pick<RunFacts, 'runId' | 'durationMs'>,
+  result: CheckResult,
+): StoredResults {
+  const { sentence: headline, cause, advice } = resultAnswer(result);
+  return {
+    ...{ format: 1, runId, verdict: 'unknown', headline, ...defined({ cause, advice }), kind: 'safety' },
+    checkers: [storedChecker({ name: 'time-limit', judges: 'safety', status: 'judged', result })],
+    ...{ operations: [], events: 0, faults: [], leaderChanges: 0, nodes: [...nodes], troubles: [...troubles] },
+    ...{ interrupted, durationMs, checkMs: 0 },
   };
 }
 

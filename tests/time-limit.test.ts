@@ -1,0 +1,110 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { Scene } from '../checkers/isolation/explain-scene.js';
+import { checkIsolation, checkLinearizable, registerModel } from '../checkers/library.js';
+import { Findings } from '../checkers/queue/findings.js';
+import { Trials } from '../app/cli/check-trials.js';
+import { lines, run, scratchFolder } from './command.js';
+
+const { folder, file } = scratchFolder();
+const call = (f: string, value: unknown, result = value, process = 0): string[] => [
+  JSON.stringify({ process, type: 'invoke', f, value }),
+  JSON.stringify({ process, type: 'ok', f, value: result }),
+];
+const GOOD = lines(...call('write', 1), ...call('read', null, 1));
+const STALE = lines(...call('write', 1), ...call('write', 2), ...call('read', null, 1));
+const REGISTER = ['--model', 'register'];
+const SPENT = { uptimeMs: () => 70_000 };
+
+/** Returns a function that makes ten minutes pass at once. */
+function clockToSkip(): () => void {
+  const real = process.hrtime.bigint.bind(process.hrtime);
+  let skipped = 0n;
+  vi.spyOn(process.hrtime, 'bigint').mockImplementation(() => real() + skipped);
+  return () => void (skipped += 600n * 10n ** 9n);
+}
+
+/** Ends the work as the watchdog does when the time is up. */
+function interrupt(): never {
+  throw Object.assign(new Error('timed out'), { code: 'ERR_SCRIPT_EXECUTION_TIMEOUT' });
+}
+
+afterEach(() => vi.restoreAllMocks());
+
+describe('the time limit of faultline check', () => {
+  it.each([
+    ['scanned', [file('a.ndjson', GOOD)], ''],
+    ['sorted', [file('b.ndjson', GOOD), '--order', 'lines'], ''],
+    ['piped', ['-'], GOOD],
+    ['packed', ['-'], gzipSync(GOOD)],
+  ])('covers the reading of a %s history', async (_, argv, stdin) => {
+    const { code, out } = await run(['check', ...argv, ...REGISTER, '--json'], stdin, {}, SPENT);
+    expect(code).toBe(2);
+    expect(JSON.parse(out)).toMatchObject({
+      valid: 'unknown',
+      reason: { kind: 'time-limit', message: expect.stringMatching(/^after 60 s \(--time-limit\), .* read/) as string },
+    });
+  });
+
+  it('starts anew for each file', async () => {
+    const files = [file('c.ndjson', GOOD), file('d.ndjson', GOOD)];
+    const { out } = await run(['check', ...files, ...REGISTER, '--json'], '', {}, SPENT);
+    expect(JSON.parse(out)).toMatchObject([{ valid: 'unknown' }, { valid: true }]);
+  });
+
+  it.each([
+    [[], 0],
+    [['--time-limit', '60s'], 2],
+  ])('with the options %j, a slow pipe ends with %d', async (options, expected) => {
+    const skip = clockToSkip();
+    async function* slowly(): AsyncGenerator<Buffer> {
+      skip();
+      yield Buffer.from(GOOD);
+    }
+    const stdin = slowly() as unknown as NodeJS.ReadableStream;
+    expect((await run(['check', '-', ...REGISTER, ...options], '', {}, { stdin })).code).toBe(expected);
+  });
+
+  it('keeps the verdict if the advice and the page run out of time', async () => {
+    const skip = clockToSkip();
+    vi.spyOn(Trials.prototype, 'onSample').mockImplementation(function (this: Trials, reading) {
+      skip();
+      return this.onWhole(reading, undefined);
+    });
+    const page = join(folder, 'why.html');
+    const zero = file('zero.ndjson', lines(...call('read', null, 0)) + STALE);
+    const { code, out, err } = await run(['check', zero, ...REGISTER, '--explain', page]);
+    expect([code, existsSync(page)]).toEqual([1, false]);
+    expect(out).not.toContain('--init');
+    expect(err).toContain('no time was left to draw a page');
+  });
+
+  it.each([
+    ['queue', [...call('enqueue', 1), ...call('dequeue', null, 2)], 'The queue breaks at-least-once.'],
+    ['list-append', call('txn', [['r', 1, null]], [['r', 1, [7]]]), 'The history breaks strict serializability.'],
+  ])('reports a violation of the model %s that it has no time to explain', async (model, events, headline) => {
+    vi.spyOn(Findings.prototype, 'unexpected').mockImplementation(interrupt);
+    vi.spyOn(Scene.prototype, 'actor').mockImplementation(interrupt);
+    const { code, out } = await run(['check', '-', '--model', model], lines(...events));
+    expect(code).toBe(1);
+    expect(out).toContain(headline);
+    expect(out).toContain('no time to explain it');
+  });
+});
+
+describe('the time limit of the library', () => {
+  it('covers a custom model that never returns', () => {
+    const model = { ...registerModel, name: 'stuck', init: interrupt };
+    expect(checkLinearizable([{ f: 'write', value: 1, start: 0, end: 1 }], model)).toMatchObject({
+      valid: 'unknown',
+      explained: [],
+    });
+  });
+
+  it('covers taking in the history', () => {
+    const history = Array.from({ length: 3000 }, () => new Proxy({} as never, { get: interrupt }));
+    expect(checkIsolation(history)).toMatchObject({ valid: 'unknown', levels: { serializable: 'unknown' } });
+  });
+});
