@@ -35,6 +35,7 @@ export {
   leavingTime,
   OutOfTime,
   msLeft,
+  unlessLate,
   until,
   untilAsync,
   type Deadline,

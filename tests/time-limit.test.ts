@@ -4,6 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Scene } from '../checkers/isolation/explain-scene.js';
 import { checkIsolation, checkLinearizable, registerModel } from '../checkers/library.js';
+import * as explanation from '../checkers/linearizable/explanation.js';
 import { Findings } from '../checkers/queue/findings.js';
 import { Trials } from '../app/cli/check-trials.js';
 import { lines, run, scratchFolder } from './command.js';
@@ -79,6 +80,18 @@ describe('the time limit of faultline check', () => {
     expect([code, existsSync(page)]).toEqual([1, false]);
     expect(out).not.toContain('--init');
     expect(err).toContain('no time was left to draw a page');
+  });
+
+  it.each([
+    ['a linear algorithm', STALE],
+    ['a search', lines(...call('write', 1), ...call('write', 1), ...call('write', 2), ...call('read', null, 1))],
+  ])('reports a violation that %s has proved, and the keys that were not reached', async (_, events) => {
+    vi.spyOn(explanation, 'explainCore').mockImplementation(interrupt);
+    vi.spyOn(explanation, 'explainedByOperations').mockImplementation(interrupt);
+    const ofKey = (key: number): string => events.replaceAll('{', `{"key":${key},`);
+    const { code, out } = await run(['check', '-', ...REGISTER, '--json'], ofKey(1) + ofKey(2));
+    expect(code).toBe(1);
+    expect(JSON.parse(out)).toMatchObject({ extent: { total: 2, affected: 1, undecided: 1 } });
   });
 
   it.each([

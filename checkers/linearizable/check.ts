@@ -1,6 +1,15 @@
 import { mergeVerdicts, tableOf, type CheckResult, type Clock, type Operation, type OpTable } from '../../src/index.js';
 import { plural, showCount } from '../../src/internal.js';
-import { atMost, budgetOf, expired, withDeadline, type Budget } from '../shared/budget.js';
+import {
+  atMost,
+  budgetOf,
+  expired,
+  outOfTime,
+  remainingMs,
+  withDeadline,
+  within,
+  type Budget,
+} from '../shared/budget.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { listOf } from '../shared/words.js';
 import { ignoredResults, Objects, resultsOf, type ObjectHistory } from './object-history.js';
@@ -51,6 +60,9 @@ export async function checkInParallel(
 /** Threads are not worth their start for fewer operations, or if a search of this length gets through half of them. */
 const MIN_FOR_THREADS = 50_000;
 const TRIAL_MS = 500;
+/** From this many keys that are not valid, time is set aside for reporting each. */
+const MANY_FINDINGS = 100;
+const REPORT_MS = 0.1;
 
 /** Splits a table into objects, and immediately decides those that need no general search. */
 class Parts {
@@ -64,6 +76,8 @@ class Parts {
   /** How many keys each algorithm has judged. Only those that are not valid leave a record. */
   readonly #counts: Counts = { unique: 0, quick: 0, search: 0 };
   readonly #notValid: Judged[] = [];
+  /** Whether keys were left unjudged for lack of time. */
+  #isCut = false;
 
   constructor(table: OpTable, model: AnyModel, options: CheckOptions, clock?: Clock) {
     const results = options.results ?? resultsOf(table, model);
@@ -74,12 +88,14 @@ class Parts {
     this.#judge = new Judge(table, model, options, this.#budget);
     const isAuto = options.algorithm !== 'search';
     const plainly = isAuto ? plainProver(this.#objects, model, options.initial, this.#budget) : undefined;
-    for (let key = 0; key < table.keys.length; key++) {
-      if (!this.#objects.has(key)) continue;
-      const algorithm = plainly?.(key);
-      if (algorithm === undefined) this.#judgeQuickly(key, isAuto);
-      else this.#counts[algorithm]++;
-    }
+    this.#stage(() => {
+      for (let key = 0; key < table.keys.length && !this.#isCut; key++) {
+        if (!this.#objects.has(key)) continue;
+        const algorithm = plainly?.(key);
+        if (algorithm === undefined) this.#judgeQuickly(key, isAuto);
+        else this.#counts[algorithm]++;
+      }
+    });
     this.#hard.sort((a, b) => b.history.size - a.history.size || b.key - a.key);
   }
 
@@ -89,7 +105,10 @@ class Parts {
    */
   provesSlow(): boolean {
     const left = (): number => this.#hard.reduce((sum, { history }) => sum + history.size, 0);
-    if (left() < MIN_FOR_THREADS) return false;
+    return left() >= MIN_FOR_THREADS && this.#stage(() => this.#stalls(left)) === true;
+  }
+
+  #stalls(left: () => number): boolean {
     for (let before = Infinity; this.#hard.length > 1 && !expired(this.#budget);) {
       if (2 * left() > before) return true;
       before = left();
@@ -111,16 +130,38 @@ class Parts {
     const found = await inThreads(this.#objects.table, this.#model.name, this.#options, keys);
     if (found === undefined) return;
     for (const judged of found) this.#add(judged);
+    this.#isCut = found.length < keys.length;
     this.#hard.length = 0;
   }
 
   /** Searches the objects that are left, and sums up. */
   result(): CheckResult {
-    for (let next = this.#hard.pop(); next !== undefined; next = this.#hard.pop())
-      this.#add(this.#judge.bySearch(next.history));
-    const slips = typeSlips(this.#objects.table, this.#options.initial);
-    const notValid = this.#notValid.map((judged) => withSlips(judged, slips));
-    return resultOf(notValid, this.#counts, this.#model, this.#objects.table);
+    if (this.#hard.length > 0)
+      this.#stage(() => {
+        for (let next = this.#hard.pop(); next !== undefined && !this.#isCut; next = this.#hard.pop())
+          this.#add(this.#judge.bySearch(next.history));
+      });
+    const { table } = this.#objects;
+    const withTypes = (): readonly Judged[] => {
+      const slips = typeSlips(table, this.#options.initial);
+      return this.#notValid.map((judged) => withSlips(judged, slips));
+    };
+    const notValid = (this.#notValid.length > 0 ? within(this.#budget, withTypes) : undefined) ?? this.#notValid;
+    const keys = table.keys.reduce<number>((sum, _, key) => sum + Number(this.#objects.has(key)), 0);
+    return resultOf(notValid, this.#counts, this.#model, table, {
+      keys,
+      ...(this.#isCut && { cut: outOfTime(this.#budget.timeMs).reason }),
+    });
+  }
+
+  /** Runs a loop over keys. If it is interrupted, what it has judged and proved so far stands. */
+  #stage<T>(work: () => T): T | undefined {
+    const done = this.#isCut ? undefined : within(this.#budget, () => ({ result: work() }));
+    if (done !== undefined) return done.result;
+    if (this.#judge.proved !== undefined) this.#add(this.#judge.proved);
+    this.#judge.proved = undefined;
+    this.#isCut = true;
+    return undefined;
   }
 
   #judgeQuickly(key: number, isAuto: boolean): void {
@@ -133,7 +174,9 @@ class Parts {
 
   #add(judged: Judged): void {
     this.#counts[judged.finding.algorithm]++;
-    if (judged.finding.valid !== true) this.#notValid.push(judged);
+    if (judged.finding.valid === true) return;
+    const count = this.#notValid.push(judged);
+    this.#isCut ||= count >= MANY_FINDINGS && remainingMs(this.#budget) < count * REPORT_MS;
   }
 }
 
@@ -152,14 +195,21 @@ function withSlips(judged: Judged, slips: ReturnType<typeof typeSlips>): Judged 
   };
 }
 
-/** `judged` holds the keys that are not valid. */
-function resultOf(judged: readonly Judged[], counts: Counts, model: AnyModel, table: OpTable): CheckResult {
+/** `judged` holds the keys that are not valid. `cut` says why others may not have been judged. */
+function resultOf(
+  judged: readonly Judged[],
+  counts: Counts,
+  model: AnyModel,
+  table: OpTable,
+  { keys, cut }: { readonly keys: number; readonly cut?: CheckResult['reason'] },
+): CheckResult {
   const operations = table.size;
-  const keys = counts.unique + counts.quick + counts.search;
-  const valid = mergeVerdicts(judged.map(({ finding }) => finding.valid));
+  const unjudged = keys - counts.unique - counts.quick - counts.search;
+  const valid = mergeVerdicts([...judged.map(({ finding }) => finding.valid), cut === undefined || 'unknown']);
   const bad = judged.filter(({ finding }) => finding.valid === false);
-  const reasons = judged.flatMap(({ limit }) => limit ?? []);
-  const limits = reasons.map(({ message }) => message);
+  const open = judged.flatMap(({ limit }) => limit ?? []);
+  const reasons = cut === undefined || (unjudged === 0 && judged.length > 0) ? open : [...open, cut];
+  const limits = reasons.map(({ message = '' }) => message);
   const scope = keys === 1 && table.keys[table.key[0] as number] === undefined ? '' : `${plural(keys, 'key')}, `;
   const size = `${scope}${plural(operations, 'operation')}`;
   const where =
@@ -179,7 +229,7 @@ function resultOf(judged: readonly Judged[], counts: Counts, model: AnyModel, ta
     ...(valid === 'unknown' && reasons[0] && { reason: reasons[0] }),
     // A history without keys is about one object.
     ...(scope !== '' && {
-      extent: { unit: 'key', total: keys, affected: bad.length, undecided: limits.length },
+      extent: { unit: 'key', total: keys, affected: bad.length, undecided: open.length + unjudged },
     }),
     details: {
       model: model.name,

@@ -1,7 +1,7 @@
 import type { Anomaly, Key, Operation, OpTable, Verdict } from '../../src/index.js';
 import { plural, showCount } from '../../src/internal.js';
 import { givenBrief, noOrder, type Finding } from '../shared/brief.js';
-import { atMost, expired, remainingMs, type Budget, type Limit, type Limits } from '../shared/budget.js';
+import { atMost, expired, remainingMs, UNEXPLAINED, type Budget, type Limit, type Limits } from '../shared/budget.js';
 import { eventsOf } from '../shared/words.js';
 import { Accesses } from './accesses.js';
 import { coreAmong, coreBefore, type Core } from './core.js';
@@ -262,7 +262,7 @@ export class Judge {
     const judged = this.#judged(object, thorough);
     if (judged !== undefined) return judged;
     const seen = withoutUnseen(object, this.#model);
-    const decision = decide(seen, this.#context, budget, this.#explains);
+    const decision = decide(seen, this.#context, budget, this.#explains, () => (this.proved = unexplained(base)));
     const found = { ...base, visited: decision.visited };
     if (decision.valid === true) return { finding: { ...found, valid: true } };
     if (decision.valid === 'unknown')
@@ -302,7 +302,7 @@ function unexplained(base: BaseFinding, stuck?: Operation): Judged {
   const message = 'No order of the operations explains their results. The time ran out before the cause was found.';
   const blame =
     stuck === undefined ? { ...givenBrief(message), ops: [] } : { ...noOrder([stuck]), ops: eventsOf([stuck]) };
-  const anomaly = { kind: TOGETHER, message, ...blame, ...keyed(base.key) };
+  const anomaly = { kind: TOGETHER, message, advice: UNEXPLAINED, ...blame, ...keyed(base.key) };
   return { finding: { ...base, valid: false, counterexample: [] }, anomalies: [anomaly] };
 }
 

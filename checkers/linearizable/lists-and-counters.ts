@@ -14,7 +14,7 @@ import {
 } from '../../src/index.js';
 import { plural } from '../../src/internal.js';
 import { interpretedOperations } from '../meaning/index.js';
-import { budgetOf, remainingMs } from '../shared/budget.js';
+import { budgetOf, outOfTime, remainingMs, within } from '../shared/budget.js';
 import { listOf } from '../shared/words.js';
 import { checkOperations } from './check.js';
 import { resultsOf } from './object-history.js';
@@ -86,19 +86,31 @@ export const counter: Checker = {
   },
 };
 
+/** Guarding a key this short by itself would take longer than checking it. */
+const SHORT_KEY = 500;
+
 /** Checks one key at a time, smallest first. Keys share few states, and this way each gets all of the memory. */
 function checkKeys(history: History, modelName: string, context: CheckContext): KeyResults {
   const model = modelOf(modelName);
   const operations = history.clientOperations();
   const results = resultsOf(tableOf(operations.filter(({ invoke }) => model.echoes?.includes(invoke.f))), model);
   const budget = budgetOf(context);
-  const keys = [...history.byKey().values()]
-    .sort((a, b) => a.length - b.length)
-    .map((ofKey) =>
-      interpretedOperations(ofKey, modelName, { ...context, isRun: true }, (meant) =>
-        checkOperations(meant, model, { ...context, timeLimitMs: remainingMs(budget), results, draw: false }),
-      ),
-    );
+  const all = [...history.byKey().values()].sort((a, b) => a.length - b.length);
+  const judged: CheckResult[] = [];
+  const limitsFor = ({ length }: readonly unknown[]) => ({
+    timeLimitMs: remainingMs(budget),
+    deadline: length > SHORT_KEY ? context.deadline : undefined,
+  });
+  // If this is interrupted, the verdicts so far stand.
+  within(budget, () => {
+    for (const ofKey of all)
+      judged.push(
+        interpretedOperations(ofKey, modelName, { ...context, isRun: true }, (meant) =>
+          checkOperations(meant, model, { ...context, ...limitsFor(meant), results, draw: false }),
+        ),
+      );
+  });
+  const keys = all.map((_, i) => judged[i] ?? outOfTime(budget.timeMs));
   const valid = mergeVerdicts(keys.map((key) => key.valid));
   const open = keys.filter((key) => key.valid === 'unknown');
   const affected = keys.filter((key) => key.valid === false).length;

@@ -12,6 +12,8 @@ import {
   ValueTable,
   type Key,
 } from '../../src/index.js';
+import { unlessLate, until } from '../../src/internal.js';
+import { withDeadline } from '../shared/budget.js';
 import type { CheckOptions, Judged } from './judge.js';
 
 /** The input of a worker thread. */
@@ -31,8 +33,8 @@ export type SearchAnswer =
   | { readonly done: true };
 
 /**
- * Searches keys of a table, given by index, in worker threads. Returns their results in the same order, or undefined if
- * there is only one core or no compiled worker.
+ * Searches keys of a table, given by index, in worker threads. Returns the results that came in time, in the same order,
+ * or undefined if there is only one core or no compiled worker.
  */
 export async function inThreads(
   table: OpTable,
@@ -42,37 +44,45 @@ export async function inThreads(
 ): Promise<readonly Judged[] | undefined> {
   const [threads, script] = [Math.min(availableParallelism(), objects.length), workerScript()];
   if (threads < 2 || script === undefined) return undefined;
+  const { deadline } = withDeadline(options);
+  // The workers give up first, then the wait for them, and time is left to sum up.
+  const after = (share: number) => ({ ...deadline, graceMs: share * deadline.graceMs });
+  const shared = until(after(0.1), () => sharedTable(table));
+  if (shared === undefined) return [];
   const task: SearchTask = {
-    table: sharedTable(table),
+    table: shared,
     model,
-    options: { ...options, memoryLimitBytes: options.memoryLimitBytes / threads },
+    options: { ...options, deadline: after(0.4), memoryLimitBytes: options.memoryLimitBytes / threads },
     objects,
     next: new Int32Array(new SharedArrayBuffer(4)),
   };
   const found = new Map<number, Judged>();
   const workers: Worker[] = [];
   try {
-    await Promise.all(
-      Array.from({ length: threads }, () => {
-        const worker = new Worker(script, { workerData: task });
-        workers.push(worker);
-        return new Promise<void>((resolve, reject) => {
-          worker.on('message', (answer: SearchAnswer) => {
-            if ('done' in answer) resolve();
-            else if ('failed' in answer) reject(new Error(answer.failed));
-            else found.set(answer.object, answer.judged);
+    await unlessLate(
+      after(0.6),
+      Promise.all(
+        Array.from({ length: threads }, () => {
+          const worker = new Worker(script, { workerData: task });
+          workers.push(worker);
+          return new Promise<void>((resolve, reject) => {
+            worker.on('message', (answer: SearchAnswer) => {
+              if ('done' in answer) resolve();
+              else if ('failed' in answer) reject(new Error(answer.failed));
+              else found.set(answer.object, answer.judged);
+            });
+            worker.on('error', (error) =>
+              reject(new Error(`a search thread failed: ${messageOf(error)}`, { cause: error })),
+            );
+            worker.on('exit', (code) => reject(new Error(`a search thread exited with code ${code}`)));
           });
-          worker.on('error', (error) =>
-            reject(new Error(`a search thread failed: ${messageOf(error)}`, { cause: error })),
-          );
-          worker.on('exit', (code) => reject(new Error(`a search thread exited with code ${code}`)));
-        });
-      }),
+        }),
+      ),
     );
   } finally {
     await Promise.all(workers.map((worker) => worker.terminate()));
   }
-  return task.objects.map((object) => found.get(object) as Judged);
+  return objects.flatMap((object) => found.get(object) ?? []);
 }
 
 /** Finds the compiled worker script, either next to this file or, when running from source, in dist. */

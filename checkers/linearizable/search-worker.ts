@@ -1,7 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { messageOf } from '../../src/index.js';
 import { Judge } from './judge.js';
-import { budgetOf } from '../shared/budget.js';
+import { budgetOf, expired, within } from '../shared/budget.js';
 import { ignoredResults, Objects } from './object-history.js';
 import { modelOf } from './models/index.js';
 import { type SearchAnswer, type SearchTask, tableOfShared } from './parallel.js';
@@ -15,11 +15,16 @@ function work(
   const model = modelOf(name);
   const results = options.results ?? 'judge';
   const histories = new Objects(table, results, ignoredResults(model, results));
-  const judge = new Judge(table, model, options, budgetOf(options));
-  for (let at = Atomics.add(next, 0, 1); at < objects.length; at = Atomics.add(next, 0, 1)) {
-    const object = objects[at] as number;
-    answer({ object, judged: judge.bySearch(histories.history(object)) });
-  }
+  const budget = budgetOf(options);
+  const judge = new Judge(table, model, options, budget);
+  let object = -1;
+  within(budget, () => {
+    for (let at = Atomics.add(next, 0, 1); at < objects.length && !expired(budget); at = Atomics.add(next, 0, 1)) {
+      object = objects[at] as number;
+      answer({ object, judged: judge.bySearch(histories.history(object)) });
+    }
+  });
+  if (judge.proved !== undefined) answer({ object, judged: judge.proved });
   answer({ done: true });
 }
 

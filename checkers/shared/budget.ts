@@ -70,13 +70,16 @@ export function outOfTime(limitMs: number, what = 'the check'): CheckResult {
   return { valid: 'unknown', summary: `undecided: ${message}`, anomalies: [], reason: { kind: 'time-limit', message } };
 }
 
+export const UNEXPLAINED =
+  'The violation is proved, but there was no time to explain it. To see why, raise --time-limit.';
+
 /** The findings of a proved violation. If there is no time to explain it, there is one that only states it. */
 export function explainedInTime(brief: string, explain: () => readonly Anomaly[]): readonly Anomaly[] {
   return ifTimeAllows(explain) ?? [unexplained(brief)];
 }
 
 export function unexplained(brief: string): Anomaly & { readonly brief: string } {
-  const advice = 'The violation is proved, but there was no time to explain it. To see why, raise --time-limit.';
+  const advice = UNEXPLAINED;
   return {
     kind: 'unexplained-violation',
     brief,
