@@ -3,8 +3,11 @@ import type { Brief } from '../../shared/brief.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import { about, againstTime, argumentId, invalid, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
 
+const NEVER_GRANTED = '{node} accepted the release of token {0} {for key}, which was never granted.';
+
 /** A grant with a known token, and its release. Both are operation indexes, or NONE if absent. */
 interface Grant {
+  /** NONE if only its release shows the token. */
   readonly acquire: number;
   readonly token: number | bigint;
   /** The successful release or, if there is none, the earliest indeterminate release of the token. */
@@ -17,35 +20,31 @@ interface Grant {
  * increase, so every linearization has the grants in token order, each but the last followed by its single release.
  * These are layers of one operation each, and real time allows the order if and only if no operation ended before one
  * in an earlier layer began. Among indeterminate releases of a token, the one that began first fits wherever another
- * would, and unneeded ones are dropped. Indeterminate acquires are dropped too, because no release names their token,
- * so they could only come last.
+ * would, and unneeded ones are dropped.
+ *
+ * A token that was released, but that no grant returned, went to an indeterminate acquire. These differ only in when
+ * they began, so the smallest such token gets the earliest, and so on. The others are dropped, each with the
+ * indeterminate release that may have followed it.
  */
 export function fencedQuick(history: ObjectHistory, initial: unknown): Quick {
-  const grants = grantsOf(history, (isNumber(initial) ? wholeNumber(initial) : undefined) ?? -Infinity);
+  const last = (isNumber(initial) ? wholeNumber(initial) : undefined) ?? -Infinity;
+  const grants = grantsOf(history, last);
   if ('kind' in grants) return grants;
-  const wrong = addReleases(history, grants);
+  const [acquires, unknown] = [nameOf(history, 'acquire'), [] as number[]];
+  for (let op = 0; op < history.size; op++)
+    if (history.f[op] === acquires && history.ret[op] === PENDING) unknown.push(op);
+  const wrong = addReleases(history, grants, unknown.length === 0 ? Infinity : last);
   if (wrong !== undefined) return wrong;
+  grants.sort(byToken);
   const layer = new Int32Array(history.size).fill(NONE);
   for (const [i, { acquire, release, token }] of grants.entries()) {
     const next = grants[i + 1];
-    if (release === NONE && next !== undefined) {
-      return invalid(
-        'double-grant',
-        about(
-          history,
-          next.acquire,
-          '{node} granted token {result} {for key}, although token {0} was never released.',
-          token,
-        ),
-        `${showOp(history, next.acquire)} was granted, although ${showOp(history, acquire)} was never released.`,
-        [acquire, next.acquire],
-      );
-    }
-    layer[acquire] = 2 * i;
+    if (release === NONE && next !== undefined) return neverReleased(history, acquire, token, next);
+    if (acquire !== NONE) layer[acquire] = 2 * i;
     if (release !== NONE) layer[release] = 2 * i + 1;
   }
   const pair = againstTime(history, layer);
-  if (pair === undefined) return { kind: 'valid' };
+  if (pair === undefined) return placeUnknown(history, grants, unknown, layer);
   const [ended, begun] = pair;
   return invalid(
     'tokens-against-time',
@@ -53,6 +52,48 @@ export function fencedQuick(history: ObjectHistory, initial: unknown): Quick {
     `The tokens contradict real time. They put ${showOp(history, begun)} first, ` +
       `but ${showOp(history, ended)} had ended before it began.`,
     involved(grants, pair),
+  );
+}
+
+function byToken(a: Grant, b: Grant): number {
+  return Number(a.token > b.token) - Number(a.token < b.token);
+}
+
+function neverReleased(history: ObjectHistory, acquire: number, token: number | bigint, next: Grant): Quick {
+  const [op, did, what] =
+    next.acquire === NONE
+      ? [next.release, 'accepted the release of token {1}', 'released a later token']
+      : [next.acquire, 'granted token {result}', 'was granted'];
+  return invalid(
+    'double-grant',
+    about(history, op, `{node} ${did} {for key}, although token {0} was never released.`, token, next.token),
+    `${showOp(history, op)} ${what}, although ${showOp(history, acquire)} was never released.`,
+    [acquire, op],
+  );
+}
+
+/** Gives an indeterminate acquire to each token that only its release shows. */
+function placeUnknown(
+  history: ObjectHistory,
+  grants: readonly Grant[],
+  unknown: readonly number[],
+  layer: Int32Array,
+): Quick {
+  const unseen = grants.filter(({ acquire }) => acquire === NONE);
+  if (unseen.length === 0) return { kind: 'valid' };
+  for (const [i, { release }] of unseen.slice(0, unknown.length).entries())
+    layer[unknown[i] as number] = (layer[release] as number) - 1;
+  const [ended = NONE, late] = againstTime(history, layer) ?? [];
+  const served = late === undefined ? unknown.length : unknown.indexOf(late);
+  const grant = unseen[served];
+  if (grant === undefined) return { kind: 'valid' };
+  const why = served === 0 ? 'none began in time' : 'those that began in time are needed for smaller tokens';
+  return invalid(
+    'never-granted',
+    about(history, grant.release, NEVER_GRANTED, grant.token),
+    `${showOp(history, grant.release)} released a token that no grant returned. An acquire with an unknown outcome ` +
+      `cannot have got it, because ${why}.`,
+    [...unseen.slice(0, served + 1).map(({ release }) => release), ...unknown.slice(0, served), ended],
   );
 }
 
@@ -86,7 +127,7 @@ function grantsOf(history: ObjectHistory, last: number | bigint): Grant[] | Quic
       );
     grants.push({ acquire: op, token, release: NONE, released: false });
   }
-  grants.sort((a, b) => Number(a.token > b.token) - Number(a.token < b.token));
+  grants.sort(byToken);
   const twice = grants.findIndex(({ token }, i) => token === grants[i + 1]?.token);
   const [first, second] = [grants[twice], grants[twice + 1]];
   if (twice < 0 || first === undefined || second === undefined) return grants;
@@ -98,27 +139,31 @@ function grantsOf(history: ObjectHistory, last: number | bigint): Grant[] | Quic
   );
 }
 
-function addReleases(history: ObjectHistory, grants: readonly Grant[]): Quick | undefined {
+/** Finds each grant's release. A grant is added for each released token above `floor` that no acquire returned. */
+function addReleases(history: ObjectHistory, grants: Grant[], floor: number | bigint): Quick | undefined {
   const { size, values, ret } = history;
-  const byToken = new Map(grants.map((grant) => [grant.token, grant]));
+  const ofToken = new Map(grants.map((grant) => [grant.token, grant]));
   const release = nameOf(history, 'release');
-  const unknown = history.f.some((f, op) => f !== release && ret[op] === PENDING);
   for (let op = 0; op < size; op++) {
     if (history.f[op] !== release) continue;
     const argument = values.value(argumentId(history, op));
     const value: unknown = Array.isArray(argument) ? argument[0] : argument;
-    const grant = isNumber(value) ? byToken.get(wholeNumber(value) ?? NaN) : undefined;
+    const token = isNumber(value) ? wholeNumber(value) : undefined;
+    if (token === undefined) return notApplicable('a release without a token');
+    const grant = ofToken.get(token);
     const certain = ret[op] !== PENDING;
-    if ((value ?? null) === null || (grant === undefined && unknown))
-      return notApplicable('a release of a token that is not known');
     if (grant === undefined) {
-      if (certain)
+      if (!certain) continue;
+      if (token <= floor)
         return invalid(
           'never-granted',
-          about(history, op, '{node} accepted the release of token {0} {for key}, which was never granted.', value),
+          about(history, op, NEVER_GRANTED, value),
           `${showOp(history, op)} released a token that was never granted.`,
           [op],
         );
+      const unseen = { acquire: NONE, token, release: op, released: true };
+      grants.push(unseen);
+      ofToken.set(token, unseen);
     } else if (certain && grant.released) {
       return invalid(
         'double-release',
