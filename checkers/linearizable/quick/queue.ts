@@ -1,8 +1,9 @@
 import { listOf } from '../../shared/words.js';
 import type { ObjectHistory, Quick } from '../object-history.js';
+import { filledFirst } from './filled-first.js';
 import { elementsOf, EMPTY, nameOfElement, STAYS, UNKNOWN, type Elements } from './queue-elements.js';
 import { outOfOrder, tooManyGone } from './queue-order.js';
-import { argumentOf, foundNothing, invalid, NONE, notApplicable, showOp, startsFilled } from './shared.js';
+import { argumentOf, foundNothing, invalid, NONE, showOp, startsFilled } from './shared.js';
 
 /**
  * Decides a FIFO queue with unique elements in O(n log n). It uses the bad patterns of Henzinger, Sezgin & Vafeiadis
@@ -49,7 +50,7 @@ export function bagQuick(history: ObjectHistory, initial: unknown): Quick {
 }
 
 function judge(history: ObjectHistory, initial: unknown, fifo: boolean): Quick {
-  if (startsFilled(initial)) return notApplicable('the queue is not empty initially');
+  if (startsFilled(initial)) return filledFirst(history, initial, 'enqueue', (longer) => judge(longer, [], fifo));
   const elements = elementsOf(history);
   if ('kind' in elements) return elements;
   const { overtaken, overtaker, empty } = sweep(history, elements, fifo);

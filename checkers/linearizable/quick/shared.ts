@@ -74,7 +74,7 @@ export function notApplicable(reason: string): Extract<Quick, { kind: 'not-appli
 }
 
 /** Whether the object starts with elements in it. */
-export function startsFilled(initial: unknown): boolean {
+export function startsFilled(initial: unknown): initial is readonly unknown[] {
   return Array.isArray(initial) && initial.length > 0;
 }
 
