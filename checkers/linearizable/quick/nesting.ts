@@ -37,15 +37,19 @@ export function impossibleNesting(bounds: Bounds): readonly number[] | undefined
   const { ends, elementAt, gapAfter } = zonesOf(bounds);
   const gaps = ends.length - 1;
   if (gaps < 1) return undefined;
-  const early = new MinTree(valuesAt(elementAt, (element) => comesFrom[element] as number));
-  const late = new MinTree(valuesAt(elementAt, (element) => -(goneBy[element] as number)));
+  const early = new MinTree(valuesAt(elementAt, comesFrom, 1));
+  const late = new MinTree(valuesAt(elementAt, goneBy, -1));
   const covers = new MinTree(coverage(elementAt, gapAfter));
   const passed = new Uint8Array(cameBy.length);
   const pieces: (readonly [number, number])[] = [];
+  covers.focus(0, gaps - 1);
   split(covers, 0, gaps - 1, pieces);
   for (let piece = pieces.pop(); piece !== undefined; piece = pieces.pop()) {
     const [from, to] = piece;
     const out: number[] = [];
+    early.focus(from, to);
+    late.focus(from, to);
+    covers.focus(from, to);
     early.takeBelow(ends[from] as number, from, to, out);
     late.takeBelow(-(ends[to + 1] as number), from, to, out);
     let removed = false;
@@ -80,7 +84,7 @@ interface Zones {
 
 function zonesOf({ cameBy, goesFrom }: Bounds): Zones {
   let last = 0;
-  for (const position of goesFrom) last = Math.max(last, position);
+  for (let element = 0; element < goesFrom.length; element++) last = Math.max(last, goesFrom[element] as number);
   const index = new Int32Array(last + 1).fill(-1);
   for (let element = 0; element < cameBy.length; element++) {
     const [from, to] = [cameBy[element] as number, goesFrom[element] as number];
@@ -102,8 +106,13 @@ function zonesOf({ cameBy, goesFrom }: Bounds): Zones {
   return { ends, elementAt, gapAfter };
 }
 
-function valuesAt(elementAt: Int32Array, value: (element: number) => number): Int32Array {
-  return elementAt.map((element) => (element < 0 ? NEVER : value(element)));
+function valuesAt(elementAt: Int32Array, column: Int32Array, sign: number): Int32Array {
+  const values = new Int32Array(elementAt.length);
+  for (let gap = 0; gap < values.length; gap++) {
+    const element = elementAt[gap] as number;
+    values[gap] = element < 0 ? NEVER : sign * (column[element] as number);
+  }
+  return values;
 }
 
 /** Counts the zones that cover each gap. */
@@ -142,9 +151,14 @@ class MinTree {
   readonly #least: Int32Array;
   /** The addition pending for each subtree. The node's own `least` already includes it. */
   readonly #plus: Int32Array;
+  /** The subtree in focus: its root, its keys, and the additions pending above it. */
+  #root = 1;
+  #low = 0;
+  #high = 0;
+  #above = 0;
 
   constructor(values: Int32Array) {
-    const leaves = (this.#leaves = 2 ** Math.ceil(Math.log2(Math.max(1, values.length))));
+    const leaves = (this.#leaves = 1 << Math.ceil(Math.log2(Math.max(1, values.length))));
     const least = (this.#least = new Int32Array(2 * leaves).fill(TAKEN));
     this.#plus = new Int32Array(leaves);
     least.set(values, leaves);
@@ -152,14 +166,27 @@ class MinTree {
       least[node] = Math.min(least[2 * node] as number, least[2 * node + 1] as number);
   }
 
+  /**
+   * Confines the next calls to the smallest subtree with these keys, which saves most of the descent for a short range.
+   * Its ancestors are not updated, so each later range must lie within this one or outside it.
+   */
+  focus(from: number, to: number): void {
+    const height = 32 - Math.clz32(from ^ to);
+    this.#root = (this.#leaves + from) >> height;
+    this.#low = (from >> height) << height;
+    this.#high = this.#low + (1 << height) - 1;
+    this.#above = 0;
+    for (let node = this.#root >> 1; node > 0; node >>= 1) this.#above += this.#plus[node] as number;
+  }
+
   /** Adds to the values of the keys from `from` to `to`, both included. */
   add(from: number, to: number, delta: number): void {
-    this.#add(1, 0, this.#leaves - 1, from, to, delta);
+    this.#add(this.#root, this.#low, this.#high, from, to, delta);
   }
 
   /** Removes the keys in from..to whose values are below the limit, and appends them to `out` in ascending order. */
   takeBelow(limit: number, from: number, to: number, out: number[]): void {
-    this.#take(1, 0, this.#leaves - 1, from, to, limit, out);
+    this.#take(this.#root, this.#low, this.#high, from, to, limit - this.#above, out);
   }
 
   #add(node: number, low: number, high: number, from: number, to: number, delta: number): void {
