@@ -10,7 +10,17 @@ import {
   type BuiltInViolation,
 } from '../object-history.js';
 import { fillSlots } from './counter-slots.js';
-import { about, argumentId, argumentOf, invalidIfAny, notApplicable, showOp, together } from './shared.js';
+import {
+  about,
+  againstTime,
+  argumentId,
+  argumentOf,
+  invalidIfAny,
+  NONE,
+  notApplicable,
+  showOp,
+  together,
+} from './shared.js';
 
 /** The maximum numbers of timing or length violations, and of forks, reported for one list. */
 const MAX_REPORTED = 20;
@@ -54,20 +64,26 @@ type Layered = ({ readonly kind: 'read' } & Read) | ({ readonly kind: 'append' |
 export function singleListQuick(history: ObjectHistory, initial: unknown): Quick {
   const list = parseList(history, initial);
   if (list === undefined) return notApplicable('an element is appended more than once');
-  const unread = unreadAppends(list);
+  const strays = list.reads.filter(({ elements }) => firstDifference(elements, list.longest) >= 0);
+  const seen = new Set(list.longest);
+  const isWellFormed = strays.length === 0 && seen.size === list.longest.length && hasOnlyAppended(list);
+  for (const { elements } of strays) for (const element of elements) seen.add(element);
+  const unread = unreadAppends(list, seen);
   const placed = unread
     .filter((append): append is AppendWithLength => append.length !== undefined)
     .sort((a, b) => a.length - b.length);
   const loose = unread.filter(({ length }) => length === undefined);
   const hasGaps = placed.some(({ length }, i) => length !== list.longest.length + 1 + i);
-  const structural = [...duplicates(list), ...phantoms(list), ...forks(list)];
-  const timing = timingViolations(list, layersOf(list, placed, loose), hasGaps);
+  const structural = [...(isWellFormed ? [] : [...duplicates(list), ...phantoms(list)]), ...forks(list, strays)];
+  const isOnTime = structural.length === 0 && againstTime(history, layerNumbers(list, placed, loose)) === undefined;
+  const timing = isOnTime ? [] : timingViolations(list, layersOf(list, placed, loose), hasGaps);
   // A malformed list has no order of layers, but its lost elements are still lost.
   const violations =
     structural.length > 0
       ? [...structural, ...timing.filter(({ kind }) => kind === 'lost-append')]
       : [...timing, ...wrongLengths(list, placed)];
   if (violations.length === 0 && hasGaps) return fillGaps(list);
+  if (violations.length === 0) return { kind: 'valid' };
   const premises = [...list.reads, ...placed].map(({ op }) => op);
   return invalidIfAny(violations.map((violation) => ({ ...violation, premises }))) ?? { kind: 'valid' };
 }
@@ -96,9 +112,12 @@ function parseList(history: ObjectHistory, initialValue: unknown): List | undefi
   return { history, initial, reads, appends, longest };
 }
 
-function unreadAppends({ history, reads, appends }: List): readonly Append[] {
-  const seen = new Set<number>();
-  for (const { elements } of reads) for (const element of elements) seen.add(element);
+function hasOnlyAppended({ initial, longest, appends }: List): boolean {
+  return longest.every((element, at) => element === initial[at] || appends.has(element));
+}
+
+/** `seen` holds the elements of the longest list and of the reads that are not its prefixes. */
+function unreadAppends({ history, appends }: List, seen: ReadonlySet<number>): readonly Append[] {
   return [...appends.values()].filter(({ op, element }) => history.ret[op] !== PENDING && !seen.has(element));
 }
 
@@ -161,8 +180,8 @@ function phantoms({ history, reads, appends, initial }: List): readonly BuiltInV
   });
 }
 
-/** Reads that do not extend the initial list, or are not prefixes of the longest one. */
-function* forks({ history, reads, initial, longest }: List): Iterable<BuiltInViolation> {
+/** Reads that do not extend the initial list, and `strays`, which are not prefixes of the longest one. */
+function* forks({ history, reads, initial, longest }: List, strays: readonly Read[]): Iterable<BuiltInViolation> {
   const wrongStart = reads.find(({ elements }) => firstDifference(initial, elements) >= 0);
   if (wrongStart !== undefined) {
     const message = `${showOp(history, wrongStart.op)} does not begin with the list's initial elements.`;
@@ -173,7 +192,7 @@ function* forks({ history, reads, initial, longest }: List): Iterable<BuiltInVio
     );
     yield { kind: 'fork', ...brief, message, operations: [wrongStart.op] };
   }
-  for (const read of reads.filter(({ elements }) => firstDifference(elements, longest) >= 0).slice(0, MAX_FORKS)) {
+  for (const read of strays.slice(0, MAX_FORKS)) {
     const at = firstDifference(read.elements, longest);
     // Use the first read that disagrees, because the longest one may come much later.
     const rival = reads.find(({ elements }) => elements.length > at && elements[at] !== read.elements[at]);
@@ -199,6 +218,19 @@ function* forks({ history, reads, initial, longest }: List): Iterable<BuiltInVio
 /** Returns -1 if `list` begins with `prefix`. */
 function firstDifference(prefix: readonly number[], list: readonly number[]): number {
   return prefix.findIndex((element, at) => element !== list[at]);
+}
+
+/** The layer of each operation of a well-formed list. This is much cheaper than `layersOf`, which explanations need. */
+function layerNumbers(list: List, placed: readonly Append[], loose: readonly Append[]): Int32Array {
+  const { history, reads, appends, initial, longest } = list;
+  const layer = new Int32Array(history.size).fill(NONE);
+  for (let at = initial.length; at < longest.length; at++)
+    layer[(appends.get(longest[at] as number) as Append).op] = 2 * at + 1;
+  for (const { op, elements } of reads) layer[op] = 2 * elements.length;
+  let next = 2 * longest.length + 1;
+  for (const { op } of placed) layer[op] = next++;
+  for (const { op } of loose) layer[op] = next;
+  return layer;
 }
 
 /** `placed` and `loose` are the unread appends with and without a returned length. */
