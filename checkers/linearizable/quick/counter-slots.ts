@@ -45,24 +45,20 @@ interface Steps {
 export function fillSlots(history: ObjectHistory, events: CounterEvents, amount: number): Quick {
   const steps = layOut(history, events, amount);
   if ('kind' in steps) return steps;
-  const waiting: number[][] = Array.from({ length: steps.count }, () => []);
-  for (let op = 0; op < history.size; op++) {
-    if (!floats(events, op)) continue;
-    const first = steps.first[op] as number;
-    if (history.ret[op] !== PENDING && first > (steps.last[op] as number)) return noPlace(history, op);
-    if (first < steps.count) (waiting[first] as number[]).push(op);
-  }
+  const { first, last } = steps;
+  for (let op = 0; op < history.size; op++)
+    if ((first[op] as number) > (last[op] as number) && history.ret[op] !== PENDING && floats(events, op))
+      return noPlace(history, op);
   const ready = new OpHeap(history.ret);
-  for (let step = 0; step < steps.count; step++) {
-    for (const op of waiting[step] as number[]) ready.push(op);
+  for (let step = 0, op = 0; step < steps.count; step++) {
+    for (; op < history.size && (first[op] as number) <= step; op++) if (floats(events, op)) ready.push(op);
     const next = ready.first;
     if (steps.taken[step] === NONE) {
       if (next === NONE) return nothingFor(history, events, events.initial + (step + 1) * amount);
       ready.pop();
     }
     const left = ready.first;
-    if (left !== NONE && history.ret[left] !== PENDING && (steps.last[left] as number) <= step)
-      return noPlace(history, left);
+    if (left !== NONE && history.ret[left] !== PENDING && (last[left] as number) <= step) return noPlace(history, left);
   }
   return { kind: 'valid' };
 }
@@ -147,7 +143,8 @@ function possible(history: ObjectHistory, layer: Int32Array, count: number): Pic
   // An addition without an upper bound may come after the greatest total.
   const last = new Int32Array(size).fill(count);
   let greatest = -1;
-  for (const event of events) {
+  for (let position = 0; position < events.length; position++) {
+    const event = events[position] as number;
     const op = event >> 1;
     // Step k follows total k, and step k + 1 follows step k.
     if ((event & 1) === 0) first[op] = (greatest + 1) >> 1;

@@ -79,7 +79,8 @@ function outOfBounds(history: ObjectHistory, events: CounterEvents): readonly Bu
   // The value of `ended` when each operation was invoked.
   const before = { plus: new Float64Array(history.size), minus: new Float64Array(history.size) };
   const violations: BuiltInViolation[] = [];
-  for (const event of history.events) {
+  for (let position = 0; position < history.events.length; position++) {
+    const event = history.events[position] as number;
     const op = event >> 1;
     const amount = amounts[op] as number;
     const sums = (event & 1) === 0 ? begun : ended;
@@ -96,9 +97,9 @@ function outOfBounds(history: ObjectHistory, events: CounterEvents): readonly Bu
     const low = initial + plus + begun.minus;
     const high = initial + minus + begun.plus;
     if (Number.isNaN(total) || (low <= total && total <= high)) continue;
-    const acknowledged = history.ret.filter(
-      (end, i) => history.f[i] === add && end < (history.inv[op] as number),
-    ).length;
+    let acknowledged = 0;
+    for (let other = 0; other < op; other++)
+      if (history.f[other] === add && (history.ret[other] as number) < (history.inv[op] as number)) acknowledged++;
     violations.push(boundViolation(history, events, op, { acknowledged, certain: initial + plus + minus, low, high }));
     if (violations.length === MAX_REPORTED) break;
   }
@@ -169,7 +170,8 @@ function goingDown(history: ObjectHistory, { seen, amounts }: CounterEvents): re
   let greatest = NONE;
   const before = new Int32Array(history.size);
   const violations: BuiltInViolation[] = [];
-  for (const event of history.events) {
+  for (let position = 0; position < history.events.length; position++) {
+    const event = history.events[position] as number;
     const op = event >> 1;
     const total = seen[op] as number;
     if ((event & 1) === 0) before[op] = greatest;

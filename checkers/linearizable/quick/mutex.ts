@@ -29,7 +29,8 @@ export function mutexQuick(history: ObjectHistory, initial: unknown): Quick {
   const done = new Uint8Array(history.size);
   let held = initial === true;
   let last = NONE;
-  for (const event of events) {
+  for (let position = 0; position < events.length; position++) {
+    const event = events[position] as number;
     const op = event >> 1;
     const kind = f[op] === acquire ? 1 : 0;
     if ((event & 1) === 0) {

@@ -20,7 +20,8 @@ export function ownerMutexQuick(history: ObjectHistory): Quick {
   // For each operation, the acquire whose definite hold lasts longest among those that ended before it began.
   const before = new Int32Array(history.size).fill(NONE);
   let longest = NONE;
-  for (const event of events) {
+  for (let position = 0; position < events.length; position++) {
+    const event = events[position] as number;
     const op = event >> 1;
     if ((event & 1) === 0) {
       before[op] = longest;

@@ -97,7 +97,8 @@ export class OpHeap {
   }
 
   push(op: number): void {
-    const [heap, rank] = [this.#heap, this.#rank];
+    const heap = this.#heap;
+    const rank = this.#rank;
     let at = heap.push(op) - 1;
     while (at > 0) {
       const parent = (at - 1) >> 1;
@@ -110,7 +111,8 @@ export class OpHeap {
 
   /** Removes and returns the first operation, or returns NONE. */
   pop(): number {
-    const [heap, rank] = [this.#heap, this.#rank];
+    const heap = this.#heap;
+    const rank = this.#rank;
     const top = this.first;
     const op = heap.pop();
     if (op === undefined || heap.length === 0) return top;
@@ -178,7 +180,8 @@ export function againstTime(
   later?: Uint8Array,
 ): readonly [ended: number, begun: number] | undefined {
   let last = NONE;
-  for (const event of history.events) {
+  for (let position = 0; position < history.events.length; position++) {
+    const event = history.events[position] as number;
     const op = event >> 1;
     const at = layer[op] as number;
     if (at === NONE) continue;
