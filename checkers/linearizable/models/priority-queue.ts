@@ -42,7 +42,13 @@ export const priorityQueue: Model<readonly Content[]> = {
     replayEqual(
       history,
       initial,
-      { insert: 'insert', discipline: leastFirst, priorityOf: (element) => priorityOf(element) ?? Infinity },
+      {
+        insert: 'insert',
+        discipline: leastFirst,
+        unique: quickPriorityQueue,
+        takes: 'oldest',
+        priorityOf: (element) => priorityOf(element) ?? Infinity,
+      },
       budget,
     ),
 };

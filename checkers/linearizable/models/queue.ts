@@ -30,7 +30,12 @@ export const fifoQueue: Model<readonly string[]> = {
   bearing: onElements('enqueue'),
   quick: fifoQuick,
   thorough: (history, initial, budget) =>
-    replayEqual(history, initial, { insert: 'enqueue', discipline: firstInFirstOut }, budget),
+    replayEqual(
+      history,
+      initial,
+      { insert: 'enqueue', discipline: firstInFirstOut, unique: fifoQuick, takes: 'oldest' },
+      budget,
+    ),
 };
 
 /**
@@ -62,7 +67,12 @@ export const unorderedQueue: Model<Bag> = {
   bearing: onElements('enqueue'),
   quick: bagQuick,
   thorough: (history, initial, budget) =>
-    replayEqual(history, initial, { insert: 'enqueue', discipline: leastFirst }, budget),
+    replayEqual(
+      history,
+      initial,
+      { insert: 'enqueue', discipline: leastFirst, unique: bagQuick, takes: 'oldest' },
+      budget,
+    ),
 };
 
 /**

@@ -34,5 +34,10 @@ export const stack: Model<readonly unknown[]> = {
   bearing: onElements('push'),
   quick: quickStack,
   thorough: (history, initial, budget) =>
-    replayEqual(history, initial, { insert: 'push', discipline: lastInFirstOut, confirmBy: stack }, budget),
+    replayEqual(
+      history,
+      initial,
+      { insert: 'push', discipline: lastInFirstOut, unique: quickStack, takes: 'newest', confirmBy: stack },
+      budget,
+    ),
 };

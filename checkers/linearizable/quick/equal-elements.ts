@@ -8,12 +8,16 @@ import { States } from '../states.js';
 import { leastFirst } from './disciplines.js';
 import { ANYTHING, NOTHING, Replay, type Contents, type Discipline } from './replay.js';
 import { argumentId, LocalIds, NONE, notApplicable, resultId, together } from './shared.js';
+import { toldApart } from './told-apart.js';
 
 /** A container whose elements may be equal. */
 export interface Container {
   /** The name of its insert operation. */
   readonly insert: string;
   readonly discipline: (history: ObjectHistory, contents: Contents) => Discipline;
+  /** The algorithm for unique elements, and which of several equal ones a removal probably took. */
+  readonly unique: (history: ObjectHistory, initial: unknown) => Quick;
+  readonly takes: 'oldest' | 'newest';
   /** If the discipline may miss an order, the exact search confirms each violation with this model. */
   readonly confirmBy?: Model<unknown>;
   /** By default, all priorities are equal. */
@@ -34,6 +38,9 @@ const MAX_STEPS = 1_000_000;
 export function replayEqual(history: ObjectHistory, initial: unknown, container: Container, budget: Budget): Quick {
   const contents = contentsOf(history, initial, container);
   if (contents === undefined) return notApplicable('a removal succeeded, but its result is unknown');
+  // A replay slows down as the container fills, so a few repeats among many elements are better settled by a guess.
+  const guess = toldApart(history, contents, container.takes);
+  if (guess !== undefined && container.unique(guess, initial).kind === 'valid') return { kind: 'valid' };
   const discipline = container.discipline(history, contents);
   // With a single value, every container is a bag.
   const bag = leastFirst(history, contents);
