@@ -1,5 +1,5 @@
 import { OUTCOME } from '../../src/index.js';
-import { expired, type Budget } from '../shared/budget.js';
+import { CHECK_EVERY, expired, type Budget } from '../shared/budget.js';
 import type { KeyFinding } from './judge.js';
 import type { AnyModel } from './model.js';
 import type { Objects } from './object-history.js';
@@ -51,8 +51,6 @@ const SLOTS = 2 ** 30 - 1;
 const FIRST_CREDIT = 2048;
 const CREDIT_PER_EVENT = 16;
 const MAX_CREDIT = 16_384;
-/** The clock is read after this many choices. */
-const CLOCK_EVERY = 4096;
 /** How many choices can be taken back, how many numbers each one stores, and how many configurations are remembered. */
 const FRAMES = 1024;
 const FRAME = 8;
@@ -156,7 +154,7 @@ export class PlainSearch {
       // Make the next possible choice of the latest configuration that has one left.
       for (state = IMPOSSIBLE; state === IMPOSSIBLE;) {
         if (top === bottom || --credit < 0) return false;
-        if (++this.tried % CLOCK_EVERY === 0 && expired(this.#budget)) return false;
+        if (++this.tried % CHECK_EVERY === 0 && expired(this.#budget)) return false;
         const frame = ((top - 1) % FRAMES) * FRAME;
         const untried = frames[frame + 6] as number;
         const unused = frames[frame + 7] as number;
