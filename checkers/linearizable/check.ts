@@ -57,7 +57,7 @@ export async function checkInParallel(
   return parts.result();
 }
 
-/** Threads are not worth their start for fewer operations, or if a search of this length gets through half of them. */
+/** Threads are not worth their start in a shorter history, or while each trial gets through half of what is left. */
 const MIN_FOR_THREADS = 50_000;
 const TRIAL_MS = 500;
 /** From this many keys that are not valid, time is set aside for reporting each. */
@@ -105,7 +105,8 @@ class Parts {
    */
   provesSlow(): boolean {
     const left = (): number => this.#hard.reduce((sum, { history }) => sum + history.size, 0);
-    return left() >= MIN_FOR_THREADS && this.#stage(() => this.#stalls(left)) === true;
+    const mayPay = this.#hard.length > 1 && this.#objects.table.size >= MIN_FOR_THREADS;
+    return mayPay && this.#stage(() => this.#stalls(left)) === true;
   }
 
   #stalls(left: () => number): boolean {
@@ -116,7 +117,7 @@ class Parts {
       const trial = new Judge(this.#objects.table, this.#model, { ...this.#options, explain: false }, budget);
       for (let next = this.#hard.at(-1); next !== undefined; next = this.#hard.at(-1)) {
         const judged = trial.bySearch(next.history);
-        if (judged.limit?.kind === 'time-limit') break;
+        if (judged.limit !== undefined) break;
         this.#add(judged.finding.valid === false ? this.#judge.bySearch(next.history) : judged);
         this.#hard.pop();
       }
