@@ -10,6 +10,8 @@ import { digitsIn, EXACT_DIGITS, numberIn, POWERS, Tokens, type Syntax } from '.
 
 const [ZERO, LIST, LIST_END, MAP, MAP_END] = [0x30, 0x5b, 0x5d, 0x7b, 0x7d];
 const NONE = -1;
+/** With longer calls of the hot loop, V8 would compile it twice: once for the running call, and once for the next. */
+const STRETCH_BYTES = 1024;
 /** The IDs of smaller keys are kept in an array. */
 const DENSE_KEYS = 1 << 16;
 
@@ -78,9 +80,10 @@ export class EventScanner {
   scan(bytes: Buffer, from: number, end: number): number {
     if (this.tokens.bytes !== bytes) this.tokens.look(bytes);
     for (let at = from; ;) {
+      const stop = Math.min(end, at + STRETCH_BYTES);
       this.#isUnusual = false;
-      at = this.#known(bytes, at, end);
-      if (at >= end || this.#isUnusual || !this.#layouts.learn(at)) return at;
+      at = this.#known(bytes, at, stop);
+      if (at >= end || (at < stop && (this.#isUnusual || !this.#layouts.learn(at)))) return at;
     }
   }
 

@@ -42,9 +42,9 @@ export class TableBuilder {
   circumstances: Circumstances | undefined;
   readonly #nameIds = new Map<string, number>();
   readonly #keyIds = new Map<unknown, number>();
-  /** The processes that `#open` has no place for, and the one of them that was looked up last. */
+  /** The processes that `#open` has no place for, and recent ones by their last bits, which is faster. */
   readonly #sparse = new Map<number, Sparse>();
-  #last: Sparse | undefined;
+  readonly #recent = new Array<Sparse | undefined>(256).fill(undefined);
   readonly #denseProcesses: number;
   /** For each process, its open row plus one. */
   #open = new Int32Array(256);
@@ -274,10 +274,11 @@ export class TableBuilder {
   }
 
   #sparseOf(process: number): Sparse {
-    if (this.#last?.process === process) return this.#last;
-    let sparse = this.#sparse.get(process);
+    let sparse = this.#recent[process & 0xff];
+    if (sparse !== undefined && sparse.process === process) return sparse;
+    sparse = this.#sparse.get(process);
     if (sparse === undefined) this.#sparse.set(process, (sparse = { process, row: -1, column: undefined }));
-    return (this.#last = sparse);
+    return (this.#recent[process & 0xff] = sparse);
   }
 
   #columnOf(process: number): number {

@@ -85,12 +85,12 @@ export class NamedClients {
   /** Replaces the provisional numbers in a process column with final ones, and returns those by name. */
   settle(column: Int32Array): ReadonlyMap<string, number> {
     if (this.#numbers.size === 0) return this.#numbers;
-    const clients = numbersFor(
-      this.#numbers.keys(),
-      column.filter((process) => process >= 0),
-    );
+    const others = new Set<number>();
+    for (let row = 0; row < column.length; row++) if ((column[row] as number) >= 0) others.add(column[row] as number);
+    const clients = numbersFor(this.#numbers.keys(), others);
     const numbers = [...clients.values()];
-    for (const [row, process] of column.entries()) if (process < 0) column[row] = numbers[-1 - process] as number;
+    for (let row = 0; row < column.length; row++)
+      if ((column[row] as number) < 0) column[row] = numbers[~(column[row] as number)] as number;
     return clients;
   }
 }
