@@ -177,8 +177,10 @@ export class Layouts {
 
   #value(field: number, read = () => this.#tokens.scalar()): boolean {
     const tokens = this.#tokens;
-    const from = tokens.at;
+    const { at: from, hasWide } = tokens;
     const code = read();
+    // Only steps go onto a tape, which a long time must not widen.
+    if (field !== FIELD.steps) tokens.hasWide = hasWide;
     this.#values.push([field, from, tokens.at]);
     return !Number.isNaN(code);
   }

@@ -9,8 +9,8 @@ import { TransactionScanner } from './transaction-scanner.js';
 
 /** A chunk of this size is still in the processor's cache when it is scanned. */
 export const CHUNK_BYTES = 256 * 1024;
-/** Estimated size of an operation's two lines. Used only for the initial allocation. */
-const OPERATION_BYTES = 110;
+/** The two lines of an operation are seldom shorter. Unused rows cost nothing, whereas growing copies every column. */
+const OPERATION_BYTES = 96;
 
 /** Estimates the number of operations in a file. */
 export const expectedIn = (bytes: number): number => Math.min(2 ** 24, Math.ceil(bytes / OPERATION_BYTES) + 16);
