@@ -6,7 +6,7 @@ import type { CheckOptions, KeyFinding } from './linearizable/judge.js';
 import type { AnyModel } from './linearizable/model.js';
 import { modelOf } from './linearizable/models/index.js';
 import { builtInName, fitted, interpreted } from './meaning/index.js';
-import { budgetOf, inTime, withDeadline, within } from './shared/budget.js';
+import { beforePrinting, budgetOf, inTime, withDeadline, within } from './shared/budget.js';
 
 /** Longer histories are not checked for weaker promises. */
 const MAX_FOR_PROMISES = 200_000;
@@ -41,15 +41,16 @@ async function checkPlain(table: OpTable, chosen: AnyModel, options: CheckOption
     table.size > (searched ? MAX_TO_SEARCH : MAX_FOR_PROMISES)
   )
     return result;
+  const limits = beforePrinting(options, result.anomalies.length);
   const how = {
     initial: chosen.init(options.initial),
     linearizable: false,
     timeLimitMs: Math.min(searched ? SEARCHED_MS : PROMISES_MS, options.timeLimitMs),
     memoryLimitBytes: options.memoryLimitBytes,
-    deadline: options.deadline,
+    deadline: limits.deadline,
   };
   const suspect = new Set((result.details?.findings as readonly KeyFinding[]).map(({ key }) => key));
-  const promises = within(budgetOf(options), () =>
+  const promises = within(budgetOf(limits), () =>
     options.details === false ? promisesNear(table, chosen, suspect, how) : weakerPromises(operationsIn(table), how),
   );
   if (promises === undefined) return result;

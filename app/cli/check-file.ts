@@ -11,6 +11,7 @@ import type { OpTable } from '../../src/history/table/index.js';
 import { briefOf } from '../shared/findings.js';
 import { printable } from '../shared/text.js';
 import {
+  beforePrinting,
   fileModels,
   MODELS,
   outOfTime,
@@ -56,9 +57,13 @@ export async function judgeFile(
   prefix = '',
 ): Promise<CheckedFile & { readonly json: unknown }> {
   const name = inputName(source);
-  const advised = async <T>(plain: T, improve: (advice: typeof import('./check-advice.js')) => Promise<T>) => {
+  const advised = async <T>(
+    plain: T,
+    improve: (advice: typeof import('./check-advice.js')) => Promise<T>,
+    { deadline } = limits,
+  ) => {
     const advice = await import('./check-advice.js');
-    return (await untilAsync(limits.deadline, () => improve(advice))) ?? plain;
+    return (await untilAsync(deadline, () => improve(advice))) ?? plain;
   };
   let reading: Reading;
   try {
@@ -114,9 +119,10 @@ export async function judgeFile(
   const doubts = events === undefined || judged.valid === false ? [] : judged.anomalies.slice(0, 1).map(briefOf);
   for (const warning of [...processWarnings(judged, table), ...doubts.map(printable)])
     notice(context, `faultline: ${prefix}${warning}`);
+  const left = beforePrinting(limits, weighty.anomalies.length);
   const isOdd = weighty.valid === false || weighty.reason?.kind === 'wrong-type';
   const result = isOdd
-    ? await advised(weighty, (advice) => advice.withQuestion(weighty, history, reading, limits))
+    ? await advised(weighty, (advice) => advice.withQuestion(weighty, history, reading, left), left)
     : weighty;
   return checked(result, table, evidence);
 }
@@ -169,13 +175,18 @@ async function readTable(
   const initial = options.init === undefined ? sessions?.initial : options.init.value;
   const builder = builderOf(typeof steps === 'object' ? { ...steps, initial } : steps, undefined, isOperation);
   builder.circumstances = circumstances;
-  for await (const batch of history.batches)
-    step(timer, batch.length, 'events', () => {
+  let added = 0;
+  for await (const batch of history.batches) {
+    const add = (): void => {
       for (const op of batch) {
         builder.add(op);
         events?.push(op);
       }
-    });
+    };
+    // Many events may come at once, after sorting, or one that spans many chunks.
+    step(timer, batch.length, 'events', () => step(timer, batch.length && timer.bytes - added, 'bytes', add));
+    if (batch.length > 0) added = timer.bytes;
+  }
   const table = step(timer, timer.bytes, 'bytes', () => builder.build());
   return { table: Object.assign(table, { hasTime: sessions === undefined }), torn: history.torn(), initial };
 }

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { usageError } from '../../src/options/option-spec.js';
 import { messageOf } from '../../src/errors.js';
-import { deadlineIn, ifLate, leavingTime, msLeft, until } from '../../src/time/deadline.js';
+import { deadlineIn, ifLate, msLeft, until } from '../../src/time/deadline.js';
 import { ReadTimer } from '../formats/read-timer.js';
 import { FORMATS } from '../formats/formats.js';
 import { openHistory, type OpenOptions } from '../formats/import/open-history.js';
@@ -44,22 +44,26 @@ export async function writeExplanation(
   history?: { readonly file: string; readonly format: Omit<OpenOptions, 'name'> },
   deadline = deadlineIn(Infinity),
 ): Promise<void> {
+  const giveUp = (why = NO_TIME): void => notice(context, `faultline: ${why}; ${path} was not written`);
+  if ('checkers' in results ? results.verdict === 'valid' : results.valid === true)
+    return giveUp('the history is valid, so there is nothing to explain');
+  // Half of the grace is needed to load the renderer and to draw.
+  const toPrepare = { ...deadline, graceMs: deadline.graceMs / 2 };
+  if (msLeft(toPrepare) + toPrepare.graceMs <= 0) return giveUp();
   // Loaded on demand: most checks explain nothing.
   const { MOST_KEYS, parseExplained } = await import('../report/explain/explained.js');
   const { explainHtml, findingsHtml, walkHtml } = await import('../report/explain/render.js');
   const { remarksOf, walkedOf } = await import('../report/explain/walked.js');
-  const explained = parseExplained(results);
-  const findings = violationsOf(results).filter((finding) => eventsNamed(finding).length > 0);
-  if (explained.length + findings.length === 0) {
-    const why = ('checkers' in results ? results.verdict === 'valid' : results.valid === true)
-      ? 'the history is valid, so there is nothing to explain'
-      : msLeft(deadline) <= 0
-        ? NO_TIME
-        : '--explain draws the operations that prove a violation, and none were found';
-    notice(context, `faultline: ${why}; ${path} was not written`);
-    return;
-  }
-  const walked = walkedOf(findings);
+  const drawable = until(deadline, () => {
+    const findings = violationsOf(results).filter((finding) => eventsNamed(finding).length > 0);
+    return { explained: parseExplained(results), findings, walked: walkedOf(findings) };
+  });
+  if (drawable === undefined) return giveUp();
+  const { explained, findings, walked } = drawable;
+  if (explained.length + findings.length === 0)
+    return giveUp(
+      msLeft(deadline) <= 0 ? NO_TIME : '--explain draws the operations that prove a violation, and none were found',
+    );
   const events = new Set([
     ...explained.slice(0, MOST_KEYS).flatMap(({ operations }) => operations.map(({ begin }) => begin)),
     ...[...explained.flatMap(({ finding }) => finding ?? []), ...examplesFirst(findings).slice(0, MOST_KEYS)].flatMap(
@@ -67,7 +71,7 @@ export async function writeExplanation(
     ),
     ...walked.flatMap(eventsNamed),
   ]);
-  const timer = new ReadTimer(leavingTime(deadline, 0));
+  const timer = new ReadTimer(toPrepare);
   const read = history && (await operationsIn(history.file, { ...history.format, timer }, events).catch(ifLate));
   const operations = read ?? [];
   const page = until(deadline, () =>
@@ -80,7 +84,7 @@ export async function writeExplanation(
         ? walkHtml(walked, { ...options, operations, remarks: remarksOf(results) })
         : findingsHtml(findings, { ...options, operations }),
   );
-  if (page === undefined) return notice(context, `faultline: ${NO_TIME}; ${path} was not written`);
+  if (page === undefined) return giveUp();
   if (history !== undefined && read === undefined)
     notice(context, `faultline: ${path} lacks details such as times and nodes; to get them, raise --time-limit`);
   const { createFile } = await import('../store/replace-file.js');

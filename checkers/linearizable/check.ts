@@ -2,7 +2,9 @@ import { mergeVerdicts, tableOf, type CheckResult, type Clock, type Operation, t
 import { plural, showCount } from '../../src/internal.js';
 import {
   atMost,
+  beforePrinting,
   budgetOf,
+  printingMs,
   expired,
   outOfTime,
   remainingMs,
@@ -60,9 +62,6 @@ export async function checkInParallel(
 /** Threads are not worth their start in a shorter history, or while each trial gets through half of what is left. */
 const MIN_FOR_THREADS = 50_000;
 const TRIAL_MS = 500;
-/** From this many keys that are not valid, time is set aside for reporting each. */
-const MANY_FINDINGS = 100;
-const REPORT_MS = 0.1;
 
 /** Splits a table into objects, and immediately decides those that need no general search. */
 class Parts {
@@ -147,7 +146,8 @@ class Parts {
       const slips = typeSlips(table, this.#options.initial);
       return this.#notValid.map((judged) => withSlips(judged, slips));
     };
-    const notValid = (this.#notValid.length > 0 ? within(this.#budget, withTypes) : undefined) ?? this.#notValid;
+    const budget = budgetOf(beforePrinting(this.#options, this.#notValid.length));
+    const notValid = (this.#notValid.length > 0 ? within(budget, withTypes) : undefined) ?? this.#notValid;
     const keys = table.keys.reduce<number>((sum, _, key) => sum + Number(this.#objects.has(key)), 0);
     return resultOf(notValid, this.#counts, this.#model, table, {
       keys,
@@ -176,8 +176,8 @@ class Parts {
   #add(judged: Judged): void {
     this.#counts[judged.finding.algorithm]++;
     if (judged.finding.valid === true) return;
-    const count = this.#notValid.push(judged);
-    this.#isCut ||= count >= MANY_FINDINGS && remainingMs(this.#budget) < count * REPORT_MS;
+    const ms = printingMs(this.#notValid.push(judged));
+    this.#isCut ||= ms > 0 && remainingMs(this.#budget) < ms;
   }
 }
 

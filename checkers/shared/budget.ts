@@ -50,6 +50,20 @@ export function withDeadline<L extends Limits>(limits: L): L & { readonly deadli
   return { ...limits, deadline: limits.deadline ?? deadlineIn(limits.timeLimitMs) };
 }
 
+/** From this many findings, time is set aside for printing each. */
+const MANY_FINDINGS = 100;
+const PRINT_MS = 0.1;
+
+export function printingMs(findings: number): number {
+  return findings < MANY_FINDINGS ? 0 : findings * PRINT_MS;
+}
+
+/** The limits for work that only adds to these findings. */
+export function beforePrinting<L extends Limits>(limits: L, findings: number): L {
+  const [{ deadline }, ms] = [limits, printingMs(findings)];
+  return deadline === undefined || ms === 0 ? limits : { ...limits, deadline: { ...deadline, at: deadline.at - ms } };
+}
+
 /** Runs a whole stage, and returns undefined if it is interrupted soon after the time limit. See `until`. */
 export function within<T>({ end }: Budget, work: () => T): T | undefined {
   return end === undefined ? work() : until(end, work);

@@ -11,7 +11,7 @@ export interface Deadline {
 }
 
 /** This leaves the rest of a second for the output. */
-export const GRACE_MS = 700;
+export const GRACE_MS = 600;
 /** Nested work is interrupted this much sooner, so that its caller can still return what it has. */
 const HEAD_START_MS = 100;
 /** The longest delay of a timer. */
