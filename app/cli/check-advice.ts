@@ -37,10 +37,13 @@ export async function withQuestion(
   // Without real time, nothing was read "before" a write.
   const guesses =
     history.table.hasTime === false ? [] : guessesAbout(trials.sample, stated.row.name, stated.init?.value);
-  if (guesses.length === 0 || (!trials.isWhole && (await trials.onSample(stated)).valid !== false)) return result;
+  let isInSample = trials.isWhole;
   for (const { question, model = stated.row.name, init, keyed = stated.keyed, rewrite, edit } of guesses) {
     const state = init === undefined ? stated.init : init.value === undefined ? undefined : init;
     const reading = { ...stated, row: fileModels[model] ?? stated.row, keyed, init: state };
+    if (rewrite === undefined && (await trials.failsOnKey(reading))) continue;
+    isInSample ||= (await trials.onSample(stated)).valid === false;
+    if (!isInSample) return result;
     const first = await trials.onSample(reading, rewrite);
     const isOpen = !trials.isWhole && first.error === undefined && first.valid !== false;
     if ((isOpen ? await trials.onWhole(reading, stated, rewrite) : first).valid !== true) continue;

@@ -18,6 +18,8 @@ export type Outcome = Partial<CheckResult> & { readonly error?: unknown };
 export class Trials {
   readonly sample: readonly Operation[];
   readonly isWhole: boolean;
+  /** The part of the sample that is about the finding's key. */
+  readonly #ofKey: readonly Operation[];
   readonly #history: ReadHistory;
   readonly #limits: JudgeLimits;
   readonly #clock = realClock();
@@ -35,6 +37,7 @@ export class Trials {
     };
     this.sample = sampleOf(table, finding, this.#at);
     this.isWhole = this.sample.length === table.size;
+    this.#ofKey = finding?.key === undefined ? [] : this.sample.filter(({ invoke }) => invoke.key === finding.key);
   }
 
   all(): readonly Operation[] {
@@ -46,6 +49,14 @@ export class Trials {
   onSample(reading: Reading, rewrite?: Rewrite): Promise<Outcome> {
     const build = (): ReadHistory => this.#built(reading, rewrite?.(this.sample) ?? this.sample);
     return this.#judge(reading, build, this.isWhole ? 2 * SHARE : SHARE);
+  }
+
+  /** Whether the finding's key is still invalid by itself. Among many keys, this is the cheapest way to refute a guess. */
+  async failsOnKey(reading: Reading): Promise<boolean> {
+    const { sequential, transactions } = reading.row;
+    const isPart = this.#ofKey.length > 0 && this.#ofKey.length < this.sample.length;
+    if (!isPart || sequential === undefined || transactions !== undefined) return false;
+    return (await this.#judge(reading, () => this.#built(reading, this.#ofKey), SHARE)).valid === false;
   }
 
   /** With a `share` of 0, this only finds out whether the history is refused. */
