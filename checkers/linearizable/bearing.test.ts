@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../src/index.js';
+import { checkLinearizable } from '../library.js';
 import { historyOf, operationsOf, type Machine } from '../testing/arbitrary.js';
 import { bruteForce } from '../testing/brute-force.js';
 import { parseCalls } from '../testing/findings.js';
@@ -40,5 +41,12 @@ describe('the operations that bear on the suspects', () => {
     const [anomaly] = checkOperations(operationsOf(ops), model, CONTEXT).anomalies;
     expect(anomaly?.message).toMatch(/^These 3 operations cannot all be right.* the rest are possible\.$/);
     expect([...elements]).toEqual([1]);
+  });
+
+  it('are put in order for a drawing only if that takes little work', () => {
+    const elements = Array.from({ length: 2000 }, (_, i) => i);
+    const appends = elements.map((element) => `append ${element}`).join('; ');
+    const { ops } = parseCalls(`${appends}; read = [${elements.slice(0, -1).join()}]`);
+    expect(checkLinearizable(ops, 'append-list').explained).toMatchObject([{ core: [3998, 4000], without: [] }]);
   });
 });

@@ -1,3 +1,4 @@
+import { groupBy } from '../../src/internal.js';
 import { expired, type Budget } from '../shared/budget.js';
 import { searchOf, type Context, type Stuck } from './decide.js';
 import { PENDING, type ObjectHistory } from './object-history.js';
@@ -33,6 +34,8 @@ const FIRST_FEW = 8;
 const PATIENCE = 20_000;
 /** At most this many operations are added to rule out effects after completion. */
 const MAX_LATE = 12;
+/** The work allowed for an order to draw. A configuration costs the square of the kinds of indeterminate operations. */
+const ORDER_WORK = 3e7;
 
 /** Part of a history, to be searched. */
 interface Part {
@@ -160,12 +163,15 @@ export function orderOfSome(
 ): Order | undefined {
   const setting =
     onTimeSince === undefined ? anytime(history, context) : onTime(history, context, operations, onTimeSince);
-  return orderIn(setting(known), context, budget);
+  const part = setting(known);
+  const { indeterminate, kind } = part.classified;
+  const patience = ORDER_WORK / new Set(indeterminate.map((op) => kind[op])).size ** 2;
+  return patience < FIRST_FEW ? undefined : orderIn(part, context, budget, Math.min(PATIENCE, patience));
 }
 
-function orderIn(part: Part, context: Context, budget: Budget): Order | undefined {
+function orderIn(part: Part, context: Context, budget: Budget, patience = PATIENCE): Order | undefined {
   const made = searchIn(part, context);
-  if (made === undefined || made.search.run(budget, PATIENCE) !== 'valid') return undefined;
+  if (made === undefined || made.search.run(budget, patience) !== 'valid') return undefined;
   const order = orderOf(made.search.way(), made.line, context.kinds, context.states, part.classified.kind);
   return order.map(({ op, state }) => ({ op: part.chosen[op] as number, state: context.states.show(state) }));
 }
@@ -181,23 +187,21 @@ function bearingOn(history: ObjectHistory, context: Context): (some: readonly nu
   const sources = model.sources?.(history);
   if (sources !== undefined) return (some) => withSources(some, sources);
   const kind = kinds.isRegister ? kinds.of(history) : undefined;
+  const call = (op: number): number => argumentId(history, op) * history.names.length + (history.f[op] as number);
+  const alike = groupBy(history.f.keys(), (op) => kind?.[op] ?? call(op));
   return (some) => {
     const end = some.reduce((last, op) => Math.max(last, history.ret[op] as number), -1);
     const isKnown = isIn(some);
     const quota = model.bearing?.(history, some, initial) ?? (() => (kind === undefined ? Infinity : some.length + 1));
-    const uses = new Map<number, number>();
-    const isWanted = (op: number): boolean => {
-      const most = quota(op);
-      if (most === 0 || most === Infinity) return most > 0;
-      const alike = kind?.[op] ?? argumentId(history, op) * history.names.length + (history.f[op] as number);
-      const used = uses.get(alike) ?? 0;
-      if (used < most) uses.set(alike, used + 1);
-      return used < most;
-    };
-    const chosen: number[] = [];
-    for (let op = 0; op < history.size && (history.inv[op] as number) < end; op++)
-      if (isKnown(op) || isWanted(op)) chosen.push(op);
-    return chosen;
+    const chosen = [...some];
+    for (const ops of alike.values()) {
+      const full = chosen.length + quota(ops[0]);
+      for (const op of ops) {
+        if (chosen.length === full || (history.inv[op] as number) >= end) break;
+        if (!isKnown(op)) chosen.push(op);
+      }
+    }
+    return chosen.sort((a, b) => a - b);
   };
 }
 

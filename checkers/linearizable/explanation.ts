@@ -1,7 +1,7 @@
 import { answeredBy, canonical, tableOf, type Key, type Operation } from '../../src/index.js';
 import { plural } from '../../src/internal.js';
 import { lastToSucceed, noOrder } from '../shared/brief.js';
-import type { Budget } from '../shared/budget.js';
+import { atMost, type Budget } from '../shared/budget.js';
 import { showCall, eventsOf, listOf, showOperation } from '../shared/words.js';
 import { Accesses } from './accesses.js';
 import { orderOfSome, type Core } from './core.js';
@@ -78,6 +78,8 @@ const SHOWN = 40;
 /** Configurations that the search for an order without one operation may visit. */
 const PATIENCE = 20_000;
 const MAX_WITHOUT = 12;
+/** The time limit for all of these searches together, in milliseconds. */
+const ORDERS_MS = 4000;
 
 export function explainedOperation(operation: Operation): ExplainedOperation {
   const { invoke, completion } = operation;
@@ -265,12 +267,13 @@ export function explainedByCore(
       : endOf(ending, shown, core.operations.length === 1 && core.operations[0] === ending.stuck.op);
   if (ending === undefined)
     shown.around(core.operations.reduce((last, op) => Math.max(last, (history.ret[op] as number) + 1), 0));
+  const effort = atMost(budget, ORDERS_MS);
   const without =
     core.operations.length > MAX_WITHOUT
       ? []
       : core.operations.flatMap((left) => {
           const rest = core.operations.filter((op) => op !== left);
-          const found = orderOfSome(history, context, core, rest, budget);
+          const found = orderOfSome(history, context, core, rest, effort);
           return found === undefined
             ? []
             : [{ operation: shown.id(left), order: found.map((step) => shown.step(step)) }];
