@@ -72,6 +72,8 @@ class Parts {
   readonly #judge: Judge;
   /** The objects that are left to search, with the indexes of their keys, largest first. */
   readonly #hard: { readonly key: number; readonly history: ObjectHistory }[] = [];
+  /** For each key that the plain search gave up on, the row that it got to. */
+  readonly #reached = new Map<number, number>();
   /** How many keys each algorithm has judged. Only those that are not valid leave a record. */
   readonly #counts: Counts = { unique: 0, quick: 0, search: 0 };
   readonly #notValid: Judged[] = [];
@@ -86,7 +88,9 @@ class Parts {
     this.#objects = new Objects(table, results, ignoredResults(model, results));
     this.#judge = new Judge(table, model, options, this.#budget);
     const isAuto = options.algorithm !== 'search';
-    const plainly = isAuto ? plainProver(this.#objects, model, options.initial, this.#budget) : undefined;
+    const plainly = isAuto
+      ? plainProver(this.#objects, model, options.initial, this.#budget, this.#reached)
+      : undefined;
     this.#stage(() => {
       for (let key = 0; key < table.keys.length && !this.#isCut; key++) {
         if (!this.#objects.has(key)) continue;
@@ -139,7 +143,7 @@ class Parts {
     if (this.#hard.length > 0)
       this.#stage(() => {
         for (let next = this.#hard.pop(); next !== undefined && !this.#isCut; next = this.#hard.pop())
-          this.#add(this.#judge.bySearch(next.history));
+          this.#add(this.#judge.bySearch(next.history, this.#reached.get(next.key)));
       });
     const { table } = this.#objects;
     const withTypes = (): readonly Judged[] => {

@@ -1,4 +1,5 @@
 import { atMost, expired, type Budget, type Limit } from '../shared/budget.js';
+import { countBelow } from '../shared/sorted.js';
 import type { Kinds } from './kinds.js';
 import type { AnyModel } from './model.js';
 import type { ObjectHistory } from './object-history.js';
@@ -94,6 +95,17 @@ export function decide(
   }
 }
 
+/**
+ * Tries to refute a history at the completion of `op`, by a short piece that ends there. Everything earlier must be
+ * known to have an order, so nothing else is searched, and the result has no order or states to show.
+ */
+export function refutedAt(history: ObjectHistory, context: Context, budget: Budget, op: number): Stuck | undefined {
+  const end = (history.ret[op] as number) + 1;
+  const piece = impossiblePiece(classify(history, context.kinds), context, end, FIRST_PATIENCE, budget, end);
+  // Every earlier position that is not an invocation is a completion.
+  return piece && { op, end, piece, steps: end - 1 - countBelow(history.inv, end), order: [], states: [] };
+}
+
 function startOf({ model, initial, states }: Context): number {
   return states.id(model.init(initial));
 }
@@ -109,9 +121,10 @@ function impossiblePiece(
   around: number,
   patience: number,
   budget: Budget,
+  last = classified.history.positions,
 ): Piece | undefined {
   for (let length = SHORTEST_PIECE; length <= LONGEST_PIECE && length < around && !expired(budget); length *= 2) {
-    const piece = { begin: around - length, end: Math.min(classified.history.positions, around + length / 4) };
+    const piece = { begin: around - length, end: Math.min(last, around + length / 4) };
     const outcome = tryPiece(classified, context, piece, patience, budget);
     if (outcome === undefined) return undefined;
     if (outcome === 'invalid') return piece;

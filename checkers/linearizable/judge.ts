@@ -2,10 +2,11 @@ import type { Anomaly, Key, Operation, OpTable, Verdict } from '../../src/index.
 import { plural, showCount } from '../../src/internal.js';
 import { givenBrief, noOrder, type Finding } from '../shared/brief.js';
 import { atMost, expired, remainingMs, UNEXPLAINED, type Budget, type Limit, type Limits } from '../shared/budget.js';
+import { countBelow } from '../shared/sorted.js';
 import { eventsOf } from '../shared/words.js';
 import { Accesses } from './accesses.js';
 import { coreAmong, coreBefore, type Core } from './core.js';
-import { decide, type Context, type Decision } from './decide.js';
+import { decide, refutedAt, type Context, type Decision } from './decide.js';
 import { explainCore, explainedByCore, explainedByOperations, type Ending, type Explained } from './explanation.js';
 import { withoutUnseen } from './part.js';
 import { Kinds } from './kinds.js';
@@ -71,6 +72,8 @@ const SHRUNK_KEYS = 5;
 /** The time and size limits for finding where a key gets stuck after a near-linear algorithm has rejected it. */
 const ENDING_MS = 1000;
 const MAX_FOR_ENDING = 50_000;
+/** From this size on, searching a key costs more than explaining its violation. */
+const LONG = 2000;
 
 /** The result for one key, with its messages. */
 export interface Judged {
@@ -118,8 +121,9 @@ export class Judge {
     return judged;
   }
 
-  bySearch(object: ObjectHistory): Judged {
-    const judged = this.#bySearch(object);
+  /** `reached` is the row of an operation if all completions before its own are known to have an order. */
+  bySearch(object: ObjectHistory, reached?: number): Judged {
+    const judged = this.#refuted(object, reached) ?? this.#bySearch(object);
     this.proved = undefined;
     return judged;
   }
@@ -245,6 +249,16 @@ export class Judge {
     return true;
   }
 
+  /** Spares a long register the search of its whole history, which only the details need. */
+  #refuted(object: ObjectHistory, reached: number | undefined): Judged | undefined {
+    if (reached === undefined || this.#hasDetails || !this.#explains || object.size < LONG) return undefined;
+    const stuck = refutedAt(object, this.#context, this.#budget, countBelow(object.row, reached));
+    if (stuck === undefined) return undefined;
+    const base = { ...keyed(object.key), algorithm: 'search' as const, operations: object.size };
+    this.proved = unexplained(base, operationOf(object, stuck.op));
+    return this.#stuck(object, base, { stuck, completions: object.positions - object.size });
+  }
+
   #bySearch(object: ObjectHistory): Judged {
     const base = { ...keyed(object.key), algorithm: 'search' as const, operations: object.size };
     const budget = this.#budget;
@@ -272,14 +286,15 @@ export class Judge {
       };
     const { stuck, completions } = decision;
     if (stuck === undefined) return { finding: { ...found, valid: false } };
-    const core =
-      this.#shrunk++ < SHRUNK_KEYS ? coreBefore(seen, this.#context, stuck, atMost(budget, SHRINK_MS)) : undefined;
-    return this.#explained(
-      seen,
-      { ...found, prefix: { completions: stuck.steps, of: completions, states: stuck.states } },
-      core,
-      { stuck, completions },
-    );
+    return this.#stuck(seen, found, { stuck, completions });
+  }
+
+  #stuck(history: ObjectHistory, found: BaseFinding, ending: Ending): Judged {
+    const { stuck, completions } = ending;
+    const effort = atMost(this.#budget, SHRINK_MS);
+    const core = this.#shrunk++ < SHRUNK_KEYS ? coreBefore(history, this.#context, stuck, effort) : undefined;
+    const prefix = { completions: stuck.steps, of: completions, states: stuck.states };
+    return this.#explained(history, { ...found, prefix }, core, ending);
   }
 
   #explained(history: ObjectHistory, found: BaseFinding, core: Core | undefined, ending?: Ending): Judged {

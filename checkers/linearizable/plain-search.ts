@@ -16,13 +16,15 @@ const MAX_DEFICIT = 16;
 
 /**
  * Returns a function that tries to prove a key valid by a plain search. If it succeeds, it names the algorithm that is
- * responsible for such keys, under which the key is counted.
+ * responsible for such keys, under which the key is counted. If it fails, `reached` gets the row of the key whose
+ * completion it did not get past.
  */
 export function plainProver(
   objects: Objects,
   model: AnyModel,
   initial: unknown,
   budget: Budget,
+  reached = new Map<number, number>(),
 ): ((key: number) => KeyFinding['algorithm'] | undefined) | undefined {
   const { starts, table } = objects;
   const hasMany = table.keys.length >= MANY_KEYS;
@@ -41,6 +43,7 @@ export function plainProver(
     if (algorithm !== 'search' && !(hasMany && to - from <= SHORT_EVENTS)) return undefined;
     const isProved = search.proves(from, to);
     deficit += isProved ? -1 : 1;
+    if (!isProved && search.stuck >= 0) reached.set(key, search.stuck);
     return isProved ? algorithm : undefined;
   };
 }
@@ -65,6 +68,8 @@ const REMEMBERED = 4096;
 export class PlainSearch {
   /** The number of choices tried so far, for all keys. */
   tried = 0;
+  /** After a search has run out of choices, the row of the first completion that it never got past. Otherwise -1. */
+  stuck = -1;
   readonly #events: Int32Array;
   readonly #outcome: Uint8Array;
   readonly #steps: Steps;
@@ -105,6 +110,7 @@ export class PlainSearch {
     let unknowns = 0;
     let top = 0;
     let bottom = 0;
+    this.stuck = -1;
     for (;;) {
       // Observers take effect as soon as they can, and the others only once a completion forces a choice.
       for (; ; at++) {
@@ -153,7 +159,10 @@ export class PlainSearch {
       }
       // Make the next possible choice of the latest configuration that has one left.
       for (state = IMPOSSIBLE; state === IMPOSSIBLE;) {
-        if (top === bottom || --credit < 0) return false;
+        if (top === bottom || --credit < 0) {
+          this.stuck = (events[furthest] as number) >> 1;
+          return false;
+        }
         if (++this.tried % CHECK_EVERY === 0 && expired(this.#budget)) return false;
         const frame = ((top - 1) % FRAMES) * FRAME;
         const untried = frames[frame + 6] as number;
