@@ -8,6 +8,7 @@ import {
   type SequentialModel,
   type ValueTable,
 } from '../../src/index.js';
+import { groupBy } from '../../src/internal.js';
 import type { Brief } from '../shared/brief.js';
 import { censusOf } from '../shared/census.js';
 
@@ -100,14 +101,20 @@ export function operationOf(history: ObjectHistory, op: number): Operation {
   return history.table.operation(history.row[op] ?? 0);
 }
 
+/** The rows of each table's failed operations by key, because thousands of keys may ask for theirs. */
+const FAILED = new WeakMap<OpTable, ReadonlyMap<Key | undefined, readonly number[]>>();
+
 /** Operations on the object that certainly had no effect. */
 export function failedOperations({ table, key }: ObjectHistory): readonly Operation[] {
-  const failed: Operation[] = [];
-  for (let row = 0; row < table.size; row++) {
-    if (table.outcome[row] === OUTCOME.fail && table.keys[table.key[row] as number] === key)
-      failed.push(table.operation(row));
+  if (!FAILED.has(table)) {
+    const rows: number[] = [];
+    for (let row = 0; row < table.size; row++) if (table.outcome[row] === OUTCOME.fail) rows.push(row);
+    FAILED.set(
+      table,
+      groupBy(rows, (row) => table.keys[table.key[row] as number]),
+    );
   }
-  return failed;
+  return (FAILED.get(table)?.get(key) ?? []).map((row) => table.operation(row));
 }
 
 /** Splits a table by object. The results of the operations named in `ignored` are dropped. */
