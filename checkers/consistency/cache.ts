@@ -30,9 +30,7 @@ export function cacheFault(history: Steps, register: Register, { blocks, of, lay
   for (const id of register.steps) nodeOf(of[id] as number);
   const graph = new Digraph(nodes.length);
   const first = nodes.findIndex((block) => blocks[block]?.head === -1);
-  for (const id of register.steps) {
-    const earlier = before[id] as number;
-    if (earlier < 0) continue;
+  for (const [id, earlier] of before) {
     const [from, to] = [of[earlier] as number, of[id] as number];
     if (from === to) {
       if ((layer[earlier] as number) > (layer[id] as number)) return backwards(history, register, earlier, id);
@@ -46,7 +44,7 @@ export function cacheFault(history: Steps, register: Register, { blocks, of, lay
     return later < 0
       ? []
       : {
-          earlier: before[later] as number,
+          earlier: before.get(later) as number,
           later,
           from: blocks[nodes[graph.from(arc)] as number] as Block,
           to: blocks[nodes[graph.to(arc)] as number] as Block,

@@ -29,9 +29,7 @@ export const EDGE = {
 export function demandGraph({ steps, versions, registers }: Steps, { blocks, of }: Blocks): Digraph {
   const graph = new Digraph(steps.length + blocks.length);
   const all = steps.map((_, id) => id);
-  predecessors(steps, all).forEach((earlier, id) => {
-    if (earlier >= 0) graph.edge(earlier, id, EDGE.session);
-  });
+  predecessors(steps, all).forEach((earlier, id) => graph.edge(earlier, id, EDGE.session));
   for (const { register, writers, readers, consumers } of versions) {
     if (registers[register]?.repeated !== undefined) continue;
     const [cas] = consumers;
@@ -64,8 +62,7 @@ function keepSessionsApart(
 ): void {
   predecessors(steps, stepIds).forEach((earlier, id) => {
     const head = blocks[of[id] as number]?.head ?? -1;
-    if (earlier >= 0 && of[earlier] !== of[id] && head >= 0)
-      graph.edge(steps.length + (of[earlier] as number), head, EDGE.apart);
+    if (of[earlier] !== of[id] && head >= 0) graph.edge(steps.length + (of[earlier] as number), head, EDGE.apart);
   });
 }
 

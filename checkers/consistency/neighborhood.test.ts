@@ -55,4 +55,31 @@ describe('a check without details', () => {
     expect(built.mock.calls.length).toBeLessThan(30);
     expect(details?.findings).toEqual([expect.not.objectContaining({ explained: expect.anything() as unknown })]);
   });
+
+  it('refutes the promises about reads on a few of many stale reads', async () => {
+    const calls = Array.from({ length: 1000 }, (_, i) => [
+      ...[
+        `0 write ${2 * i}`,
+        `0 ok ${2 * i}`,
+        '0 read null',
+        `0 ok ${2 * i}`,
+        `0 write ${2 * i + 1}`,
+        `0 ok ${2 * i + 1}`,
+      ],
+      ...['0 read null', `0 ok ${2 * i + 1}`, '0 read null', `0 ok ${2 * i}`],
+    ]);
+    const table = tableOf(operationsOf(script(...calls.flat())));
+    const built = vi.spyOn(table, 'operation');
+    const { summary } = await checkHistory(table, 'register', { ...CONTEXT, details: false });
+    expect(summary).toContain('that hold: only monotonic-writes and writes-follow-reads');
+    expect(built.mock.calls.length).toBeLessThan(2000);
+  });
+
+  it('refutes a long register with repeated values where the plain search gave up', async () => {
+    const stale = script('0 write 1', '0 ok 1', '1 read null', '1 ok 2');
+    const ops = numbered([...longRun(registerService(5), { clients: 3, seed: 1, calls: 5000 }), ...stale]);
+    const [{ anomalies }, short] = [await check(ops, true), await check(ops, false)];
+    expect(short.anomalies).toEqual(anomalies);
+    expect(short.details?.findings).toEqual([expect.not.objectContaining({ visited: expect.anything() as unknown })]);
+  });
 });

@@ -1,11 +1,15 @@
 import { OUTCOME, type Key, type OpTable } from '../../src/index.js';
 import { Accesses } from '../linearizable/accesses.js';
 import type { AnyModel } from '../linearizable/model.js';
-import { objectsOf } from '../linearizable/object-history.js';
+import { objectsOf, type ObjectHistory } from '../linearizable/object-history.js';
 import { Zones } from '../linearizable/zones.js';
 import { budgetOf, remainingMs } from '../shared/budget.js';
 import { Digraph } from '../shared/digraph.js';
 import { weakerPromises, type PromiseOptions, type WeakerPromises } from './weaker-promises.js';
+
+/** Beyond this many tangled operations, a part of them is tried first, which comes from this many keys. */
+const MANY = 2000;
+const FEW_KEYS = 20;
 
 /**
  * The verdicts of `weakerPromises` for registers of which only the `suspect` keys may not be linearizable. Its findings
@@ -31,13 +35,21 @@ export function promisesNear(
   if (moves === undefined) return promisesOf(table.f.keys());
   const accesses = new Accesses(model, options.initial, table.names, table.values);
   const zones = new Zones(accesses);
-  const near = promisesOf(
-    objectsOf(table, 'judge', [])
-      .filter(({ key }) => suspect.has(key))
-      .flatMap((object) =>
-        accesses.load(object) ? zones.tangled(object).map((op) => object.row[op] as number) : [...object.row],
-      ),
-  );
+  const objects = objectsOf(table, 'judge', []).filter(({ key }) => suspect.has(key));
+  const rowsOf = (object: ObjectHistory, intoWrites?: boolean, most?: number): readonly number[] =>
+    accesses.load(object)
+      ? zones.tangled(object, intoWrites, most).map((op) => object.row[op] as number)
+      : [...object.row];
+  const tangled = objects.flatMap((object) => rowsOf(object));
+  if (tangled.length > MANY) {
+    // A few stale reads usually refute the promises about reads. The other two demand nothing of a read.
+    const few = objects.slice(0, FEW_KEYS).flatMap((object) => rowsOf(object, false, MANY / FEW_KEYS));
+    const rows = new Set([...few, ...objects.flatMap((object) => rowsOf(object, true))]);
+    const found = 2 * rows.size < tangled.length ? promisesOf(rows) : undefined;
+    if (found?.levels['read-your-writes'].valid === false && found.levels['monotonic-reads'].valid === false)
+      return found;
+  }
+  const near = promisesOf(tangled);
   const isSettled = near.levels.sequential.valid === false || moves.topological().length === moves.nodes;
   return isSettled ? near : promisesOf(table.f.keys());
 }

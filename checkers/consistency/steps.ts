@@ -209,14 +209,15 @@ function numbered(
 
 /**
  * For each step in `among` (in order of invocation), finds the last earlier successful step of its session in `among`.
- * The result is indexed by step and holds -1 everywhere else.
+ * Steps that have none are left out.
  */
-export function predecessors(steps: readonly Step[], among: readonly number[]): Int32Array {
-  const before = new Int32Array(steps.length).fill(-1);
+export function predecessors(steps: readonly Step[], among: readonly number[]): ReadonlyMap<number, number> {
+  const before = new Map<number, number>();
   const last = new Map<number, number>();
   for (const id of among) {
     const { session, certain } = steps[id] as Step;
-    before[id] = last.get(session) ?? -1;
+    const earlier = last.get(session);
+    if (earlier !== undefined) before.set(id, earlier);
     if (certain) last.set(session, id);
   }
   return before;

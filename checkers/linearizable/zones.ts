@@ -52,15 +52,22 @@ export class Zones {
    * The operations of all blocks that are impossible by themselves or may lie on a cycle of blocks that must precede
    * each other. A block with f < s occupies that span. Overlapping spans form a region, together with the blocks that
    * lie inside it. Real time puts the regions and all other blocks in a row, so no cycle leaves a region.
+   *
+   * With `intoWrites`, only the invocations of mutators order the blocks. At most the first `most` blocks are listed.
    */
-  tangled(history: ObjectHistory): readonly number[] {
+  tangled(history: ObjectHistory, intoWrites = false, most = Infinity): readonly number[] {
     const { events, positions, inv, size } = history;
     this.#clear(size);
     for (let position = 0; position < positions; position++)
       if (((events[position] as number) & 1) === 1) this.#add(inv, (events[position] as number) >> 1, position);
-    const tangled = new Set(this.#broken);
+    if (intoWrites) {
+      this.#s.fill(NONE, 0, this.#blocks + 1);
+      for (let op = 0; op < size; op++)
+        if (this.#accesses.makes[op] !== NONE) this.#s[this.#block[op] as number] = inv[op] as number;
+    }
+    const tangled = new Set(this.#broken.slice(0, most));
     let [first, end] = [INITIAL, NONE];
-    for (let block = INITIAL; block <= this.#blocks; block++) {
+    for (let block = INITIAL; block <= this.#blocks && tangled.size < most; block++) {
       const [f, s] = [this.#f[block] as number, this.#s[block] as number];
       if (f >= end) first = block;
       else if (s > (this.#f[first] as number)) tangled.add(first).add(block);
