@@ -1,0 +1,27 @@
+import { setFlagsFromString } from 'node:v8';
+
+/**
+ * Flags of V8 11, each with its default. A simulation keeps a thousand functions warm and none of them hot. Node 20 has
+ * only its most expensive compiler for them, which takes a third of a search's processor time. Without these passes,
+ * it takes half as long and the code is about as fast.
+ */
+const FLAGS = [
+  ['--no-turbo-escape', '--turbo-escape'],
+  ['--no-turbo-loop-peeling', '--turbo-loop-peeling'],
+  ['--no-turbo-splitting', '--turbo-splitting'],
+  ['--no-turbo-move-optimization', '--turbo-move-optimization'],
+  ['--no-turbo-store-elimination', '--turbo-store-elimination'],
+  ['--max-inlined-bytecode-size=150', '--max-inlined-bytecode-size=460'],
+  ['--max-inlined-bytecode-size-cumulative=400', '--max-inlined-bytecode-size-cumulative=920'],
+  // The threads of a search already use every core.
+  ['--no-parallel-scavenge', '--parallel-scavenge'],
+  // Otherwise the garbage of finished runs grows to three times the size of the live data.
+  ['--heap-growing-percent=100', '--heap-growing-percent=0'],
+] as const;
+
+/** Tunes the whole process for simulations until the result is disposed of. Other versions of V8 are left alone. */
+export function tuneEngine(version = process.versions.v8, setFlag = setFlagsFromString): Disposable {
+  const flags = version.startsWith('11.') ? FLAGS : [];
+  for (const [tuned] of flags) setFlag(tuned);
+  return { [Symbol.dispose]: () => flags.forEach(([, usual]) => setFlag(usual)) };
+}
