@@ -1,9 +1,13 @@
-import { availableParallelism } from 'node:os';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { availableParallelism, tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { nemeses } from '../app/registry/built-ins.js';
+import { tuneEngine } from '../app/search/engine-tuning.js';
 import { Pool } from '../app/search/pool.js';
 import { runInMemory } from '../app/run/run.js';
 import type { StoredPlan } from '../app/store/schema.js';
 import { timeByArea, type Areas } from './time-by-area.js';
+import { runCommand } from './whole-process.js';
 
 const SECONDS = 30;
 const NODES = 5;
@@ -13,6 +17,7 @@ const RATE = 100;
 const WARM_UP = 8;
 const RUNS = 16;
 const POOL_RUNS = 60;
+const SEARCH_RUNS = 200;
 
 const AREAS: Areas = [
   ['/systems/paxos/core/', 'Paxos: the core'],
@@ -36,7 +41,8 @@ type Print = (line: string) => void;
 type Faults = 'none' | 'all nemeses';
 
 /**
- * Measures simulated runs of the bundled service, including checking, on one core and on all cores. Also profiles them.
+ * Measures simulated runs of the bundled service, including checking, on one core and on all cores, and a whole search.
+ * Also profiles them.
  */
 export async function benchSimulation(print: Print = (line) => void process.stdout.write(`${line}\n`)): Promise<void> {
   print(
@@ -46,6 +52,7 @@ export async function benchSimulation(print: Print = (line) => void process.stdo
   print('faults        operations   best ms   median ms   times real time, best   median');
   for (const faults of ['none', 'all nemeses'] as const) print(await speedRow(faults));
   print('');
+  print(await searchRow());
   print(await wholeRuns());
   print('');
   print('where the time goes without faults');
@@ -78,6 +85,8 @@ function plansOf(faults: Faults, count: number): readonly StoredPlan[] {
 }
 
 async function speedRow(faults: Faults): Promise<string> {
+  // As in a search.
+  using _tuning = tuneEngine();
   await inTurn(plansOf(faults, WARM_UP));
   const measured: { readonly ms: number; readonly operations: number }[] = [];
   for (const plan of plansOf(faults, RUNS)) {
@@ -101,6 +110,19 @@ async function speedRow(faults: Faults): Promise<string> {
     timesReal(best).padStart(23),
     timesReal(median).padStart(8),
   ].join(' ');
+}
+
+/** Measures the whole process, including its start and the compilation of hot code. */
+async function searchRow(): Promise<string> {
+  const args = `test --cluster sim --runs ${SEARCH_RUNS} --seed 1 --jobs 1`;
+  const results = await mkdtemp(join(tmpdir(), 'faultline-bench-'));
+  try {
+    const { exitCode, processorSeconds, megabytes } = await runCommand([...args.split(' '), '--results', results]);
+    if (exitCode !== 0) throw new Error(`faultline ${args} ended with exit code ${exitCode}`);
+    return `${(SEARCH_RUNS / processorSeconds).toFixed(1)} runs per CPU second and ${megabytes.toFixed(0)} MB: ${args}`;
+  } finally {
+    await rm(results, { recursive: true, force: true });
+  }
 }
 
 async function wholeRuns(): Promise<string> {
