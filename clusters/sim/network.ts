@@ -208,6 +208,7 @@ export class SimNetwork implements Net {
       link.lastArrivalNs = atNs;
     }
     const narrow = trouble.bytesPerSecond !== Infinity;
+    if (!inOrder && !narrow) return void clock.at(Math.round(atNs), () => this.#arrive(link, flight), 'plain');
     const way: Way = {
       flight,
       n,
@@ -222,7 +223,7 @@ export class SimNetwork implements Net {
         'plain',
       ),
     };
-    if (inOrder || narrow) link.ways.add(way);
+    link.ways.add(way);
   }
 
   /** Transmits messages one after another, each taking time in proportion to its size. */

@@ -1,5 +1,5 @@
 import { pending } from '../generator/ask.js';
-import type { Generator, GeneratorContext, Next } from '../generator/types.js';
+import type { Generator, GeneratorContext, Next, OpDraft } from '../generator/types.js';
 import { harmByName } from '../history/harm.js';
 import type { Op } from '../history/op.js';
 import type { Random } from '../random/random.js';
@@ -137,7 +137,7 @@ interface Position {
 
 class Scheduled implements Generator {
   /** Drawn only once, because a fault that is postponed is polled after every event. */
-  #drawn: ScheduledKind | undefined;
+  #start: OpDraft | undefined;
 
   constructor(
     private readonly schedule: FaultSchedule,
@@ -161,12 +161,8 @@ class Scheduled implements Generator {
         op: { f: 'stop', value: null },
         rest: new Scheduled(this.schedule, { fault: fault + 1, inForce: false, beganNs }),
       };
-    const value = this.schedule.choose(this.#kind().name, this.#random('value'));
-    return {
-      kind: 'op',
-      op: { f: 'start', value },
-      rest: new Scheduled(this.schedule, { fault, inForce: true, beganNs }),
-    };
+    this.#start ??= { f: 'start', value: this.schedule.choose(this.#kind().name, this.#random('value')) };
+    return { kind: 'op', op: this.#start, rest: new Scheduled(this.schedule, { fault, inForce: true, beganNs }) };
   }
 
   update(context: GeneratorContext, { process, type, f, value }: Op): Generator {
@@ -188,10 +184,6 @@ class Scheduled implements Generator {
   }
 
   #kind(): ScheduledKind {
-    return (this.#drawn ??= this.#drawKind());
-  }
-
-  #drawKind(): ScheduledKind {
     const { kinds, random } = this.schedule;
     const favored = kinds.filter(({ isFavored }) => isFavored === true);
     const others = kinds.filter((kind) => !favored.includes(kind));

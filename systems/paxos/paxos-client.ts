@@ -14,6 +14,7 @@ import {
   type Outcome,
   type Run,
 } from '../../src/index.js';
+import { compiledWhenHot } from '../shared/compiled.js';
 import { paxosOptions, type PaxosOptions } from './paxos-options.js';
 
 /** The linearizable read modes. */
@@ -22,6 +23,7 @@ const MIXED_READS = ['read-index', 'lease', 'quorum', 'log'] as const;
 /** Delay before a retry, in milliseconds. */
 const PAUSE_MS = 30;
 
+const optionsSchema = compiledWhenHot(paxosOptions);
 const sessionId = z.int();
 
 /** The result of a single attempt. */
@@ -84,7 +86,7 @@ function isMissingOrNumber(value: unknown): boolean {
 
 /** Clients of the register service over HTTP: pinned to a node, with a session that makes retries exactly-once. */
 export const paxosClients: ClientAdapter = {
-  open: async (context, run) => new PaxosClient(context, run, paxosOptions.parse(run.systemOptions)),
+  open: async (context, run) => new PaxosClient(context, run, optionsSchema().parse(run.systemOptions)),
 };
 
 /** The parts of a run that a client needs. */

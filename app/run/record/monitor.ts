@@ -96,8 +96,7 @@ export class Monitor implements AsyncDisposable {
           answers.set(node.name, status);
           this.#note(node.name, status);
         }
-        const offset = status === undefined ? undefined : await this.#clockOf(node, status, askedMs);
-        return offset === undefined ? [] : ([[node.name, offset]] as const);
+        return status === undefined ? undefined : await this.#clockOf(node, status, askedMs);
       }),
     );
     inTime();
@@ -105,7 +104,7 @@ export class Monitor implements AsyncDisposable {
     this.#noteLeader();
     if (this.#primary === undefined)
       this.#noteLeading((node) => (answers.has(node) ? answers.get(node)?.leader === node : undefined));
-    this.#noteClocks(Object.fromEntries(offsets.flat()));
+    this.#noteClocks(offsets);
   }
 
   /** Returns the counters summed over all nodes and incarnations. See CounterTotals. */
@@ -217,9 +216,13 @@ export class Monitor implements AsyncDisposable {
     this.#noteNewLeader({ node, term: this.#term, counted: true, ...since });
   }
 
-  #noteClocks(offsets: ClocksNote): void {
-    if (this.#notes.clocks !== undefined && this.#clockNotes.due(offsets, this.#run.clock.now()))
-      this.#notes.clocks(offsets);
+  #noteClocks(inNodeOrder: readonly (number | undefined)[]): void {
+    if (this.#notes.clocks === undefined) return;
+    const offsets: Record<string, number> = {};
+    this.#run.cluster.nodes.forEach(({ name }, i) => {
+      if (inNodeOrder[i] !== undefined) offsets[name] = inNodeOrder[i];
+    });
+    if (this.#clockNotes.due(offsets, this.#run.clock.now())) this.#notes.clocks(offsets);
   }
 }
 
@@ -301,12 +304,14 @@ function hasSunk(now: Counters, before: Counters): boolean {
  */
 export function fingerprintOf(statuses: readonly (NodeStatus | undefined)[]): number {
   const present = statuses.filter((status) => status !== undefined);
-  const names = [...new Set(present.flatMap(({ gauges = {} }) => Object.keys(gauges)))].sort();
+  const names: string[] = [];
+  for (const { gauges = {} } of present)
+    for (const name of Object.keys(gauges)) if (!names.includes(name)) names.push(name);
   const terms = ranks(
     present.map(({ term = '' }) => term),
     (a, b) => compareTerms(a, b) || (a < b ? -1 : 1),
   );
-  const gauged = names.map((name) =>
+  const gauged = names.sort().map((name) =>
     ranks(
       present.map(({ gauges }) => gauges?.[name] ?? -1),
       (a, b) => a - b,
@@ -322,6 +327,7 @@ export function fingerprintOf(statuses: readonly (NodeStatus | undefined)[]): nu
 
 /** Returns the rank of each value among the distinct values. */
 function ranks<T>(values: readonly T[], compare: (a: T, b: T) => number): readonly number[] {
+  if (values.every((value) => value === values[0])) return values.map(() => 0);
   const order = [...new Set(values)].sort(compare);
   return values.map((value) => order.indexOf(value));
 }

@@ -101,8 +101,10 @@ export class Life {
   /** Removes a pending operation. Returns false if it was not pending. */
   #ends(operation: Operation): boolean {
     const at = this.#underWay.indexOf(operation);
-    if (at >= 0) this.#underWay.splice(at, 1);
-    return at >= 0;
+    if (at < 0) return false;
+    if (at === this.#underWay.length - 1) this.#underWay.pop();
+    else this.#underWay.splice(at, 1);
+    return true;
   }
 }
 

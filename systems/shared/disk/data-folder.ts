@@ -1,6 +1,7 @@
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import type { FileSystem } from '../../../src/index.js';
+import { compiledWhenHot } from '../compiled.js';
 import { SERVER_EXIT, ServerError } from '../failure.js';
 import { crc32c } from './crc32c.js';
 import { DurableCopy } from './durable-copy.js';
@@ -10,12 +11,9 @@ const REPLACE = 'Replace this node with one that has an empty disk and a new ID.
 
 const FORMAT = 3;
 
-const identitySchema = z.object({
-  format: z.literal(FORMAT),
-  cluster: z.string(),
-  node: z.int().min(1),
-  incarnation: z.int().min(0),
-});
+const identitySchema = compiledWhenHot(
+  z.object({ format: z.literal(FORMAT), cluster: z.string(), node: z.int().min(1), incarnation: z.int().min(0) }),
+);
 
 /** The owner of a data folder. `incarnation` is 0 after `init` and increases with each start, so it is never reused. */
 export interface Identity {
@@ -161,7 +159,7 @@ function identityText({ cluster, node, incarnation }: Identity): string {
 /** Throws a ServerError (data) unless the file exactly matches the output of `identityText`. */
 function readIdentity(files: FileSystem, file: string): Identity {
   const text = files.read(file).toString('utf8');
-  const parsed = identitySchema.safeParse(parseJson(text));
+  const parsed = identitySchema().safeParse(parseJson(text));
   if (!parsed.success || identityText(parsed.data) !== text) {
     throw new ServerError(SERVER_EXIT.data, `${file} is damaged or was written by another version. ${REPLACE}`);
   }
