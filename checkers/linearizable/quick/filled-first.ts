@@ -17,11 +17,11 @@ export function filledFirst(
   const parts = initial.map((value): readonly unknown[] =>
     Array.isArray(value) && value.length === 2 ? value : [value],
   );
-  const column = (own: ArrayLike<number>, first: (i: number) => number, shift = 0, added = count): Int32Array => {
-    const made = new Int32Array(added + own.length);
+  const column = (recorded: ArrayLike<number>, first: (i: number) => number, shift = 0, added = count): Int32Array => {
+    const made = new Int32Array(added + recorded.length);
     for (let i = 0; i < added; i++) made[i] = first(i);
     // PENDING stays as it is.
-    for (let i = 0; i < own.length; i++) made[added + i] = Math.min((own[i] as number) + shift, PENDING);
+    for (let i = 0; i < recorded.length; i++) made[added + i] = Math.min((recorded[i] as number) + shift, PENDING);
     return made;
   };
   const found = decide({

@@ -73,8 +73,8 @@ export function tooManyGone(history: ObjectHistory, elements: Elements): Quick |
       `{node} {did} and skipped ${skipped}, which was enqueued first and is lost.`,
       argumentOf(history, put),
     ),
-    `${nameOfElement(history, put)} is lost: ${showOp(history, put)} had ended before ${showOp(history, later)} began, ` +
-      `and ${showOp(history, taken)} returned the later element. ${spare}.`,
+    `${nameOfElement(history, put)} is lost: ${showOp(history, put)} had ended before ` +
+      `${showOp(history, later)} began, and ${showOp(history, taken)} returned the later element. ${spare}.`,
     [
       put,
       later,
