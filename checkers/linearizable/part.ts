@@ -17,20 +17,24 @@ export function partOf(
     for (let i = 0; i < size; i++) made[i] = column[chosen[i] as number] as number;
     return made;
   };
-  const answer = (column: Int32Array): Int32Array =>
-    Int32Array.from(chosen, (op) => (known(op) ? (column[op] as number) : -1));
-  const ends = (op: number): boolean => known(op) && history.ret[op] !== PENDING;
-  const moments = chosen.flatMap(
-    (op, i) =>
-      [[history.inv[op] as number, 2 * i], ...(ends(op) ? [[history.ret[op] as number, 2 * i + 1]] : [])] as const,
-  );
-  const events = Int32Array.from(
-    moments.sort(([a = 0], [b = 0]) => a - b),
-    ([, event = 0]) => event,
-  );
-  const inv = new Int32Array(size);
-  const ret = new Int32Array(size).fill(PENDING);
-  for (const [position, event] of events.entries()) ((event & 1) === 1 ? ret : inv)[event >> 1] = position;
+  const [result, result2] = [pick(history.result, new Int32Array(size)), pick(history.result2, new Int32Array(size))];
+  const ret = pick(history.ret, new Int32Array(size));
+  const ending: number[] = [];
+  for (let i = 0; i < size; i++) {
+    if (!known(chosen[i] as number)) [ret[i], result[i], result2[i]] = [PENDING, -1, -1];
+    if (ret[i] !== PENDING) ending.push(i);
+  }
+  ending.sort((a, b) => (ret[a] as number) - (ret[b] as number));
+  // Merges the invocations with the completions, and renumbers both.
+  const inv = pick(history.inv, new Int32Array(size));
+  const events = new Int32Array(size + ending.length);
+  for (let position = 0, begun = 0; position < events.length; position++) {
+    const next = ending[position - begun];
+    const begins = next === undefined || (begun < size && (inv[begun] as number) < (ret[next] as number));
+    const op = begins ? begun++ : next;
+    (begins ? inv : ret)[op] = position;
+    events[position] = begins ? 2 * op : 2 * op + 1;
+  }
   return {
     ...history,
     size,
@@ -41,8 +45,8 @@ export function partOf(
     f: pick(history.f, new Uint8Array(size)),
     argument: pick(history.argument, new Int32Array(size)),
     argument2: pick(history.argument2, new Int32Array(size)),
-    result: answer(history.result),
-    result2: answer(history.result2),
+    result,
+    result2,
     row: pick(history.row, new Int32Array(size)),
   };
 }
