@@ -3,6 +3,7 @@
 const { mkdtempSync, rmSync, writeFileSync } = require('node:fs');
 const { tmpdir } = require('node:os');
 const { join } = require('node:path');
+const { setFlagsFromString } = require('node:v8');
 const { loadQuickCheck, writeCaches } = require('./bin/quick-scripts.js');
 
 /** For each model, operations that take effect in this order: the function, its argument and its result. */
@@ -27,57 +28,65 @@ const ROUNDS = {
   ],
 };
 
-/** A valid history in which each operation overlaps the next. The last one has an unknown outcome. */
-function historyOf(model, keys) {
+/**
+ * A history in which each operation overlaps the next. It ends with a failure and an unknown outcome. It is valid
+ * unless `isStale` gives a late read the result of the first one.
+ */
+function historyOf(model, keys, isStale) {
   const operations = Array.from({ length: 40 }, (_, n) =>
     ROUNDS[model](n + 1).map((step) => [n % keys, ...step]),
   ).flat();
+  if (isStale) operations.splice(-4, 0, operations[1]);
   const event = (i, type) => {
     const [key, f, argument, result = argument] = operations[i];
     return { process: i % 2, type, f, ...(keys > 1 && { key }), value: type === 'ok' ? result : argument };
   };
+  const outcomeOf = (i) => ['info', 'fail'][operations.length - 1 - i] ?? 'ok';
   return [
-    ...operations.flatMap((_, i) => [event(i, 'invoke'), ...(i > 0 ? [event(i - 1, 'ok')] : [])]),
-    event(operations.length - 1, 'info'),
+    event(0, 'invoke'),
+    ...operations.flatMap((_, i) => [...(i + 1 in operations ? [event(i + 1, 'invoke')] : []), event(i, outcomeOf(i))]),
   ].map((fields, index) => ({ index, time: 1000 * index, ...fields }));
 }
 
+const ednOf = (value) =>
+  Array.isArray(value) ? `[${value.join(' ')}]` : typeof value === 'string' ? `:${value}` : (value ?? 'nil');
 const FORMATS = {
   ndjson: (event) => JSON.stringify(event),
   edn: (event) =>
-    JSON.stringify(event)
-      .replace(/"(\w+)":?/g, ' :$1 ')
-      .replaceAll('null', 'nil')
-      .replace(/ ?,/g, ', ')
-      .replace('{ ', '{')
-      .replace(/ +/g, ' '),
+    `{${Object.entries(event)
+      .map(([name, value]) => `:${name} ${ednOf(value)}`)
+      .join(', ')}}`,
 };
 
-const folder = mkdtempSync(join(tmpdir(), 'faultline-build-'));
-process.on('exit', () => {
-  rmSync(folder, { recursive: true });
-  writeCaches();
-});
-
 /** Writes a history, and returns the command line that checks it. */
-function commandFor(model, keys, format) {
-  const file = join(folder, `history.${format}`);
-  writeFileSync(file, `${historyOf(model, keys).map(FORMATS[format]).join('\n')}\n`);
-  return ['check', file, '--model', model];
+function commandFor(model, format, keys, isStale = false) {
+  writeFileSync(`history.${format}`, `${historyOf(model, keys, isStale).map(FORMATS[format]).join('\n')}\n`);
+  return ['check', `history.${format}`, '--model', model];
 }
 
 async function warmUp() {
   const { main, runProcess, suffices } = loadQuickCheck();
   const context = { out() {}, err: (text) => process.stderr.write(text), environment: {}, columns: 100, signal: {} };
+  const check = async (...kind) => {
+    const code = await main(commandFor(...kind), context);
+    if (code > 2) throw new Error(`the check of a history (${kind.join(', ')}) exited with ${code}`);
+  };
   for (const model of Object.keys(ROUNDS))
-    for (const keys of [1, 3])
-      for (const format of Object.keys(FORMATS)) {
-        const code = await main(commandFor(model, keys, format), context);
-        if (code > 2) throw new Error(`the check of a ${model} in ${format} exited with ${code}`);
-      }
-  process.argv.splice(1, Infinity, join(__dirname, 'bin/faultline.js'), ...commandFor('register', 1, 'ndjson'));
+    for (const format of Object.keys(FORMATS)) for (const keys of [1, 3]) await check(model, format, keys);
+  await check('register', 'ndjson', 1, true);
+  process.argv.splice(1, Infinity, join(__dirname, 'bin/faultline.js'), ...commandFor('register', 'ndjson', 1));
   suffices(process.argv.slice(2), {});
   await runProcess({ mayBlock: true });
 }
 
+const folder = mkdtempSync(join(tmpdir(), 'faultline-build-'));
+process.chdir(folder);
+// The cache would mark each function that became hot here, and V8 would make machine code for it in every check.
+setFlagsFromString('--no-sparkplug');
+process.on('exit', () => {
+  process.chdir(__dirname);
+  rmSync(folder, { recursive: true });
+  setFlagsFromString('--sparkplug');
+  writeCaches();
+});
 warmUp();
