@@ -36,7 +36,9 @@ function load(id) {
   const path = join(FOLDER, id);
   if (!loaded.has(path)) {
     const source = readFileSync(path);
-    const script = new Script(source.toString(), { filename: path, cachedData: cachedCode(path, source) });
+    // Stack traces show the name that is in the cache, which must not be a path of the machine that built it.
+    const filename = `faultline/dist/quick/${id.slice(2)}`;
+    const script = new Script(source.toString(), { filename, cachedData: cachedCode(path, source) });
     const exports = {};
     loaded.set(path, { source, script, exports });
     script.runInThisContext()(exports, load, META_URL);

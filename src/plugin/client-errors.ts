@@ -80,7 +80,7 @@ function codeOf(error: unknown): string | undefined {
 export function messageWithPlace(error: unknown): string {
   const lines = error instanceof Error ? (error.stack ?? '').split('\n') : [];
   const userFrame = lines.find(
-    (line) => /^\s+at .*:\d+:\d+\)?$/.test(line) && !/node:|node_modules|\/dist\/bundle\//.test(line),
+    (line) => /^\s+at .*:\d+:\d+\)?$/.test(line) && !/node:|node_modules|\/dist\/(bundle|quick)\//.test(line),
   );
   const place = /([^/\\]+:\d+):\d+\)?$/.exec(userFrame ?? '')?.[1];
   return `${messageOf(error)}${place === undefined ? '' : ` (${place})`}`;
