@@ -17,6 +17,11 @@ if (!existsSync(join(__dirname, '../dist/bundle/faultline.js'))) {
 // Every command ends with process.exit. One that waits for a promise that cannot settle must not look like a success.
 process.once('beforeExit', () => (process.exitCode = process.exitCode || 13));
 
-const quick = process.argv[2] === 'check' ? require('./quick-scripts.js').loadQuickCheck() : undefined;
-if (quick && quick.suffices(process.argv.slice(2), process.env)) quick.runProcess({ mayBlock: true });
-else import('../dist/bundle/faultline.js').then(({ runProcess }) => runProcess());
+const argv = process.argv.slice(2);
+const quick = argv[0] === 'check' ? require('./quick-scripts.js').loadQuickCheck() : undefined;
+if (quick && quick.suffices(argv, process.env)) {
+  quick.optimizeLateIfShort(argv);
+  quick.runProcess({ mayBlock: true });
+} else {
+  import('../dist/bundle/faultline.js').then(({ runProcess }) => runProcess());
+}

@@ -1,4 +1,4 @@
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
@@ -102,7 +102,18 @@ describe('the quick bundle', () => {
     const { stdout, cached, modules } = await check(history);
     expect(stdout).toContain('✓ VALID');
     expect(cached[0]).toBe(true);
-    expect(modules.filter((name) => / (.*esm\/module_job|child_process|net|stream|v8)$/.test(name))).toEqual([]);
+    expect(modules.filter((name) => / (.*esm\/module_job|child_process|net|worker_threads)$/.test(name))).toEqual([]);
+  });
+
+  it.runIf(process.version.startsWith('v20.'))('changes the flags of V8 only for short files', async () => {
+    const long = file('long.ndjson', readFileSync(ndjson, 'utf8').replace('\n', `${' '.repeat(1 << 20)}\n`));
+    expect((await check(ndjson)).modules).toContain('NativeModule v8');
+    expect((await check(long)).modules.filter((name) => / (v8|stream)$/.test(name))).toEqual([]);
+  });
+
+  it('has no path of this machine in its cache, from where it would get into stack traces', () => {
+    const quick = join(BIN, '../../dist/quick');
+    expect(readdirSync(quick).filter((name) => readFileSync(join(quick, name)).includes(quick))).toEqual([]);
   });
 
   it('compiles the source under other flags of V8', async () => {
