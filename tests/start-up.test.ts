@@ -105,9 +105,9 @@ describe('the quick bundle', () => {
     expect(modules.filter((name) => / (.*esm\/module_job|child_process|net|worker_threads)$/.test(name))).toEqual([]);
   });
 
-  it.runIf(process.version.startsWith('v20.'))('changes the flags of V8 only for short files', async () => {
+  it('changes the flags of V8 only for short files', async () => {
     const long = file('long.ndjson', readFileSync(ndjson, 'utf8').replace('\n', `${' '.repeat(1 << 20)}\n`));
-    expect((await check(ndjson)).modules).toContain('NativeModule v8');
+    expect((await check(ndjson)).modules.includes('NativeModule v8')).toBe(process.version.startsWith('v20.'));
     expect((await check(long)).modules.filter((name) => / (v8|stream)$/.test(name))).toEqual([]);
   });
 
