@@ -6,12 +6,12 @@ import type { Codes } from '../../../src/history/transactions/codes.js';
 import { errorIn, errorOf } from '../broker-fields.js';
 import type { EventOrder } from '../event-order.js';
 import { ABSENT, FIELD, GAPS, Layouts, TYPE, VARIES, type Layout } from './layouts.js';
-import { digitsIn, EXACT_DIGITS, numberIn, POWERS, Tokens, type Syntax } from './tokens.js';
+import { EXACT_DIGITS, fourDigits, Tokens, type Syntax } from './tokens.js';
 
 const [ZERO, LIST, LIST_END, MAP, MAP_END] = [0x30, 0x5b, 0x5d, 0x7b, 0x7d];
 const NONE = -1;
 /** With longer calls of the hot loop, V8 would compile it twice: once for the running call, and once for the next. */
-const STRETCH_BYTES = 1024;
+const STRETCH_BYTES = 2048;
 /** The IDs of smaller keys are kept in an array. */
 const DENSE_KEYS = 1 << 16;
 
@@ -96,7 +96,7 @@ export class EventScanner {
     for (let at = from, segment = first; done < end;) {
       while (segment !== undefined && segment.offset >= 0)
         segment = segment.branches[(bytes[at + segment.offset] as number) & 0x7f];
-      if (segment === undefined || !segment.isAt(bytes, view, at)) break;
+      if (segment === undefined || !segment.isAt(view, at)) break;
       const start = (at += segment.length);
       const { field, head, end: layout } = segment;
       if (layout !== undefined) {
@@ -107,13 +107,12 @@ export class EventScanner {
       }
       segment = segment.after;
       if (head === 0 && field < FIELD.steps) {
-        // Beginning with a double spares compiling this function again when the times outgrow 31 bits.
+        // V8 would compile this function again on meeting the first double, or the first number of four digits.
         let value = -0;
-        for (let count = 4; count === 4; at += count) {
-          const word = view.getInt32(at, true);
-          count = digitsIn(word);
-          value = value * (POWERS[count] as number) + numberIn(word, count);
-        }
+        at -= 4;
+        for (let four = 0; four >= 0; four = fourDigits(view, (at += 4))) value = value * 10_000 + four;
+        for (let digit = (bytes[at] as number) - ZERO; digit >>> 0 <= 9; digit = (bytes[++at] as number) - ZERO)
+          value = value * 10 + digit;
         fields[field] = value;
         const digits = at - start;
         if (digits > 0 && digits <= EXACT_DIGITS && (bytes[start] !== ZERO || digits === 1)) continue;

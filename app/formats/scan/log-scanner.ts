@@ -2,7 +2,7 @@ import type { LogBuilder } from '../../../src/history/log/builder.js';
 import { SEND, STEPPED, type LogSteps, type Tape } from '../../../src/history/log/steps.js';
 import { EventScanner, type Scan } from './event-scanner.js';
 import { TextIds } from './text-ids.js';
-import { digitsIn, NARROW_DIGITS, numberIn, POWERS } from './tokens.js';
+import { fourDigits, NARROW_DIGITS } from './tokens.js';
 
 const [QUOTE, COLON, LIST, LIST_END, MAP, MAP_END] = [0x22, 0x3a, 0x5b, 0x5d, 0x7b, 0x7d];
 const [SPACE, COMMA, ZERO] = [0x20, 0x2c, 0x30];
@@ -227,13 +227,11 @@ function nextItem(bytes: Buffer, at: number, isEdn: boolean): number {
 
 /** Reads a natural number of at most nine digits onto the tape. The caller must check the byte after it. */
 function smallNumber(bytes: Buffer, view: DataView, from: number, tape: Tape, place: number): number {
-  let value = 0;
-  let at = from;
-  for (let count = 4; count === 4; at += count) {
-    const word = view.getInt32(at, true);
-    count = digitsIn(word);
-    value = (Math.imul(value, POWERS[count] as number) + numberIn(word, count)) | 0;
-  }
+  let value = fourDigits(view, from);
+  let at = value < 0 ? from : from + 4;
+  if (value < 0) value = 0;
+  for (let digit = (bytes[at] as number) - ZERO; digit >>> 0 <= 9; digit = (bytes[++at] as number) - ZERO)
+    value = (Math.imul(value, 10) + digit) | 0;
   if (at === from || at - from > NARROW_DIGITS || (at - from > 1 && bytes[from] === ZERO)) return UNUSUAL;
   tape[place] = value;
   return at;

@@ -19,14 +19,15 @@ export class Segment<End> {
   end: End | undefined;
   /** The bytes, and the first one of the value. */
   readonly text: string;
-  readonly length: number;
+  readonly length: number = 0;
   /** The first byte of the value, or 0 for any digit. */
-  readonly head: number;
+  readonly head: number = 0;
   /** The field that the value belongs to. */
-  readonly field: number;
+  readonly field: number = 0;
   /** Each eight bytes as a double, the last of which overlaps. Printable bytes never spell NaN or zero. */
   readonly #words = [NaN];
-  readonly #bytes: Buffer;
+  /** The first four bytes of a shorter segment, and their mask. Bytes 5 to 7 are in its last four. */
+  readonly #short = new Int32Array(3);
 
   /** `text` is ASCII. `head` is empty at the end of an event. */
   constructor(text: string, head: string, field: number) {
@@ -34,16 +35,22 @@ export class Segment<End> {
     this.length = text.length;
     this.head = head === '' ? -1 : head.charCodeAt(0);
     this.field = field;
-    this.#bytes = Buffer.from(text, 'latin1');
+    const bytes = Buffer.from(text.padEnd(4, '\0'), 'latin1');
+    this.#short.set([
+      bytes.readInt32LE(),
+      -1 >>> (8 * Math.max(0, 4 - text.length)),
+      bytes.readInt32LE(bytes.length - 4),
+    ]);
     for (let at = 0; text.length >= 8 && at < text.length; at += 8)
-      this.#words[at >> 3] = this.#bytes.readDoubleLE(Math.min(at, text.length - 8));
+      this.#words[at >> 3] = bytes.readDoubleLE(Math.min(at, text.length - 8));
   }
 
-  isAt(bytes: Buffer, view: DataView, at: number): boolean {
+  isAt(view: DataView, at: number): boolean {
     const { length } = this;
     if (length < 8) {
-      for (let i = 0; i < length; i++) if (bytes[at + i] !== this.#bytes[i]) return false;
-      return true;
+      const short = this.#short;
+      if ((view.getInt32(at, true) & (short[1] as number)) !== short[0]) return false;
+      return length <= 4 || view.getInt32(at + length - 4, true) === short[2];
     }
     const words = this.#words;
     const last = words.length - 1;

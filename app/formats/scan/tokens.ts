@@ -206,18 +206,11 @@ export class Tokens {
   }
 }
 
-/** How many digits four bytes begin with. Neither function branches, as the length of a number is hard to predict. */
-export function digitsIn(word: number): number {
-  const others = ((word - 0x30303030) | (word + 0x46464646)) & 0x80808080;
-  return (32 - Math.clz32(~others & (others - 1))) >> 3;
-}
-
-/** The number that the first `count` of four bytes spell. */
-export function numberIn(word: number, count: number): number {
-  const digits = ((word & 0x0f0f0f0f) << (16 - 4 * count)) << (16 - 4 * count);
+/** The number that the four bytes at `at` spell, or -1 if they are not all digits. */
+export function fourDigits(view: DataView, at: number): number {
+  const word = view.getInt32(at, true);
+  const digits = (word - 0x30303030) | 0;
   const pairs = (Math.imul(digits, 10) + (digits >>> 8)) & 0x00ff00ff;
-  return (Math.imul(pairs, 100) + (pairs >>> 16)) & 0xffff;
+  const number = (Math.imul(pairs, 100) + (pairs >>> 16)) & 0xffff;
+  return ((digits | (word + 0x46464646)) & 0x80808080) === 0 ? number : -1;
 }
-
-/** Ten to the power of such a count. */
-export const POWERS = Int32Array.of(1, 10, 100, 1000, 10_000);
