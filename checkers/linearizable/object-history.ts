@@ -152,14 +152,14 @@ export class Objects {
   history(key: number): ObjectHistory {
     const { table, silent } = this;
     const { names, values, outcome } = table;
-    const own = this.events.subarray(this.starts[key], this.starts[key + 1]);
-    const size = countOperations(own, outcome);
+    const ofKey = this.events.subarray(this.starts[key], this.starts[key + 1]);
+    const size = countOperations(ofKey, outcome);
     // An object with all the rows of the table shares its columns, as far as they are the same.
     const isWhole = size === table.size;
     const [row, inv, ret] = [new Int32Array(size), new Int32Array(size), new Int32Array(size)];
-    const events = isWhole && !outcome.includes(OUTCOME.info) ? own : new Int32Array(own.length);
+    const events = isWhole && !outcome.includes(OUTCOME.info) ? ofKey : new Int32Array(ofKey.length);
     const numbers = isWhole ? row : (this.#numbers ??= new Int32Array(table.size));
-    const positions = number(own, outcome, numbers, row, inv, ret, events);
+    const positions = numberEvents(ofKey, outcome, numbers, row, inv, ret, events);
     const column = (of: Int32Array): Int32Array => (isWhole ? of : pick(of, row, new Int32Array(size)));
     const f = isWhole ? table.f : pick(table.f, row, new Uint8Array(size));
     return {
@@ -214,9 +214,9 @@ function countOperations(events: Int32Array, outcome: Uint8Array): number {
   return count;
 }
 
-/** Numbers the operations and positions of one object, fills in its four columns and returns how many positions. */
-function number(
-  own: Int32Array,
+/** Numbers the operations and positions of one object, fills in its four columns and returns the position count. */
+function numberEvents(
+  ofKey: Int32Array,
   outcome: Uint8Array,
   numbers: Int32Array,
   rows: Int32Array,
@@ -226,8 +226,8 @@ function number(
 ): number {
   let size = 0;
   let position = 0;
-  for (let i = 0; i < own.length; i++) {
-    const event = own[i] as number;
+  for (let i = 0; i < ofKey.length; i++) {
+    const event = ofKey[i] as number;
     const row = event >> 1;
     if ((event & 1) === 0 && outcome[row] !== OUTCOME.fail) {
       numbers[row] = size;

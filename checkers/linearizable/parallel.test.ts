@@ -34,7 +34,7 @@ describe('worker threads', () => {
     expect(await check(0)).toMatchObject({ result, threads: 0 });
   });
 
-  it.skipIf(availableParallelism() < 2)('take over the remaining keys once it has proved slow', async () => {
-    expect(await check(600)).toMatchObject({ result, threads: 2 });
+  it('take over the remaining keys once it has proved slow', async () => {
+    expect(await check(600)).toMatchObject({ result, threads: availableParallelism() < 2 ? 0 : 2 });
   });
 });

@@ -33,8 +33,8 @@ export type SearchAnswer =
   | { readonly done: true };
 
 /**
- * Searches keys of a table, given by index, in worker threads. Returns the results that came in time, in the same order,
- * or undefined if there is only one core or no compiled worker.
+ * Searches keys of a table, given by index, in worker threads. Returns the results that came in time, in the same
+ * order, or undefined if there is only one core or no compiled worker.
  */
 export async function inThreads(
   table: OpTable,
