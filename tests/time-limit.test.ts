@@ -49,6 +49,15 @@ describe('the time limit of faultline check', () => {
     });
   });
 
+  it('covers the reading of a stored run', async () => {
+    const results = join(folder, 'results');
+    await run(['test', '--system', 'paxos', '--cluster', 'sim', '--seed', '1', '--time', '1s', '--results', results]);
+    const { code, out } = await run(['check', join(results, 'latest')], '', {}, SPENT);
+    expect(code).toBe(2);
+    expect(out).toContain('The time ran out while the history was being read');
+    expect(out).not.toContain('0 operations');
+  });
+
   it('starts anew for each file', async () => {
     const files = [file('c.ndjson', GOOD), file('d.ndjson', GOOD)];
     const { out } = await run(['check', ...files, ...REGISTER, '--json'], '', {}, SPENT);
@@ -59,9 +68,9 @@ describe('the time limit of faultline check', () => {
     [[], 0],
     [['--time-limit', '60s'], 2],
   ])('with the options %j, a slow pipe ends with %d', async (options, expected) => {
-    const skip = clockToSkip();
+    const pass = clockToSkip();
     async function* slowly(): AsyncGenerator<Buffer> {
-      skip();
+      pass();
       yield Buffer.from(GOOD);
     }
     const stdin = slowly() as unknown as NodeJS.ReadableStream;
@@ -69,9 +78,9 @@ describe('the time limit of faultline check', () => {
   });
 
   it('keeps the verdict if the advice and the page run out of time', async () => {
-    const skip = clockToSkip();
+    const pass = clockToSkip();
     vi.spyOn(Trials.prototype, 'onSample').mockImplementation(function (this: Trials, reading) {
-      skip();
+      pass();
       return this.onWhole(reading, undefined);
     });
     const page = join(folder, 'why.html');

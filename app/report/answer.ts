@@ -63,6 +63,9 @@ export function answerOf(results: StoredResults): Answer {
     const more = unreached === undefined ? next : `${unreached} ${next}`;
     return { verdict: 'valid', sentence, extent: validExtent(results), advice: more };
   }
+  // Nothing is known about a history that could not be read in time.
+  if (results.events === 0 && decisiveChecker(results)?.reason?.kind === 'time-limit')
+    return { verdict: 'unknown', sentence, extent: [], cause, advice };
   const effective = faults.filter(({ effect }) => effect?.observed === true).length;
   const words = new Set(`${sentence} ${cause} ${advice}`.split(/\W/));
   const extent = [
