@@ -67,8 +67,8 @@ const REGISTERS: Pick<ModelRow, 'promises' | 'violation'> = {
       {
         sentence,
         checkers: [{ checker: 'consistency', options: { level } }],
-        checkTable: async (table, given) => {
-          const options = withDeadline(given);
+        checkTable: async (table, limits) => {
+          const options = withDeadline(limits);
           const judge = (meant: readonly Operation[]): CheckResult => judgeLevel(level as Level, meant, options);
           return (
             (await provenLinearizable(table, options)) ??

@@ -38,6 +38,7 @@ import {
 import { assertSessions, processWarnings } from './named-clients.js';
 import { guaranteeOf, judgeAs, type Reading } from './check-reading.js';
 import type { CheckedFile, FileResult } from './check-answer.js';
+import type * as Advice from './check-advice.js';
 import { lookUp } from '../shared/suggest.js';
 
 /** The options of `check` that control how a file is read and checked. */
@@ -57,11 +58,7 @@ export async function judgeFile(
   prefix = '',
 ): Promise<CheckedFile & { readonly json: unknown }> {
   const name = inputName(source);
-  const advised = async <T>(
-    plain: T,
-    improve: (advice: typeof import('./check-advice.js')) => Promise<T>,
-    { deadline } = limits,
-  ) => {
+  const advised = async <T>(plain: T, improve: (advice: typeof Advice) => Promise<T>, { deadline } = limits) => {
     const advice = await import('./check-advice.js');
     return (await untilAsync(deadline, () => improve(advice))) ?? plain;
   };

@@ -170,8 +170,8 @@ async function checkFiles(
   const files = [];
   for (const [i, source] of sources.entries()) {
     try {
-      const own = i === 0 ? limits : limitsOf(options);
-      files.push((await judge(source, options, own, context, `${printable(source.path)}: `)).file);
+      const fileLimits = i === 0 ? limits : limitsOf(options);
+      files.push((await judge(source, options, fileLimits, context, `${printable(source.path)}: `)).file);
     } catch (error) {
       notice(context, `faultline: stopped at ${printable(source.path)}`);
       throw error;
