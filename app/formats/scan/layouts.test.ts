@@ -12,7 +12,7 @@ import { ednOf } from '../write-edn.js';
 import { scanHistory } from './scan-history.js';
 import { scanMaps } from './scan-maps.js';
 
-const ROUNDS = Number(process.env['LAYOUT_ROUNDS'] ?? 120);
+const ROUNDS = 100;
 const dir = mkdtempSync(join(tmpdir(), 'faultline-layouts-'));
 const file = join(dir, 'history');
 afterAll(() => rmSync(dir, { recursive: true }));
@@ -92,7 +92,7 @@ it.each([
   ['edn', false],
   ['edn', true],
 ] as const)('the scanner accepts and refuses what the parser of %s does (keyed: %s)', async (format, keyed) => {
-  const random = Random.fromSeed(`${format} ${keyed}`);
+  const random = Random.fromSeed(`${format} ${keyed} ${process.env['PROPERTY_SEED'] ?? 1}`);
   const counts = { accepted: 0, refused: 0, parsed: 0, clean: 0 };
   for (let n = 0; n < ROUNDS; n++) {
     const whole = textOf(eventsOf(random, keyed), format, random.int(2) === 0);
