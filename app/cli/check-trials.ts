@@ -51,7 +51,7 @@ export class Trials {
     return this.#judge(reading, build, this.isWhole ? 2 * SHARE : SHARE);
   }
 
-  /** Whether the finding's key is still invalid by itself. Among many keys, this is the cheapest way to refute a guess. */
+  /** Whether the finding's key is still invalid by itself. Among many keys, this refutes a guess most cheaply. */
   async failsOnKey(reading: Reading): Promise<boolean> {
     const { sequential, transactions } = reading.row;
     const isPart = this.#ofKey.length > 0 && this.#ofKey.length < this.sample.length;
