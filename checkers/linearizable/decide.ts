@@ -140,10 +140,14 @@ interface FailedSearch {
 
 /** Finds where a piece becomes impossible, truncates it there, and reports what was possible up to that point. */
 function stuckAt(classified: Classified, context: Context, piece: Piece, budget: Budget, failed: FailedSearch): Stuck {
-  const end = firstImpossibleEnd(classified, context, piece, budget);
+  const reached = failed.line.op[failed.line.returns[failed.search.deepest] as number] as number;
+  // To refute a prefix, a search has to go back over everything that the failed one visited.
+  const patience = PIECE_PATIENCE + (piece.begin === 0 ? failed.search.visited : 0);
+  const ordered = classified.history.ret[reached] as number;
+  const end = firstImpossibleEnd(classified, context, piece, ordered, patience, budget);
   const op = (classified.history.events[end - 1] as number) >> 1;
   // The failed search often stopped exactly here, so it need not be repeated.
-  const known = failed.line.op[failed.line.returns[failed.search.deepest] as number] === op;
+  const known = reached === op;
   const before = known ? failed : searchOf(classified, context, { begin: 0, end: end - 1 });
   const outcome = known ? 'valid' : before?.search.run(atMost(budget, PREFIX_MS), Infinity);
   // The prefix has an earlier contradiction that this piece does not show. Report that one instead.
@@ -166,13 +170,22 @@ function stuckAt(classified: Classified, context: Context, piece: Piece, budget:
   };
 }
 
-/** Finds the earliest end at which a piece is impossible. Bisection works because extending it keeps it impossible. */
-function firstImpossibleEnd(classified: Classified, context: Context, { begin, end }: Piece, budget: Budget): number {
-  let [possible, impossible] = [begin, end];
-  while (impossible - possible > 1 && !expired(budget)) {
-    const middle = (possible + impossible) >>> 1;
-    if (tryPiece(classified, context, { begin, end: middle }, PIECE_PATIENCE, budget) === 'invalid')
-      impossible = middle;
+/**
+ * Finds the earliest end at which a piece is impossible. Bisection works because extending it keeps it impossible. The
+ * history has an order up to the position `ordered`, and seldom much further, so the probes move away from there.
+ */
+function firstImpossibleEnd(
+  classified: Classified,
+  context: Context,
+  { begin, end }: Piece,
+  ordered: number,
+  patience: number,
+  budget: Budget,
+): number {
+  let [possible, impossible] = [Math.max(begin, Math.min(ordered, end - 1)), end];
+  for (let stride = 1; impossible - possible > 1 && !expired(budget); stride *= 4) {
+    const middle = Math.min(possible + stride, (possible + impossible) >>> 1);
+    if (tryPiece(classified, context, { begin, end: middle }, patience, budget) === 'invalid') impossible = middle;
     else possible = middle;
   }
   return impossible;

@@ -1,12 +1,15 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { tableOf, type Op } from '../../src/index.js';
 import { budgetOf } from '../shared/budget.js';
 import { operationsOf } from '../testing/arbitrary.js';
 import { longRun, registerService, stringService, type Service } from '../testing/long-run.js';
+import { script } from '../testing/script.js';
+import { historyColumns } from '../testing/stack-machines.js';
 import { decide } from './decide.js';
 import { ignoredResults, objectsOf } from './object-history.js';
 import { Kinds } from './kinds.js';
 import { modelOf } from './models/index.js';
+import { Search } from './search.js';
 import { States } from './states.js';
 
 const CALLS = 600;
@@ -47,5 +50,20 @@ describe.each(SERVICES)('a correct service that many clients use: %s', (_, model
       expect(valid).toBe(true);
       expect(visited).toBeLessThan(150);
     }
+  });
+});
+
+describe('the first impossible event of a search', () => {
+  it('is found without a bisection of the whole history', () => {
+    const calls = Array.from({ length: 500 }, (_, i) => [`0 ${i % 2 === 0 ? 'add' : 'remove'} 1`, '0 ok true']).flat();
+    const ops = script(...calls, '0 contains 1', '0 ok true', ...calls);
+    const run = vi.spyOn(Search.prototype, 'run');
+    const model = modelOf('set');
+    const history = historyColumns(ops);
+    const kinds = new Kinds(model, history.values);
+    const context = { model, initial: undefined, kinds, states: new States(model, kinds) };
+    expect(decide(history, context, budgetOf(LIMITS))).toMatchObject({ stuck: { op: 500, steps: 500 } });
+    expect(run.mock.calls.length).toBeLessThan(5);
+    run.mockRestore();
   });
 });
