@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ednLine } from '../app/formats/write-edn.js';
+import { lookUp } from '../app/shared/suggest.js';
 import { storeEvents } from '../checkers/isolation/testing/store.js';
 import { MODELS } from '../checkers/model-table.js';
 import type { Op } from '../src/index.js';
@@ -68,16 +69,20 @@ const COMMON: readonly Group[] = [
   },
 ];
 
+function crowded(clients: number, operations: number): Group {
+  const label = `5 values, ${clients} clients, ${showCount(operations)} operations`;
+  return pair((valid) => registers(label, { kind: 'small', clients, operations }, valid));
+}
+
+const DOUBTFUL = { kind: 'small', clients: 100, operations: 10_000, indeterminate: 0.1 } as const;
+
 const CROWDED: readonly Group[] = [
-  { clients: 20, operations: 10_000 },
-  { clients: 50, operations: 1000 },
-  { clients: 50, operations: 100_000 },
-  { clients: 100, operations: 10_000, indeterminate: 0.1 },
-].map((spec) => {
-  const unknown = spec.indeterminate === undefined ? '' : `, ${100 * spec.indeterminate}% unknown`;
-  const label = `5 values, ${spec.clients} clients, ${showCount(spec.operations)} operations${unknown}`;
-  return pair((valid) => registers(label, { ...spec, kind: 'small' }, valid));
-});
+  crowded(20, 10_000),
+  crowded(50, 1000),
+  crowded(50, 100_000),
+  // It has no invalid twin: among five values, a write with an unknown outcome can explain any read.
+  { rows: [registers('5 values, 100 clients, 10,000 operations, 10% unknown', DOUBTFUL)] },
+];
 
 const BIG = registers('ten million operations, 2% unknown', {
   kind: 'uniqcas',
@@ -106,21 +111,29 @@ function modelRow(model: string, length: number, doubt: number, valid: boolean):
 /**
  * Times `faultline check` on common histories, on crowded ones, and on a valid and an invalid one of every model.
  * `--model=stack,set` runs only those models, `--operations=100000` sets the length of their histories, and
- * `--unknown=0.01` their share of unknown outcomes. `--big` adds a history of ten million operations.
+ * `--unknown=0.01` their share of unknown outcomes. `--only=common` runs one of these three parts, and
+ * `--only=big` a history of ten million operations.
  */
 export async function benchCheckers(): Promise<void> {
   const chosen = optionOf('model')?.split(',');
   const length = Number(optionOf('operations') ?? 20_000);
   const doubt = Number(optionOf('unknown') ?? 0);
   const models = (chosen ?? Object.keys(MODELS)).map((model) => pair((valid) => modelRow(model, length, doubt, valid)));
-  const big = process.argv.includes('--big') ? [{ rows: [BIG] }] : [];
+  const parts: Readonly<Record<string, readonly Group[]>> = {
+    common: COMMON,
+    crowded: CROWDED,
+    models,
+    big: [{ rows: [BIG] }],
+  };
+  const names = optionOf('only') ?? (chosen ? 'models' : 'common,crowded,models');
+  const groups = names.split(',').flatMap((name) => lookUp('part', name, parts));
   process.stdout.write(
     'checkers: `faultline check FILE --model NAME` as a whole process (medians, and the ratio of processor time to ' +
       'the row marked 1.00)\n',
   );
   const dir = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
   try {
-    for (const group of chosen ? models : [...COMMON, ...big, ...CROWDED, ...models]) await measure(group, dir);
+    for (const group of groups) await measure(group, dir);
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }
