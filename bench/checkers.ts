@@ -93,9 +93,9 @@ const BIG = registers('ten million operations, 2% unknown', {
 
 /** An invalid history has a single error, or comes from a system with a bug. */
 function modelRow(model: string, length: number, doubt: number, valid: boolean): Row {
-  const ordinary = (model.startsWith('bank') ? BANK : ORDINARY[model]) as Ordinary<unknown> | undefined;
+  const ordinary: Ordinary<unknown> | undefined = model.startsWith('bank') ? BANK : ORDINARY[model];
   const { transactions, isLog } = MODELS[model] ?? {};
-  const operations = ordinary?.grows && !transactions ? Math.round(10 * Math.sqrt(length)) : length;
+  const operations = ordinary?.grows ? Math.round(10 * Math.sqrt(length)) : length;
   const store = { ...STORE, ...transactions, transactions: operations, unknown: doubt };
   const events = (): Iterable<Op> => {
     const bug = valid ? undefined : 'loses';

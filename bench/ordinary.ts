@@ -21,7 +21,7 @@ export interface Ordinary<S> {
   error(state: S): { readonly calls: readonly Answered[]; readonly after?: S };
   /** An operation with an unknown outcome could explain the error, so histories with such operations omit it. */
   readonly excusable?: true;
-  /** A read returns all that was ever added, so the size of a history grows with the square of its length. */
+  /** The size of a history, or the time to check it, grows much faster than its length. */
   readonly grows?: true;
 }
 
@@ -244,6 +244,7 @@ const strings: Ordinary<string> = {
     calls: [answered('append', '<', null), answered('append', '>', null), answered('get', null, `${text}><`)],
     after: `${text}<>`,
   }),
+  grows: true,
 };
 
 const KEYS = 5;
@@ -329,5 +330,5 @@ export const ORDINARY: Readonly<Record<string, Ordinary<unknown>>> = {
   'append-string': strings,
   kv: strings,
   'multi-register': transactions('w', (_before, value) => value),
-  'list-append': { ...growing, grows: true },
+  'list-append': growing,
 };
