@@ -3,6 +3,7 @@ import type { Invoked } from '../completions.js';
 import { pairingError } from '../history.js';
 import { isRunnerNote } from '../notes.js';
 import { type Key, type Op, type OpType, type ProcessId, isClientOp, type Operation } from '../op.js';
+import { doubled, Pairs } from '../transactions/pairs.js';
 import type { Circumstances } from './circumstances.js';
 import { OUTCOME, valueOf, type OpTable } from './op-table.js';
 import { NamedClients, type IsOperation } from './named-clients.js';
@@ -25,13 +26,6 @@ const OUTCOMES: Readonly<Record<Exclude<OpType, 'invoke'>, number>> = {
 /** An event from a file, with the names of its fields that were not read. `isStray` if its process is made up. */
 export type ReadOp = Op & { readonly ignored?: readonly string[]; readonly isStray?: true };
 
-/** A process with a large or negative number. `row` is its open operation, and `column` its number in the table. */
-interface Sparse {
-  readonly process: number;
-  row: number;
-  column: number | undefined;
-}
-
 /** Builds an OpTable from a stream of events, pairing completions with invocations. */
 export class TableBuilder {
   readonly values = new ValueTable();
@@ -42,9 +36,9 @@ export class TableBuilder {
   circumstances: Circumstances | undefined;
   readonly #nameIds = new Map<string, number>();
   readonly #keyIds = new Map<unknown, number>();
-  /** The processes that `#open` has no place for, and recent ones by their last bits, which is faster. */
-  readonly #sparse = new Map<number, Sparse>();
-  readonly #recent = new Array<Sparse | undefined>(256).fill(undefined);
+  /** IDs for the processes that `#open` has no place for. Each has its open row plus one, and its number in the table. */
+  readonly #sparse = new Pairs();
+  #ofSparse = new Int32Array(256);
   readonly #denseProcesses: number;
   /** For each process, its open row plus one. */
   #open = new Int32Array(256);
@@ -164,8 +158,7 @@ export class TableBuilder {
 
   /** The number of a client with a name, if it has had an event. */
   numberOf(name: string): number | undefined {
-    // Large numbers are listed by their digits.
-    return /\D/.test(name) ? this.#named.find(name) : undefined;
+    return this.#named.find(name);
   }
 
   hasArgument(row: number, first: number, second: number): boolean {
@@ -257,7 +250,9 @@ export class TableBuilder {
   /** Returns the row of the open operation of a process, or -1. */
   openRow(process: number): number {
     if (process >= 0 && process < this.#open.length) return (this.#open[process | 0] as number) - 1;
-    return process >= 0 && process < this.#denseProcesses ? -1 : this.#sparseOf(process).row;
+    if (process >= 0 && process < this.#denseProcesses) return -1;
+    const place = this.#placeOf(process);
+    return (this.#ofSparse[place] as number) - 1;
   }
 
   #setOpen(process: number, row: number): void {
@@ -266,48 +261,34 @@ export class TableBuilder {
   }
 
   #setOpenBeyond(process: number, row: number): void {
-    if (process < 0 || process >= this.#denseProcesses) return void (this.#sparseOf(process).row = row);
+    if (process < 0 || process >= this.#denseProcesses) {
+      const place = this.#placeOf(process);
+      return void (this.#ofSparse[place] = row + 1);
+    }
     const open = new Int32Array(Math.min(this.#denseProcesses, 2 * process));
     open.set(this.#open);
     open[process] = row + 1;
     this.#open = open;
   }
 
-  #sparseOf(process: number): Sparse {
-    let sparse = this.#recent[process & 0xff];
-    if (sparse !== undefined && sparse.process === process) return sparse;
-    sparse = this.#sparse.get(process);
-    if (sparse === undefined) this.#sparse.set(process, (sparse = { process, row: -1, column: undefined }));
-    return (this.#recent[process & 0xff] = sparse);
+  #placeOf(process: number): number {
+    const place = 2 * this.#sparse.id(0, process);
+    if (place === this.#ofSparse.length) this.#ofSparse = doubled(this.#ofSparse);
+    return place;
   }
 
   #columnOf(process: number): number {
-    return (this.#sparseOf(process).column ??= this.#named.numberFor(String(process)));
+    const place = this.#placeOf(process) + 1;
+    return (this.#ofSparse[place] ||= this.#named.add(process));
   }
 
   #grow(): void {
-    const rows = (this.#rows *= 2);
-    const wider = (old: Int32Array): Int32Array => {
-      const made = new Int32Array(2 * old.length);
-      made.set(old);
-      return made;
-    };
-    const bytes = (old: Uint8Array): Uint8Array => {
-      const made = new Uint8Array(rows);
-      made.set(old);
-      return made;
-    };
-    this.#f = bytes(this.#f);
-    this.#outcome = bytes(this.#outcome);
-    this.#key = wider(this.#key);
-    this.#process = wider(this.#process);
-    this.#argument = wider(this.#argument);
-    this.#argument2 = wider(this.#argument2);
-    this.#result = wider(this.#result);
-    this.#result2 = wider(this.#result2);
-    this.#invoked = wider(this.#invoked);
-    this.#completed = wider(this.#completed);
-    this.#events = wider(this.#events);
+    this.#rows *= 2;
+    [this.#f, this.#outcome] = [doubled(this.#f), doubled(this.#outcome)];
+    [this.#key, this.#process, this.#events] = [doubled(this.#key), doubled(this.#process), doubled(this.#events)];
+    [this.#argument, this.#argument2] = [doubled(this.#argument), doubled(this.#argument2)];
+    [this.#result, this.#result2] = [doubled(this.#result), doubled(this.#result2)];
+    [this.#invoked, this.#completed] = [doubled(this.#invoked), doubled(this.#completed)];
   }
 }
 

@@ -16,6 +16,8 @@ export interface PassedOver {
 }
 
 const MAX_PROCESS = 2 ** 31 - 1;
+/** Large process numbers are listed only for a warning, which names a few. */
+const LISTED_NUMBERS = 100;
 
 /**
  * Returns whether an event of a named process belongs to a client. `isOpen` says whether the process has an open
@@ -39,6 +41,7 @@ export class NamedClients {
   readonly #isOperation: IsOperation;
   /** Provisional numbers, which are negative until the numbers of all other clients are known. */
   readonly #numbers = new Map<string, number>();
+  readonly #names: (string | number)[] = [];
   readonly #passedOver = new Map<string, { readonly f: string; events: number }>();
 
   constructor(isOperation: IsOperation) {
@@ -49,7 +52,7 @@ export class NamedClients {
   numberOf(process: string, event: Pick<Op, 'type' | 'f'>): number | undefined {
     const known = this.#numbers.get(process);
     if (known !== undefined) return known;
-    if (isNamedClient(process, event, false, this.#isOperation)) return this.numberFor(process);
+    if (isNamedClient(process, event, false, this.#isOperation)) return this.add(process);
     const passed = this.#passedOver.get(process);
     if (passed !== undefined) passed.events++;
     else if (event.type === 'invoke' && (!process.startsWith('nemesis') || this.#isOperation(event.f)))
@@ -61,16 +64,16 @@ export class NamedClients {
     return this.#numbers.get(name);
   }
 
-  /** Returns a client's number, assigning one if necessary. */
-  numberFor(name: string): number {
-    const number = this.#numbers.get(name) ?? -1 - this.#numbers.size;
-    this.#numbers.set(name, number);
+  /** Returns the number for a new client. */
+  add(name: string | number): number {
+    const number = -this.#names.push(name);
+    if (typeof name === 'string') this.#numbers.set(name, number);
     return number;
   }
 
   /** Returns the name of the client with this number. */
   nameOf(number: number): string {
-    return number >= 0 ? String(number) : ([...this.#numbers.keys()][-1 - number] ?? '');
+    return String(number >= 0 ? number : this.#names[~number]);
   }
 
   get passedOver(): readonly PassedOver[] {
@@ -84,11 +87,16 @@ export class NamedClients {
 
   /** Replaces the provisional numbers in a process column with final ones, and returns those by name. */
   settle(column: Int32Array): ReadonlyMap<string, number> {
-    if (this.#numbers.size === 0) return this.#numbers;
+    const clients = new Map<string, number>();
+    if (this.#names.length === 0) return clients;
     const others = new Set<number>();
     for (let row = 0; row < column.length; row++) if ((column[row] as number) >= 0) others.add(column[row] as number);
-    const clients = numbersFor(this.#numbers.keys(), others);
-    const numbers = [...clients.values()];
+    const numberFor = numbering(others);
+    const numbers = this.#names.map((name, n) => {
+      const number = numberFor(name);
+      if (typeof name === 'string' || n < LISTED_NUMBERS) clients.set(String(name), number);
+      return number;
+    });
     for (let row = 0; row < column.length; row++)
       if ((column[row] as number) < 0) column[row] = numbers[~(column[row] as number)] as number;
     return clients;
@@ -97,15 +105,19 @@ export class NamedClients {
 
 /** Assigns a number to each name, preferring its numeric suffix. `others` lists the numbers that are already taken. */
 export function numbersFor(names: Iterable<string>, others: Iterable<number>): ReadonlyMap<string, number> {
-  const taken = new Set(others);
+  const numberFor = numbering(new Set(others));
+  return new Map(Array.from(names, (name) => [name, numberFor(name)]));
+}
+
+function numbering(taken: Set<number>): (name: string | number) => number {
   let free = 0;
-  return new Map(
-    Array.from(names, (name) => {
-      const suffix = Number(/\d+$/.exec(name)?.[0] ?? NaN);
-      while (taken.has(free)) free++;
-      const number = suffix <= MAX_PROCESS && !taken.has(suffix) ? suffix : free;
-      taken.add(number);
-      return [name, number];
-    }),
-  );
+  return (name) => {
+    const suffix = typeof name === 'number' ? name : Number(/\d+$/.exec(name)?.[0] ?? NaN);
+    if (suffix >= free && suffix <= MAX_PROCESS && !taken.has(suffix)) {
+      taken.add(suffix);
+      return suffix;
+    }
+    while (taken.has(free)) free++;
+    return free++;
+  };
 }
