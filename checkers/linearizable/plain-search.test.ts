@@ -6,6 +6,7 @@ import { bruteForce } from '../testing/brute-force.js';
 import { counterService, longRun, registerService, stringService, type Service } from '../testing/long-run.js';
 import { script } from '../testing/script.js';
 import { checkOperations, checkTable } from './check.js';
+import type { AnyModel } from './model.js';
 import { modelOf } from './models/index.js';
 import { ignoredResults, Objects } from './object-history.js';
 import { PlainSearch } from './plain-search.js';
@@ -122,6 +123,13 @@ describe('the plain search', () => {
     ];
     const table = tableOfKeys(Array.from({ length: 80 }, (_, key) => keys[key % 4] as readonly Op[]));
     expect(checkTable(table, 'register', LIMITS).details).toMatchObject({ keys: 80, unique: 40, searched: 40 });
+  });
+
+  it('follows the rules of a copy of a register', () => {
+    const register = modelOf('register');
+    const keepsZero: AnyModel = { ...register, step: (state, op) => register.step(state, { ...op, argument: 0 }) };
+    const ops = script(...AGAIN, '0 read null', '0 ok 1');
+    expect(checkOperations(operationsOf(ops), keepsZero, LIMITS).valid).toBe(false);
   });
 
   it('spares a valid key the general search', () => {

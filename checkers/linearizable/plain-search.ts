@@ -2,6 +2,7 @@ import { OUTCOME } from '../../src/index.js';
 import { CHECK_EVERY, expired, type Budget } from '../shared/budget.js';
 import type { KeyFinding } from './judge.js';
 import type { AnyModel } from './model.js';
+import { models } from './models/index.js';
 import type { Objects } from './object-history.js';
 import { ModelSteps, OBSERVES, REFUSED, RegisterSteps, type Steps } from './plain-steps.js';
 import { IMPOSSIBLE } from './states.js';
@@ -31,7 +32,9 @@ export function plainProver(
   // Stepping through copies of a queue or a set costs more than setting up the model's own algorithm.
   const isOutdone = model.quick !== undefined && (!hasMany || typeof model.init(initial) === 'object');
   if (isOutdone || expired(budget)) return undefined;
-  const register = model.register && new RegisterSteps(objects, model, initial);
+  // A copy of a built-in register may have other rules, which only its own `step` knows.
+  const isRegister = model.register !== undefined && models[model.name] === model;
+  const register = isRegister ? new RegisterSteps(objects, model, initial) : undefined;
   const search = new PlainSearch(objects, register ?? new ModelSteps(objects, model, initial), budget);
   const usual = register ? 'unique' : model.quick === undefined ? 'search' : 'quick';
   let deficit = 0;
