@@ -50,8 +50,10 @@ async function checkPlain(table: OpTable, chosen: AnyModel, options: CheckOption
     deadline: limits.deadline,
   };
   const suspect = new Set((result.details?.findings as readonly KeyFinding[]).map(({ key }) => key));
+  // A key that was never judged has no finding, but may break a promise.
+  const isNear = options.details === false && (result.extent?.undecided ?? 0) === 0;
   const promises = within(budgetOf(limits), () =>
-    options.details === false ? promisesNear(table, chosen, suspect, how) : weakerPromises(operationsIn(table), how),
+    isNear ? promisesNear(table, chosen, suspect, how) : weakerPromises(operationsIn(table), how),
   );
   if (promises === undefined) return result;
   const isKnown = promises.undecided.length < LEVELS.length;

@@ -1,5 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { tableOf, type Op } from '../../src/index.js';
+import { deadlineIn } from '../../src/internal.js';
 import { checkHistory } from '../check-history.js';
 import { operationsOf } from '../testing/arbitrary.js';
 import { longRun, registerService } from '../testing/long-run.js';
@@ -43,6 +44,16 @@ describe('a check without details', () => {
     ];
     const ops = script(...calls).map((op, i) => ({ ...op, key: 'xxyyyyxx'.charAt(i) }));
     expect((await check(ops, false)).summary).toContain('that hold: cache consistency');
+  });
+
+  it('does not vouch for the keys that it had no time to judge', async () => {
+    const staleFor = (reader: number, key: number): readonly Op[] =>
+      script('0 write 1', '0 ok 1', `${reader} read null`, `${reader} ok null`).map((op) => ({ ...op, key }));
+    const ops = numbered(Array.from({ length: 101 }, (_, key) => staleFor(key < 100 ? 1 : 0, key)).flat());
+    const limits = { ...CONTEXT, deadline: { ...deadlineIn(0), graceMs: Infinity }, details: false };
+    const { extent, summary } = await checkHistory(tableOf(operationsOf(ops)), 'register', limits);
+    expect(extent).toMatchObject({ affected: 100, undecided: 1 });
+    expect(summary).not.toMatch(/that hold: (sequential|cache|all)/);
   });
 
   it('looks only at the operations near the violation, and draws nothing', async () => {
