@@ -121,7 +121,7 @@ class Parts {
       for (let next = this.#hard.at(-1); next !== undefined; next = this.#hard.at(-1)) {
         const judged = trial.bySearch(next.history);
         if (judged.limit !== undefined) break;
-        this.#add(judged.finding.valid === false ? this.#judge.bySearch(next.history) : judged);
+        this.#add(judged.finding.valid === false ? this.#judge.explain(next.history) : judged);
         this.#hard.pop();
       }
     }

@@ -128,13 +128,20 @@ export class Judge {
     return judged;
   }
 
+  /** Searches an object that is known to be invalid. It stays so, even if this search hits a limit. */
+  explain(object: ObjectHistory): Judged {
+    const known = (this.proved = unexplained(baseOf(object, 'search')));
+    const judged = this.bySearch(object);
+    return judged.finding.valid === false ? judged : known;
+  }
+
   #quickly(object: ObjectHistory): Judged | undefined {
     if (this.#unique === undefined)
       return this.#judged(object, this.#model.quick?.(object, this.#context.initial, this.#budget));
     const { checker, zones } = this.#unique;
     if (!checker.accesses.load(object)) return undefined;
     const first = zones.firstImpossible(object);
-    const base = { ...keyed(object.key), algorithm: 'unique' as const, operations: object.size };
+    const base = baseOf(object, 'unique');
     if (first < 0 || !this.#explains) return { finding: { ...base, valid: first < 0 } };
     this.proved = unexplained(base, operationOf(object, (object.events[first] as number) >> 1));
     const { anomaly, operations } = simplestFinding(object, checker, first, this.#model.register ?? {});
@@ -146,8 +153,7 @@ export class Judge {
   /** Converts the result of a model's own algorithm. Returns undefined if it reached no verdict. */
   #judged(object: ObjectHistory, result: Quick | undefined): Judged | undefined {
     if (result === undefined || result.kind === 'not-applicable') return undefined;
-    const operations = object.size;
-    const base = { ...keyed(object.key), algorithm: 'quick' as const, operations };
+    const base = baseOf(object, 'quick');
     if (result.kind === 'valid' || !this.#explains) return { finding: { ...base, valid: result.kind === 'valid' } };
     this.proved = unexplained(base);
     const { violation, others = [] } = result;
@@ -254,13 +260,13 @@ export class Judge {
     if (reached === undefined || this.#hasDetails || !this.#explains || object.size < LONG) return undefined;
     const stuck = refutedAt(object, this.#context, this.#budget, countBelow(object.row, reached));
     if (stuck === undefined) return undefined;
-    const base = { ...keyed(object.key), algorithm: 'search' as const, operations: object.size };
+    const base = baseOf(object, 'search');
     this.proved = unexplained(base, operationOf(object, stuck.op));
     return this.#stuck(object, base, { stuck, completions: object.positions - object.size });
   }
 
   #bySearch(object: ObjectHistory): Judged {
-    const base = { ...keyed(object.key), algorithm: 'search' as const, operations: object.size };
+    const base = baseOf(object, 'search');
     const budget = this.#budget;
     if (expired(budget))
       return {
@@ -310,6 +316,10 @@ export class Judge {
     const explained = explainedByCore(history, this.#context, core, anomaly.message, this.#budget, ending);
     return { finding: { ...finding, explained }, anomalies };
   }
+}
+
+function baseOf({ key, size }: ObjectHistory, algorithm: KeyFinding['algorithm']): BaseFinding {
+  return { ...keyed(key), algorithm, operations: size };
 }
 
 /** The result for a key that is known to be invalid, and perhaps the first operation that no order includes. */
