@@ -23,6 +23,8 @@ export interface Core {
    * value.
    */
   readonly onTimeSince?: number;
+  /** Set if the operations are only known to be impossible while the others keep their results. */
+  readonly needsOthers?: true;
 }
 
 /** A sequence of operation indexes, each with the resulting state. */

@@ -361,10 +361,11 @@ export function explainCore(history: ObjectHistory, core: Core | undefined, endi
   return { anomaly: { kind: TOGETHER, message: what + where, ...brief, ops }, operations };
 }
 
-function inWords(operations: readonly Operation[], { minimal, onTimeSince }: Core): string {
+function inWords(operations: readonly Operation[], { minimal, onTimeSince, needsOthers }: Core): string {
   const names = listOf(operations.map(showOperation));
-  const anyway =
-    onTimeSince === undefined
+  const anyway = needsOthers
+    ? 'given the results of the other operations'
+    : onTimeSince === undefined
       ? 'whatever the other operations did'
       : 'unless another operation took effect after it had ended';
   if (operations.length === 1) return `This operation is impossible, ${anyway}: ${names}.`;

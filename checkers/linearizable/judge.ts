@@ -170,7 +170,7 @@ export class Judge {
     return this.#explained(
       object,
       base,
-      smaller ?? { operations: [...new Set(suspects)].sort((a, b) => a - b), minimal: false },
+      smaller ?? { operations: [...new Set(suspects)].sort((a, b) => a - b), minimal: false, needsOthers: true },
     );
   }
 

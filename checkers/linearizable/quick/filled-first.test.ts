@@ -4,6 +4,8 @@ import { tableOf } from '../../../src/index.js';
 import { operationsOf } from '../../testing/arbitrary.js';
 import { bruteObject } from '../../testing/brute-force.js';
 import { queueMachine, wildHistoryOf } from '../../testing/machines.js';
+import { CONTEXT, script } from '../../testing/script.js';
+import { checkOperations } from '../check.js';
 import { modelOf } from '../models/index.js';
 import { objectsOf } from '../object-history.js';
 
@@ -23,4 +25,10 @@ describe.each(['fifo-queue', 'unordered-queue'])('a %s with initial elements', (
       { numRuns: 300 },
     );
   });
+});
+
+it('does not call an operation impossible by itself if another could have made room for it', () => {
+  const ops = script('0 dequeue null', '1 dequeue null', '1 ok 2', '0 ok null');
+  const [anomaly] = checkOperations(operationsOf(ops), 'fifo-queue', { ...CONTEXT, initial: [1, 2] }).anomalies;
+  expect(anomaly?.message).toMatch(/^This operation is impossible, given the results of the other operations: /);
 });
