@@ -44,17 +44,34 @@ describe('judge', () => {
     });
   });
 
-  it('gives each checker what is left of one limit, and keeps some for the next', async () => {
+  async function contextsOfTwo(limits: Partial<CheckContext>): Promise<readonly CheckContext[]> {
     const seen: CheckContext[] = [];
     const spy: Checker = {
       ...fake('safety', true),
       check: (ops, context) => (seen.push(context), fake('safety', true).check(ops, context)),
     };
-    const deadline = deadlineIn(100_000, 40_000);
-    await judge([spy, spy], history(), { ...CONTEXT, timeLimitMs: 100_000, deadline });
-    expect(seen[0]?.deadline?.graceMs).toBeLessThan(deadline.graceMs);
-    expect(seen[1]?.deadline).toBe(deadline);
-    expect(seen[1]?.timeLimitMs).toBeLessThanOrEqual(60_000);
+    await judge([spy, spy], history(), { ...CONTEXT, ...limits });
+    return seen;
+  }
+
+  it('gives each checker what is left of a deadline, and keeps a tenth for the next', async () => {
+    const deadline = deadlineIn(10_000_000, 4_000_000);
+    const [first, second] = await contextsOfTwo({ timeLimitMs: 10_000_000, deadline });
+    expect(first?.deadline?.graceMs).toBeLessThan(deadline.graceMs);
+    expect(first?.timeLimitMs).toBeLessThanOrEqual(5_400_000);
+    expect(second?.deadline).toBe(deadline);
+    expect(second?.timeLimitMs).toBeLessThanOrEqual(6_000_000);
+  });
+
+  it('starts the time limit anew for each checker if there is no deadline', async () => {
+    const [first, second] = await contextsOfTwo({});
+    expect(first?.deadline?.graceMs).toBe(second?.deadline?.graceMs);
+    expect(first?.deadline?.at).toBeLessThan(second?.deadline?.at ?? 0);
+  });
+
+  it('gives a late checker a time limit that the library accepts', async () => {
+    const seen = await contextsOfTwo({ deadline: { ...deadlineIn(-1), graceMs: 60_000 } });
+    expect(seen.map(({ timeLimitMs }) => timeLimitMs)).toEqual([1, 1]);
   });
 
   it.each([

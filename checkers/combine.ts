@@ -43,18 +43,23 @@ export interface Judgement {
 }
 
 const BY_WEIGHT: readonly Checker['judges'][] = ['safety', 'liveness', 'coverage'];
+/** The part of the remaining time that a checker leaves to those after it, which may find a violation quickly. */
+const KEPT_SHARE = 0.1;
 
 /**
- * Runs the checkers on a history in sequence, all within one time limit. If one crashes or does not end, the others
- * still run. Throws only FaultlineError (usage), because an unsuitable history or option is the caller's mistake.
+ * Runs the checkers on a history in sequence. They share `context.deadline`; without one, each has the whole time
+ * limit. If one crashes or does not end, the others still run. Throws only FaultlineError (usage), because an
+ * unsuitable history or option is the caller's mistake.
  */
 export async function judge(checkers: readonly Checker[], history: History, context: CheckContext): Promise<Judgement> {
   const outcomes: CheckerOutcome[] = [];
   const models = checkers.flatMap(({ model }) => model ?? []);
-  const end = context.deadline ?? deadlineIn(context.timeLimitMs);
   for (const [i, checker] of checkers.entries()) {
-    const deadline = i === checkers.length - 1 ? end : leavingTime(end, history.ops.length);
-    const timeLimitMs = Math.max(0, Math.ceil(msLeft(deadline)));
+    const end = context.deadline ?? deadlineIn(context.timeLimitMs);
+    const isShared = end === context.deadline && i < checkers.length - 1;
+    const deadline = isShared ? leavingTime(end, history.ops.length, KEPT_SHARE) : end;
+    // A plug-in may pass it on to the library, which refuses 0.
+    const timeLimitMs = Math.max(1, Math.ceil(msLeft(deadline)));
     outcomes.push(await outcomeOf(checker, history, { ...context, models, timeLimitMs, deadline }));
   }
   const judged = outcomes.flatMap((outcome) =>

@@ -66,7 +66,7 @@ export function beforePrinting<L extends Limits>(limits: L, findings: number): L
 
 /** Runs a whole stage, and returns undefined if it is interrupted soon after the time limit. See `until`. */
 export function within<T>({ end }: Budget, work: () => T): T | undefined {
-  return end === undefined ? work() : until(end, work);
+  return until(end, work);
 }
 
 /** Runs a check, which is unknown if it has to be interrupted. Of an asynchronous one, only the start can be. */

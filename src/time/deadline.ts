@@ -31,13 +31,14 @@ export function deadlineIn(limitMs: number, spentMs = 0): Deadline {
   return { at: nowMs() + limitMs - spentMs, graceMs: GRACE_MS, limitMs };
 }
 
-/** An earlier deadline, which leaves time for linear passes over this many events after it. */
-export function leavingTime(deadline: Deadline, events: number): Deadline {
+/** An earlier deadline, which leaves time for linear passes over this many events, and at least `share` of it. */
+export function leavingTime(deadline: Deadline, events: number, share = 0): Deadline {
   const quarter = (ms: number): number => Math.max(0, ms / 4);
   const { at, graceMs, limitMs } = deadline;
+  const left = Math.min(msLeft(deadline), MAX_DELAY_MS);
   return {
-    at: at - Math.min(events * RESERVE_PER_EVENT_MS, quarter(msLeft(deadline))),
-    graceMs: graceMs - Math.min(RESERVE_MS, quarter(msLeft(deadline) + graceMs)),
+    at: at - Math.min(Math.max(events * RESERVE_PER_EVENT_MS, share * left), quarter(left)),
+    graceMs: graceMs - Math.min(RESERVE_MS, quarter(left + graceMs)),
     limitMs,
   };
 }
@@ -59,8 +60,8 @@ const missed = new WeakSet<Deadline>();
  * `finally` runs then, and caches may be half updated, so no further work is begun for that deadline. Each call starts
  * a thread, which takes about 0.1 ms: use it for a whole stage.
  */
-export function until<T>(deadline: Deadline, work: () => T): T | undefined {
-  if (deadline.graceMs === Infinity) return work();
+export function until<T>(deadline: Deadline | undefined, work: () => T): T | undefined {
+  if (deadline === undefined || deadline.graceMs === Infinity) return work();
   const outer = running;
   const now = nowMs();
   const outerStop = outer?.stop ?? Infinity;
@@ -85,7 +86,7 @@ export function until<T>(deadline: Deadline, work: () => T): T | undefined {
 
 /** For a part that the caller can do without, such as an explanation: like `until`, with the enclosing deadline. */
 export function ifTimeAllows<T>(work: () => T): T | undefined {
-  return running === undefined ? work() : until(running.deadline, work);
+  return until(running?.deadline, work);
 }
 
 /** For work that the caller cannot do without: like `until`, but throws OutOfTime, and reuses an enclosing guard. */

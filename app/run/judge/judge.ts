@@ -3,7 +3,7 @@ import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import type { CheckResult } from '../../../src/plugin/checker.js';
 import { NS_PER_MS, realClock } from '../../../src/time/clock.js';
-import { deadlineIn, leavingTime, until } from '../../../src/time/deadline.js';
+import { leavingTime, until } from '../../../src/time/deadline.js';
 import {
   checkerOf,
   judge,
@@ -36,7 +36,10 @@ export type RunFacts = RunOutcome &
   Pick<Evidence, 'readLogs'> &
   Pick<LogFacts, 'nodeLogs'>;
 
-/** Checks a run's history with the workload's checkers and the standard ones. Used by `test` and `check`. */
+/**
+ * Checks a run's history with the workload's checkers and the standard ones. `check` sets a deadline for all of it.
+ * The other commands have no option that raises the limit, so there each checker has a limit of its own.
+ */
 export async function judgeRun(
   plan: StoredPlan,
   ops: readonly Op[],
@@ -44,7 +47,7 @@ export async function judgeRun(
   limits: JudgeLimits = DEFAULT_LIMITS,
 ): Promise<StoredResults> {
   const clock = realClock();
-  const { deadline = deadlineIn(limits.timeLimitMs) } = limits;
+  const { deadline } = limits;
   const history = until(deadline, () => History.from(ops));
   if (history === undefined) return unjudgedRun(facts, outOfTime(limits.timeLimitMs));
   const workload = lookUp('workload', plan.workload, workloads);
@@ -60,7 +63,7 @@ export async function judgeRun(
   const livenessBoundMs = livenessBoundOf(plan, latestRound(ops));
   const judgement = await judge(checkers, history, {
     ...limits,
-    deadline: leavingTime(deadline, ops.length),
+    deadline: deadline && leavingTime(deadline, ops.length),
     nodes: Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`),
     nemeses: plan.nemeses,
     optionalNemeses: optionalNemeses(plan, history),
