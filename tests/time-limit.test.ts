@@ -1,12 +1,14 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { Scene } from '../checkers/isolation/explain-scene.js';
 import { checkIsolation, checkLinearizable, registerModel } from '../checkers/library.js';
 import * as explanation from '../checkers/linearizable/explanation.js';
 import { Findings } from '../checkers/queue/findings.js';
 import { Trials } from '../app/cli/check-trials.js';
+import * as figures from '../app/run/judge/figures.js';
+import type { StoredResults } from '../app/store/schema.js';
 import { lines, run, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();
@@ -49,13 +51,28 @@ describe('the time limit of faultline check', () => {
     });
   });
 
-  it('covers the reading of a stored run', async () => {
+  describe('of a stored run', () => {
     const results = join(folder, 'results');
-    await run(['test', '--system', 'paxos', '--cluster', 'sim', '--seed', '1', '--time', '1s', '--results', results]);
-    const { code, out } = await run(['check', join(results, 'latest')], '', {}, SPENT);
-    expect(code).toBe(2);
-    expect(out).toContain('The time ran out while the history was being read');
-    expect(out).not.toContain('0 operations');
+    const check = ['check', join(results, 'latest')];
+    beforeAll(() =>
+      run(['test', '--system', 'paxos', '--cluster', 'sim', '--seed', '1', '--time', '1s', '--results', results]),
+    );
+
+    it('covers the reading', async () => {
+      const { code, out } = await run(check, '', {}, SPENT);
+      expect(code).toBe(2);
+      expect(out).toContain('The time ran out while the history was being read');
+      expect(out).not.toContain('0 operations');
+    });
+
+    it('drops the figures after the checkers, but keeps the verdict and the counts', async () => {
+      const json = async () => JSON.parse((await run([...check, '--json'])).out) as StoredResults;
+      const { verdict, headline, operations } = await json();
+      vi.spyOn(figures, 'figuresOf').mockImplementation(interrupt);
+      const late = await json();
+      expect(late).toMatchObject({ verdict, headline, operations });
+      expect([late.figures, late.rounds]).toEqual([undefined, undefined]);
+    });
   });
 
   it('starts anew for each file', async () => {

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { faultsOf } from '../../../src/history/faults.js';
 import type { History } from '../../../src/history/history.js';
 import { isRunnerNote, phaseStart, type Phase } from '../../../src/history/notes.js';
-import type { Op, Operation } from '../../../src/history/op.js';
+import type { Operation } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { Judgement } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
@@ -58,9 +58,8 @@ export function figuresOf(history: History, { outcomes }: Judgement): NonNullabl
 
 /** Returns the latencies of completed operations in milliseconds, in ascending order. */
 function latenciesOf(operations: readonly Operation[]): Float64Array {
-  return Float64Array.from(
-    operations,
-    ({ invoke, completion }) => ((completion?.time ?? invoke.time) - invoke.time) / NS_PER_MS,
+  return new Float64Array(
+    operations.map(({ invoke, completion }) => ((completion?.time ?? invoke.time) - invoke.time) / NS_PER_MS),
   ).sort();
 }
 
@@ -85,21 +84,20 @@ export function faultsIn(history: History, { uncounted }: Coverage): readonly St
 
 /** Summarizes the outcomes and latencies of client operations by name. */
 export function operationCounts(operations: readonly Operation[]): StoredResults['operations'] {
-  const names = [...new Set(operations.map(({ invoke }) => invoke.f))].sort();
-  return names.map((f) => {
-    const calls = operations.filter(({ invoke }) => invoke.f === f);
-    const ended = (type: Op['type']): readonly Operation[] =>
-      calls.filter(({ completion }) => completion?.type === type);
-    const latencies = latenciesOf(ended('ok'));
-    return {
-      f,
-      ok: latencies.length,
-      fail: ended('fail').length,
-      info: calls.length - latencies.length - ended('fail').length,
-      ...percentiles(latencies),
-      maxMs: latencies.at(-1) ?? null,
-    };
-  });
+  const byName = new Map<string, { readonly ok: Operation[]; fail: number; info: number }>();
+  for (const operation of operations) {
+    const { invoke, completion } = operation;
+    let calls = byName.get(invoke.f);
+    if (calls === undefined) byName.set(invoke.f, (calls = { ok: [], fail: 0, info: 0 }));
+    if (completion?.type === 'ok') calls.ok.push(operation);
+    else calls[completion?.type === 'fail' ? 'fail' : 'info']++;
+  }
+  return [...byName]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([f, { ok, fail, info }]) => {
+      const latencies = latenciesOf(ok);
+      return { f, ok: ok.length, fail, info, ...percentiles(latencies), maxMs: latencies.at(-1) ?? null };
+    });
 }
 
 function percentiles(sorted: Float64Array): Record<'p50Ms' | 'p99Ms', number | null> {

@@ -1,5 +1,6 @@
 import { TEST_OPTIONS } from '../../../src/options/test-options.js';
 import { namesNodes } from '../../../src/history/node-groups.js';
+import { until, type Deadline } from '../../../src/time/deadline.js';
 import { systems, workloads } from '../../registry/built-ins.js';
 import { modelFor, promisesOf } from '../../registry/models.js';
 import { EVENTUAL, promiseInWords } from '../../registry/promises.js';
@@ -34,7 +35,7 @@ const GONE = {
 };
 
 /** The sentence of a verdict. Where they are known, it comes with the likely cause and the next step. */
-export async function headlineOf(plan: StoredPlan, evidence: Evidence): Promise<Headline> {
+export async function headlineOf(plan: StoredPlan, evidence: Evidence, deadline?: Deadline): Promise<Headline> {
   const { results } = evidence;
   const gone = goneIn(evidence.history.ops);
   if (gone !== undefined && results.verdict === 'unknown')
@@ -56,10 +57,10 @@ export async function headlineOf(plan: StoredPlan, evidence: Evidence): Promise<
     return { headline, cause: String(checker.details?.['cause']), ...defined({ advice: logged.advice }) };
   if (gone !== undefined) return { headline, advice: `Also find out why ${gone}.` };
   if (results.kind === 'liveness') {
-    const usual = await stuckCause(evidence);
-    return { headline, ...(outageStory(plan, evidence, usual) ?? usual) };
+    const usual = await until(deadline, () => stuckCause(evidence));
+    return { headline, ...(usual && (until(deadline, () => outageStory(plan, evidence, usual)) ?? usual)) };
   }
-  const story = lossStory(plan, evidence);
+  const story = until(deadline, () => lossStory(plan, evidence));
   const wrongAnswers = findings.filter(({ kind }) => kind !== LOGGED);
   return {
     headline,

@@ -48,8 +48,12 @@ export async function judgeRun(
 ): Promise<StoredResults> {
   const clock = realClock();
   const { deadline } = limits;
-  const history = until(deadline, () => History.from(ops));
-  if (history === undefined) return unjudgedRun(facts, outOfTime(limits.timeLimitMs));
+  const taken = until(deadline, () => {
+    const history = History.from(ops);
+    return { history, round: latestRound(ops), optional: optionalNemeses(plan, history) };
+  });
+  if (taken === undefined) return unjudgedRun(facts, outOfTime(limits.timeLimitMs));
+  const { history, round, optional } = taken;
   const workload = lookUp('workload', plan.workload, workloads);
   const checkers = [
     ...promisedCheckers(workload, plan.promise),
@@ -60,13 +64,13 @@ export async function judgeRun(
       .filter(({ judges }) => judges !== 'liveness' || plan.progress !== false)
       .map((each) => (each.judges === 'liveness' && plan.deployed ? unlessNeverServed(each, workload) : each)),
   ];
-  const livenessBoundMs = livenessBoundOf(plan, latestRound(ops));
+  const livenessBoundMs = livenessBoundOf(plan, round);
   const judgement = await judge(checkers, history, {
     ...limits,
     deadline: deadline && leavingTime(deadline, ops.length),
     nodes: Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`),
     nemeses: plan.nemeses,
-    optionalNemeses: optionalNemeses(plan, history),
+    optionalNemeses: optional,
     nemesisTraits: plan.nemesisTraits,
     kinds: askedKinds(plan),
     timing: plan.timing,
@@ -75,7 +79,11 @@ export async function judgeRun(
     concurrency: plan.concurrency,
   });
   const coverage = coverageOf(judgement);
-  const rounds = playedRounds(plan, history, coverage);
+  const { figures, rounds } =
+    until(deadline, () => ({
+      figures: figuresOf(history, judgement),
+      rounds: playedRounds(plan, history, coverage),
+    })) ?? {};
   const faults = faultsIn(history, coverage);
   // If a stored run is judged by a weaker promise, what its monitor found need not be a violation.
   const endedEarly = checkers.some((each) => each.monitor !== undefined) ? earlyEndOf(ops) : undefined;
@@ -85,10 +93,8 @@ export async function judgeRun(
     verdict: verdictOf(judgement, goneIn(ops) !== undefined),
     ...(judgement.kind === undefined ? {} : { kind: judgement.kind }),
     checkers: judgement.outcomes.map(storedChecker),
-    ...(until(deadline, () => ({
-      operations: operationCounts(history.clientOperations()),
-      figures: figuresOf(history, judgement),
-    })) ?? { operations: [] }),
+    operations: operationCounts(history.clientOperations()),
+    ...defined({ figures }),
     livenessBoundMs,
     events: ops.length,
     faults: [...faults],
@@ -113,7 +119,7 @@ export async function judgeRun(
     format,
     runId,
     verdict,
-    ...(await headlineOf(plan, { results, history, readLogs: facts.readLogs })),
+    ...(await headlineOf(plan, { results, history, readLogs: facts.readLogs }, deadline)),
     ...details,
   };
 }
