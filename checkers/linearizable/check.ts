@@ -59,7 +59,7 @@ export async function checkInParallel(
   return parts.result();
 }
 
-/** Threads are not worth their start in a shorter history, or while each trial gets through half of what is left. */
+/** Threads start only for this many operations, and only once a trial of this length fails to halve what is left. */
 const MIN_FOR_THREADS = 50_000;
 const TRIAL_MS = 500;
 

@@ -86,7 +86,7 @@ export const counter: Checker = {
   },
 };
 
-/** Guarding a key this short by itself would take longer than checking it. */
+/** Shorter keys share one watchdog, because starting one for each would take longer than checking them. */
 const SHORT_KEY = 500;
 
 /** Checks one key at a time, smallest first. Keys share few states, and this way each gets all of the memory. */

@@ -7,18 +7,18 @@ import type { Objects } from './object-history.js';
 import { ModelSteps, OBSERVES, REFUSED, RegisterSteps, type Steps } from './plain-steps.js';
 import { IMPOSSIBLE } from './states.js';
 
-/** A near-linear algorithm is faster than any search, except that its set-up adds up over many short keys. */
+/** A near-linear algorithm beats any search on one key. Over many short keys, its set-up costs more than it saves. */
 const MANY_KEYS = 64;
 const SHORT_EVENTS = 512;
-/** The states of other models than registers may be large, and are kept without regard to the memory limit. */
+/** The longest key of a model other than a register. Its states may be large, and no memory limit applies to them. */
 const MAX_EVENTS_OF_MODEL = 1024;
 /** The plain search is abandoned once its failures outnumber its successes by this many. */
 const MAX_DEFICIT = 16;
 
 /**
- * Returns a function that tries to prove a key valid by a plain search. If it succeeds, it names the algorithm that is
- * responsible for such keys, under which the key is counted. If it fails, `reached` gets the row of the key whose
- * completion it did not get past.
+ * Returns a function that tries to prove a key valid by a plain search. On success, it returns the algorithm that would
+ * otherwise have judged the key, for the counts in the result. On failure, `reached` maps the key to the row whose
+ * completion the search did not get past.
  */
 export function plainProver(
   objects: Objects,
@@ -53,7 +53,7 @@ export function plainProver(
 
 /** A mask has a bit for each of 30 slots. */
 const SLOTS = 2 ** 30 - 1;
-/** The work that a search begins with, earns with each event that it gets past, and can save up. */
+/** Each choice costs a credit. A search starts with some, earns more with each new event, and can save only so many. */
 const FIRST_CREDIT = 2048;
 const CREDIT_PER_EVENT = 16;
 const MAX_CREDIT = 16_384;

@@ -3,7 +3,7 @@ import type { AnyModel, ModelOp } from './model.js';
 import type { Objects } from './object-history.js';
 import { IMPOSSIBLE } from './states.js';
 
-/** The roles of operations. A model does not accept one that is `REFUSED`. */
+/** The roles of operations. `REFUSED` marks one that is malformed or that the model does not have. */
 export const OBSERVES = 0;
 const CHANGES = 1;
 const SWAPS = 2;
@@ -26,7 +26,7 @@ export class RegisterSteps implements Steps {
   readonly #events: Int32Array;
   readonly #roles: Uint8Array;
   readonly #initial: number;
-  /** For each value, the end of the events among which it was last written. */
+  /** For each value, the last key that wrote it. A key is identified by the end of its events. */
   #writtenIn = new Int32Array(64);
 
   constructor({ table, events }: Objects, model: AnyModel, initial: unknown) {

@@ -22,7 +22,7 @@ import { Blocks, type BlockEnds, type UniqueFault } from './unique-blocks.js';
  * An indeterminate mutator whose value no kept operation needs can be removed from any linearization, because only a
  * write can follow it, and a write has no precondition.
  *
- * zones.ts reaches the same verdict faster. This class names the operations at fault, or gives an order.
+ * zones.ts reaches the same verdict faster. This class names the operations at fault.
  */
 export class UniqueChecker {
   readonly accesses: Accesses;

@@ -14,7 +14,7 @@ export interface Census {
 const [ECHO, NULL, BOOLEAN, OTHER, ERROR, UNSAID, ENDINGS] = [0, 1, 2, 3, 4, 5, 6];
 const TAKEN = new WeakMap<OpTable, readonly Census[]>();
 
-/** The census of each name of a table. This one pass tells most others that they have nothing to look for. */
+/** Counts how the operations of each name ended. The counts show when another pass would find nothing. */
 export function censusOf(table: OpTable): readonly Census[] {
   const known = TAKEN.get(table);
   if (known !== undefined) return known;

@@ -79,7 +79,7 @@ export function evidenceIn(
   return { unanswered, missing, lack, untested, failed, echoes };
 }
 
-/** Counts at 3 * name + outcome. `censusOf` would make a table of transactions or of a log compute its values. */
+/** Counts rows at 3 * name + outcome. Unlike `censusOf`, it reads no values, which some tables compute on demand. */
 function countOutcomes(f: Uint8Array, outcome: Uint8Array, counts: Int32Array): Int32Array {
   for (let row = 0; row < f.length; row++) (counts[3 * (f[row] as number) + (outcome[row] as number)] as number)++;
   return counts;
