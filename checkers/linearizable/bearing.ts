@@ -3,7 +3,7 @@
  * them would take exponential time.
  */
 import type { ObjectHistory } from './object-history.js';
-import { argumentId, nameOf, resultId } from './quick/shared.js';
+import { argumentId, elementsIn, nameOf, resultId } from './quick/shared.js';
 
 /**
  * Returns a function that says how many indeterminate operations with the same name and argument as `op` an order of
@@ -15,7 +15,7 @@ export type Bearing = (history: ObjectHistory, known: readonly number[], initial
 export const onMembers: Bearing = (history, known, initial) => {
   const [read, add, remove] = ['read', 'add', 'remove'].map((f) => nameOf(history, f));
   const shown = (op: number): readonly unknown[] =>
-    [initial, history.values.value(resultId(history, op))].flatMap(elementsOf);
+    [initial, history.values.value(resultId(history, op))].flatMap(elementsIn);
   const named = new Set(
     known.flatMap((op) =>
       history.f[op] === read ? shown(op).map((element) => history.values.id(element)) : argumentId(history, op),
@@ -33,7 +33,7 @@ export function onElements(insert: string): Bearing {
   return (history, known, initial) => {
     const put = nameOf(history, insert);
     const taken = new Map<number, number>();
-    let removals = elementsOf(initial).length;
+    let removals = elementsIn(initial).length;
     for (const op of known)
       if (history.f[op] === put) removals++;
       else taken.set(resultId(history, op), (taken.get(resultId(history, op)) ?? 0) + 1);
@@ -46,7 +46,3 @@ export const onOwners: Bearing = (history, known, initial) => {
   const named = new Set([history.values.find(initial ?? null), ...known.map((op) => argumentId(history, op))]);
   return (op) => (named.has(argumentId(history, op)) ? known.length : 0);
 };
-
-function elementsOf(list: unknown): readonly unknown[] {
-  return Array.isArray(list) ? list : [];
-}

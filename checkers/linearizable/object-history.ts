@@ -244,7 +244,8 @@ function numberEvents(
   return position;
 }
 
-function pick<A extends Int32Array | Uint8Array>(column: A, rows: Int32Array, picked: A): A {
+/** Fills `picked` with these rows of a column, and returns it. */
+export function pick<A extends Int32Array | Uint8Array>(column: A, rows: Int32Array, picked: A): A {
   for (let i = 0; i < rows.length; i++) picked[i] = column[rows[i] as number] as number;
   return picked;
 }

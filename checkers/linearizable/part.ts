@@ -1,6 +1,6 @@
 import { countBelow } from '../shared/sorted.js';
 import type { AnyModel } from './model.js';
-import { PENDING, type ObjectHistory } from './object-history.js';
+import { PENDING, pick, type ObjectHistory } from './object-history.js';
 
 /**
  * Builds a history from the chosen operations, which must be in order of invocation. All but the `known` ones become
@@ -13,12 +13,10 @@ export function partOf(
   known: (op: number) => boolean,
 ): ObjectHistory {
   const size = chosen.length;
-  const pick = <A extends Int32Array | Uint8Array>(column: A, made: A): A => {
-    for (let i = 0; i < size; i++) made[i] = column[chosen[i] as number] as number;
-    return made;
-  };
-  const [result, result2] = [pick(history.result, new Int32Array(size)), pick(history.result2, new Int32Array(size))];
-  const ret = pick(history.ret, new Int32Array(size));
+  const rows = new Int32Array(chosen);
+  const column = (of: Int32Array): Int32Array => pick(of, rows, new Int32Array(size));
+  const [result, result2] = [column(history.result), column(history.result2)];
+  const ret = column(history.ret);
   const ending: number[] = [];
   for (let i = 0; i < size; i++) {
     if (!known(chosen[i] as number)) [ret[i], result[i], result2[i]] = [PENDING, -1, -1];
@@ -26,7 +24,7 @@ export function partOf(
   }
   ending.sort((a, b) => (ret[a] as number) - (ret[b] as number));
   // Merges the invocations with the completions, and renumbers both.
-  const inv = pick(history.inv, new Int32Array(size));
+  const inv = column(history.inv);
   const events = new Int32Array(size + ending.length);
   for (let position = 0, begun = 0; position < events.length; position++) {
     const next = ending[position - begun];
@@ -42,12 +40,12 @@ export function partOf(
     inv,
     ret,
     events,
-    f: pick(history.f, new Uint8Array(size)),
-    argument: pick(history.argument, new Int32Array(size)),
-    argument2: pick(history.argument2, new Int32Array(size)),
+    f: pick(history.f, rows, new Uint8Array(size)),
+    argument: column(history.argument),
+    argument2: column(history.argument2),
     result,
     result2,
-    row: pick(history.row, new Int32Array(size)),
+    row: column(history.row),
   };
 }
 

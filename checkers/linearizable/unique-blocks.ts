@@ -1,4 +1,5 @@
 /** The blocks that unique.ts finds in a register's history, and the violations that it reports. */
+import { doubled } from '../../src/internal.js';
 
 /**
  * A violation in a history with unique values, as operation indexes and value IDs. Any indeterminate operation in it
@@ -67,15 +68,10 @@ export class Blocks {
   }
 
   #grow(): void {
-    const wider = (old: Int32Array): Int32Array<ArrayBuffer> => {
-      const made = new Int32Array(2 * old.length);
-      made.set(old);
-      return made;
-    };
-    this.head = wider(this.head);
-    this.f = wider(this.f);
-    this.s = wider(this.s);
-    this.firstEnd = wider(this.firstEnd);
-    this.lastBegin = wider(this.lastBegin);
+    this.head = doubled(this.head);
+    this.f = doubled(this.f);
+    this.s = doubled(this.s);
+    this.firstEnd = doubled(this.firstEnd);
+    this.lastBegin = doubled(this.lastBegin);
   }
 }

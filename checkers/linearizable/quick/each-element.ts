@@ -7,7 +7,7 @@ import { type ObjectHistory, type Quick } from '../object-history.js';
 import { partOf } from '../part.js';
 import { States } from '../states.js';
 import { Members } from './members.js';
-import { argumentId, nameOf, notApplicable, together } from './shared.js';
+import { argumentId, elementsIn, nameOf, notApplicable, together } from './shared.js';
 
 /** Elements are checked one by one only if full reads × elements is at most this. */
 const MAX_VIEWS = 100_000;
@@ -33,7 +33,7 @@ export function eachElement(history: ObjectHistory, initial: unknown, set: Model
   }
   if (reads.length * elements.size > MAX_VIEWS) return notApplicable('the set is often read as a whole');
   const shown = new Map<unknown, ReadonlySet<string>>();
-  const initialIds = new Set(Array.isArray(initial) ? initial.map((element) => history.values.id(element)) : []);
+  const initialIds = new Set(elementsIn(initial).map((element) => history.values.id(element)));
   for (const [id, ofElement] of elements) {
     const element = history.values.value(id);
     const model = reads.length === 0 ? set : memberOf(set, element, shown);

@@ -7,7 +7,7 @@ import { partOf } from '../part.js';
 import { States } from '../states.js';
 import { leastFirst } from './disciplines.js';
 import { ANYTHING, NOTHING, Replay, type Contents, type Discipline } from './replay.js';
-import { argumentId, LocalIds, NONE, notApplicable, resultId, together } from './shared.js';
+import { argumentId, elementsIn, LocalIds, NONE, notApplicable, resultId, together } from './shared.js';
 import { toldApart } from './told-apart.js';
 
 /** A container whose elements may be equal. */
@@ -57,7 +57,7 @@ export function replayEqual(history: ObjectHistory, initial: unknown, container:
   const model = container.confirmBy;
   if (model !== undefined) {
     const part = partOf(history, operationsOn(contents, suspects), () => true);
-    const start = Array.isArray(initial) ? initial.filter((_, i) => suspects.has(contents.value[i] as number)) : [];
+    const start = elementsIn(initial).filter((_, i) => suspects.has(contents.value[i] as number));
     const kinds = new Kinds(model, history.values);
     const { valid } = decide(part, { model, initial: start, kinds, states: new States(model, kinds) }, budget, false);
     if (valid !== false) return notApplicable('equal elements, and no order was found');
@@ -128,7 +128,7 @@ function contentsOf(
     made.to.push(to);
     made.priority.push(made.priorities[value] as number | bigint);
   };
-  const initialElements = Array.isArray(initial) ? (initial as readonly unknown[]) : [];
+  const initialElements = elementsIn(initial);
   for (const [i, element] of initialElements.entries()) {
     const position = 2 * (i - initialElements.length);
     add(values.id(element), position, position + 1);

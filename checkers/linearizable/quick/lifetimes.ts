@@ -1,7 +1,7 @@
 import { showOperation } from '../../shared/words.js';
 import { operationOf, PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import { ElementIds } from './element-ids.js';
-import { about, argumentOf, foundNothing, notApplicable } from './shared.js';
+import { about, argumentOf, elementsIn, foundNothing, notApplicable } from './shared.js';
 import type { Brief } from '../../shared/brief.js';
 
 /**
@@ -54,7 +54,7 @@ export type Refusal = Exclude<Quick, { kind: 'valid' }>;
  * being inserted.
  */
 export function lifetimesOf(history: ObjectHistory, initial: unknown, words: Words): Lifetimes | Refusal {
-  const initialElements = Array.isArray(initial) ? (initial as readonly unknown[]) : [];
+  const initialElements = elementsIn(initial);
   const ids = new ElementIds(history);
   const insert: number[] = initialElements.map(() => -1);
   if (initialElements.some((value) => value === null || value === undefined))

@@ -1,6 +1,6 @@
 import { PENDING, type ObjectHistory } from '../object-history.js';
 import { ElementIds } from './element-ids.js';
-import { nameOf, NONE } from './shared.js';
+import { elementsIn, nameOf, NONE } from './shared.js';
 
 /** What an element's operations have shown so far. */
 const ADDED = 1;
@@ -52,7 +52,7 @@ export class Members {
   #count = 0;
 
   constructor(history: ObjectHistory, initial: unknown) {
-    const initialElements = Array.isArray(initial) ? (initial as readonly unknown[]) : [];
+    const initialElements = elementsIn(initial);
     this.#history = history;
     this.#ids = new ElementIds(history);
     this.#records = new Int32Array(FIELDS * (initialElements.length + history.size + 1));

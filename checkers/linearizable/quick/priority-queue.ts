@@ -14,7 +14,7 @@ import {
   type Words,
 } from './lifetimes.js';
 import { deadlines, decide, NOTHING } from './open-removals.js';
-import { about, notApplicable } from './shared.js';
+import { about, elementsIn, notApplicable } from './shared.js';
 
 const WORDS: Words = { insert: 'insert', inserted: 'inserted', remove: 'extract-min', removed: 'extracted' };
 
@@ -50,7 +50,7 @@ export function priorityOf(element: unknown): number | bigint | undefined {
 export function quickPriorityQueue(history: ObjectHistory, initial: unknown): Quick {
   const lifetimes = lifetimesOf(history, initial, WORDS);
   if ('kind' in lifetimes) return lifetimes;
-  const priorities = prioritiesOf(history, lifetimes, Array.isArray(initial) ? (initial as readonly unknown[]) : []);
+  const priorities = prioritiesOf(history, lifetimes, elementsIn(initial));
   if (priorities === undefined) return notApplicable('an element has no priority');
   const order = ascending(priorities);
   return decide(history, lifetimes, {

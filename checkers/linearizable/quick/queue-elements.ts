@@ -1,11 +1,11 @@
 import { showValue } from '../../shared/words.js';
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import { ElementIds } from './element-ids.js';
-import { about, argumentId, invalid, nameOf, NONE, notApplicable, resultId, showOp } from './shared.js';
+import { about, invalid, nameOf, NONE, notApplicable, resultId, showElement, showOp } from './shared.js';
 
 /** The parts of the operations that are not the enqueue of a returned element. */
 export const STAYS = -1;
-export const DROPPED = -2;
+const DROPPED = -2;
 export const TAKES = -3;
 export const EMPTY = -4;
 export const UNKNOWN = -5;
@@ -30,13 +30,9 @@ export function elementsOf(history: ObjectHistory): Elements | Quick {
   const ids = new ElementIds(history);
   const elements = { part: new Int32Array(history.size), unknown: [] };
   const again = readEnqueues(history, ids, elements.part);
-  if (again !== NONE) return notApplicable(`${nameOfElement(history, again)} is enqueued more than once`);
+  if (again !== NONE) return notApplicable(`${showElement(history, again)} is enqueued more than once`);
   const wrong = readDequeues(history, ids, elements.part, elements.unknown);
   return wrong === NONE ? elements : refuse(history, ids, elements.part, wrong);
-}
-
-export function nameOfElement(history: ObjectHistory, enqueue: number): string {
-  return showValue(history.values.value(argumentId(history, enqueue)));
 }
 
 /** Returns the first enqueue that repeats an element, or NONE. */

@@ -1,6 +1,6 @@
 import { PENDING, type ObjectHistory, type Quick } from '../object-history.js';
-import { nameOfElement, STAYS, type Elements } from './queue-elements.js';
-import { about, argumentOf, invalid, NONE, showOp } from './shared.js';
+import { STAYS, type Elements } from './queue-elements.js';
+import { about, argumentOf, invalid, NONE, showElement, showOp } from './shared.js';
 
 /** An element that no dequeue returned, but that must have left before another element's dequeue ended. */
 interface Deadline {
@@ -22,7 +22,7 @@ export function outOfOrder(history: ObjectHistory, { part }: Elements, a: number
       '{node} {did}, although {0} was enqueued first and was still waiting.',
       argumentOf(history, a),
     ),
-    `${nameOfElement(history, b)} overtook ${nameOfElement(history, a)} in the queue: ` +
+    `${showElement(history, b)} overtook ${showElement(history, a)} in the queue: ` +
       `${showOp(history, a)} ended before ${showOp(history, b)} began, but ` +
       `${showOp(history, takenB)} had ended before ${showOp(history, takenA)} began.`,
     [a, b, takenB, takenA],
@@ -73,7 +73,7 @@ export function tooManyGone(history: ObjectHistory, elements: Elements): Quick |
       `{node} {did} and skipped ${skipped}, which was enqueued first and is lost.`,
       argumentOf(history, put),
     ),
-    `${nameOfElement(history, put)} is lost: ${showOp(history, put)} had ended before ` +
+    `${showElement(history, put)} is lost: ${showOp(history, put)} had ended before ` +
       `${showOp(history, later)} began, and ${showOp(history, taken)} returned the later element. ${spare}.`,
     [
       put,

@@ -1,9 +1,9 @@
 import { listOf } from '../../shared/words.js';
 import type { ObjectHistory, Quick } from '../object-history.js';
 import { filledFirst } from './filled-first.js';
-import { elementsOf, EMPTY, nameOfElement, STAYS, UNKNOWN, type Elements } from './queue-elements.js';
+import { elementsOf, EMPTY, STAYS, UNKNOWN, type Elements } from './queue-elements.js';
 import { outOfOrder, tooManyGone } from './queue-order.js';
-import { argumentOf, foundNothing, invalid, NONE, showOp, startsFilled } from './shared.js';
+import { argumentOf, foundNothing, invalid, NONE, showElement, showOp, startsFilled } from './shared.js';
 
 /**
  * Decides a FIFO queue with unique elements in O(n log n). It uses the bad patterns of Henzinger, Sezgin & Vafeiadis
@@ -136,7 +136,7 @@ function falseEmpty(history: ObjectHistory, { part, unknown }: Elements, empty: 
     } else stays = begun + 1;
   }
   const named = [...left.slice(0, stays), ...chosen];
-  const names = listOf(named.map((element) => nameOfElement(history, element)));
+  const names = listOf(named.map((element) => showElement(history, element)));
   const takers = stays > 1 ? '. The dequeues with an unknown outcome cannot have taken them all' : '';
   const operations = named.flatMap((element) => [element, part[element] as number]);
   return invalid(

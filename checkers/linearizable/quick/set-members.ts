@@ -1,8 +1,7 @@
 import { noOrder, type Brief } from '../../shared/brief.js';
-import { showValue } from '../../shared/words.js';
 import { operationOf, PENDING, type ObjectHistory, type Quick } from '../object-history.js';
 import { Members } from './members.js';
-import { about, argumentId, invalid, nameOf, NONE, notApplicable, resultId, showOp, startsFilled } from './shared.js';
+import { about, invalid, nameOf, NONE, notApplicable, resultId, showElement, showOp, startsFilled } from './shared.js';
 
 /** The operations on an element that is added and removed at most once. Missing ones are NONE. */
 interface Member {
@@ -47,10 +46,6 @@ function named(history: ObjectHistory, operations: readonly number[], f: string)
   return operations.filter((op) => history.f[op] === name);
 }
 
-function nameOfElement(history: ObjectHistory, op: number): string {
-  return showValue(history.values.value(argumentId(history, op)));
-}
-
 function removedTwice(history: ObjectHistory, operations: readonly number[]): Quick {
   const [add = NONE] = named(history, operations, 'add');
   const [first = NONE, second = NONE] = named(history, operations, 'remove').filter(
@@ -59,7 +54,7 @@ function removedTwice(history: ObjectHistory, operations: readonly number[]): Qu
   return invalid(
     'removed-twice',
     about(history, second, '{node} removed {argument} {from key} a second time, although it was added only once.'),
-    `Element ${nameOfElement(history, add)} was added once (${showOp(history, add)}), but two removals found it: ` +
+    `Element ${showElement(history, add)} was added once (${showOp(history, add)}), but two removals found it: ` +
       `${showOp(history, first)} and ${showOp(history, second)}.`,
     [add, first, second],
   );
@@ -89,7 +84,7 @@ function answer(history: ObjectHistory, op: number): unknown {
 function explain(history: ObjectHistory, members: Members, all: readonly number[]): Quick {
   const member = memberOf(history, all);
   const { add, remove, firstFound, lastFound, missed } = member;
-  const name = nameOfElement(history, all[0] as number);
+  const name = showElement(history, all[0] as number);
   const kind =
     add === NONE && (firstFound !== NONE || remove !== NONE)
       ? 'never-added'

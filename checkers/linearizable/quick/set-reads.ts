@@ -11,6 +11,7 @@ import {
   nameOf,
   NONE,
   resultId,
+  showElement,
   showOp,
 } from './shared.js';
 
@@ -215,8 +216,8 @@ function noChain(history: ObjectHistory, ops: readonly number[], a: WholeRead, b
       argumentOf(history, addA),
     ),
     'Two reads disagree on which element was added first: ' +
-      `${showOp(history, a.op)} has ${element(history, addA)} but not ${element(history, addB)}; ` +
-      `${showOp(history, b.op)} has ${element(history, addB)} but not ${element(history, addA)}.`,
+      `${showOp(history, a.op)} has ${showElement(history, addA)} but not ${showElement(history, addB)}; ` +
+      `${showOp(history, b.op)} has ${showElement(history, addB)} but not ${showElement(history, addA)}.`,
     [addA, addB, a.op, b.op],
   );
 }
@@ -241,7 +242,7 @@ function explain(
           '{node} returned a set {for key} with {0} before {0} was added.',
           argumentOf(history, begun),
         ),
-        `${x} has ${element(history, begun)}, but had ended before ${y} began.`,
+        `${x} has ${showElement(history, begun)}, but had ended before ${y} began.`,
         [begun, ended],
       );
     const witness = history.f.findIndex(
@@ -259,7 +260,7 @@ function explain(
         argumentOf(history, begun),
         argumentOf(history, ended),
       ),
-      `${showOp(history, witness)} has ${element(history, begun)} but not ${element(history, ended)}, ` +
+      `${showOp(history, witness)} has ${showElement(history, begun)} but not ${showElement(history, ended)}, ` +
         `although ${x} had ended before ${y} began.`,
       [ended, begun, witness],
     );
@@ -281,7 +282,7 @@ function missedAddition(history: ObjectHistory, ended: number, begun: number, lo
   return invalid(
     lost ? 'lost-element' : 'stale-read',
     lacks(history, begun, ended, 'its addition had been acknowledged'),
-    `${y} is missing ${element(history, ended)}, although ${x} had ended before it began${nor}.`,
+    `${y} is missing ${showElement(history, ended)}, although ${x} had ended before it began${nor}.`,
     [ended, begun],
   );
 }
@@ -293,8 +294,4 @@ function lacks(history: ObjectHistory, read: number, add: number, why: string): 
     `{node} returned a set {for key} without {0}, although ${why}.`,
     argumentOf(history, add),
   );
-}
-
-function element(history: ObjectHistory, add: number): string {
-  return showValue(history.values.value(argumentId(history, add)));
 }

@@ -1,5 +1,5 @@
 import { brief, type Brief } from '../../shared/brief.js';
-import { showOperation } from '../../shared/words.js';
+import { showOperation, showValue } from '../../shared/words.js';
 import { operationOf, TOGETHER, type ObjectHistory, type Quick, type BuiltInViolation } from '../object-history.js';
 
 /** No operation, or no value. */
@@ -27,6 +27,11 @@ export function nameOf(history: ObjectHistory, f: string): number {
 /** Formats an operation for a message. */
 export function showOp(history: ObjectHistory, op: number): string {
   return showOperation(operationOf(history, op));
+}
+
+/** Formats the element that is an operation's argument. */
+export function showElement(history: ObjectHistory, op: number): string {
+  return showValue(history.values.value(argumentId(history, op)));
 }
 
 /** The `brief` of a finding about an operation. */
@@ -71,6 +76,11 @@ export function invalidIfAny([violation, ...others]: readonly BuiltInViolation[]
 
 export function notApplicable(reason: string): Extract<Quick, { kind: 'not-applicable' }> {
   return { kind: 'not-applicable', reason };
+}
+
+/** The elements of an initial state or of a full read. Anything but a list has none. */
+export function elementsIn(list: unknown): readonly unknown[] {
+  return Array.isArray(list) ? list : [];
 }
 
 /** Whether the object starts with elements in it. */

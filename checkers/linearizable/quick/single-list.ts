@@ -82,8 +82,7 @@ export function singleListQuick(history: ObjectHistory, initial: unknown): Quick
     structural.length > 0
       ? [...structural, ...timing.filter(({ kind }) => kind === 'lost-append')]
       : [...timing, ...wrongLengths(list, placed)];
-  if (violations.length === 0 && hasGaps) return fillGaps(list);
-  if (violations.length === 0) return { kind: 'valid' };
+  if (violations.length === 0) return hasGaps ? fillGaps(list) : { kind: 'valid' };
   const premises = [...list.reads, ...placed].map(({ op }) => op);
   return invalidIfAny(violations.map((violation) => ({ ...violation, premises }))) ?? { kind: 'valid' };
 }
