@@ -6,6 +6,7 @@ import { Scene } from '../checkers/isolation/explain-scene.js';
 import { checkIsolation, checkLinearizable, registerModel } from '../checkers/library.js';
 import * as explanation from '../checkers/linearizable/explanation.js';
 import { Findings } from '../checkers/queue/findings.js';
+import * as checkFile from '../app/cli/check-file.js';
 import { Trials } from '../app/cli/check-trials.js';
 import * as figures from '../app/run/judge/figures.js';
 import type { StoredResults } from '../app/store/schema.js';
@@ -105,7 +106,21 @@ describe('the time limit of faultline check', () => {
     const { code, out, err } = await run(['check', zero, ...REGISTER, '--explain', page]);
     expect([code, existsSync(page)]).toEqual([1, false]);
     expect(out).not.toContain('--init');
+    expect(out).not.toContain('Add `--explain');
     expect(err).toContain('no time was left to draw a page');
+  });
+
+  it('draws the page after a check that has used all of its time', async () => {
+    const { judgeFile } = checkFile;
+    vi.spyOn(checkFile, 'judgeFile').mockImplementation(async (source, options, limits, context) => {
+      const checked = await judgeFile(source, options, limits, context);
+      const interrupted = BigInt(Math.round((limits.deadline.at + limits.deadline.graceMs) * 1e6));
+      vi.spyOn(process.hrtime, 'bigint').mockReturnValue(interrupted);
+      return checked;
+    });
+    const page = join(folder, 'late.html');
+    const { code, err } = await run(['check', file('late.ndjson', STALE), ...REGISTER, '--explain', page]);
+    expect([code, err, existsSync(page)]).toEqual([1, '', true]);
   });
 
   it.each([

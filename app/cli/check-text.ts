@@ -25,9 +25,9 @@ const MAX_EVENTS = 8;
 const MAX_FILES = 8;
 const MAX_PARAGRAPH = 240;
 
-/** The result for one file, ending with the answer. `page` is the explanation, if one was written. */
-export function fileText(file: CheckedFile, layout: CheckLayout, page?: string): string {
-  const steps: readonly NextStep[] = page === undefined ? [] : [['why', page]];
+/** The result for one file, ending with the answer. `page` is that of --explain, or null if it was not written. */
+export function fileText(file: CheckedFile, layout: CheckLayout, page?: string | null): string {
+  const steps: readonly NextStep[] = typeof page === 'string' ? [['why', page]] : [];
   const offers = [
     ...(page === undefined && canExplain(file) ? ['`--explain why.html` for a page that shows why'] : []),
     ...(layout.verbose ? [] : ['--verbose for every finding in full']),

@@ -5,7 +5,7 @@ import { parseFlags } from '../shared/load-options.js';
 import { duration, flag, text, usageError, option, type OptionValues, size } from '../../src/options/option-spec.js';
 import { EXIT, FaultlineError } from '../../src/errors.js';
 import { parseJson } from '../../src/history/json.js';
-import { deadlineIn } from '../../src/time/deadline.js';
+import { deadlineIn, leavingTime } from '../../src/time/deadline.js';
 import { ReadTimer } from '../formats/read-timer.js';
 import { printable } from '../shared/text.js';
 import { MODELS, DEFAULT_LIMITS, type TimedLimits } from '../registry/models.js';
@@ -75,6 +75,10 @@ const OPTIONS = {
 
 type CheckOptions = OptionValues<typeof OPTIONS>;
 
+/** The page of --explain gets this much of the time limit, but no more than this share. */
+const PAGE_MS = 2000;
+const PAGE_SHARE = 0.2;
+
 /** `faultline check`: checks a stored run again, or checks history files against a model. */
 export function checkCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('check', OPTIONS)
@@ -143,14 +147,20 @@ async function checkFile(
   context: CliContext,
 ): Promise<number> {
   const { explain, json = false, verbose = false } = options;
-  const { file, format } = await judge(source, options, limits, context);
+  // Undecided keys and long explanations use all the time that they get.
+  const end = limits.deadline;
+  const deadline = explain === undefined ? end : leavingTime(end, 0, Math.min(PAGE_SHARE, PAGE_MS / end.limitMs));
+  const keptMs = end.at - deadline.at;
+  const { file, format } = await judge(source, options, { ...limits, deadline }, context);
   const history = source.path === '-' ? undefined : { file: source.path, format };
   try {
+    // Waiting for a pipe may have moved the deadline.
+    const pageEnd = { ...end, at: deadline.at + keptMs };
     if (explain !== undefined)
-      await writeExplanation(explain, file.result, { title: file.name }, context, history, limits.deadline);
+      await writeExplanation(explain, file.result, { title: file.name }, context, history, pageEnd);
   } finally {
     // The answer comes last, and is not lost if the page cannot be written.
-    const page = explain !== undefined && existsSync(explain) ? explain : undefined;
+    const page = explain === undefined || existsSync(explain) ? explain : null;
     const layout = { ...outLayout(context), verbose };
     context.out(json ? `${JSON.stringify(file.json, null, 2)}\n` : fileText(file, layout, page));
   }

@@ -8,7 +8,7 @@ export type { AnyModel } from '../../checkers/linearizable/model.js';
 export { models, ownName, TRANSACTION_MODELS } from '../../checkers/linearizable/models/index.js';
 export { modelFor, MODELS, PROMISES, promisesOf, type Guarantee, type ModelRow } from '../../checkers/model-table.js';
 export { assertShapes } from '../../checkers/misreading/shapes.js';
-export { beforePrinting, outOfTime } from '../../checkers/shared/budget.js';
+export { beforePrinting, outOfTime, UNEXPLAINED } from '../../checkers/shared/budget.js';
 export { evidenceIn, unjudgedWords, type Evidence } from '../../checkers/stats/evidence.js';
 
 /** What a file can be checked as: the built-in models, and the workloads of the loaded plug-ins. */

@@ -11,6 +11,7 @@ import type { Explained } from '../report/explain/explained.js';
 import type { ExplainOptions } from '../report/explain/render.js';
 import type { Anomaly, CheckResult } from '../../src/plugin/checker.js';
 import { eventsNamed, examplesFirst, operationAt, simplestFirst } from '../shared/findings.js';
+import { UNEXPLAINED } from '../registry/models.js';
 import type { StoredResults } from '../store/schema.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
@@ -62,7 +63,9 @@ export async function writeExplanation(
   const { explained, findings, walked } = drawable;
   if (explained.length + findings.length === 0)
     return giveUp(
-      msLeft(deadline) <= 0 ? NO_TIME : '--explain draws the operations that prove a violation, and none were found',
+      violationsOf(results).some(({ advice }) => advice === UNEXPLAINED)
+        ? NO_TIME
+        : '--explain draws the operations that prove a violation, and none were found',
     );
   const events = new Set([
     ...explained.slice(0, MOST_KEYS).flatMap(({ operations }) => operations.map(({ begin }) => begin)),
