@@ -118,7 +118,7 @@ it('leaves the events of further layouts to the parser', async () => {
   expect((await scanned('ndjson', false))?.size).toBe(4500);
 });
 
-it('keeps an operation open while the array of processes grows past its number', () => {
+it('keeps the operation of a process with a large number open while others begin', () => {
   const builder = new TableBuilder();
   for (const [index, process] of [2 ** 20 + 1, 1_000_000, 1_000_001].entries())
     builder.add({ index, time: index, process, type: 'invoke', f: 'read', value: null });

@@ -3,16 +3,15 @@ import type { Invoked } from '../completions.js';
 import { pairingError } from '../history.js';
 import { isRunnerNote } from '../notes.js';
 import { type Key, type Op, type OpType, type ProcessId, isClientOp, type Operation } from '../op.js';
-import { doubled, Pairs } from '../transactions/pairs.js';
+import { doubled } from '../transactions/pairs.js';
 import type { Circumstances } from './circumstances.js';
 import { OUTCOME, valueOf, type OpTable } from './op-table.js';
 import { NamedClients, type IsOperation } from './named-clients.js';
+import { ProcessSlots } from './process-slots.js';
 import { identity, ValueTable } from './values.js';
 
 /** The maximum number of distinct operation names in a history. */
 const MAX_NAMES = 255;
-/** The open operations of processes below this number, or below the number of operations, are kept in an array. */
-const DENSE_PROCESSES = 1 << 20;
 
 /** At most this many names of ignored fields are kept. */
 const MAX_IGNORED = 20;
@@ -36,12 +35,7 @@ export class TableBuilder {
   circumstances: Circumstances | undefined;
   readonly #nameIds = new Map<string, number>();
   readonly #keyIds = new Map<unknown, number>();
-  /** IDs for the processes that `#open` has no place for. Each has its open row plus one, and its number in the table. */
-  readonly #sparse = new Pairs();
-  #ofSparse = new Int32Array(256);
-  readonly #denseProcesses: number;
-  /** For each process, its open row plus one. */
-  #open = new Int32Array(256);
+  readonly #slots: ProcessSlots;
   #rows: number;
   #strays = 0;
   #isOfRun = false;
@@ -68,7 +62,7 @@ export class TableBuilder {
   constructor(expected = 1024, isOperation: IsOperation = () => false) {
     this.#named = new NamedClients(isOperation);
     const rows = (this.#rows = Math.max(16, expected));
-    this.#denseProcesses = Math.max(DENSE_PROCESSES, rows);
+    this.#slots = new ProcessSlots(rows, (process) => this.#named.add(process));
     this.#f = new Uint8Array(rows);
     this.#outcome = new Uint8Array(rows);
     this.#key = new Int32Array(rows);
@@ -176,15 +170,17 @@ export class TableBuilder {
   }
 
   invoke(index: number, process: number, f: number, key: number, first: number, second: number): void {
-    if (this.openRow(process) >= 0) throw this.#stillOpen(index, process, f);
+    const slot = this.#slots.of(process);
+    const { open } = this.#slots;
+    if (open[slot] !== 0) throw this.#stillOpen(index, process, f);
     const row = this.#size++;
     if (row === this.#rows) this.#grow();
-    this.#setOpen(process, row);
+    open[slot] = row + 1;
     this.#f[row] = f;
     this.#outcome[row] = OUTCOME.info;
     // Memory that is never written costs nothing.
     if (key !== 0) this.#key[row] = key;
-    this.#process[row] = process < 2 ** 31 ? process : this.#columnOf(process);
+    this.#process[row] = process < 2 ** 31 ? process : this.#slots.standIn(slot);
     if (first !== 0) this.#argument[row] = first;
     this.#argument2[row] = second;
     this.#result[row] = -1;
@@ -205,10 +201,12 @@ export class TableBuilder {
 
   /** For `ok`, `first` and `second` hold the result. Otherwise they hold the error's code and message, or -1. */
   complete(index: number, process: number, outcome: number, first: number, second: number): void {
-    const row = this.openRow(process);
+    const slot = this.#slots.of(process);
+    const { open } = this.#slots;
+    const row = (open[slot] as number) - 1;
     if (row < 0)
       throw pairingError(index, `completion of process ${this.#named.nameOf(process)} without an invocation`);
-    this.#setOpen(process, -1);
+    open[slot] = 0;
     this.#outcome[row] = outcome;
     this.#completed[row] = index;
     this.#result[row] = first;
@@ -249,37 +247,8 @@ export class TableBuilder {
 
   /** Returns the row of the open operation of a process, or -1. */
   openRow(process: number): number {
-    if (process >= 0 && process < this.#open.length) return (this.#open[process | 0] as number) - 1;
-    if (process >= 0 && process < this.#denseProcesses) return -1;
-    const place = this.#placeOf(process);
-    return (this.#ofSparse[place] as number) - 1;
-  }
-
-  #setOpen(process: number, row: number): void {
-    if (process >= 0 && process < this.#open.length) this.#open[process | 0] = row + 1;
-    else this.#setOpenBeyond(process, row);
-  }
-
-  #setOpenBeyond(process: number, row: number): void {
-    if (process < 0 || process >= this.#denseProcesses) {
-      const place = this.#placeOf(process);
-      return void (this.#ofSparse[place] = row + 1);
-    }
-    const open = new Int32Array(Math.min(this.#denseProcesses, 2 * process));
-    open.set(this.#open);
-    open[process] = row + 1;
-    this.#open = open;
-  }
-
-  #placeOf(process: number): number {
-    const place = 2 * this.#sparse.id(0, process);
-    if (place === this.#ofSparse.length) this.#ofSparse = doubled(this.#ofSparse);
-    return place;
-  }
-
-  #columnOf(process: number): number {
-    const place = this.#placeOf(process) + 1;
-    return (this.#ofSparse[place] ||= this.#named.add(process));
+    const slot = this.#slots.of(process);
+    return (this.#slots.open[slot] as number) - 1;
   }
 
   #grow(): void {
