@@ -18,9 +18,10 @@ if (!existsSync(join(__dirname, '../dist/bundle/faultline.js'))) {
 process.once('beforeExit', () => (process.exitCode = process.exitCode || 13));
 
 const argv = process.argv.slice(2);
-const quick = argv[0] === 'check' ? require('./quick-scripts.js').loadQuickCheck() : undefined;
+const scripts = argv[0] === 'check' ? require('./quick-scripts.js') : undefined;
+const quick = scripts && scripts.loadQuickCheck();
 if (quick && quick.suffices(argv, process.env)) {
-  quick.optimizeLateIfShort(argv);
+  scripts.compileLessIfShort(argv);
   quick.runProcess({ mayBlock: true });
 } else {
   import('../dist/bundle/faultline.js').then(({ runProcess }) => runProcess());

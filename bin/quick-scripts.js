@@ -1,6 +1,6 @@
 // Loads the scripts of dist/quick, which build-quick.js makes, each with the code that V8 compiled during the build.
 'use strict';
-const { existsSync, readFileSync, writeFileSync } = require('node:fs');
+const { existsSync, readFileSync, statSync, writeFileSync } = require('node:fs');
 const { join } = require('node:path');
 const { pathToFileURL } = require('node:url');
 const { Script } = require('node:vm');
@@ -11,7 +11,19 @@ const META_URL = pathToFileURL(join(FOLDER, '../bundle/faultline.js')).href;
 /** Modules of Node that take milliseconds to load and that most checks never call. */
 const DEFERRED = /^node:(child_process|crypto|net|os|stream|timers\/promises|tty|v8|worker_threads|zlib)$/;
 
+/** For inputs of up to this many bytes, V8 optimizes later or inlines less. Each flag has its value and its default. */
+const SHORT_FLAGS = [
+  [2 ** 20, '--interrupt-budget', 400_000, 67_584],
+  [2 ** 24, '--max-inlined-bytecode-size-cumulative', 300, 920],
+];
+
 const loaded = new Map();
+let flags = [];
+
+function setFlags(areTuned) {
+  for (const [, name, tuned, usual] of flags)
+    require('node:v8').setFlagsFromString(`${name}=${areTuned ? tuned : usual}`);
+}
 
 /** V8 does not tell apart all releases of Node, so each has a cache of its own. */
 const cacheOf = (path) => `${path}.${process.version}-${process.platform}-${process.arch}.cache`;
@@ -38,7 +50,9 @@ function load(id) {
     const source = readFileSync(path);
     // Stack traces show the name that is in the cache, which must not be a path of the machine that built it.
     const filename = `faultline/dist/quick/${id.slice(2)}`;
+    setFlags(false);
     const script = new Script(source.toString(), { filename, cachedData: cachedCode(path, source) });
+    setFlags(true);
     const exports = {};
     loaded.set(path, { source, script, exports });
     script.runInThisContext()(exports, load, META_URL);
@@ -48,6 +62,18 @@ function load(id) {
 
 /** Returns the exports of app/cli/quick-check.ts, if it has been built. */
 exports.loadQuickCheck = () => (existsSync(join(FOLDER, 'check.js')) ? load('./check.js') : undefined);
+
+/**
+ * Compiling takes up to half the processor time of a short check. If the command line names only such files, this saves
+ * a fifth of the time, and costs a long search little. The flags are those of Node 20.
+ */
+exports.compileLessIfShort = (argv) => {
+  if (!process.versions.v8.startsWith('11.3.') || argv.includes('-')) return;
+  const inputs = argv.filter((word) => existsSync(word)).map((path) => statSync(path));
+  const bytes = inputs.reduce((sum, input) => sum + (input.isFile() ? input.size : Infinity), 0);
+  flags = SHORT_FLAGS.filter(([upTo]) => bytes <= upTo);
+  setFlags(true);
+};
 
 /** For the build: stores what V8 has compiled so far. */
 exports.writeCaches = () => {

@@ -101,12 +101,12 @@ describe('the quick bundle', () => {
   it.each([ndjson, edn])('checks with compiled code, and without the slow modules of Node (%#)', async (history) => {
     const { stdout, cached, modules } = await check(history);
     expect(stdout).toContain('✓ VALID');
-    expect(cached[0]).toBe(true);
+    expect(new Set(cached)).toEqual(new Set([true]));
     expect(modules.filter((name) => / (.*esm\/module_job|child_process|net|worker_threads)$/.test(name))).toEqual([]);
   });
 
   it('changes the flags of V8 only for short files', async () => {
-    const long = file('long.ndjson', readFileSync(ndjson, 'utf8').replace('\n', `${' '.repeat(1 << 20)}\n`));
+    const long = file('long.ndjson', readFileSync(ndjson, 'utf8').replace('\n', `${' '.repeat(1 << 24)}\n`));
     expect((await check(ndjson)).modules.includes('NativeModule v8')).toBe(process.version.startsWith('v20.'));
     expect((await check(long)).modules.filter((name) => / (v8|stream)$/.test(name))).toEqual([]);
   });
