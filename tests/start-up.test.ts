@@ -86,7 +86,10 @@ describe('the quick bundle', () => {
     `const vm = require('node:vm');
     const cached = [];
     vm.Script = class extends vm.Script {
-      constructor(...parameters) { super(...parameters); cached.push(this.cachedDataRejected === false); }
+      constructor(source, options) {
+        super(source, options);
+        if (options) cached.push(this.cachedDataRejected === false);
+      }
     };
     const before = process.moduleLoadList.length;
     process.on('exit', () =>
