@@ -112,6 +112,11 @@ it.each([
   expect(counts.parsed / counts.clean).toBeLessThan(0.4);
 });
 
+it('reads a line end inside a string of EDN as the parser does', async () => {
+  writeFileSync(file, '{:process 0, :type :invoke, :f :write, :value "a\rb\r\nc"}\n');
+  expect(await contentOf(() => scanned('edn', false))).toEqual(await contentOf(() => parsed('edn', false)));
+});
+
 it('leaves the events of further layouts to the parser', async () => {
   const line = (n: number) => `{"process":0,"type":"${n % 2 ? 'ok' : 'invoke'}","f":"read","value":1,"x${n}":null}\n`;
   writeFileSync(file, Array.from({ length: 9000 }, (_, n) => line(n)).join(''));

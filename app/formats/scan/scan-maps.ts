@@ -112,7 +112,9 @@ function sizeOf(path: string): number {
 }
 
 function ednFields(ordinary: OrdinaryForms): FieldsOf {
-  return (text) => {
+  return (written) => {
+    // The full parser takes a lone CR for a newline, even inside a string.
+    const text = written.replace(/\r(?!\n)/g, '\n');
     const usual = ordinary.event(text, 0);
     if (usual !== undefined) return ordinary.end === text.length ? (usual as Fields) : undefined;
     const reader = new EdnReader(text, { source: '' });
