@@ -8,7 +8,9 @@ import * as explanation from '../checkers/linearizable/explanation.js';
 import { Findings } from '../checkers/queue/findings.js';
 import * as checkFile from '../app/cli/check-file.js';
 import { Trials } from '../app/cli/check-trials.js';
+import * as explainFile from '../app/run/explain-file.js';
 import * as figures from '../app/run/judge/figures.js';
+import * as judge from '../app/run/judge/judge.js';
 import type { StoredResults } from '../app/store/schema.js';
 import { lines, run, scratchFolder } from './command.js';
 
@@ -64,6 +66,12 @@ describe('the time limit of faultline check', () => {
       expect(code).toBe(2);
       expect(out).toContain('The time ran out while the history was being read');
       expect(out).not.toContain('0 operations');
+    });
+
+    it('leaves time for the page of --explain', async () => {
+      const [judged, drawn] = [vi.spyOn(judge, 'judgeRun'), vi.spyOn(explainFile, 'writeExplanation')];
+      await run([...check, '--explain', join(folder, 'run.html')]);
+      expect(judged.mock.lastCall?.[3]?.deadline?.at).toBeLessThan(drawn.mock.lastCall?.[5]?.at ?? 0);
     });
 
     it('drops the figures after the checkers, but keeps the verdict and the counts', async () => {

@@ -22,7 +22,7 @@ import { FILES, RunFolder } from '../store/run-folder.js';
 import { useStoredPlugins } from '../run/plan/stored-plugins.js';
 import { notice, outLayout, type CliContext } from '../shared/context.js';
 import { exitCodeOf, judgeRun, unjudgedRun } from '../run/judge/judge.js';
-import { writeExplanation } from '../run/explain-file.js';
+import { beforePage, writeExplanation } from '../run/explain-file.js';
 import { explainOptionsOf } from '../run/explain-options.js';
 import { earlierRun } from './earlier-run.js';
 import { unreadResult, warnOfTornLine, type FormatFlags } from './history-input.js';
@@ -78,10 +78,11 @@ export async function checkRun(
     troubles: before?.troubles?.filter((trouble) => trouble.startsWith('not up after healing')) ?? [],
   };
   const logs = { readLogs: () => readLogs(folder), nodeLogs: () => storedLogs(folder.dir) };
+  const deadline = beforePage(options.explain, limits.deadline);
   const results =
     read === undefined
       ? unjudgedRun(facts, unreadResult(timer))
-      : await judgeRun(plan, ops, { ...facts, ...logs }, limits);
+      : await judgeRun(plan, ops, { ...facts, ...logs }, { ...limits, deadline });
   const isSameVerdict = options.level === undefined && results.verdict === (before?.verdict ?? results.verdict);
   const hasTime = msLeft(limits.deadline) > RESERVE_PER_EVENT_MS * ops.length;
   if (isSameVerdict && isIntact && hasTime && !folder.has(FILES.report)) {

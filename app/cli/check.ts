@@ -5,12 +5,12 @@ import { parseFlags } from '../shared/load-options.js';
 import { duration, flag, text, usageError, option, type OptionValues, size } from '../../src/options/option-spec.js';
 import { EXIT, FaultlineError } from '../../src/errors.js';
 import { parseJson } from '../../src/history/json.js';
-import { deadlineIn, leavingTime } from '../../src/time/deadline.js';
+import { deadlineIn } from '../../src/time/deadline.js';
 import { ReadTimer } from '../formats/read-timer.js';
 import { printable } from '../shared/text.js';
 import { MODELS, DEFAULT_LIMITS, type TimedLimits } from '../registry/models.js';
 import { notice, outLayout, type CliContext } from '../shared/context.js';
-import { explainTarget, writeExplanation } from '../run/explain-file.js';
+import { beforePage, explainTarget, writeExplanation } from '../run/explain-file.js';
 import { flagsFor, formatOption, keyedOption, orderOption, formatOf } from './history-input.js';
 import { historiesAt, type HistoryFile } from './history-path.js';
 import { judgeInAnyOrder } from './check-orders.js';
@@ -74,10 +74,6 @@ const OPTIONS = {
 } as const;
 
 type CheckOptions = OptionValues<typeof OPTIONS>;
-
-/** The page of --explain gets this much of the time limit, but no more than this share. */
-const PAGE_MS = 2000;
-const PAGE_SHARE = 0.2;
 
 /** `faultline check`: checks a stored run again, or checks history files against a model. */
 export function checkCommand(context: CliContext, done: (code: number) => void): Command {
@@ -147,9 +143,8 @@ async function checkFile(
   context: CliContext,
 ): Promise<number> {
   const { explain, json = false, verbose = false } = options;
-  // Undecided keys and long explanations use all the time that they get.
   const end = limits.deadline;
-  const deadline = explain === undefined ? end : leavingTime(end, 0, Math.min(PAGE_SHARE, PAGE_MS / end.limitMs));
+  const deadline = beforePage(explain, end);
   const keptMs = end.at - deadline.at;
   const { file, format } = await judge(source, options, { ...limits, deadline }, context);
   const history = source.path === '-' ? undefined : { file: source.path, format };

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { usageError } from '../../src/options/option-spec.js';
 import { messageOf } from '../../src/errors.js';
-import { deadlineIn, ifLate, msLeft, until } from '../../src/time/deadline.js';
+import { deadlineIn, ifLate, leavingTime, msLeft, until, type Deadline } from '../../src/time/deadline.js';
 import { ReadTimer } from '../formats/read-timer.js';
 import { FORMATS } from '../formats/formats.js';
 import { openHistory, type OpenOptions } from '../formats/import/open-history.js';
@@ -17,6 +17,14 @@ import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 
 const NO_TIME = 'no time was left to draw a page (--time-limit)';
+/** The page of --explain gets this much of the time limit, but no more than this share. */
+const PAGE_MS = 2000;
+const PAGE_SHARE = 0.2;
+
+/** The deadline of a check that may be followed by a page. Undecided keys use all the time that they get. */
+export function beforePage(path: string | undefined, end: Deadline): Deadline {
+  return path === undefined ? end : leavingTime(end, 0, Math.min(PAGE_SHARE, PAGE_MS / end.limitMs));
+}
 
 /**
  * Throws a usage error if the path exists (files are never overwritten) or its folder does not. Call it before the
