@@ -22,7 +22,7 @@ const FORMATS = [
 /** The places where such a word means something else. */
 const HOMONYMS = [
   'batch/search-runs.ts: write in write: (text) => context.err(text)',
-  "cli/process.ts: drain in process.stdout.once('drain', resolve)",
+  "cli/standard-output.ts: drain in stream.once('drain', resolve)",
   'deployed/client-file/advice.ts: read in /read.?only|not.{0,9}(leader|primary|mas',
   'formats/import/jepsen-lines.ts: read in read: (line, number, terminated = true) ',
   'run/report.ts: write in write: (text) => context.err(text)',
