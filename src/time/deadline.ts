@@ -27,7 +27,8 @@ export function nowMs(): number {
   return Number(process.hrtime.bigint()) / 1e6;
 }
 
-export function deadlineIn(limitMs: number, spentMs = 0): Deadline {
+/** A program without types may have left out the limit. */
+export function deadlineIn(limitMs = Infinity, spentMs = 0): Deadline {
   return { at: nowMs() + limitMs - spentMs, graceMs: GRACE_MS, limitMs };
 }
 
