@@ -9,7 +9,7 @@ import { ISOLATION_LEVELS } from './isolation/levels.js';
 import { STRICT } from './isolation/names.js';
 import { append, counter } from './linearizable/lists-and-counters.js';
 import { coverage } from './coverage/index.js';
-import { linearizable, modelOf, type AnyModel } from './linearizable/index.js';
+import { linearizable, modelOf, usersModelOf, type AnyModel } from './linearizable/index.js';
 import { TRANSACTION_MODELS } from './linearizable/models/index.js';
 import { withMonitor } from './linearizable/monitor.js';
 import { liveness } from './liveness/index.js';
@@ -64,7 +64,7 @@ export const COMMON_CHECKERS = ['bank', 'eventual', 'isolation', 'log'];
 export const checkers: Readonly<Record<string, CheckerFactory>> = {
   linearizable: (options) => {
     const chosen = parsed('linearizable', LINEARIZABLE_OPTIONS, options);
-    return withMonitor(linearizable(chosen), modelOf(chosen.model), chosen.init);
+    return withMonitor(linearizable(chosen), usersModelOf(chosen.model), chosen.init);
   },
   consistency: (options) => consistency(parsed('consistency', CONSISTENCY_OPTIONS, options)),
   isolation: (options) => isolation(parsed('isolation', ISOLATION_OPTIONS, options)),

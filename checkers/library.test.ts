@@ -325,3 +325,15 @@ describe("a custom model's own algorithm", () => {
     expect(anomalies).toMatchObject([{ kind: 'custom', message: 'Nothing was added.', brief }]);
   });
 });
+
+it('judges a copy of a built-in model by its own step, not by the algorithm of the original', () => {
+  const history = (read: number) => [
+    { f: 'write', value: 1, start: 0, end: 1 },
+    { f: 'read', result: read, start: 2, end: 3 },
+  ];
+  const doubling: typeof registerModel = {
+    ...registerModel,
+    step: (state, op) => (op.f === 'write' ? 2 * (op.argument as number) : registerModel.step(state, op)),
+  };
+  expect([1, 2].map((read) => checkLinearizable(history(read), doubling).valid)).toEqual([false, true]);
+});

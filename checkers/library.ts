@@ -35,6 +35,7 @@ import {
   modelOf,
   ownName,
   TRANSACTION_MODELS,
+  usersModelOf,
   whoKnows,
   type TransactionModel,
 } from './linearizable/models/index.js';
@@ -260,7 +261,7 @@ function accepted(
   history: GivenHistory,
   model: string | AnyModel,
 ): { readonly input: Accepted; readonly chosen: AnyModel } {
-  const chosen = typeof model === 'string' ? modelOf(model) : assertModel(Object(model) as AnyModel);
+  const chosen = usersModelOf(typeof model === 'string' ? model : assertModel(Object(model) as AnyModel));
   const name = builtInName(chosen);
   const isKnown = (f: string): boolean => Object.hasOwn(chosen.operations, f) || isDelete(name, f);
   const input = acceptHistory(history, (f) => isKnown(f) || (isTransactionModel(name) && /^(read|write)$/.test(f)));

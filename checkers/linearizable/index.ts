@@ -1,13 +1,13 @@
 import { tableOf, type Checker } from '../../src/index.js';
 import { checkHistory } from '../check-history.js';
 import type { AnyModel } from './model.js';
-import { modelOf } from './models/index.js';
+import { usersModelOf } from './models/index.js';
 
 export { checkOperations, checkTable } from './check.js';
 export type { CheckOptions, KeyFinding } from './judge.js';
 export type { Model, ModelOp, RegisterRole, AnyModel } from './model.js';
 export { PENDING, type ObjectHistory, type Quick, type Violation } from './object-history.js';
-export { modelOf, models, opaque } from './models/index.js';
+export { modelOf, usersModelOf, models, opaque } from './models/index.js';
 
 /** Options of the checker `linearizable`. */
 export interface LinearizableOptions {
@@ -22,7 +22,7 @@ export interface LinearizableOptions {
  * taken effect at one instant between its invocation and its completion. Throws FaultlineError `unknown-model` (usage).
  */
 export function linearizable({ model, init }: LinearizableOptions): Checker {
-  const chosen = modelOf(model);
+  const chosen = usersModelOf(model);
   return {
     name: 'linearizable',
     description:

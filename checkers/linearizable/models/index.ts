@@ -63,6 +63,21 @@ export function modelOf(model: string | AnyModel): AnyModel {
   });
 }
 
+/** What a model says about its operations, as opposed to the shortcuts that follow from its `step`. */
+const PLAIN_PARTS = ['name', 'description', 'operations', 'init', 'key', 'show', 'complaint', 'echoes', 'silent'];
+
+/** Like `modelOf`, for a user's model. A copy of a built-in model with another `step` loses the original's shortcuts. */
+export function usersModelOf(model: string | AnyModel): AnyModel {
+  const builtIns = Object.values<object>(models) as readonly Readonly<Record<string, unknown>>[];
+  const parts = Object.entries(modelOf(model));
+  const isCopied = ([name, part]: [string, unknown]): boolean => builtIns.some((other) => other[name] === part);
+  const kept = parts.filter((entry) => PLAIN_PARTS.includes(entry[0]) || entry[1] === undefined || !isCopied(entry));
+  const keepsRules = parts.some((entry) => entry[0] === 'step' && isCopied(entry));
+  return keepsRules || kept.length === parts.length
+    ? modelOf(model)
+    : (Object.fromEntries(kept) as unknown as AnyModel);
+}
+
 /** Returns a sentence that lists the models that support all of the named operations. */
 export function whoKnows(names: readonly string[]): string {
   const knowing = Object.values(models).filter(({ operations }) => names.every((f) => Object.hasOwn(operations, f)));
