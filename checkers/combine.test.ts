@@ -63,9 +63,9 @@ describe('judge', () => {
     expect(second?.timeLimitMs).toBeLessThanOrEqual(6_000_000);
   });
 
-  it('starts the time limit anew for each checker if there is no deadline', async () => {
+  it('starts the time limit anew for each checker, and interrupts none, if there is no deadline', async () => {
     const [first, second] = await contextsOfTwo({});
-    expect(first?.deadline?.graceMs).toBe(second?.deadline?.graceMs);
+    expect([first?.deadline?.graceMs, second?.deadline?.graceMs]).toEqual([Infinity, Infinity]);
     expect(first?.deadline?.at).toBeLessThan(second?.deadline?.at ?? 0);
   });
 

@@ -47,15 +47,15 @@ const BY_WEIGHT: readonly Checker['judges'][] = ['safety', 'liveness', 'coverage
 const KEPT_SHARE = 0.1;
 
 /**
- * Runs the checkers on a history in sequence. They share `context.deadline`; without one, each has the whole time
- * limit. If one crashes or does not end, the others still run. Throws only FaultlineError (usage), because an
- * unsuitable history or option is the caller's mistake.
+ * Runs the checkers on a history in sequence. They share `context.deadline`. Without one, each has the whole time limit
+ * and is never interrupted. If one crashes or is stopped, the others still run. Throws only FaultlineError (usage),
+ * because an unsuitable history or option is the caller's mistake.
  */
 export async function judge(checkers: readonly Checker[], history: History, context: CheckContext): Promise<Judgement> {
   const outcomes: CheckerOutcome[] = [];
   const models = checkers.flatMap(({ model }) => model ?? []);
   for (const [i, checker] of checkers.entries()) {
-    const end = context.deadline ?? deadlineIn(context.timeLimitMs);
+    const end = context.deadline ?? { ...deadlineIn(context.timeLimitMs), graceMs: Infinity };
     const isShared = end === context.deadline && i < checkers.length - 1;
     const deadline = isShared ? leavingTime(end, history.ops.length, KEPT_SHARE) : end;
     // A plug-in may pass it on to the library, which refuses 0.
