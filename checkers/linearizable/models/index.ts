@@ -66,7 +66,7 @@ export function modelOf(model: string | AnyModel): AnyModel {
 /** What a model says about its operations, as opposed to the shortcuts that follow from its `step`. */
 const PLAIN_PARTS = ['name', 'description', 'operations', 'init', 'key', 'show', 'complaint', 'echoes', 'silent'];
 
-/** Like `modelOf`, for a user's model. A copy of a built-in model with another `step` loses the original's shortcuts. */
+/** Like `modelOf`, for a user's model. A copy of a built-in model with another `step` loses those shortcuts. */
 export function usersModelOf(model: string | AnyModel): AnyModel {
   const builtIns = Object.values<object>(models) as readonly Readonly<Record<string, unknown>>[];
   const parts = Object.entries(modelOf(model));
