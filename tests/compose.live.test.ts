@@ -84,7 +84,8 @@ describe.skipIf(obstacle !== undefined)(`a copy${skipped}`, { timeout: 300_000 }
     const { output } = await test(
       project('etcd'),
       'valid',
-      `${COPY} --nemesis partition/one-node --time 4s --fault-length 1s`,
+      // The node may be the leader. The cut must outlast the election, or no operation succeeds during it.
+      `${COPY} --nemesis partition/one-node --time 7s --fault-length 5s`,
     );
     expect(output).toContain('Nodes: etcd1, etcd2, etcd3');
   });
