@@ -2,7 +2,7 @@ import type { Key, Op, Verdict } from '../history/op.js';
 import type { TraitsByNemesis } from '../history/harm.js';
 import type { History } from '../history/history.js';
 import type { Timing } from '../history/rounds.js';
-import type { Deadline } from '../time/deadline.js';
+import type { Deadline } from '../time/deadline-data.js';
 import type { SequentialModel } from './model.js';
 
 /** A checker's finding, as data for the console, a report or a ticket. */

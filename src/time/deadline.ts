@@ -1,14 +1,7 @@
 import { Script } from 'node:vm';
+import type { Deadline } from './deadline-data.js';
 
-/** When all work on one history should end. It is plain data, and means the same in every thread. */
-export interface Deadline {
-  /** A reading of `nowMs`. */
-  readonly at: number;
-  /** Searches stop by themselves at the deadline. Whatever still runs this much later is interrupted, if finite. */
-  readonly graceMs: number;
-  /** The time limit that it stems from, for messages. */
-  readonly limitMs: number;
-}
+export type { Deadline };
 
 /** This leaves the rest of a second for the output. */
 export const GRACE_MS = 600;
