@@ -138,7 +138,8 @@ export class EventScanner {
             ? tokens.longNumber(field === FIELD.time)
             : tokens.scalar();
     this.#fields[field] = code;
-    return (this.#isUnusual = Number.isNaN(code)) ? NONE : tokens.at;
+    this.#isUnusual = Number.isNaN(code);
+    return this.#isUnusual ? NONE : tokens.at;
   }
 
   /** Reads a code, alone or with a message, and returns it or NaN. Under contention, most transactions have one. */
