@@ -13,7 +13,7 @@ const DEFERRED = /^node:(child_process|crypto|net|os|stream|timers\/promises|tty
 
 /** For inputs of up to this many bytes, V8 optimizes later or inlines less. Each flag has its value and its default. */
 const SHORT_FLAGS = [
-  [2 ** 20, '--interrupt-budget', 400_000, 67_584],
+  [2 ** 20, '--interrupt-budget', 800_000, 67_584],
   [2 ** 24, '--max-inlined-bytecode-size-cumulative', 300, 920],
 ];
 
