@@ -63,7 +63,7 @@ describe('judge', () => {
     expect(second?.timeLimitMs).toBeLessThanOrEqual(6_000_000);
   });
 
-  it('starts the time limit anew for each checker, and interrupts none, if there is no deadline', async () => {
+  it('without a deadline, gives each checker the whole time limit and does not interrupt it', async () => {
     const [first, second] = await contextsOfTwo({});
     expect([first?.deadline?.graceMs, second?.deadline?.graceMs]).toEqual([Infinity, Infinity]);
     expect(first?.deadline?.at).toBeLessThan(second?.deadline?.at ?? 0);

@@ -84,7 +84,7 @@ describe('the time limit of faultline check', () => {
     });
   });
 
-  it('starts anew for each file', async () => {
+  it('gives each file its own time limit', async () => {
     const files = [file('c.ndjson', GOOD), file('d.ndjson', GOOD)];
     const { out } = await run(['check', ...files, ...REGISTER, '--json'], '', {}, SPENT);
     expect(JSON.parse(out)).toMatchObject([{ valid: 'unknown' }, { valid: true }]);

@@ -53,7 +53,7 @@ export function plainProver(
 
 /** A mask has a bit for each of 30 slots. */
 const SLOTS = 2 ** 30 - 1;
-/** Each choice costs a credit. A search starts with some, earns more with each new event, and can save only so many. */
+/** Each choice costs a credit. A search earns credits with each new event, and saves up to about MAX_CREDIT. */
 const FIRST_CREDIT = 2048;
 const CREDIT_PER_EVENT = 16;
 const MAX_CREDIT = 16_384;
