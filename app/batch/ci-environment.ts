@@ -29,17 +29,55 @@ const REVISION_VARIABLES = [
   'TRAVIS_COMMIT',
 ] as const;
 
-/** Where GitHub, GitLab and Jenkins put the number that all jobs of one night share. */
-const PIPELINE_VARIABLES = ['GITHUB_RUN_ID', 'CI_PIPELINE_ID', 'BUILD_NUMBER'] as const;
+/** Where CI services put the id that all jobs of one night share, including the one that collects. */
+const PIPELINE_VARIABLES = [
+  'GITHUB_RUN_ID',
+  'CI_PIPELINE_ID',
+  'BUILD_NUMBER',
+  'BUILDKITE_BUILD_ID',
+  // Unlike the id of the workflow, it stays the same when failed jobs are rerun.
+  'CIRCLE_WORKFLOW_WORKSPACE_ID',
+] as const;
+
+/** The variables that count a job's attempts, with their value in the first. */
+const ATTEMPT_VARIABLES = {
+  GITHUB_RUN_ATTEMPT: 1,
+  BUILDKITE_RETRY_COUNT: 0,
+  AWS_BATCH_JOB_ATTEMPT: 1,
+  SLURM_RESTART_COUNT: 0,
+};
+
+const ARRAY = 'array ';
 
 /** The revision under test according to the CI service. Undefined outside CI. */
 export function revisionIn(context: CliContext): string | undefined {
   return firstSet(REVISION_VARIABLES, context);
 }
 
+/** The CI pipeline that this command runs in. */
+export function ciPipelineIn(context: CliContext): string | undefined {
+  return firstSet(PIPELINE_VARIABLES, context);
+}
+
+/** What a shard records about its job. Outside CI, its array of jobs stands for the pipeline. */
 export function pipelineIn(context: CliContext): { readonly pipeline?: string; readonly attempt?: number } {
-  const attempt = Number(context.environment['GITHUB_RUN_ATTEMPT']);
-  return defined({ pipeline: firstSet(PIPELINE_VARIABLES, context), attempt: attempt > 0 ? attempt : undefined });
+  const { environment } = context;
+  // A child of an array on AWS Batch has the id PARENT:INDEX.
+  const array =
+    firstSet(['SLURM_ARRAY_JOB_ID'], context) ?? /^(.+):\d+$/.exec(environment['AWS_BATCH_JOB_ID'] ?? '')?.[1];
+  // A CI job may submit an array, and either may be retried.
+  const retries = Object.entries(ATTEMPT_VARIABLES)
+    .map(([name, first]) => Number(environment[name]) - first)
+    .filter((count) => count >= 0);
+  return defined({
+    pipeline: ciPipelineIn(context) ?? (array && `${ARRAY}${array}`),
+    attempt: retries.length === 0 ? undefined : retries.reduce((sum, count) => sum + count, 1),
+  });
+}
+
+/** Whether a shard's pipeline is not the one that collects. That job is never part of the shards' array. */
+export function isOtherPipeline(recorded: string | undefined, collecting: string | undefined): boolean {
+  return recorded !== undefined && collecting !== undefined && recorded !== collecting && !recorded.startsWith(ARRAY);
 }
 
 function firstSet(names: readonly string[], { environment }: CliContext): string | undefined {

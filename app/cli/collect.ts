@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { closingJson } from '../batch/batch-report.js';
-import { isGithub, pipelineIn } from '../batch/ci-environment.js';
+import { ciPipelineIn, isGithub } from '../batch/ci-environment.js';
 import { collect } from '../batch/collect/collect.js';
 import { ReportFiles } from '../batch/report-files.js';
 import { githubAnnotator } from '../report/ci/log.js';
@@ -25,7 +25,7 @@ export function collectCommand(context: CliContext, done: (code: number) => void
     .action((paths: readonly string[], flags: Record<string, unknown>) => {
       const options = layeredOptions(OPTIONS, commandLineLayers({ flags, environment: context.environment }));
       const { results: root = 'results', artifact } = options;
-      const { report, code } = collect(paths, { root, artifact, pipeline: pipelineIn(context).pipeline });
+      const { report, code } = collect(paths, { root, artifact, pipeline: ciPipelineIn(context) });
       new ReportFiles(options.junit, context).writeReport(report, true);
       if (isGithub(context)) {
         const annotate = githubAnnotator();

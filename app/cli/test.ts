@@ -3,8 +3,11 @@ import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT } from '../../src/errors.js';
 import { accessOf, nodeCountOf } from '../../src/options/host-options.js';
 import { usageError } from '../../src/options/option-spec.js';
+import { shardRequest, type Shard } from '../../src/options/test-option-values.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
+import { autoShard } from '../batch/auto-shard.js';
 import { isSearch, itemCommand, itemsOf, shardOf } from '../batch/batch-item.js';
+import { shardText } from '../batch/batch-report.js';
 import { runBatch, withTurn, type Batch } from '../batch/batch.js';
 import { planSuite } from '../batch/suite/plan.js';
 import { requireConsent } from '../deployed/consent.js';
@@ -31,7 +34,8 @@ type Flags = Readonly<Record<string, unknown>>;
 
 /** `faultline test`: performs and checks one run, several runs or a suite. */
 export function testCommand(context: CliContext, done: (code: number) => void): Command {
-  return withConfig(commandWith('test', TEST_OPTIONS)).action(async (flags: Flags) => {
+  return withConfig(commandWith('test', TEST_OPTIONS)).action(async (written: Flags) => {
+    const flags = withOwnShard(written, context);
     const options = optionsOf(flags, context);
     const batch = await batchOf(options, flags, context);
     done(await (options.dryRun === true ? showBatch(batch, context) : runBatch(batch, context)));
@@ -40,7 +44,8 @@ export function testCommand(context: CliContext, done: (code: number) => void): 
 
 /** `faultline plan`: shows what `test` would do with the same options. */
 export function planCommand(context: CliContext, done: (code: number) => void): Command {
-  return withConfig(commandWith('plan', TEST_OPTIONS)).action(async (flags: Flags) => {
+  return withConfig(commandWith('plan', TEST_OPTIONS)).action(async (written: Flags) => {
+    const flags = withOwnShard(written, context);
     done(await showBatch(await batchOf({ ...optionsOf(flags, context), dryRun: true }, flags, context), context));
   });
 }
@@ -51,6 +56,19 @@ function withConfig(command: Command): Command {
 
 function sourcesOf({ config, ...flags }: Flags, { environment }: CliContext): OptionSources {
   return { flags, environment, ...(typeof config === 'string' ? { configFile: config } : {}) };
+}
+
+/** Replaces `auto`, wherever it is set, with this job's shard, so that printed commands work on any machine. */
+function withOwnShard(flags: Flags, context: CliContext): Flags {
+  const parse = (text: string, source: string): Shard | undefined => {
+    const request = shardRequest(text, source);
+    return request.part === undefined ? autoShard(request, source, context.environment) : undefined;
+  };
+  const { shard } = loadOptions(
+    { ...TEST_OPTIONS, shard: { ...TEST_OPTIONS.shard, parse } },
+    sourcesOf(flags, context),
+  );
+  return shard === undefined ? flags : { ...flags, shard: shardText(shard) };
 }
 
 function optionsOf(flags: Flags, context: CliContext): TestOptions {

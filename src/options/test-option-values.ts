@@ -60,13 +60,28 @@ export interface Shard {
   readonly of: number;
 }
 
-export function shard(value: string, source: string): Shard {
-  const match = /^(\d{1,4})\/(\d{1,4})$/.exec(value.trim());
-  const [part, of] = [Number(match?.[1]), Number(match?.[2])];
-  if (match === null || part < 1 || part > of)
+/** The size of AWS Batch's largest array. */
+export const MAX_SHARDS = 10_000;
+
+/** `2/5` has both numbers, `auto/5` only the second, and `auto` neither. */
+export type ShardRequest = Partial<Shard>;
+
+export function shardRequest(value: string, source: string): ShardRequest {
+  const text = value.trim().toLowerCase();
+  if (text === 'auto') return {};
+  const match = /^(auto|\d+)\/(\d+)$/.exec(text);
+  const isAuto = match?.[1] === 'auto';
+  const [part, of] = [isAuto ? 1 : Number(match?.[1]), Number(match?.[2])];
+  if (match === null || part < 1 || part > of || of > MAX_SHARDS)
     throw usageError(
       `${source}: "${value}" is not a valid shard`,
-      'Use 2/5 for the second of five shards. The first is 1/5.',
+      "Use 2/5 for the second of five shards. The first is 1/5. With auto or auto/5, the job's variables say which.",
     );
-  return { part, of };
+  return isAuto ? { of } : { part, of };
+}
+
+/** Undefined for `auto`, which `test` and `plan` replace with the job's shard before they read their options. */
+export function shard(value: string, source: string): Shard | undefined {
+  const { part, of } = shardRequest(value, source);
+  return part === undefined || of === undefined ? undefined : { part, of };
 }

@@ -5,6 +5,7 @@ import { plural } from '../../shared/text.js';
 import type { BatchRecord } from '../../store/batch-record.js';
 import { MAX_GAP_MS } from '../../store/latest-night.js';
 import { batchName } from '../batch-report.js';
+import { isOtherPipeline } from '../ci-environment.js';
 import { newestFirst, type Part } from './parts.js';
 
 /** A record, and the part that holds it. */
@@ -23,9 +24,7 @@ export interface Night {
 export function nightOf(parts: readonly Part[], pipeline: string | undefined): Night {
   const latest = parts.flatMap((part) => part.records.slice(0, 1).map((record) => ({ part, record })));
   const model = mostCommon(
-    latest
-      .map(({ record }) => record)
-      .filter((record) => pipeline === undefined || (record.pipeline ?? pipeline) === pipeline),
+    latest.map(({ record }) => record).filter((record) => !isOtherPipeline(record.pipeline, pipeline)),
   );
   if (model === undefined)
     return { shards: [], problems: latest.map((found) => foreign(found, `pipeline ${pipeline}`)) };
