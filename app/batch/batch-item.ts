@@ -11,6 +11,7 @@ import { exitCodeOf } from '../run/judge/judge.js';
 import { planRun, targetOf, workloadPeriod } from '../run/plan/plan.js';
 import { INDEPENDENT } from '../run/plan/portfolio.js';
 import { shortPath, type FinishedRun } from '../run/report.js';
+import { CHUNK_RUNS, chunkSeed, chunksOf, type Chunk } from '../search/chunks.js';
 import type { CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import type { StoredPlan } from '../store/schema.js';
@@ -23,13 +24,32 @@ export interface BatchItem {
   readonly entry?: string;
   readonly options: TestOptions;
   readonly expected: Expectation;
-  readonly searches: boolean;
+  /** Set if it is a search. */
+  readonly search?: Search;
   /** Whether its schedule moves on through the portfolio from one turn to the next. */
   readonly continues: boolean;
   /** Returns the plan of the n-th run, counting from 0. Only a search has more than one. */
   readonly planned: (number: number, turn?: number) => StoredPlan;
   /** Set if its deployment could not be started or examined. The item then ends at once with this error. */
   readonly outage?: { readonly error: unknown };
+}
+
+export interface Search {
+  /** The chunks that this command has to do. In a shard, these may be only some. */
+  readonly chunks: readonly Chunk[];
+  /** Returns the n-th fresh plan of the chunk that has this seed. */
+  readonly planned: (seed: number, number: number) => StoredPlan;
+}
+
+export type SearchItem = BatchItem & { readonly search: Search };
+
+export function isSearchItem(item: BatchItem): item is SearchItem {
+  return item.search !== undefined;
+}
+
+/** Whether several machines may share an item. A known bug need not show in every part of a search. */
+export function isDivisible(item: BatchItem): item is SearchItem {
+  return isSearchItem(item) && item.expected === 'valid';
 }
 
 /** The result of an item, with the exit code that it would have on its own. */
@@ -61,8 +81,11 @@ export function itemsOf(request: ItemsRequest): readonly BatchItem[] {
   const steady = isReal && expected !== 'valid' ? { schedule, workload } : {};
   const planner = (seed: number, number: number) => (_: number, turn?: number) =>
     nth({ ...options, ...steady, runs: seeds.length * runs, turn }, seed, number, host);
+  const inChunk: Search['planned'] = (seed, number) => planRun({ ...options, turn: undefined }, seed, number, host);
+  const searchAt = (seed = 0): Search | undefined =>
+    searches ? { chunks: chunksOf(seed, runs), planned: inChunk } : undefined;
   const each = searches
-    ? seeds.map((seed) => (number: number) => planRun({ ...options, turn: undefined }, seed, number, host))
+    ? seeds.map((seed) => (number: number) => inChunk(chunkSeed(seed, number), number % CHUNK_RUNS))
     : seeds.flatMap((seed, start) => Array.from({ length: runs }, (_, run) => planner(seed + run, start * runs + run)));
   const usesPortfolio =
     isReal && (options.schedule?.includes('portfolio') ?? true) && each[0]?.(0).schedule !== undefined;
@@ -70,7 +93,7 @@ export function itemsOf(request: ItemsRequest): readonly BatchItem[] {
   // Outside a suite, each run is named after its folder, which tells the workload.
   const names = entry === undefined ? each.slice(0, workloadPeriod(options)).map((plan) => plan(0).suite) : [name];
   return each.map((planned, index) => ({
-    ...{ options, expected, searches, continues, planned, ...defined({ entry }) },
+    ...{ options, expected, continues, planned, ...defined({ entry, search: searchAt(seeds[index]) }) },
     name: runName(names[index % names.length] ?? name, index, each.length),
   }));
 }
@@ -80,8 +103,8 @@ export function runName(name: string, index: number, count: number): string {
 }
 
 /** The command that repeats an item. */
-export function itemCommand({ planned, searches, options }: BatchItem): string {
-  return planned(0).command + (searches ? ` --runs ${options.runs ?? 1}` : '');
+export function itemCommand({ planned, search, options }: BatchItem): string {
+  return planned(0).command + (search === undefined ? '' : ` --runs ${options.runs ?? 1}`);
 }
 
 /** Whether the runs of these options are one search. */

@@ -22,11 +22,12 @@ import { batchId } from '../store/latest-night.js';
 import { indexRows } from '../store/run-index.js';
 import type { RunRow } from '../store/run-row.js';
 import { addTurn, longestWaitingFirst, nextTurn } from '../store/turns.js';
-import { printJson, resultOf, type BatchItem, type ItemResult } from './batch-item.js';
+import { isSearchItem, printJson, resultOf, type BatchItem, type ItemResult } from './batch-item.js';
 import { closingJson, reportOf, shardText } from './batch-report.js';
 import { ciLog, isGithub, pipelineIn, revisionIn } from './ci-environment.js';
 import { ReportFiles } from './report-files.js';
-import { searchAndStore } from './search-runs.js';
+import { runChunksHere, type ChunkRunner } from './search-chunks.js';
+import { searchAndStore, type SearchPace } from './search-runs.js';
 
 /** The runs of one command. */
 export interface Batch {
@@ -42,6 +43,8 @@ export interface Batch {
   readonly command: string;
   /** The number of this turn, if it follows from the index. */
   readonly turn?: number;
+  /** Gets the chunks of its searches done. By default, this process does them. */
+  readonly runChunks?: ChunkRunner;
 }
 
 /**
@@ -78,6 +81,7 @@ export async function runBatch(batch: Batch, context: CliContext): Promise<numbe
   const { results: root = 'results', budget = Infinity, artifact, shard } = options;
   const clock = realClock();
   const isSpent = (): boolean => clock.now() / NS_PER_MS > budget;
+  const pace = { isSpent, runChunks: batch.runChunks ?? runChunksHere };
   const record = newRecord(batch, context);
   const rows = isSuite ? indexRows(root).filter(({ suite }) => suite === batch.name) : [];
   const files = new ReportFiles(options.junit, context);
@@ -118,7 +122,7 @@ export async function runBatch(batch: Batch, context: CliContext): Promise<numbe
     const labels = defined({ revision: record.revision, entry: item.entry, expected, quietIf, verbose });
     const keepIf: StoreOptions['keepIf'] = (results) =>
       outcomeOf(verdictOf(results), item.expected) !== 'passed' || number === items.length - 1 || isSpent();
-    const { code, hold, ...run } = await attempt(item, { ...store, ...labels, keepIf }, isSpent, context);
+    const { code, hold, ...run } = await attempt(item, { ...store, ...labels, keepIf }, pace, context);
     held = hold;
     if (number > 0 && run.outcome !== 'interrupted') noteTurn(item);
     record.runs.push({ ...run, ...defined({ dir: run.dir && relative(root, run.dir) }) });
@@ -167,7 +171,7 @@ type Attempt = ItemResult & Pick<HeldRun, 'hold'>;
 async function attempt(
   item: BatchItem,
   options: StoreOptions,
-  isSpent: () => boolean,
+  pace: SearchPace,
   context: CliContext,
 ): Promise<ReportedRun & Attempt> {
   const { name, entry, expected } = item;
@@ -182,7 +186,7 @@ async function attempt(
       writeStartLogs(error, storeCrash(plan, messageOf(error), store).folder.dir);
       throw new FaultlineError('not-started', messageOf(error), { hint: hintOf(error), cause: error });
     }
-    if (item.searches) result = await searchAndStore(item, store, isSpent, context);
+    if (isSearchItem(item)) result = await searchAndStore(item, store, pace, context);
     else {
       const run = await runAndStore(plan, store, context);
       printJson(item, { dir: run.folder.dir, plan: run.plan, results: run.results }, context);

@@ -1,6 +1,4 @@
-import { availableParallelism } from 'node:os';
 import { EXIT } from '../../src/errors.js';
-import { Random } from '../../src/random/random.js';
 import { realClock, wallClock } from '../../src/time/clock.js';
 import { replacedParts } from '../registry/registered.js';
 import { SearchProgressLine } from '../report/console/search-progress.js';
@@ -9,28 +7,34 @@ import { isLive } from '../shared/style.js';
 import { exitCodeOf, worstExitCode } from '../run/judge/judge.js';
 import { bugsText, runSummary, shortPath, summaryOptions, type FinishedRun } from '../run/report.js';
 import { runAndStore, storeCrash, type StoreOptions } from '../run/run.js';
-import { Pool } from '../search/pool.js';
-import { mutate, search, type SearchResult } from '../search/search.js';
-import { isFailure, Totals, type RunSummary } from '../search/summary.js';
+import type { ChunkResult } from '../search/chunks.js';
+import { addFigures, figuresOf, isFailure, NO_FIGURES } from '../search/summary.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { plural } from '../shared/text.js';
 import { addToIndex } from '../store/run-index.js';
 import { runRow, type RunRow } from '../store/run-row.js';
 import type { StoredPlan } from '../store/schema.js';
-import { itemCommand, printJson, resultOf, type BatchItem, type ItemResult } from './batch-item.js';
+import { itemCommand, printJson, resultOf, type ItemResult, type SearchItem } from './batch-item.js';
+import { planOfLineage, threadsOf, type ChunkRunner } from './search-chunks.js';
+
+/** How the chunks of a search get done, and until when. */
+export interface SearchPace {
+  readonly runChunks: ChunkRunner;
+  readonly isSpent: () => boolean;
+}
 
 /** The maximum number of failing runs that are repeated and stored. */
 const STORED = 10;
 
 /** Simulates many runs on all cores (`--cluster sim --runs N`). Failing runs are repeated and stored. */
 export async function searchAndStore(
-  item: BatchItem,
+  item: SearchItem,
   store: StoreOptions,
-  isSpent: () => boolean,
+  pace: SearchPace,
   context: CliContext,
 ): Promise<ItemResult> {
-  const { found, runs, figures } = await searchWithProgress(item, isSpent, context);
+  const { found, runs, figures } = await searchWithProgress(item, pace, context);
   const { codes, finds, crash } = await storeFailures(found, store, context);
   const showsNothing = found.length === 0 && runs > 0 && (figures.verdicts['valid'] ?? 0) === 0;
   const code = showsNothing ? EXIT.unknown : worstExitCode(codes);
@@ -50,14 +54,12 @@ export async function searchAndStore(
   return { verdict, headline, seed: item.planned(0).seed, command: itemCommand(item), code };
 }
 
-async function searchWithProgress(item: BatchItem, isSpent: () => boolean, context: CliContext) {
+async function searchWithProgress(item: SearchItem, { isSpent, runChunks }: SearchPace, context: CliContext) {
   const { options } = item;
   const first = item.planned(0);
   const clock = realClock();
-  const totals = new Totals();
   const runs = options.runs ?? 1;
-  const jobs = options.jobs ?? availableParallelism();
-  const header = `seed ${first.seed}: ${runs} simulated runs on ${plural(jobs, 'thread')}`;
+  const header = `seed ${first.seed}: ${runs} simulated runs on ${plural(threadsOf(item), 'thread')}`;
   notice(context, [`${header} (${first.system}${bugsText(first)})`, ...replacedParts(), ''].join('\n'));
   const line = new SearchProgressLine({
     write: (text) => context.err(text),
@@ -65,54 +67,58 @@ async function searchWithProgress(item: BatchItem, isSpent: () => boolean, conte
     columns: context.columns,
     runs,
   });
-  const inconclusive: RunSummary[] = [];
-  let result: SearchResult;
-  {
-    await using pool = new Pool(Math.min(jobs, runs));
-    result = await search({
-      planOf: (number) => item.planned(number),
-      runs,
-      goesOn: options.keepGoing === true,
-      isFind: findsOf(item),
-      pool,
-      mutate: (plan, random) => mutate(plan, random, { rate: options.rate !== undefined }),
-      random: Random.fromSeed(first.seed).fork('search'),
-      signal: context.signal,
-      enough: () => isSpent() || (options.budget !== undefined && clock.now() / 1e6 > options.budget),
-      onRun: (summary, progress) => {
-        totals.add(summary);
-        if (summary.verdict === 'unknown' && summary.plan.command !== '' && inconclusive.length < MAX_NAMED)
-          inconclusive.push(summary);
-        line.update({ ...progress, virtualMs: totals.virtualMs, operations: totals.operations });
-      },
-    });
-  }
+  const results = new Map<number, ChunkResult>();
+  const states = new Set<number>();
+  let [figures, seen, failures] = [NO_FIGURES, NO_FIGURES, 0];
+  await runChunks({
+    item,
+    signal: context.signal,
+    enough: () =>
+      isSpent() || clock.now() / 1e6 > (options.budget ?? Infinity) || (failures > 0 && options.keepGoing !== true),
+    onResult: (result) => {
+      if (results.has(result.chunk)) return;
+      results.set(result.chunk, result);
+      figures = addFigures(figures, result.figures);
+      if (seen.runs === 0) failures += result.failures.length;
+    },
+    onRun: (run, isFind) => {
+      seen = addFigures(seen, figuresOf(run));
+      failures += Number(isFind);
+      for (const state of run.states) states.add(state);
+      line.update({ ...seen, failures });
+    },
+    show: (phrases) => line.update({ ...figures, failures, phrases }),
+  });
   line.end();
   const seconds = clock.now() / 1e9;
-  const figures = totals.figures();
+  const planned = <Run extends { lineage: number[] }>(of: (result: ChunkResult) => Run[]) =>
+    item.search.chunks.flatMap(({ number, seed }) => {
+      const result = results.get(number);
+      return (result ? of(result) : []).map((run) => ({ ...run, plan: planOfLineage(item, seed, run.lineage) }));
+    });
+  const found = planned((result) => result.failures);
+  const inconclusive = planned((result) => result.inconclusive).slice(0, MAX_NAMED);
   const layout = summaryOptions(context, options.verbose);
-  context.err(searchSummaryText({ ...result, ...figures, seconds, inconclusive }, layout));
-  const counts = { runs: result.runs, failures: result.found.map(briefly), states: result.states };
-  printJson(item, { seed: first.seed, ...counts, ...figures, seconds }, context);
-  return { ...result, figures };
+  context.err(searchSummaryText({ ...figures, found, states: states.size, seconds, inconclusive }, layout));
+  printJson(
+    item,
+    { seed: first.seed, failures: found.map(briefly), states: states.size, ...figures, seconds },
+    context,
+  );
+  return { found, runs: figures.runs, figures };
 }
 
-/** A search for a known bug stops at a failure of the expected kind. Other searches stop at any failure. */
-function findsOf({ expected }: BatchItem): (summary: RunSummary) => boolean {
-  if (expected === 'valid') return isFailure;
-  const kind = expected === 'stuck' ? 'liveness' : 'safety';
-  return (summary) => summary.verdict === 'failed' || (summary.verdict === 'invalid' && summary.kind === kind);
-}
+type Found = ChunkResult['failures'][number] & { readonly plan: StoredPlan };
 
-function briefly({ plan, verdict, kind, checker, anomaly, headline }: RunSummary): unknown {
-  return { seed: plan.seed, verdict, kind, checker, anomaly, headline };
+function briefly({ seed, verdict, kind, checker, anomaly, headline }: Found): unknown {
+  return { seed, verdict, kind, checker, anomaly, headline };
 }
 
 /**
  * Repeats the failing runs, which reproduces their histories, and stores them with their reports. This happens even
  * after an interrupt, because it takes only seconds and a mutated plan could not be found again.
  */
-async function storeFailures(found: readonly RunSummary[], store: StoreOptions, context: CliContext) {
+async function storeFailures(found: readonly Found[], store: StoreOptions, context: CliContext) {
   const interrupted = context.signal.aborted;
   const storing = interrupted ? { ...context, signal: new AbortController().signal } : context;
   const codes: number[] = [];

@@ -171,7 +171,7 @@ async function showBatch(
   context: CliContext,
 ): Promise<number> {
   const plans = items.flatMap((item) =>
-    item.searches && !isSuite
+    item.search !== undefined && !isSuite
       ? Array.from({ length: options.runs ?? 1 }, (_, number) => item.planned(number))
       : [item.planned(0)],
   );

@@ -21,8 +21,16 @@ export interface SearchOptions {
   /** Returns true when the time is up. No run starts after that. */
   readonly enough?: () => boolean;
   /** Called after each run. */
-  readonly onRun?: (summary: RunSummary, progress: SearchProgress) => void;
+  readonly onRun?: (run: SearchedRun, progress: SearchProgress) => void;
 }
+
+/** A plan of a search, with the numbers from which `descendant` rebuilds it. */
+interface TracedPlan {
+  readonly plan: StoredPlan;
+  readonly lineage: readonly number[];
+}
+
+export type SearchedRun = RunSummary & TracedPlan;
 
 /** The progress of a search. */
 export interface SearchProgress {
@@ -35,7 +43,7 @@ export interface SearchProgress {
 }
 
 export interface SearchResult extends SearchProgress {
-  readonly found: readonly RunSummary[];
+  readonly found: readonly SearchedRun[];
 }
 
 /**
@@ -51,32 +59,34 @@ const CORPUS = 256;
 /** Runs a mix of fresh seeds and mutations of plans that reached new states. */
 export async function search(options: SearchOptions): Promise<SearchResult> {
   const { isFind = isFailure, mutate: vary = mutate } = options;
-  const found: RunSummary[] = [];
+  const found: SearchedRun[] = [];
   const states = new Set<number>();
-  const corpus: StoredPlan[] = [];
+  const corpus: TracedPlan[] = [];
   let [runs, fresh] = [0, 0];
   const progress = (): SearchProgress => ({ runs, failures: found.length, states: states.size, corpus: corpus.length });
   const stop = (): boolean =>
     options.signal.aborted || (found.length > 0 && !options.goesOn) || options.enough?.() === true;
   while (runs < options.runs && !stop()) {
     const size = Math.min(GENERATION, options.runs - runs);
-    const plans = Array.from({ length: size }, (_, i) => {
-      const random = options.random.fork(`run ${runs + i}`);
-      return vary !== null && corpus.length > 0 && random.float() < MUTATED
-        ? vary(random.pick(corpus), random)
-        : options.planOf(fresh++);
+    const plans = Array.from({ length: size }, (_, i): TracedPlan => {
+      const { random, isMutated, place } = drawsOf(options.random, runs + i);
+      const parent = isMutated ? corpus[Math.floor(place * corpus.length)] : undefined;
+      return vary !== null && parent !== undefined
+        ? { plan: vary(parent.plan, random), lineage: [...parent.lineage, runs + i] }
+        : { plan: options.planOf(fresh), lineage: [fresh++] };
     });
-    const summaries: (RunSummary | undefined)[] = [];
+    const summaries: (SearchedRun | undefined)[] = [];
     let next = 0;
     // Start each plan when a thread is free, unless the search has stopped by then.
     const work = async (): Promise<void> => {
-      for (let plan = plans[next]; plan !== undefined && !stop(); plan = plans[next]) {
+      for (let each = plans[next]; each !== undefined && !stop(); each = plans[next]) {
         const place = next++;
-        const summary = await options.pool.run(plan, options.signal).catch((error: unknown) => {
+        const outcome = await options.pool.run(each.plan, options.signal).catch((error: unknown) => {
           if (options.signal.aborted) return undefined;
           throw error;
         });
-        if (summary === undefined) return;
+        if (outcome === undefined) return;
+        const summary = { ...outcome, lineage: each.lineage };
         summaries[place] = summary;
         runs++;
         if (isFind(summary)) found.push(summary);
@@ -89,11 +99,25 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
   return { ...progress(), found: found.sort((a, b) => a.plan.seed - b.plan.seed) };
 }
 
-function learn({ plan, states: seen }: RunSummary, states: Set<number>, corpus: StoredPlan[]): void {
+/** Decides whether the n-th run is a mutation, and of the plan at which place of the corpus, from 0 to 1. */
+function drawsOf(source: Random, run: number) {
+  const random = source.fork(`run ${run}`);
+  return { random, isMutated: random.float() < MUTATED, place: random.float() };
+}
+
+/** Rebuilds the plan that a search with these options gave this lineage. */
+export function descendant(
+  [fresh = 0, ...mutations]: readonly number[],
+  { planOf, random, mutate: vary }: Pick<SearchOptions, 'planOf' | 'random'> & { readonly mutate: typeof mutate },
+): StoredPlan {
+  return mutations.reduce((plan, run) => vary(plan, drawsOf(random, run).random), planOf(fresh));
+}
+
+function learn({ plan, lineage, states: seen }: SearchedRun, states: Set<number>, corpus: TracedPlan[]): void {
   const before = states.size;
   for (const state of seen) states.add(state);
   if (states.size === before) return;
-  corpus.push(plan);
+  corpus.push({ plan, lineage });
   if (corpus.length > CORPUS) corpus.shift();
 }
 

@@ -3,6 +3,7 @@ import type { Key } from '../../src/history/op.js';
 import { runInMemory, type MemoryRun } from '../run/run.js';
 import { defined } from '../shared/defined.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
+import type { SearchFigures, Symptom } from '../store/searches.js';
 
 /** Why a run is not valid. */
 export interface Failure {
@@ -78,52 +79,49 @@ export function failureOf({ checkers, kind }: Pick<StoredResults, 'checkers' | '
   return defined({ kind, checker: decisive?.name, anomaly: anomaly?.kind, key: anomaly?.key });
 }
 
-/** The totals of a search. */
-export interface SearchFigures {
-  readonly operations: number;
-  readonly faults: number;
-  readonly virtualMs: number;
-  readonly cpuMs: number;
-  /** The number of runs by verdict. `unknown` runs tested too little. */
-  readonly verdicts: Readonly<Record<string, number>>;
-  /** For each counter, its sum and the number of runs in which it was above 0. */
-  readonly exercised: Readonly<Record<string, { readonly runs: number; readonly sum: number }>>;
+/** The symptom of a run that is not valid. */
+export function symptomOf({ verdict, kind, checker, anomaly }: RunSummary): Symptom {
+  return { verdict: verdict === 'valid' ? 'unknown' : verdict, ...defined({ kind, checker, anomaly }) };
 }
 
-/** Adds up the runs of a search. */
-export class Totals {
-  runs = 0;
-  operations = 0;
-  #faults = 0;
-  virtualMs = 0;
-  #cpuMs = 0;
-  readonly #verdicts = new Map<string, number>();
-  readonly #exercised = new Map<string, { runs: number; sum: number }>();
+export const NO_FIGURES: SearchFigures = {
+  ...{ runs: 0, operations: 0, faults: 0, virtualMs: 0, cpuMs: 0 },
+  ...{ verdicts: {}, exercised: {} },
+};
 
-  add(summary: RunSummary): void {
-    this.runs++;
-    this.operations += summary.operations;
-    this.#faults += summary.faults;
-    this.virtualMs += summary.virtualMs;
-    this.#cpuMs += summary.cpuMs;
-    const verdict = isFailure(summary) && summary.kind === 'liveness' ? 'safe but stuck' : summary.verdict;
-    this.#verdicts.set(verdict, (this.#verdicts.get(verdict) ?? 0) + 1);
-    for (const [name, count] of Object.entries(summary.exercised)) {
-      const total = this.#exercised.get(name) ?? { runs: 0, sum: 0 };
-      total.sum += count;
-      total.runs += count > 0 ? 1 : 0;
-      this.#exercised.set(name, total);
-    }
-  }
+/** The totals of one run. */
+export function figuresOf(run: RunSummary): SearchFigures {
+  const counters = Object.entries(run.exercised);
+  return {
+    runs: 1,
+    operations: run.operations,
+    faults: run.faults,
+    virtualMs: Math.round(run.virtualMs),
+    cpuMs: Math.round(run.cpuMs),
+    verdicts: { [isFailure(run) && run.kind === 'liveness' ? 'safe but stuck' : run.verdict]: 1 },
+    exercised: Object.fromEntries(
+      counters.map(([name, sum]) => [name, { runs: sum > 0 ? 1 : 0, sum: Math.round(sum) }]),
+    ),
+  };
+}
 
-  figures(): SearchFigures {
-    return {
-      operations: this.operations,
-      faults: this.#faults,
-      virtualMs: Math.round(this.virtualMs),
-      cpuMs: Math.round(this.#cpuMs),
-      verdicts: Object.fromEntries([...this.#verdicts].sort()),
-      exercised: Object.fromEntries([...this.#exercised].sort(([a], [b]) => (a < b ? -1 : 1))),
-    };
+export function addFigures(a: SearchFigures, b: SearchFigures): SearchFigures {
+  return {
+    runs: a.runs + b.runs,
+    operations: a.operations + b.operations,
+    faults: a.faults + b.faults,
+    virtualMs: a.virtualMs + b.virtualMs,
+    cpuMs: a.cpuMs + b.cpuMs,
+    verdicts: addByName(a.verdicts, b.verdicts, (x, y) => x + y),
+    exercised: addByName(a.exercised, b.exercised, (x, y) => ({ runs: x.runs + y.runs, sum: x.sum + y.sum })),
+  };
+}
+
+function addByName<T>(a: Record<string, T>, b: Record<string, T>, add: (a: T, b: T) => T): Record<string, T> {
+  const sums = new Map(Object.entries(a));
+  for (const [name, value] of Object.entries(b)) {
+    const known = sums.get(name);
+    sums.set(name, known === undefined ? value : add(known, value));
   }
+  return Object.fromEntries([...sums].sort(([x], [y]) => (x < y ? -1 : 1)));
 }

@@ -31,7 +31,7 @@ export function outageItems({ name, entry, options, seeds }: Draft, error: unkno
   const all = seeds.flatMap((seed) => Array.from({ length: options.runs ?? 1 }, (_, run) => (seed + run) % 2 ** 32));
   return all.map((seed, index) => ({
     ...{ name: runName(name, index, all.length), entry: name, options, expected: entry.expect ?? 'valid' },
-    ...{ searches: false, continues: false, outage: { error } },
+    ...{ continues: false, outage: { error } },
     planned: () => unstartedPlan({ ...options, seed }),
   }));
 }

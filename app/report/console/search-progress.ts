@@ -8,6 +8,8 @@ export interface SearchState {
   readonly failures: number;
   readonly virtualMs: number;
   readonly operations: number;
+  /** Phrases that replace the operations and the simulated time. */
+  readonly phrases?: readonly string[];
 }
 
 export interface SearchProgressOptions {
@@ -49,12 +51,12 @@ export class SearchProgressLine {
     if (this.#options.terminal) this.#options.write('\r\u001b[2K');
   }
 
-  #text({ runs, failures, virtualMs, operations }: SearchState): string {
+  #text({ runs, failures, virtualMs, operations, phrases }: SearchState): string {
+    const extent = [`${showCount(operations)} operations`, plural(Math.round(virtualMs / 60_000), 'simulated minute')];
     return [
       `${showCount(runs)} of ${showCount(this.#options.runs)} runs`,
-      failures === 0 ? 'no failure' : `${failures} failed`,
-      `${showCount(operations)} operations`,
-      plural(Math.round(virtualMs / 60_000), 'simulated minute'),
+      failures === 0 ? 'no failure' : `${showCount(failures)} failed`,
+      ...(phrases ?? extent),
     ].join(' · ');
   }
 }

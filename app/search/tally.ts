@@ -1,0 +1,79 @@
+import { groupBy } from '../../src/history/group-by.js';
+import { defined } from '../shared/defined.js';
+import type { FailureGroup, KeptRun, Symptom, Tally } from '../store/searches.js';
+import type { ChunkResult } from './chunks.js';
+import { addFigures, NO_FIGURES } from './summary.js';
+
+/**
+ * The number of runs that a group keeps. If a group has two causes, one of five runs nearly always still fails after
+ * the first is fixed.
+ */
+export const KEPT = 5;
+
+export const NO_TALLY: Tally = { ...NO_FIGURES, planned: 0, groups: [] };
+
+/** The tally of one chunk. */
+export function tallyOf(
+  { chunk, figures, failures }: ChunkResult,
+  origin: Pick<KeptRun, 'chunkSeed' | 'version' | 'options'>,
+): Tally {
+  const groups = failures.map(({ lineage, seed, headline, ...symptom }) => ({
+    ...symptom,
+    failures: 1,
+    kept: [{ chunk, ...origin, lineage, seed, headline }],
+  }));
+  return { ...figures, planned: 0, groups: mergeGroups(groups) };
+}
+
+/** Adds two tallies. The sum of several does not depend on their order or on how they are bracketed. */
+export function addTallies(a: Tally, b: Tally): Tally {
+  return {
+    ...addFigures(a, b),
+    planned: a.planned + b.planned,
+    groups: mergeGroups([...a.groups, ...b.groups]),
+    ...defined({ earlier: a.earlier ?? b.earlier }),
+  };
+}
+
+/** Joins groups with the same symptom. Each keeps the runs of its lowest chunks, whichever ended first. */
+export function mergeGroups(groups: readonly FailureGroup[]): FailureGroup[] {
+  const merged = [...groupBy(groups, signatureOf).values()].map((same) => {
+    const all = same.flatMap(({ kept }) => kept).sort(byRank);
+    const distinct = [...groupBy(all, ({ chunkSeed, lineage }) => [chunkSeed, ...lineage].join()).values()];
+    return {
+      ...same[0],
+      failures: same.reduce((sum, { failures }) => sum + failures, 0),
+      kept: distinct.slice(0, KEPT).map(([first]) => first),
+    };
+  });
+  return merged.sort(
+    (a, b) =>
+      severityOf(a) - severityOf(b) ||
+      byRank(a.kept[0] as KeptRun, b.kept[0] as KeptRun) ||
+      compare(signatureOf(a), signatureOf(b)),
+  );
+}
+
+export function signatureOf({ verdict, kind, checker, anomaly }: Symptom): string {
+  return JSON.stringify([verdict, kind, checker, anomaly]);
+}
+
+/** Violations come first, then stuck, undecided and crashed runs. */
+function severityOf({ verdict, kind }: Symptom): number {
+  return { invalid: kind === 'liveness' ? 1 : 0, unknown: 2, failed: 3 }[verdict];
+}
+
+function byRank(a: KeptRun, b: KeptRun): number {
+  return (
+    a.chunk - b.chunk ||
+    Number(b.shrunk !== undefined) - Number(a.shrunk !== undefined) ||
+    a.seed - b.seed ||
+    a.lineage.length - b.lineage.length ||
+    a.chunkSeed - b.chunkSeed ||
+    compare(a.lineage.join(), b.lineage.join())
+  );
+}
+
+function compare(a: string, b: string): number {
+  return a < b ? -1 : Number(a > b);
+}
