@@ -8,7 +8,7 @@ const REPLICATOR = 'replicator';
 const NOT_INSTALLED = 127;
 
 /** Starts every script. Their first argument is the node's data folder. */
-const PROLOGUE = `
+export const PROLOGUE = `
 set -e
 cd "$1"
 shift
