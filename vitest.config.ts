@@ -49,9 +49,16 @@ const SHARING = /^(src|workloads|checkers|tests|app(?!\/deployed)|clusters\/(doc
 /** Signs that a test changes global state, and therefore needs its own process in any folder. */
 const GLOBAL_CHANGE = /vi\.(mock|stub|useFake)|--plugin|usePlugins|--client|\bgc\b|chdir|process\.env\S* = /;
 
+const textOf = (name: string): string => readFileSync(join(ROOT, name), 'utf8');
+
 const SHARED = sourceFiles()
   .filter((name) => SHARING.test(name) && /(?<!\.live)\.test\.ts$/.test(name))
-  .filter((name) => !GLOBAL_CHANGE.test(readFileSync(join(ROOT, name), 'utf8')));
+  .filter((name) => !GLOBAL_CHANGE.test(textOf(name)));
+
+/** `npm run test:long` loads only the files that have longer runs. */
+const LIVE_FILES = sourceFiles()
+  .filter((name) => name.endsWith('.live.test.ts'))
+  .filter((name) => process.env['LONG_RUNS'] !== '1' || textOf(name).includes('longerRuns'));
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -69,7 +76,7 @@ export default defineConfig({
     projects: [
       { extends: true, test: { name: 'quick', include: ['**/*.test.ts'], exclude: [LIVE, ...SHARED], globalSetup } },
       { extends: true, test: { name: 'quick-shared', include: SHARED, isolate: false, globalSetup } },
-      { extends: true, test: { name: 'live', include: [LIVE] } },
+      { extends: true, test: { name: 'live', include: LIVE_FILES } },
     ],
     exclude: ['dist/**', 'node_modules/**', 'results/**'],
     setupFiles: ['tests/seed.ts', 'tests/hide-logins.ts'],
