@@ -33,9 +33,7 @@ const LONG = [
   'tests/failover',
   'tests/slow-system',
   'tests/links',
-  'checkers/oracle',
   'tests/schedules',
-  'systems/paxos/core/simulation',
   'tests/answer',
   'tests/determinism',
   'nemeses/',
@@ -48,6 +46,12 @@ const LONG = [
 const SHARING = /^(src|workloads|checkers|tests|app(?!\/deployed)|clusters\/(docker|shared)|systems(?!\/.*server\/))\//;
 /** Signs that a test changes global state, and therefore needs its own process in any folder. */
 const GLOBAL_CHANGE = /vi\.(mock|stub|useFake)|--plugin|usePlugins|--client|\bgc\b|chdir|process\.env\S* = /;
+
+/**
+ * Live tests that only compute, so that it does not matter how little of the processor they get. CI runs them at a low
+ * priority while the other live tests wait for real nodes. The two exceptions measure time and memory.
+ */
+const COMPUTING = /^(checkers\/(?!linearizable\/(corpora|memory))|systems\/paxos\/(core|explore|server\/simulated))/;
 
 const textOf = (name: string): string => readFileSync(join(ROOT, name), 'utf8');
 
@@ -76,7 +80,15 @@ export default defineConfig({
     projects: [
       { extends: true, test: { name: 'quick', include: ['**/*.test.ts'], exclude: [LIVE, ...SHARED], globalSetup } },
       { extends: true, test: { name: 'quick-shared', include: SHARED, isolate: false, globalSetup } },
-      { extends: true, test: { name: 'live', include: LIVE_FILES } },
+      { extends: true, test: { name: 'live', include: LIVE_FILES.filter((name) => !COMPUTING.test(name)) } },
+      {
+        extends: true,
+        test: {
+          name: 'live-computing',
+          include: LIVE_FILES.filter((name) => COMPUTING.test(name)),
+          testTimeout: 900_000,
+        },
+      },
     ],
     exclude: ['dist/**', 'node_modules/**', 'results/**'],
     setupFiles: ['tests/seed.ts', 'tests/hide-logins.ts'],

@@ -7,14 +7,18 @@ const [folder, ...failures] = process.argv.slice(2);
 const tiers = [];
 let [passed, skipped] = [0, 0];
 
-for (const [script, beside] of [
-  ['test', 'the preparation of the machine'],
-  ['test:live', '.ci/checks'],
+for (const [tier, beside] of [
+  ['quick', 'the preparation of the machine'],
+  ['live', '.ci/checks'],
+  ['live-computing', 'the live tests'],
 ]) {
-  const [code, seconds] = readFileSync(join(folder, `${script}.exit`), 'utf8')
-    .split(' ')
-    .map(Number);
-  const report = join(folder, `${script}.json`);
+  const exit = join(folder, `${tier}.exit`);
+  if (!existsSync(exit)) {
+    failures.push(`the ${tier} tests did not run`);
+    continue;
+  }
+  const [code, seconds] = readFileSync(exit, 'utf8').split(' ').map(Number);
+  const report = join(folder, `${tier}.json`);
   const files = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')).testResults : [];
   const before = failures.length;
   for (const { name, status, message, assertionResults } of files) {
@@ -24,14 +28,14 @@ for (const [script, beside] of [
     if (status === 'failed' && failed.length === 0) failures.push(`${file}\n${message}`);
   }
   // Vitest crashed, or caught an error outside any test.
-  if (code !== 0 && failures.length === before) failures.push(`npm run ${script} exited with ${code}; see its output`);
+  if (code !== 0 && failures.length === before) failures.push(`the ${tier} tests exited with ${code}; see the output`);
 
   const tests = files.flatMap((file) => file.assertionResults);
   const count = (...statuses) => tests.filter(({ status }) => statuses.includes(status)).length;
   passed += count('passed');
   skipped += tests.length - count('passed', 'failed');
   const time = `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
-  tiers.push(`npm run ${script}: ${tests.length} tests in ${time}, beside ${beside}`);
+  tiers.push(`${tier}: ${tests.length} tests in ${time}, beside ${beside}`);
 }
 
 for (const failure of failures) console.log(`\nFAILED ${failure.slice(0, 2000)}`);

@@ -99,7 +99,7 @@ function interleaved(histories: readonly (readonly Op[])[], order: readonly numb
 describe.each(MACHINES)('watching a %s, %s', (model, _kind, machine) => {
   const opaque = machine as Machine<unknown>;
 
-  it('names the first event that makes the prefix impossible', { timeout: 120_000 }, () => {
+  it('names the first event that makes the prefix impossible', () => {
     const edited = historyOf(opaque, { maxOps: 9, processes: 4, edited: true });
     fc.assert(
       fc.property(edited, (ops) => {
@@ -119,7 +119,7 @@ describe.each(MACHINES)('watching a %s, %s', (model, _kind, machine) => {
     );
   });
 
-  it('names the first event in long histories, unless it gave the key up', { timeout: 120_000 }, () => {
+  it('names the first event in long histories, unless it gave the key up', () => {
     const edited = historyOf(opaque, { maxOps: 60, processes: 5, edited: true, spread: 4 });
     fc.assert(
       fc.property(edited, (ops) => {
@@ -131,7 +131,7 @@ describe.each(MACHINES)('watching a %s, %s', (model, _kind, machine) => {
     );
   });
 
-  it('never blames a correct system', { timeout: 120_000 }, () => {
+  it('never blames a correct system', () => {
     const valid = historyOf(opaque, { maxOps: 40, processes: 8, edited: false, spread: 6 });
     fc.assert(
       fc.property(valid, (ops) => reported(ops, model).at === -1),
@@ -139,7 +139,7 @@ describe.each(MACHINES)('watching a %s, %s', (model, _kind, machine) => {
     );
   });
 
-  it('keeps keys apart', { timeout: 120_000 }, () => {
+  it('keeps keys apart', () => {
     const keys = fc.array(historyOf(opaque, { maxOps: 6, processes: 3, edited: true }), { minLength: 2, maxLength: 3 });
     fc.assert(
       fc.property(keys, fc.array(fc.nat()), (histories, order) => {
@@ -182,7 +182,7 @@ const OTHER_MACHINES: readonly (readonly [string, string, unknown])[] = [
 describe.each(OTHER_MACHINES)('watching a %s, %s', (model, _kind, of) => {
   const machine = of as Machine<never>;
 
-  it('names the first event that makes the prefix impossible', { timeout: 120_000 }, () => {
+  it('names the first event that makes the prefix impossible', () => {
     const histories = fc.oneof(
       historyOf(machine, { maxOps: 8, processes: 4, edited: true }),
       wildHistoryOf(machine, { maxOps: 8, processes: 4 }),
@@ -195,7 +195,7 @@ describe.each(OTHER_MACHINES)('watching a %s, %s', (model, _kind, of) => {
     );
   });
 
-  it('never blames a correct system', { timeout: 120_000 }, () => {
+  it('never blames a correct system', () => {
     const valid = historyOf(machine, { maxOps: 20, processes: 5, edited: false, spread: 5 });
     fc.assert(
       fc.property(valid, (ops) => reported(ops, model).at === -1),
@@ -217,7 +217,7 @@ function recurring(period: number): Machine<unknown> {
 }
 
 describe('values that are written again', () => {
-  it.each([6, 12, 20, 30])('are followed: period %d', { timeout: 120_000 }, (period) => {
+  it.each([6, 12, 20, 30])('are followed: period %d', (period) => {
     const histories = historyOf(recurring(period), { maxOps: 80, processes: 4, edited: true, spread: 2 });
     fc.assert(
       fc.property(histories, (ops) => {
@@ -257,7 +257,7 @@ describe('the limits of a monitor', () => {
     ['cas-register', registerService(5), { clients: 4, seed: 3, calls: 1000 }],
     ['counter', counterService, { clients: 4, seed: 3, calls: 1000 }],
     ['append-list', listService, { clients: 4, seed: 3, calls: 1000 }],
-  ])('let it follow a long history of one %s (%#)', { timeout: 120_000 }, (model, service, run) => {
+  ])('let it follow a long history of one %s (%#)', (model, service, run) => {
     expect(reported([...longRun(service, run)], model)).toEqual({ at: -1, givenUp: 0 });
   });
 

@@ -45,7 +45,7 @@ const scenarios: fc.Arbitrary<ScenarioOptions> = fc
     config: { q1, q2, maxPipeline, leaseMs, snapshotEvery },
   }));
 
-describe('simulated clusters', { timeout: 120_000 }, () => {
+describe('simulated clusters', () => {
   it('keep all invariants, stay linearizable, and converge and make progress after healing', () => {
     fc.assert(
       fc.property(scenarios, (options) => {

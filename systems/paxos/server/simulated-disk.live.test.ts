@@ -41,15 +41,11 @@ describe("a node's storage, crashing at any point", () => {
       { power: true, strains: true },
       ['a snapshot', 'a full disk', 'a disk that failed', 'bytes lost'],
     ],
-  ])(
-    '%s, loses nothing that was acknowledged, and starts again',
-    { timeout: 120_000 },
-    async (_, options, expected) => {
-      await holds(options, ['lost', 'refused', 'crashed'], expected);
-    },
-  );
+  ])('%s, loses nothing that was acknowledged, and starts again', async (_, options, expected) => {
+    await holds(options, ['lost', 'refused', 'crashed'], expected);
+  });
 
-  it('when corrupted, either keeps all data or refuses to start', { timeout: 120_000 }, async () => {
+  it('when corrupted, either keeps all data or refuses to start', async () => {
     await holds({ damage: true }, ['lost', 'crashed'], ['damage']);
   });
 
@@ -68,7 +64,7 @@ describe('bugs that disk faults expose', () => {
     ['compact-before-snapshot-durable', { bugs: ['compact-before-snapshot-durable'] }, ['lost', 'refused']],
     ['wal-truncate-on-bad-crc', { bugs: ['wal-truncate-on-bad-crc'], damage: true }, ['lost']],
     ['wal-no-crc', { bugs: ['wal-no-crc'], damage: true }, ['lost', 'crashed']],
-  ])('%s', { timeout: 120_000 }, async (_, options, kinds) => {
+  ])('%s', async (_, options, kinds) => {
     const found = async (seed: number): Promise<boolean> =>
       seed < 100 && (kinds.includes((await trial(seed, options)).kind) || (await found(seed + 1)));
     expect(await found(0)).toBe(true);
