@@ -79,6 +79,14 @@ async function test(cwd: string, verdict: 'valid' | 'invalid', flags: string) {
   return { output: all.replace(/\s+/g, ' '), results, stored };
 }
 
+async function monotonicReads(flags: string): Promise<void> {
+  const cwd = await withTemplate('postgres', (source) =>
+    source.replace(/^\/\/ (?=export const (promise|failover))/gm, ''),
+  );
+  const { stored } = await test(cwd, 'valid', `${COPY} ${flags} --workload register --time 4s`);
+  expect(stored('latest/results.json')).toContain('monotonic-reads');
+}
+
 describe.skipIf(obstacle !== undefined)(`a copy${skipped}`, { timeout: 300_000 }, () => {
   it('of etcd is valid without a client file', async () => {
     const { output } = await test(
@@ -90,16 +98,7 @@ describe.skipIf(obstacle !== undefined)(`a copy${skipped}`, { timeout: 300_000 }
     expect(output).toContain('Nodes: etcd1, etcd2, etcd3');
   });
 
-  it.each([
-    ['without', `${COPY} --nemesis pause`],
-    ['with', `${COPY} ${CLIENT} --nemesis partition/one-node`],
-  ])('of PostgreSQL has monotonic reads %s a client file', async (_, flags) => {
-    const cwd = await withTemplate('postgres', (source) =>
-      source.replace(/^\/\/ (?=export const (promise|failover))/gm, ''),
-    );
-    const { stored } = await test(cwd, 'valid', `${flags} --workload register --time 4s`);
-    expect(stored('latest/results.json')).toContain('monotonic-reads');
-  });
+  it('of PostgreSQL has monotonic reads without a client file', () => monotonicReads('--nemesis pause'));
 
   it('of Redis is valid with a client file and no faults', async () => {
     const { output } = await test(await withTemplate('redis'), 'valid', `${COPY} ${CLIENT} --nemesis none --time 2s`);
@@ -111,7 +110,8 @@ describe.skipIf(obstacle !== undefined)(`a copy${skipped}`, { timeout: 300_000 }
     expect(results.checkers.find(({ name }) => name === 'lost')?.valid).toBe(false);
   });
 
-  it('of a database from a plug-in needs no client file, and can be replayed', async () => {
+  // These two mostly wait for the engine, and neither has an election that a delay could disturb.
+  it.concurrent('of a database from a plug-in needs no client file, and can be replayed', async () => {
     const cwd = project('minikv', 'examples/plugins');
     // Every image of these tests has Node.js. The port is neither published nor exposed.
     const kv = {
@@ -127,7 +127,7 @@ describe.skipIf(obstacle !== undefined)(`a copy${skipped}`, { timeout: 300_000 }
     expect(replay.exitCode, replay.all).toBe(0);
   });
 
-  it('of an awkward project runs with the settings from init, and leaves the original alone', async () => {
+  it.concurrent('of an awkward project runs with the settings from init, and leaves the original alone', async () => {
     const cwd = project('awkward', 'tests/awkward-project');
     await using running = await original(cwd, 'db');
     const state = (): Promise<string> =>
@@ -145,6 +145,7 @@ describe.skipIf(obstacle !== undefined)(`a copy${skipped}`, { timeout: 300_000 }
     expect(output).toContain('Nodes: db, replica x2 (');
     expect(JSON.parse(stored('latest/plan.json'))).toMatchObject({ deployed: { database: { name: 'redis' } } });
     expect(output).toContain('Empty in the copy: ./data');
+    expect(stored('latest/results.json')).not.toContain('not complete after healing');
     expect(stored('latest/services/exporter-1.log')).toContain('yes');
     expect(await state()).toBe(before);
     // These files belong to root.
@@ -153,6 +154,9 @@ describe.skipIf(obstacle !== undefined)(`a copy${skipped}`, { timeout: 300_000 }
 });
 
 longerRuns(obstacle, () => {
+  it('copied PostgreSQL has monotonic reads with a client file', () =>
+    monotonicReads(`${CLIENT} --nemesis partition/one-node`));
+
   it('copied etcd is valid with a client file', async () => {
     await test(await withTemplate('etcd'), 'valid', `${COPY} ${CLIENT} --nemesis kill --time 4s`);
   });

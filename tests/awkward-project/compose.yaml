@@ -18,6 +18,8 @@ services:
     healthcheck: { test: redis-cli ping, interval: 1s, retries: 30 }
   replica:
     <<: *service
+    # When a container restarts, Docker gives its tmpfs the mode of the mount point, which only root can write to.
+    user: root
     command: >-
       redis-server --dir /srv/data --replicaof ${COMPOSE_PROJECT_NAME}-main 6379
       --requirepass ${REDIS_PASSWORD} --masterauth ${REDIS_PASSWORD}
