@@ -1,11 +1,11 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { namespaces } from '../clusters/local/namespaces/enclosure.js';
 import { faultline, scratchFolder } from './command.js';
 import { longerRuns } from './long-runs.js';
 
-const { folder } = scratchFolder();
+const scratch = scratchFolder().folder;
 
 function obstacleOf(): string | undefined {
   const support = namespaces.support();
@@ -19,9 +19,10 @@ const LISTS = '--workload list-append';
 const CALM = '--nemesis none';
 
 async function test(flags: string, seconds: number) {
+  const folder = mkdtempSync(join(scratch, 'results-'));
   const argv = ['--system', ...flags.split(' '), '--time', `${seconds}s`, '--results', folder];
   const { exitCode, stdout, stderr } = await faultline('test', ...argv);
-  return { exitCode, text: (stdout + stderr).replace(/\s+/g, ' ') };
+  return { exitCode, folder, text: (stdout + stderr).replace(/\s+/g, ' ') };
 }
 
 /** Runs ever longer until the anomaly shows, so that a slow machine only takes more time. */
@@ -34,24 +35,24 @@ async function finds(flags: string, anomaly: string, cure: string, seconds: numb
 }
 
 async function clears(flags: string, level: string, seconds: number): Promise<void> {
-  const { exitCode, text } = await test(flags, seconds);
+  const { exitCode, text, folder } = await test(flags, seconds);
   expect(exitCode, text).toBe(0);
   expect(JSON.parse(readFileSync(join(folder, 'latest/plan.json'), 'utf8'))).toMatchObject({ promise: level });
 }
 
+async function losesUpdates(nodes: number, level: string): Promise<void> {
+  const flags = `mariadb --nodes ${nodes} ${LISTS} ${CALM}`;
+  await finds(`${flags} -o snapshotIsolation=false`, 'lost update (G-single)', '-o snapshotIsolation=true', 3);
+  // Galera is known to lose an update in very rare cases, so this run is kept small.
+  await clears(`${flags} --rate 100`, level, 3);
+}
+
 describe.skipIf(obstacle !== undefined)(
   `transactions of the bundled databases${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`,
-  { timeout: 300_000 },
+  { timeout: 300_000, concurrent: true },
   () => {
-    it.each([
-      ['One MariaDB server', '--nodes 1', 'snapshot-isolation'],
-      ['Galera', '--nodes 3', 'strong-snapshot-isolation'],
-    ])('%s loses updates unless it has snapshot isolation', async (_, nodes, level) => {
-      const flags = `mariadb ${nodes} ${LISTS} ${CALM}`;
-      await finds(`${flags} -o snapshotIsolation=false`, 'lost update (G-single)', '-o snapshotIsolation=true', 3);
-      // Galera is known to lose an update in very rare cases, so this run is kept small.
-      await clears(`${flags} --rate 100`, level, 3);
-    });
+    it('One MariaDB server loses updates unless it has snapshot isolation', () =>
+      losesUpdates(1, 'snapshot-isolation'));
 
     it('PostgreSQL allows write skew unless the level is SERIALIZABLE', async () => {
       const flags = `postgres ${LISTS} ${CALM}`;
@@ -63,6 +64,8 @@ describe.skipIf(obstacle !== undefined)(
 );
 
 longerRuns(obstacle, () => {
+  it('Galera loses updates unless it has snapshot isolation', () => losesUpdates(3, 'strong-snapshot-isolation'));
+
   it('Galera serves stale reads unless transactions wait for their node', async () => {
     const flags = `mariadb ${LISTS} --nemesis disk/slow-fsync --promise strong-snapshot-isolation`;
     await finds(`${flags} -o syncWait=0`, 'stale read (G-single-realtime)', '-o syncWait=7', 15);

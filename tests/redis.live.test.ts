@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { engineObstacle } from '../clusters/docker/testing/engine.js';
+import { longerRuns } from './long-runs.js';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const results = mkdtempSync(join(tmpdir(), 'faultline-redis-'));
@@ -99,19 +100,16 @@ describe.skipIf(obstacle !== undefined)(
   },
 );
 
-describe.skipIf(noEngine !== undefined)(
-  `Redis in containers${noEngine === undefined ? '' : ` (skipped: ${noEngine})`}`,
-  () => {
-    beforeAll(async () => {
-      await execa(process.execPath, ['bin/faultline.js', 'image', 'build', '--offline', '--system', 'redis'], {
-        cwd: ROOT,
-      });
-    }, 600_000);
+longerRuns(noEngine, () => {
+  beforeAll(async () => {
+    await execa(process.execPath, ['bin/faultline.js', 'image', 'build', '--offline', '--system', 'redis'], {
+      cwd: ROOT,
+    });
+  }, 600_000);
 
-    it('loses writes in the same way, and no program crashes', async () => {
-      const run = await test('containers', '--cluster', 'docker', ...CUT, ...PATIENT);
-      expectLoss(run);
-      expect(run.results.nodes.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);
-    }, 160_000);
-  },
-);
+  it('Redis in containers loses writes in the same way, and no program crashes', async () => {
+    const run = await test('containers', '--cluster', 'docker', ...CUT, ...PATIENT);
+    expectLoss(run);
+    expect(run.results.nodes.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);
+  }, 160_000);
+});
