@@ -217,6 +217,8 @@ describe('kill and pause', () => {
   });
 
   it('wait for a node to come back if the other fault holds them all', async () => {
+    // The node may be paused before it answers, and the kill then waits for it until this limit.
+    Object.assign(test.run.system, { startMs: 1000 });
     await kill.start({ kind: 'all', order: ORDER });
     const paused = pause.start({ kind: 'one', order: ORDER });
     await kill.stop();

@@ -34,7 +34,7 @@ async function test(context: TestContext, system: keyof typeof PROGRAMS, flags: 
   return (stdout + stderr).replaceAll(/\s+/g, ' ');
 }
 
-describe('a power failure', { timeout: 300_000 }, () => {
+describe.concurrent('a power failure', { timeout: 300_000 }, () => {
   it('costs Redis the last second of writes by default', async (context) => {
     const output = await test(context, 'redis', '--nodes 1 --nemesis power', EXIT.invalid);
     context.expect(output).toContain('with appendfsync everysec, Redis may lose the last second of writes; use -o');

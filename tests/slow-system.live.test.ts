@@ -152,13 +152,14 @@ describe('a slow system', () => {
   }, 90_000);
 
   it.concurrent('gets a warning from doctor if it names its leader too slowly', async () => {
-    const { text } = await faultline('doctor', 'unaware', 'status=700');
+    const [{ text }, quick] = await Promise.all([
+      faultline('doctor', 'unaware', 'status=700'),
+      faultline('doctor', 'unaware', 'status=0', '--verbose'),
+    ]);
     expect(text).toContain(
       'FAILED leader unaware did not report its leader within 500 ms (raise statusMs in the adapter',
     );
-    expect((await faultline('doctor', 'unaware', 'status=0', '--verbose')).text).toMatch(
-      /ok leader the system reports n[12] as the leader/,
-    );
+    expect(quick.text).toMatch(/ok leader the system reports n[12] as the leader/);
   }, 90_000);
 
   it('gets one warning if its status is too slow', async () => {
