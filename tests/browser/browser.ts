@@ -62,8 +62,9 @@ export async function axeSerious(page: Page): Promise<readonly string[]> {
     });
 }
 
-/** Saves a full-page screenshot as results/screenshots/<name>.png, which git ignores. */
+/** With SCREENSHOTS=1, saves a full-page screenshot as results/screenshots/<name>.png, which git ignores. */
 export async function screenshot(page: Page, name: string): Promise<void> {
+  if (process.env['SCREENSHOTS'] !== '1') return;
   mkdirSync(SCREENSHOTS, { recursive: true });
   await page.screenshot({ path: join(SCREENSHOTS, `${name}.png`), fullPage: true });
 }
