@@ -86,6 +86,12 @@ export const COMMANDS: readonly CommandRow[] = [
     load: async () => (await import('./collect.js')).collectCommand,
   },
   {
+    name: 'worker',
+    usage: '[options]',
+    summary: 'help with the searches that test --queue shares through Redis, Valkey or PostgreSQL',
+    load: async () => (await import('./worker.js')).workerCommand,
+  },
+  {
     name: 'serve',
     usage: '[options]',
     summary: 'browse stored and running tests, with trends and comparisons, in a web browser',

@@ -18,7 +18,7 @@ export function configureHelp(command: Command, context: CliContext): void {
     .configureOutput({
       writeOut: (text) => context.out(text),
       writeErr: (text) => context.err(text),
-      outputError: (text, write) => write(wrapMessage(text, messageWidth(context))),
+      outputError: (text, write) => write(wrapMessage(withoutUrls(text), messageWidth(context))),
     })
     .configureHelp({
       ...(command.parent === null ? { subcommandTerm } : {}),
@@ -28,6 +28,11 @@ export function configureHelp(command: Command, context: CliContext): void {
     });
   if (command.parent === null) command.addHelpText('after', wrapMessage(EPILOGUE, width));
   for (const subcommand of command.commands) configureHelp(subcommand, context);
+}
+
+/** The parser quotes a misspelled option with its value, which may be the URL of a queue with its password. */
+function withoutUrls(text: string): string {
+  return text.replace(/(?<=\b(?:rediss?|postgres(?:ql)?):\/\/).*(?=')/gi, '***');
 }
 
 /** The left column of the help. It comes from the table, because the commands are not loaded. */

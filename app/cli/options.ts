@@ -20,6 +20,10 @@ export function commandWith(name: string, table: OptionTable): Command {
   return command;
 }
 
+export function withConfig(command: Command): Command {
+  return command.option('--config <file>', 'read options from this JSON file (default: faultline.json, if present)');
+}
+
 /** Joins the values of a repeated option. */
 function joined(value: string, previous: string | undefined): string {
   return previous === undefined ? value : `${previous},${value}`;
@@ -30,6 +34,7 @@ export function unknownVariables(table: OptionTable, context: CliContext): reado
   const known = new Set([
     ...Object.values(table).map(optionVariable),
     'FAULTLINE_DEBUG',
+    'FAULTLINE_IDLE',
     'FAULTLINE_RUN',
     'FAULTLINE_NODE',
     'FAULTLINE_INSIDE',

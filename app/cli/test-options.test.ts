@@ -69,6 +69,8 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   name: ['nightly'],
   suite: ['nightly.yaml'],
   shard: ['2/3'],
+  queue: ['redis://127.0.0.1:1'],
+  workerTimeout: ['10s'],
   keepData: [true],
   keepRunning: [true],
   about: ['disks', { cluster: 'sim' }],

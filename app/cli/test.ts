@@ -26,7 +26,7 @@ import { runnableCommand } from '../shared/invocation.js';
 import { loadOptions, type OptionSources } from '../shared/load-options.js';
 import { plural } from '../shared/text.js';
 import { lookForLeftovers } from './leftovers.js';
-import { commandWith, unknownVariables } from './options.js';
+import { commandWith, unknownVariables, withConfig } from './options.js';
 import { planText } from './show-plan.js';
 
 /** The flags as parsed by Commander, including `config`, the path of a configuration file. */
@@ -37,8 +37,14 @@ export function testCommand(context: CliContext, done: (code: number) => void): 
   return withConfig(commandWith('test', TEST_OPTIONS)).action(async (written: Flags) => {
     const flags = withOwnShard(written, context);
     const options = optionsOf(flags, context);
+    // A variable or a file may name the queue for many commands, of which only some run a suite.
+    if (flags['queue'] && options.suite === undefined)
+      throw usageError('--queue needs --suite', 'Workers read what to test from a suite; faultline init writes one.');
     const batch = await batchOf(options, flags, context);
-    done(await (options.dryRun === true ? showBatch(batch, context) : runBatch(batch, context)));
+    if (options.dryRun === true) return done(await showBatch(batch, context));
+    if (!options.queue || !batch.isSuite) return done(await runBatch(batch, context));
+    const { runCampaign } = await import('../batch/queue/campaign.js');
+    done(await runCampaign(batch, sourcesOf(flags, context).configFile, context));
   });
 }
 
@@ -48,10 +54,6 @@ export function planCommand(context: CliContext, done: (code: number) => void): 
     const flags = withOwnShard(written, context);
     done(await showBatch(await batchOf({ ...optionsOf(flags, context), dryRun: true }, flags, context), context));
   });
-}
-
-function withConfig(command: Command): Command {
-  return command.option('--config <file>', 'read options from this JSON file (default: faultline.json, if present)');
 }
 
 function sourcesOf({ config, ...flags }: Flags, { environment }: CliContext): OptionSources {
@@ -91,7 +93,8 @@ async function batchOf(requested: TestOptions, flags: Flags, context: CliContext
   const common = {
     options,
     seed,
-    argv: Object.entries(flags).map(([name, value]) => `${name}=${String(value)}`),
+    // The URL of the queue may hold a password.
+    argv: Object.entries(flags).flatMap(([name, value]) => (name === 'queue' ? [] : `${name}=${String(value)}`)),
     command: batchCommand(sourcesOf(flags, context), seed),
   };
   const examine = examiner(context);

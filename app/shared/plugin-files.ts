@@ -11,6 +11,10 @@ export function notePluginFile(name: string, path: string): void {
   files.set(name, realpathSync(path));
 }
 
+export function pluginFiles(): readonly string[] {
+  return [...files.values()];
+}
+
 /** The `--plugin` flags that a suggested command needs, each with a leading space. */
 export function pluginFlags(names: readonly string[] = [...files.keys()]): string {
   return names.map((name) => ` --plugin ${shellWord(portablePath(name))}`).join('');

@@ -246,6 +246,19 @@ export const TEST_OPTIONS = {
     parse: shard,
     repeatIn: 'batch',
   },
+  queue: {
+    flag: '--queue <url>',
+    help: "share a suite's searches with the workers of this Redis, Valkey or PostgreSQL server",
+    parse: text,
+    repeatIn: 'none',
+  },
+  workerTimeout: {
+    flag: '--worker-timeout <duration>',
+    help: "how long a worker may be silent before others get its chunks; the queue's server may be away 4 times as long",
+    defaultText: '30s',
+    parse: timeSpan(1000).parse,
+    repeatIn: 'none',
+  },
   keepData: {
     flag: '--keep-data',
     help: "keep the nodes' data folders even if the run is valid",

@@ -1,4 +1,4 @@
-/** The part of the pg package that the driver uses. The package includes no types. */
+/** The part of the pg package that faultline uses. The package includes no types. */
 declare module 'pg' {
   export class Client {
     constructor(config: object);
@@ -13,5 +13,13 @@ declare module 'pg' {
       readonly rowCount: number | null;
       readonly command: string;
     }>;
+  }
+
+  export class Pool {
+    constructor(config: object);
+    on(event: 'error', listener: () => void): this;
+    on(event: 'connect', listener: (client: Client) => void): this;
+    connect(): Promise<import('bullmq').PgPoolClient>;
+    end(): Promise<void>;
   }
 }

@@ -108,7 +108,7 @@ export async function planSuite(
 }
 
 /** Whether a workload of the entry knows its promise. An entry with other mistakes is reported later. */
-function usesPromise({ options }: Draft): boolean {
+export function usesPromise({ options }: Draft): boolean {
   try {
     return options.promise !== undefined && workloadsOf(options).some((name) => askedPromise(options.promise, name));
   } catch {
