@@ -74,7 +74,7 @@ describe.each(DAMAGES)('a file with %s', (_, change, problem) => {
     expect([out, err]).toEqual([expect.stringMatching(/\nunreadable .*suite\/run/), expect.stringMatching(problem)]);
     expect((await command('list', '--results', root, '--json')).out).toContain('"verdict":"unreadable"');
     const { damaged } = new RunCatalog(root).list();
-    expect(trendsPage([], {}, () => undefined, Boolean, damaged)).toMatch(problem);
+    expect(trendsPage({ runs: [], history: [], damaged }, {}, Boolean)).toMatch(problem);
   });
 });
 

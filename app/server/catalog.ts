@@ -1,8 +1,9 @@
 import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { FILES } from '../store/run-folder.js';
-import { INDEX_FILE, parseRows, storedRuns, type DamagedRun } from '../store/run-index.js';
+import { INDEX_FILE, oldestFirst, parseRows, rowFromFiles, runFolders, type DamagedRun } from '../store/run-index.js';
 import type { RunRow } from '../store/run-row.js';
+import { defined } from '../shared/defined.js';
 import { controllerOf, goesOn, type Controller } from './controller.js';
 import { readRunFiles } from './run-files.js';
 import { stateOf, type ListedRun } from './state.js';
@@ -16,16 +17,16 @@ export interface Listing {
 }
 
 /**
- * Caches the runs of a results folder. Each listing reads only new index lines and the files of runs that are new or
- * had no results. A finished run never changes.
+ * The runs of a results folder. Each listing reads the names of the folders, new index lines, and the files of runs
+ * that are new or had no results. A finished run never changes, so all listings share its object.
  */
 export class RunCatalog {
   readonly root: string;
-  readonly #rows = new Map<string, RunRow>();
+  /** By folder, in the order of the last listing, which makes the next one cheap to sort. */
+  #runs = new Map<string, ListedRun>();
   readonly #controllers = new Map<string, Controller | undefined>();
-  readonly #lengths = new WeakMap<RunRow, number | undefined>();
-  /** The index's rows of suite entries. They outlive their folders. */
-  readonly #remembered = new Map<string, RunRow>();
+  /** The folders of the index's rows of suite entries. These runs outlive their folders. */
+  readonly #remembered = new Set<string>();
   #indexed = 0;
   #indexInode = 0;
 
@@ -35,33 +36,48 @@ export class RunCatalog {
 
   list(): Listing {
     this.#readIndex();
-    const unfinished = [...this.#rows.values()].filter(({ verdict }) => verdict === 'unfinished');
-    for (const { dir } of unfinished) if (existsSync(join(this.root, dir, FILES.results))) this.#rows.delete(dir);
-    const { rows, damaged } = storedRuns(this.root, this.#rows);
-    this.#rows.clear();
-    for (const row of rows) this.#rows.set(row.dir, row);
-    const runs = rows.map((row) => ({
-      ...row,
-      state: stateOf(row, row.verdict === 'unfinished' && this.#goesOn(row.dir)),
-    }));
-    const earlier = [...this.#remembered.values()]
-      .filter(({ dir }) => !this.#rows.has(dir))
-      .map((row) => ({ ...row, state: stateOf(row), isGone: true }));
-    const history = [...earlier, ...runs].sort((a, b) => Number(a.started > b.started) - Number(a.started < b.started));
-    return { runs, history, damaged };
+    const damaged: DamagedRun[] = [];
+    const present = new Set(runFolders(this.root).map((dir) => this.#runIn(dir, damaged)));
+    for (const run of this.#runs.values()) {
+      if (present.has(run)) continue;
+      if (!this.#remembered.has(run.dir)) this.#runs.delete(run.dir);
+      else if (run.isGone !== true) this.#keep(run, { state: stateOf(run), isGone: true });
+    }
+    const unsorted = [...this.#runs.values()];
+    const history = unsorted.toSorted(oldestFirst);
+    if (history.some((run, i) => run !== unsorted[i])) this.#runs = new Map(history.map((run) => [run.dir, run]));
+    return { runs: history.filter(({ isGone }) => isGone !== true), history, damaged };
   }
 
-  /** The length of a run's load phase in milliseconds; undefined if it did not run for its planned time. */
-  lengthOf({ dir, loadMs }: RunRow): number | undefined {
-    if (loadMs !== undefined) return loadMs;
-    // Older versions did not put the length into the index.
-    const row = this.#rows.get(dir);
-    if (row === undefined || row.verdict === 'unfinished' || row.interrupted === true) return undefined;
-    if (!this.#lengths.has(row)) {
-      const { plan, results } = readRunFiles(join(this.root, dir));
-      this.#lengths.set(row, results?.endedEarly === undefined ? plan?.timeMs : undefined);
+  /** The run in a folder that exists, as it is now. */
+  #runIn(dir: string, damaged: DamagedRun[]): ListedRun | undefined {
+    let run = this.#runs.get(dir);
+    const isJudged = run?.verdict === 'unfinished' && existsSync(join(this.root, dir, FILES.results));
+    if (run === undefined || run.isGone === true || isJudged) {
+      const row = rowFromFiles(this.root, dir, damaged);
+      run = row && this.#add(row);
     }
-    return this.#lengths.get(row);
+    if (run?.verdict !== 'unfinished' || run.crashed === true) return run;
+    const state = stateOf(run, this.#goesOn(dir));
+    return state === run.state ? run : this.#keep(run, { state });
+  }
+
+  #add(row: RunRow): ListedRun {
+    return this.#keep(row, { state: stateOf(row), ...defined({ loadMs: row.loadMs ?? this.#lengthOf(row) }) });
+  }
+
+  #keep(row: RunRow, changes: Pick<ListedRun, 'state' | 'isGone' | 'loadMs'>): ListedRun {
+    // Copies that are made with a spread are slow to read, and every page passes over all runs.
+    const run = Object.assign({}, row, changes);
+    this.#runs.set(run.dir, run);
+    return run;
+  }
+
+  /** Older versions did not put the length of the load phase into the index. */
+  #lengthOf({ dir, verdict, interrupted }: RunRow): number | undefined {
+    if (verdict === 'unfinished' || interrupted === true || !existsSync(join(this.root, dir))) return undefined;
+    const { plan, results } = readRunFiles(join(this.root, dir));
+    return results?.endedEarly === undefined ? plan?.timeMs : undefined;
   }
 
   #goesOn(dir: string): boolean {
@@ -82,9 +98,9 @@ export class RunCatalog {
       const text = readFrom(path, this.#indexed, size);
       // Text after the last newline is still incomplete.
       const end = text.lastIndexOf(0x0a) + 1;
-      for (const row of parseRows(text.toString('utf8', 0, end))) {
-        this.#rows.set(row.dir, row);
-        if (row.entry !== undefined) this.#remembered.set(row.dir, row);
+      for (const row of parseRows(text.subarray(0, end))) {
+        this.#add(row);
+        if (row.entry !== undefined) this.#remembered.add(row.dir);
       }
       this.#indexed += end;
     } catch {

@@ -58,7 +58,7 @@ export function queryUrl({ text, chosen, sort, descending, page }: RunQuery): st
   return parameters.size === 0 ? '/' : `/?${parameters.toString()}`;
 }
 
-/** Filters and sorts the runs, without paging. */
+/** Filters and sorts the runs, without paging. They are given oldest first; among equals, the newest comes first. */
 export function select(
   runs: readonly ListedRun[],
   { text, chosen, sort, descending }: Omit<RunQuery, 'page'>,
@@ -67,21 +67,19 @@ export function select(
     .toLowerCase()
     .split(/\s+/)
     .filter((word) => word !== '');
+  const filters = CHOICE_NAMES.flatMap((name) => {
+    const [valuesOf, value] = [CHOICES[name], chosen[name]];
+    return value === undefined ? [] : (run: ListedRun) => valuesOf(run).includes(value);
+  });
   const found = runs.filter(
-    (run) =>
-      CHOICE_NAMES.every((name) => chosen[name] === undefined || CHOICES[name](run).includes(chosen[name])) &&
-      (words.length === 0 || hasWords(run, words)),
+    (run) => filters.every((fits) => fits(run)) && (words.length === 0 || hasWords(run, words)),
   );
   const column = RUN_COLUMNS.find(({ id }) => id === sort);
   if (column === undefined) return found;
-  const valued = found.map((run) => ({ run, value: column.value(run) }));
-  return valued
-    .sort(
-      (a, b) =>
-        compare(a.value, b.value, descending) ||
-        compare(a.run.started, b.run.started, true) ||
-        compare(a.run.dir, b.run.dir, true),
-    )
+  return found
+    .reverse()
+    .map((run) => ({ run, value: column.value(run) }))
+    .sort((a, b) => compare(a.value, b.value, descending))
     .map(({ run }) => run);
 }
 

@@ -29,8 +29,8 @@ export function seriesName({ entry, system, cluster, workload, nemeses, bugs }: 
 
 /** All series, in order of suite and name. */
 export function seriesOf(runs: readonly ListedRun[]): readonly Series[] {
-  return [...groupBy(runs, (run) => JSON.stringify([run.suite, seriesName(run)])).values()]
-    .map((group) => ({ suite: group[0].suite, name: seriesName(group[0]), runs: group }))
+  return [...groupBy(runs, ({ suite }) => suite)]
+    .flatMap(([suite, ofSuite]) => [...groupBy(ofSuite, seriesName)].map(([name, runs]) => ({ suite, name, runs })))
     .sort((a, b) => order(a.suite, b.suite) || order(a.name, b.name));
 }
 
@@ -52,8 +52,8 @@ export function flakyOf({ runs }: Pick<Series, 'runs'>): readonly Flaky[] {
       verdict === 'unfinished' || interrupted === true ? undefined : revision,
     ),
   ]
-    .flatMap(([revision, group]) => (revision === undefined ? [] : { revision, runs: group }))
-    .filter((group) => new Set(group.runs.map(({ state }) => state)).size > 1);
+    .filter(([, group]) => group.some(({ state }) => state !== group[0].state))
+    .flatMap(([revision, group]) => (revision === undefined ? [] : { revision, runs: group }));
 }
 
 /** Counts runs by state, such as `38 valid, 1 stuck`. */

@@ -9,7 +9,7 @@ const MIN_CHANGE = 0.1;
 
 /** The value below which the share `q` of all values lies. Null if there are none. */
 export function quantile(values: readonly number[], q: number): number | null {
-  return Float64Array.from(values).sort()[Math.floor(q * values.length)] ?? null;
+  return new Float64Array(values).sort()[Math.floor(q * values.length)] ?? null;
 }
 
 /** The range of the values without their outliers. */

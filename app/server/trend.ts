@@ -33,12 +33,9 @@ export interface TrendGroup {
   readonly trends: readonly Trend[];
 }
 
-/** The length of a run's load phase in milliseconds; undefined if it did not run for its planned time. */
-export type LengthOf = (run: ListedRun) => number | undefined;
-
 /** Groups runs by their length. The group with the latest run comes first. */
-export function trendGroups(runs: readonly ListedRun[], lengthOf: LengthOf): readonly TrendGroup[] {
-  return [...groupBy(runs.toReversed(), lengthOf)].flatMap(([lengthMs, latestFirst]) => {
+export function trendGroups(runs: readonly ListedRun[]): readonly TrendGroup[] {
+  return [...groupBy(runs.toReversed(), ({ loadMs }) => loadMs)].flatMap(([lengthMs, latestFirst]) => {
     if (lengthMs === undefined) return [];
     const group = latestFirst.toReversed();
     return { lengthMs, runs: group, trends: Object.values(FIGURES).map((figure) => trendOf(figure, group)) };

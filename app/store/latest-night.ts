@@ -1,6 +1,7 @@
 import { EXIT } from '../../src/errors.js';
-import { readRecord, recordFiles } from './batch-record.js';
-import type { RunRow } from './run-row.js';
+import { defined } from '../shared/defined.js';
+import { readRecord, recordFiles, type BatchRecord } from './batch-record.js';
+import { byStart, type RunRow } from './run-row.js';
 
 /** Shards that are further apart than this belong to different nights, unless a pipeline number connects them. */
 export const MAX_GAP_MS = 12 * 3600 * 1000;
@@ -25,12 +26,42 @@ export function latestNight<Run extends Pick<RunRow, 'batch' | 'revision' | 'sta
   return runs.filter(({ batch }) => batches.has(batch));
 }
 
-/** Whether a command of the suite's latest night has not finished. A killed search leaves no run that shows this. */
-export function isNightIncomplete(root: string, suite: string): boolean {
-  const records = recordFiles(root)
-    .flatMap((file) => readRecord(file) ?? [])
-    .filter((record) => record.suite === suite)
-    .map((record) => ({ ...record, batch: record.id }))
-    .sort((a, b) => a.started.localeCompare(b.started));
-  return latestNight(records).some(({ exitCode }) => exitCode === undefined || exitCode === EXIT.interrupted);
+/** What a record says about its night. */
+interface RecordedBatch extends Pick<BatchRecord, 'suite' | 'revision' | 'started'> {
+  readonly file: string;
+  readonly batch: string;
+  readonly isComplete: boolean;
+}
+
+/** The batch records of a results folder. A record is read again only while it keeps a night incomplete. */
+export class RecordedBatches {
+  readonly #root: string;
+  readonly #known = new Map<string, RecordedBatch>();
+
+  constructor(root: string) {
+    this.#root = root;
+    this.#all();
+  }
+
+  /** Whether a command of the suite's latest night has not finished. A killed search leaves no run that shows this. */
+  isIncomplete(suite: string): boolean {
+    const batches = this.#all()
+      .filter((batch) => batch.suite === suite)
+      .sort(byStart);
+    return latestNight(batches).some(({ file, isComplete }) => !isComplete && this.#read(file)?.isComplete === false);
+  }
+
+  #all(): readonly RecordedBatch[] {
+    return recordFiles(this.#root).flatMap((file) => this.#known.get(file) ?? this.#read(file) ?? []);
+  }
+
+  #read(file: string): RecordedBatch | undefined {
+    const record = readRecord(file);
+    if (record === undefined) return undefined;
+    const { id, suite, revision, started, exitCode } = record;
+    const isComplete = exitCode !== undefined && exitCode !== EXIT.interrupted;
+    const batch = { file, batch: id, suite, started, isComplete, ...defined({ revision }) };
+    this.#known.set(file, batch);
+    return batch;
+  }
 }

@@ -12,7 +12,7 @@ import {
 import { join } from 'node:path';
 import { hintOf, messageOf } from '../../src/errors.js';
 import { isRunFolder, RunFolder } from './run-folder.js';
-import { rowOf, runRowSchema, type RunRow } from './run-row.js';
+import { byStart, rowOf, runRowSchema, type RunRow } from './run-row.js';
 
 /**
  * The index of a results folder has a row for each finished or crashed run, even if the run's folder is gone. A run
@@ -22,6 +22,7 @@ export const INDEX_FILE = 'index.ndjson';
 
 /** The format number in each row. A row without it has format 1. */
 const INDEX_FORMAT = 1;
+const NEWLINE = 0x0a;
 
 /** A line of any format. Only the row of a run has a `dir`. */
 export interface IndexLine {
@@ -77,56 +78,71 @@ export interface StoredRuns {
  */
 export function storedRuns(root: string, known: ReadonlyMap<string, RunRow> = readIndex(root)): StoredRuns {
   const damaged: DamagedRun[] = [];
-  const rows = runFolders(root).flatMap((dir): readonly RunRow[] => {
-    const row = known.get(dir);
-    if (row !== undefined) return [row];
-    try {
-      return isRunFolder(join(root, dir)) ? [rowOf(RunFolder.open(join(root, dir)), root)] : [];
-    } catch (error) {
-      damaged.push({ dir, message: messageOf(error), hint: hintOf(error) });
-      return [];
-    }
-  });
-  return {
-    rows: rows.sort((a, b) => (a.started < b.started ? -1 : a.started > b.started ? 1 : a.dir < b.dir ? -1 : 1)),
-    damaged,
-  };
+  const rows = runFolders(root).flatMap((dir) => known.get(dir) ?? rowFromFiles(root, dir, damaged) ?? []);
+  return { rows: rows.sort(oldestFirst), damaged };
+}
+
+/** Undefined if the folder holds no run, or a damaged one, which is added to `damaged`. */
+export function rowFromFiles(root: string, dir: string, damaged: DamagedRun[]): RunRow | undefined {
+  try {
+    return isRunFolder(join(root, dir)) ? rowOf(RunFolder.open(join(root, dir)), root) : undefined;
+  } catch (error) {
+    damaged.push({ dir, message: messageOf(error), hint: hintOf(error) });
+    return undefined;
+  }
+}
+
+export function oldestFirst(a: RunRow, b: RunRow): number {
+  return byStart(a, b) || (a.dir < b.dir ? -1 : 1);
 }
 
 /** Returns the rows of the index by folder. Torn lines and other formats are skipped. */
 export function readIndex(root: string): ReadonlyMap<string, RunRow> {
-  return new Map(rowsOf(indexLines(root)).map((row) => [row.dir, row]));
+  return new Map(parseRows(indexBytes(root)).map((row) => [row.dir, row]));
 }
 
 export function indexRows(root: string): readonly RunRow[] {
   return [...readIndex(root).values()];
 }
 
-/** All whole lines of the index. */
-export function indexLines(root: string): readonly IndexLine[] {
+/** All whole lines of the index. With `field`, only those that have it, which saves parsing the others. */
+export function indexLines(root: string, field?: string): readonly IndexLine[] {
+  const lines = [...parseLines(indexBytes(root), field === undefined ? undefined : JSON.stringify(field))];
+  return field === undefined ? lines : lines.filter((line) => field in line);
+}
+
+/** Parses a part of the index, which must start at the beginning of a line. */
+export function parseRows(bytes: Buffer): readonly RunRow[] {
+  const rows: RunRow[] = [];
+  for (const line of parseLines(bytes)) {
+    const row = (line.format ?? 1) === INDEX_FORMAT ? runRowSchema.safeParse(line).data : undefined;
+    if (row !== undefined) rows.push(row);
+  }
+  return rows;
+}
+
+function indexBytes(root: string): Buffer {
   const path = join(root, INDEX_FILE);
-  return existsSync(path) ? parseLines(readFileSync(path, 'utf8')) : [];
+  return existsSync(path) ? readFileSync(path) : Buffer.alloc(0);
 }
 
-/** Parses index text, which must start at the beginning of a line. */
-export function parseRows(text: string): readonly RunRow[] {
-  return rowsOf(parseLines(text));
+/** Decodes one line at a time, because an index can be longer than the longest string. */
+function* parseLines(bytes: Buffer, containing = '{'): Generator<IndexLine> {
+  for (let at = bytes.indexOf(containing); at >= 0;) {
+    const newline = bytes.indexOf(NEWLINE, at);
+    const end = newline < 0 ? bytes.length : newline;
+    const line = parseLine(bytes.toString('utf8', bytes.lastIndexOf(NEWLINE, at) + 1, end).trim());
+    if (line !== undefined) yield line;
+    at = bytes.indexOf(containing, end);
+  }
 }
 
-function rowsOf(lines: readonly IndexLine[]): readonly RunRow[] {
-  return lines.flatMap((line) =>
-    (line.format ?? 1) === INDEX_FORMAT ? (runRowSchema.safeParse(line).data ?? []) : [],
-  );
-}
-
-function parseLines(text: string): readonly IndexLine[] {
-  return text.split('\n').flatMap((line) => {
-    try {
-      return line.trimStart().startsWith('{') ? [JSON.parse(line.trim()) as IndexLine] : [];
-    } catch {
-      return [];
-    }
-  });
+function parseLine(text: string): IndexLine | undefined {
+  try {
+    return text.startsWith('{') ? (JSON.parse(text) as IndexLine) : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 /** Returns `<suite>/<run>` for every folder two levels down, skipping links such as `latest`. */

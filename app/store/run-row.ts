@@ -52,6 +52,11 @@ export function verdictWord({ verdict, kind, crashed }: Pick<RunRow, 'verdict' |
   return verdict === 'invalid' && kind === 'liveness' ? 'stuck' : verdict;
 }
 
+/** Sorts runs, oldest first. */
+export function byStart(a: Pick<RunRow, 'started'>, b: Pick<RunRow, 'started'>): number {
+  return a.started < b.started ? -1 : a.started > b.started ? 1 : 0;
+}
+
 /** The row of a stored run, read from its files. Throws FaultlineError `stored-file` if they are damaged. */
 export function rowOf(folder: RunFolder, root: string): RunRow {
   const run = folder.has(FILES.run) ? folder.run() : undefined;

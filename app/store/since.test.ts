@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { RunRow } from './run-row.js';
-import { revisionOf, sinceText } from './since.js';
+import { revisionOf, sinceText, sinceTextsAt } from './since.js';
 
 const VERDICTS: Record<string, Partial<RunRow>> = {
   '+': { verdict: 'valid' },
@@ -32,6 +32,8 @@ it.each([
     );
   expect(sinceText(rows.toReversed(), 's', 'e')).toBe(text);
   expect(sinceText(rows, 's', 'another')).toBeUndefined();
+  const texts = sinceTextsAt(rows.toReversed(), rows);
+  expect(rows.map((row) => texts.get(row))).toEqual(rows.map((_, i) => sinceText(rows.slice(0, i + 1), 's', 'e')));
 });
 
 it.each([

@@ -1,4 +1,4 @@
-import { verdictWord, type RunRow } from './run-row.js';
+import { byStart, verdictWord, type RunRow } from './run-row.js';
 
 /** Where the verdict of a test last changed. */
 export interface Turn<Row extends RunRow> {
@@ -10,51 +10,75 @@ export interface Turn<Row extends RunRow> {
 }
 
 /** Finds the last change between valid, invalid and crashed in the runs of one test, given oldest first. */
-export function lastTurn<Row extends RunRow>(all: readonly Row[]): Turn<Row> | undefined {
-  const runs = all.filter((run) => hasVerdict(run) || run.crashed === true);
-  const [turn, outage] = [revisionTurn(runs), outageTurn(runs)];
-  if (outage?.after.crashed === true) return outage;
-  const isStale = turn === undefined || (turn.after.verdict === 'valid' && !turn.isNew);
-  return isStale && outage?.isNew === true && outage.after.verdict === 'valid' ? outage : turn;
+export function lastTurn<Row extends RunRow>(runs: readonly Row[]): Turn<Row> | undefined {
+  const verdicts = new Verdicts<Row>();
+  for (const run of runs) verdicts.add(run);
+  return verdicts.lastTurn();
+}
+
+/** Follows the runs of one test, oldest first, so that one pass finds the last turn as of any run. */
+class Verdicts<Row extends RunRow> {
+  /** The run that stands for each revision. One that is tested again, as after a rollback, moves to the end. */
+  readonly #revisions: (Row | undefined)[] = [];
+  readonly #places = new Map<string, number>();
+  readonly #judgedBatches = new Set<string | undefined>();
+  #last: Row | undefined;
+  #crashChange: Omit<Turn<Row>, 'isNew'> | undefined;
+
+  /**
+   * A revision is invalid if any of its runs is, because a later valid run does not undo a proof. Without revisions,
+   * the runs of one command count together.
+   */
+  add(run: Row): void {
+    if (hasVerdict(run)) this.#judgedBatches.add(run.batch);
+    else if (run.crashed !== true) return;
+    if (this.#last && this.#last.crashed !== run.crashed) this.#crashChange = { before: this.#last, after: run };
+    this.#last = run;
+    const key = run.revision ?? run.batch ?? run.dir;
+    const place = this.#places.get(key) ?? this.#revisions.length;
+    const known = this.#revisions[place];
+    if (known !== undefined) this.#revisions[place] = undefined;
+    this.#places.set(key, this.#revisions.length);
+    this.#revisions.push(known !== undefined && (known.verdict === 'invalid' || !hasVerdict(run)) ? known : run);
+  }
+
+  lastTurn(): Turn<Row> | undefined {
+    const [turn, outage] = [this.#revisionTurn(), this.#outageTurn()];
+    if (outage?.after.crashed === true) return outage;
+    const isStale = turn === undefined || (turn.after.verdict === 'valid' && !turn.isNew);
+    return isStale && outage?.isNew === true && outage.after.verdict === 'valid' ? outage : turn;
+  }
+
+  /**
+   * Where whole commands last began or ceased to crash. That needs no new revision: an image may change, or a secret. A
+   * crash among other verdicts is no outage.
+   */
+  #outageTurn(): Turn<Row> | undefined {
+    if (this.#crashChange === undefined) return undefined;
+    const { before, after } = this.#crashChange;
+    const crash = before.crashed === true ? before : after;
+    return this.#judgedBatches.has(crash.batch)
+      ? undefined
+      : { before, after, isNew: after.batch === this.#last?.batch };
+  }
+
+  #revisionTurn(): Turn<Row> | undefined {
+    const latest = this.#revisions.at(-1);
+    if (latest === undefined) return undefined;
+    let after = latest;
+    for (let i = this.#revisions.length - 2; i >= 0; i--) {
+      const before = this.#revisions[i];
+      // A revision whose runs all crashed matters only until a later one has a verdict.
+      if (before === undefined || (before.crashed === true && latest.crashed !== true)) continue;
+      if (before.verdict !== latest.verdict) return { before, after, isNew: after === latest };
+      after = before;
+    }
+    return undefined;
+  }
 }
 
 function hasVerdict({ verdict, interrupted }: RunRow): boolean {
   return verdict === 'invalid' || (verdict === 'valid' && interrupted !== true);
-}
-
-/**
- * Where whole commands last began or ceased to crash. That needs no new revision: an image may change, or a secret. A
- * crash among other verdicts is no outage.
- */
-function outageTurn<Row extends RunRow>(runs: readonly Row[]): Turn<Row> | undefined {
-  const last = runs.at(-1);
-  const at = runs.findLastIndex(({ crashed }) => crashed !== last?.crashed);
-  const [before, after] = [runs[at], runs[at + 1]];
-  if (before === undefined || after === undefined) return undefined;
-  const crash = before.crashed === true ? before : after;
-  if (runs.some((run) => run.batch === crash.batch && hasVerdict(run))) return undefined;
-  return { before, after, isNew: after.batch === last?.batch };
-}
-
-/**
- * A revision is invalid if any of its runs is, because a later valid run does not undo a proof. Without revisions, the
- * runs of one command count together.
- */
-function revisionTurn<Row extends RunRow>(runs: readonly Row[]): Turn<Row> | undefined {
-  const byRevision = new Map<string, Row>();
-  for (const run of runs) {
-    const key = run.revision ?? run.batch ?? run.dir;
-    const known = byRevision.get(key);
-    // A revision that is tested again, as after a rollback, becomes the latest.
-    byRevision.delete(key);
-    byRevision.set(key, known !== undefined && (known.verdict === 'invalid' || !hasVerdict(run)) ? known : run);
-  }
-  const all = [...byRevision.values()];
-  // A revision whose runs all crashed matters only until a later one has a verdict.
-  const revisions = all.at(-1)?.crashed === true ? all : all.filter(({ crashed }) => crashed !== true);
-  const at = revisions.findLastIndex(({ verdict }) => verdict !== revisions.at(-1)?.verdict);
-  const [before, after] = [revisions[at], revisions[at + 1]];
-  return before && after && { before, after, isNew: at + 2 === revisions.length };
 }
 
 /**
@@ -63,7 +87,26 @@ function revisionTurn<Row extends RunRow>(runs: readonly Row[]): Turn<Row> | und
  */
 export function sinceText(rows: Iterable<RunRow>, suite: string, entry: string | undefined): string | undefined {
   const runs = [...rows].filter((row) => entry !== undefined && row.suite === suite && row.entry === entry);
-  const turn = lastTurn(runs.sort((a, b) => a.started.localeCompare(b.started)));
+  return turnText(lastTurn(runs.sort(byStart)));
+}
+
+/** What `sinceText` said when each of `runs` was the latest. `history` has all runs, oldest first. */
+export function sinceTextsAt(runs: readonly RunRow[], history: readonly RunRow[]): ReadonlyMap<RunRow, string> {
+  const verdicts = new Map(runs.map((run) => [run.suite, new Map<string | undefined, Verdicts<RunRow>>()]));
+  for (const { suite, entry } of runs) if (entry !== undefined) verdicts.get(suite)?.set(entry, new Verdicts());
+  const verdictsOf = ({ suite, entry }: RunRow): Verdicts<RunRow> | undefined => verdicts.get(suite)?.get(entry);
+  const texts = new Map<RunRow, string>();
+  let next = 0;
+  for (const run of runs.toSorted(byStart)) {
+    for (let row = history[next]; row !== undefined && row.started <= run.started; row = history[++next])
+      verdictsOf(row)?.add(row);
+    const text = turnText(verdictsOf(run)?.lastTurn());
+    if (text !== undefined) texts.set(run, text);
+  }
+  return texts;
+}
+
+function turnText(turn: Turn<RunRow> | undefined): string | undefined {
   if (turn === undefined || (turn.after.verdict === 'valid' && !turn.isNew)) return undefined;
   const { before, after } = turn;
   return `${verdictWord(before)} until ${sideOf(turn, before)}, ${verdictWord(after)} since ${sideOf(turn, after)}`;

@@ -3,10 +3,13 @@ import { plural, showCount } from '../../shared/text.js';
 import type { FileEntry } from '../run-files.js';
 import { fileUrl } from '../urls.js';
 import { pageHtml } from './layout.js';
+import { paged } from './paged.js';
 import { link } from '../../report/html/parts.js';
 
 /** The maximum number of files per table. The zip has them all. */
 const MAX_LISTED = 100;
+/** The number of folders per page. */
+const PAGE_FOLDERS = 1000;
 
 /** Lists the files of a run. The logs of nodes and services get their own table: they are needed most often. */
 export function filesSection(dir: string, entries: readonly FileEntry[]): Markup {
@@ -21,12 +24,18 @@ export function filesSection(dir: string, entries: readonly FileEntry[]): Markup
 }
 
 /** Lists a folder. `names` are its path segments below the results folder. */
-export function folderPage(names: readonly string[], folders: readonly string[], files: readonly FileEntry[]): string {
+export function folderPage(
+  names: readonly string[],
+  folders: readonly string[],
+  files: readonly FileEntry[],
+  page: number,
+): string {
   const path = names.join('/');
   const title = path === '' ? 'Results' : path;
   const item = (to: readonly string[], text: string): Markup => html`<li>${link(fileUrl(to.join('/')), text)}</li>`;
-  const body = html`<h1>${title}</h1><ul class="plain">
-    ${names.length > 0 && item(names.slice(0, -1), 'Up')}${folders.map((name) => item([...names, name], `${name}/`))}
+  const { shown, links } = paged(folders, PAGE_FOLDERS, page, (other) => `?page=${other}`);
+  const body = html`<h1>${title}</h1>${links}<ul class="plain">
+    ${names.length > 0 && item(names.slice(0, -1), 'Up')}${shown.map((name) => item([...names, name], `${name}/`))}
     </ul>${files.length > 0 && table(path, files)}`;
   return pageHtml({ title, tab: 'Runs', body });
 }

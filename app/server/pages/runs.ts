@@ -5,10 +5,11 @@ import { RUN_COLUMNS, showStarted, type RunColumn } from '../run-columns.js';
 import { CHOICE_NAMES, CHOICES, queryUrl, select, type Choice, type RunQuery } from '../run-query.js';
 import { countStates } from '../series.js';
 import type { DamagedRun } from '../../store/run-index.js';
-import { sinceMatching, sinceText } from '../../store/since.js';
+import { sinceMatching, sinceTextsAt } from '../../store/since.js';
 import { hasFailed, type ListedRun } from '../state.js';
 import { fileUrl, runUrl } from '../urls.js';
 import { action, pageHtml } from './layout.js';
+import { paged } from './paged.js';
 import { link, scrolling } from '../../report/html/parts.js';
 
 /** The number of runs per page. */
@@ -26,11 +27,9 @@ const NO_MATCH = html`<h1>No run matches these filters</h1><p class="actions">${
 /** The table of runs, filtered and sorted by the query. */
 export function runsPage({ runs, history, damaged }: Listing, query: RunQuery): string {
   const found = select(runs, query);
-  const pages = Math.max(1, Math.ceil(found.length / PAGE_ROWS));
-  const page = Math.min(query.page, pages);
-  const rows = found.slice((page - 1) * PAGE_ROWS, page * PAGE_ROWS);
+  const { shown, links } = paged(found, PAGE_ROWS, query.page, (page) => queryUrl({ ...query, page }));
   const list = html`${filters(runs, query)}
-    <div id="list">${found.length > 0 && table(rows, query, history)}${paging({ ...query, page }, pages)}</div>
+    <div id="list">${found.length > 0 && table(shown, query, history)}${links}</div>
     <form id="compare" action="/compare" method="get" class="choice">
       <span class="meta" role="status">Select two runs to compare them.</span> <button>Compare</button></form>`;
   const gone = history.length - runs.length;
@@ -103,7 +102,8 @@ function valuesOf(name: Choice, runs: readonly ListedRun[]): readonly string[] {
 }
 
 function table(rows: readonly ListedRun[], query: RunQuery, history: readonly ListedRun[]): Markup {
-  const body = rows.map((run) => row(run, history));
+  const since = sinceTextsAt(rows.filter(hasFailed), history);
+  const body = rows.map((run) => row(run, sinceMatching(run.state, since.get(run))));
   const head = html`<tr><th scope="col"><span class="spoken">Compare</span></th>
     ${RUN_COLUMNS.map((column) => heading(column, query))}</tr>`;
   return scrolling('Runs', html`<table class="runs"><thead>${head}</thead>${body}</table>`);
@@ -120,9 +120,7 @@ function heading({ id, title, numeric }: RunColumn, query: RunQuery): Markup {
 }
 
 /** The row of a run. If the run is not valid, a second row gives the reason. */
-function row(run: ListedRun, history: readonly ListedRun[]): Markup {
-  const untilThen = hasFailed(run) ? history.filter(({ started }) => started <= run.started) : [];
-  const since = sinceMatching(run.state, sinceText(untilThen, run.suite, run.entry));
+function row(run: ListedRun, since: string | undefined): Markup {
   const note = run.expected === undefined ? since : `expected: ${run.expected}`;
   const why = html`<tr class="why"><td></td>
     <td colspan="${RUN_COLUMNS.length}" title="${run.headline}">${clip(run.headline, MAX_HEADLINE)}
@@ -133,14 +131,6 @@ function row(run: ListedRun, history: readonly ListedRun[]): Markup {
   return html`<tbody><tr><td><input type="checkbox" name="run" value="${run.dir}" form="compare"
     aria-label="Compare the run of ${showStarted(run.started)}, seed ${run.seed}"></td>${RUN_COLUMNS.map(cellOf)}</tr>
     ${run.headline !== '' && (run.state !== 'valid' || hasFailed(run)) && why}</tbody>`;
-}
-
-function paging(query: RunQuery, pages: number): Markup | undefined {
-  if (pages === 1) return undefined;
-  const to = (page: number, words: string): Markup =>
-    page < 1 || page > pages ? html`<span class="meta">${words}</span>` : link(queryUrl({ ...query, page }), words);
-  return html`<nav class="pages" aria-label="Pages">
-    ${to(query.page - 1, 'Previous')} <span>Page ${query.page} of ${pages}</span> ${to(query.page + 1, 'Next')}</nav>`;
 }
 
 /** Names the runs that no list or trend can show, each with its problem. */

@@ -1,18 +1,18 @@
 import { groupBy } from '../../../src/history/group-by.js';
 import { html, type Markup } from '../../report/html/escape.js';
 import { MAX_SENTENCE } from '../../shared/findings.js';
-import { clip, plural } from '../../shared/text.js';
+import { clip, plural, showCount } from '../../shared/text.js';
 import { latestNight } from '../../store/latest-night.js';
 import { lastTurn, sideOf } from '../../store/since.js';
 import { showStarted } from '../run-columns.js';
-import { countStates, flakyOf, type Flaky, type Series } from '../series.js';
+import { countStates, flakyOf, seriesName, seriesOf, type Flaky, type Series } from '../series.js';
 import { hasFailed, stateShape, type ListedRun } from '../state.js';
 import { compareUrl, runUrl, trendsUrl } from '../urls.js';
-import { trendGroups, type LengthOf, type TrendGroup } from '../trend.js';
+import { trendGroups } from '../trend.js';
 import { trendCharts } from './trend-charts.js';
 import { action, pageHtml } from './layout.js';
 import { link } from '../../report/html/parts.js';
-import type { DamagedRun } from '../../store/run-index.js';
+import type { Listing } from '../catalog.js';
 import { damagedRuns } from './runs.js';
 
 /** The number of recent runs drawn per series: four weeks of nights in the overview, and more on its own page. */
@@ -22,6 +22,8 @@ const MAX_ALONE = 120;
 const MAX_SERIES = 40;
 /** The maximum number of flaky revisions shown per series, latest first. */
 const MAX_FLAKY = 5;
+/** A longer list of suites is folded, because it would push the trends off the screen. */
+const MAX_SUITES = 40;
 
 export interface TrendsQuery {
   readonly suite?: string | undefined;
@@ -41,8 +43,6 @@ const URGENCY = [...Object.values<string>(CONCERNS), undefined];
 
 /** A series as the page shows it. */
 interface ShownSeries extends Series {
-  readonly drawn: readonly ListedRun[];
-  readonly groups: readonly TrendGroup[];
   /** The worst run of the latest night, apart from runs in progress. */
   readonly latest: ListedRun | undefined;
   readonly concern: string | undefined;
@@ -50,27 +50,32 @@ interface ShownSeries extends Series {
 
 /** How each series of a suite went over time. The default suite is the one with the latest run. */
 export function trendsPage(
-  all: readonly Series[],
+  { history, damaged }: Listing,
   query: TrendsQuery,
-  lengthOf: LengthOf,
   isIncomplete: (suite: string) => boolean,
-  damaged: readonly DamagedRun[] = [],
 ): string {
-  const latestFirst = [...all].sort((a, b) => (lastStart(a) > lastStart(b) ? -1 : 1));
-  const suite = query.suite ?? latestFirst[0]?.suite;
+  const suite = query.suite ?? history.at(-1)?.suite;
   const alone = query.series !== undefined;
-  const matching = latestFirst.filter((series) => series.suite === suite && (!alone || series.name === query.series));
-  const assessed = matching.map((series) => assess(series, alone ? MAX_ALONE : MAX_RUNS, lengthOf)).sort(byUrgency);
+  const most = alone ? MAX_ALONE : MAX_RUNS;
+  const matching = seriesOf(
+    history.filter((run) => run.suite === suite && (!alone || seriesName(run) === query.series)),
+  );
+  const assessed = matching
+    .toSorted((a, b) => (lastStart(a) > lastStart(b) ? -1 : 1))
+    .map((series) => assess(series, most))
+    .sort(byUrgency);
   const shown = assessed.slice(0, MAX_SERIES);
-  const suites = [...new Set(all.map((series) => series.suite))];
+  const suites = [...new Set(history.map((run) => run.suite))].sort();
   const title = suite === undefined ? 'Trends' : `Trends of ${suite}`;
   const suiteLink = (name: string): Markup =>
     html`<a href="${trendsUrl(name)}"${name === suite && !alone && html` aria-current="true"`}>${name}</a>`;
+  const nav = html`<nav class="actions" aria-label="Suites">Suite: ${suites.map(suiteLink)}</nav>`;
+  const folded = html`<details><summary>Suite: ${suite}, one of ${showCount(suites.length)}</summary>${nav}</details>`;
   const unlisted = matching.length - shown.length;
   const body = html`${summary(assessed, suite !== undefined && isIncomplete(suite))}
     ${unlisted > 0 && html`<p class="meta">Not shown: ${plural(unlisted, 'more test')}.</p>`}
-    ${suites.length > 0 && html`<nav class="actions" aria-label="Suites">Suite: ${suites.map(suiteLink)}</nav>`}
-    ${shown.map(seriesSection)}${damagedRuns(damaged)}`;
+    ${suites.length > MAX_SUITES ? folded : suites.length > 0 && nav}
+    ${shown.map((series) => seriesSection(series, most))}${damagedRuns(damaged)}`;
   return pageHtml({ title, tab: 'Trends', body });
 }
 
@@ -78,27 +83,30 @@ function lastStart({ runs }: Series): string {
   return runs.at(-1)?.started ?? '';
 }
 
-function assess(series: Series, most: number, lengthOf: LengthOf): ShownSeries {
-  const drawn = series.runs.slice(-most);
-  const groups = trendGroups(drawn, lengthOf);
-  const [worst] = latestNight(series.runs.filter(({ state }) => state !== 'running'))
-    .map((run) => ({ run, concern: concernOf(series, run, groups) }))
+function assess({ suite, name, runs }: Series, most: number): ShownSeries {
+  const night = latestNight(runs.filter(({ state }) => state !== 'running'));
+  const slow = trendGroups(runs.slice(-most))
+    .filter(({ trends }) => trends.some(({ outliers }) => outliers.at(-1) === 'worse'))
+    .map((group) => group.runs.at(-1));
+  const revisions = new Set(night.map(({ revision }) => revision));
+  const flaky = flakyOf({ runs: runs.filter(({ revision }) => revisions.has(revision)) });
+  const [worst] = night
+    .map((run) => ({ run, concern: concernOf(run, slow.includes(run), flaky) }))
     .reverse()
     .sort(byUrgency);
-  return { ...series, drawn, groups, latest: worst?.run, concern: worst?.concern };
+  return { suite, name, runs, latest: worst?.run, concern: worst?.concern };
 }
 
 function byUrgency(a: Pick<ShownSeries, 'concern'>, b: Pick<ShownSeries, 'concern'>): number {
   return URGENCY.indexOf(a.concern) - URGENCY.indexOf(b.concern);
 }
 
-function concernOf(series: Series, latest: ListedRun, groups: readonly TrendGroup[]): string | undefined {
+function concernOf(latest: ListedRun, isSlow: boolean, flaky: readonly Flaky[]): string | undefined {
   if (hasFailed(latest)) return latest.state === 'crashed' ? CONCERNS.crashed : CONCERNS.failed;
   if (latest.state === 'unfinished' || latest.interrupted === true) return CONCERNS.unfinished;
   if (latest.verdict === 'unknown') return CONCERNS.unknown;
-  const trends = groups.find(({ runs }) => runs.at(-1) === latest)?.trends ?? [];
-  if (trends.some(({ outliers }) => outliers.at(-1) === 'worse')) return CONCERNS.slow;
-  return flakyOf(series).some(({ revision }) => revision === latest.revision) ? CONCERNS.flaky : undefined;
+  if (isSlow) return CONCERNS.slow;
+  return flaky.some(({ revision }) => revision === latest.revision) ? CONCERNS.flaky : undefined;
 }
 
 /** The most urgent concern in a sentence, and a link to the run that shows it. */
@@ -123,8 +131,10 @@ function summary(shown: readonly ShownSeries[], isIncomplete: boolean): Markup {
       ${first.latest.verdict !== 'valid' && html`<span>${clip(first.latest.headline, MAX_SENTENCE)}</span>`}</p>`;
 }
 
-function seriesSection(series: ShownSeries): Markup {
-  const { suite, name, runs, drawn, groups } = series;
+function seriesSection(series: Series, most: number): Markup {
+  const { suite, name, runs } = series;
+  const drawn = runs.slice(-most);
+  const groups = trendGroups(drawn);
   const uncharted = drawn.length - groups.reduce((sum, group) => sum + group.runs.length, 0);
   const notes = [
     runs.length > drawn.length && ` The last ${drawn.length} are shown.`,

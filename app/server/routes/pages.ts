@@ -12,8 +12,7 @@ import { FILES } from '../../store/run-folder.js';
 import { readLoadProfile, type LoadProfile } from '../load-profile.js';
 import { findInside, findRun, runAt, type RunPlace } from '../inside.js';
 import { parseQuery } from '../run-query.js';
-import { seriesOf } from '../series.js';
-import { isNightIncomplete } from '../../store/latest-night.js';
+import { RecordedBatches } from '../../store/latest-night.js';
 
 /** The maximum lifetime of an event stream, in milliseconds. The client must reconnect after that. */
 const FOLLOW_MS = 60 * 60_000;
@@ -30,11 +29,8 @@ export interface PageSources {
 export function addPages(app: Hono, sources: PageSources): void {
   const { root, catalog, live, clock, signal } = sources;
   app.get('/', (c) => c.html(runsPage(catalog.list(), parseQuery(new URL(c.req.url).searchParams))));
-  app.get('/trends', (c) => {
-    const { history, damaged } = catalog.list();
-    const isIncomplete = (suite: string): boolean => isNightIncomplete(root, suite);
-    return c.html(trendsPage(seriesOf(history), c.req.query(), (run) => catalog.lengthOf(run), isIncomplete, damaged));
-  });
+  const records = new RecordedBatches(root);
+  app.get('/trends', (c) => c.html(trendsPage(catalog.list(), c.req.query(), (suite) => records.isIncomplete(suite))));
   app.get('/compare', async (c) => {
     const chosen = c.req.queries('run') ?? [];
     if (chosen.length !== 2) return c.html(chooseTwoPage(chosen, catalog.list().runs));

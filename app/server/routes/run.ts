@@ -23,12 +23,12 @@ export function addRunPages(app: Hono, sources: PageSources): void {
     if (place === undefined) {
       // An artifact has no symbolic links.
       const at = names.slice(0, 2).indexOf('latest');
-      const latest = catalog
-        .list()
-        .runs.findLast(({ dir }) => at === 0 || (at === 1 && dir.split('/')[0] === names[0]));
+      const { runs, history } = catalog.list();
+      const latest = runs.findLast(({ dir }) => at === 0 || (at === 1 && dir.startsWith(`${names[0]}/`)));
       if (latest !== undefined && !latest.dir.split('/').includes('latest'))
         return c.redirect(runUrl([latest.dir, ...names.slice(at + 1)].join('/')));
-      const remembered = catalog.list().history.find(({ dir, isGone }) => isGone === true && dir === names.join('/'));
+      const asked = names.join('/');
+      const remembered = history.find(({ dir, isGone }) => isGone === true && dir === asked);
       return remembered === undefined ? c.notFound() : c.html(rememberedRunPage(remembered));
     }
     const { dir, path } = place;

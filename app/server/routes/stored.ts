@@ -4,6 +4,7 @@ import { archiveOf, fileResponse } from '../stored-file.js';
 import { findInside, namesOf, runAt } from '../inside.js';
 import { folderPage } from '../pages/files.js';
 import { topLevelFiles } from '../run-files.js';
+import { parseQuery } from '../run-query.js';
 import type { PageSources } from './pages.js';
 
 /** Serves stored files unchanged, folders as listings, and runs as zip archives. */
@@ -16,7 +17,8 @@ export function addStored(app: Hono, { root, signal }: PageSources): void {
     const folders = readdirSync(found.path, { withFileTypes: true })
       .filter((entry) => entry.isDirectory())
       .map(({ name }) => name);
-    return c.html(folderPage(found.names, folders.sort(), topLevelFiles(found.path)));
+    const { page } = parseQuery(new URL(c.req.url).searchParams);
+    return c.html(folderPage(found.names, folders.sort(), topLevelFiles(found.path), page));
   });
   app.get('/zip/*', async (c) => {
     const place = runAt(root, c.req.url, '/zip/', '.zip');

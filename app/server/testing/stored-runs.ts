@@ -1,9 +1,12 @@
-import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { groupBy } from '../../../src/history/group-by.js';
 import { Random } from '../../../src/random/random.js';
+import { writeRecord, type BatchRecord } from '../../store/batch-record.js';
+import { batchId } from '../../store/latest-night.js';
 import { FILES } from '../../store/run-folder.js';
-import { INDEX_FILE } from '../../store/run-index.js';
-import { runRow } from '../../store/run-row.js';
+import { appendLines } from '../../store/run-index.js';
+import { runRow, type RunRow } from '../../store/run-row.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
 
 export interface StoredRunsOptions {
@@ -11,6 +14,13 @@ export interface StoredRunsOptions {
   readonly seed?: number;
   /** Whether to add the runs to the index. Defaults to true. */
   readonly index?: boolean;
+  /** The number of suites, and of entries in each. Every entry runs once a night. Defaults to 1 and 4. */
+  readonly suites?: number;
+  readonly entries?: number;
+  /** Only this many of the latest runs get files. The folders of the others are `empty`, or `gone`. */
+  readonly older?: { readonly after: number; readonly are: 'empty' | 'gone' };
+  /** Whether each night of a suite is a batch with a record. */
+  readonly records?: boolean;
 }
 
 /** The entries of a nightly suite. Each runs once a night. */
@@ -22,42 +32,78 @@ const ENTRIES = [
 ] as const;
 const FIRST_NIGHT = Date.UTC(2026, 0, 5, 1, 30);
 const DAY_MS = 24 * 3_600_000;
+const NIGHT_MS = 6 * 3_600_000;
 
 /**
  * Generates the runs of many nights from a seed and returns their folders. They have realistic figures but no
  * histories, and are meant for testing and benchmarking lists.
  */
-export function storeRuns(root: string, { count, seed = 1, index = true }: StoredRunsOptions): readonly string[] {
+export function storeRuns(root: string, options: StoredRunsOptions): readonly string[] {
+  const { count, seed = 1, index = true, suites = 1, entries = ENTRIES.length, older, records = false } = options;
   const random = Random.fromSeed(seed).fork('stored runs');
-  const rows: string[] = [];
-  const dirs = Array.from({ length: count }, (_, number) => {
-    const night = Math.floor(number / ENTRIES.length);
-    const started = new Date(FIRST_NIGHT + night * DAY_MS + (number % ENTRIES.length) * 600_000);
-    const plan = planOf(number, random);
+  const perNight = suites * entries;
+  const gapMs = Math.min(600_000, Math.floor(NIGHT_MS / perNight));
+  const rows = Array.from({ length: count }, (_, number) => {
+    const [night, place] = [Math.floor(number / perNight), number % perNight];
+    const started = FIRST_NIGHT + night * DAY_MS + place * gapMs;
+    const { entry, ...test } = ENTRIES[(place % entries) % ENTRIES.length] ?? ENTRIES[0];
+    const plan = planOf(numbered('nightly', Math.floor(place / entries)), test, random);
     const run: StoredRun = {
       format: 1,
       id: `fl-${number}`,
       version: '0.1.0',
-      started: started.toISOString(),
+      started: new Date(started).toISOString(),
       controllerPid: 1,
       argv: [],
       revision: revisionOf(night),
-      entry: ENTRIES[number % ENTRIES.length]?.entry ?? '',
+      entry: numbered(entry, Math.floor((place % entries) / ENTRIES.length)),
+      ...(records ? { batch: batchId(new Date(started - (place % entries) * gapMs), 1, undefined) } : {}),
     };
     const results = resultsOf(run.id, random, night);
-    const dir = `nightly/${run.started.replace(/[-:]/g, '')}-${plan.seed}`;
-    mkdirSync(join(root, dir), { recursive: true });
-    for (const [name, value] of [
-      [FILES.plan, plan],
-      [FILES.run, run],
-      [FILES.results, results],
-    ] as const)
-      writeFileSync(join(root, dir, name), JSON.stringify(value));
-    if (index) rows.push(`${JSON.stringify(runRow(dir, plan, run, results))}\n`);
-    return dir;
+    const dir = `${plan.suite}/${run.started.replace(/[-:]/g, '')}-${plan.seed}`;
+    const folder = older === undefined || number >= count - older.after ? 'full' : older.are;
+    if (folder !== 'gone') mkdirSync(join(root, dir), { recursive: true });
+    if (folder === 'full')
+      for (const [name, value] of [
+        [FILES.plan, plan],
+        [FILES.run, run],
+        [FILES.results, results],
+      ] as const)
+        writeFileSync(join(root, dir, name), JSON.stringify(value));
+    return runRow(dir, plan, run, results);
   });
-  if (index) appendFileSync(join(root, INDEX_FILE), rows.join(''));
-  return dirs;
+  if (index) appendLines(root, rows);
+  for (const [id, runs] of groupBy(rows, ({ batch }) => batch))
+    if (id !== undefined) writeRecord(root, recordOf(id, runs));
+  return rows.map(({ dir }) => dir);
+}
+
+function numbered(name: string, number: number): string {
+  return number === 0 ? name : `${name}-${number + 1}`;
+}
+
+function recordOf(id: string, rows: readonly [RunRow, ...RunRow[]]): BatchRecord {
+  const [{ suite, started, revision = '' }] = rows;
+  const command = 'faultline test --suite nightly.yaml';
+  const runs = rows.map(({ entry = '', headline, seed, durationMs, dir }) => {
+    const passed = { verdict: 'valid', expected: 'valid', outcome: 'passed' } as const;
+    return { name: entry, entry, ...passed, headline, seed, durationMs, dir, command };
+  });
+  const [planned, shard] = [runs.map(({ name }) => name), { part: 1, of: 1 }];
+  return {
+    format: 1,
+    id,
+    suite,
+    revision,
+    shard,
+    started,
+    durationMs: 0,
+    seed: 1,
+    command,
+    planned,
+    runs,
+    exitCode: 0,
+  };
 }
 
 /** Every fifth night repeats the previous revision. */
@@ -65,13 +111,13 @@ function revisionOf(night: number): string {
   return (0x5eed00 + (night % 5 === 4 ? night - 1 : night) * 7919).toString(16);
 }
 
-function planOf(number: number, random: Random): StoredPlan {
-  const { workload, nemeses } = ENTRIES[number % ENTRIES.length] ?? ENTRIES[0];
+function planOf(suite: string, test: Omit<(typeof ENTRIES)[number], 'entry'>, random: Random): StoredPlan {
+  const { workload, nemeses } = test;
   const seed = random.int(100_000);
   return {
     format: 1,
     seed,
-    suite: 'nightly',
+    suite,
     system: 'paxos',
     systemOptions: {},
     bugs: [],
