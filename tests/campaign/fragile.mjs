@@ -29,6 +29,8 @@ export default defineSystem({
     describe: () => ({ sort: 'none' }),
     sortOf: () => 'none',
     stirs: true,
+    // Some other themes send operations in bursts, which a run this short may miss altogether.
+    matters: ['disks'],
   },
 });
 
