@@ -28,8 +28,8 @@ const BY_HAND = 'name the shard yourself, as in --shard 2/5.';
 
 /** The shard of this job. Throws a usage error that names the variables if they are missing or disagree. */
 export function autoShard({ of }: ShardRequest, source: string, environment: Environment): Shard {
-  const given = Object.entries(environment).map(([name, value = '']) => [name, value.trim()] as const);
-  const set = new Map(given.filter(([, value]) => value !== ''));
+  const trimmed = Object.entries(environment).map(([name, value = '']) => [name, value.trim()] as const);
+  const set = new Map(trimmed.filter(([, value]) => value !== ''));
   // GitLab leaves out the index of a job without `parallel`.
   if (set.get('CI_NODE_TOTAL') === '1' && !set.has('CI_NODE_INDEX')) set.set('CI_NODE_INDEX', '1');
   const variables = { set, label: `${source} auto${of === undefined ? '' : `/${of}`}` };
@@ -56,21 +56,21 @@ interface Variables {
 
 function shardOn({ name, index, total, first }: Service, asked: number | undefined, variables: Variables): Shard {
   const { set, label } = variables;
-  const told = total !== undefined && set.has(total) ? numberIn(total, variables, 1, MAX_SHARDS) : undefined;
-  const of = asked ?? told;
+  const count = total !== undefined && set.has(total) ? numberIn(total, variables, 1, MAX_SHARDS) : undefined;
+  const of = asked ?? count;
   if (of === undefined)
     throw usageError(
       `${label}: ${index} is set, but ` +
         (total === undefined ? `${name} does not tell a job how many there are` : `${total} is not`),
       'Add the number of jobs, as in --shard auto/20.',
     );
-  if (told !== undefined && told !== of)
-    throw usageError(`${label}: ${name} started another number of jobs (${total}=${told})`, 'Use --shard auto.');
+  if (count !== undefined && count !== of)
+    throw usageError(`${label}: ${name} started another number of jobs (${total}=${count})`, 'Use --shard auto.');
   const part = 1 + (first === 'slurm' ? slurmPosition(of, variables) : numberIn(index, variables) - first);
   if (!Number.isInteger(part) || part < 1 || part > of)
     throw usageError(
       `${label}: this job is not one of ${of} (${settings([index, total ?? []].flat(), variables)})`,
-      told === undefined
+      count === undefined
         ? 'The number after auto/ must be the number of jobs.'
         : `These are not the values that ${name} sets. Correct them, or ${BY_HAND}`,
     );

@@ -242,7 +242,7 @@ export const TEST_OPTIONS = {
   },
   shard: {
     flag: '--shard <i/n>',
-    help: 'split the runs into n shards, one per machine, and run only shard i; auto or auto/n asks the CI service',
+    help: 'split the runs into n shards, one per machine, and run only shard i; auto or auto/n detects it',
     parse: shard,
     repeatIn: 'batch',
   },
