@@ -16,6 +16,13 @@ const PROJECT = 'services: { db: { image: postgres, environment: ["POSTGRES_PASS
 const init = (line = '') =>
   run(['init', ...line.split(' ').filter(Boolean)], '', { PATH: folder, DOCKER_HOST: `unix://${folder}/none` });
 
+it('adds a search to the suite of a system that can be simulated', async () => {
+  await init('--system synod --cluster docker');
+  const { entries } = parse(textOf(SUITE)) as { entries: object[] };
+  expect(entries.at(-1)).toMatchObject({ cluster: 'sim', runs: 3000, matrix: { workload: ['consensus'] } });
+  expect((await run(['plan', '--suite', SUITE, '--cluster', 'sim'])).code).toBe(0);
+});
+
 describe('faultline init beside a compose file', () => {
   it.each<[string, Record<string, string>, object]>([
     ['', {}, { compose: 'docker-compose.yml' }],

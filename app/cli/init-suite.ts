@@ -42,6 +42,14 @@ const OWN_NODES = ['system', 'cluster', 'hosts', 'nodes', 'image', 'bug'] as con
 /** Faults that need no special promise. A correct system may well rely on its clocks or its disks. */
 const BASIC_FAULTS = ['partition', 'kill', 'pause'];
 
+/** The entry for a system that can be simulated. */
+const SEARCH = `  # Shards divide these short runs. The first failure ends the search, and can be repeated exactly.
+  - name: simulated
+    cluster: sim
+    time: 10s
+    runs: 3000
+    budget: 5m`;
+
 /** The engine is not asked: it may exist only in CI, and until the image is built it reports no partitions. */
 const DOCKER_HOST: HostReport = {
   provider: 'docker',
@@ -145,6 +153,8 @@ ${matrix}`,
 ${matrix}
       nemesis: ${inline(faults)}`);
   if (faults.length > 1) sections.push(`  - name: faults together\n    nemesis: ${inline(faults)}\n${matrix}`);
+  const search = { ...open, workload: workloads, cluster: 'sim' };
+  if (refusal(() => planRun(search, 0, 0)) === undefined) sections.push(`${SEARCH}\n${matrix}`);
   sections.push('  # Add the other faults that the system promises to tolerate. `faultline reference` lists them.');
   return `${sections.join('\n\n')}\n`;
 }

@@ -21,12 +21,12 @@ entries:
       workload: [register, append]
       nemesis: [partition, kill]
 
-  # Up to 1,000 short simulated runs on all cores, for at most five minutes.
+  # Up to 3,000 short simulated runs on all cores, for at most five minutes. Shards divide them.
   # The first failure ends the search, and its seed reproduces it exactly.
   - name: simulated
     cluster: sim
     time: 10s
-    runs: 1000
+    runs: 3000
     budget: 5m
 
   # A known bug that must be found. It shows that the test can fail.

@@ -18,9 +18,9 @@ faultline:
     - if [ -f results/index.ndjson ]; then cp results/index.ndjson "$part"; fi
     # Starts no run after 45 minutes. `exec` lets stop signals reach faultline; no line after it would run.
     - exec node_modules/.bin/faultline test --suite faultline.suite.yaml
-      --shard "${CI_NODE_INDEX:-1}/$CI_NODE_TOTAL" --budget 45m --results "$part" --junit "$part/junit.xml"
+      --shard auto --budget 45m --results "$part" --junit "$part/junit.xml"
   cache:
-    # The index of earlier nights.
+    # The index of earlier nights, with the simulated failures that the shards repeat first.
     key: faultline-index-$CI_COMMIT_REF_SLUG
     paths:
       - results/index.ndjson
