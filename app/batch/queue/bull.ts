@@ -135,7 +135,7 @@ export class Queues implements Disposable {
       // A process that was killed in `remove` leaves the queue paused.
       if (await queue.isPaused()) await queue.resume();
       const open = await queue.getJobCountByTypes('waiting', 'active');
-      return { open, ended: await queue.getRanges(['completed', 'failed']) };
+      return { open, ended: await queue.getRanges(['completed', 'failed'], 0, -1) };
     });
   }
 
