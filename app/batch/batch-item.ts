@@ -14,7 +14,9 @@ import { shortPath, type FinishedRun } from '../run/report.js';
 import { CHUNK_RUNS, chunkSeed, chunksOf, type Chunk } from '../search/chunks.js';
 import type { CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
+import type { RunRow } from '../store/run-row.js';
 import type { StoredPlan } from '../store/schema.js';
+import type { Tally } from '../store/searches.js';
 
 /** One item of a batch: a single run, or a search over many simulated runs. */
 export interface BatchItem {
@@ -24,6 +26,8 @@ export interface BatchItem {
   readonly entry?: string;
   readonly options: TestOptions;
   readonly expected: Expectation;
+  /** In a shard, its place in the whole list. */
+  readonly position?: number;
   /** Set if it is a search. */
   readonly search?: Search;
   /** Whether its schedule moves on through the portfolio from one turn to the next. */
@@ -52,12 +56,20 @@ export function isDivisible(item: BatchItem): item is SearchItem {
   return isSearchItem(item) && item.expected === 'valid';
 }
 
+/** Whether other shards have a share of this search. */
+export function isDivided({ search, options }: SearchItem): boolean {
+  return search.chunks.length < Math.ceil((options.runs ?? 1) / CHUNK_RUNS);
+}
+
 /** The result of an item, with the exit code that it would have on its own. */
 export interface ItemResult extends Pick<
   ReportedRun,
   'verdict' | 'headline' | 'found' | 'proof' | 'evidence' | 'cause' | 'advice' | 'seed' | 'dir' | 'logsOnly' | 'command'
 > {
   readonly code: number;
+  readonly search?: Tally;
+  /** The row of a divided search, which is not in the index. */
+  readonly row?: RunRow;
 }
 
 /** The settings shared by the items that one set of options creates. */
@@ -117,12 +129,23 @@ function nth(options: TestOptions, seed: number, number: number, host: HostRepor
   return planRun(options, (seed - number + 2 ** 32) % 2 ** 32, number, host);
 }
 
-/**
- * Returns a shard's share of a list: every n-th item. Shards are disjoint, cover the whole list, and differ in length
- * by at most one.
- */
-export function shardOf<T>(items: readonly T[], shard: Shard | undefined): readonly T[] {
-  return shard === undefined ? items : items.filter((_, index) => index % shard.of === shard.part - 1);
+/** A last chunk with fewer runs goes with the one before it. On its own, it might test too little to count. */
+const LEAST_SHARE = 32;
+
+/** Returns a shard's share of the items: every n-th of their runs and chunks. */
+export function shardOf(items: readonly BatchItem[], shard: Shard | undefined): readonly BatchItem[] {
+  if (shard === undefined) return items;
+  let dealt = 0;
+  const takesNext = (): boolean => dealt++ % shard.of === shard.part - 1;
+  return items.flatMap((item, position) => {
+    if (!isDivisible(item)) return takesNext() ? { ...item, position } : [];
+    let takes = false;
+    const chunks = item.search.chunks.filter(({ number, runs }) => {
+      if (number === 0 || runs >= LEAST_SHARE) takes = takesNext();
+      return takes;
+    });
+    return chunks.length === 0 ? [] : { ...item, position, search: { ...item.search, chunks } };
+  });
 }
 
 /** The result of a stored run. A folder inside the working directory is given as a relative path. */

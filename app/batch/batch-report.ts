@@ -3,10 +3,11 @@ import { EXIT } from '../../src/errors.js';
 import { groupBy } from '../../src/history/group-by.js';
 import type { Shard } from '../../src/options/test-options.js';
 import type { BatchProblem, ReportedBatch, ReportedRun } from '../report/batch.js';
+import { withDirs } from '../report/search-notes.js';
 import { shortPath } from '../run/report.js';
 import { defined } from '../shared/defined.js';
 import { plural } from '../shared/text.js';
-import type { BatchRecord } from '../store/batch-record.js';
+import type { BatchRecord, RecordedRun } from '../store/batch-record.js';
 import { flakyEntries } from '../store/flaky.js';
 import type { RunRow } from '../store/run-row.js';
 import { sinceMatching, sinceText } from '../store/since.js';
@@ -16,6 +17,8 @@ export interface ReportSource {
   readonly root: string;
   readonly artifact: string | undefined;
   readonly rows: readonly RunRow[];
+  /** The sums of the searches that shards have divided, by name. */
+  readonly joined?: ReadonlyMap<string, RecordedRun | undefined>;
 }
 
 /** The report on one command, or on the shards of one night. Runs are listed in the order of the suite. */
@@ -24,13 +27,17 @@ export function reportOf(records: readonly [BatchRecord, ...BatchRecord[]], sour
   const root = shortPath(resolve(source.root));
   const entries = groupBy(source.rows, ({ entry }) => entry);
   const since = new Map([...entries].map(([entry, rows]) => [entry, sinceText(rows, suite, entry)]));
-  const slots = records.flatMap(slotsOf).sort((a, b) => a.position - b.position);
+  const all = records.flatMap(slotsOf).sort((a, b) => a.position - b.position);
+  const slots = [...groupBy(all, ({ name }) => name)].flatMap(([name, same]) =>
+    source.joined?.has(name) === true ? { ...same[0], run: source.joined.get(name) } : same,
+  );
   const runs = slots
     .flatMap(({ run }) => run ?? [])
-    .map((run) => ({
-      ...run,
-      ...defined({ dir: run.dir && shortPath(resolve(root, run.dir)), since: sinceFor(run, since.get(run.entry)) }),
-    }));
+    .map((recorded) => {
+      const run = withPlaces(recorded, (dir) => shortPath(resolve(root, dir)), false);
+      delete run.row;
+      return { ...run, ...defined({ since: sinceFor(run, since.get(run.entry)) }) };
+    });
   const leftOut = slots.filter(({ run }) => run === undefined);
   return {
     ...{ name: suite, root, runs, seed, ...defined({ revision, artifact: source.artifact }) },
@@ -45,6 +52,15 @@ export function reportOf(records: readonly [BatchRecord, ...BatchRecord[]], sour
   };
 }
 
+/** The run with other names for its folders. A folder for which `place` has no name is left out. */
+export function withPlaces(
+  { dir, search, ...run }: RecordedRun,
+  place: (dir: string) => string | undefined,
+  keepsScenarios = true,
+): RecordedRun {
+  return { ...run, ...defined({ dir: dir && place(dir), search: search && withDirs(search, place, keepsScenarios) }) };
+}
+
 export function shardText({ part, of }: Shard): string {
   return `${part}/${of}`;
 }
@@ -55,10 +71,11 @@ export function batchName({ suite, shard }: Pick<BatchRecord, 'suite' | 'shard'>
 }
 
 /** Each planned run with its position in the whole suite, and its result or why it has none. */
-function slotsOf({ planned, runs, shard, stopped, exitCode }: BatchRecord) {
+function slotsOf({ planned, positions, runs, shard, stopped, exitCode }: BatchRecord) {
   const byName = new Map(runs.map((run) => [run.name, run]));
   const why = stopped ?? (exitCode === undefined ? 'the command did not finish' : 'the command was interrupted');
-  return planned.map((name, index) => ({ name, run: byName.get(name), why, position: index * shard.of + shard.part }));
+  const positionOf = (index: number): number => positions?.[index] ?? index * shard.of + shard.part - 1;
+  return planned.map((name, index) => ({ name, run: byName.get(name), why, position: positionOf(index) }));
 }
 
 function problemsOf(record: BatchRecord): readonly BatchProblem[] {

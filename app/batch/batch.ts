@@ -17,14 +17,24 @@ import { defined } from '../shared/defined.js';
 import { lacksDisk, reportFailure } from '../shared/failure.js';
 import { diskError } from '../shared/full-disk.js';
 import { formatDuration } from '../shared/text.js';
-import type { BatchRecord } from '../store/batch-record.js';
+import type { BatchRecord, Share } from '../store/batch-record.js';
 import { batchId } from '../store/latest-night.js';
 import { indexRows } from '../store/run-index.js';
 import type { RunRow } from '../store/run-row.js';
+import { CHUNK_RUNS } from '../store/searches.js';
 import { addTurn, longestWaitingFirst, nextTurn } from '../store/turns.js';
-import { isSearchItem, printJson, resultOf, type BatchItem, type ItemResult } from './batch-item.js';
-import { closingJson, reportOf, shardText } from './batch-report.js';
+import {
+  isDivided,
+  isSearchItem,
+  printJson,
+  resultOf,
+  type BatchItem,
+  type ItemResult,
+  type SearchItem,
+} from './batch-item.js';
+import { closingJson, reportOf, shardText, withPlaces } from './batch-report.js';
 import { ciLog, isGithub, pipelineIn, revisionIn } from './ci-environment.js';
+import { optionsDigest } from './kept-runs.js';
 import { ReportFiles } from './report-files.js';
 import { runChunksHere, type ChunkRunner } from './search-chunks.js';
 import { searchAndStore, type SearchPace } from './search-runs.js';
@@ -81,7 +91,7 @@ export async function runBatch(batch: Batch, context: CliContext): Promise<numbe
   const { results: root = 'results', budget = Infinity, artifact, shard } = options;
   const clock = realClock();
   const isSpent = (): boolean => clock.now() / NS_PER_MS > budget;
-  const pace = { isSpent, runChunks: batch.runChunks ?? runChunksHere };
+  const pace = { suite: batch.name, isSpent, runChunks: batch.runChunks ?? runChunksHere };
   const record = newRecord(batch, context);
   const rows = isSuite ? indexRows(root).filter(({ suite }) => suite === batch.name) : [];
   const files = new ReportFiles(options.junit, context);
@@ -98,7 +108,8 @@ export async function runBatch(batch: Batch, context: CliContext): Promise<numbe
   const log = ciLog(context, record.id);
   const annotate = isGithub(context) ? githubAnnotator() : undefined;
   const codes: number[] = [];
-  if (items.length === 0) notice(context, 'This shard has no runs, because there are more shards than runs.');
+  if (items.length === 0)
+    notice(context, 'This shard has no runs, because there are more shards than runs and chunks.');
   noteUnkept(
     items.map((item) => item.options),
     context,
@@ -125,7 +136,7 @@ export async function runBatch(batch: Batch, context: CliContext): Promise<numbe
     const { code, hold, ...run } = await attempt(item, { ...store, ...labels, keepIf }, pace, context);
     held = hold;
     if (number > 0 && run.outcome !== 'interrupted') noteTurn(item);
-    record.runs.push({ ...run, ...defined({ dir: run.dir && relative(root, run.dir) }) });
+    record.runs.push(withPlaces(run, (dir) => relative(root, dir)));
     codes.push(code);
     const stopped =
       run.outcome === 'crashed' && lacksDisk(context)
@@ -149,6 +160,7 @@ export async function runBatch(batch: Batch, context: CliContext): Promise<numbe
 function newRecord({ name, options, items, seed, command }: Batch, context: CliContext): BatchRecord {
   const started = wallClock();
   const { revision = revisionIn(context), shard } = options;
+  const shares = items.filter(isSearchItem).filter(isDivided).map(shareOf);
   return {
     format: 1,
     id: batchId(started, process.pid, shard?.part),
@@ -161,8 +173,16 @@ function newRecord({ name, options, items, seed, command }: Batch, context: CliC
     seed,
     command,
     planned: items.map((item) => item.name),
+    ...(shares.length === 0 ? {} : { shares }),
+    ...(shard === undefined ? {} : { positions: items.map(({ position = 0 }) => position) }),
     runs: [],
   };
+}
+
+function shareOf({ name, options, search }: SearchItem): Share {
+  const { runs = 1 } = options;
+  const chunks = search.chunks.map(({ number }) => number);
+  return { name, chunks, of: Math.ceil(runs / CHUNK_RUNS), runs, options: optionsDigest(options) };
 }
 
 type Attempt = ItemResult & Pick<HeldRun, 'hold'>;

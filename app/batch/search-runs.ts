@@ -1,163 +1,183 @@
-import { EXIT } from '../../src/errors.js';
-import { realClock, wallClock } from '../../src/time/clock.js';
+import { EXIT, hintOf, messageOf } from '../../src/errors.js';
+import { NS_PER_MS, NS_PER_S, realClock, wallClock } from '../../src/time/clock.js';
 import { replacedParts } from '../registry/registered.js';
 import { SearchProgressLine } from '../report/console/search-progress.js';
-import { MAX_NAMED, searchSummaryText } from '../report/console/search-summary.js';
-import { isLive } from '../shared/style.js';
-import { exitCodeOf, worstExitCode } from '../run/judge/judge.js';
-import { bugsText, runSummary, shortPath, summaryOptions, type FinishedRun } from '../run/report.js';
-import { runAndStore, storeCrash, type StoreOptions } from '../run/run.js';
+import { MAX_NAMED, searchNotesText, searchSummaryText } from '../report/console/search-summary.js';
+import { withDirs } from '../report/search-notes.js';
+import { worstExitCode } from '../run/judge/judge.js';
+import { bugsText, runSummary, summaryOptions } from '../run/report.js';
+import type { StoreOptions } from '../run/run.js';
 import type { ChunkResult } from '../search/chunks.js';
-import { addFigures, figuresOf, isFailure, NO_FIGURES } from '../search/summary.js';
+import { addFigures, figuresOf, NO_FIGURES } from '../search/summary.js';
+import { addTallies, NO_TALLY, tallyOf } from '../search/tally.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
-import { plural } from '../shared/text.js';
-import { addToIndex } from '../store/run-index.js';
+import { reportFailure } from '../shared/failure.js';
+import { isLive } from '../shared/style.js';
+import { plural, showCount } from '../shared/text.js';
+import { keptFailures } from '../store/kept-failures.js';
+import { addLine, addToIndex } from '../store/run-index.js';
 import { runRow, type RunRow } from '../store/run-row.js';
-import type { StoredPlan } from '../store/schema.js';
-import { itemCommand, printJson, resultOf, type ItemResult, type SearchItem } from './batch-item.js';
+import type { Tally } from '../store/searches.js';
+import { isDivided, itemCommand, printJson, type ItemResult, type SearchItem } from './batch-item.js';
+import { conditionsOf, repeatKept } from './kept-runs.js';
 import { planOfLineage, threadsOf, type ChunkRunner } from './search-chunks.js';
+import { storeGroups } from './search-failures.js';
+import { keptLines, searchHeadline, verdictWithoutFailure } from './search-verdict.js';
 
 /** How the chunks of a search get done, and until when. */
 export interface SearchPace {
+  readonly suite: string;
   readonly runChunks: ChunkRunner;
   readonly isSpent: () => boolean;
 }
 
-/** The maximum number of failing runs that are repeated and stored. */
-const STORED = 10;
+const EXIT_CODES = { valid: EXIT.valid, unknown: EXIT.unknown, crashed: EXIT.crash, interrupted: EXIT.interrupted };
 
-/** Simulates many runs on all cores (`--cluster sim --runs N`). Failing runs are repeated and stored. */
+/**
+ * Carries out a search (`--cluster sim --runs N`), or a shard's share of it: repeats the failures of the last search,
+ * simulates the chunks, and stores a few failing runs of each group.
+ */
 export async function searchAndStore(
   item: SearchItem,
   store: StoreOptions,
   pace: SearchPace,
   context: CliContext,
 ): Promise<ItemResult> {
-  const { found, runs, figures } = await searchWithProgress(item, pace, context);
-  const { codes, finds, crash } = await storeFailures(found, store, context);
-  const showsNothing = found.length === 0 && runs > 0 && (figures.verdicts['valid'] ?? 0) === 0;
-  const code = showsNothing ? EXIT.unknown : worstExitCode(codes);
-  const decisive =
-    finds.find((run) => item.expected !== 'valid' && resultOf(run).verdict === item.expected) ?? finds[0];
-  if (decisive !== undefined) {
-    const result = resultOf(decisive);
-    if (result.verdict !== store.quietIf) context.err(runSummary(decisive, summaryOptions(context, store.verbose)));
-    return { ...result, code, headline: `Found by a search of ${plural(runs, 'run')}: ${result.headline}` };
+  const { root = 'results', revision, verbose } = store;
+  const first = item.planned(0);
+  announce(item, context);
+  const remembers = item.entry !== undefined && item.expected === 'valid';
+  const before = remembers && item.search.chunks[0]?.number === 0 ? keptFailures(root, pace.suite).get(item.name) : [];
+  const earlier = await repeatKept(item, before ?? [], context.signal);
+  const { failures, inconclusive, states, seconds, error, ...searched } = await searchWithProgress(item, pace, context);
+  const isInterrupted = context.signal.aborted;
+  const found = addTallies(earlier, searched.tally);
+  const layout = summaryOptions(context, verbose);
+  const isClear = found.groups.length === 0 && error === undefined;
+  context.err(searchSummaryText({ ...found, found: failures, inconclusive, states, seconds, isClear }, layout));
+  const lostCode = error === undefined ? EXIT.valid : reportFailure(error, context);
+
+  const { groups, codes, lead } = await storeGroups(item, found.groups, store, context);
+  const tally = { ...found, groups };
+  const shown = withDirs(tally, (dir) => dir, false);
+  printJson(item, { seed: first.seed, ...shown, failures, states, seconds, error: tally.lost }, context);
+  context.err(searchNotesText(tally, revision, layout));
+  if (lead?.run !== undefined && lead.result.verdict !== store.quietIf) context.err(runSummary(lead.run, layout));
+
+  const verdict = verdictWithoutFailure(tally, isInterrupted);
+  const hasRow = item.entry !== undefined && (verdict === 'valid' || verdict === 'unknown');
+  const row = lead?.row ?? (hasRow ? rowWithoutRun(item, store, tally, verdict) : undefined);
+  // `collect` writes the lines of a divided search, once it knows all parts.
+  if (!isDivided(item)) {
+    if (row !== undefined) addToIndex(root, row);
+    if (row !== undefined) store.onRow?.(row);
+    const search = { suite: pace.suite, run: item.name, at: wallClock().toISOString() };
+    for (const line of remembers ? keptLines(search, tally, before) : []) addLine(root, line);
   }
-  if (crash !== undefined) return crash;
-  const verdict =
-    found.length > 0 ? 'crashed' : context.signal.aborted ? 'interrupted' : showsNothing ? 'unknown' : 'valid';
-  if (verdict === 'valid' || verdict === 'unknown')
-    addSearchToIndex(item.planned(0), store, { verdict, operations: figures.operations, faults: figures.faults });
-  const headline = found[0]?.headline ?? `${runs} simulated runs found nothing.`;
-  return { verdict, headline, seed: item.planned(0).seed, command: itemCommand(item), code };
+  const result = lead?.result ?? {
+    ...{ verdict, seed: first.seed, command: itemCommand(item), code: EXIT_CODES[verdict] },
+    ...defined({ advice: hintOf(error) }),
+  };
+  return {
+    ...result,
+    ...defined({ row: isDivided(item) ? row : undefined }),
+    headline: searchHeadline(tally),
+    search: tally,
+    code: worstExitCode([result.code, lostCode, ...codes]),
+  };
 }
 
-async function searchWithProgress(item: SearchItem, { isSpent, runChunks }: SearchPace, context: CliContext) {
-  const { options } = item;
+function announce(item: SearchItem, context: CliContext): void {
   const first = item.planned(0);
+  const share = isDivided(item) ? `${plannedRuns(item)} of ` : '';
+  const runs = `${share}${item.options.runs ?? 1} simulated runs on ${plural(threadsOf(item), 'thread')}`;
+  notice(
+    context,
+    [`seed ${first.seed}: ${runs} (${first.system}${bugsText(first)})`, ...replacedParts(), ''].join('\n'),
+  );
+}
+
+function plannedRuns({ search }: SearchItem): number {
+  return search.chunks.reduce((sum, { runs }) => sum + runs, 0);
+}
+
+/** Has the chunks done and adds up their results. `error` says why some are missing, unless the search was to stop. */
+async function searchWithProgress(item: SearchItem, { isSpent, runChunks }: SearchPace, context: CliContext) {
+  const { budget = Infinity, keepGoing, json, verbose } = item.options;
   const clock = realClock();
-  const runs = options.runs ?? 1;
-  const header = `seed ${first.seed}: ${runs} simulated runs on ${plural(threadsOf(item), 'thread')}`;
-  notice(context, [`${header} (${first.system}${bugsText(first)})`, ...replacedParts(), ''].join('\n'));
+  const conditions = conditionsOf(item);
+  let tally: Tally = { ...NO_TALLY, planned: plannedRuns(item) };
   const line = new SearchProgressLine({
     write: (text) => context.err(text),
     terminal: isLive(context.environment, context.terminal),
     columns: context.columns,
-    runs,
+    runs: tally.planned,
   });
-  const results = new Map<number, ChunkResult>();
-  const states = new Set<number>();
-  let [figures, seen, failures] = [NO_FIGURES, NO_FIGURES, 0];
+  const open = new Map(item.search.chunks.map((chunk) => [chunk.number, chunk]));
+  const listed: ChunkResult[] = [];
+  const inconclusive: { plan: { seed: number; command: string }; headline: string }[] = [];
+  // The runs of this process are known before their chunk ends.
+  const here = { figures: NO_FIGURES, failures: 0, states: new Set<number>() };
+  const failures = (): number => Math.max(here.failures, failuresIn(tally));
+  const enough = (): boolean => isSpent() || clock.now() / NS_PER_MS > budget || (failures() > 0 && keepGoing !== true);
+  let error: unknown;
   await runChunks({
     item,
     signal: context.signal,
-    enough: () =>
-      isSpent() || clock.now() / 1e6 > (options.budget ?? Infinity) || (failures > 0 && options.keepGoing !== true),
+    enough,
     onResult: (result) => {
-      if (results.has(result.chunk)) return;
-      results.set(result.chunk, result);
-      figures = addFigures(figures, result.figures);
-      if (seen.runs === 0) failures += result.failures.length;
+      const chunk = open.get(result.chunk);
+      if (chunk === undefined) return;
+      open.delete(chunk.number);
+      tally = addTallies(tally, tallyOf(result, { chunkSeed: chunk.seed, ...conditions }));
+      if (result.failures.length > 0 && (json === true || verbose === true || listed.length < MAX_NAMED))
+        listed.push(result);
+      for (const { lineage, headline } of result.inconclusive.slice(0, MAX_NAMED - inconclusive.length))
+        inconclusive.push({ plan: planOfLineage(item, chunk.seed, lineage), headline });
     },
     onRun: (run, isFind) => {
-      seen = addFigures(seen, figuresOf(run));
-      failures += Number(isFind);
-      for (const state of run.states) states.add(state);
-      line.update({ ...seen, failures });
+      here.figures = addFigures(here.figures, figuresOf(run));
+      here.failures += Number(isFind);
+      for (const state of run.states) here.states.add(state);
+      line.update({ ...here.figures, failures: failures() });
     },
-    show: (phrases) => line.update({ ...figures, failures, phrases }),
-  });
+    show: (phrases) => line.update({ ...tally, failures: failures(), groups: tally.groups.length, phrases }),
+  }).catch((thrown: unknown) => (error = context.signal.aborted ? undefined : thrown));
   line.end();
-  const seconds = clock.now() / 1e9;
-  const planned = <Run extends { lineage: number[] }>(of: (result: ChunkResult) => Run[]) =>
-    item.search.chunks.flatMap(({ number, seed }) => {
-      const result = results.get(number);
-      return (result ? of(result) : []).map((run) => ({ ...run, plan: planOfLineage(item, seed, run.lineage) }));
-    });
-  const found = planned((result) => result.failures);
-  const inconclusive = planned((result) => result.inconclusive).slice(0, MAX_NAMED);
-  const layout = summaryOptions(context, options.verbose);
-  context.err(searchSummaryText({ ...figures, found, states: states.size, seconds, inconclusive }, layout));
-  printJson(
-    item,
-    { seed: first.seed, failures: found.map(briefly), states: states.size, ...figures, seconds },
-    context,
-  );
-  return { found, runs: figures.runs, figures };
+  if (tally.runs < tally.planned && !enough() && !context.signal.aborted)
+    error ??= new Error(`only ${showCount(tally.runs)} of the ${plural(tally.planned, 'run')} of the search were done`);
+  return {
+    tally: error === undefined ? tally : { ...tally, lost: messageOf(error) },
+    error,
+    failures: listed
+      .sort((a, b) => a.chunk - b.chunk)
+      .flatMap((result) => result.failures)
+      .map(({ seed, verdict, kind, checker, anomaly, headline }) => ({
+        seed,
+        verdict,
+        kind,
+        checker,
+        anomaly,
+        headline,
+      })),
+    inconclusive,
+    // The counts of several processes cannot be added.
+    states: here.figures.runs === tally.runs ? here.states.size : undefined,
+    seconds: clock.now() / NS_PER_S,
+  };
 }
 
-type Found = ChunkResult['failures'][number] & { readonly plan: StoredPlan };
-
-function briefly({ seed, verdict, kind, checker, anomaly, headline }: Found): unknown {
-  return { seed, verdict, kind, checker, anomaly, headline };
-}
-
-/**
- * Repeats the failing runs, which reproduces their histories, and stores them with their reports. This happens even
- * after an interrupt, because it takes only seconds and a mutated plan could not be found again.
- */
-async function storeFailures(found: readonly Found[], store: StoreOptions, context: CliContext) {
-  const interrupted = context.signal.aborted;
-  const storing = interrupted ? { ...context, signal: new AbortController().signal } : context;
-  const codes: number[] = [];
-  const finds: FinishedRun[] = [];
-  let crash: ItemResult | undefined;
-  for (const { plan, verdict, headline } of found.slice(0, STORED)) {
-    if (context.signal.aborted && !interrupted) break;
-    if (verdict === 'failed') {
-      notice(context, `faultline: seed ${plan.seed} crashed: ${headline}\n`);
-      codes.push(EXIT.crash);
-      const stored = storeCrash(plan, headline, store);
-      const place = { dir: shortPath(stored.folder.dir), logsOnly: true, command: stored.plan.command };
-      crash ??= { verdict: 'crashed', headline, seed: plan.seed, ...place, code: EXIT.crash };
-      continue;
-    }
-    const run = await runAndStore(plan, { ...store, silent: true }, storing);
-    finds.push(run);
-    if (!isFailure(run.results))
-      notice(
-        context,
-        `faultline: seed ${plan.seed} failed in the search but not when it was repeated. ` +
-          'The simulation should be deterministic, so please report this as a bug.\n',
-      );
-    codes.push(isFailure(run.results) ? exitCodeOf(run.results) : EXIT.crash);
-  }
-  if (finds.length > 1) notice(context, `${finds.length} failing runs are stored. To see them, run: faultline list`);
-  const seeds = found.slice(STORED).map(({ plan }) => plan.seed);
-  const listed = `${seeds.slice(0, 20).join(', ')}${seeds.length > 20 ? ' ...' : ''}`;
-  if (seeds.length > 0) notice(context, `${seeds.length} more runs failed but were not stored: ${listed}\n`);
-  return { codes, finds, crash };
+function failuresIn({ groups }: Tally): number {
+  return groups.reduce((sum, { failures }) => sum + failures, 0);
 }
 
 /** A search that finds nothing stores no run, but the index needs its verdict for the history of a suite's entry. */
-function addSearchToIndex(plan: StoredPlan, store: StoreOptions, totals: Partial<RunRow>): void {
-  const { root = 'results', revision, entry, batch, expected } = store;
-  if (entry === undefined) return;
+function rowWithoutRun(item: SearchItem, store: StoreOptions, tally: Tally, verdict: 'valid' | 'unknown'): RunRow {
+  const { revision, entry, batch, expected } = store;
+  const { operations, faults } = tally;
+  const plan = item.planned(0);
   const started = wallClock().toISOString();
   const blank = runRow(`${plan.suite}/${started.replace(/[-:]/g, '')}-${plan.seed}-search`, plan, undefined, undefined);
-  const row = { ...blank, started, ...totals, ...defined({ revision, entry, batch, expected }) };
-  addToIndex(root, row);
-  store.onRow?.(row);
+  return { ...blank, started, verdict, operations, faults, ...defined({ revision, entry, batch, expected }) };
 }

@@ -76,6 +76,7 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   about: ['disks', { cluster: 'sim' }],
   jobs: [3],
   keepGoing: [true],
+  shrinkLimit: ['20s'],
   budget: ['2m'],
   revision: ['v1'],
   failFast: [true],

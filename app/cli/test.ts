@@ -6,7 +6,7 @@ import { usageError } from '../../src/options/option-spec.js';
 import { shardRequest, type Shard } from '../../src/options/test-option-values.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
 import { autoShard } from '../batch/auto-shard.js';
-import { isSearch, itemCommand, itemsOf, shardOf } from '../batch/batch-item.js';
+import { isSearch, itemCommand, itemsOf, shardOf, type BatchItem } from '../batch/batch-item.js';
 import { shardText } from '../batch/batch-report.js';
 import { runBatch, withTurn, type Batch } from '../batch/batch.js';
 import { planSuite } from '../batch/suite/plan.js';
@@ -24,7 +24,8 @@ import { defined } from '../shared/defined.js';
 import { freshSeed } from '../shared/entropy.js';
 import { runnableCommand } from '../shared/invocation.js';
 import { loadOptions, type OptionSources } from '../shared/load-options.js';
-import { plural } from '../shared/text.js';
+import { plural, showCount } from '../shared/text.js';
+import type { StoredPlan } from '../store/schema.js';
 import { lookForLeftovers } from './leftovers.js';
 import { commandWith, unknownVariables, withConfig } from './options.js';
 import { planText } from './show-plan.js';
@@ -118,7 +119,9 @@ async function batchOf(requested: TestOptions, flags: Flags, context: CliContext
   return withTurn({ ...common, name: plan.suite, isSuite: false, items: shardOf(items, options.shard) });
 }
 
-/** Throws a usage error if --jobs, --keep-going, --budget or --shard does not apply to the requested runs. */
+const MAX_RUNS = 100_000;
+
+/** Throws a usage error for an option that does not apply to the requested runs. */
 function refuseSearchOptions(options: TestOptions): void {
   const searches = isSearch(options);
   const flags = [options.jobs === undefined ? [] : '--jobs', options.keepGoing === true ? '--keep-going' : []].flat();
@@ -134,10 +137,10 @@ function refuseSearchOptions(options: TestOptions): void {
     );
   if (options.shard !== undefined && (options.runs ?? 1) === 1)
     throw usageError('--shard: there is only one run', 'Use --suite, or --runs 2 or more.');
-  if (searches && options.shard !== undefined)
+  if (!searches && (options.runs ?? 1) > MAX_RUNS)
     throw usageError(
-      '--shard: simulated runs form a single search, which cannot be split',
-      'Give each machine a different --seed, or omit the seed.',
+      `--runs: at most ${showCount(MAX_RUNS)} on real nodes`,
+      'Only a search (--cluster sim) can have more.',
     );
 }
 
@@ -169,15 +172,20 @@ export function examiner(context: CliContext): (options: TargetOptions) => Promi
   };
 }
 
+/** A search of a suite is shown by its first plan. */
+function* plansOf(items: readonly BatchItem[], isSuite: boolean): Iterable<StoredPlan> {
+  for (const { search, planned } of items) {
+    if (search === undefined || isSuite) yield planned(0);
+    else
+      for (const { seed, runs } of search.chunks) for (let run = 0; run < runs; run++) yield search.planned(seed, run);
+  }
+}
+
 async function showBatch(
   { isSuite, name, items, options, seed, command }: Batch,
   context: CliContext,
 ): Promise<number> {
-  const plans = items.flatMap((item) =>
-    item.search !== undefined && !isSuite
-      ? Array.from({ length: options.runs ?? 1 }, (_, number) => item.planned(number))
-      : [item.planned(0)],
-  );
+  const plans = plansOf(items, isSuite);
   if (options.json === true) {
     for (const line of replacedParts()) notice(context, `${line}\n`);
     for (const plan of plans) context.out(`${JSON.stringify(plan)}\n`);

@@ -1,5 +1,6 @@
 import type { FlakyEntry } from '../store/flaky.js';
 import type { StoredResults } from '../store/schema.js';
+import type { Tally } from '../store/searches.js';
 
 /** The verdict of a run, or the reason it has none. `stuck` means safe but without progress. */
 export type RunVerdict = 'valid' | 'invalid' | 'stuck' | 'unknown' | 'crashed' | 'interrupted';
@@ -34,6 +35,8 @@ export interface ReportedRun {
   readonly evidence?: string;
   /** When the verdict of its entry last changed: "valid until REVISION, invalid since REVISION". */
   readonly since?: string;
+  /** For a search: its totals and its groups of failures. */
+  readonly search?: Tally;
   /** The command that repeats it. */
   readonly command: string;
 }

@@ -57,7 +57,9 @@ export interface StoreOptions extends Pick<StoredRun, 'revision' | 'batch' | 'en
   readonly verbose?: boolean | undefined;
   /** Called as soon as the run has a folder, which stays even if the run throws. */
   readonly onFolder?: (dir: string) => void;
-  /** Called with each row that is added to the index. */
+  /** If false, the caller adds the row to the index. */
+  readonly isIndexed?: boolean;
+  /** Called with the row of the run when it has ended. */
   readonly onRow?: (row: RunRow) => void;
   /** Whether --keep-running applies to a run with these results. By default, it does not. */
   readonly keepIf?: (results: StoredResults) => boolean;
@@ -193,7 +195,7 @@ function createRun(draft: StoredPlan, options: StoreOptions) {
   const log = (message: string): void =>
     appendFileSync(folder.path(FILES.log), `${(clock.now() / 1e9).toFixed(3).padStart(9)} ${message}\n`);
   const index = (row: RunRow): void => {
-    addToIndex(root, row);
+    if (options.isIndexed !== false) addToIndex(root, row);
     options.onRow?.(row);
   };
   const finish = (results: StoredResults): void => {

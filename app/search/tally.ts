@@ -31,7 +31,7 @@ export function addTallies(a: Tally, b: Tally): Tally {
     ...addFigures(a, b),
     planned: a.planned + b.planned,
     groups: mergeGroups([...a.groups, ...b.groups]),
-    ...defined({ earlier: a.earlier ?? b.earlier }),
+    ...defined({ earlier: a.earlier ?? b.earlier, lost: [a.lost, b.lost].sort()[0] }),
   };
 }
 
@@ -63,12 +63,13 @@ function severityOf({ verdict, kind }: Symptom): number {
   return { invalid: kind === 'liveness' ? 1 : 0, unknown: 2, failed: 3 }[verdict];
 }
 
+/** Fresh plans come before mutations, which resemble each other and have no command. */
 function byRank(a: KeptRun, b: KeptRun): number {
   return (
     a.chunk - b.chunk ||
     Number(b.shrunk !== undefined) - Number(a.shrunk !== undefined) ||
-    a.seed - b.seed ||
     a.lineage.length - b.lineage.length ||
+    a.seed - b.seed ||
     a.chunkSeed - b.chunkSeed ||
     compare(a.lineage.join(), b.lineage.join())
   );

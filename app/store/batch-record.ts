@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { EXIT } from '../../src/errors.js';
 import { replaceFile } from './replace-file.js';
+import { runRowSchema } from './run-row.js';
+import { tallySchema } from './searches.js';
 import { readStored } from './stored-json.js';
 
 const FOLDER = 'batches';
@@ -24,7 +26,23 @@ const recordedRunSchema = z.object({
   dir: z.string().exactOptional(),
   logsOnly: z.boolean().exactOptional(),
   command: z.string(),
+  search: tallySchema.exactOptional(),
+  /** For a shard's share of a search: its row, which `collect` adds to the index. */
+  row: runRowSchema.exactOptional(),
 });
+export type RecordedRun = z.infer<typeof recordedRunSchema>;
+
+/** A shard's share of a search. */
+const shareSchema = z.object({
+  name: z.string(),
+  /** The numbers of its chunks, and how many chunks and runs the whole search has. */
+  chunks: z.array(z.int().min(0)),
+  of: z.int().min(1),
+  runs: z.int().min(1),
+  /** A digest of the search's options. */
+  options: z.string(),
+});
+export type Share = z.infer<typeof shareSchema>;
 
 /** `batches/<id>.json`: the progress of a suite or shard. It is rewritten after each run. */
 export const batchRecordSchema = z.object({
@@ -43,6 +61,10 @@ export const batchRecordSchema = z.object({
   command: z.string(),
   /** The names of all its runs, in the order of the suite. */
   planned: z.array(z.string()),
+  /** The place of each in the whole suite, from 0. If absent, the shard has every n-th run. */
+  positions: z.array(z.int()).exactOptional(),
+  /** The searches that it shares with other shards. */
+  shares: z.array(shareSchema).exactOptional(),
   runs: z.array(recordedRunSchema),
   /** The run in progress. */
   current: z.string().exactOptional(),

@@ -36,6 +36,14 @@ export class ResultsMerger {
     return places;
   }
 
+  /** Adds the lines that the index does not have yet. */
+  addLines(lines: readonly IndexLine[]): void {
+    appendLines(
+      this.#root,
+      lines.filter((line) => !this.#lines.has(keyOf(line))),
+    );
+  }
+
   #remember(line: IndexLine): void {
     const key = keyOf(line);
     this.#lines.set(key, line);

@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { planSchema } from './schema.js';
 
+export { MAX_SEARCH_RUNS } from '../../src/options/test-options.js';
+
 /** A search is made of chunks of this many runs. Each chunk is a search of its own. */
 export const CHUNK_RUNS = 256;
 
@@ -68,8 +70,8 @@ const keptRunSchema = z.object({
     .object({
       operations: count,
       faults: count,
-      /** The names of the drawn options of the system that the failure needs. */
-      needs: z.array(z.string()).exactOptional(),
+      /** The drawn options of the system that the failure does not need. */
+      dropped: z.array(z.string()).exactOptional(),
       scenario: scenarioSchema.exactOptional(),
     })
     .exactOptional(),
@@ -91,5 +93,7 @@ export const tallySchema = figuresSchema.extend({
   groups: z.array(failureGroupSchema),
   /** Set if the failures of the last search were repeated. `changed` ones had other options or another faultline. */
   earlier: z.object({ repeated: count, passed: count, changed: count }).exactOptional(),
+  /** Why some chunks could not be done. */
+  lost: z.string().exactOptional(),
 });
 export type Tally = z.infer<typeof tallySchema>;

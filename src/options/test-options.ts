@@ -17,6 +17,9 @@ import { concurrency, folderName, keyValues, keyValueText, shard, type Concurren
 
 export type { Concurrency, Shard } from './test-option-values.js';
 
+/** The most runs of a search. Other commands have at most a hundredth of that. */
+export const MAX_SEARCH_RUNS = 10_000_000;
+
 /**
  * The options of `faultline test`. A row yields the flag and its help, the FAULTLINE_ variable, the key in
  * faultline.json and in suites, the field of plan.json, and the words in the "run again" commands.
@@ -137,7 +140,7 @@ export const TEST_OPTIONS = {
     flag: '--runs <n>',
     help: 'number of runs; the worst verdict determines the exit code',
     defaultText: '1',
-    ...count(1, 100_000),
+    ...count(1, MAX_SEARCH_RUNS),
     suiteHelp: 'number of runs; in simulation, they form one search that uses all cores',
     repeatIn: 'batch',
   },
@@ -290,6 +293,13 @@ export const TEST_OPTIONS = {
     help: 'continue after a run that is not valid (simulation only, with --runs)',
     ...SWITCH,
     suiteHelp: 'continue a search after a run that is not valid',
+    repeatIn: 'batch',
+  },
+  shrinkLimit: {
+    flag: '--shrink-limit <duration>',
+    help: 'time for shrinking the failures of a search; 0 turns it off',
+    defaultText: '1m in a suite or shard, or with --keep-going; otherwise 0',
+    ...timeSpan(0),
     repeatIn: 'batch',
   },
   budget: {

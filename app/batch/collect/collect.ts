@@ -5,12 +5,14 @@ import type { BatchProblem, ReportedBatch } from '../../report/batch.js';
 import { worstExitCode } from '../../run/judge/judge.js';
 import { replayCommand } from '../../run/run.js';
 import { writeRecord, type BatchRecord } from '../../store/batch-record.js';
+import { keptFailures } from '../../store/kept-failures.js';
 import { ResultsMerger } from '../../store/merge.js';
 import { indexRows } from '../../store/run-index.js';
 import type { RunRow } from '../../store/run-row.js';
-import { batchName, reportOf } from '../batch-report.js';
+import { batchName, reportOf, withPlaces } from '../batch-report.js';
 import { nightOf } from './night.js';
 import { readParts, type Part } from './parts.js';
+import { joinSearches } from './searches.js';
 
 export interface CollectOptions {
   readonly root: string;
@@ -45,9 +47,17 @@ export function collect(
       ['there are no results to collect', ...problems.map(({ name, message }) => `  ${name}: ${message}`)].join('\n'),
       'Name the results folder of each shard: faultline collect parts/*',
     );
-  const report = reportOf([first, ...others], { root, artifact, rows: rowsUpTo(records, root) });
+  const searches = joinSearches(records, keptFailures(root, first.suite));
+  problems.push(...searches.flatMap((search) => search.problems));
+  merger.addLines(searches.flatMap(({ lines }) => lines));
+  const joined = new Map(searches.map(({ name, run }) => [name, run]));
+  const report = reportOf([first, ...others], { root, artifact, joined, rows: rowsUpTo(records, root) });
   const shards = records.map((record) => ({ name: batchName(record), seed: record.seed, command: record.command }));
-  const codes = records.map(({ exitCode }) => exitCode ?? EXIT.crash);
+  // A shard's share of a search may test too little although the whole search tests enough.
+  const isDecided = report.runs.every(({ outcome }) => outcome !== 'unknown');
+  const codes = records.map(({ exitCode = EXIT.crash }) =>
+    exitCode === EXIT.unknown && isDecided ? EXIT.valid : exitCode,
+  );
   return {
     report: { ...report, shards, problems: [...problems, ...(report.problems ?? [])] },
     code: worstExitCode([...codes, problems.length > 0 ? EXIT.crash : EXIT.valid]),
@@ -56,11 +66,16 @@ export function collect(
 
 /** The record with the folders that its runs have after the merge. */
 function moved(record: BatchRecord, root: string, places: ReadonlyMap<string, string> | undefined): BatchRecord {
-  const runs = record.runs.map(({ dir: before, ...run }) => {
-    const dir = before === undefined ? undefined : places?.get(before);
+  const runs = record.runs.map((before) => {
+    const run = withPlaces(before, (dir) => places?.get(dir));
+    const { dir, row, command } = run;
     if (dir === undefined) return run;
-    const isReplay = run.command.startsWith('faultline replay ');
-    return { ...run, dir, command: isReplay ? replayCommand(resolve(root, dir)) : run.command };
+    const isReplay = command.startsWith('faultline replay ');
+    return {
+      ...run,
+      ...(row && { row: { ...row, dir } }),
+      command: isReplay ? replayCommand(resolve(root, dir)) : command,
+    };
   });
   return { ...record, runs };
 }

@@ -7,6 +7,7 @@ import { MAX_GAP_MS } from '../../store/latest-night.js';
 import { batchName } from '../batch-report.js';
 import { isOtherPipeline } from '../ci-environment.js';
 import { newestFirst, type Part } from './parts.js';
+import { SAME_SUITE } from './searches.js';
 
 /** A record, and the part that holds it. */
 export interface Found {
@@ -113,8 +114,14 @@ function hidden({ part, record }: Found, { record: used }: Found): readonly Batc
 /** Shards that share a run have divided different lists, so other runs may be in none of them. */
 function overlap(shards: readonly Found[]): readonly BatchProblem[] {
   const planned = shards.flatMap(({ part, record }) => record.planned.map((run) => ({ run, root: part.root })));
-  const shared = [...groupBy(planned, ({ run }) => run).values()].find(({ length }) => length > 1);
+  const divided = groupBy(
+    shards.flatMap(({ record }) => record.shares ?? []),
+    ({ name }) => name,
+  );
+  const shared = [...groupBy(planned, ({ run }) => run).values()].find(
+    (same) => same.length > 1 && same.length > (divided.get(same[0].run)?.length ?? 0),
+  );
   if (shared === undefined) return [];
-  const message = `Several shards planned "${shared[0].run}". All shards need the same suite file and options.`;
+  const message = `Several shards planned "${shared[0].run}". ${SAME_SUITE}`;
   return [{ name: shared.map(({ root }) => root).join(', '), message }];
 }

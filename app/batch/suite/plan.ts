@@ -198,7 +198,7 @@ function twins(drafts: readonly Draft[]): readonly Mistake[] {
 }
 
 /** Options that apply only to a search. */
-const SEARCH_OPTIONS = ['jobs', 'keepGoing', 'budget'] as const;
+const SEARCH_OPTIONS = ['jobs', 'keepGoing', 'shrinkLimit', 'budget'] as const;
 
 /** Finds settings that are well-formed but cannot be intended. */
 export function senseless(draft: Draft): readonly Mistake[] {

@@ -1,7 +1,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { optionKey } from '../../../src/options/option-spec.js';
 import { TEST_OPTIONS } from '../../../src/options/test-options.js';
@@ -10,7 +9,6 @@ import { defineSuite } from '../../../src/options/define-suite.js';
 import { parseSuite } from './mistakes.js';
 import { readSuiteFile } from './read-file.js';
 import { SUITE_OPTION_KEYS } from '../../../src/options/suite-schema.js';
-import { shardOf } from '../batch-item.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-suite-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -164,23 +162,5 @@ describe('a matrix', () => {
         exclude: [{ nodes: 5 }, { nodes: 7 }, { workload: 'register' }, {}],
       }).idle,
     ).toEqual([1, 2, 3]);
-  });
-});
-
-describe('shards', () => {
-  it('are disjoint, cover the list, and differ in length by at most one', () => {
-    fc.assert(
-      fc.property(fc.array(fc.nat()), fc.integer({ min: 1, max: 12 }), (numbers, of) => {
-        const items = numbers.map((number, index) => ({ number, index }));
-        const parts = Array.from({ length: of }, (_, part) => shardOf(items, { part: part + 1, of }));
-        expect(parts.flat().sort((a, b) => a.index - b.index)).toEqual(items);
-        const lengths = parts.map(({ length }) => length);
-        expect(Math.max(...lengths) - Math.min(...lengths)).toBeLessThanOrEqual(1);
-      }),
-    );
-  });
-
-  it('cover the whole list if there is only one', () => {
-    expect(shardOf([1, 2], undefined)).toEqual([1, 2]);
   });
 });

@@ -4,6 +4,7 @@ import { isInside } from '../../shared/paths.js';
 import { clip, plural, printable, printableLines } from '../../shared/text.js';
 import { flakyWords } from '../../store/flaky.js';
 import { flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
+import { fixedText, groupText, hasGroupNotes } from '../search-notes.js';
 
 /** The description of a run that the console and all CI services share. It contains only printable characters. */
 export interface CiFinding {
@@ -17,15 +18,15 @@ export interface CiFinding {
 }
 
 /** The properties of a batch that a finding needs. */
-export type Surroundings = Partial<Pick<ReportedBatch, 'root' | 'artifact' | 'flaky'>>;
+export type Surroundings = Partial<Pick<ReportedBatch, 'root' | 'artifact' | 'flaky' | 'revision'>>;
 
 /** The maximum length of a sentence or quoted line, and of a whole quote. */
 const MAX_LINE = 600;
 const MAX_QUOTE = 3000;
 const MAX_NAMES = 50;
 
-export function findingOf(run: ReportedRun, { root = '.', artifact, flaky = [] }: Surroundings): CiFinding {
-  const { dir, verdict, expected, outcome } = run;
+export function findingOf(run: ReportedRun, { root = '.', artifact, flaky = [], revision }: Surroundings): CiFinding {
+  const { dir, verdict, expected, outcome, search } = run;
   const isPacked = dir !== undefined && artifact !== undefined && isInside(root, dir);
   const folder = isPacked ? relative(root, dir) : (dir ?? '');
   const linesOf = (text: string) => printableLines(dir === undefined ? text : relocate(text, dir, folder));
@@ -33,12 +34,20 @@ export function findingOf(run: ReportedRun, { root = '.', artifact, flaky = [] }
   const missed = expected !== 'valid' && outcome === 'failed' ? `Expected ${expected}, but was ${verdict}: ` : '';
   const history = flakinessOf(run, { flaky });
   const needsFolder = isPacked && run.command.startsWith('faultline replay ');
+  const groups = (search && hasGroupNotes(search) ? search.groups : []).map((group, index) => {
+    const stored = group.kept[0]?.dir;
+    const path = index === 0 || stored === undefined ? '' : ` See ${isPacked ? relative(root, stored) : stored}`;
+    return [`group ${index + 1}`, groupText(group) + path] as const;
+  });
   const notes = Object.entries({
     found: run.found,
     proof: run.proof,
     cause: run.cause,
     // A further sentence is not code, as a line that is indented more deeply would be.
     next: run.advice && runnable(run.advice).replace(/(?<=\.)\n {2}(?=\S)/g, ' '),
+    ...Object.fromEntries(groups),
+    earlier: search && fixedText(search, revision),
+    missing: search?.groups[0] && search.lost,
     history: run.since,
     flaky: history && flakyWords(history),
     note: needsFolder ? `To repeat it, first unpack the artifact into ${root}.` : undefined,

@@ -1,8 +1,10 @@
 import { flakyWords } from '../../store/flaky.js';
 import { flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
 import { hangCommand, inert, plural, printable, showMs, wrap, wrapLines } from '../../shared/text.js';
+import { defined } from '../../shared/defined.js';
 import { painter, type Paint, type Style } from '../../shared/style.js';
 import { findingsOf, leftOutText, verdictText, type CiFinding } from '../ci/finding.js';
+import { cutShortText, fixedText } from '../search-notes.js';
 import { table } from './table.js';
 
 const LOOKS: Readonly<Record<ReportedRun['outcome'], { readonly mark: string; readonly style: Style }>> = {
@@ -34,7 +36,9 @@ export function batchSummaryText(
   const width = Math.max(40, columns) - 1;
   const sections = [
     runTable(batch, paint),
-    ...findingsOf(notPassed(batch.runs), {}).map(([run, finding]) => findingLines(run, finding, width, paint)),
+    ...findingsOf(notPassed(batch.runs), defined({ revision: batch.revision })).map(([run, finding]) =>
+      findingLines(run, finding, width, paint),
+    ),
     historyLines(batch).flatMap((line) => wrap(printable(line), width)),
     flaky(batch, width, paint),
     wrap(leftOutText(batch) ?? '', width),
@@ -75,11 +79,19 @@ export function notPassed(runs: readonly ReportedRun[]): readonly ReportedRun[] 
   return WORST_FIRST.slice(0, -1).flatMap((outcome) => runs.filter((run) => run.outcome === outcome));
 }
 
-/** "registers: invalid until A, valid since B", once for each entry whose history no finding shows. */
-export function historyLines({ name, runs }: ReportedBatch): readonly string[] {
+/**
+ * "registers: invalid until A, valid since B", once for each entry whose history no finding shows. Then the notes on
+ * searches that passed.
+ */
+export function historyLines({ name, runs, revision }: ReportedBatch): readonly string[] {
   const failed = new Set(notPassed(runs).map(({ entry }) => entry));
   const passed = runs.filter(({ entry }) => !failed.has(entry));
-  return [...new Set(passed.flatMap(({ entry = name, since }) => (since === undefined ? [] : `${entry}: ${since}`)))];
+  const turns = passed.flatMap(({ entry = name, since }) => (since === undefined ? [] : `${entry}: ${since}`));
+  const searches = runs.flatMap(({ name: run, outcome, search }) => {
+    const notes = search && outcome === 'passed' ? [fixedText(search, revision), cutShortText(search)] : [];
+    return notes.flatMap((note) => (note === undefined ? [] : `${run}: ${note}`));
+  });
+  return [...new Set(turns), ...searches];
 }
 
 function findingLines(run: ReportedRun, finding: CiFinding, width: number, paint: Paint): readonly string[] {

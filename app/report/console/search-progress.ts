@@ -6,6 +6,7 @@ import { isLineDue } from './progress.js';
 export interface SearchState {
   readonly runs: number;
   readonly failures: number;
+  readonly groups?: number;
   readonly virtualMs: number;
   readonly operations: number;
   /** Phrases that replace the operations and the simulated time. */
@@ -51,11 +52,11 @@ export class SearchProgressLine {
     if (this.#options.terminal) this.#options.write('\r\u001b[2K');
   }
 
-  #text({ runs, failures, virtualMs, operations, phrases }: SearchState): string {
+  #text({ runs, failures, groups = 0, virtualMs, operations, phrases }: SearchState): string {
     const extent = [`${showCount(operations)} operations`, plural(Math.round(virtualMs / 60_000), 'simulated minute')];
     return [
       `${showCount(runs)} of ${showCount(this.#options.runs)} runs`,
-      failures === 0 ? 'no failure' : `${showCount(failures)} failed`,
+      failures === 0 ? 'no failure' : `${showCount(failures)} failed${groups > 1 ? `, in ${groups} groups` : ''}`,
       ...(phrases ?? extent),
     ].join(' · ');
   }

@@ -1,5 +1,7 @@
 import { answerText, textWidth, type Answer } from '../../shared/answer.js';
 import { hang, hangCommand, inert, plural, printable, printableLines, showCount, wrap } from '../../shared/text.js';
+import { MAX_SEARCH_RUNS, type Tally } from '../../store/searches.js';
+import { fixedText, groupText, hasGroupNotes } from '../search-notes.js';
 import type { SummaryOptions } from './summary.js';
 
 interface SearchedRun {
@@ -10,14 +12,17 @@ interface SearchedRun {
 /** The result of a search in virtual time. */
 export interface SearchOutcome {
   readonly runs: number;
-  readonly states: number;
+  /** Unknown if other processes did the runs. */
+  readonly states: number | undefined;
   readonly operations: number;
   readonly faults: number;
   readonly virtualMs: number;
   readonly seconds: number;
   readonly verdicts: Readonly<Record<string, number>>;
   readonly exercised: Readonly<Record<string, { readonly runs: number; readonly sum: number }>>;
-  readonly found: readonly SearchedRun[];
+  readonly found: readonly { readonly seed: number; readonly headline: string }[];
+  /** False if the search has not passed, even if none of its runs failed. */
+  readonly isClear?: boolean;
   /** The first few runs that tested too little and that a command can repeat. */
   readonly inconclusive: readonly SearchedRun[];
 }
@@ -27,26 +32,38 @@ export const MAX_NAMED = 3;
 
 /** Summarizes a search. The verdict is included only if nothing failed; otherwise the first failing run prints it. */
 export function searchSummaryText(outcome: SearchOutcome, options: SummaryOptions): string {
-  const { runs, seconds, verdicts, found, inconclusive } = outcome;
+  const { runs, seconds, verdicts, found, inconclusive, isClear = found.length === 0 } = outcome;
   const width = textWidth(options.columns);
   const counts = Object.entries(verdicts).map(([verdict, count]) => `${showCount(count)} ${verdict}`);
   const paragraphs = [
     ...(options.verbose === true ? coverageOf(outcome) : []),
     `${plural(runs, 'run')} in ${seconds.toFixed(1)} s${runs === 0 ? '' : `: ${counts.join(', ')}`}.`,
   ];
-  const named = found.length === 0 ? inconclusive : found.length > 1 ? found : [];
+  const weak = inconclusive.map(({ plan, headline }) => ({ seed: plan.seed, headline }));
+  const named = isClear ? weak : found.length > 1 ? found : [];
   const lines = [
     ...paragraphs.flatMap((text) => wrap(printable(text), width)),
     ...named
       .slice(0, options.verbose === true ? undefined : MAX_NAMED)
-      .flatMap(({ plan, headline }) =>
-        printableLines(headline).flatMap((line, i) => hang(i === 0 ? `  seed ${plan.seed}: ` : '    ', line, width)),
+      .flatMap(({ seed, headline }) =>
+        printableLines(headline).flatMap((line, i) => hang(i === 0 ? `  seed ${seed}: ` : '    ', line, width)),
       ),
-    ...(found.length > 0 ? [] : inconclusive.slice(0, 1)).flatMap(({ plan }) =>
+    ...(isClear ? inconclusive.slice(0, 1) : []).flatMap(({ plan }) =>
       hangCommand('  to see one: ', printable(plan.command), width),
     ),
   ];
-  return `\n${inert(lines.join('\n'))}\n${found.length > 0 ? '' : `\n${answerText(answerOf(outcome), [], options)}`}`;
+  return `\n${inert(lines.join('\n'))}\n${isClear ? `\n${answerText(answerOf(outcome), [], options)}` : ''}`;
+}
+
+/** The groups of a search with the folder of each one's first run, and the earlier failures that have gone. */
+export function searchNotesText(tally: Tally, revision: string | undefined, { columns }: SummaryOptions): string {
+  const width = textWidth(columns);
+  const groups = (hasGroupNotes(tally) ? tally.groups : []).flatMap((group) => [
+    ...wrap(printable(groupText(group)), width),
+    `  ${printable(group.kept[0]?.dir ?? '')}`,
+  ]);
+  const lines = [...groups, ...wrap(printable(fixedText(tally, revision) ?? ''), width)].filter((line) => line !== '');
+  return lines.length === 0 ? '' : `\n${inert(lines.join('\n'))}\n`;
 }
 
 function answerOf({
@@ -69,7 +86,7 @@ function answerOf({
     verdict: 'valid',
     sentence: sentence + rest,
     extent,
-    advice: `To search deeper, use --runs ${Math.min(100_000, 10 * runs)}.`,
+    advice: `To search deeper, use --runs ${Math.min(MAX_SEARCH_RUNS, 10 * runs)}.`,
   };
 }
 
@@ -79,9 +96,11 @@ function coverageOf({ runs, virtualMs, seconds, states, exercised }: SearchOutco
   const rare = counters.flatMap(([name, count]) =>
     count.sum > 0 && count.runs < runs / 100 ? [`${name} ${count.runs}`] : [],
   );
+  const variety =
+    states === undefined ? '' : ` and saw ${plural(states, 'combination')} of the nodes' roles and progress`;
   const speed = Math.round(virtualMs / 1000 / Math.max(seconds, 1e-3));
   return [
-    `Ran at ${speed} times real time and saw ${plural(states, 'combination')} of the nodes' roles and progress.`,
+    `Ran at ${speed} times real time${variety}.`,
     ...(never.length === 0 ? [] : [`Node counters that stayed at 0: ${never.join(', ')}.`]),
     ...(rare.length === 0 ? [] : [`Counters that rose in less than 1 % of the runs: ${rare.join(', ')}.`]),
   ];

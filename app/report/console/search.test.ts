@@ -20,8 +20,8 @@ const OUTCOME = {
   },
   inconclusive: [{ plan: { seed: 9, command: 'faultline test --seed 9' }, headline: 'No cas.' }],
   found: [
-    { plan: { seed: 17, command: '' }, headline: 'A promise was broken.' },
-    { plan: { seed: 18, command: '' }, headline: 'Safe but stuck.' },
+    { seed: 17, headline: 'A promise was broken.' },
+    { seed: 18, headline: 'Safe but stuck.' },
   ],
 };
 
@@ -101,7 +101,7 @@ describe('the summary of a search', () => {
   });
 
   it('names at most three failures', () => {
-    const found = Array.from({ length: 9 }, (_, seed) => ({ plan: { seed }, headline: 'broken' }));
+    const found = Array.from({ length: 9 }, (_, seed) => ({ seed, headline: 'broken' }));
     expect(summary({ found }).match(/seed \d: broken$/gm)).toHaveLength(3);
   });
 

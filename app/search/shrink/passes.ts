@@ -27,6 +27,8 @@ export interface ShrinkTools {
   readonly random: Random;
   /** The key of the anomaly, if it has one. */
   readonly key: Key | undefined;
+  /** The settings that must stay as they are. */
+  readonly pinned?: { readonly options: readonly string[]; readonly nodes: boolean } | undefined;
 }
 
 /** A candidate that removes a lot is also tried with this many other seeds for the fate of its messages. */
@@ -179,7 +181,8 @@ const options: Pass = {
   name: 'system options',
   shrink: async (plan, tools) => {
     let kept = plan;
-    for (const name of Object.keys(plan.systemOptions).filter((each) => each !== 'bugs')) {
+    const pinned = ['bugs', ...(tools.pinned?.options ?? [])];
+    for (const name of Object.keys(plan.systemOptions).filter((each) => !pinned.includes(each))) {
       const rest = Object.fromEntries(Object.entries(kept.systemOptions).filter(([other]) => other !== name));
       kept = await firstOf(kept, [{ ...kept, systemOptions: rest }], tools, 1);
     }
@@ -190,7 +193,7 @@ const options: Pass = {
 const nodes: Pass = {
   name: 'nodes',
   shrink: async (plan, tools) => {
-    const fewer = onFewerNodes(plan, 3);
+    const fewer = tools.pinned?.nodes === true ? undefined : onFewerNodes(plan, 3);
     return fewer === undefined ? plan : firstOf(plan, [fewer], tools);
   },
 };

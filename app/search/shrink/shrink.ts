@@ -1,4 +1,4 @@
-import type { Key, Op } from '../../../src/history/op.js';
+import type { Op } from '../../../src/history/op.js';
 import { Random } from '../../../src/random/random.js';
 import { faultsOf, scriptOf } from '../../run/record/script.js';
 import { runInMemory } from '../../run/run.js';
@@ -7,7 +7,7 @@ import type { StoredPlan, StoredScript, StoredTimedFault } from '../../store/sch
 import type { Pool } from '../pool.js';
 import { failureOf, type Failure } from '../summary.js';
 import { ddmin } from './ddmin.js';
-import { FIRST_PASSES, LATER_PASSES, reseeded, type Pass } from './passes.js';
+import { FIRST_PASSES, LATER_PASSES, reseeded, type Pass, type ShrinkTools } from './passes.js';
 import { fewerRounds, playsRounds } from './rounds.js';
 import { fitted, placedOps, type ScriptedPlan } from './script-edit.js';
 import { failsLike, Trials, type TrialOptions } from './trials.js';
@@ -24,24 +24,19 @@ export function sizeOf(plan: ScriptedPlan): PlanSize {
   return { operations: placedOps(plan).length, faults: (plan.script.faults ?? []).length + sick, nodes: plan.nodes };
 }
 
-export interface ShrinkOptions {
-  readonly trials: Trials;
-  readonly random: Random;
-  readonly key: Key | undefined;
+export interface ShrinkOptions extends ShrinkTools {
   /** Called after each pass, whether or not the plan shrank. */
   readonly onPass?: (pass: string, size: PlanSize) => void;
 }
 
 /** Shrinks a failing plan until no pass can remove anything or the time is up. */
-export async function shrink(
-  plan: ScriptedPlan,
-  { trials, random, key, onPass }: ShrinkOptions,
-): Promise<ScriptedPlan> {
+export async function shrink(plan: ScriptedPlan, { onPass, ...tools }: ShrinkOptions): Promise<ScriptedPlan> {
+  const { trials } = tools;
   let kept = plan;
   const apply = async (passes: readonly Pass[]): Promise<void> => {
     for (const pass of passes) {
       if (trials.over) return;
-      kept = await pass.shrink(kept, { trials, random, key });
+      kept = await pass.shrink(kept, tools);
       onPass?.(pass.name, sizeOf(kept));
     }
   };
@@ -54,7 +49,7 @@ export async function shrink(
 }
 
 /** A failing run to shrink. */
-export interface ShrinkTask extends Pick<TrialOptions, 'enough' | 'signal' | 'onTrial'> {
+export interface ShrinkTask extends Pick<TrialOptions, 'enough' | 'signal' | 'onTrial'>, Pick<ShrinkTools, 'pinned'> {
   readonly plan: StoredPlan;
   readonly ops: readonly Op[];
   readonly failure: Failure;
@@ -91,7 +86,7 @@ export async function shrinkRun(task: ShrinkTask, pool: Pool): Promise<Shrunk | 
     return others[await trials.first(others)];
   };
   const reduce = async (scripted: ScriptedPlan, { key }: Failure): Promise<Shrunk> => {
-    const smaller = await shrink(scripted, { trials, random, key, ...defined({ onPass }) });
+    const smaller = await shrink(scripted, { trials, random, key, pinned: task.pinned, ...defined({ onPass }) });
     return { plan: smaller, before, after: sizeOf(smaller), trials: trials.count };
   };
   const whole = await failingScript(task);

@@ -1,0 +1,45 @@
+import { isDeepStrictEqual } from 'node:util';
+import { mergeGroups } from '../search/tally.js';
+import { plural, showCount } from '../shared/text.js';
+import type { KeptLine } from '../store/kept-failures.js';
+import type { FailureGroup, Tally } from '../store/searches.js';
+
+/* What follows from the tally of a search, whether one command did all its chunks or `collect` has added them up. */
+
+/** The verdict of a search in which no run failed. */
+export function verdictWithoutFailure(tally: Tally, isInterrupted: boolean) {
+  if (isInterrupted) return 'interrupted';
+  if (tally.lost !== undefined) return 'crashed';
+  return (tally.verdicts['valid'] ?? 0) === 0 ? 'unknown' : 'valid';
+}
+
+export function searchHeadline({ groups, runs, lost }: Tally): string {
+  const first = groups[0]?.kept[0];
+  if (first === undefined) return lost ?? `${showCount(runs)} simulated runs found nothing.`;
+  if (groups[0]?.verdict === 'failed') return first.headline;
+  const origin =
+    first.chunk < 0 ? 'Found by an earlier search, and still there' : `Found by a search of ${plural(runs, 'run')}`;
+  return `${origin}: ${first.headline}`;
+}
+
+/** The index line with the failures for the next search. There is none if they are the same as `before`. */
+export function keptLines(
+  search: Omit<KeptLine['kept'], 'groups'>,
+  tally: Tally,
+  before: readonly FailureGroup[] = [],
+): readonly KeptLine[] {
+  // Failures that were not repeated may still be there.
+  const open = mergeGroups([...(tally.earlier === undefined ? before : []), ...tally.groups]);
+  const groups = mergeGroups(
+    open.map((group) => ({
+      ...group,
+      failures: 0,
+      kept: group.kept.map((run) => {
+        const earlier = { ...run, chunk: -1 };
+        delete earlier.dir;
+        return earlier;
+      }),
+    })),
+  );
+  return isDeepStrictEqual(groups, before) ? [] : [{ format: 3, kept: { ...search, groups } }];
+}
