@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { syntheticRun } from '../report/testing/synthetic-run.js';
 import { addToIndex, INDEX_FILE } from '../store/run-index.js';
-import { runRow, type RunRow } from '../store/run-row.js';
+import { runRow, withoutEntry, type RunRow } from '../store/run-row.js';
 import { TestResults } from './testing/results-folder.js';
 import { batchId } from '../store/latest-night.js';
 import { writeRecord } from '../store/batch-record.js';
@@ -79,4 +79,20 @@ it('does not count a pass at an earlier revision as a pass of the latest one', a
   artifact(folder, { verdict: 'valid', entry: 'lost', dir: 'nightly/old', revision: 'rev0', started: '2026-01-01' });
   const text = artifact(folder, { verdict: 'valid' });
   expect(await text('/trends')).toContain('1 of 2 tests did not run at the latest revision');
+});
+
+it('counts a search once a night, and leads to its other runs and to the origin of the shrunk one', async () => {
+  using folder = new TestResults();
+  const { plan, run, results } = syntheticRun({ seed: 1, operations: 10, verdict: 'invalid' });
+  const rowIn = (dir: string) => runRow(dir, { ...plan, suite: 's' }, { ...run, entry: 'e', revision: 'a' }, results);
+  addToIndex(folder.root, withoutEntry(rowIn('s/long')));
+  addToIndex(folder.root, rowIn('s/small'));
+  addToIndex(folder.root, { ...rowIn('s/fixed'), verdict: 'valid', revision: 'b', started: '2099-01-01' });
+  folder.write('s/long/plan.json', plan);
+  folder.write('s/small/plan.json', { ...plan, origin: '/another/machine/results/s/long' });
+  const page = async (path: string) => await (await folder.app().request(path)).text();
+  expect(await page('/trends')).toMatch(/This test passed.*2 runs: 1 invalid, 1 valid.*"\/\?suite=s&#38;entry=e"/s);
+  expect(await page('/?suite=s&entry=e')).toContain('2 of 2 runs failed');
+  expect(await page('/runs/s/small/files')).toContain('<a href="/runs/s/long">Original');
+  expect(await page('/runs/s/long/files')).toContain('/trends?suite=s&#38;series=e"');
 });

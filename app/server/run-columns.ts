@@ -26,7 +26,12 @@ const MAX_NAMED_FAULTS = 3;
 export const RUN_COLUMNS: readonly RunColumn[] = [
   { id: 'verdict', title: 'Verdict', value: (run) => RUN_STATES.indexOf(run.state), cell: verdictCell },
   { id: 'started', title: 'Started (UTC)', value: ({ started }) => started || null, cell: startLink },
-  text('suite', 'Suite', ({ suite, entry }) => (entry === undefined ? suite : `${suite} / ${entry}`), true),
+  text(
+    'suite',
+    'Suite',
+    ({ suite, foundBy, entry = foundBy }) => (entry === undefined ? suite : `${suite} / ${entry}`),
+    true,
+  ),
   text('system', 'System', ({ system }) => system),
   text('workload', 'Workload', ({ workload }) => workload),
   text('cluster', 'Cluster', ({ cluster, nodes }) => (nodes === 0 ? cluster : `${cluster}, ${nodes}`)),

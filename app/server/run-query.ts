@@ -5,7 +5,7 @@ import type { ListedRun } from './state.js';
 export const CHOICES = {
   verdict: ({ state }: ListedRun) => [state],
   suite: ({ suite }: ListedRun) => [suite],
-  entry: ({ entry }: ListedRun) => (entry === undefined ? [] : [entry]),
+  entry: ({ foundBy, entry = foundBy }: ListedRun) => (entry === undefined ? [] : [entry]),
   system: ({ system }: ListedRun) => [system],
   workload: ({ workload }: ListedRun) => [workload],
   nemesis: ({ nemeses }: ListedRun) => nemeses,
@@ -84,7 +84,8 @@ export function select(
 }
 
 function hasWords(run: ListedRun, words: readonly string[]): boolean {
-  const { dir, state, headline, system, cluster, workload, nemeses, bugs, revision, entry, batch, seed } = run;
+  const { dir, state, headline, system, cluster, workload, nemeses, bugs, revision, batch, seed } = run;
+  const entry = run.entry ?? run.foundBy;
   const known = [dir, state, headline, system, cluster, workload, ...nemeses, ...bugs, revision, entry, batch, seed]
     .join('\n')
     .toLowerCase();

@@ -19,28 +19,32 @@ export interface Flaky {
 }
 
 /** The name of a run's series: its entry, or a description of its settings. */
-export function seriesName({ entry, system, cluster, workload, nemeses, bugs }: ListedRun): string {
+export function seriesName({ entry, foundBy, system, cluster, workload, nemeses, bugs }: ListedRun): string {
   return (
     entry ??
+    foundBy ??
     `${workload} on ${system}, ${cluster}, faults: ` +
       `${nemeses.join(', ') || 'none'}${bugs.length === 0 ? '' : `, bugs: ${bugs.join(', ')}`}`
   );
 }
 
-/** All series, in order of suite and name. */
+/** All series, in order of suite and name. A search counts once, however many runs it has stored. */
 export function seriesOf(runs: readonly ListedRun[]): readonly Series[] {
-  return [...groupBy(runs, ({ suite }) => suite)]
+  const counted = runs.filter(({ foundBy }) => foundBy === undefined);
+  return [...groupBy(counted, ({ suite }) => suite)]
     .flatMap(([suite, ofSuite]) => [...groupBy(ofSuite, seriesName)].map(([name, runs]) => ({ suite, name, runs })))
     .sort((a, b) => order(a.suite, b.suite) || order(a.name, b.name));
 }
 
-/** The runs before and after one in its series. */
+/** The runs before and after one in its series. The further runs of searches are kept apart. */
 export function neighbours(
   runs: readonly ListedRun[],
   run: ListedRun,
 ): { readonly previous?: ListedRun; readonly next?: ListedRun } {
   const name = seriesName(run);
-  const series = runs.filter((other) => other.suite === run.suite && seriesName(other) === name);
+  const series = runs.filter(
+    (other) => other.suite === run.suite && other.foundBy === run.foundBy && seriesName(other) === name,
+  );
   const at = series.findIndex(({ dir }) => dir === run.dir);
   return defined({ previous: series[at - 1], next: series[at + 1] });
 }

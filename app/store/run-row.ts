@@ -41,6 +41,8 @@ export const runRowSchema = z.object({
   recoveryMs: z.number().nullable(),
   revision: z.string().exactOptional(),
   entry: z.string().exactOptional(),
+  /** In place of `entry`, for the further runs that the entry's search has stored. They are not its verdict. */
+  foundBy: z.string().exactOptional(),
   batch: z.string().exactOptional(),
   expected: z.enum(['invalid', 'stuck']).exactOptional(),
 });
@@ -69,6 +71,11 @@ export function rowOf(folder: RunFolder, root: string): RunRow {
 /** Marks the row of an unfinished run as crashed with this error. */
 export function crashedRow(row: RunRow, message: string): RunRow {
   return { ...row, crashed: true, headline: crashHeadline(message) };
+}
+
+/** The row of a run that a search has stored beside the one that stands for its entry. */
+export function withoutEntry({ entry, ...row }: RunRow): RunRow {
+  return { ...row, ...defined({ foundBy: entry }) };
 }
 
 /** Builds the row of a run from data that is already in memory. */

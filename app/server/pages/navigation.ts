@@ -11,6 +11,8 @@ export interface RunContext {
   readonly listed: ListedRun | undefined;
   readonly previous?: ListedRun;
   readonly next?: ListedRun;
+  /** The run that it was shrunk from or repeats, if that is in the same results folder. */
+  readonly origin?: ListedRun;
 }
 
 /** The entry of the navigation that a page belongs to. */
@@ -46,7 +48,7 @@ export function withNavigation(page: string, dir: string, bar: Markup): string |
     .replace(body, (tag) => tag + bar.text);
 }
 
-function neighbourLinks({ dir, previous, next }: RunContext): Markup {
+function neighbourLinks({ dir, previous, next, origin }: RunContext): Markup {
   const step = (rel: string, name: string, run: ListedRun): Markup => {
     const words = `${name} run (${run.state})`;
     return html`<a rel="${rel}" href="${runUrl(run.dir)}" aria-label="${words}"><i>${words}</i></a>`;
@@ -54,5 +56,6 @@ function neighbourLinks({ dir, previous, next }: RunContext): Markup {
   const compare = previous
     ? html`<a href="${compareUrl(previous.dir, dir)}">Compare<i> with previous</i></a>`
     : html`<a href="${compareUrl(dir)}">Compare</a>`;
-  return html`${compare}${previous && step('prev', 'Previous', previous)}${next && step('next', 'Next', next)}`;
+  return html`${origin && html`<a href="${runUrl(origin.dir)}">Original<i> run</i></a>`}
+    ${compare}${previous && step('prev', 'Previous', previous)}${next && step('next', 'Next', next)}`;
 }

@@ -7,6 +7,7 @@ import { lastTurn, sideOf } from '../../store/since.js';
 import { showStarted } from '../run-columns.js';
 import { countStates, flakyOf, seriesName, seriesOf, type Flaky, type Series } from '../series.js';
 import { hasFailed, stateShape, type ListedRun } from '../state.js';
+import { parseQuery, queryUrl } from '../run-query.js';
 import { compareUrl, runUrl, trendsUrl } from '../urls.js';
 import { trendGroups } from '../trend.js';
 import { trendCharts } from './trend-charts.js';
@@ -57,9 +58,9 @@ export function trendsPage(
   const suite = query.suite ?? history.at(-1)?.suite;
   const alone = query.series !== undefined;
   const most = alone ? MAX_ALONE : MAX_RUNS;
-  const matching = seriesOf(
-    history.filter((run) => run.suite === suite && (!alone || seriesName(run) === query.series)),
-  );
+  const runs = history.filter((run) => run.suite === suite && (!alone || seriesName(run) === query.series));
+  const finds = new Set(runs.map(({ foundBy }) => foundBy));
+  const matching = seriesOf(runs);
   const assessed = matching
     .toSorted((a, b) => (lastStart(a) > lastStart(b) ? -1 : 1))
     .map((series) => assess(series, most))
@@ -75,7 +76,7 @@ export function trendsPage(
   const body = html`${summary(assessed, suite !== undefined && isIncomplete(suite))}
     ${unlisted > 0 && html`<p class="meta">Not shown: ${plural(unlisted, 'more test')}.</p>`}
     ${suites.length > MAX_SUITES ? folded : suites.length > 0 && nav}
-    ${shown.map((series) => seriesSection(series, most))}${damagedRuns(damaged)}`;
+    ${shown.map((series) => seriesSection(series, most, finds))}${damagedRuns(damaged)}`;
   return pageHtml({ title, tab: 'Trends', body });
 }
 
@@ -131,8 +132,10 @@ function summary(shown: readonly ShownSeries[], isIncomplete: boolean): Markup {
       ${first.latest.verdict !== 'valid' && html`<span>${clip(first.latest.headline, MAX_SENTENCE)}</span>`}</p>`;
 }
 
-function seriesSection(series: Series, most: number): Markup {
+/** `finds` has the entries whose searches have stored further runs. */
+function seriesSection(series: Series, most: number, finds: ReadonlySet<string | undefined>): Markup {
   const { suite, name, runs } = series;
+  const listUrl = queryUrl(parseQuery(new URLSearchParams({ suite, entry: name })));
   const drawn = runs.slice(-most);
   const groups = trendGroups(drawn);
   const uncharted = drawn.length - groups.reduce((sum, group) => sum + group.runs.length, 0);
@@ -143,7 +146,7 @@ function seriesSection(series: Series, most: number): Markup {
   const legend = html`<p class="meta">Shaded: the usual range. Outside
     it: <span class="worse">●&nbsp;worse</span>, <span class="better">○&nbsp;better</span>.</p>`;
   return html`<section class="series"><h2>${link(trendsUrl(suite, name), name)}</h2>
-    <p class="meta">${plural(runs.length, 'run')}: ${countStates(runs)}.${notes}</p>
+    <p class="meta">${plural(runs.length, 'run')}: ${countStates(runs)}.${notes}${finds.has(name) && html` ${link(listUrl, 'All stored runs of its searches')}`}</p>
     ${turnNote(series)}${flakyNote(flakyOf(series).toReversed())}${strip(drawn)}${groups.map(trendCharts)}
     ${groups.some(({ trends }) => trends.some(({ usual }) => usual !== undefined)) && legend}</section>`;
 }

@@ -1,5 +1,9 @@
+import { join } from 'node:path';
 import type { Hono } from 'hono';
+import { defined } from '../../shared/defined.js';
 import { FILES } from '../../store/run-folder.js';
+import { planSchema } from '../../store/schema.js';
+import { salvage } from '../../store/stored-json.js';
 import { findRun, namesOf, type RunPlace } from '../inside.js';
 import { progressOf } from '../live/progress.js';
 import { liveView } from '../pages/live.js';
@@ -7,6 +11,7 @@ import { navigation, withNavigation, type RunContext } from '../pages/navigation
 import { rememberedRunPage, runFilesPage, runPage } from '../pages/run.js';
 import { fileEntries, readRunFiles } from '../run-files.js';
 import { neighbours } from '../series.js';
+import type { ListedRun } from '../state.js';
 import { PAGE_HEADERS, readStoredPage } from '../stored-file.js';
 import { fileUrl, runFilesUrl, runUrl } from '../urls.js';
 import type { PageSources } from './pages.js';
@@ -40,7 +45,12 @@ export function addRunPages(app: Hono, sources: PageSources): void {
 
     const { runs } = catalog.list();
     const listed = runs.find((run) => run.dir === dir);
-    const context = { dir, listed, ...(listed && neighbours(runs, listed)) };
+    const context = {
+      dir,
+      listed,
+      ...(listed && neighbours(runs, listed)),
+      ...defined({ origin: originOf(path, runs) }),
+    };
     if (address === runFilesUrl(dir))
       return c.html(runFilesPage({ place, context, files: readRunFiles(path), entries: await fileEntries(path) }));
     const stored = await readStoredPage(root, dir, isReport ? FILES.report : name);
@@ -48,6 +58,13 @@ export function addRunPages(app: Hono, sources: PageSources): void {
     if (page !== undefined) return new Response(page, { headers: PAGE_HEADERS });
     return isReport ? c.html(await pageWithoutReport(place, context, sources)) : c.redirect(fileUrl(`${dir}/${name}`));
   });
+}
+
+/** The plan has the path that its origin had when the run was made. The results may have moved since. */
+function originOf(path: string, runs: readonly ListedRun[]): ListedRun | undefined {
+  const { origin } = salvage(join(path, FILES.plan), planSchema.pick({ origin: true }));
+  const dir = origin?.split(/[/\\]/).slice(-2).join('/');
+  return runs.find((run) => run.dir === dir);
 }
 
 async function pageWithoutReport(place: RunPlace, context: RunContext, { live }: PageSources): Promise<string> {
