@@ -257,7 +257,7 @@ export const TEST_OPTIONS = {
   },
   workerTimeout: {
     flag: '--worker-timeout <duration>',
-    help: "how long a worker may be silent before others get its chunks; the queue's server may be away 4 times as long",
+    help: 'how long a worker may be silent before others get its chunks; the server may be away 4 times as long',
     defaultText: '30s',
     parse: timeSpan(1000).parse,
     repeatIn: 'none',
