@@ -1,5 +1,7 @@
 /** The part of the pg package that faultline uses. The package includes no types. */
 declare module 'pg' {
+  import type { PgPoolClient } from 'bullmq';
+
   export class Client {
     constructor(config: object);
     on(event: 'error', listener: () => void): this;
@@ -19,7 +21,7 @@ declare module 'pg' {
     constructor(config: object);
     on(event: 'error', listener: () => void): this;
     on(event: 'connect', listener: (client: Client) => void): this;
-    connect(): Promise<import('bullmq').PgPoolClient>;
+    connect(): Promise<PgPoolClient>;
     end(): Promise<void>;
   }
 }

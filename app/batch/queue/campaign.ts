@@ -88,7 +88,7 @@ class Campaign implements Disposable {
   /** The searches that have not ended, the current one first. */
   #open: readonly Search[];
   readonly #names: ReadonlySet<string>;
-  readonly #timer = setInterval(() => (this.#renewal ??= this.#renew()), RENEW_MS).unref();
+  readonly #timer = setInterval(() => void (this.#renewal ??= this.#renew()), RENEW_MS).unref();
   #renewal: Promise<void> | undefined;
   #searcher: Searcher | undefined;
   #workers = { count: 0, at: -Infinity };
