@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { addFigures, failureOf, figuresOf, NO_FIGURES, type RunSummary } from './summary.js';
-import { basePlan, valid } from './testing/plans.js';
+import { addFigures, failureOf, figuresOf, isFailure, NO_FIGURES, summarize, type RunSummary } from './summary.js';
+import { basePlan, shortPlan, valid } from './testing/plans.js';
 
 describe('the totals of a search', () => {
   it('add up its runs and count verdicts by their displayed names', () => {
@@ -52,4 +52,11 @@ describe('the reason for a verdict', () => {
     });
     expect(failureOf({ checkers })).toEqual({});
   });
+});
+
+it('does not count a run without operations as a failure', async () => {
+  const plan = { ...shortPlan(1), script: { load: [], faults: [], final: [], core: null } };
+  const summary = await summarize(plan, new AbortController().signal);
+  expect(summary).toMatchObject({ verdict: 'unknown', operations: 0 });
+  expect(isFailure(summary)).toBe(false);
 });

@@ -57,12 +57,14 @@ export async function summarize(plan: StoredPlan, signal: AbortSignal): Promise<
 }
 
 function summaryOf(plan: StoredPlan, { ops, results, states }: MemoryRun): Omit<RunSummary, 'cpuMs'> {
+  const operations = results.operations.reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0);
   return {
     plan,
     verdict: results.verdict,
-    ...failureOf(results),
+    // A short run may draw no operation at all. That it cannot show a recovery is no finding.
+    ...(operations === 0 && results.verdict === 'unknown' ? { kind: 'coverage' } : failureOf(results)),
     headline: results.headline,
-    operations: results.operations.reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0),
+    operations,
     succeeded: results.operations.reduce((sum, { ok }) => sum + ok, 0),
     rounds: results.rounds,
     virtualMs: (ops.at(-1)?.time ?? 0) / 1e6,
