@@ -5,7 +5,7 @@ import { SCHEMAS, schemaText } from '../app/cli/schema.js';
 import { run } from './command.js';
 
 describe('the example suite', () => {
-  it('has eight runs, which three shards share', async () => {
+  it('has seven runs that three shards share, and a search that they divide', async () => {
     const suite = join(import.meta.dirname, '../examples/ci/faultline.suite.yaml');
     const entries: string[] = [];
     for (const shard of ['1/3', '2/3', '3/3']) {
@@ -13,7 +13,7 @@ describe('the example suite', () => {
       expect(code, err).toBe(0);
       entries.push(...out.split('\n').filter((line) => line.includes('faultline test --seed')));
     }
-    expect(entries).toHaveLength(8);
+    expect(entries).toHaveLength(7 + 3);
   });
 });
 

@@ -2,6 +2,7 @@ import { cpSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { readRecord, recordFiles } from '../app/store/batch-record.js';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { BIN, scratchFolder } from './command.js';
 import { longerRuns } from './long-runs.js';
@@ -32,11 +33,12 @@ function project() {
   edit('campaign/slurm.sh', /1-20 --cpus-per-task=4/, '1-2 --cpus-per-task=1');
   edit('campaign/kubernetes.yaml', /(?<=completions: |parallelism: |auto\/)20/g, '2');
   edit('campaign/kubernetes.yaml', /cpu: 4/, 'cpu: 1');
+  for (const name of ['fragile.mjs', 'checkpoint.mjs']) copy(`tests/campaign/${name}`, name);
   const suite = (entry: object): void => {
     const entries = [{ name: 'a', cluster: 'sim', nemesis: 'none', nodes: 1, time: '1s', rate: 30, ...entry }];
     put(join(repository, 'faultline.suite.yaml'), JSON.stringify({ name: 'nightly', entries }));
   };
-  return { repository, suite };
+  return { repository, suite, edit };
 }
 
 const SERVICES = [
@@ -47,22 +49,34 @@ const SERVICES = [
 ];
 
 async function twoNights({ service }: (typeof SERVICES)[number]): Promise<void> {
-  const { repository, suite } = project();
+  const { repository, suite, edit } = project();
   const common = { repository, cache: new Map<string, string>(), runner: { FAULTLINE_JOBS: '1' } };
-  suite({ seeds: [1, 2], expect: 'invalid' });
+  suite({
+    plugin: './fragile.mjs',
+    system: 'fragile',
+    nemesis: 'pause',
+    rate: 15,
+    concurrency: 2,
+    runs: 512,
+    seeds: [0],
+  });
+  edit('fragile.mjs', /careless: false/, 'careless: true');
   const red = await service({ ...common, number: 1, revision: 'aaaaaaa' });
   expect(red.codes.at(-1), red.logs.join('\n')).toBe(1);
   expect(red.junit).toContain('<failure');
 
-  suite({ seeds: [1, 2] });
+  edit('fragile.mjs', /careless: true/, 'careless: false');
   const green = await service({ ...common, number: 2, revision: 'bbbbbbb' });
   expect(green.codes.at(-1), green.logs.join('\n')).toBe(0);
-  expect(green.logs.at(-1)).toContain('2 runs: 2 passed');
+  expect(green.logs.at(-1)).toContain('1 run: 1 passed');
+  expect(green.logs.at(-1)).toMatch(/no\s+longer\s+fail/);
+  const records = recordFiles(green.results).flatMap((file) => readRecord(file) ?? []);
+  expect(records.filter(({ revision }) => revision === 'bbbbbbb').map(({ runs }) => runs.length)).toEqual([1, 1]);
   expect(textOf(join(green.results, 'index.ndjson'))).toMatch(/aaaaaaa.*bbbbbbb/s);
 }
 
 describe('the examples for shards', () => {
-  const title = 'are red on $name, then green, and keep the index';
+  const title = 'divide a search on $name, and repeat its failures after the fix';
   it.concurrent.each(SERVICES.slice(0, 1))(title, twoNights);
   longerRuns(undefined, () => it.concurrent.each(SERVICES.slice(1))(title, twoNights));
 });

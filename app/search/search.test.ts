@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Random } from '../../src/random/random.js';
 import type { StoredPlan } from '../store/schema.js';
-import { search, type SearchOptions, type SearchProgress, mutate } from './search.js';
+import { descendant, search, type SearchedRun, type SearchOptions, type SearchProgress, mutate } from './search.js';
 import type { RunSummary } from './summary.js';
 import { basePlan, valid } from './testing/plans.js';
 import { partsOf, planRun } from '../run/plan/plan.js';
@@ -66,6 +66,14 @@ describe('a search', () => {
     const byText = ({ begun }: Searched): readonly string[] => begun.map((plan) => JSON.stringify(plan)).sort();
     expect(byText(other)).toEqual(byText(usual));
     expect(other.progress.at(-1)).toEqual(usual.progress.at(-1));
+  });
+
+  it('names each plan by numbers from which it can be rebuilt', async () => {
+    const options = { planOf: (number: number) => basePlan(1000 + number), random: Random.fromSeed(1), mutate };
+    const runs: SearchedRun[] = [];
+    await searched(newStates, { ...options, runs: 256, onRun: (run) => void runs.push(run) });
+    expect(Math.max(...runs.map(({ lineage }) => lineage.length))).toBeGreaterThan(2);
+    for (const { plan, lineage } of runs) expect(descendant(lineage, options)).toEqual(plan);
   });
 
   it('searches differently with other random numbers', async () => {
