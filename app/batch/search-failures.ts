@@ -35,7 +35,7 @@ export interface StoredGroups {
 
 /**
  * Shrinks the first run of each group, then repeats the kept runs and stores them with their reports. Storing goes on
- * after an interrupt that ended the search, because it takes only seconds.
+ * after an interrupt, because it takes only seconds and the failures would be lost.
  */
 export async function storeGroups(
   item: SearchItem,
@@ -44,7 +44,7 @@ export async function storeGroups(
   context: CliContext,
 ): Promise<StoredGroups> {
   const groups = await shrinkFirsts(item, found, context);
-  const storing = context.signal.aborted ? { ...context, signal: new AbortController().signal } : context;
+  const storing = { ...context, signal: new AbortController().signal };
   const codes: number[] = [];
   let lead: StoredFailure | undefined;
   let row: RunRow | undefined;
