@@ -29,7 +29,9 @@ export function reportOf(records: readonly [BatchRecord, ...BatchRecord[]], sour
   const since = new Map([...entries].map(([entry, rows]) => [entry, sinceText(rows, suite, entry)]));
   const all = records.flatMap(slotsOf).sort((a, b) => a.position - b.position);
   const slots = [...groupBy(all, ({ name }) => name)].flatMap(([name, same]) =>
-    source.joined?.has(name) === true ? { ...same[0], run: source.joined.get(name) } : same,
+    source.joined?.has(name) === true
+      ? { ...(same.find(({ run }) => run === undefined) ?? same[0]), run: source.joined.get(name) }
+      : same,
   );
   const runs = slots
     .flatMap(({ run }) => run ?? [])

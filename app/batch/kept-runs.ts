@@ -1,18 +1,19 @@
 import { createHash } from 'node:crypto';
+import { basename } from 'node:path';
 import type { TestOptions } from '../../src/options/test-options.js';
 import { runCommand } from '../run/plan/from-options.js';
 import { Pool } from '../search/pool.js';
 import { isFailure, symptomOf } from '../search/summary.js';
-import { mergeGroups, NO_TALLY, signatureOf } from '../search/tally.js';
+import { idOf, mergeGroups, NO_TALLY, signatureOf } from '../search/tally.js';
 import { version } from '../shared/version.js';
 import type { StoredPlan } from '../store/schema.js';
 import { scenarioSchema, type FailureGroup, type KeptRun, type Tally } from '../store/searches.js';
 import type { SearchItem } from './batch-item.js';
 import { planOfLineage, threadsOf } from './search-chunks.js';
 
-/** A digest of the options that decide the plans of a search, apart from its seed. */
+/** A digest of the options that decide the plans of a search, apart from its seed and where its plug-ins lie. */
 export function optionsDigest(options: TestOptions): string {
-  const command = runCommand({ ...options, seed: undefined });
+  const command = runCommand({ ...options, seed: undefined, plugin: options.plugin?.map((path) => basename(path)) });
   return createHash('sha256').update(command).digest('hex').slice(0, 12);
 }
 
@@ -70,5 +71,6 @@ export async function repeatKept(
     ...NO_TALLY,
     groups: mergeGroups(outcomes.flatMap((group) => group ?? [])),
     earlier: { repeated: all.length, passed: passed.length, changed: changed.length },
+    repeatedIds: all.map(({ run }) => idOf(run)),
   };
 }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { mergeGroups } from '../search/tally.js';
+import { idOf, mergeGroups } from '../search/tally.js';
 import { plural, showCount } from '../shared/text.js';
 import type { KeptLine } from '../store/kept-failures.js';
 import type { FailureGroup, Tally } from '../store/searches.js';
@@ -29,7 +29,9 @@ export function keptLines(
   before: readonly FailureGroup[] = [],
 ): readonly KeptLine[] {
   // Failures that were not repeated may still be there.
-  const open = mergeGroups([...(tally.earlier === undefined ? before : []), ...tally.groups]);
+  const repeated = new Set(tally.repeatedIds);
+  const untried = before.map((group) => ({ ...group, kept: group.kept.filter((run) => !repeated.has(idOf(run))) }));
+  const open = mergeGroups([...untried.filter(({ kept }) => kept.length > 0), ...tally.groups]);
   const groups = mergeGroups(
     open.map((group) => ({
       ...group,

@@ -8,7 +8,8 @@ export function symptomText({ verdict, kind, checker, anomaly }: Symptom): strin
   if (verdict === 'failed') return 'crashed';
   const detail = (anomaly ?? checker)?.replaceAll(/(?<=[a-z]{2})-/g, ' ');
   if (verdict === 'invalid' && kind !== 'liveness') return detail ?? 'invalid';
-  return `${verdict === 'unknown' ? 'undecided' : 'stuck'}${detail === undefined ? '' : ` (${detail})`}`;
+  const word = verdict === 'unknown' ? 'undecided' : 'stuck';
+  return detail === undefined || detail === word ? word : `${word} (${detail})`;
 }
 
 /** Describes a group without calling it one bug: different bugs often have the same symptom. */
@@ -46,7 +47,7 @@ export function cutShortText({ runs, planned, groups, lost }: Tally): string | u
   return `The search ended after ${showCount(runs)} of ${plural(planned, 'run')}.`;
 }
 
-/** The tally with other folders for its runs. Only the index and records need the scenarios of shrunk runs. */
+/** The tally with other folders for its runs. Only the index and records need scenarios and `repeatedIds`. */
 export function withDirs(tally: Tally, place: (dir: string) => string | undefined, keepsScenarios = true): Tally {
   const groups = tally.groups.map((group) => ({
     ...group,
@@ -58,5 +59,7 @@ export function withDirs(tally: Tally, place: (dir: string) => string | undefine
       }),
     })),
   }));
-  return { ...tally, groups };
+  const moved = { ...tally, groups };
+  if (!keepsScenarios) delete moved.repeatedIds;
+  return moved;
 }

@@ -31,15 +31,16 @@ export function addTallies(a: Tally, b: Tally): Tally {
     ...addFigures(a, b),
     planned: a.planned + b.planned,
     groups: mergeGroups([...a.groups, ...b.groups]),
-    ...defined({ earlier: a.earlier ?? b.earlier, lost: [a.lost, b.lost].sort()[0] }),
+    ...defined({ earlier: a.earlier ?? b.earlier, repeatedIds: a.repeatedIds ?? b.repeatedIds }),
+    ...defined({ lost: [a.lost, b.lost].sort()[0] }),
   };
 }
 
 /** Joins groups with the same symptom. Each keeps the runs of its lowest chunks, whichever ended first. */
 export function mergeGroups(groups: readonly FailureGroup[]): FailureGroup[] {
   const merged = [...groupBy(groups, signatureOf).values()].map((same) => {
-    const all = same.flatMap(({ kept }) => kept).sort(byRank);
-    const distinct = [...groupBy(all, ({ chunkSeed, lineage }) => [chunkSeed, ...lineage].join()).values()];
+    const all = same.flatMap(({ kept }) => kept).sort(shrunkFirst);
+    const distinct = [...groupBy(all, idOf).values()];
     return {
       ...same[0],
       failures: same.reduce((sum, { failures }) => sum + failures, 0),
@@ -54,6 +55,11 @@ export function mergeGroups(groups: readonly FailureGroup[]): FailureGroup[] {
   );
 }
 
+/** Names a kept run in the same way on every night. */
+export function idOf({ chunkSeed, lineage }: KeptRun): string {
+  return [chunkSeed, ...lineage].join();
+}
+
 export function signatureOf({ verdict, kind, checker, anomaly }: Symptom): string {
   return JSON.stringify([verdict, kind, checker, anomaly]);
 }
@@ -63,11 +69,15 @@ function severityOf({ verdict, kind }: Symptom): number {
   return { invalid: kind === 'liveness' ? 1 : 0, unknown: 2, failed: 3 }[verdict];
 }
 
+/** The order within a group. That of the groups ignores shrinking, because a shard has chosen its lead before. */
+function shrunkFirst(a: KeptRun, b: KeptRun): number {
+  return a.chunk - b.chunk || Number(b.shrunk !== undefined) - Number(a.shrunk !== undefined) || byRank(a, b);
+}
+
 /** Fresh plans come before mutations, which resemble each other and have no command. */
 function byRank(a: KeptRun, b: KeptRun): number {
   return (
     a.chunk - b.chunk ||
-    Number(b.shrunk !== undefined) - Number(a.shrunk !== undefined) ||
     a.lineage.length - b.lineage.length ||
     a.seed - b.seed ||
     a.chunkSeed - b.chunkSeed ||

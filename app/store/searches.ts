@@ -93,6 +93,8 @@ export const tallySchema = figuresSchema.extend({
   groups: z.array(failureGroupSchema),
   /** Set if the failures of the last search were repeated. `changed` ones had other options or another faultline. */
   earlier: z.object({ repeated: count, passed: count, changed: count }).exactOptional(),
+  /** Which runs those were. The index of `collect` may know of others. */
+  repeatedIds: z.array(z.string()).exactOptional(),
   /** Why some chunks could not be done. */
   lost: z.string().exactOptional(),
 });

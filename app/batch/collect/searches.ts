@@ -19,7 +19,7 @@ interface Piece {
 /** A divided search, added up. */
 export interface JoinedSearch {
   readonly name: string;
-  /** Absent if no shard got to it. */
+  /** Absent if it counts as left out. */
   readonly run?: RecordedRun;
   /** Its lines for the index. */
   readonly lines: readonly object[];
@@ -54,7 +54,7 @@ function mismatchOf(pieces: readonly [Piece, ...Piece[]], hasAllShards: boolean)
   return hasAllShards && chunks.length < of ? 'No shard planned some parts of this search.' : undefined;
 }
 
-function joined(pieces: readonly [Piece, ...Piece[]], fits: boolean, before: readonly FailureGroup[] | undefined) {
+function joined(pieces: readonly [Piece, ...Piece[]], fits: boolean, before: readonly FailureGroup[] = []) {
   const [{ record, share }] = pieces;
   const runs = pieces.flatMap(({ run }) => run ?? []);
   // A run without a tally ended with an error.
@@ -63,12 +63,13 @@ function joined(pieces: readonly [Piece, ...Piece[]], fits: boolean, before: rea
   const first = tally.groups[0]?.kept[0];
   const lead =
     runs.find(({ search }) => first !== undefined && isDeepStrictEqual(search?.groups[0]?.kept[0], first)) ??
+    runs.find(({ search }) => search?.groups[0] !== undefined) ??
     runs.find(({ verdict }) => verdict === 'crashed') ??
     runs[0];
   if (lead === undefined) return { lines: [] };
 
-  // A shard that has finished may have left its share out on purpose, because of --budget or --fail-fast.
-  const settled = pieces.filter(({ run, record: { exitCode } }) => run !== undefined || exitCode !== undefined);
+  // A shard may have left its share out on purpose, because of --budget or --fail-fast.
+  const settled = pieces.filter(({ run, record: { stopped } }) => run !== undefined || stopped !== undefined);
   const isWhole = fits && settled.flatMap((piece) => piece.share.chunks).length === share.of;
   const calm = verdictWithoutFailure(
     tally,
@@ -76,6 +77,9 @@ function joined(pieces: readonly [Piece, ...Piece[]], fits: boolean, before: rea
   );
   const isOpen = first === undefined && calm === 'valid' && !isWhole;
   const verdict = first !== undefined ? lead.verdict : isOpen ? 'unknown' : calm;
+  // The shard with the first chunk repeats the known failures. Without that, a pass would look like a fix.
+  const skipsKnown = before.length > 0 && pieces.some((piece) => piece.share.chunks[0] === 0 && !piece.run);
+  if (verdict === 'valid' && skipsKnown) return { lines: [] };
   const { row: leadRow, ...result } = lead;
   const run: RecordedRun = {
     ...result,
