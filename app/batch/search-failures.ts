@@ -11,7 +11,7 @@ import { failureOf, isFailure } from '../search/summary.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { formatDuration } from '../shared/text.js';
 import { addToIndex } from '../store/run-index.js';
-import type { RunRow } from '../store/run-row.js';
+import { withoutEntry, type RunRow } from '../store/run-row.js';
 import { scenarioSchema, type FailureGroup, type KeptRun } from '../store/searches.js';
 import { resultOf, type ItemResult, type SearchItem } from './batch-item.js';
 import { pinnedOptions, planOfKept } from './kept-runs.js';
@@ -66,13 +66,6 @@ export async function storeGroups(
     stored.unshift({ ...group, kept });
   }
   return { groups: stored, codes, ...(lead && row && { lead: { ...lead, row } }) };
-}
-
-export function withoutEntry(row: RunRow): RunRow {
-  const copy = { ...row };
-  delete copy.entry;
-  delete copy.expected;
-  return copy;
 }
 
 async function storeKept(

@@ -4,9 +4,8 @@ import { outcomeOf, type BatchProblem } from '../../report/batch.js';
 import { addTallies, NO_TALLY } from '../../search/tally.js';
 import { plural, showCount } from '../../shared/text.js';
 import type { BatchRecord, RecordedRun, Share } from '../../store/batch-record.js';
-import type { RunRow } from '../../store/run-row.js';
+import { withoutEntry, type RunRow } from '../../store/run-row.js';
 import type { FailureGroup } from '../../store/searches.js';
-import { withoutEntry } from '../search-failures.js';
 import { keptLines, searchHeadline, verdictWithoutFailure } from '../search-verdict.js';
 
 /** What one shard did of a divided search. `run` is absent if it never got to it, or was killed. */
