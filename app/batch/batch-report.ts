@@ -8,15 +8,14 @@ import { shortPath } from '../run/report.js';
 import { defined } from '../shared/defined.js';
 import { plural } from '../shared/text.js';
 import type { BatchRecord, RecordedRun } from '../store/batch-record.js';
-import { flakyEntries } from '../store/flaky.js';
-import type { RunRow } from '../store/run-row.js';
-import { sinceMatching, sinceText } from '../store/since.js';
+import { sinceMatching } from '../store/since.js';
+import type { SuiteHistory } from '../store/suite-history.js';
 
-/** The results folder that a report refers to, with the rows of its index. */
+/** The results folder that a report refers to, with what its index says. */
 export interface ReportSource {
   readonly root: string;
   readonly artifact: string | undefined;
-  readonly rows: readonly RunRow[];
+  readonly history: SuiteHistory;
   /** The sums of the searches that shards have divided, by name. */
   readonly joined?: ReadonlyMap<string, RecordedRun | undefined>;
 }
@@ -25,8 +24,6 @@ export interface ReportSource {
 export function reportOf(records: readonly [BatchRecord, ...BatchRecord[]], source: ReportSource): ReportedBatch {
   const [{ suite, revision, seed }] = records;
   const root = shortPath(resolve(source.root));
-  const entries = groupBy(source.rows, ({ entry }) => entry);
-  const since = new Map([...entries].map(([entry, rows]) => [entry, sinceText(rows, suite, entry)]));
   const all = records.flatMap(slotsOf).sort((a, b) => a.position - b.position);
   const slots = [...groupBy(all, ({ name }) => name)].flatMap(([name, same]) =>
     source.joined?.has(name) === true
@@ -38,7 +35,7 @@ export function reportOf(records: readonly [BatchRecord, ...BatchRecord[]], sour
     .map((recorded) => {
       const run = withPlaces(recorded, (dir) => shortPath(resolve(root, dir)), false);
       delete run.row;
-      return { ...run, ...defined({ since: sinceFor(run, since.get(run.entry)) }) };
+      return { ...run, ...defined({ since: sinceFor(run, source.history.since(run.entry)) }) };
     });
   const leftOut = slots.filter(({ run }) => run === undefined);
   return {
@@ -49,7 +46,7 @@ export function reportOf(records: readonly [BatchRecord, ...BatchRecord[]], sour
     command: records.map(({ command }) => command).join('; '),
     leftOut: leftOut.map(({ name }) => name),
     leftOutWhy: [...new Set(leftOut.map(({ why }) => why))].join(', or '),
-    flaky: revision === undefined ? [] : flakyEntries(source.rows, suite, revision),
+    flaky: source.history.flaky(),
     problems: records.flatMap(problemsOf),
   };
 }

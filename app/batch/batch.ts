@@ -22,6 +22,7 @@ import { batchId } from '../store/latest-night.js';
 import { indexRows } from '../store/run-index.js';
 import type { RunRow } from '../store/run-row.js';
 import { CHUNK_RUNS } from '../store/searches.js';
+import { SuiteHistory } from '../store/suite-history.js';
 import { addTurn, longestWaitingFirst, nextTurn } from '../store/turns.js';
 import {
   isDivided,
@@ -93,16 +94,19 @@ export async function runBatch(batch: Batch, context: CliContext): Promise<numbe
   const isSpent = (): boolean => clock.now() / NS_PER_MS > budget;
   const pace = { suite: batch.name, isSpent, runChunks: batch.runChunks ?? runChunksHere };
   const record = newRecord(batch, context);
-  const rows = isSuite ? indexRows(root).filter(({ suite }) => suite === batch.name) : [];
+  const history = new SuiteHistory(record, isSuite ? indexRows(root) : []);
   const files = new ReportFiles(options.junit, context);
   const save = (state: Pick<BatchRecord, 'current' | 'exitCode'>): ReportedBatch => {
     const now = { ...record, ...state, durationMs: clock.now() / NS_PER_MS };
-    const report = { ...reportOf([now], { root, artifact, rows }), ...defined({ shard: shard && shardText(shard) }) };
+    const report = {
+      ...reportOf([now], { root, artifact, history }),
+      ...defined({ shard: shard && shardText(shard) }),
+    };
     if (isSuite || shard !== undefined) files.writeRecord(root, now);
     files.writeReport(report, state.exitCode !== undefined);
     return report;
   };
-  const store = { root, argv, batch: record.id, onRow: (row: RunRow) => void rows.push(row) };
+  const store = { root, argv, batch: record.id, onRow: (row: RunRow) => history.add(row) };
   // A single run prints its own summary.
   const brief = isSuite || items.length > 1;
   const log = ciLog(context, record.id);

@@ -25,8 +25,8 @@ export function nextTurn(root: string, suite: string, runs: readonly string[]): 
 
 /** Oldest first. A merged index is not in that order. */
 function turnsOf(root: string, suite: string) {
-  return indexLines(root)
-    .flatMap((line) => ('turn' in line ? (turnSchema.safeParse(line).data?.turn ?? []) : []))
+  return indexLines(root, 'turn')
+    .flatMap((line) => turnSchema.safeParse(line).data?.turn ?? [])
     .filter((turn) => turn.suite === suite)
     .sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
 }

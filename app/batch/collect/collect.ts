@@ -9,6 +9,7 @@ import { keptFailures } from '../../store/kept-failures.js';
 import { ResultsMerger } from '../../store/merge.js';
 import { indexRows } from '../../store/run-index.js';
 import type { RunRow } from '../../store/run-row.js';
+import { SuiteHistory } from '../../store/suite-history.js';
 import { batchName, reportOf, withPlaces } from '../batch-report.js';
 import { nightOf } from './night.js';
 import { readParts, type Part } from './parts.js';
@@ -51,7 +52,8 @@ export function collect(
   problems.push(...searches.flatMap((search) => search.problems));
   merger.addLines(searches.flatMap(({ lines }) => lines));
   const joined = new Map(searches.map(({ name, run }) => [name, run]));
-  const report = reportOf([first, ...others], { root, artifact, joined, rows: rowsUpTo(records, root) });
+  const history = new SuiteHistory(first, rowsUpTo(records, root));
+  const report = reportOf([first, ...others], { root, artifact, joined, history });
   const shards = records.map((record) => ({ name: batchName(record), seed: record.seed, command: record.command }));
   // A shard's share of a search may test too little although the whole search tests enough.
   const isDecided = report.runs.every(({ outcome }) => outcome !== 'unknown');

@@ -122,6 +122,7 @@ function promiseOrigin({ options, whence }: Draft): string {
 
 /** Trends are matched by name, so names must not change when the keys of a matrix are reordered. */
 function withEarlierNames(drafts: readonly Draft[]): readonly Draft[] {
+  if (drafts.every(({ entry }) => entry.matrix === undefined)) return drafts;
   const { results = 'results', name: suite } = drafts[0]?.options ?? {};
   const known = indexRows(results).flatMap((row) => (row.suite === suite ? (row.entry ?? []) : []));
   const earlier = earlierNames(
