@@ -1,4 +1,4 @@
-import { cpSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { optionsDigest } from '../app/batch/kept-runs.js';
@@ -11,17 +11,18 @@ import { indexRows, runFolders } from '../app/store/run-index.js';
 import type { FailureGroup } from '../app/store/searches.js';
 import { EXIT } from '../src/index.js';
 import { TEST_OPTIONS } from '../src/options/test-options.js';
-import { run, scratchFolder } from './command.js';
+import { faultline, run, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();
 const at = (name: string): string => join(folder, name);
+const FRAGILE = join(import.meta.dirname, 'campaign/fragile.mjs');
 
 /** The first chunk fails at seed 7. The second one is short, and passes. */
 const SUITE = file(
   'suite.json',
   JSON.stringify({
     name: 'nightly',
-    defaults: { plugin: join(import.meta.dirname, 'campaign/fragile.mjs'), system: 'fragile', cluster: 'sim' },
+    defaults: { plugin: FRAGILE, system: 'fragile', cluster: 'sim' },
     entries: [
       {
         ...{ name: 'search', nodes: 1, nemesis: 'pause', time: '1s', rate: 15, concurrency: 2 },
@@ -118,6 +119,22 @@ describe('a search', () => {
     const { out } = await run([...test('storing'), '--json'], '', {}, { signal: abort.signal });
     expect(JSON.parse(out.trim().split('\n').at(-1) ?? '')).toMatchObject({ runs: [{ verdict: 'invalid' }] });
     expect(keptSeeds('storing')).toEqual([7]);
+  });
+
+  it('reports the failure that it had found when a thread dies', { timeout: 120_000 }, async () => {
+    const plugin = file(
+      'dying.mjs',
+      readFileSync(FRAGILE, 'utf8')
+        .replace(/^import { passCheckpoint }.*/m, 'const passCheckpoint = (seed) => seed === 8 && process.exit(3);')
+        .replace("name: 'fragile'", "name: 'dying'"),
+    );
+    const options = '--system dying --cluster sim --nemesis pause --time 1s --rate 15 --concurrency 2 -o careless=true';
+    const search = '--seed 7 --runs 2 --jobs 1 --keep-going --shrink-limit 0 --json';
+    const argv = ['--plugin', plugin, '--results', at('dying'), ...`${options} ${search}`.split(' ')];
+    const { exitCode, stdout } = await faultline('test', ...argv);
+    expect(exitCode).toBe(EXIT.crash);
+    expect(JSON.parse(stdout)).toMatchObject({ failures: [{ seed: 7 }], error: 'the thread running seed 8 exited' });
+    expect(runFolders(at('dying'))).toHaveLength(1);
   });
 
   it('has the same options wherever its plug-in lies', () => {

@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { Random } from '../../src/random/random.js';
 import { MAX_NAMED } from '../report/console/search-summary.js';
@@ -38,14 +39,22 @@ export function threadsOf({ options }: SearchItem): number {
 export const runChunksHere: ChunkRunner = async ({ item, signal, enough, onResult, onRun }) => {
   await using pool = new Pool(Math.min(threadsOf(item), item.options.runs ?? 1));
   const waiting = item.search.chunks.toReversed();
-  const errors: unknown[] = [];
-  const isOver = (): boolean => signal.aborted || errors.length > 0 || enough();
+  // A thread that dies ends the chunks as an interrupt does, so they still report the failures that they have found.
+  const broken = new AbortController();
+  const over = AbortSignal.any([signal, broken.signal]);
+  setMaxListeners(0, over);
+  const run: Pool['run'] = (plan) =>
+    pool.run(plan, over).catch((error: unknown) => {
+      if (!over.aborted) broken.abort(error);
+      throw error;
+    });
+  const tools = { pool: { size: pool.size, run }, signal: over, enough, onRun };
   const lane = async (): Promise<void> => {
-    for (let chunk = waiting.pop(); chunk !== undefined && !isOver(); chunk = waiting.pop())
-      onResult(await searchChunk(item, chunk, { pool, signal, enough: isOver, onRun }));
+    for (let chunk = waiting.pop(); chunk !== undefined && !over.aborted && !enough(); chunk = waiting.pop())
+      onResult(await searchChunk(item, chunk, tools));
   };
-  await Promise.all(Array.from({ length: lanesFor(pool.size) }, () => lane().catch((error) => errors.push(error))));
-  if (errors.length > 0) throw errors[0];
+  await Promise.all(Array.from({ length: lanesFor(pool.size) }, () => lane().catch((error) => broken.abort(error))));
+  broken.signal.throwIfAborted();
 };
 
 type ChunkTools = Pick<SearchOptions, 'pool' | 'signal' | 'enough'> & Partial<Pick<ChunkWork, 'onRun'>>;
