@@ -31,7 +31,7 @@ export function configureHelp(command: Command, context: CliContext): void {
 }
 
 /** The parser quotes a misspelled option with its value, which may be the URL of a queue with its password. */
-function withoutUrls(text: string): string {
+export function withoutUrls(text: string): string {
   return text.replace(/(?<=\b(?:rediss?|postgres(?:ql)?):\/\/).*(?=')/gi, '***');
 }
 

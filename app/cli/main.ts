@@ -7,7 +7,7 @@ import { version } from '../shared/version.js';
 import { existsSync } from 'node:fs';
 import { DEFAULT_CONFIG_FILE, readConfigFile } from '../shared/load-options.js';
 import { list, usageError } from '../../src/options/option-spec.js';
-import { configureHelp } from './help.js';
+import { configureHelp, withoutUrls } from './help.js';
 import { setInvocation } from '../shared/invocation.js';
 import { invocationOf } from '../shared/paths.js';
 import { wallClock } from '../../src/time/clock.js';
@@ -48,7 +48,8 @@ export async function main(argv: readonly string[], context: CliContext): Promis
     const code = isParsing ? EXIT.usage : reportFailure(error, context);
     if (first === 'test' || first === 'collect') {
       const { reportFailureToCi } = await import('../report/ci/failure.js');
-      const cause = isParsing ? usageError(error.message, `faultline ${first} --help lists the options.`) : error;
+      const hint = `faultline ${first} --help lists the options.`;
+      const cause = isParsing ? usageError(withoutUrls(error.message), hint) : error;
       reportFailureToCi({ name: first, error: cause, started, junit: junitNamed(argv, context) }, context);
     }
     return code;

@@ -75,7 +75,7 @@ export async function runProcess({ mayBlock = false } = {}): Promise<void> {
     out: (text) => out.write(text),
     drained: () => out.drained(),
     err: (text) => err.write(text),
-    environment: process.env,
+    environment: withPrivateQueue(process.env),
     get signal() {
       listen();
       return abort.signal;
@@ -103,6 +103,15 @@ export async function runProcess({ mayBlock = false } = {}): Promise<void> {
   // of child processes have been destroyed.
   if (crashed || failure !== undefined) process.exit(EXIT.crash);
   process.exit(abort.signal.aborted && !expectsSignal ? EXIT.interrupted : code);
+}
+
+/** Keeps the URL of the queue, with its password, from every program that the command or a plug-in starts. */
+function withPrivateQueue(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  const url = environment['FAULTLINE_QUEUE'];
+  if (url === undefined) return environment;
+  delete environment['FAULTLINE_QUEUE'];
+  // Not a copy, because a plug-in may set variables when it is loaded.
+  return new Proxy(environment, { get: (all, name: string) => (name === 'FAULTLINE_QUEUE' ? url : all[name]) });
 }
 
 /**

@@ -1,5 +1,10 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { run } from '../../tests/command.js';
+import { BIN, run, scratchFolder } from '../../tests/command.js';
+
+const { folder, file } = scratchFolder();
 
 it.each([
   [['test', '--queue', 'redis://:hunter2@127.0.0.1:1'], '--queue needs --suite'],
@@ -11,4 +16,25 @@ it.each([
   expect(err).toContain(message);
   expect(err).not.toContain('hunter2');
   expect(code).toBe(254);
+});
+
+it('keeps the password after a misspelled flag out of the JUnit file', { timeout: 60_000 }, async () => {
+  const junit = join(folder, 'junit.xml');
+  await run(['test', '--queu=redis://:hunter2@127.0.0.1:1', '--junit', junit]);
+  expect(readFileSync(junit, 'utf8')).toContain('redis://***');
+  expect(readFileSync(junit, 'utf8')).not.toContain('hunter2');
+});
+
+it('reads FAULTLINE_QUEUE, but lets no program inherit it', { timeout: 60_000 }, async () => {
+  const plugin = file(
+    'prints.mjs',
+    `import { execSync } from 'node:child_process';
+    export { default } from ${JSON.stringify(join(import.meta.dirname, '../../tests/campaign/fragile.mjs'))};
+    execSync('env', { stdio: 'inherit' });`,
+  );
+  const options = { env: { FAULTLINE_QUEUE: 'redis://:hunter2' }, reject: false };
+  const { stdout, stderr } = await execa(process.execPath, [BIN, 'worker', '--plugin', plugin], options);
+  expect(stdout).toContain('PATH=');
+  expect(stdout).not.toContain('hunter2');
+  expect(stderr).toContain('the URL of the queue has no valid host');
 });

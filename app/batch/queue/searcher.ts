@@ -84,7 +84,6 @@ export class Searcher implements Disposable {
 
   #start(): ChildProcess {
     const child = fork(join(bundleFolder(), 'searcher.js'), [JSON.stringify(this.settings)], {
-      env: { ...process.env, FAULTLINE_QUEUE: undefined },
       execArgv: process.execArgv.filter((flag) => flag.startsWith('--max-')),
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
