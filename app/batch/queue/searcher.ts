@@ -84,7 +84,8 @@ export class Searcher implements Disposable {
 
   #start(): ChildProcess {
     const child = fork(join(bundleFolder(), 'searcher.js'), [JSON.stringify(this.settings)], {
-      execArgv: process.execArgv.filter((flag) => flag.startsWith('--max-')),
+      // A plug-in may need a loader. The debugger's port is taken.
+      execArgv: process.execArgv.filter((flag) => !/^--inspect(-brk|-wait)?(=|$)/.test(flag)),
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
     const ended = (how: string): void => {
