@@ -1,8 +1,9 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { chunksOf, type Chunk, type ChunkResult } from '../../search/chunks.js';
 import { NO_FIGURES } from '../../search/summary.js';
 import { isSearchItem, itemsOf } from '../batch-item.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
+import type { TakenJob } from './bull.js';
 import { collectChunks } from './collect-chunks.js';
 import { jobId, wholeResult, type Search } from './messages.js';
 import type { Outcome } from './searcher.js';
@@ -37,7 +38,11 @@ describe('an answer', () => {
 });
 
 /** Collects a search whose queue has these answers. Workers at once answer each chunk that is put in again. */
-function collect(answers: readonly (readonly [Chunk, unknown])[], alone: (chunk: Chunk) => Outcome) {
+function collect(
+  answers: readonly (readonly [Chunk, unknown])[],
+  alone: (chunk: Chunk) => Outcome,
+  { signal = new AbortController().signal, waiting = [] as TakenJob[] } = {},
+) {
   const stored = new Map(answers.map(([chunk, answer]) => [jobId(chunk), answer]));
   const options = { cluster: 'sim', runs: 600 } as TestOptions;
   const item = itemsOf({ name: 'a', options, seeds: [0], expected: 'valid' }).find(isSearchItem)!;
@@ -46,7 +51,7 @@ function collect(answers: readonly (readonly [Chunk, unknown])[], alone: (chunk:
   const onResult = ({ chunk }: ChunkResult): void => void counted.push(chunk);
   const work = {
     item,
-    signal: new AbortController().signal,
+    signal,
     enough: () => false,
     onResult,
     onRun: ignore,
@@ -56,7 +61,7 @@ function collect(answers: readonly (readonly [Chunk, unknown])[], alone: (chunk:
   const done = collectChunks(work, { queue: 'q', keepGoing: true } as Search, {
     queues: {
       put: async (_, jobs) => jobs.forEach(([id, chunk]) => stored.set(id, resultOf(chunk as Chunk))),
-      take: async () => undefined,
+      take: async () => waiting.shift(),
       look: async () => ({ open: 0, ended: [...stored.keys()] }),
       answerOf: async (_, id) => stored.get(id),
     },
@@ -91,6 +96,18 @@ describe('a campaign', () => {
     const { done, counted } = collect([[B, null]], crash);
     await expect(done).rejects.toThrow('no worker could do seeds 256 to 511: its process was killed by SIGKILL');
     expect(counted).toEqual([0, 2]);
+  });
+
+  it('gives its chunk back when it is interrupted', async () => {
+    const interrupt = new AbortController();
+    const job = { data: A, answer: vi.fn(), fail: vi.fn(), giveBack: vi.fn() };
+    const interrupted = (): Outcome => {
+      queueMicrotask(() => interrupt.abort());
+      return crash();
+    };
+    await collect([], interrupted, { signal: interrupt.signal, waiting: [job] }).done;
+    expect(job.giveBack).toHaveBeenCalled();
+    expect(job.fail).not.toHaveBeenCalled();
   });
 
   it('ends if its own files have changed', async () => {

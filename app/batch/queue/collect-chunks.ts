@@ -86,6 +86,9 @@ export async function collectChunks(work: ChunkWork, search: Search, collector: 
     done + lost.length === chunks.length ||
     (work.enough() && done + lanes.busy > 0);
 
+  // An interrupt kills the searcher, and its chunks must not count as crashed.
+  const stop = (): void => lanes.halt();
+  work.signal.addEventListener('abort', stop);
   try {
     while (!work.signal.aborted) {
       const { open, ended } = await queues.look(search.queue);
@@ -107,7 +110,8 @@ export async function collectChunks(work: ChunkWork, search: Search, collector: 
       await lanes.pause(200 + ended.length / 20);
     }
   } finally {
-    lanes.halt();
+    work.signal.removeEventListener('abort', stop);
+    stop();
     await lanes.finished();
   }
   if (refusal !== undefined)
