@@ -22,6 +22,7 @@ declare module 'pg' {
     on(event: 'error', listener: () => void): this;
     on(event: 'connect', listener: (client: Client) => void): this;
     connect(): Promise<PgPoolClient>;
+    query: Client['query'];
     end(): Promise<void>;
   }
 }

@@ -1,6 +1,5 @@
 /** Campaigns and workers find each other on two boards, which all builds and revisions share. */
 import type { z } from 'zod';
-import { wallClock } from '../../../src/time/clock.js';
 import type { Queues } from './bull.js';
 import { campaignSchema, harmless, workerSchema, type Sender } from './messages.js';
 
@@ -14,13 +13,14 @@ export const SILENT_MS = 15_000;
 /** How long the finished chunks of an interrupted campaign are kept. */
 const KEPT_MS = 3 * 24 * 3_600_000;
 
-export type Boards = Pick<Queues, 'notices' | 'unpost' | 'remove'>;
+export type Boards = Pick<Queues, 'notices' | 'time' | 'unpost' | 'remove'>;
 export type Version = Omit<Sender, 'at'>;
 
 async function read<T extends Sender>(queues: Boards, board: string, schema: z.ZodType<T>) {
-  return (await queues.notices(board)).flatMap(({ id, data }) => {
+  const [now, notices] = await Promise.all([queues.time(), queues.notices(board)]);
+  return notices.flatMap(({ id, data }) => {
     const notice = schema.safeParse(data).data;
-    return notice === undefined ? [] : [{ ...notice, id, ageMs: wallClock().getTime() - notice.at }];
+    return notice === undefined ? [] : [{ ...notice, id, ageMs: now - notice.at }];
   });
 }
 

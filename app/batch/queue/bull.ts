@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type * as BullMQ from 'bullmq';
 import type * as IORedis from 'ioredis';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
-import { NS_PER_MS, realClock } from '../../../src/time/clock.js';
+import { NS_PER_MS, realClock, wallClock } from '../../../src/time/clock.js';
 import { redactor } from '../../registry/built-ins.js';
 import { notice, type CliContext } from '../../shared/context.js';
 import { formatDuration, printable } from '../../shared/text.js';
@@ -42,6 +42,8 @@ interface Driver {
   readonly factory: unknown;
   /** Connects, and returns warnings about the server's settings. */
   start(): Promise<readonly string[]>;
+  /** The server's time in milliseconds, which is the same for all machines. */
+  time(): Promise<number>;
   /** Prepares the next attempt after an error, and returns the error that explains most. */
   recover(error: unknown): Promise<unknown>;
   close(): void;
@@ -53,7 +55,7 @@ export async function connect(address: QueueAddress, timeoutMs: number, context:
   const driver =
     address.kind === 'redis'
       ? redisDriver(bull as Bull, redis as typeof IORedis, address)
-      : await postgresDriver(bull as Bull, address);
+      : await postgresDriver(bull as Bull, address, timeoutMs);
   try {
     for (const warning of await driver.start()) notice(context, `Warning: ${address.label} ${warning}`);
   } catch (error) {
@@ -155,10 +157,11 @@ export class Queues implements Disposable {
     return this.#call(() => this.#queue(name).obliterate({ force: true }));
   }
 
-  /** Adds or replaces a notice. A board is a queue whose jobs nobody takes. */
-  async post(board: string, id: string, data: object): Promise<void> {
+  /** Adds or replaces a notice, and dates it. A board is a queue whose jobs nobody takes. */
+  async post(board: string, id: string, content: object): Promise<void> {
     const queue = this.#queue(board);
     await this.#call(async () => {
+      const data = { ...content, at: await this.#driver.time() };
       const job = await queue.getJob(id);
       await (job?.updateData(data).catch(unlessJobIsLost) ?? queue.add('notice', data, { jobId: id }));
     });
@@ -166,6 +169,10 @@ export class Queues implements Disposable {
 
   async unpost(board: string, id: string): Promise<void> {
     await this.#call(() => this.#queue(board).remove(id));
+  }
+
+  time(): Promise<number> {
+    return this.#call(() => this.#driver.time());
   }
 
   async notices(board: string): Promise<readonly { readonly id: string; readonly data: unknown }[]> {
@@ -250,12 +257,18 @@ function redisDriver(bull: Bull, { Redis }: typeof IORedis, { url }: QueueAddres
         forgets ? 'saves nothing to disk, so its restart loses finished chunks. Set appendonly yes.' : [],
       ].flat();
     },
+    // Some proxies and access rules forbid this command too.
+    time: () =>
+      client.time().then(
+        ([seconds]) => 1000 * Number(seconds),
+        (error: Error) => (error.name === 'ReplyError' ? wallClock().getTime() : Promise.reject(error)),
+      ),
     recover: async (error) => (client.status === 'ready' ? error : (latest ?? 'the connection was closed')),
     close: () => client.disconnect(),
   };
 }
 
-async function postgresDriver(bull: Bull, { url }: QueueAddress): Promise<Driver> {
+async function postgresDriver(bull: Bull, { url }: QueueAddress, timeoutMs: number): Promise<Driver> {
   const { Pool } = await import('pg');
   const pool = new Pool({
     ...{ connectionString: url, options: `-c search_path=${bull.DEFAULT_SCHEMA}`, max: 2 },
@@ -271,10 +284,23 @@ async function postgresDriver(bull: Bull, { url }: QueueAddress): Promise<Driver
       client.release();
     }
   };
+  const time = async (): Promise<number> => {
+    const { rows } = await pool.query('SELECT extract(epoch FROM clock_timestamp()) AS seconds');
+    return 1000 * Number(rows[0]?.['seconds']);
+  };
   return {
     connection: pool,
     factory: bull.createPostgresBackend,
-    start: () => migrate().then(() => []),
+    async start() {
+      await migrate();
+      // On PostgreSQL, BullMQ dates a lock by the worker's clock and checks it by the campaign's.
+      const [before, there, after] = [wallClock().getTime(), await time(), wallClock().getTime()];
+      const skewMs = Math.max(there - after, before - there);
+      if (skewMs < timeoutMs / 3) return [];
+      const skew = formatDuration(1000 * Math.ceil(skewMs / 1000));
+      return [`and this machine disagree about the time by ${skew}, which wastes work. Synchronize their clocks.`];
+    },
+    time,
     // The server may have come back empty.
     recover: (error) =>
       migrate().then(

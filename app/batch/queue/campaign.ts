@@ -154,7 +154,7 @@ class Campaign implements Disposable {
 
   #post(): Promise<void> {
     const lists = { queues: [...this.#names], searches: this.#open.slice(0, AHEAD) };
-    return this.queues.post(CAMPAIGNS, this.#id, { ...this.version, at: wallClock().getTime(), ...lists });
+    return this.queues.post(CAMPAIGNS, this.#id, { ...this.version, ...lists });
   }
 
   /** A server that is gone matters only when a search needs it. */

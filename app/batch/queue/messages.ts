@@ -25,7 +25,7 @@ const searchSchema = z.object({
 });
 export type Search = z.infer<typeof searchSchema>;
 
-/** Who a notice is from, and when it was last renewed. Other builds read it too, so these fields must stay. */
+/** Who a notice is from, and the server's time of its last renewal. Other builds read these fields too. */
 const sender = z.object({ at: z.number(), build: text, revision: text });
 export type Sender = z.infer<typeof sender>;
 

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { NS_PER_MS, realClock, wallClock } from '../../../src/time/clock.js';
+import { NS_PER_MS, realClock } from '../../../src/time/clock.js';
 import { notice, type CliContext } from '../../shared/context.js';
 import { formatDuration, plural } from '../../shared/text.js';
 import { lanesFor } from '../search-chunks.js';
@@ -116,7 +116,7 @@ export async function work(queues: Queues, settings: WorkerSettings, context: Cl
     postedAt = now();
     const skipped = [...shifts.values()].flatMap((shift) => [...shift.skipped]);
     const refusals = skipped.flatMap(([queue, { reason }]) => (reason === undefined ? [] : { queue, reason }));
-    await queues.post(WORKERS, id, { ...version, at: wallClock().getTime(), refusals });
+    await queues.post(WORKERS, id, { ...version, refusals });
   };
 
   try {
