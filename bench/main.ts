@@ -1,3 +1,4 @@
+import { benchCampaign } from './campaign.js';
 import { benchCheckers } from './checkers.js';
 import { benchConsistency } from './consistency.js';
 import { benchDocker } from './docker.js';
@@ -26,6 +27,7 @@ const BENCHES: Readonly<Record<string, () => Promise<unknown>>> = {
   explore: async () => benchExplore(),
   paxos: () => benchPaxos(),
   simulation: () => benchSimulation(),
+  campaign: () => benchCampaign(),
   serve: () => benchServe(),
   links: () => benchLinks(),
   power: async () => benchPower(),

@@ -15,7 +15,7 @@ export interface WholeProcess {
 }
 
 const REPORTER = fileURLToPath(new URL('./report-usage.cjs', import.meta.url));
-const COMMAND = fileURLToPath(new URL('../../bin/faultline.js', import.meta.url));
+export const COMMAND = fileURLToPath(new URL('../../bin/faultline.js', import.meta.url));
 
 /** Runs `faultline` in a child process. */
 export function runCommand(args: readonly string[]): Promise<WholeProcess> {
