@@ -1,6 +1,7 @@
 // Lets a test see which process searches which chunk, and hold it there, without asking faultline.
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import process from 'node:process';
 
 const { DRILL_FOLDER: folder, DRILL_NAME: name } = process.env;
 

@@ -1,4 +1,5 @@
 // A simulated register on one node, whose runs are cheap. With the option `careless`, two runs in a hundred fail.
+import { URL } from 'node:url';
 import { defineSystem, failed } from 'faultline';
 import { passCheckpoint } from './checkpoint.mjs';
 
