@@ -8,6 +8,8 @@ const { folder, file } = scratchFolder();
 
 it.each([
   [['test', '--queue', 'redis://:hunter2@127.0.0.1:1'], '--queue needs --suite'],
+  [['worker', '--jobs', '--queue=redis://:hunter2@127.0.0.1:1'], 'redis://:***@127.0.0.1:1'],
+  [['test', '--suite', 'redis://:hunter2@127.0.0.1:1'], ':***@127.0.0.1:1'],
   [['worker'], 'a worker needs a queue'],
   [['worker', '--queue', 'redis://:hunter2'], 'the URL of the queue has no valid host'],
   [['worker', '--queu=redis://:hunter2@127.0.0.1:1'], "unknown option '--queu=redis://***'"],

@@ -14,7 +14,9 @@ export function failureText(thrown: unknown): string {
     error instanceof FaultlineError
       ? error.hint
       : `${errorOrigin(error)} Set FAULTLINE_DEBUG=1 to see the stack trace.`;
-  return printableLines(messageOf(error) + (hint === undefined ? '' : `\n  ${hint}`)).join('\n');
+  // The URL of a queue may have been typed in the place of another value.
+  const message = messageOf(error).replace(/\b((?:rediss?|postgres(?:ql)?):\/+[^\s:/]*):\S+@/gi, '$1:***@');
+  return printableLines(message + (hint === undefined ? '' : `\n  ${hint}`)).join('\n');
 }
 
 /** Prints an error with its remedy and returns the exit code. FAULTLINE_DEBUG=1 adds the stack trace. */
