@@ -275,7 +275,7 @@ async function postgresDriver(bull: Bull, { url }: QueueAddress, timeoutMs: numb
     ...{ connectionTimeoutMillis: REQUEST_MS, query_timeout: REQUEST_MS },
   });
   pool.on('error', () => undefined).on('connect', (client) => client.on('error', () => undefined));
-  // Whoever comes first creates the tables. Once they are there, a user needs no right to create any.
+  // The first command creates the tables. Once they are there, a user needs no right to create any.
   const migrate = async (): Promise<void> => {
     const client = await pool.connect();
     try {

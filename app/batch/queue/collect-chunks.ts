@@ -8,7 +8,7 @@ import { Lanes, seedsText, type EndedChunk } from './lanes.js';
 import { harmless, jobId, REFUSALS, wholeResult, type Search } from './messages.js';
 import type { Searcher } from './searcher.js';
 
-/** A search ends once so many of its chunks could not be done. */
+/** A search ends once this many of its chunks could not be done. */
 const MAX_LOST = 3;
 /** The number of answers that are read at once. */
 const SLICE = 100;

@@ -30,7 +30,7 @@ const sender = z.object({ at: z.number(), build: text, revision: text });
 export type Sender = z.infer<typeof sender>;
 
 export const campaignSchema = sender.extend({
-  /** All its queues, for whoever has to remove them. */
+  /** All its queues, so that another command can remove them. */
   queues: z.array(queueName),
   /** Those that still need workers, the most urgent first. */
   searches: z.array(searchSchema).catch([]),

@@ -19,7 +19,7 @@ const EMPTY_MS = 5000;
 const REFUSED_MS = 60_000;
 /** When a process without chunks is ended. */
 const UNUSED_MS = 10_000;
-/** After so many crashes in a row, the machine is a likelier cause than the chunks. */
+/** After this many crashes in a row, the machine is a likelier cause than the chunks. */
 const MAX_CRASHES = 3;
 
 export interface WorkerSettings extends SearcherSettings {

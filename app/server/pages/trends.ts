@@ -143,10 +143,11 @@ function seriesSection(series: Series, most: number, finds: ReadonlySet<string |
     runs.length > drawn.length && ` The last ${drawn.length} are shown.`,
     uncharted > 0 && ` The charts leave out ${plural(uncharted, 'run')} without comparable figures.`,
   ];
+  const toFinds = finds.has(name) && html` ${link(listUrl, 'All stored runs of its searches')}`;
   const legend = html`<p class="meta">Shaded: the usual range. Outside
     it: <span class="worse">●&nbsp;worse</span>, <span class="better">○&nbsp;better</span>.</p>`;
   return html`<section class="series"><h2>${link(trendsUrl(suite, name), name)}</h2>
-    <p class="meta">${plural(runs.length, 'run')}: ${countStates(runs)}.${notes}${finds.has(name) && html` ${link(listUrl, 'All stored runs of its searches')}`}</p>
+    <p class="meta">${plural(runs.length, 'run')}: ${countStates(runs)}.${notes}${toFinds}</p>
     ${turnNote(series)}${flakyNote(flakyOf(series).toReversed())}${strip(drawn)}${groups.map(trendCharts)}
     ${groups.some(({ trends }) => trends.some(({ usual }) => usual !== undefined)) && legend}</section>`;
 }
