@@ -14,14 +14,16 @@ const SEARCH = 'test --suite bench.suite.yaml --seed 1 --keep-going --json';
 interface Cost {
   /** The processor time of a command and all of its child processes. */
   readonly seconds: number;
+  /** The part that the command's own process used. */
+  readonly withoutChildren: number;
   readonly operations: number;
 }
 type Run = (line: string) => Promise<Cost>;
 
 /**
  * Compares the processor time of one search of the Paxos service on one machine, in shards and through a queue. Each
- * way has two threads, and all three run at the same time, so that a change in the machine's speed affects them alike.
- * `--runs=N` sets the size.
+ * way has four threads in all, because every thread compiles the simulation for itself. All three run at the same time,
+ * so that a change in the machine's speed affects them alike. `--runs=N` sets the size.
  */
 export async function benchCampaign(): Promise<void> {
   if (!existsSync('/proc/thread-self/children')) return print('campaign: skipped, needs the /proc of Linux');
@@ -34,36 +36,35 @@ export async function benchCampaign(): Promise<void> {
     print(`a search of ${runs} simulated runs of Paxos; processor time, and its ratio to that of one machine`);
     const startUp = await run(`${SEARCH} --jobs 2 --runs 2 --results start-up`);
     const [alone, shards, queue] = await Promise.all([
-      run(`${SEARCH} --jobs 2 --results alone`),
+      run(`${SEARCH} --jobs ${SHARDS} --results alone`),
       inShards(run),
       throughQueue(run),
     ]);
     const row = (label: string, seconds: number): void =>
       print(`  ${label.padEnd(52)} ${seconds.toFixed(1).padStart(7)} s ${(seconds / alone.seconds).toFixed(3)}`);
-    const table = (title: string, parts: Readonly<Record<string, Cost>>): number => {
+    const table = (title: string, parts: Readonly<Record<string, Cost>>): void => {
       const sum = (what: keyof Cost): number => Object.values(parts).reduce((all, part) => all + part[what], 0);
       if (sum('operations') !== alone.operations) throw new Error(`${title}: the search differs from one machine's`);
       row(title, sum('seconds'));
       for (const [label, { seconds }] of Object.entries(parts)) row(`  ${label}`, seconds);
-      return sum('seconds');
+      if (parts === queue) row('  of all that, outside the searching processes', sum('withoutChildren'));
     };
     row('one machine', alone.seconds);
-    const fixed = (table(`${SHARDS} shards`, shards) - alone.seconds) / (SHARDS - 1);
+    table(`${SHARDS} shards`, shards);
     if (typeof queue === 'string') print(`  through a queue: skipped, ${queue}`);
     else table('through a queue', queue);
-    print('fixed costs, which a longer search does not increase');
     row('start-up: the same command with two runs', startUp.seconds);
-    row('start-up and warm-up: what each further shard adds', fixed);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
 async function inShards(run: Run): Promise<Record<string, Cost>> {
-  const parts: Record<string, Cost> = {};
-  for (let i = 1; i <= SHARDS; i++)
-    parts[`shard ${i}`] = await run(`${SEARCH} --jobs 2 --shard ${i}/${SHARDS} --results shard-${i}`);
-  return parts;
+  const parts = Array.from({ length: SHARDS }, async (_, i) => {
+    const cost = await run(`${SEARCH} --jobs 1 --shard ${i + 1}/${SHARDS} --results shard-${i + 1}`);
+    return [`shard ${i + 1}`, cost] as const;
+  });
+  return Object.fromEntries(await Promise.all(parts));
 }
 
 /** Returns the costs, or what this machine lacks. */
@@ -73,10 +74,11 @@ async function throughQueue(run: Run): Promise<Record<string, Cost> | string> {
   await using server = await QueueServer.create('Redis');
   await server.startEmpty();
   const [campaign, worker] = await Promise.all([
-    run(`${SEARCH} --jobs 1 --queue ${server.url} --results queue`),
-    run(`worker --jobs 1 --queue ${server.url} --idle 15s`),
+    run(`${SEARCH} --jobs ${SHARDS / 2} --queue ${server.url} --results queue`),
+    run(`worker --jobs ${SHARDS / 2} --queue ${server.url} --idle 15s`),
   ]);
-  return { campaign, worker, Redis: { seconds: sample(server.pid, new Map()), operations: 0 } };
+  const seconds = sample(server.pid, new Map());
+  return { campaign, worker, Redis: { seconds, withoutChildren: seconds, operations: 0 } };
 }
 
 /** Samples the processes while they run, because the system reports no time for a child that nobody waits for. */
@@ -88,7 +90,8 @@ async function measure(line: string, cwd: string): Promise<Cost> {
   const timer = setInterval(() => (seconds = sample(command.pid, seen)), SAMPLE_MS);
   const { stdout } = await command.finally(() => clearInterval(timer));
   const closing = JSON.parse(stdout.at(-1) ?? '{}') as { runs?: { search: { operations: number } }[] };
-  return { seconds, operations: closing.runs?.[0]?.search.operations ?? 0 };
+  const withoutChildren = seen.get(Number(command.pid)) ?? 0;
+  return { seconds, withoutChildren, operations: closing.runs?.[0]?.search.operations ?? 0 };
 }
 
 /** Notes the processor time of a process and all below it in `seen`, and returns the total of all ever seen. */

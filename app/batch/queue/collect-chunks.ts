@@ -1,5 +1,5 @@
 import { FaultlineError } from '../../../src/errors.js';
-import { NS_PER_S, realClock } from '../../../src/time/clock.js';
+import { NS_PER_MS, NS_PER_S, realClock } from '../../../src/time/clock.js';
 import type { Chunk, ChunkResult } from '../../search/chunks.js';
 import { andList, formatDuration, plural, showCount } from '../../shared/text.js';
 import { lanesFor, type ChunkWork } from '../search-chunks.js';
@@ -106,8 +106,8 @@ export async function collectChunks(work: ChunkWork, search: Search, collector: 
       else if (!isRedoing) await lanes.fill(search, searcher, onEnd);
       const rate = (runs - runsAtStart) / (clock.now() / NS_PER_S);
       work.show(progress(done, chunks.length, rate, (runs / done) * (chunks.length - done), workers));
-      // Each look lists all answered jobs.
-      await lanes.pause(200 + ended.length / 20);
+      // A long search can wait a second to hear of its last chunk. Each look lists all answered jobs.
+      await lanes.pause(Math.min(1000, 200 + clock.now() / NS_PER_MS / 20) + ended.length / 20);
     }
   } finally {
     work.signal.removeEventListener('abort', stop);

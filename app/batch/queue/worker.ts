@@ -11,7 +11,8 @@ import { Lanes, seedsText, type EndedChunk } from './lanes.js';
 import { harmless, REFUSALS, type Refusal } from './messages.js';
 import { Searcher, type SearcherSettings } from './searcher.js';
 
-const POLL_MS = 500;
+/** How often a worker looks at the campaigns. The end of a chunk wakes a busy one at once. */
+const POLL_MS = { idle: 500, busy: 2000 };
 /** A campaign that was killed may soon be started again, so its chunks are done for this long if no others wait. */
 const ABANDONED_MS = 600_000;
 /** When a worker looks again at a later search that had no chunks, and at one that it refused. */
@@ -126,7 +127,7 @@ export async function work(queues: Queues, settings: WorkerSettings, context: Cl
     for (;;) {
       await takeChunks();
       if (lanes.busy === 0 && (context.signal.aborted || now() - busyAt >= idleMs)) break;
-      await lanes.pause(POLL_MS);
+      await lanes.pause(lanes.busy < lanes.size ? POLL_MS.idle : POLL_MS.busy);
       await post();
     }
     if (!context.signal.aborted) notice(context, `There was nothing to do for ${formatDuration(idleMs)}.`);
