@@ -109,6 +109,8 @@ describe('a suite file', () => {
       'name',
       'suite',
       'shard',
+      'queue',
+      'workerTimeout',
       'revision',
       'dryRun',
       'junit',
