@@ -19,10 +19,15 @@ const FORMATS = [
   'formats/scan/log-scanner.ts',
 ];
 
+/** Here, `queue` is the queue of a campaign. */
+const JOB_QUEUE = /^(batch\/queue\/[\w-]+|cli\/worker)\.ts: queue in /;
+
 /** The places where such a word means something else. */
 const HOMONYMS = [
   'batch/search-runs.ts: write in write: (text) => context.err(text)',
   "cli/standard-output.ts: drain in stream.once('drain', resolve)",
+  "cli/test.ts: queue in flags['queue']",
+  "cli/test.ts: queue in name === 'queue'",
   'deployed/client-file/advice.ts: read in /read.?only|not.{0,9}(leader|primary|mas',
   'formats/import/jepsen-lines.ts: read in read: (line, number, terminated = true) ',
   'run/report.ts: write in write: (text) => context.err(text)',
@@ -33,7 +38,8 @@ it('the application knows no workload or operation by name', () => {
   const found = readdirSync(APP, { recursive: true, encoding: 'utf8' })
     .map((file) => file.replaceAll('\\', '/'))
     .filter((file) => file.endsWith('.ts') && !FORMATS.includes(file) && !/\.test\.ts$|(^|\/)testing\//.test(file))
-    .flatMap((file) => namesIn(readFileSync(join(APP, file), 'utf8'), NAMES).map((place) => `${file}: ${place}`));
+    .flatMap((file) => namesIn(readFileSync(join(APP, file), 'utf8'), NAMES).map((place) => `${file}: ${place}`))
+    .filter((place) => !JOB_QUEUE.test(place));
   expect([...new Set(found)].sort(), 'Use changesData, or a field of Workload.').toEqual(HOMONYMS);
 });
 

@@ -29,13 +29,13 @@ const BY_HAND = 'name the shard yourself, as in --shard 2/5.';
 /** The shard of this job. Throws a usage error that names the variables if they are missing or disagree. */
 export function autoShard({ of }: ShardRequest, source: string, environment: Environment): Shard {
   const trimmed = Object.entries(environment).map(([name, value = '']) => [name, value.trim()] as const);
-  const set = new Map(trimmed.filter(([, value]) => value !== ''));
+  const values = new Map(trimmed.filter(([, value]) => value !== ''));
   // GitLab leaves out the index of a job without `parallel`.
-  if (set.get('CI_NODE_TOTAL') === '1' && !set.has('CI_NODE_INDEX')) set.set('CI_NODE_INDEX', '1');
-  const variables = { set, label: `${source} auto${of === undefined ? '' : `/${of}`}` };
-  const present = SERVICES.filter(({ index }) => set.has(index));
+  if (values.get('CI_NODE_TOTAL') === '1' && !values.has('CI_NODE_INDEX')) values.set('CI_NODE_INDEX', '1');
+  const variables = { values, label: `${source} auto${of === undefined ? '' : `/${of}`}` };
+  const present = SERVICES.filter(({ index }) => values.has(index));
   // The tasks of an array inherit the variables of the CI job that submitted them, in which it is job 1 of 1.
-  const divided = present.filter(({ total = '' }) => set.get(total) !== '1');
+  const divided = present.filter(({ total = '' }) => values.get(total) !== '1');
   const [service, other] = divided.length > 0 ? divided : present.slice(0, 1);
   if (service === undefined) throw noService(variables);
   if (other !== undefined)
@@ -49,14 +49,14 @@ export function autoShard({ of }: ShardRequest, source: string, environment: Env
 
 interface Variables {
   /** Those that are not empty. */
-  readonly set: ReadonlyMap<string, string>;
+  readonly values: ReadonlyMap<string, string>;
   /** The option as the user wrote it, for messages. */
   readonly label: string;
 }
 
 function shardOn({ name, index, total, first }: Service, asked: number | undefined, variables: Variables): Shard {
-  const { set, label } = variables;
-  const count = total !== undefined && set.has(total) ? numberIn(total, variables, 1, MAX_SHARDS) : undefined;
+  const { values, label } = variables;
+  const count = total !== undefined && values.has(total) ? numberIn(total, variables, 1, MAX_SHARDS) : undefined;
   const of = asked ?? count;
   if (of === undefined)
     throw usageError(
@@ -80,7 +80,7 @@ function shardOn({ name, index, total, first }: Service, asked: number | undefin
 /** Counts from 0. A task sees only the bounds of its array, so with gaps it cannot know how many tasks precede it. */
 function slurmPosition(count: number, variables: Variables): number {
   const read = (name: string, min = 0): number => numberIn(`SLURM_ARRAY_TASK_${name}`, variables, min);
-  const [min, step] = [read('MIN'), variables.set.has('SLURM_ARRAY_TASK_STEP') ? read('STEP', 1) : 1];
+  const [min, step] = [read('MIN'), variables.values.has('SLURM_ARRAY_TASK_STEP') ? read('STEP', 1) : 1];
   if (min + step * (count - 1) === read('MAX')) return (read('ID') - min) / step;
   const names = ['MIN', 'MAX', 'STEP', 'COUNT'].map((name) => `SLURM_ARRAY_TASK_${name}`);
   throw usageError(
@@ -89,21 +89,21 @@ function slurmPosition(count: number, variables: Variables): number {
   );
 }
 
-function numberIn(name: string, { set, label }: Variables, min = 0, max?: number): number {
-  return integer(min, max)(set.get(name) ?? '', `${label}: ${name}`);
+function numberIn(name: string, { values, label }: Variables, min = 0, max?: number): number {
+  return integer(min, max)(values.get(name) ?? '', `${label}: ${name}`);
 }
 
-function settings(names: readonly string[], { set }: Variables): string {
-  return names.flatMap((name) => (set.has(name) ? `${name}=${set.get(name)}` : [])).join(', ');
+function settings(names: readonly string[], { values }: Variables): string {
+  return names.flatMap((name) => (values.has(name) ? `${name}=${values.get(name)}` : [])).join(', ');
 }
 
-function noService({ set, label }: Variables): Error {
-  const partial = SERVICES.find(({ total = '' }) => set.has(total));
+function noService({ values, label }: Variables): Error {
+  const partial = SERVICES.find(({ total = '' }) => values.has(total));
   if (partial !== undefined)
     return usageError(`${label}: ${partial.total} is set, but ${partial.index} is not`, `Pass it on, or ${BY_HAND}`);
   return usageError(
     `${label}: this job has no number. None of these is set: ${SERVICES.map(({ index }) => index).join(', ')}`,
-    set.get('GITHUB_ACTIONS') === 'true'
+    values.get('GITHUB_ACTIONS') === 'true'
       ? 'GitHub has no such variable. Use --shard ${{ matrix.shard }}/${{ strategy.job-total }}.'
       : `Start it as a parallel or array job and pass the variable on to any container, or ${BY_HAND}`,
   );
