@@ -81,7 +81,7 @@ describe.concurrent('a campaign', { timeout: 600_000 }, () => {
       survivesAll(expect, kind));
   });
 
-  it('in shards has the sums of one machine', async ({ expect }) => {
+  it('is compared with a run on one machine that passes and fails', async ({ expect }) => {
     const whole = await sumsAlone();
     const operations = expect.toSatisfy((count: number) => count > 1000) as number;
     const groups = expect.toSatisfy((all: unknown[]) => all.length > 1) as unknown[];
@@ -93,6 +93,11 @@ describe.concurrent('a campaign', { timeout: 600_000 }, () => {
         { verdict: 'valid', runs: 260, operations, groups: [] },
       ],
     });
+  });
+});
+
+longerRuns(undefined, () => {
+  it('in shards, a campaign has the sums of one machine', async ({ expect }) => {
     await using drill = await Drill.create(ENTRIES);
     for (const i of [2, 1]) await drill.test(`shard-${i}`, `--keep-going --shard ${i}/2 --results parts/${i}`).ended;
     expect(drill.visits()).toHaveLength(9);
