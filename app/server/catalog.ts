@@ -16,6 +16,13 @@ export interface Listing {
   readonly damaged: readonly DamagedRun[];
 }
 
+interface Snapshot {
+  readonly listing: Listing;
+  readonly dirs: readonly string[];
+  /** The folders that may yet change: those of unfinished runs, and those that could not be read as a run. */
+  readonly unsettled: readonly (readonly [string, ListedRun | undefined])[];
+}
+
 /**
  * The runs of a results folder. Each listing reads the names of the folders, new index lines, and the files of runs
  * that are new or had no results. A finished run never changes, so all listings share its object.
@@ -29,15 +36,33 @@ export class RunCatalog {
   readonly #remembered = new Set<string>();
   #indexed = 0;
   #indexInode = 0;
+  #last: Snapshot | undefined;
 
   constructor(root: string) {
     this.root = root;
   }
 
   list(): Listing {
-    this.#readIndex();
+    if (this.#readIndex()) this.#last = undefined;
+    const dirs = runFolders(this.root);
+    if (this.#last === undefined || !this.#isCurrent(this.#last, dirs)) this.#last = this.#listAnew(dirs);
+    return this.#last.listing;
+  }
+
+  /** Comparing the names in order is much faster than looking each one up. */
+  #isCurrent({ dirs: before, unsettled }: Snapshot, dirs: readonly string[]): boolean {
+    if (dirs.length !== before.length || dirs.some((dir, i) => dir !== before[i])) return false;
+    return unsettled.every(([dir, run]) => run !== undefined && this.#runIn(dir, []) === run);
+  }
+
+  #listAnew(dirs: readonly string[]): Snapshot {
     const damaged: DamagedRun[] = [];
-    const present = new Set(runFolders(this.root).map((dir) => this.#runIn(dir, damaged)));
+    const found = dirs.map((dir) => this.#runIn(dir, damaged));
+    const unsettled: [string, ListedRun | undefined][] = [];
+    found.forEach((run, i) => {
+      if (run === undefined || run.verdict === 'unfinished') unsettled.push([dirs[i] ?? '', run]);
+    });
+    const present = new Set(found);
     for (const run of this.#runs.values()) {
       if (present.has(run)) continue;
       if (!this.#remembered.has(run.dir)) this.#runs.delete(run.dir);
@@ -46,7 +71,7 @@ export class RunCatalog {
     const unsorted = [...this.#runs.values()];
     const history = unsorted.toSorted(oldestFirst);
     if (history.some((run, i) => run !== unsorted[i])) this.#runs = new Map(history.map((run) => [run.dir, run]));
-    return { runs: history.filter(({ isGone }) => isGone !== true), history, damaged };
+    return { dirs, unsettled, listing: { runs: history.filter(({ isGone }) => isGone !== true), history, damaged } };
   }
 
   /** The run in a folder that exists, as it is now. */
@@ -85,15 +110,16 @@ export class RunCatalog {
     return goesOn(this.#controllers.get(dir), join(this.root, dir, FILES.history));
   }
 
-  /** Reads the lines appended since the last call. A replaced index is read from the start. */
-  #readIndex(): void {
+  /** Reads the lines appended since the last call. A replaced index is read from the start. True if it changed. */
+  #readIndex(): boolean {
     const path = join(this.root, INDEX_FILE);
     const { size = 0, ino = 0 } = statSync(path, { throwIfNoEntry: false }) ?? {};
-    if (size < this.#indexed || ino !== this.#indexInode) {
+    const isReplaced = size < this.#indexed || ino !== this.#indexInode;
+    if (isReplaced) {
       [this.#indexed, this.#indexInode] = [0, ino];
       this.#remembered.clear();
     }
-    if (size === this.#indexed) return;
+    if (size === this.#indexed) return isReplaced;
     try {
       const text = readFrom(path, this.#indexed, size);
       // Text after the last newline is still incomplete.
@@ -106,6 +132,7 @@ export class RunCatalog {
     } catch {
       // Fall back on the runs' own files, which are only slower to read.
     }
+    return true;
   }
 }
 

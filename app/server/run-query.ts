@@ -76,11 +76,11 @@ export function select(
   );
   const column = RUN_COLUMNS.find(({ id }) => id === sort);
   if (column === undefined) return found;
-  return found
-    .reverse()
-    .map((run) => ({ run, value: column.value(run) }))
-    .sort((a, b) => compare(a.value, b.value, descending))
-    .map(({ run }) => run);
+  // Sorting places by an array of values touches far less memory than sorting objects.
+  const values = found.reverse().map(column.value);
+  return [...values.keys()]
+    .sort((a, b) => compare(values[a] ?? null, values[b] ?? null, descending))
+    .map((place) => found[place] as ListedRun);
 }
 
 function hasWords(run: ListedRun, words: readonly string[]): boolean {

@@ -94,11 +94,20 @@ function choice(name: Choice, values: readonly string[], chosen: string | undefi
     ${all.map((value) => html`<option${value === chosen && ' selected'}>${value}</option>`)}</select></label>`;
 }
 
+/** Listings share their array until a run changes. */
+const knownValues = new WeakMap<readonly ListedRun[], Map<Choice, readonly string[]>>();
+
 /** Revisions are sorted newest first, and other values by name. */
 function valuesOf(name: Choice, runs: readonly ListedRun[]): readonly string[] {
-  const values = new Set<string>();
-  for (const run of runs) for (const value of CHOICES[name](run)) values.add(value);
-  return (name === 'revision' ? [...values].reverse() : [...values].sort()).slice(0, MAX_CHOICES);
+  const known = knownValues.get(runs) ?? new Map<Choice, readonly string[]>();
+  if (known.size === 0) {
+    const menus = CHOICE_NAMES.map((choice) => ({ choice, of: CHOICES[choice], values: new Set<string>() }));
+    for (const run of runs) for (const { of, values } of menus) for (const value of of(run)) values.add(value);
+    for (const { choice, values } of menus)
+      known.set(choice, (choice === 'revision' ? [...values].reverse() : [...values].sort()).slice(0, MAX_CHOICES));
+    knownValues.set(runs, known);
+  }
+  return known.get(name) ?? [];
 }
 
 function table(rows: readonly ListedRun[], query: RunQuery, history: readonly ListedRun[]): Markup {
