@@ -81,7 +81,7 @@ async function throughQueue(run: Run): Promise<Record<string, Cost> | string> {
   return { campaign, worker, Redis: { seconds, withoutChildren: seconds, operations: 0 } };
 }
 
-/** Samples the processes while they run, because the system reports no time for a child that nobody waits for. */
+/** Samples the processes while they run, because the system reports no time for a child that is not reaped. */
 async function measure(line: string, cwd: string): Promise<Cost> {
   const env = { NODE_EXTRA_CA_CERTS: undefined, FAULTLINE_QUEUE: undefined };
   const command = execa(process.execPath, [COMMAND, ...line.split(' ')], { cwd, env, lines: true });

@@ -6,7 +6,7 @@ import { sinceText } from './since.js';
 export class SuiteHistory {
   readonly #suite: string;
   readonly #revision: string | undefined;
-  readonly #entries = new Map<string | undefined, { readonly rows: RunRow[]; told?: Told | undefined }>();
+  readonly #entries = new Map<string | undefined, { readonly rows: RunRow[]; told?: EntryHistory | undefined }>();
 
   constructor({ suite, revision }: Pick<RunRow, 'suite' | 'revision'>, rows: Iterable<RunRow>) {
     this.#suite = suite;
@@ -31,7 +31,7 @@ export class SuiteHistory {
     return [...this.#entries.keys()].flatMap((entry) => this.#toldOf(entry)?.flaky ?? []);
   }
 
-  #toldOf(entry: string | undefined): Told | undefined {
+  #toldOf(entry: string | undefined): EntryHistory | undefined {
     const known = this.#entries.get(entry);
     if (known === undefined) return undefined;
     known.told ??= {
@@ -42,7 +42,7 @@ export class SuiteHistory {
   }
 }
 
-interface Told {
+interface EntryHistory {
   readonly since: string | undefined;
   readonly flaky: readonly FlakyEntry[];
 }

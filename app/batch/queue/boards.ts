@@ -24,7 +24,7 @@ async function read<T extends Sender>(queues: Boards, board: string, schema: z.Z
   });
 }
 
-/** Returns the campaigns, and removes those that nobody has continued, with their queues. */
+/** Returns the campaigns, and removes the expired ones with their queues. */
 export async function readCampaigns(queues: Boards) {
   const all = await read(queues, CAMPAIGNS, campaignSchema);
   const kept = all.filter(({ ageMs }) => ageMs < KEPT_MS);

@@ -157,7 +157,7 @@ export class Queues implements Disposable {
     return this.#call(() => this.#queue(name).obliterate({ force: true }));
   }
 
-  /** Adds or replaces a notice, and dates it. A board is a queue whose jobs nobody takes. */
+  /** Adds or replaces a notice, and dates it. A board is a queue whose jobs are only read, never processed. */
   async post(board: string, id: string, content: object): Promise<void> {
     const queue = this.#queue(board);
     await this.#call(async () => {
