@@ -7,6 +7,7 @@ export * from './history/call-text.js';
 export { isReadStep, stepsOf } from './history/changes.js';
 export { keyedPair } from './history/keyed-pair.js';
 export * from './history/notes.js';
+export type { RaceRecord, RaceScene } from './history/race.js';
 export * from './history/step-words.js';
 export * from './log-tail.js';
 export { noteForwarder } from './control/forwarders.js';

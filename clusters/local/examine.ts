@@ -78,7 +78,7 @@ export function packetCapabilities(means: LinkMeans, nodeCount: number): Capabil
 export function relayCapabilities(refusal = RELAYS_BY_CHOICE): Capabilities {
   const noPackets = { ...refusal, why: 'links are TCP relays, which forward byte streams rather than packets' };
   return new Map<ClusterCapability, Support>([
-    ['links', RELAYS],
+    ['links', { ...RELAYS, holds: true }],
     ['link-delay', RELAYS],
     ['link-bandwidth', RELAYS],
     ['link-loss', noPackets],

@@ -35,7 +35,10 @@ const SIMULATED: readonly Capability[] = [
   'power-loss',
 ];
 export const SIM_CAPABILITIES = new Map<Capability, Support>(
-  SIMULATED.map((capability) => [capability, { ok: true, by: 'simulation' }]),
+  SIMULATED.map((capability) => [
+    capability,
+    { ok: true, by: 'simulation', ...(capability === 'links' ? { holds: true } : {}) },
+  ]),
 );
 
 /** Creates nodes in virtual time. Throws FaultlineError `not-simulated` if the system does not support simulation. */

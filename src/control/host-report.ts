@@ -7,6 +7,8 @@ export type Support =
       readonly by: string;
       /** Set if clock faults reach only programs that use the C library here. It gives the reason. */
       readonly libcOnly?: string;
+      /** For `links`: true if they honor `LinkFault.hold`, which steered elections need. Otherwise the reason. */
+      readonly holds?: true | { readonly why: string; readonly remedy?: string };
     }
   | { readonly ok: false; readonly why: string; readonly remedy?: string };
 

@@ -36,6 +36,11 @@ export interface LinkFault {
    * other direction stays as intact as TCP allows.
    */
   readonly drop?: 'stall' | 'reset';
+  /**
+   * With `stall`, asks the link to keep what is sent and to deliver it as soon as the fault ends, instead of leaving
+   * that to TCP's retransmissions. Connections can still be opened. See `Support.holds`.
+   */
+  readonly hold?: true;
   /** The delay added to every chunk, in milliseconds. */
   readonly delayMs?: number;
   /** An extra delay, uniform in [0, jitterMs]. Order within a connection is preserved. */

@@ -2,6 +2,7 @@ import { harmByName, type Harm, type TraitsByNemesis } from './harm.js';
 import type { History } from './history.js';
 import { isRecord } from './is-record.js';
 import type { Op, Operation } from './op.js';
+import { raceIn, type RaceRecord } from './race.js';
 
 /** Whether something was observed, with a description of the evidence. */
 export interface Observation {
@@ -40,6 +41,8 @@ export interface RecordedFault extends FaultNote {
   readonly ending: number;
   /** When the nemesis began to undo it. Earlier than `ending` if the stop had to be repeated or never succeeded. */
   readonly undoing: number;
+  /** Set for a steered election. */
+  readonly race?: RaceRecord;
 }
 
 /** An attempt to start or stop a fault that threw. */
@@ -173,7 +176,9 @@ function recordedFault(
 ): RecordedFault | undefined {
   const note = faultNote(start.completion?.value);
   if (note === undefined) return undefined;
+  const race = raceIn(stop?.completion?.value);
   return Object.assign(note, {
+    ...(race === undefined ? {} : { race }),
     nemesis,
     harm: harmByName(nemesis, traits),
     startIndex: start.invoke.index,

@@ -145,6 +145,11 @@ export interface System<Options = unknown> extends LogPatterns {
    * the verdict does not require a failover.
    */
   readonly failover?: boolean;
+  /**
+   * Set if at most one node ever leads a term, and never both before and after a restart, as in Raft and Paxos. A run
+   * is then invalid if the nodes' own `status` shows otherwise, so that must read `role` and `term` together.
+   */
+  readonly oneLeaderPerTerm?: boolean;
   /** After how many writes the system compacts its log, so that a node that was away needs a snapshot. */
   readonly compactsAfter?: number;
   /**
