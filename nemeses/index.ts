@@ -11,6 +11,7 @@
  *   being damaged or rolled back. `slow-fsync` stops no program and reserves nothing.
  * - `members` reserves a node from before its removal until it has rejoined. Its program keeps running in the meantime,
  *   and can be paused or partitioned.
+ * - `race` plays only as a round of its own. It reserves the nodes that it kills.
  * - A restarted node may be partitioned, so `System.ready` must not require a quorum.
  * - `healed.observed: false` means that healing could not be confirmed in time. The fault is no longer active unless
  *   the evidence says that a node could not be restarted or resumed. The next stop and `heal` retry those nodes.
@@ -25,6 +26,7 @@ import { packetNemesis } from './packet/index.js';
 import { partitionNemesis } from './partition/index.js';
 import { pauseNemesis } from './pause/index.js';
 import { powerNemesis } from './power/index.js';
+import { raceNemesis } from './race/index.js';
 import { slowNemesis } from './slow/index.js';
 import { terminateNemesis } from './terminate/index.js';
 import { transferNemesis } from './transfer/index.js';
@@ -43,4 +45,5 @@ export const NEMESES: readonly Nemesis[] = [
   diskNemesis,
   membersNemesis,
   transferNemesis,
+  raceNemesis,
 ];

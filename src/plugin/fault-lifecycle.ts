@@ -11,6 +11,8 @@ export interface Fault {
   end(signal: AbortSignal): Promise<FaultEnd>;
   /** Whether any part of the fault still has to be healed. */
   readonly inForce: boolean;
+  /** For a fault that takes its own course after `begin`. Resolves when that is over, and never rejects. */
+  readonly played?: Promise<void>;
 }
 
 export interface LifecycleOptions {
@@ -53,6 +55,10 @@ export class FaultLifecycle implements RunningNemesis {
 
   async invoke(call: NemesisCall, signal: AbortSignal): Promise<FaultValue | FaultEnd> {
     return this.#inTurn(() => (call.f === 'start' ? this.#start(call.value, signal) : this.#stop(signal)));
+  }
+
+  async played(): Promise<void> {
+    await this.#current?.played;
   }
 
   async heal(signal: AbortSignal): Promise<readonly FaultEnd[]> {

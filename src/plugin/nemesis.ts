@@ -65,6 +65,11 @@ export interface Nemesis {
   /** The kinds for which `--nemesis` names groups of nodes, as in `partition/split:n1+n2/n3`. */
   readonly kindGroups?: Readonly<Record<string, GroupRule>>;
   /**
+   * Set if each fault steers an election. Such a fault is a round of its own: its start gets the measured `electionMs`,
+   * and it is stopped once it has `played`.
+   */
+  readonly steers?: true;
+  /**
    * Returns the random parameters of a fault of this kind, or undefined if the run does not allow the kind. A round of
    * faults adds `kind` and `order` (the nodes, targets first) to make the value of a `start`. A nemesis without this
    * method follows its own generator beside the rounds.
@@ -82,6 +87,8 @@ export interface RunningNemesis {
    * value. If it throws, the error is recorded and the run continues.
    */
   invoke(call: NemesisCall, signal: AbortSignal): Promise<FaultValue | FaultEnd>;
+  /** Resolves when the active fault has run its course, if it has one. */
+  played?(): Promise<void>;
   /** Heals all active faults, verifies that they are gone, and returns a record for each. Idempotent. */
   heal(signal: AbortSignal): Promise<readonly FaultEnd[]>;
 }

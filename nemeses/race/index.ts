@@ -1,0 +1,56 @@
+import { z } from 'zod';
+import { defineNemesis, type FaultKind, type Nemesis } from '../../src/index.js';
+import { halfCaughtUp, halfRepaired, seesaw, staleAcks } from './logs.js';
+import { RaceFault, type Race } from './race.js';
+import { comeback, secondWinner, staleVotes, unheardWinner } from './votes.js';
+
+const KILLING = { needs: ['kill'] } as const;
+
+function kind(play: Race, description: string, more: Partial<FaultKind> = {}): FaultKind & { readonly play: Race } {
+  return { play, description, minNodes: 3, ...more };
+}
+
+const KINDS = {
+  'second-winner': kind(
+    secondWinner,
+    'Elects a node, restarts its voters, and lets the old leader ask them for their votes in the same term.',
+    KILLING,
+  ),
+  'stale-votes': kind(staleVotes, 'Holds back the votes for a candidate until the other nodes have moved on.'),
+  'half-repaired': kind(
+    halfRepaired,
+    'Lets a new leader begin to repair a log with a stale tail, and then lets that log decide the next election.',
+  ),
+  seesaw: kind(seesaw, 'Lets the same voters elect in turn two rivals that never hear each other.'),
+  'unheard-winner': kind(
+    unheardWinner,
+    "Holds back a winner's messages until its voters have been restarted and have served a rival.",
+    KILLING,
+  ),
+  'stale-acks': kind(staleAcks, 'Holds back the replies to a leader until it has been replaced and elected again.', {
+    minNodes: 5,
+  }),
+  'half-caught-up': kind(
+    halfCaughtUp,
+    'Lets a node that has just installed a snapshot be the only one that two quorums share.',
+    KILLING,
+  ),
+  comeback: kind(comeback, 'Restarts a winner, and lets the nodes that missed its election elect it again.', KILLING),
+};
+
+/** Steers elections by opening the links one direction at a time. */
+export const raceNemesis: Nemesis = {
+  ...defineNemesis({
+    name: 'race',
+    description: 'Steers elections: holds all messages back, and delivers them in an order that exposes races.',
+    needs: ['links'],
+    stateLabel: 'in a steered election',
+    kinds: KINDS,
+    parameters: {
+      schema: z.object({ electionMs: z.number().positive(), seed: z.int() }),
+      draw: (_, random) => ({ seed: random.int(2 ** 32) }),
+    },
+    prepare: (start, run) => new RaceFault(run, start, KINDS[start.kind].play),
+  }),
+  steers: true,
+};

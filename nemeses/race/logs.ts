@@ -1,0 +1,91 @@
+/* Sequences that test how leaders repair logs and decide what is committed. */
+import { among, from, named, star, to, without, type Nodes } from './links.js';
+import { campaign, commitOf, elect, favor, feed, gather, kill, leads, trip } from './moves.js';
+import type { Race } from './race.js';
+import { Unsteered, type Stage } from './stage.js';
+
+/** The writes that count as a compaction if the system does not set `compactsAfter`. */
+const COMPACTS_AFTER = 100;
+
+/** Divides the followers into a bare majority, which elects the rival, and the leader's partners. */
+function camps({ votes }: Stage, [rival, ...others]: readonly [string, ...Nodes]) {
+  return { rival, voters: others.slice(0, votes), partners: others.slice(votes) };
+}
+
+export const halfRepaired: Race = async (stage, [leader, ...followers], random) => {
+  const { rival, voters, partners } = camps(stage, followers);
+  stage.cast({ leader, partners, rival, voters });
+  await favor(stage, leader, [...partners, rival]);
+  const camp = await gather(stage, leader, partners, 8 + random.int(5));
+  await elect(stage, rival, voters, { beside: camp });
+  const friends = voters.slice(0, stage.votes - 1);
+  await feed(stage, rival, [partners[0] ?? leader, ...friends], 1 + random.int(4));
+  const minority = among([rival, ...friends]);
+  const rest = without(stage.nodes, [rival, ...friends]);
+  stage.isSteered = true;
+  // A correct system refuses, because the node that was fed has a newer log than the old leader.
+  await campaign(stage, leader, without(rest, [leader]), { beside: minority, most: 3 });
+  await stage.scene(`${named(rest)} went on without ${rival}`, [...minority, ...among(rest)]);
+  await stage.repeat(4, async () => {
+    await stage.hop();
+    return (await Promise.all(rest.map(async (node) => leads(node, await stage.status(node))))).includes(true);
+  });
+  await stage.wait(1);
+};
+
+/** Figure 8 of the Raft paper. */
+export const seesaw: Race = async (stage, [leader, ...followers], random) => {
+  const { rival, voters, partners } = camps(stage, followers);
+  stage.cast({ leader, partners, rival, voters });
+  await favor(stage, leader, [...partners, rival]);
+  // The tail must not fit into one message.
+  const camp = await gather(stage, leader, partners, 32);
+  await elect(stage, rival, voters, { beside: camp });
+  await elect(stage, leader, voters);
+  await feed(stage, leader, voters, 1 + random.int(4));
+  stage.isSteered = true;
+  // The rival can win only if the voters have no entry of the newest term, so nothing can have been committed.
+  if ((await campaign(stage, rival, voters, { most: 4 })) === undefined) return;
+  await stage.scene(`${rival} led the voters`, among([rival, ...voters]), 1);
+};
+
+export const staleAcks: Race = async (stage, [leader, ...followers]) => {
+  const { rival, voters, partners } = camps(stage, followers);
+  stage.cast({ leader, partners, rival, voters });
+  const text = `leader ${leader} reached only ${named(partners)}, whose replies were held back`;
+  await stage.scene(text, [...from(leader, partners), ...to(leader, [rival, ...voters])], 0.5);
+  await elect(stage, rival, voters);
+  await elect(stage, leader, voters);
+  const friends = voters.slice(0, stage.votes - partners.length);
+  const late = [...to(leader, partners), ...star(leader, friends)];
+  await stage.finale(`${leader} got the old replies, and reached only ${named(friends)}`, late, 0.4);
+  const rest = [...partners, ...without(voters, friends)];
+  if ((await campaign(stage, rival, rest)) === undefined) return;
+  await stage.scene(`${rival} led ${named(rest)}`, among([rival, ...rest]), 0.5);
+};
+
+export const halfCaughtUp: Race = async (stage, [leader, laggard, ...others], random) => {
+  const friends = others.slice(0, stage.votes - 1);
+  const [rival = leader, ...rest] = without(others, friends);
+  stage.cast({ leader, laggard, rival });
+  const writes = stage.run.system.compactsAfter ?? COMPACTS_AFTER;
+  const working = among([leader, ...others]);
+  await stage.open(among(stage.nodes));
+  await kill(stage, [laggard]);
+  stage.amend({ text: `${laggard} was killed, and stayed down while the others filled their logs`, open: working });
+  const left = commitOf(await stage.status(leader));
+  await stage.until(leader, 15, (status) => (commitOf(status) ?? 0) > (left ?? 0) + 2.2 * writes);
+  // This drops what was held for the laggard, which would bring it up to date without a snapshot.
+  await stage.kill([laggard]);
+  await stage.open(working);
+  await stage.start([laggard]);
+  const fed = [laggard, ...friends];
+  stage.announce(`${laggard} was started, and leader ${leader} reached only ${named(fed)}`, star(leader, fed));
+  const hasJumped = async (): Promise<boolean> =>
+    (commitOf(await stage.status(laggard)) ?? 0) > (left ?? 0) + writes / 2;
+  let trips = left === undefined ? 2 + random.int(5) : 12;
+  for (; trips > 0 && !(await hasJumped()); trips--) await trip(stage, leader, fed);
+  if (left !== undefined && !(await hasJumped())) throw new Unsteered(`${laggard} did not catch up`);
+  await elect(stage, rival, [laggard, ...rest]);
+  await stage.finale(`${rival} led ${named([laggard, ...rest])}`, among([rival, laggard, ...rest]), 0.5);
+};

@@ -1,0 +1,120 @@
+/* The moves from which the sequences are made. Each is one scene of the report. */
+import type { NodeStatus } from '../../src/index.js';
+import { compareTerms, plural } from '../../src/internal.js';
+import { among, from, named, star, to, without, type Links, type Nodes } from './links.js';
+import { Unsteered, type Stage } from './stage.js';
+
+/** How many elections a chosen node gets to win, and how many round trips a leader gets to commit something. */
+const MOST_ELECTIONS = 8;
+const MOST_TRIPS = 8;
+
+/** Some systems name a winner as their leader only after its first commit, so the role counts too. */
+export function leads(node: string, status: NodeStatus | undefined): boolean {
+  return status?.leader === node || /^(leader|leading|primary|master)$/i.test(status?.role ?? '');
+}
+
+/** Compares the terms of two statuses. An unknown term is the lowest. */
+export function newer(a: NodeStatus | undefined, b: NodeStatus | undefined): number {
+  return compareTerms(a?.term ?? '0', b?.term ?? '0');
+}
+
+export const commitOf = (status: NodeStatus | undefined): number | undefined => status?.gauges?.['commit'];
+
+export const termOf = ({ term }: NodeStatus): string => (term === undefined ? 'the election' : `term ${term}`);
+
+/** The node is heard but hears nothing, and then the reverse. Its reaction to the answers stays held back. */
+export async function trip(stage: Stage, node: string, others: Nodes, beside: Links = []) {
+  await stage.open([...from(node, others), ...beside]);
+  await stage.hop();
+  await stage.open([...to(node, others), ...beside]);
+  await stage.hop(1.5);
+  stage.amend({ trips: (stage.scenes.at(-1)?.trips ?? 0) + 1 });
+  return stage.status(node);
+}
+
+interface Campaign {
+  /** Links that stay open meanwhile. */
+  readonly beside?: Links;
+  /** The longest wait, in elections. */
+  readonly most?: number;
+}
+
+/** Makes round trips until the node leads in a new term, which no other node knows yet. Undefined if it does not. */
+export async function campaign(stage: Stage, node: string, voters: Nodes, options: Campaign = {}) {
+  const { beside = [], most = MOST_ELECTIONS } = options;
+  stage.announce(`${node} could ask only ${named(voters)} for votes`, [...star(node, voters), ...beside]);
+  const before = await stage.status(node);
+  let reign = leads(node, before) ? before : undefined;
+  const won = await stage.repeat(most, async () => {
+    const status = await trip(stage, node, voters, beside);
+    if (status === undefined) return undefined;
+    if (!leads(node, status)) return (reign = undefined);
+    return (reign === undefined || reign.term !== status.term) && status;
+  });
+  const votes = `${voters.length === 1 ? 'the vote' : 'the votes'} of ${named(voters)}`;
+  if (won !== undefined) stage.amend({ text: `${node} won ${termOf(won)} with ${votes}, but could not announce it` });
+  return won;
+}
+
+/** A campaign that the sequence cannot do without. */
+export async function elect(stage: Stage, node: string, voters: Nodes, options?: Campaign): Promise<NodeStatus> {
+  const won = await campaign(stage, node, voters, options);
+  stage.elections.tried++;
+  if (won === undefined) throw new Unsteered(`${node} was not elected`);
+  stage.elections.won++;
+  return won;
+}
+
+/** Makes round trips until the leader commits something. Without the gauge `commit`, it makes `blind` trips. */
+export async function feed(stage: Stage, leader: string, followers: Nodes, blind: number): Promise<void> {
+  stage.announce(`${leader} replicated to ${named(followers)}`, star(leader, followers));
+  const before = commitOf(await stage.status(leader));
+  for (let trips = 1; trips <= (before === undefined ? blind : MOST_TRIPS); trips++) {
+    const commit = commitOf(await trip(stage, leader, followers));
+    const hasRisen = commit !== undefined && before !== undefined && commit > before;
+    const length = hasRisen ? 'until its first commit' : `for ${plural(trips, 'round trip')}`;
+    stage.amend({ text: `${leader} replicated to ${named(followers)} ${length}` });
+    if (hasRisen) return;
+  }
+}
+
+/** Only these followers get the leader's latest writes, which makes them the best candidates. */
+export async function favor(stage: Stage, leader: string, favored: Nodes): Promise<void> {
+  const open = [...from(leader, favored), ...to(leader, without(stage.nodes, [leader]))];
+  await stage.scene(`leader ${leader} reached only ${named(favored)}`, open, 0.4);
+}
+
+/** The unit in which a minority gathers writes. Its clients' timeouts set the pace, and they ignore slow elections. */
+const GATHERING_MS = 280;
+/** The other nodes must also have time to give up on the leader, in elections. */
+const LEAST_GATHERING = 1.5;
+
+/** Lets the leader and its partners gather writes that they cannot commit. Returns the links among them. */
+export async function gather(stage: Stage, leader: string, partners: Nodes, units: number): Promise<Links> {
+  const camp = among([leader, ...partners]);
+  const elections = Math.max(LEAST_GATHERING, units * Math.min(1, GATHERING_MS / stage.electionMs));
+  await stage.scene(`${named([leader, ...partners])} gathered writes without a majority`, camp, elections);
+  return camp;
+}
+
+/** Kills nodes and leaves them down. */
+export async function kill(stage: Stage, nodes: Nodes): Promise<void> {
+  await down(stage, nodes, `${named(nodes)} ${nodes.length === 1 ? 'was' : 'were'} killed`);
+}
+
+/** Kills nodes and starts them again, together with those in `also` that are down. */
+export async function restart(stage: Stage, nodes: Nodes, also: Nodes = []): Promise<void> {
+  const all = [...nodes, ...also];
+  await down(stage, nodes, `${named(all)} ${all.length === 1 ? 'was' : 'were'} restarted`);
+  await stage.start(all);
+}
+
+async function down(stage: Stage, nodes: Nodes, text: string): Promise<void> {
+  const timeNs = stage.run.clock.now();
+  const open = stage.scenes.at(-1)?.open ?? [];
+  await stage.kill(nodes).finally(() => {
+    if (!nodes.every((name) => [...stage.stopped].some((node) => node.name === name))) return;
+    stage.announce(text, open);
+    stage.amend({ timeNs });
+  });
+}

@@ -1,0 +1,98 @@
+import {
+  messageOf,
+  Random,
+  startLimitMs,
+  type Fault,
+  type FaultEnd,
+  type FaultStart,
+  type FaultValue,
+  type Run,
+} from '../../src/index.js';
+import { seenPassing } from '../shared/link-evidence.js';
+import { named, type Nodes } from './links.js';
+import { leads } from './moves.js';
+import { OWNER, Stage, Unsteered } from './stage.js';
+
+/** A sequence. It gets the leader first and the other nodes in random order, and throws `Unsteered` to give up. */
+export type Race = (stage: Stage, nodes: readonly [string, string, ...Nodes], random: Random) => Promise<void>;
+
+export interface RaceStart extends FaultStart {
+  /** The length of an election, which is the unit of all waits. */
+  readonly electionMs: number;
+  readonly seed: number;
+}
+
+/** One steered round. It plays from the start until it is over or stopped. */
+export class RaceFault implements Fault {
+  inForce = false;
+  played: Promise<void> = Promise.resolve();
+  readonly #stop = new AbortController();
+  readonly #stage: Stage;
+  readonly #value: FaultValue;
+  #failure: string | undefined;
+
+  constructor(
+    private readonly run: Run,
+    private readonly start: RaceStart,
+    private readonly race: Race,
+  ) {
+    this.#stage = new Stage(run, start.electionMs, this.#stop.signal);
+    this.#value = { kind: start.kind, targets: this.#stage.nodes };
+  }
+
+  async begin(): Promise<FaultValue> {
+    this.inForce = true;
+    this.played = this.#play().catch((error: unknown) => {
+      this.#failure = this.#stop.signal.aborted ? 'the round was cut short' : messageOf(error);
+    });
+    return this.#value;
+  }
+
+  async end(signal: AbortSignal): Promise<FaultEnd> {
+    const { run } = this;
+    const { isSteered, record, stopped, nodes } = await this.#halted();
+    await run.cluster.net.clear(OWNER);
+    const started = [...stopped];
+    const failures = await Promise.all(
+      started.map(async (node) => {
+        try {
+          await this.#stage.revive(node);
+          await run.system.ready(node, run, run.clock.within(startLimitMs(run.system), signal));
+          return [];
+        } catch (error) {
+          return `${node.name} ${stopped.has(node) ? 'could not be started' : 'does not answer'}: ${messageOf(error)}`;
+        }
+      }),
+    );
+    this.inForce = stopped.size > 0;
+    const links = nodes.flatMap((from) => nodes.flatMap((to) => (from === to ? [] : { from, to })));
+    const [trouble] = failures.flat();
+    const failure = isSteered ? undefined : (this.#failure ?? 'the sequence ended early');
+    const story = record.scenes.map(({ text }) => text).join('; ');
+    return {
+      ...this.#value,
+      race: failure === undefined ? record : { ...record, failure },
+      effect: { observed: isSteered, evidence: failure === undefined ? story : `not steered: ${failure}` },
+      healed: trouble === undefined ? await seenPassing(run, links, signal) : { observed: false, evidence: trouble },
+    };
+  }
+
+  async #halted(): Promise<Stage> {
+    this.#stop.abort(new Error('the round has ended'));
+    await this.played;
+    return this.#stage;
+  }
+
+  async #play(): Promise<void> {
+    const stage = this.#stage;
+    const { order, seed } = this.start;
+    const statuses = await Promise.all(order.map((name) => stage.status(name)));
+    const silent = order.filter((_, i) => statuses[i] === undefined);
+    if (silent.length > 0) throw new Unsteered(`${named(silent)} gave no status`);
+    // The order begins with the leader. In a shrunk run, another node may lead by now.
+    const leader = order.find((name, i) => leads(name, statuses[i]));
+    const [second, ...others] = order.filter((name) => name !== leader);
+    if (leader === undefined || second === undefined) throw new Unsteered('no node claimed to lead');
+    await this.race(stage, [leader, second, ...others], Random.fromSeed(seed));
+  }
+}

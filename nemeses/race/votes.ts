@@ -1,0 +1,90 @@
+/* Sequences that test what nodes remember of their votes and terms. */
+import { among, from, named, star, to, without } from './links.js';
+import { elect, favor, feed, kill, leads, newer, restart, termOf, trip } from './moves.js';
+import type { Race } from './race.js';
+import { Unsteered } from './stage.js';
+
+export const secondWinner: Race = async (stage, [leader, winner, ...voters]) => {
+  stage.cast({ leader, winner, voters });
+  await favor(stage, leader, [winner]);
+  await kill(stage, [leader]);
+  const won = await elect(stage, winner, voters);
+  // This keeps the voters in the winner's term. They cannot ask it for the entries that they lack.
+  const heard = from(winner, voters);
+  await stage.scene(`the voters heard ${winner}, but it did not hear them`, heard);
+  await restart(stage, voters);
+  stage.announce(`${leader} was started and stood for election alone`, heard);
+  await stage.start([leader]);
+  await stage.until(leader, 6, (status) => newer(status, won) >= 0);
+  // A voter in a later term would tell the old leader about it.
+  const statuses = await Promise.all(voters.map((voter) => stage.status(voter)));
+  const loyal = voters.filter((_, i) => newer(statuses[i], won) <= 0);
+  if (loyal.length < stage.votes) throw new Unsteered(`too few voters stayed in ${termOf(won)}`);
+  const asking = star(leader, loyal);
+  await stage.finale(`${leader} could ask ${named(loyal)} for their votes too`, [...heard, ...asking], 0);
+  const rival = await stage.until(leader, 1.5, (status) => leads(leader, status));
+  if (rival === undefined) return;
+  stage.amend({ text: `${leader} won ${termOf(rival)} with the votes of ${named(loyal)}` });
+  await stage.wait(0.5);
+  await stage.scene(`both ${named([leader, winner])} reached the voters`, [...asking, ...star(winner, loyal)], 1);
+};
+
+export const staleVotes: Race = async (stage, [leader, candidate, ...voters]) => {
+  stage.cast({ leader, candidate, voters });
+  await favor(stage, leader, [candidate]);
+  stage.announce(`${candidate} could ask only ${named(voters)} for votes`, star(candidate, voters));
+  let before = await stage.status(candidate);
+  const stood = await stage.repeat(8, async () => {
+    await stage.open(from(candidate, voters));
+    await stage.hop();
+    const [status, ...others] = await Promise.all([candidate, ...voters].map((node) => stage.status(node)));
+    // A voter that stands in the same term has voted for itself.
+    const rivals = others.filter((other) => stands(other?.role) && newer(other, status) >= 0);
+    const isNew = status?.term !== before?.term && (status?.role === undefined || stands(status.role));
+    if (isNew && status?.leader === undefined && voters.length - rivals.length >= stage.votes) return status;
+    if (leads(candidate, status)) throw new Unsteered(`${candidate} won before its votes could be held back`);
+    before = status;
+    await stage.open(to(candidate, voters));
+    return void (await stage.hop());
+  });
+  if (stood === undefined) throw new Unsteered(`${candidate} did not stand for election`);
+  stage.amend({ text: `${candidate} stood for ${termOf(stood)}, and the votes for it were held back` });
+  await stage.hop(2);
+  const rest = among([leader, ...voters]);
+  await stage.scene(`the others went on without ${candidate}`, rest, 4);
+  await stage.finale(`the old votes reached ${candidate}`, [...rest, ...to(candidate, voters)], 0.3);
+  const now = await stage.status(candidate);
+  if (now !== undefined && leads(candidate, now))
+    stage.amend({ text: `the old votes reached ${candidate}, which then led ${termOf(now)}` });
+};
+
+const stands = (role: string | undefined): boolean => /^candidate$/i.test(role ?? '');
+
+export const unheardWinner: Race = async (stage, [leader, winner, ...others]) => {
+  const voters = others.slice(0, stage.votes);
+  const rival = others[stage.votes] ?? leader;
+  stage.cast({ leader, winner, voters, rival });
+  await favor(stage, leader, [winner]);
+  await kill(stage, [leader]);
+  await elect(stage, winner, voters);
+  await restart(stage, voters, rival === leader ? [leader] : []);
+  await elect(stage, rival, voters);
+  const serving = star(rival, voters);
+  await stage.scene(`${rival} led the voters`, serving, 0.3);
+  await stage.finale(`the messages of ${winner} reached them`, [...serving, ...star(winner, voters)], 1);
+};
+
+export const comeback: Race = async (stage, [leader, winner, ...others]) => {
+  const voters = others.slice(0, stage.votes);
+  const absentees = [leader, ...without(others, voters)];
+  // With an even number of nodes, any two majorities share two.
+  const second = [...absentees, ...voters].slice(0, stage.votes);
+  stage.cast({ leader, winner, voters, absentees });
+  await favor(stage, leader, [winner]);
+  await elect(stage, winner, voters);
+  await feed(stage, winner, voters, 1);
+  await trip(stage, winner, voters.slice(0, 1));
+  await restart(stage, [winner]);
+  await elect(stage, winner, second);
+  await stage.finale(`${winner} led ${named(second)}`, among([winner, ...second]), 0.5);
+};
