@@ -34,6 +34,7 @@ function conditionText(when: When): string {
     replaced: when.step === undefined ? 'another node leads' : `${step} has replaced the leader`,
     wrote: 'a new leader has acknowledged a write',
     behind: 'the others are far ahead',
+    played: 'its sequence is over',
     ending: `${step} begins to heal`,
     ended: `${step} is healed`,
   };

@@ -6,9 +6,10 @@ const whenSchema = z.object({
    * What must have happened to the step with the index `step`. `started`: its fault is in force. `replaced`: another
    * node leads than when it started. `ending`: its healing begins. `ended`: it is healed. `behind`: the other nodes
    * have acknowledged enough writes since its start to compact their logs. `wrote`: a new leader has acknowledged its
-   * first write; until its election, only the clients of the step's targets work.
+   * first write; until its election, only the clients of the step's targets work. `played`: its fault, which steers an
+   * election, has run its course.
    */
-  after: z.enum(['started', 'replaced', 'wrote', 'behind', 'ending', 'ended']).exactOptional(),
+  after: z.enum(['started', 'replaced', 'wrote', 'behind', 'played', 'ending', 'ended']).exactOptional(),
   /** Defaults to the step itself. */
   step: z.int().min(0).exactOptional(),
   /** The longest wait for `replaced` or `behind`. */
@@ -70,6 +71,11 @@ export const playedRoundsSchema = z.object({
   summary: z.string(),
   list: z.array(z.object({ sequence: z.string(), fromMs: z.number(), text: z.string() })),
 });
+
+/** Whether a round steers an election. */
+export function isRace({ steps }: Pick<Round, 'steps'>): boolean {
+  return steps.some(({ to }) => to.after === 'played');
+}
 
 export type PlayedRounds = z.infer<typeof playedRoundsSchema>;
 export type When = z.infer<typeof whenSchema>;

@@ -62,6 +62,8 @@ export const planSchema = z.object({
   ...PLAN_FIELDS,
   /** Why a local run fell back to relays, or what its packets cannot do. A local run without `links` used relays. */
   linksNote: z.string().exactOptional(),
+  /** Why the rounds cannot steer elections, followed by what would help. */
+  racesNote: z.string().exactOptional(),
   deployed: deployedSchema.exactOptional(),
   /** The deployment did not start, so nothing was planned: the nodes, workload and times are placeholders. */
   unstarted: z.boolean().exactOptional(),
@@ -118,10 +120,6 @@ export const planSchema = z.object({
   survivesPower: z.union([z.literal(true), z.string()]).exactOptional(),
   /** The regular expressions for log lines that show a bug, and for exceptions. If absent, no log is searched. */
   logPatterns: logPatternsSchema.exactOptional(),
-  /** Set if each term must have one leader. The fields say through which faults a node must remember its votes. */
-  oneLeaderPerTerm: z
-    .object({ durable: z.boolean(), survivesPower: z.boolean(), detectsDataLoss: z.boolean() })
-    .exactOptional(),
   /** Whether the system must recover once all faults are healed. Defaults to true. */
   progress: z.boolean().exactOptional(),
   /** The command that repeats the run. */

@@ -32,8 +32,10 @@ export function chooseNemeses(
   host: HostReport | undefined,
 ): Pick<StoredPlan, 'nemeses' | 'nemesisTraits' | 'paces'> {
   const isHindered = (nemesis: Nemesis): boolean => host !== undefined && obstacles(nemesis, host, system).length > 0;
-  const able = Object.entries(nemeses).flatMap(([name, nemesis]) =>
-    (tooFew(nemesis, nodes) ?? whyIfNamed(nemesis, system, host)) !== undefined || isHindered(nemesis) ? [] : name,
+  const able = ordinaryNemeses().flatMap((nemesis) =>
+    (tooFew(nemesis, nodes) ?? whyIfNamed(nemesis, system, host)) !== undefined || isHindered(nemesis)
+      ? []
+      : nemesis.name,
   );
   const asked = askedFaults(words ?? ['all'], nemeses);
   const names = asked.names.join() === 'none' ? [] : chooseNames('nemesis', asked.names, Object.keys(nemeses), able);
@@ -55,6 +57,11 @@ export function chooseNemeses(
     paces[name] = { quiet: 1, length: 1, kinds: [...new Set([...usual, ...kinds])] };
   }
   return { nemeses: [...names], nemesisTraits: traitsOf(chosen), ...(Object.keys(paces).length > 0 ? { paces } : {}) };
+}
+
+/** The nemeses from which `--nemesis all` selects. One that steers elections joins a run through its schedule. */
+export function ordinaryNemeses(): readonly Nemesis[] {
+  return Object.values(nemeses).filter(({ steers }) => steers !== true);
 }
 
 /** The kinds that the name of a nemesis stands for in this run. */
@@ -273,7 +280,7 @@ export function leftOutText(
   host: HostReport,
   verbose = false,
 ): string | undefined {
-  const leftOut = Object.values(nemeses).flatMap((nemesis) => {
+  const leftOut = ordinaryNemeses().flatMap((nemesis) => {
     const { name, kindNeeds = {} } = nemesis;
     const [obstacle] = obstacles(nemesis, host, system);
     const ifNamed = whyIfNamed(nemesis, system, host);
@@ -298,7 +305,7 @@ export function leftOutText(
     (reason) => `${leftOut.flatMap(({ what, why }) => (why === reason ? [what] : [])).join(', ')} (${reason})`,
   );
   if (leftOut.length === 0) return undefined;
-  const all = Object.keys(nemeses);
+  const all = ordinaryNemeses().map(({ name }) => name);
   const available = all.filter((name) => !leftOut.some(({ what }) => what === name)).length;
   const partly = available === all.length ? ', some in part' : '';
   const count = `${available} of ${all.length} kinds of fault available${partly}`;

@@ -12,23 +12,29 @@ const blend = (description: string, names: string): Blend => ({ description, seq
 export const BLENDS: Readonly<Record<string, Blend>> = {
   mixed: blend(
     'Mixes the sequences that find the most bugs with single faults of the remaining nemeses.',
-    'depose blackout narrow-quorums lost-replies handover outcast ignorant-quorum long-tail freeze behind ' +
-      'revote restart-while-cut leader-after-leader overstay members amnesia',
+    'depose blackout second-winner narrow-quorums stale-votes lost-replies half-repaired handover outcast ' +
+      'ignorant-quorum long-tail freeze behind revote restart-while-cut leader-after-leader overstay members ' +
+      'amnesia seesaw',
   ),
   quorums: blend(
     'Mixes the sequences that make a quorum depend on a single node.',
-    'restart-while-cut handover amnesia long-tail behind lost-replies revote narrow-quorums catch-up members ' +
-      'ignorant-quorum outcast',
+    'restart-while-cut handover seesaw amnesia long-tail half-caught-up behind lost-replies half-repaired revote ' +
+      'narrow-quorums catch-up members ignorant-quorum outcast',
   ),
   leaders: blend(
     'Mixes the sequences that leave two nodes believing that they lead.',
-    'overstay handover depose lost-replies freeze handover outcast restart-while-cut late-replies ignorant-quorum ' +
-      'overstay leader-after-leader late-replies late half-deaf bridge',
+    'overstay handover depose stale-acks lost-replies freeze stale-votes handover outcast second-winner ' +
+      'restart-while-cut late-replies ignorant-quorum overstay leader-after-leader late-replies late half-deaf ' +
+      'bridge seesaw',
   ),
   restarts: blend(
     'Mixes the sequences that test what a node remembers after a restart.',
-    'restart-while-cut amnesia blackout ignorant-quorum narrow-quorums behind amnesia catch-up long-tail revote ' +
-      'catch-up damage',
+    'restart-while-cut amnesia blackout unheard-winner ignorant-quorum comeback narrow-quorums second-winner ' +
+      'behind amnesia half-repaired catch-up long-tail revote catch-up damage',
+  ),
+  races: blend(
+    'Plays the sequences that steer elections.',
+    'second-winner stale-votes half-repaired unheard-winner stale-acks comeback half-caught-up seesaw',
   ),
 };
 

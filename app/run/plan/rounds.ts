@@ -4,7 +4,7 @@ import type { Random } from '../../../src/random/random.js';
 import { isBuiltInNemesis } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
 import type { Round, Step } from '../../store/rounds.js';
-import { CUT, replaced, SEQUENCES, type Dice } from './sequences.js';
+import { CUT, RACE, replaced, SEQUENCES, type Dice } from './sequences.js';
 
 /** The faults that a run allows, as `nemesis/kind`. */
 export type Faults = readonly string[];
@@ -70,7 +70,9 @@ export function drawRounds(
     for (const name of steps.map(({ fault }) => nemesisIn(fault)))
       if (uses.has(name)) uses.set(name, (uses.get(name) ?? 0) + 1);
   };
-  const probe = [CUT, 'kill/one', 'pause/one'].find((fault) => faults.includes(fault));
+  // Steering cannot do without the length of an election, and it cuts links anyway.
+  const forRaces = sequences.some((name) => faults.includes(`${RACE}/${name}`)) ? CUT : undefined;
+  const probe = [CUT, 'kill/one', 'pause/one'].find((fault) => faults.includes(fault)) ?? forRaces;
   if (probe !== undefined)
     add('probe', [
       {

@@ -1,4 +1,5 @@
 import type { HostReport } from '../../../src/control/host-report.js';
+import { traitsOf } from '../../../src/history/harm.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { kindsOn } from '../../../src/plugin/nemesis.js';
@@ -6,6 +7,7 @@ import { namesNodes } from '../../../src/history/node-groups.js';
 import type { System } from '../../../src/plugin/system.js';
 import { Random } from '../../../src/random/random.js';
 import { clusters, nemeses } from '../../registry/built-ins.js';
+import { defined } from '../../shared/defined.js';
 import { lookUp } from '../../shared/suggest.js';
 import type { Round } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
@@ -14,7 +16,8 @@ import { meansAll, obstacles } from './nemeses.js';
 import { BLENDS, INDEPENDENT, PORTFOLIO } from './portfolio.js';
 import { LAYER_KINDS, usesLayer } from './power.js';
 import { drawRounds, isPossible, nemesesIn, nemesisIn, suitable, withPowerCuts, type Faults } from './rounds.js';
-import { SEQUENCES } from './sequences.js';
+import { namesRaces, planRaces } from './races.js';
+import { RACES, SEQUENCES } from './sequences.js';
 import { suitsIndependent, timingOf } from './timing.js';
 
 /** Every name that `--schedule` takes. */
@@ -42,7 +45,7 @@ interface Setting extends Pick<RunParts, 'system' | 'provider'> {
 
 export type PlannedSchedule = Pick<
   StoredPlan,
-  'schedule' | 'rounds' | 'nemeses' | 'namesNemeses' | 'timeMs' | 'leastTimeMs'
+  'schedule' | 'rounds' | 'nemeses' | 'nemesisTraits' | 'namesNemeses' | 'racesNote' | 'timeMs' | 'leastTimeMs'
 >;
 
 /**
@@ -54,25 +57,36 @@ export function planSchedule(
   options: Partial<TestOptions>,
   { system, provider, host, number, period }: Setting,
 ): PlannedSchedule {
-  const asked = checkedNames(options.schedule ?? ['portfolio']);
+  const needsRounds = namesRaces(plan);
+  const asked = checkedNames(options.schedule ?? [needsRounds && plan.nemeses.length === 1 ? 'races' : 'portfolio']);
   const unchanged = { timeMs: plan.timeMs, nemeses: plan.nemeses };
-  const isDefault = options.schedule === undefined;
+  const isDefault = options.schedule === undefined && !needsRounds;
   if (plan.nemeses.length === 0) return unchanged;
   if (isDefault && (provider.virtual !== undefined || !suitsRounds(plan, options, system))) return unchanged;
   const random = Random.fromSeed(plan.seed).fork('schedule');
-  const faults = plan.nodes === 1 ? [] : allowedFaults(plan, system, host);
+  const isNamed = !meansAll(options.nemesis);
+  const { nemeses: able, racesNote } = planRaces(
+    plan,
+    { system, host },
+    { isAll: !isNamed, asked: asked.find((name) => name === 'races' || name in RACES) },
+  );
+  const faults = plan.nodes === 1 ? [] : allowedFaults({ ...plan, nemeses: able }, system, host);
   const sequencesOf = (name: string): readonly string[] =>
     (BLENDS[name] === undefined ? [name] : suitable(BLENDS[name].sequences, system)).filter((each) =>
       isPossible(each, faults, random.fork('trial')),
     );
-  const isAllowed = (name: string): boolean => name === INDEPENDENT || sequencesOf(name).length > 0;
+  const isAllowed = (name: string): boolean => (name === INDEPENDENT ? !needsRounds : sequencesOf(name).length > 0);
   const blends = PORTFOLIO.filter((name) => name !== INDEPENDENT && isAllowed(name));
   if (isDefault && blends.length === 0) return unchanged;
   const portfolio =
-    blends.length === 0 || suitsIndependent(timingOf(plan, options, system)) ? [...blends, INDEPENDENT] : blends;
+    blends.length === 0 || (!needsRounds && suitsIndependent(timingOf(plan, options, system)))
+      ? [...blends, INDEPENDENT]
+      : blends;
   const entry = portfolio[entryAt(number, options, portfolio.length, period)] ?? INDEPENDENT;
   const schedule = asked[0] === 'portfolio' ? [entry] : [...asked];
   const refused = schedule.find((name) => !isAllowed(name));
+  if (refused === INDEPENDENT)
+    throw usageError('--nemesis race plays only in rounds', 'Remove it, or choose another --schedule.');
   if (refused !== undefined)
     throw usageError(
       `--schedule ${refused} needs ${plan.nodes === 1 ? 'more than one node' : 'faults that this run does not have'}`,
@@ -84,9 +98,8 @@ export function planSchedule(
     options.time === undefined
       ? { timeMs: Math.max(60_000, slowMs, plan.timeMs), leastTimeMs: 30_000 }
       : { timeMs: plan.timeMs };
-  const isNamed = !meansAll(options.nemesis);
   const usesAll = schedule.includes('mixed') || isNamed;
-  const singles = usesAll ? [...new Set(faults.map(nemesisIn))] : [];
+  const singles = usesAll ? [...new Set(faults.map(nemesisIn))].filter((name) => !nemeses[name]?.steers) : [];
   const count = Math.min(MAX_ROUNDS, 4 + Math.ceil(length.timeMs / 2000));
   const played = schedule.flatMap(sequencesOf);
   const sequences = schedule.some((name) => name in BLENDS) ? withPowerCuts(played, faults) : played;
@@ -94,8 +107,16 @@ export function planSchedule(
   const drawn = drawRounds(request, random);
   const rounds = isNamed ? newNemesesFirst(drawn).slice(0, Math.max(count, singles.length)) : drawn;
   const used = nemesesIn(rounds);
-  const acting = plan.nemeses.filter((name) => usesAll || used.has(name));
-  return { schedule, rounds, nemeses: acting, ...(isNamed ? { namesNemeses: true } : {}), ...length };
+  const added = [...used].filter((name) => !plan.nemeses.includes(name));
+  return {
+    schedule,
+    rounds,
+    nemeses: [...plan.nemeses.filter((name) => usesAll || used.has(name)), ...added],
+    nemesisTraits: { ...plan.nemesisTraits, ...traitsOf(added.flatMap((name) => nemeses[name] ?? [])) },
+    ...(isNamed ? { namesNemeses: true } : {}),
+    ...defined({ racesNote: schedule.some((name) => name in BLENDS) ? racesNote : undefined }),
+    ...length,
+  };
 }
 
 /** Single kinds and a fault length describe independent faults. A named nemesis must act, so it counts twice. */

@@ -1,4 +1,5 @@
 import type { System } from '../../../src/plugin/system.js';
+import { nemeses } from '../../registry/built-ins.js';
 import type { Step, When } from '../../store/rounds.js';
 
 /** The random choices of a sequence. */
@@ -46,7 +47,8 @@ const clockBack = ({ fault, maybe }: Pick<Dice, 'fault' | 'maybe'>): readonly St
     1,
   );
 
-export const SEQUENCES: Readonly<Record<string, Sequence>> = {
+/** The sequences that are made of ordinary faults. */
+export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   depose: {
     description: 'Cuts the leader off and sets its clock back until another node leads, then often kills that node.',
     steps: ({ fault, maybe, between }) => [
@@ -314,3 +316,23 @@ export const SEQUENCES: Readonly<Record<string, Sequence>> = {
     ],
   },
 };
+
+export const RACE = 'race';
+
+/** The sequences that steer elections. Each is a single fault, which kills a majority if it kills at all. */
+export const RACES: Readonly<Record<string, Sequence>> = Object.fromEntries(
+  Object.entries(nemeses[RACE]?.steers === true ? nemeses[RACE].kinds : {}).map(
+    ([kind, description]): [string, Sequence] => [
+      kind,
+      {
+        description,
+        suits: ({ onlyIfNamed, unbearable }) =>
+          nemeses[RACE]?.kindNeeds?.[kind]?.includes('kill') !== true ||
+          (onlyIfNamed?.['kill'] ?? unbearable?.['kill majority']) === undefined,
+        steps: ({ fault }) => [{ fault: fault(`${RACE}/${kind}`), at: 'leader', to: { after: 'played' } }],
+      },
+    ],
+  ),
+);
+
+export const SEQUENCES: Readonly<Record<string, Sequence>> = { ...FAULT_SEQUENCES, ...RACES };

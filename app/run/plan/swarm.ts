@@ -12,7 +12,7 @@ import { loadOf } from './portfolio.js';
 import { LAYER_KINDS } from './power.js';
 import { drawRounds, isPossible, nemesesIn, suitable } from './rounds.js';
 import { allowedFaults } from './schedule.js';
-import { SEQUENCES } from './sequences.js';
+import { FAULT_SEQUENCES } from './sequences.js';
 
 /** The settings that the user specified, which must not be drawn. */
 export interface Pinned {
@@ -82,7 +82,7 @@ export function swarm(plan: StoredPlan, parts: RunParts, pinned: Pinned): Stored
   const isOpen = !pinned.nemeses && [pinned.about, plan.schedule, plan.faultLengthMs].every((set) => set === undefined);
   const hasLeader = nodes > 1 && parts.system.primaries !== undefined && matter !== 'duels';
   return isOpen && hasLeader && plan.timeMs >= ROUNDS.timeMs && random.fork('schedule').float() < ROUNDS.share
-    ? withRounds(independent, plan.nemeses, traits?.sequences ?? Object.keys(SEQUENCES), parts, pinned)
+    ? withRounds(independent, plan.nemeses, traits?.sequences ?? Object.keys(FAULT_SEQUENCES), parts, pinned)
     : independent;
 }
 

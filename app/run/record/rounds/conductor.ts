@@ -4,8 +4,8 @@ import { minoritySize } from '../../../../src/control/grudges.js';
 import type { Generator } from '../../../../src/generator/types.js';
 import { changesData } from '../../../../src/history/changes.js';
 import type { RoundEnd, RoundStart } from '../../../../src/history/rounds.js';
-import type { Round } from '../../../store/rounds.js';
-import { isOpenEnded, loadMsOf } from '../../../store/timing.js';
+import { isRace, type Round } from '../../../store/rounds.js';
+import { isOpenEnded, loadMsOf, RACES_MS } from '../../../store/timing.js';
 import type { Recording } from '../recording.js';
 import { reviveNodes } from '../run-nodes.js';
 import { LeaderWatch } from './leader-watch.js';
@@ -26,6 +26,10 @@ const LEADER_PROBES = 3;
 /** The writes that show how the service works without faults, if nothing else can show a failover. */
 const USUAL_WRITES = 60;
 const USUAL_MS = 3000;
+/** A steered round needs at least this many elections. */
+const LEAST_RACE = 4;
+/** Among other rounds, no steered one starts once they have taken this share of the load, beyond their extra time. */
+const RACES_SHARE = 0.25;
 
 /** The service before the first fault: how many nodes answered at all and to reads, and the share of successes. */
 type Usual = Readonly<Record<'serving' | 'reading' | 'share', number>>;
@@ -37,6 +41,8 @@ export class Conductor {
   readonly #startNs: number;
   #number = 0;
   #crashes = 0;
+  /** The time that steered rounds have taken. */
+  #racesMs = 0;
   /** How far into the load the probe ended. */
   #probedMs: number | undefined;
 
@@ -105,19 +111,40 @@ export class Conductor {
   get #leftMs(): number {
     const { timer } = this.#context;
     const elapsedMs = timer.msSince(this.#startNs);
-    return loadMsOf(this.recording.plan, { unitMs: timer.unitMs, probedMs: this.#probedMs ?? elapsedMs }) - elapsedMs;
+    const probedMs = this.#probedMs ?? elapsedMs;
+    return loadMsOf(this.recording.plan, { unitMs: timer.unitMs, probedMs }) + this.#extraMs - elapsedMs;
+  }
+
+  /** Without --time, steered rounds extend the load, so that the other rounds keep most of their time. */
+  get #extraMs(): number {
+    return isOpenEnded(this.recording.plan) ? Math.min(RACES_MS, this.#racesMs) : 0;
+  }
+
+  /** Whether a steered round could finish, and would leave enough time for the other rounds. */
+  #hasRoomForRace(isAlone: boolean): boolean {
+    const { timer } = this.#context;
+    const loadMs = this.#leftMs + timer.msSince(this.#startNs);
+    if (this.#racesMs > 0 && this.#leftMs < LEAST_RACE * timer.unitMs) return false;
+    return isAlone || this.#racesMs - this.#extraMs < RACES_SHARE * loadMs;
   }
 
   async #playAll(rounds: readonly Round[]): Promise<void> {
     const { timer } = this.#context;
     const usual = await this.#warmUp();
+    const onlyRaces = rounds.every((round) => isRace(round) || round.sequence === 'probe');
     // A round that starts later could not have an effect.
     for (let i = 0; i === 0 || this.#leftMs > timer.unitMs; i++) {
       const round = rounds[i % rounds.length];
       if (round === undefined) return;
+      if (isRace(round) && !this.#hasRoomForRace(onlyRaces)) {
+        if (onlyRaces) return;
+        continue;
+      }
+      const startNs = this.recording.run.clock.now();
       if (i === 0 && round.sequence === 'probe' && this.recording.run.system.failover !== false)
         await this.#probe(round, usual);
       else await this.#play(round, usual);
+      if (isRace(round)) this.#racesMs += timer.msSince(startNs);
       this.#probedMs ??= timer.msSince(this.#startNs);
       await timer.sleep(round.calm);
     }

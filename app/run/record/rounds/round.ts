@@ -2,6 +2,7 @@ import type { Election, Reaction } from '../../../../src/history/rounds.js';
 import type { FaultValue } from '../../../../src/plugin/nemesis.js';
 import type { Random } from '../../../../src/random/random.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
+import { heeding } from '../../../../src/time/within.js';
 import { defined } from '../../../shared/defined.js';
 import type { Round, Step, When } from '../../../store/rounds.js';
 import type { Recording } from '../recording.js';
@@ -29,7 +30,7 @@ const FAVOR_MS = 40;
 
 /** What all rounds of a run share. */
 export interface RoundContext {
-  readonly recording: Pick<Recording, 'run' | 'parts' | 'recorder' | 'callNemesis'>;
+  readonly recording: Pick<Recording, 'run' | 'parts' | 'recorder' | 'nemeses' | 'callNemesis'>;
   readonly timer: RoundTimer;
   readonly leaders: LeaderWatch;
   readonly progress: ClientProgress;
@@ -122,7 +123,11 @@ export class RunningRound {
     if (step.standby === true) standby.hold(awaitsElection && leader !== undefined ? undefined : order.slice(0, 1));
     const event = recorder.count;
     const delayMs = Math.round(Math.min(timer.unitMs, MAX_DELAY_UNIT_MS) * (step.delay ?? 0));
-    const start = { kind, order, ...drawn, ...(delayMs > 0 ? { delayMs, jitterMs: 0 } : {}), ...step.with };
+    const lengths = {
+      ...(delayMs > 0 ? { delayMs, jitterMs: 0 } : {}),
+      ...(step.to.after === 'played' ? { electionMs: timer.unitMs } : {}),
+    };
+    const start = { kind, order, ...drawn, ...lengths, ...step.with };
     const value = await recording.callNemesis(nemesis, { f: 'start', value: start });
     const { targets = [] } = (value ?? {}) as Partial<FaultValue>;
     const hit: Hit = { event, timeNs: run.clock.now(), targets, leader, rivals, endingNs: Infinity };
@@ -130,6 +135,8 @@ export class RunningRound {
     this.#reach('started', index);
     if (value !== undefined) {
       if (awaited !== undefined && awaited.after !== step.to.after) await this.#wait(awaited, index);
+      if (step.to.after === 'played')
+        await heeding(timer.signal, Promise.resolve(recording.nemeses.get(nemesis)?.played?.()));
       await this.#wait(step.to, index);
     }
     hit.endingNs = run.clock.now();
