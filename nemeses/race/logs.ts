@@ -23,7 +23,7 @@ export const halfRepaired: Race = async (stage, [leader, ...followers], random) 
   const minority = among([rival, ...friends]);
   const rest = without(stage.nodes, [rival, ...friends]);
   stage.isSteered = true;
-  // A correct system refuses, because the node that was fed has a newer log than the old leader.
+  // In Raft, the node that was fed refuses, because its log is newer than the old leader's.
   await campaign(stage, leader, without(rest, [leader]), { beside: minority, most: 3 });
   await stage.scene(`${named(rest)} went on without ${rival}`, [...minority, ...among(rest)]);
   await stage.repeat(4, async () => {
@@ -44,7 +44,7 @@ export const seesaw: Race = async (stage, [leader, ...followers], random) => {
   await elect(stage, leader, voters);
   await feed(stage, leader, voters, 1 + random.int(4));
   stage.isSteered = true;
-  // The rival can win only if the voters have no entry of the newest term, so nothing can have been committed.
+  // In Raft, the rival wins only if the voters have no entry of the newest term, so nothing may be committed yet.
   if ((await campaign(stage, rival, voters, { most: 4 })) === undefined) return;
   await stage.scene(`${rival} led the voters`, among([rival, ...voters]), 1);
 };
@@ -78,14 +78,19 @@ export const halfCaughtUp: Race = async (stage, [leader, laggard, ...others], ra
   // This drops what was held for the laggard, which would bring it up to date without a snapshot.
   await stage.kill([laggard]);
   await stage.open(working);
+  stage.announce(`${laggard} was started`, working);
   await stage.start([laggard]);
+  // These writes are newer than the snapshot, and need the laggard for their majority.
+  await favor(stage, leader, friends);
   const fed = [laggard, ...friends];
-  stage.announce(`${laggard} was started, and leader ${leader} reached only ${named(fed)}`, star(leader, fed));
+  stage.announce(`${leader} replicated to ${named(fed)} until ${laggard} had the snapshot`, star(leader, fed));
   const hasJumped = async (): Promise<boolean> =>
     (commitOf(await stage.status(laggard)) ?? 0) > (left ?? 0) + writes / 2;
   let trips = left === undefined ? 2 + random.int(5) : 12;
   for (; trips > 0 && !(await hasJumped()); trips--) await trip(stage, leader, fed);
   if (left !== undefined && !(await hasJumped())) throw new Unsteered(`${laggard} did not catch up`);
-  await elect(stage, rival, [laggard, ...rest]);
-  await stage.finale(`${rival} led ${named([laggard, ...rest])}`, among([rival, laggard, ...rest]), 0.5);
+  stage.isSteered = true;
+  // In Raft, the laggard refuses unless it has lost those writes.
+  if ((await campaign(stage, rival, [laggard, ...rest], { most: 4 })) === undefined) return;
+  await stage.scene(`${rival} led ${named([laggard, ...rest])}`, among([rival, laggard, ...rest]), 0.5);
 };

@@ -60,9 +60,10 @@ export const staleVotes: Race = async (stage, [leader, candidate, ...voters]) =>
 
 const stands = (role: string | undefined): boolean => /^candidate$/i.test(role ?? '');
 
-export const unheardWinner: Race = async (stage, [leader, winner, ...others]) => {
-  const voters = others.slice(0, stage.votes);
-  const rival = others[stage.votes] ?? leader;
+export const unheardWinner: Race = async (stage, [leader, ...followers]) => {
+  const voters = followers.slice(0, stage.votes);
+  // Ballots of one round are usually ordered by node, and a forgotten promise matters only if the rival's is lower.
+  const [winner = leader, rival = leader] = without(stage.nodes, [leader, ...voters]).toReversed();
   stage.cast({ leader, winner, voters, rival });
   await favor(stage, leader, [winner]);
   await kill(stage, [leader]);
