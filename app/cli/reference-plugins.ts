@@ -54,6 +54,9 @@ export const SYSTEM_FIELDS: Readonly<Record<keyof SystemDraft, string>> = {
     'for it, for at most `recoveryMs`.',
   compactsAfter: 'After how many writes the log is compacted. The schedule `behind` waits for that many.',
   detectsDataLoss: 'Set if a node with damaged or missing files does not vote. Adds the sequence `amnesia`.',
+  oneLeaderPerTerm:
+    'Set if no term has two leaders, as in Raft and Paxos. A run is INVALID if `status` ' +
+    '[shows otherwise](../use/adapters.md#one-leader-for-each-term).',
   logPatterns:
     'Regular expressions and strings for [lines of a log](../use/log-findings.md) that show a bug, such as ' +
     '`[/^panic: /]`. A match makes the run INVALID.',
@@ -76,7 +79,8 @@ export const SYSTEM_FIELDS: Readonly<Record<keyof SystemDraft, string>> = {
     '`(node, run, signal)` returns what a node reports about itself. All fields are optional: `leader` (a node ' +
     'name), `term` (changes with each new leader), `role` (`leader`, `primary` or `master` if the node leads), ' +
     '`wallMs` (its clock) and `counters` (such as `elections` and `electionsWon`). ' +
-    'It is used to aim faults at the leader, never for a verdict. One node that knows the leader is enough.',
+    'It is used to aim faults at the leader, for which one node that knows the leader is enough, and to check ' +
+    '`oneLeaderPerTerm`.',
   primaries:
     '`(run, signal)` returns the names of the current leaders, the newest first. Defaults to what `status` reports. ' +
     'If both are defined, faults use `primaries`, and leader changes are counted from `status` if it names a leader.',

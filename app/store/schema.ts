@@ -120,6 +120,10 @@ export const planSchema = z.object({
   survivesPower: z.union([z.literal(true), z.string()]).exactOptional(),
   /** The regular expressions for log lines that show a bug, and for exceptions. If absent, no log is searched. */
   logPatterns: logPatternsSchema.exactOptional(),
+  /** Set if each term must have one leader. The fields say through which faults a node must remember its votes. */
+  oneLeaderPerTerm: z
+    .object({ durable: z.boolean(), survivesPower: z.boolean(), detectsDataLoss: z.boolean() })
+    .exactOptional(),
   /** Whether the system must recover once all faults are healed. Defaults to true. */
   progress: z.boolean().exactOptional(),
   /** The command that repeats the run. */

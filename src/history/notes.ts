@@ -31,6 +31,16 @@ export interface LeadingNote extends LeaderNote {
   readonly leads: boolean;
 }
 
+/** The first time that a node said of itself that it leads a term, in one life of its program. */
+export interface ClaimNote {
+  readonly node: string;
+  readonly term: string;
+  /** The `life` in its status. */
+  readonly life?: string;
+  /** Without one, how often the run had restarted the node. Absent if it did so while the answer was on its way. */
+  readonly restarts?: number;
+}
+
 /** How far each node's wall clock is ahead of the controller's, in milliseconds. Silent nodes are omitted. */
 export type ClocksNote = Readonly<Record<string, number>>;
 
@@ -80,6 +90,18 @@ export function leaderNote(op: Op): LeaderNote | undefined {
 export function leadingNote(op: Op): LeadingNote | undefined {
   const leader = isMonitorNote(op, 'leading') ? leaderIn(op.value) : undefined;
   return leader && { ...leader, leads: fieldsOf(op.value)['leads'] === true };
+}
+
+export function claimNote(op: Op): ClaimNote | undefined {
+  if (!isMonitorNote(op, 'claim')) return undefined;
+  const { node, term } = fieldsOf(op.value);
+  return typeof node === 'string' && typeof term === 'string' ? (op.value as ClaimNote) : undefined;
+}
+
+/** The node that is about to be restarted. Noted only where the claims depend on it. */
+export function restartNote(op: Op): string | undefined {
+  const node = isMonitorNote(op, 'restart') ? fieldsOf(op.value)['node'] : undefined;
+  return typeof node === 'string' ? node : undefined;
 }
 
 export function clocksNote(op: Op): ClocksNote | undefined {

@@ -74,6 +74,7 @@ const SHAPES = {
     startMs: SPAN,
     detectionMs: SPAN,
     failover: z.boolean().optional(),
+    oneLeaderPerTerm: z.boolean().optional(),
     statusMs: SPAN,
     ...OPTIONAL,
     ...LOG_PATTERN_FIELDS,

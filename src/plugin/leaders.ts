@@ -4,6 +4,8 @@ import { heeding } from '../time/within.js';
 
 /** The roles that identify a leader. */
 const LEADING = /^(leader|leading|primary|master)$/i;
+/** The roles of a node that does not lead, even if it still names itself as the last leader it knew. */
+const NOT_LEADING = /follow|candidate|learner|replica|secondary|standby|observer|no member/i;
 
 /** The result of an adapter's `status`. As in a server's JSON, fields may be null and the term may be a number. */
 export type RawStatus = { readonly [K in Exclude<keyof NodeStatus, 'term'>]?: NodeStatus[K] | null } & {
@@ -23,6 +25,11 @@ export function statusOf(node: string, raw: RawStatus | null | undefined): NodeS
   const { leader = LEADING.test(known.role ?? '') ? node : undefined, term, ...rest } = known;
   const about = term === undefined ? {} : { term: String(term) };
   return leader === undefined ? { ...rest, ...about } : { ...rest, ...about, leader };
+}
+
+/** Whether a node says of itself that it leads, by its role or by name. A status that contradicts itself does not. */
+export function claimsToLead(node: string, { leader, role = '' }: NodeStatus): boolean {
+  return leader === undefined ? LEADING.test(role) : leader === node && !NOT_LEADING.test(role);
 }
 
 type Ask = NonNullable<System['status']>;

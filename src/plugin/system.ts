@@ -52,7 +52,10 @@ export interface ControlInfo {
   readonly survives: string;
 }
 
-/** A node's own view of its state, for monitoring and for faults that target the leader. Never used for a verdict. */
+/**
+ * A node's own view of its state, for monitoring and for faults that target the leader. It can make a run invalid only
+ * if the system declares `oneLeaderPerTerm`.
+ */
 export interface NodeStatus {
   /** The name of the node that this node considers leader, if any. */
   readonly leader?: string;

@@ -30,6 +30,7 @@ export const paxosSystem: System = {
   workloadsIfNamed: ['unique-ids'],
   capabilities: ['power-loss', 'membership', 'transfer'],
   install: async (node, run) => initNode(PROGRAM, node, run, node.index + 1),
+  oneLeaderPerTerm: true,
   compactsAfter: 100,
   members: paxosMembers,
   transfer: transferLeadership,

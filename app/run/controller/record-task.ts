@@ -1,6 +1,7 @@
 import type { Phase } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { termCheckers } from '../judge/term-findings.js';
 import { partsOf } from '../plan/plan.js';
 import { promisedCheckers } from '../plan/promised.js';
 import { recordRun, type KeptRun, type RecordSinks, type RunOutcome } from '../record/record.js';
@@ -49,7 +50,7 @@ export function record(plan: StoredPlan, sinks: RecordSinks, signal: AbortSignal
 
 function recordHere(plan: StoredPlan, sinks: RecordSinks, signal: AbortSignal): Promise<RunOutcome> {
   const parts = partsOf(plan);
-  const checkers = promisedCheckers(parts.workload, plan.promise);
+  const checkers = [...promisedCheckers(parts.workload, plan.promise), ...termCheckers(plan)];
   const monitors = plan.failFast === true ? checkers.flatMap((checker) => checker.monitor?.({}) ?? []) : [];
   const awaiting = checkers.filter((checker) => 'awaits' in checker);
   return recordRun(plan, { ...parts, monitors, ...(awaiting.length > 0 && { awaiting }) }, sinks, signal);

@@ -16,6 +16,7 @@ import { goneIn } from '../record/gone-servers.js';
 import { LOGGED } from './log-findings.js';
 import { lossStory, outageStory, powerAdvice } from './power-story.js';
 import { crashCause, stuckCause, type Evidence } from './stuck-cause.js';
+import { isAboutTerms } from './term-findings.js';
 import { pluginFlags } from '../../shared/plugin-files.js';
 
 type Headline = Pick<StoredResults, 'headline' | 'cause' | 'advice'>;
@@ -60,13 +61,22 @@ export async function headlineOf(plan: StoredPlan, evidence: Evidence, deadline?
     const usual = await until(deadline, () => stuckCause(evidence));
     return { headline, ...(usual && (until(deadline, () => outageStory(plan, evidence, usual)) ?? usual)) };
   }
-  const story = until(deadline, () => lossStory(plan, evidence));
+  const ofTerms = findings.find(isAboutTerms);
+  const isOnlyTerms = ofTerms !== undefined && ofTerms === findings[0];
+  const story = isOnlyTerms ? undefined : until(deadline, () => lossStory(plan, evidence));
   const wrongAnswers = findings.filter(({ kind }) => kind !== LOGGED);
+  const causes = [
+    story?.cause,
+    ofTerms &&
+      !isOnlyTerms &&
+      `${story?.cause === undefined ? 'The likely cause is that' : 'Also,'} ${ofTerms.message}`,
+    logged && `Also, ${logged.message}`,
+  ].filter(Boolean);
   return {
     headline,
     ...defined({ advice: invalidAdvice(plan, wrongAnswers) ?? levelAdvice(plan, checker) ?? lagAdvice(plan, checker) }),
     ...story,
-    ...(logged && { cause: `${story?.cause ?? ''} Also, ${logged.message}`.trim() }),
+    ...(causes.length > 0 && { cause: causes.join(' ') }),
   };
 }
 

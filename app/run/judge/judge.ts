@@ -29,6 +29,7 @@ import { logCheckers, type LogFacts } from './log-findings.js';
 import { unlessNeverServed } from './never-served.js';
 import { latestRound, optionalNemeses, playedRounds } from './rounds.js';
 import type { Evidence } from './stuck-cause.js';
+import { termCheckers } from './term-findings.js';
 
 /** Facts about a run that are not in its history. */
 export type RunFacts = RunOutcome &
@@ -55,14 +56,19 @@ export async function judgeRun(
   if (taken === undefined) return unjudgedRun(facts, outOfTime(limits.timeLimitMs));
   const { history, round, optional } = taken;
   const workload = lookUp('workload', plan.workload, workloads);
+  const promised = promisedCheckers(workload, plan.promise);
+  const terms = termCheckers(plan, ops);
   const checkers = [
-    ...promisedCheckers(workload, plan.promise),
+    ...promised,
+    ...terms.filter(({ judges }) => judges === 'safety'),
     ...logCheckers(plan, facts),
     // Looked up by name, because a plug-in may have replaced them.
     ...standardCheckers
       .map(({ name }) => checkerOf({ checker: name }))
       .filter(({ judges }) => judges !== 'liveness' || plan.progress !== false)
       .map((each) => (each.judges === 'liveness' && plan.deployed ? unlessNeverServed(each, workload) : each)),
+    // A run without a leader has other gaps, which explain more.
+    ...terms.filter(({ judges }) => judges === 'coverage'),
   ];
   const livenessBoundMs = livenessBoundOf(plan, round);
   const judgement = await judge(checkers, history, {
@@ -86,7 +92,7 @@ export async function judgeRun(
     })) ?? {};
   const faults = faultsIn(history, coverage);
   // If a stored run is judged by a weaker promise, what its monitor found need not be a violation.
-  const endedEarly = checkers.some((each) => each.monitor !== undefined) ? earlyEndOf(ops) : undefined;
+  const endedEarly = promised.some((each) => each.monitor !== undefined) ? earlyEndOf(ops) : undefined;
   const results: Evidence['results'] = {
     format: 1,
     runId: facts.runId,

@@ -1,5 +1,5 @@
 /** Decides whether faultline itself gave a node reason to log an alarming line. */
-import { faultsOf, nemesisOf, type RecordedFault } from '../../../src/history/faults.js';
+import { faultsOf, nemesisOf, type FaultNote, type RecordedFault } from '../../../src/history/faults.js';
 import type { History } from '../../../src/history/history.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import type { StoredPlan } from '../../store/schema.js';
@@ -63,7 +63,7 @@ export function excusing(plan: StoredPlan, history: History) {
 }
 
 /** Putting the original bytes back does not undo what such a node has made of them. */
-function ranOnDamage({ kind, details: { damage, refused } }: RecordedFault, node: string): boolean {
+export function ranOnDamage({ kind, details: { damage, refused } }: FaultNote, node: string): boolean {
   const hasRefused = Array.isArray(refused) && refused.includes(node);
   return Object.hasOwn(damage ?? {}, node) && !BEARABLE.includes(kind) && !hasRefused;
 }

@@ -23,6 +23,7 @@ import { isInUse } from '../../store/deployed.js';
 import { faultNames } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { plannedPatterns } from '../judge/log-matches.js';
+import { plannedTerms } from '../judge/term-excuses.js';
 import type { RunParts } from '../record/provision.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
 import { systemNeeds } from '../../shared/system-needs.js';
@@ -125,6 +126,7 @@ function draftPlan(options: Options, firstSeed: number, number: number, host?: H
     livenessBoundMs: options.livenessBound ?? recoveryLimitMs(system),
     ...faults,
     ...defined({ survivesPower, logPatterns: plannedPatterns(system, options.bug) }),
+    ...defined({ oneLeaderPerTerm: isInUse(deployed) ? undefined : plannedTerms(system, survivesPower) }),
     ...defined({ access, promise, deployed, advice: withSuggestion(adviceFor(workload.name), system, workload.name) }),
   };
   const plan: StoredPlan = { format: 1, ...planFields(settled), ...links, ...derived, command: runCommand(settled) };

@@ -34,7 +34,7 @@ export interface MonitorNotes {
   state?(fingerprint: number): void;
 }
 
-/** Polls the nodes for their leader, clocks and counters. Its observations never affect a safety verdict. */
+/** Polls the nodes for their leader, clocks and counters. Only `ClaimWatch` turns the answers into evidence. */
 export class Monitor implements AsyncDisposable {
   readonly #run: Run;
   readonly #notes: MonitorNotes;

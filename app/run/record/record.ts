@@ -8,6 +8,7 @@ import { defined } from '../../shared/defined.js';
 import { isInUse } from '../../store/deployed.js';
 import type { StoredPlan, StoredResults } from '../../store/schema.js';
 import { catchUp } from './catch-up.js';
+import { ClaimWatch } from './claims.js';
 import { corePhase, hasCorePhase } from './core-phase.js';
 import { healPhase } from './heal-phase.js';
 import { noteLinks, unhealthyLinks, watchLinks } from './links.js';
@@ -50,11 +51,14 @@ export async function recordRun(
   sinks: RecordSinks,
   signal: AbortSignal,
 ): Promise<RunOutcome> {
-  const run = await provision(plan, parts, sinks, signal).catch(failedStart(plan));
+  const claims = plan.oneLeaderPerTerm && new ClaimWatch(parts.system);
+  const run = await provision(plan, { ...parts, system: claims?.system ?? parts.system }, sinks, signal).catch(
+    failedStart(plan),
+  );
   let outcome: RunOutcome;
   try {
     const recording = new Recording(plan, parts, sinks, run, signal);
-    outcome = collectOutcome(recording, await recordPhases(recording));
+    outcome = collectOutcome(recording, await recordPhases(recording, claims));
     if (sinks.kept !== undefined && !signal.aborted) {
       // The report is written before the nodes are removed.
       await fetchLogs(run);
@@ -103,7 +107,7 @@ async function idle({ clock, cluster }: Run, signal: AbortSignal): Promise<void>
   }
 }
 
-async function recordPhases(recording: Recording): Promise<Monitor> {
+async function recordPhases(recording: Recording, claims: ClaimWatch | undefined): Promise<Monitor> {
   const { plan, run, signal } = recording;
   await using gone = isInUse(plan.deployed) ? new GoneWatch(recording) : undefined;
   const starting = gone === undefined ? signal : recording.halted;
@@ -114,6 +118,7 @@ async function recordPhases(recording: Recording): Promise<Monitor> {
   const bad = recording.nemeses.size > 0 ? await unhealthyLinks(run, signal) : undefined;
   if (bad !== undefined && !signal.aborted) recording.trouble(`before any fault: ${bad}`);
   const links = await watchLinks(recording);
+  claims?.start(run.cluster.nodes, recording.recorder);
   const monitor = startMonitor(recording);
   try {
     await loadPhase(recording);
@@ -126,6 +131,7 @@ async function recordPhases(recording: Recording): Promise<Monitor> {
     recording.begin('done');
     await monitor.poll();
   } finally {
+    claims?.stop();
     await links?.[Symbol.asyncDispose]();
     await monitor[Symbol.asyncDispose]();
   }

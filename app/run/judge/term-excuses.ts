@@ -1,0 +1,74 @@
+/** Decides whether faultline itself gave a correct node reason to forget its term or its vote. */
+import { faultNote, nemesisIn } from '../../../src/history/faults.js';
+import { harmByName } from '../../../src/history/harm.js';
+import { isRecord } from '../../../src/history/is-record.js';
+import { restartNote } from '../../../src/history/notes.js';
+import type { Op } from '../../../src/history/op.js';
+import type { System } from '../../../src/plugin/system.js';
+import type { StoredPlan } from '../../store/schema.js';
+import { losesPowerItself } from '../plan/power.js';
+import { ranOnDamage } from './log-excuses.js';
+
+const NOT_DURABLE = 'a node was restarted, and the system is not durable';
+
+/** What a plan records about a system that declares `oneLeaderPerTerm`. `power` is the system's `survivesPower`. */
+export function plannedTerms(system: System, power: StoredPlan['survivesPower']): StoredPlan['oneLeaderPerTerm'] {
+  if (system.oneLeaderPerTerm !== true) return undefined;
+  return {
+    durable: system.durable !== false,
+    survivesPower: power === undefined ? losesPowerItself(system) : power === true,
+    detectsDataLoss: system.detectsDataLoss === true,
+  };
+}
+
+/** Follows a history. It looks only at the past, so that --fail-fast and the final check agree. */
+export class TermExcuses {
+  /** One forgotten vote can elect a second leader at any later time, so this excuse does not expire. */
+  #lasting: string | undefined;
+  /** By nemesis, the excuse of a fault whose start has not yet said what it did. */
+  readonly #starting = new Map<string, string>();
+  /** By nemesis, the nodes that it has taken out of the cluster. Undefined until its start names them. */
+  readonly #outside = new Map<string, readonly string[] | undefined>();
+
+  constructor(private readonly plan: Pick<StoredPlan, 'oneLeaderPerTerm' | 'nemesisTraits'>) {}
+
+  /** Why a node may have forgotten a term or a vote by now. It completes "It does not count, because …". */
+  get current(): string | undefined {
+    return this.#lasting ?? [...this.#starting.values()][0];
+  }
+
+  /** Whether a node may be outside the cluster, where it can lead a cluster of its own. */
+  isOutside(node: string): boolean {
+    return [...this.#outside.values()].some((nodes) => nodes?.includes(node) ?? true);
+  }
+
+  observe(op: Op): void {
+    if (restartNote(op) !== undefined && this.plan.oneLeaderPerTerm?.durable === false) this.#lasting ??= NOT_DURABLE;
+    const nemesis = nemesisIn(op);
+    if (nemesis === undefined) return;
+    const needs = this.plan.nemesisTraits?.[nemesis]?.needs ?? [];
+    if (needs.includes('membership')) this.#followMembers(nemesis, op);
+    const excuse = op.f === 'start' ? this.#excuseFor(nemesis, needs) : undefined;
+    if (excuse === undefined) return;
+    if (op.type === 'invoke') return void this.#starting.set(nemesis, excuse);
+    this.#starting.delete(nemesis);
+    // Only the built-in nemesis records what it has damaged. A start that threw may have done anything.
+    const fault = nemesis === 'disk' && op.error === undefined ? faultNote(op.value) : undefined;
+    const isHarmless = fault !== undefined && !fault.targets.some((node) => ranOnDamage(fault, node));
+    if (!isHarmless) this.#lasting ??= excuse;
+  }
+
+  #excuseFor(nemesis: string, needs: readonly string[]): string | undefined {
+    const { durable, survivesPower, detectsDataLoss } = this.plan.oneLeaderPerTerm ?? {};
+    if (needs.includes('disk-damage')) return 'a node may have run on damaged files';
+    if (needs.includes('membership') && !detectsDataLoss) return 'a member was replaced by one with an empty disk';
+    if (needs.includes('power-loss') && !survivesPower) return 'the system does not promise to survive a power failure';
+    return !durable && harmByName(nemesis, this.plan.nemesisTraits).losesData ? NOT_DURABLE : undefined;
+  }
+
+  #followMembers(nemesis: string, { f, type, value }: Op): void {
+    const healed = isRecord(value) ? value['healed'] : undefined;
+    if (f === 'start') this.#outside.set(nemesis, type === 'invoke' ? undefined : faultNote(value)?.targets);
+    else if (isRecord(healed) && healed['observed'] === true) this.#outside.delete(nemesis);
+  }
+}

@@ -1,0 +1,77 @@
+import type { Node } from '../../../src/control/cluster.js';
+import type { ClaimNote } from '../../../src/history/notes.js';
+import { claimsToLead } from '../../../src/plugin/leaders.js';
+import type { NodeStatus, System } from '../../../src/plugin/system.js';
+import { defined } from '../../shared/defined.js';
+import type { Recorder } from './recorder.js';
+
+/**
+ * Notes the first time that a node claims to lead a term in each of its lives. It sends no requests, but sees the
+ * answers to all that others send through `system`.
+ */
+export class ClaimWatch {
+  /** The system, with a `status` that is observed. */
+  readonly system: System;
+  #recorder: Recorder | undefined;
+  readonly #noted = new Set<string>();
+  /** How often the run has restarted each node. Counted only where it is needed. */
+  readonly #restarts = new Map<string, number>();
+  /** The nodes whose status has a `life`. */
+  readonly #withLife = new Set<string>();
+
+  constructor(system: System) {
+    const ask = system.status?.bind(system);
+    const status: System['status'] = (node, run, signal) => {
+      const restarts = this.#restartsOf(node);
+      const answer = Promise.resolve(ask?.(node, run, signal));
+      // The caller gets the original promise, because a later one could reorder the events of a simulation. It also
+      // handles a rejection, and a history that cannot be written fails again at the next event.
+      answer.then((known) => known && this.#observe(node, known, restarts)).catch(() => undefined);
+      return answer;
+    };
+    this.system = ask === undefined ? system : { ...system, status };
+  }
+
+  /** Begins to take notes. Call it once the cluster has formed: until then, a node may lead a cluster of its own. */
+  start(nodes: readonly Node[], recorder: Recorder): void {
+    this.#recorder = recorder;
+    for (const node of nodes) this.#countRestarts(node);
+  }
+
+  /** Ignores the answers that are still on their way. */
+  stop(): void {
+    this.#recorder = undefined;
+  }
+
+  /** Changes the node in place, because clusters and adapters recognize nodes by identity. */
+  #countRestarts(node: Node): void {
+    const restart = node.restart.bind(node);
+    const counted: Node['restart'] = async (options) => {
+      if ((await node.state()) === 'stopped') {
+        this.#restarts.set(node.name, this.#restartsOf(node) + 1);
+        this.#recorder?.note('monitor', 'restart', { node: node.name });
+      }
+      return restart(options);
+    };
+    node.restart = (options) =>
+      this.#withLife.has(node.name) && this.system.durable !== false ? restart(options) : counted(options);
+  }
+
+  #restartsOf({ name }: Node): number {
+    return this.#restarts.get(name) ?? 0;
+  }
+
+  #observe(node: Node, status: NodeStatus, restartsWhenAsked: number): void {
+    const { term, life } = status;
+    if (life !== undefined) this.#withLife.add(node.name);
+    if (this.#recorder === undefined || term === undefined || term === '' || !claimsToLead(node.name, status)) return;
+    // An answer that straddles a restart may come from either life.
+    const isPlaced = life === undefined && restartsWhenAsked === this.#restartsOf(node);
+    const restarts = isPlaced ? restartsWhenAsked : undefined;
+    const key = `${node.name} ${term} ${life} ${restarts}`;
+    if (this.#noted.has(key)) return;
+    this.#noted.add(key);
+    const note: ClaimNote = { node: node.name, term: String(term), ...defined({ life, restarts }) };
+    this.#recorder.note('monitor', 'claim', note);
+  }
+}
