@@ -11,7 +11,7 @@ import { powerSupport } from './namespaces/power-layer.js';
 type Capabilities = HostReport['capabilities'];
 type Refusal = Extract<Support, { ok: false }>;
 
-const RELAYS: Support = { ok: true, by: 'TCP relays in the controller' };
+const RELAYS = { ok: true, by: 'TCP relays in the controller' } as const;
 const RELAYS_BY_CHOICE: Refusal = { ok: false, why: 'all nodes share 127.0.0.1', remedy: 'Use --links packets.' };
 
 /** Reports the local cluster's capabilities on this machine: with packets if requested and possible, else relays. */

@@ -77,7 +77,7 @@ class Member implements LinkedMember {
     if (visit === undefined) return;
     this.visit = undefined;
     this.#earlier = visit.client.stats().then(
-      async (counts) => addCounts(await earlier, counts),
+      async (counts) => addCounts(await earlier, counts).map((link) => ({ ...link, heldBytes: 0 })),
       () => earlier,
     );
     await this.#earlier;

@@ -67,7 +67,7 @@ export function addCounts(earlier: readonly LinkCounts[], later: readonly LinkCo
     const old = earlier.find(({ from }) => from === counts.from);
     if (old === undefined) return counts;
     const outgoing = addEnds(old.outgoing, counts.outgoing);
-    return { ...addEnds(old, counts), from: counts.from, resets: old.resets + counts.resets, outgoing };
+    return { ...counts, ...addEnds(old, counts), resets: old.resets + counts.resets, outgoing };
   });
 }
 

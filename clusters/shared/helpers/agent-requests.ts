@@ -8,6 +8,8 @@ export const PROBE_PORT = 7999;
 
 const linkFields = {
   drop: z.enum(['stall', 'reset']).optional(),
+  /** With `stall`: the queue holds the packets, instead of a rule dropping them. */
+  hold: z.literal(true).optional(),
   delayMs: z.number().min(0),
   jitterMs: z.number().min(0),
   lossRate: z.number().min(0).max(1),
@@ -61,6 +63,8 @@ const endCountsSchema = trafficSchema.extend({ delayedPackets: z.number(), distu
 const linkCountsSchema = endCountsSchema.extend({
   from: z.string(),
   resets: z.number(),
+  /** The bytes that wait in the queue now. */
+  heldBytes: z.number(),
   /** Counters of the link from this node to the peer. */
   outgoing: endCountsSchema,
 });

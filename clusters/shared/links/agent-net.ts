@@ -22,6 +22,9 @@ const PROBE = { count: 20, gapMs: 4 } as const;
 const PATIENCE_MS = 120;
 const MAX_WAIT_MS = 900;
 
+/** The state of each faulty link, by `n1>n2`. */
+type States = ReadonlyMap<string, LinkState>;
+
 /** A node's agent and where its peers reach it. */
 export interface NetMember extends Peer {
   readonly agent: Calls<typeof LINK_REQUESTS>;
@@ -40,6 +43,7 @@ export class AgentNet implements Net {
   readonly #faults = new Map<string, readonly LinkFault[]>();
   /** Serializes changes, so that the last one requested wins. */
   readonly #turns = new Turns();
+  #sent: States = new Map();
   #probes = 0;
 
   constructor(members: readonly LinkedMember[], clock: Clock, means: LinkMeans) {
@@ -83,14 +87,14 @@ export class AgentNet implements Net {
     const sent = new Map(all.map(({ from: peer, to: sender, outgoing }) => [`${sender}>${peer}`, outgoing]));
     return all.map(({ from, to, ...received }) => {
       const total = (counter: keyof LinkCounts['outgoing']): number =>
-        received[counter] + (sent.get(`${from}>${to}`)?.[counter] ?? 0);
+        Math.max(0, received[counter] + (sent.get(`${from}>${to}`)?.[counter] ?? 0));
       return {
         from,
         to,
         cut: states.get(`${from}>${to}`)?.drop !== undefined,
         deliveredBytes: total('deliveredBytes'),
         deliveredChunks: total('deliveredPackets'),
-        heldBytes: 0,
+        heldBytes: received.heldBytes,
         stalledChunks: total('stalledPackets'),
         resets: received.resets,
         delayedChunks: total('delayedPackets'),
@@ -136,10 +140,19 @@ export class AgentNet implements Net {
     return this.#faults.size > 0;
   }
 
-  /** Sends every agent the complete state of its links, in parallel. */
   async #send(faults: readonly LinkFault[]): Promise<AppliedFaults> {
     const states = this.#states();
     const fromNs = this.#clock.now();
+    const closing = closingFirst(this.#sent, states);
+    this.#sent = states;
+    if (closing !== undefined) await this.#tellAgents(closing);
+    await this.#tellAgents(states);
+    const added = faults.map((fault) => combineFaults([fault]));
+    return { by: meansOf(this.#means, added), interval: [fromNs, this.#clock.now()] };
+  }
+
+  /** Sends every agent the complete state of its links, in parallel. */
+  async #tellAgents(states: States): Promise<void> {
     await allOf(
       [...this.#members.values()].map(({ name, agent }) => {
         const incoming = [...this.#members.keys()]
@@ -152,12 +165,10 @@ export class AgentNet implements Net {
       }),
     );
     if (cutsByRoutes(this.#means)) await allOf([...this.#members.values()].map(({ agent }) => agent.confirmLinks()));
-    const added = faults.map((fault) => combineFaults([fault]));
-    return { by: meansOf(this.#means, added), interval: [fromNs, this.#clock.now()] };
   }
 
   /** The combined state of each faulty link. */
-  #states(): ReadonlyMap<string, LinkState> {
+  #states(): States {
     const byLink = groupBy([...this.#faults.values()].flat(), ({ from, to }) => `${from}>${to}`);
     return new Map([...byLink].map(([key, faults]) => [key, combineFaults(faults)]));
   }
@@ -166,6 +177,18 @@ export class AgentNet implements Net {
     const names = [...this.#members.keys()];
     return names.flatMap((from) => names.flatMap((to) => (from === to ? [] : [{ from, to }])));
   }
+}
+
+/**
+ * The step between two states in which the new cuts are made and the old ones remain. Without it, the answer to a
+ * released packet could slip through a link that is about to close. Undefined if there is no such danger.
+ */
+function closingFirst(before: States, after: States): States | undefined {
+  const cutOnlyIn = (one: States, other: States): readonly (readonly [string, LinkState])[] =>
+    [...one].filter(([link, { drop }]) => drop !== undefined && other.get(link)?.drop === undefined);
+  const [opening, closing] = [cutOnlyIn(before, after), cutOnlyIn(after, before)];
+  const isNeeded = opening.length > 0 && closing.length > 0 && [...opening, ...closing].some(([, { hold }]) => hold);
+  return isNeeded ? new Map([...after, ...opening]) : undefined;
 }
 
 function patienceMs({ delayMs, jitterMs, reorderRate, bytesPerSecond }: LinkState): number {

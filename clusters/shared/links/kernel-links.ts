@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { allOf, Turns } from '../async.js';
 import type { Handlers, Message } from '../helpers/requests.js';
 import { AgentError, run } from '../helpers/run-tool.js';
+import { breakConnections, resetConnections, type Connections } from './break-connections.js';
 import { Netem, netemEverywhere, sumCounts, tryNetem } from './netem.js';
 import { Nft } from './nft.js';
 import { Prober } from './prober.js';
@@ -19,8 +20,13 @@ import { needsQueue, Queues, tryQueueProgram, tryQueueRule } from './queues.js';
 import { RouteCuts } from './route-cuts.js';
 import { linkRules, peerRules, readCounters, removeRules, setupRules, tableNames } from './rules.js';
 
-/** The state without faults. */
-const OPEN = { incoming: new Map<string, Incoming>(), outgoing: new Map<string, Outgoing>() };
+/** The state of a node's links. Those that are not listed are open. */
+interface Links {
+  readonly incoming: readonly Incoming[];
+  readonly outgoing: readonly Outgoing[];
+}
+
+const OPEN: Links = { incoming: [], outgoing: [] };
 
 /** Injects faults on a node's links with kernel rules and queues, one change at a time. */
 export class KernelLinks {
@@ -32,10 +38,10 @@ export class KernelLinks {
   readonly #device: string;
   /** Set if it makes the cuts. Then nft is never used. */
   #routes: RouteCuts | undefined;
-  /** The active state by peer. It is undefined, meaning unknown, after a change failed midway. */
-  #inForce:
-    | { readonly incoming: ReadonlyMap<string, Incoming>; readonly outgoing: ReadonlyMap<string, Outgoing> }
-    | undefined = OPEN;
+  /** The active state. It is undefined, meaning unknown, after a change failed midway. */
+  #inForce: Links | undefined = OPEN;
+  /** The number of connections with each peer that were broken without a rule. */
+  readonly #broken = new Map<string, number>();
   #packets: 'netem' | 'nfqueue' | undefined;
   /** Whether rules may exist. If not, no privileged command runs, since runs without link faults lack privileges. */
   #linked = false;
@@ -55,7 +61,7 @@ export class KernelLinks {
 
   readonly handlers: Handlers<typeof LINK_REQUESTS> = {
     setup: (setup) => this.#turns.take(() => this.#setup(setup)),
-    applyLinks: ({ incoming, outgoing, peers }) => this.#turns.take(() => this.#apply(incoming, outgoing, peers)),
+    applyLinks: ({ peers, ...links }) => this.#turns.take(() => this.#apply(links, peers)),
     confirmLinks: () => this.#turns.take(async () => this.#routes?.confirm()),
     stats: () => this.#stats(),
     heal: () => this.heal(),
@@ -69,6 +75,8 @@ export class KernelLinks {
       this.#inForce = undefined;
       const failures: unknown[] = [];
       const note = (error: unknown): void => void failures.push(error);
+      // Deleting a table drops all queued packets, so a queue that holds some goes first.
+      if (this.#queues.isHolding) await this.#queues.remove().catch(note);
       if (this.#routes !== undefined) await this.#routes.apply([], []).catch(note);
       else if (this.#linked) await run(['nft', '-f', '-'], removeRules(this.#names)).catch(note);
       await this.#queues.remove().catch(note);
@@ -102,36 +110,80 @@ export class KernelLinks {
   }
 
   /** Applies only the differences. Cuts go first, because they are a single fast transaction. */
-  async #apply(incoming: readonly Incoming[], outgoing: readonly Outgoing[], peers?: readonly Peer[]): Promise<void> {
+  async #apply(requested: Links, peers?: readonly Peer[]): Promise<void> {
     const known = peers === undefined || isDeepStrictEqual(peers, this.#peers) ? this.#inForce : undefined;
-    if (!this.#linked && incoming.every(isOpen) && outgoing.every(isOpen)) return;
+    if (!this.#linked && requested.incoming.every(isOpen) && requested.outgoing.every(isOpen)) return;
     this.#refuseIfNotLinked();
+    const before = this.#inForce ?? OPEN;
     this.#inForce = undefined;
     this.#peers = peers ?? this.#peers;
-    const cuts = incoming.filter((link) => known === undefined || link.drop !== known.incoming.get(link.from)?.drop);
+    const links = {
+      incoming: requested.incoming.map((link) => this.#feasible(link, link.from)),
+      outgoing: requested.outgoing.map((link) => this.#feasible(link, link.to)),
+    };
+    const { incoming, outgoing } = links;
+    // A link whose rule gives way to a hold must not be open in between.
+    const takenOver = incoming.filter(({ from, hold }) => hold && (known === undefined || ruleFrom(known, from)));
+    if (takenOver.length > 0) {
+      const waiting = (link: Incoming): Incoming => (link.hold ? link : { ...link, drop: dropFrom(before, link.from) });
+      await this.#queues.apply(incoming.map(waiting), this.#peers);
+    }
+    await this.#cut(links, known, peers);
+    if (this.#routes === undefined) await this.#break(before, links);
+    const delayed = known === undefined || disturbed(outgoing) !== disturbed(known.outgoing);
+    if (this.#packets === 'nfqueue' && (known === undefined || this.#queues.differs(incoming)))
+      await this.#queues.apply(incoming, this.#peers);
+    if (this.#packets === 'netem' && delayed)
+      await allOf(this.#netems.map((netem) => netem.apply(outgoing, this.#peers)));
+    this.#inForce = links;
+  }
+
+  /** Turns a hold into an ordinary stall if there is no queue, or the peer's addresses are unknown. */
+  #feasible<Link extends Incoming | Outgoing>(link: Link, peer: string): Link {
+    const isAway = this.#peers.some(({ name, away }) => name === peer && away !== undefined);
+    return link.hold && (this.#packets !== 'nfqueue' || isAway) ? { ...link, hold: undefined } : link;
+  }
+
+  /** Updates the rules. They let the packets of held links pass, on to the queue. */
+  async #cut(links: Links, known: Links | undefined, peers: readonly Peer[] | undefined): Promise<void> {
+    const [incoming, outgoing] = [links.incoming.map(withoutHold), links.outgoing.map(withoutHold)];
+    const cuts = incoming.filter((link) => known === undefined || link.drop !== ruleFrom(known, link.from));
     const doubled =
       known === undefined ||
-      outgoing.some((link) => link.duplicateRate !== (known.outgoing.get(link.to)?.duplicateRate ?? 0));
+      outgoing.some(
+        (link) => link.duplicateRate !== (known.outgoing.find(({ to }) => to === link.to)?.duplicateRate ?? 0),
+      );
+    const forPeers = (state: Links): readonly string[] =>
+      peers === undefined ? [] : peerRules(this.#names, peers, state.outgoing, this.#spared);
+    const moved = known === undefined || !isDeepStrictEqual(forPeers(known), forPeers(links));
     const rules = linkRules(this.#names, {
       incoming: cuts,
       outgoing: doubled ? outgoing : undefined,
       peers: this.#peers,
       peerPorts: this.#peerPorts,
-    }).concat(peers === undefined ? [] : peerRules(this.#names, peers, outgoing, this.#spared));
+    }).concat(moved ? forPeers(links) : []);
     if (this.#routes !== undefined) await this.#routes.apply(incoming, outgoing);
     else if (rules.length > 0) await this.#nft.change(rules);
     // Packets that wait for an ARP reply have passed the rules already, and would reach a peer that returns soon.
-    if (peers?.some(({ name, away }) => away !== undefined && outgoing.some(({ to, drop }) => to === name && drop)))
+    if (moved && peers?.some(({ name, away }) => away && outgoing.some(({ to, drop }) => to === name && drop)))
       await run(['ip', 'neigh', 'flush', 'nud', 'incomplete']);
-    const held = known === undefined || disturbed(incoming) !== disturbed([...known.incoming.values()]);
-    const delayed = known === undefined || disturbed(outgoing) !== disturbed([...known.outgoing.values()]);
-    if (this.#packets === 'nfqueue' && held) await this.#queues.apply(incoming, this.#peers);
-    if (this.#packets === 'netem' && delayed)
-      await allOf(this.#netems.map((netem) => netem.apply(outgoing, this.#peers)));
-    this.#inForce = {
-      incoming: new Map(incoming.map((link) => [link.from, link])),
-      outgoing: new Map(outgoing.map((link) => [link.to, link])),
-    };
+  }
+
+  /**
+   * A rule resets a connection only when its next packet arrives. Among holds that is too late: a connection that has
+   * backed off would survive a short reset and resend what was discarded, and a dead one would go unnoticed.
+   */
+  async #break(before: Links, after: Links): Promise<void> {
+    const resetsIn = ({ incoming, outgoing }: Links): readonly Connections[] =>
+      resetConnections(incoming, outgoing, this.#peers);
+    const earlier = resetsIn(before);
+    const begun = resetsIn(after).filter((each) => !earlier.some((other) => isDeepStrictEqual(each, other)));
+    const due = hasHolds(before) ? begun : hasHolds(after) ? [...earlier, ...begun] : [];
+    // Without ss, the rule still applies.
+    const broken = await breakConnections(due, this.#peerPorts).catch(() => []);
+    for (const { name } of broken)
+      if ([before, after].some((state) => dropFrom(state, name) === 'reset'))
+        this.#broken.set(name, (this.#broken.get(name) ?? 0) + 1);
   }
 
   async #stats(): Promise<readonly LinkCounts[]> {
@@ -147,10 +199,12 @@ export class KernelLinks {
       const [queue, sent] = [queues.get(name), netem.get(name)];
       return {
         from: name,
-        deliveredPackets: links.get(`delivered_${name}`)?.packets ?? 0,
-        deliveredBytes: links.get(`delivered_${name}`)?.bytes ?? 0,
-        stalledPackets: links.get(`stalled_${name}`)?.packets ?? 0,
-        resets: this.#routes?.resetsFrom(name) ?? links.get(`reset_${name}`)?.packets ?? 0,
+        deliveredPackets: (links.get(`delivered_${name}`)?.packets ?? 0) - (queue?.withheldPackets ?? 0),
+        deliveredBytes: (links.get(`delivered_${name}`)?.bytes ?? 0) - (queue?.withheldBytes ?? 0),
+        stalledPackets: (links.get(`stalled_${name}`)?.packets ?? 0) + (queue?.stalled ?? 0),
+        heldBytes: queue?.heldBytes ?? 0,
+        resets:
+          this.#routes?.resetsFrom(name) ?? (links.get(`reset_${name}`)?.packets ?? 0) + (this.#broken.get(name) ?? 0),
         delayedPackets: queue?.delayed ?? 0,
         disturbedPackets: queue?.disturbed ?? 0,
         outgoing: {
@@ -176,13 +230,30 @@ function isOpen(link: Incoming | Outgoing): boolean {
   return link.drop === undefined && link.duplicateRate === 0 && !needsQueue(link);
 }
 
-/** A comparison key for the faults that need a queue. */
-function disturbed(links: readonly (Incoming | Outgoing)[]): string {
+function hasHolds({ incoming, outgoing }: Links): boolean {
+  return [...incoming, ...outgoing].some(({ hold }) => hold);
+}
+
+function withoutHold<Link extends Incoming | Outgoing>(link: Link): Link {
+  return link.hold ? { ...link, drop: undefined } : link;
+}
+
+function dropFrom({ incoming }: Links, peer: string): Incoming['drop'] {
+  return incoming.find(({ from }) => from === peer)?.drop;
+}
+
+/** How a rule cuts the link from a peer. */
+function ruleFrom({ incoming }: Links, peer: string): Incoming['drop'] {
+  return incoming.map(withoutHold).find(({ from }) => from === peer)?.drop;
+}
+
+/** A comparison key for the faults that need netem. */
+function disturbed(links: readonly Outgoing[]): string {
   return links
     .filter(needsQueue)
     .map(
       (link) =>
-        `${'from' in link ? link.from : link.to} ${link.delayMs} ${link.jitterMs} ${link.lossRate} ` +
+        `${link.to} ${link.delayMs} ${link.jitterMs} ${link.lossRate} ` +
         `${link.reorderRate} ${link.bytesPerSecond ?? ''}`,
     )
     .sort()

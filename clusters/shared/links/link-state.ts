@@ -3,6 +3,8 @@ import type { LinkFault } from '../../../src/index.js';
 /** The state of a directed link, combining the faults of all owners. */
 export interface LinkState {
   readonly drop: 'stall' | 'reset' | undefined;
+  /** Set if the link is stalled, and every fault that cuts it asks for a hold. */
+  readonly hold?: true;
   readonly delayMs: number;
   readonly jitterMs: number;
   /** Infinity means unlimited. */
@@ -28,7 +30,7 @@ export const WHOLE: LinkState = {
  * probabilities are independent.
  */
 export function combineFaults(faults: readonly LinkFault[]): LinkState {
-  return faults.reduce<LinkState>(
+  const state = faults.reduce<LinkState>(
     (sum, fault) => ({
       drop: sum.drop === 'reset' || fault.drop === 'reset' ? 'reset' : (fault.drop ?? sum.drop),
       delayMs: sum.delayMs + (fault.delayMs ?? 0),
@@ -40,6 +42,8 @@ export function combineFaults(faults: readonly LinkFault[]): LinkState {
     }),
     WHOLE,
   );
+  const isHeld = state.drop === 'stall' && faults.every(({ drop, hold }) => drop === undefined || hold === true);
+  return isHeld ? { ...state, hold: true } : state;
 }
 
 /** The probability of at least one of two independent events. */

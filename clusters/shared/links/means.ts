@@ -79,7 +79,7 @@ export function meansOf({ nft, packets, duplicate }: LinkMeans, states: readonly
   const means = new Set<string>();
   const name = (support: Support): string => (support.ok ? support.by : 'nothing');
   for (const state of states) {
-    if (state.drop !== undefined) means.add(name(nft));
+    if (state.drop !== undefined) means.add(name(state.hold && holdSupport(packets) === true ? packets : nft));
     if (
       state.delayMs > 0 ||
       state.jitterMs > 0 ||
@@ -93,10 +93,18 @@ export function meansOf({ nft, packets, duplicate }: LinkMeans, states: readonly
   return [...means].join(' + ') || 'nothing';
 }
 
+/** Only netfilter queues can keep a packet for an unknown time. */
+function holdSupport(packets: Support): NonNullable<Extract<Support, { ok: true }>['holds']> {
+  if (packets.ok && packets.by === 'nfqueue') return true;
+  const why = 'the links cannot hold packets without netfilter queues';
+  if (packets.ok) return { why, remedy: 'Install iptables and python3, and load nfnetlink_queue and xt_NFQUEUE.' };
+  return { why: `${why}: ${packets.why}`, ...(packets.remedy === undefined ? {} : { remedy: packets.remedy }) };
+}
+
 /** The link capabilities that these mechanisms provide. */
 export function linkCapabilities({ nft, packets, duplicate }: LinkMeans): readonly (readonly [Capability, Support])[] {
   return [
-    ['links', nft],
+    ['links', nft.ok ? { ...nft, holds: holdSupport(packets) } : nft],
     ['link-delay', packets],
     ['link-bandwidth', packets],
     ['link-loss', packets],

@@ -5,6 +5,8 @@ import { PROBE_PORT, type Outgoing, type Peer } from '../helpers/agent-requests.
 import { addressesOf } from './peers.js';
 import { needsQueue, type QueueCounts } from './queues.js';
 
+type NetemCounts = Pick<QueueCounts, 'delayed' | 'disturbed'>;
+
 /** netem reorders by sending some packets immediately, so the others need a delay. */
 const REORDER_DELAY_MS = 20;
 const FAST_BITS = 10_000_000_000;
@@ -22,7 +24,7 @@ export class Netem {
   readonly #device: string;
   readonly #tc: Tc;
   /** Counts from removed disciplines. */
-  readonly #before = new Map<string, QueueCounts>();
+  readonly #before = new Map<string, NetemCounts>();
   #links: readonly NetemLink[] = [];
 
   constructor(device: string, tc: Tc = (args, input) => run(['tc', ...args], input)) {
@@ -44,7 +46,7 @@ export class Netem {
   }
 
   /** Packets to each peer that were held back or lost, since the start. */
-  async counts(): Promise<ReadonlyMap<string, QueueCounts>> {
+  async counts(): Promise<ReadonlyMap<string, NetemCounts>> {
     const now =
       this.#links.length === 0
         ? new Map<string, Qdisc>()
@@ -56,7 +58,7 @@ export class Netem {
   async remove(): Promise<void> {
     if (this.#links.length === 0) return;
     // Removing the disciplines discards their counters.
-    const last = await this.counts().catch(() => new Map<string, QueueCounts>());
+    const last = await this.counts().catch(() => new Map<string, NetemCounts>());
     await this.#tc(['qdisc', 'del', 'dev', this.#device, 'root']);
     this.#links = [];
     for (const [name, counts] of last) this.#before.set(name, counts);
@@ -69,8 +71,8 @@ export function netemEverywhere(): readonly Netem[] {
 }
 
 /** Adds up the counts of each peer. */
-export function sumCounts(counts: readonly (readonly [string, QueueCounts])[]): ReadonlyMap<string, QueueCounts> {
-  const sums = new Map<string, QueueCounts>();
+export function sumCounts(counts: readonly (readonly [string, NetemCounts])[]): ReadonlyMap<string, NetemCounts> {
+  const sums = new Map<string, NetemCounts>();
   for (const [name, { delayed, disturbed }] of counts) {
     const sum = sums.get(name) ?? { delayed: 0, disturbed: 0 };
     sums.set(name, { delayed: sum.delayed + delayed, disturbed: sum.disturbed + disturbed });
@@ -133,7 +135,7 @@ export function readQdiscs(text: string): ReadonlyMap<string, Qdisc> {
 }
 
 /** With a delay or rate, every packet waits, at least for its transmission time. netem does not count reordering. */
-function countsOf({ lossRate, ...link }: NetemLink, qdisc: Qdisc | undefined): QueueCounts {
+function countsOf({ lossRate, ...link }: NetemLink, qdisc: Qdisc | undefined): NetemCounts {
   if (qdisc === undefined) return { delayed: 0, disturbed: 0 };
   return {
     delayed: needsQueue({ ...link, lossRate: 0 }) ? qdisc.sent + qdisc.waiting : 0,

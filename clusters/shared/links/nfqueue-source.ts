@@ -1,12 +1,14 @@
+import { HOLD_SOURCE } from './hold-source.js';
+
 /**
  * The user-space end of the netfilter queues, one per sender. It is written in Python, using only the standard library,
  * because Node.js cannot open netlink sockets. Requests are lines of words, since Debian's minimal Python has no JSON
  * module:
  *
  * - `set`, then for each queue its number, delay and jitter in milliseconds, loss and reorder probabilities, bytes per
- *   second (0 for unlimited) and probe port. The reply is `ready`.
- * - `stats`. The reply is `stats`, then for each queue its number, the delayed packets, and the packets deliberately
- *   dropped or reordered.
+ *   second (0 for unlimited), probe port and gate. The gate is `stall` to hold packets, `reset` to discard those that
+ *   are held, or `open`. The reply is `ready`.
+ * - `stats`. The reply is `stats`, then for each queue its number and the fields of `QueueCounts`.
  *
  * The program exits when its input closes. The rules bypass a queue that has no listener.
  */
@@ -15,6 +17,7 @@ import heapq, os, random, select, socket, struct, sys, time
 
 PACKET, VERDICT, CONFIG = 0x300, 0x301, 0x302
 DROP, ACCEPT = 0, 1
+FAIL_OPEN, GSO = 1, 4
 ERROR, SO_RCVBUFFORCE = 2, 33
 # A throttled link queues this many seconds of traffic and drops the rest.
 LONGEST_QUEUE = 1.0
@@ -39,14 +42,17 @@ def message(kind, queue, payload):
     return struct.pack("=IHHII", 16 + len(body), kind, 1, 0, 0) + body
 
 def bind(queue):
-    for payload in (
-        attribute(1, struct.pack("!BBH", 1, 0, 0)),
-        attribute(2, struct.pack("!IB", 64, 2)),
-        attribute(3, struct.pack("!I", 65536)),
-        # Accept large segments whole (GSO), and let packets pass if the queue is full (fail open).
-        attribute(4, struct.pack("!I", 5)) + attribute(5, struct.pack("!I", 5)),
-    ):
-        sock.send(message(CONFIG, queue, payload))
+    sock.send(message(CONFIG, queue, attribute(1, struct.pack("!BBH", 1, 0, 0))))
+
+def configure(queue, holds, is_idle):
+    # Large segments stay whole (GSO). Packets pass a full queue unless it holds, so an idle one is given no room.
+    flags = GSO if holds else GSO | FAIL_OPEN
+    sock.send(message(CONFIG, queue, b"".join((
+        attribute(2, struct.pack("!IB", 0xFFFF if holds else 128, 2)),
+        attribute(3, struct.pack("!I", 0 if is_idle else 65536)),
+        attribute(4, struct.pack("!I", GSO | FAIL_OPEN)),
+        attribute(5, struct.pack("!I", flags)),
+    ))))
 
 def verdict(queue, packet, what):
     try:
@@ -55,9 +61,15 @@ def verdict(queue, packet, what):
         select.select([], [sock], [], 1)
         sock.send(message(VERDICT, queue, attribute(2, struct.pack("!II", what, packet))))
 
+${HOLD_SOURCE}
 class Queue:
-    def __init__(self):
+    def __init__(self, number):
         self.config, self.last, self.free, self.delayed, self.disturbed = {}, 0.0, 0.0, 0, 0
+        self.holds, self.hold = False, Hold(number)
+
+    def counts(self):
+        hold = self.hold
+        return self.delayed, self.disturbed, hold.stalled, hold.withheld_packets, hold.withheld_bytes, hold.bytes
 
 queues, heap, order = {}, [], 0
 
@@ -70,6 +82,15 @@ def is_probe(ip, port):
     if len(ip) < 28 or ip[0] >> 4 != 4 or ip[9] != 17:
         return False
     return struct.unpack_from("!H", ip, (ip[0] & 15) * 4 + 2)[0] == port
+
+def deliver(number, packet, ip):
+    queue = queues[number]
+    if not queue.holds:
+        verdict(number, packet, ACCEPT)
+    elif is_probe(ip, queue.config["probePort"]):
+        verdict(number, packet, DROP)
+    else:
+        queue.hold.take(packet, ip)
 
 def arrived(number, packet, ip):
     global order
@@ -97,10 +118,10 @@ def arrived(number, packet, ip):
         # Preserve order unless reordering was requested.
         due = queue.last = max(due, queue.last)
     if due - now < 0.0002:
-        return verdict(number, packet, ACCEPT)
+        return deliver(number, packet, ip)
     queue.delayed += counts
     order += 1
-    heapq.heappush(heap, (due, order, number, packet))
+    heapq.heappush(heap, (due, order, number, packet, ip))
 
 def received(data):
     at = 0
@@ -128,23 +149,40 @@ def received(data):
                 arrived(number, packet, ip)
         at += (size + 3) & ~3
 
+def read_packets():
+    for _ in range(256):
+        try:
+            received(sock.recv(1 << 17))
+        except OSError:
+            break
+
 NAMES = ("delayMs", "jitterMs", "lossRate", "reorderRate", "bytesPerSecond", "probePort")
+
+def set_queue(number, values, gate):
+    if number not in queues:
+        queues[number] = Queue(number)
+        bind(number)
+    queue, config = queues[number], dict(zip(NAMES, map(float, values)))
+    if config != queue.config:
+        # Delayed packets stay ahead of later ones.
+        queue.config, queue.free = config, 0.0
+    if queue.holds and gate != b"stall":
+        read_packets()
+        queue.holds = False
+        queue.hold.discard() if gate == b"reset" else queue.hold.release()
+        # Once the queue is idle, new packets would overtake those that have arrived meanwhile.
+        read_packets()
+    queue.holds = gate == b"stall"
+    configure(number, queue.holds, not queue.holds and not any(config[name] for name in NAMES[:-1]))
 
 def handle(line):
     what, *words = line.split()
     if what == b"set":
-        for at in range(0, len(words), 7):
-            number = int(words[at])
-            if number not in queues:
-                queues[number] = Queue()
-                bind(number)
-            queue = queues[number]
-            queue.config = dict(zip(NAMES, map(float, words[at + 1:at + 7])))
-            # Held packets stay ahead of later ones.
-            queue.free = 0.0
+        for at in range(0, len(words), 8):
+            set_queue(int(words[at]), words[at + 1:at + 7], words[at + 7])
         os.write(1, b"ready\n")
     if what == b"stats":
-        counts = " ".join("%d %d %d" % (number, queue.delayed, queue.disturbed) for number, queue in queues.items())
+        counts = " ".join(str(count) for number, queue in queues.items() for count in (number, *queue.counts()))
         os.write(1, ("stats " + counts + "\n").encode())
 
 text = b""
@@ -152,18 +190,14 @@ while True:
     wait = None if not heap else max(0.0, heap[0][0] - time.monotonic())
     ready, _, _ = select.select([sock, 0], [], [], wait)
     if sock in ready:
-        for _ in range(256):
-            try:
-                received(sock.recv(65536))
-            except BlockingIOError:
-                break
-            except OSError:
-                break
+        read_packets()
     if 0 in ready:
         chunk = os.read(0, 65536)
         if not chunk:
             # Release held packets, which would otherwise be lost with the queues.
-            for _, _, number, packet in sorted(heap):
+            for queue in queues.values():
+                queue.hold.release()
+            for _, _, number, packet, _ in sorted(heap):
                 verdict(number, packet, ACCEPT)
             break
         *lines, text = (text + chunk).split(b"\n")
@@ -171,6 +205,5 @@ while True:
             handle(line)
     now = time.monotonic()
     while heap and heap[0][0] <= now:
-        _, _, number, packet = heapq.heappop(heap)
-        verdict(number, packet, ACCEPT)
+        deliver(*heapq.heappop(heap)[2:])
 `;

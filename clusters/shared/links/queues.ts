@@ -1,4 +1,5 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import { allOf } from '../async.js';
 import { AgentError, run, toolEnvironment } from '../helpers/run-tool.js';
 import { NFQUEUE_SOURCE } from './nfqueue-source.js';
 import { interfacesOf } from './peers.js';
@@ -12,18 +13,19 @@ const PYTHON_ARGS = ['-I', '-S', '-c', NFQUEUE_SOURCE];
 /** A rule for trials, which matches no real sender. */
 export const QUEUE_RULE = '-m mac --mac-source 02:00:00:00:00:01 -j NFQUEUE --queue-num 999 --queue-bypass'.split(' ');
 
-/** The number of a peer's packets that were delayed, and of those deliberately dropped or reordered. */
-export interface QueueCounts {
-  readonly delayed: number;
-  readonly disturbed: number;
-}
+const COUNTS = ['delayed', 'disturbed', 'stalled', 'withheldPackets', 'withheldBytes', 'heldBytes'] as const;
+/**
+ * The number of a peer's packets that were delayed, deliberately dropped or reordered, and held. `withheld` is what
+ * arrived during a hold and has not been released, and `heldBytes` is what waits now.
+ */
+export type QueueCounts = Readonly<Record<(typeof COUNTS)[number], number>>;
 
 /** The command for each address family. Both match senders by MAC address. */
 export type Iptables = 'iptables' | 'ip6tables';
 
 /**
- * Delays, drops and reorders incoming packets in a helper program, through netfilter queues. The program starts on
- * demand and only gets the packets of links that need it. If it dies, packets bypass it, and it is reported and
+ * Delays, drops, reorders and holds incoming packets in a helper program, through netfilter queues. The program starts
+ * on demand and only gets the packets of links that need it. If it dies, packets bypass it, and it is reported and
  * restarted.
  */
 export class Queues {
@@ -35,7 +37,11 @@ export class Queues {
   #latest: ReadonlyMap<string, QueueCounts> = new Map();
   #child: ChildProcessWithoutNullStreams | undefined;
   #numbers = new Map<string, number>();
-  #chained = false;
+  /** The families whose INPUT chain leads to ours. */
+  readonly #chained = new Set<Iptables>();
+  #hasHeld = false;
+  /** The rules in force, if they are known. */
+  #rules: string | undefined;
   #families: readonly Iptables[] = ['iptables'];
   #spared: readonly number[] = [];
   #requested: { readonly links: readonly Incoming[]; readonly peers: readonly Peer[] } | undefined;
@@ -54,62 +60,41 @@ export class Queues {
     this.#families = await familiesWithQueues();
   }
 
-  /** Applies the requested state to all incoming links. Links that need no queue bypass it. */
+  /** Whether a link was held in the last request. */
+  get isHolding(): boolean {
+    return this.#requested?.links.some(({ hold }) => hold) ?? false;
+  }
+
+  /** Whether these links need another state than the last request. */
+  differs(links: readonly Incoming[]): boolean {
+    if (!this.#hasHeld && links.some(({ hold }) => hold)) return true;
+    return this.#settings(links) !== this.#settings(this.#requested?.links ?? []);
+  }
+
+  /**
+   * Applies the requested state to all incoming links. Links that need no queue bypass it. From the first hold on,
+   * every link keeps its rule, and the program switches between holding and bypassing, which starts no process.
+   */
   async apply(links: readonly Incoming[], peers: readonly Peer[]): Promise<void> {
-    const needy = links.filter(needsQueue);
-    this.#requested = needy.length === 0 ? undefined : { links, peers };
-    if (needy.length === 0 && !this.#chained) return;
-    this.#numbers = new Map(peers.map(({ name }) => [name, Number(name.slice(1))]));
-    if (needy.length > 0) {
+    this.#hasHeld ||= links.some(({ hold }) => hold);
+    const queued = this.#queued(links);
+    this.#requested = queued.length === 0 ? undefined : { links, peers };
+    if (queued.length === 0 && this.#chained.size === 0) return;
+    this.#numbers = new Map(peers.map(({ name }) => [name, queueOf(name)]));
+    if (queued.length > 0) {
       this.#start();
-      await this.#ask(
-        [
-          'set',
-          ...needy.flatMap(({ from, delayMs, jitterMs, lossRate, reorderRate, bytesPerSecond = 0 }) => [
-            this.#numbers.get(from) ?? 0,
-            delayMs,
-            jitterMs,
-            lossRate,
-            reorderRate,
-            bytesPerSecond,
-            PROBE_PORT,
-          ]),
-        ].join(' '),
-      );
+      await this.#ask(this.#settings(links));
     }
-    await this.#chainUp();
-    const passing = this.#spared.flatMap((port) =>
-      ['dport', 'sport'].map((end) => `-A ${this.#chain} -p tcp --${end} ${port} -j RETURN`),
-    );
-    const rulesOf = (iptables: Iptables): readonly string[] =>
-      needy.flatMap(({ from }) =>
-        peers
-          .flatMap((peer) => (peer.name === from ? sourcesOf(peer, iptables) : []))
-          .map(
-            (source) =>
-              `-A ${this.#chain} ${source} -j NFQUEUE --queue-num ${this.#numbers.get(from) ?? 0} --queue-bypass`,
-          ),
-      );
-    // Declaring a chain flushes it, so each family's state is replaced in one transaction.
-    const textOf = (iptables: Iptables): string =>
-      ['*filter', `:${this.#chain} - [0:0]`, ...passing, ...rulesOf(iptables), 'COMMIT', ''].join('\n');
-    await Promise.all(
-      this.#families.map((iptables) => run([`${iptables}-restore`, '--noflush', '-w', '5'], textOf(iptables))),
-    );
+    await this.#route(peers.filter(({ name }) => queued.some(({ from }) => from === name)));
   }
 
   async counts(): Promise<ReadonlyMap<string, QueueCounts>> {
-    const now = this.#child === undefined ? new Map<number, QueueCounts>() : readCounts(await this.#ask('stats'));
+    const now = this.#child === undefined ? new Map<number, number[]>() : readCounts(await this.#ask('stats'));
     this.#latest = new Map(
       [...this.#numbers].map(([name, number]) => {
         const [old, current] = [this.#before.get(name), now.get(number)];
-        return [
-          name,
-          {
-            delayed: (old?.delayed ?? 0) + (current?.delayed ?? 0),
-            disturbed: (old?.disturbed ?? 0) + (current?.disturbed ?? 0),
-          },
-        ];
+        const totals = COUNTS.map((count, i) => [count, (old?.[count] ?? 0) + (current?.[i] ?? 0)]);
+        return [name, Object.fromEntries(totals) as QueueCounts];
       }),
     );
     return this.#latest;
@@ -118,29 +103,60 @@ export class Queues {
   /** Removes the rules and stops the program. Idempotent. */
   async remove(): Promise<void> {
     this.#requested = undefined;
+    this.#hasHeld = false;
+    this.#rules = undefined;
     await this.counts().catch(() => undefined);
-    if (this.#chained) {
-      await Promise.all(this.#families.map((iptables) => this.#unchain(iptables)));
-      this.#chained = false;
-    }
+    await Promise.all([...this.#chained].map((iptables) => this.#unchain(iptables)));
+    this.#chained.clear();
     this.#keepCounts();
     const child = this.#child;
     this.#child = undefined;
     child?.stdin.end();
   }
 
-  /** Keeps the counts reported so far. Anything counted since the last query is lost with the program. */
-  #keepCounts(): void {
-    for (const [name, count] of this.#latest) this.#before.set(name, count);
+  #queued(links: readonly Incoming[]): readonly Incoming[] {
+    return this.#hasHeld ? links : links.filter(needsQueue);
   }
 
-  async #chainUp(): Promise<void> {
-    if (this.#chained) return;
-    for (const iptables of this.#families) {
-      await run([iptables, '-w', '5', '-N', this.#chain]).catch(() => undefined);
-      await run([iptables, '-w', '5', '-I', 'INPUT', '-j', this.#chain]);
-    }
-    this.#chained = true;
+  #settings(links: readonly Incoming[]): string {
+    const words = this.#queued(links).flatMap((link) => {
+      const { from, delayMs, jitterMs, lossRate, reorderRate, bytesPerSecond = 0, drop = 'open' } = link;
+      // A stall that drops packets must still keep those that were held before it.
+      const gate = this.#hasHeld ? drop : 'open';
+      return [queueOf(from), delayMs, jitterMs, lossRate, reorderRate, bytesPerSecond, PROBE_PORT, gate];
+    });
+    return ['set', ...words].join(' ');
+  }
+
+  /** Keeps the counts reported so far. Anything counted since the last query is lost with the program. */
+  #keepCounts(): void {
+    for (const [name, count] of this.#latest) this.#before.set(name, { ...count, heldBytes: 0 });
+  }
+
+  /** Sends the packets of these peers, and no others, to their queues. */
+  async #route(peers: readonly Peer[]): Promise<void> {
+    const passing = this.#spared.flatMap((port) =>
+      ['dport', 'sport'].map((end) => `-A ${this.#chain} -p tcp --${end} ${port} -j RETURN`),
+    );
+    const rulesOf = (iptables: Iptables): readonly string[] =>
+      peers.flatMap((peer) =>
+        sourcesOf(peer, iptables).map(
+          (source) => `-A ${this.#chain} ${source} -j NFQUEUE --queue-num ${queueOf(peer.name)} --queue-bypass`,
+        ),
+      );
+    const rules = this.#families.flatMap(rulesOf).join('\n');
+    if (rules === this.#rules) return;
+    this.#rules = undefined;
+    await allOf(
+      this.#families.map(async (iptables) => {
+        const jump = this.#chained.has(iptables) ? [] : [`-I INPUT -j ${this.#chain}`];
+        // Declaring a chain flushes it, so each family's state is replaced in one transaction.
+        const lines = ['*filter', `:${this.#chain} - [0:0]`, ...passing, ...rulesOf(iptables), ...jump, 'COMMIT', ''];
+        await run([`${iptables}-restore`, '--noflush', '-w', '5'], lines.join('\n'));
+        this.#chained.add(iptables);
+      }),
+    );
+    this.#rules = rules;
   }
 
   async #unchain(iptables: Iptables): Promise<void> {
@@ -213,7 +229,7 @@ export async function tryQueueRule(iptables: Iptables): Promise<void> {
 export async function tryQueueProgram(runTool = run): Promise<void> {
   // A queue has one listener, and other trials may be running on this host.
   const queue = 1000 + (process.pid % 60_000);
-  await runTool(['python3', ...PYTHON_ARGS], `set ${queue} 0 0 0 0 0 0\n`).catch((error: AgentError) => {
+  await runTool(['python3', ...PYTHON_ARGS], `set ${queue} 0 0 0 0 0 0 open\n`).catch((error: AgentError) => {
     throw new AgentError(error.code, error.message.replace(` ${PYTHON_ARGS.join(' ')}`, ''));
   });
 }
@@ -227,19 +243,16 @@ async function familiesWithQueues(): Promise<readonly Iptables[]> {
   return six ? ['iptables', 'ip6tables'] : ['iptables'];
 }
 
-/** `stats 1 10 2 3 0 0` -> the counts of queues 1 and 3. */
-function readCounts(line: string): ReadonlyMap<number, QueueCounts> {
-  const numbers = line
-    .split(' ')
-    .slice(1)
-    .filter((word) => word !== '')
-    .map(Number);
-  return new Map(
-    Array.from({ length: Math.floor(numbers.length / 3) }, (_, i) => [
-      numbers[3 * i] ?? 0,
-      { delayed: numbers[3 * i + 1] ?? 0, disturbed: numbers[3 * i + 2] ?? 0 },
-    ]),
-  );
+function queueOf(peer: string): number {
+  return Number(peer.slice(1));
+}
+
+/** The numbers of each queue in the reply to `stats`. */
+function readCounts(line: string): ReadonlyMap<number, readonly number[]> {
+  const numbers = (line.match(/\d+/g) ?? []).map(Number);
+  const counts = new Map<number, readonly number[]>();
+  while (numbers.length > 0) counts.set(numbers.shift() ?? 0, numbers.splice(0, COUNTS.length));
+  return counts;
 }
 
 /** Whether a link does more than pass or drop. */

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { PROBE_PORT, type Incoming, type Outgoing, type Peer, type Traffic } from '../helpers/agent-requests.js';
 import { run } from '../helpers/run-tool.js';
+import { breakConnections } from './break-connections.js';
 
 /** The priorities of the routing rules, in the order in which the kernel tries them. */
 const PREF = { cut: 10, meter: 20, local: 100, probe: 200, peer: 210 } as const;
@@ -110,16 +111,11 @@ export class RouteCuts {
     this.#blocked = addresses;
   }
 
-  /**
-   * Breaks the connections with these peers whose local (`sport`) or remote end is a peer port, and returns the peer of
-   * each. Without the kernel option INET_DIAG_DESTROY, ss skips them, so that they only stall.
-   */
-  async #abort(peers: readonly Peer[], end: 'sport' | 'dport'): Promise<readonly Peer[]> {
-    if (peers.length === 0 || this.#peerPorts.length === 0) return [];
-    const hosts = peers.map(({ address }) => `dst ${address}`).join(' or ');
-    const ports = this.#peerPorts.map((port) => `${end} = :${port}`).join(' or ');
-    const broken = await run(['ss', '--kill', '--tcp', '--numeric', `( ${hosts} ) and ( ${ports} )`]);
-    return (broken.match(/\d+(\.\d+){3}/g) ?? []).flatMap((found) => peers.filter(({ address }) => address === found));
+  #abort(peers: readonly Peer[], end: 'sport' | 'dport'): Promise<readonly Peer[]> {
+    return breakConnections(
+      peers.map((peer) => ({ peer, ends: [end] })),
+      this.#peerPorts,
+    );
   }
 
   #readMeters(): void {
