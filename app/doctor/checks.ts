@@ -12,6 +12,7 @@ import { isolationHint } from '../run/record/isolation.js';
 import { nodeOfThread } from '../run/record/recording.js';
 import { reviveNodes } from '../run/record/run-nodes.js';
 import { failure, notChecked, ok, type DoctorFinding } from './finding.js';
+import { termFailure } from './terms.js';
 import type { DoctorTrial } from './trial.js';
 
 const OPERATIONS = 80;
@@ -269,7 +270,8 @@ export async function checkLeader(run: Run, signal: AbortSignal): Promise<Doctor
   };
   const wait = { clock: run.clock, timeoutMs: ELECTION_MS, intervalMs: 100, signal };
   const leader = await waitUntil('a leader', find, wait).catch(() => signal.throwIfAborted());
-  if (typeof leader === 'string') return ok('leader', `the system reports ${leader} as the leader`);
+  if (typeof leader === 'string')
+    return (await termFailure(run, signal)) ?? ok('leader', `the system reports ${leader} as the leader`);
   const remedy =
     'Fix status or primaries in the adapter, or remove them. Until then, faults aimed at the leader hit an ' +
     'arbitrary node.';

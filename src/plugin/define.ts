@@ -79,6 +79,9 @@ const SHAPES = {
     ...OPTIONAL,
     ...LOG_PATTERN_FIELDS,
     client: z.looseObject({ open: METHOD }),
+  }).refine(({ oneLeaderPerTerm, status }) => oneLeaderPerTerm !== true || status !== undefined, {
+    path: ['oneLeaderPerTerm'],
+    error: 'it needs status',
   }),
   workload: z
     .looseObject({
@@ -150,6 +153,7 @@ const REMEDIES: Readonly<Record<string, string>> = {
   'system.links': 'Set links: "packets" to give each local node its own address.',
   'system.needs': 'If the nodes tell each other their addresses, set needs: ["addresses"].',
   'system.privateFolders': 'List the folders that nodes must not share, as in privateFolders: ["/tmp"].',
+  'system.oneLeaderPerTerm': 'Set it to true or false. With true, define a status that returns { role, term }.',
   'system.survivesPower': POWER_HINT,
   'system.workloads':
     'List the supported workloads, as in workloads: ["register"]. Run faultline reference to see them all.',

@@ -1,0 +1,101 @@
+import { expect, it } from 'vitest';
+import type { Node, ProgramState } from '../../../src/control/cluster.js';
+import type { NodeStatus, Run, System } from '../../../src/plugin/system.js';
+import { realClock } from '../../../src/time/clock.js';
+import { ClaimWatch } from './claims.js';
+import { Recorder } from './recorder.js';
+
+const LEADS = { role: 'leader', term: '3' };
+const claim = (more: object) => ({ claim: { node: 'n1', term: '3', ...more } });
+const RESTART = { restart: { node: 'n1' } };
+
+/** Watches the node n1, which gives whatever answer the test passes to `ask`. */
+function watched(traits: Partial<System> = {}) {
+  const notes: unknown[] = [];
+  let [next, state, starts] = [undefined as unknown, 'running' as ProgramState, 0];
+  const node = { name: 'n1', state: async () => state, restart: async () => void starts++ } as unknown as Node;
+  const watch = new ClaimWatch({ ...traits, status: () => next } as unknown as System);
+  return {
+    notes,
+    watch,
+    starts: () => starts,
+    start: () => watch.start([node], new Recorder(realClock(), ({ f, value }) => notes.push({ [f]: value }))),
+    ask(answer: NodeStatus | Promise<NodeStatus>) {
+      next = Promise.resolve(answer);
+      return watch.system.status?.(node, {} as Run, new AbortController().signal);
+    },
+    restart(from: ProgramState = 'stopped') {
+      state = from;
+      return node.restart();
+    },
+  };
+}
+
+function started(traits?: Partial<System>) {
+  const n1 = watched(traits);
+  n1.start();
+  return n1;
+}
+
+it.each<[NodeStatus, boolean]>([
+  [LEADS, true],
+  [{ leader: 'n1', term: '3' }, true],
+  [{ role: 'StateLeader', leader: 'n1', term: '3' }, true],
+  [{ leader: 'n2', term: '3' }, false],
+  [{ ...LEADS, leader: 'n2' }, false],
+  [{ role: 'candidate', leader: 'n1', term: '3' }, false],
+  [{ role: 'no member', leader: 'n1', term: '3' }, false],
+  [{ role: 'leader' }, false],
+  [{ role: 'leader', term: '' }, false],
+])('%j is a claim: %s', async (status, isClaim) => {
+  const n1 = started();
+  expect(await n1.ask(status)).toBe(status);
+  expect(n1.notes).toEqual(isClaim ? [claim({ restarts: 0 })] : []);
+});
+
+it('notes a claim once in each life', async () => {
+  const n1 = started();
+  for (const life of ['a', 'a', 'b', 'a']) {
+    await n1.ask({ ...LEADS, life });
+    await n1.restart();
+  }
+  expect(n1.notes).toEqual([claim({ life: 'a' }), claim({ life: 'b' })]);
+  expect(n1.starts()).toBe(4);
+});
+
+it('without a life, counts the restarts of a program that had stopped', async () => {
+  const n1 = started();
+  for (const state of ['running', 'paused', 'stopped'] as const) {
+    await n1.restart(state);
+    await n1.ask(LEADS);
+  }
+  expect(n1.notes).toEqual([claim({ restarts: 0 }), RESTART, claim({ restarts: 1 })]);
+  expect(n1.starts()).toBe(3);
+});
+
+it('assigns no life to an answer that straddles a restart', async () => {
+  const n1 = started();
+  let answer = (_: NodeStatus): void => undefined;
+  const slow = n1.ask(new Promise((resolve) => (answer = resolve)));
+  await n1.restart();
+  answer(LEADS);
+  await slow;
+  expect(n1.notes).toEqual([RESTART, claim({})]);
+});
+
+it('notes every restart of a system that is not durable', async () => {
+  const n1 = started({ durable: false });
+  await n1.ask({ life: 'a' });
+  await n1.restart();
+  expect(n1.notes).toEqual([RESTART]);
+});
+
+it('notes nothing before the cluster has formed, after the run, or for an error', async () => {
+  const n1 = watched();
+  await n1.ask(LEADS);
+  n1.start();
+  await expect(n1.ask(Promise.reject(new Error('refused')))).rejects.toThrow('refused');
+  n1.watch.stop();
+  await n1.ask(LEADS);
+  expect(n1.notes).toEqual([]);
+});
