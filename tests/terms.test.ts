@@ -14,8 +14,21 @@ const scratch = scratchFolder().folder;
 const { signal } = new AbortController();
 const paxos = systems['paxos'] as Required<System>;
 const { status } = paxos;
-const OPTIONS = { cluster: 'sim', nodes: 3, schedule: ['depose'], workload: ['register'], rate: 20 };
-const FLAGS = ['--cluster', 'sim', '--nodes', '3', '--schedule', 'depose', '--rate', '20', '--seed', '1'];
+const OPTIONS = { cluster: 'sim', nodes: 3, schedule: ['depose'], workload: ['register'], rate: 20, time: 8000 };
+const FLAGS = [
+  '--cluster',
+  'sim',
+  '--nodes',
+  '3',
+  '--schedule',
+  'depose',
+  '--rate',
+  '20',
+  '--time',
+  '8s',
+  '--seed',
+  '1',
+];
 
 /** Makes the correct service misreport its status. */
 function misreport(change: (status: NodeStatus) => NodeStatus): void {
@@ -48,6 +61,7 @@ it('shows two leaders of a term in the console, the report and JUnit, and again 
   expect(readFileSync(junit, 'utf8')).toContain(headline);
   for (const text of [err, readFileSync(folder.path('report.html'), 'utf8')])
     expect(text).toMatch(/\d s.*reported that it leads term 1.*\d s.*also reported that it leads term 1/s);
+  expect(readFileSync(folder.path('messages.html'), 'utf8')).toMatch(/runs from .* ms, when n\d becomes leader/);
   vi.restoreAllMocks();
   const again = await run(['check', folder.dir, '--json']);
   expect([again.code, JSON.parse(again.out)]).toMatchObject([EXIT.invalid, { headline }]);
@@ -59,10 +73,12 @@ it('a search groups the failure by its kind', async () => {
   expect(summary).toMatchObject({ verdict: 'invalid', kind: 'safety', checker: 'terms', anomaly: 'two-leaders' });
 });
 
-it('notices a restart without a life in the status', async () => {
+it('skips a single node, but notices its restart without a life in the status if the plan asks', async () => {
   misreport(({ life: _, ...answer }) => sameTerm(answer));
   const plan = planRun({ cluster: 'sim', nodes: 1, nemesis: ['kill'], time: 8000, rate: 20 }, 1, 0);
-  const { results } = await runInMemory(plan, signal);
+  expect(plan.oneLeaderPerTerm).toBeUndefined();
+  const oneLeaderPerTerm = { durable: true, survivesPower: true, detectsDataLoss: true };
+  const { results } = await runInMemory({ ...plan, oneLeaderPerTerm }, signal);
   expect(results.headline).toBe('n1 led term 1 both before and after a restart.');
 });
 

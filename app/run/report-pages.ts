@@ -15,6 +15,7 @@ import { nearness } from '../report/log-lines.js';
 import { MESSAGES_FILE, messagesHtml } from '../report/messages/render.js';
 import { spansOf, type Spans } from '../report/spans.js';
 import { defined } from '../shared/defined.js';
+import { storyTimes } from '../shared/findings.js';
 import { readLogs } from '../store/node-logs.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
 import { explainOptionsOf } from './explain-options.js';
@@ -71,7 +72,8 @@ function withLoss(explained: Explained, findings: readonly ReportFinding[]): Exp
 }
 
 /** When the logs may explain a finding: at its operations, and as their faults begin and end. A rollback comes last. */
-function momentsOf({ operations, culprit, lost }: ReportFinding, { faults }: Spans): readonly number[] {
+function momentsOf({ anomaly, operations, culprit, lost }: ReportFinding, { faults }: Spans): readonly number[] {
+  if (operations.length === 0) return storyTimes(anomaly);
   const times = [lost, culprit ?? operations[0]].flatMap((one) => (one?.completion ?? one?.invoke)?.time ?? []);
   const [first = -1] = times;
   const causes = faults.filter(({ from, to }) => from <= first && first <= to);

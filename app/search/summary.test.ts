@@ -51,6 +51,8 @@ describe('the reason for a verdict', () => {
       checker: 'another',
     });
     expect(failureOf({ checkers })).toEqual({});
+    const undecided = { ...checker('slow', 'safety', true), valid: 'unknown' as const };
+    expect(failureOf({ checkers: [undecided, ...checkers], kind: 'safety' }).checker).toBe('linearizable');
   });
 });
 

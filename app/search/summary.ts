@@ -76,7 +76,8 @@ function summaryOf(plan: StoredPlan, { ops, results, states }: MemoryRun): Omit<
 
 /** Returns the checker that decided the verdict, with the kind and key of its first anomaly. */
 export function failureOf({ checkers, kind }: Pick<StoredResults, 'checkers' | 'kind'>): Failure {
-  const decisive = checkers.find(({ judges, valid }) => judges === kind && valid !== true);
+  const open = checkers.filter(({ judges, valid }) => judges === kind && valid !== true);
+  const decisive = open.find(({ valid }) => valid === false) ?? open[0];
   const anomaly = decisive?.anomalies[0];
   return defined({ kind, checker: decisive?.name, anomaly: anomaly?.kind, key: anomaly?.key });
 }

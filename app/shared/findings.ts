@@ -58,6 +58,11 @@ export function eventsNamed({ ops, culprit, cast = [], edges = [] }: Anomaly): r
   return [...ops, ...(culprit === undefined ? [] : [culprit]), ...cast.map(({ event }) => event), ...ends];
 }
 
+/** The times in the story of a finding, in order and in nanoseconds. They place a finding that has no operations. */
+export function storyTimes(anomaly: Anomaly | undefined): readonly number[] {
+  return anomaly?.story?.flatMap(({ time }) => time ?? []) ?? [];
+}
+
 /** The operation that an event invokes or completes. */
 export function operationAt(operations: readonly Operation[], event: number | undefined): Operation | undefined {
   return operations.find(({ invoke, completion = invoke }) => invoke.index === event || completion.index === event);

@@ -61,28 +61,30 @@ const JUDGES = z.enum(['safety', 'liveness', 'coverage']);
 
 /** The fields that are validated at run time for each kind of plug-in. The rest is left to the type checker. */
 const SHAPES = {
-  system: z.looseObject({
-    name: NAME,
-    description: z.string(),
-    ports: TEXTS.min(1),
-    peerPorts: TEXTS,
-    workloads: TEXTS.min(1),
-    workloadsIfNamed: TEXTS.optional(),
-    start: METHOD,
-    ready: METHOD,
-    stopSignal: z.enum(STOP_SIGNALS).optional(),
-    startMs: SPAN,
-    detectionMs: SPAN,
-    failover: z.boolean().optional(),
-    oneLeaderPerTerm: z.boolean().optional(),
-    statusMs: SPAN,
-    ...OPTIONAL,
-    ...LOG_PATTERN_FIELDS,
-    client: z.looseObject({ open: METHOD }),
-  }).refine(({ oneLeaderPerTerm, status }) => oneLeaderPerTerm !== true || status !== undefined, {
-    path: ['oneLeaderPerTerm'],
-    error: 'it needs status',
-  }),
+  system: z
+    .looseObject({
+      name: NAME,
+      description: z.string(),
+      ports: TEXTS.min(1),
+      peerPorts: TEXTS,
+      workloads: TEXTS.min(1),
+      workloadsIfNamed: TEXTS.optional(),
+      start: METHOD,
+      ready: METHOD,
+      stopSignal: z.enum(STOP_SIGNALS).optional(),
+      startMs: SPAN,
+      detectionMs: SPAN,
+      failover: z.boolean().optional(),
+      oneLeaderPerTerm: z.boolean().optional(),
+      statusMs: SPAN,
+      ...OPTIONAL,
+      ...LOG_PATTERN_FIELDS,
+      client: z.looseObject({ open: METHOD }),
+    })
+    .refine(({ oneLeaderPerTerm, status }) => oneLeaderPerTerm !== true || status !== undefined, {
+      path: ['oneLeaderPerTerm'],
+      error: 'it needs status',
+    }),
   workload: z
     .looseObject({
       name: NAME,

@@ -4,13 +4,14 @@ import type { TracedMessage, TracedNote } from '../../../src/history/trace.js';
 import type { StoredAnomaly } from '../../store/schema.js';
 import { lostWriteOf } from '../lost-write.js';
 import { spansOf, type FaultSpan } from '../spans.js';
+import { storyTimes } from '../../shared/findings.js';
 import { plural } from '../../shared/text.js';
 import { castOf, culpritOf, namedBy, type Lane, type ShownOperation } from './cast.js';
 import { arrived, sortTrace, type MessagesInput } from './input.js';
 import { livesOf, markOldLeaders, type Life } from './lives.js';
 import { distance, nearest } from './nearest.js';
 import { keyMessages, routeOf, type Route } from './route.js';
-import { changesOf, windowOf, type Window } from './window.js';
+import { changesOf, windowAround, windowOf, type Window } from './window.js';
 
 /** A message of the diagram. */
 export interface ShownMessage {
@@ -66,7 +67,8 @@ export function storyOf(
   const history = History.from(ops);
   const all = history.clientOperations();
   const named = namedBy(anomaly, all);
-  const window = windowOf(sorted, faults, named);
+  const times = named.length === 0 ? storyTimes(anomaly) : [];
+  const window = times.length > 0 ? windowAround(sorted, times) : windowOf(sorted, faults, named);
   const culprit = culpritOf(named, anomaly);
   const { lanes, operations, leftOut } = castOf(named, all, nodes, window, culprit);
   const moments = [

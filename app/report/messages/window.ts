@@ -69,6 +69,18 @@ export function windowOf(trace: SortedTrace, faults: readonly FaultSpan[], opera
     : { ...back, fromNs: cause.from, since: `a fault begins: ${cause.label}` };
 }
 
+/** Returns the time range from the last election before some times to the last of them, with its election in full. */
+export function windowAround(trace: SortedTrace, times: readonly number[]): Window {
+  const [firstNs, lastNs] = [Math.min(...times), Math.max(...times)];
+  const elections = changesOf(trace, []).filter(({ sinceNs, atNs }) => sinceNs < atNs);
+  const [first, last] = [firstNs, lastNs].map((ns) => elections.findLast(({ sinceNs }) => sinceNs <= ns));
+  return {
+    fromNs: first?.sinceNs ?? firstNs,
+    toNs: Math.max(lastNs, last?.atNs ?? 0),
+    since: first?.words ?? 'the finding begins',
+  };
+}
+
 /** An unknown outcome is often recorded long after the relevant events, so it counts only if no outcome is known. */
 function lastOf(operations: readonly Operation[]): number {
   const known = operations.flatMap(({ completion }) =>

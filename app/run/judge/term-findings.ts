@@ -11,7 +11,7 @@ const TWO_LEADERS = 'two-leaders';
 const REUSED_TERM = 'reused-term';
 /** A wrong answer to a client gets the headline. A crash, which ranks lower still, may be a consequence. */
 const RANK = 900;
-const MAX_FINDINGS = 20;
+const MAX_FINDINGS = 100;
 const MAX_TERM = 40;
 
 type Plan = Pick<StoredPlan, 'oneLeaderPerTerm' | 'nemesisTraits'>;

@@ -126,7 +126,10 @@ function draftPlan(options: Options, firstSeed: number, number: number, host?: H
     livenessBoundMs: options.livenessBound ?? recoveryLimitMs(system),
     ...faults,
     ...defined({ survivesPower, logPatterns: plannedPatterns(system, options.bug) }),
-    ...defined({ oneLeaderPerTerm: isInUse(deployed) ? undefined : plannedTerms(system, survivesPower) }),
+    // Nodes in use are not polled. A single node needs no votes, so it may lead before its term is on disk.
+    ...defined({
+      oneLeaderPerTerm: isInUse(deployed) || nodes === 1 ? undefined : plannedTerms(system, survivesPower),
+    }),
     ...defined({ access, promise, deployed, advice: withSuggestion(adviceFor(workload.name), system, workload.name) }),
   };
   const plan: StoredPlan = { format: 1, ...planFields(settled), ...links, ...derived, command: runCommand(settled) };
