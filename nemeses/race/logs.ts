@@ -15,8 +15,7 @@ function camps({ votes }: Stage, [rival, ...others]: readonly [string, ...Nodes]
 export const halfRepaired: Race = async (stage, [leader, ...followers], random) => {
   const { rival, voters, partners } = camps(stage, followers);
   stage.cast({ leader, partners, rival, voters });
-  await favor(stage, leader, [...partners, rival]);
-  const camp = await gather(stage, leader, partners, 8 + random.int(5));
+  const camp = await gather(stage, leader, partners, rival, 8 + random.int(5));
   await elect(stage, rival, voters, { beside: camp });
   const friends = voters.slice(0, stage.votes - 1);
   await feed(stage, rival, [partners[0] ?? leader, ...friends], 1 + random.int(4));
@@ -37,9 +36,8 @@ export const halfRepaired: Race = async (stage, [leader, ...followers], random) 
 export const seesaw: Race = async (stage, [leader, ...followers], random) => {
   const { rival, voters, partners } = camps(stage, followers);
   stage.cast({ leader, partners, rival, voters });
-  await favor(stage, leader, [...partners, rival]);
   // The tail must not fit into one message.
-  const camp = await gather(stage, leader, partners, 32);
+  const camp = await gather(stage, leader, partners, rival, 32);
   await elect(stage, rival, voters, { beside: camp });
   await elect(stage, leader, voters);
   await feed(stage, leader, voters, 1 + random.int(4));

@@ -89,11 +89,23 @@ const GATHERING_MS = 280;
 /** The other nodes must also have time to give up on the leader, in elections. */
 const LEAST_GATHERING = 1.5;
 
-/** Lets the leader and its partners gather writes that they cannot commit. Returns the links among them. */
-export async function gather(stage: Stage, leader: string, partners: Nodes, units: number): Promise<Links> {
+/**
+ * Makes the rival the best candidate, and lets the leader and its partners gather writes that they cannot commit.
+ * Returns the links among them.
+ */
+export async function gather(stage: Stage, leader: string, partners: Nodes, rival: string, units: number) {
+  const [favored, followers] = [[...partners, rival], without(stage.nodes, [leader])];
+  const heard = [...from(leader, followers), ...to(leader, favored)];
+  await stage.scene(`leader ${leader} heard only ${named(favored)}`, heard, 0.4);
+  await stage.scene(`only ${named(favored)} got the messages of ${leader}`, star(leader, favored));
+  await stage.hop(2);
   const camp = among([leader, ...partners]);
-  const elections = Math.max(LEAST_GATHERING, units * Math.min(1, GATHERING_MS / stage.electionMs));
-  await stage.scene(`${named([leader, ...partners])} gathered writes without a majority`, camp, elections);
+  stage.announce(`${named([leader, ...partners])} gathered writes without a majority`, camp);
+  // The requests that the others have forwarded lengthen the tail. A moment later, a call for votes would follow them.
+  await stage.open([...camp, ...to(leader, followers)]);
+  await stage.hop(1.5);
+  await stage.open(camp);
+  await stage.wait(Math.max(LEAST_GATHERING, units * Math.min(1, GATHERING_MS / stage.electionMs)));
   return camp;
 }
 

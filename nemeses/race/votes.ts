@@ -1,8 +1,9 @@
 /* Sequences that test what nodes remember of their votes and terms. */
+import type { NodeStatus } from '../../src/index.js';
 import { among, from, named, star, to, without } from './links.js';
 import { elect, favor, feed, kill, leads, newer, restart, termOf, trip } from './moves.js';
 import type { Race } from './race.js';
-import { Unsteered } from './stage.js';
+import { Unsteered, type Stage } from './stage.js';
 
 export const secondWinner: Race = async (stage, [leader, winner, ...voters]) => {
   stage.cast({ leader, winner, voters });
@@ -11,23 +12,38 @@ export const secondWinner: Race = async (stage, [leader, winner, ...voters]) => 
   const won = await elect(stage, winner, voters);
   // This keeps the voters in the winner's term. They cannot ask it for the entries that they lack.
   const heard = from(winner, voters);
-  await stage.scene(`the voters heard ${winner}, but it did not hear them`, heard);
+  await stage.scene(`${named(voters)} heard ${winner}, but it did not hear them`, heard);
   await restart(stage, voters);
   stage.announce(`${leader} was started and stood for election alone`, heard);
   await stage.start([leader]);
-  await stage.until(leader, 6, (status) => newer(status, won) >= 0);
+  const hasCaughtUp = await reachesTerm(stage, leader, won);
+  // With pre-votes, a node enters a term only if the voters agree, and they do not while they hear a leader.
+  if (!hasCaughtUp) await stage.scene(`${named(voters)} no longer heard ${winner}`, [], 1);
   // A voter in a later term would tell the old leader about it.
   const statuses = await Promise.all(voters.map((voter) => stage.status(voter)));
   const loyal = voters.filter((_, i) => newer(statuses[i], won) <= 0);
   if (loyal.length < stage.votes) throw new Unsteered(`too few voters stayed in ${termOf(won)}`);
   const asking = star(leader, loyal);
-  await stage.finale(`${leader} could ask ${named(loyal)} for their votes too`, [...heard, ...asking], 0);
+  const open = hasCaughtUp ? [...heard, ...asking] : asking;
+  await stage.finale(`${leader} could ask ${named(loyal)} for their votes too`, open, 0);
   const rival = await stage.until(leader, 1.5, (status) => leads(leader, status));
   if (rival === undefined) return;
   stage.amend({ text: `${leader} won ${termOf(rival)} with the votes of ${named(loyal)}` });
   await stage.wait(0.5);
-  await stage.scene(`both ${named([leader, winner])} reached the voters`, [...asking, ...star(winner, loyal)], 1);
+  const both = [...asking, ...star(winner, loyal)];
+  await stage.scene(`both ${named([leader, winner])} reached ${named(loyal)}`, both, 1);
 };
+
+/** Waits until a node that stands alone has reached the term of `goal`. False if its term stops rising before that. */
+async function reachesTerm(stage: Stage, node: string, goal: NodeStatus): Promise<boolean> {
+  let now = await stage.status(node);
+  while (newer(now, goal) < 0) {
+    const before = now;
+    now = await stage.until(node, 3, (status) => newer(status, before) > 0);
+    if (now === undefined) return false;
+  }
+  return true;
+}
 
 export const staleVotes: Race = async (stage, [leader, candidate, ...voters]) => {
   stage.cast({ leader, candidate, voters });
@@ -37,9 +53,9 @@ export const staleVotes: Race = async (stage, [leader, candidate, ...voters]) =>
   const stood = await stage.repeat(8, async () => {
     await stage.open(from(candidate, voters));
     await stage.hop();
-    const [status, ...others] = await Promise.all([candidate, ...voters].map((node) => stage.status(node)));
+    const [status, ...theirs] = await Promise.all([candidate, ...voters].map((node) => stage.status(node)));
     // A voter that stands in the same term has voted for itself.
-    const rivals = others.filter((other) => stands(other?.role) && newer(other, status) >= 0);
+    const rivals = theirs.filter((other) => stands(other?.role) && newer(other, status) >= 0);
     const isNew = status?.term !== before?.term && (status?.role === undefined || stands(status.role));
     if (isNew && status?.leader === undefined && voters.length - rivals.length >= stage.votes) return status;
     if (leads(candidate, status)) throw new Unsteered(`${candidate} won before its votes could be held back`);
@@ -50,12 +66,18 @@ export const staleVotes: Race = async (stage, [leader, candidate, ...voters]) =>
   if (stood === undefined) throw new Unsteered(`${candidate} did not stand for election`);
   stage.amend({ text: `${candidate} stood for ${termOf(stood)}, and the votes for it were held back` });
   await stage.hop(2);
-  const rest = among([leader, ...voters]);
-  await stage.scene(`the others went on without ${candidate}`, rest, 4);
-  await stage.finale(`the old votes reached ${candidate}`, [...rest, ...to(candidate, voters)], 0.3);
+  const others = [leader, ...voters];
+  const rest = among(others);
+  await stage.scene(`${named(others)} went on without ${candidate}`, rest, 4);
+  // What they sent to the candidate since then arrives with the votes, and a term as high as its own would stop it.
+  await stage.repeat(4, async () => {
+    const [status, ...theirs] = await Promise.all([candidate, ...others].map((node) => stage.status(node)));
+    return newer(status, stood) <= 0 || theirs.every((other) => newer(status, other) > 0) || void (await stage.hop());
+  });
+  const text = `the votes for ${termOf(stood)} finally reached ${candidate}`;
+  await stage.finale(text, [...rest, ...to(candidate, voters)], 0.3);
   const now = await stage.status(candidate);
-  if (now !== undefined && leads(candidate, now))
-    stage.amend({ text: `the old votes reached ${candidate}, which then led ${termOf(now)}` });
+  if (now !== undefined && leads(candidate, now)) stage.amend({ text: `${text}, which then led ${termOf(now)}` });
 };
 
 const stands = (role: string | undefined): boolean => /^candidate$/i.test(role ?? '');
