@@ -15,7 +15,8 @@ function camps({ votes }: Stage, [rival, ...others]: readonly [string, ...Nodes]
 export const halfRepaired: Race = async (stage, [leader, ...followers], random) => {
   const { rival, voters, partners } = camps(stage, followers);
   stage.cast({ leader, partners, rival, voters });
-  const camp = await gather(stage, leader, partners, rival, 8 + random.int(5));
+  // The tail must outnumber the rival's first entries. It grows whenever the waiting clients time out and try again.
+  const camp = await gather(stage, leader, partners, rival, 16 + random.int(3));
   await elect(stage, rival, voters, { beside: camp });
   const friends = voters.slice(0, stage.votes - 1);
   await feed(stage, rival, [partners[0] ?? leader, ...friends], 1 + random.int(4));

@@ -81,7 +81,11 @@ export async function feed(stage: Stage, leader: string, followers: Nodes, blind
 /** Only these followers get the leader's latest writes, which makes them the best candidates. */
 export async function favor(stage: Stage, leader: string, favored: Nodes): Promise<void> {
   const open = [...from(leader, favored), ...to(leader, without(stage.nodes, [leader]))];
-  await stage.scene(`leader ${leader} reached ${favored.length === 0 ? 'no other node' : `only ${named(favored)}`}`, open, 0.4);
+  await stage.scene(
+    `leader ${leader} reached ${favored.length === 0 ? 'no other node' : `only ${named(favored)}`}`,
+    open,
+    0.4,
+  );
 }
 
 /** The unit in which a minority gathers writes. Its clients' timeouts set the pace, and they ignore slow elections. */
@@ -98,12 +102,14 @@ export async function gather(stage: Stage, leader: string, partners: Nodes, riva
   const heard = [...from(leader, followers), ...to(leader, favored)];
   await stage.scene(`leader ${leader} heard only ${named(favored)}`, heard, 0.4);
   await stage.scene(`only ${named(favored)} got the messages of ${leader}`, star(leader, favored));
-  await stage.hop(2);
+  await stage.hop();
+  const [reign, ...statuses] = await Promise.all([leader, ...followers].map((node) => stage.status(node)));
+  const loyal = followers.filter((_, i) => newer(statuses[i], reign) <= 0);
   const camp = among([leader, ...partners]);
   stage.announce(`${named([leader, ...partners])} gathered writes without a majority`, camp);
-  // The requests that the others have forwarded lengthen the tail. A moment later, a call for votes would follow them.
-  await stage.open([...camp, ...to(leader, followers)]);
-  await stage.hop(1.5);
+  // The requests that the others have forwarded lengthen the tail, but a call for votes would depose the leader.
+  await stage.open([...camp, ...to(leader, loyal)]);
+  await stage.hop();
   await stage.open(camp);
   await stage.wait(Math.max(LEAST_GATHERING, units * Math.min(1, GATHERING_MS / stage.electionMs)));
   return camp;

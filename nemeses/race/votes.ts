@@ -16,7 +16,9 @@ export const secondWinner: Race = async (stage, [leader, winner, ...voters]) => 
   await restart(stage, voters);
   stage.announce(`${leader} was started and stood for election alone`, heard);
   await stage.start([leader]);
-  const hasCaughtUp = await reachesTerm(stage, leader, won);
+  // Some servers give no status until they have rejoined. Such a one asks in every term on its way.
+  const first = await stage.status(leader);
+  const hasCaughtUp = first === undefined || (await reachesTerm(stage, leader, first, won));
   // With pre-votes, a node enters a term only if the voters agree, and they do not while they hear a leader.
   if (!hasCaughtUp) await stage.scene(`${named(voters)} no longer heard ${winner}`, [], 1);
   // A voter in a later term would tell the old leader about it.
@@ -26,7 +28,7 @@ export const secondWinner: Race = async (stage, [leader, winner, ...voters]) => 
   const asking = star(leader, loyal);
   const open = hasCaughtUp ? [...heard, ...asking] : asking;
   await stage.finale(`${leader} could ask ${named(loyal)} for their votes too`, open, 0);
-  const rival = await stage.until(leader, 1.5, (status) => leads(leader, status));
+  const rival = await stage.until(leader, first === undefined ? 3 : 1.5, (status) => leads(leader, status));
   if (rival === undefined) return;
   stage.amend({ text: `${leader} won ${termOf(rival)} with the votes of ${named(loyal)}` });
   await stage.wait(0.5);
@@ -35,24 +37,23 @@ export const secondWinner: Race = async (stage, [leader, winner, ...voters]) => 
 };
 
 /** Waits until a node that stands alone has reached the term of `goal`. False if its term stops rising before that. */
-async function reachesTerm(stage: Stage, node: string, goal: NodeStatus): Promise<boolean> {
-  let now = await stage.status(node);
-  while (newer(now, goal) < 0) {
-    const before = now;
-    now = await stage.until(node, 3, (status) => newer(status, before) > 0);
-    if (now === undefined) return false;
-  }
-  return true;
+async function reachesTerm(stage: Stage, node: string, now: NodeStatus, goal: NodeStatus): Promise<boolean> {
+  if (newer(now, goal) >= 0) return true;
+  const next = await stage.until(node, 3, (status) => newer(status, now) > 0);
+  return next !== undefined && reachesTerm(stage, node, next, goal);
 }
 
 export const staleVotes: Race = async (stage, [leader, candidate, ...voters]) => {
   stage.cast({ leader, candidate, voters });
+  let before = await stage.status(candidate);
+  if (before?.term === undefined) throw new Unsteered(`${candidate} reported no term`);
   await favor(stage, leader, [candidate]);
   stage.announce(`${candidate} could ask only ${named(voters)} for votes`, star(candidate, voters));
-  let before = await stage.status(candidate);
   const stood = await stage.repeat(8, async () => {
     await stage.open(from(candidate, voters));
     await stage.hop();
+    // If it stands just after it gave its status, its call for votes must wait for the next trip.
+    await stage.open([]);
     const [status, ...theirs] = await Promise.all([candidate, ...voters].map((node) => stage.status(node)));
     // A voter that stands in the same term has voted for itself.
     const rivals = theirs.filter((other) => stands(other?.role) && newer(other, status) >= 0);
@@ -65,6 +66,7 @@ export const staleVotes: Race = async (stage, [leader, candidate, ...voters]) =>
   });
   if (stood === undefined) throw new Unsteered(`${candidate} did not stand for election`);
   stage.amend({ text: `${candidate} stood for ${termOf(stood)}, and the votes for it were held back` });
+  await stage.open(from(candidate, voters));
   await stage.hop(2);
   const others = [leader, ...voters];
   const rest = among(others);
