@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Progress } from '../app/report/console/progress.js';
 import { summaryText } from '../app/report/console/summary.js';
 import { roundsPointer, roundsSection } from '../app/report/html/rounds.js';
+import { spansOf } from '../app/report/spans.js';
 import { faultPhrase } from '../app/run/judge/fault-phrase.js';
 import type { Coverage } from '../app/run/judge/figures.js';
 import { judgeRun } from '../app/run/judge/judge.js';
@@ -61,9 +62,10 @@ describe('the report of a run with rounds', () => {
   it('marks the round of the wrong answer', () => {
     const played = results.rounds as PlayedRounds;
     const symptom = { what: 'wrong answer', time: 7e9 } as const;
-    expect(roundsSection(played, symptom).text).toMatch(/^[^✗]*id="round-2".*✗ wrong answer at 7.0 s/s);
-    expect(roundsPointer(played, symptom).text).toContain('href="#round-2"');
-    expect(roundsPointer(played, { ...symptom, time: 0 }).text).toContain('before the first round');
+    const run = { spans: spansOf(ops), nodes: [], log: [] };
+    expect(roundsSection(played, symptom, run).text).toMatch(/^[^✗]*id="round-2".*✗ wrong answer at 7.0 s/s);
+    expect(roundsPointer(played, symptom, run)?.text).toContain('href="#round-2"');
+    expect(roundsPointer(played, { ...symptom, time: 0 }, run)?.text).toContain('before the first round');
   });
 
   it('has words for every built-in fault', () => {

@@ -1,3 +1,5 @@
+import type { RaceScene } from '../../src/history/race.js';
+
 /** A description with more clauses than this is too long to be useful. */
 const MAX_ONE_WAY_CUTS = 2;
 
@@ -31,6 +33,14 @@ export function grudgeWords(grudge: Grudge, nodes: readonly string[]): string | 
   );
   const shorter = speakers.length < listeners.length ? speakers : listeners;
   return shorter.length === 0 || shorter.length > MAX_ONE_WAY_CUTS ? undefined : shorter.join('; ');
+}
+
+/** Who could hear whom in a scene of a steered election: `n2 hears n3, n4; n3 hears n2; n1 is down`. */
+export function heardWords({ open, down = [] }: RaceScene, nodes: readonly string[]): string {
+  const up = nodes.filter((node) => !down.includes(node));
+  const heard = (to: string): string[] => up.filter((from) => open.includes(`${from}>${to}`));
+  const links = up.flatMap((node) => clause(node, 'hears', heard(node)));
+  return [links.join('; ') || 'no node hears another', ...down.map((node) => `${node} is down`)].join('; ');
 }
 
 function clause(node: string, what: string, others: readonly string[]): readonly string[] {

@@ -1,6 +1,6 @@
-import type { FaultNote } from '../../src/history/faults.js';
 import { clocksNote, type LeaderNote } from '../../src/history/notes.js';
 import type { Op } from '../../src/history/op.js';
+import { isRace, type FaultScene } from '../../src/history/race-scenes.js';
 import { namesNodes } from '../../src/history/node-groups.js';
 
 /** ` (term 7)`. Empty if the number is only faultline's own count, which readers would take for the system's term. */
@@ -9,8 +9,9 @@ export function termWords({ term, counted }: LeaderNote): string {
 }
 
 /** A short description of a fault: `partition majority-minority: n1, n2 (reset)`. */
-export function faultWords(nemesis: string, note: Pick<FaultNote, 'kind'> & Partial<FaultNote>): string {
-  const { kind, targets = [], details: { drop, delayMs } = {} } = note;
+export function faultWords(nemesis: string, note: Pick<FaultScene, 'kind'> & Partial<FaultScene>): string {
+  const { kind, targets = [], details: { drop, delayMs } = {}, scene } = note;
+  if (isRace({ nemesis })) return `${nemesis} ${kind}${scene === undefined ? '' : `: ${scene.text}`}`;
   const how = [...(typeof drop === 'string' ? [drop] : []), ...(typeof delayMs === 'number' ? [`${delayMs} ms`] : [])];
   const whom = targets.length === 0 || namesNodes(kind) ? '' : `: ${targets.join(', ')}`;
   return `${nemesis} ${kind}${whom}${how.length === 0 ? '' : ` (${how.join(', ')})`}`;

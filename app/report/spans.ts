@@ -1,8 +1,9 @@
-import { faultsOf, type FaultNote } from '../../src/history/faults.js';
+import { faultsOf } from '../../src/history/faults.js';
 import { type Harm, type TraitsByNemesis } from '../../src/history/harm.js';
 import { History } from '../../src/history/history.js';
 import { leaderNote, leadingNote, phaseOf } from '../../src/history/notes.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
+import { scenesOf, type FaultScene } from '../../src/history/race-scenes.js';
 import { faultWords, termWords } from './notes.js';
 
 /** An interval, in nanoseconds since the run began. One that never ended lasts until the end of the history. */
@@ -12,11 +13,14 @@ export interface Span {
   readonly label: string;
 }
 
-/** An active fault, from the completion of its start operation to the completion of its stop operation. */
+/**
+ * An active fault, from the completion of its start operation to the completion of its stop operation. A steered
+ * election has a span for each scene.
+ */
 export interface FaultSpan extends Span {
   readonly nemesis: string;
   readonly harm: Harm;
-  readonly note: FaultNote;
+  readonly note: FaultScene;
   readonly ended: boolean;
   /** When healing began. A killed node is restarting from then on. */
   readonly ending: number;
@@ -60,6 +64,7 @@ export function spansOf(ops: readonly Op[], traits?: TraitsByNemesis): Spans {
 function faultSpans(history: History, end: number, traits?: TraitsByNemesis): readonly FaultSpan[] {
   const { faults } = faultsOf(history, traits);
   return faults
+    .flatMap(scenesOf)
     .toSorted((a, b) => a.from - b.from || (a.endIndex ?? Infinity) - (b.endIndex ?? Infinity))
     .map((note) => {
       const { nemesis, harm, from, startIndex } = note;
@@ -103,6 +108,7 @@ export type NodeState = (typeof NODE_STATES)[number];
  * included) is cut off.
  */
 export function stateUnder({ harm, note }: FaultSpan, node: string, nodes: readonly string[]): NodeState | undefined {
+  if (note.down?.includes(node) === true) return 'killed';
   if (note.grudge !== undefined) {
     const unheard = note.grudge[node]?.filter((sender) => sender !== node).length ?? 0;
     if ((nodes.length - unheard) * 2 <= nodes.length) return 'cut off';
@@ -110,7 +116,7 @@ export function stateUnder({ harm, note }: FaultSpan, node: string, nodes: reado
       ? 'partly cut'
       : undefined;
   }
-  if (note.down !== undefined) return note.down.includes(node) ? 'killed' : undefined;
+  if (note.down !== undefined) return undefined;
   return note.targets.includes(node) ? harm.state : undefined;
 }
 

@@ -68,6 +68,10 @@ export const playedRoundsSchema = z.object({
   measured: z.boolean().exactOptional(),
   /** The nemeses that were available, but that the rounds did not get to test. */
   unreached: z.array(z.string()).exactOptional(),
+  /** The rounds that were to steer elections, those that did, and how often a chosen node was to win and won. */
+  races: z.object({ rounds: z.int(), steered: z.int(), elections: z.int(), won: z.int() }).exactOptional(),
+  /** Why elections could not be steered in this setup, and how to change that. */
+  racesNote: z.string().exactOptional(),
   summary: z.string(),
   list: z.array(z.object({ sequence: z.string(), fromMs: z.number(), text: z.string() })),
 });

@@ -219,6 +219,8 @@ export const resultsSchema = z.object({
       healed: z.object({ observed: z.boolean(), evidence: z.string() }).exactOptional(),
       /** Why the fault could not have exposed a bug, although it took effect. */
       uncounted: z.string().exactOptional(),
+      /** What happened in a steered election. */
+      story: z.string().exactOptional(),
     }),
   ),
   leaderChanges: z.int(),

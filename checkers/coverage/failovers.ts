@@ -1,5 +1,5 @@
 import { NS_PER_MS, type History, type RecordedFault } from '../../src/index.js';
-import { isRunnerNote, leaderNote, roundEndNote, roundStartNote } from '../../src/internal.js';
+import { isRace, isRunnerNote, leaderNote, roundEndNote, roundStartNote } from '../../src/internal.js';
 
 /** How long after a fault the monitor may note the leader that was elected during it. */
 const NOTED_NS = 500 * NS_PER_MS;
@@ -20,7 +20,8 @@ export interface Failover {
   readonly forcedBy: RecordedFault | undefined;
 }
 
-export const isCut = ({ harm }: RecordedFault): boolean => harm.state === 'partly cut';
+/** A steered election is no cut: its links keep changing, and it may kill the leader. */
+export const isCut = (fault: RecordedFault): boolean => fault.harm.state === 'partly cut' && !isRace(fault);
 export const isPause = ({ harm }: RecordedFault): boolean => harm.state === 'paused';
 
 /** Who led when, according to the monitor and the rounds. Empty if the system names no leader. */
@@ -50,6 +51,9 @@ export function failoversOf(history: History, faults: readonly RecordedFault[], 
       (fault) => fault.from <= time && fault.to > before.time && affects(fault, before.node, nodes),
     );
     if (hits.length === 0) return [];
+    const race = hits.findLast((fault) => isRace(fault) && hits.every(({ from }) => from <= fault.from));
+    if (race !== undefined)
+      return race.effect?.observed === true ? { time, isInferred: false, forcedBy: undefined } : [];
     // A node that led all along, for example another shard, has not taken over.
     if (since < time && since < Math.max(before.time, ...hits.map(({ from }) => from))) return [];
     // A leader that is shut down or asked to hand over can be replaced without any timeout.

@@ -1,10 +1,11 @@
 import { NS_PER_MS, type RecordedFault } from '../../src/index.js';
-import { namesNodes } from '../../src/internal.js';
+import { isRace, namesNodes } from '../../src/internal.js';
 import { listOf } from '../shared/words.js';
 
 /** `kill one of n2` */
 export function name({ nemesis, kind, targets }: RecordedFault): string {
-  return `${nemesis} ${kind}${targets.length === 0 || namesNodes(kind) ? '' : ` of ${listOf(targets)}`}`;
+  const isPlain = targets.length === 0 || namesNodes(kind) || isRace({ nemesis });
+  return `${nemesis} ${kind}${isPlain ? '' : ` of ${listOf(targets)}`}`;
 }
 
 export function events({ startIndex, endIndex }: RecordedFault): readonly number[] {

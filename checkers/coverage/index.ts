@@ -12,7 +12,7 @@ import {
   faultsOf,
   type RecordedFault,
 } from '../../src/index.js';
-import { isRunnerNote, leaderNote, namesNodes, phaseStart, plural } from '../../src/internal.js';
+import { isRace, isRunnerNote, leaderNote, namesNodes, phaseStart, plural } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { listOf } from '../shared/words.js';
 import { events, name } from './fault-words.js';
@@ -149,7 +149,8 @@ function byExcuse(all: readonly Untested[], history: History, { optionalNemeses 
   const isExcused = ({ nemesis, finding }: Untested): boolean =>
     optionalNemeses.includes(nemesis) &&
     finding.kind === 'no-effect' &&
-    finding.ops.length < FAIR_TRIES &&
+    // A correct system may never let itself be steered.
+    (finding.ops.length < FAIR_TRIES || isRace({ nemesis })) &&
     !failed.some((each) => each.nemesis === nemesis);
   return {
     untested: all.filter((each) => !isExcused(each)),
@@ -180,6 +181,12 @@ function unproven(
     if (counted.length > 0) return [];
     const ops = started.map(({ startIndex }) => startIndex);
     if (effective.length > 0) return [{ nemesis, finding: neverHit(effective, `nemesis ${nemesis}: `) }];
+    const [unsteered] = started.flatMap(({ race }) => race?.failure ?? []);
+    if (unsteered !== undefined) {
+      const message = `none of ${plural(started.length, 'race')} could be steered. In the first, ${unsteered}`;
+      const brief = 'No election could be steered, so races were not tested.';
+      return [{ nemesis, finding: { kind: 'no-effect', message, brief, ops } }];
+    }
     const why =
       started.length === 0
         ? 'never injected a fault'
@@ -322,7 +329,9 @@ function ineffective(faults: readonly RecordedFault[]): readonly Anomaly[] {
     .filter(({ effect }) => effect?.observed === false)
     .map((fault) => ({
       kind: 'no-effect',
-      message: `${name(fault)} had no observed effect: ${fault.effect?.evidence ?? ''}`,
+      message: isRace(fault)
+        ? `${name(fault)} could not be steered: ${fault.race?.failure ?? fault.effect?.evidence ?? ''}`
+        : `${name(fault)} had no observed effect: ${fault.effect?.evidence ?? ''}`,
       ops: events(fault),
     }));
 }

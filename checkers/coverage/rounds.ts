@@ -1,5 +1,5 @@
 import type { Anomaly, History } from '../../src/index.js';
-import { isRunnerNote, leaderNote, roundEndNote, roundStartNote } from '../../src/internal.js';
+import { isRunnerNote, leaderNote, raceIn, roundEndNote, roundStartNote } from '../../src/internal.js';
 
 /** A round of faults, together with the recovery that follows it. */
 export interface RoundLeaders {
@@ -22,7 +22,10 @@ export function roundsOf({ ops }: History): readonly RoundLeaders[] {
       ...during.flatMap((each) => leaderNote(each)?.node ?? []),
       ...elections.map(({ to }) => to),
     ];
-    return { leaders: new Set(names.flatMap((name) => name ?? [])), waited: elections.length > 0 };
+    const leaders = names.flatMap((name) => name ?? []);
+    // A race that could not be steered does not count, whichever node led afterward.
+    const counts = during.every(({ value }) => raceIn(value)?.failure === undefined);
+    return { leaders: new Set(counts ? leaders : leaders.slice(0, 1)), waited: elections.length > 0 };
   });
 }
 

@@ -6,9 +6,8 @@ import {
   type CheckContext,
   type Operation,
   type OpTable,
-  type RecordedFault,
 } from '../../src/index.js';
-import { plural, shorten, showCount, showTime } from '../../src/internal.js';
+import { plural, shorten, showCount, showTime, type FaultScene } from '../../src/internal.js';
 import { cutOff, type Loss } from '../lost/losses.js';
 import { brief } from '../shared/brief.js';
 import { listOf } from '../shared/words.js';
@@ -133,14 +132,14 @@ export class Narrator {
   }
 }
 
-function faultBeat(fault: RecordedFault, beats: readonly Beat[]): Beat {
+function faultBeat(fault: FaultScene, beats: readonly Beat[]): Beat {
   const { nemesis, kind, targets, down = targets, harm, from, ending, effect, grudge = {} } = fault;
   const nodes = [...targets, ...beats.flatMap(({ node }) => node ?? []), ...Object.keys(grudge)];
   const cut = nodes.map((node) => cutOff(node, fault, node)).find((words) => words !== undefined);
   const state = harm.stateLabel ?? harm.state;
   // Of a nemesis that a file does not describe, only its own evidence says what it did.
   const seen = state === 'disturbed' && effect?.observed === true ? shorten(effect.evidence, 80) : undefined;
-  const what = cut ?? seen ?? (down.length === 0 ? undefined : `${listOf(down)} ${state}`);
+  const what = fault.scene?.text ?? cut ?? seen ?? (down.length === 0 ? undefined : `${listOf(down)} ${state}`);
   const until = ending === Infinity ? '' : `, until ${showTime(ending, 1)}`;
   return { time: from, text: `Fault (${nemesis} ${kind})${what === undefined ? '' : `: ${what}`}${until}.` };
 }

@@ -1,5 +1,5 @@
 import { answeredBy, NS_PER_S, type History, type Key, type Operation, type RecordedFault } from '../../src/index.js';
-import { groupBy, leaderNote, plural, showCount, showTime } from '../../src/internal.js';
+import { groupBy, isRace, leaderNote, plural, scenesOf, showCount, showTime } from '../../src/internal.js';
 import { brief, type Brief } from '../shared/brief.js';
 
 import { eventsOf, listOf, showValue } from '../shared/words.js';
@@ -43,9 +43,10 @@ export function lossesOf(
   history: History,
 ): readonly Loss[] {
   const groups = new Map<number, { fault: RecordedFault | undefined; elements: [LostElement, ...LostElement[]] }>();
+  const scenes = faults.flatMap(scenesOf);
   for (const element of elements) {
     const time = timeOf(element);
-    const fault = blamed(faults, time, nodeOf(element));
+    const fault = blamed(scenes, time, nodeOf(element));
     const id = 2 * (fault?.startIndex ?? -1);
     const previous = groups.get(id)?.elements.at(-1);
     // Elements that were acknowledged well after both the fault and its loss had ended are reported separately.
@@ -179,7 +180,7 @@ function blamed(faults: readonly RecordedFault[], time: number, node: string | u
 
 function sufferedBy(node: string | undefined, fault: RecordedFault, time: number): string {
   const cut = node === undefined ? undefined : cutOff(node, fault);
-  const whom = cut === undefined && fault.targets.length > 0 ? ` of ${listOf(fault.targets)}` : '';
+  const whom = cut === undefined && fault.targets.length > 0 && !isRace(fault) ? ` of ${listOf(fault.targets)}` : '';
   const name = `${fault.nemesis} ${fault.kind}${whom}`;
   if (fault.from > time) return `before a fault (${name}, from ${seconds(fault.from)})`;
   if (fault.ending < time)

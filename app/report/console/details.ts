@@ -38,8 +38,12 @@ export function detailsText(results: StoredResults, { columns, color }: Layout):
     .join('\n\n');
 }
 
-function roundLines({ rounds }: StoredResults, { width }: Page): readonly string[] {
-  if (rounds === undefined) return [];
+/** A run without rounds, such as a shrunk one, may still have steered elections. */
+function roundLines({ rounds, faults }: StoredResults, { width }: Page): readonly string[] {
+  if (rounds === undefined)
+    return faults.flatMap(({ kind, story }) =>
+      story === undefined ? [] : wrap(printable(`${kind}: ${story}`), width),
+    );
   const lines = rounds.list.flatMap(({ sequence, text }, i) =>
     hang(`${String(i + 1).padStart(4)}  `, printable(`${sequence}: ${text}`), width),
   );

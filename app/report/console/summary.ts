@@ -13,7 +13,7 @@ import { painter } from '../../shared/style.js';
 import { hang, inert, printable, printableLines } from '../../shared/text.js';
 import type { StoredResults } from '../../store/schema.js';
 import { answerOf, decisiveFindings, nodeTitle } from '../answer.js';
-import { roundsLine } from '../rounds.js';
+import { racesText, roundsLine } from '../rounds.js';
 import { troublesOf } from '../verdict.js';
 import { detailsText } from './details.js';
 
@@ -62,6 +62,7 @@ function notesText(results: StoredResults, figures: string, { columns, color }: 
     ...(more > 0 ? [row('warning', `${more} more: see the report, or add --verbose`)] : []),
     ...(endedEarly === undefined ? [] : [row('note', `Ended early by --fail-fast, at event #${endedEarly.event}.`)]),
     ...(rounds === undefined ? [] : [row('rounds', roundsLine(rounds))]),
+    ...(rounds?.races === undefined ? [] : [row('races', racesText(rounds.races))]),
     ...(figures === '' ? [] : [row('figures', figures)]),
     ...(found === undefined ? [] : [row('found', found)]),
     ...exampleLines(results, textWidth(columns)),

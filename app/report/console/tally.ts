@@ -8,6 +8,7 @@ import {
 } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
+import { isRace } from '../../../src/history/race-scenes.js';
 import { faultWords, termWords } from '../notes.js';
 import { faultNote, nemesisIn } from '../../../src/history/faults.js';
 
@@ -100,7 +101,7 @@ export class Tally {
       return;
     }
     this.faults.delete(nemesis);
-    const effect = note.effect?.observed === false ? ', without effect' : '';
+    const effect = note.effect?.observed !== false ? '' : isRace({ nemesis }) ? ', not steered' : ', without effect';
     const healing = note.healed?.observed === false ? ', healing not confirmed' : '';
     this.#remember(op, `ends: ${words}${effect}${healing}`);
   }

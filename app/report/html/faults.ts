@@ -45,12 +45,13 @@ function nameOf({ nemesis, kind }: StoredFault): Markup {
 }
 
 function row(fault: StoredFault): readonly Part[] {
-  const { targets, fromMs, toMs, by, appliedMs, effect, uncounted, healed } = fault;
+  const { targets, fromMs, toMs, by, appliedMs, effect, uncounted, healed, story } = fault;
   const time = (ms: number | null): string => (ms === null ? 'never ended' : showTime(ms * 1e6, 2));
   const took = appliedMs && `in ${showMs(appliedMs[1] - appliedMs[0])}`;
   const means = [by, took].filter((part) => part !== undefined).join(', ');
   const evidence = Object.entries({
     Applied: means,
+    'What happened': story,
     Effect: effect?.evidence,
     'Not counted': uncounted,
     Healing: healed?.evidence,

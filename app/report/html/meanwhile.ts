@@ -1,4 +1,5 @@
 import { answeredBy, type Operation } from '../../../src/history/op.js';
+import { isRace } from '../../../src/history/race-scenes.js';
 import { lastMessages } from '../../../src/log-tail.js';
 import { NS_PER_MS, NS_PER_S } from '../../../src/time/clock.js';
 import { formatDuration, showTime } from '../../shared/text.js';
@@ -102,8 +103,11 @@ export function meanwhile(
   const inForce = faults.filter((fault) => fault.from <= to && over(fault) >= from);
   const severity = (fault: FaultSpan): number => severityOf(fault, node, nodes);
   const hurts = (fault: FaultSpan): boolean => severity(fault) < NODE_STATES.indexOf('disturbed');
+  // A node does not recover from one scene of a steered election when the next begins.
+  const goesOn = ({ note }: FaultSpan): boolean => inForce.some((fault) => fault.note.startIndex === note.startIndex);
   const lately = faults
     .filter((fault) => node !== undefined && over(fault) < from && over(fault) > from - RECENT_FAULT_NS && hurts(fault))
+    .filter((fault) => !goesOn(fault))
     .sort((a, b) => over(b) - over(a))[0];
   const next = isLost && !inForce.some(hurts) ? faults.find((fault) => fault.from > to && hurts(fault)) : undefined;
   return {
@@ -125,6 +129,7 @@ export function meanwhile(
 
 function describeFault(fault: FaultSpan, nodes: readonly string[]): string {
   const { kind, grudge, targets } = fault.note;
+  if (isRace(fault)) return fault.label;
   const name = `${fault.nemesis} ${kind}`;
   const cuts = grudge === undefined ? undefined : grudgeWords(grudge, nodes);
   if (cuts !== undefined) return `${name}: ${cuts}`;

@@ -60,7 +60,7 @@ export function renderHtml(input: ReportInput): string {
   const [simplest] = decisiveFindings(results);
   const lead = simplest && findings.get(simplest);
   const proof = results.kind === 'safety' && lead !== undefined ? proofFigure(lead, circumstances) : undefined;
-  const symptom = symptomOf(lead, ops);
+  const symptom = symptomOf(lead, ops, results.kind === 'safety');
   const levels = levelsSection(results);
   const body = html`<header><a class="skip" href="#timeline">Skip to the timeline</a>
     ${originLine(plan, run)}${deploymentLine(plan)}
@@ -68,12 +68,12 @@ export function renderHtml(input: ReportInput): string {
     ${results.verdict === 'valid' && figuresLine(results)}
     ${proof ?? progressFigure(operations.list, spans, results.kind === 'liveness' ? simplest : undefined)}
     ${otherKinds(decisiveFindings(results), (example) => `example-${findings.get(example)?.number}`)}
-    ${results.rounds && roundsPointer(results.rounds, symptom)}
+    ${roundsPointer(results.rounds, symptom, circumstances)}
     ${aboutRun(input)}${contents(lead !== undefined, levels !== undefined, results)}</header><main>
     ${troubles.length > 0 && section('troubles', 'Warnings', html`<ul>${troubles}</ul>`)}
     ${findingsSection(results, findings, lead, circumstances)}
     ${levels}
-    ${results.rounds && roundsSection(results.rounds, symptom)}
+    ${results.rounds && roundsSection(results.rounds, symptom, circumstances)}
     ${checkersSection(results, findings)}${figuresSection(results)}
     ${timelineSection(data, undated)}
     ${latenciesSection(operations, results)}

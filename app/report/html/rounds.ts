@@ -5,49 +5,84 @@ import type { PlayedRounds } from '../../store/rounds.js';
 import { unreachedText } from '../rounds.js';
 import { html, type Markup } from './escape.js';
 import type { ReportFinding } from './finding.js';
-import { link, mark, section, tableOf } from './parts.js';
+import { folded, link, mark, section, tableOf } from './parts.js';
+import type { Circumstances } from './meanwhile.js';
+import { raceFigure, racesIn, type Flag } from './race.js';
+
+/** This many rounds get a picture. The round of the headline's finding always does. */
+const MAX_FIGURES = 30;
 
 /** The event that shows when a run went wrong. */
 interface Symptom {
-  readonly what: 'lost write' | 'wrong answer' | 'last success';
+  readonly what: 'lost write' | 'wrong answer' | 'violation' | 'last success';
   readonly time: number;
 }
 
 /** The lost write or wrong answer of the headline's finding or, if the system never recovered, its last success. */
-export function symptomOf(lead: ReportFinding | undefined, ops: readonly Op[]): Symptom | undefined {
+export function symptomOf(lead: ReportFinding | undefined, ops: readonly Op[], isSafety: boolean): Symptom | undefined {
   if (lead === undefined) return undefined;
   if (lead.lost?.completion !== undefined) return { what: 'lost write', time: lead.lost.completion.time };
   if (lead.culprit?.completion !== undefined) return { what: 'wrong answer', time: lead.culprit.completion.time };
+  const proven = isSafety ? ops.findLast(({ index }) => lead.anomaly.ops.includes(index)) : undefined;
+  if (proven !== undefined) return { what: 'violation', time: proven.time };
   const last = ops.findLast((op) => isClientOp(op) && op.type === 'ok');
   const heal = ops.find(({ f, value }) => f === 'phase' && value === 'heal');
   return last !== undefined && last.index < (heal?.index ?? 0) ? { what: 'last success', time: last.time } : undefined;
 }
 
 /** A line for each round. */
-export function roundsSection(rounds: PlayedRounds, symptom: Symptom | undefined): Markup {
-  const flag = symptom && mark('invalid', `✗ ${symptom.what} at ${showTime(symptom.time, 1)}`);
+export function roundsSection(
+  rounds: PlayedRounds,
+  symptom: Symptom | undefined,
+  { spans, nodes }: Circumstances,
+): Markup {
+  const flag = symptom && flagOf(symptom).mark;
+  const races = racesIn(spans.faults).slice(0, MAX_FIGURES);
+  const figures = new Map(races.map((scenes) => [positionOf(rounds, { time: scenes[0]?.to ?? 0 }), scenes]));
+  const figure = (i: number): Markup | undefined => {
+    const scenes = figures.get(i);
+    return scenes && folded('Scene by scene', raceFigure(scenes, nodes, []));
+  };
   const flagged = symptom && positionOf(rounds, symptom);
   const rows = rounds.list.map(({ fromMs, sequence, text }, i) => [
     html`<span class="n" id="round-${i + 1}">${i + 1}.\u00a0${sequence}</span>`,
     html`<span class="n">${showTime(fromMs * NS_PER_MS, 1)}</span>`,
-    html`${text} ${i === flagged && flag}`,
+    html`${text} ${i === flagged && flag}${figure(i)}`,
   ]);
   const table = tableOf('Rounds', ['round', 'start', 'what happened'], rows);
   return section('rounds', 'Rounds', html`<p>${rounds.summary} ${unreachedText(rounds)}</p>`, table);
 }
 
-/** Points from the top of the report to the round that preceded the symptom, or else to all rounds. */
-export function roundsPointer(rounds: PlayedRounds, symptom: Symptom | undefined): Markup {
-  if (symptom === undefined) return html`<p class="meta">${link('#rounds', 'Rounds')}: ${rounds.summary}</p>`;
+/**
+ * Points from the top of the report to the round that preceded the symptom, or else to all rounds. A steered election
+ * is shown in full, also in a run without rounds, such as a shrunk one.
+ */
+export function roundsPointer(
+  rounds: PlayedRounds | undefined,
+  symptom: Symptom | undefined,
+  { spans, nodes }: Circumstances,
+): Markup | undefined {
+  if (symptom === undefined) return rounds && html`<p class="meta">${link('#rounds', 'Rounds')}: ${rounds.summary}</p>`;
+  const came = `The ${symptom.what} ${symptom.what === 'lost write' ? 'was acknowledged' : 'came'}`;
+  const scenes = racesIn(spans.faults).findLast(([first]) => (first?.from ?? 0) <= symptom.time) ?? [];
+  const [first] = scenes;
+  const figure = first && raceFigure(scenes, nodes, [flagOf(symptom)]);
+  if (rounds === undefined)
+    return first && html`<p class="meta">${came} in or after the steered election ${first.note.kind}:</p>${figure}`;
   const position = positionOf(rounds, symptom);
   const round = rounds.list[position];
-  const came = `The ${symptom.what} ${symptom.what === 'lost write' ? 'was acknowledged' : 'came'}`;
   if (round === undefined) return html`<p class="meta">${came} before the first round of faults.</p>`;
   const name = link(`#round-${position + 1}`, `round ${position + 1} (${round.sequence})`);
-  return html`<p class="meta">${came} in or after ${name}: ${round.text}</p>`;
+  return first !== undefined && positionOf(rounds, { time: first.to }) === position
+    ? html`<p class="meta">${came} in or after ${name}:</p>${figure}`
+    : html`<p class="meta">${came} in or after ${name}: ${round.text}</p>`;
+}
+
+function flagOf({ what, time }: Symptom): Flag {
+  return { time, mark: mark('invalid', `✗ ${what} at ${showTime(time, 1)}`) };
 }
 
 /** The last round that had begun by then, or -1. */
-function positionOf({ list }: PlayedRounds, { time }: Symptom): number {
+function positionOf({ list }: PlayedRounds, { time }: Pick<Symptom, 'time'>): number {
   return list.findLastIndex(({ fromMs }) => fromMs * NS_PER_MS <= time);
 }

@@ -22,15 +22,17 @@ type LinesByTime = ReadonlyMap<number, readonly string[]>;
 /** The lines that announce the start and end of faults, by time, at most `room` pixels wide. */
 export function faultLines({ faults, nodes, window }: Story, room: number): LinesByTime {
   const events = faults.flatMap(({ nemesis, note, label, from, to, ended }) => {
-    const links = linksText(note.grudge, nodes);
+    const links = note.scene === undefined ? linksText(note.grudge, nodes) : '';
     const name = links === '' ? label : `${faultWords(nemesis, { kind: note.kind })}: ${links}`;
-    const end = { atNs: to, text: `fault ends: ${label}` };
-    if (ended && to === window.fromNs) return [end];
+    // The next scene of a steered election says that this one has ended.
+    const goesOn = note.scene !== note.race?.scenes.at(-1);
+    const end = goesOn ? [] : [{ atNs: to, text: `fault ends: ${note.scene ? `${nemesis} ${note.kind}` : label}` }];
+    if (ended && to === window.fromNs) return end;
     const start = {
       atNs: Math.max(from, window.fromNs),
       text: `fault${from < window.fromNs ? ' in force' : ''}: ${name}`,
     };
-    return ended && to <= window.toNs ? [start, end] : [start];
+    return ended && to <= window.toNs ? [start, ...end] : [start];
   });
   const linesOf = ({ text }: { readonly text: string }): readonly string[] =>
     twoLines(printable(text), room, CAPTION.font).filter((line) => line !== '');

@@ -1,5 +1,6 @@
 import type { RecordedFault } from '../../../src/history/faults.js';
 import { namesNodes, splitKind } from '../../../src/history/node-groups.js';
+import { isRace } from '../../../src/history/race-scenes.js';
 import { andList } from '../../shared/text.js';
 
 /** What the built-in faults do. The first match of `nemesis/kind` counts, and `@` stands for the targets. */
@@ -48,6 +49,7 @@ const EVENTS: Readonly<Record<string, string>> = {
 export function faultPhrase(fault: RecordedFault, leader: string | undefined, nodes: number, length: string): string {
   const { nemesis, kind, targets, harm } = fault;
   const name = `${nemesis}/${kind}`;
+  if (isRace(fault)) return `Elections steered (${kind})${length}`;
   if (targets.length === 0) return `The fault ${name} hit no particular node`;
   if (nemesis === 'partition' && namesNodes(kind)) return namedCut(kind) + length;
   if (nemesis === 'transfer') return `Leader ${targets[0]} asked to hand over to ${targets[1] ?? 'another node'}`;

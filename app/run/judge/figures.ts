@@ -3,6 +3,7 @@ import { faultsOf } from '../../../src/history/faults.js';
 import type { History } from '../../../src/history/history.js';
 import { isRunnerNote, phaseStart, type Phase } from '../../../src/history/notes.js';
 import type { Operation } from '../../../src/history/op.js';
+import { isRace, raceStory } from '../../../src/history/race-scenes.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { Judgement } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
@@ -65,7 +66,8 @@ function latenciesOf(operations: readonly Operation[]): Float64Array {
 
 /** The faults of a history as `results.json` lists them. */
 export function faultsIn(history: History, { uncounted }: Coverage): readonly StoredFault[] {
-  return faultsOf(history).faults.map(({ nemesis, kind, targets, from, to, effect, healed, details, startIndex }) => {
+  return faultsOf(history).faults.map((fault) => {
+    const { nemesis, kind, targets, from, to, effect, healed, details, startIndex } = fault;
     const { by, interval } = details;
     const [first, last]: readonly unknown[] = Array.isArray(interval) ? (interval as unknown[]) : [];
     const hasInterval = typeof first === 'number' && typeof last === 'number';
@@ -78,6 +80,7 @@ export function faultsIn(history: History, { uncounted }: Coverage): readonly St
       ...(typeof by === 'string' ? { by } : {}),
       ...(hasInterval ? { appliedMs: [first / NS_PER_MS, last / NS_PER_MS] as const } : {}),
       ...defined({ effect, healed, uncounted: uncounted[startIndex] }),
+      ...(isRace(fault) ? { story: raceStory(fault.race) } : {}),
     };
   });
 }

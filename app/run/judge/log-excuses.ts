@@ -1,6 +1,7 @@
 /** Decides whether faultline itself gave a node reason to log an alarming line. */
 import { faultsOf, nemesisOf, type FaultNote, type RecordedFault } from '../../../src/history/faults.js';
 import type { History } from '../../../src/history/history.js';
+import { scenesOf } from '../../../src/history/race-scenes.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import type { StoredPlan } from '../../store/schema.js';
 
@@ -37,7 +38,10 @@ export function excusing(plan: StoredPlan, history: History) {
     plan.nemesisTraits?.[nemesis]?.needs.some((need) => STRAINS.includes(need)) === true;
   const begin = ({ startIndex }: RecordedFault): number => history.ops[startIndex]?.time ?? 0;
   const strains = faults.filter(({ nemesis }) => isStrain(nemesis));
-  const kills = faults.filter(({ harm, healed }) => harm.state === 'killed' && healed?.observed === true);
+  // The targets of a scene are the nodes that were down.
+  const kills = faults
+    .flatMap(scenesOf)
+    .filter(({ harm, scene, healed }) => (harm.state === 'killed' || scene !== undefined) && healed?.observed === true);
   // A fault that threw does not say which nodes it had reached.
   const attempts = history.operations.filter((one) => one.completion?.error !== undefined && isStrain(nemesisOf(one)));
 

@@ -10,9 +10,10 @@ import {
   type Phase,
 } from '../../../src/history/notes.js';
 import { answeredBy, type Op, type Operation } from '../../../src/history/op.js';
+import { isRace, raceStory } from '../../../src/history/race-scenes.js';
 import type { RoundEnd, RoundStart } from '../../../src/history/rounds.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { failoversText, showSpan } from '../../report/rounds.js';
+import { failoversText, racesText, showSpan } from '../../report/rounds.js';
 import { defined } from '../../shared/defined.js';
 import { andList, plural } from '../../shared/text.js';
 import type { PlayedRounds } from '../../store/rounds.js';
@@ -84,10 +85,12 @@ export function playedRounds(plan: StoredPlan, history: History, coverage: Cover
   const { unitMs, unitFrom } = last.value as RoundEnd;
   const { failovers, unreached } = coverage;
   const measured = unitFrom === 'leader';
+  const races = racesOf(faults.filter(isRace));
   const summary = [
     `${UNIT_WORDS[unitFrom]} ${showSpan(unitMs)}.`,
     ...(measured ? [`The run had time for ${plural(Math.floor(loadMs / unitMs), 'election')}.`] : []),
     ...(failovers === undefined ? [] : [`${failoversText(failovers, list.length).replace(/^n/, 'N')}.`]),
+    ...(races === undefined ? [] : [`${racesText(races)}.`]),
     ...(aimed === replaced
       ? []
       : [`${plural(aimed - replaced, 'round')} waited in vain for another node to take over.`]),
@@ -97,12 +100,20 @@ export function playedRounds(plan: StoredPlan, history: History, coverage: Cover
     loadMs,
     aimed,
     replaced,
-    ...defined({ failovers }),
+    ...defined({ failovers, races }),
     measured,
     unreached,
     summary: plan.timing?.failover === false ? NO_FAILOVER : summary,
     list,
   };
+}
+
+function racesOf(faults: readonly RecordedFault[]): PlayedRounds['races'] {
+  if (faults.length === 0) return undefined;
+  const sum = (what: 'tried' | 'won'): number =>
+    faults.reduce((all, { race }) => all + (race?.elections[what] ?? 0), 0);
+  const steered = faults.filter(({ effect }) => effect?.observed === true).length;
+  return { rounds: faults.length, steered, elections: sum('tried'), won: sum('won') };
 }
 
 /** A round with its faults, and the events until the next one began. */
@@ -131,6 +142,7 @@ function roundText(round: Played, { nodes }: StoredPlan, writes: readonly Operat
   const leaders = leadersIn(round);
   const leaderAt = (ns: number) => leaders.findLast(({ time }) => time <= ns)?.node ?? round.leader ?? undefined;
   const sentences = faults.map((fault, i) => {
+    if (isRace(fault)) return raceStory(fault.race);
     const { nemesis, kind, from, undoing, effect, startIndex } = fault;
     const election = elections.find((each) => each.fault === startIndex);
     const length = Number.isFinite(undoing) ? ` for ${showSpan((undoing - from) / NS_PER_MS)}` : ' until the end';
