@@ -4,6 +4,7 @@ import { EXIT } from '../../src/errors.js';
 import { targetResolver, type TargetOptions } from '../deployed/resolve.js';
 import { examineDeployment } from '../doctor/examine-deployment.js';
 import { ok, type DoctorFinding } from '../doctor/finding.js';
+import { racesFinding } from '../doctor/races.js';
 import { runCommand } from '../run/plan/from-options.js';
 import { chooseNemeses, obstacles } from '../run/plan/nemeses.js';
 import { limitedSystem, planRun, targetOf, workloadPeriod } from '../run/plan/plan.js';
@@ -60,7 +61,10 @@ export async function checkDeployment(
   }
   const passed = `the client passed ${plural(findings.length, 'check')} for ${[...plans.keys()].join(', ')}.`;
   const next = runCommand({ ...asked, plugin: pluginsInUse() });
-  print([...hang('Ready:  ', passed, width), ...hangCommand('Next:   ', next, width)]);
+  const races = cycle[0] && !asked.at ? racesFinding(cycle[0], limitedSystem(options), host, findings) : undefined;
+  if (json && races !== undefined) context.out(`${JSON.stringify(races)}\n`);
+  const steering = hang('Races:  ', races?.detail ?? '', width);
+  print([...steering, ...hang('Ready:  ', passed, width), ...hangCommand('Next:   ', next, width)]);
   return EXIT.valid;
 }
 

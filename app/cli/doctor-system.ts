@@ -7,6 +7,7 @@ import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import { targetResolver } from '../deployed/resolve.js';
 import { examinationOf, examineTask } from '../doctor/examine-system.js';
 import type { DoctorFinding } from '../doctor/finding.js';
+import { racesFinding } from '../doctor/races.js';
 import { tryNamespaces, type FirstTry } from '../doctor/try-namespaces.js';
 import { clusters } from '../registry/built-ins.js';
 import { runTask } from '../run/controller/outside.js';
@@ -19,6 +20,7 @@ import { hang, printableLines, hangCommand, plural, shellWord, wrap } from '../s
 import { textWidth } from '../shared/answer.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
 import { lookForLeftovers } from './leftovers.js';
+import { examiner } from './test.js';
 import { pluginFlags } from '../shared/plugin-files.js';
 
 /** The options of `faultline doctor --system`. */
@@ -60,8 +62,12 @@ export async function examineAdapter(asked: AdapterOptions, context: CliContext)
   for (const plan of plans) tries.push(await examinePlan(plan, asked, context));
   const findings = tries.flatMap((one) => one.findings);
   const advice = plans[0] && tries[0] && (await linksAdvice(plans[0], tries[0], context));
-  if (!json) context.out(`${conclusion(findings, advice, asked, textWidth(context.columns)).join('\n')}\n`);
-  else if (advice !== undefined) context.out(`${JSON.stringify(advice)}\n`);
+  const races =
+    plans[0] === undefined || findings.some(isFailure)
+      ? undefined
+      : racesFinding(plans[0], system, await examiner(context)({ ...options, dryRun: true }), findings);
+  if (!json) context.out(`${conclusion(findings, { advice, races }, asked, textWidth(context.columns)).join('\n')}\n`);
+  else for (const one of [races, advice]) if (one !== undefined) context.out(`${JSON.stringify(one)}\n`);
   await mentionLeftovers();
   return findings.some(isFailure) ? EXIT.invalid : EXIT.valid;
 }
@@ -124,7 +130,7 @@ export function isFailure({ status }: DoctorFinding): boolean {
 
 function conclusion(
   findings: readonly DoctorFinding[],
-  advice: DoctorFinding | undefined,
+  { advice, races }: Readonly<Record<'advice' | 'races', DoctorFinding | undefined>>,
   asked: AdapterOptions,
   width: number,
 ): readonly string[] {
@@ -138,6 +144,7 @@ function conclusion(
   return [
     ...hang('Ready: ', `the adapter of ${asked.system} passed ${passed}.${more}`, width),
     ...new Set(asked.verbose === true ? [] : skipped.map((finding) => findingText(finding, width))),
+    ...hang('Races: ', races?.detail ?? '', width),
     ...links,
     ...hangCommand('Next:  ', testCommand(asked), width),
   ];

@@ -3,8 +3,9 @@ import type { HostReport } from '../../src/control/host-report.js';
 import type { Nemesis } from '../../src/plugin/nemesis.js';
 import type { System } from '../../src/plugin/system.js';
 import { clusters, nemeses, systems } from '../registry/built-ins.js';
-import { obstacles } from '../run/plan/nemeses.js';
+import { obstacles, ordinaryNemeses } from '../run/plan/nemeses.js';
 import { hasLayer } from '../run/plan/power.js';
+import { raceObstacle } from '../run/plan/races.js';
 import { CAPABILITY_TEXTS } from '../shared/capability-texts.js';
 import { definitions } from '../shared/columns.js';
 import { hang, wrapMessage } from '../shared/text.js';
@@ -33,7 +34,7 @@ export function doctorText(reports: readonly HostReport[], system: System, width
       wrapMessage(`${report.provider}: ${statusOf(report, system)}`, width),
       ...(verbose
         ? definitions(allChecks(report, system), width)
-        : [...linksLines(report, width), ...powerLines(report, width), ...missingLines(report, width)]),
+        : [...linksLines(report, width), ...powerLines(report, width), ...racesLines(report, system, width), ...missingLines(report, width)]),
     ].join('\n'),
   );
   const more = verbose ? [] : ['Add --verbose to see every check.'];
@@ -42,7 +43,7 @@ export function doctorText(reports: readonly HostReport[], system: System, width
 
 function statusOf(report: HostReport, system: System): string {
   if (!isReady(report)) return 'not ready';
-  const all = Object.values(nemeses);
+  const all = ordinaryNemeses();
   const available = all.filter((nemesis) => obstacles(nemesis, report, system).length === 0);
   return `${available.length} of ${all.length} kinds of fault available for ${system.name}`;
 }
@@ -59,6 +60,22 @@ function powerLines(report: HostReport, width: number): readonly string[] {
   if (support === undefined || !isReady(report) || !hasLayer(clusters[report.provider])) return [];
   const text = support.ok ? 'available for any program (--nemesis power)' : 'only for systems with their own powerLoss';
   return hang('  power failures: ', text, width);
+}
+
+/** If the links cannot be cut at all, `missingLines` says why. */
+function racesLines(report: HostReport, system: System, width: number): readonly string[] {
+  if (!isReady(report) || report.capabilities.get('links')?.ok !== true) return [];
+  const obstacle = steeringObstacle(report, system);
+  const text =
+    obstacle === undefined
+      ? 'available for systems whose status has a role and a term (--schedule races)'
+      : `not available: ${obstacle.why}. ${obstacle.remedy ?? ''}`;
+  return hang('  steered elections: ', text, width);
+}
+
+/** What keeps this host from steering the elections of a cluster that is large enough. */
+function steeringObstacle(report: HostReport, system: System): { why: string; remedy?: string | undefined } | undefined {
+  return raceObstacle({ nodes: 5, nemeses: [] }, system, report);
 }
 
 /** Problems with the same remedy are listed together. Capabilities matter only once the cluster is ready. */
@@ -101,6 +118,8 @@ function faultRow(nemesis: Nemesis, report: HostReport, system: System): Row {
   const name = `fault ${nemesis.name}`;
   const lacking = obstacles(nemesis, report, system).map(({ capability }) => CAPABILITY_TEXTS[capability]);
   if (lacking.length > 0) return row('no', name, `cannot ${lacking.join(', ')}`);
+  const obstacle = nemesis.steers === true ? steeringObstacle(report, system) : undefined;
+  if (obstacle !== undefined) return row('no', name, obstacle.why, obstacle.remedy);
   const needs = neededFromSystem(nemesis, report);
   if (needs.length === 0) return row('yes', name, nemesis.description);
   const able = Object.values(systems)

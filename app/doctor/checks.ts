@@ -11,6 +11,7 @@ import { waitUntil } from '../../src/time/wait.js';
 import { isolationHint } from '../run/record/isolation.js';
 import { nodeOfThread } from '../run/record/recording.js';
 import { reviveNodes } from '../run/record/run-nodes.js';
+import { defined } from '../shared/defined.js';
 import { failure, notChecked, ok, type DoctorFinding } from './finding.js';
 import { termFailure } from './terms.js';
 import type { DoctorTrial } from './trial.js';
@@ -270,8 +271,12 @@ export async function checkLeader(run: Run, signal: AbortSignal): Promise<Doctor
   };
   const wait = { clock: run.clock, timeoutMs: ELECTION_MS, intervalMs: 100, signal };
   const leader = await waitUntil('a leader', find, wait).catch(() => signal.throwIfAborted());
-  if (typeof leader === 'string')
-    return (await termFailure(run, signal)) ?? ok('leader', `the system reports ${leader} as the leader`);
+  const node = run.cluster.nodes.find(({ name }) => name === leader);
+  if (node !== undefined) {
+    const status = await run.system.status?.(node, run, run.clock.within(ELECTION_MS, signal)).catch(() => undefined);
+    const found = ok('leader', `the system reports ${node.name} as the leader`);
+    return (await termFailure(run, signal)) ?? { ...found, ...defined({ term: status?.term }) };
+  }
   const remedy =
     'Fix status or primaries in the adapter, or remove them. Until then, faults aimed at the leader hit an ' +
     'arbitrary node.';

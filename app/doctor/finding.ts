@@ -9,6 +9,8 @@ export interface DoctorFinding {
   readonly detail: string;
   /** Advice for the adapter's author. */
   readonly remedy?: string;
+  /** For the check `leader`: the term in the leader's own status. */
+  readonly term?: string;
 }
 
 export function ok(check: string, detail: string): DoctorFinding {

@@ -24,7 +24,12 @@ export function roundsLine({ failovers, aimed, list, measured, unitMs, loadMs }:
   return failoversText(failovers, list.length) + (measured === true ? elections : '');
 }
 
-/** Names the nemeses that are left for other runs, if there are any. */
-export function unreachedText({ unreached = [] }: PlayedRounds): string | undefined {
-  return unreached.length === 0 ? undefined : `Faults not tested in this run: ${unreached.join(', ')}.`;
+/** Says what is left for other runs, if anything. Only the full text says how to get steered elections. */
+export function unreachedText({ unreached = [], racesNote }: PlayedRounds, isFull = false): string | undefined {
+  const note = isFull ? racesNote : racesNote?.replace(/\. .*/s, '.');
+  const sentences = [
+    ...(unreached.length === 0 ? [] : [`Faults not tested in this run: ${unreached.join(', ')}.`]),
+    ...(note === undefined ? [] : [`Races in elections were not tested: ${note}`]),
+  ];
+  return sentences.length === 0 ? undefined : sentences.join(' ');
 }

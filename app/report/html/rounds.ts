@@ -50,7 +50,7 @@ export function roundsSection(
     html`${text} ${i === flagged && flag}${figure(i)}`,
   ]);
   const table = tableOf('Rounds', ['round', 'start', 'what happened'], rows);
-  return section('rounds', 'Rounds', html`<p>${rounds.summary} ${unreachedText(rounds)}</p>`, table);
+  return section('rounds', 'Rounds', html`<p>${rounds.summary} ${unreachedText(rounds, true)}</p>`, table);
 }
 
 /**

@@ -16,7 +16,7 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import { failoversText, racesText, showSpan } from '../../report/rounds.js';
 import { defined } from '../../shared/defined.js';
 import { andList, plural } from '../../shared/text.js';
-import type { PlayedRounds } from '../../store/rounds.js';
+import { isRace as steers, type PlayedRounds } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { faultPhrase } from './fault-phrase.js';
 import type { Coverage } from './figures.js';
@@ -41,6 +41,8 @@ const SPLITS = /^partition\/(one-node|halves|leader|node|.*-minority|split:.*)$/
 export function optionalNemeses(plan: StoredPlan, history: History): readonly string[] {
   const { rounds, nemeses, namesNemeses, script } = plan;
   if (rounds === undefined || script?.faults !== undefined || namesNemeses === true) return [];
+  // A schedule of nothing but races has tested nothing unless one was steered.
+  if (plan.schedule !== undefined && rounds.every((round) => round.sequence === 'probe' || steers(round))) return [];
   const last = faultsOf(history).faults.findLast(({ effect }) => effect?.observed === true);
   if (last === undefined) return [];
   const starts = history.ops.filter((op) => isRunnerNote(op, 'round') && op.index < last.startIndex);
@@ -100,7 +102,7 @@ export function playedRounds(plan: StoredPlan, history: History, coverage: Cover
     loadMs,
     aimed,
     replaced,
-    ...defined({ failovers, races }),
+    ...defined({ failovers, races, racesNote: plan.racesNote }),
     measured,
     unreached,
     summary: plan.timing?.failover === false ? NO_FAILOVER : summary,

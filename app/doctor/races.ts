@@ -1,0 +1,23 @@
+import type { HostReport } from '../../src/control/host-report.js';
+import type { System } from '../../src/plugin/system.js';
+import { planRaces } from '../run/plan/races.js';
+import type { StoredPlan } from '../store/schema.js';
+import { notChecked, ok, type DoctorFinding } from './finding.js';
+
+/** Whether a default run would steer elections. Undefined for a system that has none. `findings` tell about terms. */
+export function racesFinding(
+  plan: Pick<StoredPlan, 'nodes' | 'promise' | 'deployed' | 'client'>,
+  system: System,
+  host: HostReport,
+  findings: readonly DoctorFinding[],
+): DoctorFinding | undefined {
+  if (plan.nodes === 1) return undefined;
+  const { nemeses, racesNote } = planRaces({ ...plan, nemeses: [] }, { system, host }, { isAll: true, asked: undefined });
+  if (racesNote !== undefined) return notChecked('races', `Elections will not be steered: ${racesNote}`);
+  if (nemeses.length === 0) return undefined;
+  const leaders = findings.filter(({ check, status }) => check === 'leader' && status === 'ok');
+  if (leaders.length === 0) return notChecked('races', 'Elections cannot be steered until a node reports that it leads.');
+  return leaders.some(({ term }) => term !== undefined)
+    ? ok('races', 'Elections can be steered.')
+    : ok('races', 'Elections can be steered, but some sequences need a term, which status does not return.');
+}
