@@ -105,16 +105,17 @@ export type NodeState = (typeof NODE_STATES)[number];
 
 /**
  * What a fault does to one of the cluster's nodes, if anything. A node that hears less than a majority (itself
- * included) is cut off.
+ * included) is cut off, unless a steered election lets it hear a node that does.
  */
 export function stateUnder({ harm, note }: FaultSpan, node: string, nodes: readonly string[]): NodeState | undefined {
   if (note.down?.includes(node) === true) return 'killed';
   if (note.grudge !== undefined) {
-    const unheard = note.grudge[node]?.filter((sender) => sender !== node).length ?? 0;
-    if ((nodes.length - unheard) * 2 <= nodes.length) return 'cut off';
-    return unheard > 0 || Object.values(note.grudge).some((senders) => senders.includes(node))
-      ? 'partly cut'
-      : undefined;
+    const { grudge, scene, down = [] } = note;
+    const heardBy = (to: string) => nodes.filter((from) => from === to || grudge[to]?.includes(from) !== true);
+    const hearsMajority = (to: string): boolean => heardBy(to).length * 2 > nodes.length;
+    if (!(scene === undefined ? [node] : heardBy(node)).some(hearsMajority)) return 'cut off';
+    const isLinked = (other: string): boolean => heardBy(node).includes(other) && heardBy(other).includes(node);
+    return nodes.every((other) => down.includes(other) || isLinked(other)) ? undefined : 'partly cut';
   }
   if (note.down !== undefined) return undefined;
   return note.targets.includes(node) ? harm.state : undefined;

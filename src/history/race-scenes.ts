@@ -40,6 +40,6 @@ export function raceStory(race: RaceRecord | undefined): string {
   if (race === undefined) return 'The steering was interrupted, so this round does not count.';
   const { scenes, failure } = race;
   const clauses = scenes.map(({ text }) => text);
-  const all = failure === undefined ? clauses : [`not steered, so it does not count: ${failure}`];
+  const all = failure === undefined ? clauses : [`not steered, so it does not count: ${failure}`, ...clauses];
   return all.map((clause) => `${clause.replace(/^(?!n\d)./, (letter) => letter.toUpperCase())}.`).join(' ');
 }

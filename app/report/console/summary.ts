@@ -26,6 +26,8 @@ export interface SummaryOptions extends Layout {
 /** Without --verbose, these limits keep a run within 30 lines. The report has everything. */
 const MAX_WARNINGS = 2;
 const MAX_LINES_EACH = 3;
+/** Among more faults than this, a steered election may have nothing to do with the finding. */
+const MAX_SHRUNK = 3;
 
 /** The end of a run's console output: warnings, then the answer. Ends in a newline. */
 export function summaryText(results: StoredResults, steps: readonly NextStep[], options: SummaryOptions): string {
@@ -65,8 +67,16 @@ function notesText(results: StoredResults, figures: string, { columns, color }: 
     ...(rounds?.races === undefined ? [] : [row('races', racesText(rounds.races))]),
     ...(figures === '' ? [] : [row('figures', figures)]),
     ...(found === undefined ? [] : [row('found', found)]),
+    ...raceLines(results, textWidth(columns)),
     ...exampleLines(results, textWidth(columns)),
   ].join('\n');
+}
+
+/** The story of a failure that was shrunk to one steered election. */
+function raceLines({ verdict, faults }: StoredResults, width: number): readonly string[] {
+  const [race, ...others] = faults.filter(({ story }) => story !== undefined);
+  if (verdict !== 'invalid' || race === undefined || others.length > 0 || faults.length > MAX_SHRUNK) return [];
+  return hang('  race     ', printable(`${race.kind}: ${race.story}`), width - 2);
 }
 
 /** The proof of the headline, if it has a description in words. Bare event numbers are left to the report. */

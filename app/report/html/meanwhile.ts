@@ -104,10 +104,8 @@ export function meanwhile(
   const severity = (fault: FaultSpan): number => severityOf(fault, node, nodes);
   const hurts = (fault: FaultSpan): boolean => severity(fault) < NODE_STATES.indexOf('disturbed');
   // A node does not recover from one scene of a steered election when the next begins.
-  const goesOn = ({ note }: FaultSpan): boolean => inForce.some((fault) => fault.note.startIndex === note.startIndex);
-  const lately = faults
+  const lately = (inForce.some(isRace) ? [] : faults)
     .filter((fault) => node !== undefined && over(fault) < from && over(fault) > from - RECENT_FAULT_NS && hurts(fault))
-    .filter((fault) => !goesOn(fault))
     .sort((a, b) => over(b) - over(a))[0];
   const next = isLost && !inForce.some(hurts) ? faults.find((fault) => fault.from > to && hurts(fault)) : undefined;
   return {

@@ -92,7 +92,8 @@ function piecesOf({ view, x, left, right }: Plot, { spans }: Track): readonly Pi
 /** For example "bridge: n1, n2 (stall)", "bridge: n1, n2" and "bridge". */
 function wordingsOf({ label: name, group }: Track, label: string): readonly string[] {
   const full = group === 'node' ? label.replace(/ \(.*/, '') : label.replace(`${name} `, '');
-  return [full, full.replace(/ \(.*/, ''), full.replace(/(:| \().*/, '')];
+  // A scene of a steered election says more than the name of its sequence.
+  return [full, full.replace(name === 'race' ? /^.*?: / : / \(.*/, ''), full.replace(/(:| \().*/, '')];
 }
 
 /** What a track shows between two times, for its tooltip. */
