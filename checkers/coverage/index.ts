@@ -148,9 +148,8 @@ function byExcuse(all: readonly Untested[], history: History, { optionalNemeses 
   const { failed } = faultsOf(history);
   const isExcused = ({ nemesis, finding }: Untested): boolean =>
     optionalNemeses.includes(nemesis) &&
-    finding.kind === 'no-effect' &&
     // A correct system may never let itself be steered.
-    (finding.ops.length < FAIR_TRIES || isRace({ nemesis })) &&
+    (finding.kind === 'unsteered' || (finding.kind === 'no-effect' && finding.ops.length < FAIR_TRIES)) &&
     !failed.some((each) => each.nemesis === nemesis);
   return {
     untested: all.filter((each) => !isExcused(each)),
@@ -183,9 +182,9 @@ function unproven(
     if (effective.length > 0) return [{ nemesis, finding: neverHit(effective, `nemesis ${nemesis}: `) }];
     const [unsteered] = started.flatMap(({ race }) => race?.failure ?? []);
     if (unsteered !== undefined) {
-      const message = `none of ${plural(started.length, 'race')} could be steered. In the first, ${unsteered}`;
+      const message = `no race could be steered (${started.length} tried). In the first, ${unsteered}`;
       const brief = 'No election could be steered, so races were not tested.';
-      return [{ nemesis, finding: { kind: 'no-effect', message, brief, ops } }];
+      return [{ nemesis, finding: { kind: 'unsteered', message, brief, ops } }];
     }
     const why =
       started.length === 0

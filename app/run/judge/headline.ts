@@ -188,6 +188,8 @@ function doctorCommand({ plugins = [], system, cluster, client, deployed, system
 function remedyFor(gap: string | undefined, plan: StoredPlan): string {
   const { timing, rounds, client, deployed, leastTimeMs } = plan;
   if (gap === 'fault-impossible') return 'Remove that cause, or leave this fault out of --nemesis.';
+  if (gap === 'unsteered')
+    return 'If the rounds were cut short, raise --time. Otherwise check the role and term that status returns.';
   const isAboutLength = gap === 'failover-untested' || gap === 'nothing-counts';
   if (!isAboutLength || timing?.failover !== true) return runLonger(plan);
   if (timing.declared?.by === 'electionTimeoutMs')

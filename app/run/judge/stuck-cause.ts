@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { commonestError } from '../../../src/history/commonest-error.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import type { History } from '../../../src/history/history.js';
+import { isRace } from '../../../src/history/race-scenes.js';
 import { servedInPart } from '../../../src/history/served-in-part.js';
 import { traceMessage } from '../../../src/log-tail.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
@@ -40,6 +41,7 @@ interface Standstill extends Evidence {
 /** A healthy cluster holds a few elections for each fault, and most have a winner. */
 const MANY_ELECTIONS = 50;
 const FEW_WON = 0.1;
+const SHORT_ELECTION_MS = 250;
 const MANY_LEADERS = 4;
 /** Maximum number of characters quoted from an error or a log. */
 const MAX_QUOTE = 100;
@@ -141,8 +143,11 @@ function sickLeader(standstill: Standstill): Diagnosis | undefined {
 }
 
 function failedElections(standstill: Standstill): Diagnosis | undefined {
-  const { elections = 0, electionsWon: won } = standstill.results.exercised ?? {};
-  if (won === undefined || elections < MANY_ELECTIONS || won > elections * FEW_WON) return undefined;
+  const { exercised: { elections = 0, electionsWon: won } = {}, faults, nodes, rounds } = standstill.results;
+  // While an election is steered, every node may stand in vain once per timeout.
+  const steeredMs = faults.filter(isRace).reduce((sum, { fromMs, toMs }) => sum + (toMs ?? fromMs) - fromMs, 0);
+  const free = elections - (nodes.length * steeredMs) / (rounds?.unitMs ?? SHORT_ELECTION_MS);
+  if (won === undefined || free < MANY_ELECTIONS || won > free * FEW_WON) return undefined;
   if (steadyLeader(standstill) !== undefined) return undefined;
   return {
     cause: `Elections keep failing: the nodes started ${showCount(elections)} and won ${showCount(won)}.`,
