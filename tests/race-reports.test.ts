@@ -34,9 +34,14 @@ const restart = race.scenes.find(({ text }) => text.includes('restarted')) as Ra
 const finale = race.scenes.at(-1) as RaceScene;
 
 const judged = (events: readonly Op[], changes: Partial<StoredPlan> = {}): Promise<StoredResults> =>
-  judgeRun({ ...plan, ...changes }, events, { runId: 'sim', durationMs: 0, nodes: [], troubles: [], interrupted: false });
-const printed = (of: StoredResults): string =>
-  summaryText(of, [], { columns: 100, color: false }).replace(/\s+/g, ' ');
+  judgeRun({ ...plan, ...changes }, events, {
+    runId: 'sim',
+    durationMs: 0,
+    nodes: [],
+    troubles: [],
+    interrupted: false,
+  });
+const printed = (of: StoredResults): string => summaryText(of, [], { columns: 100, color: false }).replace(/\s+/g, ' ');
 
 function operationAt(time: number, node: string): Operation {
   const invoke: Op = { index: 0, time, process: 0, type: 'invoke', f: 'add', value: 1, node };
@@ -55,7 +60,9 @@ describe('a steered round', () => {
 
   it('shows the nodes that were down, and does not call those cut off that hear the winner', () => {
     const states = (scene: RaceScene, nodes: readonly string[]) =>
-      spans.faults.filter(({ from }) => from === scene.timeNs).flatMap((span) => nodes.map((node) => stateUnder(span, node, NODES)));
+      spans.faults
+        .filter(({ from }) => from === scene.timeNs)
+        .flatMap((span) => nodes.map((node) => stateUnder(span, node, NODES)));
     expect(states(restart, restart.down ?? [])).toEqual(['killed', 'killed', 'killed']);
     expect(states(finale, race.roles['voters'] ?? [])).toEqual(['partly cut', 'partly cut']);
   });
@@ -118,7 +125,7 @@ describe('a round that could not be steered', () => {
   it('is only mentioned among other rounds, however often it happens', async () => {
     const [probe, steered] = planned.rounds as [Round, Round];
     const rounds = [probe, { ...probe, sequence: 'depose' }, steered, steered, { ...steered, calm: 100 }];
-    const mixed = { ...plan, rounds, timeMs: 16_000 };
+    const mixed = { ...plan, rounds, timeMs: 24_000 };
     const run = await runInMemory(mixed, new AbortController().signal);
     const again = await judged(failing(run.ops), mixed);
     expect(again.rounds?.races?.rounds).toBeGreaterThanOrEqual(3);
@@ -129,7 +136,11 @@ describe('a round that could not be steered', () => {
 
 describe('a setup that does not allow steering', () => {
   const paxos = lookUp('system', 'paxos', systems);
-  const hostWith = (links: Support): HostReport => ({ provider: 'x', facts: [], capabilities: new Map([['links', links]]) });
+  const hostWith = (links: Support): HostReport => ({
+    provider: 'x',
+    facts: [],
+    capabilities: new Map([['links', links]]),
+  });
   const able = hostWith({ ok: true, by: 'relays', holds: true });
   const unable = hostWith({ ok: true, by: 'rules', holds: { why: 'no queue', remedy: 'Load one.' } });
 

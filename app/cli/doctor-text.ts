@@ -34,7 +34,12 @@ export function doctorText(reports: readonly HostReport[], system: System, width
       wrapMessage(`${report.provider}: ${statusOf(report, system)}`, width),
       ...(verbose
         ? definitions(allChecks(report, system), width)
-        : [...linksLines(report, width), ...powerLines(report, width), ...racesLines(report, system, width), ...missingLines(report, width)]),
+        : [
+            ...linksLines(report, width),
+            ...powerLines(report, width),
+            ...racesLines(report, system, width),
+            ...missingLines(report, width),
+          ]),
     ].join('\n'),
   );
   const more = verbose ? [] : ['Add --verbose to see every check.'];
@@ -74,7 +79,10 @@ function racesLines(report: HostReport, system: System, width: number): readonly
 }
 
 /** What keeps this host from steering the elections of a cluster that is large enough. */
-function steeringObstacle(report: HostReport, system: System): { why: string; remedy?: string | undefined } | undefined {
+function steeringObstacle(
+  report: HostReport,
+  system: System,
+): { why: string; remedy?: string | undefined } | undefined {
   return raceObstacle({ nodes: 5, nemeses: [] }, system, report);
 }
 

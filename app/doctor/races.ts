@@ -12,11 +12,16 @@ export function racesFinding(
   findings: readonly DoctorFinding[],
 ): DoctorFinding | undefined {
   if (plan.nodes === 1) return undefined;
-  const { nemeses, racesNote } = planRaces({ ...plan, nemeses: [] }, { system, host }, { isAll: true, asked: undefined });
+  const { nemeses, racesNote } = planRaces(
+    { ...plan, nemeses: [] },
+    { system, host },
+    { isAll: true, asked: undefined },
+  );
   if (racesNote !== undefined) return notChecked('races', `Elections will not be steered: ${racesNote}`);
   if (nemeses.length === 0) return undefined;
   const leaders = findings.filter(({ check, status }) => check === 'leader' && status === 'ok');
-  if (leaders.length === 0) return notChecked('races', 'Elections cannot be steered until a node reports that it leads.');
+  if (leaders.length === 0)
+    return notChecked('races', 'Elections cannot be steered until a node reports that it leads.');
   return leaders.some(({ term }) => term !== undefined)
     ? ok('races', 'Elections can be steered.')
     : ok('races', 'Elections can be steered, but some sequences need a term, which status does not return.');
