@@ -182,7 +182,8 @@ function unproven(
     if (effective.length > 0) return [{ nemesis, finding: neverHit(effective, `nemesis ${nemesis}: `) }];
     const [unsteered] = started.flatMap(({ race }) => race?.failure ?? []);
     if (unsteered !== undefined) {
-      const message = `no race could be steered (${started.length} tried). In the first, ${unsteered}`;
+      const which = started.length === 1 ? 'the race' : `the first of ${started.length} races`;
+      const message = `${which} failed: ${unsteered}`;
       const brief = 'No election could be steered, so races were not tested.';
       return [{ nemesis, finding: { kind: 'unsteered', message, brief, ops } }];
     }
