@@ -51,16 +51,19 @@ export const seesaw: Race = async (stage, [leader, ...followers], random) => {
 export const staleAcks: Race = async (stage, [leader, ...followers]) => {
   const { rival, voters, partners } = camps(stage, followers);
   stage.cast({ leader, partners, rival, voters });
-  const text = `leader ${leader} reached only ${named(partners)}, whose replies were held back`;
-  await stage.scene(text, [...from(leader, partners), ...to(leader, [rival, ...voters])], 0.5);
+  // Only the leader's own clients reach it. Later writes in a longer tail would hide the loss of the first.
+  const text = `only ${named(partners)} got the messages of leader ${leader}, and the replies were held back`;
+  await stage.scene(text, from(leader, partners), 0.5);
+  stage.pauseClients();
   await elect(stage, rival, voters);
   await elect(stage, leader, voters);
   const friends = voters.slice(0, stage.votes - partners.length);
   const late = [...to(leader, partners), ...star(leader, friends)];
-  await stage.finale(`${leader} got the old replies, and reached only ${named(friends)}`, late, 0.4);
+  await stage.finale(`${leader} got the replies from its earlier term, and reached only ${named(friends)}`, late, 0.4);
   const rest = [...partners, ...without(voters, friends)];
   if ((await campaign(stage, rival, rest)) === undefined) return;
-  await stage.scene(`${rival} led ${named(rest)}`, among([rival, ...rest]), 0.5);
+  // This is brief, because nodes that fall far behind get a snapshot, which would repair them.
+  await stage.scene(`${rival} led ${named(rest)}`, among([rival, ...rest]), 0.2);
 };
 
 export const halfCaughtUp: Race = async (stage, [leader, laggard, ...others], random) => {
@@ -71,7 +74,7 @@ export const halfCaughtUp: Race = async (stage, [leader, laggard, ...others], ra
   const working = among([leader, ...others]);
   await stage.open(among(stage.nodes));
   await kill(stage, [laggard]);
-  stage.amend({ text: `${laggard} was killed, and stayed down while the others filled their logs`, open: working });
+  stage.amend({ text: `${laggard} was killed, and stayed down while leader ${leader} filled its log`, open: working });
   const left = commitOf(await stage.status(leader));
   await stage.until(leader, 15, (status) => (commitOf(status) ?? 0) > (left ?? 0) + 2.2 * writes);
   // This drops what was held for the laggard, which would bring it up to date without a snapshot.
@@ -81,6 +84,7 @@ export const halfCaughtUp: Race = async (stage, [leader, laggard, ...others], ra
   await stage.start([laggard]);
   // These writes are newer than the snapshot, and need the laggard for their majority.
   await favor(stage, leader, friends);
+  stage.pauseClients();
   const fed = [laggard, ...friends];
   stage.announce(`${leader} replicated to ${named(fed)} until ${laggard} had the snapshot`, star(leader, fed));
   const hasJumped = async (): Promise<boolean> =>
@@ -91,5 +95,5 @@ export const halfCaughtUp: Race = async (stage, [leader, laggard, ...others], ra
   stage.isSteered = true;
   // In Raft, the laggard refuses unless it has lost those writes.
   if ((await campaign(stage, rival, [laggard, ...rest], { most: 4 })) === undefined) return;
-  await stage.scene(`${rival} led ${named([laggard, ...rest])}`, among([rival, laggard, ...rest]), 0.5);
+  await stage.scene(`${rival} led ${named([laggard, ...rest])}`, among([rival, laggard, ...rest]), 0.3);
 };

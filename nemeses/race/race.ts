@@ -25,7 +25,7 @@ export interface RaceStart extends FaultStart {
 /** One steered round. It plays from the start until it is over or stopped. */
 export class RaceFault implements Fault {
   inForce = false;
-  played: Promise<void> = Promise.resolve();
+  course: Fault['course'];
   readonly #stop = new AbortController();
   readonly #stage: Stage;
   readonly #value: FaultValue;
@@ -42,9 +42,11 @@ export class RaceFault implements Fault {
 
   async begin(): Promise<FaultValue> {
     this.inForce = true;
-    this.played = this.#play().catch((error: unknown) => {
+    const written = new Promise<void>((resolve) => (this.#stage.pauseClients = resolve));
+    const played = this.#play().catch((error: unknown) => {
       this.#failure = this.#stop.signal.aborted ? 'the round was cut short' : messageOf(error);
     });
+    this.course = { written: Promise.race([written, played]), played };
     return this.#value;
   }
 
@@ -79,7 +81,7 @@ export class RaceFault implements Fault {
 
   async #halted(): Promise<Stage> {
     this.#stop.abort(new Error('the round has ended'));
-    await this.played;
+    await this.course?.played;
     return this.#stage;
   }
 

@@ -31,6 +31,8 @@ export class Stage {
   readonly scenes: RaceScene[] = [];
   /** Whether the sequence has reached its decisive moment. */
   isSteered = false;
+  /** Asks that the clients begin nothing new until the round is healed. */
+  pauseClients = (): void => undefined;
   /** The nodes that the round has killed and not yet started. */
   readonly stopped = new Set<Node>();
   /** How the links of nodes are cut from their kill until they answer again. */

@@ -90,13 +90,18 @@ export const unheardWinner: Race = async (stage, [leader, ...followers]) => {
   const [winner = leader, rival = leader] = without(stage.nodes, [leader, ...voters]).toReversed();
   stage.cast({ leader, winner, voters, rival });
   await favor(stage, leader, [winner]);
+  stage.pauseClients();
   await kill(stage, [leader]);
   await elect(stage, winner, voters);
   await restart(stage, voters, rival === leader ? [leader] : []);
   await elect(stage, rival, voters);
   const serving = star(rival, voters);
-  await stage.scene(`${rival} led the voters`, serving, 0.3);
-  await stage.finale(`the messages of ${winner} reached them`, [...serving, ...star(winner, voters)], 1);
+  await stage.scene(`${rival} led ${named(voters)}`, serving, 0.3);
+  await stage.finale(
+    `the held messages of ${winner} reached ${named(voters)}`,
+    [...serving, ...star(winner, voters)],
+    1,
+  );
 };
 
 export const comeback: Race = async (stage, [leader, winner, ...others]) => {

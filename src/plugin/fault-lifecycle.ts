@@ -1,7 +1,7 @@
 import { FaultlineError } from '../errors.js';
 import type { Generator } from '../generator/types.js';
 import type { Random } from '../random/random.js';
-import type { FaultEnd, FaultValue, NemesisCall, RunningNemesis } from './nemesis.js';
+import type { FaultCourse, FaultEnd, FaultValue, NemesisCall, RunningNemesis } from './nemesis.js';
 
 /** One fault, from injection to healing. */
 export interface Fault {
@@ -11,8 +11,8 @@ export interface Fault {
   end(signal: AbortSignal): Promise<FaultEnd>;
   /** Whether any part of the fault still has to be healed. */
   readonly inForce: boolean;
-  /** For a fault that takes its own course after `begin`. Resolves when that is over, and never rejects. */
-  readonly played?: Promise<void>;
+  /** Set by `begin` if the fault goes on acting by itself. */
+  readonly course?: FaultCourse | undefined;
 }
 
 export interface LifecycleOptions {
@@ -57,8 +57,8 @@ export class FaultLifecycle implements RunningNemesis {
     return this.#inTurn(() => (call.f === 'start' ? this.#start(call.value, signal) : this.#stop(signal)));
   }
 
-  async played(): Promise<void> {
-    await this.#current?.played;
+  get course(): FaultCourse | undefined {
+    return this.#current?.course;
   }
 
   async heal(signal: AbortSignal): Promise<readonly FaultEnd[]> {

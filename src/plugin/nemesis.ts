@@ -79,6 +79,14 @@ export interface Nemesis {
   create(run: Run): RunningNemesis;
 }
 
+/** The milestones of a fault that takes its own course after its start. Neither promise rejects. */
+export interface FaultCourse {
+  /** The writes that matter have begun, and further ones would only hide a loss. */
+  readonly written: Promise<void>;
+  /** The fault has nothing more to do, and can be stopped. */
+  readonly played: Promise<void>;
+}
+
 export interface RunningNemesis {
   /** Returns the schedule for the load phase, which alternates start and stop. Its choices depend only on the seed. */
   generator(random: Random): Generator;
@@ -87,8 +95,8 @@ export interface RunningNemesis {
    * value. If it throws, the error is recorded and the run continues.
    */
   invoke(call: NemesisCall, signal: AbortSignal): Promise<FaultValue | FaultEnd>;
-  /** Resolves when the active fault has run its course, if it has one. */
-  played?(): Promise<void>;
+  /** The course of the active fault, if the nemesis `steers`. */
+  readonly course?: FaultCourse | undefined;
   /** Heals all active faults, verifies that they are gone, and returns a record for each. Idempotent. */
   heal(signal: AbortSignal): Promise<readonly FaultEnd[]>;
 }

@@ -1,5 +1,6 @@
+import { clientNodes } from '../../../../src/control/cluster.js';
 import type { Election, Reaction } from '../../../../src/history/rounds.js';
-import type { FaultValue } from '../../../../src/plugin/nemesis.js';
+import type { FaultCourse, FaultValue } from '../../../../src/plugin/nemesis.js';
 import type { Random } from '../../../../src/random/random.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { heeding } from '../../../../src/time/within.js';
@@ -27,6 +28,7 @@ const MAX_DELAY_UNIT_MS = 1500;
 const FIRST_WRITES = 3;
 const WRITES_POLL_MS = 2;
 const FAVOR_MS = 40;
+const READ_BACK_MS = 200;
 
 /** What all rounds of a run share. */
 export interface RoundContext {
@@ -135,13 +137,34 @@ export class RunningRound {
     this.#reach('started', index);
     if (value !== undefined) {
       if (awaited !== undefined && awaited.after !== step.to.after) await this.#wait(awaited, index);
-      if (step.to.after === 'played')
-        await heeding(timer.signal, Promise.resolve(recording.nemeses.get(nemesis)?.played?.()));
+      await this.#follow(recording.nemeses.get(nemesis)?.course);
       await this.#wait(step.to, index);
     }
     hit.endingNs = run.clock.now();
     this.#reach('ending', index);
     await recording.callNemesis(nemesis, { f: 'stop', value: null });
+    if (step.to.after === 'played') await this.#readBack();
+  }
+
+  /** Waits for the end of a steered election. The clients pause once its writes are under way. */
+  async #follow(course: FaultCourse | undefined): Promise<void> {
+    const { timer, standby } = this.context;
+    if (course === undefined) return;
+    await heeding(timer.signal, course.written);
+    standby.favor([]);
+    await heeding(timer.signal, course.played);
+  }
+
+  /** Reads at every node before new writes hide what a steered election has lost, or a snapshot repairs it. */
+  async #readBack(): Promise<void> {
+    const { timer, progress, standby, recording } = this.context;
+    const { clock, cluster } = recording.run;
+    const healedNs = clock.now();
+    standby.favorReaders();
+    const allAnswer = (): boolean => progress.servedSince(healedNs).length >= clientNodes(cluster).length;
+    await timer.until(allAnswer, 2 * timer.unitMs);
+    await clock.sleep(READ_BACK_MS, timer.signal);
+    standby.release();
   }
 
   /** Orders the nodes so that the step's targets come first. */

@@ -9,7 +9,8 @@ const POLL_NS = 10 * NS_PER_MS;
  * client would be free to write at the new leader and then read at the old one.
  */
 export class Standby {
-  #waits: ((node: string, isFirst: boolean) => boolean) | undefined;
+  /** `place` counts a node's clients from 0. */
+  #waits: ((node: string, place: number) => boolean) | undefined;
 
   /** The operations in `finishing`, such as an ack, end what a client has begun. They do not wait. */
   constructor(
@@ -19,12 +20,17 @@ export class Standby {
 
   /** At these nodes, only the first client works. */
   hold(nodes = this.nodes): void {
-    this.#waits = (node, isFirst) => !isFirst && nodes.includes(node);
+    this.#waits = (node, place) => place > 0 && nodes.includes(node);
   }
 
   /** Only the clients of these nodes work. */
   favor(nodes: readonly string[]): void {
     this.#waits = (node) => !nodes.includes(node);
+  }
+
+  /** Only every second client of a node works. In the built-in workloads with reads, these do not write. */
+  favorReaders(): void {
+    this.#waits = (_, place) => place % 2 === 0;
   }
 
   release(): void {
@@ -38,7 +44,7 @@ export class Standby {
     const unhindered = this.finishing.length > 0 ? load.next(context) : undefined;
     if (unhindered?.kind === 'op' && this.finishing.includes(unhindered.op.f)) return unhindered;
     const waits = (thread: number | string): boolean =>
-      typeof thread === 'number' && rule(nodes[thread % nodes.length] ?? '', thread < nodes.length);
+      typeof thread === 'number' && rule(nodes[thread % nodes.length] ?? '', Math.floor(thread / nodes.length));
     const next = load.next(withBusy(context, waits));
     return next.kind === 'pending'
       ? { ...next, until: Math.min(next.until ?? Infinity, context.time + POLL_NS) }
