@@ -62,6 +62,8 @@ export const planSchema = z.object({
   ...PLAN_FIELDS,
   /** Why a local run fell back to relays, or what its packets cannot do. A local run without `links` used relays. */
   linksNote: z.string().exactOptional(),
+  /** Whether the load ends as soon as each round has been played once. */
+  playsOnce: z.literal(true).exactOptional(),
   /** Why the rounds cannot steer elections, followed by what would help. */
   racesNote: z.string().exactOptional(),
   deployed: deployedSchema.exactOptional(),

@@ -13,6 +13,7 @@ import { LAYER_KINDS } from './power.js';
 import { drawRounds, isPossible, nemesesIn, suitable } from './rounds.js';
 import { allowedFaults } from './schedule.js';
 import { FAULT_SEQUENCES } from './sequences.js';
+import { drawRaces } from './simulated-races.js';
 
 /** The settings that the user specified, which must not be drawn. */
 export interface Pinned {
@@ -38,6 +39,9 @@ const ROUNDS = { share: 0.64, timeMs: 4000, sequences: 4, leastRate: 50 };
  * settings are kept. Each draw has its own random stream, so pinning one does not change the others.
  */
 export function swarm(plan: StoredPlan, parts: RunParts, pinned: Pinned): StoredPlan {
+  const isOpen = !pinned.nemeses && [pinned.about, plan.schedule, plan.faultLengthMs].every((set) => set === undefined);
+  const steered = isOpen ? drawRaces(plan, parts, pinned) : undefined;
+  if (steered !== undefined) return steered;
   const random = Random.fromSeed(plan.seed).fork('swarm');
   const style = pinned.about ?? drawStyle(random.fork('style'), parts.system.simulate?.matters);
   const matter = style === 'everything' || style === 'focused' ? undefined : style;
@@ -79,7 +83,6 @@ export function swarm(plan: StoredPlan, parts: RunParts, pinned: Pinned): Stored
     paces: Object.fromEntries(nemeses.map((nemesis) => [nemesis.name, paceOf(nemesis)])),
     core: random.fork('core').float() < 0.7 && matter !== 'duels' && matter !== 'time',
   };
-  const isOpen = !pinned.nemeses && [pinned.about, plan.schedule, plan.faultLengthMs].every((set) => set === undefined);
   const hasLeader = nodes > 1 && parts.system.primaries !== undefined && matter !== 'duels';
   return isOpen && hasLeader && plan.timeMs >= ROUNDS.timeMs && random.fork('schedule').float() < ROUNDS.share
     ? withRounds(independent, plan.nemeses, traits?.sequences ?? Object.keys(FAULT_SEQUENCES), parts, pinned)

@@ -98,7 +98,7 @@ export class Conductor {
     };
     try {
       await this.#playAll(rounds);
-      await timer.sleep(this.#leftMs / timer.unitMs);
+      await timer.sleep(plan.playsOnce === true ? 1 : this.#leftMs / timer.unitMs);
     } catch (error) {
       if (!this.isOver) throw error;
     } finally {
@@ -134,7 +134,7 @@ export class Conductor {
     const onlyRaces = rounds.every((round) => isRace(round) || round.sequence === 'probe');
     // A round that starts later could not have an effect.
     for (let i = 0; i === 0 || this.#leftMs > timer.unitMs; i++) {
-      const round = rounds[i % rounds.length];
+      const round = rounds[this.recording.plan.playsOnce === true ? i : i % rounds.length];
       if (round === undefined) return;
       if (isRace(round) && !this.#hasRoomForRace(onlyRaces)) {
         if (onlyRaces) return;

@@ -1,0 +1,66 @@
+import { traitsOf } from '../../../src/history/harm.js';
+import { Random } from '../../../src/random/random.js';
+import { nemeses } from '../../registry/built-ins.js';
+import type { StoredPlan } from '../../store/schema.js';
+import type { RunParts } from '../record/provision.js';
+import { loadOf } from './portfolio.js';
+import { planRaces } from './races.js';
+import { drawRounds, isPossible, nemesesIn, suitable } from './rounds.js';
+import { allowedFaults } from './schedule.js';
+import type { Pinned } from './swarm.js';
+
+/** Every sixth seed steers elections. A random share would leave some short searches with hardly any. */
+const EVERY = 6;
+/** Each run plays the short sequences, and one of the long ones in turn. `stale-acks` often has no visible effect. */
+const SHORT = ['stale-acks', 'unheard-winner', 'comeback', 'stale-acks'];
+/** Later rounds would repair what this one breaks before the final reads see it. */
+const LAST = 'half-caught-up';
+const LONG = ['second-winner', 'stale-votes', 'half-repaired', 'seesaw'];
+/** Three nodes miss some races. The rate is high because the decisive writes must begin within a tenth of a second. */
+const LOAD = { nodes: 5, rate: 400, mostMs: 40_000 };
+/** With less time, hardly one sequence would follow the probe. */
+const LEAST_MS = 5000;
+const OPTION_DRAWS = 10;
+
+/** Returns the plan of a simulated run that steers elections, or undefined if this seed or system has none. */
+export function drawRaces(plan: StoredPlan, { system, provider }: RunParts, pinned: Pinned): StoredPlan | undefined {
+  if (plan.seed % EVERY !== EVERY - 1 || (pinned.time && plan.timeMs < LEAST_MS)) return undefined;
+  const random = Random.fromSeed(plan.seed).fork('races');
+  const nodes = pinned.nodes ? plan.nodes : LOAD.nodes;
+  const able = planRaces({ ...plan, nodes }, { system, host: undefined }, { isAll: true, asked: undefined }).nemeses;
+  const faults = allowedFaults({ ...plan, nodes, nemeses: able }, system, undefined);
+  const long = LONG[Math.floor(plan.seed / EVERY) % LONG.length] ?? '';
+  const sequences = suitable([...random.shuffle([...SHORT, long]), LAST], system).filter((name) =>
+    isPossible(name, faults, random),
+  );
+  const systemOptions = sequences.length === 0 ? undefined : optionsFor(plan, nodes, system, pinned, random);
+  if (systemOptions === undefined) return undefined;
+  const rounds = drawRounds({ sequences, singles: [], faults, count: sequences.length + 1 }, random);
+  const acting = [...nemesesIn(rounds)];
+  const { perNode, keys, rereads } = loadOf(random);
+  const clients = plan.concurrency / plan.nodes;
+  return {
+    ...plan,
+    ...{ nodes, systemOptions, rounds, rereads, keys, schedule: [...new Set(sequences)], nemeses: acting },
+    ...(pinned.time ? {} : { timeMs: LOAD.mostMs, playsOnce: true }),
+    nemesisTraits: traitsOf(acting.flatMap((name) => nemeses[name] ?? [])),
+    concurrency:
+      pinned.concurrency !== true ? perNode * nodes : Number.isInteger(clients) ? clients * nodes : plan.concurrency,
+    rate: pinned.rate ? plan.rate : LOAD.rate,
+    // On a wild network, messages would not arrive within a hop.
+    world: provider.virtual?.reseed(undefined, random.fork('world')),
+  };
+}
+
+/** Draws options of the system under which a bare majority can elect a leader. */
+function optionsFor(plan: StoredPlan, nodes: number, system: RunParts['system'], pinned: Pinned, random: Random) {
+  const theme = system.simulate?.matters?.includes('leaders') === false ? {} : ({ matter: 'leaders' } as const);
+  for (let i = 0; i < OPTION_DRAWS; i++) {
+    const drawn = system.simulate?.draw?.(random.fork(`options ${i}`), { nodes, ...theme }) ?? {};
+    const free = Object.entries(drawn).filter(([name]) => !pinned.options.includes(name));
+    const options = { ...Object.fromEntries(free), ...plan.systemOptions };
+    const parsed = system.options.safeParse(options);
+    if (parsed.success && (system.quorum?.(parsed.data, nodes) ?? 0) <= nodes / 2 + 1) return options;
+  }
+  return undefined;
+}
