@@ -56,7 +56,7 @@ export const SYSTEM_FIELDS: Readonly<Record<keyof SystemDraft, string>> = {
   detectsDataLoss: 'Set if a node with damaged or missing files does not vote. Adds the sequence `amnesia`.',
   oneLeaderPerTerm:
     'Set if no term has two leaders, as in Raft and Paxos. A run is INVALID if `status` ' +
-    '[shows otherwise](../use/adapters.md#one-leader-for-each-term).',
+    '[shows otherwise](../use/adapters.md#one-leader-for-each-term). It may be a function of the options.',
   logPatterns:
     'Regular expressions and strings for [lines of a log](../use/log-findings.md) that show a bug, such as ' +
     '`[/^panic: /]`. A match makes the run INVALID.',

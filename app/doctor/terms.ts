@@ -1,4 +1,4 @@
-import { claimsToLead } from '../../src/plugin/leaders.js';
+import { claimsToLead, hasOneLeaderPerTerm } from '../../src/plugin/leaders.js';
 import { leaderLimitMs } from '../../src/plugin/limits.js';
 import type { Run } from '../../src/plugin/system.js';
 import { waitUntil } from '../../src/time/wait.js';
@@ -10,7 +10,7 @@ const PATIENCE_MS = 5000;
 
 /** Returns a failure if the statuses of healthy nodes do not support the system's `oneLeaderPerTerm`. */
 export async function termFailure(run: Run, signal: AbortSignal): Promise<DoctorFinding | undefined> {
-  if (run.system.oneLeaderPerTerm !== true) return undefined;
+  if (!hasOneLeaderPerTerm(run.system, run.systemOptions)) return undefined;
   const find = async () => {
     const found = await claimsOf(run, signal);
     return found.length === 0 ? undefined : found;

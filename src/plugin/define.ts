@@ -75,13 +75,13 @@ const SHAPES = {
       startMs: SPAN,
       detectionMs: SPAN,
       failover: z.boolean().optional(),
-      oneLeaderPerTerm: z.boolean().optional(),
+      oneLeaderPerTerm: z.union([z.boolean(), METHOD]).optional(),
       statusMs: SPAN,
       ...OPTIONAL,
       ...LOG_PATTERN_FIELDS,
       client: z.looseObject({ open: METHOD }),
     })
-    .refine(({ oneLeaderPerTerm, status }) => oneLeaderPerTerm !== true || status !== undefined, {
+    .refine(({ oneLeaderPerTerm, status }) => !oneLeaderPerTerm || status !== undefined, {
       path: ['oneLeaderPerTerm'],
       error: 'it needs status',
     }),

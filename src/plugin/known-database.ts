@@ -19,6 +19,7 @@ export interface DeployedSystem extends Pick<
   | 'workloads'
   | 'workloadsIfNamed'
   | 'status'
+  | 'oneLeaderPerTerm'
   | 'primaries'
   | 'detectionMs'
   | 'recoveryMs'

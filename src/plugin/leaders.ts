@@ -32,6 +32,11 @@ export function claimsToLead(node: string, { leader, role = '' }: NodeStatus): b
   return leader === undefined ? LEADING.test(role) : leader === node && !NOT_LEADING.test(role);
 }
 
+/** Whether a system declares `oneLeaderPerTerm` for these options. */
+export function hasOneLeaderPerTerm({ oneLeaderPerTerm }: System, options: unknown): boolean {
+  return (typeof oneLeaderPerTerm === 'function' ? oneLeaderPerTerm(options) : oneLeaderPerTerm) === true;
+}
+
 type Ask = NonNullable<System['status']>;
 
 interface Claim {

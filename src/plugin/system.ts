@@ -151,8 +151,9 @@ export interface System<Options = unknown> extends LogPatterns {
   /**
    * Set if at most one node ever leads a term, and never both before and after a restart, as in Raft and Paxos. A run
    * is then invalid if the nodes' own `status` shows otherwise, so that must read `role` and `term` together.
+   * It may depend on the options.
    */
-  readonly oneLeaderPerTerm?: boolean;
+  readonly oneLeaderPerTerm?: boolean | ((options: unknown) => boolean);
   /** After how many writes the system compacts its log, so that a node that was away needs a snapshot. */
   readonly compactsAfter?: number;
   /**

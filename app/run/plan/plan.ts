@@ -128,7 +128,8 @@ function draftPlan(options: Options, firstSeed: number, number: number, host?: H
     ...defined({ survivesPower, logPatterns: plannedPatterns(system, options.bug) }),
     // Nodes in use are not polled. A single node needs no votes, so it may lead before its term is on disk.
     ...defined({
-      oneLeaderPerTerm: isInUse(deployed) || nodes === 1 ? undefined : plannedTerms(system, survivesPower),
+      oneLeaderPerTerm:
+        isInUse(deployed) || nodes === 1 ? undefined : plannedTerms(system, survivesPower, systemOptions),
     }),
     ...defined({ access, promise, deployed, advice: withSuggestion(adviceFor(workload.name), system, workload.name) }),
   };
