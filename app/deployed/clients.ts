@@ -50,21 +50,27 @@ export function warningsAbout(
   chosen: readonly string[] | undefined,
   hasLogs: boolean,
 ): readonly string[] {
-  const { unused = [], system, traits } = files.get(client ?? '') ?? {};
+  const { unused = [], system, traits, warning } = files.get(client ?? '') ?? {};
   const isChosen = (name: string): boolean => chosen?.some((each) => each === name || each === 'all') ?? true;
   const untried = (system?.workloads ?? []).filter((name) => isChosen(name) && !workloads[name]?.trial?.length);
   return [
+    ...(warning === undefined ? [] : [warning]),
     ...(unused.length === 0 ? [] : [`ignoring ${unused.join(', ')}, which docs/use/client-file.md does not list`]),
     ...(hasLogs || !traits?.logPatterns?.length ? [] : ['ignoring logPatterns, because --at cannot read the logs']),
     ...untried.map(
       (name) => `the workload ${name} has no trial, so a mistake in this file may look like a bug of the system`,
     ),
-  ].map((warning) => `faultline: ${client}: ${warning}`);
+  ].map((text) => `faultline: ${client}: ${text}`);
 }
 
 /** What a loaded file says about the system. It overrules a known database. */
 export function loadedTraits(client: string | undefined): LoadedFile['traits'] {
   return files.get(client ?? '')?.traits ?? {};
+}
+
+/** Gives a system the `status` of a loaded file, if that has one. */
+export function withLoadedStatus<T extends Pick<DeployedSystem, 'client'>>(system: T, client: string | undefined): T {
+  return files.get(client ?? '')?.status?.addTo(system) ?? system;
 }
 
 /** Whether a loaded file names one service as the primary, and leaves open whether another can replace it. */

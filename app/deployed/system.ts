@@ -10,7 +10,7 @@ import type { System, ClientAdapter, Run } from '../../src/plugin/system.js';
 import { canPromise } from '../registry/built-ins.js';
 import { defined } from '../shared/defined.js';
 import type { StoredDeployed } from '../store/deployed.js';
-import { hinted, knownDatabase, loadedSystem, loadedTraits, planned } from './clients.js';
+import { hinted, knownDatabase, loadedSystem, loadedTraits, planned, withLoadedStatus } from './clients.js';
 import { keepTrying, setUpWhenComplete, untilComplete } from './complete.js';
 import { resolveHosts } from './resolve-hosts.js';
 import { requireData, sparedReasons, withSmallDisk } from './spared.js';
@@ -27,6 +27,7 @@ export function withClientFile(system: System, path: string): System {
   const traits = defined({
     primaries: file.primaries?.bind(file),
     failover: file.failover,
+    oneLeaderPerTerm: file.oneLeaderPerTerm,
     detectionMs: file.detectionMs,
     survivesPower: file.survivesPower?.bind(file),
   });
@@ -35,7 +36,7 @@ export function withClientFile(system: System, path: string): System {
   // A client can ask for less durability than the system's own does, so only the file can vouch for its writes.
   const others = { ...system };
   delete others.survivesPower;
-  return {
+  const combined: System = {
     ...others,
     ...traits,
     ...joinedPatterns(system, file),
@@ -46,6 +47,7 @@ export function withClientFile(system: System, path: string): System {
       file.promise?.(workload) ?? speakerFor(workload).promise?.(options, workload, nodes),
     advice: (options, workload, nodes) => speakerFor(workload).advice?.(options, workload, nodes),
   };
+  return withLoadedStatus(combined, path);
 }
 
 /** The known database or the client file of a deployment. */
@@ -60,7 +62,7 @@ export function describedSystem({ database }: StoredDeployed, client: string | u
 
 /** Builds the parts of a run whose nodes the provider has already started. */
 export function deployedParts(deployed: StoredDeployed, client: string | undefined) {
-  const described = describedSystem(deployed, client);
+  const described = withLoadedStatus(describedSystem(deployed, client), client);
   const status = described.status?.bind(described);
   const name = deployed.database?.name ?? deployed.name;
   const system: System = {

@@ -14,6 +14,7 @@ import { isDelivery, isLevel, LINEARIZABLE, promiseName, STRICT } from '../../re
 import { defined } from '../../shared/defined.js';
 import { editDistance, lookUp } from '../../shared/suggest.js';
 import { mistake, show } from './mistake.js';
+import { statusExport, type StatusExport } from './status-export.js';
 import { isConverted } from './values.js';
 
 export type UserFunction = (...args: unknown[]) => unknown;
@@ -31,8 +32,9 @@ export interface ClientFile {
   readonly operations: readonly string[] | undefined;
   readonly primary: string | UserFunction | undefined;
   readonly ready: UserFunction | undefined;
+  readonly status: StatusExport;
   /** What the file says about the system. It overrules a known database, but adds to its patterns. */
-  readonly traits: Pick<System, 'detectionMs' | 'failover' | 'survivesPower' | keyof LogPatterns>;
+  readonly traits: Pick<System, 'detectionMs' | 'failover' | 'oneLeaderPerTerm' | 'survivesPower' | keyof LogPatterns>;
   /** The exported numbers and booleans that mean nothing to faultline. */
   readonly unused: readonly string[];
   /** What reads at any node promise, or the level of transactions, if the file says so. */
@@ -69,6 +71,7 @@ const SETTINGS = z
     detectionMs: z.union([z.number(), name.transform(Number)]).pipe(z.number().min(100)),
     // A function of this name is a helper of the file's own.
     failover: z.union([z.boolean(), callable.transform(() => undefined)]),
+    oneLeaderPerTerm: z.boolean(),
     survivesPower: z.custom<true | string>(isPowerAnswer),
     ...LOG_PATTERN_FIELDS,
   })
@@ -86,6 +89,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   command: "['python3', 'client.py']",
   detectionMs: '10_000',
   failover: 'false',
+  oneLeaderPerTerm: 'true',
   survivesPower: 'true',
   logPatterns: "[/^panic: /, 'Assertion failed']",
   ignoredLogPatterns: "['lost the quorum']",
@@ -99,6 +103,7 @@ const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   promise: ['consistency'],
   detectionMs: ['detection', 'detectms', 'detectiontime', 'detectiontimems', 'detectiontimeout'],
   failover: ['hasfailover', 'nofailover'],
+  oneLeaderPerTerm: ['singleleaderperterm', 'one_leader_per_term'],
   ignoredLogPatterns: ['excludedlogpatterns', 'excludelogpatterns'],
 };
 
@@ -115,15 +120,17 @@ export function readExports(path: string, module: Exports): ClientFile {
     throw mistake(`${setting} cannot be ${show(exports[setting])}`, setting === 'survivesPower' ? POWER_HINT : hint);
   }
   const { primary, ready, promise, command, detectionMs, failover, survivesPower, port, ...rest } = parsed.data;
-  const { logPatterns, ignoredLogPatterns, ...choice } = rest;
+  const { logPatterns, ignoredLogPatterns, oneLeaderPerTerm, ...choice } = rest;
   const traits = defined({
     logPatterns,
     ignoredLogPatterns,
     detectionMs,
     failover,
+    oneLeaderPerTerm,
     survivesPower: survivesPower === undefined ? undefined : () => survivesPower,
   });
-  const settings = { ...choice, ...defined({ port }), ...traits };
+  const status = typeof exports['status'] === 'function' ? exports['status'] : undefined;
+  const settings = { ...choice, ...defined({ port, status }), ...traits };
   const isOnlySettings = Object.keys(exports).every((key) => key in settings || key === 'default');
   const available =
     isOnlySettings && Object.keys(settings).length > 0 ? {} : workloadsOf(exports, command !== undefined);
@@ -136,14 +143,16 @@ export function readExports(path: string, module: Exports): ClientFile {
     const file = resolve(dirname(path), word);
     return (extname(word) !== '' || word.includes('/')) && existsSync(file) ? file : word;
   };
+  const commandLine: CommandLine | undefined = command && [nextToFile(command[0]), ...command.slice(1).map(nextToFile)];
   return {
     path,
     choice: defined(typeof port === 'object' ? { ...choice, ports: port } : { ...choice, port }),
     workloads: available,
-    command: command && [nextToFile(command[0]), ...command.slice(1).map(nextToFile)],
+    command: commandLine,
     operations: command && listedOperations(exports),
     primary,
     ready,
+    status: statusExport(exports, commandLine, isOnlySettings),
     traits,
     unused: Object.keys(exports).filter((key) => !(key in EXAMPLES) && /number|boolean/.test(typeof exports[key])),
     promise: (workload) => promises[workload],
@@ -168,8 +177,8 @@ function spreadPromise(promise: string, hasPrimary: boolean): Readonly<Record<st
 function listedOperations({ operations: list }: Exports): readonly string[] | undefined {
   if (!Array.isArray(list)) return undefined;
   const known = Object.fromEntries(Object.values(workloads).flatMap(({ operations }) => Object.entries(operations)));
-  for (const f of list) lookUp('operation', String(f), known);
-  return list as readonly string[];
+  for (const f of list) lookUp('operation', String(f), { ...known, status: true });
+  return (list as readonly string[]).filter((f) => f in known);
 }
 
 /** The name of a workload as a JavaScript identifier. */
@@ -357,6 +366,6 @@ function noOperations(exports: Exports): Error {
     'it exports the operations of no workload',
     `Export at least ${signaturesOf(requiredBy(first), first)}. To keep the client of a known database, ` +
       'export nothing but nodes, withoutClients, port, leaveOut, alsoStart, internet, detectionMs, failover, ' +
-      'survivesPower, logPatterns or ignoredLogPatterns.',
+      'survivesPower, status, oneLeaderPerTerm, logPatterns or ignoredLogPatterns.',
   );
 }

@@ -5,14 +5,20 @@ import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import type { DeployedSystem } from '../../../src/plugin/known-database.js';
 import { heeding } from '../../../src/time/within.js';
 import { importScript } from '../../registry/import-module.js';
+import { defined } from '../../shared/defined.js';
 import { clientHider } from '../secrets.js';
 import { readExports, type ClientFile } from './exports.js';
 import { mistake } from './mistake.js';
+import { FileStatus } from './status.js';
 import { systemOf } from './system.js';
 
 const LOAD_S = 60;
 
-export type LoadedFile = Pick<ClientFile, 'choice' | 'traits' | 'unused'> & { readonly system?: DeployedSystem };
+export interface LoadedFile extends Pick<ClientFile, 'choice' | 'traits' | 'unused'> {
+  readonly system?: DeployedSystem;
+  readonly status?: FileStatus;
+  readonly warning?: string;
+}
 
 /**
  * Loads the file of `--client`. It has no system if it only has settings for a known database. Throws
@@ -22,8 +28,11 @@ export async function loadClientFile(path: string): Promise<LoadedFile> {
   const hide = clientHider(path);
   try {
     const file = readExports(path, await imported(path));
-    const { choice, traits, unused } = file;
-    return { choice, traits, unused, ...(Object.keys(file.workloads).length === 0 ? {} : { system: systemOf(file) }) };
+    const { choice, traits, unused, primary } = file;
+    const { source, warning } = file.status;
+    const system = Object.keys(file.workloads).length === 0 ? undefined : systemOf(file);
+    const status = source && new FileStatus(path, source, primary !== undefined);
+    return { choice, traits, unused, ...defined({ system, status, warning }) };
   } catch (error) {
     if (!isUsageError(error)) throw error;
     throw mistake(`${path}: ${hide(error.message)}`, error.hint ?? 'Correct the name.');

@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import { labelOf, type Endpoint, type Node } from '../../../src/control/cluster.js';
 import { isRecord } from '../../../src/history/is-record.js';
+import type { System } from '../../../src/plugin/system.js';
 
 /** A node as the client file sees it. */
 export interface FileNode extends Endpoint {
@@ -9,6 +10,11 @@ export interface FileNode extends Endpoint {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The container's command line. */
   readonly argv: readonly string[];
+}
+
+/** The name of the port that the file's clients use. */
+export function clientPortOf({ ports }: Pick<System, 'ports'>): string {
+  return ports.includes('client') ? 'client' : (ports[0] ?? 'client');
 }
 
 /** The address is looked up on use: a restart may change it, and a stopped container may have none. */

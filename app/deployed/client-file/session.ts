@@ -18,7 +18,7 @@ import { clientHider } from '../secrets.js';
 import { closerOf, isEmitter, preventResending } from './drivers.js';
 import type { ClientFile, Functions, UserFunction } from './exports.js';
 import { mistake, show } from './mistake.js';
-import { fileNode, isLoopback, leadsTo, nodesMatching } from './nodes.js';
+import { clientPortOf, fileNode, isLoopback, leadsTo, nodesMatching } from './nodes.js';
 import { throwIfError, withKeys } from './values.js';
 import { statusError, Watch } from './watch.js';
 
@@ -69,7 +69,7 @@ export class ClientFileSession {
     this.workload = workloads[workload] as Workload;
     this.functions = file.workloads[workload] ?? {};
     this.nodes = clientNodes(cluster);
-    this.#port = system.ports.includes('client') ? 'client' : (system.ports[0] ?? 'client');
+    this.#port = clientPortOf(system);
     this.#mayMissCopy = cluster.provider === 'compose';
     this.#hide = clientHider(file.path, cluster.nodes);
     this.#hosts = resolveHosts(cluster);

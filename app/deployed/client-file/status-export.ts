@@ -1,0 +1,57 @@
+import type { CommandLine } from '../../../src/plugin/define-system.js';
+import { workloads } from '../../registry/built-ins.js';
+import { editDistance } from '../../shared/suggest.js';
+import { mistake, show } from './mistake.js';
+
+const SIGNATURE = 'status({ host, port }) or status(node)';
+/** The start of a function whose first parameter is a node. */
+const TAKES_NODE = /^(?:async\s+)?(?:[\w\s]*\(\s*)?(?:\{[^}]*\b(?:host|port|service|name|env)\b|_?node\b)/;
+const SYNONYMS = /^(?:get|node|raft)_?status$/i;
+
+type Ask = (...args: unknown[]) => unknown;
+
+/** Where a client file's status comes from: a function, or its program. */
+export interface StatusSource {
+  readonly ask: Ask | CommandLine;
+  readonly oneLeaderPerTerm: boolean;
+  /** False if the function may be a helper that happens to have this name. It is then ignored if it does not work. */
+  readonly isCertain: boolean;
+}
+
+/** What a file says about the status of its nodes. */
+export interface StatusExport {
+  readonly source?: StatusSource;
+  readonly warning?: string;
+}
+
+/**
+ * Finds a file's `status`. Files may use that name for something of their own, so a function counts only if it takes a
+ * node, or if nothing else can be meant. For the same reason, a likely typo is only a warning.
+ */
+export function statusExport(
+  exports: Readonly<Record<string, unknown>>,
+  command: CommandLine | undefined,
+  isAlone: boolean,
+): StatusExport {
+  const { status, operations, oneLeaderPerTerm } = exports;
+  const isOperation = Object.values(workloads).some((workload) => 'status' in workload.operations);
+  if (isOperation && oneLeaderPerTerm === undefined) return {};
+  const isCertain = isAlone || oneLeaderPerTerm !== undefined;
+  const declared = { oneLeaderPerTerm: oneLeaderPerTerm === true };
+  if (command !== undefined && Array.isArray(operations) && operations.includes('status'))
+    return { source: { ask: command, isCertain: true, ...declared } };
+  if (typeof status === 'function') {
+    if (isCertain || takesNode(status)) return { source: { ask: status as Ask, isCertain, ...declared } };
+    return { warning: `ignoring status, because it does not take a node; for leaders and terms, write ${SIGNATURE}` };
+  }
+  const isSimilar = (key: string): boolean => editDistance(key.toLowerCase(), 'status') <= 1 || SYNONYMS.test(key);
+  const similar = Object.keys(exports).find((key) => isSimilar(key) && takesNode(exports[key]));
+  const guess = similar === undefined ? '' : `unknown export "${similar}". Did you mean status?`;
+  if (oneLeaderPerTerm !== true) return guess === '' ? {} : { warning: guess };
+  const problem = status === undefined ? 'oneLeaderPerTerm needs status' : `status is ${show(status)}, not a function`;
+  throw mistake(guess || problem, `Export ${SIGNATURE}, which returns the node's role and term.`);
+}
+
+function takesNode(value: unknown): boolean {
+  return typeof value === 'function' && TAKES_NODE.test(String(value));
+}
