@@ -4,6 +4,9 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
+import type { RaceRecord } from '../src/history/race.js';
+import { faultline } from './command.js';
+import { longerRuns } from './long-runs.js';
 
 const BIN = fileURLToPath(new URL('../bin/faultline.js', import.meta.url));
 const results = mkdtempSync(join(tmpdir(), 'faultline-etcd-'));
@@ -66,3 +69,18 @@ describe.skipIf(!present)(
     }, 120_000);
   },
 );
+
+longerRuns(present ? undefined : 'there is no etcd on PATH', () => {
+  it('elects the chosen node in at least half of the steered elections, without a false alarm', async () => {
+    const argv = 'test --system etcd --workload append --schedule races --time 100s --name races'.split(' ');
+    const { exitCode, stdout } = await faultline(...argv, '--results', results);
+    expect(exitCode, stdout).toBe(0);
+    const elections = readFileSync(join(results, 'races/latest/history.ndjson'), 'utf8')
+      .split('\n')
+      .filter((line) => line.includes('"scenes"'))
+      .map((line) => (JSON.parse(line) as { value: { race: RaceRecord } }).value.race.elections);
+    const total = (field: 'tried' | 'won'): number => elections.reduce((sum, each) => sum + each[field], 0);
+    expect(total('tried')).toBeGreaterThanOrEqual(3);
+    expect(total('won')).toBeGreaterThanOrEqual(total('tried') / 2);
+  });
+});

@@ -34,6 +34,9 @@ describe.concurrent('RabbitMQ', { timeout: 600_000 }, () => {
     for (const node of ['n2', 'n3'])
       expect(read(`nodes/${node}/log/rabbitmq.log`)).toMatch(/rabbit@n1 down: net_tick_timeout.*node rabbit@n1 up/s);
     expect(read('history.ndjson')).toMatch(/"f":"leader","value":\{"node":"n[23]"/);
+    // Leaders without a term would be marked as counted.
+    expect(read('history.ndjson')).not.toMatch(/"counted"/);
+    expect(JSON.parse(read('plan.json'))).toHaveProperty('oneLeaderPerTerm');
     expect(read('results.json')).toMatch(/the queue lost none of [\d,]+ confirmed messages/);
     expect(read('history.ndjson')).toMatch(/"type":"ok","f":"ack"/);
 
@@ -53,6 +56,7 @@ describe.concurrent('RabbitMQ', { timeout: 600_000 }, () => {
       '--seed 1 -o queue=mirrored -o partitions=autoheal --nodes 2 --nemesis partition/one-node --time 22s',
     );
     expect(exitCode, output).toBe(1);
+    expect(JSON.parse(read('plan.json'))).not.toHaveProperty('oneLeaderPerTerm');
     expect(read('results.json'), output).toMatch(/the queue was drained without delivering them.*it was cut off/);
   });
 });

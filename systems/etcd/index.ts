@@ -6,7 +6,7 @@ import { etcdProgram } from './command.js';
 import { etcdClients } from './etcd-client.js';
 import { etcdOptions } from './etcd-options.js';
 import { etcdMembers, transferLeadership } from './members.js';
-import { askStatus, leadersOf, nodeStatusOf } from './status.js';
+import { leadersOf, statusOf } from './status.js';
 
 /** The adapter for etcd 3.4 or newer, which must be installed on the nodes. */
 export const etcdSystem = defineSystem({
@@ -49,10 +49,8 @@ export const etcdSystem = defineSystem({
       signal,
     });
   },
-  status: async (node, run, signal) => {
-    const status = await askStatus(node, run, signal);
-    return status === undefined ? undefined : nodeStatusOf(status);
-  },
+  status: statusOf,
+  oneLeaderPerTerm: true,
   primaries: leadersOf,
   client: etcdClients,
 });

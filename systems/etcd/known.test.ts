@@ -16,6 +16,8 @@ interface Cluster {
   hasAuth: boolean;
   readonly rootOnly?: readonly string[];
   readonly cmdline?: readonly string[];
+  /** The Raft state in /debug/vars, by member. */
+  readonly raft?: Record<number, object>;
   puts?: number;
 }
 
@@ -34,7 +36,8 @@ async function member(cluster: Cluster, id: number, instance = {}): Promise<Node
   };
   const server = createServer(({ url = '', headers }, response) => {
     void text(response.req).then((body) => {
-      if (url === '/debug/vars') return response.end(JSON.stringify({ cmdline: cluster.cmdline }));
+      if (url === '/debug/vars')
+        return response.end(JSON.stringify({ cmdline: cluster.cmdline, 'raft.status': cluster.raft?.[id] }));
       if (url === '/metrics')
         return response.end(
           `etcd_server_is_leader ${Number(id === 2)}\netcd_server_version{server_version="3.6.9"} 1\n`,
@@ -65,6 +68,8 @@ async function start(cluster: Cluster, env: object = { ETCDCTL_USER: 'app:secret
   onTestFinished(async () => client[Symbol.asyncDispose]());
   return {
     summary: facts.summary,
+    oneLeaderPerTerm: system.oneLeaderPerTerm,
+    statuses: () => Promise.all(nodes.map(async (node) => system.status?.(node, run, soon()))),
     leaders: async () => system.primaries?.(run, soon()),
     write: () => client.invoke({ f: 'write', key: 'x', value: 1 }, soon()),
   };
@@ -78,6 +83,37 @@ it.each([[[]], [['maintenance/status']], [['maintenance/status', 'cluster/member
     expect(await leaders()).toEqual(['n2']);
   },
 );
+
+const raftOf = (id: string, raftState: string, lead: string) => ({
+  id,
+  raftState,
+  lead,
+  term: 5,
+  commit: 9,
+  applied: 8,
+});
+
+it('reports the current term and the candidates, which the maintenance API does not show', async () => {
+  const raft = { 1: raftOf('1', 'StateCandidate', '0'), 2: raftOf('2', 'StateLeader', '2') };
+  const { statuses, oneLeaderPerTerm } = await start({ hasAuth: true, raft });
+  const common = { term: '5', gauges: { commit: 9, applied: 8 } };
+  expect(await statuses()).toEqual([
+    { role: 'candidate', ...common },
+    { role: 'leader', leader: 'n2', ...common },
+  ]);
+  expect(oneLeaderPerTerm).toBe(true);
+  raft[1] = raftOf('1', 'StatePreCandidate', '0');
+  expect((await statuses())[0]?.role).toBe('pre-candidate');
+  // Both addresses now lead to the leader.
+  raft[1] = raft[2];
+  expect((await statuses()).map((status) => status?.role)).toEqual([undefined, 'leader']);
+});
+
+it('does not vouch for the terms of the maintenance API', async () => {
+  const { statuses, oneLeaderPerTerm } = await start({ hasAuth: false });
+  expect((await statuses())[1]).toEqual({ role: 'leader', leader: 'n2', term: '4' });
+  expect(oneLeaderPerTerm).toBe(false);
+});
 
 it('logs in when authentication begins after the settings were read, and writes once', async () => {
   const cluster: Cluster = { hasAuth: false };

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import {
+  HttpClient,
   isRecord,
   labelOf,
   messageOf,
@@ -7,6 +8,8 @@ import {
   type DatabaseFacts,
   type DeployedSystem,
   type Node,
+  type NodeStatus,
+  type Run,
 } from '../../src/index.js';
 import { plural } from '../../src/internal.js';
 import {
@@ -28,13 +31,14 @@ import { Gateway } from './gateway.js';
 import { etcdSystem } from './index.js';
 import { ASKS_FOR_LOGIN, exchangerAt } from './login.js';
 import { survivesPower } from './power.js';
+import { nodeStatusOf, raftStatusAt } from './raft-status.js';
 import { get, removeAll } from './store.js';
 
 const DEFAULT_ELECTION_MS = 1000;
 const LOGIN = 'ETCDCTL_USER=name:password';
 /** A key that the account must be allowed to read. */
 const KEY = 'faultline-';
-const settingsSchema = z.object({ electionMs: z.number() });
+const settingsSchema = z.object({ electionMs: z.number(), hasRaftStatus: z.boolean().default(false) });
 const statusSchema = z.object({
   header: z.object({ cluster_id: z.string(), member_id: z.string() }),
   version: z.string(),
@@ -79,10 +83,14 @@ async function inspect(all: readonly Node[], signal: AbortSignal): Promise<Datab
   const size = Array.isArray(members) ? members.length : nodes.length;
   const tested = size > nodes.length ? ` (${nodes.length} under test)` : '';
   const timeout = Number((await flag(first, '--election-timeout')) ?? first.instance?.env['ETCD_ELECTION_TIMEOUT']);
+  using http = new HttpClient();
+  const rafts = await Promise.all(nodes.map((node) => raftStatusAt(http, node.endpoint('client'), signal)));
   return {
     summary: `etcd ${statuses[0]?.version}, ${plural(size, 'member')}${tested}: reads and writes are linearizable.`,
     settings: {
       electionMs: timeout > 0 ? timeout : DEFAULT_ELECTION_MS,
+      // A proxy may pass on only the API.
+      hasRaftStatus: rafts.every((raft, i) => raft?.id === statuses[i]?.header.member_id),
       survivesPower: await survivesPower(all, signal),
     },
   };
@@ -109,19 +117,12 @@ async function checkRead(node: Node, nodes: readonly Node[], signal: AbortSignal
   }
 }
 
-function deployed({ electionMs }: z.infer<typeof settingsSchema>): DeployedSystem {
+function deployed({ electionMs, hasRaftStatus }: z.infer<typeof settingsSchema>): DeployedSystem {
   const clients = etcdClientsWith(({ node }, run) => ({
     http: exchangerAt(node, run.cluster.nodes),
     prefix: namespaceOf(run),
   }));
-  const namesById = new Map<string | undefined, string>();
-  const status: NonNullable<DeployedSystem['status']> = async (node, run, signal) => {
-    const found = await statusAt(node, run.cluster.nodes, signal).catch(() => undefined);
-    if (found === undefined) return undefined;
-    const leader = namesById.set(found.header.member_id, node.name).get(found.leader);
-    const role = leader === node.name ? 'leader' : 'follower';
-    return { role, term: found.raftTerm, ...(leader === undefined ? {} : { leader }) };
-  };
+  const status = hasRaftStatus ? statusFromRaft : statusFromApi;
   return {
     workloads: etcdSystem.workloads,
     workloadsIfNamed: etcdSystem.workloadsIfNamed ?? [],
@@ -129,6 +130,7 @@ function deployed({ electionMs }: z.infer<typeof settingsSchema>): DeployedSyste
     // Members wait for up to twice the election timeout.
     ...(electionMs > DEFAULT_ELECTION_MS ? { detectionMs: 2 * electionMs, recoveryMs: 15 * electionMs } : {}),
     status,
+    oneLeaderPerTerm: hasRaftStatus,
     primaries: async (run, signal) =>
       (await Promise.all(run.cluster.nodes.map((node) => status(node, run, signal))))
         .filter((each) => each?.role === 'leader')
@@ -145,6 +147,33 @@ function deployed({ electionMs }: z.infer<typeof settingsSchema>): DeployedSyste
         ),
     },
   };
+}
+
+const namesByCluster = new WeakMap<Run['cluster'], Map<string | undefined, string>>();
+
+/** The node at which each member first answered, by its ID. */
+function namesOf({ cluster }: Run, id: string, node: Node): ReadonlyMap<string | undefined, string> {
+  const names = namesByCluster.get(cluster) ?? new Map<string | undefined, string>();
+  namesByCluster.set(cluster, names);
+  return names.has(id) ? names : names.set(id, node.name);
+}
+
+async function statusFromRaft(node: Node, run: Run, signal: AbortSignal): Promise<NodeStatus | undefined> {
+  using http = new HttpClient();
+  const raft = await raftStatusAt(http, node.endpoint('client'), signal);
+  if (raft === undefined) return undefined;
+  const names = namesOf(run, raft.id, node);
+  // Behind a load balancer, one leader would look like two.
+  return names.get(raft.id) === node.name ? nodeStatusOf(raft, names.get(raft.lead)) : undefined;
+}
+
+/** Its term is that of the last applied entry, which is enough to rank the leaders. */
+async function statusFromApi(node: Node, run: Run, signal: AbortSignal): Promise<NodeStatus | undefined> {
+  const found = await statusAt(node, run.cluster.nodes, signal).catch(() => undefined);
+  if (found === undefined) return undefined;
+  const leader = namesOf(run, found.header.member_id, node).get(found.leader);
+  const role = leader === node.name ? 'leader' : 'follower';
+  return { role, term: found.raftTerm, ...(leader === undefined ? {} : { leader }) };
 }
 
 /** Ends the run if authentication begins and there is no password, because a correct cluster would look stuck. */

@@ -1,7 +1,7 @@
 import { FaultlineError, messageOf, waitUntil, type Members, type Node, type Run } from '../../src/index.js';
 import { etcdProgram, peerUrlOf } from './command.js';
 import type { Gateway } from './gateway.js';
-import { askStatus, membersAt, withGateway, type EtcdMember } from './status.js';
+import { askMembers, membersAt, withGateway, type EtcdMember } from './status.js';
 import { put } from './store.js';
 
 /** How long a node has to commit a change through Raft and respond, in milliseconds. */
@@ -38,16 +38,14 @@ export const etcdMembers: Members = {
           .catch((error: unknown) => run.log(`${node.name} cannot join yet: ${messageOf(error)}`));
         node.expectEnd(true);
       }
-      return (await askStatus(node, run, signal))?.members.some((member) => member.node === node.name) === true;
+      return (await askMembers(node, run, signal))?.some((member) => member.node === node.name) === true;
     };
     await waitUntil(`membership of ${node.name}`, joined, polling(run, signal));
     node.expectEnd(false);
   },
   settled: async (run, signal) => {
     const agreed = async (): Promise<boolean> => {
-      const lists = await Promise.all(
-        run.cluster.nodes.map(async (node) => (await askStatus(node, run, signal))?.members),
-      );
+      const lists = await Promise.all(run.cluster.nodes.map((node) => askMembers(node, run, signal)));
       return lists.every(
         (members) =>
           members !== undefined &&

@@ -2,21 +2,7 @@ import { exchangerFor, isRecord, type Node, type NodeStatus, type Run } from '..
 import { rankedNodes } from '../shared/ranked.js';
 import { peerUrlOf } from './command.js';
 import { Gateway, textOf } from './gateway.js';
-
-/** Timeout for a status request, in milliseconds. */
-const STATUS_MS = 2000;
-
-/** A node's status and its view of the membership. Member IDs are strings. */
-export interface EtcdStatus {
-  readonly member: string;
-  /** `0` if the node knows of no leader. */
-  readonly leader: string;
-  readonly term: number;
-  readonly revision: number;
-  readonly raftIndex: number;
-  readonly appliedIndex: number;
-  readonly members: readonly EtcdMember[];
-}
+import { nodeStatusOf, raftStatusAt, STATUS_MS } from './raft-status.js';
 
 export interface EtcdMember {
   readonly id: string;
@@ -32,22 +18,10 @@ export async function withGateway<T>(node: Node, run: Run, use: (gateway: Gatewa
   return await use(new Gateway(http, node.endpoint('client')));
 }
 
-/** Returns the node's status, or undefined if it does not respond in time. */
-export async function askStatus(node: Node, run: Run, signal: AbortSignal): Promise<EtcdStatus | undefined> {
+/** Returns the members that a node knows, or undefined if it does not respond in time. */
+export function askMembers(node: Node, run: Run, signal: AbortSignal): Promise<readonly EtcdMember[] | undefined> {
   const bounded = run.clock.within(STATUS_MS, signal);
-  return withGateway(node, run, async (gateway) => {
-    const { header, body } = await gateway.ask('/v3/maintenance/status', {}, bounded);
-    const members = await membersAt(gateway, run, bounded);
-    return {
-      member: header.member,
-      leader: textOf(body['leader']),
-      term: Number(body['raftTerm'] ?? header.term),
-      revision: header.revision,
-      raftIndex: Number(body['raftIndex'] ?? 0),
-      appliedIndex: Number(body['raftAppliedIndex'] ?? 0),
-      members,
-    };
-  }).catch(() => undefined);
+  return withGateway(node, run, (gateway) => membersAt(gateway, run, bounded)).catch(() => undefined);
 }
 
 /** Returns one node's view of the membership. */
@@ -65,22 +39,28 @@ export async function membersAt(gateway: Gateway, run: Run, signal: AbortSignal)
   });
 }
 
-/** Converts a status to the monitor's format. */
-export function nodeStatusOf(status: EtcdStatus): NodeStatus {
-  const { member, leader, term, revision, raftIndex, appliedIndex, members } = status;
-  const believed = members.find(({ id }) => id === leader)?.node;
+/** Returns the node's status, or undefined if it does not respond in time. */
+export async function statusOf(node: Node, run: Run, signal: AbortSignal): Promise<NodeStatus | undefined> {
+  using http = exchangerFor(run.cluster);
+  const [raft, members] = await Promise.all([
+    raftStatusAt(http, node.endpoint('client'), signal),
+    askMembers(node, run, signal),
+  ]);
+  if (raft === undefined || members === undefined) return undefined;
+  const status = nodeStatusOf(raft, members.find(({ id }) => id === raft.lead)?.node);
+  const isRemoved = status.role !== 'leader' && !members.some(({ id }) => id === raft.id);
   return {
-    role: leader === member ? 'leader' : members.some(({ id }) => id === member) ? 'follower' : 'no member',
-    term: String(term),
-    gauges: { revision, raftIndex, appliedIndex, members: members.length },
-    ...(believed === undefined ? {} : { leader: believed }),
+    ...status,
+    ...(isRemoved ? { role: 'no member' } : {}),
+    gauges: { ...status.gauges, members: members.length },
   };
 }
 
 /** Returns the names of the nodes that claim to be leader, highest term first. */
 export async function leadersOf(run: Run, signal: AbortSignal): Promise<readonly string[]> {
   return rankedNodes(run, async (node) => {
-    const status = await askStatus(node, run, signal);
-    return status !== undefined && status.leader === status.member ? status.term : undefined;
+    using http = exchangerFor(run.cluster);
+    const raft = await raftStatusAt(http, node.endpoint('client'), signal);
+    return raft !== undefined && raft.lead === raft.id ? raft.term : undefined;
   });
 }

@@ -43,6 +43,7 @@ export const natsSystem = defineSystem({
   ...NATS_LOGS,
   packages: ['nats-server'],
   unbearable: { 'disk lost-directory': 'a NATS server with an empty data folder starts over under its old name' },
+  onlyIfNamed: { race: 'an election in NATS takes four to nine seconds, so a steered round takes about twenty' },
   survivesPower,
   advice: (options, workload) => adviceOf(workload, survivesPower(options)),
   install: checkVersion,

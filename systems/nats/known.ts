@@ -8,6 +8,7 @@ import {
   within,
   type DatabaseFacts,
   type Node,
+  type NodeStatus,
   type Run,
 } from '../../src/index.js';
 import { plural } from '../../src/internal.js';
@@ -28,9 +29,11 @@ import { adviceOf } from './advice.js';
 import { NatsConnection, type Target } from './connection.js';
 import { natsSystem, RECOVERY_MS } from './index.js';
 import { loginsOf, type Login } from './login.js';
+import { canBePolled, MONITORING_PORT, monitoringOf } from './monitoring.js';
 import { natsClientsWith } from './nats-client.js';
 import { replicasOf } from './nats-options.js';
 import { powerRisk } from './power.js';
+import { streamStatus } from './status.js';
 import { ask } from './stream.js';
 
 const ANSWER_MS = 2000;
@@ -47,7 +50,7 @@ export const knownNats = builtIn(natsSystem, {
   name: 'nats',
   port: 4222,
   portVariables: ['NATS_CLIENT_PORT_NUMBER', 'listen'],
-  otherPorts: [6222, 8222],
+  otherPorts: [6222, MONITORING_PORT],
   rank: 90,
   recognizes: async (endpoint, signal) => (await firstBytes(endpoint, PINGS, signal)).startsWith('INFO {'),
   inspect: (nodes, signal) => inspect(withClients(nodes), signal),
@@ -56,8 +59,10 @@ export const knownNats = builtIn(natsSystem, {
     workloadsIfNamed: natsSystem.workloadsIfNamed ?? [],
     recoveryMs: RECOVERY_MS,
     unbearable: { ...natsSystem.unbearable },
+    onlyIfNamed: { ...natsSystem.onlyIfNamed },
     ...storedSurvival(settings),
     advice: (workload) => adviceOf(workload, settings['survivesPower']),
+    ...(settings['monitoring'] === true ? { status: statusOf } : {}),
     primaries: leadersOf,
     footprint: (id) => `to a new stream, ${namespaceOf({ id })}, and removes it afterward`,
     complete: (nodes, signal) => checkJetStream(withClients(nodes), signal),
@@ -103,9 +108,11 @@ async function inspect(nodes: readonly Node[], signal: AbortSignal): Promise<Dat
   const shape = `NATS ${greetings[0]?.version} with JetStream, ${plural(nodes.length, 'server')}`;
   const replicas = plural(replicasOf({}, nodes.length), 'replica');
   const risks = await Promise.all(nodes.map(async (node) => powerRisk(node, (await greetingOf(node)).version)));
+  const polled = nodes.map(async (node) => canBePolled(node, (await greetingOf(node)).server_id, signal));
+  const monitoring = nodes.length > 1 && !(await Promise.all(polled)).includes(false);
   return {
     summary: `${shape}: writes to a stream with ${replicas} on disk are linearizable.`,
-    settings: { survivesPower: risks.find((risk) => risk !== undefined) ?? true },
+    settings: { monitoring, survivesPower: risks.find((risk) => risk !== undefined) ?? true },
   };
 }
 
@@ -136,6 +143,18 @@ async function logIn(node: Node, logins: readonly Login[], signal: AbortSignal):
   if (barred !== undefined) throw refusal(barred, 'Set NATS_USER and NATS_PASSWORD to a user who may create streams.');
   const hadCredentials = logins.some((login) => Object.keys(login).length > 0);
   throw loginRefused(node, hadCredentials, 'NATS_USER and NATS_PASSWORD, or NATS_TOKEN,');
+}
+
+async function statusOf(node: Node, run: Run, signal: AbortSignal): Promise<NodeStatus | undefined> {
+  const nodes = withClients(run.cluster.nodes);
+  const monitoring = await monitoringOf(node, signal);
+  if (monitoring === undefined || !nodes.includes(node)) return undefined;
+  const names = await Promise.all(nodes.map(async (each) => (await greetingOf(each)).server_name));
+  const found = await streamStatus(monitoring, names[nodes.indexOf(node)] ?? '', namespaceOf(run), false);
+  if (found?.leader === undefined) return found;
+  const { leader: server, ...status } = found;
+  const leader = nodes[names.indexOf(server)]?.name;
+  return leader === undefined ? status : { ...status, leader };
 }
 
 /** Uses the client port, because the monitoring port is off by default. */

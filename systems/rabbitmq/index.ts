@@ -8,6 +8,8 @@ import { statusOf } from './status.js';
 
 export const RECOVERY_MS = 120_000;
 
+const MNESIA = 'a RabbitMQ node that starts while it is cut off may wait for its Mnesia tables forever';
+
 const clients = rabbitmqClients((node) => {
   const { host, port } = node.endpoint('client');
   return { hostname: host, port };
@@ -29,7 +31,14 @@ export const rabbitmqSystem = defineSystem({
   workloads: ['queue'],
   ...RABBITMQ_LOGS,
   packages: ['rabbitmq-server'],
-  unbearable: { 'disk lost-directory': 'a RabbitMQ node that has lost its data must be removed and added again' },
+  unbearable: {
+    'disk lost-directory': 'a RabbitMQ node that has lost its data must be removed and added again',
+    'race second-winner': MNESIA,
+    'race unheard-winner': MNESIA,
+    'race half-caught-up': MNESIA,
+    'race comeback': MNESIA,
+  },
+  onlyIfNamed: { race: 'RabbitMQ takes about five seconds to miss a leader, so steered rounds are slow' },
   survivesPower: (options) =>
     rabbitmqOptions.parse(options).queue === 'quorum'
       ? UNSYNCED_METADATA
@@ -38,6 +47,7 @@ export const rabbitmqSystem = defineSystem({
   start: serverProgram,
   ready: (node, _, signal) => statusOf(node, signal),
   status: (node, _, signal) => statusOf(node, signal),
+  oneLeaderPerTerm: (options) => rabbitmqOptions.parse(options).queue === 'quorum',
   client: { ...clients, setup },
 });
 

@@ -39,6 +39,7 @@ export const knownRabbitmq = builtIn(rabbitmqSystem, {
   system: ({ settings }) => ({
     workloads: rabbitmqSystem.workloads,
     unbearable: { ...rabbitmqSystem.unbearable },
+    onlyIfNamed: { ...rabbitmqSystem.onlyIfNamed },
     ...storedSurvival(settings),
     // By default, quorum queues poll their members every five seconds, and Erlang drops a silent node after a minute.
     ...(settings['clustered'] === true ? { detectionMs: 10_000 } : {}),

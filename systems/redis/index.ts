@@ -43,6 +43,7 @@ export const redisSystem: System = {
   promise: (_, workload) => promiseFor(workload),
   advice: (options, _, nodes) =>
     nodes === 1 ? diskAdvice(survivesPower(options, nodes)) : failoverAdvice('-o wait=1 and -o minReplicas=1'),
+  onlyIfNamed: { race: 'Redis servers hold no elections, because the sentinels choose the primary' },
   survivesPower,
   start: startNode,
   ready: async (node, run, signal) => {

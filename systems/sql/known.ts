@@ -122,13 +122,14 @@ const GROUP = {
 };
 
 /** Patroni, for example, rewrites the configuration of PostgreSQL in place, without a sync. */
+const NO_TERMS = 'the servers report no elections that could be steered';
 const MANAGED = 'faultline cannot tell whether the failover manager and its store survive a power failure';
 
 const SHRUNK = 'a group that has expelled a member needs an operator if another one stops';
 /** A member of Group Replication that fails to rejoin, which takes it a minute, tries again after five more. */
 const EXPELLING = {
   recoveryMs: 480_000,
-  onlyIfNamed: { kill: SHRUNK, terminate: SHRUNK, memory: SHRUNK, power: SHRUNK, disk: SHRUNK },
+  onlyIfNamed: { kill: SHRUNK, terminate: SHRUNK, memory: SHRUNK, power: SHRUNK, disk: SHRUNK, race: NO_TERMS },
 };
 
 export function labelsOf(servers: readonly Labeled<unknown>[]): string {
@@ -226,7 +227,9 @@ function systemOf(database: SqlDatabase<Server>, settings: Settings, canPromise:
     // Crash recovery can be slow, and a MySQL replica waits a minute before it connects again.
     recoveryMs: Math.max(90_000, 3 * (detectionMs ?? 0)),
     unbearable: DAMAGE,
-    ...(hasPrimary && failover && survivesPower === true ? { onlyIfNamed: { power: MANAGED } } : {}),
+    ...(failover && {
+      onlyIfNamed: { ...(hasPrimary && survivesPower === true && { power: MANAGED }), race: NO_TERMS },
+    }),
     ...(needsBootstrap ? GROUP : {}),
     ...(transactions?.syncWait === undefined ? {} : GALERA_LOGS),
     ...(settings.expels === true ? EXPELLING : {}),

@@ -62,7 +62,7 @@ describe('a known PostgreSQL', () => {
       await postgres([WAITS, STANDBY]),
       await postgres([{ ...patroni(true), ...WAITS }, STANDBY]),
     ];
-    expect([plain.onlyIfNamed, Object.keys(managed.onlyIfNamed ?? {})]).toEqual([undefined, ['power']]);
+    expect([plain.onlyIfNamed, Object.keys(managed.onlyIfNamed ?? {})]).toEqual([undefined, ['power', 'race']]);
   });
 
   it('promises nothing for commits that an option makes asynchronous', async () => {

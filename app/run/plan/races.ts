@@ -50,6 +50,8 @@ export function planRaces(
   if (asked !== undefined) return { nemeses: [...plan.nemeses, RACE] };
   if (!isAll || withoutLeader(system, plan.promise).failover === false) return unchanged;
   const ifNamed = system.onlyIfNamed?.[RACE];
+  // Removing the obstacle would not bring the races into the run.
+  if (ifNamed !== undefined && obstacle !== undefined) return { ...unchanged, racesNote: `${ifNamed}.` };
   const { why, remedy = '' } = obstacle ?? { why: ifNamed, remedy: 'Add --schedule races to try them.' };
   if (why === undefined) return { nemeses: [...plan.nemeses, RACE] };
   return { ...unchanged, racesNote: `${why}. ${remedy}`.trim() };

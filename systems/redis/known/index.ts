@@ -47,6 +47,7 @@ function deployed(settings: Settings): DeployedSystem {
       failover ? failoverAdvice('WAIT after each write and min-replicas-to-write') : diskAdvice(settings.survivesPower),
     conditions: ({ promise }) => (promise === EVENTUAL && Object.keys(ports).length <= 1 ? NO_REPLICA : undefined),
     failover,
+    onlyIfNamed: { ...redisSystem.onlyIfNamed },
     durable: appendOnly,
     ...storedSurvival(settings),
     unbearable: {
