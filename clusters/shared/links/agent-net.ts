@@ -140,31 +140,34 @@ export class AgentNet implements Net {
     return this.#faults.size > 0;
   }
 
+  /**
+   * Sends every agent the complete state of its links. If held links change places, those that close go first.
+   * Otherwise the answer to a released packet could slip through a link that is about to close.
+   */
   async #send(faults: readonly LinkFault[]): Promise<AppliedFaults> {
     const states = this.#states();
     const fromNs = this.#clock.now();
-    const closing = closingFirst(this.#sent, states);
+    const members = [...this.#members.values()];
+    const [opening, closing] = [cutOnlyIn(this.#sent, states), cutOnlyIn(states, this.#sent)];
     this.#sent = states;
-    if (closing !== undefined) await this.#tellAgents(closing);
-    await this.#tellAgents(states);
+    const hasPhases = opening.size > 0 && [...opening.values(), ...closing.values()].some(({ hold }) => hold);
+    const receives = (links: States, to: string): boolean => members.some(({ name }) => links.has(`${name}>${to}`));
+    const first = hasPhases ? members.filter(({ name }) => receives(closing, name)) : [];
+    const stillClosed = new Map([...states, ...opening]);
+    await allOf(first.map((member) => this.#brief(member, stillClosed, states)));
+    const second = members.filter((member) => !first.includes(member) || receives(opening, member.name));
+    await allOf(second.map((member) => this.#brief(member, states, states)));
+    if (cutsByRoutes(this.#means)) await allOf(members.map(({ agent }) => agent.confirmLinks()));
     const added = faults.map((fault) => combineFaults([fault]));
     return { by: meansOf(this.#means, added), interval: [fromNs, this.#clock.now()] };
   }
 
-  /** Sends every agent the complete state of its links, in parallel. */
-  async #tellAgents(states: States): Promise<void> {
-    await allOf(
-      [...this.#members.values()].map(({ name, agent }) => {
-        const incoming = [...this.#members.keys()]
-          .filter((other) => other !== name)
-          .map((from) => ({ from, ...wire(states.get(`${from}>${name}`) ?? WHOLE) }));
-        const outgoing = [...this.#members.keys()]
-          .filter((other) => other !== name)
-          .map((to) => ({ to, ...wire(states.get(`${name}>${to}`) ?? WHOLE) }));
-        return agent.applyLinks({ incoming, outgoing });
-      }),
-    );
-    if (cutsByRoutes(this.#means)) await allOf([...this.#members.values()].map(({ agent }) => agent.confirmLinks()));
+  #brief({ name, agent }: LinkedMember, incoming: States, outgoing: States): Promise<void> {
+    const peers = [...this.#members.keys()].filter((other) => other !== name);
+    return agent.applyLinks({
+      incoming: peers.map((from) => ({ from, ...wire(incoming.get(`${from}>${name}`) ?? WHOLE) })),
+      outgoing: peers.map((to) => ({ to, ...wire(outgoing.get(`${name}>${to}`) ?? WHOLE) })),
+    });
   }
 
   /** The combined state of each faulty link. */
@@ -179,16 +182,8 @@ export class AgentNet implements Net {
   }
 }
 
-/**
- * The step between two states in which the new cuts are made and the old ones remain. Without it, the answer to a
- * released packet could slip through a link that is about to close. Undefined if there is no such danger.
- */
-function closingFirst(before: States, after: States): States | undefined {
-  const cutOnlyIn = (one: States, other: States): readonly (readonly [string, LinkState])[] =>
-    [...one].filter(([link, { drop }]) => drop !== undefined && other.get(link)?.drop === undefined);
-  const [opening, closing] = [cutOnlyIn(before, after), cutOnlyIn(after, before)];
-  const isNeeded = opening.length > 0 && closing.length > 0 && [...opening, ...closing].some(([, { hold }]) => hold);
-  return isNeeded ? new Map([...after, ...opening]) : undefined;
+function cutOnlyIn(one: States, other: States): States {
+  return new Map([...one].filter(([link, { drop }]) => drop !== undefined && other.get(link)?.drop === undefined));
 }
 
 function patienceMs({ delayMs, jitterMs, reorderRate, bytesPerSecond }: LinkState): number {
