@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { realClock, type LinkFault, type Net } from '../../../src/index.js';
 import { AgentNet } from './agent-net.js';
@@ -31,6 +32,8 @@ describe.skipIf(obstacle !== undefined)(titled('links that hold packets', obstac
     [n1, n2] = [network.node('n1'), network.node('n2')];
     net = netOf(network);
     await Promise.all([stopResending(n1), stopResending(n2)]);
+    // Real nodes track connections, and a held packet's entry is not confirmed until it is released.
+    await inside(n2, 'iptables', '-A', 'INPUT', '-m', 'conntrack', '--ctstate', 'NEW');
   });
   afterEach(() => net.heal());
   afterAll(() => network?.[Symbol.asyncDispose]());
@@ -40,10 +43,17 @@ describe.skipIf(obstacle !== undefined)(titled('links that hold packets', obstac
   const waiting = async (which = THERE) => (await link(which)).heldBytes;
   let port = 7001;
 
+  /** Gives the nodes IPv6 addresses, and returns n2's. */
+  async function addIpv6(): Promise<string> {
+    for (const [i, node] of [n1, n2].entries())
+      await inside(node, 'ip', 'addr', 'add', `fd77::${i + 1}/64`, 'dev', 'eth0', 'nodad');
+    return 'fd77::2';
+  }
+
   /** A connection from n1 to n2. */
-  async function connection() {
+  async function connection(address = n2.address) {
     const server = await streamEnd(n2, 'listen', ++port);
-    const client = await streamEnd(n1, 'connect', port, n2.address);
+    const client = await streamEnd(n1, 'connect', port, address);
     await expect.poll(() => [...client.events, ...server.events]).toEqual(['open', 'open']);
     const close = async () => void (await Promise.all([client, server].map((end) => end[Symbol.asyncDispose]())));
     return { client, server, [Symbol.asyncDispose]: close };
@@ -92,24 +102,29 @@ describe.skipIf(obstacle !== undefined)(titled('links that hold packets', obstac
     await expect.poll(tcp.client.bytes).toBe(10);
   });
 
-  test('deliver an acknowledgment that travels with held data', async () => {
-    await using tcp = await connection();
-    // Only the bare acknowledgments are lost.
-    const rule = 'OUTPUT -p tcp -m length --length 0:80 -j DROP'.split(' ');
-    await hold(BACK);
-    await inside(n2, 'iptables', '-A', ...rule);
-    try {
-      tcp.client.send(100);
-      await expect.poll(tcp.server.bytes).toBe(100);
-      tcp.client.send(100);
-      await expect.poll(() => inside(n1, 'ss', '-ti')).toContain('notsent:100');
-      tcp.server.send(100);
-      await expect.poll(tcp.server.bytes).toBe(200);
-      expect(tcp.client.bytes()).toBe(0);
-    } finally {
-      await inside(n2, 'iptables', '-D', ...rule);
-    }
-  });
+  test.for(['IPv4', 'IPv6'])(
+    'deliver an acknowledgment that travels with held data, over %s',
+    async (family, { skip }) => {
+      skip(family === 'IPv6' && !existsSync('/proc/sys/net/ipv6'), 'needs IPv6');
+      const iptables = family === 'IPv6' ? 'ip6tables' : 'iptables';
+      await hold(BACK);
+      await using tcp = await connection(family === 'IPv6' ? await addIpv6() : n2.address);
+      // Only the bare acknowledgments are lost.
+      const rule = 'OUTPUT -p tcp -m length --length 0:100 -j DROP'.split(' ');
+      await inside(n2, iptables, '-A', ...rule);
+      try {
+        tcp.client.send(100);
+        await expect.poll(tcp.server.bytes).toBe(100);
+        tcp.client.send(100);
+        await expect.poll(() => inside(n1, 'ss', '-ti')).toContain('notsent:100');
+        tcp.server.send(100);
+        await expect.poll(tcp.server.bytes).toBe(200);
+        expect(tcp.client.bytes()).toBe(0);
+      } finally {
+        await inside(n2, iptables, '-D', ...rule);
+      }
+    },
+  );
 
   test('keep a connection to a node that is down waiting, instead of refusing it', async () => {
     await hold(THERE);

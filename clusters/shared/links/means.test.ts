@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { FaultlineError } from '../../../src/index.js';
-import { WHOLE } from './link-state.js';
-import { meansFound, meansOf, type LinkMeans } from './means.js';
+import { combineFaults, WHOLE } from './link-state.js';
+import { linkCapabilities, meansFound, meansOf, type LinkMeans } from './means.js';
 
 const promised: LinkMeans = {
   nft: { ok: true, by: 'nftables' },
@@ -9,6 +9,30 @@ const promised: LinkMeans = {
   duplicate: { ok: true, by: 'nftables dup' },
 };
 const slow = { ...WHOLE, delayMs: 5 };
+
+describe('holds', () => {
+  const held = { from: 'n1', to: 'n2', drop: 'stall', hold: true } as const;
+  const links = (packets: LinkMeans['packets']) => new Map(linkCapabilities({ ...promised, packets })).get('links');
+
+  it('need a queue on every node', () => {
+    expect(links(promised.packets)).toEqual({ ok: true, by: 'nftables', holds: true });
+    for (const by of ['netem', 'nfqueue or netem'])
+      expect(links({ ok: true, by })).toMatchObject({
+        ok: true,
+        holds: { remedy: expect.stringContaining('iptables and python3') as unknown },
+      });
+    expect(links({ ok: false, why: 'python3 is not installed', remedy: 'Install it.' })).toMatchObject({
+      holds: { why: expect.stringContaining('python3 is not installed') as unknown, remedy: 'Install it.' },
+    });
+  });
+
+  it('yield to a cut that does not hold', () => {
+    const { hold: _, ...stall } = held;
+    expect(meansOf(promised, [combineFaults([held, { from: 'n1', to: 'n2' }])])).toBe('nfqueue');
+    expect(meansOf(promised, [combineFaults([held, stall])])).toBe('nftables');
+    expect(meansOf(promised, [combineFaults([{ ...held, drop: 'reset' }])])).toBe('nftables');
+  });
+});
 
 describe('the mechanisms that the agents found', () => {
   it('are recorded in the history, even if doctor found others', () => {
