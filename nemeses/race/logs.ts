@@ -24,7 +24,7 @@ export const halfRepaired: Race = async (stage, [leader, ...followers], random) 
   const rest = without(stage.nodes, [rival, ...friends]);
   stage.isSteered = true;
   // In Raft, the node that was fed refuses, because its log is newer than the old leader's.
-  await campaign(stage, leader, without(rest, [leader]), { beside: minority, most: 3 });
+  await campaign(stage, leader, without(rest, [leader]), { beside: minority, most: 5 });
   await stage.scene(`${named(rest)} went on without ${rival}`, [...minority, ...among(rest)]);
   await stage.repeat(4, async () => {
     await stage.hop();
@@ -45,7 +45,12 @@ export const seesaw: Race = async (stage, [leader, ...followers], random) => {
   stage.isSteered = true;
   // In Raft, the rival wins only if the voters have no entry of the newest term, so nothing may be committed yet.
   if ((await campaign(stage, rival, voters, { most: 4 })) === undefined) return;
-  await stage.scene(`${rival} led the voters`, among([rival, ...voters]), 1);
+  await stage.scene(`${rival} led ${named(voters)}`, among([rival, ...voters]), 1);
+  // If only leaders answer reads, the old one must lead again to show what it has applied.
+  await stage.scene(`${rival} reached all nodes`, among(stage.nodes), 1);
+  await favor(stage, rival, [leader]);
+  if ((await campaign(stage, leader, voters, { most: 4 })) === undefined) return;
+  await stage.scene(`${leader} led all nodes`, among(stage.nodes), 4);
 };
 
 export const staleAcks: Race = async (stage, [leader, ...followers]) => {
