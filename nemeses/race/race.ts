@@ -22,6 +22,9 @@ export interface RaceStart extends FaultStart {
   readonly seed: number;
 }
 
+/** How long a round waits if it begins during an election, in elections. */
+const LEADER_WAIT = 3;
+
 /** One steered round. It plays from the start until it is over or stopped. */
 export class RaceFault implements Fault {
   inForce = false;
@@ -88,11 +91,13 @@ export class RaceFault implements Fault {
   async #play(): Promise<void> {
     const stage = this.#stage;
     const { order, seed } = this.start;
-    const statuses = await Promise.all(order.map((name) => stage.status(name)));
-    const silent = order.filter((_, i) => statuses[i] === undefined);
-    if (silent.length > 0) throw new Unsteered(`${named(silent)} gave no status`);
-    // The order begins with the leader. In a shrunk run, another node may lead by now.
-    const leader = order.find((name, i) => leads(name, statuses[i]));
+    const leader = await stage.repeat(LEADER_WAIT, async () => {
+      const statuses = await Promise.all(order.map((name) => stage.status(name)));
+      const silent = order.filter((_, i) => statuses[i] === undefined);
+      if (silent.length > 0) throw new Unsteered(`${named(silent)} gave no status`);
+      // The order begins with the leader. In a shrunk run, another node may lead by now.
+      return order.find((name, i) => leads(name, statuses[i])) ?? void (await stage.hop());
+    });
     const [second, ...others] = order.filter((name) => name !== leader);
     if (leader === undefined || second === undefined) throw new Unsteered('no node claimed to lead');
     await this.race(stage, [leader, second, ...others], Random.fromSeed(seed));

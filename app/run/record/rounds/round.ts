@@ -1,4 +1,5 @@
 import { clientNodes } from '../../../../src/control/cluster.js';
+import { raceIn } from '../../../../src/history/race.js';
 import type { Election, Reaction } from '../../../../src/history/rounds.js';
 import type { FaultCourse, FaultValue } from '../../../../src/plugin/nemesis.js';
 import type { Random } from '../../../../src/random/random.js';
@@ -64,6 +65,8 @@ interface Hit {
 export class RunningRound {
   readonly elections: Election[] = [];
   readonly reactions: Reaction[] = [];
+  /** Whether the round tried in vain to steer an election. */
+  isUnsteered = false;
   readonly #hits = new Map<number, Hit>();
   readonly #milestones = new Map<string, AbortController>();
   /** The last step in line for each nemesis, which has one fault at a time. */
@@ -142,7 +145,8 @@ export class RunningRound {
     }
     hit.endingNs = run.clock.now();
     this.#reach('ending', index);
-    await recording.callNemesis(nemesis, { f: 'stop', value: null });
+    const end = await recording.callNemesis(nemesis, { f: 'stop', value: null });
+    this.isUnsteered ||= raceIn(end)?.failure !== undefined;
     if (step.to.after === 'played') await this.#readBack();
   }
 
