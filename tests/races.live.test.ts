@@ -1,0 +1,76 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { StoredResults } from '../app/store/schema.js';
+import { EXIT } from '../src/index.js';
+import { faultline, scratchFolder } from './command.js';
+import { longerRuns } from './long-runs.js';
+
+const { folder } = scratchFolder();
+const RAFT = ['--plugin', join(import.meta.dirname, 'raft/adapter.mjs'), '--system', 'raft'];
+let runs = 0;
+
+async function test(...argv: string[]) {
+  const results = join(folder, `${++runs}`);
+  const { exitCode, stdout, stderr } = await faultline('test', ...RAFT, '--results', results, ...argv);
+  const all = `${stderr}\n${stdout}`;
+  expect([EXIT.valid, EXIT.invalid, EXIT.unknown], all).toContain(exitCode);
+  const path = join(results, 'latest');
+  const { verdict, kind, faults } = JSON.parse(readFileSync(join(path, 'results.json'), 'utf8')) as StoredResults;
+  const steered = faults.flatMap((fault) => (fault.nemesis === 'race' && fault.effect?.observed ? fault.kind : []));
+  return { verdict, kind, steered, path, all };
+}
+
+/** Plays a sequence until the clients see the bug. One round is enough unless the machine is busy. */
+async function expectFound(bug: string, sequence: string, ...argv: string[]): Promise<string> {
+  const ran = await test('--bug', bug, '--schedule', sequence, '--fail-fast', '--time', '150s', ...argv);
+  expect(ran, ran.all).toMatchObject({ verdict: 'invalid', kind: 'safety' });
+  return ran.path;
+}
+
+/** Tests the correct store, and for longer if a busy machine left a sequence unsteered. */
+async function expectValid(seconds: readonly number[], sequences: readonly string[], ...argv: string[]): Promise<void> {
+  const ran = await test('--schedule', sequences.join(), '--time', `${seconds[0]}s`, ...argv);
+  expect(ran.verdict, ran.all).not.toBe('invalid');
+  const isWhole = ran.verdict === 'valid' && sequences.every((sequence) => ran.steered.includes(sequence));
+  if (!isWhole && seconds.length > 1) return expectValid(seconds.slice(1), sequences, ...argv);
+  expect(ran.verdict, ran.all).toBe('valid');
+  expect(new Set(ran.steered), ran.all).toEqual(new Set(sequences));
+}
+
+describe('steered elections on a Raft store', { timeout: 240_000 }, () => {
+  it('find a vote that is forgotten at a restart', async () => {
+    await expectFound('forget-vote-at-restart', 'second-winner');
+  });
+
+  it('find nothing if the vote is remembered', () => expectValid([6, 24, 96], ['second-winner']));
+
+  longerRuns(undefined, () => {
+    it.each([
+      ['forget-vote-in-term', 'second-winner', []],
+      ['forget-vote-at-restart', 'second-winner', ['-o', 'preVote=true']],
+      ['count-old-votes', 'stale-votes', []],
+      ['match-whole-log', 'half-repaired', []],
+      ['keep-stale-entries', 'half-repaired', []],
+      ['commit-old-entries', 'seesaw', []],
+    ])('find %s by %s %j', async (bug, sequence, options) => {
+      await expectFound(bug, sequence, ...options);
+    });
+
+    it.each([
+      'sending=lockstep',
+      'preVote=true checkQuorum=true sending=pipelined',
+      'transport=http noop=false sending=eager',
+      'role=false commit=false reads=log followers=redirect',
+    ])('find nothing in the correct store with %s', (options) => {
+      const argv = options.split(' ').flatMap((option) => ['-o', option]);
+      return expectValid([35, 140], ['second-winner', 'stale-votes', 'half-repaired', 'seesaw'], ...argv);
+    });
+
+    it('find the same bug in a replay', async () => {
+      const path = await expectFound('forget-vote-in-term', 'second-winner');
+      const { exitCode, stdout } = await faultline('replay', path, '--times', '5', '--results', join(folder, 'again'));
+      expect(exitCode, stdout).toBe(EXIT.invalid);
+    });
+  });
+});
