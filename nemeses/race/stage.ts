@@ -17,6 +17,8 @@ export const OWNER = 'nemesis/race';
 const HOP = { share: 1 / 12, leastMs: 20, mostMs: 100 };
 /** The time for a status, unless the system asks for more. A late answer costs a whole election. */
 const STATUS_MS = 300;
+/** A node that has started must hear its leader before its first election timeout. */
+const START_POLL_MS = 10;
 
 /** Ends a sequence that cannot reach its decisive moment. The message is a clause for the report. */
 export class Unsteered extends Error {}
@@ -160,7 +162,7 @@ export class Stage {
 
   /** A status is the quickest sign of life, but some servers give none until they have rejoined. */
   async #start(node: Node): Promise<void> {
-    const { system } = this.run;
+    const { system, clock } = this.run;
     await this.revive(node);
     const over = new AbortController();
     let isReady = false;
@@ -170,7 +172,7 @@ export class Stage {
     ready.catch(() => undefined);
     const outcome = await this.repeat(startLimitMs(system) / this.electionMs, async () => {
       if (isReady || (await this.status(node.name)) !== undefined) return 'answers';
-      return (await node.state()) === 'stopped' ? 'crashed' : void (await this.hop());
+      return (await node.state()) === 'stopped' ? 'crashed' : void (await clock.sleep(START_POLL_MS, this.signal));
     }).finally(() => over.abort());
     if (outcome !== 'answers') throw new Unsteered(`${node.name} ${outcome ?? 'did not answer'} after its restart`);
     this.#away.delete(node.name);

@@ -1,6 +1,6 @@
 /* Sequences that test what nodes remember of their votes and terms. */
 import type { NodeStatus } from '../../src/index.js';
-import { among, from, named, star, to, without } from './links.js';
+import { among, from, named, star, to, without, type Nodes } from './links.js';
 import { elect, favor, feed, kill, leads, newer, restart, termOf, trip } from './moves.js';
 import type { Race } from './race.js';
 import { Unsteered, type Stage } from './stage.js';
@@ -14,17 +14,16 @@ export const secondWinner: Race = async (stage, [leader, winner, ...voters]) => 
   const heard = from(winner, voters);
   await stage.scene(`${named(voters)} heard ${winner}, but it did not hear them`, heard);
   await restart(stage, voters);
-  stage.announce(`${leader} was started and stood for election alone`, heard);
+  await stillIn(stage, voters, won);
+  stage.announce(`${leader} was started`, heard);
   await stage.start([leader]);
+  stage.announce(`${leader} stood for election alone`, heard);
   // Some servers give no status until they have rejoined. Such a one asks in every term on its way.
   const first = await stage.status(leader);
   const hasCaughtUp = first === undefined || (await reachesTerm(stage, leader, first, won));
   // With pre-votes, a node enters a term only if the voters agree, and they do not while they hear a leader.
   if (!hasCaughtUp) await stage.scene(`${named(voters)} no longer heard ${winner}`, [], 1);
-  // A voter in a later term would tell the old leader about it.
-  const statuses = await Promise.all(voters.map((voter) => stage.status(voter)));
-  const loyal = voters.filter((_, i) => newer(statuses[i], won) <= 0);
-  if (loyal.length < stage.votes) throw new Unsteered(`too few voters stayed in ${termOf(won)}`);
+  const loyal = await stillIn(stage, voters, won);
   const asking = star(leader, loyal);
   const open = hasCaughtUp ? [...heard, ...asking] : asking;
   await stage.finale(`${leader} could ask ${named(loyal)} for their votes too`, open, 0);
@@ -35,6 +34,14 @@ export const secondWinner: Race = async (stage, [leader, winner, ...voters]) => 
   const both = [...asking, ...star(winner, loyal)];
   await stage.scene(`both ${named([leader, winner])} reached ${named(loyal)}`, both, 1);
 };
+
+/** The voters that have not moved on to a later term, of which they would tell any candidate. */
+async function stillIn(stage: Stage, voters: Nodes, won: NodeStatus): Promise<Nodes> {
+  const statuses = await Promise.all(voters.map((voter) => stage.status(voter)));
+  const loyal = voters.filter((_, i) => newer(statuses[i], won) <= 0);
+  if (loyal.length < stage.votes) throw new Unsteered(`too few voters stayed in ${termOf(won)}`);
+  return loyal;
+}
 
 /** Waits until a node that stands alone has reached the term of `goal`. False if its term stops rising before that. */
 async function reachesTerm(stage: Stage, node: string, now: NodeStatus, goal: NodeStatus): Promise<boolean> {
