@@ -5,9 +5,10 @@ import type { Round, Step, When } from '../store/rounds.js';
 export function roundsLines(rounds: readonly Round[], width: number): readonly string[] {
   return [
     'Rounds (played until the load ends; the first measures how long an election takes):',
-    ...rounds.flatMap(({ sequence, steps, patient }, i) => [
+    ...rounds.flatMap(({ sequence, steps, patient, optional }, i) => [
       `  round ${i + 1}: ${sequence}`,
       ...steps.flatMap((step, k) => hang(`    ${k + 1}. `, stepText(step), width)),
+      ...(optional === true ? ['    It is skipped if steered rounds have used up their share of the time.'] : []),
       ...(patient === true ? ['    The next round waits until every node serves again.'] : []),
     ]),
   ];

@@ -50,6 +50,8 @@ export const roundSchema = z.object({
   steps: z.array(stepSchema),
   /** Whether every node gets the liveness bound to serve again. If one does not, the load ends. */
   patient: z.boolean().exactOptional(),
+  /** Marks a steered round that is skipped if steering has used up its share of the load. */
+  optional: z.literal(true).exactOptional(),
   /** The pause after the service has recovered from the round, in elections. */
   calm: z.number().min(0),
 });

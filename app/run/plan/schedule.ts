@@ -9,7 +9,7 @@ import { Random } from '../../../src/random/random.js';
 import { clusters, nemeses } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
 import { lookUp } from '../../shared/suggest.js';
-import type { Round } from '../../store/rounds.js';
+import { isRace, type Round } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { clusterNeeds, type RunParts } from '../record/provision.js';
 import { meansAll, obstacles } from './nemeses.js';
@@ -104,7 +104,10 @@ export function planSchedule(
   const played = schedule.flatMap(sequencesOf);
   const sequences = schedule.some((name) => name in BLENDS) ? withPowerCuts(played, faults) : played;
   const request = { sequences, singles, faults, count: isNamed ? MAX_ROUNDS : count };
-  const drawn = drawRounds(request, random);
+  // Races that the user has not named must leave time for the other sequences of a blend.
+  const isOptional = (round: Round): boolean =>
+    isRace(round) && !schedule.includes(round.sequence) && !schedule.includes('races') && played.some((name) => !(name in RACES));
+  const drawn = drawRounds(request, random).map((round): Round => (isOptional(round) ? { ...round, optional: true } : round));
   const rounds = isNamed ? newNemesesFirst(drawn).slice(0, Math.max(count, singles.length)) : drawn;
   const used = nemesesIn(rounds);
   const added = [...used].filter((name) => !plan.nemeses.includes(name));

@@ -5,7 +5,7 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import { nemeses } from '../../registry/built-ins.js';
 import { nemesesIn } from '../../run/plan/rounds.js';
 import { defined } from '../../shared/defined.js';
-import type { Round, When } from '../../store/rounds.js';
+import { isRace, type Round, type When } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
 import { ddmin } from './ddmin.js';
@@ -47,16 +47,26 @@ function timedRounds({ rounds = [] }: StoredPlan, ops: readonly Op[]): readonly 
   const notes = ops.filter((op) => isRunnerNote(op, 'round'));
   const end = phaseStart(ops, 'heal') ?? ops.at(-1);
   const played: TimedRound[] = [];
+  let next = 0;
   for (const [i, { time, value }] of notes.entries()) {
+    const { sequence } = value as RoundStart;
     const ms = (((notes[i + 1] ?? end)?.time ?? time) - time) / NS_PER_MS;
-    const round = rounds[played.length % rounds.length];
+    const ahead = rounds.map((_, k) => rounds[(next + k) % rounds.length]);
+    const skipped = ahead.findIndex((round) => round?.optional !== true || round.sequence === sequence);
+    const round = ahead[skipped];
     // The probe is played several times if the system names no leader.
-    const again = round?.sequence === (value as RoundStart).sequence ? undefined : played.pop();
+    const again = round?.sequence === sequence ? undefined : played.pop();
     if (again !== undefined) played.push({ ...again, ms: again.ms + ms });
-    else if (round !== undefined) played.push({ ...round, ms });
+    else if (round !== undefined) {
+      played.push({ ...round, ms });
+      next += skipped + 1;
+    }
   }
   return played;
 }
+
+/** A steered round lasts until its elections are won, which may take longer the next time. */
+const allowedMs = (round: TimedRound): number => (isRace(round) ? 2 : 1) * round.ms;
 
 /** Makes plans that are just long enough for their rounds. They keep the measured election, so they need no probe. */
 function planner(original: StoredPlan, ops: readonly Op[]) {
@@ -70,9 +80,10 @@ function planner(original: StoredPlan, ops: readonly Op[]) {
     ...defined({ faultLengthMs: unitMs }),
     command: '',
     script: { ...plan.script },
-    rounds: rounds.map(({ ms: _ms, ...round }) => round),
+    rounds: rounds.map(({ ms: _ms, optional: _optional, ...round }) => round),
+    ...(rounds.some(isRace) ? { playsOnce: true } : {}),
     nemeses: plan.nemeses.filter((name) => nemesesIn(rounds).has(name) || nemeses[name]?.drawFault === undefined),
-    timeMs: Math.min(mostMs, Math.ceil(rounds.reduce((sum, { ms }) => sum + ms, warmUpMs + (unitMs ?? 1000)))),
+    timeMs: Math.min(mostMs, Math.ceil(rounds.reduce((sum, round) => sum + allowedMs(round), warmUpMs + (unitMs ?? 1000)))),
   });
 }
 

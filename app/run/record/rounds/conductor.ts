@@ -28,7 +28,7 @@ const USUAL_WRITES = 60;
 const USUAL_MS = 3000;
 /** A steered round needs at least this many elections. */
 const LEAST_RACE = 4;
-/** Among other rounds, no steered one starts once they have taken this share of the load, beyond their extra time. */
+/** Optional rounds are skipped once steering has taken this share of the load, beyond its extra time. */
 const RACES_SHARE = 0.25;
 
 /** The service before the first fault: how many nodes answered at all and to reads, and the share of successes. */
@@ -120,12 +120,10 @@ export class Conductor {
     return isOpenEnded(this.recording.plan) ? Math.min(RACES_MS, this.#racesMs) : 0;
   }
 
-  /** Whether a steered round could finish, and would leave enough time for the other rounds. */
-  #hasRoomForRace(isAlone: boolean): boolean {
-    const { timer } = this.#context;
-    const loadMs = this.#leftMs + timer.msSince(this.#startNs);
-    if (this.#racesMs > 0 && this.#leftMs < LEAST_RACE * timer.unitMs) return false;
-    return isAlone || this.#racesMs - this.#extraMs < RACES_SHARE * loadMs;
+  /** Whether the steered rounds have used up their share of the load. */
+  get #hasRacedEnough(): boolean {
+    const loadMs = this.#leftMs + this.#context.timer.msSince(this.#startNs);
+    return this.#racesMs - this.#extraMs >= RACES_SHARE * loadMs;
   }
 
   /** A default run plays each sequence only once, and one late message can spoil a steered round. */
@@ -136,15 +134,13 @@ export class Conductor {
   async #playAll(rounds: readonly Round[]): Promise<void> {
     const { timer } = this.#context;
     const usual = await this.#warmUp();
-    const onlyRaces = rounds.every((round) => isRace(round) || round.sequence === 'probe');
     // A round that starts later could not have an effect.
     for (let i = 0; i === 0 || this.#leftMs > timer.unitMs; i++) {
       const round = rounds[this.recording.plan.playsOnce === true ? i : i % rounds.length];
       if (round === undefined) return;
-      if (isRace(round) && !this.#hasRoomForRace(onlyRaces)) {
-        if (onlyRaces) return;
-        continue;
-      }
+      const isTooLate = isRace(round) && this.#racesMs > 0 && this.#leftMs < LEAST_RACE * timer.unitMs;
+      if (round.optional === true && (isTooLate || this.#hasRacedEnough)) continue;
+      if (isTooLate) return;
       const startNs = this.recording.run.clock.now();
       if (i === 0 && round.sequence === 'probe' && this.recording.run.system.failover !== false)
         await this.#probe(round, usual);

@@ -1,0 +1,131 @@
+import { describe, expect, it } from 'vitest';
+import { courseOf } from '../app/run/course.js';
+import { judgeRun } from '../app/run/judge/judge.js';
+import { partsOf, planRun } from '../app/run/plan/plan.js';
+import { RACES } from '../app/run/plan/sequences.js';
+import { recordRun } from '../app/run/record/record.js';
+import { runInMemory } from '../app/run/run.js';
+import { fewerRounds } from '../app/search/shrink/rounds.js';
+import { isRace } from '../app/store/rounds.js';
+import type { StoredPlan } from '../app/store/schema.js';
+import { RACES_MS } from '../app/store/timing.js';
+import { claimNote, leaderNote } from '../src/history/notes.js';
+import { faultsOf, History, NS_PER_MS, type Op, type System } from '../src/index.js';
+import type { TestOptions } from '../src/options/test-options.js';
+
+const never = new AbortController().signal;
+const option = { electionTimeoutMs: 100, leaseMs: 0 };
+
+/** The probe and one round of each sequence. */
+function planOf(schedule: string[], options: Partial<TestOptions> = {}, seed = 1): StoredPlan {
+  const plan = planRun({ cluster: 'sim', schedule, option, time: 40_000, rate: 60, ...options }, seed, 0);
+  return { ...plan, rounds: plan.rounds?.slice(0, 1 + schedule.length) ?? [], playsOnce: true };
+}
+
+const racesIn = (ops: readonly Op[]) => faultsOf(History.from(ops)).faults.filter(({ nemesis }) => nemesis === 'race');
+
+/** Runs a plan with changes to the adapter. */
+async function play(plan: StoredPlan, change: (system: System) => Partial<System>) {
+  const parts = partsOf(plan);
+  const ops: Op[] = [];
+  const sinks = { runId: 'sim', runDir: '/run', event: (op: Op) => ops.push(op) };
+  const outcome = await recordRun(plan, { ...parts, system: { ...parts.system, ...change(parts.system) } }, sinks, never);
+  return { ops, results: await judgeRun(plan, ops, { ...outcome, runId: 'sim', durationMs: 0 }) };
+}
+
+describe('the correct service', () => {
+  it.each(Object.keys(RACES))('is steered through %s, and passes', async (name) => {
+    const { ops, results } = await runInMemory(planOf([name]), never);
+    expect(racesIn(ops)).toMatchObject([{ kind: name, effect: { observed: true }, healed: { observed: true } }]);
+    expect(results.verdict).toBe('valid');
+  });
+
+  it.each([3, 4, 7])('is steered on %i nodes', async (nodes) => {
+    const names = Object.keys(RACES).filter((name) => name !== 'seesaw' && (nodes > 4 || name !== 'stale-acks'));
+    const { ops, results } = await runInMemory(planOf(names, { nodes }), never);
+    expect(racesIn(ops).map(({ race }) => race?.failure ?? 'steered')).toEqual(names.map(() => 'steered'));
+    expect(results.verdict).toBe('valid');
+  });
+
+  it('elects the chosen nodes, and the first cannot serve before its messages are released', async () => {
+    const { ops } = await runInMemory(planOf(['unheard-winner']), never);
+    const [{ race, from, to } = { from: 0, to: 0 }] = racesIn(ops);
+    const during = ops.filter(({ time }) => time > from && time < to);
+    const { winner = [], rival = [] } = race?.roles ?? {};
+    expect(during.flatMap((op) => claimNote(op)?.node ?? []).slice(0, 2)).toEqual([...winner, ...rival]);
+    const unheard = during.filter(({ time }) => time < (race?.scenes.at(-1)?.timeNs ?? 0));
+    expect(unheard.flatMap((op) => leaderNote(op)?.node ?? [])).not.toContain(winner[0]);
+  });
+
+  it('takes the same course in a replay', async () => {
+    const plan = planOf(['second-winner', 'comeback']);
+    const course = async () => courseOf((await runInMemory(plan, never)).ops).map(({ text }) => text);
+    expect(await course()).toEqual(await course());
+  });
+});
+
+describe('a broken service', () => {
+  it.each([
+    ['forget-promise', 'unheard-winner'],
+    ['tally-across-ballots', 'stale-acks'],
+    ['install-resets-acceptor', 'half-caught-up'],
+    ['ballot-reuse-after-restart', 'comeback'],
+  ])('shows %s in %s', async (bug, name) => {
+    let kind;
+    for (let seed = 1; seed <= 10 && kind !== 'safety'; seed++)
+      ({ kind } = (await runInMemory(planOf([name], { bug: [bug], rate: 400 }, seed), never)).results);
+    expect(kind).toBe('safety');
+  });
+});
+
+describe('a round that goes wrong', () => {
+  it('says so if the chosen node never wins, and leaves every node running', async () => {
+    const { ops, results } = await play(planOf(['second-winner']), (system) => ({
+      // No node admits that it leads while another is down.
+      status: async (node, run, signal) => {
+        const status = await system.status?.(node, run, signal);
+        const states = await Promise.all(run.cluster.nodes.map((each) => each.state()));
+        return status && (states.includes('stopped') ? { role: 'follower' } : status);
+      },
+    }));
+    const [{ race, effect, healed } = {}] = racesIn(ops);
+    expect(race).toMatchObject({ failure: `${race?.roles['winner']?.[0]} was not elected`, elections: { tried: 1, won: 0 } });
+    expect([effect?.observed, healed?.observed, results.verdict]).toEqual([false, true, 'unknown']);
+  });
+
+  it('is healed if the load ends while a node is down', async () => {
+    const whole = planOf(['second-winner']);
+    const [{ race } = {}] = racesIn((await runInMemory(whole, never)).ops);
+    const timeMs = Math.round((race?.scenes.find(({ trips }) => trips !== undefined)?.timeNs ?? 0) / NS_PER_MS);
+    const { ops, results } = await runInMemory({ ...whole, timeMs }, never);
+    const [cut] = racesIn(ops);
+    expect(cut).toMatchObject({ race: { failure: 'the round was cut short' }, healed: { observed: true } });
+    expect(cut?.race?.scenes.at(-1)?.down).toHaveLength(1);
+    expect(results.troubles).toEqual([]);
+  });
+});
+
+describe('steered rounds among others', async () => {
+  const drawn = planRun({ cluster: 'sim', schedule: ['mixed'], rate: 20 }, 1, 0);
+  // Every second round is a race, and the usual load is short.
+  const [probe, depose, ...rest] = drawn.rounds ?? [];
+  const rounds = [probe, ...rest.filter(isRace).flatMap((race) => [race, depose])].filter((round) => !!round);
+  const plan = { ...drawn, rounds, timeMs: 32_000, leastTimeMs: 32_000 };
+  const { ops, results } = await runInMemory(plan, never);
+  const sequences = results.rounds?.list.map(({ sequence }) => sequence) ?? [];
+
+  it('extend the load by a bounded time, and are then skipped', () => {
+    expect(results.rounds?.loadMs).toBeGreaterThan(plan.timeMs + RACES_MS / 2);
+    expect(results.rounds?.loadMs).toBeLessThan(plan.timeMs + 15_000);
+    expect(sequences.slice(1, 4)).toEqual(['second-winner', 'depose', 'stale-votes']);
+    expect(sequences.join()).toContain('depose,depose');
+  });
+
+  it('are shrunk as they were played', async () => {
+    const tried: StoredPlan[] = [];
+    await fewerRounds(plan, ops, async (plans) => (tried.push(...plans), -1), true);
+    const alone = tried.slice(0, sequences.length).flatMap((each) => each.rounds ?? []);
+    expect(alone.map(({ sequence }) => sequence)).toEqual(sequences);
+    expect(alone.filter(({ optional }) => optional)).toEqual([]);
+  });
+});
