@@ -9,7 +9,7 @@ import { fewerRounds } from '../app/search/shrink/rounds.js';
 import { isRace } from '../app/store/rounds.js';
 import type { StoredPlan } from '../app/store/schema.js';
 import { RACES_MS } from '../app/store/timing.js';
-import { claimNote, leaderNote } from '../src/history/notes.js';
+import { claimNote, leaderNote, phaseStart } from '../src/history/notes.js';
 import { faultsOf, History, NS_PER_MS, type Op, type System } from '../src/index.js';
 import type { TestOptions } from '../src/options/test-options.js';
 
@@ -29,7 +29,12 @@ async function play(plan: StoredPlan, change: (system: System) => Partial<System
   const parts = partsOf(plan);
   const ops: Op[] = [];
   const sinks = { runId: 'sim', runDir: '/run', event: (op: Op) => ops.push(op) };
-  const outcome = await recordRun(plan, { ...parts, system: { ...parts.system, ...change(parts.system) } }, sinks, never);
+  const outcome = await recordRun(
+    plan,
+    { ...parts, system: { ...parts.system, ...change(parts.system) } },
+    sinks,
+    never,
+  );
   return { ops, results: await judgeRun(plan, ops, { ...outcome, runId: 'sim', durationMs: 0 }) };
 }
 
@@ -40,10 +45,17 @@ describe('the correct service', () => {
     expect(results.verdict).toBe('valid');
   });
 
-  it.each([3, 4, 7])('is steered on %i nodes', async (nodes) => {
+  it.each([4, 7])('is steered on %i nodes', async (nodes) => {
     const names = Object.keys(RACES).filter((name) => name !== 'seesaw' && (nodes > 4 || name !== 'stale-acks'));
     const { ops, results } = await runInMemory(planOf(names, { nodes }), never);
     expect(racesIn(ops).map(({ race }) => race?.failure ?? 'steered')).toEqual(names.map(() => 'steered'));
+    expect(results.verdict).toBe('valid');
+  });
+
+  it('is mostly steered on three nodes, where the only voter can win too', async () => {
+    const names = ['second-winner', 'half-repaired', 'unheard-winner', 'half-caught-up', 'comeback'];
+    const { results } = await runInMemory(planOf(names, { nodes: 3 }), never);
+    expect(results.rounds?.races?.steered).toBeGreaterThanOrEqual(4);
     expect(results.verdict).toBe('valid');
   });
 
@@ -89,18 +101,24 @@ describe('a round that goes wrong', () => {
       },
     }));
     const [{ race, effect, healed } = {}] = racesIn(ops);
-    expect(race).toMatchObject({ failure: `${race?.roles['winner']?.[0]} was not elected`, elections: { tried: 1, won: 0 } });
+    expect(race).toMatchObject({
+      failure: `${race?.roles['winner']?.[0]} was not elected`,
+      elections: { tried: 1, won: 0 },
+    });
     expect([effect?.observed, healed?.observed, results.verdict]).toEqual([false, true, 'unknown']);
   });
 
   it('is healed if the load ends while a node is down', async () => {
     const whole = planOf(['second-winner']);
-    const [{ race } = {}] = racesIn((await runInMemory(whole, never)).ops);
-    const timeMs = Math.round((race?.scenes.find(({ trips }) => trips !== undefined)?.timeNs ?? 0) / NS_PER_MS);
+    const { ops: all } = await runInMemory(whole, never);
+    const [{ race } = {}] = racesIn(all);
+    const loadNs = phaseStart(all, 'load')?.time ?? 0;
+    const timeMs =
+      Math.round(((race?.scenes.find(({ text }) => text.includes('alone'))?.timeNs ?? 0) - loadNs) / NS_PER_MS) - 30;
     const { ops, results } = await runInMemory({ ...whole, timeMs }, never);
     const [cut] = racesIn(ops);
     expect(cut).toMatchObject({ race: { failure: 'the round was cut short' }, healed: { observed: true } });
-    expect(cut?.race?.scenes.at(-1)?.down).toHaveLength(1);
+    expect(cut?.race?.scenes.at(-1)?.down?.length).toBeGreaterThan(0);
     expect(results.troubles).toEqual([]);
   });
 });

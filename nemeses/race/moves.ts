@@ -5,7 +5,7 @@ import { among, from, named, star, to, without, type Links, type Nodes } from '.
 import { Unsteered, type Stage } from './stage.js';
 
 /** How many elections a chosen node gets to win, and how many round trips a leader gets to commit something. */
-const MOST_ELECTIONS = 8;
+const MOST_ELECTIONS = 12;
 const MOST_TRIPS = 8;
 
 /** Some systems name a winner as their leader only after its first commit, so the role counts too. */
@@ -48,6 +48,11 @@ export async function campaign(stage: Stage, node: string, voters: Nodes, option
   const won = await stage.repeat(most, async () => {
     const status = await trip(stage, node, voters, beside);
     if (status === undefined) return undefined;
+    // On three nodes, the only voter can win instead. It must lose its follower before the node gets another chance.
+    if (voters.includes(status.leader ?? '') && newer(status, before) > 0) {
+      await stage.open(beside);
+      await stage.wait(1);
+    }
     if (!leads(node, status)) return (reign = undefined);
     return (reign === undefined || reign.term !== status.term) && status;
   });

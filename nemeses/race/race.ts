@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import {
   messageOf,
   Random,
@@ -39,6 +40,8 @@ export class RaceFault implements Fault {
     private readonly start: RaceStart,
     private readonly race: Race,
   ) {
+    // Every node's wait listens to this signal.
+    setMaxListeners(0, this.#stop.signal);
     this.#stage = new Stage(run, start.electionMs, this.#stop.signal);
     this.#value = { kind: start.kind, targets: this.#stage.nodes };
   }

@@ -102,12 +102,19 @@ export function planSchedule(
   const singles = usesAll ? [...new Set(faults.map(nemesisIn))].filter((name) => !nemeses[name]?.steers) : [];
   const count = Math.min(MAX_ROUNDS, 4 + Math.ceil(length.timeMs / 2000));
   const played = schedule.flatMap(sequencesOf);
-  const sequences = schedule.some((name) => name in BLENDS) ? withPowerCuts(played, faults) : played;
+  const sequences = schedule.some((name) => name in BLENDS && name !== 'races')
+    ? withPowerCuts(played, faults)
+    : played;
   const request = { sequences, singles, faults, count: isNamed ? MAX_ROUNDS : count };
   // Races that the user has not named must leave time for the other sequences of a blend.
   const isOptional = (round: Round): boolean =>
-    isRace(round) && !schedule.includes(round.sequence) && !schedule.includes('races') && played.some((name) => !(name in RACES));
-  const drawn = drawRounds(request, random).map((round): Round => (isOptional(round) ? { ...round, optional: true } : round));
+    isRace(round) &&
+    !schedule.includes(round.sequence) &&
+    !schedule.includes('races') &&
+    played.some((name) => !(name in RACES));
+  const drawn = drawRounds(request, random).map((round): Round =>
+    isOptional(round) ? { ...round, optional: true } : round,
+  );
   const rounds = isNamed ? newNemesesFirst(drawn).slice(0, Math.max(count, singles.length)) : drawn;
   const used = nemesesIn(rounds);
   const added = [...used].filter((name) => !plan.nemeses.includes(name));

@@ -83,7 +83,10 @@ function planner(original: StoredPlan, ops: readonly Op[]) {
     rounds: rounds.map(({ ms: _ms, optional: _optional, ...round }) => round),
     ...(rounds.some(isRace) ? { playsOnce: true } : {}),
     nemeses: plan.nemeses.filter((name) => nemesesIn(rounds).has(name) || nemeses[name]?.drawFault === undefined),
-    timeMs: Math.min(mostMs, Math.ceil(rounds.reduce((sum, round) => sum + allowedMs(round), warmUpMs + (unitMs ?? 1000)))),
+    timeMs: Math.min(
+      mostMs,
+      Math.ceil(rounds.reduce((sum, round) => sum + allowedMs(round), warmUpMs + (unitMs ?? 1000))),
+    ),
   });
 }
 

@@ -127,8 +127,8 @@ export class Conductor {
   }
 
   /** A default run plays each sequence only once, and one late message can spoil a steered round. */
-  #mayRetry(isAlone: boolean): boolean {
-    return !isAlone && isOpenEnded(this.recording.plan) && this.#hasRoomForRace(isAlone);
+  #mayRetry({ optional }: Round): boolean {
+    return optional === true && isOpenEnded(this.recording.plan) && !this.#hasRacedEnough;
   }
 
   async #playAll(rounds: readonly Round[]): Promise<void> {
@@ -144,8 +144,7 @@ export class Conductor {
       const startNs = this.recording.run.clock.now();
       if (i === 0 && round.sequence === 'probe' && this.recording.run.system.failover !== false)
         await this.#probe(round, usual);
-      else if ((await this.#play(round, usual)).isUnsteered && this.#mayRetry(onlyRaces))
-        await this.#play(round, usual);
+      else if ((await this.#play(round, usual)).isUnsteered && this.#mayRetry(round)) await this.#play(round, usual);
       if (isRace(round)) this.#racesMs += timer.msSince(startNs);
       this.#probedMs ??= timer.msSince(this.#startNs);
       await timer.sleep(round.calm);
