@@ -4,7 +4,7 @@ import { ok } from '../app/doctor/finding.js';
 import { racesFinding } from '../app/doctor/races.js';
 import { systems } from '../app/registry/built-ins.js';
 import { summaryText } from '../app/report/console/summary.js';
-import { meanwhile, meanwhileWords } from '../app/report/html/meanwhile.js';
+import { faultsDuring, meanwhile, meanwhileWords } from '../app/report/html/meanwhile.js';
 import { roundsPointer, roundsSection } from '../app/report/html/rounds.js';
 import { spansOf, stateUnder } from '../app/report/spans.js';
 import { judgeRun } from '../app/run/judge/judge.js';
@@ -86,6 +86,8 @@ describe('a steered round', () => {
     const words = meanwhileWords(meanwhile(add, circumstances)).text;
     expect(words).toContain(`<b>race unheard-winner: ${finale.text}</b>`);
     expect(words).not.toContain('recovered');
+    const earlier = operationAt(restart.timeNs, 'n1');
+    expect(faultsDuring([earlier, add], add, circumstances)[0]?.note.scene).toBe(finale);
     const history = History.from(ops);
     const lost = { add, read: add, key: undefined, wasRead: false };
     expect(lossesOf([lost], faultsOf(history, plan.nemesisTraits).faults, history)[0]?.fault?.from).toBe(finale.timeNs);

@@ -64,10 +64,14 @@ export function faultsDuring(
   const from = operations[0]?.invoke.time ?? 0;
   const to = operations.reduce((last, { invoke, completion = invoke }) => Math.max(last, completion.time), from);
   const node = culprit && answeredBy(culprit);
+  const answered = culprit?.completion?.time ?? -1;
+  // Among the scenes of a steered election, that of the wrong answer matters most.
+  const rank = (fault: FaultSpan): number =>
+    isRace(fault) && fault.from <= answered && answered <= fault.to ? -1 : severityOf(fault, node, nodes);
   return spans.faults
     .map((fault) => (fault.harm.state === 'killed' ? { ...fault, to: Math.min(fault.to, fault.ending) } : fault))
     .filter((fault) => fault.from <= to && fault.to >= from)
-    .sort((a, b) => severityOf(a, node, nodes) - severityOf(b, node, nodes) || b.to - a.to)
+    .sort((a, b) => rank(a) - rank(b) || b.to - a.to)
     .map((fault) => ({ ...fault, words: describeFault(fault, nodes) }));
 }
 

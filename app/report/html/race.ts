@@ -28,19 +28,19 @@ export function raceFigure(scenes: readonly FaultSpan[], nodes: readonly string[
     html`<li class="lane"><div class="label"><time>${showTime(time, 2)}</time> <div>${words}</div></div>${shapes}</li>`;
   const marks = (from: number, to: number) =>
     flags.flatMap(({ time, mark }) => (from <= time && time < to ? html` ${mark}` : []));
-  const rows = scenes.flatMap(({ note: { scene }, from, to }) => {
+  const rows = scenes.flatMap(({ note: { scene }, from, ending }) => {
     if (scene === undefined) return [];
     const trips = scene.trips !== undefined && html` <small>(${plural(scene.trips, 'round trip')})</small>`;
     const spoken = html`<span class="spoken">. ${heardWords(scene, nodes)}</span>`;
-    return row(from, html`${scene.text}${trips}${marks(from, to)}${spoken}`, sceneTrack(scene, nodes, place));
+    return row(from, html`${scene.text}${trips}${marks(from, ending)}${spoken}`, sceneTrack(scene, nodes, place));
   });
-  const end = scenes.at(-1)?.to ?? 0;
+  const end = scenes.at(-1)?.ending ?? 0;
   const isHealed = scenes.at(-1)?.ended === true;
   const last = row(end, html`${isHealed ? 'the round ended' : 'the run ended'}${marks(end, Infinity)}`, track([]));
   return html`<figure class="lanes race">${axis(nodes.map((node) => caption('', place(node), node)))}
     <ol aria-label="Scenes of the steered election">${rows}${last}</ol>
     <figcaption>On each line, messages pass from the dots to the arrowheads; all others are held back.
-      Dashed: one direction at a time. Thick gray: the node is down.</figcaption></figure>`;
+      Dashed: one direction at a time. Thick gray: the node is down or starting.</figcaption></figure>`;
 }
 
 function sceneTrack(scene: RaceScene, nodes: readonly string[], place: (node: string) => number): Markup {
