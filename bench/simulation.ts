@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { nemeses } from '../app/registry/built-ins.js';
+import { ordinaryNemeses } from '../app/run/plan/nemeses.js';
 import { tuneEngine } from '../app/search/engine-tuning.js';
 import { Pool } from '../app/search/pool.js';
 import { runInMemory } from '../app/run/run.js';
@@ -72,7 +72,7 @@ function plansOf(faults: Faults, count: number): readonly StoredPlan[] {
     cluster: 'sim',
     nodes: NODES,
     workload: 'register',
-    nemeses: faults === 'none' ? [] : Object.keys(nemeses),
+    nemeses: faults === 'none' ? [] : ordinaryNemeses().map(({ name }) => name),
     timeMs: SECONDS * 1000,
     concurrency: CLIENTS,
     rate: RATE,

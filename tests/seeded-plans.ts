@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { nemeses } from '../app/registry/built-ins.js';
+import { ordinaryNemeses } from '../app/run/plan/nemeses.js';
 import { planRun } from '../app/run/plan/plan.js';
 import { parseFlags } from '../app/shared/load-options.js';
 import type { StoredPlan } from '../app/store/schema.js';
@@ -7,18 +7,22 @@ import { TEST_OPTIONS } from '../src/options/test-options.js';
 
 /** Seeds that together cover every nemesis, workload and message order. A test checks this. */
 const SEEDS = [20, 12, 26, 22, 11, 15];
-export const PLANS = SEEDS.map((seed, number): StoredPlan =>
+const SHORT = SEEDS.map((seed, number): StoredPlan =>
   planRun(
     parseFlags(TEST_OPTIONS, {
       cluster: 'sim',
       workload: 'all',
       time: '2s',
-      nemesis: number === 0 ? Object.keys(nemeses).join() : 'all',
+      nemesis: number === 0 ? ordinaryNemeses().map(({ name }) => name).join() : 'all',
     }),
     seed - number,
     number,
   ),
 );
+
+/** This seed steers elections, which takes longer. */
+const STEERED = planRun(parseFlags(TEST_OPTIONS, { cluster: 'sim', time: '5s', rate: '30' }), 17, 0);
+export const PLANS: readonly StoredPlan[] = [...SHORT, { ...STEERED, core: false }];
 
 export function hash(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 32);

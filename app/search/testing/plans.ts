@@ -1,4 +1,4 @@
-import { nemeses } from '../../registry/built-ins.js';
+import { ordinaryNemeses } from '../../run/plan/nemeses.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { RunSummary } from '../summary.js';
 
@@ -14,7 +14,7 @@ export function basePlan(seed: number): StoredPlan {
     cluster: 'sim',
     nodes: 5,
     workload: 'register',
-    nemeses: Object.keys(nemeses),
+    nemeses: ordinaryNemeses().map(({ name }) => name),
     timeMs: 30_000,
     concurrency: 10,
     rate: 100,
