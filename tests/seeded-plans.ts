@@ -13,7 +13,12 @@ const SHORT = SEEDS.map((seed, number): StoredPlan =>
       cluster: 'sim',
       workload: 'all',
       time: '2s',
-      nemesis: number === 0 ? ordinaryNemeses().map(({ name }) => name).join() : 'all',
+      nemesis:
+        number === 0
+          ? ordinaryNemeses()
+              .map(({ name }) => name)
+              .join()
+          : 'all',
     }),
     seed - number,
     number,

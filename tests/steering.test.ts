@@ -85,7 +85,9 @@ describe('a broken service', () => {
   ])('shows %s in %s', async (bug, name) => {
     let kind;
     for (let seed = 1; seed <= 10 && kind !== 'safety'; seed++)
-      ({ kind } = (await runInMemory(planOf([name], { bug: [bug], rate: 400, workload: ['append'] }, seed), never)).results);
+      ({ kind } = (
+        await runInMemory(planOf([name], { bug: [bug], rate: 400, workload: ['append'] }, seed), never)
+      ).results);
     expect(kind).toBe('safety');
   });
 });
