@@ -72,7 +72,7 @@ describe.skipIf(!present)(
 
 longerRuns(present ? undefined : 'there is no etcd on PATH', () => {
   it('elects the chosen node in at least half of the steered elections, without a false alarm', async () => {
-    const argv = 'test --system etcd --workload append --schedule races --time 100s --name races'.split(' ');
+    const argv = 'test --system etcd --workload append --schedule races --time 200s --name races'.split(' ');
     const { exitCode, stdout } = await faultline(...argv, '--results', results);
     expect(exitCode, stdout).toBe(0);
     const elections = readFileSync(join(results, 'races/latest/history.ndjson'), 'utf8')

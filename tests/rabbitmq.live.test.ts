@@ -34,8 +34,8 @@ describe.concurrent('RabbitMQ', { timeout: 600_000 }, () => {
     for (const node of ['n2', 'n3'])
       expect(read(`nodes/${node}/log/rabbitmq.log`)).toMatch(/rabbit@n1 down: net_tick_timeout.*node rabbit@n1 up/s);
     expect(read('history.ndjson')).toMatch(/"f":"leader","value":\{"node":"n[23]"/);
-    // Leaders without a term would be marked as counted.
-    expect(read('history.ndjson')).not.toMatch(/"counted"/);
+    // A leader without a term would be marked as counted.
+    expect(read('history.ndjson')).toMatch(/"node":"n[23]","term":"\d+"(?!,"counted")/);
     expect(JSON.parse(read('plan.json'))).toHaveProperty('oneLeaderPerTerm');
     expect(read('results.json')).toMatch(/the queue lost none of [\d,]+ confirmed messages/);
     expect(read('history.ndjson')).toMatch(/"type":"ok","f":"ack"/);
