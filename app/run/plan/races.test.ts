@@ -4,6 +4,7 @@ import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
 import { isRace } from '../../store/rounds.js';
 import { planRun, targetOf } from './plan.js';
+import { BLENDS } from './portfolio.js';
 import { planSchedule } from './schedule.js';
 import { RACES } from './sequences.js';
 
@@ -51,10 +52,25 @@ describe('steered rounds on real nodes', () => {
     [{ nemesis: ['kill'], schedule: ['comeback'] }, 1],
     [{ schedule: ['depose', 'seesaw', 'comeback'] }, 2],
     [{ schedule: ['races'], nodes: 3 }, 7],
+    [{ nemesis: ['partition', 'race/comeback'] }, 1],
   ])('follow a probe and are never skipped with %j', (options, count) => {
     const plan = planOf(options);
     expect([racesOf(plan).length, plan.rounds?.[0]?.sequence]).toEqual([count, 'probe']);
     expect(plan.rounds?.filter(({ optional }) => optional)).toEqual([]);
+  });
+
+  it('join a schedule that has none if --nemesis names them', () => {
+    expect(racesOf(planOf({ nemesis: ['partition', 'race'], schedule: ['depose'] }))).toEqual(BLENDS['races']?.sequences);
+  });
+
+  it('kill a system that is killed only on request if --nemesis says so', () => {
+    const { system, provider } = targetOf({});
+    const spared = { ...system, onlyIfNamed: { kill: 'it forgets' } };
+    const setting = { system: spared, provider, host: undefined, number: 0, period: 1 };
+    const racesWith = (nemesis: string[], name: string) =>
+      racesOf(planSchedule(planOf({ nemesis }), { nemesis, schedule: [name] }, setting));
+    expect(() => racesWith(['partition'], 'comeback')).toThrow('--schedule comeback needs faults that');
+    expect([racesWith(['partition'], 'seesaw'), racesWith(['kill'], 'comeback')]).toEqual([['seesaw'], ['comeback']]);
   });
 
   it.each([{ onlyIfNamed: { kill: 'it forgets' } }, { unbearable: { 'kill majority': 'no' } }, { durable: false }])(

@@ -17,7 +17,7 @@ import { BLENDS, INDEPENDENT, PORTFOLIO } from './portfolio.js';
 import { LAYER_KINDS, usesLayer } from './power.js';
 import { drawRounds, isPossible, nemesesIn, nemesisIn, suitable, withPowerCuts, type Faults } from './rounds.js';
 import { namesRaces, planRaces } from './races.js';
-import { RACES, SEQUENCES } from './sequences.js';
+import { RACE, RACES, SEQUENCES } from './sequences.js';
 import { suitsIndependent, timingOf } from './timing.js';
 
 /** Every name that `--schedule` takes. */
@@ -71,10 +71,12 @@ export function planSchedule(
     { isAll: !isNamed, asked: asked.find((name) => name === 'races' || name in RACES) },
   );
   const faults = plan.nodes === 1 ? [] : allowedFaults({ ...plan, nemeses: able }, system, host);
+  // If a system is killed only on request, --schedule is not enough for that.
+  const sparesNodes = system.onlyIfNamed?.['kill'] !== undefined && !needsRounds && !plan.nemeses.includes('kill');
+  const listed = (name: string): readonly string[] =>
+    name in BLENDS || (sparesNodes && name in RACES) ? suitable(BLENDS[name]?.sequences ?? [name], system) : [name];
   const sequencesOf = (name: string): readonly string[] =>
-    (BLENDS[name] === undefined ? [name] : suitable(BLENDS[name].sequences, system)).filter((each) =>
-      isPossible(each, faults, random.fork('trial')),
-    );
+    listed(name).filter((each) => isPossible(each, faults, random.fork('trial')));
   const isAllowed = (name: string): boolean => (name === INDEPENDENT ? !needsRounds : sequencesOf(name).length > 0);
   const blends = PORTFOLIO.filter((name) => name !== INDEPENDENT && isAllowed(name));
   if (isDefault && blends.length === 0) return unchanged;
@@ -101,7 +103,12 @@ export function planSchedule(
   const usesAll = schedule.includes('mixed') || isNamed;
   const singles = usesAll ? [...new Set(faults.map(nemesisIn))].filter((name) => !nemeses[name]?.steers) : [];
   const count = Math.min(MAX_ROUNDS, 4 + Math.ceil(length.timeMs / 2000));
-  const played = schedule.flatMap(sequencesOf);
+  const scheduled = schedule.flatMap(sequencesOf);
+  // The races that --nemesis names must be played, whatever the schedule.
+  const kinds = plan.paces?.[RACE]?.kinds;
+  const hasRace = scheduled.some((name) => name in RACES);
+  const named = needsRounds ? (kinds ?? (hasRace ? [] : ['races'])).flatMap(sequencesOf) : [];
+  const played = [...scheduled, ...named.filter((name) => !scheduled.includes(name))];
   const sequences = schedule.some((name) => name in BLENDS && name !== 'races')
     ? withPowerCuts(played, faults)
     : played;
@@ -109,7 +116,7 @@ export function planSchedule(
   // Races that the user has not named must leave time for the other sequences of a blend.
   const isOptional = (round: Round): boolean =>
     isRace(round) &&
-    !schedule.includes(round.sequence) &&
+    ![...schedule, ...(kinds ?? [])].includes(round.sequence) &&
     !schedule.includes('races') &&
     played.some((name) => !(name in RACES));
   const drawn = drawRounds(request, random).map((round): Round =>
