@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { planText } from '../app/cli/show-plan.js';
 import { courseOf } from '../app/run/course.js';
 import { judgeRun } from '../app/run/judge/judge.js';
 import { partsOf, planRun } from '../app/run/plan/plan.js';
@@ -74,6 +75,11 @@ describe('the correct service', () => {
     const course = async () => courseOf((await runInMemory(plan, never)).ops).map(({ text }) => text);
     expect(await course()).toEqual(await course());
   });
+});
+
+it('says that the length of a simulated steered run is only a limit', () => {
+  const text = planText(planRun({ cluster: 'sim', rate: 1 }, 5, 0));
+  expect(text).toMatch(/until the last round is over, and at most 40 s\..*Rounds \(played once.*\(up to \d+ in/s);
 });
 
 describe('a broken service', () => {

@@ -10,7 +10,9 @@ import { partsOf } from '../run/plan/plan.js';
 import { clientSchedule, faultSchedule } from '../run/record/load-phase.js';
 import { usesLayer } from '../run/plan/power.js';
 import { buildRun, clusterNeeds } from '../run/record/provision.js';
+import { isRace } from '../store/rounds.js';
 import type { StoredPlan } from '../store/schema.js';
+import { RACES_MS } from '../store/timing.js';
 import { formatDuration, hang, hangCommand, showTime, wrapMessage } from '../shared/text.js';
 import { roundsLines } from './show-rounds.js';
 
@@ -24,13 +26,13 @@ export function planText(plan: StoredPlan, host?: HostReport, width = Infinity):
   const calls = ops.filter((op) => typeof op.process === 'number' && op.type === 'invoke');
   const count = faults.filter(({ f }) => f === 'start').length;
   const how = 'each lasts until its stop; the leader is looked up when a fault starts';
-  const most = plan.leastTimeMs === undefined ? '' : 'up to ';
+  const most = plan.leastTimeMs === undefined && plan.playsOnce !== true ? '' : 'up to ';
   const text = [
     ...replacedParts(),
     ...deploymentLines(plan, 'RUN'),
     '',
     ...[shortLoadText(plan)].flatMap((short) => (short === undefined ? [] : [`Warning: ${short}.`, ''])),
-    ...(plan.rounds === undefined ? [] : [loadText(plan), ...probeLines(plan), '', ...roundsLines(plan.rounds, width)]),
+    ...(plan.rounds === undefined ? [] : [loadText(plan), ...probeLines(plan), '', ...roundsLines(plan, width)]),
     ...(plan.rounds !== undefined && count === 0 ? [] : [`Faults (${count}${faultLengthText(plan)}; ${how}):`]),
     ...faults.flatMap((op) => faultLines(op, width)),
     '',
@@ -42,11 +44,13 @@ export function planText(plan: StoredPlan, host?: HostReport, width = Infinity):
   return [...hangCommand('', plan.command, width), wrapMessage(text, width)].join('\n');
 }
 
-function loadText({ leastTimeMs, timeMs, timing }: StoredPlan): string {
+function loadText({ leastTimeMs, timeMs, timing, playsOnce, rounds = [] }: StoredPlan): string {
   const most = formatDuration(timeMs);
+  if (playsOnce === true) return `The load lasts until the last round is over, and at most ${most}.`;
   if (leastTimeMs === undefined) return `The load lasts ${most}.`;
   const longer = timing?.failover === true ? ', and longer if they are slow' : '';
-  return `The load lasts ${formatDuration(leastTimeMs)} to ${most}, depending on how long elections take${longer}.`;
+  const usual = `The load lasts ${formatDuration(leastTimeMs)} to ${most}, depending on how long elections take${longer}.`;
+  return rounds.some(isRace) ? `${usual} Steered rounds add up to ${formatDuration(RACES_MS)}.` : usual;
 }
 
 /** The simulated history of the load phase. */

@@ -1,10 +1,11 @@
 import { hang, plural } from '../shared/text.js';
-import type { Round, Step, When } from '../store/rounds.js';
+import type { Step, When } from '../store/rounds.js';
+import type { StoredPlan } from '../store/schema.js';
 
 /** Describes the rounds of a plan in words. */
-export function roundsLines(rounds: readonly Round[], width: number): readonly string[] {
+export function roundsLines({ rounds = [], playsOnce }: StoredPlan, width: number): readonly string[] {
   return [
-    'Rounds (played until the load ends; the first measures how long an election takes):',
+    `Rounds (played ${playsOnce ? 'once' : 'until the load ends'}; the first measures how long an election takes):`,
     ...rounds.flatMap(({ sequence, steps, patient, optional }, i) => [
       `  round ${i + 1}: ${sequence}`,
       ...steps.flatMap((step, k) => hang(`    ${k + 1}. `, stepText(step), width)),

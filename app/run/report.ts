@@ -154,6 +154,7 @@ export function progressOf(plan: StoredPlan, context: CliContext): Progress {
     logWidth: messageWidth(context),
     totalMs: plan.timeMs,
     leastMs: plan.leastTimeMs,
+    playsOnce: plan.playsOnce,
     timing: plan.timing,
   });
 }

@@ -4,7 +4,7 @@ import type { Timing } from '../../../src/history/rounds.js';
 import { NS_PER_MS, NS_PER_S, realClock, type Clock } from '../../../src/time/clock.js';
 import { clip, clipWords, printableLines, showCount, showTime, wrap } from '../../shared/text.js';
 import { painter, type Paint } from '../../shared/style.js';
-import { loadMsOf } from '../../store/timing.js';
+import { loadMsOf, RACES_MS } from '../../store/timing.js';
 import { termWords } from '../notes.js';
 import { Tally } from './tally.js';
 
@@ -23,6 +23,8 @@ export interface ProgressOptions {
   readonly totalMs: number;
   /** If set, the load lasts between this and `totalMs`, depending on how long elections take. */
   readonly leastMs?: number | undefined;
+  /** Whether the load ends with its last round, so that `totalMs` is only a limit. */
+  readonly playsOnce?: boolean | undefined;
   /** With `leastMs`, a slow failover can make the load last longer than `totalMs`. */
   readonly timing?: Timing | undefined;
   /** Defaults to the real clock. */
@@ -141,10 +143,11 @@ export class Progress {
 
   /** The expected length of the load. With rounds, each measured election corrects it. */
   #load(): { readonly ms: number; readonly words: string } {
-    const { totalMs, leastMs, timing } = this.#options;
-    if (leastMs === undefined) return { ms: totalMs, words: seconds(totalMs) };
+    const { totalMs, leastMs, timing, playsOnce } = this.#options;
+    if (leastMs === undefined) return { ms: totalMs, words: `${playsOnce ? 'at most ' : ''}${seconds(totalMs)}` };
     const expectedMs = loadMsOf({ timeMs: totalMs, leastTimeMs: leastMs, timing }, this.#tally);
-    const ms = Math.max(expectedMs, Math.min(totalMs, this.#elapsedMs()));
+    // Steered rounds extend the load.
+    const ms = Math.max(expectedMs, Math.min(totalMs + RACES_MS, this.#elapsedMs()));
     return { ms, words: `${this.#tally.isProbing ? 'at least' : 'about'} ${seconds(ms)}` };
   }
 

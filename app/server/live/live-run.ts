@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { loadMsOf } from '../../store/timing.js';
+import { isRace } from '../../store/rounds.js';
+import { loadMsOf, RACES_MS } from '../../store/timing.js';
 import { FILES } from '../../store/run-folder.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { readRunFiles } from '../run-files.js';
@@ -32,7 +33,8 @@ export class LiveRun {
   get plannedMs(): number | undefined {
     if (this.#plan?.leastTimeMs === undefined) return this.#plan?.timeMs;
     const { seconds, tally } = this.tracker;
-    const expected = Math.max(Math.min(seconds, this.#plan.timeMs / 1000), loadMsOf(this.#plan, tally) / 1000);
+    const mostMs = this.#plan.timeMs + (this.#plan.rounds?.some(isRace) === true ? RACES_MS : 0);
+    const expected = Math.max(Math.min(seconds, mostMs / 1000), loadMsOf(this.#plan, tally) / 1000);
     return Math.ceil(expected) * 1000;
   }
 
