@@ -162,10 +162,11 @@ export class RunningRound {
   /** Reads at every node before new writes hide what a steered election has lost, or a snapshot repairs it. */
   async #readBack(): Promise<void> {
     const { timer, progress, standby, recording } = this.context;
-    const { clock, cluster } = recording.run;
+    const { clock, cluster, concurrency } = recording.run;
     const healedNs = clock.now();
-    standby.favorReaders();
-    const allAnswer = (): boolean => progress.servedSince(healedNs).length >= clientNodes(cluster).length;
+    standby.favorReaders(concurrency);
+    const served = Math.min(concurrency, clientNodes(cluster).length);
+    const allAnswer = (): boolean => progress.servedSince(healedNs).length >= served;
     await timer.until(allAnswer, 2 * timer.unitMs);
     await clock.sleep(READ_BACK_MS, timer.signal);
     standby.release();

@@ -17,6 +17,11 @@ it('hides waiting clients from the load, and polls it until they are released', 
   expect(look()).toEqual([true, 0, 1, 2, 'nemesis/own']);
   standby.favor(['n2']);
   expect(look()).toEqual([true, 1, 3, 'nemesis/own']);
+  standby.favorReaders(4);
+  expect(look()).toEqual([true, 2, 3, 'nemesis/own']);
+  // With three clients, n2 has only one.
+  standby.favorReaders(3);
+  expect(look().slice(0, 3)).toEqual([true, 1, 2]);
   standby.release();
   expect(look()).toEqual([false, ...threads]);
 });

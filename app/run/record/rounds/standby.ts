@@ -28,9 +28,13 @@ export class Standby {
     this.#waits = (node) => !nodes.includes(node);
   }
 
-  /** Only every second client of a node works. In the built-in workloads with reads, these do not write. */
-  favorReaders(): void {
-    this.#waits = (_, place) => place % 2 === 0;
+  /**
+   * Only every second client of a node works, or its only one. In most built-in workloads with reads, every second
+   * client does not write.
+   */
+  favorReaders(clients: number): void {
+    const shared = this.nodes.slice(0, Math.max(0, clients - this.nodes.length));
+    this.#waits = (node, place) => place % 2 === 0 && shared.includes(node);
   }
 
   release(): void {
