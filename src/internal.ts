@@ -17,7 +17,7 @@ export { EVENTUAL } from './plugin/workload.js';
 export * from './text.js';
 export { MEBIBYTE, readTextFile } from './text-file.js';
 export * from './time/retry.js';
-export { compareTerms } from './plugin/leaders.js';
+export { claimsToLead, compareTerms } from './plugin/leaders.js';
 export { callOff, heeding, timeoutError } from './time/within.js';
 export { usableResult } from './plugin/check-result.js';
 export { INITIAL, UNKNOWN_READ, type Transactions } from './history/transactions/transactions.js';

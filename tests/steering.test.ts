@@ -11,7 +11,7 @@ import { isRace } from '../app/store/rounds.js';
 import type { StoredPlan } from '../app/store/schema.js';
 import { RACES_MS } from '../app/store/timing.js';
 import { claimNote, leaderNote, phaseStart } from '../src/history/notes.js';
-import { faultsOf, History, NS_PER_MS, type Op, type System } from '../src/index.js';
+import { faultsOf, History, NS_PER_MS, type Op, type Run, type System } from '../src/index.js';
 import type { TestOptions } from '../src/options/test-options.js';
 
 const never = new AbortController().signal;
@@ -114,6 +114,53 @@ describe('a round that goes wrong', () => {
       elections: { tried: 1, won: 0 },
     });
     expect([effect?.observed, healed?.observed, results.verdict]).toEqual([false, true, 'unknown']);
+  });
+
+  it('does not take a candidate for the winner because it names itself', async () => {
+    const { ops } = await play(planOf(['unheard-winner']), (system) => ({
+      status: async (node, run, signal) => {
+        const status = await system.status?.(node, run, signal);
+        return status?.role?.endsWith('candidate') === true ? { ...status, leader: node.name } : status;
+      },
+    }));
+    const won = racesIn(ops)[0]?.race?.scenes.flatMap(({ text }) => /won term (\S+)/.exec(text)?.[1] ?? []) ?? [];
+    expect(won).toHaveLength(2);
+    expect(ops.flatMap((op) => claimNote(op)?.term ?? [])).toEqual(expect.arrayContaining(won));
+  });
+
+  /** Lets a test change the network before the first node starts. */
+  const withNet = (change: (net: Run['cluster']['net'], run: Run) => void) => (system: System) => {
+    let isChanged = false;
+    const start: System['start'] = (node, run) => {
+      if (!isChanged) change(run.cluster.net, run);
+      isChanged = true;
+      return system.start(node, run);
+    };
+    return { start };
+  };
+  const gone = () => Promise.reject(new Error('the agent is gone'));
+
+  it('does not count if the links of its finale could not be opened', async () => {
+    const failing = withNet((net) => {
+      const apply = net.apply.bind(net);
+      // Only the finale opens the 6 links among three nodes.
+      net.apply = (owner, faults) => (owner === 'nemesis/race' && faults.length === 14 ? gone() : apply(owner, faults));
+    });
+    const { ops, results } = await play(planOf(['comeback']), failing);
+    expect(racesIn(ops)).toMatchObject([{ race: { failure: 'the agent is gone' }, healed: { observed: true } }]);
+    expect(results.verdict).toBe('unknown');
+  });
+
+  it('starts the nodes that it has killed, even if the links cannot be healed', async () => {
+    let states: readonly string[] = [];
+    const failing = withNet((net, { cluster }) => {
+      const [clear, heal] = [net.clear.bind(net), net.heal.bind(net)];
+      net.clear = (owner) => (owner === 'nemesis/race' ? gone() : clear(owner));
+      net.heal = async () => ((states = await Promise.all(cluster.nodes.map((node) => node.state()))), heal());
+    });
+    // On five nodes, this sequence leaves the old leader down until its end.
+    await play(planOf(['unheard-winner']), failing);
+    expect(states).toEqual(Array.from({ length: 5 }, () => 'running'));
   });
 
   it('is healed if the load ends while a node is down', async () => {

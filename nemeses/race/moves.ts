@@ -1,6 +1,6 @@
 /* The moves from which the sequences are made. Each is one scene of the report. */
 import type { NodeStatus } from '../../src/index.js';
-import { compareTerms, plural } from '../../src/internal.js';
+import { claimsToLead, compareTerms, plural } from '../../src/internal.js';
 import { among, from, named, star, to, without, type Links, type Nodes } from './links.js';
 import { Unsteered, type Stage } from './stage.js';
 
@@ -10,7 +10,7 @@ const MOST_TRIPS = 8;
 
 /** Some systems name a winner as their leader only after its first commit, so the role counts too. */
 export function leads(node: string, status: NodeStatus | undefined): boolean {
-  return status?.leader === node || /^(leader|leading|primary|master)$/i.test(status?.role ?? '');
+  return status !== undefined && claimsToLead(node, status);
 }
 
 /** Compares the terms of two statuses. An unknown term is the lowest. */

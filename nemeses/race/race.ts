@@ -50,7 +50,10 @@ export class RaceFault implements Fault {
     this.inForce = true;
     const written = new Promise<void>((resolve) => (this.#stage.pauseClients = resolve));
     const played = this.#play().catch((error: unknown) => {
-      this.#failure = this.#stop.signal.aborted ? 'the round was cut short' : messageOf(error);
+      const isCutShort = this.#stop.signal.aborted;
+      this.#failure = isCutShort ? 'the round was cut short' : messageOf(error);
+      // If the cluster fails in the finale, the links may never have opened.
+      if (!isCutShort && !(error instanceof Unsteered)) this.#stage.isSteered = false;
     });
     this.course = { written: Promise.race([written, played]), played };
     return this.#value;
@@ -59,7 +62,9 @@ export class RaceFault implements Fault {
   async end(signal: AbortSignal): Promise<FaultEnd> {
     const { run } = this;
     const { isSteered, record, stopped, nodes } = await this.#halted();
-    await run.cluster.net.clear(OWNER);
+    // The nodes must come back even if the links do not.
+    const cleared = run.cluster.net.clear(OWNER);
+    await cleared.catch(() => undefined);
     const started = [...stopped];
     const failures = await Promise.all(
       started.map(async (node) => {
@@ -72,6 +77,7 @@ export class RaceFault implements Fault {
         }
       }),
     );
+    await cleared;
     this.inForce = stopped.size > 0;
     const links = nodes.flatMap((from) => nodes.flatMap((to) => (from === to ? [] : { from, to })));
     const [trouble] = failures.flat();
