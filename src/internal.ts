@@ -7,7 +7,7 @@ export * from './history/call-text.js';
 export { isReadStep, stepsOf } from './history/changes.js';
 export { keyedPair } from './history/keyed-pair.js';
 export * from './history/notes.js';
-export { raceIn, type RaceRecord, type RaceScene } from './history/race.js';
+export { RACE_KINDS, raceIn, STEERED, type RaceRecord, type RaceScene } from './history/race.js';
 export { isRace, scenesOf, type FaultScene } from './history/race-scenes.js';
 export * from './history/step-words.js';
 export * from './log-tail.js';

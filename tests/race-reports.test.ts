@@ -16,6 +16,7 @@ import type { PlayedRounds, Round } from '../app/store/rounds.js';
 import type { StoredPlan, StoredResults } from '../app/store/schema.js';
 import { lossesOf } from '../checkers/lost/losses.js';
 import type { HostReport, Support } from '../src/control/host-report.js';
+import { isRecord } from '../src/history/is-record.js';
 import { raceIn, type RaceRecord, type RaceScene } from '../src/history/race.js';
 import { faultsOf, History, type Op, type Operation } from '../src/index.js';
 
@@ -161,4 +162,14 @@ describe('a setup that does not allow steering', () => {
     expect(detail(able)).toContain('need a term');
     expect(detail(unable)).toContain('no queue. Load one.');
   });
+});
+
+it("does not take the fault of a plug-in named race for a steered election", async () => {
+  const asPlugIn = ops.map((op) =>
+    op.process === 'nemesis/race' && isRecord(op.value)
+      ? { ...op, value: { ...op.value, kind: 'mine', race: undefined } }
+      : op,
+  );
+  const { rounds, faults } = await judged(asPlugIn);
+  expect([rounds?.races, faults.filter(({ story }) => story !== undefined)]).toEqual([undefined, []]);
 });

@@ -11,7 +11,7 @@ export function termWords({ term, counted }: LeaderNote): string {
 /** A short description of a fault: `partition majority-minority: n1, n2 (reset)`. */
 export function faultWords(nemesis: string, note: Pick<FaultScene, 'kind'> & Partial<FaultScene>): string {
   const { kind, targets = [], details: { drop, delayMs } = {}, scene } = note;
-  if (isRace({ nemesis })) return `${nemesis} ${kind}${scene === undefined ? '' : `: ${scene.text}`}`;
+  if (isRace({ nemesis, kind })) return `${nemesis} ${kind}${scene === undefined ? '' : `: ${scene.text}`}`;
   const how = [...(typeof drop === 'string' ? [drop] : []), ...(typeof delayMs === 'number' ? [`${delayMs} ms`] : [])];
   const whom = targets.length === 0 || namesNodes(kind) ? '' : `: ${targets.join(', ')}`;
   return `${nemesis} ${kind}${whom}${how.length === 0 ? '' : ` (${how.join(', ')})`}`;

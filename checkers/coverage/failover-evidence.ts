@@ -1,5 +1,5 @@
 import { NS_PER_MS, type Anomaly, type CheckContext, type RecordedFault, type Timing } from '../../src/index.js';
-import { isRace, namesNodes, plural } from '../../src/internal.js';
+import { namesNodes, plural, STEERED } from '../../src/internal.js';
 import { listOf } from '../shared/words.js';
 import { lengthMs, showSeconds } from './fault-words.js';
 import { isCut, type Failover, type Reign } from './failovers.js';
@@ -33,9 +33,9 @@ export function failoverEvidence(course: Course, timing: Timing, context: CheckC
     return { words: context.nodes.length === 1 ? 'a single node has no failover' : 'this system has no failover' };
   const what = failovers[0]?.isInferred === true ? 'apparent failover' : 'failover';
   const seen = failovers.length === 0 ? 'no failover was seen' : plural(failovers.length, what);
-  const isPartitioned = context.nemeses.some(
-    (nemesis) => !isRace({ nemesis }) && context.nemesisTraits?.[nemesis]?.needs.includes('links'),
-  );
+  const isPartitioned = context.nemeses
+    .flatMap((name) => context.nemesisTraits?.[name] ?? [])
+    .some(({ needs, stateLabel }) => needs.includes('links') && stateLabel !== STEERED);
   // Writes also pause and resume if a primary stops waiting for a replica, or a driver turns to another node.
   const isForced = failovers.some(
     ({ isInferred, forcedBy }) => !isInferred && forcedBy !== undefined && isCut(forcedBy),

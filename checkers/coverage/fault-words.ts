@@ -4,7 +4,7 @@ import { listOf } from '../shared/words.js';
 
 /** `kill one of n2` */
 export function name({ nemesis, kind, targets }: RecordedFault): string {
-  const isPlain = targets.length === 0 || namesNodes(kind) || isRace({ nemesis });
+  const isPlain = targets.length === 0 || namesNodes(kind) || isRace({ nemesis, kind });
   return `${nemesis} ${kind}${isPlain ? '' : ` of ${listOf(targets)}`}`;
 }
 

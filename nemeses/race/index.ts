@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { defineNemesis, type FaultKind, type Nemesis } from '../../src/index.js';
+import { STEERED, type RACE_KINDS } from '../../src/internal.js';
 import { halfCaughtUp, halfRepaired, seesaw, staleAcks } from './logs.js';
 import { RaceFault, type Race } from './race.js';
 import { comeback, secondWinner, staleVotes, unheardWinner } from './votes.js';
@@ -36,7 +37,7 @@ const KINDS = {
     KILLING,
   ),
   comeback: kind(comeback, 'Restarts a winner, and lets the nodes that missed its election elect it again.', KILLING),
-};
+} satisfies Record<(typeof RACE_KINDS)[number], FaultKind>;
 
 /** Steers elections by opening the links one direction at a time. */
 export const raceNemesis: Nemesis = {
@@ -44,7 +45,7 @@ export const raceNemesis: Nemesis = {
     name: 'race',
     description: 'Steers elections: holds all messages back, and delivers them in an order that exposes races.',
     needs: ['links'],
-    stateLabel: 'in a steered election',
+    stateLabel: STEERED,
     kinds: KINDS,
     parameters: {
       schema: z.object({ electionMs: z.number().positive(), seed: z.int() }),

@@ -1,5 +1,5 @@
 import type { RecordedFault } from './faults.js';
-import type { RaceRecord, RaceScene } from './race.js';
+import { RACE_KINDS, type RaceRecord, type RaceScene } from './race.js';
 
 /** A fault, or one scene of a steered election. */
 export interface FaultScene extends RecordedFault {
@@ -7,8 +7,8 @@ export interface FaultScene extends RecordedFault {
 }
 
 /** Whether a fault steers elections. One that was interrupted may have no record. */
-export function isRace({ nemesis }: { readonly nemesis: string }): boolean {
-  return nemesis === 'race';
+export function isRace({ nemesis, kind }: Pick<RecordedFault, 'nemesis' | 'kind'>): boolean {
+  return nemesis === 'race' && RACE_KINDS.some((each) => each === kind);
 }
 
 /**

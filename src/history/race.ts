@@ -1,5 +1,20 @@
 import { isRecord } from './is-record.js';
 
+/** The kinds of the built-in nemesis `race`. They tell its faults from those of a plug-in with the same name. */
+export const RACE_KINDS = [
+  'second-winner',
+  'stale-votes',
+  'half-repaired',
+  'seesaw',
+  'unheard-winner',
+  'stale-acks',
+  'half-caught-up',
+  'comeback',
+] as const;
+
+/** The `stateLabel` of that nemesis. */
+export const STEERED = 'in a steered election';
+
 /** One stage of a steered election. It lasts until the next one begins. */
 export interface RaceScene {
   /** When it began, in nanoseconds on the run's clock. */

@@ -101,7 +101,8 @@ export class Tally {
       return;
     }
     this.faults.delete(nemesis);
-    const effect = note.effect?.observed !== false ? '' : isRace({ nemesis }) ? ', not steered' : ', without effect';
+    const missed = isRace({ nemesis, kind: note.kind }) ? ', not steered' : ', without effect';
+    const effect = note.effect?.observed === false ? missed : '';
     const healing = note.healed?.observed === false ? ', healing not confirmed' : '';
     this.#remember(op, `ends: ${words}${effect}${healing}`);
   }

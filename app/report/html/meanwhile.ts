@@ -67,7 +67,7 @@ export function faultsDuring(
   const answered = culprit?.completion?.time ?? -1;
   // Among the scenes of a steered election, that of the wrong answer matters most.
   const rank = (fault: FaultSpan): number =>
-    isRace(fault) && fault.from <= answered && answered <= fault.to ? -1 : severityOf(fault, node, nodes);
+    isRace(fault.note) && fault.from <= answered && answered <= fault.to ? -1 : severityOf(fault, node, nodes);
   return spans.faults
     .map((fault) => (fault.harm.state === 'killed' ? { ...fault, to: Math.min(fault.to, fault.ending) } : fault))
     .filter((fault) => fault.from <= to && fault.to >= from)
@@ -108,7 +108,7 @@ export function meanwhile(
   const severity = (fault: FaultSpan): number => severityOf(fault, node, nodes);
   const hurts = (fault: FaultSpan): boolean => severity(fault) < NODE_STATES.indexOf('disturbed');
   // A node does not recover from one scene of a steered election when the next begins.
-  const lately = (inForce.some(isRace) ? [] : faults)
+  const lately = (inForce.some(({ note }) => isRace(note)) ? [] : faults)
     .filter((fault) => node !== undefined && over(fault) < from && over(fault) > from - RECENT_FAULT_NS && hurts(fault))
     .sort((a, b) => over(b) - over(a))[0];
   const next = isLost && !inForce.some(hurts) ? faults.find((fault) => fault.from > to && hurts(fault)) : undefined;
@@ -131,7 +131,7 @@ export function meanwhile(
 
 function describeFault(fault: FaultSpan, nodes: readonly string[]): string {
   const { kind, grudge, targets } = fault.note;
-  if (isRace(fault)) return fault.label;
+  if (isRace(fault.note)) return fault.label;
   const name = `${fault.nemesis} ${kind}`;
   const cuts = grudge === undefined ? undefined : grudgeWords(grudge, nodes);
   if (cuts !== undefined) return `${name}: ${cuts}`;
