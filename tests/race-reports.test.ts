@@ -164,7 +164,7 @@ describe('a setup that does not allow steering', () => {
   });
 });
 
-it("does not take the fault of a plug-in named race for a steered election", async () => {
+it('does not take the fault of a plug-in named race for a steered election', async () => {
   const asPlugIn = ops.map((op) =>
     op.process === 'nemesis/race' && isRecord(op.value)
       ? { ...op, value: { ...op.value, kind: 'mine', race: undefined } }

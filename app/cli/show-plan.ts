@@ -49,7 +49,8 @@ function loadText({ leastTimeMs, timeMs, timing, playsOnce, rounds = [] }: Store
   if (playsOnce === true) return `The load lasts until the last round is over, and at most ${most}.`;
   if (leastTimeMs === undefined) return `The load lasts ${most}.`;
   const longer = timing?.failover === true ? ', and longer if they are slow' : '';
-  const usual = `The load lasts ${formatDuration(leastTimeMs)} to ${most}, depending on how long elections take${longer}.`;
+  const least = formatDuration(leastTimeMs);
+  const usual = `The load lasts ${least} to ${most}, depending on how long elections take${longer}.`;
   return rounds.some(isRace) ? `${usual} Steered rounds add up to ${formatDuration(RACES_MS)}.` : usual;
 }
 

@@ -60,7 +60,9 @@ describe('steered rounds on real nodes', () => {
   });
 
   it('join a schedule that has none if --nemesis names them', () => {
-    expect(racesOf(planOf({ nemesis: ['partition', 'race'], schedule: ['depose'] }))).toEqual(BLENDS['races']?.sequences);
+    expect(racesOf(planOf({ nemesis: ['partition', 'race'], schedule: ['depose'] }))).toEqual(
+      BLENDS['races']?.sequences,
+    );
   });
 
   it('kill a system that is killed only on request if --nemesis says so', () => {
