@@ -118,14 +118,17 @@ describe('a round that goes wrong', () => {
 
   it('does not take a candidate for the winner because it names itself', async () => {
     const { ops } = await play(planOf(['unheard-winner']), (system) => ({
+      // While a node is down, a node that follows no other says that it is a candidate, and names itself.
       status: async (node, run, signal) => {
         const status = await system.status?.(node, run, signal);
-        return status?.role?.endsWith('candidate') === true ? { ...status, leader: node.name } : status;
+        const states = await Promise.all(run.cluster.nodes.map((each) => each.state()));
+        const isLed = status?.leader !== undefined && status.leader !== node.name;
+        return status && !isLed && states.includes('stopped')
+          ? { ...status, role: 'candidate', leader: node.name }
+          : status;
       },
     }));
-    const won = racesIn(ops)[0]?.race?.scenes.flatMap(({ text }) => /won term (\S+)/.exec(text)?.[1] ?? []) ?? [];
-    expect(won).toHaveLength(2);
-    expect(ops.flatMap((op) => claimNote(op)?.term ?? [])).toEqual(expect.arrayContaining(won));
+    expect(racesIn(ops)[0]?.race?.elections).toEqual({ tried: 1, won: 0 });
   });
 
   /** Lets a test change the network before the first node starts. */
