@@ -10,8 +10,8 @@ import { fewerRounds } from '../app/search/shrink/rounds.js';
 import { isRace } from '../app/store/rounds.js';
 import type { StoredPlan } from '../app/store/schema.js';
 import { RACES_MS } from '../app/store/timing.js';
-import { claimNote, leaderNote, phaseStart } from '../src/history/notes.js';
-import { faultsOf, History, NS_PER_MS, type Op, type Run, type System } from '../src/index.js';
+import { claimNote, leaderNote } from '../src/history/notes.js';
+import { faultsOf, History, type Op, type Run, type System } from '../src/index.js';
 import type { TestOptions } from '../src/options/test-options.js';
 
 const never = new AbortController().signal;
@@ -167,13 +167,8 @@ describe('a round that goes wrong', () => {
   });
 
   it('is healed if the load ends while a node is down', async () => {
-    const whole = planOf(['second-winner']);
-    const { ops: all } = await runInMemory(whole, never);
-    const [{ race } = {}] = racesIn(all);
-    const loadNs = phaseStart(all, 'load')?.time ?? 0;
-    const timeMs =
-      Math.round(((race?.scenes.find(({ text }) => text.includes('alone'))?.timeNs ?? 0) - loadNs) / NS_PER_MS) - 30;
-    const { ops, results } = await runInMemory({ ...whole, timeMs }, never);
+    // At this rate, the laggard stays down for longer than the load lasts.
+    const { ops, results } = await runInMemory({ ...planOf(['half-caught-up'], { rate: 10 }), timeMs: 4000 }, never);
     const [cut] = racesIn(ops);
     expect(cut).toMatchObject({ race: { failure: 'the round was cut short' }, healed: { observed: true } });
     expect(cut?.race?.scenes.at(-1)?.down?.length).toBeGreaterThan(0);
@@ -182,7 +177,7 @@ describe('a round that goes wrong', () => {
 });
 
 describe('steered rounds among others', async () => {
-  const drawn = planRun({ cluster: 'sim', schedule: ['mixed'], rate: 20 }, 1, 0);
+  const drawn = planRun({ cluster: 'sim', schedule: ['mixed'], option, rate: 20 }, 1, 0);
   // Every second round is a race, and the usual load is short.
   const [probe, depose, ...rest] = drawn.rounds ?? [];
   const rounds = [probe, ...rest.filter(isRace).flatMap((race) => [race, depose])].filter((round) => !!round);

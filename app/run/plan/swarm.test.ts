@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { nemeses, systems } from '../../registry/built-ins.js';
 import { kindsOn, leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { ordinaryNemeses } from './nemeses.js';
 import { partsOf } from './plan.js';
 import { swarm, type Pinned } from './swarm.js';
 import { basePlan } from '../../search/testing/plans.js';
@@ -46,7 +47,7 @@ describe('the plan drawn from a seed', () => {
 
   it('has every nemesis in some runs and not in others, and at least one in each', () => {
     const plans = Array.from({ length: RUNS }, (_, seed) => drawn(seed));
-    for (const name of Object.keys(nemeses)) {
+    for (const { name } of ordinaryNemeses()) {
       const share = plans.filter((plan) => plan.nemeses.includes(name)).length / RUNS;
       expect(share, name).toBeGreaterThan(0.05);
       expect(share, name).toBeLessThan(0.8);
@@ -74,7 +75,7 @@ describe('the plan drawn from a seed', () => {
       for (const [name, { kinds }] of Object.entries(drawn(seed).paces ?? {}))
         for (const kind of kinds ?? []) kept[name]?.add(kind);
     }
-    for (const [name, { kinds, kindsIfNamed = [] }] of Object.entries(nemeses)) {
+    for (const { name, kinds, kindsIfNamed = [] } of ordinaryNemeses()) {
       const usual = Object.keys(kinds).filter((kind) => !kindsIfNamed.includes(kind) && kind !== 'mid-update');
       expect([...(kept[name] ?? [])].sort(), name).toEqual(usual.sort());
     }
