@@ -11,6 +11,19 @@ import type { Random } from '../../../src/random/random.js';
  */
 export type Style = 'everything' | 'focused' | RunMatter;
 
+/** The settings that the user specified, which must not be drawn. */
+export interface Pinned {
+  readonly nodes: boolean;
+  readonly nemeses: boolean;
+  readonly time: boolean;
+  readonly rate: boolean;
+  readonly concurrency?: boolean;
+  /** Names of options of the system. */
+  readonly options: readonly string[];
+  /** The theme of the run. */
+  readonly about?: RunMatter;
+}
+
 /** The relative frequency of each style. */
 const SHARES: Readonly<Record<Style, number>> = {
   everything: 1,

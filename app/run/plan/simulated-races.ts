@@ -3,11 +3,11 @@ import { Random } from '../../../src/random/random.js';
 import { nemeses } from '../../registry/built-ins.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
+import type { Pinned } from './matters.js';
 import { loadOf } from './portfolio.js';
 import { planRaces } from './races.js';
 import { drawRounds, isPossible, nemesesIn, suitable } from './rounds.js';
 import { allowedFaults } from './schedule.js';
-import type { Pinned } from './swarm.js';
 
 /** Every sixth seed steers elections. A random share would leave some short searches with hardly any. */
 const EVERY = 6;

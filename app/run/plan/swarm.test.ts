@@ -2,9 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { nemeses, systems } from '../../registry/built-ins.js';
 import { kindsOn, leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { StoredPlan } from '../../store/schema.js';
+import type { Pinned } from './matters.js';
 import { ordinaryNemeses } from './nemeses.js';
 import { partsOf } from './plan.js';
-import { swarm, type Pinned } from './swarm.js';
+import { swarm } from './swarm.js';
 import { basePlan } from '../../search/testing/plans.js';
 
 const FREE: Pinned = { nodes: false, nemeses: false, time: false, rate: false, options: [] };

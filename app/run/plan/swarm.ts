@@ -1,4 +1,3 @@
-import type { RunMatter } from '../../../src/control/machine.js';
 import { harmOf, traitsOf } from '../../../src/history/harm.js';
 import { kindsOn, type Nemesis } from '../../../src/plugin/nemesis.js';
 import { Random } from '../../../src/random/random.js';
@@ -7,26 +6,13 @@ import { defined } from '../../shared/defined.js';
 import { askedKinds } from '../../store/fault-names.js';
 import type { StoredPace, StoredPlan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
-import { drawStyle, MATTERS, type Style } from './matters.js';
+import { drawStyle, MATTERS, type Pinned, type Style } from './matters.js';
 import { loadOf } from './portfolio.js';
 import { LAYER_KINDS } from './power.js';
 import { drawRounds, isPossible, nemesesIn, suitable } from './rounds.js';
 import { allowedFaults } from './schedule.js';
 import { FAULT_SEQUENCES } from './sequences.js';
 import { drawRaces } from './simulated-races.js';
-
-/** The settings that the user specified, which must not be drawn. */
-export interface Pinned {
-  readonly nodes: boolean;
-  readonly nemeses: boolean;
-  readonly time: boolean;
-  readonly rate: boolean;
-  readonly concurrency?: boolean;
-  /** Names of options of the system. */
-  readonly options: readonly string[];
-  /** The theme of the run. */
-  readonly about?: RunMatter;
-}
 
 /** The probability that a nemesis takes part in a run of the style `everything`. */
 const SHARE = 0.4;
