@@ -18,6 +18,8 @@ interface Cluster {
   readonly cmdline?: readonly string[];
   /** The Raft state in /debug/vars, by member. */
   readonly raft?: Record<number, object>;
+  /** The size of the cluster, of which two members are tested. */
+  readonly members?: number;
   puts?: number;
 }
 
@@ -32,7 +34,8 @@ async function member(cluster: Cluster, id: number, instance = {}): Promise<Node
     if (cluster.hasAuth && token === undefined) return 'user name is empty';
     if (cluster.rootOnly?.includes(path) === true) return 'permission denied';
     if (path === 'kv/put') cluster.puts = (cluster.puts ?? 0) + 1;
-    return path === 'maintenance/status' ? { version: '3.6.9', leader: '2', raftTerm: '4' } : { members: [{}, {}] };
+    const members = Array.from({ length: cluster.members ?? 2 }, () => ({}));
+    return path === 'maintenance/status' ? { version: '3.6.9', leader: '2', raftTerm: '4' } : { members };
   };
   const server = createServer(({ url = '', headers }, response) => {
     void text(response.req).then((body) => {
@@ -107,6 +110,16 @@ it('reports the current term and the candidates, which the maintenance API does 
   // Both addresses now lead to the leader.
   raft[1] = raft[2];
   expect((await statuses()).map((status) => status?.role)).toEqual([undefined, 'leader']);
+});
+
+it.each([
+  ['listed', { members: 3 }, '2'],
+  ['hidden, but one of them leads', { rootOnly: ['cluster/member/list'] }, '3'],
+])('does not check terms if members outside the test are %s', async (_, more, lead) => {
+  const raft = { 1: raftOf('1', 'StateFollower', lead), 2: raftOf('2', 'StateFollower', lead) };
+  const { statuses, oneLeaderPerTerm } = await start({ hasAuth: true, raft, ...more });
+  expect((await statuses()).map((status) => status?.term)).toEqual(['5', '5']);
+  expect(oneLeaderPerTerm).toBe(false);
 });
 
 it('does not vouch for the terms of the maintenance API', async () => {

@@ -31,14 +31,18 @@ import { Gateway } from './gateway.js';
 import { etcdSystem } from './index.js';
 import { ASKS_FOR_LOGIN, exchangerAt } from './login.js';
 import { survivesPower } from './power.js';
-import { nodeStatusOf, raftStatusAt } from './raft-status.js';
+import { nodeStatusOf, raftStatusAt, type RaftStatus } from './raft-status.js';
 import { get, removeAll } from './store.js';
 
 const DEFAULT_ELECTION_MS = 1000;
 const LOGIN = 'ETCDCTL_USER=name:password';
 /** A key that the account must be allowed to read. */
 const KEY = 'faultline-';
-const settingsSchema = z.object({ electionMs: z.number(), hasRaftStatus: z.boolean().default(false) });
+const settingsSchema = z.object({
+  electionMs: z.number(),
+  hasRaftStatus: z.boolean().default(false),
+  hasOutsiders: z.boolean().default(false),
+});
 const statusSchema = z.object({
   header: z.object({ cluster_id: z.string(), member_id: z.string() }),
   version: z.string(),
@@ -91,9 +95,15 @@ async function inspect(all: readonly Node[], signal: AbortSignal): Promise<Datab
       electionMs: timeout > 0 ? timeout : DEFAULT_ELECTION_MS,
       // A proxy may pass on only the API.
       hasRaftStatus: rafts.every((raft, i) => raft?.id === statuses[i]?.header.member_id),
+      // The list of members may be hidden, but a leader that is none of the nodes gives them away.
+      hasOutsiders: size > nodes.length || rafts.some((raft) => isLedFromOutside(raft, rafts)),
       survivesPower: await survivesPower(all, signal),
     },
   };
+}
+
+function isLedFromOutside(raft: RaftStatus | undefined, all: readonly (RaftStatus | undefined)[]): boolean {
+  return raft !== undefined && raft.lead !== '0' && !all.some((other) => other?.id === raft.lead);
 }
 
 async function checkReads(nodes: readonly Node[], signal: AbortSignal): Promise<void> {
@@ -117,7 +127,7 @@ async function checkRead(node: Node, nodes: readonly Node[], signal: AbortSignal
   }
 }
 
-function deployed({ electionMs, hasRaftStatus }: z.infer<typeof settingsSchema>): DeployedSystem {
+function deployed({ electionMs, hasRaftStatus, hasOutsiders }: z.infer<typeof settingsSchema>): DeployedSystem {
   const clients = etcdClientsWith(({ node }, run) => ({
     http: exchangerAt(node, run.cluster.nodes),
     prefix: namespaceOf(run),
@@ -130,7 +140,8 @@ function deployed({ electionMs, hasRaftStatus }: z.infer<typeof settingsSchema>)
     // Members wait for up to twice the election timeout.
     ...(electionMs > DEFAULT_ELECTION_MS ? { detectionMs: 2 * electionMs, recoveryMs: 15 * electionMs } : {}),
     status,
-    oneLeaderPerTerm: hasRaftStatus,
+    // If another member led throughout, no node would claim a term, and the run would have no verdict.
+    oneLeaderPerTerm: hasRaftStatus && !hasOutsiders,
     primaries: async (run, signal) =>
       (await Promise.all(run.cluster.nodes.map((node) => status(node, run, signal))))
         .filter((each) => each?.role === 'leader')
