@@ -4,7 +4,7 @@ import { WrongGuess } from '../../src/control/wrong-guess.js';
 import { DEPLOYMENT_KEYS } from '../../src/options/deployment-options.js';
 import { longFlag, usageError } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
-import { clusters, systems } from '../registry/built-ins.js';
+import { clusters, nemeses, systems } from '../registry/built-ins.js';
 import { withCaveat } from '../shared/caveat.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
@@ -72,11 +72,18 @@ export function targetResolver(context: CliContext, approve?: (options: TargetOp
       ...defined({ startMs: layout.startMs, caveat: layout.caveat, database }),
       spared: sparedFaults(cluster, nemesis),
       ...(unspared.length > 0 && { unspared }),
+      ...(asksForRaces(options) && file?.status === undefined && { steered: true }),
     };
     if (database !== undefined) refuseOptions(options, describedSystem(deployed, client), database.name);
     const addresses = at === undefined ? {} : { at, nemesis: ['none'] };
     return { ...options, ...addresses, cluster, nodes: layout.instances.length, deployed };
   };
+}
+
+/** Whether the options name steered elections. Each kind of the nemesis is also a schedule. */
+function asksForRaces({ schedule = [], nemesis = [] }: TargetOptions): boolean {
+  const schedules = ['races', ...Object.keys(nemeses['race']?.kinds ?? {})];
+  return schedule.some((name) => schedules.includes(name)) || nemesis.some((name) => /^race(?![\w-])/.test(name));
 }
 
 /** Recognizes the database. Each time that a copy refutes the guessed nodes, it starts over with a better guess. */

@@ -51,12 +51,12 @@ export function withClientFile(system: System, path: string): System {
 }
 
 /** The known database or the client file of a deployment. */
-export function describedSystem({ database }: StoredDeployed, client: string | undefined): DeployedSystem {
+export function describedSystem({ database, steered }: StoredDeployed, client: string | undefined): DeployedSystem {
   if (database === undefined) return loadedSystem(client);
   const known = knownDatabase(database.name);
   if (known === undefined)
     throw usageError(`this version has no client for ${database.name}`, 'Update faultline, or add --plugin.');
-  const [system, traits] = [known.system(database, canPromise), loadedTraits(client)];
+  const [system, traits] = [known.system(database, canPromise, steered), loadedTraits(client)];
   return { ...system, ...traits, ...joinedPatterns(known, system, traits) };
 }
 

@@ -34,6 +34,8 @@ export const deployedSchema = z.object({
   spared: names,
   /** The faults on files that were requested by name, if any. */
   unspared: names.exactOptional(),
+  /** Set if the options ask for steered elections, and no client file has a `status` for them. */
+  steered: z.literal(true).exactOptional(),
 });
 
 export type StoredDeployed = z.infer<typeof deployedSchema>;

@@ -60,8 +60,11 @@ export interface KnownDatabase extends LogPatterns {
   recognizes(endpoint: Endpoint, signal: AbortSignal): Promise<boolean>;
   /** Reads the settings without writing anything. It is tried again after any error except a usage error. */
   inspect(nodes: readonly Node[], signal: AbortSignal): Promise<DatabaseFacts>;
-  /** Its client keeps the data of a run apart from all other data, and removes it in `teardown`. */
-  system(facts: DatabaseFacts, canPromise: CanPromise): DeployedSystem;
+  /**
+   * Its client keeps the data of a run apart from all other data, and removes it in `teardown`. `isSteered` is true if
+   * the user asked for steered elections, which justifies a `status` that is too intrusive for other runs.
+   */
+  system(facts: DatabaseFacts, canPromise: CanPromise, isSteered?: boolean): DeployedSystem;
 }
 
 /** What `defineDatabase` takes. */

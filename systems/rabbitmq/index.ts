@@ -7,6 +7,7 @@ import { checkInstalled, mirrorQueue, serverProgram, TICK_SECONDS } from './serv
 import { statusOf } from './status.js';
 
 export const RECOVERY_MS = 120_000;
+export const SLOW_RACES = 'RabbitMQ takes about five seconds to miss a leader, so steered rounds are slow';
 
 const MNESIA = 'a RabbitMQ node that starts while it is cut off may wait for its Mnesia tables forever';
 
@@ -38,7 +39,7 @@ export const rabbitmqSystem = defineSystem({
     'race half-caught-up': MNESIA,
     'race comeback': MNESIA,
   },
-  onlyIfNamed: { race: 'RabbitMQ takes about five seconds to miss a leader, so steered rounds are slow' },
+  onlyIfNamed: { race: SLOW_RACES },
   survivesPower: (options) =>
     rabbitmqOptions.parse(options).queue === 'quorum'
       ? UNSYNCED_METADATA

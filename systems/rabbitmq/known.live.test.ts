@@ -1,6 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { realClock, within, type Node, type Run } from '../../src/index.js';
+import { longerRuns } from '../../tests/long-runs.js';
 import { knownRabbitmq } from './known.js';
+import { Listeners } from './listeners.js';
 import { HOST, isInstalled, startBroker } from './testing/broker.js';
 
 const VHOSTS = ['plain', 'expiring'];
@@ -35,4 +37,37 @@ it("reads or probes a real broker's policy, and names its disk alarm", { timeout
   await exec(['rabbitmqctl', 'set_disk_free_limit', '1000000GB']);
   const isBlocked = () => expect(setUp('d', nodeIn('plain', false))).rejects.toThrow('because of a disk alarm');
   await vi.waitFor(isBlocked, { timeout: 60_000 });
+});
+
+longerRuns(isInstalled ? undefined : 'the package rabbitmq-server is not installed', () => {
+  it("reads the Raft state of a real broker's queue, and leaves no listener behind", async () => {
+    const { port, exec } = await startBroker({ ...DEFINITIONS, policies: [] });
+    const outputs: string[] = [];
+    const node = {
+      name: 'n1',
+      instance: { label: 'broker', env: { RABBITMQ_VHOST: 'plain' }, argv: ['x'], hosts: () => [HOST] },
+      exec: (argv: readonly [string]) => exec(argv).then((result) => (outputs.push(result.stdout), result)),
+      endpoint: () => ({ host: HOST, port }),
+    } as unknown as Node;
+    const system = knownRabbitmq.system({ summary: '', settings: { direct: true } }, () => false, true);
+    await vi.waitFor(async () => system.complete?.([node], within(20_000)), { timeout: 240_000, interval: 500 });
+    const load = { rate: 10, timeMs: 10_000, nemeses: [], systemOptions: {}, log: () => undefined };
+    const run = { id: 'a', cluster: { nodes: [node] }, clock: realClock(), ...load } as unknown as Run;
+    await system.client.setup?.(run, within(120_000));
+    const leading = { role: 'leader', leader: 'n1', term: '1', gauges: { commit: expect.any(Number) as number } };
+    await vi.waitFor(async () => expect(await system.status?.(node, run, within(20_000))).toEqual(leading), 20_000);
+
+    const listeners = new Listeners(run, 1000);
+    await listeners.open(within(60_000));
+    const sockets = '[inet:port(P) || P <- erlang:ports(), erlang:port_info(P, name) =:= {name, "tcp_inet"}].';
+    const listening = `{ok,${/(\d+)\}/.exec(outputs.at(-1) ?? '')?.[1]}}`;
+    await vi.waitFor(async () => {
+      const { stdout } = await exec(['rabbitmqctl', 'eval', sockets]);
+      expect(stdout).toContain(`{ok,${port}}`);
+      expect(stdout).not.toContain(listening);
+    }, 60_000);
+    // The same happens after a restart.
+    await expect(listeners.status(node, within(20_000))).rejects.toThrow('ECONNREFUSED');
+    await vi.waitFor(async () => expect(await listeners.status(node, within(20_000))).toEqual(leading), 60_000);
+  });
 });

@@ -227,3 +227,12 @@ describe('the login', () => {
     await expectRefusal(inspect(), 'does not let shop use the virtual host /', 'RABBITMQ_VHOST');
   });
 });
+
+it.each([
+  [{ direct: true }, true, true],
+  [{ direct: true }, undefined, false],
+  [{ direct: false }, true, false],
+])('has a status with the settings %j and steering set to %s: %s', (settings, isSteered, hasStatus) => {
+  const system = knownRabbitmq.system({ summary: '', settings }, () => false, isSteered);
+  expect(['status' in system, 'oneLeaderPerTerm' in system]).toEqual([hasStatus, hasStatus]);
+});

@@ -1,4 +1,12 @@
-import { labelOf, messageOf, type ClientAdapter, type DatabaseFacts, type Node, type Run } from '../../src/index.js';
+import {
+  labelOf,
+  messageOf,
+  type ClientAdapter,
+  type DatabaseFacts,
+  type DeployedSystem,
+  type Node,
+  type Run,
+} from '../../src/index.js';
 import { plural } from '../../src/internal.js';
 import {
   builtIn,
@@ -11,7 +19,8 @@ import {
   withClients,
 } from '../deployed.js';
 import { DropWatch, probedLength, refuseLimits, type Probed } from './drops.js';
-import { rabbitmqSystem, RECOVERY_MS } from './index.js';
+import { rabbitmqSystem, RECOVERY_MS, SLOW_RACES } from './index.js';
+import { isReachedDirectly, Listeners } from './listeners.js';
 import { at, brokerOf, logIn } from './login.js';
 import { askManagement, leadersOf, MANAGEMENT_PORT } from './management.js';
 import { policyOf } from './policy.js';
@@ -36,10 +45,17 @@ export const knownRabbitmq = builtIn(rabbitmqSystem, {
     return text.startsWith(METHOD_FRAME) && /rabbitmq/i.test(text);
   },
   inspect: (nodes, signal) => inspect(withClients(nodes), signal),
-  system: ({ settings }) => ({
+  system: ({ settings }, _, isSteered = false) => deployed(settings, isSteered),
+});
+
+function deployed(settings: DatabaseFacts['settings'], isSteered: boolean): DeployedSystem {
+  const isDirect = settings['direct'] === true;
+  // A listener is foreign code in the broker, so no run opens one unless it has to.
+  const listens = isDirect && isSteered;
+  return {
     workloads: rabbitmqSystem.workloads,
     unbearable: { ...rabbitmqSystem.unbearable },
-    onlyIfNamed: { ...rabbitmqSystem.onlyIfNamed },
+    onlyIfNamed: { race: isDirect ? `${SLOW_RACES}. Add --schedule races to try them` : SLOW_RACES },
     ...storedSurvival(settings),
     // By default, quorum queues poll their members every five seconds, and Erlang drops a silent node after a minute.
     ...(settings['clustered'] === true ? { detectionMs: 10_000 } : {}),
@@ -47,14 +63,15 @@ export const knownRabbitmq = builtIn(rabbitmqSystem, {
     ...(settings['management'] === true ? { primaries: leadersOf } : {}),
     footprint: (id) =>
       `to a new queue, ${namespaceOf({ id })}, and removes it afterward. If it cannot read the broker's policies, ` +
-      'it first fills a second queue with as many small messages as the run may hold, at most 20,000',
+      'it first fills a second queue with as many small messages as the run may hold, at most 20,000' +
+      (listens ? '. Each broker gets a status port, which closes by itself' : ''),
     complete: async (nodes, signal) => {
       await logIn(withClients(nodes), signal);
       await checkClustered(withClients(nodes), signal);
     },
-    client: watchedClients(),
-  }),
-});
+    ...(listens ? withStatus(watchedClients()) : { client: watchedClients() }),
+  };
+}
 
 async function inspect(nodes: readonly Node[], signal: AbortSignal): Promise<DatabaseFacts> {
   const first = nodes[0] as Node;
@@ -69,12 +86,17 @@ async function inspect(nodes: readonly Node[], signal: AbortSignal): Promise<Dat
   ];
   if (!answers && !isContainer(first))
     sentences.push('Its policies are only probed, unless RABBITMQ_MANAGEMENT_URL leads to the management API.');
-  else if (!answers && clustered) sentences.push('Its leader is unknown without the management API.');
+  else if (!answers && clustered) sentences.push('Without the management API, only steered runs know its leader.');
   const survivesPower =
     (await Promise.all(nodes.map(powerRisk))).find((risk) => risk !== undefined) ?? UNSYNCED_METADATA;
   return {
     summary: sentences.join(' '),
-    settings: { management: answers && isContainer(first), clustered, survivesPower },
+    settings: {
+      management: answers && isContainer(first),
+      direct: nodes.every(isReachedDirectly),
+      clustered,
+      survivesPower,
+    },
   };
 }
 
@@ -89,6 +111,24 @@ async function checkClustered(nodes: readonly Node[], signal: AbortSignal): Prom
       if (answer !== '' && !/RESOURCE.LOCKED/.test(answer)) throw new Error(`${labelOf(node)}: ${answer}`);
     }
   });
+}
+
+function withStatus(client: ClientAdapter): Pick<DeployedSystem, 'client' | 'status' | 'oneLeaderPerTerm'> {
+  const listeners = new WeakMap<Run['cluster'], Listeners>();
+  return {
+    status: async (node, run, signal) => listeners.get(run.cluster)?.status(node, signal),
+    oneLeaderPerTerm: true,
+    client: {
+      ...client,
+      open: (...args) => client.open(...args),
+      setup: async (run, signal) => {
+        await client.setup?.(run, signal);
+        const opened = new Listeners(run);
+        await opened.open(signal);
+        listeners.set(run.cluster, opened);
+      },
+    },
+  };
 }
 
 function watchedClients(): ClientAdapter {

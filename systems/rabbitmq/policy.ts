@@ -3,6 +3,7 @@ import type { FaultlineError, Node, Run } from '../../src/index.js';
 import { namespaceOf, outputOf, refusal } from '../deployed.js';
 import { accountOf } from './login.js';
 import { describeQueue } from './management.js';
+import { queueResource } from './status.js';
 
 /** RabbitMQ 3 reports a queue's policies only with its first statistics, which take about ten seconds. */
 const STATISTICS_ATTEMPTS = 15;
@@ -58,8 +59,7 @@ function parsed(queue: unknown): Policy | undefined {
 
 /** Answers like the management API. In RabbitMQ 3, `list_queues` has no columns for this. */
 async function fromRabbitmqctl(node: Node, run: Run): Promise<unknown> {
-  const binary = (text: string): string => `<<${Buffer.from(text).join(',')}>>`;
-  const queue = `rabbit_misc:r(${binary((await accountOf(node)).vhost)}, queue, ${binary(namespaceOf(run))})`;
+  const queue = queueResource((await accountOf(node)).vhost, namespaceOf(run));
   const code = `{ok, Q} = rabbit_amqqueue:lookup(${queue}),
     Or = fun(Value, _) when is_binary(Value); is_list(Value) -> Value; (_, None) -> None end,
     base64:encode(iolist_to_binary(rabbit_json:encode(#{
