@@ -5,6 +5,8 @@ import { queueResource, statusAt, statusLoop } from './status.js';
 
 /** A listener ends after this time without a request, so that none outlives a run, however the run ends. */
 const IDLE_MS = 30_000;
+/** On a busy machine, the CLI can take more than half a minute. */
+const EVAL_MS = 90_000;
 
 /** Whether faultline can reach any port of the node. Elsewhere than at its container's address, it may be another's. */
 export function isReachedDirectly(node: Node): boolean {
@@ -74,7 +76,11 @@ export class Listeners {
         ${statusLoop(resource, this.idleMs)}
       end),
       receive {listening, {ok, Port}} -> {node(), Port} after 5000 -> cannot_listen end.`;
-    const { stdout, stderr } = await node.exec(['rabbitmqctl', 'eval', code]);
+    const { stdout, stderr } = await node
+      .exec(['rabbitmqctl', 'eval', code], { timeoutMs: EVAL_MS })
+      .catch((cause: unknown) => {
+        throw new Error(messageOf(cause).replace(` ${code}`, ''), { cause });
+      });
     const [, name, port] = /\{'?([^\s',]+@[^\s',]+)'?,\s*(\d+)\}/.exec(stdout) ?? [];
     if (name === undefined) throw new Error(`rabbitmqctl eval answered "${(stderr + stdout).trim().split('\n')[0]}"`);
     this.#byErlangName.set(name, node.name);
