@@ -26,7 +26,7 @@ const SHORT = SEEDS.map((seed, number): StoredPlan =>
 );
 
 /** This seed steers elections, which takes longer. */
-const STEERED = planRun(parseFlags(TEST_OPTIONS, { cluster: 'sim', time: '5s', rate: '30' }), 17, 0);
+const STEERED = planRun(parseFlags(TEST_OPTIONS, { cluster: 'sim', time: '6s', rate: '30' }), 17, 0);
 export const PLANS: readonly StoredPlan[] = [...SHORT, { ...STEERED, core: false }];
 
 export function hash(value: unknown): string {

@@ -19,7 +19,7 @@ const LONG = ['second-winner', 'stale-votes', 'half-repaired', 'seesaw'];
 /** Three nodes miss some races. The rate is high because the decisive writes must begin within a tenth of a second. */
 const LOAD = { nodes: 5, rate: 400, mostMs: 40_000 };
 /** With less time, hardly one sequence would follow the probe. */
-const LEAST_MS = 5000;
+const LEAST_MS = 6000;
 const OPTION_DRAWS = 10;
 
 /** Returns the plan of a simulated run that steers elections, or undefined if this seed or system has none. */
