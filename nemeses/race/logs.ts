@@ -76,10 +76,13 @@ export const halfCaughtUp: Race = async (stage, [leader, laggard, ...others], ra
   const [rival = leader, ...rest] = without(others, friends);
   stage.cast({ leader, laggard, rival });
   const writes = stage.run.system.compactsAfter ?? COMPACTS_AFTER;
-  const working = among([leader, ...others]);
-  await stage.open(among(stage.nodes));
+  // In half of the rounds the rival falls behind too. In Paxos it can still win, and must learn what was compacted.
+  const away = rest.length > 0 && random.int(2) === 0 ? [rival] : [];
+  const working = among(without([leader, ...others], away));
+  await stage.open(among(without(stage.nodes, away)));
   await kill(stage, [laggard]);
-  stage.amend({ text: `${laggard} was killed, and stayed down while leader ${leader} filled its log`, open: working });
+  const filled = `leader ${leader} filled its log${away.length === 0 ? '' : ` without ${rival}`}`;
+  stage.amend({ text: `${laggard} was killed, and stayed down while ${filled}`, open: working });
   const left = commitOf(await stage.status(leader));
   await stage.until(leader, 15, (status) => (commitOf(status) ?? 0) > (left ?? 0) + 2.2 * writes);
   // This drops what was held for the laggard, which would bring it up to date without a snapshot.
@@ -88,7 +91,7 @@ export const halfCaughtUp: Race = async (stage, [leader, laggard, ...others], ra
   stage.announce(`${laggard} was started`, working);
   await stage.start([laggard]);
   // These writes are newer than the snapshot, and need the laggard for their majority.
-  await favor(stage, leader, friends);
+  await favor(stage, leader, friends, away);
   stage.pauseClients();
   const fed = [laggard, ...friends];
   stage.announce(`${leader} replicated to ${named(fed)} until ${laggard} had the snapshot`, star(leader, fed));

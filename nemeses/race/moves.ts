@@ -84,8 +84,8 @@ export async function feed(stage: Stage, leader: string, followers: Nodes, blind
 }
 
 /** Only these followers get the leader's latest writes, which makes them the best candidates. */
-export async function favor(stage: Stage, leader: string, favored: Nodes): Promise<void> {
-  const open = [...from(leader, favored), ...to(leader, without(stage.nodes, [leader]))];
+export async function favor(stage: Stage, leader: string, favored: Nodes, unheard: Nodes = []): Promise<void> {
+  const open = [...from(leader, favored), ...to(leader, without(stage.nodes, [leader, ...unheard]))];
   const who = favored.length === 0 ? 'no node' : `only ${named(favored)}`;
   await stage.scene(`${who} got the messages of leader ${leader}`, open, 0.4);
 }
