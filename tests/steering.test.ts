@@ -192,6 +192,17 @@ describe('steered rounds among others', async () => {
     expect(sequences.join()).toContain('depose,depose');
   });
 
+  it('stay out of a fixed load that has no room for them, which the report mentions', async () => {
+    const short = await runInMemory(planRun({ cluster: 'sim', schedule: ['mixed'], option, time: 9000 }, 1, 0), never);
+    expect(short.results.rounds?.list.map(({ sequence }) => sequence).slice(1, 4)).toEqual([
+      'depose',
+      'blackout',
+      'narrow-quorums',
+    ]);
+    expect([racesIn(short.ops), short.results.verdict]).toEqual([[], 'valid']);
+    expect(short.results.rounds?.unreached).toContain('race');
+  });
+
   it('are shrunk as they were played', async () => {
     const tried: StoredPlan[] = [];
     await fewerRounds(plan, ops, async (plans) => (tried.push(...plans), -1), true);

@@ -32,6 +32,10 @@ describe('steered rounds on real nodes', () => {
     expect([plan.racesNote, plan.nemesisTraits?.['race']?.needs]).toEqual([undefined, ['links']]);
   });
 
+  it('leave the longest out of a short load', () => {
+    expect(racesOf(planOf({ schedule: ['quorums'], time: 39_000 }))).toEqual(['half-caught-up', 'half-repaired']);
+  });
+
   it('are all in the first four runs', () => {
     expect(new Set([0, 1, 2, 3].flatMap((number) => racesOf(planOf({}, number))))).toEqual(new Set(Object.keys(RACES)));
   });
@@ -47,6 +51,7 @@ describe('steered rounds on real nodes', () => {
   it.each<[Options, number]>([
     [{ schedule: ['races'] }, 8],
     [{ nemesis: ['race'] }, 8],
+    [{ nemesis: ['partition', 'race'], time: 15_000 }, 4],
     [{ nemesis: ['race'], cluster: 'sim' }, 8],
     [{ nemesis: ['race/seesaw'] }, 1],
     [{ nemesis: ['kill'], schedule: ['comeback'] }, 1],

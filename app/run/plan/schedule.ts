@@ -34,6 +34,8 @@ const MAX_ROUNDS = 120;
 /** Rounds are the default only if --time has room for this many, each of `ROUND_MS` or twice `detectionMs`. */
 const MIN_ROUNDS = 4;
 const ROUND_MS = 2500;
+/** `seesaw` takes ten seconds even if elections are quick, so a blend needs a load of this length for it. */
+const SEESAW_LOAD_MS = 40_000;
 
 interface Setting extends Pick<RunParts, 'system' | 'provider'> {
   readonly host: HostReport | undefined;
@@ -115,13 +117,11 @@ export function planSchedule(
   const request = { sequences, singles, faults, count: isNamed ? MAX_ROUNDS : count };
   // Races that the user has not named must leave time for the other sequences of a blend.
   const isOptional = (round: Round): boolean =>
-    isRace(round) &&
-    ![...schedule, ...(kinds ?? [])].includes(round.sequence) &&
-    !schedule.includes('races') &&
-    played.some((name) => !(name in RACES));
-  const drawn = drawRounds(request, random).map((round): Round =>
-    isOptional(round) ? { ...round, optional: true } : round,
-  );
+    isRace(round) && !needsRounds && !schedule.includes(round.sequence) && !schedule.includes('races');
+  const drawn = drawRounds(request, random).flatMap((round): Round[] => {
+    if (!isOptional(round)) return [round];
+    return round.sequence === 'seesaw' && length.timeMs < SEESAW_LOAD_MS ? [] : [{ ...round, optional: true }];
+  });
   const rounds = isNamed ? newNemesesFirst(drawn).slice(0, Math.max(count, singles.length)) : drawn;
   const used = nemesesIn(rounds);
   const added = [...used].filter((name) => !plan.nemeses.includes(name));

@@ -28,6 +28,8 @@ const USUAL_WRITES = 60;
 const USUAL_MS = 3000;
 /** A steered round needs at least this many elections. */
 const LEAST_RACE = 4;
+/** Most take about this many. */
+const USUAL_RACE = 10;
 /** Optional rounds are skipped once steering has taken this share of the load, beyond its extra time. */
 const RACES_SHARE = 0.25;
 
@@ -122,8 +124,11 @@ export class Conductor {
 
   /** Whether the steered rounds have used up their share of the load. */
   get #hasRacedEnough(): boolean {
-    const loadMs = this.#leftMs + this.#context.timer.msSince(this.#startNs);
-    return this.#racesMs - this.#extraMs >= RACES_SHARE * loadMs;
+    const { timer } = this.#context;
+    const shareMs = RACES_SHARE * (this.#leftMs + timer.msSince(this.#startNs));
+    // In a short load of a fixed length, even the first one would crowd out the other rounds.
+    const isTooShort = !isOpenEnded(this.recording.plan) && shareMs < USUAL_RACE * timer.unitMs;
+    return isTooShort || this.#racesMs - this.#extraMs >= shareMs;
   }
 
   /** A default run plays each sequence only once, and one late message can spoil a steered round. */
