@@ -4,7 +4,7 @@ import { judgeRun } from '../app/run/judge/judge.js';
 import { partsOf, planRun } from '../app/run/plan/plan.js';
 import { PORTFOLIO } from '../app/run/plan/portfolio.js';
 import { nemesesIn } from '../app/run/plan/rounds.js';
-import { SEQUENCES } from '../app/run/plan/sequences.js';
+import { FAULT_SEQUENCES } from '../app/run/plan/sequences.js';
 import type { RunParts } from '../app/run/record/provision.js';
 import { recordRun } from '../app/run/record/record.js';
 import { RunFolder } from '../app/store/run-folder.js';
@@ -18,6 +18,8 @@ const planOf = (options: Partial<TestOptions>, number = 0) => planRun({ cluster:
 /** Simulates a run of the Paxos service, with changes to its adapter. */
 async function play(options: Partial<TestOptions>, adapter: object = {}, more: Partial<RunParts> = {}) {
   const plan = planOf({ schedule: ['depose'], nodes: 3, time: 10_000, rate: 30, ...options });
+  // Terms can be checked only with the service's own status.
+  if ('status' in adapter) delete plan.oneLeaderPerTerm;
   const parts = partsOf(plan);
   const system: System = { ...parts.system, ...adapter };
   const ops: Op[] = [];
@@ -50,10 +52,10 @@ describe('planning', () => {
     expect(() => planOf(options)).toThrow(message);
   });
 
-  it('draws rounds for half of the simulated plans, unless the user has chosen the faults', () => {
+  it('draws rounds for a sixth of the simulated plans and half of the rest, unless faults are chosen', () => {
     const withRounds = (options: Partial<TestOptions>) =>
       Array.from({ length: 200 }, (_, n) => planOf(options, n)).filter(({ rounds }) => rounds !== undefined).length;
-    expect(Math.abs(withRounds({}) - 100)).toBeLessThan(20);
+    expect(Math.abs(withRounds({}) - 200 * (1 / 6 + 5 / 12))).toBeLessThan(20);
     for (const options of [{ schedule: ['independent'] }, { nemesis: ['partition'] }, { about: 'time' as const }])
       expect(withRounds(options)).toBe(0);
   });
@@ -78,7 +80,8 @@ describe('planning', () => {
 });
 
 describe('rounds', { timeout: 120_000 }, () => {
-  it.each(Object.keys(SEQUENCES))('of %s leave the correct service valid', async (name) => {
+  // steering.test.ts does the same for the races, which need five nodes.
+  it.each(Object.keys(FAULT_SEQUENCES))('of %s leave the correct service valid', async (name) => {
     const { verdict, headline, rounds } = await play({ schedule: [name], time: 12_000, rate: 20 });
     expect(verdict, headline).toBe('valid');
     expect(rounds?.list.slice(0, 2).map(({ sequence }) => sequence)).toEqual(['probe', name]);
