@@ -50,7 +50,7 @@ function operationAt(time: number, node: string): Operation {
 }
 
 describe('a steered round', () => {
-  it('is told scene by scene, and counted', () => {
+  it('is described scene by scene, and counted', () => {
     expect(race.scenes.length).toBeGreaterThan(5);
     const text = results.rounds?.list[1]?.text.toLowerCase();
     expect(text).toContain(race.scenes.map((scene) => `${scene.text}.`).join(' '));
@@ -100,7 +100,7 @@ describe('a steered round', () => {
     expect(excused).toEqual(restart.down?.toSorted());
   });
 
-  it('is not told if the run ended before its record', async () => {
+  it('has no story if the run ended before it was recorded', async () => {
     const stop = ops.findIndex(({ process, f }) => process === 'nemesis/race' && f === 'stop');
     const { verdict, rounds } = await judged(ops.slice(0, stop));
     expect([verdict, rounds?.races?.steered]).toEqual(['unknown', 0]);
