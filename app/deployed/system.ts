@@ -61,15 +61,18 @@ export function describedSystem({ database, steered }: StoredDeployed, client: s
 }
 
 /** Builds the parts of a run whose nodes the provider has already started. */
-export function deployedParts(deployed: StoredDeployed, client: string | undefined) {
+export function deployedParts(deployed: StoredDeployed, client: string | undefined, systemOptions: unknown = {}) {
   const described = withLoadedStatus(describedSystem(deployed, client), client);
   const status = described.status?.bind(described);
   const name = deployed.database?.name ?? deployed.name;
+  const parsed = described.options?.safeParse(systemOptions).data;
+  const detectionMs = parsed && (loadedTraits(client).detectionMs ?? described.detectionFor?.(parsed));
   const system: System = {
     statusMs: STATUS_MS,
     ...(status === undefined ? {} : { primaries: (run, signal) => leadersByStatus(status, run, signal) }),
     ...described,
     ...PORTS,
+    ...defined({ detectionMs }),
     name,
     description: name,
     options: described.options ?? z.strictObject({}),

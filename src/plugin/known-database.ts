@@ -35,6 +35,8 @@ export interface DeployedSystem extends Pick<
   readonly options?: z.ZodObject;
   /** The kinds of fault that run only if `--nemesis` names the kind, such as `kill/all`, each with the reason. */
   readonly kindsIfNamed?: Readonly<Record<string, string>>;
+  /** Returns the `detectionMs` for the parsed options, if they change it. */
+  detectionFor?(options: unknown): number | undefined;
   /** Returns the consistency level for a workload and the parsed options, or undefined for linearizability. */
   promise?(workload: string, options?: unknown): string | undefined;
   /** See `System.advice`. */

@@ -118,6 +118,11 @@ describe('with -o queue=mirrored', () => {
     await expectRefusal(start(policy, {}, { systemOptions }), message, hint);
   });
 
+  it('needs faults that outlast net_ticktime', () => {
+    const system = knownRabbitmq.system({ summary: '', settings: { clustered: true, tickTime: 60 } }, () => false);
+    expect([system.detectionFor?.(systemOptions), system.detectionFor?.({})]).toEqual([75_000, undefined]);
+  });
+
   it('names the quorum queue as the cure', () => {
     const system = knownRabbitmq.system({ summary: '', settings: { survivesPower: 'no' } }, () => false);
     expect(system.advice?.('queue', system.options?.parse(systemOptions))?.['invalid']).toContain('queue=quorum');

@@ -13,6 +13,7 @@ import {
   firstBytes,
   isContainer,
   namespaceOf,
+  outputOf,
   refusal,
   removeData,
   storedSurvival,
@@ -31,9 +32,9 @@ import { canaryOf, holdsMessage, passMessage, probe, SHOW_POLICIES, tryAt } from
 
 const PROTOCOL_HEADER = 'AMQP\x00\x00\x09\x01';
 const METHOD_FRAME = '\x01\x00\x00';
-const MIRRORED =
-  'queue: a mirrored classic queue instead. It notices a partition only after 1.25 times net_ticktime ' +
-  '(default: 60 s). If that is more than 10 s, give it as --fault-length.';
+const MIRRORED = 'queue: a mirrored classic queue instead, which notices a partition within 1.25 times net_ticktime.';
+/** The default of net_ticktime, in seconds. */
+const TICK_TIME = 60;
 
 export const knownRabbitmq = builtIn(rabbitmqSystem, {
   name: 'rabbitmq',
@@ -54,6 +55,7 @@ export const knownRabbitmq = builtIn(rabbitmqSystem, {
 });
 
 function deployed(settings: DatabaseFacts['settings'], isSteered: boolean): DeployedSystem {
+  const { tickTime } = settings;
   const isDirect = settings['direct'] === true;
   // A listener is foreign code in the broker, so no run opens one unless it has to.
   const listens = isDirect && isSteered;
@@ -69,8 +71,9 @@ function deployed(settings: DatabaseFacts['settings'], isSteered: boolean): Depl
     ...(survivesPower && {
       survivesPower: (options) => (isMirrored(options) ? UNSYNCED_CLASSIC : survivesPower(options)),
     }),
-    // By default, quorum queues poll their members every five seconds, and Erlang drops a silent node after a minute.
+    // By default, quorum queues poll their members every five seconds.
     ...(settings['clustered'] === true ? { detectionMs: 10_000 } : {}),
+    detectionFor: (options) => (isMirrored(options) && typeof tickTime === 'number' ? 1250 * tickTime : undefined),
     recoveryMs: RECOVERY_MS,
     ...(settings['management'] === true ? { primaries: leadersOf } : {}),
     footprint: (id) =>
@@ -107,9 +110,15 @@ async function inspect(nodes: readonly Node[], signal: AbortSignal): Promise<Dat
       management: answers && isContainer(first),
       direct: nodes.every(isReachedDirectly),
       clustered,
+      ...(clustered && version.startsWith('3.') && { tickTime: await tickTimeOf(first) }),
       survivesPower,
     },
   };
+}
+
+async function tickTimeOf(node: Node): Promise<number> {
+  const output = await outputOf(node, 'rabbitmqctl', 'eval', 'net_kernel:get_net_ticktime().');
+  return Number(/^\d+$/m.exec(output)?.[0] ?? TICK_TIME);
 }
 
 /** Cluster names prove nothing, so this checks that all nodes see a queue, which vanishes with its connection. */

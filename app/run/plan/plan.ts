@@ -250,11 +250,13 @@ export function withStoredLinks(plan: StoredPlan): StoredPlan {
 
 /** The system under test and the provider of its nodes. Throws FaultlineError (usage) for an unknown name. */
 export function targetOf(
-  options: Pick<Options, 'system' | 'cluster' | 'client' | 'deployed'>,
+  options: Pick<Options, 'system' | 'cluster' | 'client' | 'deployed' | 'option'> & {
+    readonly systemOptions?: unknown;
+  },
 ): Pick<RunParts, 'system' | 'provider' | 'deployment' | 'complete'> {
-  const { cluster = 'local', client, deployed } = options;
+  const { cluster = 'local', client, deployed, systemOptions = options.option } = options;
   const provider = lookUp('cluster', cluster, clusters);
-  if (deployed !== undefined) return { ...deployedParts(deployed, client), provider };
+  if (deployed !== undefined) return { ...deployedParts(deployed, client, systemOptions), provider };
   const system = lookUp('system', options.system ?? 'paxos', systems);
   return { system: client === undefined ? system : withClientFile(system, client), provider };
 }
