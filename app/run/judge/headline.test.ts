@@ -44,6 +44,14 @@ const STUCK = [...call(1, 'read'), FINAL, ...call(11, 'read', 'busy'), ...call(2
 
 describe('the cause of a stuck run', () => {
   const exit = 'exit code 1: starting\nError: bad checksum\n    at open (error.js)\nbye';
+  const files = [
+    { path: 'log', writes: 1, syncedAgoMs: 5 },
+    { path: 'members', writes: 1 },
+  ];
+  const powerCut = (s: number): Event[] => {
+    const cut = note(s, 'nemesis/power', 'start', { kind: 'all', power: { n1: { cutAfterMs: 0, files } } });
+    return [{ ...cut, type: 'invoke' }, cut];
+  };
   const storm = { exercised: { elections: 61_367, electionsWon: 3 } };
 
   it.each<[string, Event[], Partial<RunFacts>]>([
@@ -61,6 +69,8 @@ describe('the cause of a stuck run', () => {
       [],
       { nodes: [{ name: 'n1', unexpectedExits: [exit] }], troubles: ['not up after healing: n2: no answer'] },
     ],
+    ['The service ended with a power failure in which n1 lost writes to members.', powerCut(1.1), {}],
+    [`The clients' most common error`, [...powerCut(1.1), ...call(5, 'read')], {}],
     ['n1 did not come back', [], { troubles: ['not up after healing: n1: no answer'] }],
     [`The clients' most common error was "busy".`, [], { exercised: { elections: 80, electionsWon: 60 } }],
   ])('%s', async (start, events, facts) => {

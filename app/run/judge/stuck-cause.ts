@@ -8,6 +8,7 @@ import { traceMessage } from '../../../src/log-tail.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { decisiveFindings } from '../../report/answer.js';
 import { logText, placeLines } from '../../report/log-lines.js';
+import { powerCutsOf, showPath } from '../../report/power-cuts.js';
 import { spansOf, type LeaderSpan } from '../../report/spans.js';
 import { clip, plural, showCount, showMs } from '../../shared/text.js';
 import type { LogFile } from '../../store/node-logs.js';
@@ -43,6 +44,7 @@ const MANY_ELECTIONS = 50;
 const FEW_WON = 0.1;
 const SHORT_ELECTION_MS = 250;
 const MANY_LEADERS = 4;
+const AT_ONCE_NS = 1000 * NS_PER_MS;
 /** Maximum number of characters quoted from an error or a log. */
 const MAX_QUOTE = 100;
 const ALARMING = /\b(warn(ing)?|wrn|err(or)?|fatal|panic|crit(ical)?|fail(ed|ure)?|cannot|unable)\b/i;
@@ -63,7 +65,7 @@ export async function stuckCause(evidence: Evidence): Promise<Diagnosis> {
   // Healing restarts crashed nodes, so a crash is the cause only if nothing more specific fits.
   const specific = first(nodesDown, onlyPrimary, sickLeader, failedElections);
   if (specific === undefined && crash !== undefined) return crash;
-  const found = specific ?? first(unstableLeader, noLeader, idleLeader);
+  const found = specific ?? first(lostFile, unstableLeader, noLeader, idleLeader);
   const quote = crash?.cause ?? (await commonestWarning(standstill)) ?? commonestAnswer(standstill);
   return {
     cause: found === undefined ? quote : `${found.cause} ${quote}`,
@@ -152,6 +154,21 @@ function failedElections(standstill: Standstill): Diagnosis | undefined {
   return {
     cause: `Elections keep failing: the nodes started ${showCount(elections)} and won ${showCount(won)}.`,
     advice: 'Check that candidates wait a random time before they retry, and do not disturb a working leader.',
+  };
+}
+
+/** Names a file that lost data in the power failure with which the service ended. */
+function lostFile({ history }: Standstill): Diagnosis | undefined {
+  const served = history.ops.findLast(({ type }) => type === 'ok')?.time ?? Infinity;
+  const lost = powerCutsOf(history.ops)
+    .filter(({ time }) => Math.abs(time - served) < AT_ONCE_NS)
+    .flatMap(({ node, files }) => files.map((file) => ({ ...file, node })));
+  // Most systems expect to lose the tail of a log, so a file that was never synced is the likelier cause.
+  const file = lost.find(({ synced }) => synced === undefined) ?? lost[0];
+  if (file === undefined) return undefined;
+  return {
+    cause: `The service ended with a power failure in which ${file.node} lost writes to ${showPath(file.path)}.`,
+    advice: "Check that this file is synced. The report's list of faults names the other lost writes.",
   };
 }
 
