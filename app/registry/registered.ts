@@ -35,6 +35,10 @@ export function pluginsInUse(): readonly string[] {
   return [...loaded];
 }
 
+export function hasPluginOf(...kinds: readonly PluginKind[]): boolean {
+  return [...parts.keys()].some((label) => kinds.some((kind) => label.startsWith(`${kind} `)));
+}
+
 /** One sentence for each built-in part that a plug-in replaces, for the header of a run. */
 export function replacedParts(): readonly string[] {
   return [...parts]

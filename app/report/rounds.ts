@@ -24,6 +24,10 @@ export function roundsLine({ failovers, aimed, list, measured, unitMs, loadMs }:
   return failoversText(failovers, list.length) + (measured === true ? elections : '');
 }
 
+export function shortenedText({ loadMs }: Pick<PlayedRounds, 'loadMs'>): string {
+  return `The load ended early, after ${showSpan(loadMs)}, because of a violation. With --time, it goes on.`;
+}
+
 /** Says what is left for other runs, if anything. Only the full text says how to get steered elections. */
 export function unreachedText({ unreached = [], racesNote }: PlayedRounds, isFull = false): string | undefined {
   const note = isFull ? racesNote : racesNote?.replace(/\. .*/s, '.');

@@ -102,7 +102,7 @@ export class RunCatalog {
   #lengthOf({ dir, verdict, interrupted }: RunRow): number | undefined {
     if (verdict === 'unfinished' || interrupted === true || !existsSync(join(this.root, dir))) return undefined;
     const { plan, results } = readRunFiles(join(this.root, dir));
-    return results?.endedEarly === undefined ? plan?.timeMs : undefined;
+    return results?.endedEarly === undefined && !results?.rounds?.shortened ? plan?.timeMs : undefined;
   }
 
   #goesOn(dir: string): boolean {

@@ -105,7 +105,7 @@ export function runRow(
     faults: results?.faults.length ?? 0,
     bit: results?.faults.filter(({ effect }) => effect?.observed === true).length ?? 0,
     durationMs: results?.durationMs ?? 0,
-    ...(results?.interrupted === false && results.endedEarly === undefined
+    ...(results?.interrupted === false && results.endedEarly === undefined && !results.rounds?.shortened
       ? { loadMs: results.rounds?.loadMs ?? plan.timeMs }
       : {}),
     okPerSecond: results?.figures?.okPerSecond ?? null,

@@ -1,5 +1,6 @@
 import type { Phase } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
+import { hasPluginOf } from '../../registry/registered.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { termCheckers } from '../judge/term-findings.js';
 import { partsOf } from '../plan/plan.js';
@@ -53,5 +54,8 @@ function recordHere(plan: StoredPlan, sinks: RecordSinks, signal: AbortSignal): 
   const checkers = [...promisedCheckers(parts.workload, plan.promise), ...termCheckers(plan)];
   const monitors = plan.failFast === true ? checkers.flatMap((checker) => checker.monitor?.({}) ?? []) : [];
   const awaiting = checkers.filter((checker) => 'awaits' in checker);
-  return recordRun(plan, { ...parts, monitors, ...(awaiting.length > 0 && { awaiting }) }, sinks, signal);
+  const isFlexible = plan.leastTimeMs !== undefined && parts.provider.virtual === undefined;
+  // A user's checker may reject any history that lacks its final phase.
+  const interim = isFlexible && !hasPluginOf('workload', 'checker') && { interim: checkers };
+  return recordRun(plan, { ...parts, monitors, ...(awaiting.length > 0 ? { awaiting } : interim) }, sinks, signal);
 }

@@ -13,11 +13,12 @@ import { answeredBy, type Op, type Operation } from '../../../src/history/op.js'
 import { isRace, raceStory } from '../../../src/history/race-scenes.js';
 import type { RoundEnd, RoundStart } from '../../../src/history/rounds.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { failoversText, racesText, showSpan } from '../../report/rounds.js';
+import { failoversText, racesText, shortenedText, showSpan } from '../../report/rounds.js';
 import { defined } from '../../shared/defined.js';
 import { andList, plural } from '../../shared/text.js';
 import { isRace as steers, type PlayedRounds } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { VIOLATED } from '../record/rounds/interim-check.js';
 import { faultPhrase } from './fault-phrase.js';
 import type { Coverage } from './figures.js';
 
@@ -88,6 +89,7 @@ export function playedRounds(plan: StoredPlan, history: History, coverage: Cover
   const { failovers, unreached } = coverage;
   const measured = unitFrom === 'leader';
   const races = racesOf(faults.filter(isRace));
+  const shortened = notes(VIOLATED).length > 0;
   const summary = [
     `${UNIT_WORDS[unitFrom]} ${showSpan(unitMs)}.`,
     ...(measured ? [`The run had time for ${plural(Math.floor(loadMs / unitMs), 'election')}.`] : []),
@@ -96,10 +98,12 @@ export function playedRounds(plan: StoredPlan, history: History, coverage: Cover
     ...(aimed === replaced
       ? []
       : [`${plural(aimed - replaced, 'round')} waited in vain for another node to take over.`]),
+    ...(shortened ? [shortenedText({ loadMs })] : []),
   ].join(' ');
   return {
     unitMs,
     loadMs,
+    ...(shortened && { shortened }),
     aimed,
     replaced,
     ...defined({ failovers, races, racesNote: plan.racesNote }),

@@ -11,6 +11,7 @@ import { defined } from '../../shared/defined.js';
 import { lookUp } from '../../shared/suggest.js';
 import { isRace, type Round } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { USUAL_LOAD_MS } from '../../store/timing.js';
 import { clusterNeeds, type RunParts } from '../record/provision.js';
 import { meansAll, obstacles } from './nemeses.js';
 import { BLENDS, INDEPENDENT, PORTFOLIO } from './portfolio.js';
@@ -100,7 +101,7 @@ export function planSchedule(
   const slowMs = Math.min(300_000, DETECTIONS * (options.faultLength ?? system.detectionMs ?? 0));
   const length =
     options.time === undefined
-      ? { timeMs: Math.max(60_000, slowMs, plan.timeMs), leastTimeMs: 30_000 }
+      ? { timeMs: Math.max(USUAL_LOAD_MS, slowMs, plan.timeMs), leastTimeMs: 30_000 }
       : { timeMs: plan.timeMs };
   const usesAll = schedule.includes('mixed') || isNamed;
   const singles = usesAll ? [...new Set(faults.map(nemesisIn))].filter((name) => !nemeses[name]?.steers) : [];

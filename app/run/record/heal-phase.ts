@@ -46,7 +46,9 @@ async function awaitComplete(recording: Recording): Promise<void> {
   if (complete === undefined) return;
   recorder.note('runner', 'await-complete', null);
   const done = new AbortController();
-  const limit = run.clock.within(livenessBoundMs, signal, done.signal);
+  // A node that has diverged may never rejoin, and the verdict is already known.
+  const limitMs = recording.isViolated ? Math.min(HEAL_MS, livenessBoundMs) : livenessBoundMs;
+  const limit = run.clock.within(limitMs, signal, done.signal);
   const reviving = reviveLate(run, limit).catch(() => undefined);
   await complete(run, limit).catch((error: unknown) => {
     if (!signal.aborted) recording.trouble(`not complete after healing: ${messageOf(error)}`);

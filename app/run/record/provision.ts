@@ -33,6 +33,8 @@ export interface RunParts {
   readonly monitors?: readonly HistoryMonitor[];
   /** The checkers that wait for nodes that lag, if there are any. */
   readonly awaiting?: readonly Checker[];
+  /** The checkers that may end a long load between two rounds: see `InterimCheck`. */
+  readonly interim?: readonly Checker[];
 }
 
 /** The destinations for a run's events, progress and logs. */

@@ -33,12 +33,14 @@ export class Recording {
   readonly troubles: string[] = [];
   /** By nemesis, the result of a stop that the end of the run interrupted, if its fault had shown an effect. */
   readonly lateEnds = new Map<string, Partial<FaultEnd>>();
-  /** The history so far, if the run has checkers that are `awaiting` the nodes. */
+  /** The history so far, if the run has `awaiting` or `interim` checkers. */
   readonly events: Op[] = [];
   /** Aborts when the run is interrupted, a violation is proven or the cluster is lost. */
   readonly halted: AbortSignal;
   /** Receives every event after it has been recorded. */
   observer: ((op: Op) => void) | undefined;
+  /** Whether a check between two rounds has found a violation. */
+  isViolated = false;
   /** The nemesis processes whose fault has started and is not known to be healed. */
   readonly #inForce = new Set<string>();
   /** Ends the current phase when a violation is proven. */
@@ -168,7 +170,7 @@ export class Recording {
       if (op.f === 'start') this.#inForce.add(op.process);
       else if (isHealed(op.value) && op.error?.code !== INTERRUPTED.code) this.#inForce.delete(op.process);
     } else if (op.f === 'round-end') this.#latestRound = op.value as RoundEnd;
-    if (this.parts.awaiting !== undefined) this.events.push(op);
+    if ((this.parts.awaiting ?? this.parts.interim) !== undefined) this.events.push(op);
     this.sinks.event?.(op);
     this.observer?.(op);
     if (this.failFast.observe(op)) this.#endEarly();

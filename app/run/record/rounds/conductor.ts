@@ -8,6 +8,7 @@ import { isRace, type Round } from '../../../store/rounds.js';
 import { isOpenEnded, loadMsOf, RACES_MS } from '../../../store/timing.js';
 import type { Recording } from '../recording.js';
 import { reviveNodes } from '../run-nodes.js';
+import { InterimCheck } from './interim-check.js';
 import { LeaderWatch } from './leader-watch.js';
 import { RunningRound, type Probe, type RoundContext } from './round.js';
 import { ClientProgress } from './client-progress.js';
@@ -139,6 +140,7 @@ export class Conductor {
   async #playAll(rounds: readonly Round[]): Promise<void> {
     const { timer } = this.#context;
     const usual = await this.#warmUp();
+    const interim = new InterimCheck(this.recording);
     // A round that starts later could not have an effect.
     for (let i = 0; i === 0 || this.#leftMs > timer.unitMs; i++) {
       const round = rounds[this.recording.plan.playsOnce === true ? i : i % rounds.length];
@@ -153,6 +155,8 @@ export class Conductor {
       if (isRace(round)) this.#racesMs += timer.msSince(startNs);
       this.#probedMs ??= timer.msSince(this.#startNs);
       await timer.sleep(round.calm);
+      const times = { elapsedMs: timer.msSince(this.#startNs), leftMs: this.#leftMs, unitMs: timer.unitMs };
+      if (await interim.findsViolation(times)) return this.stop();
     }
   }
 
