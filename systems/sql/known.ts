@@ -225,7 +225,7 @@ function systemOf(database: SqlDatabase<Server>, settings: Settings, canPromise:
     if (account === undefined) throw new Error('the variables for the login have changed since the first run');
     return { ...node.endpoint('client'), ...account };
   };
-  const mayLose = lagging === 'all' ? crashCure !== undefined : hasPrimary && failover;
+  const mayLose = (crashCure !== undefined && lagging !== 'replicas') || (lagging !== 'all' && hasPrimary && failover);
   return {
     workloads: mayLose ? showingLosses : workloads,
     durable: durable || crashCure !== undefined,
