@@ -32,14 +32,14 @@ async function runCase(name: string, runs: string): Promise<string | undefined> 
 
 program
   .name('npm run cases --')
-  .argument('[cases...]', 'the beginnings of names in examples/cases (default: all)')
+  .argument('[cases...]', 'names in examples/cases, or their beginnings (default: all)')
   .option('--runs <n>', 'runs of each entry', '1')
   .option('--images', 'only make the images, and print the variables that select them')
   .parse();
 const { runs, images = false } = program.opts<{ runs: string; images?: boolean }>();
 const all = readdirSync(BOOK).filter((name) => !name.includes('.'));
 const names = (program.args.length === 0 ? [''] : program.args).flatMap((start) => {
-  const found = all.filter((name) => name.startsWith(start));
+  const found = all.includes(start) ? [start] : all.filter((name) => name.startsWith(start));
   return found.length > 0 ? found : program.error(`No case starts with "${start}". The cases: ${all.join(', ')}`);
 });
 
