@@ -4,6 +4,6 @@ defaults:
 entries:
   - name: unsafe
     expect: invalid
-    finding: lost-append
+    finding: lost-acknowledged
   - name: safe
     compose: compose.yaml,safe.yaml
