@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { condaObstacle, imageVariables } from '../clusters/docker/testing/stand-in.js';
 import { standIn as mongo } from '../clusters/docker/testing/stand-ins/mongo.js';
+import { standIn as redis } from '../clusters/docker/testing/stand-ins/redis.js';
 import { BIN, scratchFolder } from './command.js';
 import { ROOT } from './doc-commands.js';
 import { longerRuns } from './long-runs.js';
@@ -31,6 +32,14 @@ describe.skipIf(obstacle !== undefined)(`the casebook${skipped}`, { timeout: 600
     expect(exitCode, all).toBe(0);
     expect(all).toMatch(/invalid, as expected +unsafe/);
     expect(all).toMatch(/valid +safe.* failover/);
+  });
+
+  it('finds that Redis Cluster loses writes at one cut, and none without failover', async () => {
+    const argv = 'test --suite examples/cases/redis-cluster/suite.yaml --nemesis partition/leader'.split(' ');
+    const env = await imageVariables(redis);
+    const { exitCode, all } = await node({ env })`node ${BIN} ${argv} --fault-length 10s --time 15s --seed 1`;
+    expect(exitCode, all).toBe(0);
+    expect(all).toMatch(/invalid, as expected +unsafe/);
   });
 });
 
