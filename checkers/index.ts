@@ -15,7 +15,7 @@ import { withMonitor } from './linearizable/monitor.js';
 import { liveness } from './liveness/index.js';
 import { log } from './log/index.js';
 import { markers } from './log/markers.js';
-import { lost } from './lost/index.js';
+import { lost, withLosses } from './lost/index.js';
 import { queue } from './queue/index.js';
 import { stats } from './stats/index.js';
 
@@ -68,7 +68,7 @@ export const checkers: Readonly<Record<string, CheckerFactory>> = {
   },
   consistency: (options) => consistency(parsed('consistency', CONSISTENCY_OPTIONS, options)),
   isolation: (options) => isolation(parsed('isolation', ISOLATION_OPTIONS, options)),
-  append: without(withMonitor(append, modelOf('append-list'))),
+  append: without(withMonitor(withLosses(append), modelOf('append-list'))),
   counter: without(withMonitor(counter, modelOf('counter'))),
   bank: (options) => bank(parsed('bank', BANK_OPTIONS, options)),
   eventual: (options) => eventual(parsed('eventual', EVENTUAL_OPTIONS, options)),

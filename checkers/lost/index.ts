@@ -10,7 +10,7 @@ import {
   type Operation,
   faultsOf,
 } from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+import { phaseStart, plural, until } from '../../src/internal.js';
 import { explainedOperation, type Explained } from '../linearizable/explanation.js';
 import { explainedInTime } from '../shared/budget.js';
 import { typeSlips } from '../shared/type-slips.js';
@@ -31,6 +31,19 @@ export const lost: Checker = {
   judges: 'safety',
   check: async (history, context) => check(history, context),
 };
+
+/** Adds the lost elements to a checker's violations. Without them, a loss of elements once read looks like a lag. */
+export function withLosses(checker: Checker): Checker {
+  return {
+    ...checker,
+    check: async (history, context) => {
+      const result = await checker.check(history, context);
+      if (result.valid !== false || phaseStart(history.ops, 'final') === undefined) return result;
+      const losses = until(context.deadline, () => check(history, context).anomalies) ?? [];
+      return { ...result, anomalies: [...result.anomalies, ...losses] };
+    },
+  };
+}
 
 function check(history: History, { nemesisTraits }: CheckContext): CheckResult {
   const additions = history

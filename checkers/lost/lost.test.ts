@@ -6,6 +6,7 @@ import { historyOf, operationsOf } from '../testing/arbitrary.js';
 import { bruteForce } from '../testing/brute-force.js';
 import { readSetMachine } from '../testing/machines.js';
 import { CONTEXT, history, script } from '../testing/script.js';
+import { checkerOf } from '../index.js';
 import { lost } from './index.js';
 
 const check = (ops: readonly Op[]): ReturnType<typeof lost.check> => lost.check(History.from(ops), CONTEXT);
@@ -34,6 +35,17 @@ describe('lost elements', () => {
   ])('are not %s', async (_, lines) => {
     expect((await check(script(...lines))).valid).toBe(true);
   });
+});
+
+it.each([
+  ['final', ['stale-read', 'lost-acknowledged']],
+  ['heal', ['stale-read']],
+])('an append that was read, and is gone in the phase %s, gives %j', async (value, kinds) => {
+  const calls = script('0 append 1', '0 ok 1', '0 read null', '0 ok [1]', '0 read null', '0 ok []');
+  const ops = calls.toSpliced(4, 0, { index: 0, time: 0, process: 'runner', type: 'info', f: 'phase', value });
+  const numbered = History.from(ops.map((op, index) => ({ ...op, index, time: index })));
+  const { anomalies } = await checkerOf({ checker: 'append' }).check(numbered, CONTEXT);
+  expect(anomalies.map(({ kind }) => kind)).toEqual(kinds);
 });
 
 describe('a loss', () => {
