@@ -25,7 +25,7 @@ export function roundsLine({ failovers, aimed, list, measured, unitMs, loadMs }:
 }
 
 export function shortenedText({ loadMs }: Pick<PlayedRounds, 'loadMs'>): string {
-  return `The load ended early, after ${showSpan(loadMs)}, because of a violation. With --time, it goes on.`;
+  return `The load ended early, after ${showSpan(loadMs)}, because of a violation. Set --time to run all of it.`;
 }
 
 /** Says what is left for other runs, if anything. Only the full text says how to get steered elections. */

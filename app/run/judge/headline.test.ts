@@ -69,7 +69,7 @@ describe('the cause of a stuck run', () => {
       [],
       { nodes: [{ name: 'n1', unexpectedExits: [exit] }], troubles: ['not up after healing: n2: no answer'] },
     ],
-    ['The service ended with a power failure in which n1 lost writes to members.', powerCut(1.1), {}],
+    ['The service stopped answering after a power failure in which n1 lost writes to members.', powerCut(1.1), {}],
     [`The clients' most common error`, [...powerCut(1.1), ...call(5, 'read')], {}],
     ['n1 did not come back', [], { troubles: ['not up after healing: n1: no answer'] }],
     [`The clients' most common error was "busy".`, [], { exercised: { elections: 80, electionsWon: 60 } }],

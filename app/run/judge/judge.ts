@@ -31,6 +31,9 @@ import { latestRound, optionalNemeses, playedRounds } from './rounds.js';
 import type { Evidence } from './stuck-cause.js';
 import { termCheckers } from './term-findings.js';
 
+const SHORTENED_IN_VAIN =
+  'the load ended early for a violation that this check does not confirm; set --time to run the whole load';
+
 /** Facts about a run that are not in its history. */
 export type RunFacts = RunOutcome &
   Pick<StoredResults, 'runId' | 'durationMs'> &
@@ -114,6 +117,7 @@ export async function judgeRun(
         outcome.status === 'crash' ? [`checker ${outcome.name} crashed: ${outcome.error}`] : [],
       ),
       ...unconfirmed(endedEarly, judgement),
+      ...(rounds?.shortened && judgement.valid !== false ? [SHORTENED_IN_VAIN] : []),
     ],
     interrupted: facts.interrupted,
     ...defined({ zeroWallMs: facts.zeroWallMs, endedEarly }),

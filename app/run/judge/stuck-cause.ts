@@ -157,7 +157,7 @@ function failedElections(standstill: Standstill): Diagnosis | undefined {
   };
 }
 
-/** Names a file that lost data in the power failure with which the service ended. */
+/** Names a file that lost data in the power failure after which nothing succeeded. */
 function lostFile({ history }: Standstill): Diagnosis | undefined {
   const served = history.ops.findLast(({ type }) => type === 'ok')?.time ?? Infinity;
   const lost = powerCutsOf(history.ops)
@@ -167,7 +167,7 @@ function lostFile({ history }: Standstill): Diagnosis | undefined {
   const file = lost.find(({ synced }) => synced === undefined) ?? lost[0];
   if (file === undefined) return undefined;
   return {
-    cause: `The service ended with a power failure in which ${file.node} lost writes to ${showPath(file.path)}.`,
+    cause: `The service stopped answering after a power failure in which ${file.node} lost writes to ${showPath(file.path)}.`,
     advice: "Check that this file is synced. The report's list of faults names the other lost writes.",
   };
 }

@@ -1,4 +1,5 @@
 import { History } from '../../../../src/history/history.js';
+import { deadlineIn } from '../../../../src/time/deadline.js';
 import { judge } from '../../../registry/built-ins.js';
 import { DEFAULT_LIMITS } from '../../../registry/models.js';
 import { USUAL_LOAD_MS } from '../../../store/timing.js';
@@ -24,17 +25,20 @@ export class InterimCheck {
     const { parts, run, events, recorder, livenessBoundMs } = this.recording;
     if (parts.interim === undefined || elapsedMs < this.#dueMs || leftMs < LEAST_LEFT_MS) return false;
     const startMs = run.clock.wallMs();
-    const { valid, kind } = await judge(parts.interim, History.from([...events]), {
+    const timeLimitMs = Math.min(MOST_MS, unitMs / 2);
+    // The final check reports any error.
+    const judgement = await judge(parts.interim, History.from([...events]), {
       ...DEFAULT_LIMITS,
-      timeLimitMs: Math.min(MOST_MS, unitMs / 2),
+      timeLimitMs,
+      deadline: deadlineIn(timeLimitMs),
       nodes: run.cluster.nodes.map(({ name }) => name),
       nemeses: run.nemeses,
       concurrency: run.concurrency,
       livenessBoundMs,
-    });
+    }).catch(() => undefined);
     this.#dueMs = elapsedMs + (run.clock.wallMs() - startMs) / SHARE;
-    if (valid !== false || kind !== 'safety') return false;
-    recorder.note('runner', VIOLATED, null);
+    if (judgement?.valid !== false || judgement.kind !== 'safety') return false;
+    recorder.note('runner', VIOLATED, judgement.summary);
     this.recording.isViolated = true;
     return true;
   }
