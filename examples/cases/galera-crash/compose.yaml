@@ -9,7 +9,7 @@ x-node: &node
   healthcheck:
     test: [CMD, mariadb-admin, ping, -h, 127.0.0.1]
     interval: 5s
-    start_period: 3m
+    start_period: 75s
   volumes:
     - ./galera.cnf:/etc/mysql/conf.d/galera.cnf:ro
     - ./start.sh:/start.sh:ro

@@ -1,7 +1,6 @@
 name: galera-crash
 defaults:
   compose: compose.yaml
-  workload: list-append
   nemesis: kill/all
 entries:
   - name: unsafe

@@ -2,7 +2,6 @@ name: galera-lost-update
 defaults:
   compose: compose.yaml
   workload: list-append
-  nemesis: none
 entries:
   - name: unsafe
     expect: invalid

@@ -2,7 +2,6 @@ name: galera-stale-read
 defaults:
   compose: compose.yaml
   promise: linearizable
-  failFast: true
 entries:
   - name: unsafe
     expect: invalid

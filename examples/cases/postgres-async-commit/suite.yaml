@@ -5,6 +5,6 @@ defaults:
 entries:
   - name: unsafe
     expect: invalid
-    finding: stale-read
+    finding: lost-acknowledged
   - name: safe
     compose: compose.yaml,safe.yaml

@@ -3,8 +3,8 @@ x-rabbitmq: &rabbitmq
   image: ${RABBITMQ_IMAGE:-rabbitmq:3-management}
   environment:
     RABBITMQ_ERLANG_COOKIE: example-cookie
-    # Drops a silent node after about 6 s instead of a minute.
-    RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: -kernel net_ticktime 6 -kernel net_setuptime 3
+    # Drops a silent node after about 4 s instead of a minute.
+    RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: -kernel net_ticktime 4 -kernel net_setuptime 3
   healthcheck:
     test: [CMD, bash, -c, ': > /dev/tcp/127.0.0.1/5672']
     interval: 5s

@@ -1,8 +1,6 @@
 name: rabbitmq-mirrored-queue
 defaults:
   compose: compose.yaml
-  nemesis: partition/leader
-  time: 40s
 entries:
   - name: unsafe
     option: { queue: mirrored }
