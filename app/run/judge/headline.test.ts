@@ -48,8 +48,9 @@ describe('the cause of a stuck run', () => {
     { path: 'log', writes: 1, syncedAgoMs: 5 },
     { path: 'members', writes: 1 },
   ];
+  const nodes = ['n1', 'n2'].map((name) => ({ name, unexpectedExits: [] }));
   const powerCut = (s: number): Event[] => {
-    const cut = note(s, 'nemesis/power', 'start', { kind: 'all', power: { n1: { cutAfterMs: 0, files } } });
+    const cut = note(s, 'nemesis/power', 'start', { kind: 'all', power: { n2: { cutAfterMs: 0, files } } });
     return [{ ...cut, type: 'invoke' }, cut];
   };
   const storm = { exercised: { elections: 61_367, electionsWon: 3 } };
@@ -69,8 +70,8 @@ describe('the cause of a stuck run', () => {
       [],
       { nodes: [{ name: 'n1', unexpectedExits: [exit] }], troubles: ['not up after healing: n2: no answer'] },
     ],
-    ['The service stopped answering after a power failure in which n1 lost writes to members.', powerCut(1.1), {}],
-    [`The clients' most common error`, [...powerCut(1.1), ...call(5, 'read')], {}],
+    ['Nothing succeeded after a power failure in which n2 lost writes to members.', powerCut(1.1), { nodes }],
+    [`The clients' most common error`, [...powerCut(1.1), ...call(5, 'read')], { nodes }],
     ['n1 did not come back', [], { troubles: ['not up after healing: n1: no answer'] }],
     [`The clients' most common error was "busy".`, [], { exercised: { elections: 80, electionsWon: 60 } }],
   ])('%s', async (start, events, facts) => {

@@ -157,8 +157,9 @@ function failedElections(standstill: Standstill): Diagnosis | undefined {
   };
 }
 
-/** Names a file that lost data in the power failure after which nothing succeeded. */
-function lostFile({ history }: Standstill): Diagnosis | undefined {
+/** Explains why nodes that restarted after a power failure do not serve. `outageStory` covers a single node. */
+function lostFile({ history, results }: Standstill): Diagnosis | undefined {
+  if (results.nodes.length < 2) return undefined;
   const served = history.ops.findLast(({ type }) => type === 'ok')?.time ?? Infinity;
   const lost = powerCutsOf(history.ops)
     .filter(({ time }) => Math.abs(time - served) < AT_ONCE_NS)
@@ -167,7 +168,7 @@ function lostFile({ history }: Standstill): Diagnosis | undefined {
   const file = lost.find(({ synced }) => synced === undefined) ?? lost[0];
   if (file === undefined) return undefined;
   return {
-    cause: `The service stopped answering after a power failure in which ${file.node} lost writes to ${showPath(file.path)}.`,
+    cause: `Nothing succeeded after a power failure in which ${file.node} lost writes to ${showPath(file.path)}.`,
     advice: "Check that this file is synced. The report's list of faults names the other lost writes.",
   };
 }
