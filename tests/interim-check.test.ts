@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { interimJudge } from '../app/run/judge/interim.js';
 import { judgeRun } from '../app/run/judge/judge.js';
 import { partsOf, planRun } from '../app/run/plan/plan.js';
 import { promisedCheckers } from '../app/run/plan/promised.js';
@@ -18,7 +19,7 @@ async function slowRun(options: Partial<TestOptions>) {
   const ops: Op[] = [];
   const outcome = await recordRun(
     plan,
-    { ...parts, interim: promisedCheckers(parts.workload, plan.promise) },
+    { ...parts, interim: interimJudge(plan, promisedCheckers(parts.workload, plan.promise)) },
     { runId: 'sim', runDir: '/run', event: (op) => ops.push(op) },
     new AbortController().signal,
   );

@@ -2,6 +2,7 @@ import type { Phase } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import { hasPluginOf } from '../../registry/registered.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { interimJudge } from '../judge/interim.js';
 import { termCheckers } from '../judge/term-findings.js';
 import { partsOf } from '../plan/plan.js';
 import { promisedCheckers } from '../plan/promised.js';
@@ -56,6 +57,6 @@ function recordHere(plan: StoredPlan, sinks: RecordSinks, signal: AbortSignal): 
   const awaiting = checkers.filter((checker) => 'awaits' in checker);
   const isFlexible = plan.leastTimeMs !== undefined && parts.provider.virtual === undefined;
   // A user's checker may reject any history that lacks its final phase.
-  const interim = isFlexible && !hasPluginOf('workload', 'checker') && { interim: checkers };
+  const interim = isFlexible && !hasPluginOf('workload', 'checker') && { interim: interimJudge(plan, checkers) };
   return recordRun(plan, { ...parts, monitors, ...(awaiting.length > 0 ? { awaiting } : interim) }, sinks, signal);
 }

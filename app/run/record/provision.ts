@@ -33,8 +33,8 @@ export interface RunParts {
   readonly monitors?: readonly HistoryMonitor[];
   /** The checkers that wait for nodes that lag, if there are any. */
   readonly awaiting?: readonly Checker[];
-  /** The checkers that may end a long load between two rounds: see `InterimCheck`. */
-  readonly interim?: readonly Checker[];
+  /** Describes a violation in the history so far, which ends a long load: see `InterimCheck`. */
+  readonly interim?: (ops: readonly Op[], limitMs: number) => Promise<string | undefined>;
 }
 
 /** The destinations for a run's events, progress and logs. */

@@ -33,7 +33,7 @@ export class Recording {
   readonly troubles: string[] = [];
   /** By nemesis, the result of a stop that the end of the run interrupted, if its fault had shown an effect. */
   readonly lateEnds = new Map<string, Partial<FaultEnd>>();
-  /** The history so far, if the run has `awaiting` or `interim` checkers. */
+  /** The history so far, if the run has `awaiting` checkers or an `interim` check. */
   readonly events: Op[] = [];
   /** Aborts when the run is interrupted, a violation is proven or the cluster is lost. */
   readonly halted: AbortSignal;

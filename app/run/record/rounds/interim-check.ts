@@ -1,7 +1,3 @@
-import { History } from '../../../../src/history/history.js';
-import { deadlineIn } from '../../../../src/time/deadline.js';
-import { judge } from '../../../registry/built-ins.js';
-import { DEFAULT_LIMITS } from '../../../registry/models.js';
 import { USUAL_LOAD_MS } from '../../../store/timing.js';
 import type { Recording } from '../recording.js';
 
@@ -22,23 +18,13 @@ export class InterimCheck {
 
   /** Whether the load can end now. The final phase and the final check follow as usual. */
   async findsViolation({ elapsedMs, leftMs, unitMs }: Record<'elapsedMs' | 'leftMs' | 'unitMs', number>) {
-    const { parts, run, events, recorder, livenessBoundMs } = this.recording;
+    const { parts, run, events, recorder } = this.recording;
     if (parts.interim === undefined || elapsedMs < this.#dueMs || leftMs < LEAST_LEFT_MS) return false;
     const startMs = run.clock.wallMs();
-    const timeLimitMs = Math.min(MOST_MS, unitMs / 2);
-    // The final check reports any error.
-    const judgement = await judge(parts.interim, History.from([...events]), {
-      ...DEFAULT_LIMITS,
-      timeLimitMs,
-      deadline: deadlineIn(timeLimitMs),
-      nodes: run.cluster.nodes.map(({ name }) => name),
-      nemeses: run.nemeses,
-      concurrency: run.concurrency,
-      livenessBoundMs,
-    }).catch(() => undefined);
+    const violation = await parts.interim([...events], Math.min(MOST_MS, unitMs / 2));
     this.#dueMs = elapsedMs + (run.clock.wallMs() - startMs) / SHARE;
-    if (judgement?.valid !== false || judgement.kind !== 'safety') return false;
-    recorder.note('runner', VIOLATED, judgement.summary);
+    if (violation === undefined) return false;
+    recorder.note('runner', VIOLATED, violation);
     this.recording.isViolated = true;
     return true;
   }
