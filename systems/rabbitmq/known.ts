@@ -21,9 +21,10 @@ import {
 } from '../deployed.js';
 import { DropWatch, probedLength, refuseLimits, type Probed } from './drops.js';
 import { rabbitmqSystem, RECOVERY_MS, SLOW_RACES } from './index.js';
-import { isReachedDirectly, Listeners } from './listeners.js';
+import { hasSlowManagement, leaderParts } from './leaders.js';
+import { isReachedDirectly } from './listeners.js';
 import { at, brokerOf, logIn } from './login.js';
-import { askManagement, leadersOf, MANAGEMENT_PORT } from './management.js';
+import { askManagement, MANAGEMENT_PORT } from './management.js';
 import { policyOf, type Policy } from './policy.js';
 import { powerRisk, UNSYNCED_CLASSIC, UNSYNCED_METADATA } from './power.js';
 import { declare, rabbitmqClients } from './rabbitmq-client.js';
@@ -57,7 +58,6 @@ export const knownRabbitmq = builtIn(rabbitmqSystem, {
 function deployed(settings: DatabaseFacts['settings'], isSteered: boolean): DeployedSystem {
   const { tickTime } = settings;
   const isDirect = settings['direct'] === true;
-  // A listener is foreign code in the broker, so no run opens one unless it has to.
   const listens = isDirect && isSteered;
   const { survivesPower } = storedSurvival(settings);
   return {
@@ -75,7 +75,6 @@ function deployed(settings: DatabaseFacts['settings'], isSteered: boolean): Depl
     ...(settings['clustered'] === true ? { detectionMs: 10_000 } : {}),
     detectionFor: (options) => (isMirrored(options) && typeof tickTime === 'number' ? 1250 * tickTime : undefined),
     recoveryMs: RECOVERY_MS,
-    ...(settings['management'] === true ? { primaries: leadersOf } : {}),
     footprint: (id) =>
       `to a new queue, ${namespaceOf({ id })}, and removes it afterward. If it cannot read the broker's policies, ` +
       'it first fills a second queue with as many small messages as the run may hold, at most 20,000' +
@@ -84,7 +83,11 @@ function deployed(settings: DatabaseFacts['settings'], isSteered: boolean): Depl
       await logIn(withClients(nodes), signal);
       await checkClustered(withClients(nodes), signal);
     },
-    ...(listens ? withStatus(watchedClients()) : { client: watchedClients() }),
+    ...leaderParts(watchedClients(), {
+      isSteered: listens,
+      hasManagement: settings['management'] === true,
+      isSlow: isDirect && settings['slowManagement'] === true,
+    }),
   };
 }
 
@@ -110,6 +113,7 @@ async function inspect(nodes: readonly Node[], signal: AbortSignal): Promise<Dat
       management: answers && isContainer(first),
       direct: nodes.every(isReachedDirectly),
       clustered,
+      ...(clustered && hasSlowManagement(version) && { slowManagement: true }),
       ...(clustered && version.startsWith('3.') && { tickTime: await tickTimeOf(first) }),
       survivesPower,
     },
@@ -132,24 +136,6 @@ async function checkClustered(nodes: readonly Node[], signal: AbortSignal): Prom
       if (answer !== '' && !/RESOURCE.LOCKED/.test(answer)) throw new Error(`${labelOf(node)}: ${answer}`);
     }
   });
-}
-
-function withStatus(client: ClientAdapter): Pick<DeployedSystem, 'client' | 'status' | 'oneLeaderPerTerm'> {
-  const listeners = new WeakMap<Run['cluster'], Listeners>();
-  return {
-    status: async (node, run, signal) => listeners.get(run.cluster)?.status(node, signal),
-    oneLeaderPerTerm: (options) => !isMirrored(options),
-    client: {
-      ...client,
-      open: (...args) => client.open(...args),
-      setup: async (run, signal) => {
-        await client.setup?.(run, signal);
-        const opened = new Listeners(run);
-        await opened.open(signal);
-        listeners.set(run.cluster, opened);
-      },
-    },
-  };
 }
 
 function watchedClients(): ClientAdapter {

@@ -36,16 +36,3 @@ export async function describeQueue(node: Node, run: Run, signal: AbortSignal, w
   const queue = await askManagement(node, withStatistics ? path : `${path}?disable_stats=true`, signal);
   return isRecord(queue) ? queue : undefined;
 }
-
-/** AMQP does not tell where a queue's leader is. */
-export async function leadersOf(run: Run, signal: AbortSignal): Promise<readonly string[]> {
-  const { nodes } = run.cluster;
-  const views = nodes.map(async (node) => {
-    const queue = await describeQueue(node, run, signal);
-    const host = queue && String(queue['leader'] ?? queue['node']).split('@')[1];
-    return nodes.find(({ instance }) => host !== undefined && instance?.hosts().includes(host) === true)?.name ?? [];
-  });
-  const named = (await Promise.all(views)).flat();
-  const votes = (name: string): number => named.filter((each) => each === name).length;
-  return [...new Set(named)].sort((a, b) => votes(b) - votes(a));
-}
