@@ -80,6 +80,12 @@ describe('the cause of a stuck run', () => {
     expect(cause?.slice(0, start.length)).toBe(start);
   });
 
+  it('does not blame a missing leader while writes succeed', async () => {
+    const deposed = note(2, 'monitor', 'leading', { node: 'n1', term: '1', leads: false });
+    const { cause } = await judged([...STUCK, leader(0), deposed, ...call(12, 'write', undefined, 'n2')]);
+    expect(cause).toBe(`The clients' most common error was "busy".`);
+  });
+
   it('quotes the most common warning of the standstill, not one from the time of the faults', async () => {
     const line = (s: number, text: string): string => `${new Date(s * 1000).toISOString()} ${text}`;
     const lines = [

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { changesData } from '../../../src/history/changes.js';
 import { commonestError } from '../../../src/history/commonest-error.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import type { History } from '../../../src/history/history.js';
@@ -183,9 +184,14 @@ function unstableLeader({ leaders, from, to }: Standstill): Diagnosis | undefine
 }
 
 /** A system that never had a leader may not need one. */
-function noLeader({ leadersSoFar, from, to }: Standstill): Diagnosis | undefined {
+function noLeader({ history, leadersSoFar, from, to }: Standstill): Diagnosis | undefined {
   const last = leadersSoFar.at(-1);
   if (last === undefined || last.to > (from + to) / 2) return undefined;
+  // The monitor can miss that a restarted leader leads again.
+  if (
+    history.ops.some((op) => op.type === 'ok' && op.time > Math.max(from, last.to) && op.time <= to && changesData(op))
+  )
+    return undefined;
   return {
     cause: `No node led for ${showMs((to - last.to) / NS_PER_MS)} after ${last.node} stopped leading.`,
     advice: "Find out from the nodes' logs in the report why no election succeeds.",
