@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { gen, type Run } from '../../src/index.js';
 import { registerWorkload } from '../register/index.js';
-import { rotatingKeys } from './rotating-keys.js';
+import { readsAndChanges, rotatingKeys } from './rotating-keys.js';
 
 const NODES = 3;
 const CUT_OFF = 1;
@@ -45,6 +45,22 @@ describe('a load on rotating keys', () => {
     expect(all.filter((call) => call === 'write k0')).toHaveLength(10);
     expect(all.filter((call) => call.startsWith('read'))).toHaveLength(20);
     expect(all.slice(all.indexOf('write k5')).join()).toMatch(/read k[0-3]\b/);
+  });
+
+  it('keeps its keys during the outage of a system that fails over slowly', () => {
+    const keysOf = (system: object): number => {
+      const run = { rereads: true, keys: 2, cluster: { nodes: [{}] }, system } as unknown as Run;
+      const work = gen.clients(
+        gen.limit(
+          500,
+          readsAndChanges(run, () => ({ f: 'append', value: 1 })),
+        ),
+      );
+      const model = (): gen.SimulatedOutcome => ({ type: 'fail', latencyMs: 1 });
+      return new Set(gen.simulate(work, { threads: 1, seed: 1, model }).ops.map(({ key }) => key)).size;
+    };
+    expect(keysOf({ detectionMs: 20_000 })).toBe(2);
+    expect(keysOf({})).toBeGreaterThan(5);
   });
 
   it('still writes if each node has only one client', () => {

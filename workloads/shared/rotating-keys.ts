@@ -60,7 +60,9 @@ export function readsAndChanges(run: Run, change: RotatingKeys['choose']): Gener
   const choose: typeof change = (input) => (input.draw(0) < 0.4 ? { f: READ, value: null } : change(input));
   // A lag can be measured only while its key is read, and the final reads see every loss.
   const life = run.promise === EVENTUAL ? { opsPerKey: 600 } : { opsPerKey: 120, rereads: run.rereads };
-  return rotatingKeys({ width: run.keys ?? 3, ...life, writers: writersOf(run), choose });
+  // After a slow failover, the rereads must still reach the keys that were written last.
+  const spareFailures = run.rereads === true && run.system.detectionMs !== undefined ? Infinity : 0;
+  return rotatingKeys({ width: run.keys ?? 3, ...life, spareFailures, writers: writersOf(run), choose });
 }
 
 interface KeyState {
