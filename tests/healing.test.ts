@@ -84,6 +84,28 @@ it.each([
   expect(waitedMs).toBeGreaterThanOrEqual(Math.min(settlingMs, plan.livenessBoundMs));
 });
 
+it('waits after a failover for the cluster to be complete, but plays on if it never is', async () => {
+  const plan = planRun(
+    { cluster: 'sim', nodes: 3, time: 20_000, rate: 10, schedule: ['depose'], faultLength: 1000 },
+    1,
+    0,
+  );
+  const pauseMsWith = async (completingMs: number): Promise<number> => {
+    const seen: Op[] = [];
+    await recordRun(
+      plan,
+      { ...partsOf(plan), complete: ({ clock }, limit) => clock.sleep(completingMs, limit) },
+      { runId: 'run', runDir: '/run', event: (op) => seen.push(op) },
+      new AbortController().signal,
+    );
+    const [, end = NaN, next = NaN] = seen.filter(({ f }) => f.startsWith('round')).map(({ time }) => time);
+    return (next - end) / NS_PER_MS;
+  };
+  const usualMs = await pauseMsWith(0);
+  expect((await pauseMsWith(1000)) - usualMs).toBeCloseTo(1000, -2);
+  expect((await pauseMsWith(1e6)) - usualMs).toBeCloseTo(plan.timeMs / 10, -2);
+});
+
 it('records the effect of a fault whose violation is proven while its node is still starting', async () => {
   const plan = planRun({ cluster: 'sim', nodes: 3, time: 30_000, nemesis: ['kill'], schedule: ['independent'] }, 1, 0);
   const parts = partsOf(plan);

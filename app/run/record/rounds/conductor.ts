@@ -189,7 +189,7 @@ export class Conductor {
     await this.#tryAll(nodes, round, usual, isLed);
     for (let i = 0; leaders.hasSeen && i < LEADER_PROBES; i++) {
       const running = await this.#play(round, usual, timer.leaderPatience);
-      const isKnown = await timer.until(() => running.learnLate(), Math.min(RECOVERY * timer.unitMs, plan.timeMs / 10));
+      const isKnown = await timer.until(() => running.learnLate(), this.#recoveryMs);
       const leader = running.elections[0]?.from;
       if (leader === undefined) continue;
       // Without an election, the other rounds stay short. The followers may still react to a long cut.
@@ -256,6 +256,7 @@ export class Conductor {
       recorder.note('runner', 'round-end', end);
     });
     await this.#recover(round, usual);
+    if (running.elections.some(({ to }) => to !== null)) await this.#awaitComplete();
     return running;
   }
 
@@ -268,14 +269,23 @@ export class Conductor {
     await this.#served();
     const states = await Promise.all(clientNodes(cluster).map((node) => node.state()));
     const running = states.filter((state) => state === 'running').length;
-    // A run with time for few elections must not spend it waiting.
-    const limitMs = Math.min(RECOVERY * timer.unitMs, this.recording.plan.timeMs / 10);
     const allServe = (): boolean => progress.servedSince(endNs).length >= Math.min(serving, running);
-    await timer.until(() => allServe() && progress.share >= MIN_SHARE * share, limitMs);
+    await timer.until(() => allServe() && progress.share >= MIN_SHARE * share, this.#recoveryMs);
     // A node that cannot catch up may still forward writes.
     const allRead = (): boolean => allServe() && progress.readSince(endNs).length >= Math.min(reading, running);
     // Further faults could free a node that is stuck, so the final phase judges this state.
     if (patient === true && !(await timer.until(allRead, this.recording.livenessBoundMs))) this.stop();
+  }
+
+  /** A new leader serves before its replicas follow it. Until they do, none could replace it. */
+  async #awaitComplete(): Promise<void> {
+    const { parts, run } = this.recording;
+    await parts.complete?.(run, run.clock.within(this.#recoveryMs, this.#context.timer.signal)).catch(() => undefined);
+  }
+
+  /** A run with time for few elections must not spend it waiting. */
+  get #recoveryMs(): number {
+    return Math.min(RECOVERY * this.#context.timer.unitMs, this.recording.plan.timeMs / 10);
   }
 
   /** A node that has crashed would miss all further rounds. One that keeps crashing stays down until the healing. */
