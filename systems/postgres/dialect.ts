@@ -3,6 +3,8 @@ import type { Dialect, Table } from '../sql/client.js';
 import type { Driver, Sql } from '../sql/session.js';
 import { TRANSACTION_OPERATIONS, transactionTable, type TransactionSettings } from '../sql/transactions.js';
 
+const ASYNC = 'SET LOCAL synchronous_commit = off';
+
 export const WORKLOADS = ['register', 'counter', 'append'];
 
 export const postgresDialect: Dialect = {
@@ -53,6 +55,10 @@ async function driver(): Promise<Driver> {
 /** The table for the workloads with transactions. */
 export function postgresTransactions(name: string, settings: TransactionSettings): Table {
   let writers = 0;
+  // An ordinary commit flushes all earlier ones. A standby receives only what is flushed.
+  const flush = `DO $$ BEGIN IF NOT pg_is_in_recovery() THEN
+    INSERT INTO ${name} VALUES ('flush by ' || pg_backend_pid(), '', '') ON CONFLICT (name) DO UPDATE SET value = '';
+    END IF; END $$`;
   return transactionTable(
     {
       name,
@@ -63,8 +69,10 @@ export function postgresTransactions(name: string, settings: TransactionSettings
       drop: `DROP TABLE IF EXISTS ${name}`,
       begin: (level, onlyReads) => [
         `BEGIN ISOLATION LEVEL ${level}`,
-        ...(settings.asyncCommits && !onlyReads && writers++ % 2 === 0 ? ['SET LOCAL synchronous_commit = off'] : []),
+        ...(settings.asyncCommits && !onlyReads && writers++ % 2 === 0 ? [ASYNC] : []),
       ],
+      flush: (begin, onlyReads) =>
+        settings.asyncCommits === 'flushed' && (onlyReads || begin.includes(ASYNC)) ? flush : undefined,
       onConflict: 'ON CONFLICT (name) DO UPDATE SET',
     },
     settings,

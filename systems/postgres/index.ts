@@ -3,7 +3,7 @@ import { defineSystem } from '../../src/index.js';
 import { POSTGRES_LOGS } from '../shared/log-patterns.js';
 import { bundledSql, hasTransactions } from '../sql/bundled.js';
 import { isolationOption, mayFork, readsAtReplicas, readsOption, type Setup } from '../sql/isolation.js';
-import { RARE_FORKS, UNFLUSHED } from '../sql/known-transactions.js';
+import { RARE_FORKS, UNFLUSHED, usualAsyncCommits } from '../sql/known-transactions.js';
 import { DAMAGE } from '../sql/known.js';
 import { whyAsynchronous } from '../sql/power.js';
 import { SqlSession } from '../sql/session.js';
@@ -34,7 +34,7 @@ const options = z.strictObject({
     .optional()
     .describe(
       'commit half of the transactions with synchronous_commit=off, which brings out long forks but loses commits in ' +
-        'a crash; by default only if standbys are read at repeatable-read without faults',
+        'a crash; the default if standbys are read at repeatable-read, under faults with a flush after each',
     ),
 });
 
@@ -89,7 +89,7 @@ export const postgresSystem = defineSystem({
           ? postgresTransactions(name, {
               workload,
               isolation: setup.isolation,
-              asyncCommits: systemOptions.asyncCommits ?? (mayFork(setup, workload) && nemeses.length === 0),
+              asyncCommits: systemOptions.asyncCommits ?? usualAsyncCommits(setup, { workload, nemeses }),
             })
           : workload === 'unique-ids'
             ? postgresSequence(name)

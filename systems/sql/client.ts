@@ -134,7 +134,7 @@ class Router implements Disposable {
     this.asked = this.node;
     const onlyReads = !changesData(call, this.run.readOnly);
     const session = this.#lags && onlyReads ? this.own : await this.writer(signal);
-    const transaction: Transaction = (work, begin) => session.transaction(signal, work, begin);
+    const transaction: Transaction = (...parts) => session.transaction(signal, ...parts);
     const result = await this.table.perform(session.until(signal), call, transaction, onlyReads);
     this.#hasUsedOwn ||= session === this.own;
     return result;

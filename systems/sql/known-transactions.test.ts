@@ -38,8 +38,8 @@ it('blames lost writes on a failover that does not wait', () => {
 
 it.each([
   [true, 'compose', [], false, {}],
-  [false, 'compose', ['kill'], false, {}],
-  [false, 'compose', [], true, {}],
+  ['flushed', 'compose', ['kill'], false, {}],
+  ['flushed', 'compose', [], true, {}],
   [false, 'at', [], false, {}],
   [false, 'attach', [], false, {}],
   [false, 'compose', [], false, { reads: 'primary' }],

@@ -17,8 +17,10 @@ const OPTIONS = z.strictObject({
 });
 
 const ASYNC_COMMITS = 'Half of the commits use synchronous_commit=off, which brings out long forks (-o asyncCommits).';
+const FLUSHED = ' They count only once they are flushed.';
 export const RARE_FORKS =
-  'Reads at a standby can show a long fork, but rarely. To provoke one, use --nemesis none -o asyncCommits=true.';
+  'Reads at a standby can show a long fork, but rarely. ' +
+  '-o asyncCommits=true makes one more likely, but a crash then loses commits.';
 export const UNFLUSHED =
   'With -o asyncCommits=true, a crash or a failover may lose commits. Remove it to test durability.';
 const TAKEN_BACK = 'A node can show a commit that a failover takes back. Read only at the primary (-o reads=primary).';
@@ -53,14 +55,21 @@ export function setupOf(usual: Setup | undefined, workload: string, options: unk
   return { ...usual, isolation, reads };
 }
 
-/**
- * Whether some commits do not wait for the disk. Unless an option says so, that is only done where it can provoke a
- * long fork and nothing can lose a commit: in a private copy without faults and without a failover.
- */
+/** Whether some commits do not wait for the disk. Outside a private copy, that needs the option. */
 export function hasAsyncCommits(setup: Setup | undefined, failover: boolean, run: Conditions, provider: string) {
   if (setup === undefined) return false;
-  const isSafe = provider === 'compose' && run.nemeses.length === 0 && !failover;
-  return OPTIONS.parse(run.systemOptions ?? {}).asyncCommits ?? (isSafe && mayFork(setup, run.workload));
+  const { asyncCommits } = OPTIONS.parse(run.systemOptions ?? {});
+  return asyncCommits ?? (provider === 'compose' && usualAsyncCommits(setup, run, failover));
+}
+
+/** The default of `asyncCommits` for servers that faultline has started. No fault may lose such a commit. */
+export function usualAsyncCommits(
+  setup: Setup,
+  { workload, nemeses }: Omit<Conditions, 'systemOptions'>,
+  failover = false,
+) {
+  if (!mayFork(setup, workload)) return false;
+  return nemeses.length > 0 || failover ? 'flushed' : true;
 }
 
 /** The parts of a system that concern transactions, and its advice. The cures keep commits from being lost. */
@@ -86,7 +95,8 @@ export function transactionParts(
     },
     conditions: (run, provider) => {
       const setup = setupOf(usual, run.workload, run.systemOptions);
-      const commits = hasAsyncCommits(setup, failover, run, provider) ? `\n${ASYNC_COMMITS}` : '';
+      const mode = hasAsyncCommits(setup, failover, run, provider);
+      const commits = mode === false ? '' : `\n${ASYNC_COMMITS}${mode === 'flushed' ? FLUSHED : ''}`;
       return setup && conditionsOf(setup, usual) + commits;
     },
   };

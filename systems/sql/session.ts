@@ -22,7 +22,7 @@ export interface Result {
 export type Sql = (statement: string, ...values: readonly (string | number)[]) => Promise<Result>;
 
 /** See `SqlSession.transaction`. */
-export type Transaction = <T>(work: (sql: Sql) => Promise<T>, begin?: readonly string[]) => Promise<T>;
+export type Transaction = <T>(work: (sql: Sql) => Promise<T>, begin?: readonly string[], flush?: string) => Promise<T>;
 
 /** Connects the socket and logs in. */
 export type Driver = (socket: Socket, login: Login) => Promise<Sql>;
@@ -50,12 +50,14 @@ export class SqlSession implements Disposable {
   /**
    * Runs the statements of `work` between `begin` and COMMIT, all on one connection. The first error ends the
    * transaction, even if `work` catches it. That is a definite failure unless COMMIT was sent. After that, the driver's
-   * error is thrown as it is, because the outcome may be unknown.
+   * error is thrown as it is, because the outcome may be unknown. The statement `flush` follows the COMMIT on the
+   * same connection. If it fails, the outcome is unknown.
    */
   async transaction<T>(
     signal: AbortSignal,
     work: (sql: Sql) => Promise<T>,
     begin: readonly string[] = ['BEGIN'],
+    flush?: string,
   ): Promise<T> {
     const connection = this.#open() ?? (await this.#connect(signal));
     let ended: Error | undefined;
@@ -78,6 +80,11 @@ export class SqlSession implements Disposable {
       assertAlive();
       ended = new Error('the transaction is over');
       await this.#send(connection, signal, ['COMMIT']);
+      if (flush !== undefined)
+        await this.#send(connection, signal, [flush]).catch((error: unknown) => {
+          // The driver's code must not get through, because it could mean a definite failure.
+          throw new Error(`the commit was not flushed: ${messageOf(error)}`);
+        });
       return result;
     } catch (error) {
       ended ??= new Error('the transaction is over');

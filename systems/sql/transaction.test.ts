@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { describe, expect, it } from 'vitest';
-import { SqlSession, type Driver, type Sql } from './session.js';
+import { codeOf, SqlSession, type Driver, type Sql } from './session.js';
 
 const { signal } = new AbortController();
 const failure = (code: string) => ({ name: 'Failed', error: { code } });
@@ -36,6 +36,14 @@ describe('a transaction', () => {
     const late = await session.transaction(signal, async (sql) => sql);
     await expect(late('INSERT c')).rejects.toThrow('the transaction is over');
     expect(connections).toEqual([['BEGIN', 'INSERT a', 'INSERT b', 'COMMIT', 'BEGIN', 'COMMIT']]);
+  });
+
+  it('has an unknown outcome if the flush after its COMMIT fails, whatever the error', async () => {
+    const { session, connections } = standIn({ FLUSH: rejectWith('40001') });
+    const error = await session.transaction(signal, twoInserts, undefined, 'FLUSH').catch((thrown: unknown) => thrown);
+    expect(error).toMatchObject({ name: 'Error', message: 'the commit was not flushed: no' });
+    expect(codeOf(error)).toBe('');
+    expect(connections[0]?.slice(3, 5)).toEqual(['COMMIT', 'FLUSH']);
   });
 
   it.each([

@@ -82,3 +82,15 @@ it.each([
     expect(sent.filter((each) => each === 'SET LOCAL synchronous_commit = off')).toHaveLength(n);
   },
 );
+
+it.each([
+  ['flushed', [true, true, false]],
+  [true, [false, false, false]],
+] as const)('with asyncCommits=%s, a reader and two writers flush afterward: %j', async (asyncCommits, expected) => {
+  const table = postgresTransactions('t', { workload: 'list-append', isolation: 'repeatable-read', asyncCommits });
+  const flushes: boolean[] = [];
+  const sql: Sql = async () => ({ rows: [], matched: 1 });
+  for (const onlyReads of [true, false, false])
+    await table.perform(sql, txn(), (work, _, flush) => (flushes.push(flush !== undefined), work(sql)), onlyReads);
+  expect(flushes).toEqual(expected);
+});

@@ -12,6 +12,8 @@ export interface Syntax extends Pick<Table, 'name' | 'drop'> {
   create(columns: string): readonly string[];
   /** Starts a transaction at a level, without changing the level of later ones. */
   begin(level: string, onlyReads: boolean): readonly string[];
+  /** A statement that must succeed after the COMMIT of a transaction that began with `begin`. */
+  flush?(begin: readonly string[], onlyReads: boolean): string | undefined;
   /** Follows an INSERT, and precedes the assignment for a row that exists. */
   readonly onConflict: string;
 }
@@ -24,8 +26,9 @@ export interface TransactionSettings {
   /**
    * For PostgreSQL, whether every second writer commits without waiting for the disk. It then overtakes earlier commits
    * at the primary but not at a standby, which makes a long fork far more likely. A crash loses such commits.
+   * With `flushed`, an operation succeeds only once what it wrote or read is as durable as an ordinary commit.
    */
-  readonly asyncCommits?: boolean;
+  readonly asyncCommits?: boolean | 'flushed';
 }
 
 type Step = readonly [f: string, name: string, value: unknown];
@@ -105,16 +108,19 @@ export function transactionTable(syntax: Syntax, { workload, isolation, flushesR
     create: workload === 'bank' ? [...create, open] : create,
     hasRows: workload === 'bank',
     drop,
-    perform: (_, call, transaction, onlyReads) =>
-      transaction(
+    perform: (_, call, transaction, onlyReads) => {
+      const begin = syntax.begin(level, onlyReads);
+      return transaction(
         async (sql) => {
           const result = await (call.f === 'txn' ? txn : call.f === 'transfer' ? transfer : balances)(sql, call);
           // The value must change, or the commit has nothing to wait for.
           if (onlyReads && flushesReads === true) await put(sql, flushRow, String(turn));
           return result;
         },
-        syntax.begin(level, onlyReads),
-      ),
+        begin,
+        syntax.flush?.(begin, onlyReads),
+      );
+    },
   };
 }
 
