@@ -1,4 +1,4 @@
-import { hang, plural } from '../shared/text.js';
+import { hang, plural, showMs } from '../shared/text.js';
 import type { Step, When } from '../store/rounds.js';
 import type { StoredPlan } from '../store/schema.js';
 
@@ -22,6 +22,7 @@ function stepText({ fault, at, beside, of = 0, from = {}, to }: Step): string {
     same: `the targets of step ${of + 1}`,
     others: `nodes that step ${of + 1} spared`,
     rest: 'nodes that no step has hit',
+    arbiter: 'a node without clients',
   };
   const aims = [at, beside].flatMap((aim) => (aim === undefined || aim === 'any' ? [] : nodes[aim]));
   const start = from.after === undefined ? lengthText('after ', from) : `once ${conditionText(from)}`;
@@ -43,6 +44,7 @@ function conditionText(when: When): string {
   return words[when.after ?? 'started'] + lengthText(', plus ', when);
 }
 
-function lengthText(prefix: string, { plus = 0 }: When): string {
+function lengthText(prefix: string, { plus = 0, ms }: When): string {
+  if (ms !== undefined) return prefix + showMs(ms);
   return plus === 0 ? '' : `${prefix}${plural(plus, 'election')}`;
 }

@@ -16,13 +16,15 @@ const whenSchema = z.object({
   most: z.number().positive().exactOptional(),
   /** A further delay. */
   plus: z.number().min(0).exactOptional(),
+  /** Replaces `plus` with a length in milliseconds. */
+  ms: z.number().min(0).exactOptional(),
 });
 
 /**
  * `follower`: neither the leader nor a target of an earlier step. `same` and `others`: the targets of another step, or
- * all other nodes. `rest`: nodes that no step has hit.
+ * all other nodes. `rest`: nodes that no step has hit. `arbiter`: nodes without clients.
  */
-const aimSchema = z.enum(['leader', 'follower', 'same', 'others', 'rest', 'any']);
+const aimSchema = z.enum(['leader', 'follower', 'same', 'others', 'rest', 'arbiter', 'any']);
 
 /** One fault of a round. Steps that overlap need different nemeses. */
 const stepSchema = z.object({

@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
+import type { TestOptions } from '../../../src/options/test-options.js';
 import { useClient } from '../../deployed/clients.js';
 import { planRun } from './plan.js';
 
@@ -40,4 +41,36 @@ it.each<[string, { workload?: string[]; promise?: string }, number]>([
   writeFileSync(client, `export const txn = (db, steps) => steps;\n${more}`);
   await useClient(client);
   expect(planRun({ ...options, client, ...asked }, 1, 0).rate).toBe(rate);
+});
+
+describe('a default run of two servers in a compose project', () => {
+  function planWith(arbiters: number, more: Partial<TestOptions>) {
+    const transactions = { product: 'PostgreSQL', isolation: 'repeatable-read', reads: 'own', layout: 'replicas' };
+    const settings = { lagging: 'replicas', hasPrimary: true, failover: true, durable: true, transactions };
+    const nodes = 2 + arbiters;
+    const instances = Array.from({ length: nodes }, (_, i) => ({
+      service: `s${i}`,
+      label: `s${i}`,
+      hasClients: i < 2,
+    }));
+    const database = { name: 'postgres', summary: '', settings };
+    const compose = ['compose.yaml'];
+    const project = { ...deployed, deployment: { compose }, instances, database };
+    return planRun({ cluster: 'compose', compose, nodes, deployed: project, ...more }, 1, 0);
+  }
+
+  it.each<[number, Partial<TestOptions>, string]>([
+    [0, { workload: ['list-append'] }, 'slow-commits'],
+    [0, { workload: ['list-append'], time: 30_000 }, 'depose'],
+    [3, {}, 'stale-arbiter'],
+    [1, {}, 'depose'],
+  ])('with %i arbiters and %j plays %s after the probe', (arbiters, more, sequence) => {
+    expect(planWith(arbiters, more).rounds?.[1]?.sequence).toBe(sequence);
+  });
+
+  it('lets transactions meet in one group, and adds the time of the slow commits', () => {
+    const plan = planWith(0, { workload: ['list-append'] });
+    expect([plan.keys, plan.concurrency, plan.timeMs]).toEqual([undefined, 12, 80_000]);
+    expect(planWith(0, {})).toMatchObject({ keys: 2, concurrency: 8, timeMs: 60_000 });
+  });
 });

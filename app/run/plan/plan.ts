@@ -10,7 +10,6 @@ import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import { namesNodes } from '../../../src/history/node-groups.js';
 import type { System } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
-import { Random } from '../../../src/random/random.js';
 import type { TargetOptions as Options } from '../../deployed/resolve.js';
 import { deployedParts, withClientFile } from '../../deployed/system.js';
 import { clusters, nemeses, systems, workloads } from '../../registry/built-ins.js';
@@ -31,7 +30,7 @@ import { chooseLinks, refuseUnmetNeeds } from './links.js';
 import type { Pinned } from './matters.js';
 import { withNumberedNodes, type NodeSources } from './named-nodes.js';
 import { askedFaults, chooseNames, chooseNemeses, leftOutText, meansAll, settledNodes } from './nemeses.js';
-import { loadOf } from './portfolio.js';
+import { contendedLoad } from './portfolio.js';
 import { powerAnswer, skipsLayer, withPowerAdvice, withPowerIfPromised } from './power.js';
 import { askedPromise, cycleForPromise, judgedPromise } from './promised.js';
 import { planSchedule, SCHEDULES } from './schedule.js';
@@ -150,9 +149,7 @@ function draftPlan(options: Options, firstSeed: number, number: number, host?: H
   if (options.about !== undefined)
     throw usageError('--about cannot be combined with a schedule of sequences', 'Remove one of the two options.');
   // Rounds measure the lengths and choose the nemeses that the user has left open. A simulation keeps its calm world.
-  const { perNode: usualClients, rate, ...contention } = loadOf(Random.fromSeed(plan.seed).fork('load'));
-  const usual = Math.max(usualClients * served, concurrency);
-  const load = { ...contention, concurrency: options.concurrency === undefined ? usual : concurrency };
+  const { rate, ...load } = contendedLoad(plan, served, options.concurrency !== undefined);
   const open = {
     ...settled,
     ...{ schedule, time: options.time, faultLength: options.faultLength, nemesis: options.nemesis },

@@ -1,4 +1,10 @@
-import type { Random } from '../../../src/random/random.js';
+import { Random } from '../../../src/random/random.js';
+import type { StoredPlan } from '../../store/schema.js';
+
+/** The workloads whose transactions work on groups of keys. */
+const GROUPED = ['list-append', 'multi-register'];
+/** The four transactions of a long fork must meet in one group of keys, which takes this many clients. */
+const CLIENTS_PER_GROUP = 12;
 
 interface Blend {
   readonly description: string;
@@ -38,6 +44,16 @@ export const BLENDS: Readonly<Record<string, Blend>> = {
   ),
 };
 
+/** The sequences that `mixed` plays first. A slow system has time for only a few rounds. */
+export function openingsOf({ workload, deployed }: Pick<StoredPlan, 'workload' | 'deployed'>): readonly string[] {
+  if (deployed === undefined) return [];
+  return [
+    ...(GROUPED.includes(workload) ? ['slow-commits'] : []),
+    // Nodes without clients usually choose the leader, as etcd does for Patroni. Three of them can spare one.
+    ...(deployed.instances.filter(({ hasClients }) => !hasClients).length >= 3 ? ['stale-arbiter'] : []),
+  ];
+}
+
 export const INDEPENDENT = 'independent';
 
 /** The schedules through which several runs take turns. */
@@ -46,4 +62,12 @@ export const PORTFOLIO: readonly string[] = ['mixed', 'quorums', 'leaders', 'res
 /** Draws the load of a run with rounds. Their decisive moments are short, so many clients compete for few keys. */
 export function loadOf(random: Random) {
   return { perNode: 4, rate: 200, keys: 2, together: random.pick([1, 3]), rereads: true as const };
+}
+
+/** The load of a run with rounds in which `served` nodes have clients. `isAsked` means that --concurrency is set. */
+export function contendedLoad(plan: StoredPlan, served: number, isAsked: boolean) {
+  const { perNode, keys, ...load } = loadOf(Random.fromSeed(plan.seed).fork('load'));
+  const hasGroups = plan.deployed !== undefined && GROUPED.includes(plan.workload);
+  const usual = served * Math.max(perNode, hasGroups ? Math.ceil(CLIENTS_PER_GROUP / served) : 0);
+  return { ...(hasGroups ? {} : { keys }), ...load, concurrency: Math.max(plan.concurrency, isAsked ? 0 : usual) };
 }

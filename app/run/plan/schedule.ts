@@ -14,11 +14,11 @@ import type { StoredPlan } from '../../store/schema.js';
 import { USUAL_LOAD_MS } from '../../store/timing.js';
 import { clusterNeeds, type RunParts } from '../record/provision.js';
 import { meansAll, obstacles } from './nemeses.js';
-import { BLENDS, INDEPENDENT, PORTFOLIO } from './portfolio.js';
+import { BLENDS, INDEPENDENT, openingsOf, PORTFOLIO } from './portfolio.js';
 import { LAYER_KINDS, usesLayer } from './power.js';
 import { drawRounds, isPossible, nemesesIn, nemesisIn, suitable, withPowerCuts, type Faults } from './rounds.js';
 import { namesRaces, planRaces } from './races.js';
-import { RACE, RACES, SEQUENCES } from './sequences.js';
+import { RACE, RACES, SEQUENCES, SLOW_COMMITS_MS } from './sequences.js';
 import { suitsIndependent, timingOf } from './timing.js';
 
 /** Every name that `--schedule` takes. */
@@ -99,9 +99,12 @@ export function planSchedule(
     );
   if (schedule[0] === INDEPENDENT) return { schedule, ...unchanged };
   const slowMs = Math.min(300_000, DETECTIONS * (options.faultLength ?? system.detectionMs ?? 0));
+  const hasRoom = (options.time ?? Infinity) > USUAL_LOAD_MS;
+  const openings = schedule[0] === 'mixed' && hasRoom ? openingsOf(plan).flatMap(sequencesOf) : [];
+  const extraMs = openings.includes('slow-commits') ? SLOW_COMMITS_MS : 0;
   const length =
     options.time === undefined
-      ? { timeMs: Math.max(USUAL_LOAD_MS, slowMs, plan.timeMs), leastTimeMs: 30_000 }
+      ? { timeMs: Math.max(USUAL_LOAD_MS + extraMs, slowMs, plan.timeMs), leastTimeMs: 30_000 + extraMs }
       : { timeMs: plan.timeMs };
   const usesAll = schedule.includes('mixed') || isNamed;
   const singles = usesAll ? [...new Set(faults.map(nemesisIn))].filter((name) => !nemeses[name]?.steers) : [];
@@ -115,7 +118,7 @@ export function planSchedule(
   const sequences = schedule.some((name) => name in BLENDS && name !== 'races')
     ? withPowerCuts(played, faults)
     : played;
-  const request = { sequences, singles, faults, count: isNamed ? MAX_ROUNDS : count };
+  const request = { sequences: [...openings, ...sequences], singles, faults, count: isNamed ? MAX_ROUNDS : count };
   // Races that the user has not named must leave time for the other sequences of a blend.
   const isOptional = (round: Round): boolean =>
     isRace(round) && !needsRounds && !schedule.includes(round.sequence) && !schedule.includes('races');

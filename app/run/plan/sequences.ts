@@ -41,11 +41,8 @@ const slowly = ({ fault, maybe, between }: Dice, step: number, share = 0.5): rea
   maybe({ fault: fault('slow/all-delay'), at: 'any', delay: between(0.03, 0.08), to: ending(step) }, share);
 
 /** Sets the leader's clock back during the first step, which prolongs a lease that relies on the wall clock. */
-const clockBack = ({ fault, maybe }: Pick<Dice, 'fault' | 'maybe'>): readonly Step[] =>
-  maybe(
-    { fault: fault('clock/bump'), at: 'leader', from: started(0), to: ending(0), with: { offsetsMs: [-30_000] } },
-    1,
-  );
+const clockBack = ({ fault, maybe }: Pick<Dice, 'fault' | 'maybe'>, to = ending(0)): readonly Step[] =>
+  maybe({ fault: fault('clock/bump'), at: 'leader', from: started(0), to, with: { offsetsMs: [-30_000] } }, 1);
 
 /** The sequences that are made of ordinary faults. */
 export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
@@ -317,6 +314,27 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
 };
 
+/** Long enough for a few long forks at a PostgreSQL standby. */
+export const SLOW_COMMITS_MS = 20_000;
+
+/** The sequences that open a blend in the runs that they suit. */
+const OPENINGS: Readonly<Record<string, Sequence>> = {
+  'slow-commits': {
+    description: "Slows the leader's fsyncs, so that transactions begin and end while others are committing.",
+    steps: ({ fault }) => [
+      { fault: fault('disk/slow-fsync'), at: 'leader', to: { ms: SLOW_COMMITS_MS }, with: { delayMs: 20 } },
+    ],
+  },
+  'stale-arbiter': {
+    description: 'Sets the clock of the leader back and cuts it off with an arbiter, which still says that it leads.',
+    steps: ({ fault, maybe }) => [
+      { fault: fault(CUT_MINORITY), at: 'leader', beside: 'arbiter', to: replaced(0.2), with: { drop: 'stall' } },
+      // The wrong clock outlasts the cut, so that the old leader's requests get through before they time out.
+      ...clockBack({ fault, maybe }, ended(0, 0.5)),
+    ],
+  },
+};
+
 export const RACE = 'race';
 
 /** The sequences that steer elections. Each is a single fault, which kills a majority if it kills at all. */
@@ -335,4 +353,4 @@ export const RACES: Readonly<Record<string, Sequence>> = Object.fromEntries(
   ),
 );
 
-export const SEQUENCES: Readonly<Record<string, Sequence>> = { ...FAULT_SEQUENCES, ...RACES };
+export const SEQUENCES: Readonly<Record<string, Sequence>> = { ...FAULT_SEQUENCES, ...OPENINGS, ...RACES };

@@ -174,7 +174,8 @@ export class RunningRound {
 
   /** Orders the nodes so that the step's targets come first. */
   #aim({ at, beside = 'any', of = 0 }: Step, leader: string | undefined, random: Random): readonly string[] {
-    const nodes = random.shuffle(this.context.recording.run.cluster.nodes.map(({ name }) => name));
+    const { cluster } = this.context.recording.run;
+    const nodes = random.shuffle(cluster.nodes.map(({ name }) => name));
     const same = this.#hits.get(of)?.targets ?? [];
     // A fault that affects every node singles none out.
     const hit = [...this.#hits.values()].flatMap(({ targets }) => (targets.length < nodes.length ? targets : []));
@@ -184,6 +185,7 @@ export class RunningRound {
       same: (node) => same.includes(node),
       others: (node) => !same.includes(node),
       rest: (node) => !hit.includes(node),
+      arbiter: (node) => clientNodes(cluster).every(({ name }) => name !== node),
       any: () => true,
     };
     const rank = (node: string): number => 2 * Number(prefers[at](node)) + Number(prefers[beside](node));
@@ -198,10 +200,11 @@ export class RunningRound {
     return undefined;
   }
 
-  async #wait({ after, step, most, plus = 0 }: When, index: number): Promise<void> {
+  async #wait({ after, step, most, ms, ...when }: When, index: number): Promise<void> {
     const { timer, progress, recording } = this.context;
     const { clock, system, timeMs } = recording.run;
     const hit = this.#hits.get(index);
+    const plus = ms === undefined ? (when.plus ?? 0) : ms / timer.unitMs;
     if (after !== undefined && step !== undefined) {
       const reached = AbortSignal.any([this.#milestone(after, step).signal, timer.signal]);
       await clock.sleep(MOST_FOR_STEP * timer.unitMs + (system.startMs ?? 0), reached).catch(() => undefined);
