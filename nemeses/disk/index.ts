@@ -34,6 +34,10 @@ const KINDS = {
   'fsync-error': {
     description: 'Makes every fsync on one node fail with EIO. The node should exit rather than continue.',
     needs: ['slow-disk'],
+    // A database takes seconds to recover from the first error, and that recovery should fail too.
+    // With other nemeses, the outage would cost them their turns.
+    lengthFactor: ({ cluster, timeMs, nemeses }) =>
+      cluster.nodes[0]?.instance !== undefined && timeMs >= 60_000 && nemeses.length === 1 ? 4 : 1,
   },
   'misdirected-write': {
     description:
