@@ -94,7 +94,7 @@ it('waits after a failover for the cluster to be complete, but plays on if it ne
     const seen: Op[] = [];
     await recordRun(
       plan,
-      { ...partsOf(plan), complete: ({ clock }, limit) => clock.sleep(completingMs, limit) },
+      { ...partsOf(plan), rejoined: ({ clock }, limit) => clock.sleep(completingMs, limit) },
       { runId: 'run', runDir: '/run', event: (op) => seen.push(op) },
       new AbortController().signal,
     );

@@ -194,3 +194,8 @@ export function untilComplete(system: DeployedSystem, run: Run, limit: AbortSign
   };
   return keepTrying(attempt, run.clock, limit);
 }
+
+/** The same without the probe, whose writes would be missing from the history. */
+export function untilRejoined(system: DeployedSystem, run: Run, limit: AbortSignal): Promise<void> {
+  return keepTrying((signal) => assertComplete(system, run, signal), run.clock, limit);
+}

@@ -11,7 +11,7 @@ import { canPromise } from '../registry/built-ins.js';
 import { defined } from '../shared/defined.js';
 import type { StoredDeployed } from '../store/deployed.js';
 import { hinted, knownDatabase, loadedSystem, loadedTraits, planned, withLoadedStatus } from './clients.js';
-import { keepTrying, setUpWhenComplete, untilComplete } from './complete.js';
+import { keepTrying, setUpWhenComplete, untilComplete, untilRejoined } from './complete.js';
 import { resolveHosts } from './resolve-hosts.js';
 import { requireData, sparedReasons, unnamedReasons, unsparedFaults, withSmallDisk } from './spared.js';
 
@@ -93,6 +93,7 @@ export function deployedParts(deployed: StoredDeployed, client: string | undefin
     system,
     deployment: hinted(planned(deployed)),
     complete: (run: Run, limit: AbortSignal) => untilComplete(described, run, limit),
+    rejoined: (run: Run, limit: AbortSignal) => untilRejoined(described, run, limit),
   };
 }
 

@@ -250,7 +250,7 @@ export function targetOf(
   options: Pick<Options, 'system' | 'cluster' | 'client' | 'deployed' | 'option'> & {
     readonly systemOptions?: unknown;
   },
-): Pick<RunParts, 'system' | 'provider' | 'deployment' | 'complete'> {
+): Pick<RunParts, 'system' | 'provider' | 'deployment' | 'complete' | 'rejoined'> {
   const { cluster = 'local', client, deployed, systemOptions = options.option } = options;
   const provider = lookUp('cluster', cluster, clusters);
   if (deployed !== undefined) return { ...deployedParts(deployed, client, systemOptions), provider };

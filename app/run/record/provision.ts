@@ -29,6 +29,8 @@ export interface RunParts {
   readonly skipsLayer?: boolean;
   /** Waits until a deployment is complete again after its faults. Rejects with the reason once `limit` aborts. */
   readonly complete?: (run: Run, limit: AbortSignal) => Promise<void>;
+  /** The same between rounds, when it must not write. */
+  readonly rejoined?: (run: Run, limit: AbortSignal) => Promise<void>;
   /** Monitors that end the run at the first proven violation. Without any, the run lasts its full time. */
   readonly monitors?: readonly HistoryMonitor[];
   /** The checkers that wait for nodes that lag, if there are any. */

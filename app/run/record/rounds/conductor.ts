@@ -256,7 +256,7 @@ export class Conductor {
       recorder.note('runner', 'round-end', end);
     });
     await this.#recover(round, usual);
-    if (running.elections.some(({ to }) => to !== null)) await this.#awaitComplete();
+    if (running.elections.some(({ to }) => to !== null)) await this.#awaitReplicas();
     return running;
   }
 
@@ -278,9 +278,9 @@ export class Conductor {
   }
 
   /** A new leader serves before its replicas follow it. Until they do, none could replace it. */
-  async #awaitComplete(): Promise<void> {
+  async #awaitReplicas(): Promise<void> {
     const { parts, run } = this.recording;
-    await parts.complete?.(run, run.clock.within(this.#recoveryMs, this.#context.timer.signal)).catch(() => undefined);
+    await parts.rejoined?.(run, run.clock.within(this.#recoveryMs, this.#context.timer.signal)).catch(() => undefined);
   }
 
   /** A run with time for few elections must not spend it waiting. */
