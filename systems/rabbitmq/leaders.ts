@@ -23,8 +23,11 @@ export function leaderParts(
     listeners.set(run.cluster, opened);
   };
   const status = async (node: Node, run: Run, signal: AbortSignal) => listeners.get(run.cluster)?.status(node, signal);
-  const viewOf = async (node: Node, run: Run, signal: AbortSignal) =>
-    listeners.has(run.cluster) ? (await status(node, run, signal))?.leader : managedLeader(node, run, signal);
+  const viewOf = async (node: Node, run: Run, signal: AbortSignal) => {
+    const { role, leader } = (await status(node, run, signal)) ?? {};
+    // A listener reads the broker's internals, which may change with any version.
+    return role === undefined && leader === undefined ? managedLeader(node, run, signal) : leader;
+  };
   const rank = leaderRanking();
   const primaries = async (run: Run, signal: AbortSignal) =>
     rank(await Promise.all(run.cluster.nodes.map((node) => viewOf(node, run, signal).catch(() => undefined))));
