@@ -56,9 +56,12 @@ async function driver(): Promise<Driver> {
 export function postgresTransactions(name: string, settings: TransactionSettings): Table {
   let writers = 0;
   // An ordinary commit flushes all earlier ones. A standby receives only what is flushed.
-  const flush = `DO $$ BEGIN IF NOT pg_is_in_recovery() THEN
-    INSERT INTO ${name} VALUES ('flush by ' || pg_backend_pid(), '', '') ON CONFLICT (name) DO UPDATE SET value = '';
-    END IF; END $$`;
+  const write = `INSERT INTO ${name} VALUES ('flush by ' || pg_backend_pid(), '', '')
+    ON CONFLICT (name) DO UPDATE SET value = ''`;
+  const flush = (begin: readonly string[], onlyReads: boolean): string | undefined => {
+    if (onlyReads) return `DO $$ BEGIN IF NOT pg_is_in_recovery() THEN ${write}; END IF; END $$`;
+    return begin.includes(ASYNC) ? write : undefined;
+  };
   return transactionTable(
     {
       name,
@@ -71,8 +74,7 @@ export function postgresTransactions(name: string, settings: TransactionSettings
         `BEGIN ISOLATION LEVEL ${level}`,
         ...(settings.asyncCommits && !onlyReads && writers++ % 2 === 0 ? [ASYNC] : []),
       ],
-      flush: (begin, onlyReads) =>
-        settings.asyncCommits === 'flushed' && (onlyReads || begin.includes(ASYNC)) ? flush : undefined,
+      ...(settings.asyncCommits === 'flushed' && { flush }),
       onConflict: 'ON CONFLICT (name) DO UPDATE SET',
     },
     settings,

@@ -34,7 +34,7 @@ const options = z.strictObject({
     .optional()
     .describe(
       'commit half of the transactions with synchronous_commit=off, which brings out long forks but loses commits in ' +
-        'a crash; the default if standbys are read at repeatable-read, under faults with a flush after each',
+        'a crash; by default only if standbys are read at repeatable-read, and then in a way that loses none',
     ),
 });
 

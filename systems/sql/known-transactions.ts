@@ -17,10 +17,9 @@ const OPTIONS = z.strictObject({
 });
 
 const ASYNC_COMMITS = 'Half of the commits use synchronous_commit=off, which brings out long forks (-o asyncCommits).';
-const FLUSHED = ' They count only once they are flushed.';
+const FLUSHED = ' An ordinary commit follows each.';
 export const RARE_FORKS =
-  'Reads at a standby can show a long fork, but rarely. ' +
-  '-o asyncCommits=true makes one more likely, but a crash then loses commits.';
+  'Reads at a standby can show a long fork, but rarely. To provoke one, use --nemesis none -o asyncCommits=true.';
 export const UNFLUSHED =
   'With -o asyncCommits=true, a crash or a failover may lose commits. Remove it to test durability.';
 const TAKEN_BACK = 'A node can show a commit that a failover takes back. Read only at the primary (-o reads=primary).';
