@@ -54,13 +54,19 @@ export function withPowerCuts(sequences: readonly string[], faults: Faults): rea
 
 /**
  * Draws the rounds of a run. The first measures an election, then the sequences follow in order, and then shuffled.
- * `singles` names nemeses that must appear even if the sequences do not use them.
+ * `openings` come once, before them. `singles` names nemeses that must appear even if the sequences do not use them.
  */
 export function drawRounds(
-  request: { sequences: readonly string[]; singles: readonly string[]; faults: Faults; count: number },
+  request: {
+    openings?: readonly string[];
+    sequences: readonly string[];
+    singles: readonly string[];
+    faults: Faults;
+    count: number;
+  },
   random: Random,
 ): Round[] {
-  const { sequences, singles, faults, count } = request;
+  const { openings = [], sequences, singles, faults, count } = request;
   const dice = diceOf(faults, random);
   const rounds: Round[] = [];
   const uses = new Map(random.shuffle(singles).map((name) => [name, 0]));
@@ -89,7 +95,7 @@ export function drawRounds(
   };
   // The user has named these nodes or loaded a plug-in's nemesis on purpose, so even a short run must reach them.
   for (const name of [...faults.filter(namesNodes), ...singles.filter((each) => !isBuiltInNemesis(each))]) single(name);
-  const deck = [...sequences];
+  const deck = [...openings, ...sequences];
   while (rounds.length < count) {
     const [rarest] = [...uses].sort((a, b) => a[1] - b[1])[0] ?? [];
     if (rarest !== undefined && rounds.length >= SINGLES_FROM && rounds.length % SINGLE_EVERY === 0) single(rarest);

@@ -118,7 +118,7 @@ export function planSchedule(
   const sequences = schedule.some((name) => name in BLENDS && name !== 'races')
     ? withPowerCuts(played, faults)
     : played;
-  const request = { sequences: [...openings, ...sequences], singles, faults, count: isNamed ? MAX_ROUNDS : count };
+  const request = { openings, sequences, singles, faults, count: isNamed ? MAX_ROUNDS : count };
   // Races that the user has not named must leave time for the other sequences of a blend.
   const isOptional = (round: Round): boolean =>
     isRace(round) && !needsRounds && !schedule.includes(round.sequence) && !schedule.includes('races');
