@@ -41,8 +41,11 @@ const slowly = ({ fault, maybe, between }: Dice, step: number, share = 0.5): rea
   maybe({ fault: fault('slow/all-delay'), at: 'any', delay: between(0.03, 0.08), to: ending(step) }, share);
 
 /** Sets the leader's clock back during the first step, which prolongs a lease that relies on the wall clock. */
-const clockBack = ({ fault, maybe }: Pick<Dice, 'fault' | 'maybe'>, to = ending(0)): readonly Step[] =>
-  maybe({ fault: fault('clock/bump'), at: 'leader', from: started(0), to, with: { offsetsMs: [-30_000] } }, 1);
+const clockBack = (
+  { fault, maybe }: Pick<Dice, 'fault' | 'maybe'>,
+  from = started(0),
+  to = ending(0),
+): readonly Step[] => maybe({ fault: fault('clock/bump'), at: 'leader', from, to, with: { offsetsMs: [-30_000] } }, 1);
 
 /** The sequences that are made of ordinary faults. */
 export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
@@ -326,11 +329,12 @@ const OPENINGS: Readonly<Record<string, Sequence>> = {
     ],
   },
   'stale-arbiter': {
-    description: 'Sets the clock of the leader back and cuts it off with an arbiter, which still says that it leads.',
+    description:
+      'Cuts the leader off together with an arbiter, and sets its clock back as it tries to renew its lease.',
     steps: ({ fault, maybe }) => [
       { fault: fault(CUT_MINORITY), at: 'leader', beside: 'arbiter', to: replaced(0.2), with: { drop: 'stall' } },
-      // The wrong clock outlasts the cut, so that the old leader's requests get through before they time out.
-      ...clockBack({ fault, maybe }, ended(0, 0.5)),
+      // The clock jumps while the leader tries to renew its lease, so that the attempt outlasts the cut.
+      ...clockBack({ fault, maybe }, started(0, 0.15), ended(0, 0.5)),
     ],
   },
 };
