@@ -6,7 +6,7 @@ x-postgres: &postgres
     POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:-example-password}
   healthcheck:
     test: [CMD, pg_isready, -h, 127.0.0.1]
-    interval: 1s
+    interval: 3s
     retries: 60
 
 services:

@@ -5,6 +5,8 @@ x-member: &member
   environment:
     SYNCHRONOUS_MODE: 'false'
     TTL: 20
+    # An interrupted pg_rewind ruins a standby, which is another finding.
+    REWIND: 'false'
   healthcheck:
     test: [CMD, pg_isready, -h, 127.0.0.1]
     interval: 5s

@@ -1,4 +1,4 @@
-# Also avoids etcd's v3 API, with which Patroni 3.0.2 loses commits in another way: see docs/cases/postgres.md.
+# Also avoids etcd's v3 API, with which Patroni 3.0.2 loses commits too: see ../postgres-patroni-leader-key.
 services:
   pg1: &member
     environment:

@@ -2,7 +2,6 @@ name: postgres-recovery-hang
 defaults:
   compose: compose.yaml
   nemesis: disk/fsync-error
-  livenessBound: 30s
 entries:
   - name: unsafe
     expect: stuck

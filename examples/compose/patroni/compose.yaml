@@ -1,7 +1,7 @@
 # PostgreSQL under Patroni, with etcd for the leader's lease and a proxy. One image serves every role:
 #   docker build -t patroni-example .
 # With SYNCHRONOUS_MODE=false, a failover can lose acknowledged writes.
-# So can a clock fault, because of a bug in this version of Patroni: see docs/cases/postgres.md.
+# So can a clock fault, because of a bug in this version of Patroni: see ../../cases/postgres-patroni-leader-key.
 x-any: &any
   image: ${PATRONI_IMAGE:-patroni-example}
   networks: [cluster]

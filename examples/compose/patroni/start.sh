@@ -35,13 +35,18 @@ bootstrap:
     loop_wait: 2
     retry_timeout: $(((TTL - 2) / 2))
     synchronous_mode: $SYNCHRONOUS_MODE
-    # Lets a deposed primary return as a standby.
-    postgresql: { use_pg_rewind: true }
+    postgresql:
+      # Lets a deposed primary return as a standby: with pg_rewind, or else with a new copy of the data.
+      use_pg_rewind: ${REWIND:-true}
+      remove_data_directory_on_diverged_timelines: true
+      # A commit that waits for a standby keeps its connection, even after the client has given up.
+      parameters: { max_connections: 600 }
 postgresql:
   listen: 0.0.0.0:5432
   connect_address: $HOSTNAME:5432
   data_dir: $PWD/data
   bin_dir: $(echo /usr/lib/postgresql/*/bin)
+  basebackup: { checkpoint: fast }
   parameters: { unix_socket_directories: /tmp }
   pg_hba: [local all all trust, host all all all scram-sha-256, host replication all all scram-sha-256]
 END
