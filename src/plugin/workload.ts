@@ -55,6 +55,8 @@ export interface Workload {
   readonly rate?: number;
   /** The least number of clients on real nodes unless `--concurrency` is given. Each node gets equally many. */
   readonly concurrency?: number;
+  /** For transactions, how many clients must share a group of keys. Rounds on a deployment get at least that many. */
+  readonly clientsPerGroup?: number;
   /**
    * Set if a client file must choose the workload with a group of its name, because the names of its operations do not
    * imply it. A client in another language gets it only if `--workload` names it.

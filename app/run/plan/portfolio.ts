@@ -1,10 +1,6 @@
 import { Random } from '../../../src/random/random.js';
+import { workloads } from '../../registry/built-ins.js';
 import type { StoredPlan } from '../../store/schema.js';
-
-/** The workloads whose transactions work on groups of keys. */
-const GROUPED = ['list-append', 'multi-register'];
-/** The four transactions of a long fork must meet in one group of keys, which takes this many clients. */
-const CLIENTS_PER_GROUP = 12;
 
 interface Blend {
   readonly description: string;
@@ -48,7 +44,7 @@ export const BLENDS: Readonly<Record<string, Blend>> = {
 export function openingsOf({ workload, deployed }: Pick<StoredPlan, 'workload' | 'deployed'>): readonly string[] {
   if (deployed === undefined) return [];
   return [
-    ...(GROUPED.includes(workload) ? ['slow-commits'] : []),
+    ...(workloads[workload]?.clientsPerGroup === undefined ? [] : ['slow-commits']),
     // Nodes without clients usually choose the leader, as etcd does for Patroni. Three of them can spare one.
     ...(deployed.instances.filter(({ hasClients }) => !hasClients).length >= 3 ? ['stale-arbiter'] : []),
   ];
@@ -67,7 +63,11 @@ export function loadOf(random: Random) {
 /** The load of a run with rounds in which `served` nodes have clients. `isAsked` means that --concurrency is set. */
 export function contendedLoad(plan: StoredPlan, served: number, isAsked: boolean) {
   const { perNode, keys, ...load } = loadOf(Random.fromSeed(plan.seed).fork('load'));
-  const hasGroups = plan.deployed !== undefined && GROUPED.includes(plan.workload);
-  const usual = served * Math.max(perNode, hasGroups ? Math.ceil(CLIENTS_PER_GROUP / served) : 0);
-  return { ...(hasGroups ? {} : { keys }), ...load, concurrency: Math.max(plan.concurrency, isAsked ? 0 : usual) };
+  const perGroup = plan.deployed && workloads[plan.workload]?.clientsPerGroup;
+  const usual = served * Math.max(perNode, Math.ceil((perGroup ?? 0) / served));
+  return {
+    ...(perGroup === undefined ? { keys } : {}),
+    ...load,
+    concurrency: Math.max(plan.concurrency, isAsked ? 0 : usual),
+  };
 }
