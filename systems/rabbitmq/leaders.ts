@@ -3,7 +3,7 @@ import { Listeners } from './listeners.js';
 import { describeQueue } from './management.js';
 import { isMirrored } from './rabbitmq-options.js';
 
-/** From 3.13 on, the management API describes a queue only after it has waited for every silent node. */
+/** Whether the management API may wait for silent nodes. That of 4.2 does and that of 3.10 does not. */
 export function hasSlowManagement(version: string): boolean {
   return !/^3\.(\d|1[0-2])\./.test(version);
 }

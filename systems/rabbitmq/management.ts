@@ -30,7 +30,7 @@ export async function askManagement(node: Node, path: string, signal: AbortSigna
     .catch(() => undefined);
 }
 
-/** Describes the run's queue. Without statistics, a node before 3.13 answers without waiting for the others. */
+/** Describes the run's queue. Without statistics, a node of 3.10 answers without waiting for the others. */
 export async function describeQueue(node: Node, run: Run, signal: AbortSignal, withStatistics = false) {
   const path = `queues/${encodeURIComponent((await accountOf(node)).vhost)}/${namespaceOf(run)}`;
   const queue = await askManagement(node, withStatistics ? path : `${path}?disable_stats=true`, signal);
