@@ -13,6 +13,7 @@ const BATCH_MS = 10;
 export function serveTasks(tasks: readonly ControllerTask[]): void {
   const abort = new AbortController();
   const batch: string[] = [];
+  let cleanUpMs: number | undefined;
   const flush = (sent = (): void => undefined): void => void process.send?.(batch.splice(0), sent);
   const send = (message: FromController): void => {
     if (batch.push(jsonOf(message)) === 1) setTimeout(flush, BATCH_MS);
@@ -24,6 +25,7 @@ export function serveTasks(tasks: readonly ControllerTask[]): void {
       await useClient(order.input.plan.client);
       const task = tasks.find(({ name }) => name === order.task);
       if (task === undefined) throw new Error(`the controller has no task "${order.task}"`);
+      cleanUpMs = task.cleanUpMs;
       const result = await task.run(order.input, (value) => send({ type: 'message', value }), abort.signal);
       send({ type: 'result', value: result });
     } catch (error) {
@@ -32,7 +34,13 @@ export function serveTasks(tasks: readonly ControllerTask[]): void {
     flush(() => process.exit(0));
   };
   process.on('message', (text: string) => void obey(parseJson(text) as ToController));
-  process.on('disconnect', () => process.exit(EXIT.interrupted));
+  process.on('disconnect', () => {
+    if (cleanUpMs === undefined) process.exit(EXIT.interrupted);
+    abort.abort(new Error('interrupted, because the command has ended'));
+    setTimeout(() => process.exit(EXIT.interrupted), cleanUpMs);
+  });
+  // The command may have been killed while this program was loading.
+  if (!process.connected) process.exit(EXIT.interrupted);
   process.on('uncaughtException', (error) => {
     if (!handleStrayError(error)) send({ type: 'unhandled', value: packError(error) });
   });

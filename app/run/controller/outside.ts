@@ -1,6 +1,7 @@
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import type { Launch } from '../../../src/control/namespaces.js';
 import { FaultlineError } from '../../../src/errors.js';
 import { jsonOf, parseJson } from '../../../src/history/json.js';
@@ -34,13 +35,26 @@ export async function runTask<Input extends TaskInput, Message, Result>(
 ): Promise<Result> {
   const launch = launchOf(input);
   if (launch === undefined) return task.run(input, receive, signal);
+  return runInController(launch, task, input, receive, signal);
+}
+
+/** Like `runTask`, always in a controller. If `onOutput` is set, it gets each line that the controller prints. */
+export async function runInController<Input extends TaskInput, Message, Result>(
+  launch: Launch & { readonly onOutput?: (line: string) => void },
+  task: ControllerTask<Input, Message, Result>,
+  input: Input,
+  receive: (message: Message) => void,
+  signal: AbortSignal,
+): Promise<Result> {
   signal.throwIfAborted();
+  const output = launch.onOutput === undefined ? 'inherit' : 'pipe';
   // Detached, so that Ctrl-C reaches only this process, which passes it on.
   const child = spawn(launch.argv[0], launch.argv.slice(1), {
     env: { ...process.env, ...launch.env },
-    stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+    stdio: ['ignore', output, output, 'ipc'],
     detached: true,
   });
+  if (launch.onOutput !== undefined) readOutput(child, launch.onOutput);
   // Sending fails only if the controller has ended, which is reported below.
   const send = (message: ToController): void => void child.send(jsonOf(message), () => undefined);
   const abort = (): void => send({ abort: packError(signal.reason) });
@@ -76,12 +90,21 @@ export async function runTask<Input extends TaskInput, Message, Result>(
   return end.result;
 }
 
+function readOutput(child: ChildProcess, onLine: (line: string) => void): void {
+  for (const input of [child.stdout, child.stderr]) {
+    if (input === null) continue;
+    createInterface({ input, crlfDelay: Infinity }).on('line', onLine);
+    // A program that an adapter has left running may hold the pipe open.
+    child.once('exit', () => setTimeout(() => input.destroy(), EXIT_MS).unref());
+  }
+}
+
+export function controllerCommand(): Launch['argv'] {
+  return [process.execPath, ...process.execArgv, join(packageFolder(), 'dist/bundle/controller.js')];
+}
+
 function launchOf({ plan }: TaskInput): Launch | undefined {
   const { namespaces } = targetOf(plan).provider;
   if (plan.links !== 'packets' || namespaces === undefined) return undefined;
-  return namespaces.enclose([
-    process.execPath,
-    ...process.execArgv,
-    join(packageFolder(), 'dist/bundle/controller.js'),
-  ]);
+  return namespaces.enclose(controllerCommand());
 }

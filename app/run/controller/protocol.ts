@@ -4,7 +4,8 @@ import type { StoredPlan } from '../../store/schema.js';
 /*
  * Clients must share a network with the nodes, and a running process cannot move into new namespaces. So for a plan
  * with `links: 'packets'`, the command starts a second process inside them: the controller. The command stays outside
- * and keeps the terminal, the stored run and the checkers.
+ * and keeps the terminal, the stored run and the checkers. With --parallel, the same program also carries out each
+ * whole run, outside any namespaces.
  */
 
 export interface TaskInput {
@@ -15,6 +16,8 @@ export interface TaskInput {
 export interface ControllerTask<Input extends TaskInput = TaskInput, Message = unknown, Result = unknown> {
   /** The name under which app/cli/controller-program.ts finds the task. */
   readonly name: string;
+  /** If the command is killed, the task is interrupted and gets this long to end. By default, it ends at once. */
+  readonly cleanUpMs?: number;
   run(input: Input, send: (message: Message) => void, signal: AbortSignal): Promise<Result>;
 }
 
