@@ -125,9 +125,9 @@ export class RunFolder {
     return readStored(this.path(FILES.plan), planSchema, `You can still check its history: ${command}`);
   }
 
-  /** The plan, to repeat or check the run. Throws FaultlineError (usage) if it has only placeholders. */
+  /** The plan, to check the run or repeat it alone. Throws FaultlineError (usage) if it has only placeholders. */
   fullPlan(): StoredPlan {
-    const plan = this.plan();
+    const { parallel: _, ...plan } = this.plan();
     if (plan.unstarted !== true) return plan;
     throw new FaultlineError('no-run', `this run has no history, because its system did not start: see ${FILES.log}`, {
       kind: 'usage',

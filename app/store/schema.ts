@@ -129,6 +129,8 @@ export const planSchema = z.object({
     .exactOptional(),
   /** Whether the system must recover once all faults are healed. Defaults to true. */
   progress: z.boolean().exactOptional(),
+  /** Set if other runs could be in progress beside this one: the most runs at once. */
+  parallel: z.int().exactOptional(),
   /** The command that repeats the run. */
   command: z.string(),
 });

@@ -44,6 +44,13 @@ export interface ClaimNote {
 /** How far each node's wall clock is ahead of the controller's, in milliseconds. Silent nodes are omitted. */
 export type ClocksNote = Readonly<Record<string, number>>;
 
+/** The machine was overloaded for the `ms` milliseconds before this note. Only parallel runs measure that. */
+export interface OverloadNote {
+  readonly ms: number;
+  /** The most runs that could be in progress at once. */
+  readonly parallel: number;
+}
+
 /** Whether an event is a note of the runner: any, or one named `f`. */
 export function isRunnerNote(op: Op, f = op.f): boolean {
   return op.process === 'runner' && op.f === f;
@@ -107,6 +114,12 @@ export function restartNote(op: Op): string | undefined {
 export function clocksNote(op: Op): ClocksNote | undefined {
   if (!isMonitorNote(op, 'clocks') || !isRecord(op.value)) return undefined;
   return Object.values(op.value).every(Number.isFinite) ? (op.value as ClocksNote) : undefined;
+}
+
+export function overloadNote(op: Op): OverloadNote | undefined {
+  if (!isMonitorNote(op, 'overload')) return undefined;
+  const { ms, parallel } = fieldsOf(op.value);
+  return typeof ms === 'number' && typeof parallel === 'number' ? { ms, parallel } : undefined;
 }
 
 function leaderIn(value: unknown): LeaderNote | undefined {

@@ -28,6 +28,7 @@ import { headlineOf } from './headline.js';
 import { logCheckers, type LogFacts } from './log-findings.js';
 import { unlessNeverServed } from './never-served.js';
 import { latestRound, optionalNemeses, playedRounds } from './rounds.js';
+import { overloadWarnings, unlessStarved } from './starvation.js';
 import type { Evidence } from './stuck-cause.js';
 import { termCheckers } from './term-findings.js';
 
@@ -74,7 +75,7 @@ export async function judgeRun(
     ...terms.filter(({ judges }) => judges === 'coverage'),
   ];
   const livenessBoundMs = livenessBoundOf(plan, round);
-  const judgement = await judge(checkers, history, {
+  const judgement = await judge(unlessStarved(checkers, ops), history, {
     ...limits,
     deadline: deadline && leavingTime(deadline, ops.length),
     nodes: Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`),
@@ -117,6 +118,7 @@ export async function judgeRun(
         outcome.status === 'crash' ? [`checker ${outcome.name} crashed: ${outcome.error}`] : [],
       ),
       ...unconfirmed(endedEarly, judgement),
+      ...(judgement.valid === 'unknown' ? [] : overloadWarnings(ops)),
       ...(rounds?.shortened && judgement.valid !== false ? [SHORTENED_IN_VAIN] : []),
     ],
     interrupted: facts.interrupted,

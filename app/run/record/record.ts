@@ -15,6 +15,7 @@ import { healPhase } from './heal-phase.js';
 import { noteLinks, unhealthyLinks, watchLinks } from './links.js';
 import { loadPhase } from './load-phase.js';
 import { Monitor } from './monitor.js';
+import { OverloadWatch } from './overload-watch.js';
 import { GoneWatch } from './gone-servers.js';
 import { provision, tearDown, type RunParts, type RunSinks } from './provision.js';
 import { Recording } from './recording.js';
@@ -121,6 +122,7 @@ async function recordPhases(recording: Recording, claims: ClaimWatch | undefined
   const links = await watchLinks(recording);
   claims?.start(run.cluster.nodes, recording.recorder);
   const monitor = startMonitor(recording);
+  using _overload = watchOverload(recording);
   try {
     await loadPhase(recording);
     await healPhase(recording);
@@ -150,6 +152,11 @@ function startMonitor({ plan, run, parts, sinks, recorder }: Recording): Monitor
   // Polling would add to the load that --rate allows.
   if (!isInUse(plan.deployed)) monitor.start();
   return monitor;
+}
+
+function watchOverload({ plan: { parallel }, run, recorder }: Recording): OverloadWatch | undefined {
+  if (parallel === undefined) return undefined;
+  return new OverloadWatch(run.clock, (ms) => recorder.note('monitor', 'overload', { ms, parallel }));
 }
 
 /** Runs the workload's final operations, which show which data survived and whether every client is served again. */

@@ -1,0 +1,118 @@
+import { corePhaseOf, overloadNote, phaseStart } from '../../../src/history/notes.js';
+import type { Op } from '../../../src/history/op.js';
+import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
+import { showTime } from '../../shared/text.js';
+
+/*
+ * Parallel runs note in their history when the machine is overloaded. A starved system may fail to make progress
+ * through no fault of its own. It must still give no wrong answer, so violations are never excused.
+ */
+
+/** How long the machine was overloaded during some part of a run. */
+export interface Load {
+  readonly overloadedMs: number;
+  readonly totalMs: number;
+}
+
+/** A part of a run. The times are in nanoseconds on the run's clock. */
+interface Span {
+  readonly name: string;
+  readonly from: number;
+  readonly to: number;
+}
+
+const STARVED_SHARE = 0.5;
+
+export function isStarved({ overloadedMs, totalMs }: Load): boolean {
+  return overloadedMs > STARVED_SHARE * totalMs;
+}
+
+export function overloadText({ overloadedMs, totalMs }: Load, during: string): string {
+  const seconds = (ms: number): string => showTime(ms * NS_PER_MS, 0);
+  return `the machine was overloaded for ${seconds(overloadedMs)} of the ${seconds(totalMs)} of ${during}`;
+}
+
+export function overloadAdvice(parallel: number): string {
+  return `Use a lower --parallel than ${parallel}, or repeat this run alone.`;
+}
+
+/** Makes each checker name the overload if that explains why the system was stuck or the run tested too little. */
+export function unlessStarved(checkers: readonly Checker[], ops: readonly Op[]): readonly Checker[] {
+  const parallel = parallelIn(ops);
+  if (parallel === undefined) return checkers;
+  return checkers.map((checker) => ({
+    ...checker,
+    async check(history, context) {
+      const result = await checker.check(history, context);
+      return excused(result, checker.judges, ops, parallel) ?? result;
+    },
+  }));
+}
+
+/** A warning about a starved run, whatever its verdict. */
+export function overloadWarnings(ops: readonly Op[]): readonly string[] {
+  if (parallelIn(ops) === undefined) return [];
+  const span = wholeRun(ops);
+  const load = loadIn(ops, span);
+  return isStarved(load) ? [`${overloadText(load, span.name)}; a lower --parallel gives each run more time`] : [];
+}
+
+/** The value of --parallel, if the machine was ever overloaded. */
+function parallelIn(ops: readonly Op[]): number | undefined {
+  const first = ops.find((op) => overloadNote(op) !== undefined);
+  return first && overloadNote(first)?.parallel;
+}
+
+function excused(result: CheckResult, judges: Checker['judges'], ops: readonly Op[], parallel: number) {
+  const spans = decisiveSpans(result, judges, ops);
+  const [span] = spans;
+  if (span === undefined || !spans.every((each) => isStarved(loadIn(ops, each)))) return undefined;
+  const unknown = judges === 'liveness' ? 'whether the system recovers' : 'enough';
+  const measured = overloadText(loadIn(ops, span), span.name);
+  return {
+    ...result,
+    valid: 'unknown',
+    anomalies: [],
+    reason: {
+      kind: 'too-little-evidence',
+      brief: `The run got too little processor time to show ${unknown}.`,
+      message: `With up to ${parallel} runs at once, ${measured}.`,
+      advice: overloadAdvice(parallel),
+    },
+  } satisfies CheckResult;
+}
+
+/** The parts of the run on which a result rests. Empty if no overload could explain it. */
+function decisiveSpans(result: CheckResult, judges: Checker['judges'], ops: readonly Op[]): readonly Span[] {
+  const { valid, anomalies, reason } = result;
+  if (valid === true) return [];
+  if (judges === 'coverage') return [wholeRun(ops)];
+  if (valid === 'unknown') return reason?.kind === 'too-little-evidence' ? [wholeRun(ops)] : [];
+  if (judges === 'safety') return [];
+  const core = corePhaseOf(ops);
+  const isInCore = ({ ops: [first] }: Anomaly): boolean => first === core?.start.index;
+  const final = spanOf('the final phase', phaseStart(ops, 'final'), ops.at(-1));
+  if (core === undefined || !anomalies.some(isInCore)) return [final];
+  const quorumOnly = spanOf('the quorum-only phase', core.start, core.end ?? ops.at(-1));
+  return anomalies.every(isInCore) ? [quorumOnly] : [final, quorumOnly];
+}
+
+function wholeRun(ops: readonly Op[]): Span {
+  return spanOf('the test', phaseStart(ops, 'load'), ops.at(-1));
+}
+
+function spanOf(name: string, first: Op | undefined, last: Op | undefined): Span {
+  return { name, from: first?.time ?? 0, to: last?.time ?? 0 };
+}
+
+function loadIn(ops: readonly Op[], { from, to }: Span): Load {
+  let overloadedNs = 0;
+  for (const op of ops) {
+    const note = overloadNote(op);
+    if (note === undefined) continue;
+    const began = op.time - note.ms * NS_PER_MS;
+    overloadedNs += Math.max(0, Math.min(to, op.time) - Math.max(from, began));
+  }
+  return { overloadedMs: overloadedNs / NS_PER_MS, totalMs: (to - from) / NS_PER_MS };
+}

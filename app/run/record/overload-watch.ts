@@ -1,0 +1,83 @@
+import { readFileSync } from 'node:fs';
+import { cpus, getPriority } from 'node:os';
+import { NS_PER_MS, type Clock } from '../../../src/time/clock.js';
+
+/** Counters of the machine, in milliseconds since any fixed moment. */
+export interface ProcessorTimes {
+  readonly processors: number;
+  /** The time of all processors together, and the part of it that was to be had. */
+  readonly totalMs: number;
+  readonly spareMs: number;
+  /** How long this process has waited for a processor while it was ready to run. */
+  readonly waitedMs: number;
+}
+
+const INTERVAL_MS = 1000;
+/** With less spare time than this share of one processor, nodes have to queue. */
+const LEAST_SPARE = 0.2;
+/** Under a container's limit, this process waits for such a share of the time although processors are idle. */
+const MOST_WAITING = 0.25;
+
+/** Measures the machine once a second, and calls `onOverload` with the length of each interval of overload. */
+export class OverloadWatch implements Disposable {
+  #since: number;
+  #before: ProcessorTimes;
+  #cancel: () => void;
+
+  constructor(
+    private readonly clock: Pick<Clock, 'now' | 'after'>,
+    private readonly onOverload: (ms: number) => void,
+    private readonly read = processorTimes,
+  ) {
+    this.#since = clock.now();
+    this.#before = read();
+    this.#cancel = clock.after(INTERVAL_MS, () => this.#measure());
+  }
+
+  [Symbol.dispose](): void {
+    this.#cancel();
+  }
+
+  #measure(): void {
+    const now = this.clock.now();
+    const times = this.read();
+    const ms = (now - this.#since) / NS_PER_MS;
+    const wasOverloaded = isOverloaded(this.#before, times, ms);
+    this.#since = now;
+    this.#before = times;
+    this.#cancel = this.clock.after(INTERVAL_MS, () => this.#measure());
+    if (wasOverloaded) this.onOverload(Math.round(ms));
+  }
+}
+
+function isOverloaded(before: ProcessorTimes, after: ProcessorTimes, ms: number): boolean {
+  if (after.waitedMs - before.waitedMs > MOST_WAITING * ms) return true;
+  const totalMs = after.totalMs - before.totalMs;
+  // Some sandboxes report no times.
+  if (totalMs <= 0) return false;
+  const spareProcessors = (after.processors * (after.spareMs - before.spareMs)) / totalMs;
+  return spareProcessors < LEAST_SPARE;
+}
+
+function processorTimes(): ProcessorTimes {
+  const all = cpus().map(({ times }) => times);
+  const sum = (kind: keyof (typeof all)[number]): number => all.reduce((total, times) => total + times[kind], 0);
+  // Programs with a low priority give way, unless the run has one too.
+  const yieldingMs = getPriority() <= 0 ? sum('nice') : 0;
+  return {
+    processors: all.length,
+    totalMs: sum('user') + sum('nice') + sum('sys') + sum('irq') + sum('idle'),
+    spareMs: sum('idle') + yieldingMs,
+    waitedMs: waitedMs(),
+  };
+}
+
+/** Only Linux tells. */
+function waitedMs(): number {
+  try {
+    const [, waitedNs = 0] = readFileSync('/proc/self/schedstat', 'utf8').split(' ');
+    return Number(waitedNs) / NS_PER_MS;
+  } catch {
+    return 0;
+  }
+}
