@@ -6,7 +6,7 @@ import type { BatchProblem, ReportedBatch, ReportedRun } from '../report/batch.j
 import { withDirs } from '../report/search-notes.js';
 import { shortPath } from '../run/report.js';
 import { defined } from '../shared/defined.js';
-import { plural } from '../shared/text.js';
+import { andList, plural } from '../shared/text.js';
 import type { BatchRecord, RecordedRun } from '../store/batch-record.js';
 import { sinceMatching } from '../store/since.js';
 import type { SuiteHistory } from '../store/suite-history.js';
@@ -78,11 +78,12 @@ function slotsOf({ planned, positions, runs, shard, stopped, exitCode }: BatchRe
 }
 
 function problemsOf(record: BatchRecord): readonly BatchProblem[] {
-  const { exitCode, runs, planned, current } = record;
+  const { exitCode, runs, planned, current, alsoCurrent = [] } = record;
   if (exitCode !== undefined && exitCode !== EXIT.interrupted) return [];
   const done = runs.filter(({ outcome }) => outcome !== 'interrupted').length;
   const state = exitCode === undefined ? 'did not finish: it was killed or is still running' : 'was interrupted';
-  const during = current === undefined ? '' : ` and started "${current}"`;
+  const started = [current, ...alsoCurrent].map((name) => `"${name}"`);
+  const during = current === undefined ? '' : ` and started ${andList(started)}`;
   const message = `The command ${state}. It had completed ${done} of ${plural(planned.length, 'run')}${during}.`;
   return [{ name: batchName(record), message }];
 }

@@ -52,6 +52,7 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   rate: [12.5],
   seed: [42],
   runs: [3],
+  parallel: [4],
   turn: [2],
   bug: [['local-read']],
   option: [{ q1: 4, reads: 'lease' }],

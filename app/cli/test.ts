@@ -8,7 +8,9 @@ import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.j
 import { autoShard } from '../batch/auto-shard.js';
 import { isSearch, itemCommand, itemsOf, shardOf, type BatchItem } from '../batch/batch-item.js';
 import { shardText } from '../batch/batch-report.js';
-import { runBatch, withTurn, type Batch } from '../batch/batch.js';
+import { withTurn, type Batch } from '../batch/batch.js';
+import { isSimulated, parallelOf, refuseSharing } from '../batch/parallel/isolation.js';
+import { runBatch } from '../batch/run-batch.js';
 import { planSuite } from '../batch/suite/plan.js';
 import { requireConsent } from '../deployed/consent.js';
 import { targetResolver, type TargetOptions } from '../deployed/resolve.js';
@@ -85,10 +87,8 @@ function optionsOf(flags: Flags, context: CliContext): TestOptions {
  * first run starts.
  */
 async function batchOf(requested: TestOptions, flags: Flags, context: CliContext): Promise<Batch> {
-  const resolve = targetResolver(context, (each, layout) => {
-    refuseUnknownNames(each, layout.instances);
-    if (requested.dryRun !== true) requireConsent(each, layout, flags);
-  });
+  const resolve = resolverFor(requested, flags, context);
+  if (requested.suite === undefined) refuseIdleParallel([requested], flags);
   const options: TestOptions & TargetOptions = requested.suite === undefined ? await resolve(requested) : requested;
   const seed = options.seed ?? freshSeed();
   const common = {
@@ -103,6 +103,13 @@ async function batchOf(requested: TestOptions, flags: Flags, context: CliContext
     const goesOn = (): boolean => options.dryRun !== true && !context.signal.aborted;
     const sources = { ...sourcesOf(flags, context), seed };
     const { name, items } = await planSuite(options.suite, sources, examine, resolve, goesOn);
+    const entries = items.map((item) => item.options);
+    refuseIdleParallel(entries, flags);
+    if (options.queue && entries.some((each) => parallelOf(each) > 1))
+      throw usageError(
+        '--queue cannot be combined with --parallel: workers share only simulated searches',
+        'Run the entries on real nodes as a suite of their own, without --queue.',
+      );
     const notes = new Set<string | undefined>();
     for (const item of items)
       if (item.outage === undefined) notes.add(leftOutNote(item.options, await examine(item.options)));
@@ -119,16 +126,44 @@ async function batchOf(requested: TestOptions, flags: Flags, context: CliContext
   return withTurn({ ...common, name: plan.suite, isSuite: false, items: shardOf(items, options.shard) });
 }
 
+/** Returns a function that prepares options for planning. It refuses what it can before it contacts any node. */
+function resolverFor({ suite, dryRun }: TestOptions, flags: Flags, context: CliContext) {
+  const isSuite = suite !== undefined;
+  const resolve = targetResolver(context, (options, layout) => {
+    refuseUnknownNames(options, layout.instances);
+    refuseSharing(options, isSuite, layout);
+    if (dryRun !== true) requireConsent(options, layout, flags);
+  });
+  return async (options: TestOptions): Promise<TestOptions & TargetOptions> => {
+    refuseSharing(options, isSuite);
+    return resolve(options);
+  };
+}
+
+/** Refuses a flag --parallel that would have no effect. A variable or a file may set it for many commands. */
+function refuseIdleParallel(entries: readonly TestOptions[], flags: Flags): void {
+  if (flags['parallel'] === undefined || entries.every(({ parallel }) => parallel === 1)) return;
+  if (entries.every(isSimulated))
+    throw usageError(
+      '--parallel applies only to real nodes, and these runs are simulated',
+      'Remove --parallel. A search already uses all cores, and --jobs sets how many.',
+    );
+  if (entries.every(({ suite, runs = 1 }) => suite === undefined && runs === 1))
+    throw usageError('--parallel: there is only one run', 'Use --suite, or --runs 2 or more.');
+}
+
 const MAX_RUNS = 100_000;
 
 /** Throws a usage error for an option that does not apply to the requested runs. */
 function refuseSearchOptions(options: TestOptions): void {
   const searches = isSearch(options);
   const flags = [options.jobs === undefined ? [] : '--jobs', options.keepGoing === true ? '--keep-going' : []].flat();
+  const mayMeanParallel = options.jobs !== undefined && (options.runs ?? 1) > 1;
+  const realHint = mayMeanParallel ? ' For several runs at once on real nodes, use --parallel.' : '';
   if (!searches && flags.length > 0)
     throw usageError(
       `${flags.join(', ')}: available only for multiple runs in simulation`,
-      'Add --cluster sim and --runs 2 or more, or remove the option.',
+      `Add --cluster sim and --runs 2 or more, or remove the option.${realHint}`,
     );
   if (options.budget !== undefined && (options.runs ?? 1) === 1)
     throw usageError(

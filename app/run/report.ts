@@ -156,6 +156,7 @@ export function shortLoadText({ faultLengthMs, timeMs, script }: StoredPlan): st
 export function progressOf(plan: StoredPlan, context: CliContext): Progress {
   return new Progress({
     write: (text) => context.err(text),
+    onLine: context.progress,
     terminal: isLive(context.environment, context.terminal),
     columns: () => context.columns,
     color: hasColor(context),

@@ -10,6 +10,8 @@ export interface CliContext {
   drained?(): Promise<void>;
   /** Writes messages to standard error. */
   readonly err: (text: string) => void;
+  /** Set for a parallel run. It takes the run's latest progress as one line, which then does not go to `err`. */
+  readonly progress?: (line: string) => void;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Aborted at the first SIGINT or SIGTERM. */
   readonly signal: AbortSignal;

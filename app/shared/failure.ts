@@ -25,7 +25,7 @@ export function reportFailure(thrown: unknown, context: CliContext): number {
   const error = full ?? thrown;
   if (full !== undefined) {
     if (lacksDisk(context)) return full.exitCode;
-    lackingDisk.add(context.err);
+    noteLackOfDisk(context);
   } else if (context.signal.aborted) {
     context.err('faultline: interrupted\n');
     return EXIT.interrupted;
@@ -41,6 +41,11 @@ export function reportUnwritten(what: string, cause: unknown, context: CliContex
   const error = new FaultlineError('output', `${what} cannot be written: ${messageOf(cause)}`, { cause });
   if (diskError(error) === undefined) notice(context, `faultline: ${error.message}`);
   else reportFailure(error, context);
+}
+
+/** Notes that a disk that is full or read-only has been reported, perhaps by one of several parallel runs. */
+export function noteLackOfDisk(context: CliContext): void {
+  lackingDisk.add(context.err);
 }
 
 /** Whether the command has reported a disk that is full or read-only. It must then end with an error. */

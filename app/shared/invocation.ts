@@ -13,6 +13,10 @@ export function setInvocation(words: string): void {
   invocation = words;
 }
 
+export function currentInvocation(): string {
+  return invocation;
+}
+
 /**
  * Makes the commands that a text mentions work when they are copied. Code, stored runs and JSON always say `faultline`;
  * the functions that lay out console text call this.

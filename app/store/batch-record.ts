@@ -66,8 +66,9 @@ export const batchRecordSchema = z.object({
   /** The searches that it shares with other shards. */
   shares: z.array(shareSchema).exactOptional(),
   runs: z.array(recordedRunSchema),
-  /** The run in progress. */
+  /** The run in progress. With --parallel, it is the oldest, and `alsoCurrent` has the others. */
   current: z.string().exactOptional(),
+  alsoCurrent: z.array(z.string()).exactOptional(),
   /** Why the remaining runs were not started. */
   stopped: z.string().exactOptional(),
   /** Absent until the command ends. A killed command never sets it. */

@@ -13,6 +13,7 @@ export const dockerProvider = defineCluster({
   name: 'docker',
   description: 'Docker containers from unmodified images, with packet, clock, memory and disk faults.',
   containers: true,
+  isolatesRuns: true,
   examine: examineDocker,
   provision: provisionDocker,
   leftovers: async () => {

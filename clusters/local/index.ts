@@ -11,6 +11,7 @@ import { provisionLocal } from './provision.js';
 export const localProvider = defineCluster({
   name: 'local',
   description: 'Processes on this machine, in network namespaces or behind TCP relays. Faults need no privileges.',
+  isolatesRuns: true,
   namespaces,
   examine: examineLocal,
   provision: provisionLocal,

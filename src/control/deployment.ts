@@ -120,6 +120,8 @@ export interface Layout {
   readonly guess?: Guess | undefined;
   /** What may be wrong with the project, such as an unset password. The error of a failed start repeats it. */
   readonly caveat?: string | undefined;
+  /** A network with fixed addresses, if there is one. Only one copy of the project can then exist at a time. */
+  readonly fixedNetwork?: string | undefined;
   /** What faults would put at risk, for the message that asks for consent. */
   readonly atRisk?: readonly string[];
   /** The time that the health checks allow for a start, in milliseconds. */

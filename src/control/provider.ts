@@ -116,6 +116,8 @@ export interface ClusterProvider {
   readonly containers?: true;
   /** Set if the nodes are hosts that the user names. */
   readonly hosts?: true;
+  /** Whether its runs share no servers, addresses or files, even from different processes. `--parallel` needs it. */
+  readonly isolatesRuns?: boolean;
   /** Set if time is virtual and the seed decides everything, so that a run can be repeated byte for byte. */
   readonly virtual?: VirtualWorld;
   /** Set if `--links` applies. */

@@ -144,6 +144,14 @@ export const TEST_OPTIONS = {
     suiteHelp: 'number of runs; in simulation, they form one search that uses all cores',
     repeatIn: 'batch',
   },
+  parallel: {
+    flag: '--parallel <n>',
+    help: 'with --runs or a suite, number of runs at once, each with its own local cluster or copy',
+    defaultText: '1',
+    ...count(1, 32),
+    suiteHelp: 'most runs in progress while one of this entry is; 1 lets its runs have the machine to themselves',
+    repeatIn: 'batch',
+  },
   turn: {
     flag: '--turn <n>',
     help: 'where a suite or --runs starts in the portfolio of schedules: turn 2 continues where turn 1 ends',

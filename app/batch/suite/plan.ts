@@ -7,6 +7,7 @@ import { limitRuns, mistaken, parseSuite, type Mistake } from './mistakes.js';
 import { useSuitePlugins } from './plugins.js';
 import { readSuiteFile } from './read-file.js';
 import { itemsOf, type BatchItem, isSearch } from '../batch-item.js';
+import { isSimulated } from '../parallel/isolation.js';
 import { isSoundDeployment, outageItems } from './outage.js';
 import { planRun, targetOf, workloadsOf } from '../../run/plan/plan.js';
 import { askedPromise } from '../../run/plan/promised.js';
@@ -205,7 +206,13 @@ const SEARCH_OPTIONS = ['jobs', 'keepGoing', 'shrinkLimit', 'budget'] as const;
 /** Finds settings that are well-formed but cannot be intended. */
 export function senseless(draft: Draft): readonly Mistake[] {
   const outsideSearch = isSearch(draft.options) ? [] : [...searchOptions(draft), ...neverTheirTurn(draft)];
-  return [...badSeeds(draft), ...badFinding(draft), ...outsideSearch];
+  return [...badSeeds(draft), ...badFinding(draft), ...badParallel(draft), ...outsideSearch];
+}
+
+function badParallel({ entry, options, overridden, at }: Draft): readonly Mistake[] {
+  if ((entry.parallel ?? 1) === 1 || !isSimulated(options) || overridden.includes('cluster')) return [];
+  const hint = 'Remove this key. A search already uses all cores, and jobs sets how many.';
+  return [{ message: `${at('parallel')}: applies only to real nodes`, hint }];
 }
 
 function badFinding({ entry, options, at }: Draft): readonly Mistake[] {

@@ -12,6 +12,8 @@ import { Tally } from './tally.js';
 export interface ProgressOptions {
   /** Writes text verbatim, including newlines. */
   write(text: string): void;
+  /** If set, it gets the progress as one line several times a second, and nothing is written. */
+  readonly onLine?: ((line: string) => void) | undefined;
   /** Whether the output is a terminal, where lines can be redrawn. */
   readonly terminal: boolean;
   /** Returns the current width in characters. */
@@ -31,7 +33,7 @@ export interface ProgressOptions {
   readonly clock?: Clock;
 }
 
-const REDRAW_MS = 200;
+export const REDRAW_MS = 200;
 /** The pause between lines in a log. Some CI services end a job that is silent for ten minutes. */
 const MIN_PAUSE_NS = 10 * NS_PER_S;
 const MAX_PAUSE_NS = 540 * NS_PER_S;
@@ -102,12 +104,14 @@ export class Progress {
     if (this.#ended) return;
     this.#ended = true;
     clearInterval(this.#timer);
+    this.#options.onLine?.('checking');
     if (this.#options.terminal) this.#options.write(this.#erase());
   }
 
   #tick(): void {
     if (this.#phase === undefined || this.#ended) return;
     this.#measure();
+    if (this.#options.onLine !== undefined) return this.#options.onLine(this.#line(this.#phase));
     if (!this.#options.terminal) {
       const hasNews = this.#wait?.isPrinted === false && this.#clock.now() - this.#lastPrinted >= MIN_PAUSE_NS;
       if (!hasNews && !isLineDue(this.#started, this.#lastPrinted, this.#clock.now())) return;

@@ -16,6 +16,7 @@ export const attachProvider = defineCluster({
   ...dockerProvider,
   name: 'attach',
   description: 'The running containers that --attach names. They are restored after the run.',
+  isolatesRuns: false,
   provision: provisionAttached,
   layout: async (deployment) => {
     const { project, all } = await findProject(deployment);

@@ -15,8 +15,10 @@ const provider = defineCluster({
     const source = await loadProject(deployment, signal, onProgress);
     const { name, instances, lines, guess, startMs = 0 } = source.layout;
     const caveat = describeBlanks(source.project.blanks, (service) => source.needs.has(service));
-    const notes = [...draftOf(source).notes, ...(caveat === undefined ? [] : [`warning: ${caveat}`])];
-    return { name, instances, guess, startMs, caveat, lines: [...lines, ...notes] };
+    const copy = draftOf(source);
+    const [fixedNetwork] = Object.entries(copy.file.networks ?? {}).find(([, network]) => 'ipam' in network) ?? [];
+    const notes = [...copy.notes, ...(caveat === undefined ? [] : [`warning: ${caveat}`])];
+    return { name, instances, guess, startMs, caveat, fixedNetwork, lines: [...lines, ...notes] };
   },
   examine: async (options): Promise<HostReport> => {
     const report = { ...(await examineDocker({ ...options, packages: [] })), provider: 'compose' };
