@@ -81,9 +81,21 @@ export function requireMemory({ facts, describe }: Engine, nodeCount: number): v
   );
 }
 
-/** Probes which faults the engine's kernel lets a holder inject. */
+/** By engine and image. */
+const kernels = new Map<string, Promise<KernelProbe>>();
+
+/** Probes the kernel once for all runs of a command. A probe that could not be carried out is tried again. */
+function kernelOf({ docker, describe }: Engine, image: string, signal: AbortSignal): Promise<KernelProbe> {
+  const key = `${describe} ${image}`;
+  const kernel = kernels.get(key) ?? probeKernel(docker, image, signal);
+  kernels.set(key, kernel);
+  kernel.catch(() => kernels.delete(key));
+  return kernel;
+}
+
+/** Reports which faults the engine's kernel lets a holder inject. */
 export async function reportOf(engine: Engine, image: string, signal: AbortSignal): Promise<EngineReport> {
-  const kernel = await probeKernel(engine.docker, image, signal);
+  const kernel = await kernelOf(engine, image, signal);
   return {
     provider: 'docker',
     facts: [...engineFacts(engine), { what: 'node image', ok: true, detail: image }],
