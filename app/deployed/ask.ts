@@ -1,4 +1,4 @@
-import { clientNodes, labelOf, type Node } from '../../src/control/cluster.js';
+import { clientNodes, labelOf, type Endpoint, type Node } from '../../src/control/cluster.js';
 import type { Guess } from '../../src/control/deployment.js';
 import { WrongGuess } from '../../src/control/wrong-guess.js';
 import { hintOf, isUsageError, messageOf } from '../../src/errors.js';
@@ -8,7 +8,7 @@ import { whyUnreachable } from '../../src/plugin/reach.js';
 import type { Run } from '../../src/plugin/system.js';
 import { realClock } from '../../src/time/clock.js';
 import { heeding, within } from '../../src/time/within.js';
-import { knownDatabases } from '../registry/built-ins.js';
+import { isBuiltInDatabase, knownDatabases } from '../registry/built-ins.js';
 import { andList, orList } from '../shared/text.js';
 import type { StoredDeployed } from '../store/deployed.js';
 import { keepTrying, refuseExited, waitFor, whileForming } from './complete.js';
@@ -85,6 +85,8 @@ function answerOf(node: Node, inspection: Inspection): Promise<KnownDatabase | s
   return ask(inspection, `${labelOf(node)} to answer`, `cannot recognize ${labelOf(node)}`, async (signal) => {
     const why = await whyUnreachable(endpoint);
     if (why !== undefined) throw new Error(why);
+    const expected = await expectedAt(endpoint, inspection, signal);
+    if (expected !== undefined) return expected;
     // Only a new copy may still be starting. The handshakes must come after the sign that it no longer is.
     const isUp =
       cluster.provider !== 'compose' || withoutClient(inspection) !== undefined || (await isServing(endpoint, signal));
@@ -94,6 +96,18 @@ function answerOf(node: Node, inspection: Inspection): Promise<KnownDatabase | s
     if (found === undefined && !isUp) throw new Error(`it ${unknown}`);
     return found ?? unknown;
   });
+}
+
+/**
+ * Tries only the database that the project suggests, after those of plug-ins, which may share its protocol. Foreign
+ * handshakes take seconds, and leave complaints in the server's log.
+ */
+async function expectedAt(endpoint: Endpoint, { guess, named }: Inspection, signal: AbortSignal) {
+  const guessed = knownDatabases().find(({ names }) => names[0] === guess?.database);
+  if (guessed === undefined) return undefined;
+  const likely = knownDatabases().filter((database) => database === guessed || !isBuiltInDatabase(database));
+  const found = await identify(endpoint, named === undefined ? likely : [named], signal);
+  return found === 'tls' ? undefined : found;
 }
 
 /** The database that the nodes seem to run, if faultline has no client for it. Waiting for one would be in vain. */

@@ -26,8 +26,11 @@ export const checkers: Readonly<Record<string, CheckerFactory>> = checkerFactori
 
 /** The known databases in the order of their handshakes. Plug-ins go first, as they may share a built-in protocol. */
 export function knownDatabases(): readonly Database[] {
-  const isBuiltIn = (database: Database): number => Number(DATABASES.some((each) => each === database));
-  return Object.values(databases).sort((a, b) => isBuiltIn(a) - isBuiltIn(b));
+  return Object.values(databases).sort((a, b) => Number(isBuiltInDatabase(a)) - Number(isBuiltInDatabase(b)));
+}
+
+export function isBuiltInDatabase(database: Database): boolean {
+  return DATABASES.some((each) => each === database);
 }
 
 /** What a provider needs to find databases among the services of a project. */
