@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { TestOptions } from '../../src/options/test-options.js';
+import type { FirstCopy } from '../deployed/first-copy.js';
 import { runCommand } from '../run/plan/from-options.js';
 import { nextTurn } from '../store/turns.js';
 import type { BatchItem } from './batch-item.js';
@@ -21,6 +22,8 @@ export interface Batch {
   readonly turn?: number;
   /** Gets the chunks of its searches done. By default, this process does them. */
   readonly runChunks?: ChunkRunner;
+  /** The copy of a compose project that waits for the first run. */
+  readonly firstCopy?: FirstCopy | undefined;
 }
 
 /**

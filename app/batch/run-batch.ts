@@ -49,7 +49,9 @@ class BatchRunner {
   }
 
   async run(): Promise<number> {
-    await inParallel(this.#queue(), {
+    const queue = this.#queue();
+    if (!this.#mayTakeCopy(queue[0])) await this.#batch.firstCopy?.remove();
+    await inParallel(queue, {
       limitOf: (item) => this.#limitOf(item),
       mayStart: (number) => this.#mayStart(number),
       perform: (item, number) => this.#perform(item, number),
@@ -65,6 +67,11 @@ class BatchRunner {
     const { isSuite, options, items, name } = this.#batch;
     const takesTurns = isSuite && (options.shard !== undefined || options.budget !== undefined);
     return takesTurns ? longestWaitingFirst(items, this.#recorder.root, name) : items;
+  }
+
+  /** Whether an item is a single run in this process. */
+  #mayTakeCopy(item: BatchItem | undefined): boolean {
+    return item !== undefined && item.search === undefined && item.outage === undefined && this.#limitOf(item) === 1;
   }
 
   #limitOf({ options }: BatchItem): number {
@@ -116,6 +123,7 @@ class BatchRunner {
       argv: this.#batch.argv,
       batch: record.id,
       ...defined({ revision: record.revision, entry: item.entry, expected, quietIf, verbose }),
+      ...(this.#mayTakeCopy(item) && { firstCopy: this.#batch.firstCopy }),
       onRow: (row) => history.add(row),
       keepIf: (results) =>
         outcomeOf(verdictOf(results), item.expected) !== 'passed' ||

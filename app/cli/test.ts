@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import type { Layout } from '../../src/control/deployment.js';
 import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT } from '../../src/errors.js';
 import { accessOf, nodeCountOf } from '../../src/options/host-options.js';
@@ -13,6 +14,7 @@ import { isSimulated, parallelOf, refuseSharing } from '../batch/parallel/isolat
 import { runBatch } from '../batch/run-batch.js';
 import { planSuite } from '../batch/suite/plan.js';
 import { requireConsent } from '../deployed/consent.js';
+import { FirstCopy } from '../deployed/first-copy.js';
 import { targetResolver, type TargetOptions } from '../deployed/resolve.js';
 import { replacedParts } from '../registry/registered.js';
 import { shortLoadText } from '../run/report.js';
@@ -43,9 +45,11 @@ export function testCommand(context: CliContext, done: (code: number) => void): 
     // A variable or a file may name the queue for many commands, of which only some run a suite.
     if (flags['queue'] && options.suite === undefined)
       throw usageError('--queue needs --suite', 'Workers read what to test from a suite; faultline init writes one.');
-    const batch = await batchOf(options, flags, context);
+    const runsHere = options.dryRun !== true && !options.queue && parallelOf(options) === 1;
+    await using firstCopy = runsHere ? new FirstCopy(context) : undefined;
+    const batch = await batchOf(options, flags, context, firstCopy);
     if (options.dryRun === true) return done(await showBatch(batch, context));
-    if (!options.queue || !batch.isSuite) return done(await runBatch(batch, context));
+    if (!options.queue || !batch.isSuite) return done(await runBatch({ ...batch, firstCopy }, context));
     const { runCampaign } = await import('../batch/queue/campaign.js');
     done(await runCampaign(batch, sourcesOf(flags, context).configFile, context));
   });
@@ -86,8 +90,13 @@ function optionsOf(flags: Flags, context: CliContext): TestOptions {
  * Plans all requested runs. Invalid options are reported before the host is examined, and unsupported faults before the
  * first run starts.
  */
-async function batchOf(requested: TestOptions, flags: Flags, context: CliContext): Promise<Batch> {
-  const resolve = resolverFor(requested, flags, context);
+async function batchOf(
+  requested: TestOptions,
+  flags: Flags,
+  context: CliContext,
+  firstCopy?: FirstCopy,
+): Promise<Batch> {
+  const resolve = resolverFor(requested, flags, context, firstCopy);
   if (requested.suite === undefined) refuseIdleParallel([requested], flags);
   const options: TestOptions & TargetOptions = requested.suite === undefined ? await resolve(requested) : requested;
   const seed = options.seed ?? freshSeed();
@@ -127,13 +136,14 @@ async function batchOf(requested: TestOptions, flags: Flags, context: CliContext
 }
 
 /** Returns a function that prepares options for planning. It refuses what it can before it contacts any node. */
-function resolverFor({ suite, dryRun }: TestOptions, flags: Flags, context: CliContext) {
+function resolverFor({ suite, dryRun }: TestOptions, flags: Flags, context: CliContext, firstCopy?: FirstCopy) {
   const isSuite = suite !== undefined;
-  const resolve = targetResolver(context, (options, layout) => {
+  const approve = (options: TargetOptions, layout: Layout): void => {
     refuseUnknownNames(options, layout.instances);
     refuseSharing(options, isSuite, layout);
     if (dryRun !== true) requireConsent(options, layout, flags);
-  });
+  };
+  const resolve = targetResolver(context, approve, firstCopy);
   return async (options: TestOptions): Promise<TestOptions & TargetOptions> => {
     refuseSharing(options, isSuite);
     return resolve(options);

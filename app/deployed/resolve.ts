@@ -15,7 +15,8 @@ import type { StoredPlan } from '../store/schema.js';
 import { withPorts } from './addresses.js';
 import type { Database } from './ask.js';
 import { forClientFile, hinted, knownDatabase, planned, useClient, warningsAbout } from './clients.js';
-import { recognize } from './recognize.js';
+import type { FirstCopy } from './first-copy.js';
+import { recognize, type Purpose } from './recognize.js';
 import { refuseOptions } from './refuse-options.js';
 import { sparedFaults, unsparedFaults } from './spared.js';
 import { describedSystem } from './system.js';
@@ -29,9 +30,13 @@ const OWN_NODES = ['system', 'cluster', 'nodes', 'image', 'hosts', 'basePort', '
 /**
  * Returns a function that prepares options for planning. It loads the client file, finds the nodes of a deployment and
  * recognizes its database, and prints what it found. Each deployment is examined once. `approve` may throw to stop
- * before anything connects to a node.
+ * before anything connects to a node. Without `firstCopy`, a copy is removed as soon as its settings have been read.
  */
-export function targetResolver(context: CliContext, approve?: (options: TargetOptions, layout: Layout) => void) {
+export function targetResolver(
+  context: CliContext,
+  approve?: (options: TargetOptions, layout: Layout) => void,
+  firstCopy?: FirstCopy,
+) {
   const layouts = new Map<string, Promise<Layout>>();
   const warned = new Set<string>();
   const databases = new Map<string, ReturnType<typeof settle>>();
@@ -57,7 +62,9 @@ export function targetResolver(context: CliContext, approve?: (options: TargetOp
     approve?.(options, proposed);
     const { layout, database } =
       file?.system === undefined
-        ? await once(databases, [preferred, client], () => settle(cluster, preferred, proposed, context))
+        ? await once(databases, [preferred, client], () =>
+            settle(cluster, preferred, proposed, { options, firstCopy }, context),
+          )
         : { layout: proposed, database: undefined };
     const name = at === undefined ? layout.name : (database?.name ?? parse(client ?? '').name);
     const found: StoredDeployed = {
@@ -92,11 +99,12 @@ async function settle(
   cluster: string,
   deployment: Deployment,
   layout: Layout,
+  purpose: Purpose,
   context: CliContext,
 ): Promise<{ layout: Layout; database: Database }> {
   const target = { provider: lookUp('cluster', cluster, clusters), deployment: hinted(deployment), layout };
   try {
-    const database = await recognize(target, knownDatabase(deployment.database), context);
+    const database = await recognize(target, knownDatabase(deployment.database), purpose, context);
     notice(context, database.summary);
     return { layout, database };
   } catch (error) {
@@ -108,7 +116,7 @@ async function settle(
       clusters: [...(now.clusters ?? []), ...(before?.clusters ?? [])],
     };
     const better = { ...deployment, answers };
-    return settle(cluster, better, await showLayout(cluster, better, context), context);
+    return settle(cluster, better, await showLayout(cluster, better, context), purpose, context);
   }
 }
 

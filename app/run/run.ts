@@ -6,6 +6,7 @@ import { messageOf } from '../../src/errors.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
 import type { TraceEvent } from '../../src/history/trace.js';
 import { NS_PER_MS, realClock, wallClock } from '../../src/time/clock.js';
+import type { FirstCopy } from '../deployed/first-copy.js';
 import { JournalWriter } from '../formats/journal.js';
 import { readHistory } from '../formats/read-history.js';
 import { clusters } from '../registry/built-ins.js';
@@ -29,7 +30,7 @@ import { DiskWatch } from './disk-watch.js';
 import { judgeRun } from './judge/judge.js';
 import { announceKept, recordAndKeep, type KeptCluster, type Recorded } from './keep-running.js';
 import { partsOf } from './plan/plan.js';
-import { LEFTOVER_MARK, type RunSinks } from './record/provision.js';
+import { LEFTOVER_MARK, requestedNeeds, type RunSinks } from './record/provision.js';
 import {
   conditionsOf,
   headerText,
@@ -65,6 +66,8 @@ export interface StoreOptions extends Pick<StoredRun, 'revision' | 'batch' | 'en
   readonly onRow?: (row: RunRow) => void;
   /** Whether --keep-running applies to a run with these results. By default, it does not. */
   readonly keepIf?: (results: StoredResults) => boolean;
+  /** The copy of a compose project that may still be up. The run takes it over, or else removes it. */
+  readonly firstCopy?: FirstCopy | undefined;
 }
 
 /** A finished run whose nodes may still be up. */
@@ -90,8 +93,9 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   // The run reports a broken project itself, and a bundle says that its files were not recorded.
   const sources = await sourcesOf(draft, context.signal).catch(() => undefined);
   const setup = defined({ sources, conditions: conditionsOf(draft) });
-  const clock = realClock();
-  const { folder, plan, run, log, finish, crash } = createRun(draft, options, setup);
+  const started = await options.firstCopy?.offer(draft.deployed?.database, requestedNeeds(draft, parts));
+  const clock = started?.clock ?? realClock();
+  const { folder, plan, run, log, finish, crash } = createRun(draft, options, { id: started?.runId, ...setup });
   const runId = run.id;
   if (!silent) notice(context, headerText(plan, folder, runId));
 
@@ -118,7 +122,7 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
         folderSinks.event?.(op);
         watch?.(op);
       };
-      const sinks: RunSinks = { ...folderSinks, runId, event, trace: (step) => trace.push(step) };
+      const sinks: RunSinks = { ...folderSinks, runId, event, trace: (step) => trace.push(step), started };
       try {
         return mayKeep
           ? await recordAndKeep(plan, sinks, disk.signal)
@@ -181,8 +185,13 @@ export function replayCommand(dir: string): string {
   return `faultline replay ${shellWord(shortPath(dir))}`;
 }
 
+interface RunSetup extends Pick<StoredRun, 'sources' | 'conditions'> {
+  /** The ID that the run's nodes have, if they are up already. */
+  readonly id?: string | undefined;
+}
+
 /** Creates the folder of a run with its run.json and plan.json. `finish` or `crash` records how the run ended. */
-function createRun(draft: StoredPlan, options: StoreOptions, setup: Pick<StoredRun, 'sources' | 'conditions'> = {}) {
+function createRun(draft: StoredPlan, options: StoreOptions, { id = runIdOf(draft), ...setup }: RunSetup = {}) {
   const { root = 'results', argv, batch, revision, entry, expected } = options;
   const started = wallClock();
   const folder = RunFolder.create({ root, suite: draft.suite, seed: draft.seed, started });
@@ -191,7 +200,7 @@ function createRun(draft: StoredPlan, options: StoreOptions, setup: Pick<StoredR
   const plan = { ...draft, command: draft.command || replayCommand(folder.dir) };
   const controller = { version: version(), started: started.toISOString(), controllerPid: process.pid };
   const labels = defined({ batch, revision, entry, expected, links: plan.links, linksNote: plan.linksNote });
-  const run: StoredRun = { format: 1, id: runIdOf(plan), ...controller, argv: [...argv], ...labels, ...setup };
+  const run: StoredRun = { format: 1, id, ...controller, argv: [...argv], ...labels, ...setup };
   folder.writeJson(FILES.run, run);
   folder.writeJson(FILES.plan, plan);
 

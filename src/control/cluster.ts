@@ -1,5 +1,5 @@
 import type { Random } from '../random/random.js';
-import type { ClusterCapability } from './capability.js';
+import type { Capability, ClusterCapability } from './capability.js';
 import type { Disk } from './disk.js';
 import type { Detour, Net } from './links.js';
 import type { Exchange } from './machine.js';
@@ -237,6 +237,19 @@ export interface Cluster extends AsyncDisposable {
   moment?(request: WantedMoment, signal: AbortSignal): Promise<Moment | undefined>;
   /** Simulation only. Delivers a client's request to a simulated program, in place of a real connection. */
   exchange?(request: ExchangeRequest): Promise<Exchange>;
+  /**
+   * Gives the running nodes to a run with the same ID, clock and log. Use only the returned cluster from then on. If
+   * this fails, the nodes are removed. Absent if the provider cannot do it. See `ProvisionRequest.laterNeeds`.
+   */
+  handOver?(run: Takeover): Promise<Cluster>;
+}
+
+/** A run that takes over nodes. The fields are those of `ProvisionRequest`. */
+export interface Takeover {
+  readonly runDir: string;
+  readonly needs: readonly Capability[];
+  readonly waiting?: (what: string) => void;
+  readonly signal: AbortSignal;
 }
 
 /** Which event `Cluster.moment` waits for, and for how long. */

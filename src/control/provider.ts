@@ -58,6 +58,8 @@ export interface ProvisionRequest {
   readonly packages?: readonly string[];
   /** The capabilities that the run's nemeses will use. The cluster prepares only these. */
   readonly needs: readonly Capability[];
+  /** What a run that takes the nodes over may need in addition. See `Cluster.handOver`. */
+  readonly laterNeeds?: readonly Capability[];
   /** Writes a line to the run's log, for example when an image is built or a node crashes. */
   readonly log: (message: string) => void;
   /** Tells the user what the start is waiting for. The text completes "waiting for". */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { CAPABILITIES, type ClusterCapability } from '../control/capability.js';
-import type { Cluster, Node, UnexpectedExit } from '../control/cluster.js';
+import type { Cluster, Node, Takeover, UnexpectedExit } from '../control/cluster.js';
 import type { ClusterProvider, ProvisionRequest } from '../control/provider.js';
 import type { Support } from '../control/host-report.js';
 import type { Net } from '../control/links.js';
@@ -40,6 +40,8 @@ export interface ClusterParts extends Pick<
   readonly net?: Net;
   /** The capabilities of these nodes, in the form that `examine` reports. */
   readonly capabilities: ReadonlyMap<ClusterCapability, Support>;
+  /** Builds the parts again for a run that takes the nodes over. They keep their context. See `Cluster.handOver`. */
+  readonly handOver?: (run: Takeover) => Promise<ClusterParts>;
 }
 
 /** The argument of `defineCluster`. */
@@ -94,33 +96,38 @@ async function buildCluster(draft: ClusterDraft, request: ProvisionRequest): Pro
   const exits: UnexpectedExit[] = [];
   const lost = new AbortController();
   const names = Array.from({ length: request.nodeCount }, (_, i) => `n${i + 1}`);
-  try {
-    const parts = await draft.provision(request, {
-      names,
-      defer: teardown.defer,
-      onUnexpectedExit: (exit) => exits.push(exit),
-      onLost: (error) => lost.abort(error),
-      lost: lost.signal,
-    });
-    checkParts(draft.name, parts, names, request.needs);
-    const { capabilities, net = UNTOUCHED, ...rest } = parts;
-    return {
-      ...(parts.nodes.some(({ disk }) => disk.cache !== undefined) ? { powerCut } : {}),
-      ...rest,
-      provider: draft.name,
-      net,
-      lost: lost.signal,
-      supports: (capability) => capabilities.get(capability)?.ok === true,
-      unexpectedExits: () => [...exits],
-      [Symbol.asyncDispose]: () => teardown.run(),
-    };
-  } catch (error) {
-    const clean = draft.hosts === true ? `faultline clean --cluster ${draft.name}` : 'faultline clean';
-    await teardown.run().catch((failure: unknown) => {
-      request.log(`not everything could be removed: ${messageOf(failure)} (run ${clean} to try again)`);
-    });
-    throw error;
-  }
+  const context: ClusterContext = {
+    names,
+    defer: teardown.defer,
+    onUnexpectedExit: (exit) => exits.push(exit),
+    onLost: (error) => lost.abort(error),
+    lost: lost.signal,
+  };
+  const assemble = async (build: () => Promise<ClusterParts>, { needs }: Takeover): Promise<Cluster> => {
+    try {
+      const parts = await build();
+      checkParts(draft.name, parts, names, needs);
+      const { capabilities, net = UNTOUCHED, handOver, ...rest } = parts;
+      return {
+        ...(parts.nodes.some(({ disk }) => disk.cache !== undefined) ? { powerCut } : {}),
+        ...rest,
+        ...(handOver && { handOver: (run) => assemble(() => handOver(run), run) }),
+        provider: draft.name,
+        net,
+        lost: lost.signal,
+        supports: (capability) => capabilities.get(capability)?.ok === true,
+        unexpectedExits: () => [...exits],
+        [Symbol.asyncDispose]: () => teardown.run(),
+      };
+    } catch (error) {
+      const clean = draft.hosts === true ? `faultline clean --cluster ${draft.name}` : 'faultline clean';
+      await teardown.run().catch((failure: unknown) => {
+        request.log(`not everything could be removed: ${messageOf(failure)} (run ${clean} to try again)`);
+      });
+      throw error;
+    }
+  };
+  return assemble(() => draft.provision(request, context), request);
 }
 
 /** The plain power failure of a node with a cache, for the nemeses of plug-ins. */

@@ -143,6 +143,7 @@ const SHAPES = {
     rank: z.number().optional(),
     ...LOG_PATTERN_FIELDS,
     checkCommand: METHOD.optional(),
+    usuallySurvivesPower: METHOD.optional(),
     recognizes: METHOD,
     inspect: METHOD,
     system: METHOD,

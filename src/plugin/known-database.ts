@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { Endpoint, Node } from '../control/cluster.js';
-import type { DatabaseHints } from '../control/deployment.js';
+import type { DatabaseHints, Instance } from '../control/deployment.js';
 import type { LogPatterns } from './log-patterns.js';
 import type { System, Run } from './system.js';
 
@@ -65,6 +65,11 @@ export interface KnownDatabase extends LogPatterns {
   readonly driver?: string;
   /** Throws a usage error if a service's command line shows that it cannot be tested. Nothing has started yet. */
   checkCommand?(service: string, command: string): void;
+  /**
+   * Whether these nodes would survive a power failure with the database's usual settings and the unparsed options of
+   * `-o`. It only decides how the copy that shows the real settings is prepared: a wrong answer costs a second start.
+   */
+  usuallySurvivesPower?(nodes: readonly Instance[], options: Readonly<Record<string, unknown>>): boolean;
   /** Sends at most a handshake, and returns whether this database answers it. Rejects if it cannot connect. */
   recognizes(endpoint: Endpoint, signal: AbortSignal): Promise<boolean>;
   /** Reads the settings without writing anything. It is tried again after any error except a usage error. */

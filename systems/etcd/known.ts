@@ -59,6 +59,7 @@ export const knownEtcd = builtIn(etcdSystem, {
   serverCommand: /(^|[;&\n/]|\.sh)\s*etcd( -|$)/,
   toolCommand: /\betcdctl\b/,
   rank: 110,
+  usuallySurvivesPower: () => true,
   recognizes: async (endpoint, signal) => {
     const isComplete = (text: string): boolean => !text.startsWith('HTTP/') || text.includes('}');
     // Redis would log a Host header as an attack.

@@ -64,6 +64,8 @@ export const knownMariadb = builtIn(mariadbSystem, {
   serverCommand: /\b(mysqld|mariadbd)\b/,
   toolCommand: /\bmysqldump\b|^(mysql|mysqlsh|mysqladmin|mariadb) /,
   rank: 20,
+  // Three servers are usually Galera or Group Replication.
+  usuallySurvivesPower: (nodes) => nodes.length < 3,
   ...knownSqlDatabase(MYSQL),
 });
 

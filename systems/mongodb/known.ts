@@ -31,6 +31,7 @@ export const knownMongodb = defineDatabase({
   recognizes: async (endpoint, signal) =>
     (await firstBytes(endpoint, HELLO, signal)).startsWith('\x01\0\0\0\xdd\x07', 8),
   checkCommand,
+  usuallySurvivesPower: (_, { w = 'majority' }) => w === 'majority',
   inspect,
   system: ({ settings }) => deployed(settingsSchema.parse(settings)),
 });

@@ -92,6 +92,8 @@ export const knownPostgres = builtIn(postgresSystem, {
   serverCommand: /\bpg_basebackup\b|(^|[;&\n/]|\.sh)\s*postgres( -|$)/,
   toolCommand: /\b(psql|pg_dump\w*)\b/,
   rank: 10,
+  // Nodes without clients belong to a failover manager.
+  usuallySurvivesPower: (nodes) => nodes.every(({ hasClients }) => hasClients),
   ...knownSqlDatabase(POSTGRES),
 });
 

@@ -13,7 +13,7 @@ import { setInvocation } from '../../shared/invocation.js';
 import type { RunRow } from '../../store/run-row.js';
 
 export interface RunInput extends TaskInput {
-  readonly store: Omit<StoreOptions, 'onFolder' | 'onRow' | 'keepIf'>;
+  readonly store: Omit<StoreOptions, 'onFolder' | 'onRow' | 'keepIf' | 'firstCopy'>;
   /** What decides how the command lays out its text. */
   readonly layout: Pick<CliContext, 'environment' | 'terminal' | 'columns'>;
   readonly invocation: string;

@@ -10,7 +10,7 @@ import { needsOf, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System, Run } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
 import { Random } from '../../../src/random/random.js';
-import { realClock } from '../../../src/time/clock.js';
+import { realClock, type Clock } from '../../../src/time/clock.js';
 import { defined } from '../../shared/defined.js';
 import { mentioningJobs } from '../../shared/jobs.js';
 import { FULL_DISK } from '../../store/deployed.js';
@@ -56,6 +56,8 @@ export interface RunSinks {
   readonly state?: (fingerprint: number) => void;
   /** Receives the log output of simulated nodes. Real nodes write their own log files. */
   readonly nodeLog?: (node: string, text: string) => void;
+  /** Stands in for the provider if the run's nodes have been started already, under its ID and by this clock. */
+  readonly started?: (Pick<ClusterProvider, 'provision'> & { readonly clock: Clock }) | undefined;
 }
 
 /** Creates the cluster of a plan, with nothing started on it yet. The caller must remove it: see `tearDown`. */
@@ -64,9 +66,9 @@ export async function provision(plan: StoredPlan, parts: RunParts, sinks: RunSin
   const { runId, runDir, log = () => undefined, waiting = () => undefined } = sinks;
   const { basePort, access, links, tcpBackoff, pull, image = system.image } = plan;
   const { packages, portNumbers, privateFolders } = system;
-  const clock = provider.virtual?.clock() ?? realClock();
+  const clock = sinks.started?.clock ?? provider.virtual?.clock() ?? realClock();
   sinks.phase?.('provision');
-  const cluster = await provider.provision({
+  const cluster = await (sinks.started ?? provider).provision({
     runId,
     runDir,
     nodeCount: plan.nodes,
@@ -74,7 +76,7 @@ export async function provision(plan: StoredPlan, parts: RunParts, sinks: RunSin
     peerPorts: system.peerPorts,
     clock,
     random: Random.fromSeed(plan.seed).fork('cluster'),
-    needs: clusterNeeds(plan, parts.nemeses).filter((need) => need !== 'power-loss' || parts.skipsLayer !== true),
+    needs: requestedNeeds(plan, parts),
     log,
     waiting,
     signal,
@@ -82,6 +84,11 @@ export async function provision(plan: StoredPlan, parts: RunParts, sinks: RunSin
     ...defined({ simulation: simulationOf(plan, parts, sinks), deployment: parts.deployment }),
   });
   return buildRun(plan, parts, { id: runId, clock, cluster, log, waiting: mentioningJobs(cluster, clock, waiting) });
+}
+
+/** What a run asks its provider to prepare. */
+export function requestedNeeds(plan: StoredPlan, { nemeses, skipsLayer }: RunParts): readonly Capability[] {
+  return clusterNeeds(plan, nemeses).filter((need) => need !== 'power-loss' || skipsLayer !== true);
 }
 
 /**

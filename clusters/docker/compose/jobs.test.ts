@@ -24,13 +24,13 @@ it.each([
   let ns = 0;
   const over = new AbortController();
   const clock = { now: () => (ns += 1e9), sleep: async () => over.abort() };
-  const request = { clock, needs, log: () => undefined } as unknown as ProvisionRequest;
+  const request = { clock, log: () => undefined } as unknown as ProvisionRequest;
   const watcher = new SetupWatcher(source, request, async () => '');
   while ((await watcher.pending([info()], new Map())) !== undefined);
 
   State = { Running: false, ...end };
   const onLost = vi.fn();
-  await watcher.watchLateJobs(onLost, over.signal);
+  await watcher.watchLateJobs(onLost, over.signal, needs.length > 0);
   const warns = watcher.warnings.some((warning) => warning.startsWith('seed finished only during the test'));
   expect(onLost.mock.calls.length > 0 ? 'lost' : warns ? 'warning' : 'nothing').toBe(reaction);
 });

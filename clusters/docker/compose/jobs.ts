@@ -30,7 +30,7 @@ export class SetupWatcher {
 
   constructor(
     private readonly source: Source,
-    private readonly request: Pick<ProvisionRequest, 'clock' | 'log' | 'needs'>,
+    private readonly request: Pick<ProvisionRequest, 'clock' | 'log'>,
     private readonly logOf: (info: Inspected) => Promise<string>,
   ) {}
 
@@ -54,7 +54,7 @@ export class SetupWatcher {
   }
 
   /** A job that finishes during the test may have reset the data, so the run then proves nothing. */
-  async watchLateJobs(onLost: (error: FaultlineError) => void, signal: AbortSignal): Promise<void> {
+  async watchLateJobs(onLost: (error: FaultlineError) => void, signal: AbortSignal, hasFaults: boolean): Promise<void> {
     const { docker } = this.source.engine;
     while (this.#endless.size > 0 && !signal.aborted) {
       for (const [id, worker] of this.#endless) {
@@ -68,7 +68,7 @@ export class SetupWatcher {
         const message = `${service} finished only during the test, and may have changed the database`;
         const hint = `To wait for it, add to a file for --client: export const alsoStart = ['${service}'];`;
         // A fault may also end an application.
-        if (worker === 'maybe' && this.request.needs.length > 0) this.#warn(`${message}. ${hint}`);
+        if (worker === 'maybe' && hasFaults) this.#warn(`${message}. ${hint}`);
         else onLost(new FaultlineError('late-job', message, { kind: 'usage', hint }));
       }
       await this.request.clock.sleep(LATE_POLL_MS, signal).catch(() => undefined);

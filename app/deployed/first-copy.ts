@@ -1,0 +1,79 @@
+import type { Capability } from '../../src/control/capability.js';
+import type { ClusterProvider } from '../../src/control/provider.js';
+import { messageOf } from '../../src/errors.js';
+import type { Clock } from '../../src/time/clock.js';
+import { notice, type CliContext } from '../shared/context.js';
+import { showWaits } from '../shared/waiting.js';
+import type { Database } from './ask.js';
+import type { EarlyStart } from './early-start.js';
+
+/** A copy that a run may take. `provision` does that, and makes the run responsible for its removal. */
+export interface OfferedCopy extends Pick<ClusterProvider, 'provision'> {
+  readonly runId: string;
+  readonly clock: Clock;
+}
+
+/**
+ * Keeps the copy of a compose project that has shown its settings, so that the command's first run need not start
+ * another. It never runs beside another copy or run: whichever comes next takes it or removes it, as does disposal.
+ */
+export class FirstCopy implements AsyncDisposable {
+  readonly #context: CliContext;
+  #kept: { readonly start: EarlyStart; readonly database: Database } | undefined;
+  #hasKept = false;
+
+  constructor(context: CliContext) {
+    this.#context = context;
+  }
+
+  /** Whether a copy is worth keeping. That of a later project is not, because its runs do not come first. */
+  get isWanted(): boolean {
+    return !this.#hasKept;
+  }
+
+  /** `database` is what the copy has shown. */
+  keep(start: EarlyStart, database: Database): void {
+    this.#kept = { start, database };
+    this.#hasKept = true;
+  }
+
+  /** Returns the copy if the run was planned from its settings, and can use it. Otherwise removes it. */
+  async offer(database: Database | undefined, needs: readonly Capability[]): Promise<OfferedCopy | undefined> {
+    if (this.#kept !== undefined && this.#kept.database === database) {
+      const { start } = this.#kept;
+      const obstacle = start.obstacleTo(needs);
+      if (obstacle === undefined) return this.#offered(start);
+      notice(this.#context, `Replacing the copy, because ${obstacle}.`);
+    }
+    await this.remove();
+    return undefined;
+  }
+
+  /** Removes the copy, unless a run has taken it. A failure is reported, but does not stop the command. */
+  async remove(): Promise<void> {
+    const start = this.#kept?.start;
+    if (start === undefined) return;
+    this.#kept = undefined;
+    using display = showWaits(this.#context);
+    display.waiting('the copy to be removed');
+    await start.remove().catch((error: unknown) => {
+      const remedy = 'run faultline clean to try again';
+      notice(this.#context, `faultline: the copy could not be removed: ${messageOf(error)} (${remedy})`);
+    });
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.remove();
+  }
+
+  #offered(start: EarlyStart): OfferedCopy {
+    return {
+      runId: start.runId,
+      clock: start.clock,
+      provision: (request) => {
+        this.#kept = undefined;
+        return start.handOver(request);
+      },
+    };
+  }
+}
