@@ -29,6 +29,8 @@ export interface ContainerNodeSpec extends Omit<EngineNodeSpec, 'memoryBytes' | 
   readonly endpoint: () => Endpoint;
   /** Hides passwords in the log; see `redactorOf`. */
   readonly redact: (text: string) => string;
+  /** Adds to the engine's report what is known about the container's health. */
+  readonly amendHealth?: (info: Docker.ContainerInspectInfo) => Docker.ContainerInspectInfo;
   /** The ISO time from which the log is collected. Defaults to the container's creation. */
   readonly logsSince?: string;
 }
@@ -46,7 +48,7 @@ export class ContainerNode extends EngineNode implements Node, AsyncDisposable {
   #released = false;
 
   private constructor(name: string, index: number, spec: ContainerNodeSpec) {
-    const { docker, info, hosts, clock, redact } = spec;
+    const { docker, info, hosts, clock, redact, amendHealth = (reported) => reported } = spec;
     const { service, label, hasClients } = spec.instance;
     super(name, index, {
       ...spec,
@@ -64,7 +66,7 @@ export class ContainerNode extends EngineNode implements Node, AsyncDisposable {
       env: environmentOf(info),
       argv: argvOf(info),
       image: info.Config.Image,
-      isHealthy: async () => ((await this.#inspect()).State.Health?.Status ?? 'healthy') === 'healthy',
+      isHealthy: async () => (amendHealth(await this.#inspect()).State.Health?.Status ?? 'healthy') === 'healthy',
       readFile: (path) => readText(this.#container, path),
       redact,
     };

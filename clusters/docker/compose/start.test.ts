@@ -7,8 +7,9 @@ import type { Copy } from './copy.js';
 import type { Source } from './source.js';
 import { jobsIn, lastLineOf } from './jobs.js';
 import { listenersIn } from './listeners.js';
+import { remediesFor } from './problems.js';
 import type { Service } from './project.js';
-import { CopyStarter, remediesFor } from './start.js';
+import { CopyStarter } from './start.js';
 
 it('hides the passwords in files that Compose copies during a start, even if that fails', async () => {
   let files: Record<string, string> = {};

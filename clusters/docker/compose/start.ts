@@ -10,10 +10,12 @@ import { redactorOf, secretsInFiles } from '../secrets.js';
 import { Bystanders, hintWithout } from './bystander.js';
 import type { Copy, PlacedNode } from './copy.js';
 import { containerName, projectName } from './draft.js';
+import { EarlyChecks } from './health.js';
 import { jobsIn, SetupWatcher } from './jobs.js';
 import { hasFailed, MAX_RESTARTS, turnsOf, withDependencies, type Turn } from './launch.js';
 import { listenersOf } from './listeners.js';
 import { dependenciesOf, Mentions } from './mentions.js';
+import { NO_MEMORY, problemOf, remediesFor } from './problems.js';
 import type { Service } from './project.js';
 import { unneededHint, type Source } from './source.js';
 import { withSubnets } from './subnets.js';
@@ -27,10 +29,6 @@ const SHOWN_COLUMNS = 300;
 /** Enough lines to reach past a stack trace. */
 const JOB_LINES = 200;
 const ERLANG_PORTS = [4369, 25_672];
-const NO_MEMORY = 'ran out of memory, and the kernel killed it';
-const OFFLINE =
-  /unreachable|resol(ve|ution)|no such host|EAI_AGAIN|ENOTFOUND|ENETUNREACH|UnknownHost|bad address|download/i;
-
 const UNRESOLVED =
   /resol(ve|ution)|no such host|not known|EAI_AGAIN|ENOTFOUND|Unknown ?Host|bad address|translate host/i;
 
@@ -56,6 +54,7 @@ export class CopyStarter {
   /** The address that each node's client port is bound to. Known after `start`. */
   readonly bound = new Map<string, string>();
   readonly setup: SetupWatcher;
+  readonly checks: EarlyChecks;
   readonly #source: Source;
   readonly #copy: Copy;
   readonly #request: ProvisionRequest;
@@ -75,6 +74,7 @@ export class CopyStarter {
     this.#copy = copy;
     this.#request = request;
     this.#docker = source.engine.docker;
+    this.checks = new EarlyChecks(this.#docker, request.clock);
     this.setup = new SetupWatcher(source, request, async (info) => lastOutput(await this.#logOf(info), SHOWN_LINES));
     this.#required = withDependencies(
       copy.nodes.map(({ program }) => program),
@@ -150,7 +150,7 @@ export class CopyStarter {
     waiting?.('the containers to start');
     for (;;) {
       signal.throwIfAborted();
-      const containers = await this.services();
+      const containers = await this.#checked(await this.services());
       const turns = turnsOf(this.#copy.file.services, containers, this.#broken);
       if ((await this.#revive(containers)) || (await this.#launch(turns, containers, timeoutMs))) continue;
       const isOver = clock.now() > deadline;
@@ -187,6 +187,17 @@ export class CopyStarter {
     }
     const started = (await this.services()).filter((info) => !this.#broken.has(serviceOf(info)));
     this.#failed = (await this.#jobsIn(started)).failure;
+  }
+
+  /** The containers, with the results of the health checks that need not wait for the engine. */
+  async #checked(containers: readonly Inspected[]): Promise<Inspected[]> {
+    const check = async ({ program, holder, port }: PlacedNode): Promise<void> => {
+      const info = containers.find((each) => serviceOf(each) === program);
+      const isListening = async () => (await listenersOf(this.container(holder))).some((each) => each.port === port);
+      if (info !== undefined) await this.checks.run(info, isListening);
+    };
+    await Promise.all(this.#copy.nodes.map(check));
+    return containers.map(this.checks.amend);
   }
 
   /** Starts the services whose turn it is. Returns whether there were any. */
@@ -363,25 +374,4 @@ export class CopyStarter {
     const where = ['-f', '-', '--project-directory', project.directory, '-p', projectName(this.#request.runId)];
     await compose([...where, ...args], { ...options, input: JSON.stringify(file) });
   }
-}
-
-/** What may help a service that said this and did not start. */
-export function remediesFor(output: string, isOffline: boolean): string[] {
-  if (/read-only file system|EROFS/i.test(output))
-    return [
-      'A large mounted folder is read-only in the copy. Create any missing mount point in it, and mount a volume',
-      'where the service writes. A second file can add that volume: --compose FILE,OVERRIDE.',
-    ];
-  const empty = 'Check that it can start with empty volumes.';
-  const internet = 'If it needs the internet, add to a file for --client: export const internet = true;';
-  if (!isOffline) return [empty];
-  return OFFLINE.test(output) ? [internet] : [empty, internet];
-}
-
-function problemOf({ State }: Inspected): string | undefined {
-  if (State.Error !== '') return `cannot be run (${State.Error})`;
-  if (!State.Running || State.Restarting) return State.OOMKilled ? NO_MEMORY : `exited with code ${State.ExitCode}`;
-  if (State.Health === undefined || State.Health.Status === 'healthy') return undefined;
-  const said = State.Health.Log.at(-1)?.Output.trim().split('\n').at(-1) ?? '';
-  return `fails its health check${said && ` (${said})`}`;
 }
