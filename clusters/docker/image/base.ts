@@ -34,7 +34,17 @@ export async function basesOf(
 ): Promise<readonly BaseRecipe[]> {
   const online = mode === 'offline' ? [] : [onlineBase(architecture, packages)];
   if (mode === 'online' || nodeObstacle(architecture) !== undefined) return online;
-  return [...online, offlineBase(architecture, await hashOfFile(hostNode()), packages)];
+  return [...online, offlineBase(architecture, await hostNodeHash(), packages)];
+}
+
+/** By path. The program has about 100 MB, and a command looks for its image several times. */
+const nodeHashes = new Map<string, string>();
+
+async function hostNodeHash(): Promise<string> {
+  const path = hostNode();
+  const hash = nodeHashes.get(path) ?? (await hashOfFile(path));
+  nodeHashes.set(path, hash);
+  return hash;
 }
 
 /**
