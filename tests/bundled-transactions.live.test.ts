@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { namespaces } from '../clusters/local/namespaces/enclosure.js';
 import { faultline, scratchFolder } from './command.js';
 import { longerRuns } from './long-runs.js';
+import { repeatIfUnknown } from './repeat.js';
 
 const scratch = scratchFolder().folder;
 
@@ -20,15 +21,15 @@ const CALM = '--nemesis none';
 
 async function test(flags: string, seconds: number) {
   const folder = mkdtempSync(join(scratch, 'results-'));
-  const argv = ['--system', ...flags.split(' '), '--time', `${seconds}s`, '--results', folder];
-  const { exitCode, stdout, stderr } = await faultline('test', ...argv);
+  const argv = ['--system', ...flags.split(' '), '--results', folder];
+  const { exitCode, stdout, stderr } = await repeatIfUnknown(seconds, (time) =>
+    faultline('test', ...argv, '--time', time),
+  );
   return { exitCode, folder, text: (stdout + stderr).replace(/\s+/g, ' ') };
 }
 
-/** Runs ever longer until the anomaly shows, so that a slow machine only takes more time. */
 async function finds(flags: string, anomaly: string, cure: string, seconds: number): Promise<void> {
-  let run = await test(flags, seconds);
-  for (const factor of [3, 9]) if (!run.text.includes(anomaly)) run = await test(flags, factor * seconds);
+  const run = await test(flags, seconds);
   expect(run.text).toContain(anomaly);
   expect(run.text).toContain(cure);
   expect(run.exitCode, run.text).toBe(1);

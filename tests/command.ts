@@ -6,7 +6,6 @@ import { execa } from 'execa';
 import { afterAll } from 'vitest';
 import { main } from '../app/cli/main.js';
 import type { CliContext } from '../app/shared/context.js';
-import { EXIT } from '../src/index.js';
 
 /** Runs a command line in this process. */
 export async function run(
@@ -33,15 +32,6 @@ export const BIN = join(import.meta.dirname, '../bin/faultline.js');
 
 /** Runs the built command in a new process. */
 export const faultline = (...argv: string[]) => execa(process.execPath, [BIN, ...argv], { reject: false });
-
-/** Runs `faultline test`, and repeats it for longer if it ends as unknown, as a short run does on a starved machine. */
-export async function testUntilKnown(
-  seconds: number,
-  ...argv: string[]
-): Promise<Awaited<ReturnType<typeof faultline>>> {
-  const ran = await faultline('test', ...argv, '--time', `${seconds}s`);
-  return ran.exitCode === EXIT.unknown && seconds < 15 ? testUntilKnown(4 * seconds, ...argv) : ran;
-}
 
 /** A place for thousands of files, which a disk is slow to remove: memory, if it has room and can hold programs. */
 export function bulkTmpdir(): string {

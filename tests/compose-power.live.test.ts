@@ -12,6 +12,7 @@ import { composeImages, composeObstacle } from '../clusters/docker/testing/compo
 import { docker } from '../clusters/docker/testing/running-project.js';
 import { EXIT, Random, realClock, type Node } from '../src/index.js';
 import { BIN, scratchFolder } from './command.js';
+import { repeatIfUnknown } from './repeat.js';
 
 const PATIENT = { timeout: 120_000, interval: 200 };
 const POWER = '--workload register --seed 1 --rate 50 --nemesis power';
@@ -53,10 +54,10 @@ async function labelled(label: string, value: string) {
 
 async function expectVerdict(cwd: string, exit: number, flags: string): Promise<string> {
   const test = (more: string) => faultline(cwd, `test ${POWER} ${flags} ${more}`);
-  let ran = await test(exit === EXIT.invalid ? '--fail-fast --time 200s' : '--time 6s');
-  // A run that was too slow to get an answer or a cut ends as unknown.
-  for (const time of ['20s', '60s']) if (ran.exitCode === EXIT.unknown) ran = await test(`--time ${time}`);
-  const { exitCode, all } = ran;
+  const { exitCode, all } =
+    exit === EXIT.invalid
+      ? await test('--fail-fast --time 200s')
+      : await repeatIfUnknown(6, (time) => test(`--time ${time}`));
   expect(exitCode, all).toBe(exit);
   expect(await labelled(LABEL.folder, cwd)).toEqual([]);
   const results = JSON.parse(readFileSync(join(cwd, 'results/latest/results.json'), 'utf8')) as StoredResults;

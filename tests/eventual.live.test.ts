@@ -7,7 +7,8 @@ import { scriptOf } from '../app/run/record/script.js';
 import { runInMemory } from '../app/run/run.js';
 import type { StoredPlan, StoredResults } from '../app/store/schema.js';
 import type { TestOptions } from '../src/options/test-options.js';
-import { scratchFolder, testUntilKnown } from './command.js';
+import { faultline, scratchFolder } from './command.js';
+import { repeatIfUnknown } from './repeat.js';
 
 const [PLUGIN = '', CLIENT = ''] = ['gossip', 'gossip-client'].map((name) =>
   join(import.meta.dirname, `stores/${name}.mjs`),
@@ -69,7 +70,9 @@ describe('a client file that promises eventual', { timeout: 400_000 }, () => {
   it('finds a store valid whose nodes lag by a second', async () => {
     const system = ['--plugin', PLUGIN, '--system', 'gossip', '--client', CLIENT, '-o', 'lagMs=1000'];
     const load = ['--nemesis', 'none', '--rate', '30', '--call-timeout', '30s', '--liveness-bound', '60s'];
-    const { stdout, stderr, exitCode } = await testUntilKnown(2, ...system, ...load, '--results', folder);
+    const { stdout, stderr, exitCode } = await repeatIfUnknown(2, (time) =>
+      faultline('test', ...system, ...load, '--results', folder, '--time', time),
+    );
     expect(stdout + stderr).toMatch(/VALID +No violation of eventual consistency[^]*visible after/);
     expect(exitCode).toBe(0);
   });

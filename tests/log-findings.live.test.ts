@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { StoredResults } from '../app/store/schema.js';
-import { scratchFolder, testUntilKnown } from './command.js';
+import { faultline, scratchFolder } from './command.js';
+import { repeatIfUnknown } from './repeat.js';
 
 const ADAPTER = join(import.meta.dirname, 'brittle/adapter.mjs');
 const scratch = scratchFolder().folder;
@@ -9,7 +10,9 @@ const PATIENT = { timeout: 400_000 };
 
 async function killed(brittle: boolean): Promise<StoredResults> {
   const flags = ['--system', 'brittle', '-o', `brittle=${brittle}`, '--nemesis', 'kill', '--results', scratch];
-  const { stdout, stderr } = await testUntilKnown(3, '--plugin', ADAPTER, ...flags, '--json');
+  const { stdout, stderr } = await repeatIfUnknown(3, (time) =>
+    faultline('test', '--plugin', ADAPTER, ...flags, '--json', '--time', time),
+  );
   expect(stdout, stderr).not.toBe('');
   return (JSON.parse(stdout) as { results: StoredResults }).results;
 }

@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { EXIT } from '../src/index.js';
-import { testUntilKnown } from './command.js';
+import { faultline } from './command.js';
+import { repeatIfUnknown } from './repeat.js';
 
 const BIN = fileURLToPath(new URL('../bin/faultline.js', import.meta.url));
 const results = mkdtempSync(join(tmpdir(), 'faultline-nats-'));
@@ -64,7 +65,9 @@ describe.skipIf(obstacle !== undefined)(
       'keeps exactly-once+fifo in the workload %s without faults',
       async (workload) => {
         const flags = `--workload ${workload} --promise exactly-once+fifo --nodes 1 --nemesis none --call-timeout 30s`;
-        const ran = await testUntilKnown(2, '--system', 'nats', ...flags.split(' '), '--results', results);
+        const ran = await repeatIfUnknown(2, (time) =>
+          faultline('test', '--system', 'nats', ...flags.split(' '), '--results', results, '--time', time),
+        );
         expect(ran.exitCode, ran.stdout + ran.stderr).toBe(EXIT.valid);
       },
       200_000,

@@ -6,9 +6,9 @@ import { powerSupport } from '../clusters/local/namespaces/power-layer.js';
 import { EXIT } from '../src/index.js';
 import { faultline, scratchFolder } from './command.js';
 import { longerRuns } from './long-runs.js';
+import { repeatIfUnknown } from './repeat.js';
 
 const { folder } = scratchFolder();
-const SEED = 1;
 
 /** The file that shows that a system is installed, and its Debian package. */
 const INSTALLED = {
@@ -30,9 +30,9 @@ function obstacleOf(system: System): string | undefined {
 
 async function test(system: System, flags: string) {
   const argv = ['--system', system, ...flags.split(' '), '--results', folder];
-  const { exitCode, stdout, stderr } = await faultline('test', ...argv);
+  const { command, exitCode, stdout, stderr } = await faultline('test', ...argv);
   const history = (): string => readFileSync(join(folder, 'latest/history.ndjson'), 'utf8');
-  return { exitCode, text: (stdout + stderr).replace(/\s+/g, ' '), history };
+  return { command, exitCode, text: (stdout + stderr).replace(/\s+/g, ' '), history };
 }
 
 describe.each<[System, string, string, string]>([
@@ -40,24 +40,20 @@ describe.each<[System, string, string, string]>([
   ['postgres', 'append', '-o synchronousCommit=off', '-o synchronousCommit=on'],
 ])('one %s server under power failures', { timeout: 600_000 }, (system, workload, unsafe, safe) => {
   const obstacle = obstacleOf(system);
-  const cut = (option: string, seed: number, seconds: number) =>
-    test(system, `--nodes 1 --nemesis power --workload ${workload} ${option} --seed ${seed} --time ${seconds}s`);
+  // A cut right after a sync loses nothing, so the run needs several.
+  const flags = `--nodes 1 --nemesis power --fault-length 200ms --workload ${workload} --seed 1`;
+  const cut = (option: string) => repeatIfUnknown(12, (time) => test(system, `${flags} ${option} --time ${time}`));
 
   it(`loses acknowledged writes with ${unsafe}`, async ({ skip }) => {
     skip(obstacle !== undefined, obstacle);
-    // A cut right after a sync loses nothing, and a slow machine makes fewer cuts.
-    let run = await cut(unsafe, SEED, 3);
-    for (let seed = SEED + 1; run.exitCode !== EXIT.invalid && seed <= SEED + 6; seed++)
-      run = await cut(unsafe, seed, 20);
+    const run = await cut(unsafe);
     expect(run.exitCode, run.text).toBe(EXIT.invalid);
     expect(run.text).toMatch(new RegExp(`was acknowledged at .* power cut at .* use ${safe}`));
   });
 
   it(`keeps them with ${safe}`, async ({ skip }) => {
     skip(obstacle !== undefined, obstacle);
-    // A run that was too slow to get an answer or a cut ends as unknown.
-    let run = await cut(safe, SEED, 3);
-    for (const seconds of [15, 60]) if (run.exitCode === EXIT.unknown) run = await cut(safe, SEED, seconds);
+    const run = await cut(safe);
     expect(run.exitCode, run.text).toBe(0);
   });
 });

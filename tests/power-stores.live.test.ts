@@ -7,6 +7,7 @@ import { powerSupport } from '../clusters/local/namespaces/power-layer.js';
 import { EXIT } from '../src/index.js';
 import { canSyncAlways } from '../systems/nats/power.js';
 import { faultline, scratchFolder } from './command.js';
+import { repeatIfUnknown } from './repeat.js';
 
 const { folder } = scratchFolder();
 const PROGRAMS = { redis: 'redis-server', nats: 'nats-server', etcd: 'etcd' };
@@ -26,10 +27,10 @@ function runner({ skip }: TestContext, system: keyof typeof PROGRAMS, flags: str
 async function test(context: TestContext, system: keyof typeof PROGRAMS, flags: string, code: number) {
   const run = runner(context, system, flags);
   // The first cuts lose writes and end the run. The rest of the time is a margin for a starved machine.
-  let ran = await run(code === EXIT.invalid ? '--fail-fast --time 200s' : '--time 5s');
-  // A run that was too slow to get an answer or a cut ends as unknown.
-  if (ran.exitCode === EXIT.unknown) ran = await run('--time 60s');
-  const { exitCode, stdout, stderr } = ran;
+  const { exitCode, stdout, stderr } =
+    code === EXIT.invalid
+      ? await run('--fail-fast --time 200s')
+      : await repeatIfUnknown(5, (time) => run(`--time ${time}`));
   context.expect(exitCode, stdout + stderr).toBe(code);
   return (stdout + stderr).replaceAll(/\s+/g, ' ');
 }
@@ -47,11 +48,7 @@ describe.concurrent('a power failure', { timeout: 300_000 }, () => {
   it('costs NATS confirmed records of a log by default', async (context) => {
     const run = runner(context, 'nats', '--nodes 1 --workload log --nemesis power --name log');
     const results = () => readFileSync(join(folder, 'log/latest/results.json'), 'utf8');
-    // A log is checked only in the end, so a starved machine needs a longer run.
-    for (const time of ['5s', '20s', '100s']) {
-      await run(`--time ${time}`);
-      if (results().includes('"lost-acknowledged"')) break;
-    }
+    await repeatIfUnknown(8, (time) => run(`--fault-length 200ms --time ${time}`));
     context.expect(results()).toContain('"lost-acknowledged"');
     context.expect(JSON.parse(results())).toMatchObject({
       verdict: 'invalid',

@@ -7,6 +7,7 @@ import { fuseObstacle } from '../clusters/shared/power/testing/mounted.js';
 import { EXIT } from '../src/index.js';
 import { faultline, scratchFolder } from './command.js';
 import { longerRuns } from './long-runs.js';
+import { repeatIfUnknown } from './repeat.js';
 
 const ADAPTER = join(import.meta.dirname, 'keeper/adapter.mjs');
 const obstacle = namespaceObstacle() ?? fuseObstacle();
@@ -19,26 +20,20 @@ function start(way: string, nemesis: string, ...more: readonly string[]) {
   return { folder, child: faultline('test', '--plugin', ADAPTER, ...flags, ...more) };
 }
 
-async function test(...words: Parameters<typeof start>) {
-  const { exitCode: code, stdout, stderr } = await start(...words).child;
+function answerOf({ exitCode: code, stdout, stderr }: Awaited<ReturnType<typeof faultline>>) {
   expect(stdout, stderr).not.toBe('');
   const { headline, cause, advice } = (JSON.parse(stdout) as { results: StoredResults }).results;
   return { code, text: `${headline}\n${cause}\n${advice}` };
 }
 
-type Answer = Awaited<ReturnType<typeof test>>;
+const test = async (...words: Parameters<typeof start>) => answerOf(await start(...words).child);
 
-/** Repeats a short run while it is inconclusive. On a busy machine, it may end before a cut has met a write. */
-async function shortTest(isInconclusive: (answer: Answer) => boolean, ...words: Parameters<typeof start>) {
-  for (let seed = 1; ; seed++) {
-    const answer = await test(...words, '--time', `${4 * Math.min(seed, 4)}s`, '--seed', String(seed));
-    if (seed === 10 || !isInconclusive(answer)) return answer;
-  }
+/** Short cuts follow each other closely, so even a short run has many chances to lose a write. */
+const MANY_CUTS = ['--seed', '1', '--fault-length', '200ms'];
+
+async function shortTest(way: string, nemesis = 'power') {
+  return answerOf(await repeatIfUnknown(8, (time) => start(way, nemesis, ...MANY_CUTS, '--time', time).child));
 }
-const isUnknown = ({ code }: Answer): boolean => code === EXIT.unknown;
-const caught = (way: string, nemesis = 'power') =>
-  shortTest((answer) => answer.code === EXIT.valid || isUnknown(answer), way, nemesis);
-const passed = (way: string, nemesis = 'power') => shortTest(isUnknown, way, nemesis);
 
 const until = (condition: () => boolean) => vi.waitUntil(condition, { timeout: 200_000, interval: 100 });
 
@@ -90,43 +85,50 @@ describe.skipIf(obstacle).concurrent(titled('power failures of a small server', 
   });
 
   it('catch one that never syncs', async () => {
-    const { code, text } = await caught('never-syncs');
+    const { code, text } = await shortTest('never-syncs');
     expect(code, text).toBe(EXIT.invalid);
     expect(text).toMatch(/was acknowledged at .*power cut at[^]*fsync/);
   });
 
   it('are needed for that, since a kill loses nothing', async () => {
-    const { code, text } = await passed('never-syncs', 'kill');
+    const { code, text } = await shortTest('never-syncs', 'kill');
     expect(code, text).toBe(EXIT.valid);
   });
 
   it('catch one that acknowledges just before its sync has finished', async () => {
-    const { code, text } = await caught('syncs-late');
+    const { code, text } = await shortTest('syncs-late');
     expect(code, text).toBe(EXIT.invalid);
     expect(text).toMatch(/was acknowledged at .*power cut at/);
   });
 
   it('do not accuse one that writes a new file, syncs and renames it', async () => {
-    const { code, text } = await passed('renames');
+    const { code, text } = await shortTest('renames');
     expect(code, text).toBe(EXIT.valid);
   });
 
   it('catch its missing sync of the folder if they are asked to', async () => {
-    const { code, text } = await caught('renames', 'power/unsynced-rename');
+    const { code, text } = await shortTest('renames', 'power/unsynced-rename');
     expect(code, text).toBe(EXIT.invalid);
     expect(text).toMatch(/rename[^]*folder/);
   });
 
   it('do not accuse one that also syncs the folder, even then', async () => {
-    const { code, text } = await passed('careful', 'power/unsynced-rename');
+    const { code, text } = await shortTest('careful', 'power/unsynced-rename');
     expect(code, text).toBe(EXIT.valid);
     expect(text).not.toContain('without syncing the folder');
   });
 
   it('say that they test nothing if its data is outside the data folder', async () => {
     const reason = 'n1 has written nothing to its data folder';
-    const hadNoCut = (answer: Answer): boolean => isUnknown(answer) && !answer.text.includes(reason);
-    const { code, text } = await shortTest(hadNoCut, 'never-syncs', 'power', '-o', `folder=${newFolder()}`);
+    const { code, text } = await test(
+      'never-syncs',
+      'power',
+      ...MANY_CUTS,
+      '--time',
+      '8s',
+      '-o',
+      `folder=${newFolder()}`,
+    );
     expect(code, text).toBe(EXIT.unknown);
     expect(text).toContain(reason);
   });

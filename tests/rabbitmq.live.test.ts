@@ -41,11 +41,7 @@ describe.concurrent('RabbitMQ', { timeout: 600_000 }, () => {
     expect(read('history.ndjson')).toMatch(/"type":"ok","f":"ack"/);
 
     // The partition must catch a client between a dequeue and its ack, which it nearly always does.
-    let strict = await checkExactlyOnce('quorum');
-    for (let again = 0; strict.exitCode !== 1 && again < 4; again++) {
-      await test('quorum', options);
-      strict = await checkExactlyOnce('quorum');
-    }
+    const strict = await checkExactlyOnce('quorum');
     expect(strict.exitCode, strict.stdout).toBe(1);
     expect(strict.stdout).toMatch(/"kind": ?"duplicate"/);
   });

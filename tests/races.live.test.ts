@@ -5,6 +5,7 @@ import type { StoredResults } from '../app/store/schema.js';
 import { EXIT } from '../src/index.js';
 import { faultline, scratchFolder } from './command.js';
 import { longerRuns } from './long-runs.js';
+import { repeatIfUnknown } from './repeat.js';
 
 const { folder } = scratchFolder();
 const RAFT = ['--plugin', join(import.meta.dirname, 'raft/adapter.mjs'), '--system', 'raft'];
@@ -12,13 +13,13 @@ let runs = 0;
 
 async function test(...argv: string[]) {
   const results = join(folder, `${++runs}`);
-  const { exitCode, stdout, stderr } = await faultline('test', ...RAFT, '--results', results, ...argv);
+  const { command, exitCode, stdout, stderr } = await faultline('test', ...RAFT, '--results', results, ...argv);
   const all = `${stderr}\n${stdout}`;
   expect([EXIT.valid, EXIT.invalid, EXIT.unknown], all).toContain(exitCode);
   const path = join(results, 'latest');
   const { verdict, kind, faults } = JSON.parse(readFileSync(join(path, 'results.json'), 'utf8')) as StoredResults;
   const steered = faults.flatMap((fault) => (fault.nemesis === 'race' && fault.effect?.observed ? fault.kind : []));
-  return { verdict, kind, steered, path, all };
+  return { command, exitCode, verdict, kind, steered, path, all };
 }
 
 /** Plays a sequence until the clients see the bug. One round is enough unless the machine is busy. */
@@ -28,12 +29,9 @@ async function expectFound(bug: string, sequence: string, ...argv: string[]): Pr
   return ran.path;
 }
 
-/** Tests the correct store, and for longer if a busy machine left a sequence unsteered. */
-async function expectValid(seconds: readonly number[], sequences: readonly string[], ...argv: string[]): Promise<void> {
-  const ran = await test('--schedule', sequences.join(), '--time', `${seconds[0]}s`, ...argv);
-  expect(ran.verdict, ran.all).not.toBe('invalid');
-  const isWhole = ran.verdict === 'valid' && sequences.every((sequence) => ran.steered.includes(sequence));
-  if (!isWhole && seconds.length > 1) return expectValid(seconds.slice(1), sequences, ...argv);
+/** Tests the correct store. The time must be enough to steer every sequence, also on a busy machine. */
+async function expectValid(seconds: number, sequences: readonly string[], ...argv: string[]): Promise<void> {
+  const ran = await repeatIfUnknown(seconds, (time) => test('--schedule', sequences.join(), '--time', time, ...argv));
   expect(ran.verdict, ran.all).toBe('valid');
   expect(new Set(ran.steered), ran.all).toEqual(new Set(sequences));
 }
@@ -43,7 +41,7 @@ describe('steered elections on a Raft store', { timeout: 240_000 }, () => {
     await expectFound('forget-vote-at-restart', 'second-winner');
   });
 
-  it('find nothing if the vote is remembered', () => expectValid([6, 24, 96], ['second-winner']));
+  it('find nothing if the vote is remembered', () => expectValid(12, ['second-winner']));
 
   longerRuns(undefined, () => {
     it.each([
@@ -64,7 +62,7 @@ describe('steered elections on a Raft store', { timeout: 240_000 }, () => {
       'role=false commit=false reads=log followers=redirect',
     ])('find nothing in the correct store with %s', (options) => {
       const argv = options.split(' ').flatMap((option) => ['-o', option]);
-      return expectValid([35, 140], ['second-winner', 'stale-votes', 'half-repaired', 'seesaw'], ...argv);
+      return expectValid(90, ['second-winner', 'stale-votes', 'half-repaired', 'seesaw'], ...argv);
     });
 
     it('find the same bug in a replay', async () => {

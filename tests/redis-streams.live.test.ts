@@ -7,7 +7,8 @@ import type { StoredResults } from '../app/store/schema.js';
 import { waitUntil, realClock } from '../src/index.js';
 import { askOnce } from '../systems/redis/connection.js';
 import { freePorts } from '../systems/shared/testing/free-ports.js';
-import { scratchFolder, testUntilKnown } from './command.js';
+import { faultline, scratchFolder } from './command.js';
+import { repeatIfUnknown } from './repeat.js';
 
 const scratch = scratchFolder().folder;
 const hasRedis = process.platform === 'linux' && spawnSync('redis-server', ['--version']).status === 0;
@@ -18,7 +19,9 @@ const CUT_MASTER = join(import.meta.dirname, '../examples/redis/cut-master.mjs')
 
 async function test(seconds: number, ...flags: readonly string[]): Promise<StoredResults> {
   const folder = mkdtempSync(join(scratch, 'results-'));
-  const { exitCode, stderr } = await testUntilKnown(seconds, '--results', folder, ...flags);
+  const { exitCode, stderr } = await repeatIfUnknown(seconds, (time) =>
+    faultline('test', '--results', folder, ...flags, '--time', time),
+  );
   expect(exitCode, stderr).toBeLessThanOrEqual(2);
   return JSON.parse(readFileSync(join(folder, 'latest/results.json'), 'utf8')) as StoredResults;
 }
@@ -39,10 +42,7 @@ describe.skipIf(!hasRedis)(`Redis${skipped}`, { timeout: 600_000 }, () => {
   it('loses records of its streams at a failover', async () => {
     // A busy machine must not cause a failover before the cut.
     const cut = ['--plugin', CUT_MASTER, '--nemesis', 'cut-master', '--fault-length', '4s', '-o', 'downAfterMs=2500'];
-    let results = await test(6, ...BUNDLED, ...cut);
-    // A sentinel that is held up for two seconds elects no master for thirty, and nothing is lost without a failover.
-    for (const seconds of [12, 24]) if (results.verdict === 'valid') results = await test(seconds, ...BUNDLED, ...cut);
-    const { verdict, checkers, headline, advice } = results;
+    const { verdict, checkers, headline, advice } = await test(6, ...BUNDLED, ...cut);
     expect(verdict, headline).toBe('invalid');
     // Whether anyone read a record before it was lost depends on timing.
     const kinds = checkers.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind));

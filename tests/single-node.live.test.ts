@@ -3,7 +3,8 @@ import { describe, it } from 'vitest';
 import { namespaces } from '../clusters/local/namespaces/enclosure.js';
 import { EXIT } from '../src/index.js';
 import { SYSTEMS } from '../systems/index.js';
-import { scratchFolder, testUntilKnown } from './command.js';
+import { faultline, scratchFolder } from './command.js';
+import { repeatIfUnknown } from './repeat.js';
 
 const { folder } = scratchFolder();
 
@@ -15,7 +16,7 @@ describe.concurrent('with a single node', { timeout: 480_000 }, () => {
       if (!support.ok) skip(support.why);
       skip(server !== undefined && spawnSync('dpkg', ['--status', server]).status !== 0, `needs the package ${server}`);
       const argv = `--system ${name} --nodes 1 --nemesis none --call-timeout 60s`.split(' ');
-      const ran = await testUntilKnown(1, ...argv, '--results', folder);
+      const ran = await repeatIfUnknown(1, (time) => faultline('test', ...argv, '--results', folder, '--time', time));
       expect(ran.exitCode, ran.stdout + ran.stderr).toBe(EXIT.valid);
     },
   );

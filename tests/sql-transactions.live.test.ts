@@ -29,10 +29,8 @@ longerRuns(await composeObstacle(), () => {
   const SNAPSHOTS = '--nemesis none -o isolation=repeatable-read';
 
   it('PostgreSQL shows a long fork between its primary and its standby', { timeout: 1_800_000 }, async () => {
-    // About one transaction in 1,000 is part of one. A starved machine needs more runs.
-    let { exitCode, output } = await test(SNAPSHOTS);
-    for (let runs = 1; exitCode === 0 && runs < 12; runs++)
-      ({ exitCode, output } = await test(`${SNAPSHOTS} --time 90s`));
+    // Only about one transaction in 1,000 is part of one.
+    const { exitCode, output } = await test(`${SNAPSHOTS} --time 180s`);
     expect(exitCode, output).toBe(1);
     expect(output).toContain('(G-nonadjacent)');
     expect(output).toContain('Read only at the primary (-o reads=primary)');

@@ -2,8 +2,9 @@ import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { whyUnreachable } from '../src/plugin/reach.js';
 import { HOST, isInstalled, startBroker } from '../systems/rabbitmq/testing/broker.js';
-import { scratchFolder, testUntilKnown } from './command.js';
+import { faultline, scratchFolder } from './command.js';
 import { readPage, textOf } from './doc-commands.js';
+import { repeatIfUnknown } from './repeat.js';
 
 const { folder, file } = scratchFolder();
 const DEFINITIONS = {
@@ -23,10 +24,14 @@ it("finds RabbitMQ valid with the manual's client file", { timeout: 600_000 }, a
   // The limits leave room for a busy machine, and cost nothing on an idle one.
   const limits = ['--call-timeout', '30s', '--liveness-bound', '120s'];
   const judge = async (workload: string, promise: string): Promise<void> => {
-    const { exitCode, stdout, stderr } = await testUntilKnown(
-      1,
-      ...['--at', `${HOST}:${port}`, '--client', client, '--workload', workload, '--promise', promise],
-      ...[...limits, '--results', join(folder, workload)],
+    const { exitCode, stdout, stderr } = await repeatIfUnknown(1, (time) =>
+      faultline(
+        'test',
+        ...['--at', `${HOST}:${port}`, '--client', client, '--workload', workload, '--promise', promise],
+        ...[...limits, '--results', join(folder, workload)],
+        '--time',
+        time,
+      ),
     );
     expect(exitCode, stdout + stderr).toBe(0);
   };
