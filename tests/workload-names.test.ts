@@ -24,12 +24,14 @@ const JOB_QUEUE = /^(batch\/queue\/[\w-]+|cli\/worker)\.ts: queue in /;
 
 /** The places where such a word means something else. */
 const HOMONYMS = [
+  'batch/batch-console.ts: write in write: (text) => context.err(text)',
   'batch/search-runs.ts: write in write: (text) => context.err(text)',
   "cli/standard-output.ts: drain in stream.once('drain', resolve)",
   "cli/test.ts: queue in flags['queue']",
   "cli/test.ts: queue in name === 'queue'",
   'deployed/client-file/advice.ts: read in /read.?only|not.{0,9}(leader|primary|mas',
   'formats/import/jepsen-lines.ts: read in read: (line, number, terminated = true) ',
+  "report/console/parallel-progress.ts: write in 'write'",
   'run/report.ts: write in write: (text) => context.err(text)',
   "store/older-results.ts: write in unit: 'write'",
 ];
