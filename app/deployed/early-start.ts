@@ -2,7 +2,8 @@ import type { Capability } from '../../src/control/capability.js';
 import type { Cluster } from '../../src/control/cluster.js';
 import type { ClusterProvider, ProvisionRequest } from '../../src/control/provider.js';
 import { Random } from '../../src/random/random.js';
-import { NS_PER_S, realClock, wallClock } from '../../src/time/clock.js';
+import { showTime } from '../../src/text.js';
+import { realClock, wallClock } from '../../src/time/clock.js';
 import { temporaryFolder } from '../shared/temporary-folder.js';
 import { isPreparedFor } from './expected-needs.js';
 import { withStartLogs } from './start-logs.js';
@@ -23,7 +24,7 @@ export class EarlyStart {
 
   readonly log = (message: string): void => {
     if (this.#runLog !== undefined) this.#runLog(message);
-    else this.#lines.push(`${message} (at ${(this.clock.now() / NS_PER_S).toFixed(1)} s of the start)`);
+    else this.#lines.push(`${message} (at ${showTime(this.clock.now(), 1)} of the start)`);
   };
 
   async provision(provider: ClusterProvider, request: EarlyRequest): Promise<Cluster> {
@@ -54,7 +55,7 @@ export class EarlyStart {
     using _folder = this.#folder;
     if (this.#cluster?.handOver === undefined) throw new Error('there are no nodes to hand over');
     this.#runLog = run.log;
-    run.log(`taking over the copy that was started ${(this.clock.now() / NS_PER_S).toFixed(1)} s ago`);
+    run.log(`taking over the copy that was started ${showTime(this.clock.now(), 1)} ago`);
     for (const line of this.#lines) run.log(line);
     return await this.#cluster.handOver(run);
   }

@@ -29,8 +29,8 @@ export interface ContainerNodeSpec extends Omit<EngineNodeSpec, 'memoryBytes' | 
   readonly endpoint: () => Endpoint;
   /** Hides passwords in the log; see `redactorOf`. */
   readonly redact: (text: string) => string;
-  /** Adds to the engine's report what is known about the container's health. */
-  readonly amendHealth?: (info: Docker.ContainerInspectInfo) => Docker.ContainerInspectInfo;
+  /** Adds the result of a health check to the engine's report, if that has none yet. */
+  readonly withHealth?: (info: Docker.ContainerInspectInfo) => Promise<Docker.ContainerInspectInfo>;
   /** The ISO time from which the log is collected. Defaults to the container's creation. */
   readonly logsSince?: string;
 }
@@ -48,7 +48,7 @@ export class ContainerNode extends EngineNode implements Node, AsyncDisposable {
   #released = false;
 
   private constructor(name: string, index: number, spec: ContainerNodeSpec) {
-    const { docker, info, hosts, clock, redact, amendHealth = (reported) => reported } = spec;
+    const { docker, info, hosts, clock, redact } = spec;
     const { service, label, hasClients } = spec.instance;
     super(name, index, {
       ...spec,
@@ -66,7 +66,7 @@ export class ContainerNode extends EngineNode implements Node, AsyncDisposable {
       env: environmentOf(info),
       argv: argvOf(info),
       image: info.Config.Image,
-      isHealthy: async () => (amendHealth(await this.#inspect()).State.Health?.Status ?? 'healthy') === 'healthy',
+      isHealthy: () => this.#isHealthy(),
       readFile: (path) => readText(this.#container, path),
       redact,
     };
@@ -141,6 +141,12 @@ export class ContainerNode extends EngineNode implements Node, AsyncDisposable {
       this.#watchClocks();
     };
     setTimeout(() => void check(), CLOCK_CHECK_MS).unref();
+  }
+
+  async #isHealthy(): Promise<boolean> {
+    const reported = await this.#inspect();
+    const { Health } = ((await this.#spec.withHealth?.(reported)) ?? reported).State;
+    return Health === undefined || Health.Status === 'healthy';
   }
 
   async #inspect(): Promise<Docker.ContainerInspectInfo> {

@@ -111,7 +111,7 @@ async function adoptNodes(copy: StartedCopy, request: ProvisionRequest, context:
       hosts: () => [...seat.hosts, ...seat.interfaces.map(({ address }) => address)],
       endpoint: () => copy.endpoints[index] ?? seat.target,
       redact: starter.redact,
-      amendHealth: starter.checks.amend,
+      withHealth: (reported) => starter.withHealth(seat, reported),
     });
     copy.logs.skip(info);
     context.defer('stop', () => node[Symbol.asyncDispose]());

@@ -47,8 +47,17 @@ it('counts a pass until the container restarts or the engine has checked it', as
 it('runs no check before the port is open, or after the verdict of the engine', async () => {
   exitsWith(0);
   await checksAt().run(container(), async () => false);
-  await checksAt().run(container({ Health: { Status: 'unhealthy', Log: [] } }), open);
+  await checksAt().run(container({ Health: { Status: 'unhealthy', FailingStreak: 3, Log: [] } }), open);
   expect(exec).not.toHaveBeenCalled();
+});
+
+it('checks a container after a pause, but not during it', async () => {
+  const Health = { Status: 'unhealthy', FailingStreak: 0, Log: [] };
+  const checks = checksAt();
+  exitsWith(0);
+  await checks.run(container({ Health }), open);
+  expect(checks.amend(container({ Health })).State.Health?.Status).toBe('healthy');
+  expect(checks.amend(container({ Health, Paused: true })).State.Health?.Status).toBe('unhealthy');
 });
 
 it('repeats a failing check less and less often', async () => {

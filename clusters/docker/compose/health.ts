@@ -9,13 +9,13 @@ const PAUSE_MS = 1000;
 const CHECK_MS = 5000;
 
 /**
- * Runs the health checks of starting nodes ahead of the engine, which by default waits 30 s before each. A check runs
+ * Runs a node's health check after a start or a pause, ahead of the engine, which by default waits 30 s. A check runs
  * only once the node's port is open: many also pass on the temporary server with which an image initializes its data.
  */
 export class EarlyChecks {
   /** The states in which a container has passed. */
   readonly #passed = new Set<string>();
-  /** By container. */
+  /** By state. */
   readonly #turns = new Map<string, { readonly dueNs: number; readonly pauseMs: number }>();
 
   constructor(
@@ -24,19 +24,17 @@ export class EarlyChecks {
   ) {}
 
   /** Shows a container as healthy if it has passed its check, and the engine has not run that since. */
-  readonly amend = (info: Inspected): Inspected => {
+  amend(info: Inspected): Inspected {
     const { Health } = info.State;
-    if (Health?.Status !== 'starting' || !this.#passed.has(stateOf(info))) return info;
+    if (Health === undefined || !awaitsCheck(info) || !this.#passed.has(stateOf(info))) return info;
     return { ...info, State: { ...info.State, Health: { ...Health, Status: 'healthy' } } };
-  };
+  }
 
   /** Runs the check if the engine has no result yet, and it is time for another try. */
   async run(info: Inspected, isListening: () => Promise<boolean>): Promise<void> {
-    const { Running, Restarting, Health } = this.amend(info).State;
     const argv = commandOf(info);
-    const { dueNs = 0, pauseMs = PAUSE_MS } = this.#turns.get(info.Id) ?? {};
-    const isStarting = Running && !Restarting && Health?.Status === 'starting';
-    if (!isStarting || argv === undefined || this.clock.now() < dueNs) return;
+    const { dueNs = 0, pauseMs = PAUSE_MS } = this.#turns.get(stateOf(info)) ?? {};
+    if (!awaitsCheck(this.amend(info)) || argv === undefined || this.clock.now() < dueNs) return;
     if (!(await isListening())) return this.#pause(info, pauseMs);
     const container = this.docker.getContainer(info.Id);
     const result = await execIn(container, { argv, timeoutMs: CHECK_MS }).catch(() => undefined);
@@ -44,9 +42,16 @@ export class EarlyChecks {
     else this.#pause(info, 2 * pauseMs);
   }
 
-  #pause({ Id }: Inspected, pauseMs: number): void {
-    this.#turns.set(Id, { dueNs: this.clock.now() + pauseMs * NS_PER_MS, pauseMs });
+  #pause(info: Inspected, pauseMs: number): void {
+    this.#turns.set(stateOf(info), { dueNs: this.clock.now() + pauseMs * NS_PER_MS, pauseMs });
   }
+}
+
+function awaitsCheck({ State }: Inspected): boolean {
+  const { Running, Restarting, Paused, Health } = State;
+  if (!Running || Restarting || Paused) return false;
+  // A pause makes a container unhealthy without a failed check.
+  return Health?.Status === 'starting' || (Health?.Status === 'unhealthy' && Health.FailingStreak === 0);
 }
 
 /** Changes when the container restarts, or the engine checks it. */

@@ -54,7 +54,7 @@ export class CopyStarter {
   /** The address that each node's client port is bound to. Known after `start`. */
   readonly bound = new Map<string, string>();
   readonly setup: SetupWatcher;
-  readonly checks: EarlyChecks;
+  readonly #checks: EarlyChecks;
   readonly #source: Source;
   readonly #copy: Copy;
   readonly #request: ProvisionRequest;
@@ -74,7 +74,7 @@ export class CopyStarter {
     this.#copy = copy;
     this.#request = request;
     this.#docker = source.engine.docker;
-    this.checks = new EarlyChecks(this.#docker, request.clock);
+    this.#checks = new EarlyChecks(this.#docker, request.clock);
     this.setup = new SetupWatcher(source, request, async (info) => lastOutput(await this.#logOf(info), SHOWN_LINES));
     this.#required = withDependencies(
       copy.nodes.map(({ program }) => program),
@@ -123,6 +123,13 @@ export class CopyStarter {
       'inspecting the copy',
       Promise.all(services.map(({ Id }) => this.#docker.getContainer(Id).inspect())),
     );
+  }
+
+  /** A node's container, with the result of its health check if the engine has none yet. */
+  async withHealth({ holder, port }: Pick<PlacedNode, 'holder' | 'port'>, info: Inspected): Promise<Inspected> {
+    const isListening = async () => (await listenersOf(this.container(holder))).some((each) => each.port === port);
+    await this.#checks.run(info, isListening);
+    return this.#checks.amend(info);
   }
 
   /** The state of the services that are not nodes. */
@@ -191,13 +198,11 @@ export class CopyStarter {
 
   /** The containers, with the results of the health checks that need not wait for the engine. */
   async #checked(containers: readonly Inspected[]): Promise<Inspected[]> {
-    const check = async ({ program, holder, port }: PlacedNode): Promise<void> => {
-      const info = containers.find((each) => serviceOf(each) === program);
-      const isListening = async () => (await listenersOf(this.container(holder))).some((each) => each.port === port);
-      if (info !== undefined) await this.checks.run(info, isListening);
+    const check = async (info: Inspected): Promise<Inspected> => {
+      const node = this.#copy.nodes.find(({ program }) => program === serviceOf(info));
+      return node === undefined ? info : this.withHealth(node, info);
     };
-    await Promise.all(this.#copy.nodes.map(check));
-    return containers.map(this.checks.amend);
+    return Promise.all(containers.map(check));
   }
 
   /** Starts the services whose turn it is. Returns whether there were any. */
