@@ -21,6 +21,9 @@ export function bank({ model, init }: BankOptions = {}): Checker {
       'Every read shows the same accounts with the same total, and no negative balance. After a run, the balances ' +
       'fit the acknowledged transfers.',
     judges: 'safety',
+    // Without `init`, later reads may change which total counts as the right one, but not that two reads differ.
+    stands: ({ kind }) => kind !== 'wrong-balance',
+    needsFinal: true,
     check: async (history, { initial }) => check(history, init ?? initial, model === 'bank-with-overdraft'),
   };
 }

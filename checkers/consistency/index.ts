@@ -37,6 +37,8 @@ export function consistency({ level, init }: ConsistencyOptions): Checker {
     description: PROMISES[level],
     judges: 'safety',
     model: modelOf('cas-register'),
+    // These levels ignore real time, so a write that begins later may still explain that value.
+    stands: ({ kind }) => kind !== 'value-from-nowhere',
     check: async (history, context) => {
       const options = {
         initial: init === undefined ? context.initial : init,

@@ -10,7 +10,7 @@ import {
   type Operation,
   type UnknownReason,
 } from '../../src/index.js';
-import { orList, phaseStart, plural, showMs } from '../../src/internal.js';
+import { orList, phaseStart, plural, showMs, withoutAuditMarks } from '../../src/internal.js';
 import { lossBrief, lossesOf, tellLoss } from '../lost/losses.js';
 import type { Finding } from '../shared/brief.js';
 import { explainedInTime } from '../shared/budget.js';
@@ -25,6 +25,8 @@ import { byLinearizability } from './stronger.js';
 
 /** The findings of at most this many keys are listed. */
 const MAX_KEYS = 100;
+/** The rank of a read that no lag can explain. */
+const IMPOSSIBLE = -1;
 const READ_AGAIN =
   'Stop the writes, heal all faults, wait until the system has settled, and then read at every node. ' +
   'Mark those reads with "final": true (in EDN, :final? true).';
@@ -39,7 +41,10 @@ export function eventual({ model, init }: { readonly model: EventualModel; reado
       'Reads of a set, list or counter may lag, but the final reads of all nodes agree and have every acknowledged ' +
       'write. No read has anything that failed or was never written.',
     judges: 'safety',
-    check: async (history, context) => {
+    stands: ({ rank }) => rank === IMPOSSIBLE,
+    needsFinal: true,
+    check: async (recorded, context) => {
+      const history = withoutEarlierMarks(recorded);
       const isRun = context.nodes.length > 0 || phaseStart(history.ops, 'load') !== undefined;
       const options = { ...context, initial: init ?? context.initial, isRun };
       return interpretedOperations(history.clientOperations(), model, options, (operations) => {
@@ -50,6 +55,11 @@ export function eventual({ model, init }: { readonly model: EventualModel; reado
     },
     awaits: (history, { nodes }) => awaitedReads(history, model, init, nodes),
   };
+}
+
+function withoutEarlierMarks(history: History): History {
+  const ops = withoutAuditMarks(history.ops);
+  return ops === history.ops ? history : History.from(ops);
 }
 
 /** A `remove` that failed has become a `contains`, which says nothing if reads may lag. */
@@ -116,7 +126,7 @@ export function checkEventual(history: History, model: EventualModel, context: C
       ...broken.slice(0, MAX_KEYS).flatMap(({ key, subject, findings }) =>
         [
           // A client that returns another type makes every write look lost, so these findings lead.
-          ...subject.impossible.map((finding) => ({ ...(slips?.(finding) ?? finding), rank: -1 })),
+          ...subject.impossible.map((finding) => ({ ...(slips?.(finding) ?? finding), rank: IMPOSSIBLE })),
           ...findings.map(advised),
         ].map((finding) => ({ ...finding, ...(key !== undefined && { key }) })),
       ),

@@ -33,6 +33,8 @@ export function isolation({ model, level, init }: IsolationOptions): Checker {
     description: `Transactions keep an isolation level, here ${level}. ${LEVEL_SENTENCES[level]}`,
     judges: 'safety',
     model: modelOf(model),
+    // Without real time, a transaction that begins later may still write that value.
+    stands: ({ kind }) => level === STRICT || kind !== 'never-written',
     check: async (history, { initial, timeLimitMs, memoryLimitBytes, deadline }) => {
       const options = { initial: init === undefined ? initial : init, timeLimitMs, memoryLimitBytes, deadline };
       const table = transactionTable(history.clientOperations(), { hasLists: model === 'list-append', ...options });

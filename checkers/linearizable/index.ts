@@ -29,6 +29,8 @@ export function linearizable({ model, init }: LinearizableOptions): Checker {
       `Every key is a linearizable ${chosen.name}: each operation takes effect at one instant between its ` +
       'invocation and its completion.',
     judges: 'safety',
+    // Later events cannot repair a prefix that is not linearizable.
+    stands: () => true,
     check: async (history, context) =>
       checkHistory(tableOf(history.clientOperations()), chosen, {
         initial: init === undefined ? context.initial : init,

@@ -41,6 +41,7 @@ export const append: Checker = {
     'Every list of unique elements is linearizable. No acknowledged element is lost, duplicated or reordered, ' +
     'and no element appears without being appended.',
   judges: 'safety',
+  stands: () => true,
   check: async (history, context) => {
     const { valid, anomalies, keys, facts, undecided, resultsJudged, size } = checkKeys(
       history,
@@ -72,6 +73,7 @@ export const counter: Checker = {
     'Every counter total is explained by the additions, in an order that respects real time. ' +
     'No addition is lost or applied twice.',
   judges: 'safety',
+  stands: () => true,
   check: async (history, context) => {
     const { valid, anomalies, keys, facts, undecided, resultsJudged, size } = checkKeys(history, 'counter', context);
     const kinds = listOf([...new Set(anomalies.map(({ kind }) => kind))]);

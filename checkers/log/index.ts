@@ -46,6 +46,18 @@ const KINDS: Readonly<Record<Kind, Rule>> = {
   'group-skip': ['skipped by a group', 'record', 'skipped by a group', ifLossless],
 };
 
+/**
+ * The findings that later polls cannot undo. A record that is missing may still be read, a group may still fill a gap,
+ * and a record that looks overtaken may turn out to be lost.
+ */
+const STANDING: readonly Kind[] = [
+  'unexpected-element',
+  'inconsistent-offsets',
+  'duplicate',
+  'poll-skip',
+  'nonmonotonic-poll',
+];
+
 /** Checks the sends and polls of a partitioned log against a promise, by default `at-least-once`. */
 export function log({ promise }: { readonly promise?: string | undefined } = {}): Checker {
   const delivery = parseDelivery(promise);
@@ -53,6 +65,8 @@ export function log({ promise }: { readonly promise?: string | undefined } = {})
     name: 'log',
     description: `A log keeps the promise ${delivery.name}, and its readers get only records that were sent.`,
     judges: 'safety',
+    stands: ({ kind }) => STANDING.some((standing) => standing === kind),
+    needsFinal: delivery.losesNothing,
     check: async (history, context) => checkLog(fullTable(history, logTable), delivery, context),
   };
 }

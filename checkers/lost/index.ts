@@ -29,6 +29,9 @@ export const lost: Checker = {
     'No acknowledged element is missing from the final reads of a grow-only set or list, and no committed ' +
     'write of a transaction. For each loss, reports the node that acknowledged it, the time, and the active fault.',
   judges: 'safety',
+  // Until the final reads, a write that is missing may only be late.
+  stands: () => false,
+  needsFinal: true,
   check: async (history, context) => check(history, context),
 };
 
@@ -36,6 +39,7 @@ export const lost: Checker = {
 export function withLosses(checker: Checker): Checker {
   return {
     ...checker,
+    stands: (finding) => finding.kind !== 'lost-acknowledged' && checker.stands?.(finding) === true,
     check: async (history, context) => {
       const result = await checker.check(history, context);
       if (result.valid !== false || phaseStart(history.ops, 'final') === undefined) return result;

@@ -1,5 +1,6 @@
 /** What became of the messages of one queue, whatever was promised. */
 import { OUTCOME, type OpTable } from '../../src/index.js';
+import { lastAuditEnd } from '../../src/internal.js';
 import { underEarlyClock } from './early-clocks.js';
 import { drained, NONE, type Messages, type QueueLog } from './messages.js';
 
@@ -122,7 +123,10 @@ function addMissing(table: OpTable, messages: Messages, queue: QueueLog, inBatch
 }
 
 /** The last drain, if that of every node was empty. Nodes may disagree about the queue. */
-function lastOfEmptyDrains(table: OpTable, { drains }: QueueLog): number {
+function lastOfEmptyDrains(table: OpTable, queue: QueueLog): number {
+  // The load has filled the queue again since an audit.
+  const resumed = lastAuditEnd(table.notes ?? []);
+  const drains = queue.drains.filter((row) => (table.invoked[row] as number) > resumed);
   const lastByNode = new Map(drains.map((row) => [table.operation(row).invoke.node, row]));
   const isEmpty = (row: number): boolean => isOk(table)(row) && drained(table, row).length === 0;
   return [...lastByNode.values()].every(isEmpty) ? (drains.at(-1) ?? NONE) : NONE;

@@ -17,6 +17,9 @@ import { Findings } from './findings.js';
 import { Messages, NONE } from './messages.js';
 import { reorderedIn } from './reordered.js';
 
+/** These findings are about messages that came. One that is missing may still come. */
+const STANDING = ['unexpected-element', 'duplicate', 'reordered'];
+
 export interface QueueOptions extends Pick<CheckContext, 'initial' | 'nemesisTraits'> {
   /** Consumers acknowledge by an operation of its own, even if the history is too short to have one. */
   readonly acks?: boolean | undefined;
@@ -33,6 +36,8 @@ export function queue(options: { readonly promise?: string | undefined } & Pick<
       'A queue keeps its promise about losses, duplicates and order, and delivers nothing that was not enqueued. ' +
       'What the promise allows is counted. The default is at-least-once.',
     judges: 'safety',
+    stands: ({ kind }) => STANDING.includes(kind),
+    needsFinal: promise.losesNothing,
     check: async (history, context) =>
       checkQueue(fullTable(history), promise, { ...context, acks: options.acks, isRun: context.nodes.length > 0 }),
   };

@@ -66,9 +66,38 @@ export function phaseOf(op: Op): Phase | undefined {
   return isRunnerNote(op, 'phase') ? PHASES.find((phase) => phase === op.value) : undefined;
 }
 
-/** The event that starts a phase, if the run got that far. */
+/** The runner's notes around an audit: a final phase in the middle of the load, while no fault is in force. */
+export const AUDIT = 'audit';
+export const AUDIT_END = 'audit-end';
+
+/** The runner's note that the load ends because the history already shows a violation. */
+export const VIOLATED = 'violated';
+
+/**
+ * The event that starts a phase, if the run got that far. An audit that finds a violation has no end, and takes the
+ * place of the phases `heal` and `final`.
+ */
 export function phaseStart(ops: readonly Op[], phase: Phase): Op | undefined {
-  return ops.find((op) => phaseOf(op) === phase);
+  const start = ops.find((op) => phaseOf(op) === phase);
+  if (start !== undefined || (phase !== 'heal' && phase !== 'final')) return start;
+  const last = ops.findLast((op) => isRunnerNote(op, AUDIT) || isRunnerNote(op, AUDIT_END));
+  return last?.f === AUDIT ? last : undefined;
+}
+
+/** The index of the event at which the load last went on after an audit, or -1. */
+export function lastAuditEnd(ops: readonly Op[]): number {
+  return ops.findLast((op) => isRunnerNote(op, AUDIT_END))?.index ?? -1;
+}
+
+/** The reads of an audit are no longer final once the load has gone on. Returns the same list if there are none. */
+export function withoutAuditMarks(ops: readonly Op[]): readonly Op[] {
+  const end = lastAuditEnd(ops);
+  if (end < 0) return ops;
+  return ops.map((op) => {
+    if (op.final === undefined || op.index > end) return op;
+    const { final: _, ...unmarked } = op;
+    return unmarked;
+  });
 }
 
 /** The plan of the core phase, the note that holds it, and the start of the next phase. */

@@ -197,6 +197,13 @@ export interface Checker {
   readonly model?: SequentialModel<unknown>;
   check(history: History, context: CheckContext): Promise<CheckResult>;
   /**
+   * Define it to let `check` see the history of a run that is still going on, in which operations may be open and the
+   * final phase is missing. Returns whether no later event can undo this finding. One that stands ends the load.
+   */
+  stands?(finding: Anomaly): boolean;
+  /** Set if some violations show only in a final phase. Runs then look for them by audits: see `Workload.audits`. */
+  readonly needsFinal?: boolean;
+  /**
    * Creates a monitor that checks the same guarantee during a run, for --fail-fast. Whenever the monitor reports an
    * anomaly, `check` must find that history invalid too.
    */

@@ -92,6 +92,7 @@ const SHAPES = {
       operations: NAMED,
       generator: METHOD,
       final: METHOD,
+      audits: z.boolean().optional(),
       checkers: z.array(z.looseObject({ judges: JUDGES.optional() })).min(1),
       readOnly: z.union([TEXTS, METHOD], 'expected a list of operations or a function').optional(),
       concurrency: z.int().min(1).optional(),
@@ -127,6 +128,8 @@ const SHAPES = {
     description: z.string(),
     judges: JUDGES,
     check: METHOD,
+    stands: METHOD.optional(),
+    needsFinal: z.boolean().optional(),
   }),
   cluster: z.looseObject({ name: NAME, description: z.string(), examine: METHOD, provision: METHOD, clean: METHOD }),
   database: z.looseObject({

@@ -28,9 +28,14 @@ export interface Workload {
   /**
    * Returns the generator that runs after healing, on the keys that the load used. Every client shows that it can work
    * again, and reads establish the final state. The runner limits its duration. `round`, which defaults to 0, numbers
-   * these phases within a run so that values can stay unique.
+   * these phases within a run so that values can stay unique: 1 is the quorum-only phase, and audits count from 2.
    */
   final(run: Run, keys: readonly Key[], round?: number): Generator;
+  /**
+   * Set if the load may pause for `final` and then go on, with a new process for each client. Such an audit finds a
+   * loss soon after the fault that caused it. Every checker of the workload must define `stands`.
+   */
+  readonly audits?: boolean;
   /** The checkers to run in addition to the standard ones (statistics, liveness and coverage). */
   readonly checkers: readonly CheckerRef[];
   /** How a client file implements each operation. By default, it is called with the key and the value. */

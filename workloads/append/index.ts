@@ -18,6 +18,7 @@ export const appendWorkload: Workload = {
   },
   generator: (run) => readsAndChanges(run, ({ serial }) => ({ f: 'append', value: serial })),
   final: (run, keys, round) => finalPhase(run, keys, { probe: (value) => ({ f: 'append', value }) }, round),
+  audits: true,
   checkers: [{ checker: 'append' }],
   forms: { read: readForm('list'), append: WRITE_FORM },
   trial: [unwritten([]), ...calls('append', A, B, C), readBack([A, B, C], 'append', 'the oldest element comes first')],

@@ -45,6 +45,7 @@ export const bankWorkload: Workload = {
         untilOk(() => BALANCES),
       ),
     ),
+  audits: true,
   checkers: [{ checker: 'bank', options: { model: 'bank', init: OPENED } }],
   forms: {
     transfer: { parameters: ['{ from, to, amount }'], keyless: true, refusal: 'insufficient-funds' },

@@ -18,6 +18,7 @@ export const counterWorkload: Workload = {
   },
   generator: (run) => readsAndChanges(run, ({ draw }) => ({ f: 'add', value: 1 + Math.floor(draw(1) * 5) })),
   final: (run, keys, round) => finalPhase(run, keys, { probe: () => ({ f: 'add', value: 1 }) }, round),
+  audits: true,
   checkers: [{ checker: 'counter' }],
   forms: { read: readForm('number'), add: WRITE_FORM },
   trial: [unwritten(null, 0), ...calls('add', 2, 2, 3), readBack(7, 'adding 2, 2 and 3', 'add uses its amount')],

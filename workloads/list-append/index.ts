@@ -14,6 +14,7 @@ export const listAppendWorkload: Workload = {
       'each key has its own lists',
   },
   ...transactions('append', [UPDATES, READS, MIXED]),
+  audits: true,
   checkers: [{ checker: 'lost' }, { checker: 'isolation', options: { model: 'list-append' } }],
   forms: { txn: { parameters: ['steps'], result: 'list' } },
   trial: transactionTrial(

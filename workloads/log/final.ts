@@ -10,6 +10,8 @@ import { abilitiesOf, after, consume, isOffset, partitionOf, poll, recordsIn, ty
 const PAUSE_NS = 100 * NS_PER_MS;
 /** After this many empty polls, the marker itself may be lost, and only a later one can show that. */
 const PATIENCE = 20;
+/** The `round` of the quorum-only phase. */
+const QUORUM_ROUND = 1;
 
 interface Search extends Reader {
   readonly marker?: unknown;
@@ -21,14 +23,15 @@ interface Search extends Reader {
 }
 
 /**
- * The clients of a node share the reading of all partitions from the beginning. Any others, and all clients in later
- * rounds, read only their marker. No client waits for another, which may be stuck.
+ * The clients of a node share the reading of all partitions from the beginning. Any others, and all clients in the
+ * quorum-only phase, read only their marker. No client waits for another, which may be stuck.
  */
 export function logFinal(run: Run, round: number): Generator {
   const nodes = clientNodes(run.cluster).length;
   return perClient(run, (thread) => {
     const sharers = Math.ceil((run.concurrency - (thread % nodes)) / nodes);
-    const whole = round > 0 ? [] : LOG_PARTITIONS.filter((_, n) => n % sharers === Math.floor(thread / nodes));
+    const whole =
+      round === QUORUM_ROUND ? [] : LOG_PARTITIONS.filter((_, n) => n % sharers === Math.floor(thread / nodes));
     const searches = (whole.length > 0 ? whole : [partitionOf(thread)]).map((key) =>
       untilMarker(run, thread, round, key, whole.length > 0),
     );

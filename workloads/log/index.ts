@@ -24,6 +24,7 @@ export const logWorkload: Workload = {
   concurrency: 6,
   generator: logLoad,
   final: (run, _keys, round = 0) => logFinal(run, round),
+  audits: true,
   checkers: [{ checker: 'log' }, { checker: 'markers' }],
   fixedKeys: LOG_PARTITIONS,
   forms: LOG_FORMS,

@@ -14,6 +14,7 @@ export const multiRegisterWorkload: Workload = {
       'written; each key has its own registers',
   },
   ...transactions('w', [UPDATES, UPDATES, READS]),
+  audits: true,
   checkers: [{ checker: 'lost' }, { checker: 'isolation', options: { model: 'multi-register' } }],
   forms: { txn: { parameters: ['steps'], result: 'number' } },
   trial: transactionTrial(

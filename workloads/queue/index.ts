@@ -32,6 +32,7 @@ export const queueWorkload: Workload = {
     has(run, 'ack')
       ? drainAfterLeases(run, round)
       : perClient(run, (thread) => gen.concat(probeUntilOk(run, thread, round, enqueue), drainUntilEmpty())),
+  audits: true,
   checkers: [{ checker: 'queue' }],
   forms: {
     enqueue: WRITE_FORM,

@@ -18,6 +18,7 @@ export const setWorkload: Workload = {
   },
   generator: (run) => readsAndChanges(run, ({ serial }) => ({ f: 'add', value: serial })),
   final: (run, keys, round) => finalPhase(run, keys, { probe: (value) => ({ f: 'add', value }) }, round),
+  audits: true,
   checkers: [{ checker: 'lost' }, { checker: 'linearizable', options: { model: 'set' } }],
   forms: { read: readForm('unordered'), add: WRITE_FORM },
   trial: [unwritten([]), ...calls('add', A, B), readBack([B, A], 'add', 'add keeps the other elements')],
