@@ -49,6 +49,7 @@ const ENTRIES = {
   guard: 'dist/clusters/docker/attach/guard-program.js',
   'ssh-host': 'dist/clusters/ssh/host/host-program.js',
   'run-worker': 'dist/app/search/run-worker.js',
+  'interim-worker': 'dist/app/run/judge/interim-worker.js',
   searcher: 'dist/app/batch/queue/searcher-program.js',
   'search-worker': 'dist/checkers/linearizable/search-worker.js',
 };

@@ -84,6 +84,27 @@ it.each([
   expect(waitedMs).toBeGreaterThanOrEqual(Math.min(settlingMs, plan.livenessBoundMs));
 });
 
+it.each([
+  ['ends when every node has exited again after its restart', 3, 3000],
+  ['goes on while a node is left', 2, 20_000],
+])('the wait for a complete cluster %s', async (_, exiting, expectedMs) => {
+  const options = { nemesis: ['pause'], schedule: ['independent'], time: 1000, livenessBound: 20_000 };
+  const plan = { ...planRun({ cluster: 'sim', nodes: 3, rate: 10, ...options }, 1, 0), core: false };
+  const interrupt = new AbortController();
+  let waitedMs = NaN;
+  const complete = async ({ cluster, clock }: Run, limit: AbortSignal): Promise<void> => {
+    const startNs = clock.now();
+    vi.spyOn(cluster, 'unexpectedExits').mockReturnValue([{ node: 'n1', code: 1, signal: null, tail: '' }]);
+    await clock.sleep(3000);
+    for (const node of cluster.nodes.slice(0, exiting)) await node.signal('SIGKILL');
+    await clock.sleep(1e9, limit).catch(() => undefined);
+    waitedMs = (clock.now() - startNs) / NS_PER_MS;
+    interrupt.abort();
+  };
+  await recordRun(plan, { ...partsOf(plan), complete }, { runId: 'run', runDir: '/run' }, interrupt.signal);
+  expect(waitedMs).toBeCloseTo(expectedMs, -3);
+});
+
 it('waits after a failover for the cluster to be complete, but plays on if it never is', async () => {
   const plan = planRun(
     { cluster: 'sim', nodes: 3, time: 20_000, rate: 10, schedule: ['depose'], faultLength: 1000 },
@@ -106,7 +127,7 @@ it('waits after a failover for the cluster to be complete, but plays on if it ne
   expect((await pauseMsWith(1e6)) - usualMs).toBeCloseTo(plan.timeMs / 10, -2);
 });
 
-it('records the effect of a fault whose violation is proven while its node is still starting', async () => {
+it('records the effect of a fault if the run is interrupted while its node is still starting', async () => {
   const plan = planRun({ cluster: 'sim', nodes: 3, time: 30_000, nemesis: ['kill'], schedule: ['independent'] }, 1, 0);
   const parts = partsOf(plan);
   const seen: Op[] = [];
@@ -115,14 +136,13 @@ it('records the effect of a fault whose violation is proven while its node is st
     if (isStopping()) await run.clock.sleep(2000, signal);
     return parts.system.ready(node, run, signal);
   };
-  const observe = ({ process }: Op) =>
-    typeof process === 'number' && isStopping() ? { kind: 'wrong', message: 'wrong', ops: [] } : undefined;
-  await recordRun(
-    plan,
-    { ...parts, system: { ...parts.system, ready }, monitors: [{ observe }] },
-    { runId: 'run', runDir: '/run', event: (op) => seen.push(op) },
-    new AbortController().signal,
-  );
+  const interrupt = new AbortController();
+  const event = (op: Op): void => {
+    seen.push(op);
+    if (typeof op.process === 'number' && isStopping()) queueMicrotask(() => interrupt.abort());
+  };
+  const sinks = { runId: 'run', runDir: '/run', event };
+  await recordRun(plan, { ...parts, system: { ...parts.system, ready } }, sinks, interrupt.signal);
   const { faults, failed } = faultsOf(History.from(seen));
   expect(failed).toHaveLength(1);
   expect(faults).toMatchObject([{ effect: { observed: true }, healed: undefined }]);

@@ -5,7 +5,7 @@ import type { Shard, TestOptions } from '../../src/options/test-options.js';
 import { clusters } from '../registry/built-ins.js';
 import { verdictOf, type ReportedRun } from '../report/batch.js';
 import { decisiveFindings } from '../report/answer.js';
-import { FEW_EDGES, proofLines } from '../shared/findings.js';
+import { FEW_EDGES, isNamed, proofLines } from '../shared/findings.js';
 import { foundText } from '../report/console/summary.js';
 import { exitCodeOf } from '../run/judge/judge.js';
 import { planRun, targetOf, workloadPeriod } from '../run/plan/plan.js';
@@ -97,7 +97,7 @@ export function itemsOf(request: ItemsRequest): readonly BatchItem[] {
   const planner = (seed: number, number: number) => (_: number, turn?: number) =>
     finding === undefined
       ? nth({ ...options, ...steady, runs: seeds.length * runs, turn }, seed, number, host)
-      : nth({ ...options, runs: 1, turn: undefined }, seed, 0, host);
+      : lookingFor(finding, nth({ ...options, runs: 1, turn: undefined }, seed, 0, host));
   const inChunk: Search['planned'] = (seed, number) => planRun({ ...options, turn: undefined }, seed, number, host);
   const searchAt = (seed = 0): Search | undefined =>
     searches ? { chunks: chunksOf(seed, runs), planned: inChunk } : undefined;
@@ -113,6 +113,11 @@ export function itemsOf(request: ItemsRequest): readonly BatchItem[] {
     ...{ options, expected, continues, planned, ...defined({ entry, finding, search: searchAt(seeds[index]) }) },
     name: runName(names[index % names.length] ?? name, index, each.length),
   }));
+}
+
+/** A load that ends at its first violation must go on until it has the expected one. */
+function lookingFor(finding: string, plan: StoredPlan): StoredPlan {
+  return plan.stopsEarly === true ? { ...plan, finding } : plan;
 }
 
 export function runName(name: string, index: number, count: number): string {
@@ -174,14 +179,8 @@ export function resultOf({ folder, plan: { seed, command }, results }: FinishedR
 
 /** Says what a run found instead of the kind of violation that its item expects. A kind may be written as its title. */
 export function otherFindings({ finding }: BatchItem, { checkers }: FinishedRun['results']): string | undefined {
-  const plain = (name = ''): string =>
-    name
-      .trim()
-      .toLowerCase()
-      .replaceAll(/[\s_]+/g, '-');
   const found = checkers.filter(({ valid }) => valid === false).flatMap(({ anomalies }) => anomalies);
-  const names = found.flatMap(({ kind, title = kind, code = kind }) => [kind, title, code].map(plain));
-  if (finding === undefined || names.includes(plain(finding))) return undefined;
+  if (finding === undefined || found.some((each) => isNamed(each, finding))) return undefined;
   return `Expected ${finding}, but found ${[...new Set(found.map(({ kind }) => kind))].join(', ') || 'no kind'}.`;
 }
 

@@ -20,6 +20,7 @@ import { defined } from '../shared/defined.js';
 import { parseFlags } from '../shared/load-options.js';
 import { version } from '../shared/version.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
+import { hasEndedEarly } from '../store/run-row.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { earlierRun } from './earlier-run.js';
 import { commandWith } from './options.js';
@@ -109,12 +110,14 @@ async function replayLive(
 ): Promise<number> {
   const { ops } = await readHistory(folder.path(FILES.history));
   const faults = plan.script?.faults ?? [...faultsOf(ops)];
-  if (faults.length === 0)
+  const before = earlierRun(folder, context).results;
+  // A violation may have ended the load before its first fault.
+  const isCutShort = before !== undefined && hasEndedEarly(before);
+  if (faults.length === 0 && !isCutShort)
     throw usageError(
       `${folder.dir}: this run has no faults to replay`,
       'Use faultline test --seed to repeat its plan.',
     );
-  const before = earlierRun(folder, context).results;
   const times = options.times ?? 1;
   // Rounds are played again, because the leader will not be the same node at the same time.
   const script = plan.rounds === undefined ? { script: { ...plan.script, faults } } : {};

@@ -3,10 +3,11 @@ import type { Cluster } from '../../src/control/cluster.js';
 import type { HostReport } from '../../src/control/host-report.js';
 import { any, clients, simulate, timeLimit } from '../../src/generator/index.js';
 import type { Op } from '../../src/history/op.js';
-import { realClock } from '../../src/time/clock.js';
+import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import { replacedParts } from '../registry/registered.js';
 import { deploymentLines, faultLengthText, probeLines, shortLoadText } from '../run/report.js';
 import { partsOf } from '../run/plan/plan.js';
+import { postponing } from '../run/record/gates.js';
 import { clientSchedule, faultSchedule } from '../run/record/load-phase.js';
 import { usesLayer } from '../run/plan/power.js';
 import { buildRun, clusterNeeds } from '../run/record/provision.js';
@@ -32,6 +33,7 @@ export function planText(plan: StoredPlan, host?: HostReport, width = Infinity):
     ...deploymentLines(plan, 'RUN'),
     '',
     ...[shortLoadText(plan)].flatMap((short) => (short === undefined ? [] : [`Warning: ${short}.`, ''])),
+    ...earlyEndLines(plan),
     ...(plan.rounds === undefined ? [] : [loadText(plan), ...probeLines(plan), '', ...roundsLines(plan, width)]),
     ...(plan.rounds !== undefined && count === 0 ? [] : [`Faults (${count}${faultLengthText(plan)}; ${how}):`]),
     ...faults.flatMap((op) => faultLines(op, width)),
@@ -42,6 +44,12 @@ export function planText(plan: StoredPlan, host?: HostReport, width = Infinity):
     '',
   ].join('\n');
   return [...hangCommand('', plan.command, width), wrapMessage(text, width)].join('\n');
+}
+
+function earlyEndLines({ stopsEarly, calmMs }: StoredPlan): readonly string[] {
+  if (stopsEarly !== true) return [];
+  const calm = calmMs === undefined ? '' : ` Its first ${formatDuration(calmMs)} have no faults.`;
+  return [`The load ends at its first violation.${calm}`, ''];
 }
 
 function loadText({ leastTimeMs, timeMs, timing, playsOnce, rounds = [] }: StoredPlan): string {
@@ -60,7 +68,10 @@ function simulated(plan: StoredPlan, host?: HostReport): readonly Op[] {
   const run = buildRun(plan, parts, { id: 'plan', clock: realClock(), cluster: imagined(plan, host), log: () => {} });
   const work = clientSchedule(plan, parts, run);
   const independent = parts.nemeses.filter((nemesis) => plan.rounds === undefined || nemesis.drawFault === undefined);
-  const faults = independent.map((nemesis) => faultSchedule(nemesis.name, nemesis.create(run), run));
+  const isCalm = (timeNs: number): boolean => timeNs < (plan.calmMs ?? 0) * NS_PER_MS;
+  const faults = independent.map((nemesis) =>
+    postponing(isCalm, faultSchedule(nemesis.name, nemesis.create(run), run)),
+  );
   const load = timeLimit(plan.timeMs, any(clients(work), ...faults));
   const limit = plan.rate === 0 ? { maxOperations: 10_000 } : {};
   return simulate(load, { threads: plan.concurrency, nemeses: run.nemeses, seed: plan.seed, ...limit }).ops;

@@ -1,5 +1,6 @@
 import { plural, showTime } from '../shared/text.js';
 import type { PlayedRounds } from '../store/rounds.js';
+import type { StoredResults } from '../store/schema.js';
 
 /** The length of a fault or an election: "3.2 s". */
 export function showSpan(ms: number): string {
@@ -24,7 +25,12 @@ export function roundsLine({ failovers, aimed, list, measured, unitMs, loadMs }:
   return failoversText(failovers, list.length) + (measured === true ? elections : '');
 }
 
-export function shortenedText({ loadMs }: Pick<PlayedRounds, 'loadMs'>): string {
+/** Says why the load ended before its time, if it did. */
+export function earlyEndText(results: StoredResults): string | undefined {
+  const { endedEarly, rounds } = results;
+  if (endedEarly !== undefined) return `Ended early by --fail-fast, at event #${endedEarly.event}.`;
+  const loadMs = results.shortenedToMs ?? (rounds?.shortened && rounds.loadMs);
+  if (loadMs === undefined) return undefined;
   return `The load ended early, after ${showSpan(loadMs)}, because of a violation. Set --time to run all of it.`;
 }
 

@@ -1,7 +1,7 @@
 import { faultsOf } from '../../src/history/faults.js';
 import { type Harm, type TraitsByNemesis } from '../../src/history/harm.js';
 import { History } from '../../src/history/history.js';
-import { leaderNote, leadingNote, phaseOf } from '../../src/history/notes.js';
+import { leaderNote, leadingNote, phaseOf, phaseStart } from '../../src/history/notes.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
 import { scenesOf, type FaultScene } from '../../src/history/race-scenes.js';
 import { faultWords, termWords } from './notes.js';
@@ -48,10 +48,12 @@ export function spansOf(ops: readonly Op[], traits?: TraitsByNemesis): Spans {
   const faults = faultSpans(History.from(notes), end, traits);
   const leaders: LeaderSpan[] = [];
   const phases: Span[] = [];
+  const final = phaseStart(notes, 'final');
   for (const op of notes) {
     const leading = leadingNote(op);
     const leader = leading ?? leaderNote(op);
-    const phase = phaseOf(op);
+    // An audit may have become the final phase.
+    const phase = op === final ? 'final' : phaseOf(op);
     if (leading?.leads === false) endLast(leaders, op.time);
     else if (leader !== undefined)
       follow(leaders, { from: op.time, to: end, ...leader, label: leader.node + termWords(leader) });

@@ -2,7 +2,7 @@ import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { FILES } from '../store/run-folder.js';
 import { INDEX_FILE, oldestFirst, parseRows, rowFromFiles, runFolders, type DamagedRun } from '../store/run-index.js';
-import type { RunRow } from '../store/run-row.js';
+import { hasEndedEarly, type RunRow } from '../store/run-row.js';
 import { defined } from '../shared/defined.js';
 import { controllerOf, goesOn, type Controller } from './controller.js';
 import { readRunFiles } from './run-files.js';
@@ -102,7 +102,7 @@ export class RunCatalog {
   #lengthOf({ dir, verdict, interrupted }: RunRow): number | undefined {
     if (verdict === 'unfinished' || interrupted === true || !existsSync(join(this.root, dir))) return undefined;
     const { plan, results } = readRunFiles(join(this.root, dir));
-    return results?.endedEarly === undefined && !results?.rounds?.shortened ? plan?.timeMs : undefined;
+    return results !== undefined && hasEndedEarly(results) ? undefined : plan?.timeMs;
   }
 
   #goesOn(dir: string): boolean {

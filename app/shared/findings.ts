@@ -25,6 +25,18 @@ export interface FindingGroup<A extends Anomaly = Anomaly> {
   readonly anomalies: readonly A[];
 }
 
+/** Whether a suite means this finding by a name, which may be its kind, its title or its code. */
+export function isNamed({ kind, title, code }: Pick<Anomaly, 'kind' | 'title' | 'code'>, name: string): boolean {
+  return [kind, title, code].some((each) => each !== undefined && asKind(each) === asKind(name));
+}
+
+function asKind(name: string): string {
+  return name
+    .trim()
+    .toLowerCase()
+    .replaceAll(/[\s_]+/g, '-');
+}
+
 /** A finding in one sentence of at most `MAX_SENTENCE` characters. */
 export function briefOf({ brief, message }: Pick<Anomaly, 'brief' | 'message'>): string {
   return clip(brief ?? message, MAX_SENTENCE);

@@ -63,7 +63,7 @@ export const playedRoundsSchema = z.object({
   /** The length of an election, and the actual length of the load phase. */
   unitMs: z.number(),
   loadMs: z.number(),
-  /** Set if the load ended early, because a check between two rounds found a violation. */
+  /** Set if the load ended early, because a check during the run found a violation. */
   shortened: z.literal(true).exactOptional(),
   /** How many rounds waited for another leader, and how many of them got one. */
   aimed: z.int(),

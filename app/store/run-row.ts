@@ -105,7 +105,7 @@ export function runRow(
     faults: results?.faults.length ?? 0,
     bit: results?.faults.filter(({ effect }) => effect?.observed === true).length ?? 0,
     durationMs: results?.durationMs ?? 0,
-    ...(results?.interrupted === false && results.endedEarly === undefined && !results.rounds?.shortened
+    ...(results?.interrupted === false && !hasEndedEarly(results)
       ? { loadMs: results.rounds?.loadMs ?? plan.timeMs }
       : {}),
     okPerSecond: results?.figures?.okPerSecond ?? null,
@@ -122,4 +122,9 @@ function startedOf(dir: string): string {
   return date === undefined
     ? ''
     : `${date.slice(0, 4)}-${date.slice(4, 6)}-${date.slice(6)}T${hours}:${minutes}:${seconds}Z`;
+}
+
+/** Whether a violation ended the load, so that its length says nothing about the plan. */
+export function hasEndedEarly({ endedEarly, shortenedToMs, rounds }: Partial<StoredResults>): boolean {
+  return endedEarly !== undefined || shortenedToMs !== undefined || rounds?.shortened === true;
 }

@@ -103,6 +103,12 @@ export const planSchema = z.object({
    * the first one takes up most of that.
    */
   leastTimeMs: z.number().exactOptional(),
+  /** Whether the history is checked during the load, which a violation then ends. */
+  stopsEarly: z.literal(true).exactOptional(),
+  /** The kind of violation that a suite expects. No other kind ends the load. */
+  finding: z.string().exactOptional(),
+  /** How long the load runs before its first fault. */
+  calmMs: z.number().exactOptional(),
   /** Absent in runs without faults, and in those of older versions, whose verdict did not require a failover. */
   timing: timingSchema.exactOptional(),
   /** Whether the user named the nemeses of the rounds, so that the verdict requires an effect of each. */
@@ -258,6 +264,8 @@ export const resultsSchema = z.object({
   zeroWallMs: z.number().exactOptional(),
   /** Set if the run ended early because this event proved a violation. */
   endedEarly: z.object({ event: z.int(), message: z.string() }).exactOptional(),
+  /** The length of the load in milliseconds, if a check during the run found a violation and ended it. */
+  shortenedToMs: z.number().exactOptional(),
   /** The wall-clock duration of the whole run and of its check, in milliseconds. */
   durationMs: z.number(),
   checkMs: z.number(),

@@ -102,7 +102,7 @@ export const TEST_OPTIONS = {
   time: {
     flag: '--time <duration>',
     help: 'length of the load phase',
-    defaultText: '30s to 60s; longer if a failover is slow or the system names no leader',
+    defaultText: '30s to 60s, or until a violation; longer if a failover is slow or the system names no leader',
     ...timeSpan(1000),
     plan: planField('timeMs', z.number()),
   },

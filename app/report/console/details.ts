@@ -3,6 +3,7 @@ import { textWidth, type Layout } from '../../shared/answer.js';
 import { keyToName, proofLines, simplestFirst, titleOf } from '../../shared/findings.js';
 import type { StoredAnomaly, StoredChecker, StoredResults } from '../../store/schema.js';
 import { FAULT_TOTALS, faultTotals } from '../answer.js';
+import { earlyEndText } from '../rounds.js';
 import { troublesOf } from '../verdict.js';
 import { hang, plural, printable, showCount, showMs, wrap, wrapLines } from '../../shared/text.js';
 import { painter, type Paint, type Style } from '../../shared/style.js';
@@ -29,7 +30,7 @@ export function detailsText(results: StoredResults, { columns, color }: Layout):
     warnings('Unexpected process exits', exits, page),
     exercised(results, page),
     warnings('Problems during the run', troublesOf(results), page),
-    results.endedEarly === undefined ? [] : [`Ended early by --fail-fast, at event #${results.endedEarly.event}.`],
+    [earlyEndText(results) ?? []].flat(),
     [`Took ${showMs(results.durationMs)}, and ${showMs(results.checkMs)} to check.`],
   ];
   return sections

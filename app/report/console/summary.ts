@@ -13,7 +13,7 @@ import { painter } from '../../shared/style.js';
 import { hang, inert, printable, printableLines } from '../../shared/text.js';
 import type { StoredResults } from '../../store/schema.js';
 import { answerOf, decisiveFindings, nodeTitle } from '../answer.js';
-import { racesText, roundsLine, shortenedText } from '../rounds.js';
+import { earlyEndText, racesText, roundsLine } from '../rounds.js';
 import { troublesOf } from '../verdict.js';
 import { detailsText } from './details.js';
 
@@ -58,12 +58,12 @@ function notesText(results: StoredResults, figures: string, { columns, color }: 
   const warnings = warningsOf(results);
   const more = warnings.length - MAX_WARNINGS;
   const found = foundText(results);
-  const { endedEarly, rounds } = results;
+  const { rounds } = results;
+  const earlyEnd = earlyEndText(results);
   return [
     ...warnings.slice(0, MAX_WARNINGS).map((warning) => row('warning', warning)),
     ...(more > 0 ? [row('warning', `${more} more: see the report, or add --verbose`)] : []),
-    ...(endedEarly === undefined ? [] : [row('note', `Ended early by --fail-fast, at event #${endedEarly.event}.`)]),
-    ...(rounds?.shortened ? [row('note', shortenedText(rounds))] : []),
+    ...(earlyEnd === undefined ? [] : [row('note', earlyEnd)]),
     ...(rounds === undefined ? [] : [row('rounds', roundsLine(rounds))]),
     ...(rounds?.races === undefined ? [] : [row('races', racesText(rounds.races))]),
     ...(figures === '' ? [] : [row('figures', figures)]),

@@ -3,6 +3,7 @@ import type { LogFile } from '../../store/node-logs.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
 import { placeLines } from '../log-lines.js';
 import { powerCutsOf } from '../power-cuts.js';
+import { earlyEndText } from '../rounds.js';
 import { setupFacts } from '../setup.js';
 import { spansOf } from '../spans.js';
 import { troublesOf, verdictWords } from '../verdict.js';
@@ -92,9 +93,10 @@ export function renderHtml(input: ReportInput): string {
 }
 
 function aboutRun({ results, plan, bugs = [] }: ReportInput): Markup {
+  const earlyEnd = earlyEndText(results);
   return html`<p class="meta">${planSentence(plan, bugs.length > 0 ? [] : plan.bugs)}</p>
     ${bugs.map(({ name, meaning }) => html`<p class="meta">The bug <b>${name}</b> is switched on: ${meaning}</p>`)}
-    ${results.endedEarly && endedEarly(results.endedEarly.event)}`;
+    ${earlyEnd && html`<p class="meta" id="ended-early">${earlyEnd}</p>`}`;
 }
 
 function contents(hasFindings: boolean, hasLevels: boolean, { rounds }: StoredResults): Markup {
@@ -111,9 +113,4 @@ function contents(hasFindings: boolean, hasLevels: boolean, { rounds }: StoredRe
     ['files', 'Files'],
   ] as const;
   return html`<nav aria-label="Parts of the report">${links.map(([id, words]) => link(`#${id}`, words))}</nav>`;
-}
-
-function endedEarly(event: number): Markup {
-  return html`<p class="meta" id="ended-early">Ended early by --fail-fast, at event #${event}:
-    the first violation proven during the run.</p>`;
 }

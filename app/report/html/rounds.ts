@@ -1,3 +1,4 @@
+import { phaseStart } from '../../../src/history/notes.js';
 import { isClientOp, type Op } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { showTime } from '../../shared/text.js';
@@ -26,7 +27,7 @@ export function symptomOf(lead: ReportFinding | undefined, ops: readonly Op[], i
   const proven = isSafety ? ops.findLast(({ index }) => lead.anomaly.ops.includes(index)) : undefined;
   if (proven !== undefined) return { what: 'violation', time: proven.time };
   const last = ops.findLast((op) => isClientOp(op) && op.type === 'ok');
-  const heal = ops.find(({ f, value }) => f === 'phase' && value === 'heal');
+  const heal = phaseStart(ops, 'heal');
   return last !== undefined && last.index < (heal?.index ?? 0) ? { what: 'last success', time: last.time } : undefined;
 }
 

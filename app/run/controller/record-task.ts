@@ -1,11 +1,13 @@
 import type { Phase } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
-import { hasPluginOf } from '../../registry/registered.js';
+import { defined } from '../../shared/defined.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { interimJudge } from '../judge/interim.js';
+import { InterimThread } from '../judge/interim-thread.js';
+import { safetyCheckers, takesPartialHistories } from '../judge/interim.js';
 import { termCheckers } from '../judge/term-findings.js';
 import { partsOf } from '../plan/plan.js';
 import { promisedCheckers } from '../plan/promised.js';
+import type { RunParts } from '../record/provision.js';
 import { recordRun, type KeptRun, type RecordSinks, type RunOutcome } from '../record/record.js';
 import { runTask } from './outside.js';
 import type { ControllerTask, TaskInput } from './protocol.js';
@@ -50,13 +52,26 @@ export function record(plan: StoredPlan, sinks: RecordSinks, signal: AbortSignal
   return runTask(recordTask, { plan, runId, runDir, keeps: kept !== undefined }, receive, signal);
 }
 
-function recordHere(plan: StoredPlan, sinks: RecordSinks, signal: AbortSignal): Promise<RunOutcome> {
+async function recordHere(plan: StoredPlan, sinks: RecordSinks, signal: AbortSignal): Promise<RunOutcome> {
+  const parts = checkedParts(plan);
+  const isChecked = plan.stopsEarly === true && safetyCheckers(plan).some(takesPartialHistories);
+  await using interim = isChecked ? new InterimThread(plan) : undefined;
+  return await recordRun(plan, { ...parts, ...defined({ interim }) }, sinks, signal);
+}
+
+/** The parts of a plan, with what its checkers do while it runs. */
+export function checkedParts(plan: StoredPlan): RunParts {
   const parts = partsOf(plan);
   const checkers = [...promisedCheckers(parts.workload, plan.promise), ...termCheckers(plan)];
-  const monitors = plan.failFast === true ? checkers.flatMap((checker) => checker.monitor?.({}) ?? []) : [];
+  // A monitor would stop at any violation, not only at the one that a suite expects.
+  const isMonitored = plan.failFast === true && plan.finding === undefined;
   const awaiting = checkers.filter((checker) => 'awaits' in checker);
-  const isFlexible = plan.leastTimeMs !== undefined && parts.provider.virtual === undefined;
-  // A user's checker may reject any history that lacks its final phase.
-  const interim = isFlexible && !hasPluginOf('workload', 'checker') && { interim: interimJudge(plan, checkers) };
-  return recordRun(plan, { ...parts, monitors, ...(awaiting.length > 0 ? { awaiting } : interim) }, sinks, signal);
+  const safety = checkers.filter(({ judges }) => judges === 'safety');
+  return {
+    ...parts,
+    monitors: isMonitored ? checkers.flatMap((checker) => checker.monitor?.({}) ?? []) : [],
+    ...(awaiting.length > 0 && { awaiting }),
+    mayAudit: parts.workload.audits === true && safety.every(takesPartialHistories),
+    needsAudits: safety.some(({ needsFinal }) => needsFinal === true),
+  };
 }

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { faultsOf } from '../../../src/history/faults.js';
 import type { History } from '../../../src/history/history.js';
-import { isRunnerNote, phaseStart, type Phase } from '../../../src/history/notes.js';
-import type { Operation } from '../../../src/history/op.js';
+import { isRunnerNote, phaseStart, VIOLATED, type Phase } from '../../../src/history/notes.js';
+import type { Op, Operation } from '../../../src/history/op.js';
 import { isRace, raceStory } from '../../../src/history/race-scenes.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { Judgement } from '../../registry/built-ins.js';
@@ -55,6 +55,14 @@ export function figuresOf(history: History, { outcomes }: Judgement): NonNullabl
     okOtherwise: availability?.okOtherwise ?? null,
     recoveryMs: recovers ? waitedMs + Math.max(...recovered) : null,
   };
+}
+
+/** The length of the load in milliseconds, if a check during the run ended it. */
+export function shortenedLoadMs(ops: readonly Op[]): number | undefined {
+  const note = ops.find((op) => isRunnerNote(op, VIOLATED));
+  if (note === undefined) return undefined;
+  const end = phaseStart(ops, 'heal') ?? note;
+  return Math.round((end.time - (phaseStart(ops, 'load')?.time ?? 0)) / NS_PER_MS);
 }
 
 /** Returns the latencies of completed operations in milliseconds, in ascending order. */

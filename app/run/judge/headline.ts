@@ -11,6 +11,7 @@ import { resultAnswer } from '../../shared/result-answer.js';
 import { plural, shellWord } from '../../shared/text.js';
 import { isInUse } from '../../store/deployed.js';
 import { faultNames } from '../../store/fault-names.js';
+import { hasEndedEarly } from '../../store/run-row.js';
 import type { StoredAnomaly, StoredChecker, StoredPlan, StoredResults } from '../../store/schema.js';
 import { goneIn } from '../record/gone-servers.js';
 import { LOGGED } from './log-findings.js';
@@ -35,6 +36,14 @@ const GONE = {
   advice: 'Find out why the server went away, and repeat the run once it is back.',
 };
 
+const CUT_SHORT = {
+  headline: 'The load ended early, for a violation that this check does not confirm.',
+  cause: 'Either this check is for a weaker promise, or a checker let a finding stand that later events undid.',
+  advice: 'Repeat the run with the promise that you want to check, or with --time to run the whole load.',
+};
+
+const WITHOUT_FAULTS = 'This needs no fault: it happened before the first one.';
+
 /** The sentence of a verdict. Where they are known, it comes with the likely cause and the next step. */
 export async function headlineOf(plan: StoredPlan, evidence: Evidence, deadline?: Deadline): Promise<Headline> {
   const { results } = evidence;
@@ -50,6 +59,8 @@ export async function headlineOf(plan: StoredPlan, evidence: Evidence, deadline?
     return { headline: validSentence(plan, evidence), ...(advice === '' ? {} : { advice }) };
   }
   const checker = decisiveChecker(results);
+  const isShortened = results.shortenedToMs !== undefined;
+  if (results.verdict === 'unknown' && isShortened && results.kind !== 'safety') return CUT_SHORT;
   if (results.verdict === 'unknown') return unknownHeadline(plan, evidence, checker);
   const findings = decisiveFindings(results);
   const headline = checker ? resultAnswer({ ...checker, anomalies: findings }).sentence : '';
@@ -66,6 +77,7 @@ export async function headlineOf(plan: StoredPlan, evidence: Evidence, deadline?
   const story = isOnlyTerms ? undefined : until(deadline, () => lossStory(plan, evidence));
   const wrongAnswers = findings.filter(({ kind }) => kind !== LOGGED);
   const causes = [
+    hasEndedEarly(results) && plan.nemeses.length > 0 && results.faults.length === 0 && WITHOUT_FAULTS,
     story?.cause,
     ofTerms &&
       !isOnlyTerms &&

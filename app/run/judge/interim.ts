@@ -1,19 +1,61 @@
 import { History } from '../../../src/history/history.js';
-import type { Checker } from '../../../src/plugin/checker.js';
+import type { Op } from '../../../src/history/op.js';
+import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
 import { deadlineIn } from '../../../src/time/deadline.js';
-import { judge } from '../../registry/built-ins.js';
-import { DEFAULT_LIMITS } from '../../registry/models.js';
+import { judge, workloads } from '../../registry/built-ins.js';
+import { isNamed } from '../../shared/findings.js';
+import { lookUp } from '../../shared/suggest.js';
 import type { StoredPlan } from '../../store/schema.js';
-import type { RunParts } from '../record/provision.js';
+import { promisedCheckers } from '../plan/promised.js';
+import type { InterimViolation } from '../record/provision.js';
+import { planContext } from './check-context.js';
+import { latestRound } from './rounds.js';
+import { termCheckers } from './term-findings.js';
 
-/** Checks the history of a run that is still going on. Errors are left to the final check. */
-export function interimJudge(plan: StoredPlan, checkers: readonly Checker[]): NonNullable<RunParts['interim']> {
-  const { nemeses, concurrency, livenessBoundMs } = plan;
-  const nodes = Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`);
-  return async (ops, timeLimitMs) => {
-    const limits = { ...DEFAULT_LIMITS, timeLimitMs, deadline: deadlineIn(timeLimitMs) };
-    const context = { ...limits, nodes, nemeses, concurrency, livenessBoundMs };
-    const judgement = await judge(checkers, History.from(ops), context).catch(() => undefined);
-    return judgement?.valid === false && judgement.kind === 'safety' ? judgement.summary : undefined;
-  };
+/** The limits of one check. What needs more is left to the final check. */
+const LIMITS = { timeLimitMs: 10_000, memoryLimitBytes: 512 * 1024 ** 2 };
+
+/** The checkers that can make a run INVALID by its history alone. */
+export function safetyCheckers(plan: StoredPlan): readonly Checker[] {
+  const workload = lookUp('workload', plan.workload, workloads);
+  const all = [...promisedCheckers(workload, plan.promise), ...termCheckers(plan)];
+  return all.filter(({ judges }) => judges === 'safety');
+}
+
+export function takesPartialHistories(checker: Checker): boolean {
+  return checker.stands !== undefined;
+}
+
+/**
+ * Checks the history of a run that is still going on, with the checkers that allow it. If it ends with a whole audit,
+ * the run can end there, so every finding counts. Otherwise only those do that no later event can undo.
+ */
+export async function judgeInterim(
+  plan: StoredPlan,
+  ops: readonly Op[],
+  isAudited: boolean,
+): Promise<InterimViolation | undefined> {
+  const checkers = safetyCheckers(plan).filter(takesPartialHistories);
+  const history = History.from(ops);
+  const context = { ...LIMITS, ...planContext(plan, latestRound(ops)), deadline: deadlineIn(LIMITS.timeLimitMs) };
+  // The final check reports an error, with its remedy.
+  const judgement = await judge(checkers, history, context).catch(() => undefined);
+  const violations = (judgement?.outcomes ?? []).flatMap((outcome, i) => {
+    if (outcome.status !== 'judged' || outcome.result.valid !== false) return [];
+    const { summary, anomalies } = outcome.result;
+    const findings = isAudited ? anomalies : standing(checkers[i] as Checker, outcome.result, history);
+    return findings.length === 0 ? [] : { summary, isWanted: isWanted(plan, findings) };
+  });
+  return violations.find((violation) => violation.isWanted) ?? violations[0];
+}
+
+/** A finding about an open operation waits for its outcome, which may change what the finding is. */
+function standing(checker: Checker, { anomalies }: CheckResult, history: History): readonly Anomaly[] {
+  const unfinished = history.clientOperations().filter(({ completion }) => completion === undefined);
+  const open = new Set(unfinished.map(({ invoke }) => invoke.index));
+  return anomalies.filter((finding) => !finding.ops.some((event) => open.has(event)) && checker.stands?.(finding));
+}
+
+function isWanted({ finding }: StoredPlan, findings: readonly Anomaly[]): boolean {
+  return finding === undefined || findings.some((each) => isNamed(each, finding));
 }

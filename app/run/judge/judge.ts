@@ -17,13 +17,12 @@ import { defined } from '../../shared/defined.js';
 import { resultAnswer } from '../../shared/result-answer.js';
 import { lookUp } from '../../shared/suggest.js';
 import type { StoredChecker, StoredPlan, StoredResults } from '../../store/schema.js';
-import { livenessBoundOf } from '../../store/timing.js';
-import { askedKinds } from '../../store/fault-names.js';
 import { promisedCheckers } from '../plan/promised.js';
 import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import { goneIn } from '../record/gone-servers.js';
 import type { RunOutcome } from '../record/record.js';
-import { coverageOf, faultsIn, figuresOf, operationCounts } from './figures.js';
+import { planContext } from './check-context.js';
+import { coverageOf, faultsIn, figuresOf, operationCounts, shortenedLoadMs } from './figures.js';
 import { headlineOf } from './headline.js';
 import { logCheckers, type LogFacts } from './log-findings.js';
 import { unlessNeverServed } from './never-served.js';
@@ -74,20 +73,15 @@ export async function judgeRun(
     // A run without a leader has other gaps, which explain more.
     ...terms.filter(({ judges }) => judges === 'coverage'),
   ];
-  const livenessBoundMs = livenessBoundOf(plan, round);
+  const context = planContext(plan, round);
   const judgement = await judge(unlessStarved(checkers, ops), history, {
     ...limits,
+    ...context,
     deadline: deadline && leavingTime(deadline, ops.length),
-    nodes: Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`),
-    nemeses: plan.nemeses,
     optionalNemeses: optional,
-    nemesisTraits: plan.nemesisTraits,
-    kinds: askedKinds(plan),
-    timing: plan.timing,
-    withoutData: plan.deployed?.instances.flatMap(({ hasClients }, i) => (hasClients ? [] : `n${i + 1}`)) ?? [],
-    livenessBoundMs,
-    concurrency: plan.concurrency,
   });
+  const shortenedToMs = shortenedLoadMs(ops);
+  const isShortInVain = shortenedToMs !== undefined && judgement.valid !== false;
   const coverage = coverageOf(judgement);
   const { figures, rounds } =
     until(deadline, () => ({
@@ -100,12 +94,12 @@ export async function judgeRun(
   const results: Evidence['results'] = {
     format: 1,
     runId: facts.runId,
-    verdict: verdictOf(judgement, goneIn(ops) !== undefined),
+    verdict: verdictOf(judgement, goneIn(ops) !== undefined, plan.stopsEarly === true && isShortInVain),
     ...(judgement.kind === undefined ? {} : { kind: judgement.kind }),
     checkers: judgement.outcomes.map(storedChecker),
     operations: operationCounts(history.clientOperations()),
     ...defined({ figures }),
-    livenessBoundMs,
+    livenessBoundMs: context.livenessBoundMs,
     events: ops.length,
     faults: [...faults],
     leaderChanges: coverage.leaderChanges,
@@ -119,10 +113,10 @@ export async function judgeRun(
       ),
       ...unconfirmed(endedEarly, judgement),
       ...(judgement.valid === 'unknown' ? [] : overloadWarnings(ops)),
-      ...(rounds?.shortened && judgement.valid !== false ? [SHORTENED_IN_VAIN] : []),
+      ...(isShortInVain ? [SHORTENED_IN_VAIN] : []),
     ],
     interrupted: facts.interrupted,
-    ...defined({ zeroWallMs: facts.zeroWallMs, endedEarly }),
+    ...defined({ zeroWallMs: facts.zeroWallMs, endedEarly, shortenedToMs }),
     durationMs: Math.round(facts.durationMs),
     checkMs: Math.round(clock.now() / NS_PER_MS),
   };
@@ -191,8 +185,12 @@ function unconfirmed(endedEarly: EarlyEnd | undefined, { valid, kind, outcomes }
   return [`${found}, but the final check could not reach a verdict within its limits`];
 }
 
-/** If a server of --at went away, the test is incomplete, and the others cannot be blamed for being stuck. */
-function verdictOf({ valid, kind }: Judgement, isServerGone: boolean): StoredResults['verdict'] {
+/**
+ * If a server of --at went away, the test is incomplete, and the others cannot be blamed for being stuck. A load that
+ * ended early in vain is incomplete too.
+ */
+function verdictOf({ valid, kind }: Judgement, isServerGone: boolean, isCutShort: boolean): StoredResults['verdict'] {
+  if (isCutShort) return 'unknown';
   if (isServerGone && (valid !== false || kind !== 'safety')) return 'unknown';
   return valid === true ? 'valid' : valid === false ? 'invalid' : 'unknown';
 }

@@ -7,18 +7,18 @@ import {
   phaseStart,
   roundEndNote,
   roundStartNote,
+  VIOLATED,
   type Phase,
 } from '../../../src/history/notes.js';
 import { answeredBy, type Op, type Operation } from '../../../src/history/op.js';
 import { isRace, raceStory } from '../../../src/history/race-scenes.js';
 import type { RoundEnd, RoundStart } from '../../../src/history/rounds.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { failoversText, racesText, shortenedText, showSpan } from '../../report/rounds.js';
+import { failoversText, racesText, showSpan } from '../../report/rounds.js';
 import { defined } from '../../shared/defined.js';
 import { andList, plural } from '../../shared/text.js';
 import { isRace as steers, type PlayedRounds } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { VIOLATED } from '../record/rounds/interim-check.js';
 import { faultPhrase } from './fault-phrase.js';
 import type { Coverage } from './figures.js';
 
@@ -98,7 +98,6 @@ export function playedRounds(plan: StoredPlan, history: History, coverage: Cover
     ...(aimed === replaced
       ? []
       : [`${plural(aimed - replaced, 'round')} waited in vain for another node to take over.`]),
-    ...(shortened ? [shortenedText({ loadMs })] : []),
   ].join(' ');
   return {
     unitMs,

@@ -38,6 +38,7 @@ export function termCheckers(plan: Plan, history?: readonly Op[]): readonly Chec
     description: 'No term has two leaders, and no node leads a term both before and after a restart.',
     judges: 'safety',
     check: async ({ ops }) => checkTerms(plan, ops),
+    stands: () => true,
     monitor: () => {
       const terms = new Terms(plan);
       return {

@@ -21,6 +21,7 @@ import { guess, lookUp } from '../../shared/suggest.js';
 import { isInUse } from '../../store/deployed.js';
 import { faultNames } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { CALM_MS } from '../../store/timing.js';
 import { plannedPatterns } from '../judge/log-matches.js';
 import { plannedTerms } from '../judge/term-excuses.js';
 import type { RunParts } from '../record/provision.js';
@@ -128,6 +129,7 @@ function draftPlan(options: Options, firstSeed: number, number: number, host?: H
     // The command must leave the default out, because a bound that it names does not grow with slow elections.
     livenessBoundMs: options.livenessBound ?? recoveryLimitMs(system),
     ...faults,
+    ...earlyEnd(options, provider, hasFaults),
     ...defined({ survivesPower, logPatterns: plannedPatterns(system, options.bug) }),
     // Nodes in use are not polled. A single node needs no votes, so it may lead before its term is on disk.
     ...defined({
@@ -136,14 +138,17 @@ function draftPlan(options: Options, firstSeed: number, number: number, host?: H
     }),
     ...defined({ access, promise, deployed, advice: withSuggestion(adviceFor(workload.name), system, workload.name) }),
   };
-  const plan: StoredPlan = { format: 1, ...planFields(settled), ...links, ...derived, command: runCommand(settled) };
+  // With --time in its command, a repeat would run the whole load. The length of the faults then determines it again.
+  const repeated =
+    derived.stopsEarly === true ? { ...settled, time: undefined, faultLength: options.faultLength } : settled;
+  const plan: StoredPlan = { format: 1, ...planFields(settled), ...links, ...derived, command: runCommand(repeated) };
   if (isInUse(deployed)) return { ...plan, livenessBoundMs: plan.livenessBoundMs + finalReadsMs(plan) };
   const scheduled = planSchedule(plan, options, { system, provider, host, number, period: cycle.length });
   const { schedule, rounds } = scheduled;
   if (rounds === undefined) {
     // A length in the command would count as the user's word, and any cut that long would then earn VALID.
-    const named = deployed?.database === undefined ? faultLength : options.faultLength;
-    const independent = { ...plan, ...scheduled, command: runCommand({ ...settled, schedule, faultLength: named }) };
+    const named = deployed?.database === undefined ? repeated.faultLength : options.faultLength;
+    const independent = { ...plan, ...scheduled, command: runCommand({ ...repeated, schedule, faultLength: named }) };
     return provider.virtual === undefined ? independent : drawWorld(independent, { ...options, schedule }, settled);
   }
   if (options.about !== undefined)
@@ -159,6 +164,16 @@ function draftPlan(options: Options, firstSeed: number, number: number, host?: H
   const calm = defined({ world: provider.virtual?.setting.parse({}) });
   const command = runCommand(open);
   return { format: 1, ...planFields(open), ...links, ...derived, ...scheduled, ...load, ...calm, command };
+}
+
+/** Without --time, a load on real nodes begins without faults, and ends at its first violation. */
+function earlyEnd(
+  { time }: Options,
+  provider: ClusterProvider,
+  hasFaults: boolean,
+): Pick<StoredPlan, 'stopsEarly' | 'calmMs'> {
+  if (time !== undefined || provider.virtual !== undefined) return {};
+  return hasFaults ? { stopsEarly: true, calmMs: CALM_MS } : { stopsEarly: true };
 }
 
 /** Returns a note about the faults that `--nemesis all` skips. A dry run lists the faults instead. */

@@ -1,6 +1,7 @@
 import { clientNodes } from '../../../src/control/cluster.js';
 import * as gen from '../../../src/generator/index.js';
 import { History } from '../../../src/history/history.js';
+import { withoutAuditMarks } from '../../../src/history/notes.js';
 import { isClientOp, type Op } from '../../../src/history/op.js';
 import type { Checker } from '../../../src/plugin/checker.js';
 import type { Call } from '../../../src/plugin/client.js';
@@ -15,23 +16,31 @@ const ATTEMPTS = 3;
 const WATCHED_KEYS = 20;
 
 type Place = Pick<Run, 'clock' | 'cluster' | 'concurrency'>;
+type GivesUp = (awaited: readonly Call[]) => boolean;
 
 /**
  * Returns the reads that wait for nodes that lag: see `Checker.awaits`. `events` is the history, which must grow as
  * they are recorded. Unless the nodes catch up, the last pass begins `boundMs` after the end of the first, so that
- * whatever any node showed in the first has had that long to spread.
+ * whatever any node showed in the first has had that long to spread. `givesUp` is asked before each further pass.
  */
-export function catchUp(run: Place, checkers: readonly Checker[], events: readonly Op[], boundMs: number) {
-  return gen.fromIterable(passes(run, checkers, events, boundMs));
+export function catchUp(
+  run: Place,
+  checkers: readonly Checker[],
+  events: readonly Op[],
+  boundMs: number,
+  givesUp: GivesUp = () => false,
+): gen.Generator {
+  return gen.fromIterable(passes(run, checkers, events, boundMs, givesUp));
 }
 
 /** Yields passes lazily, because each depends on the results of the one before. */
-function* passes(run: Place, checkers: readonly Checker[], events: readonly Op[], boundMs: number) {
+function* passes(run: Place, checkers: readonly Checker[], events: readonly Op[], boundMs: number, givesUp: GivesUp) {
   const nodes = clientNodes(run.cluster)
     .slice(0, run.concurrency)
     .map(({ name }) => name);
   const nowMs = (): number => run.clock.now() / NS_PER_MS;
-  let [relevant, seen]: [readonly Op[], number] = [[], 0];
+  let relevant: readonly Op[] = withoutAuditMarks(events).filter(isClientOp);
+  let seen = events.length;
   const awaited = (): readonly Call[] => {
     const history = History.from([...relevant, ...events.slice(seen).filter(isClientOp)]);
     const reads = checkers.flatMap((checker) => checker.awaits?.(history, { nodes }) ?? []);
@@ -42,6 +51,7 @@ function* passes(run: Place, checkers: readonly Checker[], events: readonly Op[]
   yield* pass(run, nodes.length, awaited());
   const fromMs = nowMs();
   for (let isLast = false, reads = awaited(); reads.length > 0 && !isLast; reads = awaited()) {
+    if (givesUp(reads)) return;
     const waitedMs = nowMs() - fromMs;
     yield gen.sleep(Math.max(PAUSE.leastMs, Math.min(PAUSE.share * waitedMs, boundMs - waitedMs)));
     isLast = nowMs() - fromMs > boundMs;

@@ -1,3 +1,4 @@
+import { clientNodes } from '../../../src/control/cluster.js';
 import { messageOf } from '../../../src/errors.js';
 import type { Op } from '../../../src/history/op.js';
 import { startLimitMs } from '../../../src/plugin/limits.js';
@@ -15,7 +16,7 @@ const POLL_MS = 200;
 
 /** Ends every fault: each nemesis undoes its own, then the links are healed and stopped nodes are started. */
 export async function healPhase(recording: Recording): Promise<void> {
-  const { run, signal, nemeses } = recording;
+  const { run, signal, nemeses, activity } = recording;
   // There are at most two rounds of healing and starting nodes.
   recording.begin('heal', 2 * (HEAL_MS + recording.slowStartsMs + startLimitMs(run.system)));
   await Promise.all([...nemeses].map(([name, nemesis]) => heal(recording, name, nemesis)));
@@ -25,7 +26,7 @@ export async function healPhase(recording: Recording): Promise<void> {
   if (signal.aborted) return;
   // Nothing has harmed the servers of --at, and nothing here could start them.
   if (run.cluster.provider === 'at') return;
-  const unhealed = (): readonly [string, RunningNemesis][] => [...nemeses].filter(([name]) => recording.hasFault(name));
+  const unhealed = (): readonly [string, RunningNemesis][] => [...nemeses].filter(([name]) => activity.hasFault(name));
   const open = unhealed();
   let failures = await reviveNodes(run, signal, { mayEnd: open.length > 0 });
   if (open.length > 0) {
@@ -41,15 +42,16 @@ export async function healPhase(recording: Recording): Promise<void> {
 
 /** Lets the system finish its failovers, so that the final reads see which writes survived them. */
 async function awaitComplete(recording: Recording): Promise<void> {
-  const { livenessBoundMs, parts, run, signal, recorder } = recording;
+  const { parts, run, signal, recorder } = recording;
   const complete = parts.complete ?? (run.system.settled && untilSettled);
   if (complete === undefined) return;
   recorder.note('runner', 'await-complete', null);
   const done = new AbortController();
-  // A node that has diverged may never rejoin, and the verdict is already known.
-  const limitMs = recording.isViolated ? Math.min(HEAL_MS, livenessBoundMs) : livenessBoundMs;
-  const limit = run.clock.within(limitMs, signal, done.signal);
-  const reviving = reviveLate(run, limit).catch(() => undefined);
+  const limit = run.clock.within(patienceMs(recording), signal, done.signal);
+  const reviving = reviveLate(run, limit).then(
+    () => done.abort(),
+    () => undefined,
+  );
   await complete(run, limit).catch((error: unknown) => {
     if (!signal.aborted) recording.trouble(`not complete after healing: ${messageOf(error)}`);
   });
@@ -57,21 +59,39 @@ async function awaitComplete(recording: Recording): Promise<void> {
   await reviving;
 }
 
-function untilSettled(run: Run, limit: AbortSignal): Promise<void> {
+/** How long to wait for a complete cluster. A system that needs all of this time can still be VALID. */
+function patienceMs({ livenessBoundMs, hasProof }: Recording): number {
+  // A node that has diverged may never rejoin, and the verdict is already known.
+  return hasProof ? Math.min(HEAL_MS, livenessBoundMs) : livenessBoundMs;
+}
+
+/** Waits until the system's `settled` succeeds, if it has one. Rejects with its last error once `limit` aborts. */
+export function untilSettled(run: Run, limit: AbortSignal): Promise<void> {
   const attempt = async (): Promise<void> => run.system.settled?.(run, limit);
   return retry(() => heeding(limit, attempt()), { clock: run.clock, signal: limit, pauseMs: POLL_MS });
 }
 
-/** A program may take seconds to exit after a disk error. Like an earlier crash, that gets one restart. */
+/**
+ * A program may take seconds to exit after a disk error. Like an earlier crash, that gets one restart. Resolves only if
+ * no node is left that could serve a client, because waiting is then in vain.
+ */
 async function reviveLate(run: Run, signal: AbortSignal): Promise<void> {
-  const exits = run.cluster.unexpectedExits().length;
-  while (run.cluster.unexpectedExits().length === exits) await run.clock.sleep(POLL_MS, signal);
+  const { cluster, clock } = run;
+  const exits = cluster.unexpectedExits().length;
+  while (cluster.unexpectedExits().length === exits) await clock.sleep(POLL_MS, signal);
   await reviveNodes(run, signal);
+  // The containers of --attach keep their restart policy, so they may come back.
+  while (cluster.provider === 'attach' || !(await haveAllStopped(run))) await clock.sleep(POLL_MS, signal);
+}
+
+async function haveAllStopped({ cluster }: Run): Promise<boolean> {
+  const states = await Promise.all(clientNodes(cluster).map((node) => node.state()));
+  return states.every((state) => state === 'stopped');
 }
 
 async function heal(recording: Recording, name: string, nemesis: RunningNemesis): Promise<void> {
   const { run, signal, recorder } = recording;
-  const isOpen = recording.hasFault(name);
+  const isOpen = recording.activity.hasFault(name);
   const recordStop = (type: 'invoke' | 'info', result?: Partial<Pick<Op, 'value' | 'error'>>): void => {
     if (isOpen) recorder.record({ process: `nemesis/${name}`, type, f: 'stop', value: null, ...result });
   };

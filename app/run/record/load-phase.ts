@@ -4,6 +4,8 @@ import type { Run } from '../../../src/plugin/system.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
 import { inTurn, stopsPrograms, withBreathers } from './fault-spacing.js';
+import { Intervals } from './intervals.js';
+import { Load } from './load.js';
 import type { RunParts } from './provision.js';
 import type { Recording } from './recording.js';
 import { Conductor } from './rounds/conductor.js';
@@ -14,22 +16,39 @@ export async function loadPhase(recording: Recording): Promise<void> {
   const { plan, parts, run } = recording;
   recording.begin('load');
   const startNs = run.clock.now();
+  const load = new Load(recording);
   const rounds = plan.script?.faults === undefined ? plan.rounds : undefined;
   const conducted = rounds === undefined ? [] : parts.nemeses.filter((nemesis) => nemesis.drawFault !== undefined);
   const independent = [...recording.nemeses].filter(([name]) => !conducted.some((nemesis) => nemesis.name === name));
   const faults = independent.map(([name, nemesis]) =>
     plan.script?.faults === undefined
-      ? spaced(recording, name, faultSchedule(name, nemesis, run), startNs)
+      ? load.holdable(spaced(recording, name, faultSchedule(name, nemesis, run), startNs))
       : timedFaults(name, plan.script.faults, startNs),
   );
   const work = plan.script?.load === undefined ? clientSchedule(plan, parts, run) : timedOps(plan.script.load, startNs);
   const all = any(clients(work), ...faults);
-  const load = rounds !== undefined && isOpenEnded(plan) ? all : timeLimit(plan.timeMs, all);
-  if (rounds === undefined) return recording.interpret(load);
-  const conductor = new Conductor(recording);
-  const interpreted = recording.interpret(conductor.steer(load));
-  interpreted.catch(() => conductor.stop());
-  await conductor.conduct(rounds).finally(() => interpreted);
+  const limited = rounds !== undefined && isOpenEnded(plan) ? all : timeLimit(plan.timeMs, all);
+  await using intervals = new Intervals(recording, load);
+  if (rounds === undefined) {
+    load.start(limited);
+    await finish(intervals.betweenIndependentFaults(), recording, load);
+  } else {
+    const conductor = new Conductor(recording, intervals);
+    load.start(conductor.steer(limited));
+    await finish(conductor.conduct(rounds), recording, load);
+  }
+}
+
+/** Waits for the faults and the load. If the faults fail, the load does not go on without them. */
+async function finish(faults: Promise<void>, recording: Recording, load: Load): Promise<void> {
+  try {
+    await faults;
+  } catch (error) {
+    recording.halt(error);
+    throw error;
+  } finally {
+    await load.finished();
+  }
 }
 
 /** The faults that the seed chooses for a nemesis. */

@@ -31,12 +31,29 @@ export interface RunParts {
   readonly complete?: (run: Run, limit: AbortSignal) => Promise<void>;
   /** The same between rounds, when it must not write. */
   readonly rejoined?: (run: Run, limit: AbortSignal) => Promise<void>;
-  /** Monitors that end the run at the first proven violation. Without any, the run lasts its full time. */
+  /** The monitors of --fail-fast, which end the load at the first proven violation. */
   readonly monitors?: readonly HistoryMonitor[];
   /** The checkers that wait for nodes that lag, if there are any. */
   readonly awaiting?: readonly Checker[];
-  /** Describes a violation in the history so far, which ends a long load: see `InterimCheck`. */
-  readonly interim?: (ops: readonly Op[], limitMs: number) => Promise<string | undefined>;
+  /** Checks the history during the load: see `InterimCheck`. */
+  readonly interim?: InterimJudge;
+  /** Whether the workload and its checkers allow audits, and whether some violations show only in one. */
+  readonly mayAudit?: boolean;
+  readonly needsAudits?: boolean;
+}
+
+/** Checks the history of a run that is still going on. */
+export interface InterimJudge {
+  /** Receives every event. */
+  observe(op: Op): void;
+  /** `isAudited` says that the history ends with a whole audit. */
+  check(isAudited: boolean): Promise<InterimViolation | undefined>;
+}
+
+export interface InterimViolation {
+  readonly summary: string;
+  /** False if a suite expects another kind of violation. */
+  readonly isWanted: boolean;
 }
 
 /** The destinations for a run's events, progress and logs. */

@@ -1,6 +1,5 @@
 import type { Endpoint, ProgramState } from '../../../src/control/cluster.js';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
-import { clients, delay, timeLimit, type Generator } from '../../../src/generator/index.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { withCaveat } from '../../shared/caveat.js';
@@ -8,9 +7,9 @@ import { defined } from '../../shared/defined.js';
 import { isInUse } from '../../store/deployed.js';
 import { shellWord } from '../../shared/text.js';
 import type { StoredPlan, StoredResults } from '../../store/schema.js';
-import { catchUp } from './catch-up.js';
 import { ClaimWatch } from './claims.js';
 import { corePhase, hasCorePhase } from './core-phase.js';
+import { finalPhase } from './final-phase.js';
 import { healPhase } from './heal-phase.js';
 import { noteLinks, unhealthyLinks, watchLinks } from './links.js';
 import { loadPhase } from './load-phase.js';
@@ -20,7 +19,6 @@ import { GoneWatch } from './gone-servers.js';
 import { provision, tearDown, type RunParts, type RunSinks } from './provision.js';
 import { Recording } from './recording.js';
 import { setUp, startNodes } from './run-nodes.js';
-import { timedOps } from './script.js';
 
 /** A run's results other than its history. The schema of results.json describes the fields. */
 export type RunOutcome = Pick<StoredResults, 'nodes' | 'exercised' | 'troubles' | 'interrupted' | 'zeroWallMs'>;
@@ -125,9 +123,7 @@ async function recordPhases(recording: Recording, claims: ClaimWatch | undefined
   using _overload = watchOverload(recording);
   try {
     await loadPhase(recording);
-    await healPhase(recording);
-    if (recording.goesOn && hasCorePhase(plan)) await corePhase(recording, monitor);
-    if (recording.goesOn) await finalPhase(recording);
+    if (!recording.hasFinalReads) await recover(recording, monitor);
     if (links !== undefined && !signal.aborted) await noteLinks(recording, links);
     // Their lengths at this event show which lines were written only while the nodes were removed.
     if (plan.logPatterns !== undefined && !signal.aborted) await fetchLogs(run);
@@ -159,18 +155,11 @@ function watchOverload({ plan: { parallel }, run, recorder }: Recording): Overlo
   return new OverloadWatch(run.clock, (ms) => recorder.note('monitor', 'overload', { ms, parallel }));
 }
 
-/** Runs the workload's final operations, which show which data survived and whether every client is served again. */
-async function finalPhase(recording: Recording): Promise<void> {
-  const { plan, parts, run, keys } = recording;
-  recording.begin('final', (parts.awaiting === undefined ? 1 : 2) * recording.recoveryMs);
-  const scripted = plan.script?.final;
-  const work = scripted === undefined ? parts.workload.final(run, [...keys]) : timedOps(scripted, run.clock.now());
-  const paced = (calls: Generator): Generator =>
-    isInUse(plan.deployed) && plan.rate > 0 ? delay(1000 / plan.rate, calls) : calls;
-  await recording.interpret(clients(timeLimit(recording.recoveryMs, paced(work))));
-  const { events, livenessBoundMs } = recording;
-  if (parts.awaiting !== undefined && recording.goesOn)
-    await recording.interpret(clients(paced(catchUp(run, parts.awaiting, events, livenessBoundMs))), { final: true });
+/** Ends the faults, and tests whether the system has survived them. */
+async function recover(recording: Recording, monitor: Monitor): Promise<void> {
+  await healPhase(recording);
+  if (recording.goesOn && !recording.hasProof && hasCorePhase(recording.plan)) await corePhase(recording, monitor);
+  if (recording.goesOn) await finalPhase(recording);
 }
 
 function collectOutcome(recording: Recording, monitor: Monitor): RunOutcome {

@@ -1,7 +1,7 @@
 import { clientNodes, type Node } from '../../../src/control/cluster.js';
 import { FaultlineError } from '../../../src/errors.js';
 import type { Generator } from '../../../src/generator/index.js';
-import type { Phase } from '../../../src/history/notes.js';
+import { isRunnerNote, type Phase } from '../../../src/history/notes.js';
 import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
 import type { RoundEnd } from '../../../src/history/rounds.js';
 import { slowStartMs } from '../../../src/plugin/limits.js';
@@ -11,6 +11,7 @@ import { heeding } from '../../../src/time/within.js';
 import { defined } from '../../shared/defined.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { livenessBoundOf } from '../../store/timing.js';
+import { Activity } from './activity.js';
 import { started } from './deadlines.js';
 import { earlyEndNote, FailFast } from './fail-fast.js';
 import { interpret, INTERRUPTED, type InterpreterOptions } from './interpreter.js';
@@ -27,23 +28,26 @@ export const CALL_MS = 60_000;
 export class Recording {
   readonly recorder: Recorder;
   readonly failFast: FailFast;
+  readonly activity = new Activity();
   readonly nemeses: ReadonlyMap<string, RunningNemesis>;
   /** The keys that clients have used, in order of first use. */
   readonly keys = new Set<Key>();
   readonly troubles: string[] = [];
   /** By nemesis, the result of a stop that the end of the run interrupted, if its fault had shown an effect. */
   readonly lateEnds = new Map<string, Partial<FaultEnd>>();
-  /** The history so far, if the run has `awaiting` checkers or an `interim` check. */
+  /** The history so far, if the run has `awaiting` checkers. */
   readonly events: Op[] = [];
-  /** Aborts when the run is interrupted, a violation is proven or the cluster is lost. */
+  /** Aborts when the run is interrupted or halted, or the cluster is lost. */
   readonly halted: AbortSignal;
+  /** Also aborts when a violation ends the load. The rest of the run then goes on. */
+  readonly loadOver: AbortSignal;
   /** Receives every event after it has been recorded. */
   observer: ((op: Op) => void) | undefined;
-  /** Whether a check between two rounds has found a violation. */
+  /** Whether the history already proves a violation, even if it is not the one that a suite expects. */
   isViolated = false;
-  /** The nemesis processes whose fault has started and is not known to be healed. */
-  readonly #inForce = new Set<string>();
-  /** Ends the current phase when a violation is proven. */
+  /** Whether an audit has found a violation, and so has taken the place of the final phase. */
+  hasFinalReads = false;
+  readonly #halt = new AbortController();
   readonly #proven = new AbortController();
   #latestRound: RoundEnd | undefined;
   #processes: readonly number[] | undefined;
@@ -57,15 +61,21 @@ export class Recording {
     readonly run: Run,
     readonly signal: AbortSignal,
   ) {
-    this.halted = AbortSignal.any([signal, this.#proven.signal, ...(run.cluster.lost ? [run.cluster.lost] : [])]);
+    this.halted = AbortSignal.any([signal, this.#halt.signal, ...(run.cluster.lost ? [run.cluster.lost] : [])]);
+    this.loadOver = AbortSignal.any([this.halted, this.#proven.signal]);
     this.failFast = new FailFast(parts.monitors ?? [], (trouble) => this.trouble(trouble));
     this.recorder = new Recorder(run.clock, (op) => this.#record(op));
     this.nemeses = new Map(parts.nemeses.map((nemesis) => [nemesis.name, nemesis.create(run)]));
   }
 
-  /** False once the run is interrupted or halted, or a violation is proven. */
+  /** False once the run is interrupted or halted. */
   get goesOn(): boolean {
-    return !this.signal.aborted && !this.#proven.signal.aborted && this.failFast.found === undefined;
+    return !this.signal.aborted && !this.#halt.signal.aborted;
+  }
+
+  /** Whether a violation has ended the load. The rest of the run can then only say more about it. */
+  get hasProof(): boolean {
+    return this.#proven.signal.aborted;
   }
 
   /** Extra time for a nemesis, which may have to start the nodes one after the other. */
@@ -82,18 +92,25 @@ export class Recording {
     return livenessBoundOf(this.plan, this.#latestRound);
   }
 
-  hasFault(nemesis: string): boolean {
-    return this.#inForce.has(`nemesis/${nemesis}`);
-  }
-
   begin(phase: Phase, limitMs?: number): void {
     this.sinks.phase?.(phase, limitMs);
     this.recorder.note('runner', 'phase', phase);
   }
 
-  /** Ends the run early, as a proven violation does. */
-  halt(reason: Error): void {
-    this.#proven.abort(reason);
+  /** Ends the run early, without its final phase. */
+  halt(reason: unknown): void {
+    this.#halt.abort(reason);
+  }
+
+  /** Ends the load because of a violation. Operations in progress still complete, and the final phase follows. */
+  endLoad(): void {
+    this.isViolated = true;
+    this.#proven.abort(new Error('a violation is proven'));
+  }
+
+  /** Lets every client continue as a new process. */
+  retireProcesses(): void {
+    this.#processes = this.#processes?.map((process) => process + this.run.concurrency);
   }
 
   /** Notes a problem that does not end the run. */
@@ -166,30 +183,24 @@ export class Recording {
   #record(op: Op): void {
     if (isClientOp(op)) {
       if (op.key !== undefined) this.keys.add(op.key);
-    } else if (typeof op.process === 'string' && op.process.startsWith('nemesis/') && op.type !== 'invoke') {
-      if (op.f === 'start') this.#inForce.add(op.process);
-      else if (isHealed(op.value) && op.error?.code !== INTERRUPTED.code) this.#inForce.delete(op.process);
-    } else if (op.f === 'round-end') this.#latestRound = op.value as RoundEnd;
-    if ((this.parts.awaiting ?? this.parts.interim) !== undefined) this.events.push(op);
+    } else if (isRunnerNote(op, 'round-end')) this.#latestRound = op.value as RoundEnd;
+    this.activity.observe(op);
+    if (this.parts.awaiting !== undefined) this.events.push(op);
+    this.parts.interim?.observe(op);
     this.sinks.event?.(op);
     this.observer?.(op);
-    if (this.failFast.observe(op)) this.#endEarly();
+    if (this.failFast.observe(op)) this.#failFast();
   }
 
-  /** Records the violation, and ends the phase once the current event has been recorded. */
-  #endEarly(): void {
+  /** Records the violation that a monitor has found, and ends the load. */
+  #failFast(): void {
     const { found } = this.failFast;
     if (found === undefined) return;
     const { f, value } = earlyEndNote(found);
     this.recorder.note('runner', f, value);
-    this.run.log(`violation at event #${found.event}, ending the run: ${found.message}`);
-    queueMicrotask(() => this.#proven.abort(new Error('a violation is proven')));
+    this.run.log(`violation at event #${found.event}, ending the load: ${found.message}`);
+    this.endLoad();
   }
-}
-
-/** A fault counts as healed unless its nemesis reports otherwise. */
-function isHealed(end: unknown): boolean {
-  return (end as Partial<FaultEnd> | null)?.healed?.observed !== false;
 }
 
 /** How the interpreter opens and calls the clients of a run. */

@@ -1,4 +1,4 @@
-import { tell, withRest } from '../../../../src/generator/ask.js';
+import { DONE } from '../../../../src/generator/ask.js';
 import { clientNodes } from '../../../../src/control/cluster.js';
 import { minoritySize } from '../../../../src/control/grudges.js';
 import type { Generator } from '../../../../src/generator/types.js';
@@ -6,9 +6,10 @@ import { changesData } from '../../../../src/history/changes.js';
 import type { RoundEnd, RoundStart } from '../../../../src/history/rounds.js';
 import { isRace, type Round } from '../../../store/rounds.js';
 import { isOpenEnded, loadMsOf, RACES_MS } from '../../../store/timing.js';
+import { gated } from '../gates.js';
+import type { Intervals } from '../intervals.js';
 import type { Recording } from '../recording.js';
 import { reviveNodes } from '../run-nodes.js';
-import { InterimCheck } from './interim-check.js';
 import { LeaderWatch } from './leader-watch.js';
 import { RunningRound, type Probe, type RoundContext } from './round.js';
 import { ClientProgress } from './client-progress.js';
@@ -49,9 +50,12 @@ export class Conductor {
   /** How far into the load the probe ended. */
   #probedMs: number | undefined;
 
-  constructor(private readonly recording: Recording) {
-    const { run, plan, halted } = recording;
-    const timer = new RoundTimer(run, plan, AbortSignal.any([this.#end.signal, halted]));
+  constructor(
+    private readonly recording: Recording,
+    private readonly intervals: Intervals,
+  ) {
+    const { run, plan, loadOver } = recording;
+    const timer = new RoundTimer(run, plan, AbortSignal.any([this.#end.signal, loadOver]));
     const finishing = Object.entries(run.forms ?? {}).flatMap(([f, { follows }]) =>
       follows !== undefined && changesData({ f, value: null }, run.readOnly) ? [f] : [],
     );
@@ -70,15 +74,7 @@ export class Conductor {
 
   /** Wraps the load, so that it spares the clients on standby and ends with the rounds. */
   steer(load: Generator): Generator {
-    const steered = (rest: Generator): Generator => (rest === load ? self : this.steer(rest));
-    const self: Generator = {
-      next: (context) => {
-        const next = this.isOver ? ({ kind: 'done' } as const) : this.#context.standby.next(load, context);
-        return next.kind === 'done' ? next : withRest(next, steered(next.rest));
-      },
-      update: (context, event) => steered(tell(load, context, event)),
-    };
-    return self;
+    return gated(load, (rest, context) => (this.isOver ? DONE : this.#context.standby.next(rest, context)));
   }
 
   stop(): void {
@@ -140,7 +136,7 @@ export class Conductor {
   async #playAll(rounds: readonly Round[]): Promise<void> {
     const { timer } = this.#context;
     const usual = await this.#warmUp();
-    const interim = new InterimCheck(this.recording);
+    await this.intervals.calm(timer.signal);
     // A round that starts later could not have an effect.
     for (let i = 0; i === 0 || this.#leftMs > timer.unitMs; i++) {
       const round = rounds[this.recording.plan.playsOnce === true ? i : i % rounds.length];
@@ -155,8 +151,8 @@ export class Conductor {
       if (isRace(round)) this.#racesMs += timer.msSince(startNs);
       this.#probedMs ??= timer.msSince(this.#startNs);
       await timer.sleep(round.calm);
-      const times = { elapsedMs: timer.msSince(this.#startNs), leftMs: this.#leftMs, unitMs: timer.unitMs };
-      if (await interim.findsViolation(times)) return this.stop();
+      await this.intervals.auditIfDue(this.#leftMs);
+      timer.signal.throwIfAborted();
     }
   }
 
@@ -291,11 +287,11 @@ export class Conductor {
   /** A node that has crashed would miss all further rounds. One that keeps crashing stays down until the healing. */
   async #reviveCrashed(): Promise<void> {
     const { timer } = this.#context;
-    const { run, plan } = this.recording;
+    const { run, plan, activity } = this.recording;
     const crashes = run.cluster.unexpectedExits().length;
     if (crashes === this.#crashes || crashes > MAX_CRASHES_PER_NODE * plan.nodes) return;
     // A nemesis with its own pace may be keeping nodes down.
-    if (plan.nemeses.some((name) => this.recording.hasFault(name))) return;
+    if (plan.nemeses.some((name) => activity.hasFault(name))) return;
     this.#crashes = crashes;
     await reviveNodes(run, run.clock.within(RECOVERY * timer.unitMs, timer.signal));
   }

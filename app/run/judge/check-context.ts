@@ -1,0 +1,22 @@
+import type { RoundEnd } from '../../../src/history/rounds.js';
+import type { CheckContext } from '../../../src/plugin/checker.js';
+import { askedKinds } from '../../store/fault-names.js';
+import type { StoredPlan } from '../../store/schema.js';
+import { livenessBoundOf } from '../../store/timing.js';
+
+/** What the checkers of a run are told about it. `round` is the latest that has ended. */
+export function planContext(
+  plan: StoredPlan,
+  round: RoundEnd | undefined,
+): Omit<CheckContext, 'timeLimitMs' | 'memoryLimitBytes'> {
+  return {
+    nodes: Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`),
+    nemeses: plan.nemeses,
+    nemesisTraits: plan.nemesisTraits,
+    kinds: askedKinds(plan),
+    timing: plan.timing,
+    withoutData: plan.deployed?.instances.flatMap(({ hasClients }, i) => (hasClients ? [] : `n${i + 1}`)) ?? [],
+    livenessBoundMs: livenessBoundOf(plan, round),
+    concurrency: plan.concurrency,
+  };
+}

@@ -1,0 +1,54 @@
+import { isClientOp, type Op } from '../../../src/history/op.js';
+import type { FaultEnd } from '../../../src/plugin/nemesis.js';
+import { INTERRUPTED } from './interpreter.js';
+
+const NEMESIS = 'nemesis/';
+
+/** Follows what the nemeses and the clients of a run are doing. Times are in nanoseconds on the run's clock. */
+export class Activity {
+  /** When a client last succeeded. */
+  servedNs = 0;
+  /** The nemeses whose fault has started and is not known to be healed. */
+  readonly #inForce = new Set<string>();
+  /** The nemeses that are starting or stopping a fault. */
+  readonly #busy = new Set<string>();
+  readonly #startedNs = new Map<string, number>();
+
+  observe(op: Op): void {
+    if (isClientOp(op)) {
+      if (op.type === 'ok') this.servedNs = op.time;
+      return;
+    }
+    if (typeof op.process !== 'string' || !op.process.startsWith(NEMESIS)) return;
+    const name = op.process.slice(NEMESIS.length);
+    if (op.type === 'invoke') {
+      this.#busy.add(name);
+      return;
+    }
+    this.#busy.delete(name);
+    if (op.f === 'start') {
+      this.#inForce.add(name);
+      this.#startedNs.set(name, op.time);
+    } else if (isHealed(op)) this.#inForce.delete(name);
+  }
+
+  hasFault(nemesis: string): boolean {
+    return this.#inForce.has(nemesis);
+  }
+
+  /** Whether no fault is starting, in force or being healed. */
+  get isQuiet(): boolean {
+    return this.#inForce.size === 0 && this.#busy.size === 0;
+  }
+
+  /** Whether a nemesis has started a fault after this time. */
+  hasStartedSince(nemesis: string, timeNs: number): boolean {
+    return (this.#startedNs.get(nemesis) ?? -Infinity) > timeNs;
+  }
+}
+
+/** A fault counts as healed unless its nemesis reports otherwise. */
+function isHealed({ value, error }: Op): boolean {
+  if (error?.code === INTERRUPTED.code) return false;
+  return (value as Partial<FaultEnd> | null)?.healed?.observed !== false;
+}

@@ -1,0 +1,66 @@
+import { messageOf } from '../../../src/errors.js';
+import { VIOLATED } from '../../../src/history/notes.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
+import { heeding } from '../../../src/time/within.js';
+import type { InterimJudge } from './provision.js';
+import type { Recording } from './recording.js';
+
+/** The pause between two checks is this many times as long as the first of them, and at least a second. */
+const PAUSE_FACTOR = 5;
+const LEAST_PAUSE_MS = 1000;
+
+/** Checks the history while the load goes on, and ends the load at the first violation that the run looks for. */
+export class InterimCheck implements AsyncDisposable {
+  readonly #stop = new AbortController();
+  readonly #signal: AbortSignal;
+  readonly #watching: Promise<void>;
+
+  constructor(
+    private readonly recording: Recording,
+    private readonly judge: InterimJudge,
+  ) {
+    this.#signal = AbortSignal.any([this.#stop.signal, recording.loadOver]);
+    this.#watching = this.#watch().catch(() => undefined);
+  }
+
+  /**
+   * Checks the history so far, and returns whether that has ended the load. Set `isAudited` if the history ends with a
+   * whole audit, which makes every finding count.
+   */
+  async check(isAudited = false): Promise<boolean> {
+    const { recording } = this;
+    if (this.#signal.aborted) return false;
+    const violation = await heeding(this.#signal, this.judge.check(isAudited)).catch((error: unknown) =>
+      this.#giveUp(error),
+    );
+    if (violation === undefined || this.#signal.aborted) return false;
+    recording.isViolated = true;
+    if (!violation.isWanted) return false;
+    recording.recorder.note('runner', VIOLATED, violation.summary);
+    recording.run.log(`ending the load: ${violation.summary}`);
+    recording.endLoad();
+    return true;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#stop.abort(new Error('the history is no longer checked'));
+    await this.#watching;
+  }
+
+  async #watch(): Promise<void> {
+    const { clock } = this.recording.run;
+    let tookMs = 0;
+    for (;;) {
+      await clock.sleep(Math.max(LEAST_PAUSE_MS, PAUSE_FACTOR * tookMs), this.#signal);
+      const startNs = clock.now();
+      await this.check();
+      tookMs = (clock.now() - startNs) / NS_PER_MS;
+    }
+  }
+
+  #giveUp(error: unknown): undefined {
+    if (this.#signal.aborted) return;
+    this.recording.trouble(`the check during the load failed, so the load ran its full length: ${messageOf(error)}`);
+    this.#stop.abort(error);
+  }
+}

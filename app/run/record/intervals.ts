@@ -1,0 +1,73 @@
+import { NS_PER_MS } from '../../../src/time/clock.js';
+import { heeding } from '../../../src/time/within.js';
+import { Audits } from './audits.js';
+import { InterimCheck } from './interim-check.js';
+import type { Load } from './load.js';
+import type { Recording } from './recording.js';
+
+/** The longest that the first fault waits for the check of the time before it. */
+const CHECK_MS = 2000;
+const POLL_MS = 50;
+
+/** The times of a load without faults: the calm at its start, and the audits. It also owns the interim check. */
+export class Intervals implements AsyncDisposable {
+  readonly #startNs: number;
+  readonly #calmMs: number | undefined;
+  readonly #interim: InterimCheck | undefined;
+  readonly #audits: Audits | undefined;
+
+  /** Create it before the load starts. */
+  constructor(
+    private readonly recording: Recording,
+    private readonly load: Load,
+  ) {
+    const { plan, parts, run } = recording;
+    this.#startNs = run.clock.now();
+    this.#interim = parts.interim && new InterimCheck(recording, parts.interim);
+    // A script has its own times.
+    this.#calmMs = plan.script?.faults === undefined ? plan.calmMs : undefined;
+    if (this.#calmMs === undefined) return;
+    load.holdsFaults = true;
+    if (this.#interim !== undefined && parts.mayAudit === true)
+      this.#audits = new Audits(recording, load, this.#interim);
+  }
+
+  /** Waits until the first fault may start. A bug that needs no fault ends the load before that. */
+  async calm(signal: AbortSignal): Promise<void> {
+    const { run } = this.recording;
+    if (this.#calmMs === undefined) return;
+    await run.clock.sleep(Math.max(0, this.#calmMs - this.#elapsedMs), signal);
+    if (this.#interim !== undefined)
+      await heeding(run.clock.within(CHECK_MS, signal), this.#interim.check()).catch(() => undefined);
+    signal.throwIfAborted();
+    this.load.holdsFaults = false;
+  }
+
+  /** Makes an audit if one is due. `leftMs` is the time until the load ends. */
+  async auditIfDue(leftMs: number): Promise<void> {
+    await this.#audits?.ifDue(leftMs);
+  }
+
+  /** Without rounds, an audit takes a moment in which no nemesis happens to act. Resolves when the load has ended. */
+  async betweenIndependentFaults(): Promise<void> {
+    const { plan, run, loadOver } = this.recording;
+    const over = AbortSignal.any([loadOver, this.load.ended]);
+    try {
+      await this.calm(over);
+      while (this.#audits !== undefined) {
+        await run.clock.sleep(POLL_MS, over);
+        await this.#audits.ifDue(plan.timeMs - this.#elapsedMs);
+      }
+    } catch (error) {
+      if (error !== over.reason) throw error;
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#interim?.[Symbol.asyncDispose]();
+  }
+
+  get #elapsedMs(): number {
+    return (this.recording.run.clock.now() - this.#startNs) / NS_PER_MS;
+  }
+}

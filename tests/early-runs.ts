@@ -1,0 +1,40 @@
+/** Simulated runs that end early as real ones do. Their interim checks run on this thread, in virtual time. */
+import { checkedParts } from '../app/run/controller/record-task.js';
+import { judgeInterim } from '../app/run/judge/interim.js';
+import { judgeRun } from '../app/run/judge/judge.js';
+import { planRun } from '../app/run/plan/plan.js';
+import type { RunParts } from '../app/run/record/provision.js';
+import { recordRun } from '../app/run/record/record.js';
+import type { StoredPlan } from '../app/store/schema.js';
+import { CALM_MS } from '../app/store/timing.js';
+import { phaseOf } from '../src/history/notes.js';
+import type { Op } from '../src/index.js';
+import type { TestOptions } from '../src/options/test-options.js';
+
+/** A plan for three simulated nodes with the fields that a real run without --time has. */
+export function earlyPlan(options: Partial<TestOptions>, seed = 1): StoredPlan {
+  const plan = planRun({ cluster: 'sim', nodes: 3, rate: 50, ...options }, seed, 0);
+  return { ...plan, stopsEarly: true, calmMs: CALM_MS };
+}
+
+/** `change` may replace parts of the run. It gets the history, which grows during the run. */
+export async function earlyRun(
+  plan: StoredPlan,
+  change: (parts: RunParts, ops: readonly Op[]) => Partial<RunParts> = () => ({}),
+) {
+  const ops: Op[] = [];
+  const interim = { observe: () => undefined, check: (isAudited: boolean) => judgeInterim(plan, [...ops], isAudited) };
+  const parts = { ...checkedParts(plan), interim };
+  const sinks = { runId: 'sim', runDir: '/run', event: (op: Op) => ops.push(op) };
+  const outcome = await recordRun(plan, { ...parts, ...change(parts, ops) }, sinks, new AbortController().signal);
+  const results = await judgeRun(plan, ops, { ...outcome, runId: 'sim', durationMs: 0 });
+  const kinds = results.checkers.flatMap(({ valid, anomalies }) => (valid === false ? anomalies : []));
+  return {
+    ...results,
+    ops,
+    phases: ops.flatMap((op) => phaseOf(op) ?? []),
+    kinds: [...new Set(kinds.map(({ kind }) => kind))],
+    /** The time of the first such event in milliseconds, or NaN. */
+    msOf: (matches: (op: Op) => boolean): number => (ops.find(matches)?.time ?? NaN) / 1e6,
+  };
+}
