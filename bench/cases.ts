@@ -1,9 +1,10 @@
-// Runs the casebook on stand-in images: npm run cases -- [CASE...] [--runs N] [--images]
+// Runs the casebook on stand-in images: npm run cases -- [CASE...] [--runs N] [--images | --measure]
 import { readdirSync, readFileSync } from 'node:fs';
 import { program } from 'commander';
 import { execa } from 'execa';
 import { findBase, imageVariables, type StandIn } from '../clusters/docker/testing/stand-in.js';
 import { messageOf } from '../src/errors.js';
+import { measureCase } from './case-times.js';
 
 const BOOK = 'examples/cases';
 const print = (line: string): boolean => process.stdout.write(`${line}\n`);
@@ -35,18 +36,24 @@ program
   .argument('[cases...]', 'names in examples/cases, or their beginnings (default: all)')
   .option('--runs <n>', 'runs of each entry', '1')
   .option('--images', 'only make the images, and print the variables that select them')
+  .option('--measure', "time the command of each case's README, in place of its suite")
   .parse();
-const { runs, images = false } = program.opts<{ runs: string; images?: boolean }>();
+const { runs, images, measure } = program.opts<{ runs: string; images?: boolean; measure?: boolean }>();
 const all = readdirSync(BOOK).filter((name) => !name.includes('.'));
 const names = (program.args.length === 0 ? [''] : program.args).flatMap((start) => {
   const found = all.includes(start) ? [start] : all.filter((name) => name.startsWith(start));
   return found.length > 0 ? found : program.error(`No case starts with "${start}". The cases: ${all.join(', ')}`);
 });
 
-if (images) {
+if (images === true) {
   const variables: Record<string, string> = {};
   for (const name of names) Object.assign(variables, await imagesFor(name));
   for (const [name, image] of Object.entries(variables)) print(`export ${name}=${image}`);
+} else if (measure === true) {
+  for (const name of names) {
+    const env = { ...(await imagesFor(name)), FAULTLINE_PULL: 'never' };
+    print(`${name}: ${await measureCase(`${BOOK}/${name}`, Number(runs), env)}`);
+  }
 } else {
   const failures = new Map<string, string | undefined>();
   for (const name of names) failures.set(name, await runCase(name, runs).catch(messageOf));
