@@ -8,39 +8,29 @@ import { ROOT, sourceFiles } from './tests/source-files.js';
 /** Tests that need more than Node.js, or more than a few seconds: `npm run test:live`. `npm test` runs the others. */
 const LIVE = '**/*.live.test.ts';
 
+/** Live tests with the tag `long` run only in `npm run test:long`, which sets this variable. */
+const isLongRun = process.env['LONG_RUNS'] === '1';
+const LONG_MARK = /@module-tag long|tags: 'long'|\['long'\]|longerRuns/;
+
 /**
  * The slowest live tests. They start first, so that none runs alone at the end. The order pairs a file that needs the
- * processor with one that mostly waits.
+ * processor with one that mostly waits, and keeps the heaviest apart.
  */
-const LONG = [
+const SLOWEST = [
   'tests/compose',
-  'tests/ssh',
-  'tests/install',
-  'tests/doctor-system',
-  'tests/adapter',
-  'tests/docker',
-  'tests/attach',
-  'tests/rabbitmq',
-  'tests/mariadb',
-  'tests/browser/',
   'tests/docs',
-  'tests/simulation',
+  'tests/attach',
+  'tests/cases',
+  'tests/docker',
   'tests/end-to-end',
-  'tests/redis',
-  'tests/etcd',
-  'tests/suite',
-  'tests/campaign',
-  'tests/nightly',
-  'tests/failover',
-  'tests/slow-system',
-  'tests/links',
-  'tests/manual',
-  'tests/single-node',
-  'tests/schedules',
-  'tests/nats',
-  'tests/answer',
-  'tests/determinism',
-  'nemeses/',
+  'clusters/shared/links/queues',
+  'tests/rabbitmq',
+  'clusters/docker/cluster',
+  'clusters/shared/links/lease',
+  'clusters/docker/compose/provision',
+  'tests/ssh',
+  'tests/mariadb',
+  'tests/power-databases',
 ];
 
 /**
@@ -53,26 +43,41 @@ const GLOBAL_CHANGE = /vi\.(mock|stub|useFake)|--plugin|usePlugins|--client|\bgc
 
 /**
  * Live tests that only compute, so that it does not matter how little of the processor they get. CI runs them at a low
- * priority while the other live tests wait for real nodes. The two exceptions measure time and memory.
+ * priority while the other live tests wait for real nodes.
  */
-const COMPUTING = /^(checkers\/(?!linearizable\/(corpora|memory))|systems\/paxos\/(core|explore|server\/simulated))/;
+const COMPUTING = [
+  /^app\/formats\//,
+  // The two exceptions measure time and memory.
+  /^checkers\/(?!linearizable\/(corpora|memory))/,
+  /^systems\/paxos\/(core|explore|server\/simulated)/,
+  /^tests\/(answer|determinism|divided-search|failover|schedules|searches|simulation|steering|storm)\./,
+  /^tests\/(audits|check-advice|saved-histories|simulated-early-end)\./,
+];
 
 const textOf = (name: string): string => readFileSync(join(ROOT, name), 'utf8');
+const onlyComputes = (name: string): boolean => COMPUTING.some((pattern) => pattern.test(name));
+const hasLongTests = (name: string): boolean => LONG_MARK.test(textOf(name));
 
 const SHARED = sourceFiles()
   .filter((name) => SHARING.test(name) && /(?<!\.live)\.test\.ts$/.test(name))
   .filter((name) => !GLOBAL_CHANGE.test(textOf(name)));
 
-/** `npm run test:long` loads only the files that have longer runs. */
+/** Loading a file takes time, even if all its tests are skipped. */
+function hasTestsToRun(name: string): boolean {
+  return isLongRun ? hasLongTests(name) : !textOf(name).includes('@module-tag long');
+}
+
 const LIVE_FILES = sourceFiles()
   .filter((name) => name.endsWith('.live.test.ts'))
-  .filter((name) => process.env['LONG_RUNS'] !== '1' || textOf(name).includes('longerRuns'));
+  .filter(hasTestsToRun);
 
-class LongestFirst extends BaseSequencer {
+function rank({ moduleId }: TestSpecification): number {
+  const index = SLOWEST.findIndex((name) => moduleId.endsWith(`/${name}.live.test.ts`));
+  return index === -1 ? SLOWEST.length : index;
+}
+
+class SlowestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId }: TestSpecification): number =>
-      (LONG.findIndex((name) => moduleId.includes(`/${name}`) && moduleId.includes('.live.')) + LONG.length + 1) %
-      (LONG.length + 1);
     return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));
   }
 }
@@ -84,18 +89,22 @@ export default defineConfig({
     projects: [
       { extends: true, test: { name: 'quick', include: ['**/*.test.ts'], exclude: [LIVE, ...SHARED], globalSetup } },
       { extends: true, test: { name: 'quick-shared', include: SHARED, isolate: false, globalSetup } },
-      { extends: true, test: { name: 'live', include: LIVE_FILES.filter((name) => !COMPUTING.test(name)) } },
+      { extends: true, test: { name: 'live', include: LIVE_FILES.filter((name) => !onlyComputes(name)) } },
       {
         extends: true,
         test: {
           name: 'live-computing',
-          include: LIVE_FILES.filter((name) => COMPUTING.test(name)),
+          include: LIVE_FILES.filter(onlyComputes),
           testTimeout: 900_000,
+          hookTimeout: 900_000,
         },
       },
     ],
+    tags: [{ name: 'long', skip: !isLongRun }],
     exclude: ['dist/**', 'node_modules/**', 'results/**'],
     setupFiles: ['tests/seed.ts', 'tests/hide-logins.ts'],
+    // A larger young generation means fewer garbage collections.
+    execArgv: ['--max-semi-space-size=64'],
     // Extra certificates triple the start-up time of every Node process. Only npm needs them, in the install test.
     env: {
       NODE_EXTRA_CA_CERTS: '',
@@ -106,10 +115,10 @@ export default defineConfig({
     testTimeout: 120_000,
     hookTimeout: 120_000,
     expect: { poll: { timeout: 60_000 } },
-    // The live tier's scripts lower this to 2, because its tests share one Docker engine and start many servers.
+    // The live tier's scripts lower this to 2. Two of its files keep about one and a half cores busy.
     maxWorkers: availableParallelism(),
     /** The number of concurrent tests in a file. Some start three nodes each. */
     maxConcurrency: 3,
-    sequence: { sequencer: LongestFirst },
+    sequence: { sequencer: SlowestFirst },
   },
 });

@@ -39,11 +39,11 @@ it.each([
   60_000,
 );
 
-it('ends doctor with a command that works without the variable that named the plug-in', async () => {
+it('ends doctor with a command that works without the variable that named the plug-in', { tags: 'long' }, async () => {
   const env = { FAULTLINE_PLUGIN: 'examples/adapter/kv.mjs', TMPDIR: folder };
   const { stdout } = await execa(process.execPath, [BIN, 'doctor', '--system', 'kv', '--workload', 'register'], {
     env,
   });
   const copied = await execa('sh', ['-c', `${stdout.split('Next:')[1]} --dry-run`]);
   expect(copied.stdout).toContain('--system kv');
-}, 120_000);
+});

@@ -13,7 +13,7 @@ function typed(command: string) {
   return execa('/bin/sh', ['-c', command], { cwd: folder, env, extendEnv: false, reject: false, all: true });
 }
 
-describe('the console output of a run', { timeout: 120_000 }, () => {
+describe('the console output of a run', () => {
   it.each([
     ['--seed 7 --time 3s', 0, /✓ VALID No stale or lost data in \d+ operations under \d+ faults/],
     [

@@ -81,7 +81,7 @@ describe.skipIf(obstacle !== undefined)(`etcd with an exporter, attached${skippe
     await expectVerdict(project, '--nemesis kill/one --fault-length 6s --time 7s', 'VALID');
   });
 
-  test('runs again within 15 s of kill -9 of the controller, without any fault', async () => {
+  test('runs again within 15 s of kill -9 of the controller, without any fault', { tags: 'long' }, async () => {
     const before = await project.state();
     const address = await docker('port', container('etcd1'), '2379');
     const skewMs = async () =>
@@ -126,106 +126,110 @@ while True:
     except OSError: time.sleep(0.03)
 `;
 
-describe.skipIf(obstacle !== undefined)(`nodes in two networks, attached${skipped}`, { timeout: SLOW }, () => {
-  let project: RunningProject;
-  const container = (service: string) => `${project.name}-${service}-1`;
-  /** How many starts of `caller` the starts of `listener` have heard in all. */
-  const heard = async (listener: string, caller: string) =>
-    (await docker('logs', container(listener))).split('\n').filter((line) => line.startsWith(`${caller} `)).length;
-  const acrossCut = () => Promise.all([heard('a', 'b'), heard('a', 'c'), heard('b', 'a'), heard('c', 'a')]);
+describe.skipIf(obstacle !== undefined)(
+  `nodes in two networks, attached${skipped}`,
+  { tags: 'long', timeout: SLOW },
+  () => {
+    let project: RunningProject;
+    const container = (service: string) => `${project.name}-${service}-1`;
+    /** How many starts of `caller` the starts of `listener` have heard in all. */
+    const heard = async (listener: string, caller: string) =>
+      (await docker('logs', container(listener))).split('\n').filter((line) => line.startsWith(`${caller} `)).length;
+    const acrossCut = () => Promise.all([heard('a', 'b'), heard('a', 'c'), heard('b', 'a'), heard('c', 'a')]);
 
-  beforeAll(async () => {
-    const service = (name: string, ...after: string[]) => ({
-      image: '${ETCD_IMAGE}',
-      command: ['python3', '-c', CALLER, name],
-      restart: 'always',
-      networks: ['one', 'two'],
-      depends_on: after,
+    beforeAll(async () => {
+      const service = (name: string, ...after: string[]) => ({
+        image: '${ETCD_IMAGE}',
+        command: ['python3', '-c', CALLER, name],
+        restart: 'always',
+        networks: ['one', 'two'],
+        depends_on: after,
+      });
+      const services = { a: service('a'), b: service('b', 'a'), c: service('c', 'b') };
+      project = await startProject('udp', [
+        file('udp.json', JSON.stringify({ services, networks: { one: {}, two: {} } })),
+      ]);
+    }, SLOW);
+    afterAll(() => project[Symbol.asyncDispose](), SLOW);
+
+    test('a cut has no gap when nodes swap addresses, start together, or are restarted by the engine', async () => {
+      await expect.poll(acrossCut, SOON).toEqual([1, 1, 1, 1]);
+      const cluster = await attachTo(project.name, folder, ['links', 'kill']);
+      onTestFinished(async () => cluster[Symbol.asyncDispose](), SLOW);
+      const [a, b] = cluster.nodes as [Node, Node];
+      const links = ['n2', 'n3'].flatMap((peer) => [
+        { from: 'n1', to: peer },
+        { from: peer, to: 'n1' },
+      ]);
+      await cluster.net.apply(
+        'test',
+        links.map((link) => ({ ...link, drop: 'stall' })),
+      );
+
+      const first = a.endpoint('client');
+      await Promise.all([a.signal('SIGKILL'), b.signal('SIGKILL')]);
+      await b.restart();
+      expect(b.endpoint('client')).toEqual(first);
+      expect(a.endpoint('client')).not.toEqual(first);
+      expect(await cluster.net.probe(links)).toEqual([]);
+      await a.restart();
+      expect(cluster.warnings?.()).toEqual([expect.stringContaining('addresses of a, b')]);
+      await expect.poll(() => heard('c', 'b'), SOON).toBe(2);
+      expect(await acrossCut()).toEqual([1, 1, 1, 1]);
+
+      await Promise.all([a.signal('SIGKILL'), b.signal('SIGKILL')]);
+      await Promise.all([a.restart(), b.restart()]);
+      expect(await acrossCut()).toEqual([1, 1, 1, 1]);
+
+      // The peers take over when the engine reports the end of a node. Its next start waits for that here.
+      await docker('kill', container('a'));
+      for (const peer of ['b', 'c'])
+        await expect.poll(() => rulesIn(container(peer), 'nft list ruleset'), SOON).toMatch(/daddr .* drop/);
+      await docker('start', container('a'));
+      await expect.poll(() => heard('a', 'a'), SOON).toBe(4);
+      await expect.poll(() => cluster.net.probe(links), SOON).toMatchObject(links.map(() => ({ received: 0 })));
+      expect(await acrossCut()).toEqual([1, 1, 1, 1]);
+
+      // A restart policy does not wait, so on a busy machine packets can reach the node. None leave it.
+      await docker('exec', '--detach', container('a'), 'sh', '-c', 'kill -USR1 1');
+      await expect.poll(() => heard('a', 'a'), SOON).toBe(5);
+      await expect.poll(() => cluster.net.probe(links), SOON).toMatchObject(links.map(() => ({ received: 0 })));
+      expect(cluster.unexpectedExits()).toMatchObject([{ node: 'n1' }, { node: 'n1', code: 1 }]);
+      expect([await heard('b', 'a'), await heard('c', 'a')]).toEqual([1, 1]);
+
+      await cluster.net.heal();
+      await expect.poll(acrossCut, SOON).toEqual([2, 2, 2, 2]);
+      expect(cluster.lost?.reason).toBeUndefined();
     });
-    const services = { a: service('a'), b: service('b', 'a'), c: service('c', 'b') };
-    project = await startProject('udp', [
-      file('udp.json', JSON.stringify({ services, networks: { one: {}, two: {} } })),
-    ]);
-  }, SLOW);
-  afterAll(() => project[Symbol.asyncDispose](), SLOW);
 
-  test('a cut has no gap when nodes swap addresses, start together, or are restarted by the engine', async () => {
-    await expect.poll(acrossCut, SOON).toEqual([1, 1, 1, 1]);
-    const cluster = await attachTo(project.name, folder, ['links', 'kill']);
-    onTestFinished(async () => cluster[Symbol.asyncDispose](), SLOW);
-    const [a, b] = cluster.nodes as [Node, Node];
-    const links = ['n2', 'n3'].flatMap((peer) => [
-      { from: 'n1', to: peer },
-      { from: peer, to: 'n1' },
-    ]);
-    await cluster.net.apply(
-      'test',
-      links.map((link) => ({ ...link, drop: 'stall' })),
-    );
+    test('clean restores them if the guard is killed too', async () => {
+      const faults = `await n1.signal('SIGKILL'); await n2.signal('SIGSTOP');`;
+      const controller = await controllerWith(project.name, ['kill', 'pause'], faults);
+      const states = () => Promise.all(['a', 'b'].map((name) => field(container(name), '.State.Status')));
+      const clean = async (...more: string[]) => (await faultline('clean', '--run', project.name, ...more)).stdout;
+      expect(await clean()).not.toContain('restored');
+      const guard = await execa('pgrep', ['-P', String(controller.pid), '-f', 'guard.js']);
+      process.kill(Number(guard.stdout), 'SIGKILL');
+      await controller.kill();
 
-    const first = a.endpoint('client');
-    await Promise.all([a.signal('SIGKILL'), b.signal('SIGKILL')]);
-    await b.restart();
-    expect(b.endpoint('client')).toEqual(first);
-    expect(a.endpoint('client')).not.toEqual(first);
-    expect(await cluster.net.probe(links)).toEqual([]);
-    await a.restart();
-    expect(cluster.warnings?.()).toEqual([expect.stringContaining('addresses of a, b')]);
-    await expect.poll(() => heard('c', 'b'), SOON).toBe(2);
-    expect(await acrossCut()).toEqual([1, 1, 1, 1]);
+      await expect(attachTo(project.name, folder, [])).rejects.toThrow('has not been restored');
+      expect(await clean('--dry-run')).toMatch(/^would restore .*$/);
+      expect(await states()).toEqual(['exited', 'paused']);
+      expect(await clean()).toContain(`restored the containers of "${project.name}"`);
+      expect(await states()).toEqual(['running', 'running']);
+      expect(await leftOf(project.name)).toBe('');
+    });
 
-    await Promise.all([a.signal('SIGKILL'), b.signal('SIGKILL')]);
-    await Promise.all([a.restart(), b.restart()]);
-    expect(await acrossCut()).toEqual([1, 1, 1, 1]);
-
-    // The peers take over when the engine reports the end of a node. Its next start waits for that here.
-    await docker('kill', container('a'));
-    for (const peer of ['b', 'c'])
-      await expect.poll(() => rulesIn(container(peer), 'nft list ruleset'), SOON).toMatch(/daddr .* drop/);
-    await docker('start', container('a'));
-    await expect.poll(() => heard('a', 'a'), SOON).toBe(4);
-    await expect.poll(() => cluster.net.probe(links), SOON).toMatchObject(links.map(() => ({ received: 0 })));
-    expect(await acrossCut()).toEqual([1, 1, 1, 1]);
-
-    // A restart policy does not wait, so on a busy machine packets can reach the node. None leave it.
-    await docker('exec', '--detach', container('a'), 'sh', '-c', 'kill -USR1 1');
-    await expect.poll(() => heard('a', 'a'), SOON).toBe(5);
-    await expect.poll(() => cluster.net.probe(links), SOON).toMatchObject(links.map(() => ({ received: 0 })));
-    expect(cluster.unexpectedExits()).toMatchObject([{ node: 'n1' }, { node: 'n1', code: 1 }]);
-    expect([await heard('b', 'a'), await heard('c', 'a')]).toEqual([1, 1]);
-
-    await cluster.net.heal();
-    await expect.poll(acrossCut, SOON).toEqual([2, 2, 2, 2]);
-    expect(cluster.lost?.reason).toBeUndefined();
-  });
-
-  test('clean restores them if the guard is killed too', async () => {
-    const faults = `await n1.signal('SIGKILL'); await n2.signal('SIGSTOP');`;
-    const controller = await controllerWith(project.name, ['kill', 'pause'], faults);
-    const states = () => Promise.all(['a', 'b'].map((name) => field(container(name), '.State.Status')));
-    const clean = async (...more: string[]) => (await faultline('clean', '--run', project.name, ...more)).stdout;
-    expect(await clean()).not.toContain('restored');
-    const guard = await execa('pgrep', ['-P', String(controller.pid), '-f', 'guard.js']);
-    process.kill(Number(guard.stdout), 'SIGKILL');
-    await controller.kill();
-
-    await expect(attachTo(project.name, folder, [])).rejects.toThrow('has not been restored');
-    expect(await clean('--dry-run')).toMatch(/^would restore .*$/);
-    expect(await states()).toEqual(['exited', 'paused']);
-    expect(await clean()).toContain(`restored the containers of "${project.name}"`);
-    expect(await states()).toEqual(['running', 'running']);
-    expect(await leftOf(project.name)).toBe('');
-  });
-
-  test('a run without faults takes no lock, and is void once a container is removed', async () => {
-    const cluster = await attachTo(project.name, folder, []);
-    onTestFinished(async () => cluster[Symbol.asyncDispose]());
-    expect(await leftOf(project.name)).toBe('');
-    await expect(cluster.nodes[0]?.signal('SIGKILL')).rejects.toThrow('no nemesis of this run declares a fault');
-    await docker('rm', '--force', '--volumes', container('c'));
-    await expect.poll(() => String(cluster.lost?.reason), SOON).toContain('the container of c was removed');
-  });
-});
+    test('a run without faults takes no lock, and is void once a container is removed', async () => {
+      const cluster = await attachTo(project.name, folder, []);
+      onTestFinished(async () => cluster[Symbol.asyncDispose]());
+      expect(await leftOf(project.name)).toBe('');
+      await expect(cluster.nodes[0]?.signal('SIGKILL')).rejects.toThrow('no nemesis of this run declares a fault');
+      await docker('rm', '--force', '--volumes', container('c'));
+      await expect.poll(() => String(cluster.lost?.reason), SOON).toContain('the container of c was removed');
+    });
+  },
+);
 
 longerRuns(obstacle, () => {
   test.for([

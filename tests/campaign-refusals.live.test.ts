@@ -1,3 +1,4 @@
+// @module-tag long
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, it } from 'vitest';

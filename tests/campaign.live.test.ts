@@ -74,7 +74,17 @@ function needs(kind: ServerKind): void {
   beforeEach(({ skip }) => skip(serverObstacle(kind) !== undefined, serverObstacle(kind)));
 }
 
-describe.concurrent('a campaign', { timeout: 600_000 }, () => {
+it('a small campaign on Redis has the sums of one machine', async ({ expect, skip }) => {
+  skip(serverObstacle('Redis') !== undefined, serverObstacle('Redis'));
+  await using drill = await Drill.create('\n  - { name: careful, seed: 0, runs: 260 }');
+  await drill.server.startEmpty();
+  const sums = sumsOf(await drill.campaign('campaign').ended);
+  expect(sums, drill.story()).toMatchObject({ code: EXIT.valid, entries: [{ verdict: 'valid', runs: 260 }] });
+  expect(sums).toEqual(sumsOf(await drill.test('alone').ended));
+  expect(drill.leaks()).toEqual([]);
+});
+
+describe.concurrent('a campaign', { tags: 'long', timeout: 600_000 }, () => {
   describe.each(['Redis', 'PostgreSQL'] as const)('on %s', (kind) => {
     needs(kind);
     it('has the sums of one machine, though a worker, the campaign and the server are killed', ({ expect }) =>

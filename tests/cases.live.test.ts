@@ -34,7 +34,7 @@ describe.skipIf(obstacle !== undefined)(`the casebook${skipped}`, { timeout: 600
     expect(all).toMatch(/valid +safe.* failover/);
   });
 
-  it('finds that Redis Cluster loses writes at one cut, and none without failover', async () => {
+  it('finds that Redis Cluster loses writes at one cut, and none without failover', { tags: 'long' }, async () => {
     const argv = 'test --suite examples/cases/redis-cluster/suite.yaml --nemesis partition/leader'.split(' ');
     const env = await imageVariables(redis);
     const { exitCode, all } = await node({ env })`node ${BIN} ${argv} --fault-length 10s --time 15s --seed 1`;

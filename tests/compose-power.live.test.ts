@@ -83,15 +83,15 @@ describe.skipIf(obstacle !== undefined)(
       expect(output).toContain('set appendfsync always');
     });
 
-    it('takes none from Redis with always', async () => {
+    it('takes none from Redis with always', { tags: 'long' }, async () => {
       await expectVerdict(redis('always'), EXIT.valid, '--compose compose.yaml');
     });
 
-    it('works on the Docker cluster', async () => {
+    it('works on the Docker cluster', { tags: 'long' }, async () => {
       await expectVerdict(project({}), EXIT.valid, '--cluster docker --system redis --nodes 1 -o fsync=always');
     });
 
-    it('leaves nothing mounted if faultline and the layer are killed', async () => {
+    it('leaves nothing mounted if faultline and the layer are killed', { tags: 'long' }, async () => {
       const cwd = redis('always');
       const run = faultline(cwd, `test ${POWER} --compose compose.yaml --time 200s`);
       onTestFinished(() => void run.kill());
@@ -107,62 +107,66 @@ describe.skipIf(obstacle !== undefined)(
       expect(readFileSync('/proc/self/mountinfo', 'utf8').toLowerCase()).not.toContain(runId.toLowerCase());
     });
 
-    it('covers all data volumes of a node, with a sidecar and a full disk, and is lost with its layer', async () => {
-      const image = env['REDIS_IMAGE'];
-      const volumes = ['wal:/wal'];
-      const runDir = project({
-        services: {
-          init: { image, volumes, user: 'root', command: 'sh -c "echo job > /wal/first; chown -R redis /wal"' },
-          db: {
-            image,
-            volumes: [...volumes, './logs:/logs'],
-            command: ['node', '-e', 'http.createServer().listen(80)'],
-            mem_limit: '200m',
-            depends_on: { init: { condition: 'service_completed_successfully' } },
+    it(
+      'covers all data volumes of a node, with a sidecar and a full disk, and is lost with its layer',
+      { tags: 'long' },
+      async () => {
+        const image = env['REDIS_IMAGE'];
+        const volumes = ['wal:/wal'];
+        const runDir = project({
+          services: {
+            init: { image, volumes, user: 'root', command: 'sh -c "echo job > /wal/first; chown -R redis /wal"' },
+            db: {
+              image,
+              volumes: [...volumes, './logs:/logs'],
+              command: ['node', '-e', 'http.createServer().listen(80)'],
+              mem_limit: '200m',
+              depends_on: { init: { condition: 'service_completed_successfully' } },
+            },
+            sidecar: { image, volumes, command: 'sh -c "exec sleep infinity >> /wal/held"', depends_on: ['db'] },
           },
-          sidecar: { image, volumes, command: 'sh -c "exec sleep infinity >> /wal/held"', depends_on: ['db'] },
-        },
-        volumes: { wal: {} },
-      });
-      const runId = `power-${process.pid}`;
-      await using cluster = await composeProvider.provision({
-        ...{ runId, runDir, signal, nodeCount: 1, ports: ['client'], peerPorts: [], log: () => undefined },
-        needs: ['kill', 'power-loss', 'full-disk'],
-        clock: realClock(),
-        random: Random.fromSeed(1),
-        deployment: { compose: [runDir], nodes: ['db'], port: 80, alsoStart: ['sidecar'] },
-      });
-      const [node] = cluster.nodes as [Node];
-      const sh = async (script: string): Promise<string> =>
-        (await node.exec(['sh', '-c', `exec 2>&1; ${script}`])).stdout;
-      await expect.poll(() => sh('ls /wal'), PATIENT).toContain('held');
-      await node.disk.cache?.flush();
-
-      const full = await node.disk.fill();
-      expect(await sh('head -c 8192 /dev/zero > /wal/big')).toContain('No space left');
-      await full.end();
-
-      expect(await sh('cat /wal/first')).toBe('job\n');
-      let lost: readonly string[] = [];
-      // A sync anywhere on the machine, or the kernel's periodic write-back, may make the appends durable.
-      for (let attempt = 0; attempt < 5 && lost.length < 2; attempt++) {
-        expect(await sh('echo old > /data/state; echo job > /wal/first; : > /logs/text')).toBe('');
+          volumes: { wal: {} },
+        });
+        const runId = `power-${process.pid}`;
+        await using cluster = await composeProvider.provision({
+          ...{ runId, runDir, signal, nodeCount: 1, ports: ['client'], peerPorts: [], log: () => undefined },
+          needs: ['kill', 'power-loss', 'full-disk'],
+          clock: realClock(),
+          random: Random.fromSeed(1),
+          deployment: { compose: [runDir], nodes: ['db'], port: 80, alsoStart: ['sidecar'] },
+        });
+        const [node] = cluster.nodes as [Node];
+        const sh = async (script: string): Promise<string> =>
+          (await node.exec(['sh', '-c', `exec 2>&1; ${script}`])).stdout;
+        await expect.poll(() => sh('ls /wal'), PATIENT).toContain('held');
         await node.disk.cache?.flush();
-        expect(await sh('for f in /data/state /wal/first /logs/text; do echo new >> $f; done')).toBe('');
-        await node.signal('SIGKILL');
-        lost = (await node.disk.cache?.cut({}))?.files.map(({ path }) => path) ?? [];
-        await node.restart();
-      }
-      expect(lost.toSorted()).toEqual(['data/state', 'wal/first']);
-      expect(await sh('cat /data/state /wal/first /logs/text; stat -c %U /data /wal')).toBe(
-        'old\njob\nnew\nredis\nredis\n',
-      );
-      expect(await docker('ps', '--quiet', '--filter', `name=${runId}-sidecar`)).not.toBe('');
 
-      await killLayer(LABEL.run, runId);
-      await expect.poll(() => cluster.lost?.reason as unknown, PATIENT).toMatchObject({ code: 'power-layer' });
-      await cluster[Symbol.asyncDispose]();
-      expect(await labelled(LABEL.run, runId)).toEqual([]);
-    });
+        const full = await node.disk.fill();
+        expect(await sh('head -c 8192 /dev/zero > /wal/big')).toContain('No space left');
+        await full.end();
+
+        expect(await sh('cat /wal/first')).toBe('job\n');
+        let lost: readonly string[] = [];
+        // A sync anywhere on the machine, or the kernel's periodic write-back, may make the appends durable.
+        for (let attempt = 0; attempt < 5 && lost.length < 2; attempt++) {
+          expect(await sh('echo old > /data/state; echo job > /wal/first; : > /logs/text')).toBe('');
+          await node.disk.cache?.flush();
+          expect(await sh('for f in /data/state /wal/first /logs/text; do echo new >> $f; done')).toBe('');
+          await node.signal('SIGKILL');
+          lost = (await node.disk.cache?.cut({}))?.files.map(({ path }) => path) ?? [];
+          await node.restart();
+        }
+        expect(lost.toSorted()).toEqual(['data/state', 'wal/first']);
+        expect(await sh('cat /data/state /wal/first /logs/text; stat -c %U /data /wal')).toBe(
+          'old\njob\nnew\nredis\nredis\n',
+        );
+        expect(await docker('ps', '--quiet', '--filter', `name=${runId}-sidecar`)).not.toBe('');
+
+        await killLayer(LABEL.run, runId);
+        await expect.poll(() => cluster.lost?.reason as unknown, PATIENT).toMatchObject({ code: 'power-layer' });
+        await cluster[Symbol.asyncDispose]();
+        expect(await labelled(LABEL.run, runId)).toEqual([]);
+      },
+    );
   },
 );

@@ -98,59 +98,69 @@ describe.skipIf(obstacle !== undefined)(`a copy${skipped}`, { timeout: 300_000 }
     expect(output).toContain('Nodes: etcd1, etcd2, etcd3');
   });
 
-  it('of PostgreSQL has monotonic reads without a client file', () => monotonicReads('--nemesis pause'));
+  it('of PostgreSQL has monotonic reads without a client file', { tags: 'long' }, () =>
+    monotonicReads('--nemesis pause'),
+  );
 
   it('of Redis is valid with a client file and no faults', async () => {
     const { output } = await test(await withTemplate('redis'), 'valid', `${COPY} ${CLIENT} --nemesis none --time 2s`);
     expect(output).toContain('Nodes without clients: sentinel x3');
   });
 
-  it('of Redis loses writes if its primary is cut off', async () => {
+  it('of Redis loses writes if its primary is cut off', { tags: 'long' }, async () => {
     const { results } = await test(project('redis'), 'invalid', `${COPY} --workload set ${CUT_PRIMARY}`);
     expect(results.checkers.find(({ name }) => name === 'lost')?.valid).toBe(false);
   });
 
   // These two mostly wait for the engine, and neither has an election that a delay could disturb.
-  it.concurrent('of a database from a plug-in needs no client file, and can be replayed', async () => {
-    const cwd = project('minikv', 'examples/plugins');
-    // Every image of these tests has Node.js. The port is neither published nor exposed.
-    const kv = {
-      image: '${ETCD_IMAGE}',
-      entrypoint: ['/opt/minikv', '/server.mjs', '7411', '0.0.0.0'],
-      volumes: ['./minikv-server.mjs:/server.mjs:ro', './minikv:/opt/minikv:ro'],
-    };
-    writeFileSync(join(cwd, 'minikv'), '#!/bin/sh\nexec node "$@"\n', { mode: 0o755 });
-    writeFileSync(join(cwd, 'compose.yaml'), JSON.stringify({ services: { kv } }));
-    const { output } = await test(cwd, 'valid', `${COPY} --plugin minikv.mjs --nemesis pause --time 4s`);
-    expect(output).toContain('Nodes: kv (a database); clients connect to port 7411');
-    const replay = await faultline(cwd, 'replay results/latest');
-    expect(replay.exitCode, replay.all).toBe(0);
-  });
+  it.concurrent(
+    'of a database from a plug-in needs no client file, and can be replayed',
+    { tags: 'long' },
+    async () => {
+      const cwd = project('minikv', 'examples/plugins');
+      // Every image of these tests has Node.js. The port is neither published nor exposed.
+      const kv = {
+        image: '${ETCD_IMAGE}',
+        entrypoint: ['/opt/minikv', '/server.mjs', '7411', '0.0.0.0'],
+        volumes: ['./minikv-server.mjs:/server.mjs:ro', './minikv:/opt/minikv:ro'],
+      };
+      writeFileSync(join(cwd, 'minikv'), '#!/bin/sh\nexec node "$@"\n', { mode: 0o755 });
+      writeFileSync(join(cwd, 'compose.yaml'), JSON.stringify({ services: { kv } }));
+      const { output } = await test(cwd, 'valid', `${COPY} --plugin minikv.mjs --nemesis pause --time 4s`);
+      expect(output).toContain('Nodes: kv (a database); clients connect to port 7411');
+      const replay = await faultline(cwd, 'replay results/latest');
+      expect(replay.exitCode, replay.all).toBe(0);
+    },
+  );
 
-  it.concurrent('of an awkward project runs with the settings from init, and leaves the original alone', async () => {
-    const cwd = project('awkward', 'tests/awkward-project');
-    await using running = await original(cwd, 'db');
-    const state = (): Promise<string> =>
-      running.call(
-        'exec',
-        '-T',
-        'db',
-        'sh',
-        '-c',
-        'redis-cli info | grep -E "run_id|sync_full"; cat /etc/db.conf /data/*/*.aof',
-      );
-    const before = await state();
-    await faultline(cwd, 'init compose');
-    const { output, stored } = await test(cwd, 'valid', `${COPY} ${CLIENT} --nemesis kill --time 4s`);
-    expect(output).toContain('Nodes: db, replica x2 (');
-    expect(JSON.parse(stored('latest/plan.json'))).toMatchObject({ deployed: { database: { name: 'redis' } } });
-    expect(output).toContain('Empty in the copy: ./data');
-    expect(stored('latest/results.json')).not.toContain('not complete after healing');
-    expect(stored('latest/services/exporter-1.log')).toContain('yes');
-    expect(await state()).toBe(before);
-    // These files belong to root.
-    await running.call('exec', '-T', 'db', 'sh', '-c', 'redis-cli config set save ""; rm -r /data/*');
-  });
+  it.concurrent(
+    'of an awkward project runs with the settings from init, and leaves the original alone',
+    { tags: 'long' },
+    async () => {
+      const cwd = project('awkward', 'tests/awkward-project');
+      await using running = await original(cwd, 'db');
+      const state = (): Promise<string> =>
+        running.call(
+          'exec',
+          '-T',
+          'db',
+          'sh',
+          '-c',
+          'redis-cli info | grep -E "run_id|sync_full"; cat /etc/db.conf /data/*/*.aof',
+        );
+      const before = await state();
+      await faultline(cwd, 'init compose');
+      const { output, stored } = await test(cwd, 'valid', `${COPY} ${CLIENT} --nemesis kill --time 4s`);
+      expect(output).toContain('Nodes: db, replica x2 (');
+      expect(JSON.parse(stored('latest/plan.json'))).toMatchObject({ deployed: { database: { name: 'redis' } } });
+      expect(output).toContain('Empty in the copy: ./data');
+      expect(stored('latest/results.json')).not.toContain('not complete after healing');
+      expect(stored('latest/services/exporter-1.log')).toContain('yes');
+      expect(await state()).toBe(before);
+      // These files belong to root.
+      await running.call('exec', '-T', 'db', 'sh', '-c', 'redis-cli config set save ""; rm -r /data/*');
+    },
+  );
 });
 
 longerRuns(obstacle, () => {

@@ -1,3 +1,4 @@
+// @module-tag long
 import { mkdirSync, readFileSync, realpathSync, renameSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';

@@ -84,7 +84,7 @@ async function inProcess<T>(plans: readonly StoredPlan[], program: string): Prom
   const text =
     `const plans = ${JSON.stringify(plans)}; const tell = (it) => { process.stdout.write(JSON.stringify(it)); ` +
     `process.exit(0); }; ${program}`;
-  const { stdout } = await execa(process.execPath, ['--input-type=module', '-e', text], { timeout: 100_000 });
+  const { stdout } = await execa(process.execPath, ['--input-type=module', '-e', text], { timeout: 800_000 });
   return JSON.parse(stdout) as T;
 }
 
@@ -117,7 +117,7 @@ function askedOfNode(event: string): string {
   tell(counts);`;
 }
 
-describe('a seed in virtual time', { timeout: 120_000 }, () => {
+describe('a seed in virtual time', () => {
   it('gives the same history in this process, a thread, another process and a busy event loop', async () => {
     const first: Hashes[] = [];
     for (const plan of PLANS) first.push(await hashesOf(plan));
@@ -147,14 +147,18 @@ describe('a seed in virtual time', { timeout: 120_000 }, () => {
     expect(hash((await runInMemory(plan, never)).ops)).toBe((await hashesOf(plan)).history);
   });
 
-  it('does not depend on whether promises settle after every action or only where the clock expects them', async () => {
-    for (const name of new Set(PATIENCE.map(({ system }) => system)))
-      expect(systems[name]?.simulate?.stirs, `${name} says where`).toBe(true);
-    for (const plan of PATIENCE)
-      expect(await insideOf(plan, true), `seed ${plan.seed}`).toBe(await insideOf(plan, false));
-  });
+  it(
+    'does not depend on whether promises settle after every action or only where the clock expects them',
+    { tags: 'long' },
+    async () => {
+      for (const name of new Set(PATIENCE.map(({ system }) => system)))
+        expect(systems[name]?.simulate?.stirs, `${name} says where`).toBe(true);
+      for (const plan of PATIENCE)
+        expect(await insideOf(plan, true), `seed ${plan.seed}`).toBe(await insideOf(plan, false));
+    },
+  );
 
-  it('waits for nothing real: no timer, file, socket or thread', async () => {
+  it('waits for nothing real: no timer, file, socket or thread', { tags: 'long' }, async () => {
     const { PROMISE, TickObject, ...others } = await inProcess<Record<string, number>>(PLANS, askedOfNode(''));
     expect(others).toEqual({});
     expect(PROMISE).toBeGreaterThan(0);

@@ -1,3 +1,4 @@
+// @module-tag long
 import { cpSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -41,7 +42,7 @@ describe('a search in two shards', () => {
       faultline(`${test} red/2 --shard 2/2`),
     ]);
     collected = await faultline('collect red --results all --junit all.xml');
-  }, 120_000);
+  });
 
   it('adds up to the result of one machine, as one line, one JUnit case and one row', async () => {
     expect([alone.code, collected.code], collected.text).toEqual([1, 1]);

@@ -1,3 +1,4 @@
+// @module-tag long
 import { execa, execaSync } from 'execa';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

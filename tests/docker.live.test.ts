@@ -200,64 +200,72 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
     expect(existsSync(join(results, 'interrupt', 'latest', 'report.html'))).toBe(true);
   });
 
-  it('drops its rules after SIGKILL, and clean removes the rest without touching a live run', async () => {
-    await using image = await volumeImage(docker, nodeImage, 'killed');
-    const run = faultline(
-      onDocker('killed', '--nodes', '3', '--time', '60s', '--nemesis', 'partition', '--image', image.tag),
-    );
-    await until(
-      'a partition',
-      () =>
-        existsSync(join(results, 'killed')) &&
-        history('killed').some(
-          ({ process, type, f }) => process === 'nemesis/partition' && type === 'info' && f === 'start',
-        ),
-    );
-    const { id } = read<{ id: string }>('killed', 'run.json');
-    expect((await faultline(['clean', '--run', id])).stdout).toBe('Nothing was left behind.\n');
-    expect((await rulesOf('killed')).filter((text) => text.includes('faultline_'))).toHaveLength(3);
-    run.kill('SIGKILL');
-    await run;
-    expect((await leftOf('killed')).length).toBeGreaterThan(6);
-    await until('the end of the rules', async () =>
-      (await rulesOf('killed')).every((text) => !text.includes('faultline')),
-    );
-    const mention = /killed runs? left \d+ containers.* clean --cluster docker/;
-    expect.soft((await faultline(['doctor', '--cluster', 'docker'])).stderr).toMatch(mention);
-    expect.soft((await faultline(onDocker('next', '--image', 'faultline/no-such-image:1'))).stderr).toMatch(mention);
+  it(
+    'drops its rules after SIGKILL, and clean removes the rest without touching a live run',
+    { tags: 'long' },
+    async () => {
+      await using image = await volumeImage(docker, nodeImage, 'killed');
+      const run = faultline(
+        onDocker('killed', '--nodes', '3', '--time', '60s', '--nemesis', 'partition', '--image', image.tag),
+      );
+      await until(
+        'a partition',
+        () =>
+          existsSync(join(results, 'killed')) &&
+          history('killed').some(
+            ({ process, type, f }) => process === 'nemesis/partition' && type === 'info' && f === 'start',
+          ),
+      );
+      const { id } = read<{ id: string }>('killed', 'run.json');
+      expect((await faultline(['clean', '--run', id])).stdout).toBe('Nothing was left behind.\n');
+      expect((await rulesOf('killed')).filter((text) => text.includes('faultline_'))).toHaveLength(3);
+      run.kill('SIGKILL');
+      await run;
+      expect((await leftOf('killed')).length).toBeGreaterThan(6);
+      await until('the end of the rules', async () =>
+        (await rulesOf('killed')).every((text) => !text.includes('faultline')),
+      );
+      const mention = /killed runs? left \d+ containers.* clean --cluster docker/;
+      expect.soft((await faultline(['doctor', '--cluster', 'docker'])).stderr).toMatch(mention);
+      expect.soft((await faultline(onDocker('next', '--image', 'faultline/no-such-image:1'))).stderr).toMatch(mention);
 
-    // A user's named volume survives even if a container of the run has it mounted.
-    const named = `users-data-${process.pid}`;
-    const { Labels } = (await docker.getContainer(`faultline-${id}-n1`).inspect()).Config;
-    await docker.createContainer({
-      name: `faultline-${id}-extra`,
-      Image: nodeImage,
-      Labels,
-      HostConfig: { Binds: [`${named}:/data`] },
-    });
-    const { stdout, exitCode } = await faultline(['clean', '--run', id]);
-    expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/removed container faultline-.*-n1 \(/)]);
-    expect((await docker.getVolume(named).inspect()).Name).toBe(named);
-    await docker.getVolume(named).remove();
-    await expectNothingLeft('killed', image);
-  });
+      // A user's named volume survives even if a container of the run has it mounted.
+      const named = `users-data-${process.pid}`;
+      const { Labels } = (await docker.getContainer(`faultline-${id}-n1`).inspect()).Config;
+      await docker.createContainer({
+        name: `faultline-${id}-extra`,
+        Image: nodeImage,
+        Labels,
+        HostConfig: { Binds: [`${named}:/data`] },
+      });
+      const { stdout, exitCode } = await faultline(['clean', '--run', id]);
+      expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/removed container faultline-.*-n1 \(/)]);
+      expect((await docker.getVolume(named).inspect()).Name).toBe(named);
+      await docker.getVolume(named).remove();
+      await expectNothingLeft('killed', image);
+    },
+  );
 
   it.each([
     ['faultline/no-such-image:1', 254, 'the engine has no image "faultline/no-such-image:1"'],
     [undefined, 254, 'does not have /opt/faultline/'],
-  ])('says in one message that it cannot run the image %s, and leaves nothing', async (image, code, words) => {
-    const empty = `faultline-test/empty:${process.pid}`;
-    if (image === undefined) await importEmpty(docker, empty);
-    const { exitCode, stderr } = await faultline(
-      onDocker('image', '--nodes', '1', '--time', '2s', '--image', image ?? empty),
-    );
-    if (image === undefined) await docker.getImage(empty).remove();
-    expect([exitCode, stderr]).toEqual([code, expect.stringContaining(words)]);
-    expect(stderr).not.toMatch(/\n\s+at /);
-    expect(await leftOf('image')).toEqual([]);
-  });
+  ])(
+    'says in one message that it cannot run the image %s, and leaves nothing',
+    { tags: 'long' },
+    async (image, code, words) => {
+      const empty = `faultline-test/empty:${process.pid}`;
+      if (image === undefined) await importEmpty(docker, empty);
+      const { exitCode, stderr } = await faultline(
+        onDocker('image', '--nodes', '1', '--time', '2s', '--image', image ?? empty),
+      );
+      if (image === undefined) await docker.getImage(empty).remove();
+      expect([exitCode, stderr]).toEqual([code, expect.stringContaining(words)]);
+      expect(stderr).not.toMatch(/\n\s+at /);
+      expect(await leftOf('image')).toEqual([]);
+    },
+  );
 
-  it('says in one message that a port is taken, and leaves nothing', async () => {
+  it('says in one message that a port is taken, and leaves nothing', { tags: 'long' }, async () => {
     const server = createServer();
     await new Promise<void>((resolve) => server.listen({ host: '127.0.0.1', port: 0 }, resolve));
     const address = server.address();

@@ -171,12 +171,12 @@ describe('faultline doctor --system', () => {
     expect(exitCode).toBe(0);
   }, 120_000);
 
-  it.concurrent('calls the bundled system ready, and says how to test it', async () => {
+  it.concurrent('calls the bundled system ready, and says how to test it', { tags: 'long' }, async () => {
     const { exitCode, stdout } = await faultline('doctor', '--system', 'paxos', '--workload', 'append');
     expect(stdout).toMatch(/^Ready: [^]*\nNext: +bin.faultline.js test --system paxos --workload append$/);
     expect(stdout).not.toMatch(/^ +(ok|FAILED|skipped links) /m);
     expect(exitCode).toBe(0);
-  }, 120_000);
+  });
 
   it.concurrent.each([
     ['misreads', 'answers'],
@@ -210,7 +210,7 @@ describe('faultline doctor --system', () => {
     expect(findings.find(({ status }) => status === 'failed')?.detail).toMatch(/^add: the second argument of failed/);
   }, 120_000);
 
-  it.concurrent('finds changes that are refused again and again, and quotes the error', async () => {
+  it.concurrent('finds changes that are refused again and again, and quotes the error', { tags: 'long' }, async () => {
     const { findings } = await doctor('--plugin', './totals.mjs', '--system', 'totals', '-o', 'mistake=fills');
     expect(findings.find(({ check }) => check === 'answers')).toMatchObject({
       status: 'failed',
@@ -218,24 +218,32 @@ describe('faultline doctor --system', () => {
         /^on healthy nodes, add at n1 never succeeded, in \d+ attempts: the disk is full$/,
       ) as string,
     });
-  }, 120_000);
+  });
 
-  it.concurrent('blames a crashed program instead of the client, and quotes its last output', async () => {
-    const { findings } = await doctor('--plugin', './totals.mjs', '--system', 'totals', '-o', 'mistake=ends');
-    const detail = expect.stringMatching(/^n1 exited unexpectedly \(exit code 1\)\. [^]*time was lost/) as string;
-    expect(findings.find(({ status }) => status === 'failed')).toMatchObject({ check: 'time-outs', detail });
-  }, 120_000);
+  it.concurrent(
+    'blames a crashed program instead of the client, and quotes its last output',
+    { tags: 'long' },
+    async () => {
+      const { findings } = await doctor('--plugin', './totals.mjs', '--system', 'totals', '-o', 'mistake=ends');
+      const detail = expect.stringMatching(/^n1 exited unexpectedly \(exit code 1\)\. [^]*time was lost/) as string;
+      expect(findings.find(({ status }) => status === 'failed')).toMatchObject({ check: 'time-outs', detail });
+    },
+  );
 
-  it.concurrent('names the promise that lagging replicas keep, and uses it for the other checks', async () => {
-    const { findings } = await doctor('--plugin', './replicas.mjs', '--system', 'replicas');
-    expect(findings.find(({ check }) => check === 'answers')).toMatchObject({
-      status: 'failed',
-      remedy: expect.stringContaining("declare that with promise: () => 'monotonic-reads'") as string,
-    });
-    expect(findings.find(({ check }) => check === 'restart')).toMatchObject({ status: 'ok' });
-  }, 120_000);
+  it.concurrent(
+    'names the promise that lagging replicas keep, and uses it for the other checks',
+    { tags: 'long' },
+    async () => {
+      const { findings } = await doctor('--plugin', './replicas.mjs', '--system', 'replicas');
+      expect(findings.find(({ check }) => check === 'answers')).toMatchObject({
+        status: 'failed',
+        remedy: expect.stringContaining("declare that with promise: () => 'monotonic-reads'") as string,
+      });
+      expect(findings.find(({ check }) => check === 'restart')).toMatchObject({ status: 'ok' });
+    },
+  );
 
-  it.concurrent('recognizes a backup that refuses writes, and points to the manual', async () => {
+  it.concurrent('recognizes a backup that refuses writes, and points to the manual', { tags: 'long' }, async () => {
     const { findings } = await doctor('--plugin', './replicas.mjs', '--system', 'replicas', '-o', 'refuses=true');
     const answers = findings.find(({ check }) => check === 'answers');
     expect(answers).toMatchObject({
@@ -245,9 +253,9 @@ describe('faultline doctor --system', () => {
     });
     const [, page = '', part = ''] = /(docs\/\S+) .*"(.*)"/.exec(answers?.remedy ?? '') ?? [];
     expect(readFileSync(new URL(`../${page}`, import.meta.url), 'utf8')).toContain(`## ${part}\n`);
-  }, 120_000);
+  });
 
-  it.concurrent('recognizes nodes that do not share their data', async () => {
+  it.concurrent('recognizes nodes that do not share their data', { tags: 'long' }, async () => {
     const { findings } = await doctor('--plugin', './replicas.mjs', '--system', 'replicas', '-o', 'apart=true');
     expect(findings.find(({ check }) => check === 'answers')).toMatchObject({
       status: 'failed',
@@ -258,7 +266,7 @@ describe('faultline doctor --system', () => {
       'restart',
       'kill',
     ]);
-  }, 120_000);
+  });
 
   it.concurrent('names ready when setup came too early', async () => {
     const { findings } = await doctor('--plugin', './totals.mjs', '--system', 'totals', '-o', 'mistake=hurries');

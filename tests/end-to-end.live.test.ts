@@ -150,7 +150,7 @@ describe('faultline test on real processes', () => {
       expect(next.find(({ f }) => f === 'fail-fast')).toMatchObject({ process: 'runner', value: endedEarly });
       expect(
         events.filter(({ process, f }) => process === 'runner' && f === 'phase').map(({ value }) => value),
-      ).toEqual(['load', 'heal', 'done']);
+      ).toEqual(['load', 'heal', 'final', 'done']);
       const again = await faultline(['check', latest('fail-fast'), '--json']);
       expect(again.exitCode).toBe(1);
       expect((JSON.parse(again.stdout) as Results).endedEarly).toEqual(endedEarly);

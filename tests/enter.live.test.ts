@@ -67,7 +67,7 @@ it('enters the nodes that --keep-running keeps up', { timeout: 180_000 }, async 
   expect((await run(['enter', '--run', latest().dir, 'n1'])).err).toContain('the run has ended');
 });
 
-it('ends a suite at the run that fails, and keeps its nodes', { timeout: 180_000 }, async () => {
+it('ends a suite at the run that fails, and keeps its nodes', { tags: 'long', timeout: 180_000 }, async () => {
   const entries = [{ name: 'a', expect: 'invalid' }, { name: 'b' }];
   const suite = file('suite.json', JSON.stringify({ name: 's', entries }));
   const test = start('test', ...SHORT, '--links', 'relays', '--suite', suite, '--junit', 'junit.xml');

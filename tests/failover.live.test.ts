@@ -212,7 +212,7 @@ describe('the plan', () => {
   });
 });
 
-describe('real processes with short stand-in times', () => {
+describe('real processes with short stand-in times', { tags: 'long' }, () => {
   it.concurrent.each([
     ['stubborn', true, 'invalid'],
     ['routed', false, 'valid'],

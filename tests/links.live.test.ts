@@ -69,6 +69,7 @@ describe.concurrent('on relays, nodes that tell each other where they are', () =
 
   it.skipIf(process.platform !== 'linux')(
     'get an unknown verdict from test and check if they announce their real ports',
+    { tags: 'long' },
     async () => {
       const { exitCode, results } = await test('real');
       expect([exitCode, results.kind, results.cause]).toEqual([
@@ -85,11 +86,11 @@ describe.concurrent('on relays, nodes that tell each other where they are', () =
         expect.stringMatching(/n\d\s+is\s+connected\s+to\s+n\d/),
       ]);
     },
-    120_000,
   );
 
   it.skipIf(process.platform !== 'linux')(
     'are found by doctor, which names the address to use',
+    { tags: 'long', timeout: 300_000 },
     async () => {
       expect(await links('announced')).toMatchObject({ status: 'ok' });
       expect(await links('real')).toMatchObject({
@@ -102,7 +103,6 @@ describe.concurrent('on relays, nodes that tell each other where they are', () =
         detail: expect.stringMatching(/sent nothing .* and had no direct connections/) as string,
       });
     },
-    300_000,
   );
 });
 
@@ -128,7 +128,7 @@ describe.skipIf(obstacle !== undefined)(
       expect(history).toMatch(/[1-9]\d* chunks of traffic (held|were blocked)/);
     });
 
-    it('the verdict is unknown if only probes cross the links', async () => {
+    it('the verdict is unknown if only probes cross the links', { tags: 'long' }, async () => {
       const { exitCode, results } = await runTest('silent', [...PARTITION, '-o', 'silent=true'], barePath());
       expect([exitCode, results.cause]).toEqual([2, expect.stringContaining('sent nothing over the links')]);
     });
@@ -162,6 +162,7 @@ const skipped = canBeAlone ? '' : ' (skipped: it takes a network of its own)';
 
 it.skipIf(!canBeAlone).concurrent(
   `an alias that is dialled without its proxy is found by doctor, and is no neighbour's address${skipped}`,
+  { tags: 'long' },
   async () => {
     expect(await links('alias', alone(process.execPath, BIN))).toMatchObject({
       status: 'failed',
@@ -169,5 +170,4 @@ it.skipIf(!canBeAlone).concurrent(
       remedy: expect.stringContaining('node.alias.proxy') as string,
     });
   },
-  120_000,
 );

@@ -1,8 +1,10 @@
 import { describe } from 'vitest';
 
-/** Declares tests that only `npm run test:long` runs. `obstacle` says what else they lack on this machine. */
+/**
+ * Declares tests that only `npm run test:long` runs. `obstacle` says what they lack on this machine. To mark a single
+ * test or an existing group instead, give it the option `{ tags: 'long' }`.
+ */
 export function longerRuns(obstacle: string | undefined, tests: () => void): void {
-  const why = obstacle ?? (process.env['LONG_RUNS'] === '1' ? undefined : 'needs npm run test:long');
-  const title = `longer runs${why === undefined ? '' : ` (skipped: ${why})`}`;
-  describe.skipIf(why !== undefined)(title, { timeout: 600_000 }, tests);
+  const title = obstacle === undefined ? 'longer runs' : `longer runs (skipped: ${obstacle})`;
+  describe.skipIf(obstacle !== undefined)(title, { tags: 'long', timeout: 600_000 }, tests);
 }

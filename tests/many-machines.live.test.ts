@@ -75,10 +75,8 @@ async function twoNights({ service }: (typeof SERVICES)[number]): Promise<void> 
   expect(textOf(join(green.results, 'index.ndjson'))).toMatch(/aaaaaaa.*bbbbbbb/s);
 }
 
-describe('the examples for shards', () => {
-  const title = 'divide a search on $name, and repeat its failures after the fix';
-  it.concurrent.each(SERVICES.slice(0, 1))(title, twoNights);
-  longerRuns(undefined, () => it.concurrent.each(SERVICES.slice(1))(title, twoNights));
+describe('the examples for shards', { tags: 'long', timeout: 600_000 }, () => {
+  it.concurrent.each(SERVICES)('divide a search on $name, and repeat its failures after the fix', twoNights);
 });
 
 it('pool.sh starts each worker at the newest commit, installs once for each, and stops its worker', async () => {

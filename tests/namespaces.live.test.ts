@@ -64,7 +64,7 @@ describe.concurrent('an ordinary user', { timeout: 120_000 }, () => {
     expect(statSync(run.path('nodes/n1/log')).uid).toBe(statSync(cwd).uid);
   });
 
-  it('gets partitions without nftables, and is told what is missing', async ({ skip }) => {
+  it('gets partitions without nftables, and is told what is missing', { tags: 'long' }, async ({ skip }) => {
     skip(!IS_ROOT, 'hiding /usr/sbin needs root');
     const line = 'test --nodes 3 --seed 1 --time 8s --nemesis partition/one-node';
     const { exitCode, all } = await asUser(home('plain'), line, 'mount -t tmpfs tmpfs /usr/sbin');

@@ -63,6 +63,7 @@ describe.skipIf(obstacle !== undefined)(
 
     it.each(['log', 'queue'])(
       'keeps exactly-once+fifo in the workload %s without faults',
+      { tags: 'long', timeout: 200_000 },
       async (workload) => {
         const flags = `--workload ${workload} --promise exactly-once+fifo --nodes 1 --nemesis none --call-timeout 30s`;
         const ran = await repeatIfUnknown(2, (time) =>
@@ -70,7 +71,6 @@ describe.skipIf(obstacle !== undefined)(
         );
         expect(ran.exitCode, ran.stdout + ran.stderr).toBe(EXIT.valid);
       },
-      200_000,
     );
   },
 );

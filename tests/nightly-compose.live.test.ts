@@ -1,3 +1,4 @@
+// @module-tag long
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';

@@ -17,9 +17,9 @@ const CORRECT = 'answer(200, values.get(key) ?? null)';
 const BROKEN = 'answer(200, -4711)';
 
 const SERVICES = [
-  { name: 'GitHub', service: github, file: '.github/workflows/faultline.yml', stop: 'SIGINT' },
-  { name: 'GitLab', service: gitlab, file: '.gitlab/faultline.yml', stop: 'SIGTERM' },
-  { name: 'Jenkins', service: jenkins, file: 'Jenkinsfile', stop: 'SIGTERM' },
+  { name: 'GitHub', service: github, file: '.github/workflows/faultline.yml', stop: 'SIGINT', tags: [] },
+  { name: 'GitLab', service: gitlab, file: '.gitlab/faultline.yml', stop: 'SIGTERM', tags: ['long'] },
+  { name: 'Jenkins', service: jenkins, file: 'Jenkinsfile', stop: 'SIGTERM', tags: ['long'] },
 ] as const;
 
 beforeAll(async () => {
@@ -89,7 +89,7 @@ function reports({ results }: Morning): readonly string[] {
 describe.concurrent.each(SERVICES)('the nightly job on $name', { timeout: 180_000 }, (row) => {
   const isGithub = row.name === 'GitHub';
 
-  it('is green, turns red with a bug, and is green again after the fix', async () => {
+  it('is green, turns red with a bug, and is green again after the fix', { tags: [...row.tags] }, async () => {
     const { edit, night } = project(row, [1, 2]);
     const green = await night('aaaaaaa', 0);
     expect(cases(green)).toEqual(['no faults: passed', 'one fault: passed']);
@@ -125,7 +125,7 @@ describe.concurrent.each(SERVICES)('the nightly job on $name', { timeout: 180_00
     expect(readIndex(fixed.results).size).toBe(6);
   });
 
-  it('names the runs it had no time for, and starts with them the next night', async () => {
+  it('names the runs it had no time for, and starts with them the next night', { tags: 'long' }, async () => {
     const { edit, night } = project(row, [1]);
     edit(row.file, '--budget 45m', '--budget 1s');
     const first = await night('aaaaaaa', 0);
@@ -140,17 +140,21 @@ describe.concurrent.each(SERVICES)('the nightly job on $name', { timeout: 180_00
     { how: 'cancelled', signals: [row.stop], code: 130, collected: 130 },
     // SIGSTOP stands for a process that is too busy to react before it is killed.
     { how: 'killed', signals: ['SIGSTOP', 'SIGINT', 'SIGTERM', 'SIGKILL'], code: 137, collected: 255 },
-  ] as const)('keeps the first finding when it is $how in the second run', async ({ signals, code, collected }) => {
-    const { edit, night } = project(row, [1]);
-    edit(SERVER, CORRECT, BROKEN);
-    edit(SUITE, 'seeds: 1', 'time: 2m');
-    const morning = await night('aaaaaaa', code, signals, collected);
-    expect(cases(morning)).toEqual(expect.arrayContaining(['no faults: failure', expect.stringMatching(/: error$/)]));
-    expect(cases(morning)).not.toContain('one fault: passed');
-    for (const text of [morning.junit, ...(morning.summaries ?? [])]) expect(text).toContain('-4711');
-    if (isGithub) expect(annotations(morning)[0]).toMatch(/^::error.*-4711/);
-    expect(reports(morning)).not.toEqual([]);
-  });
+  ] as const)(
+    'keeps the first finding when it is $how in the second run',
+    { tags: 'long' },
+    async ({ signals, code, collected }) => {
+      const { edit, night } = project(row, [1]);
+      edit(SERVER, CORRECT, BROKEN);
+      edit(SUITE, 'seeds: 1', 'time: 2m');
+      const morning = await night('aaaaaaa', code, signals, collected);
+      expect(cases(morning)).toEqual(expect.arrayContaining(['no faults: failure', expect.stringMatching(/: error$/)]));
+      expect(cases(morning)).not.toContain('one fault: passed');
+      for (const text of [morning.junit, ...(morning.summaries ?? [])]) expect(text).toContain('-4711');
+      if (isGithub) expect(annotations(morning)[0]).toMatch(/^::error.*-4711/);
+      expect(reports(morning)).not.toEqual([]);
+    },
+  );
 });
 
 it('shows a mistake in the suite at its line on GitHub, and keeps the last job red', async () => {

@@ -57,7 +57,7 @@ describe('a known database from outside the project', () => {
     expect(checked.exitCode, checked.all).toBe(EXIT.invalid);
   });
 
-  it('comes from faultline.json and from a suite', async () => {
+  it('comes from faultline.json and from a suite', { tags: 'long' }, async () => {
     const { faultline, write } = await project();
     const entry = { name: 'mine', plugin: 'minikv.mjs', at: 'minikv://127.0.0.1', time: '2s' };
     write('suite.json', JSON.stringify({ name: 'nightly', entries: [entry] }));
@@ -69,7 +69,7 @@ describe('a known database from outside the project', () => {
     expect([doctor.exitCode, doctor.all]).toEqual([EXIT.valid, expect.stringContaining('minikv 1.0')]);
   });
 
-  it('replaces the built-in one of the same name', async () => {
+  it('replaces the built-in one of the same name', { tags: 'long' }, async () => {
     const { faultline } = await project({ edit: (source) => source.replace("name: 'minikv'", "name: 'etcd'") });
     const { exitCode, all } = await faultline(`test ${PLUGIN} --at etcd://127.0.0.1 --client etcd ${SHORT}`);
     expect(exitCode, all).toBe(EXIT.valid);

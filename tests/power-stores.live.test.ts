@@ -36,12 +36,12 @@ async function test(context: TestContext, system: keyof typeof PROGRAMS, flags: 
 }
 
 describe.concurrent('a power failure', { timeout: 300_000 }, () => {
-  it('costs Redis the last second of writes by default', async (context) => {
+  it('costs Redis the last second of writes by default', { tags: 'long' }, async (context) => {
     const output = await test(context, 'redis', '--nodes 1 --nemesis power', EXIT.invalid);
     context.expect(output).toContain('with appendfsync everysec, Redis may lose the last second of writes; use -o');
   });
 
-  it('costs Redis nothing with appendfsync always', async (context) => {
+  it('costs Redis nothing with appendfsync always', { tags: 'long' }, async (context) => {
     await test(context, 'redis', '--nodes 1 --nemesis power -o fsync=always', EXIT.valid);
   });
 
@@ -62,7 +62,7 @@ describe.concurrent('a power failure', { timeout: 300_000 }, () => {
     await test(context, 'nats', `--nodes 1 --workload log ${faults}`, EXIT.valid);
   });
 
-  it('costs etcd nothing, even if it hits all members', async (context) => {
+  it('costs etcd nothing, even if it hits all members', { tags: 'long' }, async (context) => {
     await test(context, 'etcd', '--nodes 3 --nemesis power/all', EXIT.valid);
   });
 });

@@ -78,7 +78,7 @@ async function loseLayer(signal: NodeJS.Signals): Promise<void> {
 }
 
 describe.skipIf(obstacle).concurrent(titled('power failures of a small server', obstacle), { timeout: 400_000 }, () => {
-  it('catch one that rewrites its file in place, in one default run', async () => {
+  it('catch one that rewrites its file in place, in one default run', { tags: 'long' }, async () => {
     const { code, text } = await test('in-place', 'power', '--seed', '1');
     expect(code, text).toBe(EXIT.invalid);
     expect(text).toMatch(/truncat[^]*write a new file, sync it, rename it/);
@@ -90,7 +90,7 @@ describe.skipIf(obstacle).concurrent(titled('power failures of a small server', 
     expect(text).toMatch(/was acknowledged at .*power cut at[^]*fsync/);
   });
 
-  it('are needed for that, since a kill loses nothing', async () => {
+  it('are needed for that, since a kill loses nothing', { tags: 'long' }, async () => {
     const { code, text } = await shortTest('never-syncs', 'kill');
     expect(code, text).toBe(EXIT.valid);
   });
@@ -106,19 +106,19 @@ describe.skipIf(obstacle).concurrent(titled('power failures of a small server', 
     expect(code, text).toBe(EXIT.valid);
   });
 
-  it('catch its missing sync of the folder if they are asked to', async () => {
+  it('catch its missing sync of the folder if they are asked to', { tags: 'long' }, async () => {
     const { code, text } = await shortTest('renames', 'power/unsynced-rename');
     expect(code, text).toBe(EXIT.invalid);
     expect(text).toMatch(/rename[^]*folder/);
   });
 
-  it('do not accuse one that also syncs the folder, even then', async () => {
+  it('do not accuse one that also syncs the folder, even then', { tags: 'long' }, async () => {
     const { code, text } = await shortTest('careful', 'power/unsynced-rename');
     expect(code, text).toBe(EXIT.valid);
     expect(text).not.toContain('without syncing the folder');
   });
 
-  it('say that they test nothing if its data is outside the data folder', async () => {
+  it('say that they test nothing if its data is outside the data folder', { tags: 'long' }, async () => {
     const reason = 'n1 has written nothing to its data folder';
     const { code, text } = await test(
       'never-syncs',
@@ -133,7 +133,7 @@ describe.skipIf(obstacle).concurrent(titled('power failures of a small server', 
     expect(text).toContain(reason);
   });
 
-  it('do not blame it if the layer is killed', () => loseLayer('SIGKILL'));
+  it('do not blame it if the layer is killed', { tags: 'long' }, () => loseLayer('SIGKILL'));
 
   it('leave nothing mounted and nothing running if faultline is killed', async () => {
     const { child, leftovers } = await inMidRun();

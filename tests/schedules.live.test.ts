@@ -52,13 +52,17 @@ describe('planning', () => {
     expect(() => planOf(options)).toThrow(message);
   });
 
-  it('draws rounds for a sixth of the simulated plans and half of the rest, unless faults are chosen', () => {
-    const withRounds = (options: Partial<TestOptions>) =>
-      Array.from({ length: 200 }, (_, n) => planOf(options, n)).filter(({ rounds }) => rounds !== undefined).length;
-    expect(Math.abs(withRounds({}) - 200 * (1 / 6 + 5 / 12))).toBeLessThan(20);
-    for (const options of [{ schedule: ['independent'] }, { nemesis: ['partition'] }, { about: 'time' as const }])
-      expect(withRounds(options)).toBe(0);
-  });
+  it(
+    'draws rounds for a sixth of the simulated plans and half of the rest, unless faults are chosen',
+    { tags: 'long' },
+    () => {
+      const withRounds = (options: Partial<TestOptions>) =>
+        Array.from({ length: 200 }, (_, n) => planOf(options, n)).filter(({ rounds }) => rounds !== undefined).length;
+      expect(Math.abs(withRounds({}) - 200 * (1 / 6 + 5 / 12))).toBeLessThan(20);
+      for (const options of [{ schedule: ['independent'] }, { nemesis: ['partition'] }, { about: 'time' as const }])
+        expect(withRounds(options)).toBe(0);
+    },
+  );
 
   it('lets a node with damaged files decide only if the system promises to survive that', () => {
     const plays = (system: string, schedule: string) =>
@@ -79,8 +83,8 @@ describe('planning', () => {
   });
 });
 
-describe('rounds', { timeout: 120_000 }, () => {
-  // steering.test.ts does the same for the races, which need five nodes.
+describe('rounds', () => {
+  // steering.live.test.ts does the same for the races, which need five nodes.
   it.each(Object.keys(FAULT_SEQUENCES))('of %s leave the correct service valid', async (name) => {
     const { verdict, headline, rounds } = await play({ schedule: [name], time: 12_000, rate: 20 });
     expect(verdict, headline).toBe('valid');
@@ -152,7 +156,7 @@ describe('rounds', { timeout: 120_000 }, () => {
     expect((await play({ schedule: ['handover'] })).rounds?.unitMs).toBeGreaterThan(400);
   });
 
-  it('are measured by mutants', async () => {
+  it('are measured by mutants', { tags: 'long' }, async () => {
     const line = 'mutants --schedule portfolio --only local-read,faux-leader --seeds 1 --runs 1 --control 1 --json';
     const { stdout, exitCode } = await faultline(...line.split(' '), '--at-least', '2', '--jobs', '1');
     const { mutants, within, control } = JSON.parse(stdout) as {
@@ -194,7 +198,7 @@ describe('rounds', { timeout: 120_000 }, () => {
     expect((await play({ schedule: ['freeze'], time: 1500 })).verdict).toBe('unknown');
   });
 
-  it('expose a deposed leader, and can be replayed and shrunk', async () => {
+  it('expose a deposed leader, and can be replayed and shrunk', { tags: 'long' }, async () => {
     const line = 'test --cluster sim --seed 1 --schedule depose --nodes 3 --time 5s --bug local-read --results';
     expect((await faultline(...line.split(' '), folder)).exitCode).toBe(1);
     const latest = join(folder, 'latest');

@@ -14,7 +14,7 @@ function faultline(suite: string, ...argv: readonly string[]) {
   return execa(process.execPath, [BIN, 'test', '--cluster', 'sim', '--results', results, '--name', suite, ...argv], {
     reject: false,
     stripFinalNewline: false,
-    timeout: 100_000,
+    timeout: 800_000,
     killSignal: 'SIGKILL',
     env: { FAULTLINE_DEBUG: '' },
   });
@@ -24,7 +24,7 @@ function stored(suite: string, name: string): string {
   return readFileSync(join(results, suite, 'latest', name), 'utf8');
 }
 
-describe('faultline test --cluster sim', { timeout: 120_000 }, () => {
+describe('faultline test --cluster sim', () => {
   it('finds the correct service valid, stores the run with its report, and gives the same history again', async () => {
     const argv = ['--nodes', '3', '--seed', '5', '--time', '5s', '--nemesis', 'partition,kill,pause', '--json'];
     const { exitCode, stdout, stderr } = await faultline('valid', ...argv);
@@ -46,12 +46,12 @@ describe('faultline test --cluster sim', { timeout: 120_000 }, () => {
     const [, , ...again] = plan.command.split(' ');
     await execa(process.execPath, [BIN, 'test', ...again, '--results', results, '--name', 'again'], {
       reject: false,
-      timeout: 100_000,
+      timeout: 800_000,
     });
     expect(stored('again', 'history.ndjson')).toBe(history);
   });
 
-  it('transfers leadership to any node and to a named node', async () => {
+  it('transfers leadership to any node and to a named node', { tags: 'long' }, async () => {
     const { exitCode, stdout, stderr } = await faultline(
       'transfer',
       '--nodes',
@@ -78,47 +78,51 @@ describe('faultline test --cluster sim', { timeout: 120_000 }, () => {
     expect(exercised['transfers']).toBeGreaterThan(3);
   });
 
-  it('finds a switched-on bug, stores the run with the messages that explain it, and exits 1', async () => {
-    const { exitCode, stdout, stderr } = await faultline(
-      'bug',
-      '--bug',
-      'local-read',
-      '--runs',
-      '50',
-      '--seed',
-      '1',
-      '--jobs',
-      '2',
-      '--time',
-      '4s',
-      '--json',
-    );
-    expect(exitCode, stderr).toBe(1);
-    expect(stderr).toMatch(/^seed 1: 50 simulated runs on 2 threads \(paxos, bugs: local-read\)\n/);
-    expect(stderr).toMatch(/INVALID/);
-    expect(stderr).not.toMatch(/deterministic/);
-    const summary = JSON.parse(stdout.split('\n')[0] ?? '') as {
-      readonly runs: number;
-      readonly states: number;
-      readonly failures: readonly { readonly verdict: string; readonly kind: string; readonly checker: string }[];
-    };
-    expect(summary.failures[0]).toMatchObject({ verdict: 'invalid', kind: 'safety', checker: 'linearizable' });
-    expect(summary.runs).toBeLessThan(50);
-    expect(summary.states).toBeGreaterThan(10);
-    expect(stored('bug', 'messages.html')).toContain('<svg');
-    expect(JSON.parse(stored('bug', 'results.json'))).toMatchObject({ verdict: 'invalid', kind: 'safety' });
-    expect(JSON.parse(stored('bug', 'plan.json'))).toMatchObject({
-      cluster: 'sim',
-      bugs: ['local-read'],
-      timeMs: 4000,
-    });
-  });
+  it(
+    'finds a switched-on bug, stores the run with the messages that explain it, and exits 1',
+    { tags: 'long' },
+    async () => {
+      const { exitCode, stdout, stderr } = await faultline(
+        'bug',
+        '--bug',
+        'local-read',
+        '--runs',
+        '50',
+        '--seed',
+        '1',
+        '--jobs',
+        '2',
+        '--time',
+        '4s',
+        '--json',
+      );
+      expect(exitCode, stderr).toBe(1);
+      expect(stderr).toMatch(/^seed 1: 50 simulated runs on 2 threads \(paxos, bugs: local-read\)\n/);
+      expect(stderr).toMatch(/INVALID/);
+      expect(stderr).not.toMatch(/deterministic/);
+      const summary = JSON.parse(stdout.split('\n')[0] ?? '') as {
+        readonly runs: number;
+        readonly states: number;
+        readonly failures: readonly { readonly verdict: string; readonly kind: string; readonly checker: string }[];
+      };
+      expect(summary.failures[0]).toMatchObject({ verdict: 'invalid', kind: 'safety', checker: 'linearizable' });
+      expect(summary.runs).toBeLessThan(50);
+      expect(summary.states).toBeGreaterThan(10);
+      expect(stored('bug', 'messages.html')).toContain('<svg');
+      expect(JSON.parse(stored('bug', 'results.json'))).toMatchObject({ verdict: 'invalid', kind: 'safety' });
+      expect(JSON.parse(stored('bug', 'plan.json'))).toMatchObject({
+        cluster: 'sim',
+        bugs: ['local-read'],
+        timeMs: 4000,
+      });
+    },
+  );
 
-  it('replays a failure byte for byte, and shrinks it', async () => {
+  it('replays a failure byte for byte, and shrinks it', { tags: 'long' }, async () => {
     const again = (command: string, ...argv: readonly string[]) =>
       execa(process.execPath, [BIN, command, join(results, 'bug', 'latest'), '--results', results, ...argv], {
         reject: false,
-        timeout: 100_000,
+        timeout: 800_000,
         killSignal: 'SIGKILL',
       });
     const shrunk = await again('shrink', '--time-limit', '30s', '--jobs', '2', '--json');
@@ -137,7 +141,7 @@ describe('faultline test --cluster sim', { timeout: 120_000 }, () => {
     expect(replayed.exitCode).toBe(1);
   });
 
-  it('stores what it has found when it is interrupted', async () => {
+  it('stores what it has found when it is interrupted', { tags: 'long' }, async () => {
     const search = faultline(
       'interrupted',
       '--bug',
@@ -165,7 +169,7 @@ describe('faultline test --cluster sim', { timeout: 120_000 }, () => {
     expect(stored('interrupted', 'report.html').length).toBeGreaterThan(0);
   });
 
-  it('finds no failure in the correct service', async () => {
+  it('finds no failure in the correct service', { tags: 'long' }, async () => {
     const { exitCode, stdout, stderr } = await faultline(
       'search',
       '--runs',
@@ -182,7 +186,7 @@ describe('faultline test --cluster sim', { timeout: 120_000 }, () => {
     expect(existsSync(join(results, 'search'))).toBe(false);
   });
 
-  it('begins no run when the budget is spent', async () => {
+  it('begins no run when the budget is spent', { tags: 'long' }, async () => {
     const { stdout, stderr } = await faultline(
       'budget',
       '--runs',

@@ -1,3 +1,4 @@
+// @module-tag long
 import { spawnSync } from 'node:child_process';
 import { describe, it } from 'vitest';
 import { namespaces } from '../clusters/local/namespaces/enclosure.js';

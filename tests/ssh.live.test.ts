@@ -141,6 +141,7 @@ describe.skipIf(obstacle !== undefined)(
 
     it.skipIf(spawnSync('etcd', ['--version']).status !== 0)(
       'have their clocks moved for etcd too, which asks the kernel for the time',
+      { tags: 'long' },
       async () => {
         await using hosts = await TestHosts.start();
         const { exitCode, stderr } = await test(
@@ -161,62 +162,70 @@ describe.skipIf(obstacle !== undefined)(
       },
     );
 
-    it('undo everything by themselves when the controller is killed, and clean finds nothing', async () => {
-      await using hosts = await TestHosts.start();
-      const run = test(hosts, 'killed', '--nemesis', 'partition', '--time', '100s', '--rate', '20', '--seed', '3');
-      await partition('killed');
-      const id = await idOf('killed');
-      expect((await hosts.leftovers(id)).length).toBeGreaterThan(0);
-      run.kill('SIGKILL');
-      await run;
-      await waitUntil('hosts as they were', async () => (await hosts.leftovers(id)).length === 0, {
-        clock,
-        timeoutMs: 90_000,
-        intervalMs: 1000,
-      });
-      expect((await faultline(hosts, ['clean', '--cluster', 'ssh', ...hosts.options(), '--run', id])).stdout).toBe(
-        'Nothing was left behind.',
-      );
-    });
+    it(
+      'undo everything by themselves when the controller is killed, and clean finds nothing',
+      { tags: 'long' },
+      async () => {
+        await using hosts = await TestHosts.start();
+        const run = test(hosts, 'killed', '--nemesis', 'partition', '--time', '100s', '--rate', '20', '--seed', '3');
+        await partition('killed');
+        const id = await idOf('killed');
+        expect((await hosts.leftovers(id)).length).toBeGreaterThan(0);
+        run.kill('SIGKILL');
+        await run;
+        await waitUntil('hosts as they were', async () => (await hosts.leftovers(id)).length === 0, {
+          clock,
+          timeoutMs: 90_000,
+          intervalMs: 1000,
+        });
+        expect((await faultline(hosts, ['clean', '--cluster', 'ssh', ...hosts.options(), '--run', id])).stdout).toBe(
+          'Nothing was left behind.',
+        );
+      },
+    );
 
-    it('support kills without root and through a jump host, and report missing capabilities', async () => {
-      await using hosts = await TestHosts.start();
-      const nodes = hosts.names('fl-plain');
-      const access = [
-        '--cluster',
-        'ssh',
-        '--hosts',
-        nodes.join(),
-        '--ssh-jump',
-        nodes[0] ?? '',
-        ...hosts.options().slice(2),
-      ];
-      const { exitCode, stderr } = await faultline(hosts, [
-        'test',
-        ...access,
-        '--results',
-        results,
-        '--name',
-        'plain',
-        '--workload',
-        'counter',
-        '--nemesis',
-        'kill/one',
-        '--time',
-        '10s',
-        '--rate',
-        '30',
-        '--seed',
-        '1',
-      ]);
-      expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
-      expect(await hosts.leftovers(await idOf('plain'))).toEqual([]);
-      expect(String((await faultline(hosts, ['doctor', ...access])).stdout).replace(/\s+/g, ' ')).toMatch(
-        /cannot cut directed links .*not root, and sudo failed/,
-      );
-    });
+    it(
+      'support kills without root and through a jump host, and report missing capabilities',
+      { tags: 'long' },
+      async () => {
+        await using hosts = await TestHosts.start();
+        const nodes = hosts.names('fl-plain');
+        const access = [
+          '--cluster',
+          'ssh',
+          '--hosts',
+          nodes.join(),
+          '--ssh-jump',
+          nodes[0] ?? '',
+          ...hosts.options().slice(2),
+        ];
+        const { exitCode, stderr } = await faultline(hosts, [
+          'test',
+          ...access,
+          '--results',
+          results,
+          '--name',
+          'plain',
+          '--workload',
+          'counter',
+          '--nemesis',
+          'kill/one',
+          '--time',
+          '10s',
+          '--rate',
+          '30',
+          '--seed',
+          '1',
+        ]);
+        expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
+        expect(await hosts.leftovers(await idOf('plain'))).toEqual([]);
+        expect(String((await faultline(hosts, ['doctor', ...access])).stdout).replace(/\s+/g, ' ')).toMatch(
+          /cannot cut directed links .*not root, and sudo failed/,
+        );
+      },
+    );
 
-    it('end the run as void when the keeper of one is killed, and nothing is left', async () => {
+    it('end the run as void when the keeper of one is killed, and nothing is left', { tags: 'long' }, async () => {
       await using hosts = await TestHosts.start();
       // The link agent runs as root, so the user cannot signal it. It must heal the links by itself.
       const run = test(
@@ -266,20 +275,26 @@ describe.skipIf(obstacle !== undefined)(
       expect(withdrawn).toMatch(/its key \(SHA256:\S+\) is revoked in .*revoked:\d/);
     });
 
-    it('give a system its fixed ports, unless one is in use or two hosts are the same machine', async () => {
-      await using hosts = await TestHosts.start(2);
-      const beacon = fileURLToPath(new URL('beacon/adapter.mjs', import.meta.url));
-      const argv = ['--system', 'beacon', '--nodes', '2', '--nemesis', 'none', '--time', '2s', '--plugin', beacon];
-      const fixed = await test(hosts, 'fixed', ...argv);
-      expect(fixed.exitCode, String(fixed.stderr)).toBe(0);
-      const command = ['test', '--cluster', 'ssh', ...hosts.options(), '--results', results, ...argv];
-      const taken = await faultline(hosts, command, { env: { BEACON_PORT: '22' } });
-      expect(taken.stderr).toContain("the adapter's port 22 is in use");
-      const twins = [hosts.names('root')[0], hosts.names('fl-admin')[0]].join();
-      expect((await test(hosts, 'twins', ...argv, '--hosts', twins)).stderr).toMatch(/own\s+address.*same\s+machine/s);
-    });
+    it(
+      'give a system its fixed ports, unless one is in use or two hosts are the same machine',
+      { tags: 'long' },
+      async () => {
+        await using hosts = await TestHosts.start(2);
+        const beacon = fileURLToPath(new URL('beacon/adapter.mjs', import.meta.url));
+        const argv = ['--system', 'beacon', '--nodes', '2', '--nemesis', 'none', '--time', '2s', '--plugin', beacon];
+        const fixed = await test(hosts, 'fixed', ...argv);
+        expect(fixed.exitCode, String(fixed.stderr)).toBe(0);
+        const command = ['test', '--cluster', 'ssh', ...hosts.options(), '--results', results, ...argv];
+        const taken = await faultline(hosts, command, { env: { BEACON_PORT: '22' } });
+        expect(taken.stderr).toContain("the adapter's port 22 is in use");
+        const twins = [hosts.names('root')[0], hosts.names('fl-admin')[0]].join();
+        expect((await test(hosts, 'twins', ...argv, '--hosts', twins)).stderr).toMatch(
+          /own\s+address.*same\s+machine/s,
+        );
+      },
+    );
 
-    it('report missing programs and how to install them', async () => {
+    it('report missing programs and how to install them', { tags: 'long' }, async () => {
       await using hosts = await TestHosts.start(2, { without: ['/usr/bin/etcd', '/usr/sbin/nft'] });
       const run = (nemesis: string) =>
         test(hosts, 'lacking', '--system', 'etcd', '--nodes', '2', '--nemesis', nemesis, '--time', '3s');

@@ -1,10 +1,11 @@
+// @module-tag long
 import { expect, it } from 'vitest';
 import { planRun, partsOf } from '../app/run/plan/plan.js';
 import { recordRun } from '../app/run/record/record.js';
 
 const never = new AbortController().signal;
 
-it('a run in which messages multiply ends, and says why', { timeout: 120_000 }, async () => {
+it('a run in which messages multiply ends, and says why', async () => {
   const plan = planRun({ cluster: 'sim', nodes: 3, time: 3000, nemesis: ['none'] }, 1, 0);
   const parts = partsOf(plan);
   const simulate = parts.system.simulate;

@@ -139,7 +139,7 @@ describe('faultline test --suite', () => {
     expect(exitCode).toBe(1);
   }, 100_000);
 
-  it('combines simulated runs into one search, and indexes it if it finds nothing', async () => {
+  it('combines simulated runs into one search, and indexes it if it finds nothing', { tags: 'long' }, async () => {
     write(
       'search.yaml',
       `name: searching\n${QUICK}entries:\n  - { name: search, runs: 6 }\n  - { name: find, runs: 100, bug: ` +
@@ -165,7 +165,7 @@ describe('faultline test --suite', () => {
     ]);
     expect(exitCode).toBe(0);
     expect(read('r/index.ndjson')).toMatch(/"suite":"searching".*"verdict":"valid".*"entry":"search"/);
-  }, 100_000);
+  });
 
   it('reports all mistakes at once, including names and values, and runs nothing', async () => {
     write(
@@ -202,7 +202,7 @@ describe('faultline test --suite', () => {
     ]);
   });
 
-  it('applies command-line options to all entries, and divides the runs among shards', async () => {
+  it('applies command-line options to all entries, and divides the runs among shards', { tags: 'long' }, async () => {
     write(
       'matrix.yaml',
       'name: m\nentries:\n  - { name: a, matrix: { workload: [register, append], nodes: [3, 5] }, time: 60s }\n' +
@@ -244,20 +244,27 @@ describe('faultline test --suite', () => {
     ]);
   });
 
-  it('names the folder of a run whose node does not start, and starts with another run next time', async () => {
-    await faultline(['init', 'adapter', 'store']);
-    write('store/server.mjs', 'throw new Error("no start");');
-    write('broken.yaml', 'name: broken\nentries: [{ name: a, system: store, nemesis: none, seeds: 2 }]');
-    const line = 'test --plugin store/adapter.mjs --suite broken.yaml --budget 1h --fail-fast --json';
-    for (const left of ['a #2', 'a #1']) {
-      const { stdout, stderr } = await faultline(line.split(' '), { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: '' });
-      const { runs } = JSON.parse(stdout.split('\n').at(-1) ?? '') as Closing;
-      expect(read(`${runs[0]?.dir}/runner.log`)).toContain('no start');
-      expect(stderr).toMatch(new RegExp(`^::warning.*Left out.*${left}`, 'm'));
-    }
-  }, 100_000);
+  it(
+    'names the folder of a run whose node does not start, and starts with another run next time',
+    { tags: 'long' },
+    async () => {
+      await faultline(['init', 'adapter', 'store']);
+      write('store/server.mjs', 'throw new Error("no start");');
+      write('broken.yaml', 'name: broken\nentries: [{ name: a, system: store, nemesis: none, seeds: 2 }]');
+      const line = 'test --plugin store/adapter.mjs --suite broken.yaml --budget 1h --fail-fast --json';
+      for (const left of ['a #2', 'a #1']) {
+        const { stdout, stderr } = await faultline(line.split(' '), {
+          GITHUB_ACTIONS: 'true',
+          GITHUB_STEP_SUMMARY: '',
+        });
+        const { runs } = JSON.parse(stdout.split('\n').at(-1) ?? '') as Closing;
+        expect(read(`${runs[0]?.dir}/runner.log`)).toContain('no start');
+        expect(stderr).toMatch(new RegExp(`^::warning.*Left out.*${left}`, 'm'));
+      }
+    },
+  );
 
-  it('may be written in TypeScript', async () => {
+  it('may be written in TypeScript', { tags: 'long' }, async () => {
     write(
       's.ts',
       "import { defineSuite } from 'faultline';\nenum Size { small = 3 }\nexport default defineSuite({ name: " +

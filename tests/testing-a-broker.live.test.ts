@@ -1,3 +1,4 @@
+// @module-tag long
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { whyUnreachable } from '../src/plugin/reach.js';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest';
 import { ndjsonLine } from '../../app/formats/formats.js';
 import { ednLine } from '../../app/formats/write-edn.js';

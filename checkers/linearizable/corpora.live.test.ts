@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest';
 import { readJepsenEdn, readJepsenLog } from '../../app/formats/import/testing/whole-text.js';
 import { History, type Op } from '../../src/index.js';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, it, vi } from 'vitest';
 import { realClock, within, type Node, type Run } from '../../src/index.js';
 import { longerRuns } from '../../tests/long-runs.js';

@@ -208,16 +208,14 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
     TIMEOUT_MS,
   );
 
-  it(
-    `opens a run of ${HUGE} operations, and scrolls through it`,
-    async () => {
-      const html = renderHtml(syntheticRun({ seed: 5, operations: HUGE, verdict: 'invalid' }));
-      const url = pageOf(folder, 'huge', html);
-      const { page, errors } = await open(url);
-      // Measured from the start of navigation, to exclude the time it takes to open a window.
-      const ready = await page.evaluate<number>('performance.now()');
-      expect(await page.locator('#matched').textContent()).toContain('200,000 operations');
-      const frames = await page.evaluate<readonly number[]>(`(async () => {
+  it(`opens a run of ${HUGE} operations, and scrolls through it`, { tags: 'long', timeout: TIMEOUT_MS }, async () => {
+    const html = renderHtml(syntheticRun({ seed: 5, operations: HUGE, verdict: 'invalid' }));
+    const url = pageOf(folder, 'huge', html);
+    const { page, errors } = await open(url);
+    // Measured from the start of navigation, to exclude the time it takes to open a window.
+    const ready = await page.evaluate<number>('performance.now()');
+    expect(await page.locator('#matched').textContent()).toContain('200,000 operations');
+    const frames = await page.evaluate<readonly number[]>(`(async () => {
       const canvas = document.getElementById('timeline-canvas');
       const frames = [];
       for (let n = 0; n < 40; n++) {
@@ -228,15 +226,13 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
       }
       return frames.sort((a, b) => a - b);
     })()`);
-      process.stdout.write(
-        `report of ${HUGE} operations: ${(html.length / 1e6).toFixed(1)} MB, ready after ${Math.round(ready)} ms; ` +
-          `a frame while scrolling: median ${Math.round(frames[20] ?? 0)} ms, ` +
-          `slowest ${Math.round(frames.at(-1) ?? 0)} ms\n`,
-      );
-      await screenshot(page, 'report-huge');
-      expect(errors).toEqual([]);
-      await page.close();
-    },
-    TIMEOUT_MS,
-  );
+    process.stdout.write(
+      `report of ${HUGE} operations: ${(html.length / 1e6).toFixed(1)} MB, ready after ${Math.round(ready)} ms; ` +
+        `a frame while scrolling: median ${Math.round(frames[20] ?? 0)} ms, ` +
+        `slowest ${Math.round(frames.at(-1) ?? 0)} ms\n`,
+    );
+    await screenshot(page, 'report-huge');
+    expect(errors).toEqual([]);
+    await page.close();
+  });
 });

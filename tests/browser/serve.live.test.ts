@@ -88,7 +88,7 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
     });
   });
 
-  it('lists ten thousand runs', async () => {
+  it('lists ten thousand runs', { tags: 'long' }, async () => {
     const many = mkdtempSync(join(bulkTmpdir(), 'faultline-browser-many-'));
     onTestFinished(() => rmSync(many, { recursive: true, force: true }), 120_000);
     storeRuns(many, { count: 10_000 });

@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, it } from 'vitest';
 import { planRun } from '../../run/plan/plan.js';
 import { Random } from '../../../src/random/random.js';

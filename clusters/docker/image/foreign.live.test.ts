@@ -1,3 +1,4 @@
+// @module-tag long
 import { pack } from 'tar-stream';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { connectEngine, type Engine } from '../engine/connect.js';

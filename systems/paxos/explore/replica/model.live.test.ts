@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest';
 import { exploreToEnd, type ExploreResult } from '../../../../src/index.js';
 import { replicaExploration } from './index.js';

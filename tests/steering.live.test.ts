@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest';
 import { planText } from '../app/cli/show-plan.js';
 import { courseOf } from '../app/run/course.js';
