@@ -41,6 +41,24 @@ describe('the plan', () => {
   it('has a command without --time, so that a repeat ends early too', () => {
     expect(planRun({ links: 'relays', nemesis: ['kill/all'] }, 1, 0).command).not.toContain('--time');
   });
+
+  it.each([{}, { schedule: ['independent'] }])('with %j has a burst, which its command keeps', (options) => {
+    const plan = (more: object) => planRun({ links: 'relays', ...options, ...more }, 1, 0);
+    expect(plan({}).burst).toEqual({ rate: 1000, ms: CALM_MS });
+    expect(plan({}).command).not.toContain('--rate');
+    expect(plan({ rate: 20 })).not.toHaveProperty('burst');
+    expect(plan({ time: 30_000 })).not.toHaveProperty('burst');
+  });
+});
+
+it('a burst raises the rate only at the start of the load', async () => {
+  const plan = { ...earlyPlan({ nemesis: ['none'], time: 6000 }), burst: { rate: 300, ms: 2000 } };
+  const { ops, msOf } = await earlyRun(plan);
+  const seconds = ops
+    .filter(({ type, process }) => type === 'invoke' && typeof process === 'number')
+    .map(({ time }) => Math.floor((time / NS_PER_MS - msOf(isPhase('load'))) / 1000));
+  expect(seconds.filter((second) => second === 1).length).toBeGreaterThan(200);
+  expect(seconds.filter((second) => second === 3).length).toBeLessThan(80);
 });
 
 describe.each(SCHEDULES)('a load with %s', (_, options) => {

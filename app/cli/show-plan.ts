@@ -46,10 +46,11 @@ export function planText(plan: StoredPlan, host?: HostReport, width = Infinity):
   return [...hangCommand('', plan.command, width), wrapMessage(text, width)].join('\n');
 }
 
-function earlyEndLines({ stopsEarly, calmMs }: StoredPlan): readonly string[] {
+function earlyEndLines({ stopsEarly, calmMs, burst }: StoredPlan): readonly string[] {
   if (stopsEarly !== true) return [];
   const calm = calmMs === undefined ? '' : ` Its first ${formatDuration(calmMs)} have no faults.`;
-  return [`The load ends at its first violation.${calm}`, ''];
+  const rate = burst === undefined ? '' : ` It begins at ${burst.rate} operations a second.`;
+  return [`The load ends at its first violation.${calm}${rate}`, ''];
 }
 
 function loadText({ leastTimeMs, timeMs, timing, playsOnce, rounds = [] }: StoredPlan): string {

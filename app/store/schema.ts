@@ -109,6 +109,8 @@ export const planSchema = z.object({
   finding: z.string().exactOptional(),
   /** How long the load runs before its first fault. */
   calmMs: z.number().exactOptional(),
+  /** A higher rate for the start of the load. */
+  burst: z.object({ rate: z.number().positive(), ms: z.number() }).exactOptional(),
   /** Absent in runs without faults, and in those of older versions, whose verdict did not require a failover. */
   timing: timingSchema.exactOptional(),
   /** Whether the user named the nemeses of the rounds, so that the verdict requires an effect of each. */

@@ -21,7 +21,7 @@ import { guess, lookUp } from '../../shared/suggest.js';
 import { isInUse } from '../../store/deployed.js';
 import { faultNames } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { CALM_MS } from '../../store/timing.js';
+import { BURST_RATE, CALM_MS } from '../../store/timing.js';
 import { plannedPatterns } from '../judge/log-matches.js';
 import { plannedTerms } from '../judge/term-excuses.js';
 import type { RunParts } from '../record/provision.js';
@@ -130,6 +130,7 @@ function draftPlan(options: Options, firstSeed: number, number: number, host?: H
     livenessBoundMs: options.livenessBound ?? recoveryLimitMs(system),
     ...faults,
     ...earlyEnd(options, provider, hasFaults),
+    ...defined({ burst: workload.rate === undefined ? burstOf(options, provider) : undefined }),
     ...defined({ survivesPower, logPatterns: plannedPatterns(system, options.bug) }),
     // Nodes in use are not polled. A single node needs no votes, so it may lead before its term is on disk.
     ...defined({
@@ -139,8 +140,10 @@ function draftPlan(options: Options, firstSeed: number, number: number, host?: H
     ...defined({ access, promise, deployed, advice: withSuggestion(adviceFor(workload.name), system, workload.name) }),
   };
   // With --time in its command, a repeat would run the whole load. The length of the faults then determines it again.
-  const repeated =
-    derived.stopsEarly === true ? { ...settled, time: undefined, faultLength: options.faultLength } : settled;
+  const untimed = derived.stopsEarly && { time: undefined, faultLength: options.faultLength };
+  // With --rate, it would have no burst.
+  const unpaced = derived.burst && { rate: undefined };
+  const repeated = { ...settled, ...untimed, ...unpaced };
   const plan: StoredPlan = { format: 1, ...planFields(settled), ...links, ...derived, command: runCommand(repeated) };
   if (isInUse(deployed)) return { ...plan, livenessBoundMs: plan.livenessBoundMs + finalReadsMs(plan) };
   const scheduled = planSchedule(plan, options, { system, provider, host, number, period: cycle.length });
@@ -162,7 +165,7 @@ function draftPlan(options: Options, firstSeed: number, number: number, host?: H
     rate: rateFor(scheduled.timeMs) ?? rate,
   };
   const calm = defined({ world: provider.virtual?.setting.parse({}) });
-  const command = runCommand(open);
+  const command = runCommand({ ...open, ...unpaced });
   return { format: 1, ...planFields(open), ...links, ...derived, ...scheduled, ...load, ...calm, command };
 }
 
@@ -174,6 +177,12 @@ function earlyEnd(
 ): Pick<StoredPlan, 'stopsEarly' | 'calmMs'> {
   if (time !== undefined || provider.virtual !== undefined) return {};
   return hasFaults ? { stopsEarly: true, calmMs: CALM_MS } : { stopsEarly: true };
+}
+
+/** Servers that may have other users get no burst. */
+function burstOf({ time, rate, deployed }: Options, provider: ClusterProvider): StoredPlan['burst'] {
+  if (time !== undefined || rate !== undefined || provider.virtual !== undefined) return undefined;
+  return isInUse(deployed) ? undefined : { rate: BURST_RATE, ms: CALM_MS };
 }
 
 /** Returns a note about the faults that `--nemesis all` skips. A dry run lists the faults instead. */

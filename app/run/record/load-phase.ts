@@ -1,6 +1,8 @@
-import { any, clients, onNemesis, stagger, timeLimit, type Generator } from '../../../src/generator/index.js';
+import { any, clients, onNemesis, timeLimit, type Generator } from '../../../src/generator/index.js';
+import { staggerWithBurst } from '../../../src/generator/pace.js';
 import type { RunningNemesis } from '../../../src/plugin/nemesis.js';
 import type { Run } from '../../../src/plugin/system.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
 import { inTurn, stopsPrograms, withBreathers } from './fault-spacing.js';
@@ -25,7 +27,8 @@ export async function loadPhase(recording: Recording): Promise<void> {
       ? load.holdable(spaced(recording, name, faultSchedule(name, nemesis, run), startNs))
       : timedFaults(name, plan.script.faults, startNs),
   );
-  const work = plan.script?.load === undefined ? clientSchedule(plan, parts, run) : timedOps(plan.script.load, startNs);
+  const work =
+    plan.script?.load === undefined ? clientSchedule(plan, parts, run, startNs) : timedOps(plan.script.load, startNs);
   const all = any(clients(work), ...faults);
   const limited = rounds !== undefined && isOpenEnded(plan) ? all : timeLimit(plan.timeMs, all);
   await using intervals = new Intervals(recording, load);
@@ -57,9 +60,12 @@ export function faultSchedule(name: string, nemesis: RunningNemesis, run: Run): 
 }
 
 /** The operations of the workload, at the planned rate. */
-export function clientSchedule({ rate, together }: StoredPlan, { workload }: RunParts, run: Run): Generator {
+export function clientSchedule(plan: StoredPlan, { workload }: RunParts, run: Run, startNs = 0): Generator {
+  const { rate, burst, together } = plan;
   const work = workload.generator(run);
-  return rate === 0 ? work : stagger(1000 / rate, work, together);
+  if (rate === 0) return work;
+  const first = burst && { meanGapMs: 1000 / burst.rate, untilNs: startNs + burst.ms * NS_PER_MS };
+  return staggerWithBurst(first, 1000 / rate, work, together);
 }
 
 /** Leaves time between faults, to see how the service copes with them. */
