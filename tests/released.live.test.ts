@@ -1,4 +1,3 @@
-// @module-tag long
 /** Holds the build against what was released. The files in released/ stand for users' files: do not adapt them. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,3 @@
-// @module-tag long
 import { expect, it } from 'vitest';
 import { planRun } from '../../run/plan/plan.js';
 import { Random } from '../../../src/random/random.js';
