@@ -93,10 +93,10 @@ describe.each(SCHEDULES)('a load with %s', (_, options) => {
     const run = await earlyRun(plan, ({ system }) => ({ system: forgetful(system, 0) }));
     expect(run.verdict).toBe('invalid');
     expect(run.shortenedToMs).toBeUndefined();
-    const wanted = await earlyRun({ ...plan, finding: 'Stale read' }, ({ system }) => ({
+    const matching = await earlyRun({ ...plan, finding: 'Stale read' }, ({ system }) => ({
       system: forgetful(system, 0),
     }));
-    expect(wanted.shortenedToMs).toBeLessThan(6000);
+    expect(matching.shortenedToMs).toBeLessThan(6000);
   });
 });
 
