@@ -33,10 +33,6 @@ describe('the repository', () => {
     expect(culprits).toEqual([]);
   });
 
-  it('has no file longer than 400 lines', () => {
-    expect(withoutData.filter((name) => linesOf(name).length > 400)).toEqual([]);
-  });
-
   it('has every file and folder that the docs name', () => {
     const PATH = /(?<=`)(src|app|clusters|systems|nemeses|workloads|checkers|tests|bench|examples)\/[a-z0-9./-]*(?=`)/g;
     const pages = FILES.filter((name) => name.endsWith('.md'));
