@@ -47,11 +47,11 @@ export default tseslint.config(
     },
   },
   {
-    files: ['bin/*.js', '.ci/*.js', '*.js', '*.cjs'],
+    files: ['bin/*.js', '.ci/*.js', 'scripts/*.?(c)js', '*.js'],
     languageOptions: { globals: { process: 'readonly', console: 'readonly', URL: 'readonly' } },
   },
   {
-    files: ['bin/*.js', '*.cjs'],
+    files: ['bin/*.js', 'scripts/*.cjs'],
     languageOptions: { sourceType: 'commonjs', globals: { __dirname: 'readonly', Buffer: 'readonly' } },
   },
 );

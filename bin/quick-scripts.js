@@ -1,4 +1,4 @@
-// Loads the scripts of dist/quick, which build-quick.js makes, each with the code that V8 compiled during the build.
+// Loads the scripts of dist/quick, each with the code that V8 compiled in scripts/build-quick.js.
 'use strict';
 const { existsSync, readFileSync, statSync, writeFileSync } = require('node:fs');
 const { join } = require('node:path');

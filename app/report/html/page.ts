@@ -6,7 +6,7 @@ import { html, Markup } from './escape.js';
 type Script = `${'report' | 'explain' | 'walk' | 'messages' | 'results'}.js`;
 type StyleSheet = `${'base' | 'report' | 'explain' | 'messages' | 'message-diagram' | 'results' | 'navigation'}.css`;
 
-/** A file that build-browser.js makes from app/report/browser. */
+/** A file that scripts/build-browser.js makes from app/report/browser. */
 export type Asset = Script | StyleSheet;
 
 interface StandalonePage {

@@ -49,4 +49,4 @@ await build({
 
 // In a process of its own, because a cache is valid only for the flags of V8 with which it was made.
 const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(NODE_|FAULTLINE_)/.test(name)));
-execFileSync(process.execPath, ['build-quick-cache.cjs'], { stdio: ['ignore', 'ignore', 'inherit'], env });
+execFileSync(process.execPath, ['scripts/build-quick-cache.cjs'], { stdio: ['ignore', 'ignore', 'inherit'], env });

@@ -4,7 +4,7 @@ const { mkdtempSync, rmSync, writeFileSync } = require('node:fs');
 const { tmpdir } = require('node:os');
 const { join } = require('node:path');
 const { setFlagsFromString } = require('node:v8');
-const { loadQuickCheck, writeCaches } = require('./bin/quick-scripts.js');
+const { loadQuickCheck, writeCaches } = require('../bin/quick-scripts.js');
 
 /** For each model, operations that take effect in this order: the function, its argument and its result. */
 const ROUNDS = {
@@ -74,7 +74,7 @@ async function warmUp() {
   for (const model of Object.keys(ROUNDS))
     for (const format of Object.keys(FORMATS)) for (const keys of [1, 3]) await check(model, format, keys);
   await check('register', 'ndjson', 1, true);
-  process.argv.splice(1, Infinity, join(__dirname, 'bin/faultline.js'), ...commandFor('register', 'ndjson', 1));
+  process.argv.splice(1, Infinity, join(__dirname, '../bin/faultline.js'), ...commandFor('register', 'ndjson', 1));
   suffices(process.argv.slice(2), {});
   await runProcess({ mayBlock: true });
 }
