@@ -2,7 +2,7 @@ import { createInterface } from 'node:readline';
 import type { CleanOptions, ClusterProvider, Leftover } from '../../src/control/provider.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { printable } from '../shared/text.js';
-import { countByKind } from './leftovers.js';
+import { countByKind } from '../doctor/leftovers.js';
 
 /** The user's decision about the leftovers on one cluster. */
 export interface Consent {

@@ -16,7 +16,7 @@ import { hang, hangCommand, plural } from '../shared/text.js';
 import { showWaits } from '../shared/waiting.js';
 import { findingText, isFailure, newFolder } from './doctor-system.js';
 import { doctorText, isReady, missingLines } from './doctor-text.js';
-import { examiner } from './test.js';
+import { examiner } from '../doctor/examiner.js';
 
 /** `faultline doctor --compose` or `--at`: shows the nodes and the possible faults, and tries the client. */
 export async function checkDeployment(

@@ -19,8 +19,8 @@ import { ruleOutFullDisk } from '../shared/full-disk.js';
 import { hang, printableLines, hangCommand, plural, shellWord, wrap } from '../shared/text.js';
 import { textWidth } from '../shared/answer.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
-import { lookForLeftovers } from './leftovers.js';
-import { examiner } from './test.js';
+import { lookForLeftovers } from '../doctor/leftovers.js';
+import { examiner } from '../doctor/examiner.js';
 import { pluginFlags } from '../shared/plugin-files.js';
 
 /** The options of `faultline doctor --system`. */

@@ -13,7 +13,7 @@ import { examineAdapter } from './doctor-system.js';
 import { defined } from '../shared/defined.js';
 import { chooseLinks } from '../run/plan/links.js';
 import { obstacles } from '../run/plan/nemeses.js';
-import { lookForLeftovers } from './leftovers.js';
+import { lookForLeftovers } from '../doctor/leftovers.js';
 import { commandWith } from './options.js';
 import { lookUp } from '../shared/suggest.js';
 import { doctorText, isReady, neededFromSystem } from './doctor-text.js';

@@ -15,7 +15,7 @@ import { packageFolder } from '../shared/package-folder.js';
 import { shellWord } from '../shared/text.js';
 import { composeSuite } from './init-compose-suite.js';
 import { inline, MAKE_NIGHTLY, SUITE_FILE, suiteHead, type NewFile } from './init-file.js';
-import { examiner } from './test.js';
+import { examiner } from '../doctor/examiner.js';
 
 const ADAPTER_OPTIONS = {
   plugin: { ...TEST_OPTIONS.plugin, defaultText: 'adapter.mjs in this folder or directly below it' },

@@ -1,8 +1,6 @@
 import type { Command } from 'commander';
 import type { Layout } from '../../src/control/deployment.js';
-import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT } from '../../src/errors.js';
-import { accessOf, nodeCountOf } from '../../src/options/host-options.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { shardRequest, type Shard } from '../../src/options/test-option-values.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
@@ -16,12 +14,11 @@ import { planSuite } from '../batch/suite/plan.js';
 import { requireConsent } from '../deployed/consent.js';
 import { FirstCopy } from '../deployed/first-copy.js';
 import { targetResolver, type TargetOptions } from '../deployed/resolve.js';
+import { examiner } from '../doctor/examiner.js';
 import { replacedParts } from '../registry/registered.js';
 import { shortLoadText } from '../run/report.js';
 import { batchCommand } from '../run/plan/from-options.js';
-import { chooseLinks } from '../run/plan/links.js';
-import { leftOutNote, planRun, refuseUnknownNames, targetOf } from '../run/plan/plan.js';
-import { keepsPower } from '../run/plan/power.js';
+import { leftOutNote, planRun, refuseUnknownNames } from '../run/plan/plan.js';
 import { columns } from '../shared/columns.js';
 import { messageWidth, notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
@@ -30,7 +27,6 @@ import { runnableCommand } from '../shared/invocation.js';
 import { loadOptions, type OptionSources } from '../shared/load-options.js';
 import { plural, showCount } from '../shared/text.js';
 import type { StoredPlan } from '../store/schema.js';
-import { lookForLeftovers } from './leftovers.js';
 import { commandWith, unknownVariables, withConfig } from './options.js';
 import { planText } from './show-plan.js';
 
@@ -187,34 +183,6 @@ function refuseSearchOptions(options: TestOptions): void {
       `--runs: at most ${showCount(MAX_RUNS)} on real nodes`,
       'Only a search (--cluster sim) can have more.',
     );
-}
-
-/** Returns a function that examines the host, once per combination of cluster, links, node count and packages. */
-export function examiner(context: CliContext): (options: TargetOptions) => Promise<HostReport> {
-  const known = new Map<string, Promise<HostReport>>();
-  const searched = new Set<string>();
-  return async (options) => {
-    const { system, provider, deployment } = targetOf(options);
-    const hasOurImage = provider.containers === true && (options.image ?? system.image) === undefined;
-    const packages = hasOurImage ? (system.packages ?? []) : [];
-    const nodes = {
-      nodeCount: nodeCountOf(options, system.nodes),
-      packages,
-      ...defined({ deployment, pull: options.pull }),
-      ...(keepsPower(options.nemesis, system) ? { keepsPower: true } : {}),
-      ...defined({ access: accessOf(options), links: chooseLinks(options, system, provider).links }),
-    };
-    const prepare = options.dryRun === true ? undefined : (line: string) => notice(context, `${line}\n`);
-    const key = JSON.stringify([provider.name, nodes]);
-    const report = known.get(key) ?? provider.examine({ ...nodes, ...defined({ prepare }), signal: context.signal });
-    known.set(key, report);
-    if (options.dryRun === true || searched.has(provider.name)) return report;
-    searched.add(provider.name);
-    const mentionLeftovers = lookForLeftovers(provider, context);
-    await report;
-    await mentionLeftovers();
-    return report;
-  };
 }
 
 /** A search of a suite is shown by its first plan. */

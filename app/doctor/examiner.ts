@@ -1,0 +1,37 @@
+import type { HostReport } from '../../src/control/host-report.js';
+import { accessOf, nodeCountOf } from '../../src/options/host-options.js';
+import type { TargetOptions } from '../deployed/resolve.js';
+import { chooseLinks } from '../run/plan/links.js';
+import { targetOf } from '../run/plan/plan.js';
+import { keepsPower } from '../run/plan/power.js';
+import { notice, type CliContext } from '../shared/context.js';
+import { defined } from '../shared/defined.js';
+import { lookForLeftovers } from './leftovers.js';
+
+/** Returns a function that examines the host, once per combination of cluster, links, node count and packages. */
+export function examiner(context: CliContext): (options: TargetOptions) => Promise<HostReport> {
+  const known = new Map<string, Promise<HostReport>>();
+  const searched = new Set<string>();
+  return async (options) => {
+    const { system, provider, deployment } = targetOf(options);
+    const hasOurImage = provider.containers === true && (options.image ?? system.image) === undefined;
+    const packages = hasOurImage ? (system.packages ?? []) : [];
+    const nodes = {
+      nodeCount: nodeCountOf(options, system.nodes),
+      packages,
+      ...defined({ deployment, pull: options.pull }),
+      ...(keepsPower(options.nemesis, system) ? { keepsPower: true } : {}),
+      ...defined({ access: accessOf(options), links: chooseLinks(options, system, provider).links }),
+    };
+    const prepare = options.dryRun === true ? undefined : (line: string) => notice(context, `${line}\n`);
+    const key = JSON.stringify([provider.name, nodes]);
+    const report = known.get(key) ?? provider.examine({ ...nodes, ...defined({ prepare }), signal: context.signal });
+    known.set(key, report);
+    if (options.dryRun === true || searched.has(provider.name)) return report;
+    searched.add(provider.name);
+    const mentionLeftovers = lookForLeftovers(provider, context);
+    await report;
+    await mentionLeftovers();
+    return report;
+  };
+}
