@@ -10,7 +10,9 @@ const leaveOut = {
   enforce: 'pre',
   resolveDynamicImport(id, importer) {
     const isOtherCommand = /\/cli\/(commands|main)\.js$/.test(importer) && id !== './check.js';
-    return isOtherCommand || id === './check-run.js' || importer.endsWith('/explain-file.js') ? false : undefined;
+    return isOtherCommand || id === '../check/stored-run.js' || importer.endsWith('/explain-file.js')
+      ? false
+      : undefined;
   },
 };
 

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { fileText } from '../app/cli/check-text.js';
+import { fileText } from '../app/check/text.js';
 import { COMMANDS } from '../app/cli/commands.js';
 import { doctorText } from '../app/cli/doctor-text.js';
 import { systems } from '../app/registry/built-ins.js';

@@ -31,7 +31,7 @@ const APP_LAYERS = [
   ['app/report/', 'app/deployed/'],
   ['app/run/', 'app/server/'],
   ['app/search/', 'app/doctor/', 'app/bundle/'],
-  ['app/batch/'],
+  ['app/batch/', 'app/check/'],
   ['app/cli/'],
 ];
 

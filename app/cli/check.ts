@@ -11,14 +11,14 @@ import { printable } from '../shared/text.js';
 import { MODELS, DEFAULT_LIMITS, type TimedLimits } from '../registry/models.js';
 import { notice, outLayout, type CliContext } from '../shared/context.js';
 import { beforePage, explainTarget, writeExplanation } from '../run/explain-file.js';
-import { flagsFor, formatOption, keyedOption, orderOption, formatOf } from './history-input.js';
-import { historiesAt, type HistoryFile } from './history-path.js';
-import { judgeInAnyOrder } from './check-orders.js';
-import type { CheckedFile } from './check-answer.js';
+import { flagsFor, formatOption, keyedOption, orderOption, formatOf } from '../check/history-input.js';
+import { historiesAt, type HistoryFile } from '../check/history-path.js';
+import { judgeInAnyOrder } from '../check/orders.js';
+import type { CheckedFile } from '../check/answer.js';
 import { commandWith } from './options.js';
-import { filesText, fileText } from './check-text.js';
+import { filesText, fileText } from '../check/text.js';
 import { mergeVerdicts } from '../../src/history/op.js';
-import { judgeFile } from './check-file.js';
+import { judgeFile } from '../check/file.js';
 
 const OPTIONS = {
   model: option({
@@ -103,7 +103,7 @@ export function checkCommand(context: CliContext, done: (code: number) => void):
         return done(await checkFiles([file, ...others], options, limits, context));
       if (options.explain !== undefined) explainTarget(options.explain);
       if (file !== undefined) return done(await checkFile(file, options, limits, context));
-      const { checkRun } = await import('./check-run.js');
+      const { checkRun } = await import('../check/stored-run.js');
       done(await checkRun(source, options, limits, context));
     });
 }

@@ -17,8 +17,8 @@ import {
   openInput,
   orderOption,
   warnOfTornLine,
-} from './history-input.js';
-import { historiesAt } from './history-path.js';
+} from '../check/history-input.js';
+import { historiesAt } from '../check/history-path.js';
 import { commandWith } from './options.js';
 import { lookUp } from '../shared/suggest.js';
 

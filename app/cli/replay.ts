@@ -22,7 +22,7 @@ import { version } from '../shared/version.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { hasEndedEarly } from '../store/run-row.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
-import { earlierRun } from './earlier-run.js';
+import { earlierRun } from '../check/earlier-run.js';
 import { commandWith } from './options.js';
 
 const OPTIONS = {

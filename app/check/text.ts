@@ -13,7 +13,7 @@ import {
 } from '../shared/findings.js';
 import { figuresText } from '../shared/result-answer.js';
 import { clip, clipWords, hang, plural, printable, showCount, wrapMessage } from '../shared/text.js';
-import { fileAnswer, type CheckedFile } from './check-answer.js';
+import { fileAnswer, type CheckedFile } from './answer.js';
 
 export interface CheckLayout extends Layout {
   readonly verbose: boolean;

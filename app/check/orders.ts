@@ -3,7 +3,7 @@ import { FaultlineError } from '../../src/errors.js';
 import type { Verdict } from '../../src/history/op.js';
 import { ORDER_HINT, type Order } from '../formats/event-order.js';
 import { notice, type CliContext } from '../shared/context.js';
-import type { CheckedFile } from './check-answer.js';
+import type { CheckedFile } from './answer.js';
 import { inputName, type FormatFlags } from './history-input.js';
 
 /** Sorting holds a history in memory, so a larger one is only sorted on request. */

@@ -9,9 +9,9 @@ import { fileModels, ownName, type JudgeLimits } from '../registry/models.js';
 import { EVENTUAL } from '../registry/promises.js';
 import { guess } from '../shared/suggest.js';
 import { andList, orList, shellWord } from '../shared/text.js';
-import type { FileResult } from './check-answer.js';
-import type { ReadHistory, Reading } from './check-reading.js';
-import { Trials, type Outcome } from './check-trials.js';
+import type { FileResult } from './answer.js';
+import type { ReadHistory, Reading } from './reading.js';
+import { Trials, type Outcome } from './trials.js';
 
 /** The options as they were given. They may name no model. */
 type Stated = Partial<Reading>;

@@ -66,7 +66,7 @@ export async function judgeAs(
   const { name, table, events = [] } = history;
   const { level, checkTable, checkers: refs } = guaranteeOf(reading);
   // Loaded on demand: most models do not need it.
-  const byEvents = checkTable === undefined ? await import('./check-events.js') : undefined;
+  const byEvents = checkTable === undefined ? await import('./events.js') : undefined;
   const checkers = byEvents === undefined ? [] : refs.map(byEvents.checkerOf);
   const models: readonly AnyModel[] = [row.sequential ?? [], ...checkers.map(({ model }) => model ?? [])].flat();
   const isRegister = models.some(({ register }) => register !== undefined);

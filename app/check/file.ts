@@ -36,9 +36,9 @@ import {
   type FormatFlags,
 } from './history-input.js';
 import { assertSessions, processWarnings } from './named-clients.js';
-import { guaranteeOf, judgeAs, type Reading } from './check-reading.js';
-import type { CheckedFile, FileResult } from './check-answer.js';
-import type * as Advice from './check-advice.js';
+import { guaranteeOf, judgeAs, type Reading } from './reading.js';
+import type { CheckedFile, FileResult } from './answer.js';
+import type * as Advice from './advice.js';
 import { lookUp } from '../shared/suggest.js';
 
 /** The options of `check` that control how a file is read and checked. */
@@ -59,7 +59,7 @@ export async function judgeFile(
 ): Promise<CheckedFile & { readonly json: unknown }> {
   const name = inputName(source);
   const advised = async <T>(plain: T, improve: (advice: typeof Advice) => Promise<T>, { deadline } = limits) => {
-    const advice = await import('./check-advice.js');
+    const advice = await import('./advice.js');
     return (await untilAsync(deadline, () => improve(advice))) ?? plain;
   };
   let reading: Reading;

@@ -6,7 +6,7 @@ import { beforeDeadline, deadlineIn, OutOfTime } from '../../src/time/deadline.j
 import { builderOf } from '../formats/scan/stepped.js';
 import { sampleOf, type Rewrite } from '../registry/misreadings.js';
 import type { JudgeLimits } from '../registry/models.js';
-import { guaranteeOf, judgeAs, type ReadHistory, type Reading } from './check-reading.js';
+import { guaranteeOf, judgeAs, type ReadHistory, type Reading } from './reading.js';
 
 /** The share of the time limit that all trials get together, and the share of what is left that a sample gets. */
 const SHARE = 0.25;
