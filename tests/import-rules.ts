@@ -32,6 +32,7 @@ const APP_LAYERS = [
   ['app/run/', 'app/server/'],
   ['app/search/', 'app/doctor/', 'app/bundle/'],
   ['app/batch/', 'app/check/'],
+  ['app/init/'],
   ['app/cli/'],
 ];
 

@@ -7,11 +7,11 @@ import { lookUp } from '../shared/suggest.js';
 import { messageWidth, notice, type CliContext } from '../shared/context.js';
 import { createFile } from '../store/replace-file.js';
 import { commandWith } from './options.js';
-import { adapterProject } from './init-adapter.js';
-import { composeClient } from './init-compose.js';
-import { nightlyJob, SERVICES } from './init-job.js';
-import { ignoreResults, projectWarnings } from './init-project.js';
-import { INIT_OPTIONS, starterSuite } from './init-suite.js';
+import { adapterProject } from '../init/adapter.js';
+import { composeClient } from '../init/compose.js';
+import { nightlyJob, SERVICES } from '../init/job.js';
+import { ignoreResults, projectWarnings } from '../init/project.js';
+import { INIT_OPTIONS, starterSuite } from '../init/suite.js';
 
 /** `faultline init`: writes an adapter, a client file, a suite, or its nightly job. Never replaces a file. */
 export function initCommand(context: CliContext, done: (code: number) => void): Command {

@@ -1,6 +1,6 @@
 import { columns } from '../shared/columns.js';
 import { shellWord } from '../shared/text.js';
-import type { Secret } from './init-secrets.js';
+import type { Secret } from './secrets.js';
 
 /*
  * Fits the jobs in examples/ci to a compose project. No step may fail over a missing secret or an image: the test must

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import { githubJob, githubSecrets, gitlabJob, gitlabSecrets } from './init-job-text.js';
-import { jobInputs, type Secret } from './init-secrets.js';
+import { githubJob, githubSecrets, gitlabJob, gitlabSecrets } from './job-text.js';
+import { jobInputs, type Secret } from './secrets.js';
 
 /** A file whose name starts with ! is ignored, and one with ? is new. The others are committed. */
 function inputs(service: string, files: Readonly<Record<string, string>> = {}, rest = '') {

@@ -8,8 +8,8 @@ import type { CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { portablePath } from '../shared/paths.js';
 import { andList, shellWord } from '../shared/text.js';
-import { inline, MAKE_NIGHTLY, SUITE_FILE, suiteHead, type NewFile } from './init-file.js';
-import { namesIn } from './init-secrets.js';
+import { inline, MAKE_NIGHTLY, SUITE_FILE, suiteHead, type NewFile } from './file.js';
+import { namesIn } from './secrets.js';
 
 /** Enough for five workloads to take turns. With the other entries, three shards get about four runs each. */
 const RUNS = 8;

@@ -9,10 +9,10 @@ import { defaultComposeFile } from '../registry/built-ins.js';
 import { DEFAULT_CONFIG_FILE } from '../shared/load-options.js';
 import { packageFolder } from '../shared/package-folder.js';
 import { andList, shellWord } from '../shared/text.js';
-import { githubJob, githubSecrets, gitlabJob, gitlabSecrets } from './init-job-text.js';
-import { gitState } from './init-project.js';
-import { jobInputs } from './init-secrets.js';
-import { SUITE_FILE, type NewFile } from './init-file.js';
+import { githubJob, githubSecrets, gitlabJob, gitlabSecrets } from './job-text.js';
+import { gitState } from './project.js';
+import { jobInputs } from './secrets.js';
+import { SUITE_FILE, type NewFile } from './file.js';
 
 const NEEDED_IN_CI =
   `${SUITE_FILE}, your adapter, package.json, package-lock.json and, ` +

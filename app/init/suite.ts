@@ -13,8 +13,8 @@ import type { CliContext } from '../shared/context.js';
 import { loadOptions } from '../shared/load-options.js';
 import { packageFolder } from '../shared/package-folder.js';
 import { shellWord } from '../shared/text.js';
-import { composeSuite } from './init-compose-suite.js';
-import { inline, MAKE_NIGHTLY, SUITE_FILE, suiteHead, type NewFile } from './init-file.js';
+import { composeSuite } from './compose-suite.js';
+import { inline, MAKE_NIGHTLY, SUITE_FILE, suiteHead, type NewFile } from './file.js';
 import { examiner } from '../doctor/examiner.js';
 
 const ADAPTER_OPTIONS = {

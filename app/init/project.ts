@@ -2,7 +2,7 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, normalize } from 'node:path';
 import { execaSync } from 'execa';
 import { messageOf } from '../../src/errors.js';
-import type { GitState } from './init-secrets.js';
+import type { GitState } from './secrets.js';
 
 /** Makes .gitignore cover results/, and node_modules/ if the file is new or the folder exists. Returns messages. */
 export function ignoreResults(): readonly string[] {
