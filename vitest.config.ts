@@ -27,7 +27,7 @@ const SLOWEST = [
   'tests/rabbitmq',
   'clusters/docker/cluster',
   'clusters/shared/links/lease',
-  'clusters/docker/compose/provision',
+  'clusters/docker/compose/start/provision',
   'tests/ssh',
   'tests/mariadb',
   'tests/power-databases',

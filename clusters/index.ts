@@ -26,13 +26,13 @@ export type { ImageMode } from './docker/image/request.js';
 export { liveNodes, type LiveNode } from './local/namespaces/enter.js';
 
 /** Exports for `faultline init compose`. */
-export { defaultFile as defaultComposeFile } from './docker/compose/files.js';
-export { surveyCompose } from './docker/compose/survey.js';
-export { inputsOf as composeInputs, type Variable as ComposeVariable } from './docker/compose/variables.js';
+export { defaultFile as defaultComposeFile } from './docker/compose/read/files.js';
+export { surveyCompose } from './docker/compose/choose/survey.js';
+export { inputsOf as composeInputs, type Variable as ComposeVariable } from './docker/compose/read/variables.js';
 
 /** Exports for `faultline bundle`. */
-export { ingredientsOf } from './docker/compose/ingredients.js';
-export { publicCopies, STAND_IN, type PublicFile, type UserFile } from './docker/compose/public-copies.js';
+export { ingredientsOf } from './docker/compose/copy/ingredients.js';
+export { publicCopies, STAND_IN, type PublicFile, type UserFile } from './docker/compose/copy/public-copies.js';
 
 export { secretsIn } from './shared/secret-search.js';
 export { redactor } from './shared/secrets.js';

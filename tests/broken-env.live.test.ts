@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { temporaryFolder } from '../app/shared/temporary-folder.js';
 import { connectEngine } from '../clusters/docker/engine/connect.js';
-import { findCompose } from '../clusters/docker/compose/resolve.js';
+import { findCompose } from '../clusters/docker/compose/read/resolve.js';
 import { ROOT } from './source-files.js';
 
 const isMissing = await Promise.all([findCompose(), connectEngine(process.env)]).then(

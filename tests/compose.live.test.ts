@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { StoredResults } from '../app/store/schema.js';
-import { findCompose } from '../clusters/docker/compose/resolve.js';
+import { findCompose } from '../clusters/docker/compose/read/resolve.js';
 import { connectEngine } from '../clusters/docker/engine/connect.js';
 import { LABEL } from '../clusters/docker/labels.js';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';

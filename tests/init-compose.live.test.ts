@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { loadClientFile } from '../app/deployed/client-file/load.js';
 import { fileNode, type FileNode } from '../app/deployed/client-file/nodes.js';
-import { findCompose } from '../clusters/docker/compose/resolve.js';
+import { findCompose } from '../clusters/docker/compose/read/resolve.js';
 import type { Node } from '../src/index.js';
 import { BIN, scratchFolder } from './command.js';
 

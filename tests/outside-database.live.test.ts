@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { findCompose } from '../clusters/docker/compose/resolve.js';
+import { findCompose } from '../clusters/docker/compose/read/resolve.js';
 import { EXIT } from '../src/index.js';
 import { BIN, scratchFolder } from './command.js';
 

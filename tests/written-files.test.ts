@@ -5,7 +5,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { earlierNames } from '../app/batch/suite/combinations.js';
 import { readSuiteFile } from '../app/batch/suite/read-file.js';
 import { readConfigFile } from '../app/shared/load-options.js';
-import { inputsOf } from '../clusters/docker/compose/variables.js';
+import { inputsOf } from '../clusters/docker/compose/read/variables.js';
 import { EXIT } from '../src/errors.js';
 import { HOST_OPTIONS } from '../src/options/host-options.js';
 import { run, scratchFolder } from './command.js';

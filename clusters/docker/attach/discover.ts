@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import type { Deployment } from '../../../src/index.js';
-import { chooseNodes, type ServiceFacts } from '../compose/nodes.js';
+import { chooseNodes, type ServiceFacts } from '../compose/choose/nodes.js';
 import { withDeadline } from '../deadline.js';
 import { argvOf, environmentOf } from '../secrets.js';
 import { inspect, nameOf, refersTo, serviceOf, tcpPorts, upSince, type Inspected } from '../inspect.js';

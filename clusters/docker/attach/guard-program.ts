@@ -1,6 +1,6 @@
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { sweepCopy } from '../compose/sweep.js';
+import { sweepCopy } from '../compose/start/sweep.js';
 import { connectEngine } from '../engine/connect.js';
 import { restoreRun } from './restore.js';
 

@@ -1,5 +1,5 @@
 import type { Instance } from '../../../src/index.js';
-import type { NodeService } from '../compose/nodes.js';
+import type { NodeService } from '../compose/choose/nodes.js';
 import type { Inspected } from '../inspect.js';
 
 /** A container that becomes a node. */

@@ -1,11 +1,11 @@
 import { defineCluster, type ClusterProvider, type HostReport } from '../../../src/index.js';
 import { examineDocker } from '../examine.js';
 import { dockerProvider } from '../index.js';
-import { draftOf, limitsOf } from './draft.js';
-import { provisionCopy } from './provision.js';
-import { loadProject } from './source.js';
-import { MissingServices } from './start.js';
-import { describeBlanks } from './unset.js';
+import { draftOf, limitsOf } from './copy/draft.js';
+import { provisionCopy } from './start/provision.js';
+import { loadProject } from './choose/source.js';
+import { MissingServices } from './start/start.js';
+import { describeBlanks } from './read/unset.js';
 
 const provider = defineCluster({
   ...dockerProvider,

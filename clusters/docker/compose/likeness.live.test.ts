@@ -12,7 +12,7 @@ import { ensureImage } from '../image/ensure.js';
 import { LABEL } from '../labels.js';
 import { EXEC_TIMEOUT_MS, execIn } from '../program/exec.js';
 import { composeObstacle } from '../testing/compose-images.js';
-import { containerName } from './draft.js';
+import { containerName } from './copy/draft.js';
 import { composeProvider } from './index.js';
 
 const obstacle = await composeObstacle();

@@ -1,5 +1,5 @@
 import { messageOf } from '../../../src/index.js';
-import { findCompose } from '../compose/resolve.js';
+import { findCompose } from '../compose/read/resolve.js';
 import { findBase, imageVariables, SERVERS } from './stand-in.js';
 import { standIn as etcd } from './stand-ins/etcd.js';
 import { standIn as postgres } from './stand-ins/postgres.js';

@@ -1,8 +1,8 @@
 import { parse } from 'yaml';
 import { databaseHints } from '../../../app/registry/built-ins.js';
 import type { Deployment } from '../../../src/index.js';
-import { layoutOf } from '../compose/services.js';
-import type { ComposeFile, ImageFacts, Project } from '../compose/project.js';
+import { layoutOf } from '../compose/choose/services.js';
+import type { ComposeFile, ImageFacts, Project } from '../compose/read/project.js';
 
 const server = (command: string, ports: readonly number[], ...volumes: string[]): ImageFacts => ({
   entrypoint: ['docker-entrypoint.sh'],

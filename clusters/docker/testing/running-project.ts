@@ -3,7 +3,7 @@ import { execa } from 'execa';
 import { Random, realClock, type Capability, type Cluster } from '../../../src/index.js';
 import { attachProvider } from '../attach/index.js';
 import type { Inspected } from '../inspect.js';
-import { findCompose } from '../compose/resolve.js';
+import { findCompose } from '../compose/read/resolve.js';
 import { composeImages } from './compose-images.js';
 
 /** Times, IDs, the log of health checks, and addresses that no test file fixes. */

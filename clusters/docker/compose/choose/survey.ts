@@ -1,0 +1,52 @@
+import { FaultlineError, type DatabaseHints, type Deployment } from '../../../../src/index.js';
+import type { Environment } from '../../engine/address.js';
+import { connectEngine } from '../../engine/connect.js';
+import { inspectImage } from '../read/images.js';
+import { chooseNodes, withHints } from './nodes.js';
+import { imageOf, type ImageFacts } from '../read/project.js';
+import { findCompose, resolveProject } from '../read/resolve.js';
+import { factsOf } from './services.js';
+
+export interface Survey {
+  readonly nodes: readonly string[];
+  /** The number of containers that are nodes. */
+  readonly containers: number;
+  readonly port?: number | undefined;
+  readonly database?: string | undefined;
+  readonly lines: readonly string[];
+}
+
+/** Guesses what a compose file runs. It starts and pulls nothing, and uses the engine's images if there are any. */
+export async function surveyCompose(
+  files: string | readonly string[],
+  environment: Environment,
+  databases: readonly DatabaseHints[],
+  choice: Deployment = {},
+): Promise<Survey> {
+  const project = await resolveProject(await findCompose(environment), [files].flat());
+  const names = Object.keys(project.file.services);
+  const engine = await connectEngine(environment).catch(() => undefined);
+  const images: Record<string, ImageFacts> = {};
+  for (const name of names) {
+    const image = engine && (await inspectImage(engine.docker, imageOf(project, name)).catch(() => undefined));
+    if (image !== undefined) images[name] = image;
+  }
+  const services = names.map((name) => factsOf({ ...project, images }, name));
+  try {
+    const { nodes, lines } = chooseNodes(services, { ...choice, databases });
+    const serving = nodes.filter(({ hasClients }) => hasClients).map(({ service }) => service);
+    const first = services.find(({ name }) => name === serving[0]);
+    return {
+      nodes: serving,
+      containers: nodes.reduce((sum, { service }) => sum + factsOf(project, service).replicas, 0),
+      port: nodes[0]?.port,
+      database: first && withHints(first, databases).database?.name,
+      lines,
+    };
+  } catch (error) {
+    // The remedy is a setting in the client file, so the file must still be written.
+    if (!(error instanceof FaultlineError) || choice.service?.some((name) => !names.includes(name)) === true)
+      throw error;
+    return { nodes: names, containers: names.length, lines: [`warning: ${error.message}. ${error.hint}`] };
+  }
+}

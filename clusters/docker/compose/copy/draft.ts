@@ -1,0 +1,91 @@
+import { networkInterfaces } from 'node:os';
+import type { ClusterCapability, ProvisionRequest, Support } from '../../../../src/index.js';
+import { needsLinks } from '../../../shared/links/means.js';
+import type { Engine, EngineFacts } from '../../engine/connect.js';
+import { projectClocks } from '../../examine.js';
+import { holderCapabilities } from '../../holder.js';
+import { labelsOf } from '../../labels.js';
+import { copyOf, type Copy, type PlacedNode } from './copy.js';
+import { diskObstacle, mountDisks, shrinkDisks } from './disks.js';
+import type { Service } from '../read/project.js';
+import type { Source } from '../choose/source.js';
+
+/** The host's address on the engine's default bridge, which is not listed while that bridge is unused. */
+const DEFAULT_GATEWAY = '172.17.0.1';
+
+interface Purpose extends Pick<ProvisionRequest, 'runId' | 'needs'> {
+  /** faultline's node image. */
+  readonly image: string;
+}
+
+/** The copy, prepared for the faults of a run. Without a purpose it only serves to describe the copy. */
+export function draftOf(
+  { project, layout, deployment, engine }: Source,
+  purpose: Purpose = { runId: '', needs: [], image: '' },
+): Copy {
+  const copy = copyOf(project, layout.nodes, {
+    choice: deployment,
+    labels: (role, node) => labelsOf(purpose.runId, role, node),
+    holder: ({ name }) => holderOf(name, purpose),
+  });
+  for (const service of copy.nodes.flatMap(({ program, holder }) => [program, holder]))
+    copy.file.services[service] = {
+      ...copy.file.services[service],
+      container_name: containerName(purpose.runId, service),
+    };
+  // An internal network reaches the host, where the original publishes its ports, unless its bridge has no address.
+  if (deployment.internet !== true && namesHost(copy, engine))
+    for (const network of Object.values(copy.file.networks ?? {}))
+      network['driver_opts'] = { 'com.docker.network.bridge.inhibit_ipv4': 'true' };
+  mountDisks(copy);
+  // Under a power layer, the files are in that layer's volume and count as its memory.
+  if (purpose.needs.includes('full-disk') && !purpose.needs.includes('power-loss'))
+    shrinkDisks(copy, engine.facts.memoryBytes);
+  return copy;
+}
+
+/** Whether the copy's settings contain an address of the engine's host. */
+function namesHost({ file }: Copy, { host }: Engine): boolean {
+  const words = new Set(JSON.stringify([file.services, file.configs]).split(/[^\w.-]+/));
+  const local = Object.values(networkInterfaces()).flatMap((addresses = []) =>
+    addresses.filter(({ internal }) => !internal),
+  );
+  return [DEFAULT_GATEWAY, ...(host === undefined ? local.map(({ address }) => address) : [host])].some((address) =>
+    words.has(address),
+  );
+}
+
+export const projectName = (runId: string): string => `faultline-${runId}`.toLowerCase();
+export const containerName = (runId: string, service: string): string => `faultline-${runId}-${service}`;
+
+export function needsAgents(needs: Purpose['needs']): boolean {
+  return needsLinks(needs) || needs.some((need) => ['disk-damage', 'full-disk', 'clock'].includes(need));
+}
+
+function holderOf(self: string, { runId, needs, image }: Purpose): Service {
+  const agent = ['node', '/opt/faultline/link-agent.js', JSON.stringify({ runId, self, mountedData: true })];
+  return {
+    image,
+    entrypoint: needsAgents(needs) ? agent : ['sleep', 'infinity'],
+    stdin_open: true,
+    cpu_shares: 8192,
+    cap_drop: ['ALL'],
+    cap_add: holderCapabilities(needsLinks(needs)),
+    logging: { driver: 'none' },
+  };
+}
+
+/** Where the faults of a copy differ from those of the Docker cluster. */
+export function limitsOf(
+  nodes: readonly Pick<PlacedNode, 'label' | 'volumes'>[],
+  facts: Pick<EngineFacts, 'architecture' | 'hasCgroups'>,
+): ReadonlyMap<ClusterCapability, Support> {
+  const limits = new Map<ClusterCapability, Support>([
+    ['terminate', { ok: true, by: "the engine (the service's stop signal)" }],
+    ['clock', projectClocks(facts)],
+  ]);
+  const obstacle = diskObstacle(nodes);
+  return obstacle === undefined
+    ? limits
+    : limits.set('disk-damage', obstacle).set('full-disk', obstacle).set('power-loss', obstacle);
+}

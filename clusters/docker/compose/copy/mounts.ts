@@ -1,0 +1,110 @@
+import { posix, relative } from 'node:path';
+import { unescaped, type Mount, type Project, type Service } from '../read/project.js';
+import { freeName } from '../choose/services.js';
+
+/** Where servers write, for images that declare no VOLUME. */
+const DATA_PATH = /^\/var\/(lib|log)\/|^\/bitnami(\/|$)|(data|datadir|\blogs?|storage|store)\d*(\/db)?$/;
+const CONFIG_PATH = /\b(etc|conf|config|certs?|(pre)?initdb)\b/;
+
+const isWithin = (path: string, folder: string): boolean => posix.join(path, '/').startsWith(posix.join(folder, '/'));
+const isSame = (a: string, b: string): boolean => isWithin(a, b) && isWithin(b, a);
+
+/** Rewrites mounts so that a copy can write only to its own volumes and files. */
+export class Mounts {
+  /** The host paths that became empty volumes, and those that became read-only. */
+  readonly emptied = new Set<string>();
+  readonly frozen = new Set<string>();
+  /** For each volume that starts as a copy of a host folder, that folder. */
+  readonly seeds = new Map<string, string>();
+  readonly #project: Project;
+  readonly #taken: Record<string, unknown>;
+  /** The volume for each data folder. Services that share the folder share the volume. */
+  readonly #folders = new Map<string, string>();
+  /** The same for the other writable folders, if they are small enough to copy. */
+  readonly #smallFolders = new Map<string, string>();
+  /** The files that some service may write, if they are small enough to copy. */
+  readonly #smallFiles = new Set<string>();
+
+  constructor(project: Project, nodes: readonly string[]) {
+    this.#project = project;
+    this.#taken = { ...project.file.volumes };
+    for (const [name, { volumes = [] }] of Object.entries(project.file.services))
+      for (const mount of volumes.filter(({ type }) => type === 'bind')) {
+        const { source = '', target, read_only } = mount;
+        const path = project.paths[source];
+        if (this.#isData(name, mount, nodes.includes(name))) this.#folders.set(source, this.#newVolume(name, target));
+        else if (path?.kind === 'folder' && path.isSmall === true && read_only !== true)
+          this.#smallFolders.set(source, this.#newVolume(name, target));
+        else if (path?.kind === 'file' && path.isSmall === true && read_only !== true) this.#smallFiles.add(source);
+      }
+  }
+
+  /** The mounts of a service. Those of a node, which has a `label`, get names so that its holder can share them. */
+  of(name: string, service: Service, label?: string): Mount[] {
+    const mounts = [...(service.volumes ?? []), ...(label === undefined ? [] : this.#implied(name, service))];
+    return mounts.flatMap((mount): Mount[] => {
+      const { type, source = '', target, read_only = false } = mount;
+      if (type === 'volume' && source === '' && label !== undefined)
+        return [{ ...mount, source: this.#newVolume(label, target) }];
+      if (type !== 'bind') return [mount];
+      const volume = this.#folders.get(source);
+      if (volume !== undefined) {
+        this.emptied.add(this.#shown(source));
+        return [{ type: 'volume', source: volume, target, read_only }];
+      }
+      const seeded = this.#smallFolders.get(source);
+      if (seeded !== undefined) {
+        this.seeds.set(seeded, unescaped(source));
+        return [{ type: 'volume', source: seeded, target, read_only, volume: { nocopy: true } }];
+      }
+      if (this.#smallFiles.has(source))
+        return [{ type, source, target, read_only: true, 'x-copy': read_only ? 'ro' : 'rw' }];
+      if (!read_only) this.frozen.add(this.#shown(source));
+      // The private SELinux label `Z` would lock the original out, and propagation would reach the host.
+      return [
+        { type, source, target, read_only: true, ...(mount.bind?.selinux === 'z' && { bind: { selinux: 'z' } }) },
+      ];
+    });
+  }
+
+  /** The writable volumes among these mounts that start empty. */
+  writable(mounts: readonly Mount[]): { source: string; target: string }[] {
+    return mounts
+      .filter(({ type, source = '', read_only }) => type === 'volume' && read_only !== true && !this.seeds.has(source))
+      .map(({ source = '', target }) => ({ source, target }));
+  }
+
+  #declared(name: string): readonly string[] {
+    return this.#project.images[name]?.volumes ?? [];
+  }
+
+  /** The anonymous volumes that the engine would create for the image. */
+  #implied(name: string, service: Service): Mount[] {
+    if (service.volumes_from !== undefined) return [];
+    const covered = [...(service.volumes ?? []).map(({ target }) => target), ...tmpfsOf(service)];
+    return this.#declared(name)
+      .filter((path) => !covered.some((target) => isSame(target, path)))
+      .map((target) => ({ type: 'volume', target }));
+  }
+
+  #isData(name: string, { source = '', target, read_only }: Mount, isNode: boolean): boolean {
+    const kind = this.#project.paths[source]?.kind ?? 'empty';
+    if (kind !== 'folder' || read_only === true) return kind === 'empty';
+    if (CONFIG_PATH.test(target)) return false;
+    if (this.#declared(name).some((path) => isSame(path, target))) return true;
+    return isNode && (DATA_PATH.test(target) || this.#declared(name).some((path) => isWithin(target, path)));
+  }
+
+  #newVolume(owner: string, target: string): string {
+    const name = freeName(keyOf(owner, target), this.#taken);
+    this.#taken[name] = true;
+    return name;
+  }
+
+  #shown(source: string): string {
+    return isWithin(source, this.#project.directory) ? `./${relative(this.#project.directory, source)}` : source;
+  }
+}
+
+const keyOf = (owner: string, target: string): string => `${owner}${target.replace(/\W/g, '-')}`;
+const tmpfsOf = ({ tmpfs = [] }: Service): string[] => tmpfs.map((entry) => entry.replace(/:.*/, ''));

@@ -1,0 +1,69 @@
+import type Docker from 'dockerode';
+import { FaultlineError } from '../../../../src/index.js';
+import { helperIdentity } from '../../labels.js';
+import { EXEC_TIMEOUT_MS, runOnce } from '../../program/exec.js';
+import { readText } from '../../program/files.js';
+import { projectName } from './draft.js';
+import type { Service } from '../read/project.js';
+
+export interface Helper {
+  readonly runId: string;
+  readonly image: string;
+}
+
+/** Copies host folders into the volumes that replace them, with their owners and modes. */
+export async function seedVolumes(
+  docker: Docker,
+  seeds: ReadonlyMap<string, string>,
+  { runId, image }: Helper,
+): Promise<void> {
+  if (seeds.size === 0) return;
+  const mounts = [...seeds].flatMap(([volume, folder]): Docker.MountSettings[] => [
+    { Type: 'bind', Source: folder, Target: `/from/${volume}`, ReadOnly: true },
+    { Type: 'volume', Source: `${projectName(runId)}_${volume}`, Target: `/to/${volume}` },
+  ]);
+  const { exitCode, stderr } = await runOnce(
+    docker,
+    { Image: image, ...helperIdentity(runId, 'seed'), HostConfig: { NetworkMode: 'none', Mounts: mounts } },
+    { argv: ['cp', '-a', '/from/.', '/to'], timeoutMs: EXEC_TIMEOUT_MS },
+  );
+  if (exitCode !== 0)
+    throw new FaultlineError('copy-start', `cannot copy a mounted folder: ${stderr.trim()}`, {
+      hint: 'Mount the folder with :ro, so that it needs no copy.',
+    });
+}
+
+/**
+ * Gives a container's user the volumes that replace folders of the host. The user could write to those folders, but a
+ * new volume belongs to root or to the image's default user.
+ */
+export async function handOverVolumes(
+  docker: Docker,
+  { Id, Config, Mounts }: Docker.ContainerInspectInfo,
+  { volumes = [] }: Service,
+  { runId, image }: Helper,
+): Promise<void> {
+  const [user = ''] = Config.User.split(':');
+  const mounts = Mounts.filter(
+    ({ Name, RW, Destination }) =>
+      Name?.startsWith('faultline-') === true &&
+      RW &&
+      volumes.some(({ type, target }) => type === 'bind' && target.replace(/\/$/, '') === Destination),
+  ).map(({ Name = '' }, i) => ({ Type: 'volume', Source: Name, Target: `/volumes/${i}` }) as const);
+  if (mounts.length === 0 || ['', '0', 'root'].includes(user)) return;
+  const accounts = await readText(docker.getContainer(Id), '/etc/passwd').catch(() => '');
+  const uid =
+    accounts
+      .split('\n')
+      .find((line) => line.startsWith(`${user}:`))
+      ?.split(':')[2] ?? user;
+  const { exitCode, stderr } = await runOnce(
+    docker,
+    { Image: image, ...helperIdentity(runId, 'chown'), HostConfig: { NetworkMode: 'none', Mounts: mounts } },
+    { argv: ['chown', '-R', '--', uid, '/volumes'], timeoutMs: EXEC_TIMEOUT_MS },
+  );
+  if (exitCode !== 0)
+    throw new FaultlineError('copy-start', `cannot give the user ${user} its volumes: ${stderr.trim()}`, {
+      hint: `Check that the image ${Config.Image} has this user.`,
+    });
+}

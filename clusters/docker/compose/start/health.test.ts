@@ -1,0 +1,70 @@
+import type Docker from 'dockerode';
+import { beforeEach, expect, it, vi } from 'vitest';
+import type { Inspected } from '../../inspect.js';
+import { execIn } from '../../program/exec.js';
+import { EarlyChecks } from './health.js';
+
+vi.mock('../../program/exec.js');
+const exec = vi.mocked(execIn);
+const exitsWith = (exitCode: number) => exec.mockResolvedValue({ exitCode, stdout: '', stderr: '' });
+beforeEach(() => void exec.mockReset());
+
+const open = async () => true;
+const checksAt = (clock = { now: () => 0 }) =>
+  new EarlyChecks({ getContainer: () => ({}) } as unknown as Docker, clock);
+
+function container(state: object = {}, Test = ['CMD', 'ping']): Inspected {
+  const State = { Running: true, StartedAt: 'noon', Health: { Status: 'starting', Log: [] }, ...state };
+  return { Id: 'db', State, Config: { Healthcheck: { Test } } } as unknown as Inspected;
+}
+
+it.each([
+  [
+    ['CMD', 'ping', '-q'],
+    ['ping', '-q'],
+  ],
+  [
+    ['CMD-SHELL', 'ping || exit 1'],
+    ['/bin/sh', '-c', 'ping || exit 1'],
+  ],
+])('runs %j as the engine would', async (test, argv) => {
+  exitsWith(0);
+  await checksAt().run(container({}, test), open);
+  expect(exec.mock.calls[0]?.[1].argv).toEqual(argv);
+});
+
+it('counts a pass until the container restarts or the engine has checked it', async () => {
+  const checks = checksAt();
+  const statusOf = (state: object = {}) => checks.amend(container(state)).State.Health?.Status;
+  expect(statusOf()).toBe('starting');
+  exitsWith(0);
+  await checks.run(container(), open);
+  expect(statusOf()).toBe('healthy');
+  expect(statusOf({ StartedAt: 'later' })).toBe('starting');
+  expect(statusOf({ Health: { Status: 'starting', Log: [{ End: 'later' }] } })).toBe('starting');
+});
+
+it('runs no check before the port is open, or after the verdict of the engine', async () => {
+  exitsWith(0);
+  await checksAt().run(container(), async () => false);
+  await checksAt().run(container({ Health: { Status: 'unhealthy', FailingStreak: 3, Log: [] } }), open);
+  expect(exec).not.toHaveBeenCalled();
+});
+
+it('checks a container after a pause, but not during it', async () => {
+  const Health = { Status: 'unhealthy', FailingStreak: 0, Log: [] };
+  const checks = checksAt();
+  exitsWith(0);
+  await checks.run(container({ Health }), open);
+  expect(checks.amend(container({ Health })).State.Health?.Status).toBe('healthy');
+  expect(checks.amend(container({ Health, Paused: true })).State.Health?.Status).toBe('unhealthy');
+});
+
+it('repeats a failing check less and less often', async () => {
+  let seconds = 0;
+  const checks = checksAt({ now: () => seconds * 1e9 });
+  exitsWith(1);
+  for (; seconds < 30; seconds++) await checks.run(container(), open);
+  expect(exec).toHaveBeenCalledTimes(4);
+  expect(checks.amend(container()).State.Health?.Status).toBe('starting');
+});

@@ -1,0 +1,149 @@
+import { FaultlineError, NS_PER_MS, type Jobs, type ProvisionRequest } from '../../../../src/index.js';
+import { lastOutput, traceMessage } from '../../../../src/internal.js';
+import { inspect, serviceOf, type Inspected } from '../../inspect.js';
+import { LABEL } from '../../labels.js';
+import { isIdle, mainProcessOf } from './activity.js';
+import type { Turn } from './launch.js';
+import { listenersOf } from './listeners.js';
+import { SetupWatch, type Worker } from './setup.js';
+import type { Source } from '../choose/source.js';
+
+const SHOWN_COLUMNS = 200;
+/** How long a job may wait for its own dependencies once the nodes are up. */
+const HELD_MS = 120_000;
+const LATE_POLL_MS = 500;
+/** A sleep that is longer than any wait in a loop. */
+const FOREVER_MS = 3_600_000;
+
+/** How long to wait for each service that has not ended in an earlier copy. This spares later runs the full wait. */
+const learned = new Map<string, number>();
+
+/** Watches whatever may still be setting up the nodes of a copy, once these are ready. */
+export class SetupWatcher {
+  readonly warnings: string[] = [];
+  /** By container. */
+  readonly #watches = new Map<string, SetupWatch>();
+  readonly #done = new Set<string>();
+  /** The containers that were not awaited to their end. */
+  readonly #endless = new Map<string, Worker>();
+  #sinceMs: number | undefined;
+
+  constructor(
+    private readonly source: Source,
+    private readonly request: Pick<ProvisionRequest, 'clock' | 'log'>,
+    private readonly logOf: (info: Inspected) => Promise<string>,
+  ) {}
+
+  /** Whether a service has been seen to have done its work, although it still runs. */
+  isDone(service: string): boolean {
+    return this.#done.has(service);
+  }
+
+  /** Says what is still at work, if anything. `turns` are those of the services that have not started. */
+  async pending(containers: readonly Inspected[], turns: ReadonlyMap<string, Turn>): Promise<string | undefined> {
+    const nowMs = this.request.clock.now() / NS_PER_MS;
+    this.#sinceMs ??= nowMs;
+    const working = await Promise.all(containers.filter(({ State }) => State.Running).map((info) => this.#see(info)));
+    const wait = working.find((each) => each !== undefined);
+    if (wait !== undefined) return wait;
+    const held = [...turns].flatMap(([name, turn]) => (turn.state === 'now' ? [] : { name, ...turn }));
+    const next = held.find(({ state }) => state === 'later');
+    if (next !== undefined && nowMs - this.#sinceMs < HELD_MS) return `${next.what}, so that ${next.name} can start`;
+    for (const { name, what } of held) this.#warn(`${name} was not started: it waited in vain for ${what}`);
+    return undefined;
+  }
+
+  /** A job that finishes during the test may have reset the data, so the run then proves nothing. */
+  async watchLateJobs(onLost: (error: FaultlineError) => void, signal: AbortSignal, hasFaults: boolean): Promise<void> {
+    const { docker } = this.source.engine;
+    while (this.#endless.size > 0 && !signal.aborted) {
+      for (const [id, worker] of this.#endless) {
+        const info = await inspect(docker, id).catch(() => undefined);
+        if (info === undefined) continue;
+        const { Running, ExitCode, Pid } = info.State;
+        const main = Running ? await mainProcessOf(docker.getContainer(id), Pid) : undefined;
+        if (signal.aborted || !(Running ? main && isIdle(main, FOREVER_MS) : ExitCode === 0)) continue;
+        this.#endless.delete(id);
+        const service = serviceOf(info);
+        const message = `${service} finished only during the test, and may have changed the database`;
+        const hint = `To wait for it, add to a file for --client: export const alsoStart = ['${service}'];`;
+        // A fault may also end an application.
+        if (worker === 'maybe' && hasFaults) this.#warn(`${message}. ${hint}`);
+        else onLost(new FaultlineError('late-job', message, { kind: 'usage', hint }));
+      }
+      await this.request.clock.sleep(LATE_POLL_MS, signal).catch(() => undefined);
+    }
+  }
+
+  async #see(info: Inspected): Promise<string | undefined> {
+    const { engine, needs, project, deployment } = this.source;
+    const { State, Config, HostConfig } = info;
+    const service = serviceOf(info);
+    const worker = Config.Labels[LABEL.node] === undefined ? (needs.get(service)?.kind ?? 'server') : 'node';
+    if (worker === 'server') return undefined;
+    const key = `${project.directory} ${project.name} ${service}`;
+    const isNamed = worker !== 'node' && deployment.alsoStart?.includes(service) === true;
+    const watch =
+      this.#watches.get(info.Id) ?? new SetupWatch(worker, learned.get(key) ?? (isNamed ? Infinity : undefined));
+    this.#watches.set(info.Id, watch);
+    if (watch.state !== 'working') return undefined;
+    const container = engine.docker.getContainer(info.Id);
+    const isJob = worker !== 'node';
+    const hasOwnPorts = isJob && HostConfig.NetworkMode?.startsWith('container:') !== true;
+    const [main, log, ports] = await Promise.all([
+      mainProcessOf(container, State.Pid),
+      isJob ? this.logOf(info) : '',
+      hasOwnPorts ? listenersOf(container).catch(() => []) : [],
+    ]);
+    const isServing = isJob && (ports.length > 0 || State.Health?.Status === 'healthy');
+    const sighting = { main, lines: log.split('\n'), restarts: info.RestartCount, isRestarting: State.Restarting };
+    const state = watch.see({ ...sighting, isServing }, this.request.clock.now() / NS_PER_MS);
+    if (state === 'working') return WAITS[worker](service);
+    if (state === 'done') return void this.#done.add(service);
+    learned.set(key, watch.learned);
+    if (isJob) this.#endless.set(info.Id, worker);
+    if (worker === 'job') this.#warn(`the job ${service} had not finished when the test began`);
+    else this.request.log(`${service} does not seem to be setting anything up any more`);
+    return undefined;
+  }
+
+  #warn(message: string): void {
+    if (!this.warnings.includes(message)) this.warnings.push(message);
+  }
+}
+
+const WAITS: Readonly<Record<Worker, (service: string) => string>> = {
+  job: (service) => `the job ${service} to finish`,
+  maybe: (service) => `${service} to finish or fall quiet, in case it sets the nodes up`,
+  node: (service) => `the entry point of ${service} to finish its setup`,
+};
+
+/** Describes the containers that are not nodes. `isJob` is a guess, so any service that has failed is reported. */
+export async function jobsIn(
+  others: readonly Inspected[],
+  isJob: (service: string) => boolean,
+  logOf: (info: Inspected) => Promise<string>,
+): Promise<Jobs> {
+  const jobs = others.filter((info) => isJob(serviceOf(info)));
+  const running = jobs.filter(({ State }) => State.Running).map(serviceOf);
+  const failed =
+    jobs.find((info) => hasExitedBadly(info) || (info.State.Running && info.RestartCount > 0)) ??
+    others.find(hasExitedBadly);
+  if (failed === undefined) return { running };
+  const how = hasExitedBadly(failed) ? `exited with code ${failed.State.ExitCode}` : 'failed and was restarted';
+  const line = lastLineOf(await logOf(failed));
+  const who = `the ${jobs.includes(failed) ? 'job' : 'service'} ${serviceOf(failed)}`;
+  return { running, failure: `${who} ${how}${line && `: ${line}`}` };
+}
+
+function hasExitedBadly({ State }: Inspected): boolean {
+  return (!State.Running || State.Restarting) && State.ExitCode !== 0;
+}
+
+/** The last line that says something. A stack trace and the version of Node.js may follow it. */
+export function lastLineOf(log: string): string {
+  const lines = log.split(/[\r\n]+/).filter((line) => /\w/.test(line) && !/^Node\.js v\d/.test(line));
+  return (traceMessage(lastOutput(log)) ?? lines.findLast((line) => /^\S/.test(line)) ?? lines.at(-1) ?? '')
+    .trim()
+    .slice(0, SHOWN_COLUMNS);
+}

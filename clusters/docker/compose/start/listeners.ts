@@ -1,0 +1,18 @@
+import type Docker from 'dockerode';
+import { EXEC_TIMEOUT_MS, execIn } from '../../program/exec.js';
+
+/** The sockets on which a container accepts connections from outside. Its image must have `cat`. */
+export async function listenersOf(container: Docker.Container): Promise<ReturnType<typeof listenersIn>> {
+  const argv = ['cat', '/proc/net/tcp', '/proc/net/tcp6'] as const;
+  return listenersIn((await execIn(container, { argv, timeoutMs: EXEC_TIMEOUT_MS })).stdout);
+}
+
+/** The listening sockets in /proc/net/tcp and tcp6, except those on loopback. */
+export function listenersIn(table: string): { host: string; port: number }[] {
+  return [...table.matchAll(/: \w*(\w{8}):(\w{4}) \S+ 0A /g)]
+    .map(([, host = '', port = '']) => ({
+      host: Buffer.from(host, 'hex').reverse().join('.'),
+      port: Number.parseInt(port, 16),
+    }))
+    .filter(({ host }) => !host.startsWith('127.') && host !== '0.0.0.1');
+}

@@ -1,0 +1,27 @@
+import type { Inspected } from '../../inspect.js';
+
+export const NO_MEMORY = 'ran out of memory, and the kernel killed it';
+const OFFLINE =
+  /unreachable|resol(ve|ution)|no such host|EAI_AGAIN|ENOTFOUND|ENETUNREACH|UnknownHost|bad address|download/i;
+
+/** Why a container is not ready, if it is not. The text completes "it". */
+export function problemOf({ State }: Inspected): string | undefined {
+  if (State.Error !== '') return `cannot be run (${State.Error})`;
+  if (!State.Running || State.Restarting) return State.OOMKilled ? NO_MEMORY : `exited with code ${State.ExitCode}`;
+  if (State.Health === undefined || State.Health.Status === 'healthy') return undefined;
+  const said = State.Health.Log.at(-1)?.Output.trim().split('\n').at(-1) ?? '';
+  return `fails its health check${said && ` (${said})`}`;
+}
+
+/** What may help a service that said this and did not start. */
+export function remediesFor(output: string, isOffline: boolean): string[] {
+  if (/read-only file system|EROFS/i.test(output))
+    return [
+      'A large mounted folder is read-only in the copy. Create any missing mount point in it, and mount a volume',
+      'where the service writes. A second file can add that volume: --compose FILE,OVERRIDE.',
+    ];
+  const empty = 'Check that it can start with empty volumes.';
+  const internet = 'If it needs the internet, add to a file for --client: export const internet = true;';
+  if (!isOffline) return [empty];
+  return OFFLINE.test(output) ? [internet] : [empty, internet];
+}

@@ -1,0 +1,48 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type Docker from 'dockerode';
+import { messageOf, type ProvisionRequest } from '../../../../src/index.js';
+import type { Inspected } from '../../inspect.js';
+import { readLog } from '../../program/log.js';
+
+/** How much is kept of the log of a service that is not a node. */
+const LOG_LINES = 10_000;
+
+/** The logs that are fetched only when a copy is removed. */
+export class ServiceLogs {
+  /** The folder of the run that has the copy. */
+  runDir: string;
+  readonly #containers: Map<string, Inspected>;
+
+  constructor(
+    private readonly docker: Docker,
+    containers: readonly Inspected[],
+    private readonly redact: (text: string) => string,
+    private readonly request: Pick<ProvisionRequest, 'runId' | 'runDir' | 'log'>,
+  ) {
+    this.runDir = request.runDir;
+    this.#containers = new Map(containers.map((info) => [info.Id, info]));
+  }
+
+  /** Leaves out a container whose log a node follows. */
+  skip({ Id }: Inspected): void {
+    this.#containers.delete(Id);
+  }
+
+  async collect(): Promise<void> {
+    await Promise.all([...this.#containers.values()].map((info) => this.#collect(info)));
+  }
+
+  async #collect({ Id, Name, Config }: Inspected): Promise<void> {
+    const { docker, redact, request } = this;
+    const folder = join(this.runDir, 'services');
+    const name = Name.slice(`/faultline-${request.runId}-`.length);
+    try {
+      const text = await readLog(docker.getContainer(Id), { tty: Config.Tty, tail: LOG_LINES, redact });
+      await mkdir(folder, { recursive: true });
+      await writeFile(join(folder, `${name}.log`), `${text}\n`);
+    } catch (error) {
+      request.log(`the log of ${name} could not be collected: ${messageOf(error)}`);
+    }
+  }
+}
