@@ -1,6 +1,6 @@
 import { EXIT, FaultlineError, hintOf, messageOf } from '../../src/errors.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
-import { writeStartLogs } from '../deployed/start-logs.js';
+import { writeStartLogs } from '../deployed/recognize/start-logs.js';
 import { outcomeOf, type ReportedRun } from '../report/batch.js';
 import { shortPath } from '../run/report.js';
 import { storeCrash, type HeldRun, type runAndStore, type StoreOptions } from '../run/run.js';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { TestOptions } from '../../src/options/test-options.js';
-import type { FirstCopy } from '../deployed/first-copy.js';
+import type { FirstCopy } from '../deployed/recognize/first-copy.js';
 import { runCommand } from '../run/plan/from-options.js';
 import { nextTurn } from '../store/turns.js';
 import type { BatchItem } from './batch-item.js';

@@ -12,7 +12,7 @@ import { isSimulated, parallelOf, refuseSharing } from '../batch/parallel/isolat
 import { runBatch } from '../batch/run-batch.js';
 import { planSuite } from '../batch/suite/plan.js';
 import { requireConsent } from '../deployed/consent.js';
-import { FirstCopy } from '../deployed/first-copy.js';
+import { FirstCopy } from '../deployed/recognize/first-copy.js';
 import { targetResolver, type TargetOptions } from '../deployed/resolve.js';
 import { examiner } from '../doctor/examiner.js';
 import { replacedParts } from '../registry/registered.js';

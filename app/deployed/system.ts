@@ -11,7 +11,7 @@ import { canPromise } from '../registry/built-ins.js';
 import { defined } from '../shared/defined.js';
 import type { StoredDeployed } from '../store/deployed.js';
 import { hinted, knownDatabase, loadedSystem, loadedTraits, planned, withLoadedStatus } from './clients.js';
-import { keepTrying, setUpWhenComplete, untilComplete, untilRejoined } from './complete.js';
+import { keepTrying, setUpWhenComplete, untilComplete, untilRejoined } from './recognize/complete.js';
 import { resolveHosts } from './resolve-hosts.js';
 import { requireData, sparedReasons, unnamedReasons, unsparedFaults, withSmallDisk } from './spared.js';
 

@@ -6,7 +6,7 @@ import { messageOf } from '../../src/errors.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
 import type { TraceEvent } from '../../src/history/trace.js';
 import { NS_PER_MS, realClock, wallClock } from '../../src/time/clock.js';
-import type { FirstCopy } from '../deployed/first-copy.js';
+import type { FirstCopy } from '../deployed/recognize/first-copy.js';
 import { JournalWriter } from '../formats/journal.js';
 import { readHistory } from '../formats/read-history.js';
 import { clusters } from '../registry/built-ins.js';

@@ -10,7 +10,7 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import { retry } from '../../../src/time/retry.js';
 import { canPromise } from '../../registry/built-ins.js';
 import { EVENTUAL, isLevel, STRICT } from '../../registry/promises.js';
-import { firstAnswerMs, waitFor } from '../complete.js';
+import { firstAnswerMs, waitFor } from '../recognize/complete.js';
 import { adviceOn, HINTS } from './advice.js';
 import { FileClient } from './client.js';
 import { mistake, show } from './mistake.js';

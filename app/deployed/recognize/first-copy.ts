@@ -1,9 +1,9 @@
-import type { Capability } from '../../src/control/capability.js';
-import type { ClusterProvider } from '../../src/control/provider.js';
-import { messageOf } from '../../src/errors.js';
-import type { Clock } from '../../src/time/clock.js';
-import { notice, type CliContext } from '../shared/context.js';
-import { showWaits } from '../shared/waiting.js';
+import type { Capability } from '../../../src/control/capability.js';
+import type { ClusterProvider } from '../../../src/control/provider.js';
+import { messageOf } from '../../../src/errors.js';
+import type { Clock } from '../../../src/time/clock.js';
+import { notice, type CliContext } from '../../shared/context.js';
+import { showWaits } from '../../shared/waiting.js';
 import type { Database } from './ask.js';
 import type { EarlyStart } from './early-start.js';
 

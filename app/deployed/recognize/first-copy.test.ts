@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { expect, it, vi } from 'vitest';
-import type { Cluster } from '../../src/control/cluster.js';
-import type { ClusterProvider, ProvisionRequest } from '../../src/control/provider.js';
-import type { CliContext } from '../shared/context.js';
+import type { Cluster } from '../../../src/control/cluster.js';
+import type { ClusterProvider, ProvisionRequest } from '../../../src/control/provider.js';
+import type { CliContext } from '../../shared/context.js';
 import { EarlyStart } from './early-start.js';
 import { FirstCopy } from './first-copy.js';
 

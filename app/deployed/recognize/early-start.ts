@@ -1,13 +1,13 @@
-import type { Capability } from '../../src/control/capability.js';
-import type { Cluster } from '../../src/control/cluster.js';
-import type { ClusterProvider, ProvisionRequest } from '../../src/control/provider.js';
-import { Random } from '../../src/random/random.js';
-import { showTime } from '../../src/text.js';
-import { realClock, wallClock } from '../../src/time/clock.js';
-import { temporaryFolder } from '../shared/temporary-folder.js';
+import type { Capability } from '../../../src/control/capability.js';
+import type { Cluster } from '../../../src/control/cluster.js';
+import type { ClusterProvider, ProvisionRequest } from '../../../src/control/provider.js';
+import { Random } from '../../../src/random/random.js';
+import { showTime } from '../../../src/text.js';
+import { realClock, wallClock } from '../../../src/time/clock.js';
+import { temporaryFolder } from '../../shared/temporary-folder.js';
 import { isPreparedFor } from './expected-needs.js';
 import { withStartLogs } from './start-logs.js';
-import { PORTS } from './system.js';
+import { PORTS } from '../system.js';
 
 type EarlyRequest = Pick<ProvisionRequest, 'nodeCount' | 'deployment' | 'laterNeeds' | 'waiting' | 'signal'>;
 

@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
-import { SimClock } from '../../clusters/sim/clock.js';
-import { EXIT, type Call, type DeployedSystem, type Outcome, type Run } from '../../src/index.js';
-import { usageError } from '../../src/options/option-spec.js';
-import { workloads } from '../registry/built-ins.js';
+import { SimClock } from '../../../clusters/sim/clock.js';
+import { EXIT, type Call, type DeployedSystem, type Outcome, type Run } from '../../../src/index.js';
+import { usageError } from '../../../src/options/option-spec.js';
+import { workloads } from '../../registry/built-ins.js';
 import { isUnrelated, setUpWhenComplete, whileForming } from './complete.js';
 
 /** Sets up a known database whose writes end as given, in virtual time. */

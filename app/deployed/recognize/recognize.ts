@@ -1,21 +1,21 @@
-import type { Capability } from '../../src/control/capability.js';
-import type { Cluster } from '../../src/control/cluster.js';
-import type { Deployment, Layout } from '../../src/control/deployment.js';
-import type { HostReport } from '../../src/control/host-report.js';
-import type { ClusterProvider } from '../../src/control/provider.js';
-import { WrongGuess } from '../../src/control/wrong-guess.js';
-import type { KnownDatabase } from '../../src/plugin/known-database.js';
-import { realClock } from '../../src/time/clock.js';
-import { notice, type CliContext } from '../shared/context.js';
-import { blameJob, mentioningJobs } from '../shared/jobs.js';
-import { logWaits, showWaits } from '../shared/waiting.js';
+import type { Capability } from '../../../src/control/capability.js';
+import type { Cluster } from '../../../src/control/cluster.js';
+import type { Deployment, Layout } from '../../../src/control/deployment.js';
+import type { HostReport } from '../../../src/control/host-report.js';
+import type { ClusterProvider } from '../../../src/control/provider.js';
+import { WrongGuess } from '../../../src/control/wrong-guess.js';
+import type { KnownDatabase } from '../../../src/plugin/known-database.js';
+import { realClock } from '../../../src/time/clock.js';
+import { notice, type CliContext } from '../../shared/context.js';
+import { blameJob, mentioningJobs } from '../../shared/jobs.js';
+import { logWaits, showWaits } from '../../shared/waiting.js';
 import { askNodes, type Database } from './ask.js';
-import { knownDatabase } from './clients.js';
+import { knownDatabase } from '../clients.js';
 import { firstAnswerMs } from './complete.js';
 import { EarlyStart } from './early-start.js';
 import { DISK_NEEDS, expectedNeeds, possibleNeeds, type FaultOptions } from './expected-needs.js';
 import type { FirstCopy } from './first-copy.js';
-import { resolveHosts } from './resolve-hosts.js';
+import { resolveHosts } from '../resolve-hosts.js';
 
 interface Target {
   readonly provider: ClusterProvider;

@@ -1,18 +1,18 @@
-import { clientNodes, labelOf, type Cluster, type Node } from '../../src/control/cluster.js';
-import { FaultlineError, isUsageError, messageOf, hintOf } from '../../src/errors.js';
-import { Schedule } from '../../src/generator/schedule.js';
-import { changesData } from '../../src/history/changes.js';
-import { usageError } from '../../src/options/option-spec.js';
-import type { DeployedSystem } from '../../src/plugin/known-database.js';
-import { recoveryLimitMs } from '../../src/plugin/limits.js';
-import type { Run } from '../../src/plugin/system.js';
-import type { TrialStep } from '../../src/plugin/workload.js';
-import { NS_PER_MS, realClock, type Clock } from '../../src/time/clock.js';
-import { retry } from '../../src/time/retry.js';
-import { heeding } from '../../src/time/within.js';
-import { workloads } from '../registry/built-ins.js';
-import { formatDuration } from '../shared/text.js';
-import { secretHider } from './secrets.js';
+import { clientNodes, labelOf, type Cluster, type Node } from '../../../src/control/cluster.js';
+import { FaultlineError, isUsageError, messageOf, hintOf } from '../../../src/errors.js';
+import { Schedule } from '../../../src/generator/schedule.js';
+import { changesData } from '../../../src/history/changes.js';
+import { usageError } from '../../../src/options/option-spec.js';
+import type { DeployedSystem } from '../../../src/plugin/known-database.js';
+import { recoveryLimitMs } from '../../../src/plugin/limits.js';
+import type { Run } from '../../../src/plugin/system.js';
+import type { TrialStep } from '../../../src/plugin/workload.js';
+import { NS_PER_MS, realClock, type Clock } from '../../../src/time/clock.js';
+import { retry } from '../../../src/time/retry.js';
+import { heeding } from '../../../src/time/within.js';
+import { workloads } from '../../registry/built-ins.js';
+import { formatDuration } from '../../shared/text.js';
+import { secretHider } from '../secrets.js';
 
 /** Long enough to try every handshake on a server that stays silent. */
 const ATTEMPT_MS = 20_000;

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { expect, it } from 'vitest';
-import type { Cluster, Jobs, Node } from '../../src/control/cluster.js';
-import type { Guess } from '../../src/control/deployment.js';
-import { usageError } from '../../src/options/option-spec.js';
-import type { KnownDatabase } from '../../src/plugin/known-database.js';
+import type { Cluster, Jobs, Node } from '../../../src/control/cluster.js';
+import type { Guess } from '../../../src/control/deployment.js';
+import { usageError } from '../../../src/options/option-spec.js';
+import type { KnownDatabase } from '../../../src/plugin/known-database.js';
 import { askNodes } from './ask.js';
 
 /** Services whose names start with `web` are no database. The others are one cluster if their first letters match. */

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import type { Endpoint } from '../../src/control/cluster.js';
-import { isUsageError, messageOf } from '../../src/errors.js';
-import type { KnownDatabase } from '../../src/plugin/known-database.js';
-import { heeding, within } from '../../src/time/within.js';
+import type { Endpoint } from '../../../src/control/cluster.js';
+import { isUsageError, messageOf } from '../../../src/errors.js';
+import type { KnownDatabase } from '../../../src/plugin/known-database.js';
+import { heeding, within } from '../../../src/time/within.js';
 
 const HANDSHAKE_MS = 2500;
 /** How long a handshake has the server to itself. Most servers ignore a foreign one until it times out. */

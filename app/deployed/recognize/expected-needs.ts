@@ -1,10 +1,10 @@
-import type { Capability } from '../../src/control/capability.js';
-import type { Instance } from '../../src/control/deployment.js';
-import type { TestOptions } from '../../src/options/test-options.js';
-import type { KnownDatabase } from '../../src/plugin/known-database.js';
-import { leastNodes, needsOf, type Nemesis } from '../../src/plugin/nemesis.js';
-import { nemeses } from '../registry/built-ins.js';
-import { FULL_DISK } from '../store/deployed.js';
+import type { Capability } from '../../../src/control/capability.js';
+import type { Instance } from '../../../src/control/deployment.js';
+import type { TestOptions } from '../../../src/options/test-options.js';
+import type { KnownDatabase } from '../../../src/plugin/known-database.js';
+import { leastNodes, needsOf, type Nemesis } from '../../../src/plugin/nemesis.js';
+import { nemeses } from '../../registry/built-ins.js';
+import { FULL_DISK } from '../../store/deployed.js';
 
 export type FaultOptions = Partial<Pick<TestOptions, 'nemesis' | 'schedule' | 'option'>>;
 
