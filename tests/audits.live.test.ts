@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { spansOf } from '../app/report/spans.js';
+import { spansOf } from '../app/analysis/spans.js';
 import type { RunParts } from '../app/run/record/provision.js';
 import type { StoredPlan } from '../app/store/schema.js';
 import { faultsOf, History, NS_PER_MS, type Call, type Op, type Outcome, type Run } from '../src/index.js';

@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { tellingLines, windowsOf } from '../app/bundle/excerpt.js';
 import type { ReportFinding } from '../app/report/html/finding.js';
-import type { Spans } from '../app/report/spans.js';
+import type { Spans } from '../app/analysis/spans.js';
 import { unzip } from '../app/server/testing/unzip.js';
 import { EXIT } from '../src/index.js';
 import { BIN, faultline, scratchFolder } from './command.js';

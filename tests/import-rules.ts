@@ -28,6 +28,7 @@ const PLUGINS = ['clusters/', 'systems/', 'nemeses/', 'workloads/', 'checkers/']
 const APP_LAYERS = [
   ['app/shared/'],
   ['app/store/', 'app/formats/', 'app/registry/'],
+  ['app/analysis/'],
   ['app/report/', 'app/deployed/'],
   ['app/run/', 'app/server/'],
   ['app/search/', 'app/doctor/', 'app/bundle/'],
@@ -65,8 +66,9 @@ export const IMPORT_RULES: readonly ImportRule[] = [
 
   { from: 'app/registry/', to: ['src/', 'app/shared/', ...PLUGINS] },
   // Reports and the results browser read stored runs. They run no checker and know no plug-in.
-  { from: 'app/report/', to: [...DATA, 'app/shared/', 'app/store/', 'app/formats/'] },
-  { from: 'app/server/', to: [...DATA, 'app/shared/', 'app/store/', 'app/formats/', 'app/report/'] },
+  { from: 'app/analysis/', to: [...DATA, 'app/shared/', 'app/store/', 'app/formats/'] },
+  { from: 'app/report/', to: [...DATA, 'app/shared/', 'app/store/', 'app/formats/', 'app/analysis/'] },
+  { from: 'app/server/', to: [...DATA, 'app/shared/', 'app/store/', 'app/formats/', 'app/analysis/', 'app/report/'] },
   // Recording works with the parts that it is handed.
   { from: 'app/run/record/', to: ['src/', 'app/shared/', 'app/store/', 'app/formats/'] },
   ...APP_LAYERS.flatMap((layer, i) => layer.map((from) => ({ from, to: ['src/', ...APP_LAYERS.slice(0, i).flat()] }))),

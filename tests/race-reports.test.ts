@@ -6,7 +6,7 @@ import { systems } from '../app/registry/built-ins.js';
 import { summaryText } from '../app/report/console/summary.js';
 import { faultsDuring, meanwhile, meanwhileWords } from '../app/report/html/meanwhile.js';
 import { roundsPointer, roundsSection } from '../app/report/html/rounds.js';
-import { spansOf, stateUnder } from '../app/report/spans.js';
+import { spansOf, stateUnder } from '../app/analysis/spans.js';
 import { judgeRun } from '../app/run/judge/judge.js';
 import { excusing } from '../app/run/judge/log-excuses.js';
 import { planRun } from '../app/run/plan/plan.js';

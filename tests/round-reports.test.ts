@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Progress } from '../app/report/console/progress.js';
 import { summaryText } from '../app/report/console/summary.js';
 import { roundsPointer, roundsSection } from '../app/report/html/rounds.js';
-import { spansOf } from '../app/report/spans.js';
+import { spansOf } from '../app/analysis/spans.js';
 import { faultPhrase } from '../app/run/judge/fault-phrase.js';
 import type { Coverage } from '../app/run/judge/figures.js';
 import { judgeRun } from '../app/run/judge/judge.js';

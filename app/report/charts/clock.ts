@@ -2,8 +2,8 @@ import type { ContinuousScale } from 'd3-node';
 import { groupBy } from '../../../src/history/group-by.js';
 import type { TraitsByNemesis } from '../../../src/history/harm.js';
 import type { Op } from '../../../src/history/op.js';
-import { clockReadings, type Reading } from '../notes.js';
-import { spansOf, type FaultSpan } from '../spans.js';
+import { clockReadings, type Reading } from '../../analysis/notes.js';
+import { spansOf, type FaultSpan } from '../../analysis/spans.js';
 import { draw, drawPath, lineEntry, drawGrid, drawLegend, frame, seriesClass, SIZE, type Frame } from './frame.js';
 
 const SECOND_MS = 1000;

@@ -1,6 +1,6 @@
 import { D3Node, type ContinuousScale, type SvgSelection } from 'd3-node';
 import { NS_PER_S } from '../../../src/time/clock.js';
-import type { Spans } from '../spans.js';
+import type { Spans } from '../../analysis/spans.js';
 
 /** Size of a chart in pixels, and the room around its plot. */
 export const SIZE = { width: 960, height: 330, left: 64, right: 16, top: 40, bottom: 46 } as const;

@@ -1,7 +1,7 @@
 import type { ContinuousScale } from 'd3-node';
 import type { Op } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { spansOf } from '../spans.js';
+import { spansOf } from '../../analysis/spans.js';
 import { completedOps, OUTCOME_WORDS, OUTCOMES, type Completed, type Outcome } from './completed.js';
 import { drawPath, lineEntry, drawGrid, drawLegend, frame, SIZE, type Frame } from './frame.js';
 

@@ -1,6 +1,6 @@
 import type { Op } from '../../../src/history/op.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
-import { spansOf } from '../spans.js';
+import { spansOf } from '../../analysis/spans.js';
 import { showCount } from '../../shared/text.js';
 import { completedOps, OUTCOME_WORDS, OUTCOMES, type Completed, type Outcome } from './completed.js';
 import { peakAbove, topWithoutBurst } from './burst.js';

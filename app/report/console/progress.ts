@@ -5,7 +5,7 @@ import { NS_PER_MS, NS_PER_S, realClock, type Clock } from '../../../src/time/cl
 import { clip, clipWords, printableLines, showCount, showTime, wrap } from '../../shared/text.js';
 import { painter, type Paint } from '../../shared/style.js';
 import { loadMsOf, RACES_MS } from '../../store/timing.js';
-import { termWords } from '../notes.js';
+import { termWords } from '../../analysis/notes.js';
 import { Tally } from './tally.js';
 
 /** Where progress is written, and how. */

@@ -9,7 +9,7 @@ import {
 import type { Op } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { isRace } from '../../../src/history/race-scenes.js';
-import { faultWords, termWords } from '../notes.js';
+import { faultWords, termWords } from '../../analysis/notes.js';
 import { faultNote, nemesisIn } from '../../../src/history/faults.js';
 
 /** A notable event in a run. `time` is in nanoseconds since the run started. */

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { decisiveFindings } from '../answer.js';
 import { walkHtml } from '../explain/render.js';
 import { walkedOf } from '../explain/walked.js';
-import { spansOf } from '../spans.js';
+import { spansOf } from '../../analysis/spans.js';
 import { longCycle, lostUpdate, runWithCast } from '../testing/cycles.js';
 import { staleRead } from '../testing/proofs.js';
 import { operationsOf } from './operations.js';

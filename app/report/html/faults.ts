@@ -2,7 +2,7 @@ import { groupBy } from '../../../src/history/group-by.js';
 import { plural, showMs, showTime } from '../../shared/text.js';
 import type { StoredFault, StoredResults } from '../../store/schema.js';
 import { FAULT_TOTALS, faultTotals } from '../answer.js';
-import { showPath, stepWords, type NodeCut } from '../power-cuts.js';
+import { showPath, stepWords, type NodeCut } from '../../analysis/power-cuts.js';
 import { html, type Markup, type Part } from './escape.js';
 import { folded, mark, section, tableOf } from './parts.js';
 

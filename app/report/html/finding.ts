@@ -5,8 +5,8 @@ import type { StoredAnomaly, StoredResults } from '../../store/schema.js';
 import { decisiveFindings } from '../answer.js';
 import { MOST_KEYS, parseExplained } from '../explain/explained.js';
 import { walkedOf } from '../explain/walked.js';
-import { lostWriteOf, type Course } from '../lost-write.js';
-import type { Spans } from '../spans.js';
+import { lostWriteOf, type Course } from '../../analysis/lost-write.js';
+import type { Spans } from '../../analysis/spans.js';
 import { operationsAt, type Operations } from './operations.js';
 
 /** An anomaly, with what the report needs to show it. */

@@ -4,7 +4,7 @@ import { lastMessages } from '../../../src/log-tail.js';
 import { NS_PER_MS, NS_PER_S } from '../../../src/time/clock.js';
 import { formatDuration, showTime } from '../../shared/text.js';
 import { grudgeWords } from '../grudge-words.js';
-import type { LogLine } from '../log-lines.js';
+import type { LogLine } from '../../analysis/log-lines.js';
 import {
   NODE_STATES,
   stateUnder,
@@ -13,7 +13,7 @@ import {
   type LeaderSpan,
   type NodeState,
   type Spans,
-} from '../spans.js';
+} from '../../analysis/spans.js';
 import { html, type Markup } from './escape.js';
 import { folded } from './parts.js';
 

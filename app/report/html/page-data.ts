@@ -5,10 +5,10 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { StoredResults } from '../../store/schema.js';
 import { briefOf, simplestFirst } from '../../shared/findings.js';
 import { decisiveFindings } from '../answer.js';
-import type { LogLine } from '../log-lines.js';
+import type { LogLine } from '../../analysis/log-lines.js';
 import { culpritOf } from '../messages/cast.js';
-import { clockReadings } from '../notes.js';
-import { NODE_STATES, stateUnder, type Spans } from '../spans.js';
+import { clockReadings } from '../../analysis/notes.js';
+import { NODE_STATES, stateUnder, type Spans } from '../../analysis/spans.js';
 import { OUTCOMES, type ClockLine, type LogColumns, type RunData, type Track } from '../browser/viewer/format.js';
 import { nodeLabel, operationsAt, outcomeOf, resultOf, type Operations } from './operations.js';
 

@@ -1,7 +1,7 @@
 import { groupBy } from '../../../src/history/group-by.js';
 import { answeredBy, type Key, type Operation } from '../../../src/history/op.js';
 import { clip, showCount, showTime } from '../../shared/text.js';
-import type { Spans } from '../spans.js';
+import type { Spans } from '../../analysis/spans.js';
 import { html, type Markup } from './escape.js';
 import { axis, band, bar, caption, lane, type Stretch } from './lanes.js';
 

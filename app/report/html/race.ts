@@ -2,7 +2,7 @@ import { groupBy } from '../../../src/history/group-by.js';
 import type { RaceScene } from '../../../src/history/race.js';
 import { plural, showTime } from '../../shared/text.js';
 import { heardWords } from '../grudge-words.js';
-import type { FaultSpan } from '../spans.js';
+import type { FaultSpan } from '../../analysis/spans.js';
 import { html, type Markup } from './escape.js';
 import { axis, caption, percent, track } from './lanes.js';
 

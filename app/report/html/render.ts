@@ -1,11 +1,11 @@
 import type { Op } from '../../../src/history/op.js';
 import type { LogFile } from '../../store/node-logs.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
-import { placeLines } from '../log-lines.js';
-import { powerCutsOf } from '../power-cuts.js';
+import { placeLines } from '../../analysis/log-lines.js';
+import { powerCutsOf } from '../../analysis/power-cuts.js';
 import { earlyEndText } from '../rounds.js';
 import { setupFacts } from '../setup.js';
-import { spansOf } from '../spans.js';
+import { spansOf } from '../../analysis/spans.js';
 import { troublesOf, verdictWords } from '../verdict.js';
 import { decisiveFindings } from '../answer.js';
 import { checkersSection, findingsSection } from './anomalies.js';

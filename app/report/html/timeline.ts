@@ -1,4 +1,4 @@
-import type { PlacedLines } from '../log-lines.js';
+import type { PlacedLines } from '../../analysis/log-lines.js';
 import { lastOutput } from '../../../src/log-tail.js';
 import { plural } from '../../shared/text.js';
 import { OUTCOME_LABELS, OUTCOMES, type RunData, type ClockLine } from '../browser/viewer/format.js';

@@ -1,7 +1,7 @@
 import { groupBy } from '../../../src/history/group-by.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { plural, printable, showMs } from '../../shared/text.js';
-import { faultWords } from '../notes.js';
+import { faultWords } from '../../analysis/notes.js';
 import type { Story } from './story.js';
 import { fit, twoLines } from './text-width.js';
 import type { TimeLayout } from './time-layout.js';

@@ -1,5 +1,5 @@
 import { html, type Markup } from '../html/escape.js';
-import { stateUnder } from '../spans.js';
+import { stateUnder } from '../../analysis/spans.js';
 import { printable } from '../../shared/text.js';
 import { FAULT_STEP } from './columns.js';
 import { OLD_LEADER, type Life } from './lives.js';

@@ -1,5 +1,5 @@
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import type { FaultSpan } from '../spans.js';
+import type { FaultSpan } from '../../analysis/spans.js';
 import { printable } from '../../shared/text.js';
 import { CAPTION, captionsOf, faultLines, hiddenBefore, type Caption } from './captions.js';
 import type { ShownOperation } from './cast.js';

@@ -1,5 +1,5 @@
 import type { Operation } from '../../../src/history/op.js';
-import type { FaultSpan } from '../spans.js';
+import type { FaultSpan } from '../../analysis/spans.js';
 import type { SortedTrace } from './input.js';
 
 /** The time range that a diagram shows, and why it begins there. */

@@ -5,7 +5,7 @@ import { faultsOf } from '../../../src/history/faults.js';
 import { answeredBy } from '../../../src/history/op.js';
 import type { FileStep } from '../../../src/history/power.js';
 import { decisiveFindings } from '../../report/answer.js';
-import { powerCutsOf, showPath, stepWords, type NodeCut } from '../../report/power-cuts.js';
+import { powerCutsOf, showPath, stepWords, type NodeCut } from '../../analysis/power-cuts.js';
 import { andList, clip, showTime } from '../../shared/text.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { suspecting, type Suspicion } from './power-loss.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Op } from '../../src/history/op.js';
-import { Tally } from './console/tally.js';
+import { Tally } from '../report/console/tally.js';
 import { spansOf } from './spans.js';
 
 const ops = [

@@ -9,8 +9,8 @@ import { CONTEXT, history } from '../../checkers/testing/script.js';
 import { writePages } from '../run/report-pages.js';
 import type { RunFolder } from '../store/run-folder.js';
 import type { StoredResults } from '../store/schema.js';
-import { decisiveFindings } from './answer.js';
-import { syntheticRun } from './testing/synthetic-run.js';
+import { decisiveFindings } from '../report/answer.js';
+import { syntheticRun } from '../report/testing/synthetic-run.js';
 
 const ZERO = Date.parse('2026-12-18T01:00:00Z');
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
