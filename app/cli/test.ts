@@ -21,7 +21,6 @@ import { batchCommand } from '../run/plan/from-options.js';
 import { leftOutNote, planRun, refuseUnknownNames } from '../run/plan/plan.js';
 import { columns } from '../shared/columns.js';
 import { messageWidth, notice, type CliContext } from '../shared/context.js';
-import { defined } from '../shared/defined.js';
 import { freshSeed } from '../shared/entropy.js';
 import { runnableCommand } from '../shared/invocation.js';
 import { loadOptions, type OptionSources } from '../shared/load-options.js';
