@@ -69,6 +69,19 @@ export const IMPORT_RULES: readonly ImportRule[] = [
   { from: 'app/analysis/', to: [...DATA, 'app/shared/', 'app/store/', 'app/formats/'] },
   { from: 'app/report/', to: [...DATA, 'app/shared/', 'app/store/', 'app/formats/', 'app/analysis/'] },
   { from: 'app/server/', to: [...DATA, 'app/shared/', 'app/store/', 'app/formats/', 'app/analysis/', 'app/report/'] },
+  // Planning and judging share only the stored plan.
+  {
+    from: 'app/run/plan/',
+    to: [
+      'src/',
+      'app/shared/',
+      'app/store/',
+      'app/registry/',
+      'app/deployed/',
+      'app/run/sources/',
+      'app/run/record/provision.ts',
+    ],
+  },
   // Recording works with the parts that it is handed.
   { from: 'app/run/record/', to: ['src/', 'app/shared/', 'app/store/', 'app/formats/'] },
   ...APP_LAYERS.flatMap((layer, i) => layer.map((from) => ({ from, to: ['src/', ...APP_LAYERS.slice(0, i).flat()] }))),

@@ -13,7 +13,7 @@ import { storedLogs } from '../store/log-growth.js';
 import { readLogs } from '../store/node-logs.js';
 import { promisesOf, type TimedLimits } from '../registry/models.js';
 import { choicesAmong, knows, promiseName } from '../registry/promises.js';
-import { judgedPromise } from '../run/plan/promised.js';
+import { judgedPromise } from '../registry/promised.js';
 import { defined } from '../shared/defined.js';
 import type { StoredPlan } from '../store/schema.js';
 import { workloads } from '../registry/built-ins.js';

@@ -14,7 +14,7 @@ import type { Run } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { judge } from '../registry/built-ins.js';
 import { promisesOf } from '../registry/models.js';
-import { promisedCheckers } from '../run/plan/promised.js';
+import { promisedCheckers } from '../registry/promised.js';
 import { catchUp } from '../run/record/catch-up.js';
 import { interpret } from '../run/record/interpreter.js';
 import { Recorder } from '../run/record/recorder.js';

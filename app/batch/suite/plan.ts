@@ -10,7 +10,7 @@ import { itemsOf, type BatchItem, isSearch } from '../batch-item.js';
 import { isSimulated } from '../parallel/isolation.js';
 import { isSoundDeployment, outageItems } from './outage.js';
 import { planRun, targetOf, workloadsOf } from '../../run/plan/plan.js';
-import { askedPromise } from '../../run/plan/promised.js';
+import { askedPromise } from '../../registry/promised.js';
 import { draftsOf, mistakeOf, type Draft, type SuiteSources } from './draft.js';
 import { systems } from '../../registry/built-ins.js';
 

@@ -6,7 +6,7 @@ import { judge, workloads } from '../../registry/built-ins.js';
 import { isNamed } from '../../shared/findings.js';
 import { lookUp } from '../../shared/suggest.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { promisedCheckers } from '../plan/promised.js';
+import { promisedCheckers } from '../../registry/promised.js';
 import type { InterimViolation } from '../record/provision.js';
 import { planContext } from './check-context.js';
 import { latestRound } from './rounds.js';

@@ -17,7 +17,7 @@ import { defined } from '../../shared/defined.js';
 import { resultAnswer } from '../../shared/result-answer.js';
 import { lookUp } from '../../shared/suggest.js';
 import type { StoredChecker, StoredPlan, StoredResults } from '../../store/schema.js';
-import { promisedCheckers } from '../plan/promised.js';
+import { promisedCheckers } from '../../registry/promised.js';
 import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import { goneIn } from '../record/gone-servers.js';
 import type { RunOutcome } from '../record/record.js';

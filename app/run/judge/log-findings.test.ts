@@ -10,7 +10,7 @@ import { syntheticRun } from '../../report/testing/synthetic-run.js';
 import type { LogSize } from '../../store/log-growth.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { logCheckers } from './log-findings.js';
-import { plannedPatterns } from './log-matches.js';
+import { plannedPatterns } from '../plan/node-checks.js';
 
 type Event = Omit<Op, 'index'>;
 /** Text that n1 logs at a second of the run. The load lasts from 1 to 60. */

@@ -1,6 +1,4 @@
 import { stripVTControlCharacters } from 'node:util';
-import type { LogPattern } from '../../../src/plugin/log-patterns.js';
-import type { System } from '../../../src/plugin/system.js';
 import type { NodeLog } from '../../store/log-growth.js';
 import type { StoredLogPatterns } from '../../store/schema.js';
 
@@ -20,19 +18,6 @@ export interface LogMatch {
   readonly text: string;
   readonly pattern: RegExp;
   readonly before: readonly string[];
-}
-
-/** Returns a system's patterns as a plan stores them, or undefined if a run with these bugs searches no log. */
-export function plannedPatterns(system: System, bugs: readonly string[] = []): StoredLogPatterns | undefined {
-  const { logPatterns = [], ignoredLogPatterns = [] } = system;
-  if (logPatterns.length === 0 || (system.bugsMayCrash === true && bugs.length > 0)) return undefined;
-  return { found: logPatterns.map(storedPattern), ignored: ignoredLogPatterns.map(storedPattern) };
-}
-
-/** The flags g and y would make a search depend on the one before. */
-function storedPattern(pattern: LogPattern): StoredLogPatterns['found'][number] {
-  if (typeof pattern !== 'string') return { source: pattern.source, flags: pattern.flags.replace(/[gy]/g, '') };
-  return { source: pattern.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'), flags: '' };
 }
 
 /** Yields the matches in a log, in order. */

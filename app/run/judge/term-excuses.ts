@@ -4,27 +4,10 @@ import { harmByName } from '../../../src/history/harm.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import { restartNote } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
-import { hasOneLeaderPerTerm } from '../../../src/plugin/leaders.js';
-import type { System } from '../../../src/plugin/system.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { losesPowerItself } from '../plan/power.js';
 import { ranOnDamage } from './log-excuses.js';
 
 const NOT_DURABLE = 'a node was restarted, and the system is not durable';
-
-/** What a plan records about a system that declares `oneLeaderPerTerm`. `power` is the system's `survivesPower`. */
-export function plannedTerms(
-  system: System,
-  power: StoredPlan['survivesPower'],
-  options?: unknown,
-): StoredPlan['oneLeaderPerTerm'] {
-  if (!hasOneLeaderPerTerm(system, options)) return undefined;
-  return {
-    durable: system.durable !== false,
-    survivesPower: power === undefined ? losesPowerItself(system) : power === true,
-    detectsDataLoss: system.detectsDataLoss === true,
-  };
-}
 
 /** Follows a history. It looks only at the past, so that --fail-fast and the final check agree. */
 export class TermExcuses {

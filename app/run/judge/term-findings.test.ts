@@ -5,7 +5,7 @@ import type { Op } from '../../../src/history/op.js';
 import type { CheckContext, Checker } from '../../../src/plugin/checker.js';
 import type { System } from '../../../src/plugin/system.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { plannedTerms } from './term-excuses.js';
+import { plannedTerms } from '../plan/node-checks.js';
 import { termCheckers } from './term-findings.js';
 
 type Event = Omit<Op, 'index' | 'time'>;

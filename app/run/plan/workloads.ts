@@ -13,7 +13,7 @@ import { orList } from '../../shared/text.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
 import { chooseNames } from './nemeses.js';
-import { promisedCheckers, promiseWords } from './promised.js';
+import { promisedCheckers, promiseWords } from '../../registry/promised.js';
 
 type Options = Partial<TestOptions>;
 

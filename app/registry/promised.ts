@@ -1,19 +1,11 @@
-import { usageError } from '../../../src/options/option-spec.js';
-import type { Checker } from '../../../src/plugin/checker.js';
-import type { System } from '../../../src/plugin/system.js';
-import type { Workload } from '../../../src/plugin/workload.js';
-import { checkerOf, workloads } from '../../registry/built-ins.js';
-import { promisesOf } from '../../registry/models.js';
-import {
-  isDelivery,
-  isLevel,
-  knows,
-  LINEARIZABLE,
-  promiseName,
-  spelledPromise,
-  STRICT,
-} from '../../registry/promises.js';
-import { orList } from '../../shared/text.js';
+import { usageError } from '../../src/options/option-spec.js';
+import type { Checker } from '../../src/plugin/checker.js';
+import type { System } from '../../src/plugin/system.js';
+import type { Workload } from '../../src/plugin/workload.js';
+import { checkerOf, workloads } from './built-ins.js';
+import { promisesOf } from './models.js';
+import { isDelivery, isLevel, knows, LINEARIZABLE, promiseName, spelledPromise, STRICT } from './promises.js';
+import { orList } from '../shared/text.js';
 
 /**
  * Returns a workload's checkers, or those of the weaker promise that the system makes. Throws a usage error if the
