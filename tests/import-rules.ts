@@ -82,6 +82,11 @@ export const IMPORT_RULES: readonly ImportRule[] = [
       'app/run/record/provision.ts',
     ],
   },
+  // Judging knows neither how a run was planned nor how it is reported.
+  {
+    from: 'app/run/judge/',
+    to: ['src/', 'app/shared/', 'app/store/', 'app/registry/', 'app/analysis/', 'app/deployed/', 'app/run/record/'],
+  },
   // Recording works with the parts that it is handed.
   { from: 'app/run/record/', to: ['src/', 'app/shared/', 'app/store/', 'app/formats/'] },
   ...APP_LAYERS.flatMap((layer, i) => layer.map((from) => ({ from, to: ['src/', ...APP_LAYERS.slice(0, i).flat()] }))),

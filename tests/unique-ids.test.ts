@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { readExports } from '../app/deployed/client-file/exports.js';
 import { outcomeOf } from '../app/deployed/client-file/values.js';
 import { clusters } from '../app/registry/built-ins.js';
-import { decisiveFindings } from '../app/report/answer.js';
+import { decisiveFindings } from '../app/analysis/results.js';
 import { planRun } from '../app/run/plan/plan.js';
 import { runInMemory } from '../app/run/run.js';
 

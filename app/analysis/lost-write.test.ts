@@ -9,7 +9,7 @@ import { CONTEXT, history } from '../../checkers/testing/script.js';
 import { writePages } from '../run/report-pages.js';
 import type { RunFolder } from '../store/run-folder.js';
 import type { StoredResults } from '../store/schema.js';
-import { decisiveFindings } from '../report/answer.js';
+import { decisiveFindings } from './results.js';
 import { syntheticRun } from '../report/testing/synthetic-run.js';
 
 const ZERO = Date.parse('2026-12-18T01:00:00Z');

@@ -4,7 +4,7 @@ import type { Expectation } from '../../src/options/suite-schema.js';
 import type { Shard, TestOptions } from '../../src/options/test-options.js';
 import { clusters } from '../registry/built-ins.js';
 import { verdictOf, type ReportedRun } from '../report/batch.js';
-import { decisiveFindings } from '../report/answer.js';
+import { decisiveFindings } from '../analysis/results.js';
 import { FEW_EDGES, isNamed, proofLines } from '../shared/findings.js';
 import { foundText } from '../report/console/summary.js';
 import { exitCodeOf } from '../run/judge/judge.js';

@@ -1,7 +1,7 @@
 import { callText, stepKey } from '../../src/history/call-text.js';
 import { answeredBy, type Operation } from '../../src/history/op.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
-import { decisiveFindings } from '../report/answer.js';
+import { decisiveFindings } from '../analysis/results.js';
 import { findingsOf, type ReportFinding } from '../report/html/finding.js';
 import { operationsOf } from '../report/html/operations.js';
 import { logText, nearness, placeLines, type LogLine } from '../analysis/log-lines.js';

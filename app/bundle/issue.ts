@@ -1,7 +1,8 @@
 import { relative } from 'node:path';
 import { groupBy } from '../../src/history/group-by.js';
 import { STAND_IN } from '../registry/built-ins.js';
-import { answerOf, decisiveFindings, nodeTitle } from '../report/answer.js';
+import { decisiveFindings } from '../analysis/results.js';
+import { answerOf, nodeTitle } from '../report/answer.js';
 import { code, fenced, inline } from '../report/markdown.js';
 import type { Fact } from '../report/setup.js';
 import type { JudgedRun } from '../run/report-pages.js';

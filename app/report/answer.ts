@@ -1,31 +1,12 @@
+import { counts, decisiveChecker, decisiveFindings, operationCount, UNDER_FAULTS } from '../analysis/results.js';
 import type { Answer } from '../shared/answer.js';
-import { briefOf, simplestFirst } from '../shared/findings.js';
+import { briefOf } from '../shared/findings.js';
 import { resultAnswer } from '../shared/result-answer.js';
 import { plural, showCount, showMs } from '../shared/text.js';
-import type { StoredAnomaly, StoredChecker, StoredFault, StoredResults } from '../store/schema.js';
+import type { StoredFault, StoredResults } from '../store/schema.js';
 import { unreachedText } from './rounds.js';
 
-type Judged = Pick<StoredResults, 'checkers' | 'kind'>;
-
 const AFTER_VALID = 'To try other sequences of faults, add --runs 10.';
-
-/** The findings that decided the verdict, the simplest first. The headline is about the first. */
-export function decisiveFindings({ checkers, kind }: Judged): readonly StoredAnomaly[] {
-  return simplestFirst(
-    checkers.flatMap(({ judges, valid, anomalies }) => (judges === kind && valid === false ? anomalies : [])),
-  );
-}
-
-/** The first checker that kept the run from being valid. */
-export function decisiveChecker({ checkers, kind }: Judged): StoredChecker | undefined {
-  const ofKind = checkers.filter(({ judges }) => judges === kind);
-  return ofKind.find(({ valid }) => valid === false) ?? ofKind.find(({ valid }) => valid === 'unknown');
-}
-
-/** Whether a fault took effect and could have exposed a bug. */
-export function counts({ effect, uncounted }: StoredFault): boolean {
-  return effect?.observed === true && uncounted === undefined;
-}
 
 /** The headings of `faultTotals`. */
 export const FAULT_TOTALS = ['injected', 'took effect', 'counted', 'healed'];
@@ -34,11 +15,6 @@ export const FAULT_TOTALS = ['injected', 'took effect', 'counted', 'healed'];
 export function faultTotals(faults: readonly StoredFault[]): readonly string[] {
   const seen = (what: 'effect' | 'healed'): number => faults.filter((fault) => fault[what]?.observed === true).length;
   return [faults.length, seen('effect'), faults.filter(counts).length, seen('healed')].map((count) => showCount(count));
-}
-
-/** The number of client operations. */
-export function operationCount({ operations }: Pick<StoredResults, 'operations'>): number {
-  return operations.reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0);
 }
 
 /** "n2 = etcd2" for each node that stands for a service or an address. */
@@ -50,8 +26,6 @@ function legendOf(nodes: StoredResults['nodes']): readonly string[] {
 export function nodeTitle({ name, label }: StoredResults['nodes'][number]): string {
   return label === undefined ? name : `${name} (${label})`;
 }
-
-export const UNDER_FAULTS = 'To test under faults, use --nemesis all.';
 
 /** What the console and the pages say first about a run. */
 export function answerOf(results: StoredResults): Answer {

@@ -1,21 +1,7 @@
-import { plural, showTime } from '../shared/text.js';
+import { failoversText, showSpan } from '../analysis/round-words.js';
+import { plural } from '../shared/text.js';
 import type { PlayedRounds } from '../store/rounds.js';
 import type { StoredResults } from '../store/schema.js';
-
-/** The length of a fault or an election: "3.2 s". */
-export function showSpan(ms: number): string {
-  return ms < 50 ? 'an instant' : showTime(ms * 1e6, 1);
-}
-
-export function failoversText(failovers: number, rounds: number): string {
-  return `${failovers === 0 ? 'no round' : `${failovers} of ${plural(rounds, 'round')}`} replaced the leader`;
-}
-
-/** "3 of 4 races were steered; the chosen node won 5 of 6 elections" */
-export function racesText({ rounds, steered, elections, won }: NonNullable<PlayedRounds['races']>): string {
-  const wins = elections === 0 ? '' : `; the chosen node won ${won} of ${plural(elections, 'election')}`;
-  return `${steered} of ${plural(rounds, 'race')} ${steered === 1 || rounds === 1 ? 'was' : 'were'} steered${wins}`;
-}
 
 /** What the rounds achieved, in one line. It gives the length of an election only if that was measured. */
 export function roundsLine({ failovers, aimed, list, measured, unitMs, loadMs }: PlayedRounds): string {

@@ -1,7 +1,8 @@
 import { answeredBy } from '../../src/history/op.js';
 import type { TraceEvent } from '../../src/history/trace.js';
 import { systems } from '../registry/built-ins.js';
-import { answerOf, decisiveFindings } from '../report/answer.js';
+import { decisiveFindings } from '../analysis/results.js';
+import { answerOf } from '../report/answer.js';
 import { clockChart } from '../report/charts/clock.js';
 import { latencyChart } from '../report/charts/latency.js';
 import { throughputChart } from '../report/charts/throughput.js';

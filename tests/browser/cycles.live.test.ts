@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { decisiveFindings } from '../../app/report/answer.js';
+import { decisiveFindings } from '../../app/analysis/results.js';
 import { walkHtml } from '../../app/report/explain/render.js';
 import { operationsOf } from '../../app/report/html/operations.js';
 import { renderHtml } from '../../app/report/html/render.js';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { decisiveFindings } from '../../app/report/answer.js';
+import { decisiveFindings } from '../../app/analysis/results.js';
 import type { Explained } from '../../app/report/explain/explained.js';
 import { explainHtml } from '../../app/report/explain/render.js';
 import { explain, HOSTILE, inSequence, STALE_READ } from '../../app/report/explain/testing/examples.js';

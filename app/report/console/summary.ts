@@ -12,8 +12,10 @@ import { figuresText } from '../../shared/result-answer.js';
 import { painter } from '../../shared/style.js';
 import { hang, inert, printable, printableLines } from '../../shared/text.js';
 import type { StoredResults } from '../../store/schema.js';
-import { answerOf, decisiveFindings, nodeTitle } from '../answer.js';
-import { earlyEndText, racesText, roundsLine } from '../rounds.js';
+import { decisiveFindings } from '../../analysis/results.js';
+import { answerOf, nodeTitle } from '../answer.js';
+import { racesText } from '../../analysis/round-words.js';
+import { earlyEndText, roundsLine } from '../rounds.js';
 import { troublesOf } from '../verdict.js';
 import { detailsText } from './details.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { decisiveFindings } from '../answer.js';
+import { decisiveFindings } from '../../analysis/results.js';
 import { walkHtml } from '../explain/render.js';
 import { walkedOf } from '../explain/walked.js';
 import { spansOf } from '../../analysis/spans.js';

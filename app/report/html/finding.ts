@@ -2,7 +2,7 @@ import { groupBy } from '../../../src/history/group-by.js';
 import type { Operation } from '../../../src/history/op.js';
 import { operationAt, type Anomaly } from '../../shared/findings.js';
 import type { StoredAnomaly, StoredResults } from '../../store/schema.js';
-import { decisiveFindings } from '../answer.js';
+import { decisiveFindings } from '../../analysis/results.js';
 import { MOST_KEYS, parseExplained } from '../explain/explained.js';
 import { walkedOf } from '../explain/walked.js';
 import { lostWriteOf, type Course } from '../../analysis/lost-write.js';

@@ -4,7 +4,7 @@ import type { Op, Operation } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { StoredResults } from '../../store/schema.js';
 import { briefOf, simplestFirst } from '../../shared/findings.js';
-import { decisiveFindings } from '../answer.js';
+import { decisiveFindings } from '../../analysis/results.js';
 import type { LogLine } from '../../analysis/log-lines.js';
 import { culpritOf } from '../messages/cast.js';
 import { clockReadings } from '../../analysis/notes.js';

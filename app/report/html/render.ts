@@ -7,7 +7,7 @@ import { earlyEndText } from '../rounds.js';
 import { setupFacts } from '../setup.js';
 import { spansOf } from '../../analysis/spans.js';
 import { troublesOf, verdictWords } from '../verdict.js';
-import { decisiveFindings } from '../answer.js';
+import { decisiveFindings } from '../../analysis/results.js';
 import { checkersSection, findingsSection } from './anomalies.js';
 import { faultsSection } from './faults.js';
 import { findingsOf } from './finding.js';

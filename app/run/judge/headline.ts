@@ -4,7 +4,7 @@ import { until, type Deadline } from '../../../src/time/deadline.js';
 import { systems, workloads } from '../../registry/built-ins.js';
 import { modelFor, promisesOf } from '../../registry/models.js';
 import { EVENTUAL, promiseInWords } from '../../registry/promises.js';
-import { counts, decisiveChecker, decisiveFindings, operationCount, UNDER_FAULTS } from '../../report/answer.js';
+import { counts, decisiveChecker, decisiveFindings, operationCount, UNDER_FAULTS } from '../../analysis/results.js';
 import { defined } from '../../shared/defined.js';
 import { briefOf } from '../../shared/findings.js';
 import { resultAnswer } from '../../shared/result-answer.js';

@@ -5,7 +5,7 @@ import { faultsOf } from '../../../src/history/faults.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { answeredBy, type Op, type Operation } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { decisiveFindings } from '../../report/answer.js';
+import { decisiveFindings } from '../../analysis/results.js';
 import type { NodeCut } from '../../analysis/power-cuts.js';
 import { spansOf } from '../../analysis/spans.js';
 import { eventsNamed, operationAt } from '../../shared/findings.js';

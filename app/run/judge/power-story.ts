@@ -4,7 +4,7 @@ import { holdsData, isJournal } from '../../../src/history/data-files.js';
 import { faultsOf } from '../../../src/history/faults.js';
 import { answeredBy } from '../../../src/history/op.js';
 import type { FileStep } from '../../../src/history/power.js';
-import { decisiveFindings } from '../../report/answer.js';
+import { decisiveFindings } from '../../analysis/results.js';
 import { powerCutsOf, showPath, stepWords, type NodeCut } from '../../analysis/power-cuts.js';
 import { andList, clip, showTime } from '../../shared/text.js';
 import type { StoredPlan } from '../../store/schema.js';

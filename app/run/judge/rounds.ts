@@ -14,7 +14,7 @@ import { answeredBy, type Op, type Operation } from '../../../src/history/op.js'
 import { isRace, raceStory } from '../../../src/history/race-scenes.js';
 import type { RoundEnd, RoundStart } from '../../../src/history/rounds.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { failoversText, racesText, showSpan } from '../../report/rounds.js';
+import { failoversText, racesText, showSpan } from '../../analysis/round-words.js';
 import { defined } from '../../shared/defined.js';
 import { andList, plural } from '../../shared/text.js';
 import { isRace as steers, type PlayedRounds } from '../../store/rounds.js';

@@ -7,7 +7,7 @@ import { isRace } from '../../../src/history/race-scenes.js';
 import { servedInPart } from '../../../src/history/served-in-part.js';
 import { traceMessage } from '../../../src/log-tail.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { decisiveFindings } from '../../report/answer.js';
+import { decisiveFindings } from '../../analysis/results.js';
 import { logText, placeLines } from '../../analysis/log-lines.js';
 import { powerCutsOf, showPath } from '../../analysis/power-cuts.js';
 import { spansOf, type LeaderSpan } from '../../analysis/spans.js';

@@ -1,4 +1,5 @@
-import { answerOf, decisiveFindings } from '../../report/answer.js';
+import { decisiveFindings } from '../../analysis/results.js';
+import { answerOf } from '../../report/answer.js';
 import { html, type Markup } from '../../report/html/escape.js';
 import { checkerMark, factTiles, link, listItems, planSentence } from '../../report/html/parts.js';
 import { groupFindings } from '../../shared/findings.js';

@@ -1,0 +1,18 @@
+/** Phrases about rounds that both the stored results and the reports use. */
+import { plural, showTime } from '../shared/text.js';
+import type { PlayedRounds } from '../store/rounds.js';
+
+/** The length of a fault or an election: "3.2 s". */
+export function showSpan(ms: number): string {
+  return ms < 50 ? 'an instant' : showTime(ms * 1e6, 1);
+}
+
+export function failoversText(failovers: number, rounds: number): string {
+  return `${failovers === 0 ? 'no round' : `${failovers} of ${plural(rounds, 'round')}`} replaced the leader`;
+}
+
+/** "3 of 4 races were steered; the chosen node won 5 of 6 elections" */
+export function racesText({ rounds, steered, elections, won }: NonNullable<PlayedRounds['races']>): string {
+  const wins = elections === 0 ? '' : `; the chosen node won ${won} of ${plural(elections, 'election')}`;
+  return `${steered} of ${plural(rounds, 'race')} ${steered === 1 || rounds === 1 ? 'was' : 'were'} steered${wins}`;
+}
