@@ -1,5 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { planRun, partsOf } from '../app/run/plan/plan.js';
+import { planRun } from '../app/run/plan/plan.js';
+import { partsOf } from '../app/run/plan/target.js';
 import {
   faultsOf,
   gen,

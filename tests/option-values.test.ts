@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { usePlugins } from '../app/registry/registered.js';
-import { partsOf, planRun } from '../app/run/plan/plan.js';
+import { planRun } from '../app/run/plan/plan.js';
+import { partsOf } from '../app/run/plan/target.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-option-values-'));
 const plan = (option: Record<string, unknown>) => planRun({ system: 'mydb', nemesis: ['none'], option }, 1, 0);

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { judgeRun } from '../app/run/judge/judge.js';
-import { partsOf, planRun } from '../app/run/plan/plan.js';
+import { planRun } from '../app/run/plan/plan.js';
+import { partsOf } from '../app/run/plan/target.js';
 import { PORTFOLIO } from '../app/run/plan/portfolio.js';
 import { nemesesIn } from '../app/run/plan/rounds.js';
 import { FAULT_SEQUENCES } from '../app/run/plan/sequences.js';

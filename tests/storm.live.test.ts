@@ -1,6 +1,7 @@
 // @module-tag long
 import { expect, it } from 'vitest';
-import { planRun, partsOf } from '../app/run/plan/plan.js';
+import { planRun } from '../app/run/plan/plan.js';
+import { partsOf } from '../app/run/plan/target.js';
 import { recordRun } from '../app/run/record/record.js';
 
 const never = new AbortController().signal;

@@ -8,7 +8,7 @@ import { requireConsent } from '../deployed/consent.js';
 import { reopenTarget } from '../deployed/resolve.js';
 import { readHistory, withoutFormat } from '../formats/journal.js';
 import { clusters } from '../registry/built-ins.js';
-import { withStoredLinks } from '../run/plan/plan.js';
+import { withStoredLinks } from '../run/plan/target.js';
 import { useStoredPlugins } from '../run/plan/stored-plugins.js';
 import { courseOf } from '../run/course.js';
 import { exitCodeOf, worstExitCode } from '../run/judge/judge.js';

@@ -6,7 +6,7 @@ import type { Op } from '../../src/history/op.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import { replacedParts } from '../registry/registered.js';
 import { deploymentLines, faultLengthText, probeLines, shortLoadText } from '../run/report.js';
-import { partsOf } from '../run/plan/plan.js';
+import { partsOf } from '../run/plan/target.js';
 import { postponing } from '../run/record/gates.js';
 import { clientSchedule, faultSchedule } from '../run/record/load-phase.js';
 import { usesLayer } from '../run/plan/power.js';

@@ -7,7 +7,7 @@ import { realClock } from '../../src/time/clock.js';
 import { reopenTarget } from '../deployed/resolve.js';
 import { readHistory } from '../formats/journal.js';
 import { clusters } from '../registry/built-ins.js';
-import { withStoredLinks } from '../run/plan/plan.js';
+import { withStoredLinks } from '../run/plan/target.js';
 import { useStoredPlugins } from '../run/plan/stored-plugins.js';
 import { exitCodeOf } from '../run/judge/judge.js';
 import { runAndStore } from '../run/run.js';

@@ -1,7 +1,7 @@
 import { messageOf, hintOf } from '../../src/errors.js';
 import type { Run } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
-import { partsOf } from '../run/plan/plan.js';
+import { partsOf } from '../run/plan/target.js';
 import { buildRun, provision } from '../run/record/provision.js';
 import { setUp, startNodes } from '../run/record/run-nodes.js';
 import type { StoredPlan } from '../store/schema.js';

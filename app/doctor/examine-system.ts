@@ -3,7 +3,7 @@ import type { System } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { realClock } from '../../src/time/clock.js';
 import type { ControllerTask } from '../run/controller/protocol.js';
-import { partsOf } from '../run/plan/plan.js';
+import { partsOf } from '../run/plan/target.js';
 import { provision } from '../run/record/provision.js';
 import { setUp, startNodes } from '../run/record/run-nodes.js';
 import type { StoredPlan } from '../store/schema.js';

@@ -2,7 +2,7 @@ import type { HostReport } from '../../src/control/host-report.js';
 import { accessOf, nodeCountOf } from '../../src/options/host-options.js';
 import type { TargetOptions } from '../deployed/resolve.js';
 import { chooseLinks } from '../run/plan/links.js';
-import { targetOf } from '../run/plan/plan.js';
+import { targetOf } from '../run/plan/target.js';
 import { keepsPower } from '../run/plan/power.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';

@@ -4,7 +4,7 @@ import type { Run } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { runTask } from '../run/controller/outside.js';
 import type { ControllerTask } from '../run/controller/protocol.js';
-import { partsOf } from '../run/plan/plan.js';
+import { partsOf } from '../run/plan/target.js';
 import { isolationCause } from '../run/record/isolation.js';
 import { provision, tearDown } from '../run/record/provision.js';
 import { setUp, startNodes } from '../run/record/run-nodes.js';

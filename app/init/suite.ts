@@ -8,7 +8,8 @@ import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.j
 import { systemsIn } from '../batch/suite/plugins.js';
 import { defaultComposeFile } from '../registry/built-ins.js';
 import { usePlugins } from '../registry/registered.js';
-import { planRun, targetOf } from '../run/plan/plan.js';
+import { planRun } from '../run/plan/plan.js';
+import { targetOf } from '../run/plan/target.js';
 import type { CliContext } from '../shared/context.js';
 import { loadOptions } from '../shared/load-options.js';
 import { packageFolder } from '../shared/package-folder.js';

@@ -2,7 +2,7 @@ import { messageOf } from '../../src/errors.js';
 import { diskError, isFull, noRoom, ranOut } from '../shared/full-disk.js';
 import type { LogFile } from '../store/node-logs.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
-import { partsOf } from './plan/plan.js';
+import { partsOf } from './plan/target.js';
 import { clusterNeeds } from './record/provision.js';
 
 const LOOK_MS = 100;

@@ -29,7 +29,7 @@ import { record } from './controller/record-task.js';
 import { DiskWatch } from './disk-watch.js';
 import { judgeRun } from './judge/judge.js';
 import { announceKept, recordAndKeep, type KeptCluster, type Recorded } from './keep-running.js';
-import { partsOf } from './plan/plan.js';
+import { partsOf } from './plan/target.js';
 import { LEFTOVER_MARK, requestedNeeds, type RunSinks } from './record/provision.js';
 import {
   conditionsOf,

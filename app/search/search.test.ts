@@ -4,7 +4,8 @@ import type { StoredPlan } from '../store/schema.js';
 import { descendant, search, type SearchedRun, type SearchOptions, type SearchProgress, mutate } from './search.js';
 import type { RunSummary } from './summary.js';
 import { basePlan, valid } from './testing/plans.js';
-import { partsOf, planRun } from '../run/plan/plan.js';
+import { planRun } from '../run/plan/plan.js';
+import { partsOf } from '../run/plan/target.js';
 import { swarm } from '../run/plan/swarm.js';
 
 const never = new AbortController().signal;

@@ -3,7 +3,7 @@ import { relative, sep } from 'node:path';
 import { nodeCountOf } from '../../../src/options/host-options.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
-import { targetOf } from '../../run/plan/plan.js';
+import { targetOf } from '../../run/plan/target.js';
 import { defined } from '../../shared/defined.js';
 import { isSearch, isSearchItem, itemsOf } from '../batch-item.js';
 import { earlierNames } from '../suite/combinations.js';

@@ -7,7 +7,7 @@ import { FaultlineError } from '../../../src/errors.js';
 import { jsonOf, parseJson } from '../../../src/history/json.js';
 import { pluginsInUse } from '../../registry/registered.js';
 import { packageFolder } from '../../shared/package-folder.js';
-import { targetOf } from '../plan/plan.js';
+import { targetOf } from '../plan/target.js';
 import {
   packError,
   unpackError,

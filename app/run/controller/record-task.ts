@@ -5,7 +5,7 @@ import type { StoredPlan } from '../../store/schema.js';
 import { InterimThread } from '../judge/interim-thread.js';
 import { safetyCheckers, takesPartialHistories } from '../judge/interim.js';
 import { termCheckers } from '../judge/term-findings.js';
-import { partsOf } from '../plan/plan.js';
+import { partsOf } from '../plan/target.js';
 import { promisedCheckers } from '../../registry/promised.js';
 import type { RunParts } from '../record/provision.js';
 import { recordRun, type KeptRun, type RecordSinks, type RunOutcome } from '../record/record.js';

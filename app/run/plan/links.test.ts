@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import type { Support, System } from '../../../src/index.js';
 import { chooseLinks, refuseUnmetNeeds } from './links.js';
-import { planRun, targetOf, withStoredLinks } from './plan.js';
+import { planRun } from './plan.js';
+import { targetOf, withStoredLinks } from './target.js';
 
 const ALLOWED: Support = { ok: true, by: 'namespaces' };
 const FORBIDDEN: Support = { ok: false, why: 'they are forbidden', remedy: 'Allow them.' };

@@ -1,43 +1,38 @@
 import type { ClusterProvider } from '../../../src/control/provider.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { RUN_MATTERS } from '../../../src/control/machine.js';
-import { FaultlineError, messageOf } from '../../../src/errors.js';
 import { accessOf, nodeCountOf } from '../../../src/options/host-options.js';
 import { usageError } from '../../../src/options/option-spec.js';
-import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import { noticedFaultMs, recoveryLimitMs } from '../../../src/plugin/limits.js';
-import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import { namesNodes } from '../../../src/history/node-groups.js';
 import type { System } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
 import type { TargetOptions as Options } from '../../deployed/resolve.js';
-import { deployedParts, withClientFile } from '../../deployed/system.js';
-import { clusters, nemeses, systems, workloads } from '../../registry/built-ins.js';
+import { nemeses, workloads } from '../../registry/built-ins.js';
 import { ownName } from '../../registry/models.js';
 import { promiseName } from '../../registry/promises.js';
 import { pluginsInUse } from '../../registry/registered.js';
 import { defined } from '../../shared/defined.js';
-import { guess, lookUp } from '../../shared/suggest.js';
+import { lookUp } from '../../shared/suggest.js';
 import { isInUse } from '../../store/deployed.js';
 import { faultNames } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { BURST_RATE, CALM_MS } from '../../store/timing.js';
 import { plannedPatterns, plannedTerms } from './node-checks.js';
-import type { RunParts } from '../record/provision.js';
+import { configure } from './configure.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
-import { systemNeeds } from '../../shared/system-needs.js';
 import { chooseLinks, refuseUnmetNeeds } from './links.js';
 import type { Pinned } from './matters.js';
 import { withNumberedNodes, type NodeSources } from './named-nodes.js';
-import { askedFaults, chooseNames, chooseNemeses, leftOutText, meansAll, settledNodes } from './nemeses.js';
+import { askedFaults, chooseNames, chooseNemeses, meansAll, settledNodes } from './nemeses.js';
 import { contendedLoad } from './portfolio.js';
-import { powerAnswer, skipsLayer, withPowerAdvice, withPowerIfPromised } from './power.js';
-import { askedPromise, cycleForPromise, judgedPromise } from '../../registry/promised.js';
+import { withPowerAdvice, withPowerIfPromised } from './power.js';
+import { askedPromise, cycleForPromise } from '../../registry/promised.js';
 import { planSchedule, SCHEDULES } from './schedule.js';
 import { swarm } from './swarm.js';
-import { timingOf, withDisksSpared, withoutLeader } from './timing.js';
+import { partsOf, targetOf } from './target.js';
+import { timingOf, withDisksSpared } from './timing.js';
 import { asksForLoad, checkedWorkload, rateOf, withSuggestion, workloadCycle } from './workloads.js';
-import { pluginFlags } from '../../shared/plugin-files.js';
 
 /** Without --time, the load phase is this many times as long as a fault: enough for two faults and pauses. */
 const FAULTS_IN_LOAD = 4;
@@ -184,21 +179,6 @@ function burstOf({ time, rate, deployed }: Options, provider: ClusterProvider): 
   return isInUse(deployed) ? undefined : { rate: BURST_RATE, ms: CALM_MS };
 }
 
-/** Returns a note about the faults that `--nemesis all` skips. A dry run lists the faults instead. */
-export function leftOutNote(options: Options, host: HostReport): string | undefined {
-  if (options.dryRun === true || !meansAll(options.nemesis)) return undefined;
-  const { system, provider } = targetOf(options);
-  const promise = configure(system, options).promiseFor(workloadsOf(options)[0] ?? '');
-  const limited = withDisksSpared(limitedSystem(options), promise);
-  return leftOutText(limited, settledNodes(options, provider, system), host, options.verbose);
-}
-
-/** The system under test, with the faults that must be named under these options. */
-export function limitedSystem(options: Options): System {
-  const { system, provider } = targetOf(options);
-  return withPowerIfPromised(system, provider, configure(system, options).survivesPower);
-}
-
 /** A generous estimate of the final phase at the plan's rate. Waiting for its turn must not make a client stuck. */
 function finalReadsMs({ rate, timeMs, concurrency, nodes }: StoredPlan): number {
   return rate === 0 ? 0 : timeMs * Math.ceil(nodes / 10) + 1000 * Math.ceil((4 * concurrency + 10 * nodes) / rate);
@@ -221,66 +201,6 @@ export function refuseUnknownNames(
   for (const name of schedule) lookUp('schedule', name, SCHEDULES);
 }
 
-/** The number of runs after which the workloads repeat. */
-export function workloadPeriod(options: Options): number {
-  return workloadsOf(options).length;
-}
-
-/** The workloads of consecutive runs, in any order. */
-export function workloadsOf(options: Options): readonly string[] {
-  const target = targetOf(options);
-  return workloadCycle(options, target, configure(target.system, options).promiseFor);
-}
-
-/** Resolves the names in a stored plan. Throws a usage error for an unknown name or option. */
-export function partsOf(plan: StoredPlan): RunParts {
-  const target = targetOf(plan);
-  const parsed = target.system.options.safeParse(plan.systemOptions);
-  if (!parsed.success)
-    throw new FaultlineError(
-      'stored-plan',
-      `the stored plan has invalid options for ${plan.system}: ${messageOf(parsed.error)}`,
-      { kind: 'usage', hint: 'It may have been written by another version of faultline or of the adapter.' },
-    );
-  return {
-    ...target,
-    system: withoutLeader(target.system, plan.promise),
-    systemOptions: parsed.data,
-    skipsLayer: skipsLayer(plan, target.system, target.provider),
-    workload: lookUp('workload', plan.workload, workloads),
-    nemeses: plan.nemeses.map((name) => lookUp<Nemesis>('nemesis', name, nemeses)),
-  };
-}
-
-/** Returns a stored plan with its links checked on this machine. A local run that does not name them used relays. */
-export function withStoredLinks(plan: StoredPlan): StoredPlan {
-  const { system, provider } = partsOf(plan);
-  if (provider.namespaces === undefined) return plan;
-  const { links = 'relays' } = plan;
-  const support = links === 'packets' ? provider.namespaces.support() : undefined;
-  if (support?.ok === false)
-    throw usageError(`this run used --links packets, but here ${support.why}`, support.remedy ?? '');
-  if (links === 'relays' && systemNeeds(system).includes('addresses'))
-    throw usageError(
-      `this run used relays, but ${system.name} now needs an address for each node`,
-      `Use the adapter as it was, or start a new run with faultline test --seed ${plan.seed}.`,
-    );
-  return { ...plan, links };
-}
-
-/** The system under test and the provider of its nodes. Throws FaultlineError (usage) for an unknown name. */
-export function targetOf(
-  options: Pick<Options, 'system' | 'cluster' | 'client' | 'deployed' | 'option'> & {
-    readonly systemOptions?: unknown;
-  },
-): Pick<RunParts, 'system' | 'provider' | 'deployment' | 'complete' | 'rejoined'> {
-  const { cluster = 'local', client, deployed, systemOptions = options.option } = options;
-  const provider = lookUp('cluster', cluster, clusters);
-  if (deployed !== undefined) return { ...deployedParts(deployed, client, systemOptions), provider };
-  const system = lookUp('system', options.system ?? 'paxos', systems);
-  return { system: client === undefined ? system : withClientFile(system, client), provider };
-}
-
 /** Returns the SSH access settings. Rejects options that do not apply to this cluster. */
 function checkedAccess(options: Options, provider: ClusterProvider): StoredPlan['access'] {
   if (options.image !== undefined && provider.containers !== true)
@@ -294,55 +214,6 @@ function checkedAccess(options: Options, provider: ClusterProvider): StoredPlan[
       'Add --hosts user@h1,user@h2,user@h3, or pass a file with one host per line.',
     );
   return access;
-}
-
-/** Merges the settings that the bugs need with the `-o` options, and determines the system's promise for them. */
-function configure(system: System, options: Options) {
-  const bugs = options.bug ?? [];
-  const known = Object.fromEntries((system.bugs ?? []).map((bug) => [bug.name, bug]));
-  const settings = bugs.map((bug) => lookUp(`bug of ${system.name}`, bug, known).setting);
-  const option = Object.assign({}, ...settings, options.option) as Record<string, unknown>;
-  const systemOptions = bugs.length === 0 ? option : { ...option, bugs };
-  const parsed = system.options.safeParse(systemOptions);
-  const nodes = nodeCountOf(options, system.nodes);
-  if (parsed.success)
-    return {
-      option,
-      systemOptions,
-      survivesPower: powerAnswer(system, parsed.data, nodes),
-      promiseFor: (workload: string) =>
-        judgedPromise(askedPromise(options.promise, workload) ?? promiseOf(system, parsed.data, workload, nodes)),
-      adviceFor: (workload: string) => system.advice?.(parsed.data, workload, nodes),
-    };
-  const names = Object.keys((system.options as { readonly shape?: object }).shape ?? {});
-  const issue = parsed.error.issues[0];
-  if (issue?.code === 'invalid_value' && issue.path.length === 1) {
-    const name = String(issue.path[0]);
-    const [value, allowed] = [String(option[name]), issue.values.map(String)];
-    const problem =
-      name in option ? `"${value}" is not an allowed value.${guess(value, allowed)}` : 'a value is required';
-    throw usageError(`-o ${name}: ${problem}`, `Use one of: ${allowed.join(', ')}.`);
-  }
-  const unknown = issue?.code === 'unrecognized_keys' ? issue.keys[0] : undefined;
-  const problem =
-    unknown === undefined
-      ? `${issue?.path.join('.') ?? ''}: ${issue?.message ?? messageOf(parsed.error)}`
-      : `${unknown}: ${system.name} has no such option.${guess(unknown, names)}`;
-  const list = system.optionWorkloads === undefined ? `faultline reference${pluginFlags()}` : 'The manual';
-  throw usageError(`-o ${problem}`, `${list} lists the options of ${system.name}.`);
-}
-
-/** Calls the adapter's `promise`, which may throw to reject an option value. */
-function promiseOf(system: System, options: unknown, workload: string, nodes: number): string | undefined {
-  try {
-    return system.promise?.(options, workload, nodes);
-  } catch (error) {
-    if (error instanceof FaultlineError) throw error;
-    throw new FaultlineError('bad-plugin', `system "${system.name}": promise: ${messageWithPlace(error)}`, {
-      hint: `Check the -o options and the promise function in the adapter of ${system.name}.`,
-      cause: error,
-    });
-  }
 }
 
 /** Rejects a simulation or theme that the cluster or system does not support. */

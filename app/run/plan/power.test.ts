@@ -10,7 +10,9 @@ import type { System } from '../../../src/plugin/system.js';
 import { useClient } from '../../deployed/clients.js';
 import type { TargetOptions } from '../../deployed/resolve.js';
 import { clusters, nemeses, systems } from '../../registry/built-ins.js';
-import { leftOutNote, partsOf, planRun } from './plan.js';
+import { leftOutNote } from './left-out.js';
+import { planRun } from './plan.js';
+import { partsOf } from './target.js';
 import { keepsPower } from './power.js';
 
 const REASON = 'it syncs once a second; set sync=always';

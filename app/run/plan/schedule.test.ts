@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { TestOptions } from '../../../src/options/test-options.js';
-import { planRun, targetOf } from './plan.js';
+import { planRun } from './plan.js';
+import { targetOf } from './target.js';
 import { PORTFOLIO } from './portfolio.js';
 import { nemesesIn } from './rounds.js';
 import { allowedFaults } from './schedule.js';

@@ -4,7 +4,7 @@ import { kindsOn, leastNodes, type Nemesis } from '../../../src/plugin/nemesis.j
 import type { StoredPlan } from '../../store/schema.js';
 import type { Pinned } from './matters.js';
 import { ordinaryNemeses } from './nemeses.js';
-import { partsOf } from './plan.js';
+import { partsOf } from './target.js';
 import { swarm } from './swarm.js';
 import { basePlan } from '../../search/testing/plans.js';
 

@@ -5,6 +5,7 @@ import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
 import { transactionsOrAll } from '../../deployed/refuse-options.js';
+import type { TargetOptions } from '../../deployed/resolve.js';
 import { canPromise, workloads } from '../../registry/built-ins.js';
 import { ownName } from '../../registry/models.js';
 import { EVENTUAL } from '../../registry/promises.js';
@@ -12,10 +13,23 @@ import { lookUp } from '../../shared/suggest.js';
 import { orList } from '../../shared/text.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
+import { configure } from './configure.js';
 import { chooseNames } from './nemeses.js';
+import { targetOf } from './target.js';
 import { promisedCheckers, promiseWords } from '../../registry/promised.js';
 
 type Options = Partial<TestOptions>;
+
+/** The number of runs after which the workloads repeat. */
+export function workloadPeriod(options: TargetOptions): number {
+  return workloadsOf(options).length;
+}
+
+/** The workloads of consecutive runs, in any order. */
+export function workloadsOf(options: TargetOptions): readonly string[] {
+  const target = targetOf(options);
+  return workloadCycle(options, target, configure(target.system, options).promiseFor);
+}
 
 /**
  * Returns the workloads of consecutive runs. Without --workload, the system's first is followed on real nodes by those
