@@ -50,3 +50,8 @@ export function showTime(ns: number, decimals = 3): string {
 export function shellWord(text: string): string {
   return /^[\w./@:=+,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
+
+/** The text with its first letter in upper case. */
+export function capitalized(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
