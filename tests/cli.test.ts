@@ -1,6 +1,7 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { TEST_OPTION_ROWS } from '../src/options/test-options.js';
 import { run, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();
@@ -279,6 +280,26 @@ describe('faultline', () => {
     expect((await run(['--help'])).code).toBe(0);
     expect((await run(['test', '--help'])).out).toMatch(/--nemesis/);
     expect((await run([])).code).toBe(254);
+  });
+
+  it('lists the commands in groups, with those for testing first', async () => {
+    const { out } = await run(['--help']);
+    const headings = ['Options:', 'Test:', 'After a finding:', 'Many machines:', 'Tools:', 'Developing faultline:'];
+    expect(out.match(/^\w.*:$/gm)).toEqual(headings);
+  });
+
+  it.each(['test', 'plan'])('fits the common options of %s on one screen', async (name) => {
+    const { code, out } = await run([name, '--nodes', '3', '-h'], '', { COLUMNS: '80' });
+    expect(code).toBe(0);
+    expect(out.split('\n').length).toBeLessThanOrEqual(24);
+    expect(out).toMatch(/--compose[^]*--workload[^]*--nemesis[^]*--promise[^]*--help shows all/);
+  });
+
+  it('shows every option of test under its heading with --help', async () => {
+    const { out } = await run(['test', '--help']);
+    const sections = out.split('\n\n');
+    for (const [, { group, flag }] of TEST_OPTION_ROWS)
+      expect(sections.find((section) => section.startsWith(`${group}:`))).toContain(`  ${flag}`);
   });
 
   it('lists at least the nine bugs of the core', async () => {

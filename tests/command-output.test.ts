@@ -40,6 +40,7 @@ describe.each([60, 80])('at %i columns', (columns) => {
       [],
       ...COMMANDS.map(({ name }) => [name, '--help']),
       ['image', 'build', '--help'],
+      ['test', '-h'],
       ['bugs', '--verbose'],
       ['doctor', '--cluster', 'local,sim'],
       ['doctor', '--cluster', 'sim', '--verbose'],

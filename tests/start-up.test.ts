@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { COMMANDS } from '../app/cli/commands.js';
 import { suffices } from '../app/cli/quick-check.js';
 import { readHistory } from '../app/formats/read-history.js';
 import { bugCatalogues } from '../app/registry/bug-catalogues.js';
@@ -12,7 +11,7 @@ import { clockChart } from '../app/report/charts/clock.js';
 import { latencyChart } from '../app/report/charts/latency.js';
 import { throughputChart } from '../app/report/charts/throughput.js';
 import type { StoredPlan } from '../app/store/schema.js';
-import { BIN, lines, run, scratchFolder } from './command.js';
+import { BIN, lines, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();
 const ndjson = file(
@@ -66,12 +65,6 @@ describe('the start of a command', () => {
     expect(stored('latency.svg')).toBe(latencyChart(ops));
     expect(stored('throughput.svg')).toBe(throughputChart(ops));
     expect(stored('clock.svg')).toBe(clockChart(ops, nemesisTraits));
-  });
-
-  it.each(COMMANDS)('the table has the arguments that $name really takes', async ({ name, usage }) => {
-    const { out } = await run(['help', name]);
-    const withoutOptions = (text = '') => text.replace(/ ?\[(options|command)\]/g, '').trim();
-    expect(withoutOptions(out.split('\n')[0])).toBe(withoutOptions(`Usage: faultline ${name} ${usage}`));
   });
 
   it('bugs lists the catalogue of every system without loading it', () => {

@@ -4,7 +4,8 @@ import type { CliContext } from '../shared/context.js';
 /** A command's entry in `faultline --help`, and a function that loads its implementation. */
 export interface CommandRow {
   readonly name: string;
-  readonly usage: string;
+  /** The heading under which the help lists the command. */
+  readonly group: 'Test' | 'After a finding' | 'Many machines' | 'Tools' | 'Developing faultline';
   readonly summary: string;
   /** The command uses nothing that a plug-in provides, so configured plug-ins are not loaded. */
   readonly withoutPlugins?: true;

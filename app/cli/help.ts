@@ -3,11 +3,11 @@ import { textWidth } from '../shared/answer.js';
 import { definition } from '../shared/columns.js';
 import { messageWidth, type CliContext } from '../shared/context.js';
 import { wrapMessage } from '../shared/text.js';
-import { COMMANDS } from './commands.js';
 
 const EPILOGUE = `
 Exit codes: 0 valid, 1 invalid, 2 unknown, 254 usage, 255 crash, 130 interrupted.
-Start with \`faultline test\`, then open results/latest/report.html.`;
+Start with \`faultline test\`, then open results/latest/report.html.
+Each command describes its options with -h.`;
 
 /** Sends the help and the usage errors of a command and its subcommands to the context, wrapped to its width. */
 export function configureHelp(command: Command, context: CliContext): void {
@@ -21,7 +21,7 @@ export function configureHelp(command: Command, context: CliContext): void {
       outputError: (text, write) => write(wrapMessage(withoutUrls(text), messageWidth(context))),
     })
     .configureHelp({
-      ...(command.parent === null ? { subcommandTerm } : {}),
+      subcommandTerm: (subcommand) => subcommand.name(),
       // Commander stops wrapping when fewer than 40 columns are left.
       boxWrap: (text) => wrapMessage(text, width),
       formatItem: (term, termWidth, text) => definition(term, termWidth, text, width).join('\n'),
@@ -33,10 +33,4 @@ export function configureHelp(command: Command, context: CliContext): void {
 /** The parser quotes a misspelled option with its value, which may be the URL of a queue with its password. */
 export function withoutUrls(text: string): string {
   return text.replace(/(?<=\b(?:rediss?|postgres(?:ql)?):\/\/).*(?=')/gi, '***');
-}
-
-/** The left column of the help. It comes from the table, because the commands are not loaded. */
-function subcommandTerm(command: Command): string {
-  const usage = COMMANDS.find(({ name }) => name === command.name())?.usage ?? command.usage();
-  return `${command.name()} ${usage}`.trim();
 }

@@ -16,7 +16,12 @@ import { INIT_OPTIONS, starterSuite } from '../init/suite.js';
 /** `faultline init`: writes an adapter, a client file, a suite, or its nightly job. Never replaces a file. */
 export function initCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('init', INIT_OPTIONS)
-    .argument('[what]', `suite, ${Object.keys(SERVICES).join(', ')}, adapter, compose`, 'suite')
+    .argument(
+      '[what]',
+      `suite (faultline.suite.yaml), ${Object.keys(SERVICES).join(' or ')} (a nightly job), compose (a client file), ` +
+        'or adapter (a project that tests your own database)',
+      'suite',
+    )
     .argument('[name]', 'name of your database (for init adapter); compose file or database (for init compose)')
     .action(async (what: string, name: string | undefined, flags: Readonly<Record<string, unknown>>) => {
       if (what !== 'suite' && Object.keys(flags).some((flag) => what !== 'compose' || flag !== 'plugin'))

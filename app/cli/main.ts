@@ -31,8 +31,9 @@ export async function main(argv: readonly string[], context: CliContext): Promis
     if (called?.name !== 'reference') setInvocation(invocationOf(process.argv[1] ?? '', context.environment));
     for (const row of COMMANDS) {
       const command = row === called ? (await row.load())(context, done) : new Command(row.name);
-      program.addCommand(command.description(row.summary));
+      program.addCommand(command.description(row.summary).helpGroup(`${row.group}:`));
     }
+    program.commandsGroup('Tools:').helpCommand('help [command]', 'show all options of a command');
     configureHelp(program, context);
     if (argv.length === 0) {
       program.outputHelp({ error: true });
@@ -58,9 +59,10 @@ export async function main(argv: readonly string[], context: CliContext): Promis
 
 /** The values of a flag, read without the parser. */
 function valuesOf(argv: readonly string[], flag: string): readonly string[] {
-  return argv.flatMap((word, i) =>
-    word === flag ? (argv[i + 1] ?? []) : word.startsWith(`${flag}=`) ? word.slice(flag.length + 1) : [],
-  );
+  return argv.flatMap((word, i) => {
+    if (word === flag) return argv[i + 1] ?? [];
+    return word.startsWith(`${flag}=`) ? word.slice(flag.length + 1) : [];
+  });
 }
 
 /** The JUnit file that a command line asks for, even if its other options are wrong. */

@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander';
-import { optionVariable, type OptionTable } from '../../src/options/option-spec.js';
+import { optionVariable, type OptionSpec, type OptionTable } from '../../src/options/option-spec.js';
 import type { CliContext } from '../shared/context.js';
 
 /** Commands that accept --plugin although it is not in their option table. */
@@ -11,15 +11,16 @@ export function commandWith(name: string, table: OptionTable): Command {
   // main.ts reads this option before the command is parsed.
   if (!Object.hasOwn(table, 'plugin') && TAKES_PLUGINS.includes(name))
     command.option('--plugin <path|package>', 'load a plug-in; repeatable', joined);
-  for (const spec of Object.values(table)) {
-    const option = new Option(spec.flag, optionHelp(spec));
-    if (spec.repeatable === true) option.argParser(joined);
-    command.addOption(option);
-  }
+  for (const spec of Object.values(table)) command.addOption(commanderOption(spec));
   return command;
 }
 
-export function optionHelp({ help, defaultText }: Pick<OptionTable[string], 'help' | 'defaultText'>): string {
+export function commanderOption(spec: OptionSpec<unknown>): Option {
+  const option = new Option(spec.flag, optionHelp(spec));
+  return spec.repeatable === true ? option.argParser(joined) : option;
+}
+
+export function optionHelp({ help, defaultText }: Pick<OptionSpec<unknown>, 'help' | 'defaultText'>): string {
   return defaultText === undefined ? help : `${help} (default: ${defaultText})`;
 }
 

@@ -1,24 +1,15 @@
 import type { Command } from 'commander';
 import { EXIT } from '../../src/errors.js';
-import { TEST_OPTION_ROWS } from '../../src/options/test-options.js';
+import { TEST_OPTION_GROUPS, TEST_OPTION_ROWS } from '../../src/options/test-options.js';
 import type { Nemesis } from '../../src/plugin/nemesis.js';
-import type { BugInfo, System } from '../../src/plugin/system.js';
-import {
-  checkerOf,
-  checkers,
-  clusters,
-  explorations,
-  nemeses,
-  PROMISES,
-  systems,
-  workloads,
-} from '../registry/built-ins.js';
+import type { System } from '../../src/plugin/system.js';
+import { checkerOf, checkers, clusters, nemeses, PROMISES, systems, workloads } from '../registry/built-ins.js';
 import { MODELS, TRANSACTION_MODELS } from '../registry/models.js';
 import { EVENTUAL, isDelivery, isLevel } from '../registry/promises.js';
 import { CAPABILITY_TEXTS } from '../shared/capability-texts.js';
 import type { CliContext } from '../shared/context.js';
 import { lookUp } from '../shared/suggest.js';
-import { wrap } from '../shared/text.js';
+import { capitalized, wrap } from '../shared/text.js';
 import type { CommandRow } from './command-row.js';
 import { commandWith, optionHelp } from './options.js';
 import { CLIENT_FIELDS, membersOf, SYSTEM_FIELDS, TIME_LIMITS } from './reference-plugins.js';
@@ -34,7 +25,7 @@ const PAGES: Readonly<Record<string, Page>> = {
   workloads: workloadsPage,
   systems: () => [
     '# Bundled systems and their bugs',
-    '`faultline bugs NAME` shows the symptom of a bug, and the faults and workloads that expose it.',
+    '`faultline bugs NAME` explains a bug: the mistake, its symptom, and the faults and workloads that expose it.',
     ...Object.values(systems).flatMap(systemBlocks),
   ],
   plugins: pluginsPage,
@@ -61,7 +52,8 @@ export function referenceCommand(
 }
 
 async function optionsPage(context: CliContext, rows: readonly CommandRow[]): Promise<Blocks> {
-  const others = rows.filter(({ name }) => name !== 'test' && name !== 'plan');
+  const forDevelopers = rows.filter(({ group }) => group === 'Developing faultline');
+  const others = rows.filter((row) => row.name !== 'test' && row.name !== 'plan' && !forDevelopers.includes(row));
   const commands = await Promise.all(
     others.map(async ({ load, summary }) => (await load())(context, () => undefined).description(summary)),
   );
@@ -72,10 +64,14 @@ async function optionsPage(context: CliContext, rows: readonly CommandRow[]): Pr
     'A flag overrides its environment variable, which overrides a suite, which overrides `faultline.json`. ' +
       '`--config <file>` reads another file instead of `faultline.json`. Every option but `--yes-harm-it` has a ' +
       'variable, named like `FAULTLINE_CALL_TIMEOUT` for `--call-timeout`.',
-    table(
-      ['option', 'description'],
-      TEST_OPTION_ROWS.map(([, row]) => [code(row.flag), optionHelp(row)]),
-    ),
+    ...TEST_OPTION_GROUPS.flatMap(({ title, rows: options }) => [
+      `### ${title}`,
+      table(
+        ['option', 'description'],
+        options.map((row) => [code(row.flag), optionHelp(row)]),
+      ),
+    ]),
+    '### Clusters',
     '`--cluster` accepts:',
     table(
       ['cluster', 'description'],
@@ -84,6 +80,9 @@ async function optionsPage(context: CliContext, rows: readonly CommandRow[]): Pr
         .map(({ name, description }) => [code(name), description]),
     ),
     ...commands.flatMap((command) => commandBlocks(command, command.name(), described)),
+    '## Commands for developing faultline',
+    'Each lists its options with `--help`.',
+    definitions('command', Object.fromEntries(forDevelopers.map(({ name, summary }) => [name, summary]))),
   ];
 }
 
@@ -98,21 +97,15 @@ function commandBlocks(command: Command, name: string, described: Described): Bl
     if (first === undefined) {
       described.set(`${flags} ${description}`, name);
       rows.push([code(flags), description]);
-    } else shared.set(first, [...(shared.get(first) ?? []), code(long)]);
+    } else {
+      shared.set(first, [...(shared.get(first) ?? []), code(long)]);
+    }
   }
   for (const [first, flags] of shared) rows.push([flags.join(', '), `as for ${code(first)}`]);
-  const explored = command.name() === 'explore' ? Object.values(explorations) : [];
   return [
     `## ${code(`faultline ${name}`)}`,
-    command
-      .description()
-      .replace(/^./, (letter) => letter.toUpperCase())
-      .replace(/\.?$/, '.'),
+    `${capitalized(command.description())}.`,
     table(['option', 'description'], rows),
-    ...explored.map(
-      (model) =>
-        `${code(model.name)}: ${model.description} Bugs: ${model.bugs.map((bug) => code(bug.name)).join(', ')}.`,
-    ),
     ...command.commands.flatMap((child) => commandBlocks(child, `${name} ${child.name()}`, described)),
   ];
 }
@@ -180,14 +173,23 @@ function workloadsPage(): Blocks {
   });
   return [
     '# Workloads, checkers, models and promises',
-    ...['## Workloads', 'Select one with `--workload`.', operationsTable(Object.values(workloads))],
-    ...['## Checkers', table(['name', 'checks', 'description'], checkerRows)],
-    ...['## Models', 'Select one with `faultline check --model`.', operationsTable(Object.values(MODELS))],
-    ...['## Promises', 'Select one with `--promise`. These are for registers:', promiseTable(isForRegisters)],
-    ...['These isolation levels are for transactions:', promiseTable(isLevel)],
+    '## Workloads',
+    'Select one with `--workload`.',
+    operationsTable(Object.values(workloads)),
+    '## Checkers',
+    table(['name', 'checks', 'description'], checkerRows),
+    '## Models',
+    'Select one with `faultline check --model`.',
+    operationsTable(Object.values(MODELS)),
+    '## Promises',
+    'Select one with `--promise`. These are for registers:',
+    promiseTable(isForRegisters),
+    'These isolation levels are for transactions:',
+    promiseTable(isLevel),
     'These are for queues and logs. Join a delivery and an order with `+`, as in `at-least-once+fifo`:',
     promiseTable((name) => isDelivery(name) && !name.includes('+')),
-    ...['This is for sets, lists and counters:', promiseTable((name) => name === EVENTUAL)],
+    'This is for sets, lists and counters:',
+    promiseTable((name) => name === EVENTUAL),
   ];
 }
 
@@ -204,7 +206,7 @@ function promiseTable(fits: (name: string) => boolean): Blocks[number] {
   return definitions('name', Object.fromEntries(rows));
 }
 
-function systemBlocks({ name, description, options, bugs = [], controls = [] }: System): Blocks {
+function systemBlocks({ name, description, options, bugs = [] }: System): Blocks {
   const { shape = {} } = options as { readonly shape?: Readonly<Record<string, { readonly description?: string }>> };
   return [
     `## ${code(name)}`,
@@ -213,24 +215,8 @@ function systemBlocks({ name, description, options, bugs = [], controls = [] }: 
       ['option (`-o name=value`)', 'description'],
       Object.entries(shape).map(([key, field]) => [code(key), field.description ?? '']),
     ),
-    table(['bug', 'mistake'], bugs.map(bugRow)),
-    controls.length === 0 ? '' : 'A control is a setting in which a bug must not cause a violation.',
-    table(
-      ['control', 'bug', 'faults', 'why the bug stays hidden'],
-      controls.map((control) => [
-        code(control.name),
-        code(control.bug),
-        control.faults.join(', ') || 'none',
-        control.survives,
-      ]),
-    ),
+    bugs.length === 0 ? '' : `Bugs: ${bugs.map((bug) => code(bug.name)).join(', ')}.`,
   ];
-}
-
-function bugRow(bug: BugInfo): Blocks {
-  const setting = Object.entries(bug.setting ?? {}).map(([key, value]) => code(`-o ${key}=${JSON.stringify(value)}`));
-  const mistake = setting.length === 0 ? bug.meaning : `${bug.meaning} Run with ${setting.join(', ')}.`;
-  return [code(bug.name), bug.survives === undefined ? mistake : `${mistake} This is harmless. ${bug.survives}`];
 }
 
 function pluginsPage(): Blocks {
@@ -241,14 +227,22 @@ function pluginsPage(): Blocks {
   return [
     '# The plug-in interface',
     'For an introduction, see [testing your own system](../use/your-own-system.md).',
-    ...['## `defineSystem`', 'Fields that end in `Ms` are in milliseconds.', definitions('field', SYSTEM_FIELDS)],
-    ...['## `client`', definitions('field', CLIENT_FIELDS)],
-    ...['## `defineDatabase`', 'It also takes [three functions](../use/known-databases.md#adding-a-database).'],
+    '## `defineSystem`',
+    'Fields that end in `Ms` are in milliseconds.',
+    definitions('field', SYSTEM_FIELDS),
+    '## `client`',
+    definitions('field', CLIENT_FIELDS),
+    '## `defineDatabase`',
+    'It also takes [three functions](../use/known-databases.md#adding-a-database).',
     definitions('field', { ...membersOf('control/deployment', 'DatabaseHints'), ...databaseFields }),
-    ...['## `node`', definitions('member', membersOf('control/cluster', 'Node'))],
-    ...['## `run`', definitions('member', membersOf('plugin/system', 'Run'))],
-    ...['## `run.cluster`', definitions('member', membersOf('control/cluster', 'Cluster'))],
-    ...['## Time limits', table(['step', 'default', 'set by'], TIME_LIMITS)],
+    '## `node`',
+    definitions('member', membersOf('control/cluster', 'Node')),
+    '## `run`',
+    definitions('member', membersOf('plugin/system', 'Run')),
+    '## `run.cluster`',
+    definitions('member', membersOf('control/cluster', 'Cluster')),
+    '## Time limits',
+    table(['step', 'default', 'set by'], TIME_LIMITS),
   ];
 }
 

@@ -27,15 +27,16 @@ import { runnableCommand } from '../shared/invocation.js';
 import { loadOptions, type OptionSources } from '../shared/load-options.js';
 import { plural, showCount } from '../shared/text.js';
 import type { StoredPlan } from '../store/schema.js';
-import { commandWith, unknownVariables, withConfig } from './options.js';
+import { unknownVariables } from './options.js';
 import { planText } from './show-plan.js';
+import { commandWithTestOptions } from './test-help.js';
 
 /** The flags as parsed by Commander, including `config`, the path of a configuration file. */
 type Flags = Readonly<Record<string, unknown>>;
 
 /** `faultline test`: performs and checks one run, several runs or a suite. */
 export function testCommand(context: CliContext, done: (code: number) => void): Command {
-  return withConfig(commandWith('test', TEST_OPTIONS)).action(async (written: Flags) => {
+  return commandWithTestOptions('test', context).action(async (written: Flags) => {
     const flags = withOwnShard(written, context);
     const options = optionsOf(flags, context);
     // A variable or a file may name the queue for many commands, of which only some run a suite.
@@ -53,7 +54,7 @@ export function testCommand(context: CliContext, done: (code: number) => void): 
 
 /** `faultline plan`: shows what `test` would do with the same options. */
 export function planCommand(context: CliContext, done: (code: number) => void): Command {
-  return withConfig(commandWith('plan', TEST_OPTIONS)).action(async (written: Flags) => {
+  return commandWithTestOptions('plan', context).action(async (written: Flags) => {
     const flags = withOwnShard(written, context);
     done(await showBatch(await batchOf({ ...optionsOf(flags, context), dryRun: true }, flags, context), context));
   });

@@ -13,6 +13,7 @@ export const YIELDS_TO_DEPLOYMENT = { replacedBy: DEPLOYMENT_KEYS.map((key) => `
 export const DEPLOYMENT_OPTIONS = {
   compose: {
     flag: '--compose <file>',
+    group: 'What to test',
     help: 'test a private copy of the project in this compose file; repeatable',
     ...NAMES,
     ...YIELDS_TO_DEPLOYMENT,
@@ -21,6 +22,7 @@ export const DEPLOYMENT_OPTIONS = {
   },
   attach: {
     flag: '--attach <project>',
+    group: 'What to test',
     help: 'test the running containers of a compose project, or those with label=key=value; see --yes-harm-it',
     ...TEXT,
     ...YIELDS_TO_DEPLOYMENT,
@@ -28,6 +30,7 @@ export const DEPLOYMENT_OPTIONS = {
   },
   at: {
     flag: '--at <addresses>',
+    group: 'What to test',
     help: 'test a running system without faults, at these host:port addresses separated by commas',
     ...NAMES,
     ...YIELDS_TO_DEPLOYMENT,
@@ -37,6 +40,7 @@ export const DEPLOYMENT_OPTIONS = {
   },
   service: {
     flag: '--service <names>',
+    group: 'What to test',
     help: 'the services of --compose or --attach that are nodes; a single name also takes the rest of its cluster',
     defaultText: 'a guess, which is printed',
     ...NAMES,
@@ -45,6 +49,7 @@ export const DEPLOYMENT_OPTIONS = {
   },
   client: {
     flag: '--client <file|database>',
+    group: 'What to test',
     help: 'a file that exports operations such as read and write, or the name of a known database',
     defaultText: 'that of --system, or of the database that answers',
     ...TEXT,
@@ -53,6 +58,7 @@ export const DEPLOYMENT_OPTIONS = {
   },
   yesHarmIt: {
     flag: '--yes-harm-it',
+    group: 'What to test',
     help: 'allow faults in the containers of --attach; counts only on the command line',
     parse: consent,
     repeatIn: 'none',

@@ -1,8 +1,21 @@
 import { z } from 'zod';
 import { duration, flag, integer, list, nonNegative, oneOf, text, type OptionSpec } from './option-spec.js';
 
+/** The headings of `faultline test --help` and of the reference, in order. */
+export const OPTION_GROUPS = [
+  'What to test',
+  'Load',
+  'Faults',
+  'Nodes',
+  'Several runs and CI',
+  'Output',
+  'SSH',
+  'Simulation',
+] as const;
+
 /** A row of `TEST_OPTIONS`. The types below (`TEXT`, `count` ...) supply `parse`, `suiteType` and `format`. */
 export interface TestOptionRow extends OptionSpec<unknown> {
+  readonly group: (typeof OPTION_GROUPS)[number];
   /**
    * The option's type in a suite file, whose error text describes the expected value. If absent, suites cannot set it.
    */

@@ -4,6 +4,7 @@ import {
   count,
   NAMES,
   NUMBER,
+  OPTION_GROUPS,
   planField,
   SWITCH,
   TEXT,
@@ -27,6 +28,7 @@ export const MAX_SEARCH_RUNS = 10_000_000;
 export const TEST_OPTIONS = {
   system: {
     flag: '--system <name>',
+    group: 'What to test',
     help: 'the system under test',
     defaultText: 'paxos',
     ...TEXT,
@@ -35,6 +37,7 @@ export const TEST_OPTIONS = {
   },
   plugin: {
     flag: '--plugin <path|package>',
+    group: 'What to test',
     help: 'load your own systems, workloads, nemeses, checkers or clusters; repeatable',
     parse: list,
     repeatable: true,
@@ -42,6 +45,7 @@ export const TEST_OPTIONS = {
   },
   cluster: {
     flag: '--cluster <name>',
+    group: 'Nodes',
     help: 'where the nodes run: local, docker, ssh or sim',
     defaultText: 'local',
     ...TEXT,
@@ -51,6 +55,7 @@ export const TEST_OPTIONS = {
   ...DEPLOYMENT_OPTIONS,
   links: {
     flag: '--links <kind>',
+    group: 'Nodes',
     help: 'how local nodes are connected: packets (each has its own address), relays (all share 127.0.0.1) or auto',
     defaultText: 'auto: packets if the system and this machine allow it',
     ...choice('auto', 'packets', 'relays'),
@@ -58,6 +63,7 @@ export const TEST_OPTIONS = {
   },
   tcpBackoff: {
     flag: '--tcp-backoff <limit>',
+    group: 'Nodes',
     help: 'how long local nodes with packets may wait to retransmit: short (1 s, on Linux 6.15 or later) or kernel',
     defaultText: 'short',
     ...choice('short', 'kernel'),
@@ -65,6 +71,7 @@ export const TEST_OPTIONS = {
   },
   nodes: {
     flag: '--nodes <n>',
+    group: 'Nodes',
     help: 'number of nodes',
     defaultText: '5',
     ...count(1, 99),
@@ -73,6 +80,7 @@ export const TEST_OPTIONS = {
   },
   workload: {
     flag: '--workload <names>',
+    group: 'Load',
     help: 'workloads to run, separated by commas, or all; with --runs, they take turns',
     defaultText: "the system's first workload; with several runs on real nodes, the others follow",
     ...NAMES,
@@ -80,12 +88,14 @@ export const TEST_OPTIONS = {
   },
   promise: {
     flag: '--promise <name>',
+    group: 'Load',
     help: 'the guarantee to check, such as snapshot-isolation or eventual; applies to the workloads that know it',
     defaultText: 'what the system promises with its options',
     ...TEXT,
   },
   nemesis: {
     flag: '--nemesis <names>',
+    group: 'Faults',
     help:
       'faults to inject, separated by commas, or all or none; select a single kind as in partition/leader, ' +
       'or cut off named nodes as in partition/split:n1+n2',
@@ -94,6 +104,7 @@ export const TEST_OPTIONS = {
   },
   schedule: {
     flag: '--schedule <names>',
+    group: 'Faults',
     help: 'how faults follow each other (see faultline schedules); sequences separated by commas are mixed',
     defaultText: 'portfolio, which starts with mixed; independent where sequences do not fit',
     ...NAMES,
@@ -101,6 +112,7 @@ export const TEST_OPTIONS = {
   },
   time: {
     flag: '--time <duration>',
+    group: 'Load',
     help: 'length of the load phase',
     defaultText: '30s to 60s, or until a violation; longer if a failover is slow or the system names no leader',
     ...timeSpan(1000),
@@ -108,6 +120,7 @@ export const TEST_OPTIONS = {
   },
   faultLength: {
     flag: '--fault-length <duration>',
+    group: 'Faults',
     help: 'minimum length of each independent fault; with a --schedule of sequences, the length of an election',
     defaultText: '1 to 3 s, or longer if the system sets detectionMs',
     ...timeSpan(100),
@@ -115,6 +128,7 @@ export const TEST_OPTIONS = {
   },
   concurrency: {
     flag: '--concurrency <n>',
+    group: 'Load',
     help: 'number of clients; 2n means two per node',
     defaultText: '2n, or more for transactions and with sequences of faults',
     parse: concurrency,
@@ -123,6 +137,7 @@ export const TEST_OPTIONS = {
   },
   rate: {
     flag: '--rate <n>',
+    group: 'Load',
     help: 'operations per second in all; 0 means no limit; transactions and sequences of faults raise the default',
     defaultText: '100',
     ...NUMBER,
@@ -130,6 +145,7 @@ export const TEST_OPTIONS = {
   },
   seed: {
     flag: '--seed <n>',
+    group: 'Faults',
     help: 'seed for all random choices in the plan; each further run adds 1',
     defaultText: 'random',
     ...count(0, 2 ** 32 - 1),
@@ -138,6 +154,7 @@ export const TEST_OPTIONS = {
   },
   runs: {
     flag: '--runs <n>',
+    group: 'Several runs and CI',
     help: 'number of runs; the worst verdict determines the exit code',
     defaultText: '1',
     ...count(1, MAX_SEARCH_RUNS),
@@ -146,6 +163,7 @@ export const TEST_OPTIONS = {
   },
   parallel: {
     flag: '--parallel <n>',
+    group: 'Several runs and CI',
     help: 'with --runs or a suite, number of runs at once, each with its own local cluster or copy',
     defaultText: '1',
     ...count(1, 32),
@@ -154,6 +172,7 @@ export const TEST_OPTIONS = {
   },
   turn: {
     flag: '--turn <n>',
+    group: 'Several runs and CI',
     help: 'where a suite or --runs starts in the portfolio of schedules: turn 2 continues where turn 1 ends',
     defaultText: 'the next one according to the results folder; 1 with --seed',
     parse: count(1, 1_000_000).parse,
@@ -161,6 +180,7 @@ export const TEST_OPTIONS = {
   },
   bug: {
     flag: '--bug <name>',
+    group: 'What to test',
     help: 'switch on a bug in a bundled system (see faultline bugs); repeatable',
     ...NAMES,
     repeatable: true,
@@ -169,6 +189,7 @@ export const TEST_OPTIONS = {
   },
   option: {
     flag: '-o, --option <key=value>',
+    group: 'What to test',
     help: 'set an option of the system, such as q1=4; repeatable',
     parse: keyValues,
     repeatable: true,
@@ -184,6 +205,7 @@ export const TEST_OPTIONS = {
   },
   callTimeout: {
     flag: '--call-timeout <duration>',
+    group: 'Load',
     help: 'timeout for each client operation',
     defaultText: '2s',
     ...timeSpan(10),
@@ -191,6 +213,7 @@ export const TEST_OPTIONS = {
   },
   livenessBound: {
     flag: '--liveness-bound <duration>',
+    group: 'Load',
     help: 'time after healing within which every client must succeed again',
     defaultText: "the system's own limit, or 15s; longer if a failover is slow",
     ...timeSpan(500),
@@ -198,6 +221,7 @@ export const TEST_OPTIONS = {
   },
   damage: {
     flag: '--damage <extent>',
+    group: 'Faults',
     help: 'how many nodes may have their files damaged by the disk nemesis: minority or majority',
     defaultText: 'minority',
     ...choice('minority', 'majority'),
@@ -205,6 +229,7 @@ export const TEST_OPTIONS = {
   },
   image: {
     flag: '--image <name>',
+    group: 'Nodes',
     help: 'container image for the nodes',
     defaultText: "the system's own, or faultline's",
     ...TEXT,
@@ -213,17 +238,19 @@ export const TEST_OPTIONS = {
   },
   pull: {
     flag: '--pull <when>',
+    group: 'Nodes',
     help: 'when to pull or build an image: if it is missing, or never, so that no registry is contacted',
     defaultText: 'missing',
     ...choice('missing', 'never'),
     plan: planField('pull', z.enum(['missing', 'never']).exactOptional()),
   },
-  hosts: { ...NAMES, ...HOST_OPTIONS.hosts, ...YIELDS_TO_DEPLOYMENT },
-  sshKey: { ...TEXT, ...HOST_OPTIONS.sshKey },
-  sshJump: { ...TEXT, ...HOST_OPTIONS.sshJump },
-  sshKnownHosts: { ...TEXT, ...HOST_OPTIONS.sshKnownHosts },
+  hosts: { ...NAMES, ...HOST_OPTIONS.hosts, ...YIELDS_TO_DEPLOYMENT, group: 'SSH' },
+  sshKey: { ...TEXT, ...HOST_OPTIONS.sshKey, group: 'SSH' },
+  sshJump: { ...TEXT, ...HOST_OPTIONS.sshJump, group: 'SSH' },
+  sshKnownHosts: { ...TEXT, ...HOST_OPTIONS.sshKnownHosts, group: 'SSH' },
   basePort: {
     flag: '--base-port <n>',
+    group: 'Nodes',
     help: 'first port to assign to the nodes',
     defaultText: 'any free ports',
     ...count(1024, 65_000),
@@ -232,6 +259,7 @@ export const TEST_OPTIONS = {
   },
   results: {
     flag: '--results <dir>',
+    group: 'Output',
     help: 'folder of stored runs',
     defaultText: 'results',
     parse: text,
@@ -239,6 +267,7 @@ export const TEST_OPTIONS = {
   },
   name: {
     flag: '--name <name>',
+    group: 'Output',
     help: 'subfolder of the results folder to store the run in',
     defaultText: "the suite's name, or system-workload",
     parse: folderName,
@@ -247,24 +276,28 @@ export const TEST_OPTIONS = {
   },
   suite: {
     flag: '--suite <file>',
+    group: 'Several runs and CI',
     help: 'run the suite in this file (YAML, JSON or a module); command-line options apply to all its runs',
     parse: text,
     repeatIn: 'batch',
   },
   shard: {
     flag: '--shard <i/n>',
+    group: 'Several runs and CI',
     help: 'split the runs into n shards, one per machine, and run only shard i; auto or auto/n detects it',
     parse: shard,
     repeatIn: 'batch',
   },
   queue: {
     flag: '--queue <url>',
+    group: 'Simulation',
     help: "share a suite's searches with the workers of this Redis, Valkey or PostgreSQL server",
     parse: text,
     repeatIn: 'none',
   },
   workerTimeout: {
     flag: '--worker-timeout <duration>',
+    group: 'Simulation',
     help: 'how long a worker may be silent before others get its chunks; the server may be away 4 times as long',
     defaultText: '30s',
     parse: timeSpan(1000).parse,
@@ -272,6 +305,7 @@ export const TEST_OPTIONS = {
   },
   keepData: {
     flag: '--keep-data',
+    group: 'Nodes',
     help: "keep the nodes' data folders even if the run is valid",
     ...SWITCH,
     plan: planField('keepData', z.boolean(), false),
@@ -279,18 +313,21 @@ export const TEST_OPTIONS = {
   },
   keepRunning: {
     flag: '--keep-running',
+    group: 'Nodes',
     help: 'keep the nodes up after the verdict, until Ctrl-C; of several runs, the first that fails, or the last',
     ...SWITCH,
     plan: planField('keepRunning', z.boolean().exactOptional(), false),
   },
   about: {
     flag: '--about <theme>',
+    group: 'Simulation',
     help: 'focus all runs on one theme: leaders, disks, time, members or duels; simulation only',
     defaultText: 'varies by run',
     ...choice('leaders', 'disks', 'time', 'members', 'duels'),
   },
   jobs: {
     flag: '--jobs <n>',
+    group: 'Simulation',
     help: 'number of threads for simulated runs',
     defaultText: 'one per CPU',
     ...count(1, 256),
@@ -298,6 +335,7 @@ export const TEST_OPTIONS = {
   },
   keepGoing: {
     flag: '--keep-going',
+    group: 'Simulation',
     help: 'continue after a run that is not valid (simulation only, with --runs)',
     ...SWITCH,
     suiteHelp: 'continue a search after a run that is not valid',
@@ -305,6 +343,7 @@ export const TEST_OPTIONS = {
   },
   shrinkLimit: {
     flag: '--shrink-limit <duration>',
+    group: 'Simulation',
     help: 'time for shrinking the failures of a search; 0 turns it off',
     defaultText: '1m in a suite or shard, or with --keep-going; otherwise 0',
     ...timeSpan(0),
@@ -312,6 +351,7 @@ export const TEST_OPTIONS = {
   },
   budget: {
     flag: '--budget <duration>',
+    group: 'Several runs and CI',
     help: 'start no further run after this long, and report the skipped runs',
     ...timeSpan(1000),
     suiteHelp: 'start no further run of a search after this long',
@@ -319,6 +359,7 @@ export const TEST_OPTIONS = {
   },
   revision: {
     flag: '--revision <text>',
+    group: 'Several runs and CI',
     help: 'revision under test; runs of the same revision with different verdicts are reported as flaky',
     defaultText: 'the commit reported by the CI service',
     parse: text,
@@ -326,6 +367,7 @@ export const TEST_OPTIONS = {
   },
   failFast: {
     flag: '--fail-fast',
+    group: 'Several runs and CI',
     help: 'end a run as soon as a violation is proven; with --runs, stop after the first run that is not valid',
     ...SWITCH,
     suiteHelp: 'end a run as soon as a violation is proven',
@@ -333,30 +375,35 @@ export const TEST_OPTIONS = {
   },
   verbose: {
     flag: '--verbose',
+    group: 'Output',
     help: "also print each checker's result and the tables of operations and faults",
     ...SWITCH,
     repeatIn: 'batch',
   },
   dryRun: {
     flag: '--dry-run',
+    group: 'Output',
     help: 'show the planned faults and operations without running them',
     parse: flag,
     repeatIn: 'none',
   },
   junit: {
     flag: '--junit <file>',
+    group: 'Several runs and CI',
     help: 'also write the verdicts to this file as JUnit XML',
     parse: text,
     repeatIn: 'none',
   },
   artifact: {
     flag: '--artifact <name>',
+    group: 'Several runs and CI',
     help: 'name of the CI artifact that will hold the results, so that summaries can point to the reports',
     parse: text,
     repeatIn: 'none',
   },
   json: {
     flag: '--json',
+    group: 'Output',
     help: 'print one JSON document per run, and a final one for a suite; messages go to standard error',
     parse: flag,
     repeatIn: 'none',
@@ -367,6 +414,12 @@ export type TestOptions = OptionValues<typeof TEST_OPTIONS>;
 
 /** The rows with their keys, in the order of the table. */
 export const TEST_OPTION_ROWS = Object.entries(TEST_OPTIONS) as readonly [keyof TestOptions, TestOptionRow][];
+
+/** The rows as the help shows them. */
+export const TEST_OPTION_GROUPS = OPTION_GROUPS.map((title) => ({
+  title,
+  rows: TEST_OPTION_ROWS.map(([, row]) => row).filter((row) => row.group === title),
+}));
 
 type PlanField = Extract<(typeof TEST_OPTIONS)[keyof TestOptions], { plan: object }>['plan'];
 
