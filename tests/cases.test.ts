@@ -41,6 +41,7 @@ it.each(readdirSync(join(ROOT, 'examples/cases')))('the case %s has a control, a
     ],
   });
   const readme = textOf(`examples/cases/${name}/README.md`).replaceAll(/\s*\\\n\s*/g, ' ');
+  expect(readme.match(/^\*\*\w+\.\*\*/gm)).toEqual(['**Cause.**', '**Cure.**', '**Source.**']);
   const options = /^npx faultline test --compose compose.yaml *(.*?)(?: +#.*)?$/m.exec(readme)?.[1];
   const row = textOf('docs/cases/index.md')
     .split('\n')

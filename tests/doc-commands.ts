@@ -8,6 +8,9 @@ export const PAGES = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding
   .filter((name) => name.endsWith('.md'))
   .map((name) => `docs/${name}`);
 
+/** The pages of the casebook, which lie beside their compose files. */
+export const CASE_PAGES = readdirSync(join(ROOT, 'examples/cases')).map((name) => `examples/cases/${name}/README.md`);
+
 export const textOf = (page: string): string => readFileSync(join(ROOT, page), 'utf8');
 
 /** A command that a page shows, as its reader types it. */

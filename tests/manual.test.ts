@@ -2,7 +2,9 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { faultline } from './command.js';
-import { PAGES, readPage, ROOT, strayCommands, textOf } from './doc-commands.js';
+import { CASE_PAGES, PAGES, readPage, ROOT, strayCommands, textOf } from './doc-commands.js';
+
+const ALL_PAGES = ['README.md', ...PAGES, ...CASE_PAGES];
 
 const proseOf = (page: string): string => textOf(page).replace(/^```[^]*?^```/gm, '');
 
@@ -25,7 +27,7 @@ function anchorsOf(page: string): string[] {
 }
 
 describe('the manual', () => {
-  it.each(['README.md', ...PAGES])('%s links only to files and headings that the package has', (page) => {
+  it.each(ALL_PAGES)('%s links only to files and headings that the package has', (page) => {
     const works = ({ file, anchor }: { file: string; anchor: string }): boolean =>
       /^(docs|examples|README|LICENSE)/.test(file) &&
       existsSync(join(ROOT, file)) &&
@@ -33,7 +35,7 @@ describe('the manual', () => {
     expect(linksOf(page).filter((link) => !works(link))).toEqual([]);
   });
 
-  it.each(['README.md', ...PAGES])('%s names only paths that the repository has', (page) => {
+  it.each(ALL_PAGES)('%s names only paths that the repository has', (page) => {
     const paths = proseOf(page).match(
       /(?<=`)(app|src|tests|checkers|clusters|systems|nemeses|workloads|examples|docs)\/[\w./-]*(?=`)/g,
     );
@@ -45,16 +47,14 @@ describe('the manual', () => {
     expect(['docs/index.md', ...linksOf('docs/index.md').map(({ file }) => file)].sort()).toEqual(PAGES.toSorted());
   });
 
-  it.each(['README.md', ...PAGES])('%s has its commands in sh blocks, and starts faultline with npx', (page) => {
+  it.each(ALL_PAGES)('%s has its commands in sh blocks, and starts faultline with npx', (page) => {
     expect(strayCommands(textOf(page))).toEqual([]);
     const commands = readPage(textOf(page)).commands.map(({ command }) => command);
     expect(commands.filter((command) => /(?<!npx )(?<!\S)faultline(?!\S)/.test(command))).toEqual([]);
   });
 
   it('never installs faultline from a registry', () => {
-    expect(['README.md', ...PAGES].filter((page) => /npm i(nstall)?( -\S+)* faultline\s/.test(textOf(page)))).toEqual(
-      [],
-    );
+    expect(ALL_PAGES.filter((page) => /npm i(nstall)?( -\S+)* faultline\s/.test(textOf(page)))).toEqual([]);
   });
 
   it.each(['options', 'faults', 'workloads', 'systems', 'plugins'])(
