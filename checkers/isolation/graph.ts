@@ -64,7 +64,16 @@ export class Graph {
     this.to[edge] = to;
     this.label[edge] = 8 * step + kind;
     this.nextIn[edge] = this.firstIn[to]!;
-    return (this.firstIn[to] = edge);
+    this.firstIn[to] = edge;
+    return edge;
+  }
+
+  kindOf(edge: number): number {
+    return this.label[edge]! & 7;
+  }
+
+  stepOf(edge: number): number {
+    return this.label[edge]! >> 3;
   }
 
   remove(edge: number): void {
@@ -140,7 +149,7 @@ export class Graph {
   /** A path through the fewest transactions, at most `limit`, among the nodes whose rank is at least `floor`. */
   path(begin: number, end: number, floor = this.rank[begin]!, limit = Infinity): number[] | undefined {
     if (this.rank[end]! < floor) return undefined;
-    const { firstIn, nextIn, from, label, rank, reachedIn, via } = this;
+    const { firstIn, nextIn, from, rank, reachedIn, via } = this;
     const distance = this.#distance;
     const search = this.beginSearch();
     reachedIn[end] = search;
@@ -152,13 +161,16 @@ export class Graph {
         if (node === begin) return this.trail(begin, end);
         for (let edge = firstIn[node]!; edge !== NONE; edge = nextIn[edge]!) {
           const before = from[edge]!;
-          const cost = (label[edge]! & 7) < INNER ? 1 : 0;
+          const cost = this.kindOf(edge) < INNER ? 1 : 0;
           this.work++;
-          if (rank[before]! < floor || (reachedIn[before] === search && distance[before]! <= length + cost)) continue;
+          if (rank[before]! < floor) continue;
+          const isAsNearAlready = reachedIn[before] === search && distance[before]! <= length + cost;
+          if (isAsNearAlready) continue;
           reachedIn[before] = search;
           distance[before] = length + cost;
           via[before] = edge;
-          (cost === 0 ? layer : further).push(before);
+          if (cost === 0) layer.push(before);
+          else further.push(before);
         }
       }
       layer = further;

@@ -18,6 +18,6 @@ export interface Link {
   readonly pair?: Pair | undefined;
 }
 
-export function linkOf({ from, to, label }: Graph, edge: number, pair?: Pair): Link {
-  return { from: from[edge]!, to: to[edge]!, kind: label[edge]! & 7, step: label[edge]! >> 3, pair };
+export function linkOf(graph: Graph, edge: number, pair?: Pair): Link {
+  return { from: graph.from[edge]!, to: graph.to[edge]!, kind: graph.kindOf(edge), step: graph.stepOf(edge), pair };
 }

@@ -1,5 +1,7 @@
-import { SO, WR, WW } from './graph.js';
+import type { Chains } from './chains.js';
+import { SO, WR, WW, type Graph } from './graph.js';
 import type { LevelGraph } from './level-graph.js';
+import type { Observed } from './observed.js';
 import type { View } from './rules.js';
 import { entryOf, NONE, nones } from './steps.js';
 
@@ -24,75 +26,176 @@ export interface Miss {
  * transactions, and none for a read of the latest state. Yields undefined after each search, so that the caller can
  * stop.
  */
-export function* misses(level: LevelGraph, view: View, { offset, following }: Guess): Generator<Miss | undefined> {
-  const { graph, history, rules } = level;
-  const { size, keys, firstStep, source, rowOf, key, lastWrite } = history;
-  const { next, chainOf, position, first } = level.chains;
-  const { firstIn, nextIn, from, label, rank, reachedIn, via } = graph;
-  const place = (state: number): number => offset[chainOf[state]!]! + position[state]!;
-  /** For each key, the search that wants to know its latest state among the transactions reached, and that state. */
-  const askedIn = nones(keys);
-  const latest = nones(keys);
-  let [search, floor, searched] = [0, 0, 0];
-  let queue: number[] = [];
-
-  const reach = (edge: number): void => {
-    const node = from[edge]!;
-    graph.work++;
-    if (rank[node]! < floor || reachedIn[node] === search) return;
-    if (view.path !== 'any' && (label[edge]! & 7) === WW) return;
-    reachedIn[node] = search;
-    via[node] = edge;
-    if (view.path !== 'direct' || (label[edge]! & 7) === SO) queue.push(node);
-    if (node >= size) return;
-    for (let step = firstStep[node]!; step < firstStep[node + 1]!; step++) {
-      const k = key[step]!;
-      if (askedIn[k] === search && lastWrite[step] === step && place(step) > place(latest[k]!)) latest[k] = step;
-    }
-  };
-  const spread = (): void => {
-    for (; searched < queue.length; searched++)
-      for (let edge = firstIn[queue[searched]!]!; edge !== NONE; edge = nextIn[edge]!)
-        if (view.path !== 'direct' || (label[edge]! & 7) === SO) reach(edge);
-  };
-  /** The step of the reader at which an incoming edge arrives. The session comes before all steps. */
-  const arrival = (edge: number): number => {
-    const kind = label[edge]! & 7;
-    const step = label[edge]! >> 3;
-    return kind === WR ? step : kind === WW ? entryOf(history, step) : NONE;
-  };
-
+export function* misses(level: LevelGraph, view: View, guess: Guess): Generator<Miss | undefined> {
+  const { size, firstStep, source } = level.history;
+  const search = new ViewSearch(level, view, guess);
   for (let row = 0; row < size; row++) {
-    const begin = firstStep[row]!;
-    const end = firstStep[row + 1]!;
-    floor = Infinity;
-    for (let read = begin; read < end; read++) {
-      const state = source[read]!;
-      if (state === NONE) continue;
-      const chain = next[state] === NONE ? following[chainOf[state]!]! : NONE;
-      const missed = chain === NONE ? next[state]! : first[chain]!;
-      if (missed !== NONE) floor = Math.min(floor, rank[rowOf[missed]!]!);
-    }
-    if (floor >= rank[row]! || (rules.rw === 'updates' && level.isUpdate(row))) continue;
-    [search, searched, queue] = [graph.beginSearch(), 0, []];
-    for (let read = begin; read < end; read++) {
+    const floor = search.rankOfFirstOverwriter(row);
+    if (floor >= level.graph.rank[row]!) continue;
+    // The graph itself rules out the misses of a transaction whose `rw` edges it holds.
+    const hasRwEdges = level.rules.rw === 'updates' && level.isUpdate(row);
+    if (hasRwEdges) continue;
+    search.begin(row, floor);
+    for (let read = firstStep[row]!; read < firstStep[row + 1]!; read++) {
       if (source[read] === NONE) continue;
-      askedIn[key[read]!] = search;
-      latest[key[read]!] = history.steps + key[read]!;
-    }
-    const incoming: number[] = [];
-    for (let edge = firstIn[row]!; edge !== NONE; edge = nextIn[edge]!) incoming.push(edge);
-    incoming.sort((a, b) => arrival(a) - arrival(b));
-    for (let read = begin, used = 0; read < end; read++) {
-      if (source[read] === NONE) continue;
-      while (used < incoming.length && (!view.stepByStep || arrival(incoming[used]!) <= read)) {
-        reach(incoming[used++]!);
-        if (view.path === 'direct') spread();
-      }
-      spread();
-      const missed = latest[key[read]!]!;
-      if (place(missed) > place(source[read]!)) yield { read, missed, path: graph.trail(rowOf[missed]!, row) };
+      const miss = search.missOf(read);
+      if (miss !== undefined) yield miss;
     }
     yield undefined;
+  }
+}
+
+/**
+ * Searches backward from one reader at a time for the transactions that it depends on. For each key that it read, the
+ * search keeps the latest state that those transactions wrote.
+ */
+class ViewSearch {
+  readonly #graph: Graph;
+  readonly #history: Observed;
+  readonly #chains: Chains;
+  readonly #view: View;
+  readonly #guess: Guess;
+  /** For each key, the last search whose reader read it, and its latest state among the transactions reached. */
+  readonly #readIn: Int32Array;
+  readonly #latest: Int32Array;
+  /** The number of the current search, and the lowest rank that it visits. */
+  #search = 0;
+  #floor = 0;
+  /** The reader's incoming edges in order of arrival, and how many of them have been followed. */
+  #incoming: readonly number[] = [];
+  #followed = 0;
+  /** The nodes from which the search goes on, and how many of them are done. */
+  #queue: number[] = [];
+  #done = 0;
+
+  constructor({ graph, history, chains }: LevelGraph, view: View, guess: Guess) {
+    this.#graph = graph;
+    this.#history = history;
+    this.#chains = chains;
+    this.#view = view;
+    this.#guess = guess;
+    this.#readIn = nones(history.keys);
+    this.#latest = nones(history.keys);
+  }
+
+  /** The lowest rank among the transactions that overwrote a state that this one read, or Infinity. */
+  rankOfFirstOverwriter(row: number): number {
+    const { firstStep, source, rowOf } = this.#history;
+    const { rank } = this.#graph;
+    let lowest = Infinity;
+    for (let read = firstStep[row]!; read < firstStep[row + 1]!; read++) {
+      if (source[read] === NONE) continue;
+      const later = this.#stateAfter(source[read]!);
+      if (later !== NONE) lowest = Math.min(lowest, rank[rowOf[later]!]!);
+    }
+    return lowest;
+  }
+
+  /** Starts the search of a reader. It passes over the nodes whose rank is below `floor`. */
+  begin(row: number, floor: number): void {
+    const { firstStep, source, key, steps } = this.#history;
+    this.#search = this.#graph.beginSearch();
+    this.#floor = floor;
+    this.#incoming = this.#edgesInto(row);
+    this.#followed = 0;
+    this.#queue = [];
+    this.#done = 0;
+    for (let read = firstStep[row]!; read < firstStep[row + 1]!; read++) {
+      if (source[read] === NONE) continue;
+      const initialState = steps + key[read]!;
+      this.#readIn[key[read]!] = this.#search;
+      this.#latest[key[read]!] = initialState;
+    }
+  }
+
+  /** Judges a read of the current reader. Its reads must be judged in their order. */
+  missOf(read: number): Miss | undefined {
+    const { source, key, rowOf } = this.#history;
+    this.#followEdgesThatBind(read);
+    const latest = this.#latest[key[read]!]!;
+    if (!this.#isLater(latest, source[read]!)) return undefined;
+    return { read, missed: latest, path: this.#graph.trail(rowOf[latest]!, rowOf[read]!) };
+  }
+
+  /** The next state of the same key according to the guess, or NONE. */
+  #stateAfter(state: number): number {
+    const { next, chainOf, first } = this.#chains;
+    if (next[state] !== NONE) return next[state]!;
+    const nextChain = this.#guess.following[chainOf[state]!]!;
+    return nextChain === NONE ? NONE : first[nextChain]!;
+  }
+
+  #edgesInto(row: number): readonly number[] {
+    const { firstIn, nextIn } = this.#graph;
+    const edges: number[] = [];
+    for (let edge = firstIn[row]!; edge !== NONE; edge = nextIn[edge]!) edges.push(edge);
+    return edges.sort((a, b) => this.#arrival(a) - this.#arrival(b));
+  }
+
+  /** The step of the reader at which an incoming edge arrives. The session comes before all steps. */
+  #arrival(edge: number): number {
+    const kind = this.#graph.kindOf(edge);
+    if (kind === WR) return this.#graph.stepOf(edge);
+    if (kind === WW) return entryOf(this.#history, this.#graph.stepOf(edge));
+    return NONE;
+  }
+
+  /** Extends the search to all transactions whose writes a read must see. */
+  #followEdgesThatBind(read: number): void {
+    const { stepByStep, path } = this.#view;
+    for (; this.#followed < this.#incoming.length; this.#followed++) {
+      const edge = this.#incoming[this.#followed]!;
+      if (stepByStep && this.#arrival(edge) > read) break;
+      this.#follow(edge);
+      // The session must be followed to its end first. It would stop at a transaction that a `wr` edge had reached.
+      if (path === 'direct') this.#emptyQueue();
+    }
+    this.#emptyQueue();
+  }
+
+  #emptyQueue(): void {
+    const { firstIn, nextIn } = this.#graph;
+    const queue = this.#queue;
+    for (; this.#done < queue.length; this.#done++) {
+      for (let edge = firstIn[queue[this.#done]!]!; edge !== NONE; edge = nextIn[edge]!) {
+        if (this.#mayBeInLongerPath(edge)) this.#follow(edge);
+      }
+    }
+  }
+
+  /** Visits the source of an edge, unless it has been visited or the view does not count the edge. */
+  #follow(edge: number): void {
+    const graph = this.#graph;
+    const node = graph.from[edge]!;
+    graph.work++;
+    if (graph.rank[node]! < this.#floor || graph.reachedIn[node] === this.#search) return;
+    if (this.#view.path !== 'any' && graph.kindOf(edge) === WW) return;
+    graph.reachedIn[node] = this.#search;
+    graph.via[node] = edge;
+    if (this.#mayBeInLongerPath(edge)) this.#queue.push(node);
+    const isTransaction = node < this.#history.size;
+    if (isTransaction) this.#noteWrites(node);
+  }
+
+  /** A direct path is a single edge, or consists of `so` edges. */
+  #mayBeInLongerPath(edge: number): boolean {
+    return this.#view.path !== 'direct' || this.#graph.kindOf(edge) === SO;
+  }
+
+  #noteWrites(row: number): void {
+    const { firstStep, key, lastWrite } = this.#history;
+    const latest = this.#latest;
+    for (let step = firstStep[row]!; step < firstStep[row + 1]!; step++) {
+      const ofKey = key[step]!;
+      const isStateOfReadKey = this.#readIn[ofKey] === this.#search && lastWrite[step] === step;
+      if (isStateOfReadKey && this.#isLater(step, latest[ofKey]!)) latest[ofKey] = step;
+    }
+  }
+
+  /** Whether the guess puts a state after another state of its key. */
+  #isLater(state: number, other: number): boolean {
+    const { chainOf, position } = this.#chains;
+    const { offset } = this.#guess;
+    return offset[chainOf[state]!]! + position[state]! > offset[chainOf[other]!]! + position[other]!;
   }
 }
