@@ -40,7 +40,7 @@ export class LevelGraph {
     this.#rows = rows;
     this.#lead = rules.writers === 'apart' ? 1 : 0;
     graph.reset(this.exit(rules.rw === undefined ? 0 : chains.first.length), 2 * history.steps + 4 * history.size);
-    this.#addSteps(rules.rw ?? 'none', rules.ignoresReads !== true);
+    this.#addSteps();
     for (let key = 0; key < history.keys; key++)
       for (let chain = chains.firstOpen[key]!; chain < chains.firstOpen[key + 1]!; chain++)
         for (const edge of this.edgesBetween(key, chain)) graph.add(...edge);
@@ -97,30 +97,44 @@ export class LevelGraph {
     return this.commit(this.history.rowOf[state]!) - this.#lead;
   }
 
-  #addSteps(rw: NonNullable<Rules['rw']> | 'none', hasWr: boolean): void {
-    const { history, graph } = this;
+  /** Adds the edges that follow from the reads and writes of each committed transaction. */
+  #addSteps(): void {
+    const { history, graph, rules } = this;
     const { steps, firstStep, committed, source, rowOf } = history;
-    const { next, chainOf } = this.chains;
+    const hasWr = rules.ignoresReads !== true;
     for (let row = 0; row < this.#rows; row++) {
       if (committed[row] === 0) continue;
       const start = this.start(row);
       const commit = this.commit(row);
-      const hasRw = rw === 'all' || (rw === 'updates' && this.isUpdate(row));
+      const hasRw = rules.rw === 'all' || (rules.rw === 'updates' && this.isUpdate(row));
       if (start !== commit) graph.add(start, commit, INNER);
       for (let step = firstStep[row]!; step < firstStep[row + 1]!; step++) {
         const state = source[step]!;
         if (state === NONE) {
-          const later = next[step]!;
-          if (later !== NONE && chainOf[step] !== NONE) graph.add(commit, this.#overwriter(later), WW, later);
+          this.#addWw(commit, step);
           continue;
         }
-        if (state < steps && hasWr) graph.add(this.commit(rowOf[state]!), start, WR, step);
-        if (!hasRw) continue;
-        const missed = next[state]!;
-        if (missed === NONE) graph.add(start, this.exit(chainOf[state]!), RW, step);
-        else if (rowOf[missed] !== row) graph.add(start, this.commit(rowOf[missed]!), RW, step);
+        const hasWriter = state < steps;
+        if (hasWr && hasWriter) graph.add(this.commit(rowOf[state]!), start, WR, step);
+        if (hasRw) this.#addRw(row, step, state);
       }
     }
+  }
+
+  /** If a step is a state, puts its commit before the next state of its chain. */
+  #addWw(commit: number, step: number): void {
+    const { next, chainOf } = this.chains;
+    const later = next[step]!;
+    if (later !== NONE && chainOf[step] !== NONE) this.graph.add(commit, this.#overwriter(later), WW, later);
+  }
+
+  /** Puts a read of a state before the next state of its chain, or else before the chain's exit. */
+  #addRw(row: number, read: number, state: number): void {
+    const { rowOf } = this.history;
+    const { next, chainOf } = this.chains;
+    const missed = next[state]!;
+    if (missed === NONE) this.graph.add(this.start(row), this.exit(chainOf[state]!), RW, read);
+    else if (rowOf[missed] !== row) this.graph.add(this.start(row), this.commit(rowOf[missed]!), RW, read);
   }
 
   /** A transaction of unknown outcome may take effect at any later time, so it precedes nothing. */
@@ -137,29 +151,21 @@ export class LevelGraph {
 
   /** Builds one line of moments, or one for each key. */
   #addTime(scope: NonNullable<Rules['time']>): void {
-    const { graph } = this;
     const { committed, outcome, firstStep, key, keys } = this.history;
     const events = this.history.events.subarray(0, 2 * this.#rows);
-    const byKey = scope === 'keys';
-    const moment = nones(byKey ? keys : 1);
-    /** Whether a transaction has been invoked since the moment was made, so that no more may lead into it. */
-    const isPast = new Uint8Array(moment.length).fill(1);
+    const moments = new Moments(this.graph, scope === 'keys' ? keys : 1);
     for (let i = 0; i < events.length; i++) {
-      const event = events[i]!;
-      const row = event >> 1;
-      const isCompletion = (event & 1) === 1;
-      if (committed[row] === 0 || (isCompletion && outcome[row] !== OUTCOME.ok)) continue;
+      const row = events[i]! >> 1;
+      if (committed[row] === 0) continue;
+      const isCompletion = (events[i]! & 1) === 1;
+      if (isCompletion && outcome[row] !== OUTCOME.ok) continue;
       if (!isCompletion && scope === 'updates' && !this.isUpdate(row)) continue;
-      for (let step = byKey ? firstStep[row]! : 0; step < (byKey ? firstStep[row + 1]! : 1); step++) {
-        const line = byKey ? key[step]! : 0;
-        const latest = moment[line]!;
-        if (isCompletion && isPast[line] === 1) {
-          const made = (moment[line] = graph.node());
-          if (latest !== NONE) graph.add(latest, made, made % FREE_MOMENTS === 0 ? RT : ONWARD);
-        }
-        if (isCompletion) graph.add(this.commit(row), moment[line]!, RT);
-        else if (latest !== NONE) graph.add(latest, this.start(row), ONWARD);
-        isPast[line] = isCompletion ? 0 : 1;
+      const node = isCompletion ? this.commit(row) : this.start(row);
+      if (scope === 'keys') {
+        for (let step = firstStep[row]!; step < firstStep[row + 1]!; step++)
+          moments.add(key[step]!, node, isCompletion);
+      } else {
+        moments.add(0, node, isCompletion);
       }
     }
   }
@@ -186,5 +192,40 @@ export class LevelGraph {
         latest = Math.max(latest, rank[from[edge]!]!);
       rank[exit] = latest + 0.5;
     }
+  }
+}
+
+/** Lines of moments, which grow as the events of a history are added in their order. */
+class Moments {
+  readonly #graph: Graph;
+  /** For each line, its latest moment, or NONE. */
+  readonly #latest: Int32Array;
+  /** For each line: 1 if more completions may lead into that moment, because nothing has been invoked since. */
+  readonly #isOpen: Uint8Array;
+
+  constructor(graph: Graph, lines: number) {
+    this.#graph = graph;
+    this.#latest = nones(lines);
+    this.#isOpen = new Uint8Array(lines);
+  }
+
+  /** Leads a completed transaction's commit into a line, or the line into an invoked transaction's start. */
+  add(line: number, node: number, isCompletion: boolean): void {
+    if (isCompletion) {
+      if (this.#isOpen[line] === 0) this.#extend(line);
+      this.#graph.add(node, this.#latest[line]!, RT);
+    } else {
+      if (this.#latest[line] !== NONE) this.#graph.add(this.#latest[line]!, node, ONWARD);
+      this.#isOpen[line] = 0;
+    }
+  }
+
+  #extend(line: number): void {
+    const previous = this.#latest[line]!;
+    const moment = this.#graph.node();
+    const kind = moment % FREE_MOMENTS === 0 ? RT : ONWARD;
+    if (previous !== NONE) this.#graph.add(previous, moment, kind);
+    this.#latest[line] = moment;
+    this.#isOpen[line] = 1;
   }
 }

@@ -10,34 +10,62 @@ import type { Tally } from './tally.js';
  * that it made, or 0 if no read shows it.
  */
 export function orderLists(history: Observed, tally: Tally): Int32Array {
-  const { steps, isWrite, value, key, listParent, longest } = history;
-  const lists = listParent.length;
-  const length = new Int32Array(lists);
-  const isPrefix = new Uint8Array(lists);
-  for (let list = 0; list < lists; list++) {
-    const parent = listParent[list]!;
-    length[list] = parent === INITIAL ? 1 : length[parent]! + 1;
-    if (parent !== INITIAL) isPrefix[parent] = 1;
-  }
-  const reader = nones(lists);
-  const maximal: number[] = [];
-  for (let step = 0; step < steps; step++) {
-    const list = value[step]!;
-    if (isWrite[step] === 1 || list < 0 || reader[list] !== NONE) continue;
-    reader[list] = step;
-    if (isPrefix[list] === 0) maximal.push(step);
-    const best = longest[key[step]!]!;
-    if (best === NONE || length[list]! > length[value[best]!]!) longest[key[step]!] = step;
-  }
-  for (let list = lists - 1; list >= 0; list--) {
-    const parent = listParent[list]!;
-    if (parent !== INITIAL && reader[parent] === NONE) reader[parent] = reader[list]!;
-  }
+  const { key, longest, isBroken } = history;
+  const { length, isPrefix } = measureLists(history);
+  const { reader, maximal } = findReads(history, length, isPrefix);
+  lendReadersToPrefixes(history, reader);
   const order = new ListOrder(history, tally, reader);
   for (const read of maximal) order.judge(read);
   for (const read of maximal) if (read !== longest[key[read]!]) order.compare(read, length);
-  for (const read of maximal) if (history.isBroken[key[read]!] === 0) order.link(read);
+  for (const read of maximal) if (isBroken[key[read]!] === 0) order.link(read);
   return order.lengths;
+}
+
+/** For each list, its length, and 1 if it is a prefix of another. A list has a higher number than its parent. */
+function measureLists({ listParent }: Observed): { length: Int32Array; isPrefix: Uint8Array } {
+  const length = new Int32Array(listParent.length);
+  const isPrefix = new Uint8Array(listParent.length);
+  for (let list = 0; list < listParent.length; list++) {
+    const parent = listParent[list]!;
+    if (parent === INITIAL) {
+      length[list] = 1;
+    } else {
+      length[list] = length[parent]! + 1;
+      isPrefix[parent] = 1;
+    }
+  }
+  return { length, isPrefix };
+}
+
+/**
+ * Fills in `longest`. Returns the first read of each list (or NONE), and those of these reads that are `maximal`: no
+ * prefix of another.
+ */
+function findReads(
+  { steps, isWrite, value, key, longest }: Observed,
+  length: Int32Array,
+  isPrefix: Uint8Array,
+): { reader: Int32Array; maximal: readonly number[] } {
+  const reader = nones(length.length);
+  const maximal: number[] = [];
+  for (let step = 0; step < steps; step++) {
+    const list = value[step]!;
+    const readsElements = isWrite[step] === 0 && list >= 0;
+    if (!readsElements || reader[list] !== NONE) continue;
+    reader[list] = step;
+    if (isPrefix[list] === 0) maximal.push(step);
+    const longestSoFar = longest[key[step]!]!;
+    if (longestSoFar === NONE || length[list]! > length[value[longestSoFar]!]!) longest[key[step]!] = step;
+  }
+  return { reader, maximal };
+}
+
+/** Gives each list that no read returned a read that begins with it. */
+function lendReadersToPrefixes({ listParent }: Observed, reader: Int32Array): void {
+  for (let list = listParent.length - 1; list >= 0; list--) {
+    const parent = listParent[list]!;
+    if (parent !== INITIAL && reader[parent] === NONE) reader[parent] = reader[list]!;
+  }
 }
 
 class ListOrder {
@@ -106,7 +134,10 @@ class ListOrder {
     let a = value[read]!;
     let b = value[longest[key[read]!]!]!;
     while (length[b]! > length[a]!) b = listParent[b]!;
-    while (listParent[a] !== listParent[b]) [a, b] = [listParent[a]!, listParent[b]!];
+    while (listParent[a] !== listParent[b]) {
+      a = listParent[a]!;
+      b = listParent[b]!;
+    }
     if (!this.#isSound(a) || !this.#isSound(b)) return;
     const reads = [this.#reader[a]!, this.#reader[b]!].sort((x, y) => x - y);
     this.#tally.add('read-committed', 'incompatible-order', reads);

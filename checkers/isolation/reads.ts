@@ -44,7 +44,8 @@ function judgeRetries(history: Observed, tally: Tally): void {
     offer(firstRead, listLast[list]!, firstOfList[list]!);
   }
   for (const [version, attempt] of history.attempts) {
-    const [read, retry] = [firstRead[version]!, rowOf[history.writerOf[version]!]!];
+    const read = firstRead[version]!;
+    const retry = rowOf[history.writerOf[version]!]!;
     if (outcome[retry] !== OUTCOME.fail && end(read) < invoked[retry]!)
       tally.add('read-committed', 'aborted-read', [read, attempt], () => ({ code: 'G1a' }));
   }
@@ -74,7 +75,7 @@ function registerSource(history: Observed, read: number, tally: Tally): number {
 
 /** `orderLists` has reported the elements that are wrong in any read. */
 function listSource(history: Observed, read: number, lengths: Int32Array, tally: Tally): number {
-  const { value, writerOf, previousWrite, listParent, listLast, committed, rowOf, lastWrite } = history;
+  const { value, writerOf, previousWrite, listParent, listLast, committed, rowOf } = history;
   let list = value[read]!;
   for (let ownWrite = previousWrite[read]!; ownWrite !== NONE; ownWrite = previousWrite[ownWrite]!) {
     if (list === INITIAL || listLast[list] !== value[ownWrite]) {
@@ -84,15 +85,23 @@ function listSource(history: Observed, read: number, lengths: Int32Array, tally:
     list = listParent[list]!;
   }
   if (list === INITIAL) return stateOf(history, read, NONE, tally);
-  if (lastWrite[read]! > read && history.isBroken[history.key[read]!] === 0) {
-    let later = lastWrite[read]!;
-    while (previousWrite[later]! > read) later = previousWrite[later]!;
-    if (lengths[later]! > 0 && lengths[later]! <= lengths[writerOf[listLast[list]!]!]!)
-      return stateOf(history, read, later, tally);
-  }
   const write = writerOf[listLast[list]!]!;
-  const isRepeat = rowOf[write] === rowOf[read] && write < read;
-  return write === NONE || isRepeat || committed[rowOf[write]!] === 0 ? NONE : stateOf(history, read, write, tally);
+  const nextOwnWrite = nextWriteAfter(history, read);
+  if (nextOwnWrite !== NONE && history.isBroken[history.key[read]!] === 0) {
+    const showsNextOwnWrite = lengths[nextOwnWrite]! > 0 && lengths[nextOwnWrite]! <= lengths[write]!;
+    if (showsNextOwnWrite) return stateOf(history, read, nextOwnWrite, tally);
+  }
+  if (write === NONE || committed[rowOf[write]!] === 0) return NONE;
+  const repeatsOwnWrite = rowOf[write] === rowOf[read] && write < read;
+  return repeatsOwnWrite ? NONE : stateOf(history, read, write, tally);
+}
+
+/** The next write to a read's key by the same transaction, or NONE. */
+function nextWriteAfter({ lastWrite, previousWrite }: Observed, read: number): number {
+  let write = lastWrite[read]!;
+  if (write < read) return NONE;
+  while (previousWrite[write]! > read) write = previousWrite[write]!;
+  return write;
 }
 
 /** The state that a read found if it saw this committed write, or the initial state for NONE. */

@@ -26,41 +26,66 @@ export interface Steps extends Omit<Transactions, 'operation' | 'keyName' | 'ver
 
 /** Indexes the steps. A value may be written again only by or after a transaction that failed, as in a retry. */
 export function indexSteps(transactions: Transactions): Steps | RepeatedValue {
-  const { size, firstStep, isWrite, key, value, outcome, hasLists } = transactions;
+  const { rowOf, previousWrite, lastWrite } = linkSteps(transactions);
+  const writers = findWriters(transactions, rowOf);
+  if ('repeated' in writers) return writers;
+  const { writerOf, attempts } = writers;
+  return { ...transactions, steps: rowOf.length, rowOf, writerOf, previousWrite, lastWrite, attempts };
+}
+
+/** Links each step to its transaction, and to that transaction's writes to its key. */
+function linkSteps(transactions: Transactions): Pick<Steps, 'rowOf' | 'previousWrite' | 'lastWrite'> {
+  const { size, firstStep, isWrite, key } = transactions;
   const steps = firstStep[size] ?? 0;
   const rowOf = new Int32Array(steps);
   const previousWrite = new Int32Array(steps);
   const lastWrite = new Int32Array(steps);
-  const writerOf = nones(transactions.versions);
+  /** For each key, its latest write so far. One before `begin` belongs to an earlier transaction. */
   const latest = nones(transactions.keys);
-  const attempts = new Map<number, number>();
   for (let row = 0; row < size; row++) {
     const begin = firstStep[row]!;
     const end = firstStep[row + 1]!;
-    const isFailed = outcome[row] === OUTCOME.fail;
     for (let step = begin; step < end; step++) {
       const previous = latest[key[step]!]!;
       rowOf[step] = row;
       previousWrite[step] = previous < begin ? NONE : previous;
-      if (isWrite[step] === 0) continue;
-      latest[key[step]!] = step;
-      const version = value[step]!;
-      if (version === INITIAL) {
-        if (isFailed) continue;
-        return { repeated: [step] };
-      }
-      const other = writerOf[version]!;
-      const isRetry = other !== NONE && outcome[rowOf[other]!] === OUTCOME.fail;
-      if (isRetry && !attempts.has(version)) attempts.set(version, other);
-      if (other === NONE || isRetry || (other >= begin && !hasLists)) writerOf[version] = step;
-      else if (!isFailed) return { repeated: [other, step] };
+      if (isWrite[step] === 1) latest[key[step]!] = step;
     }
     for (let step = begin; step < end; step++) {
       const last = latest[key[step]!]!;
       lastWrite[step] = last < begin ? NONE : last;
     }
   }
-  return { ...transactions, steps, rowOf, writerOf, previousWrite, lastWrite, attempts };
+  return { rowOf, previousWrite, lastWrite };
+}
+
+function findWriters(
+  transactions: Transactions,
+  rowOf: Int32Array,
+): Pick<Steps, 'writerOf' | 'attempts'> | RepeatedValue {
+  const { isWrite, value, outcome, hasLists } = transactions;
+  const writerOf = nones(transactions.versions);
+  const attempts = new Map<number, number>();
+  for (let step = 0; step < rowOf.length; step++) {
+    if (isWrite[step] === 0) continue;
+    const version = value[step]!;
+    const isFailed = outcome[rowOf[step]!] === OUTCOME.fail;
+    if (version === INITIAL) {
+      if (isFailed) continue;
+      return { repeated: [step] };
+    }
+    const earlier = writerOf[version]!;
+    if (earlier === NONE) {
+      writerOf[version] = step;
+      continue;
+    }
+    const isRetry = outcome[rowOf[earlier]!] === OUTCOME.fail;
+    const overwritesItself = !hasLists && rowOf[earlier] === rowOf[step];
+    if (isRetry && !attempts.has(version)) attempts.set(version, earlier);
+    if (isRetry || overwritesItself) writerOf[version] = step;
+    else if (!isFailed) return { repeated: [earlier, step] };
+  }
+  return { writerOf, attempts };
 }
 
 /** The step at which a transaction's write follows the key's previous version: its first append, or its last write. */
