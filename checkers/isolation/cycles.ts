@@ -1,6 +1,6 @@
 /** Finds short cycles in a level's graph, and translates them into dependencies between transactions. */
 import type { Dependency, Order } from './decision.js';
-import { INNER, ONWARD, RT, RW, SO, WR, WW } from './graph.js';
+import { INNER, ONWARD, RT, RW, SO, WR, WW, type Graph } from './graph.js';
 import type { LevelGraph } from './level-graph.js';
 import { linkOf, type Link, type Pair } from './links.js';
 import { overwritten, readFrom } from './observed.js';
@@ -17,31 +17,42 @@ const MAX_NESTING = 24;
 
 /** The shortest cycles through a sample of the edges that close cycles. */
 export function shortCycles({ graph, closing }: LevelGraph): readonly (readonly Link[])[] {
-  const { from, to, rank, label } = graph;
-  const length = (cycle: readonly number[]): number => cycle.filter((edge) => (label[edge]! & 7) < INNER).length;
-  const through = (edge: number, floor: number, limit?: number): readonly number[] | undefined => {
-    const path = graph.path(to[edge]!, from[edge]!, floor - SLACK, limit);
-    return path && [edge, ...path];
-  };
   const cycles: (readonly Link[])[] = [];
   const stride = Math.ceil(closing.length / STARTS);
-  for (let i = 0; i < closing.length && (i === 0 || graph.work < WORK); i += stride) {
-    const first = through(closing[i]!, rank[to[closing[i]!]!]!)!;
-    const floor = first.reduce((lowest, edge) => Math.min(lowest, rank[to[edge]!]!), Infinity);
-    let [best, shortest] = [first, length(first)];
-    // The edge may lie on a long cycle only because the pass took a detour. Anomalies are where reads miss writes.
-    for (const edge of first.slice(1, STARTS)) {
-      if (shortest <= 2 || graph.work > 2 * WORK) break;
-      const shorter = (label[edge]! & 7) === RW ? through(edge, floor, shortest - 2) : undefined;
-      if (shorter !== undefined) [best, shortest] = [shorter, length(shorter)];
-    }
-    cycles.push(best.map((edge) => linkOf(graph, edge)));
+  for (let i = 0; i < closing.length; i += stride) {
+    cycles.push(shortCycleNear(graph, closing[i]!).map((edge) => linkOf(graph, edge)));
+    if (graph.work >= WORK) break;
   }
   return cycles;
 }
 
-function isOpposite(a: Pair | undefined, b: Pair | undefined): boolean {
-  return a !== undefined && a.earlier === b?.later && a.later === b.earlier;
+/** The shortest cycle through an edge that closes one, or a still shorter cycle through one of its `rw` edges. */
+function shortCycleNear(graph: Graph, closing: number): readonly number[] {
+  const { to, rank } = graph;
+  const first = cycleThrough(graph, closing, rank[to[closing]!]!)!;
+  const floor = first.reduce((lowest, edge) => Math.min(lowest, rank[to[edge]!]!), Infinity);
+  let best = first;
+  let bestLength = lengthOf(graph, first);
+  // The edge may lie on a long cycle only because the pass took a detour. Anomalies are where reads miss writes.
+  for (const edge of first.slice(1, STARTS)) {
+    if (bestLength <= 2 || graph.work > 2 * WORK) break;
+    if (graph.kindOf(edge) !== RW) continue;
+    const shorter = cycleThrough(graph, edge, floor, bestLength - 2);
+    if (shorter === undefined) continue;
+    best = shorter;
+    bestLength = lengthOf(graph, shorter);
+  }
+  return best;
+}
+
+/** `limit` is the greatest length of the path that leads back to the edge. */
+function cycleThrough(graph: Graph, edge: number, floor: number, limit?: number): readonly number[] | undefined {
+  const path = graph.path(graph.to[edge]!, graph.from[edge]!, floor - SLACK, limit);
+  return path && [edge, ...path];
+}
+
+function lengthOf(graph: Graph, cycle: readonly number[]): number {
+  return cycle.filter((edge) => graph.kindOf(edge) < INNER).length;
 }
 
 /** The dependencies of a cycle. `refuted` is the order that it proves, if it supposes the opposite one. */
@@ -51,32 +62,48 @@ export function dependenciesOf(
   depth = 0,
   refuted?: Pair,
 ): readonly Dependency[] {
-  const { history, points, rules } = level;
-  const isTransaction = (node: number): boolean => node < level.exit(0);
+  const { history } = level;
   const inferred = (pair: Pair): Order => {
     if (isOpposite(pair, refuted)) return { by: 'assumption' };
     if (pair.because === undefined || depth === DEPTH || cycle.length > MAX_NESTING) return { by: 'inference' };
     return { by: 'inference', otherwise: dependenciesOf(level, pair.because, depth + 1, pair) };
   };
-  // Each hop leads from one transaction to the next, with the kind and step of its first link.
-  const hops: Link[] = [];
-  const links = withoutDetours(level, cycle);
-  const begin = links.findIndex(({ from }) => isTransaction(from));
-  for (const link of [...links.slice(begin), ...links.slice(0, begin)]) {
-    const [from, to] = [Math.floor(link.from / points), Math.floor(link.to / points)];
-    if (link.kind === INNER) continue;
-    if (link.kind !== ONWARD && isTransaction(link.from)) hops.push({ ...link, from, to });
-    else hops.push({ ...hops.pop()!, to, pair: link.pair });
-  }
-  return shortened(level, hops).map(({ from, to, kind, step, pair }): Dependency => {
-    const isSession = kind === SO || (rules.time === 'all' && history.process[from] === history.process[to]);
-    if (kind === SO || kind === RT) return { from, to, why: isSession ? 'so' : 'rt' };
+  const hops = shortened(level, hopsOf(level, withoutDetours(level, cycle)));
+  return hops.map(({ from, to, kind, step, pair }): Dependency => {
+    if (kind === SO) return { from, to, why: 'so' };
+    if (kind === RT) return inRealTime(level, from, to);
     if (kind === WR) return readFrom(history, step);
     const key = history.key[step]!;
     const fromStep = kind === RW ? step : writeOf(history, from, key);
     const later = writeOf(history, to, key);
     return overwritten(history, fromStep, later, pair ? inferred(pair) : afterUpdates(level, later));
   });
+}
+
+function isOpposite(a: Pair | undefined, b: Pair | undefined): boolean {
+  return a !== undefined && a.earlier === b?.later && a.later === b.earlier;
+}
+
+/** Turns links between nodes into hops between transactions. A hop has the kind and step of its first link. */
+function hopsOf(level: LevelGraph, links: readonly Link[]): readonly Link[] {
+  const isTransaction = (node: number): boolean => node < level.exit(0);
+  const begin = links.findIndex(({ from }) => isTransaction(from));
+  const hops: Link[] = [];
+  for (const link of [...links.slice(begin), ...links.slice(0, begin)]) {
+    if (link.kind === INNER) continue;
+    const from = Math.floor(link.from / level.points);
+    const to = Math.floor(link.to / level.points);
+    const beginsHop = link.kind !== ONWARD && isTransaction(link.from);
+    if (beginsHop) hops.push({ ...link, from, to });
+    else hops.push({ ...hops.pop()!, to, pair: link.pair });
+  }
+  return hops;
+}
+
+/** If all of real time counts, so do sessions, and they are the plainer reason. */
+function inRealTime({ history, rules }: LevelGraph, from: number, to: number): Dependency {
+  const isSession = rules.time === 'all' && history.process[from] === history.process[to];
+  return { from, to, why: isSession ? 'so' : 'rt' };
 }
 
 /** Why a write follows the updates that stem from the last known state: in between, it would be a lost update. */
@@ -107,20 +134,29 @@ function withoutDetours(level: LevelGraph, cycle: readonly Link[]): readonly Lin
 }
 
 /** Leaves out the transactions that only continue a session, real time, or the observed order of one key. */
-function shortened({ history: { key }, rules }: LevelGraph, hops: readonly Link[]): readonly Link[] {
-  const joins = (a: Link, b: Link): boolean => {
-    if (a.kind === SO || a.kind === RT) return b.kind === a.kind && rules.time !== 'keys';
-    return a.kind !== WR && b.kind === WW && key[a.step] === key[b.step] && !a.pair && !b.pair;
-  };
-  const begin = hops.findIndex((hop, i) => !joins(hops.at(i - 1)!, hop));
+function shortened(level: LevelGraph, hops: readonly Link[]): readonly Link[] {
+  const begin = hops.findIndex((hop, i) => !continues(level, hops.at(i - 1)!, hop));
   const ordered = begin < 0 ? hops : [...hops.slice(begin), ...hops.slice(0, begin)];
   const kept: Link[] = [];
   for (const [i, hop] of ordered.entries()) {
     const before = kept.at(-1);
-    // Two rw edges in a row would make a cycle that snapshot isolation allows.
-    const makesRwPair = before?.kind === RW && ordered[(i + 1) % ordered.length]!.kind === RW;
-    if (before === undefined || !joins(before, hop) || makesRwPair || before.from === hop.to) kept.push(hop);
-    else kept[kept.length - 1] = { ...before, to: hop.to };
+    const after = ordered[(i + 1) % ordered.length]!;
+    if (before !== undefined && canMerge(level, before, hop, after)) kept[kept.length - 1] = { ...before, to: hop.to };
+    else kept.push(hop);
   }
   return kept;
+}
+
+function canMerge(level: LevelGraph, before: Link, hop: Link, after: Link): boolean {
+  // Two rw edges in a row would make a cycle that snapshot isolation allows.
+  const makesRwPair = before.kind === RW && after.kind === RW;
+  const makesLoop = before.from === hop.to;
+  return continues(level, before, hop) && !makesRwPair && !makesLoop;
+}
+
+/** Whether two hops in a row imply a single one, of the same kind as the first. */
+function continues({ history: { key }, rules }: LevelGraph, first: Link, second: Link): boolean {
+  if (first.kind === SO || first.kind === RT) return second.kind === first.kind && rules.time !== 'keys';
+  const isOrderObserved = first.pair === undefined && second.pair === undefined;
+  return first.kind !== WR && second.kind === WW && key[first.step] === key[second.step] && isOrderObserved;
 }

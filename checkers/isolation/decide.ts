@@ -104,8 +104,10 @@ class Judge {
       return this.#tally.groups();
     });
     const levels = levelsNow();
-    const limit = levels[this.#promise] !== 'unknown' ? undefined : groups === undefined ? 'time' : this.#limit;
-    return { levels, groups: groups ?? [], coverage, ...(limit && { limit }) };
+    const decision = { levels, groups: groups ?? [], coverage };
+    if (levels[this.#promise] !== 'unknown') return decision;
+    const limit = groups === undefined ? 'time' : this.#limit;
+    return limit === undefined ? decision : { ...decision, limit };
   }
 
   #judgeAll(sequence: readonly IsolationLevel[]): void {
@@ -156,31 +158,54 @@ class Judge {
 
   /** Records a verdict, and all that follow from it. */
   #record(level: IsolationLevel, verdict: Verdict): void {
-    if (verdict === 'unknown') this.#verdicts.set(level, this.#verdicts.get(level) ?? verdict);
-    else
-      for (const other of ISOLATION_LEVELS)
-        if (verdict ? implies(level, other) : implies(other, level)) this.#verdicts.set(other, verdict);
+    if (verdict === 'unknown') {
+      if (!this.#verdicts.has(level)) this.#verdicts.set(level, verdict);
+      return;
+    }
+    for (const other of ISOLATION_LEVELS) {
+      const follows = verdict ? implies(level, other) : implies(other, level);
+      if (follows) this.#verdicts.set(other, verdict);
+    }
   }
 
+  /** Judges one level. If the promise implies it, its cycles are kept as violations. */
   #judge(name: IsolationLevel, effort: Effort): Verdict {
-    const history = this.#history;
-    const chains = implies(name, 'cursor-stability')
-      ? this.#updateChains
-      : (this.#observedChains ??= chainsOf(history, history.next));
-    const build = (rows?: number): LevelGraph => new LevelGraph(history, chains, RULES[name], this.#graph, rows);
-    const beginning = name !== this.#promise && history.size > LONG ? build(history.size >> 4) : undefined;
-    const level = beginning !== undefined && beginning.closing.length > 0 ? beginning : build();
+    const level = this.#graphOf(name);
     const isPromised = implies(this.#promise, name);
-    if (level.closing.length > 0 && !isPromised) return false;
-    if (level.closing.length > 0) this.#record(name, false);
-    const enough = name === this.#promise ? CYCLES : isPromised ? CYCLES / 10 : 1;
-    const cycles =
-      level.closing.length > 0 ? shortCycles(level) : searchOrders(level, enough, this.#limiter(name, effort));
+    const isCyclic = level.closing.length > 0;
+    if (isCyclic && !isPromised) return false;
+    // The verdict must stand even if the time runs out before its cycles are found.
+    if (isCyclic) this.#record(name, false);
+    const cycles = isCyclic
+      ? shortCycles(level)
+      : searchOrders(level, this.#enoughCycles(name), this.#limiter(name, effort));
     this.#isCut = cycles === undefined;
     if (cycles === undefined) return 'unknown';
-    if (cycles.length === 0) return history.isBroken.includes(1) ? 'unknown' : true;
+    if (cycles.length === 0) return this.#history.isBroken.includes(1) ? 'unknown' : true;
     if (isPromised) for (const cycle of cycles) this.#cycles.push(dependenciesOf(level, cycle));
     return false;
+  }
+
+  /** The graph of a level, or only that of a long history's beginning if it already has a cycle. */
+  #graphOf(name: IsolationLevel): LevelGraph {
+    const history = this.#history;
+    const chains = this.#chainsOf(name);
+    if (name !== this.#promise && history.size > LONG) {
+      const beginning = new LevelGraph(history, chains, RULES[name], this.#graph, history.size >> 4);
+      if (beginning.closing.length > 0) return beginning;
+    }
+    return new LevelGraph(history, chains, RULES[name], this.#graph);
+  }
+
+  #chainsOf(name: IsolationLevel): Chains {
+    if (implies(name, 'cursor-stability')) return this.#updateChains;
+    this.#observedChains ??= chainsOf(this.#history, this.#history.next);
+    return this.#observedChains;
+  }
+
+  #enoughCycles(name: IsolationLevel): number {
+    if (name === this.#promise) return CYCLES;
+    return implies(this.#promise, name) ? CYCLES / 10 : 1;
   }
 
   /** Returns a function that says whether the search for orders must stop. */

@@ -2,7 +2,7 @@ import { RT, RW, WW } from './graph.js';
 import type { LevelGraph } from './level-graph.js';
 import { linkOf, type Link, type Pair } from './links.js';
 import { nones } from './steps.js';
-import { misses, type Guess } from './views.js';
+import { misses, type Guess, type Miss } from './views.js';
 
 /** The rounds that settle only the pairs for which one order is impossible, before any choice is made. */
 const CAREFUL_ROUNDS = 3;
@@ -110,21 +110,19 @@ class Search {
   /** Changes the guess wherever a read misses a write that it must see. Returns whether there was no such read. */
   #repairViews(): boolean {
     const level = this.#level;
-    const { graph, history, chains, rules } = level;
+    const { graph, history, rules } = level;
     if (rules.view === undefined) return true;
     const edges = graph.edges;
     const cycles: (readonly Link[])[] = [];
-    let [isComplete, links] = [true, 0];
+    let isComplete = true;
+    let links = 0;
     for (const miss of misses(level, rules.view, this.#addGuess())) {
       if (miss !== undefined) {
-        const { read, missed, path } = miss;
-        const [earlier, later] = [chains.chainOf[history.source[read]!]!, chains.chainOf[missed]!];
-        const pair = earlier < history.keys || earlier === later ? undefined : { earlier, later };
-        const link = { from: history.rowOf[read]!, to: history.rowOf[missed]!, kind: RW, step: read, pair };
-        const cycle = [link, ...this.#links(path)];
+        const cycle = this.#cycleOf(miss);
         graph.work += cycle.length;
         links += cycle.length;
-        if (cycle.some(({ pair }) => pair !== undefined)) cycles.push(cycle);
+        const restsOnGuess = cycle.some(({ pair }) => pair !== undefined);
+        if (restsOnGuess) cycles.push(cycle);
         else this.#refute(cycle);
       }
       isComplete = links < LINKS + history.steps && !this.#mustStop();
@@ -138,6 +136,17 @@ class Search {
       this.#break(cycle);
     }
     return isComplete && cycles.length === 0;
+  }
+
+  /** The cycle from a reader to the write that it missed, and back. */
+  #cycleOf({ read, missed, path }: Miss): readonly Link[] {
+    const { history, chains } = this.#level;
+    const earlier = chains.chainOf[history.source[read]!]!;
+    const later = chains.chainOf[missed]!;
+    const isOrderKnown = earlier < history.keys || earlier === later;
+    const pair = isOrderKnown ? undefined : { earlier, later };
+    const link = { from: history.rowOf[read]!, to: history.rowOf[missed]!, kind: RW, step: read, pair };
+    return [link, ...this.#links(path)];
   }
 
   /** Adds the edges between all neighbors in the guess, for the caller to remove. */
@@ -190,20 +199,27 @@ class Search {
 
   /** Reverses the latest choice that leads to a cycle. If there is none, the cycle refutes the level. */
   #conflict(firstCycle: readonly Link[], firstChoices: readonly Fact[]): void {
-    let [cycle, choices]: [readonly Link[] | undefined, readonly Fact[]] = [firstCycle, firstChoices];
+    let cycle: readonly Link[] | undefined = firstCycle;
+    let choices = firstChoices;
     while (cycle !== undefined) {
       const all = this.#choicesOn(cycle, choices).sort((a, b) => a.number - b.number);
       const latest = all.pop();
       if (latest === undefined) return this.#refute(this.#withReasons(cycle));
       const isProof: boolean = all.length === 0 && cycle.some(({ pair }) => pair && this.#fact(pair) === latest);
       const reversed: Pair = { ...opposite(latest), because: isProof ? this.#withReasons(cycle) : undefined };
-      for (const fact of [latest, ...latest.consequences]) {
-        if (this.#fact(fact) !== fact) continue;
-        this.#facts.delete(this.#id(fact));
-        for (const edge of fact.edges) this.#level.graph.remove(edge);
-      }
-      [cycle, choices] = [this.#cycleWith(reversed), all];
+      this.#retract(latest);
+      cycle = this.#cycleWith(reversed);
+      choices = all;
       if (cycle === undefined) this.#add(reversed, all);
+    }
+  }
+
+  /** Removes a choice, and those of its consequences that still hold. */
+  #retract(choice: Fact): void {
+    for (const fact of [choice, ...choice.consequences]) {
+      if (this.#fact(fact) !== fact) continue;
+      this.#facts.delete(this.#id(fact));
+      for (const edge of fact.edges) this.#level.graph.remove(edge);
     }
   }
 
