@@ -5,7 +5,8 @@ import { otherCase, type Scene } from './explain-scene.js';
 /** A clause that completes "T1 must come before T2: ". */
 export function reasonOf(s: Scene, edge: Dependency): string {
   const { why, fromStep = 0, toStep = 0 } = edge;
-  const [from, to] = [s.name(edge.from), s.name(edge.to)];
+  const from = s.name(edge.from);
+  const to = s.name(edge.to);
   switch (why) {
     case 'rt':
       return `${from} had finished before ${to} began`;
@@ -18,7 +19,8 @@ export function reasonOf(s: Scene, edge: Dependency): string {
       return `${from} ${s.did(fromStep)}, ${lacks} ${to}'s ${s.value(toStep)}${proofOf(s, edge)}`;
     }
     case 'ww': {
-      const [earlier, later] = [s.value(fromStep), s.value(toStep)];
+      const earlier = s.value(fromStep);
+      const later = s.value(toStep);
       return `${from}'s ${earlier} precedes ${to}'s ${later} in ${s.key(toStep)}${proofOf(s, edge)}`;
     }
   }
@@ -38,22 +40,29 @@ function proofOf(s: Scene, edge: Dependency): string {
       return why === 'rw'
         ? ' (no read shows it)'
         : `, since ${s.who(order.step)} saw ${s.value(fromStep)} but not yet ${s.value(toStep)}`;
-    case 'overwrite': {
-      const [read, earlier] = [s.value(order.step), s.value(fromStep)];
-      const stems = s.versions(order.step).at(-1) === s.versions(fromStep).at(-1) ? '' : `, an update of ${earlier},`;
-      return `, since ${s.who(order.step)} read ${read}${stems} before it wrote`;
-    }
-    case 'inference': {
-      const fact = s.precedence(edge);
-      // Within another case, the transactions of a further one have no names.
-      if (fact === undefined || !s.cycle.includes(edge)) return ' (the opposite order fails too)';
-      const writer =
-        why === 'rw' ? `${s.name(fact.from)} wrote ${s.version(s.versions(fromStep).at(-1) ?? 0)} and ` : '';
-      return `, since ${writer}${reasonOf(s, fact)}`;
-    }
+    case 'overwrite':
+      return proofByOverwrite(s, fromStep, order.step);
+    case 'inference':
+      return proofByInference(s, edge);
     case 'assumption':
       return ' in that case';
   }
+}
+
+/** Before it wrote, the later writer made `read`, which saw the version of `earlier` or an update of it. */
+function proofByOverwrite(s: Scene, earlier: number, read: number): string {
+  const isSameVersion = s.versions(read).at(-1) === s.versions(earlier).at(-1);
+  const origin = isSameVersion ? '' : `, an update of ${s.value(earlier)},`;
+  return `, since ${s.who(read)} read ${s.value(read)}${origin} before it wrote`;
+}
+
+function proofByInference(s: Scene, edge: Dependency): string {
+  const fact = s.precedence(edge);
+  // Within another case, the transactions of a further one have no names.
+  if (fact === undefined || !s.cycle.includes(edge)) return ' (the opposite order fails too)';
+  if (edge.why !== 'rw') return `, since ${reasonOf(s, fact)}`;
+  const seen = s.version(s.versions(edge.fromStep ?? 0).at(-1) ?? 0);
+  return `, since ${s.name(fact.from)} wrote ${seen} and ${reasonOf(s, fact)}`;
 }
 
 /** Surrounds a story with the orders that it supposes, and with why the opposite ones fail too. */
@@ -61,7 +70,9 @@ export function withCases(s: Scene, story: string): string {
   const cases = new Map<string, string>();
   for (const edge of s.supposed()) {
     const { fromStep = 0, toStep = 0 } = edge;
-    const [earlier, later, key] = [s.value(fromStep), s.value(toStep), s.key(toStep)];
+    const earlier = s.value(fromStep);
+    const later = s.value(toStep);
+    const key = s.key(toStep);
     const links = otherCase(edge);
     const reasons = links.map((link) => `${s.name(link.from)} must precede ${s.name(link.to)}: ${reasonOf(s, link)}.`);
     const isAboutOthers = ({ order, fromStep: a = 0, toStep: b = 0 }: Dependency): boolean =>

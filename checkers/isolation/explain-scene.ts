@@ -1,5 +1,5 @@
 /** Names the transactions, keys and values of one violation. */
-import { answeredBy, canonical, type AnomalyActor } from '../../src/index.js';
+import { answeredBy, canonical, type AnomalyActor, type Operation } from '../../src/index.js';
 import { groupBy, INITIAL, shorten, stepKey, type Transactions } from '../../src/internal.js';
 import { countBelow } from '../shared/sorted.js';
 import type { Dependency, Violation } from './decision.js';
@@ -175,15 +175,20 @@ export class Scene {
   actor(row: number): AnomalyActor {
     const { firstStep } = this.transactions;
     const operation = this.transactions.operation(row);
-    const { invoke, completion } = operation;
+    const { invoke } = operation;
     const node = answeredBy(operation);
     const steps = this.stepsOf(row).map((step) => this.did(step));
     const omitted = (firstStep[row + 1] as number) - (firstStep[row] as number) - steps.length;
-    // A transaction of unknown outcome is part of a cycle only if it is known to have committed.
-    const unknown = this.cycle.length > 0 ? 'not acknowledged, but a read shows that it committed' : 'outcome unknown';
-    const outcome = completion?.type === 'ok' ? 'committed' : completion?.type === 'fail' ? 'failed' : unknown;
+    const outcome = this.#outcomeOf(operation);
     const by = `process ${invoke.process}${node === undefined ? '' : ` at ${node}`}`;
     return { event: invoke.index, name: this.name(row), by, steps, ...(omitted > 0 && { omitted }), outcome };
+  }
+
+  #outcomeOf({ completion }: Operation): string {
+    if (completion?.type === 'ok') return 'committed';
+    if (completion?.type === 'fail') return 'failed';
+    // A transaction of unknown outcome is part of a cycle only if it is known to have committed.
+    return this.cycle.length > 0 ? 'not acknowledged, but a read shows that it committed' : 'outcome unknown';
   }
 }
 

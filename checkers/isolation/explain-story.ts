@@ -19,71 +19,101 @@ export function storyOf(scene: Scene): Story {
 function readStory(s: Scene): Story | undefined {
   const { kind, steps, version } = s.violation;
   const [read = 0, second = 0, third = 0] = steps;
-  const story = (brief: string, message: string): Story => ({
-    brief: `a transaction ${s.did(read)}${brief}`,
-    message: `${s.who(read)} ${s.did(read)}${message}`,
-  });
-  const both = (rest: string): Story => story(rest, rest);
-  const [writer, written] = [s.who(second), s.value(second)];
   const element = version === undefined || version < 0 ? 'that' : s.version(version);
   switch (kind) {
     case 'never-written':
-      return both(`, but no transaction wrote ${element} there.`);
+      return aboutRead(s, read, `, but no transaction wrote ${element} there.`);
     case 'duplicate':
-      return both(`, which has ${element} twice.`);
+      return aboutRead(s, read, `, which has ${element} twice.`);
     case 'future-read':
-      return both(` before it wrote ${written} itself.`);
+      return aboutRead(s, read, ` before it wrote ${s.value(second)} itself.`);
     case 'aborted-read':
-      return story(
-        `, but the transaction that wrote ${written} failed.`,
-        `, but ${written} was written by ${writer}, which failed and so should have had no effect.`,
-      );
+      return abortedRead(s, read, second);
     case 'dirty-update':
-      return story(
-        `: the committed ${s.value(third)} follows ${written}, whose transaction failed.`,
-        `. ${writer} appended ${written} but failed, and ${s.who(third)} committed ${s.value(third)} on top of it.`,
-      );
-    case 'incompatible-order': {
-      const [one, other] = (s.fork() ?? []).map((each) => s.version(each));
-      const place = s.versions(read).findIndex((each, i) => each !== s.versions(second)[i]) + 1;
-      return {
-        brief: `${s.key(read)} was read as ${s.value(read)} and as ${written}; neither can grow into the other.`,
-        message:
-          `${s.who(read)} ${s.did(read)}, and ${writer} read ${written}. Element ${place} is ${one} in one list and ` +
-          `${other} in the other, so an append was lost or moved, or was read without being committed.`,
-      };
-    }
-    case 'torn-transaction': {
-      const [a, b] = [second, third].sort((x, y) => x - y).map((step) => s.value(step));
-      const isSwapped = s.versions(third).some((each) => s.versions(read).includes(each));
-      const saw = isSwapped ? 'them in the wrong order' : `only ${written}`;
-      const partly = s.transactions.hasLists
-        ? `, with ${written} but not the same writer's ${s.value(third)}.`
-        : `, which its writer replaced by ${b} before committing.`;
-      return story(
-        isSwapped ? `, though one writer appended ${a} before ${b}.` : partly,
-        `. ${writer} wrote ${a} and then ${b} to it in one transaction, but the read shows ${saw}.`,
-      );
-    }
-    case 'internal': {
-      if (s.transactions.isWrite[second] === 1) {
-        const isShown = s.versions(second).some((each) => s.versions(read).includes(each));
-        return both(
-          isShown
-            ? `, which should end with its own appends, in order, such as ${written}.`
-            : ` and missed its own earlier ${s.write(second)}.`,
-        );
-      }
-      const [first, later] = [Math.min(read, second), Math.max(read, second)];
-      const twice = `${s.did(first)} and then ${s.value(later)}`;
-      return {
-        brief: `a transaction ${twice}, a non-repeatable read.`,
-        message: `${s.who(read)} ${twice}. Its own writes do not explain the change: this is a non-repeatable read.`,
-      };
-    }
+      return dirtyUpdate(s, read, second, third);
+    case 'incompatible-order':
+      return incompatibleOrder(s, read, second);
+    case 'torn-transaction':
+      return tornTransaction(s, read, second, third);
+    case 'internal':
+      if (s.transactions.isWrite[second] === 1) return missedOwnWrite(s, read, second);
+      return nonRepeatableRead(s, read, second);
     default:
       return undefined;
   }
+}
+
+/** A story that begins with what a read returned. The brief and the message each go on with their own words. */
+function aboutRead(s: Scene, read: number, briefEnd: string, messageEnd = briefEnd): Story {
+  return { brief: `a transaction ${s.did(read)}${briefEnd}`, message: `${s.who(read)} ${s.did(read)}${messageEnd}` };
+}
+
+function abortedRead(s: Scene, read: number, failedWrite: number): Story {
+  const written = s.value(failedWrite);
+  return aboutRead(
+    s,
+    read,
+    `, but the transaction that wrote ${written} failed.`,
+    `, but ${written} was written by ${s.who(failedWrite)}, which failed and so should have had no effect.`,
+  );
+}
+
+function dirtyUpdate(s: Scene, read: number, failedAppend: number, committedAppend: number): Story {
+  const failed = s.value(failedAppend);
+  const committed = s.value(committedAppend);
+  return aboutRead(
+    s,
+    read,
+    `: the committed ${committed} follows ${failed}, whose transaction failed.`,
+    `. ${s.who(failedAppend)} appended ${failed} but failed, ` +
+      `and ${s.who(committedAppend)} committed ${committed} on top of it.`,
+  );
+}
+
+function incompatibleOrder(s: Scene, read: number, otherRead: number): Story {
+  const [one, other] = (s.fork() ?? []).map((version) => s.version(version));
+  const otherVersions = s.versions(otherRead);
+  const place = s.versions(read).findIndex((version, i) => version !== otherVersions[i]) + 1;
+  const otherList = s.value(otherRead);
+  return {
+    brief: `${s.key(read)} was read as ${s.value(read)} and as ${otherList}; neither can grow into the other.`,
+    message:
+      `${s.who(read)} ${s.did(read)}, and ${s.who(otherRead)} read ${otherList}. Element ${place} is ${one} in one ` +
+      `list and ${other} in the other, so an append was lost or moved, or was read without being committed.`,
+  };
+}
+
+/** The read shows `seenWrite`. It lacks the same transaction's `otherWrite`, or has the two in the wrong order. */
+function tornTransaction(s: Scene, read: number, seenWrite: number, otherWrite: number): Story {
+  const seen = s.value(seenWrite);
+  const first = s.value(Math.min(seenWrite, otherWrite));
+  const second = s.value(Math.max(seenWrite, otherWrite));
+  const lead = `. ${s.who(seenWrite)} wrote ${first} and then ${second} to it in one transaction, but the read shows`;
+  if (shows(s, read, otherWrite)) {
+    const swapped = `, though one writer appended ${first} before ${second}.`;
+    return aboutRead(s, read, swapped, `${lead} them in the wrong order.`);
+  }
+  const partly = s.transactions.hasLists
+    ? `, with ${seen} but not the same writer's ${s.value(otherWrite)}.`
+    : `, which its writer replaced by ${second} before committing.`;
+  return aboutRead(s, read, partly, `${lead} only ${seen}.`);
+}
+
+function missedOwnWrite(s: Scene, read: number, write: number): Story {
+  if (!shows(s, read, write)) return aboutRead(s, read, ` and missed its own earlier ${s.write(write)}.`);
+  return aboutRead(s, read, `, which should end with its own appends, in order, such as ${s.value(write)}.`);
+}
+
+function nonRepeatableRead(s: Scene, read: number, otherRead: number): Story {
+  const twice = `${s.did(Math.min(read, otherRead))} and then ${s.value(Math.max(read, otherRead))}`;
+  return {
+    brief: `a transaction ${twice}, a non-repeatable read.`,
+    message: `${s.who(read)} ${twice}. Its own writes do not explain the change: this is a non-repeatable read.`,
+  };
+}
+
+function shows(s: Scene, read: number, write: number): boolean {
+  return s.versions(write).some((version) => s.versions(read).includes(version));
 }
 
 function lostUpdate(s: Scene): Story | undefined {
@@ -172,12 +202,13 @@ function shapeStory(s: Scene, keys: string, names: string): Story | undefined {
   if (order === undefined) return undefined;
   const { why, from, to, fromStep = 0, toStep = 0 } = before(s, order);
   const later = order.why === 'so' ? 'that its session ran later' : 'that began after it had finished';
-  const [did, value] = [s.did(toStep), s.value(fromStep)];
-  const what = why === 'ww' ? `${did} after ${value}, which was` : `${did}, but ${value} was`;
+  const did = s.did(toStep);
+  const value = s.value(fromStep);
+  const deed = why === 'ww' ? `${did} after ${value}, which was` : `${did}, but ${value} was`;
   return {
-    brief: `a transaction ${what} written by one ${later}.`,
+    brief: `a transaction ${deed} written by one ${later}.`,
     terse: `in ${keys}, a transaction came after one ${later}.`,
-    message: `${s.name(to)} ${what} written by ${s.name(from)}, a transaction ${later}.`,
+    message: `${s.name(to)} ${deed} written by ${s.name(from)}, a transaction ${later}.`,
   };
 }
 
@@ -189,21 +220,7 @@ function missedWrite(s: Scene, miss: Dependency): Story {
   const writer = s.name(miss.to);
   const isDirect = last.from === miss.to;
   const link = first.from === miss.to ? follows(s, first) : `must come after ${writer}`;
-  const seen = last.why === 'wr' ? s.write(last.fromStep ?? 0) : '';
-  const direct = {
-    wr: `but saw the same writer's ${seen}`,
-    ww: `but wrote ${s.key(last.toStep ?? 0)} after the same writer`,
-    so: 'which its own session had written',
-    rt: 'which was acknowledged before it began',
-  };
-  const witness = last.why === 'so' ? 'its session' : 'an earlier transaction';
-  const indirect =
-    last.why === 'wr'
-      ? `but saw the later ${seen}`
-      : last.why !== 'ww' && first.why === 'wr' && first.from === miss.to
-        ? `though ${witness} had seen its writer's work`
-        : 'though it must come after its writer';
-  const tail = isDirect && last.why !== 'rw' ? direct[last.why] : indirect;
+  const tail = whyItMustSee(s, miss);
   return {
     brief: `a transaction ${s.did(read)} and missed ${s.value(write)}, ${tail}.`,
     terse: `a reader of ${s.key(read)} missed ${s.value(write)}, ${tail}.`,
@@ -211,6 +228,24 @@ function missedWrite(s: Scene, miss: Dependency): Story {
       `${s.name(miss.from)} ${s.did(read)} and so missed ${writer}'s ${s.value(write)}, although it ` +
       `${follows(s, last)}${isDirect ? '' : `, and ${s.name(last.from)} ${link}`}.`,
   };
+}
+
+/** The end of a brief: why a reader should have seen the write that it missed. */
+function whyItMustSee(s: Scene, miss: Dependency): string {
+  const last = before(s, miss);
+  const { why, fromStep = 0, toStep = 0 } = last;
+  const followsWriterDirectly = last.from === miss.to;
+  if (followsWriterDirectly) {
+    if (why === 'wr') return `but saw the same writer's ${s.write(fromStep)}`;
+    if (why === 'ww') return `but wrote ${s.key(toStep)} after the same writer`;
+    if (why === 'so') return 'which its own session had written';
+    if (why === 'rt') return 'which was acknowledged before it began';
+  }
+  if (why === 'wr') return `but saw the later ${s.write(fromStep)}`;
+  const secondLast = before(s, last);
+  const predecessorSawWriter = secondLast.why === 'wr' && secondLast.from === miss.to;
+  if (why === 'ww' || !predecessorSawWriter) return 'though it must come after its writer';
+  return `though ${why === 'so' ? 'its session' : 'an earlier transaction'} had seen its writer's work`;
 }
 
 /** What puts the later transaction of a dependency after the earlier one, as the rest of a sentence about it. */

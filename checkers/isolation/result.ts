@@ -28,48 +28,83 @@ export function isolationResult(
   promise: IsolationLevel,
   firstFault?: number,
 ): CheckResult {
-  const { levels, groups, coverage } = decision;
+  const { levels, coverage } = decision;
   const valid = levels[promise];
   const strongest = strongestOf(ISOLATION_LEVELS.filter((level) => levels[level] === true));
-  const name = levelName(promise);
-  const kept = strongest.length === 0 ? undefined : `keeps ${andList(strongest.map(levelName))}`;
+  const findings = findingsOf(transactions, decision, promise, firstFault);
+  return {
+    valid,
+    summary: summaryOf(decision, promise, strongest),
+    anomalies: findings.anomalies,
+    ...(valid === 'unknown' && { reason: whyUnknown(decision, levelName(promise)) }),
+    extent: { unit: 'transaction', remarks: remarksOf(decision, promise, strongest) },
+    figures: figuresOf(coverage),
+    details: { level: promise, levels, strongest, cycles: findings.cycles, coverage },
+  };
+}
+
+/** The violations as anomalies for people, and their cycles as data for programs. */
+function findingsOf(
+  transactions: Transactions,
+  { levels, groups }: Decision,
+  promise: IsolationLevel,
+  firstFault: number | undefined,
+): { readonly anomalies: readonly Anomaly[]; readonly cycles: readonly unknown[] } {
   const isMisnamed = promise === 'repeatable-read' && levels['snapshot-isolation'] === true;
-  // A lost update is easiest to grasp if both transactions read the same state.
-  const effort = (scene: Scene): number => Number(scene.rivalRead() === undefined);
   const advice = isMisnamed && { advice: SQL_NAME };
   let cycles: readonly unknown[] = [];
   const explain = (): readonly Anomaly[] => {
-    const findings = groups.flatMap((group) =>
-      group.examples
-        .map((violation) => ({
-          scene: new Scene(transactions, violation),
-          tally: tallyOf(transactions, group, firstFault),
-        }))
-        .sort((a, b) => effort(a.scene) - effort(b.scene)),
-    );
+    const findings = groups.flatMap((group) => {
+      const tally = tallyOf(transactions, group, firstFault);
+      return scenesOf(transactions, group).map((scene) => ({ scene, tally }));
+    });
     cycles = findings.flatMap(({ scene }) => (scene.cycle.length === 0 ? [] : [cycleData(scene)]));
     return findings.map(({ scene, tally }, i) => ({ ...anomalyOf(scene, promise), tally, rank: i + 1, ...advice }));
   };
-  const anomalies = valid === false ? explainedInTime(`The history breaks ${name}.`, explain) : explain();
-  const committed = plural(coverage.committed, 'committed transaction');
-  const [summary, remark] =
-    valid === true
-      ? [`No violation of ${name} in ${committed}.`, strongest.includes(promise) ? undefined : `promised: ${name}`]
-      : valid === false
-        ? [`The history breaks ${name}${kept === undefined ? '' : `, but ${kept}`}.`, `breaks ${name}`]
-        : [`It is undecided whether the history keeps ${name}.`, `undecided: ${name}`];
-  const { missingAppends } = coverage;
-  const missing = missingAppends > 0 ? `note: later reads lack ${plural(missingAppends, 'acknowledged append')}` : [];
-  const none = levels['read-uncommitted'] === false ? 'keeps no isolation level' : [];
-  return {
-    valid,
-    summary,
-    anomalies,
-    ...(valid === 'unknown' && { reason: whyUnknown(decision, name) }),
-    extent: { unit: 'transaction', remarks: [remark ?? [], kept ?? none, missing].flat() },
-    figures: figuresOf(coverage),
-    details: { level: promise, levels, strongest, cycles, coverage },
-  };
+  const isBroken = levels[promise] === false;
+  const anomalies = isBroken ? explainedInTime(`The history breaks ${levelName(promise)}.`, explain) : explain();
+  return { anomalies, cycles };
+}
+
+/** The examples of a group, the easiest first. */
+function scenesOf(transactions: Transactions, { examples }: ViolationGroup): readonly Scene[] {
+  // A lost update is easiest to grasp if both transactions read the same state.
+  const effort = (scene: Scene): number => Number(scene.rivalRead() === undefined);
+  return examples.map((violation) => new Scene(transactions, violation)).sort((a, b) => effort(a) - effort(b));
+}
+
+function summaryOf(
+  { levels, coverage }: Decision,
+  promise: IsolationLevel,
+  strongest: readonly IsolationLevel[],
+): string {
+  const valid = levels[promise];
+  const name = levelName(promise);
+  if (valid === true) return `No violation of ${name} in ${plural(coverage.committed, 'committed transaction')}.`;
+  if (valid === 'unknown') return `It is undecided whether the history keeps ${name}.`;
+  if (strongest.length === 0) return `The history breaks ${name}.`;
+  return `The history breaks ${name}, but ${keeps(strongest)}.`;
+}
+
+function remarksOf(
+  { levels, coverage: { missingAppends } }: Decision,
+  promise: IsolationLevel,
+  strongest: readonly IsolationLevel[],
+): readonly string[] {
+  const valid = levels[promise];
+  const name = levelName(promise);
+  const remarks: string[] = [];
+  if (valid === false) remarks.push(`breaks ${name}`);
+  else if (valid === 'unknown') remarks.push(`undecided: ${name}`);
+  else if (!strongest.includes(promise)) remarks.push(`promised: ${name}`);
+  if (strongest.length > 0) remarks.push(keeps(strongest));
+  else if (levels['read-uncommitted'] === false) remarks.push('keeps no isolation level');
+  if (missingAppends > 0) remarks.push(`note: later reads lack ${plural(missingAppends, 'acknowledged append')}`);
+  return remarks;
+}
+
+function keeps(levels: readonly IsolationLevel[]): string {
+  return `keeps ${andList(levels.map(levelName))}`;
 }
 
 function anomalyOf(scene: Scene, promise: IsolationLevel): Anomaly {
@@ -143,9 +178,10 @@ function tallyOf(transactions: Transactions, group: ViolationGroup, firstFault =
   // The operations of a file have their indices as times.
   const when = time === index ? `event #${index}` : showTime(time, 1);
   const howMany = count === 1 ? 'once,' : `${showCount(count)} on ${plural(keys, 'key')}, first`;
-  const isUnderFaults = isComplete && invoke.index > firstFault;
-  const faults = index < firstFault ? ', before any fault' : isUnderFaults ? '; none before the first fault' : '';
-  return `${isComplete ? '' : 'at least '}${howMany} at ${when}${faults}`;
+  const tally = `${isComplete ? '' : 'at least '}${howMany} at ${when}`;
+  if (index < firstFault) return `${tally}, before any fault`;
+  const isOnlyUnderFaults = isComplete && invoke.index > firstFault;
+  return isOnlyUnderFaults ? `${tally}; none before the first fault` : tally;
 }
 
 function figuresOf({ committed, failed, unknown, readsOfOthers, openPairs }: Coverage): readonly Figure[] {
