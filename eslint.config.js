@@ -39,7 +39,7 @@ export default tseslint.config(
   },
   {
     files: [
-      'examples/{adapter,clients,plugins,postgres}/**/*.mjs',
+      'examples/{adapter,broker,clients,plugins,postgres}/**/*.mjs',
       'tests/{beacon,brittle,gossip,pages,keeper,raft,released,stores}/*.?js',
     ],
     languageOptions: {

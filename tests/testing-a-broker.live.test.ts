@@ -4,7 +4,7 @@ import { expect, it, vi } from 'vitest';
 import { whyUnreachable } from '../src/plugin/reach.js';
 import { HOST, isInstalled, startBroker } from '../systems/rabbitmq/testing/broker.js';
 import { faultline, scratchFolder } from './command.js';
-import { readPage, textOf } from './doc-commands.js';
+import { textOf } from './doc-commands.js';
 import { repeatIfUnknown } from './repeat.js';
 
 const { folder, file } = scratchFolder();
@@ -16,8 +16,7 @@ const DEFINITIONS = {
 
 it("finds RabbitMQ valid with the manual's client file", { timeout: 600_000 }, async ({ skip }) => {
   skip(!isInstalled, 'the package rabbitmq-server is not installed');
-  const { files } = readPage(textOf('docs/use/testing-a-broker.md'));
-  const client = file('broker.mjs', files.find(({ name }) => name === 'broker.mjs')?.text ?? '');
+  const client = file('broker.mjs', textOf('examples/broker/rabbitmq.mjs'));
   const { port } = await startBroker(DEFINITIONS);
   const isUp = async () => expect(await whyUnreachable({ host: HOST, port })).toBeUndefined();
   await vi.waitFor(isUp, { timeout: 240_000, interval: 250 });
