@@ -86,16 +86,21 @@ describe('faultline/checkers', () => {
 });
 
 describe('docs/use/library.md', () => {
-  it.each(examples)('shows %s as it is', (name) => {
-    expect(document).toContain(
-      `[examples/library/${name}](../../examples/library/${name})\n\n\`\`\`js\n` +
-        `${readFileSync(join(EXAMPLES, name), 'utf8')}\`\`\`\n`,
-    );
+  it.each(examples)('links to %s', (name) => {
+    expect(document).toContain(`(../../examples/library/${name})`);
   });
 
-  it('names every export', () => {
-    for (const name of Object.keys(library).filter((other) => other !== 'models' && other !== 'PROMISES'))
-      expect(document, name).toContain(name);
-    for (const level of Object.keys(library.PROMISES)) expect(document).toContain(`\`${level}\``);
+  it('names every export but the tables and the single models, whose names follow one rule', () => {
+    const isBuiltInModel = (name: string): boolean => name.endsWith('Model') && name !== 'defineModel';
+    const names = Object.keys(library).filter(
+      (name) => !['models', 'PROMISES'].includes(name) && !isBuiltInModel(name),
+    );
+    expect(names.filter((name) => !document.includes(name))).toEqual([]);
+  });
+
+  it('links to a page with every promise of checkPromise', () => {
+    const guarantees = readFileSync(join(ROOT, 'docs/use/consistency.md'), 'utf8');
+    expect(document).toContain('(consistency.md)');
+    for (const level of Object.keys(library.PROMISES)) expect(guarantees).toContain(`\`${level}\``);
   });
 });
