@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { spansOf } from '../app/analysis/spans.js';
+import { AnalyzedHistory } from '../app/analysis/analyzed-history.js';
 import type { RunParts } from '../app/run/record/provision.js';
 import type { StoredPlan } from '../app/store/schema.js';
 import { faultsOf, History, NS_PER_MS, type Call, type Op, type Outcome, type Run } from '../src/index.js';
@@ -100,7 +100,7 @@ describe.each(SCHEDULES)('audits between %s', (_, options) => {
       expect(run).toMatchObject({ verdict: 'invalid', phases: ['load', 'done'], troubles: [] });
       expect(run.kinds).toContain(kind);
       expect(run.shortenedToMs).toBeLessThan(20_000);
-      expect(spansOf(run.ops).phases.map(({ label }) => label)).toEqual(['load', 'final', 'done']);
+      expect(AnalyzedHistory.from(run.ops).spans.phases.map(({ label }) => label)).toEqual(['load', 'final', 'done']);
     });
 
     it('find nothing in its correct twin, meet no fault, and take little of the load', async () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { AnalyzedHistory } from '../app/analysis/analyzed-history.js';
 import { doctorText } from '../app/cli/doctor-text.js';
 import { ok } from '../app/doctor/finding.js';
 import { racesFinding } from '../app/doctor/races.js';
@@ -6,7 +7,7 @@ import { systems } from '../app/registry/built-ins.js';
 import { summaryText } from '../app/report/console/summary.js';
 import { faultsDuring, meanwhile, meanwhileWords } from '../app/report/html/meanwhile.js';
 import { roundsPointer, roundsSection } from '../app/report/html/rounds.js';
-import { spansOf, stateUnder } from '../app/analysis/spans.js';
+import { stateUnder } from '../app/analysis/spans.js';
 import { judgeRun } from '../app/run/judge/judge.js';
 import { excusing } from '../app/run/judge/log-excuses.js';
 import { planRun } from '../app/run/plan/plan.js';
@@ -29,7 +30,7 @@ const plan: StoredPlan = {
 };
 const { ops, results } = await runInMemory(plan, new AbortController().signal);
 const race = ops.flatMap(({ value }) => raceIn(value) ?? [])[0] as RaceRecord;
-const spans = spansOf(ops, plan.nemesisTraits);
+const spans = AnalyzedHistory.from(ops, plan.nemesisTraits).spans;
 const circumstances = { spans, nodes: NODES, log: [] };
 const restart = race.scenes.find(({ text }) => text.includes('restarted')) as RaceScene;
 const finale = race.scenes.at(-1) as RaceScene;
@@ -95,7 +96,7 @@ describe('a steered round', () => {
   });
 
   it('excuses the repair of a torn write only at the nodes that it killed', () => {
-    const excuse = excusing(plan, History.from(ops));
+    const excuse = excusing(plan, AnalyzedHistory.from(ops, plan.nemesisTraits));
     const excused = NODES.filter((node) => excuse(node, 'discarded a torn record', restart.timeNs + 1) === 'repair');
     expect(excused).toEqual(restart.down?.toSorted());
   });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { AnalyzedHistory } from '../app/analysis/analyzed-history.js';
 import { Progress } from '../app/report/console/progress.js';
 import { summaryText } from '../app/report/console/summary.js';
 import { roundsPointer, roundsSection } from '../app/report/html/rounds.js';
-import { spansOf } from '../app/analysis/spans.js';
 import { faultPhrase } from '../app/run/judge/fault-phrase.js';
 import type { Coverage } from '../app/run/judge/figures.js';
 import { judgeRun } from '../app/run/judge/judge.js';
@@ -15,7 +15,7 @@ import { fewerRounds } from '../app/search/shrink/rounds.js';
 import type { PlayedRounds, Round } from '../app/store/rounds.js';
 import type { StoredPlan } from '../app/store/schema.js';
 import { harmByName } from '../src/history/harm.js';
-import { History, isClientOp, type Op, type RecordedFault } from '../src/index.js';
+import { isClientOp, type Op, type RecordedFault } from '../src/index.js';
 
 const CUT = { fault: 'partition/one-node', at: 'leader', to: { after: 'replaced', plus: 1 } } as const;
 const KILL = { fault: 'kill/one', at: 'follower', from: { after: 'ended', step: 0 }, to: { plus: 0.5 } } as const;
@@ -55,14 +55,15 @@ describe('the report of a run with rounds', () => {
     ['proposals', ({ f }) => (f === 'read' ? {} : { f: 'propose' })],
     ["a plug-in's operations", ({ f }) => (f === 'read' ? { f: 'balance', readOnly: true } : { f: 'transfer' })],
   ])('counts the writes among %s', (_, rename) => {
-    const history = History.from(ops.map((op) => (isClientOp(op) ? { ...op, ...rename(op) } : op)));
+    const renamed = ops.map((op) => (isClientOp(op) ? { ...op, ...rename(op) } : op));
+    const history = AnalyzedHistory.from(renamed, plan.nemesisTraits);
     expect(playedRounds(plan, history, { unreached: [] } as unknown as Coverage)?.list).toEqual(results.rounds?.list);
   });
 
   it('marks the round of the wrong answer', () => {
     const played = results.rounds as PlayedRounds;
     const symptom = { what: 'wrong answer', time: 7e9 } as const;
-    const run = { spans: spansOf(ops), nodes: [], log: [] };
+    const run = { spans: AnalyzedHistory.from(ops).spans, nodes: [], log: [] };
     expect(roundsSection(played, symptom, run).text).toMatch(/^[^✗]*id="round-2".*✗ wrong answer at 7.0 s/s);
     expect(roundsPointer(played, symptom, run)?.text).toContain('href="#round-2"');
     expect(roundsPointer(played, { ...symptom, time: 0 }, run)?.text).toContain('before the first round');

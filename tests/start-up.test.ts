@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { AnalyzedHistory } from '../app/analysis/analyzed-history.js';
 import { suffices } from '../app/cli/quick-check.js';
 import { readHistory } from '../app/formats/read-history.js';
 import { bugCatalogues } from '../app/registry/bug-catalogues.js';
@@ -62,9 +63,9 @@ describe('the start of a command', () => {
     const stored = (name: string) => readFileSync(join(folder, 'drawn/latest', name), 'utf8');
     const { ops } = await readHistory(join(folder, 'drawn/latest/history.ndjson'));
     const { nemesisTraits } = JSON.parse(stored('plan.json')) as StoredPlan;
-    expect(stored('latency.svg')).toBe(latencyChart(ops));
-    expect(stored('throughput.svg')).toBe(throughputChart(ops));
-    expect(stored('clock.svg')).toBe(clockChart(ops, nemesisTraits));
+    expect(stored('latency.svg')).toBe(latencyChart(AnalyzedHistory.from(ops)));
+    expect(stored('throughput.svg')).toBe(throughputChart(AnalyzedHistory.from(ops)));
+    expect(stored('clock.svg')).toBe(clockChart(AnalyzedHistory.from(ops, nemesisTraits)));
   });
 
   it('bugs lists the catalogue of every system without loading it', () => {

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { shorten } from '../../src/history/call-text.js';
-import { faultsOf, type RecordedFault } from '../../src/history/faults.js';
-import { History } from '../../src/history/history.js';
+import type { RecordedFault } from '../../src/history/faults.js';
 import { isRecord } from '../../src/history/is-record.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
 import { UPDATE_STEPS, type FileStep } from '../../src/history/power.js';
@@ -35,18 +34,20 @@ export interface NodeCut extends Omit<z.infer<typeof record>, 'files'> {
 }
 
 /** The power failures that recorded what they took back, in order. */
-export function powerCutsOf(ops: readonly Op[]): readonly NodeCut[] {
+export function powerCutsOf(ops: readonly Op[], faults: readonly RecordedFault[]): readonly NodeCut[] {
   const notes = ops.filter((op) => !isClientOp(op));
-  return faultsOf(History.from(notes)).faults.flatMap((fault) => {
+  return faults.flatMap((fault) => {
     const { power } = fault.details;
+    if (!isRecord(power)) return [];
     const began = notes.find(({ index }) => index === fault.startIndex)?.time ?? 0;
-    return Object.entries(isRecord(power) ? power : {}).flatMap(([node, value]) => {
+    return Object.entries(power).flatMap(([node, value]) => {
       const { data } = record.safeParse(value);
       if (data === undefined) return [];
       const time = began + data.cutAfterMs * NS_PER_MS;
-      const files = data.files.map(({ path, writes, syncedAgoMs: ago }) => ({
-        ...{ path, writes },
-        synced: ago === undefined ? undefined : time - ago * NS_PER_MS,
+      const files = data.files.map(({ path, writes, syncedAgoMs }) => ({
+        path,
+        writes,
+        synced: syncedAgoMs === undefined ? undefined : time - syncedAgoMs * NS_PER_MS,
       }));
       return [{ ...data, fault, node, time, files }];
     });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Op } from '../../src/history/op.js';
+import { AnalyzedHistory } from './analyzed-history.js';
 import { Tally } from '../report/console/tally.js';
-import { spansOf } from './spans.js';
 
 const ops = [
   { f: 'leader', value: { node: 'n1', term: '1' } },
@@ -13,7 +13,7 @@ const ops = [
 ].map((note, index): Op => ({ index, time: index, process: 'monitor', type: 'info', ...note }));
 
 it('shows a node as leader only while it leads', () => {
-  expect(spansOf(ops).leaders.map(({ node, from, to }) => `${node} ${from}-${to}`)).toEqual([
+  expect(AnalyzedHistory.from(ops).spans.leaders.map(({ node, from, to }) => `${node} ${from}-${to}`)).toEqual([
     'n1 0-1',
     'n1 2-3',
     'n2 4-5',
@@ -39,5 +39,5 @@ it("shows a term only if it is the system's own", () => {
   const tally = new Tally();
   for (const note of notes) tally.add(note);
   expect(tally.recent(2).map(({ words }) => words)).toEqual(['n1 leads', 'n1 leads (term 7)']);
-  expect(spansOf(notes).leaders.map(({ label }) => label)).toEqual(['n1 (term 7)', 'n1']);
+  expect(AnalyzedHistory.from(notes).spans.leaders.map(({ label }) => label)).toEqual(['n1 (term 7)', 'n1']);
 });

@@ -1,6 +1,5 @@
-import { faultsOf } from '../../src/history/faults.js';
-import { type Harm, type TraitsByNemesis } from '../../src/history/harm.js';
-import { History } from '../../src/history/history.js';
+import type { RecordedFault } from '../../src/history/faults.js';
+import type { Harm } from '../../src/history/harm.js';
 import { leaderNote, leadingNote, phaseOf, phaseStart } from '../../src/history/notes.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
 import { scenesOf, type FaultScene } from '../../src/history/race-scenes.js';
@@ -41,11 +40,11 @@ export interface Spans {
   readonly end: number;
 }
 
-/** Extracts the faults, leaders and phases from a history. `traits` comes from the run's plan. */
-export function spansOf(ops: readonly Op[], traits?: TraitsByNemesis): Spans {
+/** Extracts the faults, leaders and phases from a history. `AnalyzedHistory` calls it once and keeps the result. */
+export function spansOf(ops: readonly Op[], recordedFaults: readonly RecordedFault[]): Spans {
   const end = ops.at(-1)?.time ?? 0;
   const notes = ops.filter((op) => !isClientOp(op));
-  const faults = faultSpans(History.from(notes), end, traits);
+  const faults = faultSpans(recordedFaults, end);
   const leaders: LeaderSpan[] = [];
   const phases: Span[] = [];
   const final = phaseStart(notes, 'final');
@@ -63,8 +62,7 @@ export function spansOf(ops: readonly Op[], traits?: TraitsByNemesis): Spans {
 }
 
 /** A fault without a stop lasts until the next one of its nemesis, or to the end. */
-function faultSpans(history: History, end: number, traits?: TraitsByNemesis): readonly FaultSpan[] {
-  const { faults } = faultsOf(history, traits);
+function faultSpans(faults: readonly RecordedFault[], end: number): readonly FaultSpan[] {
   return faults
     .flatMap(scenesOf)
     .toSorted((a, b) => a.from - b.from || (a.endIndex ?? Infinity) - (b.endIndex ?? Infinity))

@@ -5,7 +5,8 @@ import { decisiveFindings } from '../analysis/results.js';
 import { findingsOf, type ReportFinding } from '../report/html/finding.js';
 import { operationsOf } from '../report/html/operations.js';
 import { logText, nearness, placeLines, type LogLine } from '../analysis/log-lines.js';
-import { spansOf, type Spans } from '../analysis/spans.js';
+import { AnalyzedHistory } from '../analysis/analyzed-history.js';
+import type { Spans } from '../analysis/spans.js';
 import type { JudgedRun } from '../run/report-pages.js';
 import { storyTimes } from '../shared/findings.js';
 import { clip, printable } from '../shared/text.js';
@@ -36,8 +37,9 @@ export async function excerptOf(
   { plan, run, results, ops }: JudgedRun,
 ): Promise<Excerpt | undefined> {
   const [anomaly] = decisiveFindings(results);
-  const spans = spansOf(ops, plan.nemesisTraits);
-  const finding = anomaly && findingsOf(results, operationsOf(ops), spans).get(anomaly);
+  const history = AnalyzedHistory.from(ops, plan.nemesisTraits);
+  const { spans } = history;
+  const finding = anomaly && findingsOf(results, history, operationsOf(history)).get(anomaly);
   if (finding === undefined) return undefined;
   const windows = windowsOf(finding, spans);
   const isNear = ({ time }: LogLine): boolean => windows.some(([from, to]) => from <= time && time <= to);

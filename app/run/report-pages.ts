@@ -14,11 +14,13 @@ import { operationsOf } from '../report/html/operations.js';
 import { renderHtml, type ReportInput } from '../report/html/render.js';
 import { nearness } from '../analysis/log-lines.js';
 import { MESSAGES_FILE, messagesHtml } from '../report/messages/render.js';
-import { spansOf, type Spans } from '../analysis/spans.js';
+import { AnalyzedHistory } from '../analysis/analyzed-history.js';
+import type { Spans } from '../analysis/spans.js';
 import { defined } from '../shared/defined.js';
 import { storyTimes } from '../shared/findings.js';
-import { readLogs } from '../store/node-logs.js';
+import { readLogs, type LogFile } from '../store/node-logs.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
+import type { StoredResults } from '../store/schema.js';
 import { explainOptionsOf } from './explain-options.js';
 
 /** The input for a run's report pages. */
@@ -27,42 +29,66 @@ export interface JudgedRun extends Pick<ReportInput, 'plan' | 'run' | 'results' 
 }
 
 /** Writes the charts and the report, and for a violation its explanation and the messages that led to it. */
-export async function writePages(folder: RunFolder, { plan, run, results, ops, trace }: JudgedRun): Promise<void> {
-  // A run that was killed may have some of its pages already.
-  const write = (name: string, text: string): void => {
-    if (!folder.has(name)) folder.write(name, text);
-  };
-  write('latency.svg', latencyChart(ops));
-  write('throughput.svg', throughputChart(ops));
-  const clocks = clockChart(ops, plan.nemesisTraits);
-  if (clocks !== undefined) write('clock.svg', clocks);
-  const anomalies = decisiveFindings(results);
-  const messages = (trace.length > 0 || folder.has(MESSAGES_FILE)) && anomalies.length > 0 ? MESSAGES_FILE : undefined;
-  const spans = spansOf(ops, plan.nemesisTraits);
-  const history = anomalies.length === 0 ? undefined : operationsOf(ops);
-  const all = history && findingsOf(results, history, spans);
-  const findings = anomalies.flatMap((anomaly) => all?.get(anomaly) ?? []);
-  const explained = parseExplained(results).map((one) => withLoss(one, findings));
-  const walked = walkedOf(anomalies);
-  const nodes = results.nodes.map(({ name }) => name);
-  const circumstances = { spans, nodes, log: [] };
-  const explanation = explained.length + walked.length > 0 ? EXPLAIN_FILE : undefined;
-  const options = { ...explainOptionsOf(plan), report: FILES.report, messages, operations: history?.list ?? [] };
-  if (explained.length > 0) write(EXPLAIN_FILE, explainHtml(explained, options));
-  else if (walked.length > 0)
-    write(EXPLAIN_FILE, walkHtml(walked, { ...options, circumstances, remarks: remarksOf(results) }));
-  if (messages !== undefined && trace.length > 0) {
-    const input = { trace, ops, anomalies, nemesisTraits: plan.nemesisTraits, nodes };
-    write(
-      messages,
-      messagesHtml(input, { answer: answerOf(results), report: FILES.report, shrunk: plan.script !== undefined }),
-    );
-  }
+export async function writePages(folder: RunFolder, judged: JudgedRun): Promise<void> {
+  const { plan, run, results, ops } = judged;
+  const history = AnalyzedHistory.from(ops, plan.nemesisTraits);
+  writeCharts(folder, history);
+  const findings = decisiveReportFindings(results, history);
+  const messages = messagesLink(folder, judged);
+  const explanation = writeExplanation(folder, judged, history, findings, messages);
+  if (messages !== undefined) writeMessages(folder, judged, history);
   const bugs = (systems[plan.system]?.bugs ?? []).filter(({ name }) => plan.bugs.includes(name));
-  const around = findings[0] && nearness(momentsOf(findings[0], spans), results.zeroWallMs ?? Date.parse(run.started));
-  const logs = (await readLogs(folder, around)).filter(({ source }) => plan.world === undefined || source !== 'runner');
+  const logs = await logsAround(findings[0], folder, judged, history);
   const links = defined({ explanation, messages });
-  write(FILES.report, renderHtml({ plan, run, results, ops, bugs, logs, ...links }));
+  writeIfMissing(folder, FILES.report, renderHtml({ plan, run, results, ops, bugs, logs, ...links }, history));
+}
+
+/** The findings that decided the verdict, the simplest first, with their operations. */
+function decisiveReportFindings(results: StoredResults, history: AnalyzedHistory): readonly ReportFinding[] {
+  const anomalies = decisiveFindings(results);
+  if (anomalies.length === 0) return [];
+  const all = findingsOf(results, history, operationsOf(history));
+  return anomalies.flatMap((anomaly) => all.get(anomaly) ?? []);
+}
+
+function writeCharts(folder: RunFolder, history: AnalyzedHistory): void {
+  writeIfMissing(folder, 'latency.svg', latencyChart(history));
+  writeIfMissing(folder, 'throughput.svg', throughputChart(history));
+  const clocks = clockChart(history);
+  if (clocks !== undefined) writeIfMissing(folder, 'clock.svg', clocks);
+}
+
+/** A run that was killed may have some of its pages already. */
+function writeIfMissing(folder: RunFolder, name: string, text: string): void {
+  if (!folder.has(name)) folder.write(name, text);
+}
+
+/** The name of the message diagram, if the run has one or is about to get one. */
+function messagesLink(folder: RunFolder, { results, trace }: JudgedRun): string | undefined {
+  const hasMessages = trace.length > 0 || folder.has(MESSAGES_FILE);
+  return hasMessages && decisiveFindings(results).length > 0 ? MESSAGES_FILE : undefined;
+}
+
+/** Writes the page that explains the findings step by step, and returns its name. Undefined if none has such steps. */
+function writeExplanation(
+  folder: RunFolder,
+  { plan, results }: JudgedRun,
+  history: AnalyzedHistory,
+  findings: readonly ReportFinding[],
+  messages: string | undefined,
+): string | undefined {
+  const operations = findings.length === 0 ? [] : history.clientOperations;
+  const options = { ...explainOptionsOf(plan), report: FILES.report, messages, operations };
+  const explained = parseExplained(results).map((one) => withLoss(one, findings));
+  if (explained.length > 0) {
+    writeIfMissing(folder, EXPLAIN_FILE, explainHtml(explained, options));
+    return EXPLAIN_FILE;
+  }
+  const walked = walkedOf(decisiveFindings(results));
+  if (walked.length === 0) return undefined;
+  const circumstances = { spans: history.spans, nodes: nodeNames(results), log: [] };
+  writeIfMissing(folder, EXPLAIN_FILE, walkHtml(walked, { ...options, circumstances, remarks: remarksOf(results) }));
+  return EXPLAIN_FILE;
 }
 
 function withLoss(explained: Explained, findings: readonly ReportFinding[]): Explained {
@@ -70,6 +96,30 @@ function withLoss(explained: Explained, findings: readonly ReportFinding[]): Exp
   return lost?.completion === undefined
     ? explained
     : { ...explained, loss: { time: lost.completion.time, node: answeredBy(lost) } };
+}
+
+/** The trace is not stored, so a run that is checked again keeps the diagram that it has. */
+function writeMessages(folder: RunFolder, { plan, results, ops, trace }: JudgedRun, history: AnalyzedHistory): void {
+  if (trace.length === 0) return;
+  const input = { trace, ops, anomalies: decisiveFindings(results), nodes: nodeNames(results) };
+  const options = { answer: answerOf(results), report: FILES.report, shrunk: plan.script !== undefined };
+  writeIfMissing(folder, MESSAGES_FILE, messagesHtml(input, options, history));
+}
+
+function nodeNames({ nodes }: StoredResults): readonly string[] {
+  return nodes.map(({ name }) => name);
+}
+
+/** Reads the logs. Of a long one, it keeps the lines near the finding. A simulation's report omits the runner's log. */
+async function logsAround(
+  finding: ReportFinding | undefined,
+  folder: RunFolder,
+  { plan, run, results }: JudgedRun,
+  { spans }: AnalyzedHistory,
+): Promise<readonly LogFile[]> {
+  const zeroWallMs = results.zeroWallMs ?? Date.parse(run.started);
+  const logs = await readLogs(folder, finding && nearness(momentsOf(finding, spans), zeroWallMs));
+  return plan.world === undefined ? logs : logs.filter(({ source }) => source !== 'runner');
 }
 
 /** When the logs may explain a finding: at its operations, and as their faults begin and end. A rollback comes last. */

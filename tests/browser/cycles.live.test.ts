@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { AnalyzedHistory } from '../../app/analysis/analyzed-history.js';
 import { decisiveFindings } from '../../app/analysis/results.js';
 import { walkHtml } from '../../app/report/explain/render.js';
 import { operationsOf } from '../../app/report/html/operations.js';
@@ -49,7 +50,7 @@ describe.skipIf(chromiumPath === undefined)(`a cycle of transactions${skipReason
     const findings = [lostUpdate({ brief: 'first' }), lostUpdate({ brief: 'second' })].flatMap(({ results }) =>
       decisiveFindings(results),
     );
-    const operations = operationsOf(lostUpdate().ops).list;
+    const operations = operationsOf(AnalyzedHistory.from(lostUpdate().ops)).list;
     await open('walk.html', walkHtml(findings, { title: 'a file', operations }), '#finding=1');
     const state = async (): Promise<readonly unknown[]> => [
       await page.getByRole('status').textContent(),

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Op } from '../../../src/history/op.js';
+import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { syntheticRun } from '../testing/synthetic-run.js';
 import { isWellFormed } from '../testing/well-formed.js';
 import { topWithoutBurst } from './burst.js';
@@ -15,7 +16,9 @@ const axesOf = (svg: string): readonly string[] => svg.match(/<text x=[^>]*text-
 describe.each([
   ['latency', latencyChart],
   ['throughput', throughputChart],
-])('the %s chart', (_name, chart) => {
+])('the %s chart', (_name, draw) => {
+  const chart = (ops: readonly Op[]): string => draw(AnalyzedHistory.from(ops));
+
   it('is small, well-formed SVG for any history', () => {
     const svg = chart(run.ops);
     expect(isWellFormed(svg)).toBe(true);
@@ -46,11 +49,13 @@ describe('the throughput chart', () => {
       f: 'read',
       value: null,
     }));
-    return throughputChart([...ops, ...burst].sort((a, b) => a.time - b.time).map((op, index) => ({ ...op, index })));
+    return throughputChart(
+      AnalyzedHistory.from([...ops, ...burst].sort((a, b) => a.time - b.time).map((op, index) => ({ ...op, index }))),
+    );
   };
 
   it('leaves the burst after healing out of the scale, and says how high it was', () => {
-    expect(axesOf(withBurst(29.6e9))).toEqual(axesOf(throughputChart(ops)));
+    expect(axesOf(withBurst(29.6e9))).toEqual(axesOf(throughputChart(AnalyzedHistory.from(ops))));
     expect(withBurst(29.6e9)).toContain('2,000/s after healing');
   });
 
@@ -73,14 +78,14 @@ describe('the latency chart', () => {
       { index: 3, time: 6e9, process: 0, type: 'ok', f: 'read', value: 1 },
     ];
     const faint = (svg: string): number => /class="ok faint" d="([^"]*)"/.exec(svg)?.[1]?.match(/M/g)?.length ?? 0;
-    expect(faint(latencyChart(slow))).toBe(2);
-    expect(latencyChart(slow)).toContain('>10 s<');
+    expect(faint(latencyChart(AnalyzedHistory.from(slow)))).toBe(2);
+    expect(latencyChart(AnalyzedHistory.from(slow))).toContain('>10 s<');
   });
 });
 
 describe('the clock chart', () => {
   const { ops } = syntheticRun({ seed: 4, operations: 100, clocks: true });
-  const svg = clockChart(ops) ?? '';
+  const svg = clockChart(AnalyzedHistory.from(ops)) ?? '';
   const note = (index: number, time: number, value: unknown): Op => ({
     index,
     time: time * 1e9,
@@ -96,7 +101,9 @@ describe('the clock chart', () => {
 
   it('is well-formed SVG for any history', () => {
     const hostile =
-      clockChart(syntheticRun({ seed: 4, operations: 100, clocks: true, hostile: '</svg><script>&' }).ops) ?? '';
+      clockChart(
+        AnalyzedHistory.from(syntheticRun({ seed: 4, operations: 100, clocks: true, hostile: '</svg><script>&' }).ops),
+      ) ?? '';
     for (const chart of [svg, hostile]) {
       expect(isWellFormed(chart)).toBe(true);
       expect(chart).not.toMatch(/<script|NaN|Infinity/);
@@ -105,8 +112,8 @@ describe('the clock chart', () => {
   });
 
   it('is omitted for a history without clock readings', () => {
-    expect(clockChart(syntheticRun({ seed: 4, operations: 100 }).ops)).toBeUndefined();
-    expect(clockChart([note(0, 1, 'nonsense'), note(1, 2, { n1: 'late' })])).toBeUndefined();
+    expect(clockChart(AnalyzedHistory.from(syntheticRun({ seed: 4, operations: 100 }).ops))).toBeUndefined();
+    expect(clockChart(AnalyzedHistory.from([note(0, 1, 'nonsense'), note(1, 2, { n1: 'late' })]))).toBeUndefined();
   });
 
   it('marks and names only clock faults', () => {
@@ -122,7 +129,11 @@ describe('the clock chart', () => {
   it('keeps milliseconds and minutes apart from zero, and from each other', () => {
     const heights = [0, 100, 1000, 60_000].map((ms) => {
       const line =
-        lines(clockChart([note(0, 0, { n1: 0, n2: 90_000 }), note(1, 1, { n1: ms, n2: 0 }), note(2, 2, {})]))[0] ?? '';
+        lines(
+          clockChart(
+            AnalyzedHistory.from([note(0, 0, { n1: 0, n2: 90_000 }), note(1, 1, { n1: ms, n2: 0 }), note(2, 2, {})]),
+          ),
+        )[0] ?? '';
       return Number(/V([\d.]+)/.exec(line)?.[1]);
     });
     for (let i = 1; i < heights.length; i++) expect((heights[i - 1] ?? 0) - (heights[i] ?? 0)).toBeGreaterThan(15);
@@ -135,8 +146,10 @@ describe('the clock chart', () => {
   it('distinguishes many nodes, and stays small however often the clocks were read', () => {
     const values = Array.from({ length: 20 }, (_, i) => `n${i + 1}`);
     const chart = clockChart(
-      Array.from({ length: 20_000 }, (_, i) =>
-        note(i, i / 100, Object.fromEntries(values.map((name, n) => [name, ((i * 7 + n) % 11) * 100]))),
+      AnalyzedHistory.from(
+        Array.from({ length: 20_000 }, (_, i) =>
+          note(i, i / 100, Object.fromEntries(values.map((name, n) => [name, ((i * 7 + n) % 11) * 100]))),
+        ),
       ),
     );
     expect(new Set([...(chart ?? '').matchAll(/class="(series [^"]*)"/g)].map((match) => match[1])).size).toBe(20);

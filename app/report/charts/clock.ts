@@ -1,9 +1,8 @@
 import type { ContinuousScale } from 'd3-node';
 import { groupBy } from '../../../src/history/group-by.js';
-import type { TraitsByNemesis } from '../../../src/history/harm.js';
-import type { Op } from '../../../src/history/op.js';
+import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { clockReadings, type Reading } from '../../analysis/notes.js';
-import { spansOf, type FaultSpan } from '../../analysis/spans.js';
+import type { FaultSpan } from '../../analysis/spans.js';
 import { draw, drawPath, lineEntry, drawGrid, drawLegend, frame, seriesClass, SIZE, type Frame } from './frame.js';
 
 const SECOND_MS = 1000;
@@ -37,10 +36,9 @@ const TAG_PX = 13;
  * no clock readings. The scale is linear up to 20 ms and logarithmic beyond. A line has a gap where its node did not
  * answer.
  */
-export function clockChart(ops: readonly Op[], traits?: TraitsByNemesis): string | undefined {
+export function clockChart({ ops, spans }: AnalyzedHistory): string | undefined {
   const readings = clockReadings(ops);
   if (readings.size === 0) return undefined;
-  const spans = spansOf(ops, traits);
   const faults = spans.faults.filter(({ harm }) => harm.part === 'clocks');
   const chart = frame(
     {

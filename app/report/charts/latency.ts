@@ -1,7 +1,6 @@
 import type { ContinuousScale } from 'd3-node';
-import type { Op } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { spansOf } from '../../analysis/spans.js';
+import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { completedOps, OUTCOME_WORDS, OUTCOMES, type Completed, type Outcome } from './completed.js';
 import { drawPath, lineEntry, drawGrid, drawLegend, frame, SIZE, type Frame } from './frame.js';
 
@@ -19,11 +18,11 @@ const MIN_SAMPLES = 10;
  * median and 99th percentile for each 60th of the run. Points are merged into cells, darker the more there are. None is
  * dropped, so the slowest is always visible.
  */
-export function latencyChart(ops: readonly Op[]): string {
+export function latencyChart({ ops, spans }: AnalyzedHistory): string {
   const completed = completedOps(ops);
   const chart = frame(
     { title: 'Latency', description: 'Latency of each operation by invocation time, on a log scale.' },
-    spansOf(ops),
+    spans,
   );
   const latencies = completed.map(latencyMs);
   const top = latencies.reduce((most, ms) => Math.max(most, ms), 1);

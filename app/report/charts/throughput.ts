@@ -1,6 +1,5 @@
-import type { Op } from '../../../src/history/op.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
-import { spansOf } from '../../analysis/spans.js';
+import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { showCount } from '../../shared/text.js';
 import { completedOps, OUTCOME_WORDS, OUTCOMES, type Completed, type Outcome } from './completed.js';
 import { peakAbove, topWithoutBurst } from './burst.js';
@@ -11,8 +10,7 @@ const WINDOWS_NS = [0.1, 0.25, 0.5, 1, 2, 5, 10, 30, 60, 300, 600, 3600].map((se
 const MAX_WINDOWS = 160;
 
 /** Returns an SVG chart of the operations completed per second, by outcome. */
-export function throughputChart(ops: readonly Op[]): string {
-  const spans = spansOf(ops);
+export function throughputChart({ ops, spans }: AnalyzedHistory): string {
   const chart = frame(
     { title: 'Throughput', description: 'Operations completed per second over time, by outcome.' },
     spans,

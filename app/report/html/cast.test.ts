@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { walkHtml } from '../explain/render.js';
 import { walkedOf } from '../explain/walked.js';
-import { spansOf } from '../../analysis/spans.js';
 import { longCycle, lostUpdate, runWithCast } from '../testing/cycles.js';
 import { staleRead } from '../testing/proofs.js';
 import { operationsOf } from './operations.js';
@@ -58,7 +58,13 @@ describe('the picture of named operations', () => {
 
   it('gives the timeline the names, and does not blame a witness there', () => {
     const { ops, results } = lostUpdate();
-    const { findings } = pageData(ops, operationsOf(ops), spansOf(ops), results, { lines: [], omitted: {} });
+    const { findings } = pageData(
+      ops,
+      operationsOf(AnalyzedHistory.from(ops)),
+      AnalyzedHistory.from(ops).spans,
+      results,
+      { lines: [], omitted: {} },
+    );
     expect(findings).toMatchObject([{ culprit: 0, names: { 0: 'T1', 1: 'T2', 2: 'T3' } }]);
   });
 

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../src/history/group-by.js';
 import type { Operation } from '../../../src/history/op.js';
 import { operationAt, type Anomaly } from '../../shared/findings.js';
 import type { StoredAnomaly, StoredResults } from '../../store/schema.js';
@@ -6,7 +5,7 @@ import { decisiveFindings } from '../../analysis/results.js';
 import { MOST_KEYS, parseExplained } from '../explain/explained.js';
 import { walkedOf } from '../explain/walked.js';
 import { lostWriteOf, type Course } from '../../analysis/lost-write.js';
-import type { Spans } from '../../analysis/spans.js';
+import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { operationsAt, type Operations } from './operations.js';
 
 /** An anomaly, with what the report needs to show it. */
@@ -27,9 +26,14 @@ export interface ReportFinding {
 export type Findings = ReadonlyMap<StoredAnomaly, ReportFinding>;
 
 /** The findings of all checkers. `page` is the name of the explanation page, if there is one. */
-export function findingsOf(results: StoredResults, history: Operations, { faults }: Spans, page?: string): Findings {
-  const byKey = groupBy(history.list, ({ invoke }) => invoke.key);
-  const course: Course = { byKey, faults, nodes: results.nodes.map(({ name }) => name) };
+export function findingsOf(
+  results: StoredResults,
+  history: AnalyzedHistory,
+  arranged: Operations,
+  page?: string,
+): Findings {
+  const nodes = results.nodes.map(({ name }) => name);
+  const course: Course = { byKey: history.byKey, faults: history.spans.faults, nodes };
   const explained = parseExplained(results).slice(0, MOST_KEYS);
   const blocked = new Set(explained.map((one) => one.operations.find(({ id }) => id === one.blocked)?.begin));
   const walked = explained.length > 0 ? [] : walkedOf(decisiveFindings(results));
@@ -37,7 +41,7 @@ export function findingsOf(results: StoredResults, history: Operations, { faults
   for (const { judges, valid, anomalies } of results.checkers) {
     const isViolation = judges === 'safety' && valid === false;
     for (const anomaly of anomalies) {
-      const operations = operationsAt(history, anomaly).flatMap((position) => history.list[position] ?? []);
+      const operations = operationsAt(arranged, anomaly).flatMap((position) => arranged.list[position] ?? []);
       const culprit = isViolation ? culpritOf(anomaly, operations, blocked) : undefined;
       const key = anomaly.key ?? culprit?.invoke.key;
       const position = isViolation ? explained.findIndex((one) => one.key === key) : -1;

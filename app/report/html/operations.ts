@@ -1,6 +1,6 @@
 import { callParts } from '../../../src/history/call-text.js';
-import { History } from '../../../src/history/history.js';
-import { answeredBy, type Op, type Operation, type ProcessId } from '../../../src/history/op.js';
+import { answeredBy, type Operation, type ProcessId } from '../../../src/history/op.js';
+import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { eventsNamed } from '../../shared/findings.js';
 import type { StoredAnomaly } from '../../store/schema.js';
 import type { OUTCOMES } from '../browser/viewer/format.js';
@@ -39,8 +39,7 @@ export interface Operations {
 }
 
 /** Arranges the clients' operations of a history. */
-export function operationsOf(ops: readonly Op[]): Operations {
-  const list = History.from(ops).clientOperations();
+export function operationsOf({ ops, clientOperations: list }: AnalyzedHistory): Operations {
   // The events of a history are numbered from 0, so a column is much cheaper than a map.
   const column = new Int32Array(ops.reduce((size, { index }) => Math.max(size, index + 1), 0)).fill(-1);
   list.forEach(({ invoke, completion = invoke }, position) => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { runWithProof, staleRead, stuckRun } from '../testing/proofs.js';
 import { syntheticRun } from '../testing/synthetic-run.js';
 import { foldTime } from './folded-time.js';
@@ -32,7 +33,9 @@ describe('the picture of a proof', () => {
   });
 
   it('keeps the order of events, and folds only idle time', () => {
-    const { list } = operationsOf(runWithProof([{ f: 'a', ms: 1500 }, { f: 'b' }, { f: 'c' }]).ops);
+    const { list } = operationsOf(
+      AnalyzedHistory.from(runWithProof([{ f: 'a', ms: 1500 }, { f: 'b' }, { f: 'c' }]).ops),
+    );
     const time = foldTime(list);
     const [a, b, c] = list.map((operation) => time.stretchOf(operation));
     const places = [0, a?.from, b?.from, b?.to, a?.to, c?.from, c?.to, 1];

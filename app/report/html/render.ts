@@ -2,10 +2,9 @@ import type { Op } from '../../../src/history/op.js';
 import type { LogFile } from '../../store/node-logs.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
 import { placeLines } from '../../analysis/log-lines.js';
-import { powerCutsOf } from '../../analysis/power-cuts.js';
+import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { earlyEndText } from '../rounds.js';
 import { setupFacts } from '../setup.js';
-import { spansOf } from '../../analysis/spans.js';
 import { troublesOf, verdictWords } from '../verdict.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { checkersSection, findingsSection } from './anomalies.js';
@@ -47,19 +46,23 @@ export interface ReportInput {
 /**
  * Renders the report of a run as one HTML file that needs no network. Its content security policy allows only its own
  * styles and script, by their hashes. Throws FaultlineError `history-pairing` for a malformed history, and `no-viewer`
- * if the build is incomplete.
+ * if the build is incomplete. A caller that has already analyzed the history passes it as `history`.
  */
-export function renderHtml(input: ReportInput): string {
+export function renderHtml(
+  input: ReportInput,
+  history = AnalyzedHistory.from(input.ops, input.plan.nemesisTraits),
+): string {
   const { plan, run, results, ops, logs = [], explanation, messages } = input;
-  const operations = operationsOf(ops);
-  const spans = spansOf(ops, plan.nemesisTraits);
+  const operations = operationsOf(history);
+  const { spans } = history;
   const { lines, undated } = placeLines(logs, ops, results.zeroWallMs ?? Date.parse(run.started));
   const omitted = Object.fromEntries(logs.flatMap((log) => (log.omitted === 0 ? [] : [[log.source, log.omitted]])));
   const data = pageData(ops, operations, spans, results, { lines, omitted });
   const troubles = listItems(troublesOf(results));
   const circumstances = { spans, nodes: data.nodes, log: lines };
-  const findings = findingsOf(results, operations, spans, explanation);
-  const [simplest] = decisiveFindings(results);
+  const findings = findingsOf(results, history, operations, explanation);
+  const decisive = decisiveFindings(results);
+  const [simplest] = decisive;
   const lead = simplest && findings.get(simplest);
   const proof = results.kind === 'safety' && lead !== undefined ? proofFigure(lead, circumstances) : undefined;
   const symptom = symptomOf(lead, ops, results.kind === 'safety');
@@ -70,7 +73,7 @@ export function renderHtml(input: ReportInput): string {
     ${answerBlock(results, runnableCommand(plan.command), lead, { explanation, messages })}
     ${results.verdict === 'valid' && figuresLine(results)}
     ${proof ?? progressFigure(operations.list, spans, results.kind === 'liveness' ? simplest : undefined)}
-    ${otherKinds(decisiveFindings(results), (example) => `example-${findings.get(example)?.number}`)}
+    ${otherKinds(decisive, (example) => `example-${findings.get(example)?.number}`)}
     ${roundsPointer(results.rounds, symptom, circumstances)}
     ${aboutRun(input)}${plan.deployed === undefined && setup}
     ${contents(lead !== undefined, levels !== undefined, results)}</header><main>
@@ -81,7 +84,7 @@ export function renderHtml(input: ReportInput): string {
     ${checkersSection(results, findings)}${figuresSection(results)}
     ${timelineSection(data, undated)}
     ${latenciesSection(operations, results)}
-    ${faultsSection(results, powerCutsOf(ops))}
+    ${faultsSection(results, history.powerCuts)}
     ${nodesSection(results)}
     ${exercisedSection(results)}
     ${planSection(plan, run, results)}

@@ -1,9 +1,9 @@
-import { History } from '../../../src/history/history.js';
 import type { Operation } from '../../../src/history/op.js';
 import type { TracedMessage, TracedNote } from '../../../src/history/trace.js';
 import type { StoredAnomaly } from '../../store/schema.js';
 import { lostWriteOf } from '../../analysis/lost-write.js';
-import { spansOf, type FaultSpan } from '../../analysis/spans.js';
+import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import type { FaultSpan } from '../../analysis/spans.js';
 import { storyTimes } from '../../shared/findings.js';
 import { plural } from '../../shared/text.js';
 import { castOf, culpritOf, namedBy, type Lane, type ShownOperation } from './cast.js';
@@ -61,11 +61,11 @@ const COMFORTABLE = 60;
 export function storyOf(
   { trace, ops, nodes, nemesisTraits }: MessagesInput,
   anomaly: StoredAnomaly | undefined,
+  history = AnalyzedHistory.from(ops, nemesisTraits),
 ): Story {
   const sorted = sortTrace(trace);
-  const { faults } = spansOf(ops, nemesisTraits);
-  const history = History.from(ops);
-  const all = history.clientOperations();
+  const { faults } = history.spans;
+  const all = history.clientOperations;
   const named = namedBy(anomaly, all);
   const times = named.length === 0 ? storyTimes(anomaly) : [];
   const window = times.length > 0 ? windowAround(sorted, times) : windowOf(sorted, faults, named);
@@ -97,7 +97,7 @@ export function storyOf(
     nodes,
     sent,
     culprit,
-    lost: anomaly && lostWriteOf(anomaly, named, culprit, { byKey: history.byKey(), faults, nodes }),
+    lost: anomaly && lostWriteOf(anomaly, named, culprit, { byKey: history.byKey, faults, nodes }),
     folded: false,
     messages: messages.shown,
     notes: nearest(notes, MAX_NOTES, ({ atNs }) => distance(atNs, moments)),

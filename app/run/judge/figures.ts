@@ -1,10 +1,9 @@
 import { z } from 'zod';
-import { faultsOf } from '../../../src/history/faults.js';
-import type { History } from '../../../src/history/history.js';
 import { isRunnerNote, phaseStart, VIOLATED, type Phase } from '../../../src/history/notes.js';
 import type { Op, Operation } from '../../../src/history/op.js';
 import { isRace, raceStory } from '../../../src/history/race-scenes.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
+import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import type { Judgement } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
 import type { StoredFault, StoredResults } from '../../store/schema.js';
@@ -31,14 +30,14 @@ export function coverageOf({ outcomes }: Judgement): Coverage {
 }
 
 /** Computes the metrics for comparing runs: performance during the load phase, and the recovery time after it. */
-export function figuresOf(history: History, { outcomes }: Judgement): NonNullable<StoredResults['figures']> {
+export function figuresOf(history: AnalyzedHistory, { outcomes }: Judgement): NonNullable<StoredResults['figures']> {
   const phase = (name: Phase): number | undefined => phaseStart(history.ops, name)?.time;
   const from = phase('load') ?? 0;
   const to = phase('heal') ?? phase('final') ?? history.ops.at(-1)?.time ?? from;
   const latencies = latenciesOf(
-    history
-      .clientOperations()
-      .filter(({ completion }) => completion?.type === 'ok' && completion.time >= from && completion.time <= to),
+    history.clientOperations.filter(
+      ({ completion }) => completion?.type === 'ok' && completion.time >= from && completion.time <= to,
+    ),
   );
   const liveness = outcomes.find(({ name }) => name === 'liveness');
   const { recoveryMs = {}, availability } =
@@ -73,8 +72,8 @@ function latenciesOf(operations: readonly Operation[]): Float64Array {
 }
 
 /** The faults of a history as `results.json` lists them. */
-export function faultsIn(history: History, { uncounted }: Coverage): readonly StoredFault[] {
-  return faultsOf(history).faults.map((fault) => {
+export function faultsIn(history: AnalyzedHistory, { uncounted }: Coverage): readonly StoredFault[] {
+  return history.faults.map((fault) => {
     const { nemesis, kind, targets, from, to, effect, healed, details, startIndex } = fault;
     const { by, interval } = details;
     const [first, last]: readonly unknown[] = Array.isArray(interval) ? (interval as unknown[]) : [];

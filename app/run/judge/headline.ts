@@ -16,7 +16,8 @@ import type { StoredAnomaly, StoredChecker, StoredPlan, StoredResults } from '..
 import { goneIn } from '../record/gone-servers.js';
 import { LOGGED } from './log-findings.js';
 import { lossStory, outageStory, powerAdvice } from './power-story.js';
-import { crashCause, stuckCause, type Evidence } from './stuck-cause.js';
+import type { Evidence } from './evidence.js';
+import { crashCause, stuckCause } from './stuck-cause.js';
 import { isAboutTerms } from './term-findings.js';
 import { pluginFlags } from '../../shared/plugin-files.js';
 

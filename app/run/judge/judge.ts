@@ -4,6 +4,7 @@ import type { Op } from '../../../src/history/op.js';
 import type { CheckResult } from '../../../src/plugin/checker.js';
 import { NS_PER_MS, realClock } from '../../../src/time/clock.js';
 import { leavingTime, until } from '../../../src/time/deadline.js';
+import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import {
   checkerOf,
   judge,
@@ -28,7 +29,7 @@ import { logCheckers, type LogFacts } from './log-findings.js';
 import { unlessNeverServed } from './never-served.js';
 import { latestRound, optionalNemeses, playedRounds } from './rounds.js';
 import { overloadWarnings, unlessStarved } from './starvation.js';
-import type { Evidence } from './stuck-cause.js';
+import type { Evidence } from './evidence.js';
 import { termCheckers } from './term-findings.js';
 
 const SHORTENED_IN_VAIN =
@@ -53,11 +54,12 @@ export async function judgeRun(
   const clock = realClock();
   const { deadline } = limits;
   const taken = until(deadline, () => {
-    const history = History.from(ops);
-    return { history, round: latestRound(ops), optional: optionalNemeses(plan, history) };
+    const paired = History.from(ops);
+    const history = new AnalyzedHistory(paired, plan.nemesisTraits);
+    return { paired, history, round: latestRound(ops), optional: optionalNemeses(plan, history) };
   });
   if (taken === undefined) return unjudgedRun(facts, outOfTime(limits.timeLimitMs));
-  const { history, round, optional } = taken;
+  const { paired, history, round, optional } = taken;
   const workload = lookUp('workload', plan.workload, workloads);
   const promised = promisedCheckers(workload, plan.promise);
   const terms = termCheckers(plan, ops);
@@ -74,7 +76,7 @@ export async function judgeRun(
     ...terms.filter(({ judges }) => judges === 'coverage'),
   ];
   const context = planContext(plan, round);
-  const judgement = await judge(unlessStarved(checkers, ops), history, {
+  const judgement = await judge(unlessStarved(checkers, ops), paired, {
     ...limits,
     ...context,
     deadline: deadline && leavingTime(deadline, ops.length),
@@ -97,7 +99,7 @@ export async function judgeRun(
     verdict: verdictOf(judgement, goneIn(ops) !== undefined, plan.stopsEarly === true && isShortInVain),
     ...(judgement.kind === undefined ? {} : { kind: judgement.kind }),
     checkers: judgement.outcomes.map(storedChecker),
-    operations: operationCounts(history.clientOperations()),
+    operations: operationCounts(history.clientOperations),
     ...defined({ figures }),
     livenessBoundMs: context.livenessBoundMs,
     events: ops.length,

@@ -1,8 +1,8 @@
 /** Decides whether faultline itself gave a node reason to log an alarming line. */
-import { faultsOf, nemesisOf, type FaultNote, type RecordedFault } from '../../../src/history/faults.js';
-import type { History } from '../../../src/history/history.js';
+import { nemesisOf, type FaultNote, type RecordedFault } from '../../../src/history/faults.js';
 import { scenesOf } from '../../../src/history/race-scenes.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
+import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import type { StoredPlan } from '../../store/schema.js';
 
 /** Why a line does not count. Each completes "The line was written …". */
@@ -32,8 +32,8 @@ const CRASH = /panic|assert|fatal/i;
  * Returns a function that finds the excuse for a line, if there is one. The line was written shortly before `time`.
  * Without a time, it may have been written during any fault.
  */
-export function excusing(plan: StoredPlan, history: History) {
-  const { faults } = faultsOf(history, plan.nemesisTraits);
+export function excusing(plan: StoredPlan, history: AnalyzedHistory) {
+  const { faults } = history;
   const isStrain = (nemesis = ''): boolean =>
     plan.nemesisTraits?.[nemesis]?.needs.some((need) => STRAINS.includes(need)) === true;
   const begin = ({ startIndex }: RecordedFault): number => history.ops[startIndex]?.time ?? 0;

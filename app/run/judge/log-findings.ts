@@ -1,11 +1,9 @@
-import { faultsOf } from '../../../src/history/faults.js';
-import type { History } from '../../../src/history/history.js';
 import { clocksNote, phaseStart } from '../../../src/history/notes.js';
 import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { secretHider } from '../../deployed/secrets.js';
 import { logText, placeLines } from '../../analysis/log-lines.js';
-import { spansOf } from '../../analysis/spans.js';
+import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { MAX_SENTENCE } from '../../shared/findings.js';
 import { clip, plural, printable, showMs } from '../../shared/text.js';
 import type { LogSize, NodeLog } from '../../store/log-growth.js';
@@ -43,14 +41,15 @@ export function logCheckers(plan: StoredPlan, facts: LogFacts): readonly Checker
   const { logPatterns } = plan;
   if (logPatterns === undefined) return [];
   const description = "No line in the nodes' logs matches the system's logPatterns.";
-  const check: Checker['check'] = (history) => checkLogs(plan, logPatterns, history, facts);
+  const check: Checker['check'] = (history) =>
+    checkLogs(plan, logPatterns, new AnalyzedHistory(history, plan.nemesisTraits), facts);
   return [{ name: 'logs', description, judges: 'safety', check }];
 }
 
 async function checkLogs(
   plan: StoredPlan,
   patterns: StoredLogPatterns,
-  history: History,
+  history: AnalyzedHistory,
   { nodeLogs, zeroWallMs }: LogFacts,
 ): Promise<CheckResult> {
   const logs = (nodeLogs?.() ?? []).toSorted((a, b) => a.path.localeCompare(b.path));
@@ -88,7 +87,12 @@ async function checkLogs(
 }
 
 /** Returns a function that yields the matches of a log, each with its place in the run and its excuse. */
-function sighting(plan: StoredPlan, patterns: StoredLogPatterns, history: History, zeroWallMs: number | undefined) {
+function sighting(
+  plan: StoredPlan,
+  patterns: StoredLogPatterns,
+  history: AnalyzedHistory,
+  zeroWallMs: number | undefined,
+) {
   const { ops } = history;
   const excuseOf = excusing(plan, history);
   const [load = 0, done = Infinity] = [phaseStart(ops, 'load')?.index, phaseStart(ops, 'done')?.index];
@@ -154,12 +158,12 @@ function quoteOf({ text, pattern }: Sighting, width: number): string {
 }
 
 /** Names the last fault that began before a line, and the node's own last fault if that is another. */
-function faultBefore({ node, event, time }: Sighting, plan: StoredPlan, history: History): string {
-  const { faults } = faultsOf(history, plan.nemesisTraits);
+function faultBefore({ node, event, time }: Sighting, plan: StoredPlan, history: AnalyzedHistory): string {
+  const { faults } = history;
   if (faults.length === 0) return 'No fault was injected.';
   if (time === undefined) return 'The line has no timestamp, so the fault before it is unknown.';
   const begun = faults.filter((fault) => (event === undefined ? fault.from <= time : fault.startIndex < event));
-  const { leaders } = spansOf(history.ops, plan.nemesisTraits);
+  const { leaders } = history.spans;
   // A single node is called by its name, not "all nodes".
   const all = plan.nodes > 1 ? plan.nodes : Infinity;
   const [last, lastAtNode] = [begun.at(-1), begun.findLast(({ targets }) => targets.includes(node))];

@@ -1,16 +1,14 @@
 /** Finds the acknowledged write that a finding lacks, and the power failures that can have taken it. */
 import { canonical } from '../../../src/history/canonical.js';
 import { changesData, isReadStep, stepsOf, writtenValue } from '../../../src/history/changes.js';
-import { faultsOf } from '../../../src/history/faults.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { answeredBy, type Op, type Operation } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import type { NodeCut } from '../../analysis/power-cuts.js';
-import { spansOf } from '../../analysis/spans.js';
 import { eventsNamed, operationAt } from '../../shared/findings.js';
 import type { StoredAnomaly, StoredPlan } from '../../store/schema.js';
-import type { Evidence } from './stuck-cause.js';
+import type { Evidence } from './evidence.js';
 
 /** A write that was acknowledged before a power failure, and missed after it. */
 export interface Suspicion {
@@ -33,18 +31,17 @@ const SYNC_ERROR_NS = 200 * NS_PER_MS;
 
 /** Returns a function that lists the suspicions for a finding, the earliest power failure first. */
 export function suspecting(plan: StoredPlan, { history, results }: Evidence, allCuts: readonly NodeCut[]) {
-  const byKey = history.byKey();
-  const { faults } = faultsOf(history, plan.nemesisTraits);
-  const { leaders } = spansOf(history.ops, plan.nemesisTraits);
+  const { byKey, faults } = history;
+  const { leaders } = history.spans;
   const failures = groupBy(allCuts, ({ fault }) => fault);
-  const allWrites = inOrder(history.clientOperations().filter(({ invoke }) => changesData(invoke)));
+  const allWrites = inOrder(history.clientOperations.filter(({ invoke }) => changesData(invoke)));
   const culprits = new Set(decisiveFindings(results).map(({ culprit }) => culprit));
 
   return (finding: StoredAnomaly): readonly Suspicion[] => {
     const events = new Set<number | undefined>(eventsNamed(finding));
-    const proof = history
-      .clientOperations()
-      .filter(({ invoke, completion }) => events.has(invoke.index) || events.has(completion?.index));
+    const proof = history.clientOperations.filter(
+      ({ invoke, completion }) => events.has(invoke.index) || events.has(completion?.index),
+    );
     const wrong = operationAt(proof, finding.culprit) ?? inOrder(proof).at(-1);
     if (wrong === undefined) return [];
     const ofKey = inOrder(byKey.get(wrong.invoke.key) ?? []);

@@ -1,15 +1,15 @@
 /** Tells how a power failure led to a violation, and what cures it. */
 import { callText } from '../../../src/history/call-text.js';
 import { holdsData, isJournal } from '../../../src/history/data-files.js';
-import { faultsOf } from '../../../src/history/faults.js';
 import { answeredBy } from '../../../src/history/op.js';
 import type { FileStep } from '../../../src/history/power.js';
 import { decisiveFindings } from '../../analysis/results.js';
-import { powerCutsOf, showPath, stepWords, type NodeCut } from '../../analysis/power-cuts.js';
+import { showPath, stepWords, type NodeCut } from '../../analysis/power-cuts.js';
 import { andList, clip, showTime } from '../../shared/text.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { suspecting, type Suspicion } from './power-loss.js';
-import { crashCause, type Diagnosis, type Evidence } from './stuck-cause.js';
+import type { Diagnosis, Evidence } from './evidence.js';
+import { crashCause } from './stuck-cause.js';
 
 const MAX_FINDINGS = 30;
 
@@ -32,7 +32,7 @@ type Blame = { readonly cure: keyof typeof CURES } & (
 
 /** Explains a wrong answer by a power failure. Undefined if none fits. */
 export function lossStory(plan: StoredPlan, evidence: Evidence): Diagnosis | undefined {
-  const cuts = powerCutsOf(evidence.history.ops);
+  const cuts = evidence.history.powerCuts;
   if (cuts.length === 0) return undefined;
   const findings = decisiveFindings(evidence.results).slice(0, MAX_FINDINGS);
   const suspicionsOf = suspecting(plan, evidence, cuts);
@@ -61,16 +61,14 @@ export function outageStory(plan: StoredPlan, evidence: Evidence, usual: Diagnos
   // A damaged file may fail only one key.
   const key = decisiveFindings(results)[0]?.key;
   const served = new Map<string | undefined, number>();
-  for (const one of history.clientOperations())
+  for (const one of history.clientOperations)
     if (one.completion?.type === 'ok' && (key ?? one.invoke.key) === one.invoke.key)
       served.set(answeredBy(one), one.invoke.time);
-  const damage = faultsOf(history, plan.nemesisTraits).faults.filter(
-    ({ harm }) => harm.losesData === true && harm.state === 'disturbed',
-  );
+  const damage = history.faults.filter(({ harm }) => harm.losesData === true && harm.state === 'disturbed');
   const nodeOf = ({ node }: NodeCut) => results.nodes.filter(({ name }) => name === node);
   const crashOf = (cut: NodeCut) => crashCause({ ...evidence, results: { ...results, nodes: nodeOf(cut) } })?.cause;
   const lastServed = ({ node }: NodeCut): number => served.get(node) ?? served.get(undefined) ?? Infinity;
-  const fatal = powerCutsOf(history.ops).filter(
+  const fatal = history.powerCuts.filter(
     (cut) =>
       lastServed(cut) < cut.fault.from &&
       // Among several nodes, one that is up may only be waiting for the others.
@@ -92,7 +90,7 @@ export function outageStory(plan: StoredPlan, evidence: Evidence, usual: Diagnos
 
 /** What a valid run has not shown about power failures. */
 export function powerAdvice({ history }: Evidence): string | undefined {
-  const cuts = powerCutsOf(history.ops);
+  const cuts = history.powerCuts;
   const spared = cuts.some(({ fault }) => fault.kind === 'unsynced-rename') ? [] : cuts.flatMap((cut) => cut.spared);
   const path = spared.map(({ path, to = path }) => to).find(holdsData);
   return (

@@ -1,6 +1,5 @@
 import { changesData } from '../../../src/history/changes.js';
-import { faultsOf, type RecordedFault } from '../../../src/history/faults.js';
-import type { History } from '../../../src/history/history.js';
+import type { RecordedFault } from '../../../src/history/faults.js';
 import {
   isRunnerNote,
   leaderNote,
@@ -14,6 +13,7 @@ import { answeredBy, type Op, type Operation } from '../../../src/history/op.js'
 import { isRace, raceStory } from '../../../src/history/race-scenes.js';
 import type { RoundEnd, RoundStart } from '../../../src/history/rounds.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
+import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { failoversText, racesText, showSpan } from '../../analysis/round-words.js';
 import { defined } from '../../shared/defined.js';
 import { andList, plural } from '../../shared/text.js';
@@ -39,12 +39,12 @@ const SPLITS = /^partition\/(one-node|halves|leader|node|.*-minority|split:.*)$/
  * The nemeses that the verdict does not require, because one run has too few rounds for all. Those that --nemesis names
  * are required. All are if no fault after the first cut of the probe took effect: such a run has tested too little.
  */
-export function optionalNemeses(plan: StoredPlan, history: History): readonly string[] {
+export function optionalNemeses(plan: StoredPlan, history: AnalyzedHistory): readonly string[] {
   const { rounds, nemeses, namesNemeses, script } = plan;
   if (rounds === undefined || script?.faults !== undefined || namesNemeses === true) return [];
   // A schedule of nothing but races has tested nothing unless one was steered.
   if (plan.schedule !== undefined && rounds.every((round) => round.sequence === 'probe' || steers(round))) return [];
-  const last = faultsOf(history).faults.findLast(({ effect }) => effect?.observed === true);
+  const last = history.faults.findLast(({ effect }) => effect?.observed === true);
   if (last === undefined) return [];
   const starts = history.ops.filter((op) => isRunnerNote(op, 'round') && op.index < last.startIndex);
   return starts.length > 1 || starts.some((op) => roundStartNote(op)?.sequence !== 'probe') ? nemeses : [];
@@ -55,16 +55,16 @@ export function latestRound(ops: readonly Op[]): RoundEnd | undefined {
 }
 
 /** Reads the rounds of a history. Undefined if none has ended. */
-export function playedRounds(plan: StoredPlan, history: History, coverage: Coverage): PlayedRounds | undefined {
+export function playedRounds(plan: StoredPlan, history: AnalyzedHistory, coverage: Coverage): PlayedRounds | undefined {
   const { ops } = history;
   const notes = (f: string): readonly Op[] => ops.filter((op) => isRunnerNote(op, f));
   const ends = plan.rounds === undefined ? [] : notes('round-end');
   const last = ends.at(-1);
   if (last === undefined) return undefined;
-  const { faults } = faultsOf(history, plan.nemesisTraits);
+  const { faults } = history;
   const starts = notes('round');
   const heal = phaseStart(ops, 'heal');
-  const writes = history.clientOperations().filter(({ invoke }) => changesData(invoke));
+  const writes = history.clientOperations.filter(({ invoke }) => changesData(invoke));
   const played = starts.map(({ index, time, value }, i) =>
     withLateElections({
       ...(value as RoundStart),

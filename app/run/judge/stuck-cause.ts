@@ -2,32 +2,17 @@ import { z } from 'zod';
 import { changesData } from '../../../src/history/changes.js';
 import { commonestError } from '../../../src/history/commonest-error.js';
 import { groupBy } from '../../../src/history/group-by.js';
-import type { History } from '../../../src/history/history.js';
 import { isRace } from '../../../src/history/race-scenes.js';
 import { servedInPart } from '../../../src/history/served-in-part.js';
 import { traceMessage } from '../../../src/log-tail.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { decisiveFindings } from '../../analysis/results.js';
+import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { logText, placeLines } from '../../analysis/log-lines.js';
-import { powerCutsOf, showPath } from '../../analysis/power-cuts.js';
-import { spansOf, type LeaderSpan } from '../../analysis/spans.js';
+import { showPath } from '../../analysis/power-cuts.js';
+import type { LeaderSpan } from '../../analysis/spans.js';
 import { clip, plural, showCount, showMs } from '../../shared/text.js';
-import type { LogFile } from '../../store/node-logs.js';
-import type { StoredResults } from '../../store/schema.js';
-
-/** The results, history and logs of a checked run. */
-export interface Evidence {
-  readonly results: Omit<StoredResults, 'headline'>;
-  readonly history: History;
-  /** Absent if the run keeps no logs. */
-  readonly readLogs?: (() => Promise<readonly LogFile[]>) | undefined;
-}
-
-/** The likely cause of a verdict, and what to do about it. */
-export interface Diagnosis {
-  readonly cause: string;
-  readonly advice: string;
-}
+import type { Diagnosis, Evidence } from './evidence.js';
 
 /** The phase in which the system made no progress. Times are in nanoseconds on the run's clock. */
 interface Standstill extends Evidence {
@@ -93,7 +78,7 @@ function standstillOf(evidence: Evidence): Standstill {
   const { ops } = evidence.history;
   const index = decisiveFindings(evidence.results)[0]?.ops[0];
   const start = ops.find((op) => op.index === index);
-  const spans = spansOf(ops);
+  const { spans } = AnalyzedHistory.from(ops);
   const from = start?.time ?? 0;
   const to = spans.phases.find((phase) => phase.from > from)?.from ?? spans.end;
   const leadersSoFar = spans.leaders.filter((leader) => leader.from < to);
@@ -118,7 +103,7 @@ function nodesDown({ results }: Standstill): Diagnosis | undefined {
 }
 
 function onlyPrimary({ history, results, from }: Standstill): Diagnosis | undefined {
-  const operations = history.clientOperations();
+  const operations = history.clientOperations;
   const stuck = decisiveFindings(results).map(({ ops }) =>
     operations.filter(({ invoke }) => ops.includes(invoke.index)),
   );
@@ -162,7 +147,7 @@ function failedElections(standstill: Standstill): Diagnosis | undefined {
 function lostFile({ history, results }: Standstill): Diagnosis | undefined {
   if (results.nodes.length < 2) return undefined;
   const served = history.ops.findLast(({ type }) => type === 'ok')?.time ?? Infinity;
-  const lost = powerCutsOf(history.ops)
+  const lost = history.powerCuts
     .filter(({ time }) => Math.abs(time - served) < AT_ONCE_NS)
     .flatMap(({ node, files }) => files.map((file) => ({ ...file, node })));
   // Most systems expect to lose the tail of a log, so a file that was never synced is the likelier cause.
@@ -226,7 +211,7 @@ async function commonestWarning({ readLogs, history, results, from, to }: Stands
 }
 
 function commonestAnswer({ history, from, to }: Standstill): string {
-  const attempts = history.clientOperations().filter(({ invoke }) => invoke.time >= from && invoke.time < to);
+  const attempts = history.clientOperations.filter(({ invoke }) => invoke.time >= from && invoke.time < to);
   const error = commonestError(attempts.map(({ completion }) => completion));
   if (error === undefined) return 'The clients got no error.';
   return `The clients' most common error was "${clip(error.text, MAX_QUOTE)}".`;

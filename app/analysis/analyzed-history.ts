@@ -1,0 +1,63 @@
+import { faultsOf, type RecordedFault } from '../../src/history/faults.js';
+import type { TraitsByNemesis } from '../../src/history/harm.js';
+import { History } from '../../src/history/history.js';
+import type { Key, Op, Operation } from '../../src/history/op.js';
+import { powerCutsOf, type NodeCut } from './power-cuts.js';
+import { spansOf, type Spans } from './spans.js';
+
+/** The history of a run with what judging and reports derive from it. Each part is derived once, at its first use. */
+export class AnalyzedHistory {
+  readonly #history: History;
+  readonly #traits: TraitsByNemesis | undefined;
+  #byKey: ReadonlyMap<Key | undefined, readonly Operation[]> | undefined;
+  #faults: readonly RecordedFault[] | undefined;
+  #spans: Spans | undefined;
+  #powerCuts: readonly NodeCut[] | undefined;
+
+  /** `traits` comes from the run's plan. */
+  constructor(history: History, traits: TraitsByNemesis | undefined) {
+    this.#history = history;
+    this.#traits = traits;
+  }
+
+  /** Throws FaultlineError `history-pairing` for a malformed history. */
+  static from(ops: readonly Op[], traits?: TraitsByNemesis): AnalyzedHistory {
+    return new AnalyzedHistory(History.from(ops), traits);
+  }
+
+  get ops(): readonly Op[] {
+    return this.#history.ops;
+  }
+
+  /** All operations of the clients, the nemeses and the runner, in order of invocation. */
+  get operations(): readonly Operation[] {
+    return this.#history.operations;
+  }
+
+  /** In order of invocation. */
+  get clientOperations(): readonly Operation[] {
+    return this.#history.clientOperations();
+  }
+
+  /** The client operations on each key, in order of invocation. */
+  get byKey(): ReadonlyMap<Key | undefined, readonly Operation[]> {
+    this.#byKey ??= this.#history.byKey();
+    return this.#byKey;
+  }
+
+  /** In the order in which they began. */
+  get faults(): readonly RecordedFault[] {
+    this.#faults ??= faultsOf(this.#history, this.#traits).faults;
+    return this.#faults;
+  }
+
+  get spans(): Spans {
+    this.#spans ??= spansOf(this.ops, this.faults);
+    return this.#spans;
+  }
+
+  get powerCuts(): readonly NodeCut[] {
+    this.#powerCuts ??= powerCutsOf(this.ops, this.faults);
+    return this.#powerCuts;
+  }
+}

@@ -1,0 +1,17 @@
+import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import type { LogFile } from '../../store/node-logs.js';
+import type { StoredResults } from '../../store/schema.js';
+
+/** The results, history and logs of a checked run. */
+export interface Evidence {
+  readonly results: Omit<StoredResults, 'headline'>;
+  readonly history: AnalyzedHistory;
+  /** Absent if the run keeps no logs. */
+  readonly readLogs?: (() => Promise<readonly LogFile[]>) | undefined;
+}
+
+/** The likely cause of a verdict, and what to do about it. */
+export interface Diagnosis {
+  readonly cause: string;
+  readonly advice: string;
+}
