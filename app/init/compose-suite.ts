@@ -19,62 +19,122 @@ const CAVEATS: Readonly<Record<string, string>> = {
   redis: 'Redis replicates asynchronously, so with Sentinel, expect INVALID runs that lose writes in a failover.',
 };
 
+/** What can be told about a project and its client without starting anything. */
+interface Project {
+  readonly compose: readonly string[];
+  /** The client file or database that the suite names. */
+  readonly client: string | undefined;
+  readonly clientFile: Awaited<ReturnType<typeof useClient>>;
+  /** The known database whose client faultline will use. Undefined if the client file has operations. */
+  readonly database: string | undefined;
+  /** The choice of nodes, in words. */
+  readonly choiceLines: readonly string[];
+  readonly containers: number;
+}
+
 /** A suite for a compose project. It starts nothing, so it names only faults that every database should survive. */
-export async function composeSuite(options: TestOptions, files: readonly string[], context: CliContext) {
+export async function composeSuite(
+  options: TestOptions,
+  files: readonly string[],
+  context: CliContext,
+): Promise<NewFile> {
+  const project = await readProject(options, files, context);
+  return {
+    to: SUITE_FILE,
+    text: suiteText(project, options),
+    about: `It tests a private copy of ${andList(project.compose)}${clientPhrase(project)}.`,
+    next: nextSteps(project).join('\n'),
+  };
+}
+
+async function readProject(options: TestOptions, files: readonly string[], context: CliContext): Promise<Project> {
   const compose = files.map((path) => portablePath(path));
-  const inputs = composeInputs(compose);
+  const environment = withPlaceholders(composeInputs(compose), context);
   const client = options.client === undefined ? nearbyClient(compose) : portablePath(options.client);
-  const file = await useClient(client);
-  const { plugin, service } = options;
-  const choice = { ...defined(file?.choice ?? {}), ...defined({ service, database: knownDatabase(client)?.names[0] }) };
-  const survey = await surveyCompose(compose, withPlaceholders(inputs, context), databaseHints(), choice).catch(
-    (error: unknown) => {
-      if (!(error instanceof FaultlineError) || error.message.startsWith('--service')) throw error;
-      const lines = [`warning: the suite is not fitted to the project, which cannot be read here: ${error.message}`];
-      return { lines, containers: 0, database: undefined };
-    },
-  );
-  const known =
-    file?.system === undefined ? (knownDatabase(client ?? '') ?? knownDatabase(survey.database)) : undefined;
-  const isCluster = survey.containers > 1;
-  const caveat = isCluster ? CAVEATS[known?.names[0] ?? ''] : undefined;
-  const canKill = file?.system !== undefined && file.system.durable !== false;
-  const faults = [isCluster ? 'partition' : [], canKill ? 'kill' : [], 'pause'].flat();
-  const needsClient = file?.system === undefined && known === undefined && survey.containers > 0;
-  const reminder = needsClient && client === undefined ? ['# client: client.mjs'] : [];
-  const text = `${suiteHead({ plugin, compose, service, client }, ...reminder)}
+  const clientFile = await useClient(client);
+  const namedDatabase = knownDatabase(client)?.names[0];
+  const choice = {
+    ...defined(clientFile?.choice ?? {}),
+    ...defined({ service: options.service, database: namedDatabase }),
+  };
+  const survey = await surveyCompose(compose, environment, databaseHints(), choice).catch(unreadableSurvey);
+  const hasOperations = clientFile?.system !== undefined;
+  const database = hasOperations ? undefined : (namedDatabase ?? knownDatabase(survey.database)?.names[0]);
+  return { compose, client, clientFile, database, choiceLines: survey.lines, containers: survey.containers };
+}
+
+/** A project may be readable only in CI, so that is a warning. A wrong --service is still an error. */
+function unreadableSurvey(error: unknown) {
+  if (!(error instanceof FaultlineError) || error.message.startsWith('--service')) throw error;
+  const lines = [`warning: the suite is not fitted to the project, which cannot be read here: ${error.message}`];
+  return { lines, containers: 0, database: undefined };
+}
+
+/** The faults that get a run each. */
+function singleFaults({ containers, clientFile }: Project): readonly string[] {
+  const faults: string[] = [];
+  if (containers > 1) faults.push('partition');
+  if (clientFile?.system !== undefined && clientFile.system.durable !== false) faults.push('kill');
+  return [...faults, 'pause'];
+}
+
+function caveatOf({ containers, database = '' }: Project): string | undefined {
+  return containers > 1 ? CAVEATS[database] : undefined;
+}
+
+function needsClient({ clientFile, database, containers }: Project): boolean {
+  return clientFile?.system === undefined && database === undefined && containers > 0;
+}
+
+function suiteText(project: Project, { plugin, service }: TestOptions): string {
+  const { compose, client } = project;
+  const reminder = needsClient(project) && client === undefined ? ['# client: client.mjs'] : [];
+  const caveat = caveatOf(project);
+  const caveatComment = caveat === undefined ? '' : `  # ${caveat}\n`;
+  return `${suiteHead({ plugin, compose, service, client }, ...reminder)}
   - name: no faults
     nemesis: none
 
   - name: one fault
     matrix:
-      nemesis: ${inline(faults)}
+      nemesis: ${inline(singleFaults(project))}
 
   # Every fault that fits the nodes and their settings. The workloads take turns, and each night has new schedules.
-${caveat === undefined ? '' : `  # ${caveat}\n`}  - name: all faults
+${caveatComment}  - name: all faults
     seeds: ${RUNS}
 `;
-  const how =
-    file?.system !== undefined ? ` through ${client}` : known ? ` with faultline's client for ${known.names[0]}` : '';
-  const settings = file !== undefined && file.system === undefined ? ` and the settings in ${client}` : '';
-  const next = [
-    ...survey.lines,
-    ...(survey.lines.join().includes('--service') ? ['For that, delete the suite and run init with the flag.'] : []),
-    `It has ${1 + faults.length + RUNS} runs of one to three minutes: one without faults, ` +
+}
+
+/** Completes "It tests a private copy of compose.yaml". */
+function clientPhrase({ client, clientFile, database }: Project): string {
+  if (clientFile?.system !== undefined) return ` through ${client}`;
+  const builtIn = database === undefined ? '' : ` with faultline's client for ${database}`;
+  return clientFile === undefined ? builtIn : `${builtIn} and the settings in ${client}`;
+}
+
+function nextSteps(project: Project): readonly string[] {
+  const faults = singleFaults(project);
+  const runs = 1 + faults.length + RUNS;
+  const caveat = caveatOf(project);
+  const lines = [...project.choiceLines];
+  if (lines.join().includes('--service')) lines.push('For that, delete the suite and run init with the flag.');
+  lines.push(
+    `It has ${runs} runs of one to three minutes: one without faults, ` +
       `${faults.length === 1 ? 'one with' : 'one each with'} ${andList(faults)}, and ${RUNS} with all faults.`,
-    ...(caveat === undefined ? [] : [caveat]),
-    ...(needsClient
-      ? [
-          'faultline sees no database here that it has a client for. Unless the first run recognizes one, write a ' +
-            `client file and name it in the suite:\n    faultline init compose ${shellWord(compose[0] ?? '.')}`,
-        ]
-      : []),
+  );
+  if (caveat !== undefined) lines.push(caveat);
+  if (needsClient(project)) {
+    lines.push(
+      'faultline sees no database here that it has a client for. Unless the first run recognizes one, write a ' +
+        `client file and name it in the suite:\n    faultline init compose ${shellWord(project.compose[0] ?? '.')}`,
+    );
+  }
+  return [
+    ...lines,
     'Try its first run (this needs Docker and the passwords):',
-    `    faultline test --suite ${SUITE_FILE} --shard 1/${1 + faults.length + RUNS}`,
+    `    faultline test --suite ${SUITE_FILE} --shard 1/${runs}`,
     MAKE_NIGHTLY,
   ];
-  const about = `It tests a private copy of ${andList(compose)}${how}${settings}.`;
-  return { to: SUITE_FILE, text, about, next: next.join('\n') } satisfies NewFile;
 }
 
 /** Reads each file first, because importing an unrelated client.mjs would run it. */

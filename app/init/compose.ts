@@ -10,8 +10,17 @@ import type { CliContext } from '../shared/context.js';
 import { loadOptions } from '../shared/load-options.js';
 import { packageFolder } from '../shared/package-folder.js';
 
+type Survey = Awaited<ReturnType<typeof surveyCompose>>;
+
+/** The text of a client file, and what the user should know about it. */
+interface Draft {
+  readonly text: string;
+  readonly notes: readonly string[];
+}
+
 const SKELETON = 'other';
 const templateOf = (name: string): string => join(packageFolder(), `examples/clients/${name}.mjs`);
+const hasTemplate = (name: string): boolean => existsSync(templateOf(name));
 
 /**
  * The client file for a compose file, or for a database by name. A known database gets only settings, unless the user
@@ -24,50 +33,74 @@ export async function composeClient(
 ) {
   const { plugin = [] } = loadOptions({ plugin: TEST_OPTIONS.plugin }, { flags, environment });
   await usePlugins(plugin);
-  const named = name === SKELETON ? name : knownDatabase(name)?.names[0];
-  const file = (named === undefined ? name : undefined) ?? defaultComposeFile('.');
-  const asked = named !== undefined && existsSync(templateOf(named)) ? named : undefined;
-  if (asked === undefined && file === undefined) {
-    const names = knownDatabases().flatMap(({ names }) => (existsSync(templateOf(names[0])) ? names : []));
-    throw usageError(
-      'there is no compose file in this folder',
-      `Run faultline init compose FILE, or name the database instead of a file: ${[...names, SKELETON].join(', ')}.`,
-    );
-  }
-  const survey = asked === undefined ? await surveyCompose(file ?? '.', environment, databaseHints()) : undefined;
-  const known = named ?? knownDatabase(survey?.database)?.names[0];
-  const template = asked ?? (known === undefined ? SKELETON : undefined);
-  const lines = [
-    template === undefined
-      ? `// Settings for faultline's client for ${known}.\n`
-      : readFileSync(templateOf(template), 'utf8'),
-    '// If faultline guesses wrong, or the copy needs something else:',
-    `${template === undefined ? '' : '// '}export const nodes = ['${survey?.nodes.join("', '") ?? 'db'}'];`,
-    `// export const port = ${survey?.port ?? 8080}; // inside the containers`,
-    '// export const withoutClients = []; // services that get faults but no clients',
-    '// export const leaveOut = []; // services that the copy omits',
-    '// export const alsoStart = []; // services to start besides those that the nodes need',
-    '// export const internet = true; // lets the copy reach the outside world',
-  ];
+  const namedDatabase = name === SKELETON ? name : knownDatabase(name)?.names[0];
+  const namesFile = name !== undefined && namedDatabase === undefined;
+  const file = namesFile ? name : defaultComposeFile('.');
+  const { text, notes } =
+    namedDatabase !== undefined && hasTemplate(namedDatabase)
+      ? fromTemplate(namedDatabase)
+      : await fromProject(file, namedDatabase, environment);
   const options = [
     file === undefined ? '--at HOST:PORT' : `--compose ${shellWord(file)}`,
     '--client client.mjs',
     ...plugin.map((path) => `--plugin ${shellWord(path)}`),
   ].join(' ');
-  const about =
-    template === undefined
-      ? `faultline has a client for ${known}, so client.mjs has only settings.`
-      : template === SKELETON
-        ? 'Adapt read and write in client.mjs to your system. For a known database, keep only the settings.'
-        : `client.mjs replaces the built-in client for ${template}, which also reads the database's settings.`;
   return {
-    files: { 'client.mjs': `${lines.join('\n')}\n` },
+    files: { 'client.mjs': text },
     next: [
-      ...(survey?.lines ?? []),
-      about,
+      ...notes,
       'Check the file, and run a test:',
       `    faultline doctor ${options}`,
       `    faultline test ${options}`,
     ].join('\n'),
   };
+}
+
+async function fromProject(
+  file: string | undefined,
+  namedDatabase: string | undefined,
+  environment: CliContext['environment'],
+): Promise<Draft> {
+  if (file === undefined) {
+    const names = knownDatabases().flatMap(({ names }) => (hasTemplate(names[0]) ? names : []));
+    throw usageError(
+      'there is no compose file in this folder',
+      `Run faultline init compose FILE, or name the database instead of a file: ${[...names, SKELETON].join(', ')}.`,
+    );
+  }
+  const survey = await surveyCompose(file, environment, databaseHints());
+  const database = namedDatabase ?? knownDatabase(survey.database)?.names[0];
+  const { text, notes } = database === undefined ? fromTemplate(SKELETON, survey) : onlySettings(database, survey);
+  return { text, notes: [...survey.lines, ...notes] };
+}
+
+function fromTemplate(template: string, survey?: Survey): Draft {
+  const note =
+    template === SKELETON
+      ? 'Adapt read and write in client.mjs to your system. For a known database, keep only the settings.'
+      : `client.mjs replaces the built-in client for ${template}, which also reads the database's settings.`;
+  const operations = readFileSync(templateOf(template), 'utf8');
+  return { text: `${operations}\n${settingsText(`// ${nodesExport(survey)}`, survey)}`, notes: [note] };
+}
+
+function onlySettings(database: string, survey: Survey): Draft {
+  return {
+    text: `// Settings for faultline's client for ${database}.\n\n${settingsText(nodesExport(survey), survey)}`,
+    notes: [`faultline has a client for ${database}, so client.mjs has only settings.`],
+  };
+}
+
+function nodesExport(survey: Survey | undefined): string {
+  return `export const nodes = ['${survey?.nodes.join("', '") ?? 'db'}'];`;
+}
+
+function settingsText(nodesLine: string, survey: Survey | undefined): string {
+  return `// If faultline guesses wrong, or the copy needs something else:
+${nodesLine}
+// export const port = ${survey?.port ?? 8080}; // inside the containers
+// export const withoutClients = []; // services that get faults but no clients
+// export const leaveOut = []; // services that the copy omits
+// export const alsoStart = []; // services to start besides those that the nodes need
+// export const internet = true; // lets the copy reach the outside world
+`;
 }

@@ -115,8 +115,10 @@ export function gitlabSecrets(secrets: readonly Secret[]): string {
 }
 
 function listing(secrets: readonly Secret[], command: (secret: Secret) => string): readonly string[] {
-  const note = ({ file, services }: Secret): string =>
-    file !== undefined ? '# the whole file' : services.length === 0 ? '' : `# for ${services.slice(0, 3).join(', ')}`;
+  const note = ({ file, services }: Secret): string => {
+    if (file !== undefined) return '# the whole file';
+    return services.length === 0 ? '' : `# for ${services.slice(0, 3).join(', ')}`;
+  };
   const rows = columns(secrets.map((secret) => [command(secret), note(secret)]));
   const advice = [
     NEW_PASSWORDS,

@@ -33,61 +33,129 @@ const OF_THE_MACHINE = /^(HOME|PWD|PATH|USER|LOGNAME|SHELL|HOSTNAME|TMPDIR|CI|DO
 const PROFILES = { name: 'COMPOSE_PROFILES', hasDefault: true, isSecret: false, services: [] };
 /** The size of GitHub's largest secret. */
 const MAX_BYTES = 48 * 1024;
+/** `$NAME` or `${NAME`, in an env file. */
+const REFERENCE = /\$\{?(\w+)/g;
+
+type Inputs = ReturnType<typeof composeInputs>;
+type Variable = Omit<Inputs['variables'][number], 'isRequired'>;
 
 /** Finds what the projects need beyond the repository. Each project is a value of --compose. */
 export function jobInputs(projects: readonly (readonly string[])[], stateOf: (path: string) => GitState): JobInputs {
-  const secrets = new Map<string, Secret>();
-  const [toCommit, builds, warnings] = [new Set<string>(), new Set<string>(), new Set<string>()];
-  const state = (path: string) => (isInside('.', path) ? stateOf(path) : 'outside');
-  const lacks = (path: string, why: string): void => void warnings.add(`the job will not have ${shown(path)}: ${why}`);
-  const fromSecret = (path: string): void => {
-    const bytes = bytesOf(path) ?? Buffer.alloc(0);
-    const file = shown(path);
-    if (state(path) === 'outside') lacks(path, 'it is outside the repository. Add a step that creates it.');
-    else if (!isUtf8(bytes) || bytes.length > MAX_BYTES)
-      lacks(path, 'it is not committed, and too large or binary for a secret. Add a step that creates it.');
-    else if (![...secrets.values()].some((secret) => secret.file === file)) {
-      let name = `FILE_${file.toUpperCase()}`.replace(/[^A-Z\d]+/g, '_');
-      while (secrets.has(name)) name += '_2';
-      secrets.set(name, { name, file, isPassword: true, services: [] });
-    }
-  };
+  const needs = new JobNeeds(stateOf);
+  for (const project of projects) needs.addProject(composeInputs(project));
+  return needs.result();
+}
 
-  for (const project of projects) {
-    const inputs = composeInputs(project);
-    for (const service of inputs.builds) builds.add(service);
-    for (const path of inputs.files) {
-      if (state(path) === 'new') toCommit.add(shown(path));
-      else if (state(path) !== 'tracked') lacks(path, 'commit it if the test depends on it.');
-    }
-    const [dotenv, ...others] = inputs.envFiles;
-    for (const { path, isRequired } of inputs.readsDotenv ? inputs.envFiles : others)
-      if (state(path) !== 'tracked' && (isRequired || bytesOf(path) !== undefined)) fromSecret(path);
-    for (const { path, isSecret } of inputs.mounts) {
-      if (state(path) === 'tracked') continue;
-      // A missing or ignored folder holds data, which the copy does not use. Paths elsewhere belong to the machine.
-      const isFile = statSync(path, { throwIfNoEntry: false })?.isFile();
-      if (isSecret || (isFile === true && state(path) === 'ignored')) fromSecret(path);
-      else if (isFile === true && state(path) === 'new') toCommit.add(shown(path));
-      else if (isFile === false && state(path) === 'new')
-        lacks(path, 'it is not committed. That is fine only if the folder holds data.');
-    }
+/** Collects what a fresh clone lacks, project by project. */
+class JobNeeds {
+  readonly #secrets = new Map<string, Secret>();
+  readonly #toCommit = new Set<string>();
+  readonly #builds = new Set<string>();
+  readonly #warnings = new Set<string>();
 
-    const local = namesIn(dotenv?.path);
-    const hasDotenv = dotenv !== undefined && (inputs.readsDotenv || state(dotenv.path) === 'tracked');
-    const quoted = others
-      .flatMap(({ path }) => [...String(bytesOf(path) ?? '').matchAll(/\$\{?(\w+)/g)])
-      .map(([, name = '']) => ({ name, hasDefault: true, isSecret: true, services: [] }));
-    for (const { name, hasDefault, isSecret, services } of [...inputs.variables, PROFILES, ...quoted]) {
-      const isProvided = hasDotenv && (local.has(name) || bytesOf(dotenv.path) === undefined);
-      // No secret can be empty. An empty password is a blank that is filled in elsewhere.
-      const isNeeded = local.get(name) === 'filled' || (!hasDefault && (isSecret || !local.has(name)));
-      const isBlank = local.get(name) === 'empty' && !inputs.readsDotenv;
-      if (isNeeded && (!isProvided || isBlank) && !OF_THE_MACHINE.test(name) && !secrets.has(name))
-        secrets.set(name, { name, isPassword: isSecret, services });
+  constructor(private readonly gitStateOf: (path: string) => GitState) {}
+
+  addProject(inputs: Inputs): void {
+    for (const service of inputs.builds) this.#builds.add(service);
+    for (const path of inputs.files) this.#addComposeFile(path);
+    // The variables of `.env` can come from secrets. The file itself is needed only if an env_file names it.
+    const envFiles = inputs.readsDotenv ? inputs.envFiles : inputs.envFiles.slice(1);
+    for (const file of envFiles) this.#addEnvFile(file);
+    for (const mount of inputs.mounts) this.#addMount(mount);
+    this.#addVariables(inputs);
+  }
+
+  result(): JobInputs {
+    return {
+      secrets: [...this.#secrets.values()],
+      toCommit: [...this.#toCommit],
+      builds: [...this.#builds],
+      warnings: [...this.#warnings],
+    };
+  }
+
+  #addComposeFile(path: string): void {
+    const state = this.#stateOf(path);
+    if (state === 'new') this.#toCommit.add(shown(path));
+    else if (state !== 'tracked') this.#warnOf(path, 'commit it if the test depends on it.');
+  }
+
+  #addEnvFile({ path, isRequired }: Inputs['envFiles'][number]): void {
+    if (this.#stateOf(path) === 'tracked') return;
+    if (isRequired || bytesOf(path) !== undefined) this.#addSecretFile(path);
+  }
+
+  #addMount({ path, isSecret }: Inputs['mounts'][number]): void {
+    const state = this.#stateOf(path);
+    if (state === 'tracked') return;
+    if (isSecret) return this.#addSecretFile(path);
+    // A missing or ignored folder holds data, which the copy does not use. Paths elsewhere belong to the machine.
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (stats === undefined || state === 'outside') return;
+    if (stats.isFile()) {
+      if (state === 'ignored') this.#addSecretFile(path);
+      else this.#toCommit.add(shown(path));
+    } else if (state === 'new') {
+      this.#warnOf(path, 'it is not committed. That is fine only if the folder holds data.');
     }
   }
-  return { secrets: [...secrets.values()], toCommit: [...toCommit], builds: [...builds], warnings: [...warnings] };
+
+  /** Lets the job write the file from a secret, or warns that it cannot. */
+  #addSecretFile(path: string): void {
+    if (this.#stateOf(path) === 'outside')
+      return this.#warnOf(path, 'it is outside the repository. Add a step that creates it.');
+    const bytes = bytesOf(path) ?? Buffer.alloc(0);
+    if (!isUtf8(bytes) || bytes.length > MAX_BYTES)
+      return this.#warnOf(
+        path,
+        'it is not committed, and too large or binary for a secret. Add a step that creates it.',
+      );
+    const file = shown(path);
+    if ([...this.#secrets.values()].some((secret) => secret.file === file)) return;
+    let name = `FILE_${file.toUpperCase()}`.replace(/[^A-Z\d]+/g, '_');
+    while (this.#secrets.has(name)) name += '_2';
+    this.#secrets.set(name, { name, file, isPassword: true, services: [] });
+  }
+
+  #addVariables({ variables, envFiles: [dotenv, ...otherEnvFiles], readsDotenv }: Inputs): void {
+    const localValues = namesIn(dotenv?.path);
+    const jobHasDotenv = dotenv !== undefined && (readsDotenv || this.#stateOf(dotenv.path) === 'tracked');
+    const isDotenvMissing = bytesOf(dotenv?.path) === undefined;
+    const comesWithDotenv = (name: string): boolean => {
+      if (!jobHasDotenv) return false;
+      // An empty value in a committed file is a blank that is filled in elsewhere.
+      if (localValues.get(name) === 'empty') return readsDotenv;
+      return localValues.has(name) || isDotenvMissing;
+    };
+    const referenced = otherEnvFiles.flatMap(({ path }) => variablesReferencedIn(path));
+    for (const variable of [...variables, PROFILES, ...referenced]) {
+      const { name, isSecret, services } = variable;
+      if (OF_THE_MACHINE.test(name) || this.#secrets.has(name)) continue;
+      if (needsValue(variable, localValues.get(name)) && !comesWithDotenv(name))
+        this.#secrets.set(name, { name, isPassword: isSecret, services });
+    }
+  }
+
+  #stateOf(path: string): GitState | 'outside' {
+    return isInside('.', path) ? this.gitStateOf(path) : 'outside';
+  }
+
+  #warnOf(path: string, why: string): void {
+    this.#warnings.add(`the job will not have ${shown(path)}: ${why}`);
+  }
+}
+
+/** Whether the job must give a variable a value. `local` is its state in the user's `.env`. */
+function needsValue({ hasDefault, isSecret }: Variable, local: 'filled' | 'empty' | undefined): boolean {
+  if (local === 'filled') return true;
+  if (hasDefault) return false;
+  // No secret can be empty, so a variable that is empty on purpose gets none. An empty password is never on purpose.
+  return local === undefined || isSecret;
+}
+
+function variablesReferencedIn(envFile: string): readonly Variable[] {
+  const references = String(bytesOf(envFile) ?? '').matchAll(REFERENCE);
+  return [...references].map(([, name = '']) => ({ name, hasDefault: true, isSecret: true, services: [] }));
 }
 
 /** The variables that an env file sets. */

@@ -72,15 +72,19 @@ export async function starterSuite(flags: Readonly<Record<string, unknown>>, con
   await usePlugins(options.plugin ?? []);
   const nearby = defaultComposeFile('.');
   const conflict = OWN_NODES.find((key) => options[key] !== undefined);
-  const files = options.compose ?? (nearby === undefined || conflict !== undefined ? undefined : [nearby]);
   if (asksForCompose && conflict !== undefined)
     throw usageError(
       `init: --${conflict} cannot be combined with --compose, --service or --client`,
       `Remove --${conflict} to test a compose project, or the others to test an adapter.`,
     );
-  if (files !== undefined) return composeSuite(options, files, context);
+  if (options.compose !== undefined) return composeSuite(options, options.compose, context);
+  if (nearby !== undefined && conflict === undefined) return composeSuite(options, [nearby], context);
   if (asksForCompose) throw usageError('there is no compose file in this folder', 'Add --compose FILE.');
+  return adapterSuite(options, nearby, context);
+}
 
+/** A suite for an adapter or a bundled system. `nearby` is a compose file that the user may have meant instead. */
+async function adapterSuite(options: TestOptions, nearby: string | undefined, context: CliContext): Promise<NewFile> {
   const { system, provider } = targetOf(options);
   const from = options.plugin === undefined ? '' : ` (${options.plugin.join(', ')})`;
   const other = nearby === undefined ? '' : ` To test ${nearby} instead, delete the suite and add --compose ${nearby}.`;
