@@ -54,7 +54,9 @@ export function versionText({ build, revision }: Version): string {
 /** Says how others differ from us, and what to do about it. */
 export function mismatchText(ours: Version, others: readonly Version[]): string {
   const builds = others.filter(({ build }) => build !== ours.build).length;
-  const what = builds === others.length ? 'build' : builds === 0 ? 'revision' : 'build or revision';
+  let what = 'build or revision';
+  if (builds === others.length) what = 'build';
+  else if (builds === 0) what = 'revision';
   const remedy =
     builds === 0 ? 'Check out the same commit, and pass the same --revision' : 'Install the same faultline';
   const versions = `there: ${versionText(others[0] ?? ours)}; here: ${versionText(ours)}`;

@@ -62,11 +62,7 @@ export async function connect(address: QueueAddress, timeoutMs: number, context:
     driver.close();
     const reason = reasonOf(error, address);
     throw new FaultlineError('queue', `cannot use the queue at ${address.label}: ${reason}`, {
-      hint: /auth|password/i.test(reason)
-        ? 'Check the user and the password in the URL.'
-        : /cluster/i.test(reason)
-          ? 'Use a Redis or Valkey without cluster mode, or PostgreSQL.'
-          : 'Check the URL, and that the server is running and can be reached from this machine.',
+      hint: connectionHint(reason),
     });
   }
   return new Queues(bull as Bull, driver, address, timeoutMs, context);
@@ -232,10 +228,21 @@ function reasonOf(error: unknown, { password }: QueueAddress): string {
   return printable(redactor([], [password])(message));
 }
 
+function connectionHint(reason: string): string {
+  if (/auth|password/i.test(reason)) return 'Check the user and the password in the URL.';
+  if (/cluster/i.test(reason)) return 'Use a Redis or Valkey without cluster mode, or PostgreSQL.';
+  return 'Check the URL, and that the server is running and can be reached from this machine.';
+}
+
 function redisDriver(bull: Bull, { Redis }: typeof IORedis, { url }: QueueAddress): Driver {
   const client = new Redis(url, {
-    ...{ connectTimeout: REQUEST_MS, commandTimeout: REQUEST_MS, socketTimeout: REQUEST_MS },
-    ...{ lazyConnect: true, enableOfflineQueue: false, maxRetriesPerRequest: 0, retryStrategy: () => RETRY_MS },
+    connectTimeout: REQUEST_MS,
+    commandTimeout: REQUEST_MS,
+    socketTimeout: REQUEST_MS,
+    lazyConnect: true,
+    enableOfflineQueue: false,
+    maxRetriesPerRequest: 0,
+    retryStrategy: () => RETRY_MS,
   });
   // Requests only say that there is no connection. The reason comes as an event.
   let latest: Error | undefined;
@@ -271,8 +278,11 @@ function redisDriver(bull: Bull, { Redis }: typeof IORedis, { url }: QueueAddres
 async function postgresDriver(bull: Bull, { url }: QueueAddress, timeoutMs: number): Promise<Driver> {
   const { Pool } = await import('pg');
   const pool = new Pool({
-    ...{ connectionString: url, options: `-c search_path=${bull.DEFAULT_SCHEMA}`, max: 2 },
-    ...{ connectionTimeoutMillis: REQUEST_MS, query_timeout: REQUEST_MS },
+    connectionString: url,
+    options: `-c search_path=${bull.DEFAULT_SCHEMA}`,
+    max: 2,
+    connectionTimeoutMillis: REQUEST_MS,
+    query_timeout: REQUEST_MS,
   });
   pool.on('error', () => undefined).on('connect', (client) => client.on('error', () => undefined));
   // The first command creates the tables. Once they are there, a user needs no right to create any.
@@ -294,7 +304,9 @@ async function postgresDriver(bull: Bull, { url }: QueueAddress, timeoutMs: numb
     async start() {
       await migrate();
       // On PostgreSQL, BullMQ dates a lock by the worker's clock and checks it by the campaign's.
-      const [before, there, after] = [wallClock().getTime(), await time(), wallClock().getTime()];
+      const before = wallClock().getTime();
+      const there = await time();
+      const after = wallClock().getTime();
       const skewMs = Math.max(there - after, before - there);
       if (skewMs < timeoutMs / 3) return [];
       const skew = formatDuration(1000 * Math.ceil(skewMs / 1000));

@@ -8,7 +8,7 @@ import type { Version } from './boards.js';
 import type { Queues } from './bull.js';
 import { digestOf } from './digests.js';
 import { Lanes, seedsText, type EndedChunk } from './lanes.js';
-import { harmless, REFUSALS, type Refusal } from './messages.js';
+import { harmless, REFUSALS, type Refusal, type Search } from './messages.js';
 import { Searcher, type SearcherSettings } from './searcher.js';
 
 /** How often a worker looks at the campaigns. The end of a chunk wakes a busy one at once. */
@@ -28,111 +28,188 @@ export interface WorkerSettings extends SearcherSettings {
   readonly idleMs: number;
 }
 
+type Campaign = Awaited<ReturnType<typeof readCampaigns>>[number];
+
+/** A search that the worker leaves alone for a while. Without a reason for refusing it, it just had no chunks. */
+interface Skip {
+  readonly until: number;
+  readonly reason?: Refusal;
+}
+
 /** What a worker remembers about one campaign. */
 interface Shift {
   searcher: Searcher | undefined;
-  usedAt: number;
+  /** When the searcher was first seen idle. Infinity from its use until then. */
+  idleSince: number;
+  /** The number of chunks that have crashed in a row. */
   crashes: number;
-  /** By queue, the searches that it leaves alone for a while. */
-  readonly skipped: Map<string, { readonly until: number; readonly reason?: Refusal }>;
+  /** By queue. */
+  readonly skipped: Map<string, Skip>;
+  /** The topics of the notices that were printed. */
   readonly said: Set<string>;
 }
 
 /** Does the chunks of all campaigns of its version, until it is interrupted or has been idle for too long. */
 export async function work(queues: Queues, settings: WorkerSettings, context: CliContext): Promise<void> {
-  const { version, idleMs, ...searcherSettings } = settings;
-  const id = `worker-${randomUUID()}`;
-  const clock = realClock();
-  const now = (): number => clock.now() / NS_PER_MS;
-  const lanes = new Lanes(lanesFor(settings.threads), queues);
-  const shifts = new Map<string, Shift>();
-  let [busyAt, postedAt] = [0, -Infinity];
+  using worker = new Worker(queues, settings, context);
+  await worker.run();
+}
 
-  const sayOnce = ({ said }: Shift, key: string, text: string): void => {
-    if (!said.has(key)) notice(context, text);
-    said.add(key);
-  };
-  const onEnd = (shift: Shift, { search, chunk, outcome, wasHalted, durationMs }: EndedChunk): void => {
-    const entry = harmless(`${search.suite}: ${search.entry}`);
-    const refuse = (reason: Refusal, detail?: string): void => {
-      shift.skipped.set(search.queue, { until: now() + REFUSED_MS, reason });
-      const more = detail === undefined ? '' : `\n  ${harmless(detail)}`;
-      sayOnce(shift, reason, `This worker refuses ${entry}, because ${REFUSALS[reason]}.${more}`);
-      postedAt = -Infinity;
-    };
-    if ('refusal' in outcome) return refuse(outcome.refusal, outcome.detail);
-    // Trying a refused search again is not work.
-    busyAt = now();
-    if (wasHalted) return notice(context, `${entry}, ${seedsText(chunk)}: no longer needed`);
-    shift.crashes = 'error' in outcome ? shift.crashes + 1 : 0;
-    const text =
-      'error' in outcome
-        ? `crashed: ${harmless(outcome.error)}`
-        : `${plural(outcome.result.figures.runs, 'run')} in ${formatDuration(durationMs)}, ` +
-          `${outcome.result.failures.length || 'none'} failed`;
-    notice(context, `${entry}, ${seedsText(chunk)}: ${text}`);
-    if (shift.crashes >= MAX_CRASHES) refuse('crashes');
-  };
+class Worker implements Disposable {
+  readonly #id = `worker-${randomUUID()}`;
+  readonly #clock = realClock();
+  readonly #lanes: Lanes;
+  /** By campaign. */
+  readonly #shifts = new Map<string, Shift>();
+  #busyAt = 0;
+  #postedAt = -Infinity;
 
-  const takeChunks = async (): Promise<void> => {
-    const campaigns = (await readCampaigns(queues)).filter(({ ageMs }) => ageMs < ABANDONED_MS);
-    const needed = new Set(campaigns.flatMap(({ searches }) => searches.map(({ queue }) => queue)));
-    lanes.halt(({ queue }) => needed.has(queue));
-    // Each worker has its own order, so the workers spread over the campaigns.
-    const rank = (each: (typeof campaigns)[number]): string => `${each.ageMs > SILENT_MS} ${digestOf([id, each.id])}`;
-    for (const campaign of campaigns.sort((a, b) => rank(a).localeCompare(rank(b)))) {
-      const fresh = { searcher: undefined, usedAt: 0, crashes: 0, skipped: new Map(), said: new Set<string>() };
-      const shift: Shift = shifts.get(campaign.id) ?? fresh;
-      shifts.set(campaign.id, shift);
-      if (!isSameVersion(campaign, version)) {
-        if (campaign.ageMs < SILENT_MS) sayOnce(shift, '', `A campaign runs ${mismatchText(version, [campaign])}`);
-        continue;
-      }
-      for (const [place, search] of campaign.searches.entries()) {
-        const skip = shift.skipped.get(search.queue);
-        if (context.signal.aborted || (skip && now() < skip.until && (place > 0 || skip.reason))) continue;
-        const searcher: Pick<Searcher, 'search'> = {
-          search: (...request) => {
-            shift.usedAt = Infinity;
-            return (shift.searcher ??= new Searcher(searcherSettings)).search(...request);
-          },
-        };
-        const hasMore = await lanes.fill(search, searcher, (ended) => onEnd(shift, ended));
-        if (!hasMore && shift.skipped.get(search.queue) === skip)
-          shift.skipped.set(search.queue, { until: now() + EMPTY_MS });
-      }
-    }
-    for (const [key, shift] of shifts) {
-      if (shift.searcher?.isBusy === true) continue;
-      shift.usedAt = Math.min(shift.usedAt, now());
-      if (!campaigns.some((campaign) => campaign.id === key)) shifts.delete(key);
-      else if (now() - shift.usedAt < UNUSED_MS) continue;
-      shift.searcher?.[Symbol.dispose]();
-      shift.searcher = undefined;
-    }
-  };
+  constructor(
+    private readonly queues: Queues,
+    private readonly settings: WorkerSettings,
+    private readonly context: CliContext,
+  ) {
+    this.#lanes = new Lanes(lanesFor(settings.threads), queues);
+  }
 
-  const post = async (): Promise<void> => {
-    if (now() - postedAt < RENEW_MS) return;
-    postedAt = now();
-    const skipped = [...shifts.values()].flatMap((shift) => [...shift.skipped]);
-    const refusals = skipped.flatMap(([queue, { reason }]) => (reason === undefined ? [] : { queue, reason }));
-    await queues.post(WORKERS, id, { ...version, refusals });
-  };
-
-  try {
-    await post();
-    const threads = plural(settings.threads, 'thread');
-    notice(context, `Waiting for chunks at ${queues.address.label} with ${threads} (${versionText(version)})`);
+  async run(): Promise<void> {
+    const { queues, context } = this;
+    const { version, threads, idleMs } = this.settings;
+    await this.#postPresence();
+    const capacity = plural(threads, 'thread');
+    notice(context, `Waiting for chunks at ${queues.address.label} with ${capacity} (${versionText(version)})`);
     for (;;) {
-      await takeChunks();
-      if (lanes.busy === 0 && (context.signal.aborted || now() - busyAt >= idleMs)) break;
-      await lanes.pause(lanes.busy < lanes.size ? POLL_MS.idle : POLL_MS.busy);
-      await post();
+      await this.#serveCampaigns();
+      const shouldEnd = context.signal.aborted || this.#nowMs - this.#busyAt >= idleMs;
+      if (shouldEnd && this.#lanes.busy === 0) break;
+      await this.#lanes.pause(this.#lanes.busy < this.#lanes.size ? POLL_MS.idle : POLL_MS.busy);
+      await this.#postPresence();
     }
     if (!context.signal.aborted) notice(context, `There was nothing to do for ${formatDuration(idleMs)}.`);
-    await queues.unpost(WORKERS, id);
-  } finally {
-    for (const { searcher } of shifts.values()) searcher?.[Symbol.dispose]();
+    await queues.unpost(WORKERS, this.#id);
   }
+
+  [Symbol.dispose](): void {
+    for (const { searcher } of this.#shifts.values()) searcher?.[Symbol.dispose]();
+  }
+
+  get #nowMs(): number {
+    return this.#clock.now() / NS_PER_MS;
+  }
+
+  /** Tells the campaigns that this worker is there, and which searches it refuses. */
+  async #postPresence(): Promise<void> {
+    if (this.#nowMs - this.#postedAt < RENEW_MS) return;
+    this.#postedAt = this.#nowMs;
+    const skipped = [...this.#shifts.values()].flatMap((shift) => [...shift.skipped]);
+    const refusals = skipped.flatMap(([queue, { reason }]) => (reason === undefined ? [] : { queue, reason }));
+    await this.queues.post(WORKERS, this.#id, { ...this.settings.version, refusals });
+  }
+
+  async #serveCampaigns(): Promise<void> {
+    const campaigns = (await readCampaigns(this.queues)).filter(({ ageMs }) => ageMs < ABANDONED_MS);
+    const needed = new Set(campaigns.flatMap(({ searches }) => searches.map(({ queue }) => queue)));
+    this.#lanes.halt(({ queue }) => needed.has(queue));
+    // Silent campaigns come last. Each worker has its own order, so the workers spread over the campaigns.
+    const rank = ({ id, ageMs }: Campaign): string => `${ageMs > SILENT_MS} ${digestOf([this.#id, id])}`;
+    for (const campaign of campaigns.sort((a, b) => rank(a).localeCompare(rank(b)))) await this.#serve(campaign);
+    this.#endIdleSearchers(campaigns);
+  }
+
+  async #serve(campaign: Campaign): Promise<void> {
+    const { version } = this.settings;
+    const shift = this.#shiftOf(campaign);
+    if (!isSameVersion(campaign, version)) {
+      if (campaign.ageMs < SILENT_MS)
+        this.#sayOnce(shift, 'version', `A campaign runs ${mismatchText(version, [campaign])}`);
+      return;
+    }
+    for (const [place, search] of campaign.searches.entries()) {
+      if (this.context.signal.aborted) return;
+      if (!this.#skips(shift, search, place)) await this.#takeChunks(shift, search);
+    }
+  }
+
+  #shiftOf({ id }: Campaign): Shift {
+    const shift = this.#shifts.get(id) ?? {
+      searcher: undefined,
+      idleSince: 0,
+      crashes: 0,
+      skipped: new Map<string, Skip>(),
+      said: new Set<string>(),
+    };
+    this.#shifts.set(id, shift);
+    return shift;
+  }
+
+  #skips(shift: Shift, search: Search, place: number): boolean {
+    const skip = shift.skipped.get(search.queue);
+    if (skip === undefined || this.#nowMs >= skip.until) return false;
+    // The first search of a campaign is tried even if it had no chunks a moment ago.
+    return skip.reason !== undefined || place > 0;
+  }
+
+  async #takeChunks(shift: Shift, search: Search): Promise<void> {
+    const skipBefore = shift.skipped.get(search.queue);
+    const searcher: Pick<Searcher, 'search'> = { search: (...request) => this.#searcherOf(shift).search(...request) };
+    const hasMore = await this.#lanes.fill(search, searcher, (ended) => this.#onEnd(shift, ended));
+    const wasJustRefused = shift.skipped.get(search.queue) !== skipBefore;
+    if (!hasMore && !wasJustRefused) shift.skipped.set(search.queue, { until: this.#nowMs + EMPTY_MS });
+  }
+
+  /** A searcher is a process, so it starts only once there is a chunk for it. */
+  #searcherOf(shift: Shift): Searcher {
+    const { version: _version, idleMs: _idleMs, ...searcherSettings } = this.settings;
+    shift.idleSince = Infinity;
+    shift.searcher ??= new Searcher(searcherSettings);
+    return shift.searcher;
+  }
+
+  #onEnd(shift: Shift, { search, chunk, outcome, wasHalted, durationMs }: EndedChunk): void {
+    if ('refusal' in outcome) return this.#refuse(shift, search, outcome.refusal, outcome.detail);
+    // Trying a refused search again is not work.
+    this.#busyAt = this.#nowMs;
+    const report = (text: string): void => notice(this.context, `${entryOf(search)}, ${seedsText(chunk)}: ${text}`);
+    if (wasHalted) return report('no longer needed');
+    if ('error' in outcome) {
+      report(`crashed: ${harmless(outcome.error)}`);
+      shift.crashes++;
+      if (shift.crashes >= MAX_CRASHES) this.#refuse(shift, search, 'crashes');
+      return;
+    }
+    const { figures, failures } = outcome.result;
+    report(`${plural(figures.runs, 'run')} in ${formatDuration(durationMs)}, ${failures.length || 'none'} failed`);
+    shift.crashes = 0;
+  }
+
+  #refuse(shift: Shift, search: Search, reason: Refusal, detail?: string): void {
+    shift.skipped.set(search.queue, { until: this.#nowMs + REFUSED_MS, reason });
+    const more = detail === undefined ? '' : `\n  ${harmless(detail)}`;
+    this.#sayOnce(shift, reason, `This worker refuses ${entryOf(search)}, because ${REFUSALS[reason]}.${more}`);
+    // The campaign should hear of it at once.
+    this.#postedAt = -Infinity;
+  }
+
+  /** Ends the processes of campaigns that are gone, or that have had no chunk for a while. */
+  #endIdleSearchers(campaigns: readonly Campaign[]): void {
+    for (const [id, shift] of this.#shifts) {
+      if (shift.searcher?.isBusy === true) continue;
+      shift.idleSince = Math.min(shift.idleSince, this.#nowMs);
+      const isGone = !campaigns.some((campaign) => campaign.id === id);
+      if (isGone) this.#shifts.delete(id);
+      if (isGone || this.#nowMs - shift.idleSince >= UNUSED_MS) {
+        shift.searcher?.[Symbol.dispose]();
+        shift.searcher = undefined;
+      }
+    }
+  }
+
+  #sayOnce({ said }: Shift, topic: string, text: string): void {
+    if (!said.has(topic)) notice(this.context, text);
+    said.add(topic);
+  }
+}
+
+function entryOf({ suite, entry }: Search): string {
+  return harmless(`${suite}: ${entry}`);
 }
