@@ -30,7 +30,8 @@ export function combinationsOf(
     values === undefined ? [] : [[key, values as readonly unknown[]] as const],
   );
   const all = product(lists.map(([key, values]) => [key, overrides[key] === undefined ? values : [overrides[key]]]));
-  const [tests, written] = [exclude.map(matcher), product(lists)];
+  const tests = exclude.map(matcher);
+  const written = product(lists);
   return {
     chosen: all
       .filter((values) => !tests.some((fits) => fits(values)))
@@ -61,7 +62,8 @@ function matcher(item: Values): (values: Values) => boolean {
  * order of the matrix's keys has changed since. `names` are all that the suite has now.
  */
 export function earlierNames(names: readonly string[], known: readonly string[]): (name: string) => string {
-  const [now, before] = [groupBy(names, unordered), groupBy(known, unordered)];
+  const now = groupBy(names, unordered);
+  const before = groupBy(known, unordered);
   return (name) => {
     const earlier = before.get(unordered(name));
     // With two options that have the same values, `a (5s, 9s)` and `a (9s, 5s)` are different tests.

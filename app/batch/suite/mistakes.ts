@@ -33,7 +33,8 @@ export function parseSuite(source: SuiteSource): Suite {
 
 /** Counts what the suite expands to, before any of it is built. */
 function refuseExcess(source: SuiteSource, { entries }: Suite): void {
-  let [combinations, starts] = [0, 0];
+  let combinations = 0;
+  let starts = 0;
   for (const [i, { matrix = {}, exclude = [], seeds = 1 }] of entries.entries()) {
     const count = Object.values(matrix).reduce((product, values) => product * (values?.length ?? 1), 1);
     combinations += count;
@@ -103,10 +104,14 @@ function mistakesOf(issue: z.core.$ZodIssue, source: SuiteSource): readonly Mist
   if (issue.code === 'unrecognized_keys')
     return issue.keys.slice(0, MAX_MISTAKES + 1).map((key) => unknownKey(source, path, key));
   const found = valueAt(source.value, path);
-  const what = found === undefined ? 'is missing' : found === null ? 'is empty' : `is ${shown(found)}`;
   const isMisread = issue.message === 'a string' && ['number', 'boolean'].includes(typeof found);
   const hint = isMisread ? 'Put the value in quotes, so that it is read as text.' : undefined;
-  return [{ message: `${place(source, path)} ${what}, but must be ${issue.message}`, hint }];
+  return [{ message: `${place(source, path)} is ${stateOf(found)}, but must be ${issue.message}`, hint }];
+}
+
+function stateOf(value: unknown): string {
+  if (value === undefined) return 'missing';
+  return value === null ? 'empty' : shown(value);
 }
 
 /** Stops early, because aliases can make a value huge, and a module can make it circular. */

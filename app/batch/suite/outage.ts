@@ -30,8 +30,12 @@ export async function isSoundDeployment({ options }: Draft, flags: Readonly<Reco
 export function outageItems({ name, entry, options, seeds }: Draft, error: unknown): readonly BatchItem[] {
   const all = seeds.flatMap((seed) => Array.from({ length: options.runs ?? 1 }, (_, run) => (seed + run) % 2 ** 32));
   return all.map((seed, index) => ({
-    ...{ name: runName(name, index, all.length), entry: name, options, expected: entry.expect ?? 'valid' },
-    ...{ continues: false, outage: { error } },
+    name: runName(name, index, all.length),
+    entry: name,
+    options,
+    expected: entry.expect ?? 'valid',
+    continues: false,
+    outage: { error },
     planned: () => unstartedPlan({ ...options, seed }),
   }));
 }
@@ -43,7 +47,11 @@ function unstartedPlan(options: Draft['options']): StoredPlan {
   return {
     format: 1,
     ...planFields(withDefaults({ ...options, system, cluster, nodes: 1, time: 0, livenessBound: 0 })),
-    ...{ unstarted: true, systemOptions: {}, workload: '', nemeses: [], concurrency: 1 },
+    unstarted: true,
+    systemOptions: {},
+    workload: '',
+    nemeses: [],
+    concurrency: 1,
     command: runCommand(options),
   };
 }

@@ -22,6 +22,17 @@ export interface PlannedSuite {
   readonly items: readonly BatchItem[];
 }
 
+/** An entry on its way to a plan. In the end it has either a host or an outage. */
+interface Entry {
+  readonly draft: Draft;
+  readonly host?: HostReport;
+  /** Its deployment failed to start or to answer. */
+  readonly outage?: { readonly error: unknown };
+}
+
+/** Whether an error is the fault of the entry's deployment, so that the other entries should still run. */
+type OutageTest = (draft: Draft, error: unknown) => Promise<boolean>;
+
 /**
  * Reads a suite file and plans all its runs. `examine` returns the capabilities of the nodes' host, and
  * `resolve` looks at deployments and client files. Throws a FaultlineError (usage) that lists all mistakes. While
@@ -39,76 +50,104 @@ export async function planSuite(
   const adapters = await useSuitePlugins(source, suite);
   const read = suite.entries.map((entry) => draftsOf(source, suite, entry, sources));
   const written = read.flatMap((entry) => entry.drafts);
+  refuseTooManyRuns(written);
+  const isOutage: OutageTest = async (draft, error) =>
+    goesOn() && !blamesOption(error) && isSoundDeployment(draft, sources.flags);
+
+  const { entries, mistakes } = await resolveTargets(withEarlierNames(written), resolve, isOutage);
+  const resolved = withPromisesWhereKnown(entries);
+  const reachable = resolved.filter(({ outage }) => outage === undefined).map(({ draft }) => draft);
+  const unreachable = resolved.filter(({ outage }) => outage !== undefined).map(({ draft }) => draft);
+  refuse(file, [
+    ...read.flatMap((entry) => entry.mistakes),
+    ...mistakes,
+    ...twins(resolved.map(({ draft }) => draft)),
+    ...reachable.flatMap((draft) => missingSystem(draft, adapters)),
+    ...reachable.flatMap((draft) => [...planMistakes(draft), ...senseless(draft)]),
+    ...unreachable.flatMap((draft) => [...badSeeds(draft), ...searchOptions(draft)]),
+  ]);
+
+  const examined = await examineHosts(resolved, examine, isOutage);
+  const hostMistakes = examined.flatMap(({ draft, host }) => (host === undefined ? [] : planMistakes(draft, host)));
+  refuse(file, hostMistakes);
+  return { name: suite.name, items: examined.flatMap(itemsOfEntry) };
+}
+
+function refuseTooManyRuns(drafts: readonly Draft[]): void {
   let runs = 0;
-  for (const { seeds, options, at } of written) {
+  for (const { seeds, options, at } of drafts) {
     runs += seeds.length * (isSearch(options) ? 1 : (options.runs ?? 1));
     limitRuns(runs, () => at('runs'));
   }
-  const drafts: Draft[] = [];
-  const unresolved: Mistake[] = [];
-  const outages = new Map<Draft, unknown>();
-  const isOutage = async (draft: Draft, error: unknown): Promise<boolean> =>
-    goesOn() && !blamesOption(error) && isSoundDeployment(draft, sources.flags);
-  for (const draft of withEarlierNames(written)) {
+}
+
+/** Looks at each entry's deployment and client file. An entry with a mistake is left out. */
+async function resolveTargets(
+  drafts: readonly Draft[],
+  resolve: (options: TestOptions) => Promise<TestOptions>,
+  isOutage: OutageTest,
+): Promise<{ readonly entries: readonly Entry[]; readonly mistakes: readonly Mistake[] }> {
+  const entries: Entry[] = [];
+  const mistakes: Mistake[] = [];
+  for (const draft of drafts) {
     try {
-      drafts.push({ ...draft, options: await resolve(draft.options) });
+      entries.push({ draft: { ...draft, options: await resolve(draft.options) } });
     } catch (error) {
       if (await isOutage(draft, error)) {
-        drafts.push(draft);
-        outages.set(draft, error);
-        continue;
+        entries.push({ draft, outage: { error } });
+      } else if (isUsageError(error)) {
+        const where = draft.whence(optionNamed(error.message) ?? '') ?? draft.at('name');
+        mistakes.push({ message: `${where}: ${error.message}`, hint: error.hint });
+      } else {
+        refuseHost(draft, error);
       }
-      if (!(error instanceof FaultlineError) || error.exitCode !== EXIT.usage) refuseHost(draft, error);
-      const where = draft.whence(optionNamed(error.message) ?? '') ?? draft.at('name');
-      unresolved.push({ message: `${where}: ${error.message}`, hint: error.hint });
     }
   }
-  const promising = new Set(drafts.filter((draft) => !outages.has(draft) && usesPromise(draft)));
-  // A promise that is set once for several entries applies to those that know it.
-  const shared = new Set([...promising].map(promiseOrigin));
-  for (const [index, draft] of drafts.entries())
-    if (!outages.has(draft) && !promising.has(draft) && shared.has(promiseOrigin(draft)))
-      drafts[index] = { ...draft, options: { ...draft.options, promise: undefined } };
-  const resolved = drafts.filter((draft) => !outages.has(draft));
-  refuse(file, [
-    ...read.flatMap(({ mistakes }) => mistakes),
-    ...unresolved,
-    ...twins(drafts),
-    ...resolved.flatMap((draft) => missingSystem(draft, adapters)),
-    ...resolved.flatMap((draft) => [...planMistakes(draft), ...senseless(draft)]),
-    ...[...outages.keys()].flatMap((draft) => [...badSeeds(draft), ...searchOptions(draft)]),
-  ]);
-  const hosts = new Map<Draft, HostReport>();
-  for (const draft of resolved) {
+  return { entries, mistakes };
+}
+
+/** A promise that is set once for several entries applies to those that know it, and is dropped from the others. */
+function withPromisesWhereKnown(entries: readonly Entry[]): readonly Entry[] {
+  const users = new Set(entries.filter(({ draft, outage }) => outage === undefined && usesPromise(draft)));
+  const usedOrigins = new Set([...users].map(({ draft }) => promiseOrigin(draft)));
+  return entries.map((entry) => {
+    const { draft, outage } = entry;
+    const isForOthers = outage === undefined && !users.has(entry) && usedOrigins.has(promiseOrigin(draft));
+    return isForOthers ? { draft: { ...draft, options: { ...draft.options, promise: undefined } } } : entry;
+  });
+}
+
+async function examineHosts(
+  entries: readonly Entry[],
+  examine: (options: TestOptions) => Promise<HostReport>,
+  isOutage: OutageTest,
+): Promise<readonly Entry[]> {
+  const examined: Entry[] = [];
+  for (const entry of entries) {
+    const { draft, outage } = entry;
     try {
-      hosts.set(draft, await examine(draft.options));
+      examined.push(outage === undefined ? { draft, host: await examine(draft.options) } : entry);
     } catch (error) {
       if (!(await isOutage(draft, error))) refuseHost(draft, error);
-      outages.set(draft, error);
+      examined.push({ draft, outage: { error } });
     }
   }
-  refuse(
-    file,
-    [...hosts].flatMap(([draft, host]) => planMistakes(draft, host)),
-  );
-  return {
-    name: suite.name,
-    items: drafts.flatMap((draft) => {
-      const host = hosts.get(draft);
-      if (host === undefined) return outageItems(draft, outages.get(draft));
-      const { name, options, seeds, entry } = draft;
-      return itemsOf({
-        name,
-        entry: name,
-        options,
-        seeds,
-        expected: entry.expect ?? 'valid',
-        finding: entry.finding,
-        host,
-        hasFixedSeeds: Array.isArray(entry.seeds) || options.seed !== undefined,
-      });
-    }),
-  };
+  return examined;
+}
+
+function itemsOfEntry({ draft, host, outage }: Entry): readonly BatchItem[] {
+  if (host === undefined) return outageItems(draft, outage?.error);
+  const { name, options, seeds, entry } = draft;
+  return itemsOf({
+    name,
+    entry: name,
+    options,
+    seeds,
+    expected: entry.expect ?? 'valid',
+    finding: entry.finding,
+    host,
+    hasFixedSeeds: Array.isArray(entry.seeds) || options.seed !== undefined,
+  });
 }
 
 /** Whether a workload of the entry knows its promise. An entry with other mistakes is reported later. */

@@ -58,11 +58,7 @@ function lineOf(document: Document, lines: LineCounter, path: readonly PropertyK
   let node: unknown = document.contents;
   let start = isMap(node) || isSeq(node) ? node.range?.[0] : undefined;
   for (const step of path) {
-    const next: unknown = isSeq(node)
-      ? node.items[Number(step)]
-      : isMap(node)
-        ? node.items.find(({ key }) => (isScalar(key) ? key.value : key) === step)
-        : undefined;
+    const next = childOf(node, step);
     if (next === undefined) break;
     const place = isPair(next) ? next.key : next;
     start = (place as { readonly range?: readonly number[] | null }).range?.[0] ?? start;
@@ -97,4 +93,11 @@ async function defaultExport(file: string): Promise<unknown> {
 
 function badSuite(message: string, hint: string): FaultlineError {
   return new FaultlineError('bad-suite', message, { kind: 'usage', hint });
+}
+
+/** The item of a sequence or the pair of a map, if there is one. */
+function childOf(node: unknown, step: PropertyKey): unknown {
+  if (isSeq(node)) return node.items[Number(step)];
+  if (isMap(node)) return node.items.find(({ key }) => (isScalar(key) ? key.value : key) === step);
+  return undefined;
 }

@@ -85,7 +85,8 @@ class Walk {
     }
     if (!isNode(node) || this.mistake !== undefined) return;
     if (isAlias(node)) return this.#alias(node, node.source);
-    const [before, { anchor }] = [this.#values++, node];
+    const { anchor } = node;
+    const before = this.#values++;
     if (anchor !== undefined) this.#sizes.set(anchor, undefined);
     if (isMap(node)) this.#uniqueKeys(node.items.map((pair) => pair.key));
     if (isCollection(node)) for (const item of node.items) this.visit(item);
