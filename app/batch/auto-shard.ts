@@ -80,7 +80,8 @@ function shardOn({ name, index, total, first }: Service, asked: number | undefin
 /** Counts from 0. A task sees only the bounds of its array, so with gaps it cannot know how many tasks precede it. */
 function slurmPosition(count: number, variables: Variables): number {
   const read = (name: string, min = 0): number => numberIn(`SLURM_ARRAY_TASK_${name}`, variables, min);
-  const [min, step] = [read('MIN'), variables.values.has('SLURM_ARRAY_TASK_STEP') ? read('STEP', 1) : 1];
+  const min = read('MIN');
+  const step = variables.values.has('SLURM_ARRAY_TASK_STEP') ? read('STEP', 1) : 1;
   if (min + step * (count - 1) === read('MAX')) return (read('ID') - min) / step;
   const names = ['MIN', 'MAX', 'STEP', 'COUNT'].map((name) => `SLURM_ARRAY_TASK_${name}`);
   throw usageError(

@@ -112,7 +112,11 @@ export function itemsOf(request: ItemsRequest): readonly BatchItem[] {
   // Outside a suite, each run is named after its folder, which tells the workload.
   const names = entry === undefined ? each.slice(0, workloadPeriod(options)).map((plan) => plan(0).suite) : [name];
   return each.map((planned, index) => ({
-    ...{ options, expected, continues, planned, ...defined({ entry, finding, search: searchAt(seeds[index]) }) },
+    options,
+    expected,
+    continues,
+    planned,
+    ...defined({ entry, finding, search: searchAt(seeds[index]) }),
     name: runName(names[index % names.length] ?? name, index, each.length),
   }));
 }

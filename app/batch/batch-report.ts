@@ -39,7 +39,11 @@ export function reportOf(records: readonly [BatchRecord, ...BatchRecord[]], sour
     });
   const leftOut = slots.filter(({ run }) => run === undefined);
   return {
-    ...{ name: suite, root, runs, seed, ...defined({ revision, artifact: source.artifact }) },
+    name: suite,
+    root,
+    runs,
+    seed,
+    ...defined({ revision, artifact: source.artifact }),
     dir: folderOf(runs, root),
     started: new Date(Math.min(...records.map(({ started }) => Date.parse(started)))),
     durationMs: Math.max(...records.map(({ durationMs }) => durationMs)),

@@ -47,8 +47,10 @@ export async function searchAndStore(
   const { root = 'results', revision, verbose } = store;
   const first = item.planned(0);
   announce(item, context);
-  const remembers = item.entry !== undefined && item.expected === 'valid';
-  const before = remembers && item.search.chunks[0]?.number === 0 ? keptFailures(root, pace.suite).get(item.name) : [];
+  const remembersFailures = item.entry !== undefined && item.expected === 'valid';
+  // Of a divided search, the shard with the first chunk repeats them.
+  const repeatsFailures = remembersFailures && item.search.chunks[0]?.number === 0;
+  const before = repeatsFailures ? keptFailures(root, pace.suite).get(item.name) : [];
   const earlier = await repeatKept(item, before ?? [], context.signal);
   const { failures, inconclusive, states, seconds, error, ...searched } = await searchWithProgress(item, pace, context);
   const isInterrupted = context.signal.aborted;
@@ -70,13 +72,20 @@ export async function searchAndStore(
   const row = lead?.row ?? (hasRow ? rowWithoutRun(item, store, tally, verdict) : undefined);
   // `collect` writes the lines of a divided search, once it knows all parts.
   if (!isDivided(item)) {
-    if (row !== undefined) addToIndex(root, row);
-    if (row !== undefined) store.onRow?.(row);
-    const search = { suite: pace.suite, run: item.name, at: wallClock().toISOString() };
-    for (const line of remembers ? keptLines(search, tally, before) : []) addLine(root, line);
+    if (row !== undefined) {
+      addToIndex(root, row);
+      store.onRow?.(row);
+    }
+    if (remembersFailures) {
+      const search = { suite: pace.suite, run: item.name, at: wallClock().toISOString() };
+      for (const line of keptLines(search, tally, before)) addLine(root, line);
+    }
   }
   const result = lead?.result ?? {
-    ...{ verdict, seed: first.seed, command: itemCommand(item), code: EXIT_CODES[verdict] },
+    verdict,
+    seed: first.seed,
+    command: itemCommand(item),
+    code: EXIT_CODES[verdict],
     ...defined({ advice: hintOf(error) }),
   };
   return {
@@ -120,7 +129,11 @@ async function searchWithProgress(item: SearchItem, { isSpent, runChunks }: Sear
   // The runs of this process are known before their chunk ends.
   const here = { figures: NO_FIGURES, failures: 0, states: new Set<number>() };
   const failures = (): number => Math.max(here.failures, failuresIn(tally));
-  const enough = (): boolean => isSpent() || clock.now() / NS_PER_MS > budget || (failures() > 0 && keepGoing !== true);
+  const enough = (): boolean => {
+    if (isSpent() || clock.now() / NS_PER_MS > budget) return true;
+    return failures() > 0 && keepGoing !== true;
+  };
+  const listsAllFailures = json === true || verbose === true;
   let error: unknown;
   await runChunks({
     item,
@@ -131,8 +144,7 @@ async function searchWithProgress(item: SearchItem, { isSpent, runChunks }: Sear
       if (chunk === undefined) return;
       open.delete(chunk.number);
       tally = addTallies(tally, tallyOf(result, { chunkSeed: chunk.seed, ...conditions }));
-      if (result.failures.length > 0 && (json === true || verbose === true || listed.length < MAX_NAMED))
-        listed.push(result);
+      if (result.failures.length > 0 && (listsAllFailures || listed.length < MAX_NAMED)) listed.push(result);
       for (const { lineage, headline } of result.inconclusive.slice(0, MAX_NAMED - inconclusive.length))
         inconclusive.push({ plan: planOfLineage(item, chunk.seed, lineage), headline });
     },
@@ -143,9 +155,12 @@ async function searchWithProgress(item: SearchItem, { isSpent, runChunks }: Sear
       line.update({ ...here.figures, failures: failures() });
     },
     show: (phrases) => line.update({ ...tally, failures: failures(), groups: tally.groups.length, phrases }),
-  }).catch((thrown: unknown) => (error = context.signal.aborted ? undefined : thrown));
+  }).catch((thrown: unknown) => {
+    if (!context.signal.aborted) error = thrown;
+  });
   line.end();
-  if (tally.runs < tally.planned && !enough() && !context.signal.aborted)
+  const wasMeantToStop = enough() || context.signal.aborted;
+  if (tally.runs < tally.planned && !wasMeantToStop)
     error ??= new Error(`only ${showCount(tally.runs)} of the ${plural(tally.planned, 'run')} of the search were done`);
   return {
     tally: error === undefined ? tally : { ...tally, lost: messageOf(error) },

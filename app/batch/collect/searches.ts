@@ -5,8 +5,10 @@ import { addTallies, NO_TALLY } from '../../search/tally.js';
 import { plural, showCount } from '../../shared/text.js';
 import type { BatchRecord, RecordedRun, Share } from '../../store/batch-record.js';
 import { withoutEntry, type RunRow } from '../../store/run-row.js';
-import type { FailureGroup } from '../../store/searches.js';
+import type { FailureGroup, Tally } from '../../store/searches.js';
 import { keptLines, searchHeadline, verdictWithoutFailure } from '../search-verdict.js';
+
+export const SAME_SUITE = 'All shards need the same suite file and options.';
 
 /** What one shard did of a divided search. `run` is absent if it never got to it, or was killed. */
 interface Piece {
@@ -42,8 +44,6 @@ export function joinSearches(
   });
 }
 
-export const SAME_SUITE = 'All shards need the same suite file and options.';
-
 function mismatchOf(pieces: readonly [Piece, ...Piece[]], hasAllShards: boolean): string | undefined {
   const { runs, options, of } = pieces[0].share;
   if (pieces.some(({ share }) => share.runs !== runs || share.options !== options))
@@ -53,53 +53,84 @@ function mismatchOf(pieces: readonly [Piece, ...Piece[]], hasAllShards: boolean)
   return hasAllShards && chunks.length < of ? 'No shard planned some parts of this search.' : undefined;
 }
 
-function joined(pieces: readonly [Piece, ...Piece[]], fits: boolean, before: readonly FailureGroup[] = []) {
+function joined(
+  pieces: readonly [Piece, ...Piece[]],
+  piecesFit: boolean,
+  knownFailures: readonly FailureGroup[] = [],
+): Pick<JoinedSearch, 'run' | 'lines'> {
   const [{ record, share }] = pieces;
   const runs = pieces.flatMap(({ run }) => run ?? []);
   // A run without a tally ended with an error.
   const tallies = runs.map(({ search, headline }) => search ?? { ...NO_TALLY, lost: headline });
   const tally = { ...tallies.reduce(addTallies, NO_TALLY), planned: share.runs };
-  const first = tally.groups[0]?.kept[0];
-  const lead =
-    runs.find(({ search }) => first !== undefined && isDeepStrictEqual(search?.groups[0]?.kept[0], first)) ??
-    runs.find(({ search }) => search?.groups[0] !== undefined) ??
-    runs.find(({ verdict }) => verdict === 'crashed') ??
-    runs[0];
+  const lead = leadOf(runs, tally);
   if (lead === undefined) return { lines: [] };
 
-  // A shard may have left its share out on purpose, because of --budget or --fail-fast.
-  const settled = pieces.filter(({ run, record: { stopped } }) => run !== undefined || stopped !== undefined);
-  const isWhole = fits && settled.flatMap((piece) => piece.share.chunks).length === share.of;
-  const calm = verdictWithoutFailure(
-    tally,
-    runs.some(({ verdict }) => verdict === 'interrupted'),
-  );
-  const isOpen = first === undefined && calm === 'valid' && !isWhole;
-  const verdict = first !== undefined ? lead.verdict : isOpen ? 'unknown' : calm;
+  const isWhole = piecesFit && settledChunks(pieces) === share.of;
+  const { verdict, headline } = judged(tally, lead, runs, isWhole);
   // The shard with the first chunk repeats the known failures. Without that, a pass would look like a fix.
-  const skipsKnown = before.length > 0 && pieces.some((piece) => piece.share.chunks[0] === 0 && !piece.run);
-  if (verdict === 'valid' && skipsKnown) return { lines: [] };
-  const { row: leadRow, ...result } = lead;
+  const lacksFirstChunk = pieces.some((piece) => piece.share.chunks[0] === 0 && piece.run === undefined);
+  if (verdict === 'valid' && knownFailures.length > 0 && lacksFirstChunk) return { lines: [] };
+
+  const { row: _row, ...leadResult } = lead;
   const run: RecordedRun = {
-    ...result,
+    ...leadResult,
     verdict,
     outcome: outcomeOf(verdict, lead.expected),
-    headline: isOpen
-      ? `The results are incomplete: ${showCount(tally.runs)} of ${plural(share.runs, 'run')} found nothing.`
-      : searchHeadline(tally),
+    headline,
     durationMs: Math.max(...runs.map(({ durationMs }) => durationMs)),
     search: tally,
   };
-
-  const { operations, faults } = tally;
-  const hasVerdict = isWhole && (verdict === 'valid' || verdict === 'unknown');
-  const sum = (row: RunRow): RunRow[] => (hasVerdict ? [{ ...row, verdict, operations, faults }] : []);
-  const rows = leadRow === undefined ? [] : first === undefined ? sum(leadRow) : [leadRow];
-  const others = runs.flatMap((other) => (other !== lead && other.dir !== undefined ? (other.row ?? []) : []));
+  const otherStoredRows = runs.flatMap((other) => (other !== lead && other.dir !== undefined ? (other.row ?? []) : []));
+  const rows = [...otherStoredRows.map(withoutEntry), ...searchRows(lead, tally, verdict, isWhole)];
   const at = new Date(Math.max(...pieces.map((piece) => endOf(piece.record)))).toISOString();
   const failures =
-    lead.entry === undefined ? [] : keptLines({ suite: record.suite, run: share.name, at }, tally, before);
-  return { run, lines: [...[...others.map(withoutEntry), ...rows].map((row) => ({ format: 1, ...row })), ...failures] };
+    lead.entry === undefined ? [] : keptLines({ suite: record.suite, run: share.name, at }, tally, knownFailures);
+  return { run, lines: [...rows.map((row) => ({ format: 1, ...row })), ...failures] };
+}
+
+function firstFailure(tally: Tally | undefined) {
+  return tally?.groups[0]?.kept[0];
+}
+
+/** The shard's run that stands for the search: that with the first failure, or else with any, or else a crash. */
+function leadOf(runs: readonly RecordedRun[], tally: Tally): RecordedRun | undefined {
+  const failure = firstFailure(tally);
+  return (
+    runs.find(({ search }) => failure !== undefined && isDeepStrictEqual(firstFailure(search), failure)) ??
+    runs.find(({ search }) => search?.groups[0] !== undefined) ??
+    runs.find(({ verdict }) => verdict === 'crashed') ??
+    runs[0]
+  );
+}
+
+/** Counts the chunks that are accounted for. A shard may leave its share out because of --budget or --fail-fast. */
+function settledChunks(pieces: readonly Piece[]): number {
+  const settled = pieces.filter(({ run, record }) => run !== undefined || record.stopped !== undefined);
+  return settled.flatMap(({ share }) => share.chunks).length;
+}
+
+/** A search that found nothing is valid only if it is whole. */
+function judged(
+  tally: Tally,
+  lead: RecordedRun,
+  runs: readonly RecordedRun[],
+  isWhole: boolean,
+): Pick<RecordedRun, 'verdict' | 'headline'> {
+  if (firstFailure(tally) !== undefined) return { verdict: lead.verdict, headline: searchHeadline(tally) };
+  const wasInterrupted = runs.some((run) => run.verdict === 'interrupted');
+  const verdict = verdictWithoutFailure(tally, wasInterrupted);
+  if (verdict !== 'valid' || isWhole) return { verdict, headline: searchHeadline(tally) };
+  const share = `${showCount(tally.runs)} of ${plural(tally.planned, 'run')}`;
+  return { verdict: 'unknown', headline: `The results are incomplete: ${share} found nothing.` };
+}
+
+/** The index row of the search, if it has one: that of its failing run, or the sum of a whole search. */
+function searchRows({ row }: RecordedRun, tally: Tally, verdict: RecordedRun['verdict'], isWhole: boolean): RunRow[] {
+  if (row === undefined) return [];
+  if (firstFailure(tally) !== undefined) return [row];
+  if (!isWhole || (verdict !== 'valid' && verdict !== 'unknown')) return [];
+  return [{ ...row, verdict, operations: tally.operations, faults: tally.faults }];
 }
 
 function endOf({ started, durationMs }: BatchRecord): number {
