@@ -89,8 +89,11 @@ export function windowsOf({ anomaly, operations, lost }: ReportFinding, { faults
 
 function callsOf({ anomaly, operations, lost, culprit }: ReportFinding): LogLine[] {
   return [...new Set([...operations, ...(lost ? [lost] : [])])].map((operation) => {
-    const role = operation === lost ? 'acknowledged, later lost: ' : operation === culprit ? 'wrong answer: ' : '';
-    const [{ key }, node] = [operation.invoke, answeredBy(operation)];
+    let role = '';
+    if (operation === lost) role = 'acknowledged, later lost: ';
+    else if (operation === culprit) role = 'wrong answer: ';
+    const { key } = operation.invoke;
+    const node = answeredBy(operation);
     const where = (key === undefined ? '' : ` on key ${stepKey(key)}`) + (node === undefined ? '' : ` at ${node}`);
     const outcome = { ok: '', fail: ' (failed)' }[String(operation.completion?.type)] ?? ' (outcome unknown)';
     const text = role + callText(operation, 80, anomaly.message) + where + outcome;

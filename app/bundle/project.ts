@@ -16,6 +16,19 @@ export interface Entry {
 
 export type BundledProject = ReturnType<typeof projectOf>;
 
+type PublicFile = ReturnType<typeof publicCopies>['files'][number];
+
+/** Where the user's files are on this machine, and what they are called in the bundle. */
+interface Layout {
+  /** The folder of the first file, such as the compose file. Paths in variables are relative to it. */
+  readonly anchor: string;
+  /** The nearest folder, from the anchor upwards, that holds all files. */
+  readonly root: string;
+  /** The folder from which the run is repeated. */
+  readonly start: string;
+  readonly nameOf: (path: string) => string;
+}
+
 /** The user's files as they go into a bundle: without passwords, and below one folder in their original layout. */
 export function projectOf(plan: StoredPlan, sources: StoredSources) {
   // A run from another machine is bundled in a checkout of its project.
@@ -23,37 +36,19 @@ export function projectOf(plan: StoredPlan, sources: StoredSources) {
   const originals = sources.files.map(({ path, kind }) => ({ path: resolve(cwd, path), kind }));
   const environment = { ...sources.variables, ...valuesOf(Object.keys(sources.variables)) };
   const { files, scrub } = publicCopies(originals, sources.used, environment, plan.systemOptions);
-  const hasAll = (folder: string): boolean => files.every(({ path }) => isInside(folder, path));
-  // A plug-in may name its programs from the working directory.
-  const first = files[0] === undefined || (plan.plugins && hasAll(cwd)) ? cwd : dirname(files[0].path);
-  const root = foldersUp(first).find(hasAll) ?? cwd;
-  // Compose names the project after its folder.
-  const top = isInside(root, homedir()) || basename(root) === 'run' ? 'project' : basename(root);
-  const home = isInside(root, dirname(homedir())) ? join(homedir(), '../user') : homedir();
-  const nameOf = (path: string): string => join(top, relative(root, withPath(path, homedir(), home)));
-  const start = isInside(root, cwd) && files.some(({ path }) => isInside(cwd, path)) ? cwd : root;
-  // A path as short as /app may also be one inside a container.
-  const portable = (text: string, from: string): string =>
-    root.split(sep).length > 2 ? withPath(text, root, relative(from, root) || '.') : text;
-  const entries = files.flatMap(({ path, kind, text, encoding }): Entry[] => {
-    if (text === undefined) return [];
-    const bytes = Buffer.from(portable(text, kind === 'other' ? start : dirname(path)), encoding);
-    return [{ name: nameOf(path), bytes, mode: statSync(path).mode }];
-  });
-  const hasCode = plan.plugins !== undefined || plan.deployed?.database === undefined || /\./.test(plan.client ?? '');
-  const needsInstall = hasCode && Object.keys(sources.packages).length > 0;
-  const isModule = files.some(({ path, text = '' }) => path.endsWith('.js') && /^(export|import) /m.test(text));
-  const manifest = { private: true, ...(isModule && { type: 'module' }), dependencies: sources.packages };
-  if (needsInstall || isModule)
-    entries.push({ name: 'package.json', bytes: Buffer.from(`${JSON.stringify(manifest, null, 2)}\n`) });
+  const layout = layoutOf(files, cwd, plan.plugins !== undefined);
+  const { root, start, nameOf } = layout;
+  const needsInstall = hasOwnCode(plan) && Object.keys(sources.packages).length > 0;
   return {
-    entries,
+    entries: [...files.flatMap((file) => entryOf(file, layout)), ...manifestOf(files, sources, needsInstall)],
     needsInstall,
     scrub,
     root,
     /** The folder of the bundle in which the run is repeated. */
     start: files.some(({ text }) => text !== undefined) ? nameOf(start) : '.',
-    variables: Object.entries(sources.variables).map(([name, value]) => [name, portable(value, first)] as const),
+    variables: Object.entries(sources.variables).map(
+      ([name, value]) => [name, portable(value, root, layout.anchor)] as const,
+    ),
     changed: files.filter((file, i) => digestOf(file) !== sources.files[i]?.digest).map(({ path }) => nameOf(path)),
     lacking: [...files.flatMap(({ path, lack }) => (lack ? `${nameOf(path)}: ${lack}` : [])), ...sources.lacking],
     /** Translates a path of the plan. The name of a package or a database stays. */
@@ -63,6 +58,49 @@ export function projectOf(plan: StoredPlan, sources: StoredSources) {
       return relative(nameOf(start), nameOf(path)) || '.';
     },
   };
+}
+
+function layoutOf(files: readonly PublicFile[], cwd: string, hasPlugins: boolean): Layout {
+  const holdsAll = (folder: string): boolean => files.every(({ path }) => isInside(folder, path));
+  // A plug-in may name its programs from the working directory.
+  const anchor = files[0] === undefined || (hasPlugins && holdsAll(cwd)) ? cwd : dirname(files[0].path);
+  const root = foldersUp(anchor).find(holdsAll) ?? cwd;
+  const isCwdInProject = isInside(root, cwd) && files.some(({ path }) => isInside(cwd, path));
+  // Compose names the project after its folder, so that name is kept, unless it is private or taken by the run.
+  const top = isInside(root, homedir()) || basename(root) === 'run' ? 'project' : basename(root);
+  const anonymousHome = isInside(root, dirname(homedir())) ? join(homedir(), '../user') : homedir();
+  return {
+    anchor,
+    root,
+    start: isCwdInProject ? cwd : root,
+    nameOf: (path) => join(top, relative(root, withPath(path, homedir(), anonymousHome))),
+  };
+}
+
+function entryOf({ path, kind, text, encoding }: PublicFile, { root, start, nameOf }: Layout): Entry[] {
+  if (text === undefined) return [];
+  const base = kind === 'other' ? start : dirname(path);
+  return [{ name: nameOf(path), bytes: Buffer.from(portable(text, root, base), encoding), mode: statSync(path).mode }];
+}
+
+/** Makes the absolute paths below `root` relative to `base`. */
+function portable(text: string, root: string, base: string): string {
+  // A path as short as /app may also be one inside a container.
+  if (root.split(sep).length <= 2) return text;
+  return withPath(text, root, relative(base, root) || '.');
+}
+
+/** Whether the run used a plug-in or a client file, as opposed to only the client of a known database. */
+function hasOwnCode({ plugins, deployed, client = '' }: StoredPlan): boolean {
+  return plugins !== undefined || deployed?.database === undefined || client.includes('.');
+}
+
+/** A package.json, if packages must be installed or a .js file must be read as a module. */
+function manifestOf(files: readonly PublicFile[], { packages }: StoredSources, needsInstall: boolean): Entry[] {
+  const isModule = files.some(({ path, text = '' }) => path.endsWith('.js') && /^(export|import) /m.test(text));
+  if (!needsInstall && !isModule) return [];
+  const manifest = { private: true, ...(isModule && { type: 'module' }), dependencies: packages };
+  return [{ name: 'package.json', bytes: Buffer.from(`${JSON.stringify(manifest, null, 2)}\n`) }];
 }
 
 /** Replaces a path wherever it stands alone or begins a longer one. */
