@@ -58,7 +58,9 @@ function buildCommand(context: CliContext, done: Done): Command {
       const options = parseFlags(BUILD_OPTIONS, flags);
       if (options.offline === true && options.online === true)
         throw usageError('--offline cannot be combined with --online');
-      const mode: ImageMode = options.offline === true ? 'offline' : options.online === true ? 'online' : 'auto';
+      let mode: ImageMode = 'auto';
+      if (options.offline === true) mode = 'offline';
+      if (options.online === true) mode = 'online';
       const names = options.system?.includes('all') === true ? Object.keys(systems) : (options.system ?? []);
       const packages = names.flatMap((name) => lookUp('system', name, systems).packages ?? []);
       const engine = await connectEngine(context.environment);

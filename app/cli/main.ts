@@ -1,5 +1,6 @@
 import { Command, CommanderError } from 'commander';
 import { EXIT } from '../../src/errors.js';
+import type { CommandRow } from './command-row.js';
 import { COMMANDS } from './commands.js';
 import type { CliContext } from '../shared/context.js';
 import { lacksDisk, reportFailure } from '../shared/failure.js';
@@ -16,25 +17,15 @@ import { wallClock } from '../../src/time/clock.js';
 export async function main(argv: readonly string[], context: CliContext): Promise<number> {
   const started = wallClock();
   let exitCode: number = EXIT.valid;
-  const program = new Command('faultline')
-    .description('Find consistency bugs in distributed systems by injecting faults and checking client histories.')
-    .version(version(), '-V, --version');
   const done = (code: number): void => {
     exitCode = code;
   };
   const [first, second] = argv.filter((word) => !word.startsWith('-'));
   const called = COMMANDS.find(({ name }) => name === (first === 'help' ? second : first));
-  // Otherwise `enter n1 psql --version` would print faultline's version.
-  program.enablePositionalOptions(called?.name === 'enter');
   try {
     // The reference must not depend on how faultline was started.
     if (called?.name !== 'reference') setInvocation(invocationOf(process.argv[1] ?? '', context.environment));
-    for (const row of COMMANDS) {
-      const command = row === called ? (await row.load())(context, done) : new Command(row.name);
-      program.addCommand(command.description(row.summary).helpGroup(`${row.group}:`));
-    }
-    program.commandsGroup('Tools:').helpCommand('help [command]', 'show all options of a command');
-    configureHelp(program, context);
+    const program = await programFor(called, context, done);
     if (argv.length === 0) {
       program.outputHelp({ error: true });
       return EXIT.usage;
@@ -44,17 +35,38 @@ export async function main(argv: readonly string[], context: CliContext): Promis
     await program.parseAsync([...argv], { from: 'user' });
     return lacksDisk(context) && exitCode !== EXIT.usage ? EXIT.crash : exitCode;
   } catch (error) {
-    const isParsing = error instanceof CommanderError;
-    if (isParsing && error.exitCode === 0) return EXIT.valid;
-    const code = isParsing ? EXIT.usage : reportFailure(error, context);
+    // Commander has printed its own errors, and also throws after it has shown the help or the version.
+    const isFromParser = error instanceof CommanderError;
+    if (isFromParser && error.exitCode === 0) return EXIT.valid;
+    const code = isFromParser ? EXIT.usage : reportFailure(error, context);
     if (first === 'test' || first === 'collect') {
       const { reportFailureToCi } = await import('../report/ci/failure.js');
       const hint = `faultline ${first} --help lists the options.`;
-      const cause = isParsing ? usageError(withoutUrls(error.message), hint) : error;
+      const cause = isFromParser ? usageError(withoutUrls(error.message), hint) : error;
       reportFailureToCi({ name: first, error: cause, started, junit: junitNamed(argv, context) }, context);
     }
     return code;
   }
+}
+
+/** The parser of the command line. It knows all commands by name, but loads only the one that is called. */
+async function programFor(
+  called: CommandRow | undefined,
+  context: CliContext,
+  done: (code: number) => void,
+): Promise<Command> {
+  const program = new Command('faultline')
+    .description('Find consistency bugs in distributed systems by injecting faults and checking client histories.')
+    .version(version(), '-V, --version');
+  // Otherwise `enter n1 psql --version` would print faultline's version.
+  program.enablePositionalOptions(called?.name === 'enter');
+  for (const row of COMMANDS) {
+    const command = row === called ? (await row.load())(context, done) : new Command(row.name);
+    program.addCommand(command.description(row.summary).helpGroup(`${row.group}:`));
+  }
+  program.commandsGroup('Tools:').helpCommand('help [command]', 'show all options of a command');
+  configureHelp(program, context);
+  return program;
 }
 
 /** The values of a flag, read without the parser. */

@@ -49,7 +49,8 @@ function line(cells: readonly string[]): string {
 
 function verdictText({ found, foundBlind, expected }: MutantScore): string {
   if (expected === 'survives') return found ? 'YES, BUT' : 'survives';
-  return !found ? 'NO' : foundBlind > 0 ? 'yes' : 'told';
+  if (!found) return 'NO';
+  return foundBlind > 0 ? 'yes' : 'told';
 }
 
 function shrunkText({ shrunk }: MutantScore): string {

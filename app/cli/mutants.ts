@@ -15,7 +15,7 @@ import {
 import type { TestOptions } from '../../src/options/test-options.js';
 import type { BugInfo, ControlInfo, System } from '../../src/plugin/system.js';
 import { Random } from '../../src/random/random.js';
-import { realClock } from '../../src/time/clock.js';
+import { NS_PER_MS, NS_PER_S, realClock } from '../../src/time/clock.js';
 import { clusters, systems } from '../registry/built-ins.js';
 import { chooseLinks } from '../run/plan/links.js';
 import { planRun } from '../run/plan/plan.js';
@@ -118,6 +118,15 @@ const OPTIONS = {
 
 type MutantsOptions = OptionValues<typeof OPTIONS>;
 
+/** The document of `--json`. */
+interface Score {
+  readonly cluster: string;
+  readonly seeds: readonly number[];
+  readonly seconds: number;
+  readonly mutants: readonly MutantScore[];
+  readonly controls: readonly Control[];
+}
+
 /**
  * `faultline mutants`: tests faultline itself. It searches for each known bug, then runs the correct systems to check
  * for false alarms.
@@ -131,46 +140,72 @@ export function mutantsCommand(context: CliContext, done: (code: number) => void
         `--cluster ${cluster}: searching for every bug on real nodes would take too long`,
         'Choose a few bugs with --only.',
       );
-    const { system, provider } = targetOf({ cluster });
-    const { links } = chooseLinks({}, system, provider);
-    const host = await provider.examine({ nodeCount: 5, ...defined({ links }), signal: context.signal });
+    const host = await hostOf(cluster, context);
     const mutants = mutantsOf(options, cluster, host);
-    const width = messageWidth(context) === Infinity ? Infinity : context.columns;
     const clock = realClock();
-    const jobs = options.jobs ?? availableParallelism();
-    await using pool = new Pool(cluster === 'sim' ? jobs : 0);
-    const first = options.seed ?? 1;
-    // The seeds are far apart so that the searches do not overlap.
-    const seeds = Array.from({ length: options.seeds ?? (cluster === 'sim' ? 3 : 1) }, (_, i) => first + i * 1_000_000);
+    const isSimulated = cluster === 'sim';
+    await using pool = new Pool(isSimulated ? (options.jobs ?? availableParallelism()) : 0);
+    const seeds = seedsOf(options, isSimulated);
     if (options.schedule !== undefined)
       return done(await compare(options, seeds, { host, pool, signal: context.signal }, context));
-    if (options.json !== true && options.markdown !== true) context.out(`${headerText(width)}\n`);
-    const rows: MutantScore[] = [];
-    for (const mutant of mutants) {
-      if (context.signal.aborted) break;
-      const limits = {
-        seeds,
-        runs: options.runs ?? (cluster === 'sim' ? 1000 : 5),
-        budgetMs: options.budget ?? 30_000,
-        hintedMs: options.told ?? 60_000,
-        shrinkMs: options.shrink ?? 0,
-        signal: context.signal,
-        nowMs: () => clock.now() / 1e6,
-      };
-      const row = await (cluster === 'sim' ? score(mutant, { ...limits, pool }) : liveScore(mutant, limits));
-      rows.push(row);
-      if (options.json !== true && options.markdown !== true) context.out(`${rowText(row, width)}\n`);
-      else context.err(`${rowText(row, width)}\n`);
-    }
-    const controls = cluster === 'sim' ? await controlRuns(options, pool, context, host) : [];
-    const seconds = clock.now() / 1e9;
-    if (options.json === true)
-      context.out(`${JSON.stringify({ cluster, seeds, seconds, mutants: rows, controls }, null, 2)}\n`);
-    else if (options.markdown === true) context.out(mutantsMarkdown(rows, controls));
-    else printLine(context, scoreText(rows, controls, seconds));
-    const code = asExpected(rows, controls, options.atLeast) ? EXIT.valid : EXIT.invalid;
-    done(context.signal.aborted ? EXIT.interrupted : code);
+
+    const limits = {
+      seeds,
+      runs: options.runs ?? (isSimulated ? 1000 : 5),
+      budgetMs: options.budget ?? 30_000,
+      hintedMs: options.told ?? 60_000,
+      shrinkMs: options.shrink ?? 0,
+      signal: context.signal,
+      nowMs: () => clock.now() / NS_PER_MS,
+    };
+    const scoreOf = (mutant: Mutant) => (isSimulated ? score(mutant, { ...limits, pool }) : liveScore(mutant, limits));
+    const rows = await scoreAll(mutants, scoreOf, options, context);
+    const controls = isSimulated ? await controlRuns(options, pool, context, host) : [];
+    printScore({ cluster, seeds, seconds: clock.now() / NS_PER_S, mutants: rows, controls }, options, context);
+    if (context.signal.aborted) return done(EXIT.interrupted);
+    done(asExpected(rows, controls, options.atLeast) ? EXIT.valid : EXIT.invalid);
   });
+}
+
+function hostOf(cluster: string, { signal }: CliContext): Promise<HostReport> {
+  const { system, provider } = targetOf({ cluster });
+  const { links } = chooseLinks({}, system, provider);
+  return provider.examine({ nodeCount: 5, ...defined({ links }), signal });
+}
+
+/** The seeds are far apart so that the searches do not overlap. */
+function seedsOf({ seed = 1, seeds }: MutantsOptions, isSimulated: boolean): readonly number[] {
+  const length = seeds ?? (isSimulated ? 3 : 1);
+  return Array.from({ length }, (_, i) => seed + i * 1_000_000);
+}
+
+/** Searches for one mutant after the other, and prints a row for each. */
+async function scoreAll(
+  mutants: readonly Mutant[],
+  scoreOf: (mutant: Mutant) => Promise<MutantScore>,
+  { json, markdown }: MutantsOptions,
+  context: CliContext,
+): Promise<readonly MutantScore[]> {
+  const width = messageWidth(context) === Infinity ? Infinity : context.columns;
+  // With --json or --markdown, the rows only show progress.
+  const areRowsTheResult = json !== true && markdown !== true;
+  if (areRowsTheResult) context.out(`${headerText(width)}\n`);
+  const rows: MutantScore[] = [];
+  for (const mutant of mutants) {
+    if (context.signal.aborted) break;
+    const row = await scoreOf(mutant);
+    rows.push(row);
+    if (areRowsTheResult) context.out(`${rowText(row, width)}\n`);
+    else context.err(`${rowText(row, width)}\n`);
+  }
+  return rows;
+}
+
+function printScore(result: Score, { json, markdown }: MutantsOptions, context: CliContext): void {
+  const { mutants, controls, seconds } = result;
+  if (json === true) context.out(`${JSON.stringify(result, null, 2)}\n`);
+  else if (markdown === true) context.out(mutantsMarkdown(mutants, controls));
+  else printLine(context, scoreText(mutants, controls, seconds));
 }
 
 /** Measures a schedule on one system, and returns the exit code. */

@@ -12,6 +12,7 @@ import { messageWithPlace } from '../../src/plugin/client-errors.js';
 const DEFAULT_COLUMNS = 100;
 /** A second signal within this time may be a duplicate of the first. */
 const ECHO_NS = NS_PER_S;
+const STACK_FRAME = /^\s+at .*:\d+:\d+\)?$/;
 
 /**
  * Runs the command line with this process's signals and streams, then exits.
@@ -24,51 +25,13 @@ const ECHO_NS = NS_PER_S;
  * `mayBlock` says that the command has nothing else to do while it waits for a slow reader of its output.
  */
 export async function runProcess({ mayBlock = false } = {}): Promise<void> {
-  const abort = new AbortController();
-  let expectsSignal = false;
-  const isRepeat = repeatedSignals(process.env);
-  const onSignal = (signal: NodeJS.Signals): void => {
-    if (isRepeat(signal)) {
-      notice(context, 'faultline: stopped immediately; run faultline clean to remove any leftovers\n');
-      process.exit(EXIT.interrupted);
-    }
-    if (abort.signal.aborted) return;
-    const action = expectsSignal ? 'removing the nodes' : 'stopping gracefully';
-    const haste = signal === 'SIGHUP' ? '' : '; repeat the signal to stop immediately';
-    notice(context, `\nfaultline: ${signal}: ${action}${haste}\n`);
-    abort.abort(new Error(`interrupted by ${signal}`));
-  };
-  let listening = false;
-  let crashed = false;
-  process.on('uncaughtException', (error) => {
-    if (handleStrayError(error)) return;
-    // Later errors are usually caused by the first.
-    if (crashed) return;
-    crashed = true;
-    const full = diskError(error);
-    // The command reports it once it has stopped.
-    if (full !== undefined && listening && !abort.signal.aborted) return abort.abort(full);
-    const unhandled = full ?? unhandledError(error);
-    notice(
-      context,
-      `\nfaultline: ${unhandled.message}\n  ${unhandled.hint}\n` +
-        `${process.env['FAULTLINE_DEBUG'] === '1' ? `${error.stack}\n` : ''}`,
-    );
-    if (!listening) process.exit(EXIT.crash);
-    abort.abort(unhandled);
-  });
-  const ignoresHangup = isUnderNohup(process.env);
-  if (ignoresHangup) process.on('SIGHUP', () => undefined);
+  const stop = new Stop((text) => notice(context, text));
   outliveTerminal();
-  const listen = (): void => {
-    if (listening) return;
-    listening = true;
-    process.on('SIGINT', onSignal).on('SIGTERM', onSignal);
-    if (!ignoresHangup) process.on('SIGHUP', onSignal);
-  };
   // The command goes on without its output, so that a run keeps its verdict.
-  let lost: Error | undefined;
-  const onLost = (error: Error): void => void (lost ??= error);
+  let outputError: Error | undefined;
+  const onLost = (error: Error): void => {
+    outputError ??= error;
+  };
   const out = new StandardOutput('stdout', mayBlock, onLost);
   const err = new StandardOutput('stderr', mayBlock, onLost);
   const context: CliContext = {
@@ -77,11 +40,10 @@ export async function runProcess({ mayBlock = false } = {}): Promise<void> {
     err: (text) => err.write(text),
     environment: withPrivateQueue(process.env),
     get signal() {
-      listen();
-      return abort.signal;
+      return stop.listen();
     },
     uptimeMs: () => 1000 * process.uptime(),
-    expectSignal: () => void (expectsSignal = true),
+    expectSignal: () => stop.expectSignal(),
     terminal: err.isTerminal,
     outTerminal: out.isTerminal,
     get inTerminal() {
@@ -96,13 +58,83 @@ export async function runProcess({ mayBlock = false } = {}): Promise<void> {
   };
   const code = await main(process.argv.slice(2), context);
   await Promise.all([out.flushed(), err.flushed()]);
-  const failure = diskError(abort.signal.reason) ?? lost;
+  const failure = stop.diskError ?? outputError;
   if (failure !== undefined) reportFailure(failure, { ...context, signal: new AbortController().signal });
   await err.flushed();
   // Everything is closed by now. Exit explicitly, because Node 20 can spin forever in its own cleanup after the pipes
   // of child processes have been destroyed.
-  if (crashed || failure !== undefined) process.exit(EXIT.crash);
-  process.exit(abort.signal.aborted && !expectsSignal ? EXIT.interrupted : code);
+  process.exit(failure === undefined ? stop.exitCode(code) : EXIT.crash);
+}
+
+/** Turns signals and unhandled errors into a request to stop the command. */
+class Stop {
+  readonly #abort = new AbortController();
+  readonly #isRepeat = repeatedSignals(process.env);
+  readonly #ignoresHangup = isUnderNohup(process.env);
+  /** Whether the command has asked for the signal, and so has something to clean up. */
+  #isListening = false;
+  /** Whether a signal is the command's usual end, as with --keep-running. */
+  #expectsSignal = false;
+  #hasCrashed = false;
+
+  constructor(private readonly say: (text: string) => void) {
+    process.on('uncaughtException', (error) => this.#onUnhandled(error));
+    if (this.#ignoresHangup) process.on('SIGHUP', () => undefined);
+  }
+
+  /** Takes over the signals, which until now would have killed the process. */
+  listen(): AbortSignal {
+    if (!this.#isListening) {
+      this.#isListening = true;
+      const onSignal = (signal: NodeJS.Signals): void => this.#onSignal(signal);
+      process.on('SIGINT', onSignal).on('SIGTERM', onSignal);
+      if (!this.#ignoresHangup) process.on('SIGHUP', onSignal);
+    }
+    return this.#abort.signal;
+  }
+
+  expectSignal(): void {
+    this.#expectsSignal = true;
+  }
+
+  /** The error of a disk that stopped the command, if one did. */
+  get diskError(): Error | undefined {
+    return diskError(this.#abort.signal.reason);
+  }
+
+  exitCode(commandCode: number): number {
+    if (this.#hasCrashed) return EXIT.crash;
+    const wasInterrupted = this.#abort.signal.aborted && !this.#expectsSignal;
+    return wasInterrupted ? EXIT.interrupted : commandCode;
+  }
+
+  #onSignal(signal: NodeJS.Signals): void {
+    if (this.#isRepeat(signal)) {
+      this.say('faultline: stopped immediately; run faultline clean to remove any leftovers\n');
+      process.exit(EXIT.interrupted);
+    }
+    if (this.#abort.signal.aborted) return;
+    const action = this.#expectsSignal ? 'removing the nodes' : 'stopping gracefully';
+    const haste = signal === 'SIGHUP' ? '' : '; repeat the signal to stop immediately';
+    this.say(`\nfaultline: ${signal}: ${action}${haste}\n`);
+    this.#abort.abort(new Error(`interrupted by ${signal}`));
+  }
+
+  #onUnhandled(error: Error): void {
+    if (handleStrayError(error)) return;
+    // Later errors are usually caused by the first.
+    if (this.#hasCrashed) return;
+    this.#hasCrashed = true;
+    const ofDisk = diskError(error);
+    const canStopGracefully = this.#isListening && !this.#abort.signal.aborted;
+    // The command reports it once it has stopped.
+    if (ofDisk !== undefined && canStopGracefully) return this.#abort.abort(ofDisk);
+    const unhandled = ofDisk ?? unhandledError(error);
+    const stack = process.env['FAULTLINE_DEBUG'] === '1' ? `${error.stack}\n` : '';
+    this.say(`\nfaultline: ${unhandled.message}\n  ${unhandled.hint}\n${stack}`);
+    if (!this.#isListening) process.exit(EXIT.crash);
+    this.#abort.abort(unhandled);
+  }
 }
 
 /** Keeps the URL of the queue, with its password, from every program that the command or a plug-in starts. */
@@ -124,20 +156,21 @@ export function repeatedSignals(environment: NodeJS.ProcessEnv, clock: Pick<Cloc
   let first: number | undefined;
   return (signal: NodeJS.Signals): boolean => {
     if (signal === 'SIGHUP') return false;
-    const isFirst = first === undefined;
-    first ??= clock.now();
-    return !isFirst && (clock.now() - first >= ECHO_NS || (signal === 'SIGINT' && !isForwarded));
+    if (first === undefined) {
+      first = clock.now();
+      return false;
+    }
+    const isTypedAgain = signal === 'SIGINT' && !isForwarded;
+    return isTypedAgain || clock.now() - first >= ECHO_NS;
   };
 }
 
 /** Explains an unhandled error. The usual cause is an `error` event of a client library that has no listener. */
 function unhandledError(error: unknown): FaultlineError {
-  const frames =
-    error instanceof Error
-      ? (error.stack ?? '').split('\n').filter((line) => /^\s+at .*:\d+:\d+\)?$/.test(line) && !line.includes('node:'))
-      : [];
-  const ours =
-    frames.length > 0 && frames.every((line) => /[/\\]dist[/\\]/.test(line) && !line.includes('node_modules'));
+  const stack = error instanceof Error ? (error.stack ?? '') : '';
+  const frames = stack.split('\n').filter((line) => STACK_FRAME.test(line) && !line.includes('node:'));
+  const isOurs = (frame: string): boolean => /[/\\]dist[/\\]/.test(frame) && !frame.includes('node_modules');
+  const ours = frames.length > 0 && frames.every(isOurs);
   return new FaultlineError('unhandled', `unhandled error: ${messageWithPlace(error)}`, {
     cause: error,
     hint: ours

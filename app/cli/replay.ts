@@ -97,7 +97,9 @@ async function replayVirtual(
 
 /** The index of the first event at which two runs took a different course, if they did. */
 async function firstDifference(first: readonly Op[], second: RunFolder): Promise<number | undefined> {
-  const [before, after] = [courseOf(first), courseOf((await readHistory(second.path(FILES.history))).ops)];
+  const { ops } = await readHistory(second.path(FILES.history));
+  const before = courseOf(first);
+  const after = courseOf(ops);
   return (before.find(({ text }, i) => text !== after[i]?.text) ?? after[before.length])?.index;
 }
 

@@ -49,7 +49,8 @@ export function shrinkCommand(context: CliContext, done: (code: number) => void)
     .action(async (path: string, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
       const folder = RunFolder.open(path);
-      const [stored, results] = [folder.fullPlan(), folder.results()];
+      const stored = folder.fullPlan();
+      const results = folder.results();
       if (stored.deployed !== undefined && stored.deployed.deployment.compose === undefined)
         throw usageError(
           `${path}: a run with --${stored.cluster} cannot be shrunk, because that would test your system many times`,
