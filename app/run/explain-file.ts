@@ -54,8 +54,8 @@ export async function writeExplanation(
   deadline = deadlineIn(Infinity),
 ): Promise<void> {
   const giveUp = (why = NO_TIME): void => notice(context, `faultline: ${why}; ${path} was not written`);
-  if ('checkers' in results ? results.verdict === 'valid' : results.valid === true)
-    return giveUp('the history is valid, so there is nothing to explain');
+  const isValid = 'checkers' in results ? results.verdict === 'valid' : results.valid === true;
+  if (isValid) return giveUp('the history is valid, so there is nothing to explain');
   // Half of the grace is needed to load the renderer and to draw.
   const toPrepare = { ...deadline, graceMs: deadline.graceMs / 2 };
   if (msLeft(toPrepare) + toPrepare.graceMs <= 0) return giveUp();
@@ -69,32 +69,33 @@ export async function writeExplanation(
   });
   if (drawable === undefined) return giveUp();
   const { explained, findings, walked } = drawable;
-  if (explained.length + findings.length === 0)
+  if (explained.length + findings.length === 0) {
+    const ranOutOfTime = violationsOf(results).some(({ advice }) => advice === UNEXPLAINED);
     return giveUp(
-      violationsOf(results).some(({ advice }) => advice === UNEXPLAINED)
-        ? NO_TIME
-        : '--explain draws the operations that prove a violation, and none were found',
+      ranOutOfTime ? NO_TIME : '--explain draws the operations that prove a violation, and none were found',
     );
+  }
+  const drawnFindings = [
+    ...explained.flatMap(({ finding }) => finding ?? []),
+    ...examplesFirst(findings).slice(0, MOST_KEYS),
+    ...walked,
+  ];
   const events = new Set([
     ...explained.slice(0, MOST_KEYS).flatMap(({ operations }) => operations.map(({ begin }) => begin)),
-    ...[...explained.flatMap(({ finding }) => finding ?? []), ...examplesFirst(findings).slice(0, MOST_KEYS)].flatMap(
-      eventsNamed,
-    ),
-    ...walked.flatMap(eventsNamed),
+    ...drawnFindings.flatMap(eventsNamed),
   ]);
   const timer = new ReadTimer(toPrepare);
   const read = history && (await operationsIn(history.file, { ...history.format, timer }, events).catch(ifLate));
   const operations = read ?? [];
-  const page = until(deadline, () =>
-    explained.length > 0
-      ? explainHtml(
-          explained.map((one) => timed(one, operations)),
-          { ...options, operations },
-        )
-      : walked.length > 0
-        ? walkHtml(walked, { ...options, operations, remarks: remarksOf(results) })
-        : findingsHtml(findings, { ...options, operations }),
-  );
+  const page = until(deadline, () => {
+    const pageOptions = { ...options, operations };
+    if (explained.length > 0) {
+      const timedKeys = explained.map((key) => timed(key, operations));
+      return explainHtml(timedKeys, pageOptions);
+    }
+    if (walked.length > 0) return walkHtml(walked, { ...pageOptions, remarks: remarksOf(results) });
+    return findingsHtml(findings, pageOptions);
+  });
   if (page === undefined) return giveUp();
   if (history !== undefined && read === undefined)
     notice(context, `faultline: ${path} lacks details such as times and nodes; to get them, raise --time-limit`);

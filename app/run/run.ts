@@ -100,41 +100,21 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   if (!silent) notice(context, headerText(plan, folder, runId));
 
   const trace: TraceEvent[] = [];
-  let ops: readonly Op[];
-  let results: StoredResults;
-  let kept: KeptCluster | undefined;
-  const mayKeep = plan.keepRunning === true && keepIf !== undefined && parts.provider.virtual === undefined;
   const leftovers: string[] = [];
   using disk = new DiskWatch(plan, folder.dir, context.signal);
   const logLine = disk.guard((line: string): void => {
     if (line.startsWith(LEFTOVER_MARK)) leftovers.push(line.slice(LEFTOVER_MARK.length));
     log(line);
   });
-  const warn = (troubles: readonly string[] = []): void => {
-    for (const trouble of troubles) notice(context, `faultline: ${trouble}`);
-  };
+  const isVirtual = parts.provider.virtual !== undefined;
+  const mayKeep = plan.keepRunning === true && keepIf !== undefined && !isVirtual;
+  const recording = { plan, folder, disk, logLine, leftovers, isVirtual, mayKeep };
+
+  let ops: readonly Op[];
+  let results: StoredResults;
+  let kept: KeptCluster | undefined;
   try {
-    const recorded = await withFolderSinks(folder, disk, logLine, progressOf(plan, context), async (folderSinks) => {
-      const watch = plan.logPatterns && watchLogs(folder.dir, parts.provider.virtual !== undefined);
-      let hasOperations = false;
-      const event = (op: Op): void => {
-        hasOperations ||= isClientOp(op);
-        folderSinks.event?.(op);
-        watch?.(op);
-      };
-      const sinks: RunSinks = { ...folderSinks, runId, event, trace: (step) => trace.push(step), started };
-      try {
-        return mayKeep
-          ? await recordAndKeep(plan, sinks, disk.signal)
-          : { outcome: await record(plan, sinks, disk.signal) };
-      } catch (error) {
-        // A logout signals every process, which also ends the namespaces and helpers. The history is still sound.
-        if (!context.signal.aborted || !hasOperations) throw error;
-        logLine(`interrupted: ${messageOf(error)}`);
-        const nodes = Array.from({ length: plan.nodes }, (_, i) => ({ name: `n${i + 1}`, unexpectedExits: [] }));
-        return { outcome: { nodes, troubles: leftovers, interrupted: true } };
-      }
-    });
+    const recorded = await recordInFolder(recording, { runId, trace: (step) => trace.push(step), started }, context);
     kept = recorded.kept;
     disk.confirm();
     ({ ops } = await readHistory(folder.path(FILES.history)));
@@ -147,31 +127,82 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
     const error = disk.blame(thrown);
     kept?.remove();
     await kept?.gone;
-    warn(leftovers);
-    if (context.signal.aborted && diskError(error) === undefined) logLine(`interrupted: ${messageOf(error)}`);
+    warn(context, leftovers);
+    const wasInterrupted = context.signal.aborted && diskError(error) === undefined;
+    if (wasInterrupted) logLine(`interrupted: ${messageOf(error)}`);
     else crash(messageOf(error));
     throw error;
   }
 
   await reportRun(folder, { plan, run, results, ops, trace }, context);
-  if (!silent && verdictOf(results) !== quietIf)
-    context.err(runSummary({ folder, plan, results }, summaryOptions(context, verbose)));
-  else warn(leftovers);
-  const tidyUp = async (): Promise<void> => {
-    warn(await kept?.gone);
-    if (results.verdict === 'valid' && !plan.keepData) folder.dropData();
-  };
+  const finished = { folder, plan, results };
+  // The summary mentions the leftovers itself.
+  const showsSummary = !silent && verdictOf(results) !== quietIf;
+  if (showsSummary) context.err(runSummary(finished, summaryOptions(context, verbose)));
+  else warn(context, leftovers);
+
   if (kept !== undefined && keepIf?.(results) === true) {
-    const { nodes } = kept;
+    const cluster = kept;
     const hold = (): Promise<void> => {
-      announceKept(plan, runId, nodes, context);
-      return tidyUp();
+      announceKept(plan, runId, cluster.nodes, context);
+      return tidyUp(finished, cluster, context);
     };
-    return { folder, plan, results, hold };
+    return { ...finished, hold };
   }
   kept?.remove();
-  await tidyUp();
-  return { folder, plan, results };
+  await tidyUp(finished, kept, context);
+  return finished;
+}
+
+/** A run that is being recorded into its folder. */
+interface FolderRecording {
+  readonly plan: StoredPlan;
+  readonly folder: RunFolder;
+  readonly disk: DiskWatch;
+  readonly logLine: (line: string) => void;
+  /** What the cluster could not remove, as far as the log has said so. */
+  readonly leftovers: string[];
+  readonly isVirtual: boolean;
+  /** Whether the nodes stay up after the recording. */
+  readonly mayKeep: boolean;
+}
+
+/** Records the history and the logs. If an interrupt breaks the recording, the operations so far are still checked. */
+function recordInFolder(
+  { plan, folder, disk, logLine, leftovers, isVirtual, mayKeep }: FolderRecording,
+  otherSinks: Pick<RunSinks, 'runId' | 'trace' | 'started'>,
+  context: CliContext,
+): Promise<Recorded> {
+  return withFolderSinks(folder, disk, logLine, progressOf(plan, context), async (folderSinks) => {
+    const watch = plan.logPatterns && watchLogs(folder.dir, isVirtual);
+    let hasOperations = false;
+    const event = (op: Op): void => {
+      hasOperations ||= isClientOp(op);
+      folderSinks.event?.(op);
+      watch?.(op);
+    };
+    const sinks: RunSinks = { ...folderSinks, ...otherSinks, event };
+    try {
+      if (mayKeep) return await recordAndKeep(plan, sinks, disk.signal);
+      return { outcome: await record(plan, sinks, disk.signal) };
+    } catch (error) {
+      // A logout signals every process, which also ends the namespaces and helpers. The history is still sound.
+      if (!context.signal.aborted || !hasOperations) throw error;
+      logLine(`interrupted: ${messageOf(error)}`);
+      const nodes = Array.from({ length: plan.nodes }, (_, i) => ({ name: `n${i + 1}`, unexpectedExits: [] }));
+      return { outcome: { nodes, troubles: leftovers, interrupted: true } };
+    }
+  });
+}
+
+/** Waits until kept nodes are gone, and deletes the nodes' data after a valid run. */
+async function tidyUp(run: FinishedRun, kept: KeptCluster | undefined, context: CliContext): Promise<void> {
+  warn(context, await kept?.gone);
+  if (run.results.verdict === 'valid' && !run.plan.keepData) run.folder.dropData();
+}
+
+function warn(context: CliContext, troubles: readonly string[] = []): void {
+  for (const trouble of troubles) notice(context, `faultline: ${trouble}`);
 }
 
 /** Stores the plan and the error of a run that is not carried out: it crashed in a search, or has no nodes. */

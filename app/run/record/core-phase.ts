@@ -132,7 +132,9 @@ export class Ailments {
     const inward = others.map((node): LinkFault => ({ from: node.name, to: name, drop: 'stall' }));
     const outward = others.map((node): LinkFault => ({ from: name, to: node.name, drop: 'stall' }));
     if (ailment === 'cut') return [...inward, ...outward];
-    return ailment === 'deaf' ? inward : ailment === 'mute' ? outward : [];
+    if (ailment === 'deaf') return inward;
+    if (ailment === 'mute') return outward;
+    return [];
   }
 
   #node(name: string): Node {

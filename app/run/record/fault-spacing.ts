@@ -76,7 +76,8 @@ class Breather implements Generator {
   #heldUntil(nowNs: number): number | undefined {
     const { servedNs, fromNs } = this.state;
     if (nowNs < fromNs) return fromNs;
-    const [outageNs, roundNs] = [OUTAGE_MS * NS_PER_MS, (OUTAGE_MS + this.patienceMs) * NS_PER_MS];
+    const outageNs = OUTAGE_MS * NS_PER_MS;
+    const roundNs = (OUTAGE_MS + this.patienceMs) * NS_PER_MS;
     const intoRoundNs = (nowNs - servedNs) % roundNs;
     return intoRoundNs > outageNs ? nowNs - intoRoundNs + roundNs : undefined;
   }

@@ -181,7 +181,8 @@ export class Monitor implements AsyncDisposable {
 
   /** Remembers all claims but the first. Returns since when the first has been passed over, if it has. */
   #passOver([first = '', ...others]: readonly string[]): Pick<LeaderNote, 'since'> {
-    const [before, nowNs] = [this.#passedOver, this.#run.clock.now()];
+    const before = this.#passedOver;
+    const nowNs = this.#run.clock.now();
     this.#passedOver = new Map(others.map((claim) => [claim, before.get(claim) ?? nowNs]));
     return defined({ since: before.get(first) });
   }

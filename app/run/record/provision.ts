@@ -153,7 +153,12 @@ export function buildRun(
   return {
     seed,
     ...place,
-    ...{ concurrency, timeMs, rate, damage, system, systemOptions },
+    concurrency,
+    timeMs,
+    rate,
+    damage,
+    system,
+    systemOptions,
     ...defined({ keys, rereads: plan.rereads, promise: plan.promise, paces, faultLengthMs, nemesisTraits }),
     random: Random.fromSeed(seed).fork('run'),
     workload: workload.name,

@@ -4,6 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { foldersUp } from '../../shared/paths.js';
 
+const COMMENT_LINE = /^\s*(\/\/|\/?\*(?!.*\*\/.)).*/gm;
 const IMPORT = /(?:\bfrom|\bimport\s*\(?|\brequire\s*\()\s*["']([^"'\n]+)["']/g;
 const PYTHON_IMPORT = /^\s*(?:from|import) (\w+)/gm;
 /** A relative path in a string, such as that of a server or a certificate. */
@@ -29,7 +30,8 @@ export function importsOf(entries: readonly string[]) {
   // The loop also visits the files that it adds.
   for (const file of files) {
     if (!/\.([mc]?[jt]s|py)$/.test(file)) continue;
-    const [source, folder] = [readFileSync(file, 'utf8').replace(/^\s*(\/\/|\/?\*(?!.*\*\/.)).*/gm, ''), dirname(file)];
+    const source = readFileSync(file, 'utf8').replace(COMMENT_LINE, '');
+    const folder = dirname(file);
     const all = (pattern: RegExp): string[] => [...source.matchAll(pattern)].map(([, name = '']) => name);
     for (const name of all(IMPORT)) addImport(name, folder);
     for (const name of all(FILE_NAME)) addFirst(resolve(folder, name), resolve(name));

@@ -145,15 +145,20 @@ export class Conductor {
       if (round.optional === true && (isTooLate || this.#hasRacedEnough)) continue;
       if (isTooLate) return;
       const startNs = this.recording.run.clock.now();
-      if (i === 0 && round.sequence === 'probe' && this.recording.run.system.failover !== false)
-        await this.#probe(round, usual);
-      else if ((await this.#play(round, usual)).isUnsteered && this.#mayRetry(round)) await this.#play(round, usual);
+      const isProbe = i === 0 && round.sequence === 'probe' && this.recording.run.system.failover !== false;
+      if (isProbe) await this.#probe(round, usual);
+      else await this.#playOrRetry(round, usual);
       if (isRace(round)) this.#racesMs += timer.msSince(startNs);
       this.#probedMs ??= timer.msSince(this.#startNs);
       await timer.sleep(round.calm);
       await this.intervals.auditIfDue(this.#leftMs);
       timer.signal.throwIfAborted();
     }
+  }
+
+  async #playOrRetry(round: Round, usual: Usual): Promise<void> {
+    const { isUnsteered } = await this.#play(round, usual);
+    if (isUnsteered && this.#mayRetry(round)) await this.#play(round, usual);
   }
 
   async #warmUp(): Promise<Usual> {

@@ -200,30 +200,46 @@ export class RunningRound {
     return undefined;
   }
 
-  async #wait({ after, step, most, ms, ...when }: When, index: number): Promise<void> {
-    const { timer, progress, recording } = this.context;
-    const { clock, system, timeMs } = recording.run;
+  /** Waits until `when` holds for the step at `index`: for its condition, if it has one, and then for its delay. */
+  async #wait({ after, step, most, ms, plus = 0 }: When, index: number): Promise<void> {
+    const { timer } = this.context;
     const hit = this.#hits.get(index);
-    const plus = ms === undefined ? (when.plus ?? 0) : ms / timer.unitMs;
-    if (after !== undefined && step !== undefined) {
-      const reached = AbortSignal.any([this.#milestone(after, step).signal, timer.signal]);
-      await clock.sleep(MOST_FOR_STEP * timer.unitMs + (system.startMs ?? 0), reached).catch(() => undefined);
-    } else if (after === 'replaced' && hit !== undefined) {
-      await this.#election(hit, this.probe?.mostMs ?? (most ?? MOST) * timer.unitMs);
-    } else if (after === 'wrote' && hit !== undefined) {
-      await this.#firstWrite(hit);
-    } else if (after === 'behind') {
-      const writes = progress.writes + (system.compactsAfter ?? COMPACTS_AFTER);
-      const isKnown = most === undefined && system.compactsAfter !== undefined;
-      const limitMs = Math.max((most ?? MOST) * timer.unitMs, isKnown ? timeMs / 4 : 0);
-      await timer.until(() => progress.writes > writes, limitMs);
-    }
-    if (after === undefined) await timer.sleep(plus);
-    if (hit !== undefined && step === undefined && this.round.steps[index]?.standby === true)
-      await this.#askTargets(hit);
+    const delay = ms === undefined ? plus : ms / timer.unitMs;
+    if (after === undefined) await timer.sleep(delay);
+    else if (step === undefined) await this.#awaitOwnCondition(after, most, hit);
+    else await this.#awaitOtherStep(after, step);
+    const isOnStandby = step === undefined && this.round.steps[index]?.standby === true;
+    if (isOnStandby && hit !== undefined) await this.#askTargets(hit);
     if (after === undefined) return;
     if (step === undefined) this.#reach(after, index);
-    await timer.sleep(plus);
+    await timer.sleep(delay);
+  }
+
+  async #awaitOtherStep(after: Milestone, step: number): Promise<void> {
+    const { timer, recording } = this.context;
+    const { clock, system } = recording.run;
+    const reached = AbortSignal.any([this.#milestone(after, step).signal, timer.signal]);
+    await clock.sleep(MOST_FOR_STEP * timer.unitMs + (system.startMs ?? 0), reached).catch(() => undefined);
+  }
+
+  /** `most` limits the wait, in elections. */
+  async #awaitOwnCondition(after: Milestone, most: number | undefined, hit: Hit | undefined): Promise<void> {
+    if (after === 'behind') return this.#compaction(most);
+    if (hit === undefined) return;
+    if (after === 'wrote') return this.#firstWrite(hit);
+    if (after === 'replaced')
+      return this.#election(hit, this.probe?.mostMs ?? (most ?? MOST) * this.context.timer.unitMs);
+  }
+
+  /** Waits for enough writes to make the system compact its log. */
+  async #compaction(most: number | undefined): Promise<void> {
+    const { timer, progress, recording } = this.context;
+    const { system, timeMs } = recording.run;
+    const goal = progress.writes + (system.compactsAfter ?? COMPACTS_AFTER);
+    const usualLimitMs = (most ?? MOST) * timer.unitMs;
+    // A goal that the system has declared is worth a longer wait.
+    const isDeclared = most === undefined && system.compactsAfter !== undefined;
+    await timer.until(() => progress.writes > goal, isDeclared ? Math.max(usualLimitMs, timeMs / 4) : usualLimitMs);
   }
 
   /** Waits until a node that the fault spared leads. */

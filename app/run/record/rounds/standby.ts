@@ -43,7 +43,8 @@ export class Standby {
 
   /** Asks a generator for the next operation of a client that does not wait. */
   next(load: Generator, context: GeneratorContext): Next {
-    const [nodes, rule] = [this.nodes, this.#waits];
+    const { nodes } = this;
+    const rule = this.#waits;
     if (rule === undefined) return load.next(context);
     const unhindered = this.finishing.length > 0 ? load.next(context) : undefined;
     if (unhindered?.kind === 'op' && this.finishing.includes(unhindered.op.f)) return unhindered;
