@@ -62,7 +62,8 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
   const found: SearchedRun[] = [];
   const states = new Set<number>();
   const corpus: TracedPlan[] = [];
-  let [runs, fresh] = [0, 0];
+  let runs = 0;
+  let fresh = 0;
   const progress = (): SearchProgress => ({ runs, failures: found.length, states: states.size, corpus: corpus.length });
   const stop = (): boolean =>
     options.signal.aborted || (found.length > 0 && !options.goesOn) || options.enough?.() === true;

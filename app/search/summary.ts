@@ -88,8 +88,13 @@ export function symptomOf({ verdict, kind, checker, anomaly }: RunSummary): Symp
 }
 
 export const NO_FIGURES: SearchFigures = {
-  ...{ runs: 0, operations: 0, faults: 0, virtualMs: 0, cpuMs: 0 },
-  ...{ verdicts: {}, exercised: {} },
+  runs: 0,
+  operations: 0,
+  faults: 0,
+  virtualMs: 0,
+  cpuMs: 0,
+  verdicts: {},
+  exercised: {},
 };
 
 /** The totals of one run. */

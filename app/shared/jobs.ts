@@ -4,7 +4,9 @@ import { NS_PER_S, type Clock } from '../../src/time/clock.js';
 
 /** Returns a `waiting` that also mentions the cluster's jobs. It asks for them at most once a second. */
 export function mentioningJobs(cluster: Cluster, clock: Clock, waiting: (what: string) => void) {
-  let [latest, news, dueNs] = ['', '', 0];
+  let latest = '';
+  let news = '';
+  let dueNs = 0;
   const refresh = async (): Promise<void> => {
     if (cluster.jobs === undefined || clock.now() < dueNs) return;
     dueNs = Infinity;
@@ -19,7 +21,8 @@ export function mentioningJobs(cluster: Cluster, clock: Clock, waiting: (what: s
 }
 
 function newsOf({ running: [job], failure }: Jobs): string {
-  return failure !== undefined ? `\n${failure}` : job === undefined ? '' : `\nthe job ${job} is still running`;
+  if (failure !== undefined) return `\n${failure}`;
+  return job === undefined ? '' : `\nthe job ${job} is still running`;
 }
 
 /**

@@ -18,7 +18,8 @@ export function parseJsonFile(file: string, text: string, code: string, hint: st
     return JSON.parse(text);
   } catch {
     const { offset, expected } = firstError(text);
-    const [before, rest] = [text.slice(0, offset).trimEnd(), text.slice(offset)];
+    const before = text.slice(0, offset).trimEnd();
+    const rest = text.slice(offset);
     if (rest.trim() === '') throw refusal(`:${lineAt(text, before.length)}: not JSON: the file ends too early`);
     if (before.endsWith(',') && /^[\]}]/.test(rest))
       throw refusal(`:${lineAt(text, before.length)}: not JSON: a comma follows the last item`, 'Remove that comma.');

@@ -71,7 +71,8 @@ export function shardRequest(value: string, source: string): ShardRequest {
   if (text === 'auto') return {};
   const match = /^(auto|\d+)\/(\d+)$/.exec(text);
   const isAuto = match?.[1] === 'auto';
-  const [part, of] = [isAuto ? 1 : Number(match?.[1]), Number(match?.[2])];
+  const part = isAuto ? 1 : Number(match?.[1]);
+  const of = Number(match?.[2]);
   if (match === null || part < 1 || part > of || of > MAX_SHARDS)
     throw usageError(
       `${source}: "${value}" is not a valid shard`,

@@ -159,7 +159,8 @@ const messages: Pass = {
     const links = virtual.troubledLinks(plan.world, plan.nodes);
     const few = links.length === 0 ? links : await ddmin(links, (candidates) => trials.first(candidates.map(on)));
     let kept = few.length === links.length ? plan : on(few);
-    let [from, to] = [0, kept.timeMs + 1000];
+    let from = 0;
+    let to = kept.timeMs + 1000;
     for (let i = 0; few.length > 0 && i < HALVINGS; i++) {
       const middle = (from + to) / 2;
       const halves = (

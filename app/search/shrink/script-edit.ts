@@ -121,13 +121,10 @@ export function onFewerNodes(plan: ScriptedPlan, nodes: number): ScriptedPlan | 
 /** Renames the nodes in a value's lists, and drops those that were removed. */
 function renamed(value: unknown, names: ReadonlyMap<string, string>): unknown {
   if (Array.isArray(value))
-    return value.flatMap((item: unknown) =>
-      typeof item === 'string' && /^n\d+$/.test(item)
-        ? names.has(item)
-          ? [names.get(item)]
-          : []
-        : [renamed(item, names)],
-    );
+    return value.flatMap((item: unknown) => {
+      const isNode = typeof item === 'string' && /^n\d+$/.test(item);
+      return isNode ? (names.get(item) ?? []) : [renamed(item, names)];
+    });
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, renamed(item, names)]));
 }
