@@ -26,7 +26,7 @@ it.each([
   ['arm64', true],
 ])('clock faults on %s are limited: %s', async (architecture, isLimited) => {
   const engine = engineOn(architecture);
-  const project = { name: 'shop', containers: [], targets: [], lines: [] };
+  const project = { name: 'shop', containers: [], targets: [], lines: [], details: [] };
   expect('libcOnly' in (capabilitiesOf(kernel, engine.facts).get('clock') ?? {})).toBe(isLimited);
   expect((await refusedIn({ engine, project, all: [] })).has('clock')).toBe(isLimited);
 });

@@ -60,6 +60,13 @@ export interface DatabaseHints {
   readonly serverCommand?: RegExp;
   /** Matches a command line that runs one of its tools, which makes the service a job. */
   readonly toolCommand?: RegExp;
+  /**
+   * The separate server that votes on its failovers, such as Sentinel. `command` matches its image or command line, and
+   * `name` the end of its service's name.
+   */
+  readonly watcher?: { name: string; command: RegExp; port: number; portVariables?: readonly string[] };
+  /** Matches a server whose manager of failovers, such as Patroni, keeps its lease in etcd, Consul or ZooKeeper. */
+  readonly coordinatedBy?: RegExp;
   /** Of several databases in a project, the lowest rank is tested. Defaults to 0, ahead of the built-in ones. */
   readonly rank?: number;
 }
@@ -116,6 +123,8 @@ export interface Layout {
   readonly instances: readonly Instance[];
   /** Tells the user which services are nodes and why. */
   readonly lines: readonly string[];
+  /** One line for each service, with its kind and the reason. `--verbose` prints them. */
+  readonly details?: readonly string[] | undefined;
   /** Present if the servers may still correct the choice of nodes. */
   readonly guess?: Guess | undefined;
   /** What may be wrong with the project, such as an unset password. The error of a failed start repeats it. */

@@ -143,6 +143,10 @@ const SHAPES = {
     otherPorts: z.array(PORT).optional(),
     serverCommand: z.instanceof(RegExp).optional(),
     toolCommand: z.instanceof(RegExp).optional(),
+    watcher: z
+      .looseObject({ name: NAME, command: z.instanceof(RegExp), port: PORT, portVariables: TEXTS.optional() })
+      .optional(),
+    coordinatedBy: z.instanceof(RegExp).optional(),
     rank: z.number().optional(),
     ...LOG_PATTERN_FIELDS,
     checkCommand: METHOD.optional(),

@@ -91,6 +91,7 @@ export const knownPostgres = builtIn(postgresSystem, {
   otherPorts: [8008],
   serverCommand: /\bpg_basebackup\b|(^|[;&\n/]|\.sh)\s*postgres( -|$)/,
   toolCommand: /\b(psql|pg_dump\w*)\b/,
+  coordinatedBy: /patroni|spilo|stolon/i,
   rank: 10,
   // Nodes without clients belong to a failover manager.
   usuallySurvivesPower: (nodes) => nodes.every(({ hasClients }) => hasClients),

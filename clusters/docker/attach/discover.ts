@@ -1,6 +1,9 @@
 import type Docker from 'dockerode';
 import type { Deployment } from '../../../src/index.js';
-import { chooseNodes, type ServiceFacts } from '../compose/choose/nodes.js';
+import { explainServices } from '../compose/choose/explain.js';
+import type { ServiceFacts } from '../compose/choose/facts.js';
+import { classifyServices } from '../compose/choose/kinds.js';
+import { chooseNodes } from '../compose/choose/nodes.js';
 import { withDeadline } from '../deadline.js';
 import { argvOf, environmentOf } from '../secrets.js';
 import { inspect, nameOf, refersTo, serviceOf, tcpPorts, upSince, type Inspected } from '../inspect.js';
@@ -40,9 +43,10 @@ export function projectOf(
     throw refusal(`${attach} selects containers of several projects: ${[...projects].join(', ')}`, 'Name one of them.');
   containers.forEach(refuseManaged);
   const replicasOf = (service: string): Inspected[] => containers.filter((info) => serviceOf(info) === service);
-  const services = containers
+  const facts = containers
     .filter((info) => replicasOf(serviceOf(info))[0] === info)
     .map((info) => factsOf(info, replicasOf(serviceOf(info)), containers));
+  const services = classifyServices(facts, choice.databases);
   const { nodes, lines } = chooseNodes(services, choice);
   const targets = nodes.flatMap((node) =>
     replicasOf(node.service).map((info, i, { length }) => ({
@@ -54,7 +58,7 @@ export function projectOf(
     })),
   );
   targets.forEach(refuseUnwell);
-  return { name, containers, targets, lines };
+  return { name, containers, targets, lines, details: explainServices(services, nodes, () => 'not a node') };
 }
 
 function labelOf(selector: string): readonly [key: string, value: string] {

@@ -24,6 +24,7 @@ export const attachProvider = defineCluster({
       name: project.name,
       instances: project.targets.map(({ service, label, hasClients }) => ({ service, label, hasClients })),
       lines: [...project.lines, ...watcherWarnings(all)],
+      details: project.details,
       atRisk: risksOf(project, realClock().wallMs()),
       startMs: Math.max(...project.targets.map(({ info }) => startMsOf(info))),
     };

@@ -17,4 +17,5 @@ export interface Project {
   readonly containers: readonly Inspected[];
   readonly targets: readonly Target[];
   readonly lines: readonly string[];
+  readonly details: readonly string[];
 }

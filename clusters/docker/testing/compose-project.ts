@@ -1,7 +1,7 @@
 import { parse } from 'yaml';
 import { databaseHints } from '../../../app/registry/built-ins.js';
 import type { Deployment } from '../../../src/index.js';
-import { layoutOf } from '../compose/choose/services.js';
+import { layoutOf } from '../compose/choose/layout.js';
 import type { ComposeFile, ImageFacts, Project } from '../compose/read/project.js';
 
 const server = (command: string, ports: readonly number[], ...volumes: string[]): ImageFacts => ({

@@ -25,6 +25,12 @@ export const knownRedis = builtIn(redisSystem, {
   portVariables: ['REDIS_PORT_NUMBER', 'VALKEY_PORT_NUMBER'],
   otherPorts: [8001],
   toolCommand: /\b(redis|valkey)-cli\b/,
+  watcher: {
+    name: 'sentinel',
+    command: /(redis|valkey|-)-sentinel(\s|:|$)/,
+    port: 26_379,
+    portVariables: ['REDIS_SENTINEL_PORT_NUMBER', 'VALKEY_SENTINEL_PORT_NUMBER'],
+  },
   rank: 100,
   recognizes: async (endpoint, signal) =>
     /^(\+PONG\r|-(NOAUTH|NOPERM|DENIED|LOADING|MASTERDOWN|MISCONF|BUSY) )/.test(

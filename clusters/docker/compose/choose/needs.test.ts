@@ -38,7 +38,7 @@ async function selected(project: Project, choice: ServiceChoice = {}) {
 async function started(project: Project, choice: ServiceChoice = { nodes: ['db'] }): Promise<string> {
   const marks = { job: '!', maybe: '?', server: '' };
   const { needs } = await selected(project, choice);
-  const names = [...needs].flatMap(([name, { kind }]) => (name === 'db' ? [] : name + marks[kind]));
+  const names = [...needs].flatMap(([name, { setup }]) => (name === 'db' ? [] : name + marks[setup]));
   return names.sort().join(' ');
 }
 

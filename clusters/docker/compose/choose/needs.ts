@@ -1,245 +1,191 @@
-import { basename } from 'node:path';
-import type { DatabaseHints, Deployment } from '../../../../src/index.js';
-import { withDependencies } from '../start/launch.js';
-import { dependenciesOf, Mentions } from './mentions.js';
-import type { Project } from '../read/project.js';
-import { withHints, type Candidate } from './roles.js';
-import { factsOf } from './services.js';
+import type { Deployment } from '../../../../src/index.js';
+import { withDependencies, type Project } from '../read/project.js';
+import { isApplication, isClient, isProxy, type Classified, type Group } from './kinds.js';
+import { Relations, type Setup } from './relations.js';
 
 /** Why a service is started. */
 export interface Need {
   /** Whether the test would be a different one without it. The others are skipped if a copy cannot have them. */
   readonly isEssential: boolean;
-  /** Whether it may set the nodes up. */
-  readonly kind: 'job' | 'maybe' | 'server';
+  readonly setup: Setup;
+  /** Completes "It is started because". */
+  readonly reason: string;
 }
 
-/** These decide on failovers, or vote in them. */
-const MANAGERS =
-  `sentinel orchestrator pgpool repmgr maxscale garb arbiter arbitrator witness failover stolon keepalived
-  pacemaker replication.manager ^mha`
-    .split(/\s+/)
-    .map((word) => RegExp(word, 'i'));
-const COORDINATOR = /etcd|consul|zookeeper/i;
-const USES_COORDINATOR = /patroni|spilo|stolon/i;
-const PROXY = /proxy|bouncer|pgcat|router/i;
-/** These use a database for as long as they run. */
-const USER =
-  /exporter|admin(er)?$|commander|insight|backup|dump|dashboard|cron|worker|consumer|celery|sidekiq|schedul|bench$/i;
-const APPLICATION = /(^|[-_])(app|api|web|backend|frontend)$/;
-const JOB_NAME = /(^|[-_/ ])(init|set-?up|seed|migrat|bootstrap|provision|creat|configur|install|flyway|liquibase)/i;
-/** Tools that the hints about databases do not list. */
-const TOOL = /(^|\s)(mysql|mariadb|mongo|nats) (-|stream|kv)|\b(mysql-?sh(ell)?|nats-box|rabbitmq(ctl|admin)|cqlsh)\b/;
-const ONLY_IDLES = /^((\S*sh -c )?(sleep \w+|tail -f \S+))$/;
+/** The part that a service has in the system under test. */
+interface Part extends Omit<Need, 'setup'> {
+  /** The services without which it cannot play that part. */
+  readonly needs: readonly string[];
+}
 
 /**
- * Chooses the services that a copy starts beside its nodes. It reads only the project's files, so that the choice does
- * not depend on which images an engine has. `absent` are those that a copy cannot or must not have.
+ * Chooses the services that a copy starts: the nodes, what they rely on, and whatever else has a part in their system.
+ * `absent` are those that a copy cannot or must not have.
  */
 export function needsOf(
   project: Project,
+  services: Group,
   nodes: readonly string[],
-  { databases, alsoStart = [], needsUsers = false }: Deployment,
+  { databases = [], alsoStart = [], needsUsers = false }: Deployment,
   absent: { has(service: string): boolean },
 ): ReadonlyMap<string, Need> {
-  const all = new Survey(project, nodes, databases);
-  const needs = new Map<string, Need>();
-  const add = (name: string, isEssential: boolean, others = (of: string) => all.dependencies(of)): void => {
-    const present = (of: string): string[] => others(of).filter((other) => all.has(other) && !absent.has(other));
-    for (const each of withDependencies([name], present))
-      needs.set(each, { isEssential: isEssential || needs.get(each)?.isEssential === true, kind: all.kindOf(each) });
-  };
-  for (const name of [...nodes, ...alsoStart]) if (!absent.has(name)) add(name, true);
-  // What they name is needed too, unless it is a user of theirs: a shared env_file names every service.
-  const core = withDependencies(needs.keys(), (name) =>
-    all.mentions.hostsOf(name).filter((host) => !absent.has(host) && !all.dependencies(host).includes(name)),
-  );
-  for (const name of core) add(name, all.isCoordinator(name));
-  for (let size = 0; size < needs.size;) {
-    size = needs.size;
-    for (const name of Object.keys(project.file.services).filter((each) => !needs.has(each) && !absent.has(each))) {
-      const part = all.partOf(name, needs, needsUsers);
-      if (part === undefined) continue;
-      add(name, part.isEssential, () => []);
-      for (const other of part.needs) if (all.has(other) && !absent.has(other)) add(other, false);
-    }
-  }
-  return needs;
+  const available = services.filter(({ name }) => !absent.has(name));
+  const list = new StartList(new Relations(project, services, nodes, databases), available, needsUsers);
+  for (const name of nodes) list.addWithDependencies(name, true, 'it is a node');
+  for (const name of alsoStart) list.addWithDependencies(name, true, 'alsoStart names it');
+  list.addNamedHosts();
+  list.addParts();
+  return list.started;
 }
 
-/** Whether a service may be a database although the name of its image does not say so. */
-export function mayHideDatabase(project: Project, name: string, databases: readonly DatabaseHints[] = []): boolean {
-  const { build, volumes = [], healthcheck } = project.file.services[name] ?? {};
-  const { database, image } = withHints(factsOf(project, name), databases);
-  const products = databases.flatMap(({ name, imageWords = [name] }) => imageWords);
-  // An image that is named after a database, but is not taken for it, holds one of its clients.
-  const isClient = PROXY.test(image) || USER.test(name) || (!build && products.some((word) => image.includes(word)));
-  if (database !== undefined || isClient) return false;
-  const folder = basename(typeof build?.['context'] === 'string' ? build['context'] : '');
-  const data = volumes.filter(({ read_only }) => read_only !== true).map(({ target }) => target);
-  const words = ['db', 'database', 'pg', ...products];
-  const signs = [name, build?.['context'] === project.directory ? '' : folder, ...data, healthcheck?.test?.[1] ?? ''];
-  return RegExp(`(?<![a-z])(${words.join('|')})(?![a-z])`).test(signs.join(' ').toLowerCase());
-}
-
-/** What the files of a project say about its services. */
-class Survey {
-  readonly mentions: Mentions;
-  readonly #services: ReadonlyMap<string, Candidate>;
-  readonly #referred = new Map<string, readonly string[]>();
+/** The services to start, as they are found. */
+class StartList {
+  readonly started = new Map<string, Need>();
 
   constructor(
-    private readonly project: Project,
-    private readonly nodes: readonly string[],
-    private readonly databases: readonly DatabaseHints[] = [],
-  ) {
-    this.mentions = new Mentions(project);
-    const facts = (name: string) => factsOf(nodes.includes(name) ? project : { ...project, images: {} }, name);
-    this.#services = new Map(Object.keys(project.file.services).map((n) => [n, withHints(facts(n), databases)]));
+    private readonly relations: Relations,
+    private readonly available: Group,
+    private readonly needsUsers: boolean,
+  ) {}
+
+  addWithDependencies(name: string, isEssential: boolean, reason: string): void {
+    if (!this.#isAvailable(name)) return;
+    const dependenciesOf = (dependent: string): string[] =>
+      this.relations.dependenciesOf(dependent).filter((other) => this.#isAvailable(other));
+    for (const needed of withDependencies([name], dependenciesOf))
+      this.#add(needed, isEssential, needed === name ? reason : `${name} depends on it`);
   }
 
-  has = (name: string): boolean => this.#services.has(name);
-  dependencies = (name: string): string[] => dependenciesOf(this.project.file.services[name] ?? {});
-
-  /** Whether its name, its image or its program matches. */
-  is(pattern: RegExp, name: string): boolean {
-    const { image = '', argv = [] } = this.#services.get(name) ?? {};
-    const words = argv.slice(0, 3).filter((word) => !/[\s=]/.test(word));
-    return [name, image.replace(/:[^/]*$/, ''), ...words].some((word) => pattern.test(word));
+  /** What the started services name is needed too, unless it is a user of theirs: a shared env_file names everything. */
+  addNamedHosts(): void {
+    const { relations } = this;
+    const reasons = new Map([...this.started].map(([name, { reason }]) => [name, reason]));
+    // The loop also visits the entries that it adds.
+    for (const name of reasons.keys()) {
+      for (const host of relations.hostsOf(name)) {
+        const isUser = relations.dependenciesOf(host).includes(name);
+        if (this.#isAvailable(host) && !isUser && !reasons.has(host)) reasons.set(host, `${name} names it as a host`);
+      }
+    }
+    for (const [name, reason] of reasons) this.addWithDependencies(name, relations.isCoordinator(name), reason);
   }
 
-  isCoordinator(name: string): boolean {
-    const { entrypoint, command } = this.project.file.services[name] ?? {};
-    // Another entry point may only borrow the image.
-    return entrypoint ? COORDINATOR.test([name, entrypoint, command].join(' ')) : this.is(COORDINATOR, name);
+  /** Each service that is added may give another one a part, so this repeats until nothing changes. */
+  addParts(): void {
+    let sizeBefore;
+    do {
+      sizeBefore = this.started.size;
+      for (const service of this.available.filter(({ name }) => !this.started.has(name))) {
+        const part = this.#partOf(service);
+        if (part === undefined) continue;
+        this.#add(service.name, part.isEssential, part.reason);
+        for (const needed of part.needs) this.addWithDependencies(needed, false, `${service.name} needs it`);
+      }
+    } while (this.started.size > sizeBefore);
   }
 
-  /** Whether it has a part in the system under test, given what is started so far, and what it needs for that. */
-  partOf(
-    name: string,
-    started: ReadonlyMap<string, Need>,
-    needsUsers: boolean,
-  ): { isEssential: boolean; needs: string[] } | undefined {
-    const referred = this.#referredBy(name);
-    const dependencies = this.dependencies(name);
-    const namesNode = referred.some((other) => this.nodes.includes(other));
-    const isTied = referred.some((other) => started.has(other));
-    const all = () => [...dependencies, ...this.mentions.hostsOf(name)];
-    const kind = this.kindOf(name);
-    if (kind === 'server' && this.isCoordinator(name) && this.#coordinates(name))
-      return { isEssential: false, needs: all() };
-    if (kind === 'server' && this.#isManager(name) && (namesNode || referred.length === 0))
-      return { isEssential: namesNode, needs: all() };
-    const { network_mode = '' } = this.project.file.services[name] ?? {};
-    if (this.nodes.includes(network_mode.replace('service:', ''))) return { isEssential: false, needs: dependencies };
-    // Of an unknown system, any service may be a part.
-    if (isTied && this.nodes.every((node) => this.#services.get(node)?.database === undefined))
-      return { isEssential: false, needs: all() };
-    if (namesNode && needsUsers) return { isEssential: false, needs: all() };
-    const isInfrastructure = (other: string): boolean =>
-      started.has(other) || this.kindOf(other) !== 'server' || this.#isDatabase(other) || this.is(PROXY, other);
-    const infrastructure = dependencies.filter(isInfrastructure);
-    if (kind === 'server')
-      return isTied && this.#isKin(name) && !APPLICATION.test(name) && !this.is(USER, name) && !this.is(PROXY, name)
-        ? { isEssential: false, needs: infrastructure }
-        : undefined;
-    const proxies = referred.filter(
-      (other) => this.is(PROXY, other) && this.#referredBy(other).some((node) => this.nodes.includes(node)),
-    );
-    const followsJob = dependencies.some((other) => (started.get(other)?.kind ?? 'server') !== 'server');
+  #isAvailable(name: string): boolean {
+    return this.available.some((service) => service.name === name);
+  }
+
+  /** A service that is added again keeps its first reason. */
+  #add(name: string, isEssential: boolean, reason: string): void {
+    const earlier = this.started.get(name);
+    this.started.set(name, {
+      isEssential: isEssential || earlier?.isEssential === true,
+      setup: this.relations.setupOf(name),
+      reason: earlier?.reason ?? reason,
+    });
+  }
+
+  #partOf(service: Classified): Part | undefined {
+    if (this.relations.setupOf(service.name) === 'server')
+      return this.#partInFailovers(service) ?? this.#partOfAnyKind(service) ?? this.#partAsMember(service);
+    return this.#partOfAnyKind(service) ?? this.#partInSetup(service);
+  }
+
+  #partInFailovers(service: Classified): Part | undefined {
+    const { relations } = this;
+    const { name, kind } = service;
+    const needs = relations.reliedOnBy(name);
+    if (kind === 'coordinator' && relations.mayCoordinateNodes(service))
+      return { isEssential: false, reason: 'the nodes may use it as their coordinator', needs };
+    if (!service.managesFailovers) return undefined;
+    if (relations.refersToNode(name))
+      return { isEssential: true, reason: "it takes part in the nodes' failovers", needs };
+    // Its hosts may be baked into its image.
+    if (relations.referredBy(name).length === 0)
+      return { isEssential: false, reason: "it may take part in the nodes' failovers", needs };
+    return undefined;
+  }
+
+  #partOfAnyKind({ name }: Classified): Part | undefined {
+    const { relations } = this;
+    if (relations.sharesNodeNetwork(name))
+      return { isEssential: false, reason: "it shares a node's network", needs: relations.dependenciesOf(name) };
+    if (relations.isUnknownSystem() && this.#refersToStarted(name))
+      return { isEssential: false, reason: 'it may be part of an unknown system', needs: relations.reliedOnBy(name) };
+    if (this.needsUsers && relations.refersToNode(name))
+      return { isEssential: false, reason: 'the client file may rely on it', needs: relations.reliedOnBy(name) };
+    return undefined;
+  }
+
+  /** A server of the nodes' database that was not chosen as a node may still belong to their cluster. */
+  #partAsMember(service: Classified): Part | undefined {
+    const { name, declared } = service;
+    const isUser = isApplication(declared) || isClient(declared) || isProxy(declared);
+    if (isUser || !this.relations.isLikeNode(service) || !this.#refersToStarted(name)) return undefined;
+    const needs = this.relations.dependenciesOf(name).filter((other) => this.#isInfrastructure(other));
+    return { isEssential: false, reason: "it may be a member of the nodes' cluster", needs };
+  }
+
+  #partInSetup(job: Classified): Part | undefined {
+    const { relations } = this;
+    if (!this.#mayAimAtNodes(job.name)) return undefined;
+    const proxies = relations.proxiesBetween(job.name);
+    const isOfDatabase = relations.isLikeNode(job) || relations.runsToolInScripts(job);
+    const needs = isOfDatabase
+      ? relations.reliedOnBy(job.name).filter((other) => this.#isInfrastructure(other))
+      : this.#needsOfForeignJob(job, proxies);
+    if (needs === undefined) return undefined;
+    const isEssential = isOfDatabase && relations.refersToNode(job.name);
+    return { isEssential, reason: 'it may set the nodes up', needs: [...proxies, ...needs] };
+  }
+
+  #mayAimAtNodes(job: string): boolean {
+    const { relations } = this;
+    if (relations.refersToNode(job) || relations.proxiesBetween(job).length > 0) return true;
+    const isStartedJob = (name: string): boolean => this.started.has(name) && relations.setupOf(name) !== 'server';
+    if (relations.dependenciesOf(job).some(isStartedJob)) return true;
     // The hosts of a job may be baked into its image.
-    if (!namesNode && !followsJob && proxies.length === 0 && (kind !== 'job' || referred.length > 0)) return undefined;
-    if (this.#isKin(name) || this.#runsTool(name, true))
-      return { isEssential: namesNode, needs: [...proxies, ...all().filter(isInfrastructure)] };
-    // A job of the application that needs the application is not about the nodes.
-    const direct = [...dependencies, ...this.mentions.hostsOf(name).filter(isInfrastructure)];
-    const needs = [...withDependencies(direct, (other) => (started.has(other) ? [] : this.dependencies(other)))];
-    const isOfNodes = (other: string): boolean =>
-      started.has(other) || this.kindOf(other) !== 'server' || proxies.includes(other);
-    const isOfApplication = this.#twinsOf(name).some((twin) => this.kindOf(twin) === 'server');
-    if (!needs.every(isOfApplication ? isOfNodes : isInfrastructure)) return undefined;
-    return { isEssential: false, needs: [...proxies, ...needs] };
+    return relations.setupOf(job) === 'job' && relations.referredBy(job).length === 0;
   }
 
-  kindOf(name: string): Need['kind'] {
-    const facts = this.#services.get(name);
-    if (facts?.isJob === true) return 'job';
-    if (facts === undefined || facts.published.length > 0 || this.nodes.includes(name)) return 'server';
-    const command = facts.argv.join(' ');
-    const hasJobName = JOB_NAME.test(`${name} ${facts.image.replace(/.*\//, '')}`);
-    if (!hasJobName && (this.is(USER, name) || this.#isManager(name) || ONLY_IDLES.test(command))) return 'server';
-    if (facts.runsDatabase) return 'server';
-    if (hasJobName || this.#runsTool(name)) return 'job';
-    if (facts.exposed.length > 0 || this.is(PROXY, name)) return 'server';
-    const isScript = /(^|[ /])\w*sh |\.sh\b| -e /.test(command);
-    const { restart = 'no', depends_on = {}, volumes = [], configs = [] } = this.project.file.services[name] ?? {};
-    const mounted = [...volumes.filter(({ type }) => type === 'bind'), ...configs];
-    const runsMounted = mounted.some(({ source, target = `/${source}` }) => command.includes(basename(target)));
-    const isAimed =
-      isScript || runsMounted || this.mentions.namedIn(command).some((other) => this.nodes.includes(other));
-    if (!isAimed && APPLICATION.test(name)) return 'server';
-    if (this.#isKin(name) && command !== '') return 'maybe';
-    if (command === '' && (facts.database !== undefined || this.isCoordinator(name))) return 'server';
-    const twins = this.#twinsOf(name).flatMap((twin) => this.#services.get(twin) ?? []);
-    if (twins.some(({ argv, published }) => argv.join(' ') === command && published.length > 0)) return 'server';
-    const staysUp = facts.hasHealthCheck || /always|unless-stopped/.test(restart);
-    if (staysUp && !isScript) return 'server';
-    const awaitsJob = Object.values(depends_on).some(({ condition }) => condition.endsWith('successfully'));
-    const isApplication = awaitsJob || twins.length > 0 || /^EXPOSE /m.test(this.mentions.textOf(name));
-    return isApplication && !isAimed ? 'server' : 'maybe';
+  /** Returns undefined for a job that needs the application, because that one is not about the nodes. */
+  #needsOfForeignJob(job: Classified, proxies: readonly string[]): string[] | undefined {
+    const { relations } = this;
+    const hosts = relations.hostsOf(job.name).filter((host) => this.#isInfrastructure(host));
+    const direct = [...relations.dependenciesOf(job.name), ...hosts];
+    const needs = [
+      ...withDependencies(direct, (name) => (this.started.has(name) ? [] : relations.dependenciesOf(name))),
+    ];
+    // A job in the image of an application must not bring in that application's other databases either.
+    const hasImageOfServer = relations.twinsOf(job).some(({ name }) => relations.setupOf(name) === 'server');
+    const isAllowed = (name: string): boolean =>
+      hasImageOfServer ? this.#isStartedOrJob(name) || proxies.includes(name) : this.#isInfrastructure(name);
+    return needs.every(isAllowed) ? needs : undefined;
   }
 
-  /** The other services with its image. */
-  #twinsOf(name: string): string[] {
-    const { image } = this.#services.get(name) ?? {};
-    return [...this.#services.values()].flatMap((each) =>
-      each.name !== name && each.image === image ? each.name : [],
-    );
+  #refersToStarted(name: string): boolean {
+    return this.relations.referredBy(name).some((other) => this.started.has(other));
   }
 
-  /** The image of the nodes may be named after their manager, and so says nothing about its other users. */
-  #isManager(name: string): boolean {
-    if (APPLICATION.test(name)) return false;
-    const images = this.nodes.map((node) => this.#services.get(node)?.image ?? '');
-    return MANAGERS.some((word) => word.test(name) || (this.is(word, name) && !images.some((each) => word.test(each))));
+  #isStartedOrJob(name: string): boolean {
+    return this.started.has(name) || this.relations.setupOf(name) !== 'server';
   }
 
-  #referredBy(name: string): readonly string[] {
-    const referred = this.#referred.get(name) ?? this.mentions.referredBy(name);
-    this.#referred.set(name, referred);
-    return referred;
-  }
-
-  #isDatabase(name: string): boolean {
-    return this.#services.get(name)?.database !== undefined || this.isCoordinator(name);
-  }
-
-  /** Whether it has the image of a node, or another image of the same database. */
-  #isKin(name: string): boolean {
-    const { image, database } = this.#services.get(name) ?? {};
-    return this.nodes
-      .map((node) => this.#services.get(node))
-      .some((node) => node?.image === image || (database !== undefined && node?.database === database));
-  }
-
-  /** The sources of a build may mention anything, so only mounted files count. */
-  #runsTool(name: string, inFiles = false): boolean {
-    const { argv = [], image = '' } = this.#services.get(name) ?? {};
-    const files = inFiles && !this.project.file.services[name]?.build ? this.mentions.textOf(name) : '';
-    const command = [image, argv.join(' '), files].join('\n');
-    const tools = [TOOL, ...this.databases.flatMap(({ toolCommand }) => toolCommand ?? [])];
-    return tools.some((tool) => command.search(tool) >= 0);
-  }
-
-  /** A node's image may have its coordinator baked in. One that nothing else uses can only be meant for the nodes. */
-  #coordinates(name: string): boolean {
-    const product = [/etcd/i, /consul/i, /zookeeper/i].find((pattern) => this.is(pattern, name)) ?? COORDINATOR;
-    if (this.nodes.some((node) => this.is(USES_COORDINATOR, node))) return true;
-    if (this.nodes.some((node) => this.is(product, node))) return false;
-    const others = [...this.#services.keys()].filter((other) => !this.is(product, other));
-    return (
-      this.nodes.some((node) => product.test(this.mentions.textOf(node))) ||
-      !others.some((other) => this.#referredBy(other).some((used) => this.is(product, used)))
-    );
+  /** Whether a service is not part of the application. */
+  #isInfrastructure(name: string): boolean {
+    return this.#isStartedOrJob(name) || this.relations.isDatabaseOrProxy(name);
   }
 }

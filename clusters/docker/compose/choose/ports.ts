@@ -1,42 +1,66 @@
 import type { DatabaseHints } from '../../../../src/index.js';
+import type { Candidate, Hints } from './candidate.js';
 import { callsIn, lastPart } from './command.js';
-import { isSentinel, type Candidate, type Group, type Hints } from './roles.js';
+import type { Group } from './kinds.js';
 
 type Usual = Pick<DatabaseHints, 'port' | 'portVariables'>;
 
-const SENTINEL: Usual = { port: 26_379, portVariables: ['REDIS_SENTINEL_PORT_NUMBER', 'VALKEY_SENTINEL_PORT_NUMBER'] };
 /** Many databases serve an administration page here. */
 const ADMIN_PORT = 8080;
 /** The options and variables that commonly set the port of an unknown program. */
 const ANY_SERVER = ['--port', 'PORT', '--listen', '--listen-addr', '--http-addr'];
+/** `$NAME` or `${NAME}`. */
+const VARIABLE = /\$\{?(\w+)\}?/g;
+/** The listener that Kafka's controllers use among themselves. */
+const CONTROLLER_LISTENER = /^\s*controller/i;
+/** A bare number, or the end of an address such as `http://0.0.0.0:2379/`. */
+const FINAL_PORT = /(?:^|:)(\d+)\W*$/;
+const SERVER_PROGRAM = /-server$|^(mysqld|mariadbd|mongod)$/;
+/** The files that a server reads although its command does not name them. */
+const DEFAULT_CONFIG = /\.cnf$|\/rabbitmq.*\.conf$/;
 
 const lowest = (ports: readonly number[]): number | undefined => (ports.length > 0 ? Math.min(...ports) : undefined);
 
 /** The port on which a service takes clients. `group` holds the servers of its cluster. */
 export function portOf(service: Candidate, group: Group, databases: Hints): number | undefined {
-  const usual = isSentinel(service) ? SENTINEL : service.database;
-  // A member that publishes nothing has the port of the others, if it is started like them.
-  const alike = group.filter(({ argv }) => usual === undefined || argv.join() === service.argv.join());
-  const published = service.published.length > 0 ? service.published : alike.flatMap((member) => member.published);
-  if (usual === undefined) {
-    const [configured] = configuredPorts(service, ANY_SERVER);
-    const declared = published.length > 0 ? published : service.exposed;
-    const isPerNode = group.some((member) => configuredPorts(member, ANY_SERVER)[0] !== configured);
-    return service.published.length === 0 && isPerNode
-      ? (configured ?? lowest(declared))
-      : (lowest(declared) ?? configured);
-  }
-  const others = [ADMIN_PORT, ...databases.flatMap(({ otherPorts = [] }) => otherPorts)];
-  const forClients = (port: number): boolean => port === usual.port || !others.includes(port);
-  const candidates = [...new Set(published)].filter(forClients);
-  const set = configuredPorts(service, ['--port', '-p', ...(usual.portVariables ?? []), 'port']).filter(forClients);
-  const shown = set.filter((port) => candidates.includes(port));
-  const listening = shown.length > 0 ? shown : set;
-  if (listening.length > 0) return listening.includes(usual.port) ? usual.port : lowest(listening);
-  if (candidates.includes(usual.port)) return usual.port;
+  const usual = service.watches?.watcher ?? service.database;
+  return usual === undefined ? portOfUnknown(service, group) : portOfKnown(service, usual, group, databases);
+}
+
+/** What the compose file declares comes first, unless only the settings tell the members' ports apart. */
+function portOfUnknown(service: Candidate, group: Group): number | undefined {
+  const [configured] = configuredPorts(service, ANY_SERVER);
+  const published = publishedPorts(service, group);
+  const declared = lowest(published.length > 0 ? published : service.exposed);
+  const isSetPerMember = group.some((member) => configuredPorts(member, ANY_SERVER)[0] !== configured);
+  if (isSetPerMember && service.published.length === 0) return configured ?? declared;
+  return declared ?? configured;
+}
+
+/** The port in its settings, or else a published one, or else the usual one. */
+function portOfKnown(service: Candidate, usual: Usual, group: Group, databases: Hints): number {
+  const otherPorts = [ADMIN_PORT, ...databases.flatMap((database) => database.otherPorts ?? [])];
+  const isForClients = (port: number): boolean => port === usual.port || !otherPorts.includes(port);
+  const startedAlike = group.filter(({ argv }) => argv.join() === service.argv.join());
+  const published = [...new Set(publishedPorts(service, startedAlike))].filter(isForClients);
+  const settings = ['--port', '-p', ...(usual.portVariables ?? []), 'port'];
+  const configured = configuredPorts(service, settings).filter(isForClients);
+  const both = configured.filter((port) => published.includes(port));
+  if (both.length > 0) return usualOrLowest(both, usual);
+  if (configured.length > 0) return usualOrLowest(configured, usual);
+  if (published.length === 0) return usual.port;
   // Ports that all members publish may be for other protocols, but not those that differ from one to the next.
-  const differ = group.some(({ published: theirs }) => theirs.length > 0 && !theirs.includes(lowest(candidates) ?? 0));
-  return (candidates.length === 1 || differ ? lowest(candidates) : undefined) ?? usual.port;
+  const first = Math.min(...published);
+  const differs = group.some((member) => member.published.length > 0 && !member.published.includes(first));
+  return published.length === 1 || differs ? usualOrLowest(published, usual) : usual.port;
+}
+
+const usualOrLowest = (ports: readonly number[], usual: Usual): number =>
+  ports.includes(usual.port) ? usual.port : Math.min(...ports);
+
+/** A member that publishes nothing has the ports of the others. */
+function publishedPorts(service: Candidate, members: Group): readonly number[] {
+  return service.published.length > 0 ? service.published : members.flatMap((member) => member.published);
 }
 
 /**
@@ -45,30 +69,37 @@ export function portOf(service: Candidate, group: Group, databases: Hints): numb
  */
 function configuredPorts(service: Candidate, settings: readonly string[]): number[] {
   for (const setting of settings) {
-    const entries = (valueOf(service, setting) ?? '')
-      .replaceAll(/\$\{?(\w+)\}?/g, (_, name: string) => service.env[name] ?? '')
-      .split(',')
-      .filter((entry) => !/^\s*controller/i.test(entry));
-    const ports = entries.map((entry) => Number(/(?:^|:)(\d+)\W*$/.exec(entry.trim())?.[1])).filter((port) => port > 0);
+    const value = (valueOf(service, setting) ?? '').replaceAll(VARIABLE, (_, name: string) => service.env[name] ?? '');
+    const addresses = value.split(',').filter((address) => !CONTROLLER_LISTENER.test(address));
+    const ports = addresses.map((address) => Number(FINAL_PORT.exec(address.trim())?.[1])).filter((port) => port > 0);
     if (ports.length > 0) return ports;
   }
   return [];
 }
 
 /** Reads an option of the server's command, a variable, or a line of its configuration file. */
-function valueOf({ argv, env, files, database }: Candidate, setting: string): string | undefined {
-  const calls = callsIn(argv);
-  // In a script, an option may belong to a tool that connects to another node.
-  const server = calls.findLast(({ program, isExec }) => isExec || /-server$|^(mysqld|mariadbd|mongod)$/.test(program));
-  const last = calls.at(-1);
-  const isLastServer = database?.imageWords?.includes(last?.program ?? '') === true;
-  const words = calls.length <= 1 ? argv : ((server ?? (isLastServer ? last : undefined))?.args ?? []);
-  const line = words.join(' ');
+function valueOf(service: Candidate, setting: string): string | undefined {
+  const line = serverWordsOf(service).join(' ');
   if (setting.startsWith('-')) return RegExp(`(?:^| )${setting}[ =](\\S+)`).exec(line)?.[1];
-  const read = Object.entries(files).filter(
-    ([path]) =>
-      !path.endsWith('.sh') && (argv.join(' ').includes(lastPart(path)) || /\.cnf$|\/rabbitmq.*\.conf$/.test(path)),
-  );
-  const text = [line.replaceAll(' -c ', '\n'), ...read.map(([, each]) => each)].join('\n');
-  return env[setting] ?? RegExp(`^${setting}[ \\t=:]+(\\S+)`, 'm').exec(text)?.[1];
+  // PostgreSQL takes a line of its configuration after each -c.
+  const configuration = [line.replaceAll(' -c ', '\n'), ...configFilesOf(service)].join('\n');
+  return service.env[setting] ?? RegExp(`^${setting}[ \\t=:]+(\\S+)`, 'm').exec(configuration)?.[1];
+}
+
+/** In a script, only the server's own options count. Others may belong to a tool that connects to another node. */
+function serverWordsOf({ argv, database }: Candidate): readonly string[] {
+  const calls = callsIn(argv);
+  if (calls.length <= 1) return argv;
+  const server = calls.findLast(({ program, isExec }) => isExec || SERVER_PROGRAM.test(program));
+  if (server !== undefined) return server.args;
+  const last = calls.at(-1);
+  return last !== undefined && database?.imageWords?.includes(last.program) === true ? last.args : [];
+}
+
+function configFilesOf({ argv, files }: Candidate): string[] {
+  const command = argv.join(' ');
+  const isRead = (path: string): boolean => command.includes(lastPart(path)) || DEFAULT_CONFIG.test(path);
+  return Object.entries(files)
+    .filter(([path]) => !path.endsWith('.sh') && isRead(path))
+    .map(([, text]) => text);
 }

@@ -1,24 +1,34 @@
+import { basename } from 'node:path';
 import { messageOf, type Deployment } from '../../../../src/index.js';
 import { connectEngine, type Engine } from '../../engine/connect.js';
 import { ProjectImages } from '../read/images.js';
-import { mayHideDatabase, needsOf, type Need } from './needs.js';
-import { requireServices, withHints } from './nodes.js';
 import { refusal, type Project } from '../read/project.js';
 import { findCompose, resolveProject, type Compose } from '../read/resolve.js';
-import { factsOf, layoutOf, omittedServices, selectServices, sharedPart } from './services.js';
+import { withHints, wordsOf, type Candidate, type Hints } from './candidate.js';
+import { explainServices } from './explain.js';
+import { factsOf } from './facts.js';
+import { classifyProject, CLIENT, PROXY, type Group } from './kinds.js';
+import { layoutOf, type CopyLayout } from './layout.js';
+import { needsOf, type Need } from './needs.js';
+import { requireServices } from './nodes.js';
+import { omittedServices, selectServices, sharedPart } from './omitted.js';
 
 const SHOWN_NAMES = 6;
+/** All of a message after its first sentence. */
+const LATER_SENTENCES = /\. [^]*/;
+
+type Images = Pick<ProjectImages, 'project' | 'failures' | 'inspect' | 'fetch'>;
 
 /** What a copy of a project consists of. */
 interface Selection {
   /** Its `leaveOut` also lists the services that are not started. */
   readonly deployment: Deployment;
   readonly project: Project;
-  readonly layout: ReturnType<typeof layoutOf>;
+  readonly layout: CopyLayout;
   /** The services that are started. */
   readonly needs: ReadonlyMap<string, Need>;
   /** Those that could be started, but that no node seems to need. */
-  readonly unneeded: readonly string[];
+  readonly unneeded: Group;
 }
 
 /** A project and the means to copy it. */
@@ -27,6 +37,7 @@ export interface Source extends Selection {
   readonly compose: Compose;
 }
 
+/** Reads the compose files, and chooses the nodes and the other services of a copy. It starts nothing. */
 export async function loadProject(
   deployment: Deployment | undefined,
   signal: AbortSignal,
@@ -41,68 +52,113 @@ export async function loadProject(
 }
 
 /** Chooses the nodes and what they need, and fetches no other image unless it may be that of the database. */
-export async function select(
-  images: Pick<ProjectImages, 'project' | 'failures' | 'inspect' | 'fetch'>,
-  deployment: Deployment,
-): Promise<Selection> {
+export async function select(images: Images, deployment: Deployment): Promise<Selection> {
   const all = Object.keys(images.project.file.services);
   requireServices('alsoStart', deployment.alsoStart ?? [], all);
   const omitted = omittedServices(images.project, deployment.leaveOut);
   const possible = all.filter((name) => !omitted.has(name));
-  const require = (names: readonly string[]): void => {
-    for (const [name, error] of images.failures) if (names.includes(name)) throw error;
-  };
-  await images.inspect(possible);
-  const hinted = (name: string) => withHints(factsOf(images.project, name), deployment.databases);
-  const named = deployment.planned?.map(({ service }) => service) ?? deployment.nodes;
-  const suspects = possible.filter(
-    (name) =>
-      named?.includes(name) ??
-      (deployment.service?.includes(name) === true || mayHideDatabase(images.project, name, deployment.databases)),
-  );
-  if (await images.fetch(suspects)) await images.inspect(possible);
-  if (named !== undefined) require(suspects);
-  else if (possible.every((name) => hinted(name).database === undefined)) {
-    // Only the images can tell which of the services has data and ports.
-    await images.fetch(possible);
-    require(possible.filter((name) => hinted(name).hasVolume || images.failures.size === possible.length));
-  }
+  await fetchPossibleNodes(images, possible, deployment);
   for (;;) {
-    const { project } = images;
-    const layout = layoutOf(project, deployment);
-    const nodes = [...new Set(layout.nodes.map(({ service }) => service))];
-    const chosen = needsOf(project, nodes, deployment, omitted);
-    const essential = [...chosen].flatMap(([name, { isEssential }]) => (isEssential ? name : []));
-    const skipped = new Map<string, string>();
-    for (const name of [...chosen.keys()].filter((each) => !essential.includes(each))) {
-      const [shared, failure] = [sharedPart(project, project.file.services[name] ?? {}), images.failures.get(name)];
-      if (shared !== undefined) skipped.set(name, `it uses ${shared}`);
-      else if (failure !== undefined) skipped.set(name, messageOf(failure).replace(/\. [^]*/, ''));
-    }
-    const unneeded = possible.filter((name) => !chosen.has(name));
-    const leaveOut = [...(deployment.leaveOut ?? []), ...unneeded, ...skipped.keys()];
-    const kept = Object.keys(selectServices(project, leaveOut).kept);
-    require(essential);
-    // An image may change which services are nodes.
-    if (await images.fetch(kept)) continue;
-    const lines = [
-      ...layout.lines,
-      ...(unneeded.length > 0 ? [`Not started, because no node needs them: ${shortList(unneeded)}`] : []),
-      ...[...skipped].map(([name, why]) => `warning: ${name} may matter to the nodes, but is not started: ${why}`),
-    ];
-    const needs = new Map([...chosen].filter(([name]) => kept.includes(name)));
-    return { project, deployment: { ...deployment, leaveOut }, layout: { ...layout, lines }, needs, unneeded };
+    const selection = selectWith(images, omitted, deployment);
+    // A new image may change which services are nodes.
+    const hasFetched = await images.fetch(all.filter((name) => selection.needs.has(name)));
+    if (!hasFetched) return selection;
   }
 }
 
-function shortList(names: readonly string[]): string {
-  const shown = names.slice(0, names.length > SHOWN_NAMES ? SHOWN_NAMES - 1 : SHOWN_NAMES);
-  return shown.join(', ') + (shown.length < names.length ? ` and ${names.length - shown.length} more` : '');
+/** Gets the images without which the nodes cannot be chosen. */
+async function fetchPossibleNodes(images: Images, possible: readonly string[], deployment: Deployment): Promise<void> {
+  const { databases = [], service: asked = [] } = deployment;
+  await images.inspect(possible);
+  const named = deployment.planned?.map(({ service }) => service) ?? deployment.nodes;
+  const suspects = possible.filter((name) => {
+    if (named !== undefined) return named.includes(name);
+    return asked.includes(name) || mayHideDatabase(images.project, name, databases);
+  });
+  const hasFetched = await images.fetch(suspects);
+  // Other services may use the same images.
+  if (hasFetched) await images.inspect(possible);
+  if (named !== undefined) return requireImages(images, suspects);
+
+  const current = (name: string): Candidate => withHints(factsOf(images.project, name), databases);
+  if (possible.some((name) => current(name).database !== undefined)) return;
+  // Only the images can tell which of the services has data and ports.
+  await images.fetch(possible);
+  const haveAllFailed = images.failures.size === possible.length;
+  requireImages(images, haveAllFailed ? possible : possible.filter((name) => current(name).hasVolume));
+}
+
+/** Whether a service may be a database although the name of its image does not say so. */
+function mayHideDatabase(project: Project, name: string, databases: Hints): boolean {
+  const { build, volumes = [], healthcheck } = project.file.services[name] ?? {};
+  const { database, image } = withHints(factsOf(project, name), databases);
+  if (database !== undefined || PROXY.test(image) || CLIENT.test(name)) return false;
+  const products = databases.flatMap(wordsOf);
+  // An image that is named after a database, but is not taken for it, holds one of its clients.
+  if (!build && products.some((word) => image.includes(word))) return false;
+  const context = build?.['context'];
+  const folder = typeof context === 'string' && context !== project.directory ? basename(context) : '';
+  const dataPaths = volumes.filter(({ read_only }) => read_only !== true).map(({ target }) => target);
+  const signs = [name, folder, ...dataPaths, healthcheck?.test?.[1] ?? ''];
+  const databaseWord = RegExp(`(?<![a-z])(${['db', 'database', 'pg', ...products].join('|')})(?![a-z])`);
+  return databaseWord.test(signs.join(' ').toLowerCase());
+}
+
+function requireImages({ failures }: Images, services: readonly string[]): void {
+  for (const [name, error] of failures) if (services.includes(name)) throw error;
+}
+
+/** Chooses with the images that are known so far. Throws if a copy cannot have an essential service. */
+function selectWith(images: Images, omitted: ReadonlyMap<string, string>, deployment: Deployment): Selection {
+  const { project } = images;
+  const services = classifyProject(project, deployment.databases);
+  const layout = layoutOf(project, deployment, services);
+  const nodes = [...new Set(layout.nodes.map(({ service }) => service))];
+  const wanted = needsOf(project, services, nodes, deployment, omitted);
+  const skipped = skippedAmong(wanted, images);
+  const unneeded = services.filter(({ name }) => !omitted.has(name) && !wanted.has(name));
+  const leaveOut = [...(deployment.leaveOut ?? []), ...unneeded.map(({ name }) => name), ...skipped.keys()];
+  const { omitted: absent } = selectServices(project, leaveOut);
+  const essential = [...wanted].filter(([, { isEssential }]) => isEssential).map(([name]) => name);
+  requireImages(images, essential);
+  const needs = new Map([...wanted].filter(([name]) => !absent.has(name)));
+
+  const lines = [...layout.lines];
+  if (unneeded.length > 0) lines.push(`Not started, because no node needs them: ${shortList(unneeded)}`);
+  for (const [name, why] of skipped) lines.push(`warning: ${name} may matter to the nodes, but is not started: ${why}`);
+  const details = explainServices(services, layout.nodes, (name) => {
+    if (needs.has(name)) return `started, because ${needs.get(name)?.reason}`;
+    if (skipped.has(name)) return `not started: ${skipped.get(name)}`;
+    if (omitted.has(name) || wanted.has(name)) return `left out, because it ${omitted.get(name) ?? absent.get(name)}`;
+    return 'not started, because no node needs it';
+  });
+  return { project, deployment: { ...deployment, leaveOut }, layout: { ...layout, lines, details }, needs, unneeded };
+}
+
+/** The services that a copy cannot have and can do without, each with the reason. */
+function skippedAmong(wanted: ReadonlyMap<string, Need>, { project, failures }: Images): Map<string, string> {
+  const skipped = new Map<string, string>();
+  for (const [name, { isEssential }] of wanted) {
+    if (isEssential) continue;
+    const shared = sharedPart(project, name);
+    const failure = failures.get(name);
+    if (shared !== undefined) skipped.set(name, `it uses ${shared}`);
+    else if (failure !== undefined) skipped.set(name, messageOf(failure).replace(LATER_SENTENCES, ''));
+  }
+  return skipped;
+}
+
+function shortList(services: Group): string {
+  const names = services.map(({ name }) => name);
+  if (names.length <= SHOWN_NAMES) return names.join(', ');
+  const shown = names.slice(0, SHOWN_NAMES - 1);
+  return `${shown.join(', ')} and ${names.length - shown.length} more`;
 }
 
 /** The remedy if a start has failed because the choice was wrong. */
 export function unneededHint({ unneeded }: Pick<Selection, 'unneeded'>): string | undefined {
-  if (unneeded.length === 0) return undefined;
-  const which = unneeded.length === 1 ? `${unneeded[0]}` : `a service that was not started (${shortList(unneeded)})`;
-  return `If the nodes need ${which}, add to a file for --client: export const alsoStart = ['${unneeded[0]}'];`;
+  const [first] = unneeded;
+  if (first === undefined) return undefined;
+  const which = unneeded.length === 1 ? first.name : `a service that was not started (${shortList(unneeded)})`;
+  return `If the nodes need ${which}, add to a file for --client: export const alsoStart = ['${first.name}'];`;
 }

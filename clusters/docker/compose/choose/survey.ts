@@ -2,10 +2,10 @@ import { FaultlineError, type DatabaseHints, type Deployment } from '../../../..
 import type { Environment } from '../../engine/address.js';
 import { connectEngine } from '../../engine/connect.js';
 import { inspectImage } from '../read/images.js';
-import { chooseNodes, withHints } from './nodes.js';
-import { imageOf, type ImageFacts } from '../read/project.js';
+import { imageOf, replicasOf, type ImageFacts } from '../read/project.js';
 import { findCompose, resolveProject } from '../read/resolve.js';
-import { factsOf } from './services.js';
+import { classifyProject } from './kinds.js';
+import { chooseNodes } from './nodes.js';
 
 export interface Survey {
   readonly nodes: readonly string[];
@@ -31,22 +31,22 @@ export async function surveyCompose(
     const image = engine && (await inspectImage(engine.docker, imageOf(project, name)).catch(() => undefined));
     if (image !== undefined) images[name] = image;
   }
-  const services = names.map((name) => factsOf({ ...project, images }, name));
+  const services = classifyProject({ ...project, images }, databases);
   try {
     const { nodes, lines } = chooseNodes(services, { ...choice, databases });
     const serving = nodes.filter(({ hasClients }) => hasClients).map(({ service }) => service);
     const first = services.find(({ name }) => name === serving[0]);
     return {
       nodes: serving,
-      containers: nodes.reduce((sum, { service }) => sum + factsOf(project, service).replicas, 0),
+      containers: nodes.reduce((sum, { service }) => sum + replicasOf(project.file.services[service] ?? {}), 0),
       port: nodes[0]?.port,
-      database: first && withHints(first, databases).database?.name,
+      database: first?.database?.name,
       lines,
     };
   } catch (error) {
     // The remedy is a setting in the client file, so the file must still be written.
-    if (!(error instanceof FaultlineError) || choice.service?.some((name) => !names.includes(name)) === true)
-      throw error;
+    const isMisspelled = choice.service?.some((name) => !names.includes(name)) === true;
+    if (!(error instanceof FaultlineError) || isMisspelled) throw error;
     return { nodes: names, containers: names.length, lines: [`warning: ${error.message}. ${error.hint}`] };
   }
 }

@@ -1,89 +1,77 @@
-import {
-  hasStockImage,
-  isNameOf,
-  isPlainlyServer,
-  isSentinel,
-  isVoter,
-  looksLikeJob,
-  startsAsUsual,
-  type Candidate,
-  type Group,
-} from './roles.js';
+import { hasStockImage, isPlainlyServer, startsAsUsual, type Candidate } from './candidate.js';
+import { clearlyMentions, withoutComments } from './hosts.js';
+import { isNoServer, type Group } from './kinds.js';
 
 /** Variables that name the members of a cluster, as opposed to the server that a client connects to. */
 const MEMBERS =
   /FROM|PRIMARY|MASTER|LEADER|UPSTREAM|SOURCE|REPLIC|CLUSTER|SEED|PEER|JOIN|NODES|SERVERS|ROUTES|FLAGS|ARGS|OPTS/;
+/** Variables such as `REPLICATION_USER`, whose values may look like hosts. */
+const NOT_MEMBERS = /USER|PASS|MODE|ROLE|_DB$/;
 /** Settings that have the same value on all members of a cluster, and only there. */
 const IDENTITY = /SCOPE$|CLUSTER.(NAME|ID|TOKEN)|ZOOKEEPER_CONNECT|VOTERS|REPLICA_SET_|GROUP.NAME|CTL_MONITOR/i;
 const IDENTITY_FLAG = /(?:replSet|cluster.name|group.name)[ =]+[^\s;]+/gi;
+/** The commands with which a job joins servers. */
 const JOINS = /replicaof|slaveof|cluster|rs\.(initiate|add)|replSet|change (master|replication)|group_replication/i;
+/** Settings that a single server would not have. */
 const CLUSTERED = /cluster|replica|repl.?set|server.id|wsrep|galera|standby|gtid|seeds|node.id|broker.id/i;
 const FOLLOWER = /(?<![a-z])(replicas?|slaves?|standby|secondary|follower)(?![a-z])/;
 const ROLE =
   /^(primary|master|main|leader|source|replicas?|slaves?|standby|secondary|follower|read|write|r[ow]|[a-z])$/;
 const NUMBER = /^(one|two|three|four|five|first|second|third)$/;
+const CONFIG_OR_SCRIPT = /[\w./-]+\.(conf|cnf|ya?ml|sh)\b/g;
+/** The scripts that come with public images. */
+const STOCK_SCRIPT = /entrypoint|\/run\.sh/;
 
 /** Splits items into the sets that `isTied` connects, directly or through others. It keeps their order. */
 export function connected<T>(items: readonly T[], isTied: (a: T, b: T) => boolean): T[][] {
   const left = new Set(items);
   const sets: T[][] = [];
   for (const first of left) {
-    const found = new Set([first]);
+    const reached = new Set([first]);
     // The loop also visits the items that it adds.
-    for (const a of found) for (const b of left) if (!found.has(b) && (isTied(a, b) || isTied(b, a))) found.add(b);
-    for (const item of found) left.delete(item);
-    sets.push(items.filter((item) => found.has(item)));
+    for (const a of reached) {
+      for (const b of left) if (!reached.has(b) && (isTied(a, b) || isTied(b, a))) reached.add(b);
+    }
+    for (const item of reached) left.delete(item);
+    sets.push(items.filter((item) => reached.has(item)));
   }
   return sets;
 }
 
 /** Whether the project says that two servers are one cluster. If they then are not, it is broken. */
 export function belongTogether(a: Candidate, b: Candidate, all: Group): boolean {
-  if (a.database !== b.database || (a.database === undefined && a.image !== b.image)) return false;
-  if (isFollower(a) && stemOf(a) === stemOf(b) && stemOf(a) !== '') return true;
-  // Separate brokers often get the same cookie from one variable.
-  if (stemOf(a) === stemOf(b) && Object.keys(a.env).some((key) => key.includes('COOKIE'))) return true;
+  if (a.database !== b.database) return false;
+  if (a.database === undefined && a.image !== b.image) return false;
+  const isNamedAlike = stemOf(a) === stemOf(b);
+  if (isNamedAlike && isFollower(a) && stemOf(a) !== '') return true;
+  // Separate brokers often get the same cookie from one variable, so the names must agree too.
+  if (isNamedAlike && Object.keys(a.env).some((key) => key.includes('COOKIE'))) return true;
   if (identitiesOf(a).some((identity) => identitiesOf(b).includes(identity))) return true;
-  const isServer = a.image === b.image || isPlainlyServer(a);
-  if (names(settingsOf(a, b, isServer), b)) return true;
-  return scriptsFor(a, all).some((job) => {
-    const text = textOf(job);
-    return JOINS.test(text) && names(text, a) && names(text, b);
-  });
-}
-
-/** The services that may set a server up: jobs, and other uses of its database's image. */
-const scriptsFor = ({ database }: Candidate, all: Group): Group =>
-  all.filter(
-    (each) =>
-      looksLikeJob(each) ||
-      (database !== undefined && each.database === database && !each.runsServer && !startsAsUsual(each)),
-  );
-
-/** Whether a service has settings or scripts that faultline cannot read. */
-function isOpaque({ argv, files, hasUnreadFiles }: Candidate): boolean {
-  const paths = argv.join(' ').match(/[\w./-]+\.(conf|cnf|ya?ml|sh)\b/g) ?? [];
-  return hasUnreadFiles || paths.some((path) => !/entrypoint|\/run\.sh/.test(path) && !Object.hasOwn(files, path));
+  if (namesAsMember(a, b)) return true;
+  return scriptsFor(a, all).some((script) => joins(script, a, b));
 }
 
 /** Whether two servers may be one cluster, although the project does not say so. `isAlone`: nothing ties `a` yet. */
 export function mayBelongTogether(a: Candidate, b: Candidate, all: Group, isAlone: boolean): boolean {
   if (a.image !== b.image || a.database !== b.database) return false;
   if (a.database === undefined || stemOf(a) === stemOf(b)) return true;
-  const settings = [...a.argv, ...Object.keys(a.env), ...Object.values(a.files).map(withoutComments)].join(' ');
-  const mayJoin = (job: Candidate): boolean =>
-    isOpaque(job) && (job.database === a.database || CLUSTERED.test(job.name));
-  return (
-    isAlone &&
-    (isOpaque(a) || !hasStockImage(a) || isFollower(a) || CLUSTERED.test(settings) || scriptsFor(a, all).some(mayJoin))
-  );
+  return isAlone && mayBeMember(a, all);
+}
+
+/** Whether anything suggests, or could hide, that a server is part of some cluster. */
+function mayBeMember(server: Candidate, all: Group): boolean {
+  if (isOpaque(server) || !hasStockImage(server) || isFollower(server)) return true;
+  const settings = [...server.argv, ...Object.keys(server.env), ...Object.values(server.files).map(withoutComments)];
+  if (CLUSTERED.test(settings.join(' '))) return true;
+  const unreadScripts = scriptsFor(server, all).filter(isOpaque);
+  return unreadScripts.some(({ name, database }) => database === server.database || CLUSTERED.test(name));
 }
 
 /** Whether a service has the name of a database only because it connects to one, as `orders-postgres-sync` would. */
-export function isClient(service: Candidate, all: Group): boolean {
+export function onlyConnects(service: Candidate, all: Group): boolean {
   if (service.database === undefined || isPlainlyServer(service)) return false;
   const servers = all.filter((other) => other.database === service.database && isPlainlyServer(other));
-  return servers.some((server) => server.image !== service.image && names(textOf(service), server));
+  return servers.some((server) => server.image !== service.image && names(service, server));
 }
 
 /** Whether two services have the same image, and are started or named alike. */
@@ -92,34 +80,35 @@ export const areTwins = (a: Candidate, b: Candidate): boolean =>
 
 export const isFollower = ({ name }: Candidate): boolean => FOLLOWER.test(name);
 
-/** The services that decide which of the nodes is the primary. A partition must cut them off too. */
+/** The services among `others` that decide which of the nodes is the primary. A partition must cut them off too. */
 export function votersFor(nodes: Group, others: Group): Group {
-  if (nodes.some(({ database }) => database?.name === 'redis')) {
-    const strangers = others.filter((other) => other.database?.name === 'redis' && !isSentinel(other));
-    const watches = (sentinel: Candidate, servers: Group): boolean =>
-      servers.some((server) => names(textOf(sentinel), server));
-    return others.filter((other) => isSentinel(other) && (watches(other, nodes) || !watches(other, strangers)));
-  }
+  if (nodes.some(({ database }) => database?.watcher !== undefined)) return watchersOf(nodes, others);
   const knows = (a: Candidate, b: Candidate): boolean =>
-    a.database === b.database && (names(textOf(a), b) || belongTogether(a, b, others));
-  const voters = others.filter(
-    (other) => isVoter(other) && nodes.some((node) => knows(node, other) || knows(other, node)),
-  );
-  return [...voters, ...storesOf(nodes, others)];
+    a.database === b.database && (names(a, b) || belongTogether(a, b, others));
+  const voters = others.filter(({ kind }) => kind === 'voter');
+  const ownVoters = voters.filter((voter) => nodes.some((node) => knows(node, voter) || knows(voter, node)));
+  return [...ownVoters, ...coordinatorsOf(nodes, others)];
 }
 
-/** The store in which a manager of failovers, such as Patroni, keeps the leader's lease. */
-function storesOf(nodes: Group, others: Group): Group {
-  const isManaged = (node: Candidate): boolean =>
-    node.database?.name === 'postgres' &&
-    /patroni|spilo|stolon/i.test([node.image, ...node.argv, ...Object.keys({ ...node.env, ...node.files })].join(' '));
-  if (!nodes.some(isManaged)) return [];
-  const stores = others.filter(({ database, image, argv }) =>
-    /^(etcd|zookeeper)$|(^|[ /])consul([ :]|$)/.test(database?.name ?? [image, ...argv].join(' ')),
-  );
-  const clusters = connected(stores, (a, b) => belongTogether(a, b, others));
-  const named = clusters.filter((cluster) => cluster.some((store) => nodes.some((node) => names(textOf(node), store))));
-  return named.length > 0 || clusters.length > 1 ? named.flat() : stores;
+/** A watcher is meant for the nodes, unless it names only other servers of their database. */
+function watchersOf(nodes: Group, others: Group): Group {
+  const isTested = (database: Candidate['database']): boolean =>
+    database !== undefined && nodes.some((node) => node.database === database);
+  const strangers = others.filter(({ database, watches }) => isTested(database) && watches === undefined);
+  const namesAny = (watcher: Candidate, servers: Group): boolean => servers.some((server) => names(watcher, server));
+  const watchers = others.filter(({ watches }) => isTested(watches));
+  return watchers.filter((watcher) => namesAny(watcher, nodes) || !namesAny(watcher, strangers));
+}
+
+/** The coordinators in which the nodes' manager of failovers keeps the leader's lease. */
+function coordinatorsOf(nodes: Group, others: Group): Group {
+  if (!nodes.some(({ usesCoordinator }) => usesCoordinator)) return [];
+  const coordinators = others.filter(({ kind }) => kind === 'coordinator');
+  const clusters = connected(coordinators, (a, b) => belongTogether(a, b, others));
+  // The nodes need not name the only one, because their image may know it.
+  if (clusters.length === 1) return coordinators;
+  const isNamed = (coordinator: Candidate): boolean => nodes.some((node) => names(node, coordinator));
+  return clusters.filter((cluster) => cluster.some(isNamed)).flat();
 }
 
 /** The name without its number and role: `db` for `db-2` and `db_replica`. */
@@ -135,27 +124,36 @@ function identitiesOf({ env, argv }: Candidate): string[] {
   return [...variables.map((entry) => entry.join('=')), ...(argv.join(' ').match(IDENTITY_FLAG) ?? [])];
 }
 
-const withoutComments = (text: string): string => text.replaceAll(/^\s*(#|--\s).*/gm, '');
-
-function textOf({ argv, env, files }: Candidate, counts: (key: string) => boolean = () => true): string {
-  const values = Object.entries(env).flatMap(([key, value]) => (counts(key) ? `${key}=${value}` : []));
-  return [argv.join(' '), ...values, ...Object.values(files).map(withoutComments)].join('\n');
+/** The services that may set a server up: jobs, and other uses of its database's image. */
+function scriptsFor({ database }: Candidate, all: Group): Group {
+  const borrowsImage = (service: Candidate): boolean =>
+    database !== undefined && service.database === database && !service.runsServer && !startsAsUsual(service);
+  return all.filter((service) => isNoServer(service) || borrowsImage(service));
 }
 
-/** What a service says about its cluster. A client also has a host, and a shared `env_file` gives it to everyone. */
-function settingsOf(service: Candidate, other: Candidate, isServer: boolean): string {
-  const isOwnHost = (key: string): boolean => isServer && /HOST/.test(key) && service.env[key] !== other.env[key];
-  return textOf(service, (key) => (MEMBERS.test(key) || isOwnHost(key)) && !/USER|PASS|MODE|ROLE|_DB$/.test(key));
+function joins(script: Candidate, a: Candidate, b: Candidate): boolean {
+  return JOINS.test(settingsOf(script)) && names(script, a) && names(script, b);
 }
 
-/** Whether a text has the service as a host. A name such as `postgres` is also a user, a program and a folder. */
-function names(text: string, service: Candidate): boolean {
-  return [service.name, ...service.aliases].some((host) => {
-    const word = String.raw`${host.replaceAll(/[^\w-]/g, '.')}(?![\w-])`;
-    const isCommon = isNameOf(service, host) || /^(master|primary|replica|slave|source|db|.)$/.test(host);
-    const pattern = isCommon
-      ? String.raw`((-h|host|from|of|monitor \S+)[ ='"]+|@|//)${word}(?![:\w]*@)|(?<![\w./-])${word}:\d`
-      : String.raw`(?<![\w.-]|[^/]/)${word}`;
-    return RegExp(pattern, 'i').test(text);
-  });
+/** Whether a service has settings or scripts that faultline cannot read. */
+function isOpaque({ argv, files, hasUnreadFiles }: Candidate): boolean {
+  const paths = argv.join(' ').match(CONFIG_OR_SCRIPT) ?? [];
+  return hasUnreadFiles || paths.some((path) => !STOCK_SCRIPT.test(path) && !Object.hasOwn(files, path));
+}
+
+const names = (service: Candidate, other: Candidate): boolean => clearlyMentions(settingsOf(service), other);
+
+/** Like `names`, but not in the variables that a client would have. A shared `env_file` gives those to everyone. */
+function namesAsMember(service: Candidate, other: Candidate): boolean {
+  const isServer = service.image === other.image || isPlainlyServer(service);
+  const isOwnHost = (key: string): boolean => isServer && key.includes('HOST') && service.env[key] !== other.env[key];
+  const keys = Object.keys(service.env).filter((key) => MEMBERS.test(key) || isOwnHost(key));
+  const memberKeys = keys.filter((key) => !NOT_MEMBERS.test(key));
+  return clearlyMentions(settingsOf(service, memberKeys), other);
+}
+
+/** Its command, these of its variables, and its files. */
+function settingsOf({ argv, env, files }: Candidate, keys = Object.keys(env)): string {
+  const variables = keys.map((key) => `${key}=${env[key]}`);
+  return [argv.join(' '), ...variables, ...Object.values(files).map(withoutComments)].join('\n');
 }

@@ -2,9 +2,10 @@ import type { ServiceChoice } from '../../../../src/index.js';
 import type { Role } from '../../labels.js';
 import { confine } from './confine.js';
 import { Mounts } from './mounts.js';
-import { escaped, imageOf, replicasOf, serviceIn } from '../read/project.js';
+import { escaped, freeName, hasOwnNetwork, imageOf, replicasOf, serviceIn } from '../read/project.js';
 import type { ComposeFile, Project, Resource, Service } from '../read/project.js';
-import { freeName, hasOwnNetwork, selectServices, type CopiedNode } from '../choose/services.js';
+import type { CopiedNode } from '../choose/layout.js';
+import { selectServices } from '../choose/omitted.js';
 
 interface NodeVolume {
   /** Its key in the copy's `volumes`. */

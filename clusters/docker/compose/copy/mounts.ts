@@ -1,6 +1,5 @@
 import { posix, relative } from 'node:path';
-import { unescaped, type Mount, type Project, type Service } from '../read/project.js';
-import { freeName } from '../choose/services.js';
+import { freeName, unescaped, type Mount, type Project, type Service } from '../read/project.js';
 
 /** Where servers write, for images that declare no VOLUME. */
 const DATA_PATH = /^\/var\/(lib|log)\/|^\/bitnami(\/|$)|(data|datadir|\blogs?|storage|store)\d*(\/db)?$/;

@@ -9,8 +9,7 @@ import { inMemory, makeVolume, mountLayer, type LayerSite } from '../../power/mo
 import type { Copy, PlacedNode } from './copy.js';
 import { disksOf } from './disks.js';
 import { projectName } from './draft.js';
-import { escaped } from '../read/project.js';
-import { freeName } from '../choose/services.js';
+import { escaped, freeName } from '../read/project.js';
 
 /** The folder of each volume in its node's layer. Reports show these names, so a single volume has none. */
 export function foldersOf(disks: PlacedNode['volumes']): ReadonlyMap<string, string> {

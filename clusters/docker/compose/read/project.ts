@@ -126,6 +126,33 @@ export const replicasOf = (service: Service): number => service.deploy?.replicas
 /** The `db` of `service:db`. */
 export const serviceIn = (mode: string | undefined): string | undefined => /^service:(.+)/.exec(mode ?? '')?.[1];
 
+export const hasOwnNetwork = ({ network_mode: mode }: Service): boolean =>
+  mode !== 'none' && mode?.startsWith('service:') !== true;
+
+/** The services whose namespaces or volumes this one uses. */
+export function partnersOf({ network_mode, pid, ipc, volumes_from = [] }: Service): string[] {
+  const owners = [network_mode, pid, ipc].flatMap((mode) => serviceIn(mode) ?? []);
+  return [...owners, ...volumes_from.map((from) => from.replace(/:.*/, ''))];
+}
+
+/** The services that must exist before this one can start. */
+export function dependenciesOf(service: Service): string[] {
+  return [...Object.keys(service.depends_on ?? {}), ...partnersOf(service)];
+}
+
+/** These services and all that they depend on, directly or through others. */
+export function withDependencies(names: Iterable<string>, directOf: (name: string) => Iterable<string>): Set<string> {
+  const all = new Set(names);
+  // The loop also visits the entries that it adds.
+  for (const name of all) for (const other of directOf(name)) all.add(other);
+  return all;
+}
+
+/** Returns `name`, with a suffix if that name is taken. */
+export function freeName(name: string, taken: object): string {
+  return Object.hasOwn(taken, name) ? freeName(`${name}-copy`, taken) : name;
+}
+
 export function imageOf(project: Project, service: string): string {
   return project.file.services[service]?.image ?? `${project.name}-${service}`;
 }

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { databaseHints } from '../../../../app/registry/built-ins.js';
 import { copyOf } from '../copy/copy.js';
 import { findCompose, resolveProject } from './resolve.js';
-import { layoutOf } from '../choose/services.js';
+import { layoutOf } from '../choose/layout.js';
 
 const root = mkdtempSync(join(tmpdir(), 'faultline-compose-'));
 afterAll(() => rmSync(root, { recursive: true }));

@@ -79,7 +79,7 @@ export class SetupWatcher {
     const { engine, needs, project, deployment } = this.source;
     const { State, Config, HostConfig } = info;
     const service = serviceOf(info);
-    const worker = Config.Labels[LABEL.node] === undefined ? (needs.get(service)?.kind ?? 'server') : 'node';
+    const worker = Config.Labels[LABEL.node] === undefined ? (needs.get(service)?.setup ?? 'server') : 'node';
     if (worker === 'server') return undefined;
     const key = `${project.directory} ${project.name} ${service}`;
     const isNamed = worker !== 'node' && deployment.alsoStart?.includes(service) === true;

@@ -15,14 +15,6 @@ export function hasFailed({ State, RestartCount }: Inspected): boolean {
   return (!State.Running && State.Status !== 'created') || RestartCount > MAX_RESTARTS;
 }
 
-/** These services and all that they depend on. */
-export function withDependencies(names: Iterable<string>, dependenciesOf: (name: string) => Iterable<string>) {
-  const found = new Set(names);
-  // The loop also visits the entries that it adds.
-  for (const name of found) for (const other of dependenciesOf(name)) found.add(other);
-  return found;
-}
-
 /**
  * Applies `depends_on` to the services that have not started. Compose would do that too, but it gives up on all of them
  * once the condition of any fails. `broken` are those that the engine could not start.

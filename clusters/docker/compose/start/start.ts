@@ -12,11 +12,11 @@ import type { Copy, PlacedNode } from '../copy/copy.js';
 import { containerName, projectName } from '../copy/draft.js';
 import { EarlyChecks } from './health.js';
 import { jobsIn, SetupWatcher } from './jobs.js';
-import { hasFailed, MAX_RESTARTS, turnsOf, withDependencies, type Turn } from './launch.js';
+import { hasFailed, MAX_RESTARTS, turnsOf, type Turn } from './launch.js';
 import { listenersOf } from './listeners.js';
-import { dependenciesOf, Mentions } from '../choose/mentions.js';
+import { mentions } from '../choose/hosts.js';
 import { NO_MEMORY, problemOf, remediesFor } from './problems.js';
-import type { Service } from '../read/project.js';
+import { dependenciesOf, withDependencies, type Service } from '../read/project.js';
 import { unneededHint, type Source } from '../choose/source.js';
 import { withSubnets } from '../copy/subnets.js';
 
@@ -273,17 +273,17 @@ export class CopyStarter {
 
   /** Throws if one of these containers has failed to look up a service that was thought unnecessary. */
   async #refuseMissing(containers: readonly Inspected[]): Promise<void> {
-    const { project, unneeded } = this.#source;
+    const { unneeded } = this.#source;
     for (const info of unneeded.length > 0 ? containers : []) {
       const lines = (await this.#logOf(info, JOB_LINES)).split('\n').filter((line) => UNRESOLVED.test(line));
-      const asked = new Mentions(project).namedIn(lines.join('\n')).filter((name) => unneeded.includes(name));
+      const asked = unneeded.filter((service) => mentions(lines.join('\n'), service)).map(({ name }) => name);
       if (asked.length > 0) throw new MissingServices(serviceOf(info), asked);
     }
   }
 
   async #jobsIn(services: readonly Inspected[]): Promise<Jobs> {
     const others = services.filter(({ Config }) => Config.Labels[LABEL.node] === undefined);
-    const isJob = (service: string): boolean => this.#source.needs.get(service)?.kind === 'job';
+    const isJob = (service: string): boolean => this.#source.needs.get(service)?.setup === 'job';
     const { running, ...jobs } = await jobsIn(others, isJob, (info) => this.#logOf(info, JOB_LINES));
     return { ...jobs, running: running.filter((name) => !this.setup.isDone(name)), hint: unneededHint(this.#source) };
   }

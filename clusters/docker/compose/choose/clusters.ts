@@ -1,0 +1,72 @@
+import type { Deployment } from '../../../../src/index.js';
+import { isPlainlyServer } from './candidate.js';
+import { isNoServer, type Classified, type Group } from './kinds.js';
+import { belongTogether, connected, mayBelongTogether, onlyConnects, votersFor } from './ties.js';
+
+/** A database for an application's own tests, as in `db-test` or `shadow_db`. */
+const TEST_NAME = /(^|[-_])(test\w*|shadow)($|[-_])/;
+
+export const mayBeNode = (service: Classified): boolean => !isNoServer(service) && service.sharesNetwork !== true;
+
+/** The clusters that the project seems to have, starting with the one to test. `asked` are those of `--service`. */
+export function clustersOf(services: Group, asked: Group, deployment: Deployment): Group[] {
+  const { dropped = {}, clusters: answered = [] } = deployment.answers ?? {};
+  const undisputed = services.filter(({ name }) => !Object.hasOwn(dropped, name));
+  const members = membersAmong(undisputed, asked);
+  const hasServer = (group: Group): boolean =>
+    group.some((member) => asked.includes(member) || !onlyConnects(member, members));
+  return groupsOf(members, services, answered)
+    .filter(hasServer)
+    .map((group) => ({ group, rank: rankOf(group, asked, deployment) }))
+    .sort((a, b) => compareRanks(a.rank, b.rank))
+    .map(({ group }) => group);
+}
+
+/** The services that may hold data and serve clients. */
+function membersAmong(services: Group, asked: Group): Group {
+  const candidates = services.filter((service) => {
+    if (asked.includes(service)) return service.watches === undefined;
+    return mayBeNode(service) && service.kind !== 'voter';
+  });
+  // Among the services of an unknown image, only those with data are nodes.
+  const unknownWithData = candidates.filter(({ database, hasVolume }) => database === undefined && hasVolume);
+  const isFrontEnd = ({ database, hasVolume, image }: Classified): boolean =>
+    database === undefined && !hasVolume && unknownWithData.some((other) => other.image === image);
+  return candidates.filter((service) => asked.includes(service) || !isFrontEnd(service));
+}
+
+/** Groups the members by their ties. The clusters that running servers have `answered` overrule these. */
+function groupsOf(members: Group, all: Group, answered: readonly (readonly string[])[]): Group[] {
+  const parts = connected(members, (a, b) => belongTogether(a, b, all));
+  const partOf = (service: Classified): Group => parts.find((part) => part.includes(service)) ?? [];
+  const answerOf = ({ name }: Classified) => answered.find((cluster) => cluster.includes(name));
+  return connected(members, (a, b) => {
+    if (answerOf(a) !== answerOf(b)) return false;
+    if (answerOf(a) !== undefined || partOf(a) === partOf(b)) return true;
+    return mayBelongTogether(a, b, all, partOf(a).length === 1);
+  });
+}
+
+/** The criteria for the best group, most important first. Higher is better. */
+function rankOf(group: Group, asked: Group, { databases = [], database: preferred }: Deployment): number[] {
+  const position = databases.findIndex((known) => group.some(({ database }) => database === known));
+  const isKnown = position >= 0;
+  const size = group.reduce((sum, { replicas }) => sum + replicas, 0);
+  const isAsked = group.some((service) => asked.includes(service)) || votersFor(group, asked).length > 0;
+  const isPreferred = preferred !== undefined && databases[position]?.name === preferred;
+  // With --client, an unknown image is more likely to be that database than one with the name of another.
+  const isPromising = preferred === undefined ? isKnown : !isKnown;
+  const isWorthTesting = isKnown ? size > 1 : group.some(({ hasVolume }) => hasVolume);
+  const hasServer = group.some(isPlainlyServer);
+  const isInUse = group.some(({ name }) => !TEST_NAME.test(name));
+  const isPublished = group.some(({ published }) => published.length > 0);
+  return [isAsked, isPreferred, isPromising, isWorthTesting, -position, hasServer, size, isInUse, isPublished].map(
+    Number,
+  );
+}
+
+/** Sorts the better rank first. */
+function compareRanks(a: readonly number[], b: readonly number[]): number {
+  const gaps = b.map((value, i) => value - (a[i] ?? 0));
+  return gaps.find((gap) => gap !== 0) ?? 0;
+}

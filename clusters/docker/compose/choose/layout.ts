@@ -1,0 +1,96 @@
+import type { Deployment, Instance, Layout } from '../../../../src/index.js';
+import { freeName, hasOwnNetwork, refusal, replicasOf, type Project, type Service } from '../read/project.js';
+import { withHints } from './candidate.js';
+import { factsOf, healthMs } from './facts.js';
+import { classifyProject, type Group } from './kinds.js';
+import { chooseNodes, type NodeService } from './nodes.js';
+import { omittedServices, refuseShared } from './omitted.js';
+
+/** One container of a node service. `name` is `n1`, `n2` and so on. */
+export interface CopiedNode extends NodeService, Instance {
+  readonly name: string;
+}
+
+export interface CopyLayout extends Layout {
+  readonly nodes: readonly CopiedNode[];
+}
+
+/** The services that a copy omits, each with the reason. */
+type Omitted = ReadonlyMap<string, string>;
+
+/** The nodes of a project's copy. */
+export function layoutOf(
+  project: Project,
+  choice: Deployment,
+  services: Group = classifyProject(project, choice.databases),
+): CopyLayout {
+  const omitted = omittedServices(project, choice.leaveOut);
+  const kept = Object.fromEntries(Object.entries(project.file.services).filter(([name]) => !omitted.has(name)));
+  const candidates = candidatesAmong(services, omitted, choice);
+  const dormant = dormantDatabase(project, choice);
+  if (dormant !== undefined && candidates.length === 0) throw refusal('no service is enabled', dormant);
+  const chosen = chooseNodes(candidates, choice);
+  for (const { service } of chosen.nodes) refuseUncopyable(project, service, omitted);
+  const nodes = chosen.nodes
+    .flatMap((node) => containersOf(node, kept))
+    .map((node, i) => ({ ...node, name: `n${i + 1}` }));
+
+  const lines = [...chosen.lines];
+  const leftOut = [...omitted].map(([name, reason]) => `${name} (${reason})`);
+  if (leftOut.length > 0) lines.push(`Left out: ${leftOut.join(', ')}`);
+  const testsDatabase = candidates.some(({ name, database }) => database && name === nodes[0]?.service);
+  if (dormant !== undefined && !testsDatabase) lines.push(`warning: ${dormant}`);
+  for (const { service } of chosen.nodes) lines.push(...missingDependencies(project, service, omitted, choice));
+  return {
+    name: project.name,
+    nodes,
+    instances: nodes.map(({ service, label, hasClients }) => ({ service, label, hasClients })),
+    guess: chosen.guess,
+    lines,
+    startMs: Math.max(...nodes.map(({ service }) => healthMs(kept[service] ?? {}, project.images[service]?.startMs))),
+  };
+}
+
+/** A database that cannot be copied stays a candidate. It is then refused, rather than replaced by the next best. */
+function candidatesAmong(services: Group, omitted: Omitted, choice: Deployment): Group {
+  const named = [choice.service, choice.nodes, choice.withoutClients].flat();
+  return services.filter(({ name, replicas, database }) => {
+    if (!omitted.has(name) || named.includes(name)) return true;
+    const isSwitchedOff = replicas <= 0 || choice.leaveOut?.includes(name) === true;
+    return database !== undefined && !isSwitchedOff;
+  });
+}
+
+/** Says how to enable a database that is in a profile, if the project has one. */
+function dormantDatabase(project: Project, { databases }: Deployment): string | undefined {
+  const dormant = project.disabled?.find(({ name, image }) => {
+    const facts = factsOf({ ...project, file: { services: { [name]: { image } } } }, name);
+    return withHints(facts, databases).database !== undefined;
+  });
+  if (dormant === undefined) return undefined;
+  return `${dormant.name} looks like a database, but is disabled. To test it, set COMPOSE_PROFILES=${dormant.profile}.`;
+}
+
+function refuseUncopyable(project: Project, name: string, omitted: Omitted): void {
+  if (omitted.has(name) || !hasOwnNetwork(project.file.services[name] ?? {})) {
+    throw refusal(
+      `${name} cannot be a node, because it ${omitted.get(name) ?? 'has no network of its own'}`,
+      'Override that in a second file (--compose FILE,OVERRIDE), or name other nodes with --service.',
+    );
+  }
+  refuseShared(project, name);
+}
+
+/** Each replica of a service is a node with a label of its own. */
+function containersOf(node: NodeService, kept: Record<string, Service>): (NodeService & Instance)[] {
+  const length = replicasOf(kept[node.service] ?? {});
+  if (length === 1) return [{ ...node, label: node.service }];
+  return Array.from({ length }, (_, i) => ({ ...node, label: freeName(`${node.service}-${i + 1}`, kept) }));
+}
+
+/** Warns of what a node depends on and a copy cannot have. The user knows about the services in `leaveOut`. */
+function missingDependencies(project: Project, node: string, omitted: Omitted, { leaveOut }: Deployment): string[] {
+  return Object.keys(project.file.services[node]?.depends_on ?? {})
+    .filter((other) => omitted.has(other) && leaveOut?.includes(other) !== true)
+    .map((other) => `warning: ${node} depends on ${other}, which is left out, so it may not start or join the others.`);
+}
