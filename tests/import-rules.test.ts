@@ -57,6 +57,7 @@ describe('import rules', () => {
     ['systems/paxos/core/replica.ts', "import { z } from 'zod';"],
     ['systems/paxos/core/replica.ts', "import { readFileSync } from 'node:fs';"],
     ['systems/paxos/core/replica.ts', "import type { Op } from '../../../src/history/op.js';"],
+    ['clusters/docker/compose/choose/needs.ts', "import { turnsOf } from '../start/launch.js';"],
     ['systems/paxos/client.ts', "import { History } from '../../src/history/history.js';"],
     ['checkers/append/index.ts', "export * from '../../src/plugin/checker.js';"],
     ['checkers/append/index.ts', "import { plural } from '../../src/text.js';"],

@@ -7,6 +7,8 @@ import { posix } from 'node:path';
 export interface ImportRule {
   readonly from: string;
   readonly to: readonly string[];
+  /** Forbids these parts of `to`. */
+  readonly except?: readonly string[];
   /** Forbids npm packages and all Node.js modules except these. */
   readonly pure?: readonly string[];
 }
@@ -23,6 +25,9 @@ const DATA = [
 /** What built-in plug-ins may use: the public interface, and the tools that the package does not export. */
 export const ENTRIES = ['src/index.ts', 'src/internal.ts'];
 const PLUGINS = ['clusters/', 'systems/', 'nemeses/', 'workloads/', 'checkers/'];
+
+/** The steps from a compose file to a running copy. None imports from a later one. */
+const COMPOSE_STEPS = ['read', 'choose', 'copy', 'start'].map((step) => `clusters/docker/compose/${step}/`);
 
 /** The folders of the program from the bottom up. Each may import `src/` and the lines before its own. */
 const APP_LAYERS = [
@@ -57,6 +62,11 @@ export const IMPORT_RULES: readonly ImportRule[] = [
   { from: 'systems/shared/', to: ENTRIES },
   { from: 'systems/synod/', to: [...ENTRIES, 'systems/shared/', 'systems/paxos/core/'] },
   { from: 'systems/paxos/explore/', to: ['systems/paxos/core/', ...ENTRIES], pure: [] },
+  ...COMPOSE_STEPS.map((from, i) => ({
+    from,
+    to: [...ENTRIES, 'clusters/shared/', 'clusters/docker/'],
+    except: COMPOSE_STEPS.slice(i + 1),
+  })),
   ...['shared', 'local', 'docker', 'ssh', 'sim', 'at'].map((name) => ({
     from: `clusters/${name}/`,
     to: [...ENTRIES, 'clusters/shared/'],
@@ -150,6 +160,8 @@ export function violations(
         : [`${file}: imports ${name}, but ${rule.from} is pure`];
     }
     const target = resolve(file, name);
+    const barred = rule.except?.find((prefix) => target.startsWith(prefix));
+    if (barred !== undefined) return [`${file}: imports ${target}; ${rule.from} may not import ${barred}`];
     return [rule.from, ...rule.to].some((prefix) => target.startsWith(prefix))
       ? []
       : [`${file}: imports ${target}; ${rule.from} may import ${rule.to.join(', ') || 'nothing'}`];
