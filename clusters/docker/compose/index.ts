@@ -1,11 +1,22 @@
+/**
+ * The cluster `compose`. Its folders are the steps from a compose file to running nodes, and none imports a later one:
+ *
+ * 1. read/ has Docker Compose resolve the files into a `Project`, and inspects its images.
+ * 2. choose/ classifies each service (kinds.ts), and picks the nodes (nodes.ts) and what else must start (needs.ts).
+ *    source.ts runs both steps.
+ * 3. copy/ rewrites the project, so that the copy shares nothing writable with the original.
+ * 4. start/ starts the copy, waits for its setup, and turns its containers into nodes. names/ filters their DNS.
+ *
+ * `layout` starts nothing: app/deployed/resolve.ts plans a run from it. `provision` goes through all four steps.
+ */
 import { defineCluster, type ClusterProvider, type HostReport } from '../../../src/index.js';
 import { examineDocker } from '../examine.js';
 import { dockerProvider } from '../index.js';
-import { draftOf, limitsOf } from './copy/draft.js';
-import { provisionCopy } from './start/provision.js';
 import { loadProject } from './choose/source.js';
-import { MissingServices } from './start/start.js';
+import { draftOf, limitsOf } from './copy/draft.js';
 import { describeBlanks } from './read/unset.js';
+import { provisionCopy } from './start/provision.js';
+import { MissingServices } from './start/start.js';
 
 const provider = defineCluster({
   ...dockerProvider,

@@ -1,0 +1,81 @@
+import { DEPLOYMENT_KEYS } from '../../src/options/deployment-options.js';
+import { longFlag, usageError } from '../../src/options/option-spec.js';
+import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
+import { clusters, systems } from '../registry/built-ins.js';
+import { knownDatabase } from './clients.js';
+
+type Options = Partial<TestOptions>;
+
+/** `compose`, `attach` or `at`. Each is the name of an option and of a cluster. */
+export type DeploymentKey = (typeof DEPLOYMENT_KEYS)[number];
+
+/** The options for nodes that faultline sets up itself. */
+const OWN_NODES = ['system', 'cluster', 'nodes', 'image', 'hosts', 'basePort', 'bug'] as const;
+const FAULT_OPTIONS = ['nemesis', 'schedule', 'faultLength'] as const;
+
+/** Returns the option that names a deployment, if any. Throws a usage error for options that conflict. */
+export function deploymentKey(options: Options): DeploymentKey | undefined {
+  const [key, other] = DEPLOYMENT_KEYS.filter((name) => options[name] !== undefined);
+  refuseIdleService(options, key);
+  if (key === undefined) {
+    refuseWithoutDeployment(options);
+    return undefined;
+  }
+  if (other !== undefined) {
+    throw usageError(
+      `--${key} cannot be combined with --${other}`,
+      'Choose one: --compose tests a private copy, --attach running containers, and --at addresses without faults.',
+    );
+  }
+  refuseOwnNodes(options, key);
+  if (key !== 'compose' && options.keepRunning === true)
+    throw usageError(`--keep-running: the nodes of --${key} stay up anyway`, 'Remove --keep-running.');
+  if (key === 'at') refuseFaults(options);
+  return key;
+}
+
+function refuseIdleService({ service }: Options, key: DeploymentKey | undefined): void {
+  if (service === undefined || key === 'compose' || key === 'attach') return;
+  throw usageError(
+    '--service chooses among the services of --compose or --attach',
+    key === 'at' ? 'Remove --service, and list the nodes with --at.' : 'Add --compose FILE, or remove --service.',
+  );
+}
+
+function refuseWithoutDeployment({ cluster = 'local', system, client }: Options): void {
+  const where = 'Add --compose docker-compose.yml, --at host:port or --attach PROJECT';
+  if (clusters[cluster]?.layout !== undefined)
+    throw usageError(`--cluster ${cluster} does not say what to test`, `${where} instead.`);
+  if (client === undefined) return;
+  const known = knownDatabase(client)?.names[0];
+  if (known !== undefined) {
+    const bundled =
+      known in systems ? ` To let faultline start the nodes, use --system ${known} without --client.` : '';
+    throw usageError(`--client ${client} needs a database to connect to`, `${where}.${bundled}`);
+  }
+  if (system === undefined)
+    throw usageError(`--client ${client} needs a system to connect to`, `${where}, or --system NAME.`);
+  if (clusters[cluster]?.virtual !== undefined)
+    throw usageError('--client: a client file cannot connect to simulated nodes', 'Use --cluster local.');
+}
+
+function refuseOwnNodes(options: Options, key: DeploymentKey): void {
+  const given = OWN_NODES.filter((name) => options[name] !== undefined);
+  // `--cluster compose` only repeats what `--compose` says.
+  const conflict = given.find((name) => name !== 'cluster' || options.cluster !== key);
+  if (conflict === undefined) return;
+  const flag = longFlag(TEST_OPTIONS[conflict]);
+  throw usageError(
+    `${flag} cannot be combined with --${key}, which takes the system and its nodes as they are`,
+    `Remove ${flag}.${conflict === 'system' ? ' To name a known database or a client file, use --client.' : ''}`,
+  );
+}
+
+function refuseFaults(options: Options): void {
+  const fault = FAULT_OPTIONS.find((name) => options[name] !== undefined);
+  if (fault === undefined || options.nemesis?.join() === 'none') return;
+  throw usageError(
+    `${longFlag(TEST_OPTIONS[fault])}: --at injects no faults, because it has only addresses`,
+    'Remove the option, or use --compose or --attach to test with faults.',
+  );
+}
