@@ -9,7 +9,7 @@ import { faultsDuring, meanwhile, meanwhileWords } from '../app/report/html/mean
 import { roundsPointer, roundsSection } from '../app/report/html/rounds.js';
 import { stateUnder } from '../app/analysis/spans.js';
 import { judgeRun } from '../app/run/judge/judge.js';
-import { excusing } from '../app/run/judge/log-excuses.js';
+import { LogExcuses } from '../app/run/judge/log-excuses.js';
 import { planRun } from '../app/run/plan/plan.js';
 import { runInMemory } from '../app/run/run.js';
 import { lookUp } from '../app/shared/suggest.js';
@@ -96,8 +96,10 @@ describe('a steered round', () => {
   });
 
   it('excuses the repair of a torn write only at the nodes that it killed', () => {
-    const excuse = excusing(plan, AnalyzedHistory.from(ops, plan.nemesisTraits));
-    const excused = NODES.filter((node) => excuse(node, 'discarded a torn record', restart.timeNs + 1) === 'repair');
+    const excuses = new LogExcuses(plan, AnalyzedHistory.from(ops, plan.nemesisTraits));
+    const excused = NODES.filter(
+      (node) => excuses.excuseFor(node, 'discarded a torn record', restart.timeNs + 1) === 'repair',
+    );
     expect(excused).toEqual(restart.down?.toSorted());
   });
 

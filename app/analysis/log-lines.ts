@@ -67,41 +67,73 @@ function placeFile(
   endMs: number,
   isVerbatim: boolean,
 ): readonly LogLine[] | undefined {
-  const offsets =
-    node === undefined
-      ? []
-      : clocks.flatMap(({ atMs, note }) => (note[node] === undefined ? [] : [{ atMs, offsetMs: note[node] }]));
+  const clock = new LogClock(offsetsOf(node, clocks), zeroWallMs, endMs);
   /** How far a wall clock time lies outside the run. Used to guess its time zone. */
   const outside = (wallMs: number): number => Math.max(0, zeroWallMs - wallMs, wallMs - zeroWallMs - endMs);
-  let lastMs = 0;
-  let from = 0;
-  let undated = 0;
-  const placed = lines.map((line, at): LogLine => {
-    const { wallMs, runMs, text } = readLine(line, outside);
-    if (undated === at && wallMs === undefined && runMs === undefined) undated++;
-    if (wallMs !== undefined) {
-      const shownMs = wallMs - zeroWallMs;
-      // The clock may have changed since the previous line. Use the next offset that was measured at about this time
-      // and does not make time run backward.
-      const measured = offsets.findIndex(({ offsetMs }, n) => {
-        const ms = shownMs - offsetMs;
-        return (
-          n >= from &&
-          ms >= lastMs - SLACK_MS &&
-          ms >= (offsets[n - 1]?.atMs ?? 0) - SLACK_MS &&
-          ms <= (offsets[n + 1]?.atMs ?? Infinity) + SLACK_MS
-        );
-      });
-      if (measured >= 0) from = measured;
-      if (measured >= 0 || offsets.length === 0) lastMs = shownMs - (offsets[from]?.offsetMs ?? 0);
-    }
-    lastMs = Math.max(0, Math.min(endMs, runMs ?? lastMs));
-    return { time: lastMs * NS_PER_MS, source, text: isVerbatim ? line : clip(text, MAX_LINE_CHARS) };
+  const parsed = lines.map((line) => ({ line, read: readLine(line, outside) }));
+  const placed = parsed.map(({ line, read }): LogLine => {
+    const text = isVerbatim ? line : clip(read.text, MAX_LINE_CHARS);
+    return { time: clock.advanceTo(read) * NS_PER_MS, source, text };
   });
-  const first = placed[undated];
-  return first === undefined
-    ? undefined
-    : placed.map((line, at) => (at < undated ? { ...line, time: first.time } : line));
+  const firstDated = parsed.findIndex(({ read }) => read.wallMs !== undefined || read.runMs !== undefined);
+  const firstTime = placed[firstDated]?.time;
+  if (firstTime === undefined) return undefined;
+  return placed.map((line, i) => (i < firstDated ? { ...line, time: firstTime } : line));
+}
+
+/** How far a node's clock was ahead of the controller's, as measured at some time of the run. */
+interface Offset {
+  readonly atMs: number;
+  readonly offsetMs: number;
+}
+
+function offsetsOf(node: string | undefined, clocks: Clocks): readonly Offset[] {
+  if (node === undefined) return [];
+  return clocks.flatMap(({ atMs, note }) => (note[node] === undefined ? [] : [{ atMs, offsetMs: note[node] }]));
+}
+
+/** Follows the timestamps of one log, and translates them into times of the run. */
+class LogClock {
+  readonly #offsets: readonly Offset[];
+  readonly #zeroWallMs: number;
+  readonly #endMs: number;
+  /** The time of the previous line, and the position of the offset that applied to it. */
+  #lastMs = 0;
+  #lastOffset = 0;
+
+  constructor(offsets: readonly Offset[], zeroWallMs: number, endMs: number) {
+    this.#offsets = offsets;
+    this.#zeroWallMs = zeroWallMs;
+    this.#endMs = endMs;
+  }
+
+  /** Returns the time of the next line, in milliseconds since the run began. By default it is that of the previous. */
+  advanceTo({ wallMs, runMs }: ReadLine): number {
+    const corrected = wallMs === undefined ? undefined : this.#corrected(wallMs - this.#zeroWallMs);
+    this.#lastMs = Math.max(0, Math.min(this.#endMs, runMs ?? corrected ?? this.#lastMs));
+    return this.#lastMs;
+  }
+
+  /** The clock may have changed since the previous line, so this uses the next offset that fits, if any. */
+  #corrected(shownMs: number): number | undefined {
+    if (this.#offsets.length === 0) return shownMs;
+    for (let position = this.#lastOffset; position < this.#offsets.length; position++) {
+      const ms = shownMs - (this.#offsets[position] as Offset).offsetMs;
+      const runsForward = ms >= this.#lastMs - SLACK_MS;
+      if (runsForward && this.#wasMeasuredNear(position, ms)) {
+        this.#lastOffset = position;
+        return ms;
+      }
+    }
+    return undefined;
+  }
+
+  /** Whether a time lies between the measurements before and after an offset. */
+  #wasMeasuredNear(position: number, ms: number): boolean {
+    const previousMs = this.#offsets[position - 1]?.atMs ?? 0;
+    const nextMs = this.#offsets[position + 1]?.atMs ?? Infinity;
+    return ms >= previousMs - SLACK_MS && ms <= nextMs + SLACK_MS;
+  }
 }
 
 /** A parsed line. Its time is in milliseconds since 1970 or, in the runner's log, since the run began. */
@@ -114,6 +146,10 @@ interface ReadLine {
 const ISO_TIMESTAMP = /\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?: ?(?:Z|UTC|[+-]\d\d:?\d\d))?/;
 const DAY_FIRST_TIMESTAMP = /\d{1,2} [A-Z][a-z]{2} \d{4} \d\d:\d\d:\d\d(?:\.\d+)?/;
 const TIMESTAMP = new RegExp(`${ISO_TIMESTAMP.source}|${DAY_FIRST_TIMESTAMP.source}`);
+/** The start of a line in the runner's log: `  12.345 `. */
+const SECONDS_OF_RUN = /^ *(\d+\.\d{3}) /;
+/** The punctuation that remains at the start of a line without its timestamp, such as `[] - `. */
+const LEFT_OF_TIMESTAMP = /^(\[\])?[\s:\]-]*/;
 
 /** Returns a log line without its timestamp. */
 export function logText(line: string): string {
@@ -137,16 +173,13 @@ function readLine(line: string, outside: (wallMs: number) => number): ReadLine {
     const wallMs = typeof time === 'number' ? time : wallMsOf(TIMESTAMP.exec(time ?? line)?.[0] ?? time, outside);
     return wallMs === undefined ? { text } : { wallMs, text };
   }
-  const [since, seconds] = /^ *(\d+\.\d{3}) /.exec(line) ?? [];
+  const [since, seconds] = SECONDS_OF_RUN.exec(line) ?? [];
   if (since !== undefined && seconds !== undefined)
     return { runMs: Number(seconds) * 1000, text: line.slice(since.length) };
   const stamp = TIMESTAMP.exec(line)?.[0];
   const wallMs = wallMsOf(stamp, outside);
   if (stamp === undefined || wallMs === undefined) return { text: line };
-  const text = line
-    .replace(stamp, '')
-    .replace(/^(\[\])?[\s:\]-]*/, '')
-    .trim();
+  const text = line.replace(stamp, '').replace(LEFT_OF_TIMESTAMP, '').trim();
   return { wallMs, text };
 }
 

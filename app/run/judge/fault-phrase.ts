@@ -1,7 +1,8 @@
 import type { RecordedFault } from '../../../src/history/faults.js';
+import type { Harm } from '../../../src/history/harm.js';
 import { namesNodes, splitKind } from '../../../src/history/node-groups.js';
 import { isRace } from '../../../src/history/race-scenes.js';
-import { andList } from '../../shared/text.js';
+import { andList, capitalized } from '../../shared/text.js';
 
 /** What the built-in faults do. The first match of `nemesis/kind` counts, and `@` stands for the targets. */
 const PHRASES: readonly (readonly [RegExp, string])[] = [
@@ -45,6 +46,8 @@ const EVENTS: Readonly<Record<string, string>> = {
   'members/replace': '@ wiped and replaced',
 };
 
+const NODE_NAME_FIRST = /^n\d/;
+
 /** "Leader n3 and follower n1 cut off for 3.2 s". `length` is the last part, with its leading space. */
 export function faultPhrase(fault: RecordedFault, leader: string | undefined, nodes: number, length: string): string {
   const { nemesis, kind, targets, harm } = fault;
@@ -53,10 +56,21 @@ export function faultPhrase(fault: RecordedFault, leader: string | undefined, no
   if (targets.length === 0) return `The fault ${name} hit no particular node`;
   if (nemesis === 'partition' && namesNodes(kind)) return namedCut(kind) + length;
   if (nemesis === 'transfer') return `Leader ${targets[0]} asked to hand over to ${targets[1] ?? 'another node'}`;
-  const state = harm.stateLabel ?? (harm.state === 'killed' || harm.state === 'paused' ? harm.state : `hit by ${name}`);
-  const lasting = PHRASES.find(([pattern]) => pattern.test(name))?.[1] ?? `@ ${state}`;
-  const phrase = EVENTS[name] ?? (state === 'killed' ? lasting.replace('killed', '$& and down') : lasting) + length;
-  return phrase.replace('@', whom(targets, leader, nodes)).replace(/^(?!n\d)./, (letter) => letter.toUpperCase());
+  const phrase = EVENTS[name] ?? lastingPhrase(name, harm) + length;
+  const filled = phrase.replace('@', whom(targets, leader, nodes));
+  return NODE_NAME_FIRST.test(filled) ? filled : capitalized(filled);
+}
+
+/** For a phrase that continues a sentence. */
+export function uncapitalized(text: string): string {
+  return text.charAt(0).toLowerCase() + text.slice(1);
+}
+
+function lastingPhrase(name: string, harm: Harm): string {
+  const isStopped = harm.state === 'killed' || harm.state === 'paused';
+  const state = harm.stateLabel ?? (isStopped ? harm.state : `hit by ${name}`);
+  const phrase = PHRASES.find(([pattern]) => pattern.test(name))?.[1] ?? `@ ${state}`;
+  return state === 'killed' ? phrase.replace('killed', 'killed and down') : phrase;
 }
 
 function namedCut(text: string): string {

@@ -1,6 +1,7 @@
 /** Decides whether faultline itself gave a node reason to log an alarming line. */
 import { nemesisOf, type FaultNote, type RecordedFault } from '../../../src/history/faults.js';
-import { scenesOf } from '../../../src/history/race-scenes.js';
+import type { Op, Operation } from '../../../src/history/op.js';
+import { scenesOf, type FaultScene } from '../../../src/history/race-scenes.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import type { StoredPlan } from '../../store/schema.js';
@@ -28,42 +29,79 @@ const TORN_WRITE =
   /\b(torn|tail|truncat|incomplete|partial|repair|discard|short \w+|unexpected (eof|end)|last record)/i;
 const CRASH = /panic|assert|fatal/i;
 
-/**
- * Returns a function that finds the excuse for a line, if there is one. The line was written shortly before `time`.
- * Without a time, it may have been written during any fault.
- */
-export function excusing(plan: StoredPlan, history: AnalyzedHistory) {
-  const { faults } = history;
-  const isStrain = (nemesis = ''): boolean =>
-    plan.nemesisTraits?.[nemesis]?.needs.some((need) => STRAINS.includes(need)) === true;
-  const begin = ({ startIndex }: RecordedFault): number => history.ops[startIndex]?.time ?? 0;
-  const strains = faults.filter(({ nemesis }) => isStrain(nemesis));
-  // The targets of a scene are the nodes that were down.
-  const kills = faults
-    .flatMap(scenesOf)
-    .filter(({ harm, scene, healed }) => (harm.state === 'killed' || scene !== undefined) && healed?.observed === true);
-  // A fault that threw does not say which nodes it had reached.
-  const attempts = history.operations.filter((one) => one.completion?.error !== undefined && isStrain(nemesisOf(one)));
+/** Knows the faults of a run that can excuse a line. */
+export class LogExcuses {
+  readonly #ops: readonly Op[];
+  /** The faults of disks and memory. */
+  readonly #strains: readonly RecordedFault[];
+  /** The starts and stops of such faults that threw. They do not say which nodes they had reached. */
+  readonly #failedStrains: readonly Operation[];
+  /** The faults after which killed nodes came back. */
+  readonly #restarts: readonly RecordedFault[];
 
-  return (node: string, text: string, time: number | undefined): Excuse | undefined => {
-    const isOwn = ({ targets }: RecordedFault): boolean => targets.includes(node);
-    if (time === undefined) return strains.some(isOwn) || attempts.length > 0 ? 'unplaced' : undefined;
-    const isActive = (fault: RecordedFault): boolean =>
-      begin(fault) <= time && (time <= fault.to + GRACE_NS || fault.healed?.observed === false);
-    const begun = strains.filter((fault) => begin(fault) <= time);
-    const atNode = begun.filter(isOwn);
-    const tried = attempts.filter(({ invoke }) => invoke.time <= time);
-    if (atNode.some(isActive) || tried.some(({ completion }) => time <= (completion?.time ?? 0) + GRACE_NS))
-      return 'strained';
+  constructor({ nemesisTraits }: StoredPlan, { ops, operations, faults }: AnalyzedHistory) {
+    const isStrain = (nemesis = ''): boolean =>
+      nemesisTraits?.[nemesis]?.needs.some((need) => STRAINS.includes(need)) === true;
+    this.#ops = ops;
+    this.#strains = faults.filter(({ nemesis }) => isStrain(nemesis));
+    this.#failedStrains = operations.filter((one) => one.completion?.error !== undefined && isStrain(nemesisOf(one)));
+    this.#restarts = faults.flatMap(scenesOf).filter(restartedItsTargets);
+  }
+
+  /**
+   * Finds the excuse for a line, if there is one. The line was written shortly before `time`. Without a time, it may
+   * have been written during any fault.
+   */
+  excuseFor(node: string, text: string, time: number | undefined): Excuse | undefined {
+    if (time === undefined) return this.#wasEverStrained(node) ? 'unplaced' : undefined;
+    const begun = this.#strains.filter((fault) => this.#invokedAt(fault) <= time);
+    const atNode = begun.filter(({ targets }) => targets.includes(node));
+    if (atNode.some((fault) => this.#isActive(fault, time)) || this.#isDuringFailedStrain(time)) return 'strained';
     // A node that runs on damaged files may also send them to the others.
-    const mayBeDamaged =
-      atNode.some(({ kind, harm }) => harm.state !== 'killed' && kind !== 'slow-fsync') ||
-      begun.some((fault) => fault.targets.some((target) => ranOnDamage(fault, target)));
+    const mayBeDamaged = atNode.some(canDamageFiles) || begun.some(someTargetRanOnDamage);
     if (mayBeDamaged && COMPLAINT.test(text)) return 'complaint';
     if (atNode.some((fault) => ranOnDamage(fault, node))) return 'tainted';
-    const isRepair = TORN_WRITE.test(text) && !CRASH.test(text);
-    return isRepair && kills.some((fault) => isOwn(fault) && isActive(fault)) ? 'repair' : undefined;
-  };
+    const isAboutRepair = TORN_WRITE.test(text) && !CRASH.test(text);
+    return isAboutRepair && this.#isRestarting(node, time) ? 'repair' : undefined;
+  }
+
+  #wasEverStrained(node: string): boolean {
+    return this.#strains.some(({ targets }) => targets.includes(node)) || this.#failedStrains.length > 0;
+  }
+
+  #invokedAt({ startIndex }: RecordedFault): number {
+    return this.#ops[startIndex]?.time ?? 0;
+  }
+
+  #isActive(fault: RecordedFault, time: number): boolean {
+    const isOver = time > fault.to + GRACE_NS && fault.healed?.observed !== false;
+    return this.#invokedAt(fault) <= time && !isOver;
+  }
+
+  #isDuringFailedStrain(time: number): boolean {
+    return this.#failedStrains.some(
+      ({ invoke, completion }) => invoke.time <= time && time <= (completion?.time ?? 0) + GRACE_NS,
+    );
+  }
+
+  #isRestarting(node: string, time: number): boolean {
+    return this.#restarts.some((fault) => fault.targets.includes(node) && this.#isActive(fault, time));
+  }
+}
+
+/** The targets of a scene are the nodes that were down. */
+function restartedItsTargets({ harm, scene, healed }: FaultScene): boolean {
+  const killedThem = harm.state === 'killed' || scene !== undefined;
+  return killedThem && healed?.observed === true;
+}
+
+/** A lack of memory and a slow disk leave the files as they are. */
+function canDamageFiles({ kind, harm }: RecordedFault): boolean {
+  return harm.state !== 'killed' && kind !== 'slow-fsync';
+}
+
+function someTargetRanOnDamage(fault: RecordedFault): boolean {
+  return fault.targets.some((target) => ranOnDamage(fault, target));
 }
 
 /** Putting the original bytes back does not undo what such a node has made of them. */

@@ -8,6 +8,7 @@ const OVERLAP_BYTES = 512;
 const NEWLINE = 0x0a;
 /** How many earlier lines come with a match. One of them may have a timestamp. */
 const CONTEXT_LINES = 30;
+const LEADING_WILDCARD = /^\.\*\??/;
 
 /** A line of a log that matches a pattern, and none of those to ignore. */
 export interface LogMatch {
@@ -20,38 +21,99 @@ export interface LogMatch {
   readonly before: readonly string[];
 }
 
+/** A line, or a part of a long one. */
+interface Piece extends Pick<LogMatch, 'line' | 'byte' | 'text'> {
+  readonly endsLine: boolean;
+}
+
 /** Yields the matches in a log, in order. */
 export async function* matchesIn(log: NodeLog, patterns: StoredLogPatterns): AsyncGenerator<LogMatch> {
-  const [found, ignored] = [patterns.found.map(compiled), patterns.ignored.map(compiled)];
-  const before: string[] = [];
-  let rest: Buffer = Buffer.alloc(0);
-  let [line, byte, offset, settled] = [1, 0, 0, 0];
+  const splitter = new LineSplitter();
+  const matcher = new LineMatcher(patterns);
   for await (const chunk of withLastNewline(log.content())) {
-    rest = Buffer.concat([rest, chunk]);
-    let from = 0;
-    for (;;) {
-      const length = rest.subarray(from, from + PIECE_BYTES).indexOf(NEWLINE);
-      if (length < 0 && rest.length - from < PIECE_BYTES) break;
-      const raw = rest.toString('utf8', from, from + (length < 0 ? PIECE_BYTES : length));
-      // The mark keeps ^ from matching in the middle of a line.
-      const text = (offset + from > byte ? '…' : '') + plain(raw);
-      const pattern = settled === line ? undefined : found.find((each) => each.test(text));
-      const isIgnored = (pattern !== undefined || length < 0) && ignored.some((each) => each.test(text));
-      if (pattern !== undefined && !isIgnored)
-        yield { line, byte, text, pattern, before: before.slice(-CONTEXT_LINES) };
-      if (pattern !== undefined || isIgnored) settled = line;
-      if (before.push(text) > 2 * CONTEXT_LINES) before.splice(0, CONTEXT_LINES);
-      from += length < 0 ? PIECE_BYTES - OVERLAP_BYTES : length + 1;
-      if (length >= 0) [line, byte] = [line + 1, offset + from];
+    splitter.add(chunk);
+    for (let piece = splitter.next(); piece !== undefined; piece = splitter.next()) {
+      const match = matcher.match(piece);
+      if (match !== undefined) yield match;
     }
-    offset += from;
-    rest = rest.subarray(from);
+  }
+}
+
+/** Cuts the chunks of a file into lines, and long lines into overlapping pieces. */
+class LineSplitter {
+  #buffer: Buffer = Buffer.alloc(0);
+  /** The offset of the buffer in the file, and that of the next piece in the buffer. */
+  #bufferStart = 0;
+  #position = 0;
+  /** The number of the current line, and its offset in the file. */
+  #line = 1;
+  #lineStart = 0;
+
+  add(chunk: Buffer): void {
+    this.#buffer = Buffer.concat([this.#buffer.subarray(this.#position), chunk]);
+    this.#bufferStart += this.#position;
+    this.#position = 0;
+  }
+
+  /** Undefined if the next piece needs another chunk. */
+  next(): Piece | undefined {
+    const start = this.#position;
+    const ahead = this.#buffer.subarray(start, start + PIECE_BYTES);
+    const newline = ahead.indexOf(NEWLINE);
+    const endsLine = newline >= 0;
+    if (!endsLine && ahead.length < PIECE_BYTES) return undefined;
+    const raw = ahead.toString('utf8', 0, endsLine ? newline : PIECE_BYTES);
+    // The mark keeps ^ from matching in the middle of a line.
+    const mark = this.#bufferStart + start > this.#lineStart ? '…' : '';
+    const piece = { line: this.#line, byte: this.#lineStart, text: mark + plain(raw), endsLine };
+    if (endsLine) {
+      this.#position += newline + 1;
+      this.#line++;
+      this.#lineStart = this.#bufferStart + this.#position;
+    } else {
+      this.#position += PIECE_BYTES - OVERLAP_BYTES;
+    }
+    return piece;
+  }
+}
+
+/** Tests the pieces of a log, in order, against the patterns. */
+class LineMatcher {
+  readonly #alarming: readonly RegExp[];
+  readonly #ignored: readonly RegExp[];
+  /** At least the last CONTEXT_LINES pieces, if there were that many. */
+  readonly #recent: string[] = [];
+  /** The last line of which a piece has matched or was ignored. Its other pieces do not count. */
+  #settledLine = 0;
+
+  constructor({ found, ignored }: StoredLogPatterns) {
+    this.#alarming = found.map(compiled);
+    this.#ignored = ignored.map(compiled);
+  }
+
+  match(piece: Piece): LogMatch | undefined {
+    const { line, byte, text } = piece;
+    const pattern = this.#patternFor(piece);
+    const match = pattern && { line, byte, text, pattern, before: this.#recent.slice(-CONTEXT_LINES) };
+    this.#recent.push(text);
+    if (this.#recent.length > 2 * CONTEXT_LINES) this.#recent.splice(0, CONTEXT_LINES);
+    return match;
+  }
+
+  #patternFor({ line, text, endsLine }: Piece): RegExp | undefined {
+    if (line === this.#settledLine) return undefined;
+    const pattern = this.#alarming.find((alarming) => alarming.test(text));
+    // If the line goes on, a match may still follow, so it matters whether this piece is to be ignored.
+    if (pattern === undefined && endsLine) return undefined;
+    const isIgnored = this.#ignored.some((ignored) => ignored.test(text));
+    if (pattern !== undefined || isIgnored) this.#settledLine = line;
+    return isIgnored ? undefined : pattern;
   }
 }
 
 /** A leading `.*` changes nothing, except that the search takes quadratic time. */
 function compiled({ source, flags }: StoredLogPatterns['found'][number]): RegExp {
-  return new RegExp(source.replace(/^\.\*\??/, ''), flags);
+  return new RegExp(source.replace(LEADING_WILDCARD, ''), flags);
 }
 
 function plain(line: string): string {

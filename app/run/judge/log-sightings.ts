@@ -1,0 +1,126 @@
+/** Places the matching lines of a log in the run, and finds their excuses. */
+import { clocksNote, phaseStart } from '../../../src/history/notes.js';
+import type { Op } from '../../../src/history/op.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
+import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import { placeLines } from '../../analysis/log-lines.js';
+import type { LogSize, NodeLog } from '../../store/log-growth.js';
+import type { StoredLogPatterns, StoredPlan } from '../../store/schema.js';
+import { LogExcuses, type Excuse } from './log-excuses.js';
+import { matchesIn, type LogMatch } from './log-matches.js';
+
+/** How long after a complaint about its files a program may report its own abort. */
+const SEQUEL_NS = 1000 * NS_PER_MS;
+
+/** When a line was written: the first event after it and its time in nanoseconds, where known. */
+interface Place {
+  readonly event: number | undefined;
+  readonly time: number | undefined;
+}
+
+const NOWHERE: Place = { event: undefined, time: undefined };
+
+/** A match with its place in the run. */
+export interface Sighting extends Pick<NodeLog, 'node' | 'path'>, Omit<LogMatch, 'before'>, Place {
+  readonly excuse: Excuse | undefined;
+}
+
+/** What the searches of all logs of a run share. */
+export interface LogSearch {
+  readonly patterns: StoredLogPatterns;
+  readonly excuses: LogExcuses;
+  readonly isDeployed: boolean;
+  /** The events at which the load began and the run was done. */
+  readonly loadEvent: number;
+  readonly doneEvent: number;
+  /** The readings of the clocks and the last event, which is all that `placeLines` needs of the history. */
+  readonly clockEvents: readonly Op[];
+  readonly zeroWallMs: number | undefined;
+}
+
+export function logSearchOf(
+  plan: StoredPlan,
+  patterns: StoredLogPatterns,
+  history: AnalyzedHistory,
+  zeroWallMs: number | undefined,
+): LogSearch {
+  const { ops } = history;
+  return {
+    patterns,
+    excuses: new LogExcuses(plan, history),
+    isDeployed: plan.deployed !== undefined,
+    loadEvent: phaseStart(ops, 'load')?.index ?? 0,
+    doneEvent: phaseStart(ops, 'done')?.index ?? Infinity,
+    clockEvents: [...ops.filter((op) => clocksNote(op) !== undefined), ...ops.slice(-1)],
+    zeroWallMs,
+  };
+}
+
+/** Yields the matches of a log, each with its place in the run and its excuse. */
+export async function* sightingsIn(log: NodeLog, search: LogSearch): AsyncGenerator<Sighting> {
+  const reader = new LogReader(log, search);
+  for await (const match of matchesIn(log, search.patterns)) yield reader.sightingOf(match);
+}
+
+/** Takes the matches of one log in order, because an earlier line can excuse a later one. */
+class LogReader {
+  readonly #log: NodeLog;
+  readonly #search: LogSearch;
+  /** Whether the log's sizes were noted during the run. Otherwise it was copied from a host at the end. */
+  readonly #wasWatched: boolean;
+  /** The position of the first noted size that includes the current line. */
+  #nextSize = 0;
+  /** The lines from before the load. A container may print an old log from its volume, and do so again at each start. */
+  readonly #oldLines = new Set<string>();
+  #lastComplaint = -Infinity;
+
+  constructor(log: NodeLog, search: LogSearch) {
+    this.#log = log;
+    this.#search = search;
+    const [firstEvent = Infinity] = log.sizes[0] ?? [];
+    this.#wasWatched = firstEvent < search.doneEvent;
+  }
+
+  sightingOf({ before, ...match }: LogMatch): Sighting {
+    const { node, path } = this.#log;
+    const place = this.#placeOf(match.byte);
+    const excuse = this.#excuseFor(match.text, place);
+    const needsTimestamp = excuse === undefined && !this.#wasWatched;
+    const time = needsTimestamp ? this.#timestampOf([...before, match.text]) : place.time;
+    return { ...match, node, path, event: place.event, time, excuse };
+  }
+
+  /** Advances to the first noted size of the log that includes this byte. */
+  #placeOf(byte: number): Place {
+    const { sizes } = this.#log;
+    for (; this.#nextSize < sizes.length; this.#nextSize++) {
+      const [event, ms, length] = sizes[this.#nextSize] as LogSize;
+      if (length > byte) return this.#wasWatched ? { event, time: ms * NS_PER_MS } : NOWHERE;
+    }
+    return NOWHERE;
+  }
+
+  #excuseFor(text: string, { event, time }: Place): Excuse | undefined {
+    const { node, sizes } = this.#log;
+    const { isDeployed, loadEvent, excuses } = this.#search;
+    const isAfterLastSize = sizes.length > 0 && this.#nextSize === sizes.length;
+    if (isAfterLastSize) return 'late';
+    const isBeforeLoad = event !== undefined && event <= loadEvent;
+    if (isDeployed && isBeforeLoad) this.#oldLines.add(text);
+    if (this.#oldLines.has(text)) return 'early';
+    const excuse = excuses.excuseFor(node, text, time);
+    if (time === undefined) return excuse;
+    if (excuse === 'complaint') this.#lastComplaint = time;
+    // A program that gives up on its files goes on to report its own abort.
+    const isSequel = time <= this.#lastComplaint + SEQUEL_NS;
+    return excuse ?? (isSequel ? 'complaint' : undefined);
+  }
+
+  /** The time of the last of some lines, by their timestamps. */
+  #timestampOf(lines: readonly string[]): number | undefined {
+    const { node } = this.#log;
+    const { clockEvents, zeroWallMs } = this.#search;
+    if (zeroWallMs === undefined) return undefined;
+    return placeLines([{ source: node, node, lines, omitted: 0 }], clockEvents, zeroWallMs).lines.at(-1)?.time;
+  }
+}
