@@ -1,7 +1,8 @@
 import { canonical } from '../../src/history/canonical.js';
-import { changesData, stepsOf, writtenValue } from '../../src/history/changes.js';
+import { changesData, stepsOf } from '../../src/history/changes.js';
 import { answeredBy, type Key, type Operation } from '../../src/history/op.js';
 import type { StoredAnomaly } from '../store/schema.js';
+import { returnedBy, type ShownWrites } from './shown-writes.js';
 import { stateUnder, type FaultSpan } from './spans.js';
 
 /** The kinds of finding in which an answer lacks an earlier write. */
@@ -27,43 +28,67 @@ export function lostWriteOf(
 ): Operation | undefined {
   if (kind === 'lost-acknowledged') return proof[0];
   if (wrong === undefined || !MISSES.includes(kind)) return undefined;
-  const before = (operation: Operation): boolean => endOf(operation) < wrong.invoke.index;
   const ofKey = course.byKey.get(wrong.invoke.key) ?? [];
-  const [evidence] = proof.filter(before).sort((a, b) => endOf(b) - endOf(a));
-  const write = evidence && writeBehind(evidence, wrong, ofKey.filter(before));
-  return write && (isGone(write, wrong, ofKey, course) || wasCutOff(write, wrong, course)) ? write : undefined;
+  const write = missedWrite(wrong, proof, ofKey);
+  if (write === undefined) return undefined;
+  return isGone(write, wrong, ofKey, course) || wasCutOff(write, wrong, course) ? write : undefined;
 }
 
-/** The evidence against the wrong answer is either the write itself, or a read that had seen it. */
-function writeBehind(evidence: Operation, wrong: Operation, earlier: readonly Operation[]): Operation | undefined {
-  const [seen, left] = [valuesOf(evidence), valuesOf(wrong)];
+/**
+ * Names the write that a wrong answer lacks. The evidence against that answer is either the write itself, or a read
+ * that had seen it. Then it is the last of the candidates that the evidence shows, and that is not shown afterward.
+ */
+export function writeBehind(
+  evidence: Operation,
+  candidates: readonly Operation[],
+  shownByEvidence: ShownWrites,
+  shownAfterward: ShownWrites,
+): Operation | undefined {
+  if (changesData(evidence.invoke)) return evidence;
+  return candidates.findLast((write) => shownByEvidence.includes(write) && !shownAfterward.includes(write));
+}
+
+/** The write of a single value that was acknowledged before the wrong answer began, and that this answer lacks. */
+function missedWrite(
+  wrong: Operation,
+  proof: readonly Operation[],
+  ofKey: readonly Operation[],
+): Operation | undefined {
+  const isEarlier = (operation: Operation): boolean => endOf(operation) < wrong.invoke.index;
+  const [evidence] = proof.filter(isEarlier).sort((a, b) => endOf(b) - endOf(a));
+  if (evidence === undefined) return undefined;
+  const returned = returnedBy(wrong);
+  const write = writeBehind(evidence, ofKey.filter(isEarlier).filter(writesOneValue), returnedBy(evidence), returned);
+  if (write === undefined || !writesOneValue(write)) return undefined;
   // A dequeue that skips an element returns the later one, which is not lost.
-  if (writesOneValue(evidence)) return changesData(wrong.invoke) && left.has(made(evidence)) ? undefined : evidence;
-  return earlier.findLast((one) => writesOneValue(one) && seen.has(made(one)) && !left.has(made(one)));
+  const wasTaken = changesData(wrong.invoke) && returned.includes(write);
+  return wasTaken ? undefined : write;
 }
 
 /** Whether the last read of every client's node still lacks the write. A register must not have moved on since. */
 function isGone(write: Operation, wrong: Operation, ofKey: readonly Operation[], { nodes }: Course): boolean {
-  const reads = ofKey.filter(
+  const laterReads = ofKey.filter(
     ({ invoke, completion }) => !changesData(invoke) && completion?.type === 'ok' && invoke.index > endOf(write),
   );
-  const last = [...new Map(reads.map((read) => [read.invoke.node, read])).values()];
-  const stale = wrong.completion?.value;
-  const lacks = (read: Operation): boolean =>
-    Array.isArray(stale) ? !valuesOf(read).has(made(write)) : canonical(read.completion?.value) === canonical(stale);
+  const lastReads = [...new Map(laterReads.map((read) => [read.invoke.node, read])).values()];
   // One of several nodes may just lag.
-  return last.length >= Math.min(2, nodes.length) && [wrong, ...last].every(lacks);
+  if (lastReads.length < Math.min(2, nodes.length)) return false;
+  const stale = wrong.completion?.value;
+  if (Array.isArray(stale)) return [wrong, ...lastReads].every((read) => !returnedBy(read).includes(write));
+  return lastReads.every((read) => canonical(read.completion?.value) === canonical(stale));
 }
 
 /** Whether the write went to the losing side of a cut, and not the read. Both may have gone anywhere if unknown. */
 function wasCutOff(write: Operation, wrong: Operation, { faults, nodes }: Course): boolean {
-  const [writer, reader] = [answeredBy(write), answeredBy(wrong)];
+  const writer = answeredBy(write);
+  const reader = answeredBy(wrong);
   const time = write.completion?.time ?? write.invoke.time;
   const cuts = faults.filter(({ from, to, harm }) => harm.state === 'partly cut' && from <= time && time <= to);
   return cuts.some((cut) => {
     const isCutOff = (node?: string): boolean =>
       node === undefined || cut.note.targets.includes(node) || stateUnder(cut, node, nodes) === 'cut off';
-    return isCutOff(writer) && (wrong.invoke.time > cut.to || !isCutOff(reader));
+    const wasReadOutside = wrong.invoke.time > cut.to || !isCutOff(reader);
+    return isCutOff(writer) && wasReadOutside;
   });
 }
 
@@ -73,12 +98,4 @@ function endOf({ completion }: Operation): number {
 
 function writesOneValue({ invoke }: Operation): boolean {
   return changesData(invoke) && stepsOf(invoke) === undefined;
-}
-
-function made({ invoke }: Operation): string {
-  return canonical(writtenValue(invoke));
-}
-
-function valuesOf({ completion }: Operation): ReadonlySet<string> {
-  return new Set([completion?.value ?? []].flat().map((value) => canonical(value)));
 }

@@ -15,3 +15,6 @@ export interface Diagnosis {
   readonly cause: string;
   readonly advice: string;
 }
+
+/** The sentence of a verdict, with its likely cause and the next step where they are known. */
+export type Headline = Pick<StoredResults, 'headline' | 'cause' | 'advice'>;

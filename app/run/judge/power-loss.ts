@@ -1,11 +1,15 @@
 /** Finds the acknowledged write that a finding lacks, and the power failures that can have taken it. */
 import { canonical } from '../../../src/history/canonical.js';
-import { changesData, isReadStep, stepsOf, writtenValue } from '../../../src/history/changes.js';
+import { changesData, stepsOf } from '../../../src/history/changes.js';
+import type { RecordedFault } from '../../../src/history/faults.js';
 import { groupBy } from '../../../src/history/group-by.js';
-import { answeredBy, type Op, type Operation } from '../../../src/history/op.js';
+import { answeredBy, type Operation } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { decisiveFindings } from '../../analysis/results.js';
+import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import { writeBehind } from '../../analysis/lost-write.js';
 import type { NodeCut } from '../../analysis/power-cuts.js';
+import { decisiveFindings } from '../../analysis/results.js';
+import { shownBy, type ShownWrites } from '../../analysis/shown-writes.js';
 import { eventsNamed, operationAt } from '../../shared/findings.js';
 import type { StoredAnomaly, StoredPlan } from '../../store/schema.js';
 import type { Evidence } from './evidence.js';
@@ -23,130 +27,273 @@ export interface Suspicion {
   readonly cut: NodeCut;
 }
 
+/** One fault that cut the power of one or more nodes. */
+interface PowerFailure {
+  readonly fault: RecordedFault;
+  readonly cuts: readonly NodeCut[];
+  /** When the last of its nodes lost power. */
+  readonly time: number;
+}
+
+/** A finding with the operations on its key. Lists of successful operations are in order of acknowledgment. */
+interface Symptom {
+  readonly kind: string;
+  /** The successful operations that the finding names. */
+  readonly proof: readonly Operation[];
+  /** The operation with the wrong answer. */
+  readonly wrong: Operation;
+  /** The earliest wrong answer on the key, which may belong to another finding. */
+  readonly firstWrong: Operation;
+  readonly successful: readonly Operation[];
+  /** The other operations on the key, in order of invocation. */
+  readonly unacknowledged: readonly Operation[];
+  /** Whether the key is a log of records. */
+  readonly isLog: boolean;
+}
+
+/** The write that a symptom lacks, supposing that a certain power failure took it. */
+interface Loss extends Pick<Suspicion, 'lost' | 'acknowledged' | 'isNamed'> {
+  /** The writes to the key that were acknowledged before the failure. */
+  readonly earlierWrites: readonly Operation[];
+  readonly shownAfterward: ShownWrites;
+}
+
 /** Findings about sums, whose proofs need not name the writes that are missing. */
 const OF_SUMS = ['lost-add', 'wrong-balance', 'missing-account'];
 
 /** How late the recorded time of a sync may be. */
 const SYNC_ERROR_NS = 200 * NS_PER_MS;
 
-/** Returns a function that lists the suspicions for a finding, the earliest power failure first. */
-export function suspecting(plan: StoredPlan, { history, results }: Evidence, allCuts: readonly NodeCut[]) {
-  const { byKey, faults } = history;
-  const { leaders } = history.spans;
-  const failures = groupBy(allCuts, ({ fault }) => fault);
-  const allWrites = inOrder(history.clientOperations.filter(({ invoke }) => changesData(invoke)));
-  const culprits = new Set(decisiveFindings(results).map(({ culprit }) => culprit));
+/** Traces the findings of a run back to its power failures. */
+export class PowerLosses {
+  readonly #history: AnalyzedHistory;
+  readonly #nodeCount: number;
+  readonly #failures: readonly PowerFailure[];
+  /** The acknowledged writes to all keys, in order of acknowledgment. */
+  readonly #allWrites: readonly Operation[];
+  /** The events that the decisive findings blame. */
+  readonly #culprits: ReadonlySet<number | undefined>;
 
-  return (finding: StoredAnomaly): readonly Suspicion[] => {
+  constructor(plan: StoredPlan, { history, results }: Evidence) {
+    this.#history = history;
+    this.#nodeCount = plan.nodes;
+    this.#failures = failuresOf(history.powerCuts);
+    this.#allWrites = successfulInOrder(history.clientOperations.filter(isWrite));
+    this.#culprits = new Set(decisiveFindings(results).map(({ culprit }) => culprit));
+  }
+
+  /** Lists the suspicions for a finding, the earliest power failure first. */
+  suspicionsOf(finding: StoredAnomaly): readonly Suspicion[] {
+    const symptom = this.#symptomOf(finding);
+    if (symptom === undefined) return [];
+    return this.#failures.flatMap((failure) => {
+      const loss = lossIn(failure, symptom);
+      if (loss === undefined) return [];
+      if (wasSeenAfter(failure.fault.from, loss, symptom)) return [];
+      if (this.#hasOtherExplanation(failure, loss, symptom)) return [];
+      if (this.#failedOver(failure, loss)) return [];
+      if (!this.#hitHolder(failure, loss)) return [];
+      return this.#suspicionsAbout(failure, loss, symptom);
+    });
+  }
+
+  #symptomOf(finding: StoredAnomaly): Symptom | undefined {
     const events = new Set<number | undefined>(eventsNamed(finding));
-    const proof = history.clientOperations.filter(
+    const named = this.#history.clientOperations.filter(
       ({ invoke, completion }) => events.has(invoke.index) || events.has(completion?.index),
     );
-    const wrong = operationAt(proof, finding.culprit) ?? inOrder(proof).at(-1);
-    if (wrong === undefined) return [];
-    const ofKey = inOrder(byKey.get(wrong.invoke.key) ?? []);
-    const firstWrong = ofKey.find(({ invoke }) => culprits.has(invoke.index)) ?? wrong;
-    const isSum = OF_SUMS.includes(finding.kind);
-    const isLog = ofKey.some(hasRecords);
+    const proof = successfulInOrder(named);
+    const wrong = operationAt(named, finding.culprit) ?? proof.at(-1);
+    if (wrong === undefined) return undefined;
+    const ofKey = this.#history.byKey.get(wrong.invoke.key) ?? [];
+    const successful = successfulInOrder(ofKey);
+    return {
+      kind: finding.kind,
+      proof,
+      wrong,
+      firstWrong: successful.find(({ invoke }) => this.#culprits.has(invoke.index)) ?? wrong,
+      successful,
+      unacknowledged: ofKey.filter((operation) => !isAcknowledged(operation)),
+      isLog: successful.some(readsRecords),
+    };
+  }
 
-    return [...failures].flatMap(([fault, cuts]): readonly Suspicion[] => {
-      const time = Math.max(...cuts.map((cut) => cut.time));
-      const isCut = (node: string | undefined): boolean => cuts.some((cut) => cut.node === node);
-      // The recorded time is a little early, and an answer may still be on its way.
-      const isBefore = (one: Operation): boolean =>
-        endOf(one) <= fault.from && (one.invoke.time < time || isCut(answeredBy(one)));
-      const evidence = inOrder(isSum ? ofKey : proof).findLast(isBefore);
-      if (evidence === undefined || endOf(wrong) <= fault.from) return [];
-      const writes = ofKey.filter((one) => changesData(one.invoke) && isBefore(one));
-      // No single read shows all of a log.
-      const sequel = isLog ? ofKey.filter(({ invoke }) => invoke.time > fault.from) : [wrong];
-      const [wasSeen, isStillSeen] = [seenBy([evidence]), seenBy(sequel)];
-      const isGone = (one: Operation): boolean => wasSeen(one) && !isStillSeen(one);
-      const open = (byKey.get(wrong.invoke.key) ?? []).filter(
-        (one) => endOf(one) === Infinity && one.invoke.time < time,
-      );
-      const behind = changesData(evidence.invoke) ? evidence : (writes.findLast(isGone) ?? open.findLast(isGone));
-      if (!isSum && behind === undefined && writes.some(wasSeen)) return [];
-      const twins = writes.filter(({ invoke }) => canonical(invoke.value) === canonical(behind?.invoke.value));
-      const isNamed = !isSum && behind !== undefined && twins.every((one) => one === behind);
-      const write = isNamed ? behind : writes.at(-1);
-      if (write === undefined || (!isNamed && endOf(firstWrong) <= fault.from)) return [];
-      const acknowledged = endOf(endOf(write) === Infinity ? evidence : write);
-      // A bank's reads look right if whole transfers are missing.
-      const shows = (one: Operation): boolean =>
-        isNamed
-          ? seenBy([one])(write)
-          : finding.kind !== 'wrong-balance' && !changesData(one.invoke) && endOf(one) < firstWrong.invoke.time;
-      const survived = (after: number): boolean =>
-        ofKey.some((one) => one.invoke.time > after && answeredBy(one) === answeredBy(wrong) && shows(one));
-
-      const hasRival = faults.some(
-        (other) =>
-          other.nemesis !== fault.nemesis &&
-          (other.harm.losesData === true || (plan.nodes > 1 && other.harm.state !== 'disturbed')) &&
-          // Damage to files can take a write at any later time.
-          other.from < (other.harm.losesData === true && other.harm.state === 'disturbed' ? endOf(wrong) : time) &&
-          other.undoing > acknowledged &&
-          !survived(other.to),
-      );
-      const leader = leaders.findLast(({ from }) => from <= acknowledged)?.node;
-      const taker = leader ?? answeredBy(write);
-      // If a node that kept its power took over without the write, no sync would have saved it.
-      const failedOver = leaders.some(
-        ({ node, from }) => node !== leader && !isCut(node) && from > acknowledged && from < fault.to,
-      );
-      const isHit = taker === undefined || isCut(taker) || 2 * cuts.length > plan.nodes;
-      if (survived(fault.from) || hasRival || failedOver || !isHit) return [];
-      // The first lost write is often too close to the sync to show which came first. A later one does.
-      const missing =
-        isNamed && isCollection(wrong) ? writes.filter((one) => endOf(one) > acknowledged && !isStillSeen(one)) : [];
-      const later = missing[Math.floor(missing.length / 2)] ?? write;
-      const examples = [write, later, allWrites.findLast(isBefore) ?? write].map((lost) => ({
-        ...{ lost, acknowledged: endOf(lost), isNamed: isNamed && (lost === write || lost === later) },
-        unsyncedFrom: Math.min(lost.invoke.time, acknowledged + SYNC_ERROR_NS),
-      }));
-      const ordered = cuts.toSorted((a, b) => Number(b.node === taker) - Number(a.node === taker));
-      if (endOf(write) === Infinity)
-        return ordered.map((cut) => ({ lost: write, acknowledged, isNamed, unsyncedFrom: 0, wasOnlyRead: true, cut }));
-      // A program may sync, and only then write the page that commits.
-      const close = { lost: write, acknowledged, isNamed, unsyncedFrom: acknowledged + SYNC_ERROR_NS / 4 };
-      return [
-        ...ordered.flatMap((cut) => examples.map((example) => ({ ...example, cut }))),
-        ...(isNamed ? ordered.map((cut) => ({ ...close, cut })) : []),
-      ];
+  /** Whether a fault of another nemesis can have taken the write. */
+  #hasOtherExplanation(failure: PowerFailure, loss: Loss, symptom: Symptom): boolean {
+    return this.#history.faults.some(({ nemesis, harm, from, undoing, to }) => {
+      if (nemesis === failure.fault.nemesis) return false;
+      const mayCauseFailover = this.#nodeCount > 1 && harm.state !== 'disturbed';
+      if (harm.losesData !== true && !mayCauseFailover) return false;
+      // Damage to files can take a write at any later time.
+      const damagesFiles = harm.losesData === true && harm.state === 'disturbed';
+      const atRiskUntil = damagesFiles ? acknowledgedAt(symptom.wrong) : failure.time;
+      const wasActiveThen = from < atRiskUntil && undoing > loss.acknowledged;
+      return wasActiveThen && !wasSeenAfter(to, loss, symptom);
     });
-  };
+  }
+
+  /** If a node that kept its power took over without the write, no sync would have saved it. */
+  #failedOver(failure: PowerFailure, { acknowledged }: Loss): boolean {
+    const oldLeader = this.#leaderAt(acknowledged);
+    return this.#history.spans.leaders
+      .filter(({ from }) => from > acknowledged && from < failure.fault.to)
+      .some(({ node }) => node !== oldLeader && !lostPower(node, failure));
+  }
+
+  /** Whether the failure hit the node that held the write, or a majority. An unknown node may have been hit. */
+  #hitHolder(failure: PowerFailure, loss: Loss): boolean {
+    const holder = this.#holderOf(loss);
+    const hitMajority = 2 * failure.cuts.length > this.#nodeCount;
+    return holder === undefined || lostPower(holder, failure) || hitMajority;
+  }
+
+  /** The node that was responsible for the write: the leader at that time, or else the node that acknowledged it. */
+  #holderOf({ lost, acknowledged }: Loss): string | undefined {
+    return this.#leaderAt(acknowledged) ?? answeredBy(lost);
+  }
+
+  #leaderAt(time: number): string | undefined {
+    return this.#history.spans.leaders.findLast(({ from }) => from <= time)?.node;
+  }
+
+  /** Pairs each node that lost power, the holder first, with the writes that may show what it had not synced. */
+  #suspicionsAbout(failure: PowerFailure, loss: Loss, { wrong }: Symptom): readonly Suspicion[] {
+    const { lost, acknowledged, isNamed } = loss;
+    const holder = this.#holderOf(loss);
+    const cuts = failure.cuts.toSorted((a, b) => Number(b.node === holder) - Number(a.node === holder));
+    if (!isAcknowledged(lost))
+      return cuts.map((cut) => ({ lost, acknowledged, isNamed, unsyncedFrom: 0, wasOnlyRead: true, cut }));
+    const examples = this.#examplesOf(failure, loss, wrong);
+    const suspicions = cuts.flatMap((cut) => examples.map((example) => ({ ...example, cut })));
+    if (!isNamed) return suspicions;
+    // A program may sync, and only then write the page that commits. So a sync just after the write is tried last.
+    const unsyncedFrom = acknowledged + SYNC_ERROR_NS / 4;
+    return [...suspicions, ...cuts.map((cut) => ({ lost, acknowledged, isNamed, unsyncedFrom, cut }))];
+  }
+
+  /**
+   * The first lost write is often too close to the sync to show which came first. So it is followed by a later lost
+   * write, and by the last write to any key before the failure.
+   */
+  #examplesOf(failure: PowerFailure, loss: Loss, wrong: Operation): readonly Omit<Suspicion, 'cut'>[] {
+    const first = loss.lost;
+    const later = laterLostWrite(loss, wrong) ?? first;
+    const last = this.#allWrites.findLast((write) => precedes(write, failure)) ?? first;
+    return [first, later, last].map((lost) => ({
+      lost,
+      acknowledged: acknowledgedAt(lost),
+      isNamed: loss.isNamed && (lost === first || lost === later),
+      unsyncedFrom: Math.min(lost.invoke.time, loss.acknowledged + SYNC_ERROR_NS),
+    }));
+  }
 }
 
-function endOf({ completion }: Operation): number {
+function failuresOf(allCuts: readonly NodeCut[]): readonly PowerFailure[] {
+  return [...groupBy(allCuts, ({ fault }) => fault)].map(([fault, cuts]) => {
+    const time = Math.max(...cuts.map((cut) => cut.time));
+    return { fault, cuts, time };
+  });
+}
+
+/** Finds the write that was there before a failure, and that the wrong answer after it lacks. */
+function lossIn(failure: PowerFailure, symptom: Symptom): Loss | undefined {
+  const { wrong, firstWrong, successful } = symptom;
+  const isBefore = (operation: Operation): boolean => precedes(operation, failure);
+  const isSum = OF_SUMS.includes(symptom.kind);
+  const evidence = (isSum ? successful : symptom.proof).findLast(isBefore);
+  if (evidence === undefined || acknowledgedAt(wrong) <= failure.fault.from) return undefined;
+
+  const earlierWrites = successful.filter((operation) => isWrite(operation) && isBefore(operation));
+  const shownAfterward = shownBy(readsAfter(failure, symptom));
+  if (!isSum) {
+    const shownBefore = shownBy([evidence]);
+    const open = symptom.unacknowledged.filter(({ invoke }) => invoke.time < failure.time);
+    // The last candidate wins, so an acknowledged write is preferred to an open one.
+    const lost = writeBehind(evidence, [...open, ...earlierWrites], shownBefore, shownAfterward);
+    if (lost !== undefined && isOnlyWriteOfItsValue(lost, earlierWrites)) {
+      const acknowledged = acknowledgedAt(isAcknowledged(lost) ? lost : evidence);
+      return { lost, acknowledged, isNamed: true, earlierWrites, shownAfterward };
+    }
+    const isAllStillThere = lost === undefined && earlierWrites.some((write) => shownBefore.includes(write));
+    if (isAllStillThere) return undefined;
+  }
+
+  // The missing write cannot be named, so the last one stands for it, unless the key was already wrong by then.
+  const lost = earlierWrites.at(-1);
+  if (lost === undefined || acknowledgedAt(firstWrong) <= failure.fault.from) return undefined;
+  return { lost, acknowledged: acknowledgedAt(lost), isNamed: false, earlierWrites, shownAfterward };
+}
+
+/** Whether an operation was acknowledged before a failure. */
+function precedes(operation: Operation, failure: PowerFailure): boolean {
+  if (acknowledgedAt(operation) > failure.fault.from) return false;
+  // The recorded time is a little early, and an answer may still be on its way.
+  return operation.invoke.time < failure.time || lostPower(answeredBy(operation), failure);
+}
+
+function lostPower(node: string | undefined, { cuts }: PowerFailure): boolean {
+  return cuts.some((cut) => cut.node === node);
+}
+
+/** The operations that show what a failure left. That is the wrong answer, but no single read shows all of a log. */
+function readsAfter({ fault }: PowerFailure, { isLog, successful, wrong }: Symptom): readonly Operation[] {
+  return isLog ? successful.filter(({ invoke }) => invoke.time > fault.from) : [wrong];
+}
+
+function isOnlyWriteOfItsValue(write: Operation, writes: readonly Operation[]): boolean {
+  const value = canonical(write.invoke.value);
+  return writes.every((other) => other === write || canonical(other.invoke.value) !== value);
+}
+
+/** Whether the node that gave the wrong answer still had the write after some time. */
+function wasSeenAfter(time: number, loss: Loss, symptom: Symptom): boolean {
+  const node = answeredBy(symptom.wrong);
+  return symptom.successful.some(
+    (operation) =>
+      operation.invoke.time > time && answeredBy(operation) === node && showsWrite(operation, loss, symptom),
+  );
+}
+
+/** If the write cannot be named, any read before the first wrong answer shows that nothing was missing yet. */
+function showsWrite(operation: Operation, { lost, isNamed }: Loss, { kind, firstWrong }: Symptom): boolean {
+  if (isNamed) return shownBy([operation]).includes(lost);
+  // A bank's reads look right if whole transfers are missing.
+  if (kind === 'wrong-balance') return false;
+  return !isWrite(operation) && acknowledgedAt(operation) < firstWrong.invoke.time;
+}
+
+/** The middle one of the later writes that the wrong answer lacks too. Only a read of a whole collection shows them. */
+function laterLostWrite(loss: Loss, wrong: Operation): Operation | undefined {
+  if (!loss.isNamed || !readsCollection(wrong)) return undefined;
+  const missing = loss.earlierWrites.filter(
+    (write) => acknowledgedAt(write) > loss.acknowledged && !loss.shownAfterward.includes(write),
+  );
+  return missing[Math.floor(missing.length / 2)];
+}
+
+function isWrite({ invoke }: Operation): boolean {
+  return changesData(invoke);
+}
+
+function isAcknowledged({ completion }: Operation): boolean {
+  return completion?.type === 'ok';
+}
+
+/** Infinity if the operation did not succeed. */
+function acknowledgedAt({ completion }: Operation): number {
   return completion?.type === 'ok' ? completion.time : Infinity;
 }
 
-/** The successful operations, in order of acknowledgment. */
-function inOrder(operations: readonly Operation[]): readonly Operation[] {
-  return operations.filter((one) => endOf(one) < Infinity).sort((a, b) => endOf(a) - endOf(b));
+function successfulInOrder(operations: readonly Operation[]): readonly Operation[] {
+  return operations.filter(isAcknowledged).sort((a, b) => acknowledgedAt(a) - acknowledgedAt(b));
 }
 
 /** Whether an operation reads a list or a set. One that takes elements away does not show the others. */
-function isCollection({ invoke, completion }: Operation): boolean {
+function readsCollection({ invoke, completion }: Operation): boolean {
   return !changesData(invoke) && stepsOf(invoke) === undefined && Array.isArray(completion?.value);
 }
 
 /** Whether an operation reads records of a log, which are pairs of an offset and a value. */
-function hasRecords(one: Operation): boolean {
-  return isCollection(one) && Array.isArray((one.completion?.value as readonly unknown[])[0]);
-}
-
-/** Returns a test for whether the result of one of the operations shows a value that a write stored. */
-function seenBy(operations: readonly Operation[]): (write: Operation) => boolean {
-  const seen = new Set(operations.flatMap(({ invoke, completion = invoke }) => valuesOf(completion, false)));
-  return (write) => valuesOf(write.invoke, true).some((value) => seen.has(value));
-}
-
-/** The values that an event stores or observes. Those of a transaction come with the name of their list or register. */
-function valuesOf(op: Op, stored: boolean): readonly string[] {
-  const steps = stepsOf(op)?.filter((step) => isReadStep(step) !== stored);
-  const items = steps?.map((step) => step.slice(1)) ?? (changesData(op) === stored ? [['', writtenValue(op)]] : []);
-  const withoutOffset = (one: unknown): unknown => (Array.isArray(one) ? one.at(-1) : one);
-  return items.flatMap(([name, value]) => [value].flat().map((one) => canonical([name, withoutOffset(one)])));
+function readsRecords(operation: Operation): boolean {
+  return readsCollection(operation) && Array.isArray((operation.completion?.value as readonly unknown[])[0]);
 }

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { changesData } from '../../../src/history/changes.js';
 import { commonestError } from '../../../src/history/commonest-error.js';
 import { groupBy } from '../../../src/history/group-by.js';
+import type { Operation } from '../../../src/history/op.js';
 import { isRace } from '../../../src/history/race-scenes.js';
 import { servedInPart } from '../../../src/history/served-in-part.js';
 import { traceMessage } from '../../../src/log-tail.js';
@@ -12,6 +13,7 @@ import { logText, placeLines } from '../../analysis/log-lines.js';
 import { showPath } from '../../analysis/power-cuts.js';
 import type { LeaderSpan } from '../../analysis/spans.js';
 import { clip, plural, showCount, showMs } from '../../shared/text.js';
+import type { StoredResults } from '../../store/schema.js';
 import type { Diagnosis, Evidence } from './evidence.js';
 
 /** The phase in which the system made no progress. Times are in nanoseconds on the run's clock. */
@@ -34,6 +36,12 @@ const AT_ONCE_NS = 1000 * NS_PER_MS;
 /** Maximum number of characters quoted from an error or a log. */
 const MAX_QUOTE = 100;
 const ALARMING = /\b(warn(ing)?|wrn|err(or)?|fatal|panic|crit(ical)?|fail(ed|ure)?|cannot|unable)\b/i;
+const FATAL = /error|fatal|panic/i;
+/** An unexpected exit with the end of its log: `exit code 1: Error: bad checksum`. */
+const EXIT_WITH_TAIL = /^(.*?): (.*)$/s;
+/** The runner's warning about a node: `not up after healing: n2: no answer`. */
+const NOT_UP = /^not up after healing: ([^:]+)/;
+const READ_THE_LOGS = "Read the nodes' logs in the report. If the system is only slow, raise --liveness-bound.";
 const AILMENT_WORDS: Readonly<Record<string, string>> = {
   cut: 'it was cut off',
   deaf: 'it could not hear the others',
@@ -45,27 +53,25 @@ const corePhase = z.object({ ailments: z.record(z.string(), z.string()) });
 /** Diagnoses a stuck run with the first matching rule, and quotes the most common log warning or client error. */
 export async function stuckCause(evidence: Evidence): Promise<Diagnosis> {
   const standstill = standstillOf(evidence);
-  const crash = crashCause(evidence);
-  const first = (...rules: readonly ((of: Standstill) => Diagnosis | undefined)[]): Diagnosis | undefined =>
-    rules.flatMap((rule) => rule(standstill) ?? [])[0];
+  const crash = crashCause(evidence.results.nodes);
+  const specific =
+    nodesDown(standstill) ?? onlyPrimary(standstill) ?? sickLeader(standstill) ?? failedElections(standstill);
   // Healing restarts crashed nodes, so a crash is the cause only if nothing more specific fits.
-  const specific = first(nodesDown, onlyPrimary, sickLeader, failedElections);
   if (specific === undefined && crash !== undefined) return crash;
-  const found = specific ?? first(lostFile, unstableLeader, noLeader, idleLeader);
+  const diagnosis =
+    specific ?? lostFile(standstill) ?? unstableLeader(standstill) ?? noLeader(standstill) ?? idleLeader(standstill);
   const quote = crash?.cause ?? (await commonestWarning(standstill)) ?? commonestAnswer(standstill);
-  return {
-    cause: found === undefined ? quote : `${found.cause} ${quote}`,
-    advice: found?.advice ?? "Read the nodes' logs in the report. If the system is only slow, raise --liveness-bound.",
-  };
+  if (diagnosis === undefined) return { cause: quote, advice: READ_THE_LOGS };
+  return { cause: `${diagnosis.cause} ${quote}`, advice: diagnosis.advice };
 }
 
-/** Names a node whose program exited unexpectedly, if there is one. */
-export function crashCause({ results }: Evidence): Diagnosis | undefined {
-  const [node, ...others] = results.nodes.filter(({ unexpectedExits }) => unexpectedExits.length > 0);
+/** Names one of the nodes whose program exited unexpectedly, if there is one. */
+export function crashCause(nodes: StoredResults['nodes']): Diagnosis | undefined {
+  const [node, ...others] = nodes.filter(({ unexpectedExits }) => unexpectedExits.length > 0);
   if (node === undefined) return undefined;
-  const [, how = '', tail = ''] = /^(.*?): (.*)$/s.exec(node.unexpectedExits.at(-1) ?? '') ?? [];
+  const [, how = '', tail = ''] = EXIT_WITH_TAIL.exec(node.unexpectedExits.at(-1) ?? '') ?? [];
   const lines = tail.trim().split('\n');
-  const line = traceMessage(tail) ?? lines.findLast((text) => /error|fatal|panic/i.test(text)) ?? lines.at(-1);
+  const line = traceMessage(tail) ?? lines.findLast((text) => FATAL.test(text)) ?? lines.at(-1);
   const quote = line ? `: "${clip(logText(line), MAX_QUOTE)}"` : '';
   const more = others.length === 0 ? '' : ` So did ${plural(others.length, 'other node')}.`;
   return {
@@ -94,7 +100,7 @@ function standstillOf(evidence: Evidence): Standstill {
 }
 
 function nodesDown({ results }: Standstill): Diagnosis | undefined {
-  const down = results.troubles.flatMap((trouble) => /^not up after healing: ([^:]+)/.exec(trouble)?.[1] ?? []);
+  const down = results.troubles.flatMap((trouble) => NOT_UP.exec(trouble)?.[1] ?? []);
   if (down.length === 0) return undefined;
   return {
     cause: `${clip(down.join(', '), MAX_QUOTE)} did not come back after the faults.`,
@@ -102,18 +108,19 @@ function nodesDown({ results }: Standstill): Diagnosis | undefined {
   };
 }
 
+/** Finds clients that keep sending an operation to nodes that never serve it, while other nodes still do. */
 function onlyPrimary({ history, results, from }: Standstill): Diagnosis | undefined {
   const operations = history.clientOperations;
-  const stuck = decisiveFindings(results).map(({ ops }) =>
-    operations.filter(({ invoke }) => ops.includes(invoke.index)),
-  );
-  const part = servedInPart(operations).find(({ f, never }) =>
-    stuck.some(
-      (tries) => tries.length > 0 && tries.every(({ invoke }) => invoke.f === f && never.includes(invoke.node ?? '')),
-    ),
-  );
-  if (part === undefined || !history.ops.some(({ f, type, time }) => f === part.f && type === 'ok' && time >= from))
-    return undefined;
+  const attemptsByFinding = decisiveFindings(results)
+    .map(({ ops }) => operations.filter(({ invoke }) => ops.includes(invoke.index)))
+    .filter((attempts) => attempts.length > 0);
+  const part = servedInPart(operations).find(({ f, never }) => {
+    const isMisdirected = ({ invoke }: Operation): boolean => invoke.f === f && never.includes(invoke.node ?? '');
+    return attemptsByFinding.some((attempts) => attempts.every(isMisdirected));
+  });
+  if (part === undefined) return undefined;
+  const isStillServed = history.ops.some(({ f, type, time }) => f === part.f && type === 'ok' && time >= from);
+  if (!isStillServed) return undefined;
   return {
     cause: `In the whole run, ${part.f} succeeded only at ${part.at.join(', ')}.`,
     advice: 'If only a primary accepts it, the client must send it there: see docs/use/adapters.md.',
@@ -134,8 +141,8 @@ function failedElections(standstill: Standstill): Diagnosis | undefined {
   const { exercised: { elections = 0, electionsWon: won } = {}, faults, nodes, rounds } = standstill.results;
   // While an election is steered, every node may stand in vain once per timeout.
   const steeredMs = faults.filter(isRace).reduce((sum, { fromMs, toMs }) => sum + (toMs ?? fromMs) - fromMs, 0);
-  const free = elections - (nodes.length * steeredMs) / (rounds?.unitMs ?? SHORT_ELECTION_MS);
-  if (won === undefined || free < MANY_ELECTIONS || won > free * FEW_WON) return undefined;
+  const unsteered = elections - (nodes.length * steeredMs) / (rounds?.unitMs ?? SHORT_ELECTION_MS);
+  if (won === undefined || unsteered < MANY_ELECTIONS || won > unsteered * FEW_WON) return undefined;
   if (steadyLeader(standstill) !== undefined) return undefined;
   return {
     cause: `Elections keep failing: the nodes started ${showCount(elections)} and won ${showCount(won)}.`,
@@ -173,10 +180,8 @@ function noLeader({ history, leadersSoFar, from, to }: Standstill): Diagnosis | 
   const last = leadersSoFar.at(-1);
   if (last === undefined || last.to > (from + to) / 2) return undefined;
   // The monitor can miss that a restarted leader leads again.
-  if (
-    history.ops.some((op) => op.type === 'ok' && op.time > Math.max(from, last.to) && op.time <= to && changesData(op))
-  )
-    return undefined;
+  const leaderless = history.ops.filter(({ time }) => time > Math.max(from, last.to) && time <= to);
+  if (leaderless.some((op) => op.type === 'ok' && changesData(op))) return undefined;
   return {
     cause: `No node led for ${showMs((to - last.to) / NS_PER_MS)} after ${last.node} stopped leading.`,
     advice: "Find out from the nodes' logs in the report why no election succeeds.",

@@ -1,0 +1,45 @@
+/** Which writes the results of operations show, judging by their values. */
+import { canonical } from '../../src/history/canonical.js';
+import { changesData, isReadStep, stepsOf, writtenValue } from '../../src/history/changes.js';
+import type { Op, Operation } from '../../src/history/op.js';
+
+export interface ShownWrites {
+  includes(write: Operation): boolean;
+}
+
+/** A value with the name of its list or register, which only the steps of a transaction have. */
+type NamedValue = readonly [name: unknown, value: unknown];
+
+/** The writes whose whole value is the result of an operation, or an element of it. That may be a dequeue's result. */
+export function returnedBy({ completion }: Operation): ShownWrites {
+  const returned = new Set([completion?.value ?? []].flat().map((value) => canonical(value)));
+  return { includes: ({ invoke }) => returned.has(canonical(writtenValue(invoke))) };
+}
+
+/** The writes of which one of the operations has read a value. It looks into transactions and the records of logs. */
+export function shownBy(operations: readonly Operation[]): ShownWrites {
+  const read = new Set(operations.flatMap(({ invoke, completion = invoke }) => elementsOf(valuesRead(completion))));
+  return { includes: ({ invoke }) => elementsOf(valuesWritten(invoke)).some((element) => read.has(element)) };
+}
+
+function valuesRead(op: Op): readonly NamedValue[] {
+  const steps = stepsOf(op);
+  if (steps !== undefined) return steps.filter(isReadStep).map(([, name, value]) => [name, value]);
+  return changesData(op) ? [] : [['', writtenValue(op)]];
+}
+
+function valuesWritten(op: Op): readonly NamedValue[] {
+  const steps = stepsOf(op);
+  if (steps !== undefined) return steps.filter((step) => !isReadStep(step)).map(([, name, value]) => [name, value]);
+  return changesData(op) ? [['', writtenValue(op)]] : [];
+}
+
+/** Takes lists apart, and returns a text for each element that is equal only for equal names and elements. */
+function elementsOf(values: readonly NamedValue[]): readonly string[] {
+  return values.flatMap(([name, value]) => [value].flat().map((element) => canonical([name, withoutOffset(element)])));
+}
+
+/** A record of a log is a pair of an offset and a value. */
+function withoutOffset(element: unknown): unknown {
+  return Array.isArray(element) ? element.at(-1) : element;
+}

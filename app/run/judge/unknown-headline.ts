@@ -1,0 +1,120 @@
+/** Says why a run has no verdict, and how to get one. */
+import { namesNodes } from '../../../src/history/node-groups.js';
+import { TEST_OPTIONS } from '../../../src/options/test-options.js';
+import { decisiveChecker } from '../../analysis/results.js';
+import { defined } from '../../shared/defined.js';
+import { briefOf } from '../../shared/findings.js';
+import { pluginFlags } from '../../shared/plugin-files.js';
+import { resultAnswer } from '../../shared/result-answer.js';
+import { capitalized, shellWord } from '../../shared/text.js';
+import { faultNames } from '../../store/fault-names.js';
+import type { StoredChecker, StoredPlan } from '../../store/schema.js';
+import type { Evidence, Headline } from './evidence.js';
+import { crashCause } from './stuck-cause.js';
+
+/** Findings of the coverage checker that point to the adapter: a longer run does not help. */
+const ADAPTER_FINDINGS: readonly string[] = ['past-links', 'leader-not-found'];
+
+const INTERRUPTED = {
+  headline: 'The run was interrupted; no violation was found up to that point.',
+  advice: 'Run it again and let it finish.',
+};
+
+/** Any other first word may be a name, such as that of a node, and keeps its case. */
+const ORDINARY_FIRST_WORD = /^(no|none|nothing|the) /;
+const UNPUNCTUATED_END = /[^.?]$/;
+
+export function unknownHeadline(plan: StoredPlan, { results }: Evidence): Headline {
+  const checker = decisiveChecker(results);
+  const crashed = results.checkers.find(({ valid }) => valid === 'crash');
+  if (crashed !== undefined || checker === undefined) return crashedHeadline(crashed?.name ?? '');
+  const lacksEvidence = checker.judges !== 'safety' || checker.reason?.kind === 'too-little-evidence';
+  if (results.interrupted && lacksEvidence) return INTERRUPTED;
+  return checker.judges === 'coverage' ? untestedHeadline(checker, plan, results) : undecidedHeadline(checker);
+}
+
+function crashedHeadline(checker: string): Headline {
+  return {
+    headline: briefOf({ message: `The checker ${checker} crashed, so the history was not fully checked.` }),
+    advice: 'Fix the checker, or report the crash if it is built in. results.json has the stack trace.',
+  };
+}
+
+/** For a run that tested too little. The first finding of a coverage checker is what the run did not test. */
+function untestedHeadline(checker: StoredChecker, plan: StoredPlan, results: Evidence['results']): Headline {
+  const [gap] = checker.anomalies;
+  const { headline, cause, advice } = headlineOfChecker(checker, gap?.brief);
+  const crash = crashCause(results.nodes);
+  if (crash !== undefined) return { headline, cause: `${cause ?? ''} ${crash.cause}`.trim(), advice: crash.advice };
+  return { headline, ...defined({ cause }), advice: advice ?? remedyFor(gap?.kind, plan, results.faults.length) };
+}
+
+function undecidedHeadline(checker: StoredChecker): Headline {
+  const { headline, cause, advice } = headlineOfChecker(checker);
+  const who = checker.reason === undefined ? `The checker ${checker.name} could not reach a verdict.` : undefined;
+  return { headline, ...defined({ cause: cause ?? who, advice }) };
+}
+
+/** What a checker says about its own lack of a verdict. `brief` is the sentence to use if it gives none. */
+function headlineOfChecker(checker: StoredChecker, brief?: string): Headline {
+  const reason = { kind: 'too-little-evidence' as const, ...defined({ brief }), ...checker.reason };
+  const { sentence, cause, advice } = resultAnswer({ ...checker, reason });
+  return { headline: sentence, ...defined({ cause: cause && asSentence(cause), advice }) };
+}
+
+function asSentence(text: string): string {
+  return text.replace(ORDINARY_FIRST_WORD, capitalized).replace(UNPUNCTUATED_END, '$&.');
+}
+
+/** How to close a gap in what a run tested. That depends on the plan, which checkers do not know. */
+function remedyFor(gap: string | undefined, plan: StoredPlan, faultCount: number): string {
+  const isWithoutFaults = faultCount === 0 && plan.nemeses.length === 0;
+  const pointsToAdapter = isWithoutFaults || ADAPTER_FINDINGS.includes(gap ?? '');
+  if (pointsToAdapter && plan.cluster !== 'attach')
+    return `Check the ${plan.deployed ? 'client' : 'adapter'}: ${doctorCommand(plan)}`;
+  if (gap === 'fault-impossible') return 'Remove that cause, or leave this fault out of --nemesis.';
+  if (gap === 'unsteered')
+    return 'If the rounds were cut short, raise --time. Otherwise check the role and term that status returns.';
+  if (gap === 'failover-untested' || gap === 'nothing-counts') return remedyForShortFaults(gap, plan);
+  return runLonger(plan);
+}
+
+function doctorCommand({ plugins = [], system, cluster, client, deployed, systemOptions }: StoredPlan): string {
+  const { bugs: _, ...options } = systemOptions;
+  const { compose, at } = deployed?.deployment ?? {};
+  const where = (compose ?? at)?.join(',');
+  return [
+    `faultline doctor${pluginFlags(plugins)}`,
+    where === undefined ? `--system ${system}` : `--${cluster} ${shellWord(where)}`,
+    ...(client === undefined ? [] : [`--client ${shellWord(client)}`]),
+    ...(cluster === 'docker' ? ['--cluster docker'] : []),
+    ...TEST_OPTIONS.option.format(options).map((setting) => `-o ${shellWord(setting)}`),
+  ].join(' ');
+}
+
+/** For faults that ended before the system could react. */
+function remedyForShortFaults(gap: string, plan: StoredPlan): string {
+  const { timing, rounds, client, deployed, leastTimeMs } = plan;
+  if (timing?.failover !== true) return runLonger(plan);
+  const { declared, needsLeaderCut } = timing;
+  if (declared?.by === 'electionTimeoutMs')
+    return `Repeat it with longer faults: --fault-length ${Math.ceil(declared.ms / 1000)}s, and without --time.`;
+  const isNamedCutWithoutLength = declared?.by !== '--fault-length' && faultNames(plan).some(namesNodes);
+  if (isNamedCutWithoutLength)
+    return 'Say how long the cut must last for the system to react: repeat it with, for example, --fault-length 30s.';
+  const missedLeaderCut = gap === 'failover-untested' && needsLeaderCut === true && rounds === undefined;
+  if (missedLeaderCut) return 'Repeat it without --time, or with --nemesis partition/leader.';
+  if (declared !== undefined || leastTimeMs !== undefined) return runLonger(plan);
+  const openEnded =
+    rounds === undefined ? 'without --time, --schedule and single kinds of fault' : 'without --time (or with 3m)';
+  const where = (client ?? deployed) === undefined ? 'the adapter' : 'a client file';
+  return (
+    `Repeat it ${openEnded}, so that it lasts until the system fails over. Or say what is long enough: ` +
+    `with --fault-length, or with detectionMs in ${where}. If no node can replace the primary, set failover: false.`
+  );
+}
+
+function runLonger({ timeMs, nemeses }: StoredPlan): string {
+  const longer = `Run longer: repeat it with --time ${Math.max(30, Math.ceil((3 * timeMs) / 1000))}s.`;
+  return nemeses.length > 1 ? `${longer} Fewer kinds of fault at once (--nemesis) also help.` : longer;
+}
