@@ -146,7 +146,8 @@ export function faultLengthText({ faultLengthMs, timeMs, rounds }: StoredPlan): 
 /** A warning, with the remedy, if the load phase is too short for a fault of the requested length. */
 export function shortLoadText({ faultLengthMs, timeMs, script }: StoredPlan): string | undefined {
   if (faultLengthMs === undefined || script !== undefined || timeMs >= leastLoadMs(faultLengthMs)) return undefined;
-  const [load, fault] = [formatDuration(timeMs), formatDuration(faultLengthMs)];
+  const load = formatDuration(timeMs);
+  const fault = formatDuration(faultLengthMs);
   const least = Math.ceil(leastLoadMs(faultLengthMs) / 1000);
   const remedy = `use --time ${least}s or more, or a shorter --fault-length`;
   return `the load phase of ${load} is too short for a fault of ${fault}: ${remedy}`;

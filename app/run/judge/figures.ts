@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { isRunnerNote, phaseStart, VIOLATED, type Phase } from '../../../src/history/notes.js';
+import { groupBy } from '../../../src/history/group-by.js';
+import { isRunnerNote, phaseStart, VIOLATED } from '../../../src/history/notes.js';
 import type { Op, Operation } from '../../../src/history/op.js';
 import { isRace, raceStory } from '../../../src/history/race-scenes.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
@@ -31,29 +32,31 @@ export function coverageOf({ outcomes }: Judgement): Coverage {
 
 /** Computes the metrics for comparing runs: performance during the load phase, and the recovery time after it. */
 export function figuresOf(history: AnalyzedHistory, { outcomes }: Judgement): NonNullable<StoredResults['figures']> {
-  const phase = (name: Phase): number | undefined => phaseStart(history.ops, name)?.time;
-  const from = phase('load') ?? 0;
-  const to = phase('heal') ?? phase('final') ?? history.ops.at(-1)?.time ?? from;
-  const latencies = latenciesOf(
-    history.clientOperations.filter(
-      ({ completion }) => completion?.type === 'ok' && completion.time >= from && completion.time <= to,
-    ),
-  );
-  const liveness = outcomes.find(({ name }) => name === 'liveness');
-  const { recoveryMs = {}, availability } =
-    measured.safeParse(liveness?.status === 'judged' ? liveness.result.details : undefined).data ?? {};
-  // A system whose failovers are awaited does most of its recovering before the final phase.
-  const healed = history.ops.find((op) => isRunnerNote(op, 'await-complete'))?.time;
-  const waitedMs = healed === undefined ? 0 : Math.round(((phase('final') ?? healed) - healed) / NS_PER_MS);
-  const recovered = Object.values(recoveryMs);
-  const recovers = liveness?.status === 'judged' && liveness.result.valid === true && recovered.length > 0;
+  const { ops, clientOperations } = history;
+  const from = phaseStart(ops, 'load')?.time ?? 0;
+  const to = (phaseStart(ops, 'heal') ?? phaseStart(ops, 'final') ?? ops.at(-1))?.time ?? from;
+  const succeededUnderLoad = ({ completion }: Operation): boolean =>
+    completion?.type === 'ok' && completion.time >= from && completion.time <= to;
+  const latencies = latenciesOf(clientOperations.filter(succeededUnderLoad));
+  const outcome = outcomes.find(({ name }) => name === 'liveness');
+  const liveness = outcome?.status === 'judged' ? outcome.result : undefined;
+  const { recoveryMs = {}, availability } = measured.safeParse(liveness?.details).data ?? {};
   return {
     okPerSecond: to > from ? Math.round((latencies.length / (to - from)) * 1e10) / 10 : null,
     ...percentiles(latencies),
     okDuringFaults: availability?.okDuringFaults ?? null,
     okOtherwise: availability?.okOtherwise ?? null,
-    recoveryMs: recovers ? waitedMs + Math.max(...recovered) : null,
+    recoveryMs: liveness?.valid === true ? slowestRecoveryMs(ops, Object.values(recoveryMs)) : null,
   };
+}
+
+/** Adds the wait before the final phase, in which a system whose failovers are awaited does most of its recovering. */
+function slowestRecoveryMs(ops: readonly Op[], inFinalPhaseMs: readonly number[]): number | null {
+  if (inFinalPhaseMs.length === 0) return null;
+  const healed = ops.find((op) => isRunnerNote(op, 'await-complete'));
+  const final = phaseStart(ops, 'final');
+  const waitedMs = healed && final ? Math.round((final.time - healed.time) / NS_PER_MS) : 0;
+  return waitedMs + Math.max(...inFinalPhaseMs);
 }
 
 /** The length of the load in milliseconds, if a check during the run ended it. */
@@ -94,19 +97,15 @@ export function faultsIn(history: AnalyzedHistory, { uncounted }: Coverage): rea
 
 /** Summarizes the outcomes and latencies of client operations by name. */
 export function operationCounts(operations: readonly Operation[]): StoredResults['operations'] {
-  const byName = new Map<string, { readonly ok: Operation[]; fail: number; info: number }>();
-  for (const operation of operations) {
-    const { invoke, completion } = operation;
-    let calls = byName.get(invoke.f);
-    if (calls === undefined) byName.set(invoke.f, (calls = { ok: [], fail: 0, info: 0 }));
-    if (completion?.type === 'ok') calls.ok.push(operation);
-    else calls[completion?.type === 'fail' ? 'fail' : 'info']++;
-  }
+  const byName = groupBy(operations, ({ invoke }) => invoke.f);
   return [...byName]
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([f, { ok, fail, info }]) => {
-      const latencies = latenciesOf(ok);
-      return { f, ok: ok.length, fail, info, ...percentiles(latencies), maxMs: latencies.at(-1) ?? null };
+    .map(([f, calls]) => {
+      const latencies = latenciesOf(calls.filter(({ completion }) => completion?.type === 'ok'));
+      const ok = latencies.length;
+      const fail = calls.filter(({ completion }) => completion?.type === 'fail').length;
+      const info = calls.length - ok - fail;
+      return { f, ok, fail, info, ...percentiles(latencies), maxMs: latencies.at(-1) ?? null };
     });
 }
 

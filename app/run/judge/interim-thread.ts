@@ -42,7 +42,8 @@ export class InterimThread implements InterimJudge, AsyncDisposable {
 
   observe(op: Op): void {
     if (this.#ended.signal.aborted) return;
-    if (this.#batch.push(jsonOf(op)) >= BATCH_EVENTS) this.#send({});
+    this.#batch.push(jsonOf(op));
+    if (this.#batch.length >= BATCH_EVENTS) this.#send({});
   }
 
   check(isAudited: boolean): Promise<InterimViolation | undefined> {

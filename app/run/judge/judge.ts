@@ -1,7 +1,8 @@
 import { EXIT } from '../../../src/errors.js';
 import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
-import type { CheckResult } from '../../../src/plugin/checker.js';
+import type { Checker, CheckResult } from '../../../src/plugin/checker.js';
+import type { Workload } from '../../../src/plugin/workload.js';
 import { NS_PER_MS, realClock } from '../../../src/time/clock.js';
 import { leavingTime, until } from '../../../src/time/deadline.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
@@ -62,19 +63,7 @@ export async function judgeRun(
   const { paired, history, round, optional } = taken;
   const workload = lookUp('workload', plan.workload, workloads);
   const promised = promisedCheckers(workload, plan.promise);
-  const terms = termCheckers(plan, ops);
-  const checkers = [
-    ...promised,
-    ...terms.filter(({ judges }) => judges === 'safety'),
-    ...logCheckers(plan, facts),
-    // Looked up by name, because a plug-in may have replaced them.
-    ...standardCheckers
-      .map(({ name }) => checkerOf({ checker: name }))
-      .filter(({ judges }) => judges !== 'liveness' || plan.progress !== false)
-      .map((each) => (each.judges === 'liveness' && plan.deployed ? unlessNeverServed(each, workload) : each)),
-    // A run without a leader has other gaps, which explain more.
-    ...terms.filter(({ judges }) => judges === 'coverage'),
-  ];
+  const checkers = [...promised, ...checkersOfRun(plan, workload, ops, facts)];
   const context = planContext(plan, round);
   const judgement = await judge(unlessStarved(checkers, ops), paired, {
     ...limits,
@@ -92,12 +81,12 @@ export async function judgeRun(
     })) ?? {};
   const faults = faultsIn(history, coverage);
   // If a stored run is judged by a weaker promise, what its monitor found need not be a violation.
-  const endedEarly = promised.some((each) => each.monitor !== undefined) ? earlyEndOf(ops) : undefined;
+  const endedEarly = promised.some(({ monitor }) => monitor !== undefined) ? earlyEndOf(ops) : undefined;
   const results: Evidence['results'] = {
     format: 1,
     runId: facts.runId,
     verdict: verdictOf(judgement, goneIn(ops) !== undefined, plan.stopsEarly === true && isShortInVain),
-    ...(judgement.kind === undefined ? {} : { kind: judgement.kind }),
+    ...defined({ kind: judgement.kind }),
     checkers: judgement.outcomes.map(storedChecker),
     operations: operationCounts(history.clientOperations),
     ...defined({ figures }),
@@ -108,28 +97,52 @@ export async function judgeRun(
     ...defined({ failoverEvidence: coverage.failoverEvidence }),
     nodes: facts.nodes.map((node, i) => ({ ...node, ...defined({ label: plan.deployed?.instances[i]?.label }) })),
     ...defined({ exercised: facts.exercised, rounds }),
-    troubles: [
-      ...facts.troubles,
-      ...judgement.outcomes.flatMap((outcome) =>
-        outcome.status === 'crash' ? [`checker ${outcome.name} crashed: ${outcome.error}`] : [],
-      ),
-      ...unconfirmed(endedEarly, judgement),
-      ...(judgement.valid === 'unknown' ? [] : overloadWarnings(ops)),
-      ...(isShortInVain ? [SHORTENED_IN_VAIN] : []),
-    ],
+    troubles: [...facts.troubles, ...checkWarnings(judgement, ops, endedEarly, isShortInVain)],
     interrupted: facts.interrupted,
     ...defined({ zeroWallMs: facts.zeroWallMs, endedEarly, shortenedToMs }),
     durationMs: Math.round(facts.durationMs),
     checkMs: Math.round(clock.now() / NS_PER_MS),
   };
+  const headline = await headlineOf(plan, { results, history, readLogs: facts.readLogs }, deadline);
+  // The answer comes first in results.json.
   const { format, runId, verdict, ...details } = results;
-  return {
-    format,
-    runId,
-    verdict,
-    ...(await headlineOf(plan, { results, history, readLogs: facts.readLogs }, deadline)),
-    ...details,
-  };
+  return { format, runId, verdict, ...headline, ...details };
+}
+
+/** The checkers that follow the workload's own: of terms, logs, liveness and coverage. */
+function checkersOfRun(plan: StoredPlan, workload: Workload, ops: readonly Op[], facts: LogFacts): readonly Checker[] {
+  const terms = termCheckers(plan, ops);
+  // Looked up by name, because a plug-in may have replaced them.
+  const standard = standardCheckers
+    .map(({ name }) => checkerOf({ checker: name }))
+    .flatMap((checker) => {
+      if (checker.judges !== 'liveness') return checker;
+      if (plan.progress === false) return [];
+      return plan.deployed ? unlessNeverServed(checker, workload) : checker;
+    });
+  return [
+    ...terms.filter(({ judges }) => judges === 'safety'),
+    ...logCheckers(plan, facts),
+    ...standard,
+    // A run without a leader has other gaps, which explain more.
+    ...terms.filter(({ judges }) => judges === 'coverage'),
+  ];
+}
+
+/** The warnings that arise from checking a run, as opposed to recording it. */
+function checkWarnings(
+  judgement: Judgement,
+  ops: readonly Op[],
+  endedEarly: EarlyEnd | undefined,
+  isShortInVain: boolean,
+): readonly string[] {
+  const warnings = judgement.outcomes.flatMap((outcome) =>
+    outcome.status === 'crash' ? [`checker ${outcome.name} crashed: ${outcome.error}`] : [],
+  );
+  warnings.push(...unconfirmed(endedEarly, judgement));
+  if (judgement.valid !== 'unknown') warnings.push(...overloadWarnings(ops));
+  if (isShortInVain) warnings.push(SHORTENED_IN_VAIN);
+  return warnings;
 }
 
 /** The results of a run whose checkers had no time to begin. */
@@ -139,10 +152,22 @@ export function unjudgedRun(
 ): StoredResults {
   const { sentence: headline, cause, advice } = resultAnswer(result);
   return {
-    ...{ format: 1, runId, verdict: 'unknown', headline, ...defined({ cause, advice }), kind: 'safety' },
+    format: 1,
+    runId,
+    verdict: 'unknown',
+    headline,
+    ...defined({ cause, advice }),
+    kind: 'safety',
     checkers: [storedChecker({ name: 'time-limit', judges: 'safety', status: 'judged', result })],
-    ...{ operations: [], events: 0, faults: [], leaderChanges: 0, nodes: [...nodes], troubles: [...troubles] },
-    ...{ interrupted, durationMs, checkMs: 0 },
+    operations: [],
+    events: 0,
+    faults: [],
+    leaderChanges: 0,
+    nodes: [...nodes],
+    troubles: [...troubles],
+    interrupted,
+    durationMs,
+    checkMs: 0,
   };
 }
 
@@ -178,13 +203,13 @@ function isDenied(
 /** Returns a warning if --fail-fast ended the run but the final check did not confirm the violation. */
 function unconfirmed(endedEarly: EarlyEnd | undefined, { valid, kind, outcomes }: Judgement): readonly string[] {
   if (endedEarly === undefined || (valid === false && kind === 'safety')) return [];
-  const found = `--fail-fast ended the run at event #${endedEarly.event} (${endedEarly.message})`;
+  const earlyEnd = `--fail-fast ended the run at event #${endedEarly.event} (${endedEarly.message})`;
   if (isDenied(endedEarly, outcomes.map(storedChecker)))
     return [
-      `BUG IN FAULTLINE: ${found}, but the final check of the same history finds no violation. Do not trust ` +
+      `BUG IN FAULTLINE: ${earlyEnd}, but the final check of the same history finds no violation. Do not trust ` +
         "either result. Please report this and include the run's folder.",
     ];
-  return [`${found}, but the final check could not reach a verdict within its limits`];
+  return [`${earlyEnd}, but the final check could not reach a verdict within its limits`];
 }
 
 /**
@@ -193,8 +218,10 @@ function unconfirmed(endedEarly: EarlyEnd | undefined, { valid, kind, outcomes }
  */
 function verdictOf({ valid, kind }: Judgement, isServerGone: boolean, isCutShort: boolean): StoredResults['verdict'] {
   if (isCutShort) return 'unknown';
-  if (isServerGone && (valid !== false || kind !== 'safety')) return 'unknown';
-  return valid === true ? 'valid' : valid === false ? 'invalid' : 'unknown';
+  const isViolation = valid === false && kind === 'safety';
+  if (isServerGone && !isViolation) return 'unknown';
+  if (valid === true) return 'valid';
+  return valid === false ? 'invalid' : 'unknown';
 }
 
 function storedChecker(outcome: CheckerOutcome): StoredChecker {

@@ -16,11 +16,20 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { failoversText, racesText, showSpan } from '../../analysis/round-words.js';
 import { defined } from '../../shared/defined.js';
-import { andList, plural } from '../../shared/text.js';
+import { andList, capitalized, plural } from '../../shared/text.js';
 import { isRace as steers, type PlayedRounds } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { faultPhrase } from './fault-phrase.js';
+import { faultPhrase, uncapitalized } from './fault-phrase.js';
 import type { Coverage } from './figures.js';
+
+/** A round with its faults, and the events until the next one began. */
+interface Played extends RoundStart, Pick<RoundEnd, 'elections' | 'reactions' | 'cutShort'> {
+  readonly time: number;
+  readonly faults: readonly RecordedFault[];
+  readonly events: readonly Op[];
+}
+
+type RoundFigures = Omit<PlayedRounds, 'summary' | 'list'>;
 
 const UNIT_WORDS: Readonly<Record<RoundEnd['unitFrom'], string>> = {
   leader: 'An election takes',
@@ -47,7 +56,8 @@ export function optionalNemeses(plan: StoredPlan, history: AnalyzedHistory): rea
   const last = history.faults.findLast(({ effect }) => effect?.observed === true);
   if (last === undefined) return [];
   const starts = history.ops.filter((op) => isRunnerNote(op, 'round') && op.index < last.startIndex);
-  return starts.length > 1 || starts.some((op) => roundStartNote(op)?.sequence !== 'probe') ? nemeses : [];
+  const isAfterProbe = starts.length > 1 || starts.some((op) => roundStartNote(op)?.sequence !== 'probe');
+  return isAfterProbe ? nemeses : [];
 }
 
 export function latestRound(ops: readonly Op[]): RoundEnd | undefined {
@@ -56,61 +66,63 @@ export function latestRound(ops: readonly Op[]): RoundEnd | undefined {
 
 /** Reads the rounds of a history. Undefined if none has ended. */
 export function playedRounds(plan: StoredPlan, history: AnalyzedHistory, coverage: Coverage): PlayedRounds | undefined {
-  const { ops } = history;
-  const notes = (f: string): readonly Op[] => ops.filter((op) => isRunnerNote(op, f));
-  const ends = plan.rounds === undefined ? [] : notes('round-end');
+  if (plan.rounds === undefined) return undefined;
+  const { ops, faults } = history;
+  const ends = ops.filter((op) => isRunnerNote(op, 'round-end'));
   const last = ends.at(-1);
   if (last === undefined) return undefined;
-  const { faults } = history;
-  const starts = notes('round');
-  const heal = phaseStart(ops, 'heal');
+  const played = roundsIn(history, ends).map(withLateElections);
   const writes = history.clientOperations.filter(({ invoke }) => changesData(invoke));
-  const played = starts.map(({ index, time, value }, i) =>
-    withLateElections({
-      ...(value as RoundStart),
-      ...((ends[i]?.value as RoundEnd | undefined) ?? { elections: [], cutShort: true }),
-      time,
-      faults: faults.filter(
-        ({ startIndex }) => startIndex > index && startIndex < ((starts[i + 1] ?? heal)?.index ?? Infinity),
-      ),
-      events: ops.slice(index, (starts[i + 1] ?? heal)?.index),
-    }),
-  );
   const list = played.map((round) => ({
     sequence: round.sequence,
     fromMs: Math.round(round.time / NS_PER_MS),
     text: roundText(round, plan, writes),
   }));
-  const waits = played.map(({ elections }) => elections).filter(({ length }) => length > 0);
-  const [aimed, replaced] = [waits.length, waits.filter((each) => each.some(({ to }) => to !== null)).length];
+  const aimed = played.filter(({ elections }) => elections.length > 0);
+  const replaced = aimed.filter(({ elections }) => elections.some(({ to }) => to !== null));
   const startOf = (phase: Phase): number => (phaseStart(ops, phase) ?? last).time;
-  const loadMs = Math.round((startOf('heal') - startOf('load')) / NS_PER_MS);
   const { unitMs, unitFrom } = last.value as RoundEnd;
-  const { failovers, unreached } = coverage;
-  const measured = unitFrom === 'leader';
-  const races = racesOf(faults.filter(isRace));
-  const shortened = notes(VIOLATED).length > 0;
-  const summary = [
-    `${UNIT_WORDS[unitFrom]} ${showSpan(unitMs)}.`,
-    ...(measured ? [`The run had time for ${plural(Math.floor(loadMs / unitMs), 'election')}.`] : []),
-    ...(failovers === undefined ? [] : [`${failoversText(failovers, list.length).replace(/^n/, 'N')}.`]),
-    ...(races === undefined ? [] : [`${racesText(races)}.`]),
-    ...(aimed === replaced
-      ? []
-      : [`${plural(aimed - replaced, 'round')} waited in vain for another node to take over.`]),
-  ].join(' ');
-  return {
+  const shortened = ops.some((op) => isRunnerNote(op, VIOLATED));
+  const figures: RoundFigures = {
     unitMs,
-    loadMs,
+    loadMs: Math.round((startOf('heal') - startOf('load')) / NS_PER_MS),
     ...(shortened && { shortened }),
-    aimed,
-    replaced,
-    ...defined({ failovers, races, racesNote: plan.racesNote }),
-    measured,
-    unreached,
-    summary: plan.timing?.failover === false ? NO_FAILOVER : summary,
-    list,
+    aimed: aimed.length,
+    replaced: replaced.length,
+    ...defined({ failovers: coverage.failovers, races: racesOf(faults.filter(isRace)), racesNote: plan.racesNote }),
+    measured: unitFrom === 'leader',
+    unreached: coverage.unreached,
   };
+  const summary = plan.timing?.failover === false ? NO_FAILOVER : summaryOf(figures, unitFrom, list.length);
+  return { ...figures, summary, list };
+}
+
+/** Each round lasts until the next one begins, and the last until the healing. `ends` are the notes of their ends. */
+function roundsIn({ ops, faults }: AnalyzedHistory, ends: readonly Op[]): readonly Played[] {
+  const starts = ops.filter((op) => isRunnerNote(op, 'round'));
+  const heal = phaseStart(ops, 'heal');
+  return starts.map(({ index, time, value }, i) => {
+    const nextIndex = (starts[i + 1] ?? heal)?.index ?? Infinity;
+    const end = (ends[i]?.value as RoundEnd | undefined) ?? { elections: [], cutShort: true };
+    return {
+      ...(value as RoundStart),
+      ...end,
+      time,
+      faults: faults.filter(({ startIndex }) => startIndex > index && startIndex < nextIndex),
+      events: ops.slice(index, nextIndex),
+    };
+  });
+}
+
+function summaryOf(figures: RoundFigures, unitFrom: RoundEnd['unitFrom'], roundCount: number): string {
+  const { unitMs, loadMs, measured, failovers, races, aimed, replaced } = figures;
+  const sentences = [`${UNIT_WORDS[unitFrom]} ${showSpan(unitMs)}.`];
+  if (measured) sentences.push(`The run had time for ${plural(Math.floor(loadMs / unitMs), 'election')}.`);
+  if (failovers !== undefined) sentences.push(`${capitalized(failoversText(failovers, roundCount))}.`);
+  if (races !== undefined) sentences.push(`${racesText(races)}.`);
+  if (aimed > replaced)
+    sentences.push(`${plural(aimed - replaced, 'round')} waited in vain for another node to take over.`);
+  return sentences.join(' ');
 }
 
 function racesOf(faults: readonly RecordedFault[]): PlayedRounds['races'] {
@@ -119,13 +131,6 @@ function racesOf(faults: readonly RecordedFault[]): PlayedRounds['races'] {
     faults.reduce((all, { race }) => all + (race?.elections[what] ?? 0), 0);
   const steered = faults.filter(({ effect }) => effect?.observed === true).length;
   return { rounds: faults.length, steered, elections: sum('tried'), won: sum('won') };
-}
-
-/** A round with its faults, and the events until the next one began. */
-interface Played extends RoundStart, Pick<RoundEnd, 'elections' | 'reactions' | 'cutShort'> {
-  readonly time: number;
-  readonly faults: readonly RecordedFault[];
-  readonly events: readonly Op[];
 }
 
 /** Adds the successors that the monitor saw while a fault was still in force, but after the wait for them had ended. */
@@ -143,31 +148,41 @@ function withLateElections(round: Played): Played {
 
 /** A sentence per fault: "Leader n3 cut off for 3.2 s; n5 led after 0.9 s; clients kept writing on both sides." */
 function roundText(round: Played, { nodes }: StoredPlan, writes: readonly Operation[]): string {
-  const { faults, elections, reactions = [], cutShort = false } = round;
+  const { faults, elections, cutShort = false } = round;
   const leaders = leadersIn(round);
   const leaderAt = (ns: number) => leaders.findLast(({ time }) => time <= ns)?.node ?? round.leader ?? undefined;
   const sentences = faults.map((fault, i) => {
     if (isRace(fault)) return raceStory(fault.race);
-    const { nemesis, kind, from, undoing, effect, startIndex } = fault;
-    const election = elections.find((each) => each.fault === startIndex);
-    const length = Number.isFinite(undoing) ? ` for ${showSpan((undoing - from) / NS_PER_MS)}` : ' until the end';
-    const parts = [faultPhrase(fault, election?.from ?? leaderAt(from), nodes, length)];
-    if (effect?.observed === false) parts.push('no effect was seen');
-    if (election !== undefined)
-      parts.push(
-        election.to === null ? 'no other node took over' : `${election.to} led after ${showSpan(election.ms)}`,
-      );
-    const reaction = reactions.find((each) => each.fault === startIndex);
-    if (reaction?.writes === 'resumed') parts.push(`writes paused, and resumed after ${showSpan(reaction.ms)}`);
-    if (SPLITS.test(`${nemesis}/${kind}`)) parts.push(...sidesText(fault, writes));
-    const sentence = `${parts.join('; ')}.`;
-    const link = faults.slice(0, i).some((earlier) => earlier.undoing > from) ? 'Meanwhile,' : 'Then';
-    return i === 0 ? sentence : `${link} ${sentence.charAt(0).toLowerCase()}${sentence.slice(1)}`;
+    const election = elections.find((one) => one.fault === fault.startIndex);
+    const phrase = faultPhrase(fault, election?.from ?? leaderAt(fault.from), nodes, lengthWords(fault));
+    const sentence = `${[phrase, ...consequencesOf(fault, round, writes)].join('; ')}.`;
+    if (i === 0) return sentence;
+    const overlaps = faults.slice(0, i).some((earlier) => earlier.undoing > fault.from);
+    return `${overlaps ? 'Meanwhile,' : 'Then'} ${uncapitalized(sentence)}`;
   });
-  const last = leaderAt(Infinity);
-  if (last !== undefined && last !== (elections.at(-1)?.to ?? round.leader)) sentences.push(`Afterward, ${last} led.`);
+  const finalLeader = leaderAt(Infinity);
+  const lastMentioned = elections.at(-1)?.to ?? round.leader;
+  if (finalLeader !== undefined && finalLeader !== lastMentioned) sentences.push(`Afterward, ${finalLeader} led.`);
   if (cutShort) sentences.push('The load ended during this round.');
   return sentences.join(' ') || 'No fault could be injected.';
+}
+
+function lengthWords({ from, undoing }: RecordedFault): string {
+  return Number.isFinite(undoing) ? ` for ${showSpan((undoing - from) / NS_PER_MS)}` : ' until the end';
+}
+
+/** What a fault did to the leader and to the writes, as clauses. */
+function consequencesOf(fault: RecordedFault, round: Played, writes: readonly Operation[]): readonly string[] {
+  const { nemesis, kind, effect, startIndex } = fault;
+  const election = round.elections.find((one) => one.fault === startIndex);
+  const reaction = round.reactions?.find((one) => one.fault === startIndex);
+  const clauses: string[] = [];
+  if (effect?.observed === false) clauses.push('no effect was seen');
+  if (election?.to === null) clauses.push('no other node took over');
+  else if (election !== undefined) clauses.push(`${election.to} led after ${showSpan(election.ms)}`);
+  if (reaction?.writes === 'resumed') clauses.push(`writes paused, and resumed after ${showSpan(reaction.ms)}`);
+  if (SPLITS.test(`${nemesis}/${kind}`)) clauses.push(...sidesText(fault, writes));
+  return clauses;
 }
 
 /** The new leaders in order. A round that waits for one sees it earlier than the monitor does. */
@@ -188,7 +203,8 @@ function leadersIn({ events, elections, faults }: Played): readonly { time: numb
 function sidesText({ targets, from, undoing }: RecordedFault, writes: readonly Operation[]): readonly string[] {
   const during = writes.filter(({ invoke }) => invoke.time > from && invoke.time < undoing);
   const isInside = (write: Operation): boolean => targets.includes(answeredBy(write) ?? '');
-  const [inside, outside] = [during.filter(isInside), during.filter((write) => !isInside(write))];
+  const inside = during.filter(isInside);
+  const outside = during.filter((write) => !isInside(write));
   const isAcknowledged = ({ completion }: Operation): boolean => completion?.type === 'ok' && completion.time < undoing;
   const share = (side: readonly Operation[]): string => `${side.filter(isAcknowledged).length} of ${side.length}`;
   const there = `at ${andList(targets.toSorted())}`;

@@ -38,7 +38,10 @@ export class TermExcuses {
     if (needs.includes('membership')) this.#followMembers(nemesis, op);
     const excuse = op.f === 'start' ? this.#excuseFor(nemesis, needs) : undefined;
     if (excuse === undefined) return;
-    if (op.type === 'invoke') return void this.#starting.set(nemesis, excuse);
+    if (op.type === 'invoke') {
+      this.#starting.set(nemesis, excuse);
+      return;
+    }
     this.#starting.delete(nemesis);
     // Only the built-in nemesis records what it has damaged. A start that threw may have done anything.
     const fault = nemesis === 'disk' && op.error === undefined ? faultNote(op.value) : undefined;
