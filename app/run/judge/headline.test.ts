@@ -86,6 +86,13 @@ describe('the cause of a stuck run', () => {
     expect(cause).toBe(`The clients' most common error was "busy".`);
   });
 
+  it("sees that a plug-in's fault has killed the leader", async () => {
+    const start = note(2, 'nemesis/reboot', 'start', { kind: 'one', targets: ['n1'] });
+    const events = [...STUCK, leader(0), { ...start, type: 'invoke' as const }, start];
+    const { cause } = await judged(events, {}, { nemesisTraits: { reboot: { needs: ['kill'] } } });
+    expect(cause).toMatch(/^No node led for 20.0 s after n1/);
+  });
+
   it('quotes the most common warning of the standstill, not one from the time of the faults', async () => {
     const line = (s: number, text: string): string => `${new Date(s * 1000).toISOString()} ${text}`;
     const lines = [

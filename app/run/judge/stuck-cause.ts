@@ -8,7 +8,6 @@ import { servedInPart } from '../../../src/history/served-in-part.js';
 import { traceMessage } from '../../../src/log-tail.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { decisiveFindings } from '../../analysis/results.js';
-import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { logText, placeLines } from '../../analysis/log-lines.js';
 import { showPath } from '../../analysis/power-cuts.js';
 import type { LeaderSpan } from '../../analysis/spans.js';
@@ -81,10 +80,9 @@ export function crashCause(nodes: StoredResults['nodes']): Diagnosis | undefined
 }
 
 function standstillOf(evidence: Evidence): Standstill {
-  const { ops } = evidence.history;
+  const { ops, spans } = evidence.history;
   const index = decisiveFindings(evidence.results)[0]?.ops[0];
   const start = ops.find((op) => op.index === index);
-  const { spans } = AnalyzedHistory.from(ops);
   const from = start?.time ?? 0;
   const to = spans.phases.find((phase) => phase.from > from)?.from ?? spans.end;
   const leadersSoFar = spans.leaders.filter((leader) => leader.from < to);
