@@ -6,8 +6,9 @@ import { examineDeployment } from '../doctor/examine-deployment.js';
 import { ok, type DoctorFinding } from '../doctor/finding.js';
 import { racesFinding } from '../doctor/races.js';
 import { runCommand } from '../run/plan/from-options.js';
-import { chooseNemeses, obstacles } from '../run/plan/nemeses.js';
-import { limitedSystem } from '../run/plan/left-out.js';
+import { configure } from '../run/plan/configure.js';
+import { FaultTable } from '../run/plan/fault-table.js';
+import { defaultNemeses } from '../run/plan/nemeses.js';
 import { planRun } from '../run/plan/plan.js';
 import { targetOf } from '../run/plan/target.js';
 import { workloadPeriod } from '../run/plan/workloads.js';
@@ -64,7 +65,7 @@ export async function checkDeployment(
   }
   const passed = `the client passed ${plural(findings.length, 'check')} for ${[...plans.keys()].join(', ')}.`;
   const next = runCommand({ ...asked, plugin: pluginsInUse() });
-  const races = cycle[0] && !asked.at ? racesFinding(cycle[0], limitedSystem(options), host, findings) : undefined;
+  const races = cycle[0] && !asked.at ? racesFinding(cycle[0], targetOf(options).system, host, findings) : undefined;
   if (json && races !== undefined) context.out(`${JSON.stringify(races)}\n`);
   const steering = hang('Races:  ', races?.detail ?? '', width);
   print([...steering, ...hang('Ready:  ', passed, width), ...hangCommand('Next:   ', next, width)]);
@@ -73,12 +74,17 @@ export async function checkDeployment(
 
 function faultsOf(options: TargetOptions, host: HostReport): DoctorFinding {
   if (options.at !== undefined) return ok('faults', 'none, because --at has only addresses');
-  const system = limitedSystem(options);
-  const usual = chooseNemeses(undefined, system, options.nodes, host).nemeses;
-  const [obstacle] = obstacles({ needs: ['kill', 'power-loss'] }, host, system);
-  const power =
-    obstacle === undefined
-      ? `. Not by default: power (${system.onlyIfNamed?.['power']})`
-      : [`. No power failures: ${obstacle.why}`, obstacle.remedy ?? []].flat().join('. ');
-  return ok('faults', (usual.join(', ') || 'none') + (usual.includes('power') ? '' : power));
+  const target = targetOf(options);
+  const { survivesPower } = configure(target.system, options);
+  const table = new FaultTable(target, { cluster: target.provider.name, nodes: options.nodes, survivesPower }, host);
+  return ok('faults', (defaultNemeses(table).join(', ') || 'none') + powerRemark(table));
+}
+
+/** Says why a default run does not cut the power, if it does not. */
+function powerRemark(table: FaultTable): string {
+  const row = table.row('power');
+  if (row.use === 'default') return '';
+  if (row.use === 'if named') return `. Not by default: power (${row.why})`;
+  const remedy = row.remedy === undefined ? '' : `. ${row.remedy}`;
+  return `. No power failures: ${row.why}${remedy}`;
 }

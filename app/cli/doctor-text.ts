@@ -3,9 +3,10 @@ import type { HostReport } from '../../src/control/host-report.js';
 import type { Nemesis } from '../../src/plugin/nemesis.js';
 import type { System } from '../../src/plugin/system.js';
 import { clusters, nemeses, systems } from '../registry/built-ins.js';
-import { obstacles, ordinaryNemeses } from '../run/plan/nemeses.js';
+import { FaultTable } from '../run/plan/fault-table.js';
+import { ordinaryNemeses } from '../run/plan/nemeses.js';
+import { whyNotSteered } from '../run/plan/obstacles.js';
 import { hasLayer } from '../run/plan/power.js';
-import { raceObstacle } from '../run/plan/races.js';
 import { CAPABILITY_TEXTS } from '../shared/capability-texts.js';
 import { definitions } from '../shared/columns.js';
 import { hang, wrapMessage } from '../shared/text.js';
@@ -13,6 +14,11 @@ import { hang, wrapMessage } from '../shared/text.js';
 /** Whether tests can run on the cluster, although perhaps not with every fault. */
 export function isReady({ facts }: HostReport): boolean {
   return facts.every(({ ok }) => ok);
+}
+
+/** The fault table of a system on this host, with any number of nodes. */
+export function hostTable(report: HostReport, system: System): FaultTable {
+  return new FaultTable({ system }, { cluster: report.provider }, report);
 }
 
 /** The capabilities that a fault needs from the system, because the host lacks them. */
@@ -49,7 +55,8 @@ export function doctorText(reports: readonly HostReport[], system: System, width
 function statusOf(report: HostReport, system: System): string {
   if (!isReady(report)) return 'not ready';
   const all = ordinaryNemeses();
-  const available = all.filter((nemesis) => obstacles(nemesis, report, system).length === 0);
+  const table = hostTable(report, system);
+  const available = all.filter(({ name }) => table.obstacles(name).length === 0);
   return `${available.length} of ${all.length} kinds of fault available for ${system.name}`;
 }
 
@@ -70,20 +77,12 @@ function powerLines(report: HostReport, width: number): readonly string[] {
 /** If the links cannot be cut at all, `missingLines` says why. */
 function racesLines(report: HostReport, system: System, width: number): readonly string[] {
   if (!isReady(report) || report.capabilities.get('links')?.ok !== true) return [];
-  const obstacle = steeringObstacle(report, system);
+  const obstacle = whyNotSteered({}, system, report);
   const text =
     obstacle === undefined
       ? 'available for systems whose status has a role and a term (--schedule races)'
       : `not available: ${obstacle.why}. ${obstacle.remedy ?? ''}`;
   return hang('  steered elections: ', text, width);
-}
-
-/** What keeps this host from steering the elections of a cluster that is large enough. */
-function steeringObstacle(
-  report: HostReport,
-  system: System,
-): { why: string; remedy?: string | undefined } | undefined {
-  return raceObstacle({ nodes: 5, nemeses: [] }, system, report);
 }
 
 /** Problems with the same remedy are listed together. Capabilities matter only once the cluster is ready. */
@@ -111,6 +110,8 @@ function missingCapabilities({ capabilities }: HostReport): readonly { text: str
 type Row = readonly [term: string, text: string];
 
 function allChecks(report: HostReport, system: System): readonly Row[] {
+  const table = hostTable(report, system);
+  const faults = report.capabilities.size === 0 ? [] : Object.values(nemeses);
   return [
     ...report.facts.map(({ what, ok, detail, remedy }) => row(ok ? 'yes' : 'no', what, detail, remedy)),
     ...[...report.capabilities].map(([name, support]) =>
@@ -118,21 +119,21 @@ function allChecks(report: HostReport, system: System): readonly Row[] {
         ? row('yes', CAPABILITY_TEXTS[name], support.by)
         : row('no', CAPABILITY_TEXTS[name], support.why, support.remedy),
     ),
-    ...(report.capabilities.size === 0 ? [] : Object.values(nemeses).map((each) => faultRow(each, report, system))),
+    ...faults.map((nemesis) => faultRow(nemesis, report, table)),
   ];
 }
 
-function faultRow(nemesis: Nemesis, report: HostReport, system: System): Row {
+function faultRow(nemesis: Nemesis, report: HostReport, table: FaultTable): Row {
   const name = `fault ${nemesis.name}`;
-  const lacking = obstacles(nemesis, report, system).map(({ capability }) => CAPABILITY_TEXTS[capability]);
+  const lacking = table.obstacles(nemesis.name).map(({ capability }) => CAPABILITY_TEXTS[capability]);
   if (lacking.length > 0) return row('no', name, `cannot ${lacking.join(', ')}`);
-  const obstacle = nemesis.steers === true ? steeringObstacle(report, system) : undefined;
+  const obstacle = table.rule(nemesis.name, 'steering');
   if (obstacle !== undefined) return row('no', name, obstacle.why, obstacle.remedy);
   const needs = neededFromSystem(nemesis, report);
   if (needs.length === 0) return row('yes', name, nemesis.description);
   const able = Object.values(systems)
     .filter(({ capabilities = [] }) => needs.every((capability) => capabilities.includes(capability)))
-    .map((each) => each.name);
+    .map((system) => system.name);
   const abilities = needs.map((capability) => CAPABILITY_TEXTS[capability]).join(' and ');
   return row('if', name, `the system itself can ${abilities}, as ${able.join(' and ')} can`);
 }

@@ -3,6 +3,7 @@ import { accessOf, HOST_OPTIONS, nodeCountOf } from '../../src/options/host-opti
 import { parseFlags } from '../shared/load-options.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { flag, integer, list, text } from '../../src/options/option-spec.js';
+import type { Capability } from '../../src/control/capability.js';
 import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT, messageOf, hintOf } from '../../src/errors.js';
 import { clusters, nemeses, systems } from '../registry/built-ins.js';
@@ -12,11 +13,11 @@ import { checkDeployment } from './doctor-deployment.js';
 import { examineAdapter } from './doctor-system.js';
 import { defined } from '../shared/defined.js';
 import { chooseLinks } from '../run/plan/links.js';
-import { obstacles } from '../run/plan/nemeses.js';
+import type { Obstacle } from '../run/plan/obstacles.js';
 import { lookForLeftovers } from '../doctor/leftovers.js';
 import { commandWith } from './options.js';
 import { lookUp } from '../shared/suggest.js';
-import { doctorText, isReady, neededFromSystem } from './doctor-text.js';
+import { doctorText, hostTable, isReady, neededFromSystem } from './doctor-text.js';
 import { textWidth } from '../shared/answer.js';
 
 const OPTIONS = {
@@ -114,16 +115,15 @@ function unusable(provider: string, error: unknown): HostReport {
 
 /** Converts a report to JSON data, with the status of every capability and nemesis. */
 function plain(report: HostReport, system: System): unknown {
+  const table = hostTable(report, system);
+  const obstacles: Record<string, readonly Obstacle[]> = {};
+  const systemHelps: Record<string, readonly Capability[]> = {};
+  for (const nemesis of Object.values(nemeses)) {
+    const lacking = table.obstacles(nemesis.name);
+    obstacles[nemesis.name] = lacking;
+    const fromSystem = neededFromSystem(nemesis, report);
+    if (lacking.length === 0 && fromSystem.length > 0) systemHelps[nemesis.name] = fromSystem;
+  }
   const capabilities = Object.fromEntries(report.capabilities);
-  const able = Object.fromEntries(
-    Object.values(nemeses).map((nemesis) => [nemesis.name, obstacles(nemesis, report, system)]),
-  );
-  const help = Object.fromEntries(
-    Object.values(nemeses).flatMap((nemesis) =>
-      neededFromSystem(nemesis, report).length > 0 && able[nemesis.name]?.length === 0
-        ? [[nemesis.name, neededFromSystem(nemesis, report)]]
-        : [],
-    ),
-  );
-  return { provider: report.provider, facts: report.facts, capabilities, obstacles: able, systemHelps: help };
+  return { provider: report.provider, facts: report.facts, capabilities, obstacles, systemHelps };
 }

@@ -3,7 +3,7 @@ import { FaultlineError, hintOf, isUsageError, messageOf } from '../../src/error
 import { usageError } from '../../src/options/option-spec.js';
 import type { DeployedSystem } from '../../src/plugin/known-database.js';
 import { andList } from '../shared/text.js';
-import { FULL_DISK } from '../store/deployed.js';
+import { FULL_DISK, type StoredDeployed } from '../store/deployed.js';
 
 /** Few databases promise to survive these, so a violation under them would be a false alarm. */
 const DESTRUCTIVE = ['disk/bit-flip', 'disk/truncate', 'disk/lost-directory'];
@@ -14,18 +14,40 @@ const ON_FILES = [...DESTRUCTIVE, FULL_DISK, 'disk/misdirected-write', 'disk/los
 
 type Sparing = Pick<DeployedSystem, 'kindsIfNamed'>;
 
+/** A kind of fault that a deployment does not get in this run. */
+export interface SparedKind {
+  /** For example, `disk/bit-flip`. */
+  readonly fault: string;
+  readonly use: 'if named' | 'never';
+  readonly why: string;
+}
+
+/** The faults that a deployment does not get, because `--nemesis` does not name their kind. A plan stores them. */
+export function sparedFaults(cluster: string, nemesis: readonly string[] = []): string[] {
+  const ifNamed = cluster === 'compose' ? [...DESTRUCTIVE, FULL_DISK] : DESTRUCTIVE;
+  return ifNamed.filter((fault) => !nemesis.includes(fault));
+}
+
 /** The kinds that a command must name again, because the name of their nemesis leaves them out. */
 export function unsparedFaults(nemesis: readonly string[] = [], { kindsIfNamed = {} }: Sparing = {}): string[] {
   return [...ON_FILES, ...Object.keys(kindsIfNamed)].filter((fault) => nemesis.includes(fault));
 }
 
-/** The kinds that a database gets only by name and that a run does not name, in the form of `System.unbearable`. */
-export function unnamedReasons({ kindsIfNamed = {} }: Sparing, named: readonly string[] = []): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(kindsIfNamed)
-      .filter(([fault]) => !named.includes(fault))
-      .map(([fault, why]) => [fault.replace('/', ' '), `${why}, so --nemesis must name the kind`]),
-  );
+/** Everything that a deployment is spared, with the reasons: what all deployments are, then what its database adds. */
+export function sparedKinds(
+  { spared, unspared = [] }: StoredDeployed,
+  { kindsIfNamed = {} }: Sparing,
+): readonly SparedKind[] {
+  const kinds: SparedKind[] = [
+    { fault: 'disk/torn-tail', use: 'never', why: 'faultline does not know which files are logs' },
+  ];
+  for (const fault of spared)
+    kinds.push({ fault, use: 'if named', why: fault === FULL_DISK ? FULL_DISK_SPARED : DESTRUCTIVE_SPARED });
+  for (const [fault, why] of Object.entries(kindsIfNamed)) {
+    if (!unspared.includes(fault))
+      kinds.push({ fault, use: 'if named', why: `${why}, so --nemesis must name the kind` });
+  }
+  return kinds;
 }
 
 /** Refuses the faults on files that a run names, if the trial write has left every volume of a copy empty. */
@@ -33,7 +55,8 @@ export async function requireData(cluster: Pick<Cluster, 'provider' | 'nodes'>, 
   if (cluster.provider !== 'compose' || named.length === 0) return;
   const nodes = clientNodes(cluster);
   const lists = await Promise.all(nodes.map(({ disk }) => disk.list().catch(() => undefined)));
-  if (lists.some((files) => files?.length !== 0)) return;
+  const areAllEmpty = lists.every((files) => files?.length === 0);
+  if (!areAllEmpty) return;
   throw usageError(
     `disk faults are unavailable (${named.join(', ')}): after a trial write, ` +
       `no volume of ${andList(nodes.map(labelOf))} has a file`,
@@ -41,21 +64,10 @@ export async function requireData(cluster: Pick<Cluster, 'provider' | 'nodes'>, 
   );
 }
 
-/** The faults that a deployment does not get, because `--nemesis` does not name their kind. */
-export function sparedFaults(cluster: string, nemesis: readonly string[] = []): string[] {
-  return [...DESTRUCTIVE, ...(cluster === 'compose' ? [FULL_DISK] : [])].filter((fault) => !nemesis.includes(fault));
-}
-
-/** The same faults with their reasons, in the form of `System.unbearable`. */
-export function sparedReasons(spared: readonly string[]): Record<string, string> {
-  return Object.fromEntries(
-    spared.map((fault) => [fault.replace('/', ' '), fault === FULL_DISK ? FULL_DISK_SPARED : DESTRUCTIVE_SPARED]),
-  );
-}
-
 /** Mentions the small disk in the error of a setup, since nothing in the user's project points to it. */
 export function withSmallDisk(error: unknown, cluster: Pick<Cluster, 'provider' | 'supports'>): unknown {
-  if (cluster.provider !== 'compose' || !cluster.supports('full-disk') || !(error instanceof Error)) return error;
+  const hasSmallDisk = cluster.provider === 'compose' && cluster.supports('full-disk');
+  if (!hasSmallDisk || !(error instanceof Error)) return error;
   const small =
     `For ${FULL_DISK}, each data volume of the copy is a tmpfs of at most 1 GiB. If the server wants more free ` +
     'space, lower that setting in a second file (--compose FILE,OVERRIDE), or remove this fault from --nemesis.';

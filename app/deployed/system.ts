@@ -13,7 +13,7 @@ import type { StoredDeployed } from '../store/deployed.js';
 import { hinted, knownDatabase, loadedSystem, loadedTraits, planned, withLoadedStatus } from './clients.js';
 import { keepTrying, setUpWhenComplete, untilComplete, untilRejoined } from './recognize/complete.js';
 import { resolveHosts } from './resolve-hosts.js';
-import { requireData, sparedReasons, unnamedReasons, unsparedFaults, withSmallDisk } from './spared.js';
+import { requireData, sparedKinds, unsparedFaults, withSmallDisk } from './spared.js';
 
 export const PORTS = { ports: ['client', 'peer'], peerPorts: ['peer'] } as const;
 /** A busy container or a distant server answers later than a local process. */
@@ -56,7 +56,8 @@ export function describedSystem({ database, steered }: StoredDeployed, client: s
   const known = knownDatabase(database.name);
   if (known === undefined)
     throw usageError(`this version has no client for ${database.name}`, 'Update faultline, or add --plugin.');
-  const [system, traits] = [known.system(database, canPromise, steered), loadedTraits(client)];
+  const system = known.system(database, canPromise, steered);
+  const traits = loadedTraits(client);
   return { ...system, ...traits, ...joinedPatterns(known, system, traits) };
 }
 
@@ -77,12 +78,6 @@ export function deployedParts(deployed: StoredDeployed, client: string | undefin
     description: name,
     options: described.options ?? z.strictObject({}),
     startMs: Math.max(startLimitMs({}), deployed.startMs ?? 0, Math.min(SLOW_START_MS, described.recoveryMs ?? 0)),
-    unbearable: {
-      'disk torn-tail': 'faultline does not know which files are logs',
-      ...sparedReasons(deployed.spared),
-      ...unnamedReasons(described, deployed.unspared),
-      ...described.unbearable,
-    },
     promise: (options, workload = '') => described.promise?.(workload, options),
     advice: (options, workload) => described.advice?.(workload, options),
     start: async () => undefined,
@@ -91,6 +86,7 @@ export function deployedParts(deployed: StoredDeployed, client: string | undefin
   };
   return {
     system,
+    spared: sparedKinds(deployed, described),
     deployment: hinted(planned(deployed)),
     complete: (run: Run, limit: AbortSignal) => untilComplete(described, run, limit),
     rejoined: (run: Run, limit: AbortSignal) => untilRejoined(described, run, limit),

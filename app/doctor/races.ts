@@ -1,24 +1,22 @@
 import type { HostReport } from '../../src/control/host-report.js';
 import type { System } from '../../src/plugin/system.js';
-import { planRaces } from '../run/plan/races.js';
+import { FaultTable } from '../run/plan/fault-table.js';
+import { defaultRaces } from '../run/plan/races.js';
 import type { StoredPlan } from '../store/schema.js';
 import { notChecked, ok, type DoctorFinding } from './finding.js';
 
 /** Whether a default run would steer elections. Undefined for a system that has none. `findings` tell about terms. */
 export function racesFinding(
-  plan: Pick<StoredPlan, 'nodes' | 'promise' | 'deployed' | 'client'>,
+  plan: Pick<StoredPlan, 'nodes' | 'promise' | 'deployed'>,
   system: System,
   host: HostReport,
   findings: readonly DoctorFinding[],
 ): DoctorFinding | undefined {
   if (plan.nodes === 1) return undefined;
-  const { nemeses, racesNote } = planRaces(
-    { ...plan, nemeses: [] },
-    { system, host },
-    { isAll: true, asked: undefined },
-  );
+  const table = new FaultTable({ system }, { ...plan, cluster: host.provider }, host);
+  const { addsRaces, racesNote } = defaultRaces(table);
   if (racesNote !== undefined) return notChecked('races', `Elections will not be steered: ${racesNote}`);
-  if (nemeses.length === 0) return undefined;
+  if (!addsRaces) return undefined;
   const leaders = findings.filter(({ check, status }) => check === 'leader' && status === 'ok');
   if (leaders.length === 0)
     return notChecked('races', 'Elections cannot be steered until a node reports that it leads.');

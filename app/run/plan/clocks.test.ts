@@ -5,7 +5,9 @@ import { hostFactsSchema } from '../../../clusters/ssh/host/keeper-requests.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { System } from '../../../src/plugin/system.js';
 import { systems } from '../../registry/built-ins.js';
-import { chooseNemeses, leftOutText } from './nemeses.js';
+import { FaultTable } from './fault-table.js';
+import { leftOutText } from './left-out.js';
+import { chooseNemeses } from './nemeses.js';
 
 const ok = { ok: true, by: 'a tool' } as const;
 
@@ -23,8 +25,9 @@ function hostsOn(...architectures: string[]): HostReport {
 
 const { readsClock: _, ...silent } = systems['redis'] as System;
 const systemOf = (name: string): System => systems[name] ?? silent;
+const tableOf = (system: System, host: HostReport) => new FaultTable({ system }, { cluster: 'ssh', nodes: 3 }, host);
 const hasClock = (words: string[] | undefined, name: string, host: HostReport): boolean =>
-  chooseNemeses(words, systemOf(name), 3, host).nemeses.includes('clock');
+  chooseNemeses(words, tableOf(systemOf(name), host)).nemeses.includes('clock');
 
 describe('clock faults', () => {
   it.each([
@@ -47,6 +50,7 @@ describe('clock faults', () => {
 
   it('run if named where the adapter does not say, and the note tells how to get them', () => {
     expect(hasClock(['clock'], 'an adapter', hostsOn('arm64'))).toBe(true);
-    expect(leftOutText(silent, 3, hostsOn('arm64'), true)).toMatch(/clock \(h1: on arm64.*readsClock: 'libc'\)/);
+    const host = hostsOn('arm64');
+    expect(leftOutText(tableOf(silent, host), host, true)).toMatch(/clock \(h1: on arm64.*readsClock: 'libc'\)/);
   });
 });

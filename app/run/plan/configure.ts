@@ -1,16 +1,31 @@
+/** Parses the `-o` options of a system, and asks the system what it promises with them. */
+import type { z } from 'zod';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
 import { nodeCountOf } from '../../../src/options/host-options.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import { messageWithPlace } from '../../../src/plugin/client-errors.js';
+import { isPowerAnswer, POWER_HINT } from '../../../src/plugin/define.js';
 import type { System } from '../../../src/plugin/system.js';
-import type { TargetOptions as Options } from '../../deployed/resolve.js';
+import type { TargetOptions } from '../../deployed/resolve.js';
 import { askedPromise, judgedPromise } from '../../registry/promised.js';
 import { pluginFlags } from '../../shared/plugin-files.js';
 import { guess, lookUp } from '../../shared/suggest.js';
-import { powerAnswer } from './power.js';
+import type { StoredPlan } from '../../store/schema.js';
 
-/** Merges the settings that the bugs need with the `-o` options, and determines the system's promise for them. */
-export function configure(system: System, options: Options) {
+/** A system's options, and what follows from them. */
+export interface Configuration {
+  /** The `-o` options, with the settings that the requested bugs need. */
+  readonly option: Record<string, unknown>;
+  /** The same with the list of bugs, as the system gets them. */
+  readonly systemOptions: Record<string, unknown>;
+  readonly survivesPower: StoredPlan['survivesPower'];
+  /** Returns the promise by which a workload is judged, or undefined for its own guarantee. */
+  readonly promiseFor: (workload: string) => string | undefined;
+  readonly adviceFor: (workload: string) => StoredPlan['advice'];
+}
+
+/** Merges the settings that the bugs need with the `-o` options. Throws a usage error for a wrong option or bug. */
+export function configure(system: System, options: TargetOptions): Configuration {
   const bugs = options.bug ?? [];
   const known = Object.fromEntries((system.bugs ?? []).map((bug) => [bug.name, bug]));
   const settings = bugs.map((bug) => lookUp(`bug of ${system.name}`, bug, known).setting);
@@ -18,31 +33,56 @@ export function configure(system: System, options: Options) {
   const systemOptions = bugs.length === 0 ? option : { ...option, bugs };
   const parsed = system.options.safeParse(systemOptions);
   const nodes = nodeCountOf(options, system.nodes);
-  if (parsed.success)
-    return {
-      option,
-      systemOptions,
-      survivesPower: powerAnswer(system, parsed.data, nodes),
-      promiseFor: (workload: string) =>
-        judgedPromise(askedPromise(options.promise, workload) ?? promiseOf(system, parsed.data, workload, nodes)),
-      adviceFor: (workload: string) => system.advice?.(parsed.data, workload, nodes),
-    };
-  const names = Object.keys((system.options as { readonly shape?: object }).shape ?? {});
-  const issue = parsed.error.issues[0];
-  if (issue?.code === 'invalid_value' && issue.path.length === 1) {
-    const name = String(issue.path[0]);
-    const [value, allowed] = [String(option[name]), issue.values.map(String)];
-    const problem =
-      name in option ? `"${value}" is not an allowed value.${guess(value, allowed)}` : 'a value is required';
-    throw usageError(`-o ${name}: ${problem}`, `Use one of: ${allowed.join(', ')}.`);
-  }
-  const unknown = issue?.code === 'unrecognized_keys' ? issue.keys[0] : undefined;
-  const problem =
-    unknown === undefined
-      ? `${issue?.path.join('.') ?? ''}: ${issue?.message ?? messageOf(parsed.error)}`
-      : `${unknown}: ${system.name} has no such option.${guess(unknown, names)}`;
+  if (!parsed.success) throw optionError(parsed.error, system, option);
+  return {
+    option,
+    systemOptions,
+    survivesPower: powerAnswer(system, parsed.data, nodes),
+    promiseFor: (workload) =>
+      judgedPromise(askedPromise(options.promise, workload) ?? promiseOf(system, parsed.data, workload, nodes)),
+    adviceFor: (workload) => system.advice?.(parsed.data, workload, nodes),
+  };
+}
+
+/** Explains the first problem that the system's schema has found. */
+function optionError(error: z.ZodError, system: System, option: Record<string, unknown>): FaultlineError {
+  const [issue] = error.issues;
+  if (issue?.code === 'invalid_value' && issue.path.length === 1)
+    return choiceError(String(issue.path[0]), issue.values.map(String), option);
   const list = system.optionWorkloads === undefined ? `faultline reference${pluginFlags()}` : 'The manual';
-  throw usageError(`-o ${problem}`, `${list} lists the options of ${system.name}.`);
+  const hint = `${list} lists the options of ${system.name}.`;
+  const unknown = issue?.code === 'unrecognized_keys' ? issue.keys[0] : undefined;
+  if (unknown === undefined)
+    return usageError(`-o ${issue?.path.join('.') ?? ''}: ${issue?.message ?? messageOf(error)}`, hint);
+  const names = Object.keys((system.options as { readonly shape?: object }).shape ?? {});
+  return usageError(`-o ${unknown}: ${system.name} has no such option.${guess(unknown, names)}`, hint);
+}
+
+/** The error for an option that takes one of a few values. */
+function choiceError(name: string, allowed: readonly string[], option: Record<string, unknown>): FaultlineError {
+  const hint = `Use one of: ${allowed.join(', ')}.`;
+  if (!(name in option)) return usageError(`-o ${name}: a value is required`, hint);
+  const value = String(option[name]);
+  return usageError(`-o ${name}: "${value}" is not an allowed value.${guess(value, allowed)}`, hint);
+}
+
+/** Asks the system whether it survives a power failure. Throws FaultlineError `bad-plugin` for a wrong answer. */
+function powerAnswer(system: System, options: unknown, nodes: number): StoredPlan['survivesPower'] {
+  if (system.survivesPower === undefined) return undefined;
+  const bad = (problem: string, cause?: unknown): FaultlineError =>
+    new FaultlineError('bad-plugin', `system "${system.name}": survivesPower${problem}`, {
+      kind: 'usage',
+      hint: POWER_HINT,
+      cause,
+    });
+  let answer: unknown;
+  try {
+    answer = system.survivesPower(options, nodes);
+  } catch (error) {
+    throw error instanceof FaultlineError ? error : bad(`: ${messageWithPlace(error)}`, error);
+  }
+  if (!isPowerAnswer(answer)) throw bad(` returned ${JSON.stringify(answer)}`);
+  return answer === true ? answer : answer.trim().replace(/\.$/, '');
 }
 
 /** Calls the adapter's `promise`, which may throw to reject an option value. */

@@ -1,24 +1,81 @@
+/** The note about the faults that `--nemesis all` skips. */
 import type { HostReport } from '../../../src/control/host-report.js';
-import type { System } from '../../../src/plugin/system.js';
-import type { TargetOptions as Options } from '../../deployed/resolve.js';
+import { groupBy } from '../../../src/history/group-by.js';
+import type { TargetOptions } from '../../deployed/resolve.js';
+import { FULL_DISK_SPARED } from '../../deployed/spared.js';
 import { configure } from './configure.js';
-import { leftOutText, meansAll, settledNodes } from './nemeses.js';
-import { withPowerIfPromised } from './power.js';
+import type { Cause, Rule } from './fault-rules.js';
+import { FaultTable } from './fault-table.js';
+import { meansAll, withSpace } from './names.js';
+import { ordinaryNemeses, settledNodes } from './nemeses.js';
+import { isDeployment } from './obstacles.js';
 import { targetOf } from './target.js';
-import { withDisksSpared } from './timing.js';
 import { workloadsOf } from './workloads.js';
 
-/** Returns a note about the faults that `--nemesis all` skips. A dry run lists the faults instead. */
-export function leftOutNote(options: Options, host: HostReport): string | undefined {
+type LeftOut = Pick<Rule, 'fault' | 'why'>;
+
+/** The causes for which a single kind is mentioned. The others hold for most runs, and would only be noise. */
+const NOTEWORTHY: readonly Cause[] = ['system', 'deployment', 'capability'];
+
+/** Returns the note for these options, if they leave the choice of faults open. A dry run lists the faults instead. */
+export function leftOutNote(options: TargetOptions, host: HostReport): string | undefined {
   if (options.dryRun === true || !meansAll(options.nemesis)) return undefined;
-  const { system, provider } = targetOf(options);
-  const promise = configure(system, options).promiseFor(workloadsOf(options)[0] ?? '');
-  const limited = withDisksSpared(limitedSystem(options), promise);
-  return leftOutText(limited, settledNodes(options, provider, system), host, options.verbose);
+  return leftOutText(firstTable(options, host), host, options.verbose === true);
 }
 
-/** The system under test, with the faults that must be named under these options. */
-export function limitedSystem(options: Options): System {
-  const { system, provider } = targetOf(options);
-  return withPowerIfPromised(system, provider, configure(system, options).survivesPower);
+/** The fault table for the first workload of these options. */
+function firstTable(options: TargetOptions, host: HostReport): FaultTable {
+  const target = targetOf(options);
+  const { system, provider } = target;
+  const { promiseFor, survivesPower } = configure(system, options);
+  const promise = promiseFor(workloadsOf(options)[0] ?? '');
+  const nodes = settledNodes(options, provider, system);
+  return new FaultTable(target, { cluster: provider.name, nodes, promise, survivesPower }, host);
+}
+
+/**
+ * Reports how many nemeses `--nemesis all` covers here. `verbose` adds what is missing and why. Returns undefined if
+ * nothing is missing.
+ */
+export function leftOutText(table: FaultTable, host: HostReport, verbose: boolean): string | undefined {
+  const names = ordinaryNemeses().map(({ name }) => name);
+  const leftOut = names.flatMap((name) => leftOutOf(name, table));
+  if (leftOut.length === 0) return undefined;
+  const available = names.filter((name) => table.row(name).use === 'default').length;
+  const partly = available === names.length ? ', some in part' : '';
+  const count = `${available} of ${names.length} kinds of fault available${partly}`;
+  return verbose ? longNote(count, leftOut, host) : shortNote(count, leftOut, host);
+}
+
+/** Returns the nemesis itself if it is left out, and otherwise those of its kinds that are. */
+function leftOutOf(name: string, table: FaultTable): readonly LeftOut[] {
+  const row = table.row(name);
+  if (row.use === 'default') return table.rulesForKinds(name).filter(({ cause }) => NOTEWORTHY.includes(cause));
+  const isCurable = row.cause === 'capability' && row.remedy !== undefined && table.system.durable !== false;
+  const ifNamed = table.rules(name).find(({ use }) => use === 'if named');
+  // The remedy alone would not bring the fault into the run.
+  if (isCurable && ifNamed !== undefined) return [{ fault: name, why: `${row.why}, and ${ifNamed.why}` }];
+  return [row];
+}
+
+function longNote(count: string, leftOut: readonly LeftOut[], host: HostReport): string {
+  const reasons = [...groupBy(leftOut, ({ why }) => why)].map(
+    ([why, alike]) => `${alike.map(({ fault }) => withSpace(fault)).join(', ')} (${why})`,
+  );
+  const details = isDeployment(host) ? '' : `; for details, run ${doctorCommand(host)}`;
+  return `${count}, without ${reasons.join(', ')}${details}\n`;
+}
+
+function shortNote(count: string, leftOut: readonly LeftOut[], host: HostReport): string {
+  // `doctor` examines the host, so it cannot explain what the system or the number of nodes rules out.
+  const doctorHelps = !isDeployment(host) && [...host.capabilities.values()].some((support) => !support.ok);
+  const more = doctorHelps ? `${doctorCommand(host)} shows how to get more` : '--verbose shows what is left out';
+  const couldFillDisk = host.capabilities.get('full-disk')?.ok === true;
+  const sparesFullDisk = couldFillDisk && leftOut.some(({ why }) => why === FULL_DISK_SPARED);
+  const fullDisk = sparesFullDisk ? `The full disk is skipped: ${FULL_DISK_SPARED}\n` : '';
+  return `${count}; ${more}\n${fullDisk}`;
+}
+
+function doctorCommand({ provider }: HostReport): string {
+  return provider === 'local' ? 'faultline doctor' : `faultline doctor --cluster ${provider}`;
 }

@@ -7,8 +7,8 @@ import { nemeses } from '../../registry/built-ins.js';
 import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
 import { systemNeeds } from '../../shared/system-needs.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { nemesisIn } from './names.js';
 import { cutsPower, losesPowerItself } from './power.js';
-import { nemesisIn } from './rounds.js';
 
 /**
  * Settles `--links`. Returns nothing for a cluster that has no such choice, so that the option can apply to a suite

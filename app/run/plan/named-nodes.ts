@@ -3,7 +3,7 @@ import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import { joinKind, splitKind, type NodeGroups } from '../../../src/history/node-groups.js';
 import { nemeses } from '../../registry/built-ins.js';
 import { guess } from '../../shared/suggest.js';
-import { nemesisIn } from './rounds.js';
+import { nemesisIn } from './names.js';
 
 /** Stands for the nodes that a fault does not name. */
 const REST = 'rest';

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { nemeses, systems } from '../../registry/built-ins.js';
 import type { System } from '../../../src/plugin/system.js';
+import { FaultTable } from './fault-table.js';
 import { askedFaults, chooseNemeses, refuseKinds } from './nemeses.js';
 import { planRun } from './plan.js';
 
@@ -43,7 +44,8 @@ describe('requested fault kinds', () => {
         ['full-disk' as const, { ok: false as const, why: 'it is not root', remedy: 'Be root.' }],
       ]),
     };
-    expect(() => refuseKinds({ disk: ['full-disk'] }, nemeses, systems['paxos'] as System, 3, host as never)).toThrow(
+    const table = new FaultTable({ system: systems['paxos'] as System }, { cluster: 'local', nodes: 3 }, host as never);
+    expect(() => refuseKinds({ disk: ['full-disk'] }, table)).toThrow(
       /--nemesis disk\/full-disk: it needs to .*, but it is not root/,
     );
   });
@@ -88,6 +90,7 @@ describe('a nemesis that needs more nodes', () => {
 
 it('leaves a nemesis that runs only if named out of all, but accepts its name', () => {
   const system = { ...systems['etcd'], onlyIfNamed: { kill: 'it needs an operator' } } as System;
-  expect(chooseNemeses(undefined, system, 3, undefined).nemeses).not.toContain('kill');
-  expect(chooseNemeses(['kill/one'], system, 3, undefined).nemeses).toEqual(['kill']);
+  const table = new FaultTable({ system }, { cluster: 'local', nodes: 3 });
+  expect(chooseNemeses(undefined, table).nemeses).not.toContain('kill');
+  expect(chooseNemeses(['kill/one'], table).nemeses).toEqual(['kill']);
 });

@@ -1,3 +1,4 @@
+import type { TestOptions } from '../../../src/options/test-options.js';
 import { Random } from '../../../src/random/random.js';
 import { workloads } from '../../registry/built-ins.js';
 import type { StoredPlan } from '../../store/schema.js';
@@ -54,6 +55,30 @@ export const INDEPENDENT = 'independent';
 
 /** The schedules through which several runs take turns. */
 export const PORTFOLIO: readonly string[] = ['mixed', 'quorums', 'leaders', 'restarts', INDEPENDENT];
+
+/**
+ * Returns the position in a portfolio of the run with this `number` in its turn. The workloads repeat after `period`
+ * runs, and start over with each turn.
+ */
+export function portfolioIndex(
+  entries: number,
+  { number, period }: { readonly number: number; readonly period: number },
+  { turn = 1, runs = 1 }: Partial<Pick<TestOptions, 'turn' | 'runs'>>,
+): number {
+  const firstOfTurn = withSkips((turn - 1) * runs, entries, period === 1 ? 1 : runs);
+  return (firstOfTurn + withSkips(number, entries, period)) % entries;
+}
+
+/**
+ * Counts through the entries beside a cycle of workloads. If their lengths have a common divisor, some pairs of entry
+ * and workload would never meet, so one entry is skipped each time that the pairs would repeat.
+ */
+function withSkips(position: number, entries: number, cycle: number): number {
+  let repeatsAfter = entries;
+  while (repeatsAfter % cycle !== 0) repeatsAfter += entries;
+  const allPairsMeet = repeatsAfter === entries * cycle;
+  return allPairsMeet ? position : position + Math.floor(position / repeatsAfter);
+}
 
 /** Draws the load of a run with rounds. Their decisive moments are short, so many clients compete for few keys. */
 export function loadOf(random: Random) {

@@ -3,6 +3,7 @@ import type { HostReport, Support } from '../../../src/control/host-report.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
 import { isRace } from '../../store/rounds.js';
+import { FaultTable } from './fault-table.js';
 import { planRun } from './plan.js';
 import { targetOf } from './target.js';
 import { BLENDS } from './portfolio.js';
@@ -20,8 +21,9 @@ function scheduleOf(adapter: object, links: Support = { ok: true, by: 'relays', 
   const { system, provider } = targetOf({});
   const capabilities = new Map([['links', links] as const, ['kill', { ok: true, by: 'a signal' }] as const]);
   const host: HostReport = { provider: 'local', facts: [], capabilities };
-  const setting = { system: { ...system, ...adapter } as System, provider, host, number: 0, period: 1 };
-  return planSchedule(planOf({ nemesis: ['partition', 'kill'] }), options, setting);
+  const plan = planOf({ nemesis: ['partition', 'kill'] });
+  const table = new FaultTable({ system: { ...system, ...adapter } as System }, plan, host);
+  return planSchedule(plan, options, { table, provider, number: 0, period: 1 });
 }
 
 describe('steered rounds on real nodes', () => {
@@ -74,7 +76,7 @@ describe('steered rounds on real nodes', () => {
   it('kill a system that is killed only on request if --nemesis says so', () => {
     const { system, provider } = targetOf({});
     const spared = { ...system, onlyIfNamed: { kill: 'it forgets' } };
-    const setting = { system: spared, provider, host: undefined, number: 0, period: 1 };
+    const setting = { table: new FaultTable({ system: spared }, planOf({})), provider, number: 0, period: 1 };
     const racesWith = (nemesis: string[], name: string) =>
       racesOf(planSchedule(planOf({ nemesis }), { nemesis, schedule: [name] }, setting));
     expect(() => racesWith(['partition'], 'comeback')).toThrow('--schedule comeback needs faults that');

@@ -1,58 +1,74 @@
-import type { HostReport } from '../../../src/control/host-report.js';
+/** Decides whether the rounds of a run steer elections. */
 import { usageError } from '../../../src/options/option-spec.js';
-import type { System } from '../../../src/plugin/system.js';
 import { nemeses } from '../../registry/built-ins.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { obstacles } from './nemeses.js';
-import { RACE } from './sequences.js';
-import { withoutLeader } from './timing.js';
+import type { FaultTable } from './fault-table.js';
+import { RACE } from './names.js';
+import { mayFailOver } from './timing.js';
 
-type Planned = Pick<StoredPlan, 'nodes' | 'nemeses' | 'promise' | 'deployed' | 'client'>;
+export interface RaceChoice {
+  /** Whether the nemesis that steers elections joins those of `--nemesis`. */
+  readonly addsRaces: boolean;
+  /** Why a default run goes without them, and what would help. A system without elections gets no note. */
+  readonly racesNote?: string;
+}
+
+/** What the options say about races. */
+interface RaceRequest {
+  /** Whether `--nemesis` is `all`. */
+  readonly isAll: boolean;
+  /** The first name in `--schedule` that steers elections. */
+  readonly schedule: string | undefined;
+}
+
+const NO_RACES: RaceChoice = { addsRaces: false };
 
 /** Whether `--nemesis` names the nemesis that steers elections. `all` leaves it to the schedule. */
 export function namesRaces(plan: Pick<StoredPlan, 'nemeses'>): boolean {
   return plan.nemeses.some((name) => nemeses[name]?.steers === true);
 }
 
-/** Why the elections of a run cannot be steered, and what would help. */
-export function raceObstacle(plan: Planned, system: System, host: HostReport | undefined) {
-  if (withoutLeader(system, plan.promise).failover === false) return { why: `${system.name} has no elections` };
-  if (plan.nodes < 3) return { why: 'steering needs three nodes', remedy: 'Test five nodes to get all sequences.' };
-  if (system.status === undefined) {
-    const where = plan.deployed === undefined ? 'Add status to the adapter' : 'Export status from a client file';
-    return { why: `${system.name} does not report the roles of its nodes`, remedy: `${where}, with role and term.` };
+/** Decides whether a run adds races to its nemeses. Throws a usage error if the options ask for them in vain. */
+export function planRaces(
+  plan: Pick<StoredPlan, 'nemeses'>,
+  table: FaultTable,
+  { isAll, schedule }: RaceRequest,
+): RaceChoice {
+  if (!hasRaces()) return NO_RACES;
+  if (namesRaces(plan)) {
+    requireSteering(`--nemesis ${RACE}`, table);
+    return NO_RACES;
   }
-  if (host === undefined) return undefined;
-  const links = host.capabilities.get('links');
-  const [obstacle] = obstacles({ needs: ['links'] }, host, system);
-  if (obstacle !== undefined || links?.ok !== true) return obstacle;
-  if (links.holds === true) return undefined;
-  const remedy = 'Run the system on the local cluster or in Docker.';
-  return links.holds ?? { why: `the links of the ${host.provider} cluster cannot hold messages back`, remedy };
+  if (schedule !== undefined) {
+    requireSteering(`--schedule ${schedule}`, table);
+    return { addsRaces: true };
+  }
+  return isAll ? defaultRaces(table) : NO_RACES;
 }
 
-/**
- * Decides whether the rounds of a run may steer elections. If they may not, `racesNote` says why. Throws a usage error
- * if the options ask for it in vain.
- */
-export function planRaces(
-  plan: Planned,
-  { system, host }: { readonly system: System; readonly host: HostReport | undefined },
-  { isAll, asked }: { readonly isAll: boolean; readonly asked: string | undefined },
-): { readonly nemeses: string[]; readonly racesNote?: string } {
-  const unchanged = { nemeses: plan.nemeses };
-  if (nemeses[RACE]?.steers !== true) return unchanged;
-  const obstacle = raceObstacle(plan, system, host);
-  const option = namesRaces(plan) ? `--nemesis ${RACE}` : asked && `--schedule ${asked}`;
-  if (obstacle !== undefined && option !== undefined)
+/** Decides whether a run steers elections if neither `--nemesis` nor `--schedule` says so. */
+export function defaultRaces(table: FaultTable): RaceChoice {
+  if (!hasRaces() || !mayFailOver(table.system, table.run.promise)) return NO_RACES;
+  const racesNote = whyNotByDefault(table);
+  return racesNote === undefined ? { addsRaces: true } : { addsRaces: false, racesNote };
+}
+
+/** A plug-in may have replaced the nemesis with one that does not steer. */
+function hasRaces(): boolean {
+  return nemeses[RACE]?.steers === true;
+}
+
+function requireSteering(option: string, table: FaultTable): void {
+  const obstacle = table.rule(RACE, 'steering');
+  if (obstacle !== undefined)
     throw usageError(`${option}: ${obstacle.why}`, obstacle.remedy ?? 'Remove it from the options.');
-  if (namesRaces(plan)) return unchanged;
-  if (asked !== undefined) return { nemeses: [...plan.nemeses, RACE] };
-  if (!isAll || withoutLeader(system, plan.promise).failover === false) return unchanged;
-  const ifNamed = system.onlyIfNamed?.[RACE];
+}
+
+function whyNotByDefault(table: FaultTable): string | undefined {
+  const obstacle = table.rule(RACE, 'steering');
+  const ifNamed = table.rule(RACE, 'system');
+  if (obstacle === undefined) return ifNamed && `${ifNamed.why}. Add --schedule races to try them.`;
   // Removing the obstacle would not bring the races into the run.
-  if (ifNamed !== undefined && obstacle !== undefined) return { ...unchanged, racesNote: `${ifNamed}.` };
-  const { why, remedy = '' } = obstacle ?? { why: ifNamed, remedy: 'Add --schedule races to try them.' };
-  if (why === undefined) return { nemeses: [...plan.nemeses, RACE] };
-  return { ...unchanged, racesNote: `${why}. ${remedy}`.trim() };
+  if (ifNamed !== undefined) return `${ifNamed.why}.`;
+  return `${obstacle.why}. ${obstacle.remedy ?? ''}`.trim();
 }

@@ -1,10 +1,10 @@
 import { namesNodes } from '../../../src/history/node-groups.js';
-import type { System } from '../../../src/plugin/system.js';
 import type { Random } from '../../../src/random/random.js';
 import { isBuiltInNemesis } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
 import type { Round, Step } from '../../store/rounds.js';
-import { CUT, RACE, replaced, SEQUENCES, type Dice } from './sequences.js';
+import { nemesisIn, RACE } from './names.js';
+import { CUT, replaced, SEQUENCES, type Dice } from './sequences.js';
 
 /** The faults that a run allows, as `nemesis/kind`. */
 export type Faults = readonly string[];
@@ -24,15 +24,8 @@ const MID_UPDATE = 'power/mid-update';
 /** A cut in the middle of an update follows every third sequence. */
 const MID_UPDATE_EVERY = 3;
 
-export const nemesisIn = (fault: string): string => fault.replace(/\/.*/s, '');
-
 export function nemesesIn(rounds: readonly Round[]): ReadonlySet<string> {
   return new Set(rounds.flatMap(({ steps }) => steps.map(({ fault }) => nemesisIn(fault))));
-}
-
-/** Those of the sequences that the system promises to survive. */
-export function suitable(sequences: readonly string[], system: System): readonly string[] {
-  return sequences.filter((name) => SEQUENCES[name]?.suits?.(system) !== false);
 }
 
 /** Whether a run allows all the faults that a sequence requires. */

@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { TestOptions } from '../../../src/options/test-options.js';
+import { FaultTable } from './fault-table.js';
 import { planRun } from './plan.js';
 import { targetOf } from './target.js';
 import { PORTFOLIO } from './portfolio.js';
+import { allowedFaults } from './repertoire.js';
 import { nemesesIn } from './rounds.js';
-import { allowedFaults } from './schedule.js';
 import { workloadCycle } from './workloads.js';
 
 type Options = Partial<TestOptions>;
@@ -41,7 +42,7 @@ describe('the default schedule on real nodes', () => {
 
   it('fills no disk that was not prepared for it', () => {
     const faults = (links: 'packets' | 'relays') =>
-      allowedFaults({ ...planOf({}), links }, targetOf({}).system, undefined);
+      allowedFaults(planOf({}).nemeses, new FaultTable(targetOf({}), { ...planOf({}), links }));
     expect(faults('relays')).toContain('disk/full-disk');
     expect(faults('packets')).not.toContain('disk/full-disk');
   });

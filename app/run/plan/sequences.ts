@@ -1,6 +1,7 @@
-import type { System } from '../../../src/plugin/system.js';
 import { nemeses } from '../../registry/built-ins.js';
 import type { Step, When } from '../../store/rounds.js';
+import type { FaultTable } from './fault-table.js';
+import { RACE } from './names.js';
 
 /** The random choices of a sequence. */
 export interface Dice {
@@ -16,7 +17,7 @@ export interface Dice {
 export interface Sequence {
   readonly description: string;
   /** Whether the system promises to survive the sequence. If not, it is played only when requested by name. */
-  readonly suits?: (system: System) => boolean;
+  readonly suits?: (table: FaultTable) => boolean;
   /** Whether it can leave a node stuck in a way that the next election would hide. */
   readonly patient?: true;
   steps(dice: Dice): readonly Step[];
@@ -227,7 +228,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   amnesia: {
     description: 'Forms the next quorum from nodes that missed the latest writes and one whose files are damaged.',
-    suits: (system) => system.detectsDataLoss === true,
+    suits: ({ system }) => system.detectsDataLoss === true,
     steps: ({ fault, between }) => [
       { fault: fault(CUT_MINORITY), at: 'follower', to: started(2), ...LOSING },
       {
@@ -339,22 +340,28 @@ const OPENINGS: Readonly<Record<string, Sequence>> = {
   },
 };
 
-export const RACE = 'race';
+const RACE_KINDS = nemeses[RACE]?.steers === true ? nemeses[RACE].kinds : {};
 
 /** The sequences that steer elections. Each is a single fault, which kills a majority if it kills at all. */
 export const RACES: Readonly<Record<string, Sequence>> = Object.fromEntries(
-  Object.entries(nemeses[RACE]?.steers === true ? nemeses[RACE].kinds : {}).map(
-    ([kind, description]): [string, Sequence] => [
-      kind,
-      {
-        description,
-        suits: ({ onlyIfNamed, unbearable }) =>
-          nemeses[RACE]?.kindNeeds?.[kind]?.includes('kill') !== true ||
-          (onlyIfNamed?.['kill'] ?? unbearable?.['kill majority']) === undefined,
-        steps: ({ fault }) => [{ fault: fault(`${RACE}/${kind}`), at: 'leader', to: { after: 'played' } }],
-      },
-    ],
-  ),
+  Object.entries(RACE_KINDS).map(([kind, description]) => [kind, raceSequence(kind, description)]),
 );
+
+function raceSequence(kind: string, description: string): Sequence {
+  return {
+    description,
+    suits: (table) => !raceKills(kind) || mayKillMajority(table),
+    steps: ({ fault }) => [{ fault: fault(`${RACE}/${kind}`), at: 'leader', to: { after: 'played' } }],
+  };
+}
+
+function raceKills(kind: string): boolean {
+  return nemeses[RACE]?.kindNeeds?.[kind]?.includes('kill') === true;
+}
+
+function mayKillMajority(table: FaultTable): boolean {
+  const objection = table.rule('kill', 'system') ?? table.rule('kill/majority', 'system', 'deployment');
+  return objection === undefined;
+}
 
 export const SEQUENCES: Readonly<Record<string, Sequence>> = { ...FAULT_SEQUENCES, ...OPENINGS, ...RACES };

@@ -3,11 +3,13 @@ import { Random } from '../../../src/random/random.js';
 import { nemeses } from '../../registry/built-ins.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
+import { FaultTable } from './fault-table.js';
 import type { Pinned } from './matters.js';
+import { RACE } from './names.js';
 import { loadOf } from './portfolio.js';
-import { planRaces } from './races.js';
-import { drawRounds, isPossible, nemesesIn, suitable } from './rounds.js';
-import { allowedFaults } from './schedule.js';
+import { defaultRaces } from './races.js';
+import { allowedFaults, suitable } from './repertoire.js';
+import { drawRounds, isPossible, nemesesIn } from './rounds.js';
 
 /** Every sixth seed steers elections. A random share would leave some short searches with hardly any. */
 const EVERY = 6;
@@ -27,10 +29,11 @@ export function drawRaces(plan: StoredPlan, { system, provider }: RunParts, pinn
   if (plan.seed % EVERY !== EVERY - 1 || (pinned.time && plan.timeMs < LEAST_MS)) return undefined;
   const random = Random.fromSeed(plan.seed).fork('races');
   const nodes = pinned.nodes ? plan.nodes : LOAD.nodes;
-  const able = planRaces({ ...plan, nodes }, { system, host: undefined }, { isAll: true, asked: undefined }).nemeses;
-  const faults = allowedFaults({ ...plan, nodes, nemeses: able }, system, undefined);
+  const table = new FaultTable({ system }, { ...plan, nodes });
+  const able = defaultRaces(table).addsRaces ? [...plan.nemeses, RACE] : plan.nemeses;
+  const faults = allowedFaults(able, table, plan.paces);
   const long = LONG[Math.floor(plan.seed / EVERY) % LONG.length] ?? '';
-  const sequences = suitable([...random.shuffle([...SHORT, long]), LAST], system).filter((name) =>
+  const sequences = suitable([...random.shuffle([...SHORT, long]), LAST], table).filter((name) =>
     isPossible(name, faults, random),
   );
   const systemOptions = sequences.length === 0 ? undefined : optionsFor(plan, nodes, system, pinned, random);

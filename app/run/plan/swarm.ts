@@ -6,11 +6,11 @@ import { defined } from '../../shared/defined.js';
 import { askedKinds } from '../../store/fault-names.js';
 import type { StoredPace, StoredPlan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
+import { FaultTable } from './fault-table.js';
 import { drawStyle, MATTERS, type Pinned, type Style } from './matters.js';
 import { loadOf } from './portfolio.js';
-import { LAYER_KINDS } from './power.js';
-import { drawRounds, isPossible, nemesesIn, suitable } from './rounds.js';
-import { allowedFaults } from './schedule.js';
+import { allowedFaults, suitable } from './repertoire.js';
+import { drawRounds, isPossible, nemesesIn } from './rounds.js';
 import { FAULT_SEQUENCES } from './sequences.js';
 import { drawRaces } from './simulated-races.js';
 
@@ -46,7 +46,8 @@ export function swarm(plan: StoredPlan, parts: RunParts, pinned: Pinned): Stored
   const names = pinned.nemeses ? plan.nemeses : drawNemeses(plan.nemeses, random.fork('nemeses'), style);
   const drawn = parts.system.simulate?.draw?.(random.fork('options'), { nodes, ...defined({ matter }) }) ?? {};
   const free = Object.fromEntries(Object.entries(drawn).filter(([name]) => !pinned.options.includes(name)));
-  const nemeses = names.flatMap((name) => allNemeses[name] ?? []).map(withDrawnKinds);
+  const table = new FaultTable(parts, { ...plan, nodes });
+  const nemeses = names.flatMap((name) => allNemeses[name] ?? []).map((nemesis) => withDrawnKinds(nemesis, table));
   const paceOf = (nemesis: Nemesis): StoredPace => {
     const pace = drawPace(nemesis, random.fork(`pace ${nemesis.name}`), style, parts);
     const kinds = asked[nemesis.name];
@@ -71,14 +72,14 @@ export function swarm(plan: StoredPlan, parts: RunParts, pinned: Pinned): Stored
   };
   const hasLeader = nodes > 1 && parts.system.primaries !== undefined && matter !== 'duels';
   return isOpen && hasLeader && plan.timeMs >= ROUNDS.timeMs && random.fork('schedule').float() < ROUNDS.share
-    ? withRounds(independent, plan.nemeses, traits?.sequences ?? Object.keys(FAULT_SEQUENCES), parts, pinned)
+    ? withRounds(independent, plan.nemeses, traits?.sequences ?? Object.keys(FAULT_SEQUENCES), table, pinned)
     : independent;
 }
 
 /** Keeps the kinds that a seed may draw. */
-function withDrawnKinds(nemesis: Nemesis): Nemesis {
-  const { name, kinds, kindsIfNamed = [] } = nemesis;
-  const isDrawn = (kind: string): boolean => !kindsIfNamed.includes(kind) && !LAYER_KINDS.includes(`${name}/${kind}`);
+function withDrawnKinds(nemesis: Nemesis, table: FaultTable): Nemesis {
+  const { name, kinds } = nemesis;
+  const isDrawn = (kind: string): boolean => table.rule(`${name}/${kind}`, 'nemesis', 'layer') === undefined;
   return { ...nemesis, kinds: Object.fromEntries(Object.entries(kinds).filter(([kind]) => isDrawn(kind))) };
 }
 
@@ -87,14 +88,14 @@ function withRounds(
   drawn: StoredPlan,
   able: string[],
   sequences: readonly string[],
-  { system }: RunParts,
+  table: FaultTable,
   pinned: Pinned,
 ): StoredPlan {
   const random = Random.fromSeed(drawn.seed).fork('schedule');
   const plan = { ...drawn, nemeses: able, timeMs: pinned.time ? drawn.timeMs : ROUNDS.timeMs };
   delete plan.paces;
-  const faults = allowedFaults(plan, system, undefined);
-  const possible = suitable(sequences, system).filter((name) => isPossible(name, faults, random));
+  const faults = allowedFaults(able, table);
+  const possible = suitable(sequences, table).filter((name) => isPossible(name, faults, random));
   if (possible.length === 0) return drawn;
   const schedule = random.shuffle(possible).slice(0, ROUNDS.sequences);
   const rounds = drawRounds({ sequences: schedule, singles: [], faults, count: 3 * ROUNDS.sequences }, random);

@@ -1,22 +1,32 @@
+/** Looks up the system, the cluster and the other parts that options or a stored plan name. */
 import { FaultlineError, messageOf } from '../../../src/errors.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
+import type { System } from '../../../src/plugin/system.js';
 import type { TargetOptions as Options } from '../../deployed/resolve.js';
+import type { SparedKind } from '../../deployed/spared.js';
 import { deployedParts, withClientFile } from '../../deployed/system.js';
 import { clusters, nemeses, systems, workloads } from '../../registry/built-ins.js';
 import { lookUp } from '../../shared/suggest.js';
 import { systemNeeds } from '../../shared/system-needs.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
+import { withSpace } from './names.js';
 import { skipsLayer } from './power.js';
-import { withoutLeader } from './timing.js';
+import { mayFailOver } from './timing.js';
 
-/** The system under test and the provider of its nodes. Throws FaultlineError (usage) for an unknown name. */
+/** The system under test and the provider of its nodes. */
+export interface Target extends Pick<RunParts, 'system' | 'provider' | 'deployment' | 'complete' | 'rejoined'> {
+  /** For a deployment, the kinds of fault that it does not get. */
+  readonly spared?: readonly SparedKind[];
+}
+
+/** Throws FaultlineError (usage) for an unknown name. */
 export function targetOf(
   options: Pick<Options, 'system' | 'cluster' | 'client' | 'deployed' | 'option'> & {
     readonly systemOptions?: unknown;
   },
-): Pick<RunParts, 'system' | 'provider' | 'deployment' | 'complete' | 'rejoined'> {
+): Target {
   const { cluster = 'local', client, deployed, systemOptions = options.option } = options;
   const provider = lookUp('cluster', cluster, clusters);
   if (deployed !== undefined) return { ...deployedParts(deployed, client, systemOptions), provider };
@@ -26,22 +36,32 @@ export function targetOf(
 
 /** Resolves the names in a stored plan. Throws a usage error for an unknown name or option. */
 export function partsOf(plan: StoredPlan): RunParts {
-  const target = targetOf(plan);
+  const { spared, ...target } = targetOf(plan);
   const parsed = target.system.options.safeParse(plan.systemOptions);
-  if (!parsed.success)
+  if (!parsed.success) {
     throw new FaultlineError(
       'stored-plan',
       `the stored plan has invalid options for ${plan.system}: ${messageOf(parsed.error)}`,
       { kind: 'usage', hint: 'It may have been written by another version of faultline or of the adapter.' },
     );
+  }
   return {
     ...target,
-    system: withoutLeader(target.system, plan.promise),
+    system: runningSystem(target.system, spared, plan.promise),
     systemOptions: parsed.data,
     skipsLayer: skipsLayer(plan, target.system, target.provider),
     workload: lookUp('workload', plan.workload, workloads),
     nemeses: plan.nemeses.map((name) => lookUp<Nemesis>('nemesis', name, nemeses)),
   };
+}
+
+/** Nemeses, also those of plug-ins, learn only from `Run.system` which kinds to skip and whether to await a failover. */
+function runningSystem(system: System, spared: Target['spared'], promise: string | undefined): System {
+  const isLeaderless = system.failover === undefined && !mayFailOver(system, promise);
+  const running = isLeaderless ? { ...system, failover: false } : system;
+  if (spared === undefined) return running;
+  const reasons = Object.fromEntries(spared.map(({ fault, why }) => [withSpace(fault), why]));
+  return { ...running, unbearable: { ...reasons, ...system.unbearable } };
 }
 
 /** Returns a stored plan with its links checked on this machine. A local run that does not name them used relays. */
@@ -52,10 +72,11 @@ export function withStoredLinks(plan: StoredPlan): StoredPlan {
   const support = links === 'packets' ? provider.namespaces.support() : undefined;
   if (support?.ok === false)
     throw usageError(`this run used --links packets, but here ${support.why}`, support.remedy ?? '');
-  if (links === 'relays' && systemNeeds(system).includes('addresses'))
+  if (links === 'relays' && systemNeeds(system).includes('addresses')) {
     throw usageError(
       `this run used relays, but ${system.name} now needs an address for each node`,
       `Use the adapter as it was, or start a new run with faultline test --seed ${plan.seed}.`,
     );
+  }
   return { ...plan, links };
 }

@@ -7,46 +7,45 @@ import { defined } from '../../shared/defined.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { QUIET_MS } from '../../store/timing.js';
 
-/** A store that is right only in the end and says nothing about a leader has none, so no failover is waited for. */
-export function withoutLeader(system: System, promise: string | undefined): System {
-  const signs = ['failover', 'primaries', 'detectionMs', 'electionTimeoutMs'] as const;
-  const isLeaderless = promise === EVENTUAL && signs.every((sign) => system[sign] === undefined);
-  return isLeaderless ? { ...system, failover: false } : system;
-}
-
 /**
- * Such a store acknowledges a write that only one node has, so it loses writes by design if that node's files are
- * destroyed. Disk faults then run only if named, unless the system already excludes those that destroy files.
+ * Whether a system may replace its leader. An eventually consistent store that says nothing about a leader has none, so
+ * no failover is waited for.
  */
-export function withDisksSpared(system: System, promise: string | undefined): System {
-  const { unbearable, onlyIfNamed } = system;
-  if (promise !== EVENTUAL || system.primaries !== undefined || unbearable?.['disk lost-directory'] !== undefined)
-    return system;
-  const disk = 'under eventual, a damaged disk may have held the only copy of a write, so it runs only if named';
-  return { ...system, onlyIfNamed: { disk, ...onlyIfNamed } };
+export function mayFailOver(system: System, promise: string | undefined): boolean {
+  if (system.failover !== undefined) return system.failover;
+  const signsOfLeader = ['primaries', 'detectionMs', 'electionTimeoutMs'] as const;
+  return promise !== EVENTUAL || signsOfLeader.some((sign) => system[sign] !== undefined);
 }
 
 /** Collects what the user and the system say about its failover. */
 export function timingOf(plan: StoredPlan, options: Partial<TestOptions>, system: System): Timing {
-  const settings = [
-    { ms: options.faultLength, by: '--fault-length' },
-    { ms: system.detectionMs, by: 'detectionMs' },
-    { ms: system.electionTimeoutMs?.(system.options.parse(plan.systemOptions)), by: 'electionTimeoutMs' },
-  ] as const;
-  const [declared] = settings.flatMap(({ ms, by }) => (ms === undefined ? [] : { ms, by }));
+  const declared = declaredTime(plan, options, system);
+  const hasPeers = plan.nodes > 1;
+  const namesLeader = system.primaries !== undefined;
   const isFromSettings =
     declared?.by === 'detectionMs' &&
     plan.deployed?.database !== undefined &&
     loadedTraits(plan.client).detectionMs === undefined;
   return {
-    failover: plan.nodes > 1 && withoutLeader(system, plan.promise).failover !== false,
-    ...(plan.nodes > 1 && hasFixedPrimary(plan.client) ? { isPrimaryFixed: true } : {}),
-    namesLeader: system.primaries !== undefined,
+    failover: hasPeers && mayFailOver(system, plan.promise),
+    ...(hasPeers && hasFixedPrimary(plan.client) ? { isPrimaryFixed: true } : {}),
+    namesLeader,
     quietMs: QUIET_MS,
     ...defined({ declared }),
-    ...(isFromSettings && system.primaries !== undefined ? { needsLeaderCut: true } : {}),
+    ...(isFromSettings && namesLeader ? { needsLeaderCut: true } : {}),
     adaptsBound: options.livenessBound === undefined && system.recoveryMs === undefined,
   };
+}
+
+/** The first statement about how long a failover takes. The user's word comes before the system's. */
+function declaredTime(plan: StoredPlan, options: Partial<TestOptions>, system: System): Timing['declared'] {
+  const statements = [
+    { ms: options.faultLength, by: '--fault-length' },
+    { ms: system.detectionMs, by: 'detectionMs' },
+    { ms: system.electionTimeoutMs?.(system.options.parse(plan.systemOptions)), by: 'electionTimeoutMs' },
+  ] as const;
+  const [first] = statements.flatMap(({ ms, by }) => (ms === undefined ? [] : { ms, by }));
+  return first;
 }
 
 /** Independent faults of the usual length last at least this long. */
@@ -55,6 +54,6 @@ const INDEPENDENT_FAULT_MS = 1200;
 /** Whether independent faults, which measure nothing, are known to last long enough to earn a verdict. */
 export function suitsIndependent({ failover, declared, needsLeaderCut }: Timing): boolean {
   if (!failover) return true;
-  if (needsLeaderCut === true) return false;
-  return declared !== undefined && (declared.by !== 'electionTimeoutMs' || declared.ms <= INDEPENDENT_FAULT_MS);
+  if (needsLeaderCut === true || declared === undefined) return false;
+  return declared.by !== 'electionTimeoutMs' || declared.ms <= INDEPENDENT_FAULT_MS;
 }

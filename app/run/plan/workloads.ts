@@ -4,17 +4,14 @@ import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
-import { transactionsOrAll } from '../../deployed/refuse-options.js';
 import type { TargetOptions } from '../../deployed/resolve.js';
 import { canPromise, workloads } from '../../registry/built-ins.js';
 import { ownName } from '../../registry/models.js';
 import { EVENTUAL } from '../../registry/promises.js';
 import { lookUp } from '../../shared/suggest.js';
-import { orList } from '../../shared/text.js';
-import type { StoredPlan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
 import { configure } from './configure.js';
-import { chooseNames } from './nemeses.js';
+import { chooseNames } from './names.js';
 import { targetOf } from './target.js';
 import { promisedCheckers, promiseWords } from '../../registry/promised.js';
 
@@ -91,16 +88,6 @@ export function asksForLoad(
   const isNamed = named.some((name) => ownName(name, workloads) === workload.name);
   const mayBeSmall = promise === undefined && workload.onlyIfGrouped !== true && TRANSACTION in workload.operations;
   return isNamed && !mayBeSmall;
-}
-
-/** Adds to a system's advice that, after a valid run, it has a workload that only `--workload` selects. */
-export function withSuggestion(advice: StoredPlan['advice'], system: System, workload: string): StoredPlan['advice'] {
-  const { workloadsIfNamed: others = [] } = system;
-  // A client in another language is offered these in case it knows them.
-  const isKnown = others.some((name) => workloads[name]?.onlyIfGrouped !== true);
-  if (!isKnown || others.includes(workload)) return advice;
-  const what = others.some((name) => workloads[name]?.operations[TRANSACTION]) ? 'transactions' : 'more';
-  return { valid: `To test ${what}, use --workload ${orList(transactionsOrAll(others))}.`, ...advice };
 }
 
 /** Looks up a workload. Throws a usage error if the client does not support it or its history cannot be checked. */

@@ -1,0 +1,53 @@
+/** What a plan adds to its system's advice for the time after a valid run: what else the user could test. */
+import type { Support } from '../../../src/control/host-report.js';
+import type { ClusterProvider } from '../../../src/control/provider.js';
+import { TRANSACTION } from '../../../src/history/changes.js';
+import type { System } from '../../../src/plugin/system.js';
+import { transactionsOrAll } from '../../deployed/refuse-options.js';
+import { nemeses, workloads } from '../../registry/built-ins.js';
+import { orList } from '../../shared/text.js';
+import type { StoredPlan } from '../../store/schema.js';
+import type { FaultTable } from './fault-table.js';
+import { cutsPower, usesLayer } from './power.js';
+
+/** Suggests the workloads that only `--workload` selects, unless the system has its own advice for a valid run. */
+export function withSuggestion(advice: StoredPlan['advice'], system: System, workload: string): StoredPlan['advice'] {
+  const { workloadsIfNamed: others = [] } = system;
+  // A client in another language is offered these in case it knows them.
+  const isKnown = others.some((name) => workloads[name]?.onlyIfGrouped !== true);
+  if (!isKnown || others.includes(workload)) return advice;
+  const subject = others.some((name) => workloads[name]?.operations[TRANSACTION]) ? 'transactions' : 'more';
+  return { valid: `To test ${subject}, use --workload ${orList(transactionsOrAll(others))}.`, ...advice };
+}
+
+/** Adds what a run leaves open by not cutting the power, if that can be tested. */
+export function withPowerAdvice(plan: StoredPlan, table: FaultTable, provider: ClusterProvider): StoredPlan {
+  const support = table.host?.capabilities.get('power-loss');
+  if (support === undefined || !usesLayer(table.system, provider)) return plan;
+  const isDiscouraged = table.rule('power', 'system') !== undefined;
+  const isTested = plan.nemeses.some((name) => cutsPower(nemeses[name]));
+  if (isDiscouraged || isTested) return plan;
+  const untested = untestedText(plan);
+  const caveat = availabilityText(support, plan, provider);
+  if (untested === undefined || caveat === undefined) return plan;
+  const valid = [plan.advice?.valid ?? [], untested + caveat].flat().join(' ');
+  return { ...plan, advice: { ...plan.advice, valid } };
+}
+
+/** Says what a power failure would add to this run, if anything is known about that. */
+function untestedText({ survivesPower, nemeses: names }: StoredPlan): string | undefined {
+  if (typeof survivesPower === 'string')
+    return `The power was not cut; --nemesis power may show this weakness: ${survivesPower}.`;
+  if (names.includes('kill'))
+    return 'A kill loses nothing that the kernel has; --nemesis power tests whether writes are synced in time.';
+  return undefined;
+}
+
+/** Says how to get power failures here. It is empty if they are available, and undefined if nothing would help. */
+function availabilityText(support: Support, plan: StoredPlan, provider: ClusterProvider): string | undefined {
+  if (support.ok) return '';
+  // Naming the fault switches the links, unless the user has chosen them.
+  const hasRelaysByDefault = plan.links === 'relays' && plan.linksNote !== undefined;
+  if (hasRelaysByDefault && provider.namespaces?.support().ok === true) return '';
+  return support.remedy && ` It is unavailable here: ${support.why}. ${support.remedy}`;
+}

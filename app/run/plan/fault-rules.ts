@@ -1,0 +1,211 @@
+/** Everything that can keep a fault out of a run, as rules for the fault table. Each source has one function. */
+import type { Capability } from '../../../src/control/capability.js';
+import type { HostReport } from '../../../src/control/host-report.js';
+import { leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
+import type { System } from '../../../src/plugin/system.js';
+import type { SparedKind } from '../../deployed/spared.js';
+import { clusters } from '../../registry/built-ins.js';
+import { EVENTUAL } from '../../registry/promises.js';
+import { defined } from '../../shared/defined.js';
+import { FULL_DISK } from '../../store/deployed.js';
+import type { StoredPlan } from '../../store/schema.js';
+import { clusterNeeds } from '../record/provision.js';
+import { nemesisIn } from './names.js';
+import { isDeployment, obstaclesTo, whyNotSteered, type Obstacle, type Reason } from './obstacles.js';
+import { cutsPower, hasLayer, LAYER_KINDS, usesLayer } from './power.js';
+
+/** Where a rule comes from. */
+export type Cause =
+  /** The system's `onlyIfNamed` for a nemesis, or its `unbearable` for a kind. */
+  | 'system'
+  /** A kind that faultline spares a system that it does not set up itself. */
+  | 'deployment'
+  /** The nemesis's own `kindsIfNamed`. */
+  | 'nemesis'
+  /** The run has too few nodes. */
+  | 'nodes'
+  /** A needed capability is unavailable. The rule lists the obstacles. */
+  | 'capability'
+  /** The elections cannot be steered. */
+  | 'steering'
+  /** The system does not promise to survive a power failure. */
+  | 'power'
+  /** The system's promise allows it to lose writes with a disk. */
+  | 'eventual'
+  /** A clock fault may not reach the program. */
+  | 'clock'
+  /** The run does not have the file system that watches a program's calls. */
+  | 'layer'
+  /** The run does not have a disk that is small enough to fill. */
+  | 'small-disk';
+
+/** A reason why a nemesis or a kind runs only if `--nemesis` names it, or never. */
+export interface Rule extends Reason {
+  /** A nemesis, such as `disk`, or a kind, such as `disk/bit-flip`. */
+  readonly fault: string;
+  readonly use: 'if named' | 'never';
+  readonly cause: Cause;
+  readonly obstacles?: readonly Obstacle[];
+}
+
+/** What the rules need to know about a run. A stored plan has all of it. */
+export interface RunFacts {
+  readonly cluster: string;
+  /** Undefined while the number is open, as in a simulation that draws it. */
+  readonly nodes?: number | undefined;
+  readonly links?: StoredPlan['links'] | undefined;
+  readonly promise?: string | undefined;
+  readonly survivesPower?: StoredPlan['survivesPower'] | undefined;
+  readonly deployed?: StoredPlan['deployed'] | undefined;
+}
+
+/** Everything from which the rules follow. */
+export interface Circumstances {
+  readonly system: System;
+  readonly spared: readonly SparedKind[];
+  readonly run: RunFacts;
+  /** Undefined until the host has been examined. All capabilities then count as available. */
+  readonly host: HostReport | undefined;
+}
+
+/** Returns the rules for a nemesis as a whole. Messages give the first that applies, so the order matters. */
+export function nemesisRules(nemesis: Nemesis, circumstances: Circumstances): readonly Rule[] {
+  return [
+    capabilityRule(nemesis.name, nemesis.needs, circumstances),
+    nodesRule(nemesis.name, leastNodes(nemesis), circumstances),
+    steeringRule(nemesis, circumstances),
+    onlyIfNamedRule(nemesis, circumstances),
+    powerRule(nemesis, circumstances),
+    eventualRule(nemesis, circumstances),
+    clockRule(nemesis, circumstances),
+  ].filter((rule) => rule !== undefined);
+}
+
+/** Returns the rules for single kinds of a nemesis, again in the order in which messages give them. */
+export function kindRules(nemesis: Nemesis, circumstances: Circumstances): readonly Rule[] {
+  const { name, kindNodes = {}, kindNeeds = {}, kindsIfNamed = [] } = nemesis;
+  const needsByKind = Object.entries(kindNeeds);
+  return [
+    ...declaredRules(name, circumstances),
+    ...Object.entries(kindNodes).map(([kind, least]) => nodesRule(`${name}/${kind}`, least, circumstances)),
+    ...LAYER_KINDS.filter((fault) => nemesisIn(fault) === name).map((fault) => layerRule(fault, circumstances)),
+    ...needsByKind.map(([kind, needs]) => capabilityRule(`${name}/${kind}`, needs, circumstances)),
+    ...needsByKind.map(([kind, needs]) => smallDiskRule(`${name}/${kind}`, needs, nemesis, circumstances)),
+    ...kindsIfNamed.map((kind) => ifNamed(`${name}/${kind}`, 'nemesis', 'it runs only if --nemesis names the kind')),
+  ].filter((rule) => rule !== undefined);
+}
+
+function capabilityRule(
+  fault: string,
+  needs: readonly Capability[],
+  { system, host }: Circumstances,
+): Rule | undefined {
+  const obstacles = host === undefined ? [] : obstaclesTo(needs, host, system);
+  const [first] = obstacles;
+  return first && { ...never(fault, 'capability', first), obstacles };
+}
+
+function nodesRule(fault: string, least: number, { run, host }: Circumstances): Rule | undefined {
+  if (run.nodes === undefined || run.nodes >= least) return undefined;
+  return never(fault, 'nodes', {
+    why: `it needs ${least} nodes, but the run has ${run.nodes}`,
+    remedy: isDeployment(host) ? `Test a project with ${least} nodes or more` : `Use --nodes ${least} or more`,
+  });
+}
+
+function steeringRule({ name, steers }: Nemesis, { system, run, host }: Circumstances): Rule | undefined {
+  const reason = steers === true ? whyNotSteered(run, system, host) : undefined;
+  return reason && never(name, 'steering', reason);
+}
+
+function onlyIfNamedRule({ name }: Nemesis, { system }: Circumstances): Rule | undefined {
+  const why = system.onlyIfNamed?.[name];
+  return why === undefined ? undefined : ifNamed(name, 'system', why);
+}
+
+/** Default runs cut the power only if the system promises to survive that, or if it is simulated anyway. */
+function powerRule(nemesis: Nemesis, circumstances: Circumstances): Rule | undefined {
+  const why = cutsPower(nemesis) ? whyPowerIsRisky(circumstances) : undefined;
+  return why === undefined ? undefined : ifNamed(nemesis.name, 'power', `it runs only if --nemesis names it: ${why}`);
+}
+
+function whyPowerIsRisky({ system, run }: Circumstances): string | undefined {
+  if (typeof run.survivesPower === 'string') return run.survivesPower;
+  if (system.durable === false) return `${system.name} is not durable`;
+  const isSimulated = system.capabilities?.includes('power-loss') === true || !hasLayer(clusters[run.cluster]);
+  if (run.survivesPower === true || isSimulated) return undefined;
+  return `${system.name} does not set survivesPower`;
+}
+
+/**
+ * An eventually consistent store without a leader acknowledges a write that only one node has, so it loses writes by
+ * design if that node's files are destroyed. Disk faults then run only if named, unless the kinds that destroy files
+ * are already left out.
+ */
+function eventualRule({ name }: Nemesis, circumstances: Circumstances): Rule | undefined {
+  const { system, run } = circumstances;
+  if (name !== 'disk' || run.promise !== EVENTUAL || system.primaries !== undefined) return undefined;
+  const keepsFiles = declaredRules(name, circumstances).some(({ fault }) => fault === 'disk/lost-directory');
+  if (keepsFiles) return undefined;
+  const why = 'under eventual, a damaged disk may have held the only copy of a write, so it runs only if named';
+  return ifNamed(name, 'eventual', why);
+}
+
+/** On some hosts, clock faults reach only programs that use the C library, and the adapter may not say if it does. */
+function clockRule({ name, needs }: Nemesis, { system, host }: Circumstances): Rule | undefined {
+  if (!needs.includes('clock') || system.readsClock !== undefined) return undefined;
+  if (system.capabilities?.includes('clock') === true) return undefined;
+  const support = host?.capabilities.get('clock');
+  if (support?.ok !== true || support.libcOnly === undefined) return undefined;
+  const why = `${support.libcOnly}, so it runs only if named or if the adapter sets readsClock: 'libc'`;
+  return ifNamed(name, 'clock', why);
+}
+
+/** The kinds that a deployment is spared, and those that the system calls unbearable. The system has the last word. */
+function declaredRules(name: string, { system, spared }: Circumstances): readonly Rule[] {
+  const rules = new Map<string, Rule>();
+  for (const kind of spared) {
+    if (kind.fault.startsWith(`${name}/`)) rules.set(kind.fault, { ...kind, cause: 'deployment' });
+  }
+  for (const [key, why] of Object.entries(system.unbearable ?? {})) {
+    if (!key.startsWith(`${name} `)) continue;
+    const fault = `${name}/${key.slice(name.length + 1)}`;
+    rules.set(fault, never(fault, 'system', { why }));
+  }
+  return [...rules.values()];
+}
+
+function layerRule(fault: string, { system, run }: Circumstances): Rule | undefined {
+  const provider = clusters[run.cluster];
+  if (usesLayer(system, provider)) return undefined;
+  const who = hasLayer(provider) ? system.name : `the ${run.cluster} cluster`;
+  return never(fault, 'layer', {
+    why: `it needs faultline's own file system under the data folder, but ${who} simulates power failures itself`,
+    remedy:
+      'Use --nemesis power, or test a system without powerLoss on the local cluster, in Docker or with --compose.',
+  });
+}
+
+/** Some clusters can fill a disk only if it is in memory, so they prepare one only on request: see `clusterNeeds`. */
+function smallDiskRule(
+  fault: string,
+  needs: readonly Capability[],
+  nemesis: Nemesis,
+  { run }: Circumstances,
+): Rule | undefined {
+  if (!needs.includes('full-disk')) return undefined;
+  const prepared = clusterNeeds(defined({ links: run.links, deployed: run.deployed }), [nemesis]);
+  if (needs.every((need) => prepared.includes(need))) return undefined;
+  // Naming a plug-in's kind does not give a deployment a small disk.
+  if (run.deployed !== undefined && fault !== FULL_DISK)
+    return never(fault, 'small-disk', { why: `the copy has a small disk only with --nemesis ${FULL_DISK}` });
+  return ifNamed(fault, 'small-disk', 'it puts the data on a small disk in memory, where missing fsyncs rarely show');
+}
+
+function never(fault: string, cause: Cause, { why, remedy }: Reason): Rule {
+  return { fault, use: 'never', cause, why, ...defined({ remedy }) };
+}
+
+function ifNamed(fault: string, cause: Cause, why: string): Rule {
+  return { fault, use: 'if named', cause, why };
+}

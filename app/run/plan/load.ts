@@ -1,0 +1,105 @@
+/** The load of a run whose faults are independent: its clients, its rate and its length. Rounds change some of it. */
+import type { System } from '../../../src/plugin/system.js';
+import { noticedFaultMs } from '../../../src/plugin/limits.js';
+import type { Workload } from '../../../src/plugin/workload.js';
+import type { TargetOptions } from '../../deployed/resolve.js';
+import { defined } from '../../shared/defined.js';
+import { isInUse } from '../../store/deployed.js';
+import type { StoredPlan } from '../../store/schema.js';
+import { BURST_RATE, CALM_MS } from '../../store/timing.js';
+import { asksForLoad, rateOf } from './workloads.js';
+
+/** Without --time, the load phase is this many times as long as a fault: enough for two faults and pauses. */
+const FAULTS_IN_LOAD = 4;
+const LEAST_LOAD_MS = 30_000;
+/** A container takes seconds to restart, so its nemeses need longer to get a turn each. */
+const LEAST_DEPLOYED_LOAD_MS = 60_000;
+const LEAST_CLIENTS_PER_NODE = 2;
+
+/** What the load depends on, apart from the options. */
+interface LoadSetting {
+  readonly system: System;
+  readonly isSimulated: boolean;
+  readonly nodes: number;
+  readonly workload: Workload;
+  readonly promise: string | undefined;
+  readonly nemesisCount: number;
+}
+
+export interface Load {
+  /** The number of nodes that have clients. */
+  readonly served: number;
+  readonly concurrency: number;
+  readonly timeMs: number;
+  /** The length of a fault in milliseconds, if the usual one would be too short. */
+  readonly faultLengthMs: number | undefined;
+  /** Returns the rate for a load of this length, or undefined for the default of --rate. */
+  readonly rateFor: (timeMs: number) => number | undefined;
+  /** The fields of the plan that say how the load begins and ends. */
+  readonly course: Pick<StoredPlan, 'stopsEarly' | 'calmMs' | 'burst'>;
+}
+
+/** Settles what the options leave open about the load. */
+export function planLoad(options: TargetOptions, setting: LoadSetting): Load {
+  const served = options.deployed?.instances.filter(({ hasClients }) => hasClients).length ?? setting.nodes;
+  const preferred = preferredLoad(options, setting);
+  return {
+    served,
+    concurrency: concurrencyOf(options, served, preferred.concurrency),
+    ...lengthsOf(options, setting),
+    rateFor: (timeMs) => options.rate ?? rateOf(preferred, timeMs),
+    course: courseOf(options, setting),
+  };
+}
+
+/** The workload's own rate and concurrency, if the run may have them. */
+function preferredLoad(options: TargetOptions, setting: LoadSetting): Pick<Workload, 'rate' | 'concurrency'> {
+  const { isSimulated, workload, promise } = setting;
+  // A simulation draws its load.
+  if (isSimulated) return {};
+  // Addresses that others may use get a high load only if the user has asked for it.
+  if (isInUse(options.deployed) && !asksForLoad(options, workload, promise)) return {};
+  return workload;
+}
+
+function concurrencyOf({ concurrency: asked }: TargetOptions, served: number, preferred = 0): number {
+  if (asked === undefined) return served * Math.max(LEAST_CLIENTS_PER_NODE, Math.ceil(preferred / served));
+  return asked.perNode ? asked.count * served : asked.count;
+}
+
+function lengthsOf(options: TargetOptions, setting: LoadSetting): Pick<Load, 'timeMs' | 'faultLengthMs'> {
+  const { system, isSimulated, nodes, nemesisCount } = setting;
+  if (nemesisCount === 0) return { timeMs: options.time ?? LEAST_LOAD_MS, faultLengthMs: undefined };
+  const leastMs = options.deployed === undefined ? LEAST_LOAD_MS : LEAST_DEPLOYED_LOAD_MS;
+  const timeFor = (faultsMs: number): number => options.time ?? Math.max(leastMs, faultsMs);
+  if (options.faultLength !== undefined)
+    return { timeMs: timeFor(FAULTS_IN_LOAD * options.faultLength), faultLengthMs: options.faultLength };
+
+  const noticedMs = isSimulated ? undefined : noticedFaultMs(system);
+  // The nemeses of a slow system start one after the other, and each must get its turn.
+  const faultsMs = Math.max(FAULTS_IN_LOAD, nemesisCount) * (noticedMs ?? 0);
+  // A single node has no peers that must notice its loss, but each fault waits for the slow restart after the last.
+  if (nodes === 1) return { timeMs: timeFor(2 * faultsMs), faultLengthMs: undefined };
+  return { timeMs: timeFor(faultsMs), faultLengthMs: noticedMs };
+}
+
+/** Without --time, a load on real nodes begins with a burst without faults, and ends at its first violation. */
+function courseOf(options: TargetOptions, { isSimulated, workload, nemesisCount }: LoadSetting): Load['course'] {
+  if (options.time !== undefined || isSimulated) return {};
+  const hasOwnRate = options.rate !== undefined || workload.rate !== undefined;
+  // Servers that may have other users get no burst.
+  const hasBurst = !hasOwnRate && !isInUse(options.deployed);
+  return {
+    stopsEarly: true,
+    ...defined({
+      calmMs: nemesisCount > 0 ? CALM_MS : undefined,
+      burst: hasBurst ? { rate: BURST_RATE, ms: CALM_MS } : undefined,
+    }),
+  };
+}
+
+/** A generous estimate of the final phase at the plan's rate. Waiting for its turn must not make a client stuck. */
+export function finalReadsMs({ rate, timeMs, concurrency, nodes }: StoredPlan): number {
+  if (rate === 0) return 0;
+  return timeMs * Math.ceil(nodes / 10) + 1000 * Math.ceil((4 * concurrency + 10 * nodes) / rate);
+}

@@ -1,0 +1,35 @@
+/** How options and plans name faults: a nemesis as `disk`, and one of its kinds as `disk/bit-flip`. */
+import { usageError } from '../../../src/options/option-spec.js';
+import { lookUp } from '../../shared/suggest.js';
+
+/** The nemesis that steers elections. */
+export const RACE = 'race';
+
+/** The nemesis in the name of a fault: `disk` for both `disk` and `disk/bit-flip`. */
+export function nemesisIn(fault: string): string {
+  const slash = fault.indexOf('/');
+  return slash === -1 ? fault : fault.slice(0, slash);
+}
+
+/** Spells a kind as `System.unbearable` and the note about left-out faults do: `disk bit-flip`. */
+export function withSpace(fault: string): string {
+  return fault.replace('/', ' ');
+}
+
+/** Whether a list of names is `all`, which is also the default of `--nemesis`. */
+export function meansAll(names: readonly string[] = ['all']): boolean {
+  return names.join() === 'all';
+}
+
+/** Validates an option's names against the known ones. The name `all` selects those in `usual`. */
+export function chooseNames(
+  option: string,
+  names: readonly string[],
+  known: readonly string[],
+  usual = known,
+): readonly string[] {
+  if (meansAll(names)) return usual;
+  if (names.length === 0) throw usageError(`--${option}: no name given`, `Choose from: ${known.join(', ')}, all.`);
+  const table = Object.fromEntries(known.map((name) => [name, name]));
+  return [...new Set(names.map((name) => lookUp(option, name, table)))];
+}

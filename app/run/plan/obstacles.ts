@@ -1,0 +1,107 @@
+/** What a host and a system lack for a fault. The fault table turns these obstacles into rules. */
+import type { Capability } from '../../../src/control/capability.js';
+import type { HostReport } from '../../../src/control/host-report.js';
+import type { System } from '../../../src/plugin/system.js';
+import { clusters } from '../../registry/built-ins.js';
+import { defined } from '../../shared/defined.js';
+import { systemNeeds } from '../../shared/system-needs.js';
+import type { StoredPlan } from '../../store/schema.js';
+import { mayFailOver } from './timing.js';
+
+/** Why something is unavailable, and what would help. */
+export interface Reason {
+  readonly why: string;
+  readonly remedy?: string;
+}
+
+/** A capability that a fault needs and that neither the host nor the system provides. */
+export interface Obstacle extends Reason {
+  readonly capability: Capability;
+}
+
+/** The capabilities of the faults that end a node's program. */
+const ENDING_PROGRAM: readonly Capability[] = ['kill', 'terminate', 'out-of-memory', 'power-loss', 'disk-damage'];
+
+/** Returns an obstacle for each of the needed capabilities that is unavailable. */
+export function obstaclesTo(needs: readonly Capability[], host: HostReport, system: System): readonly Obstacle[] {
+  // A system that says why it loses writes in a power failure lets the user see that happen.
+  const showsLoss = system.survivesPower !== undefined && needs.includes('power-loss');
+  return needs.flatMap((capability) => {
+    const pointless = showsLoss ? undefined : whyPointless(capability, system);
+    // Its remedy is about an adapter, which a deployment does not have.
+    if (pointless !== undefined && isDeployment(host)) return { capability, why: pointless.why };
+    const reason = pointless ?? whyUnsupported(capability, host, system);
+    return reason === undefined ? [] : { capability, ...reason };
+  });
+}
+
+/** Explains why a capability is pointless for this system on any host, if it is. */
+function whyPointless(capability: Capability, system: System): Reason | undefined {
+  if (system.durable === false && ENDING_PROGRAM.includes(capability)) {
+    return {
+      why: `${system.name} loses its data when its program exits`,
+      remedy: 'If the data should survive a restart, remove durable: false from the adapter.',
+    };
+  }
+  if (capability.startsWith('link') && !nodesMayTalk(system)) {
+    return {
+      why: `the nodes of ${system.name} do not talk to each other`,
+      remedy: "If they do, declare ports: ['client', 'peer'] and connect them through node.peer.",
+    };
+  }
+  return undefined;
+}
+
+/** Nodes with their own addresses can talk on ports that the adapter does not declare. */
+function nodesMayTalk(system: System): boolean {
+  return system.peerPorts.length > 0 || systemNeeds(system).includes('addresses');
+}
+
+/** Explains why neither the system nor the host provides a capability, if that is so. */
+function whyUnsupported(capability: Capability, host: HostReport, system: System): Reason | undefined {
+  if (system.capabilities?.includes(capability) === true) return undefined;
+  const support = host.capabilities.get(capability);
+  if (support === undefined) return { why: `neither the ${host.provider} cluster nor ${system.name} can` };
+  if (!support.ok) return { why: support.why, ...defined({ remedy: support.remedy }) };
+  if (support.libcOnly !== undefined && system.readsClock === 'vdso')
+    return { why: `${support.libcOnly}, and ${system.name} is one`, remedy: 'Use nodes on x86-64.' };
+  return undefined;
+}
+
+/** Whether the host runs a system that faultline does not set up itself, as with --compose. */
+export function isDeployment(host: HostReport | undefined): boolean {
+  return clusters[host?.provider ?? '']?.layout !== undefined;
+}
+
+/** What steering depends on. `nodes` is undefined if the number is still open. */
+interface SteeredRun {
+  readonly nodes?: number | undefined;
+  readonly promise?: string | undefined;
+  readonly deployed?: StoredPlan['deployed'] | undefined;
+}
+
+/** Explains why the elections of a run cannot be steered, if they cannot. */
+export function whyNotSteered(run: SteeredRun, system: System, host: HostReport | undefined): Reason | undefined {
+  if (!mayFailOver(system, run.promise)) return { why: `${system.name} has no elections` };
+  if (run.nodes !== undefined && run.nodes < 3)
+    return { why: 'steering needs three nodes', remedy: 'Test five nodes to get all sequences.' };
+  if (system.status === undefined) {
+    const where = run.deployed === undefined ? 'Add status to the adapter' : 'Export status from a client file';
+    return { why: `${system.name} does not report the roles of its nodes`, remedy: `${where}, with role and term.` };
+  }
+  return host && whyLinksCannotHold(host, system);
+}
+
+/** Steering needs links that hold messages back and deliver them later. */
+function whyLinksCannotHold(host: HostReport, system: System): Reason | undefined {
+  const [obstacle] = obstaclesTo(['links'], host, system);
+  if (obstacle !== undefined) return obstacle;
+  const links = host.capabilities.get('links');
+  // Without an obstacle, links that the host lacks come from the system itself.
+  if (links?.ok !== true || links.holds === true) return undefined;
+  if (links.holds !== undefined) return links.holds;
+  return {
+    why: `the links of the ${host.provider} cluster cannot hold messages back`,
+    remedy: 'Run the system on the local cluster or in Docker.',
+  };
+}
