@@ -19,13 +19,26 @@ beforeEach(async () => {
 afterEach(() => server[Symbol.asyncDispose]());
 
 /** A stream whose last message is number 5. */
-function serve({ messages = 2, held = 0, delivered = 3, ready = [] as number[], ack = '' as ReturnType<Behaviour> }) {
+function serve({
+  messages = 2,
+  held = 0,
+  delivered = 3,
+  floor = 3,
+  stored = [4, 5],
+  ready = [] as number[],
+  ack = '' as ReturnType<Behaviour>,
+}) {
   const pairs = ready.map((sequence) => [sequence, sequence]);
   server.behaviour = (asked) => {
     if (isPull(asked)) return delivering(asked, pairs);
     if (asked.subject.startsWith('$JS.ACK')) return ack;
     if (asked.subject.includes('STREAM.INFO')) return JSON.stringify({ state: { messages, last_seq: 5 } });
-    return JSON.stringify({ num_ack_pending: held, num_pending: 0, delivered: { stream_seq: delivered } });
+    if (asked.subject.includes('MSG.GET')) {
+      const { seq } = JSON.parse(asked.body) as { seq: number };
+      return JSON.stringify(stored.includes(seq) ? { message: { seq } } : { error: { err_code: 10037 } });
+    }
+    const positions = { delivered: { stream_seq: delivered }, ack_floor: { stream_seq: floor } };
+    return JSON.stringify({ num_ack_pending: held, num_pending: 0, ...positions });
   };
 }
 
@@ -56,9 +69,17 @@ describe('a drain', () => {
   it.each([
     ['a message awaits redelivery', { held: 1, delivered: 5 }],
     ['the consumer lags behind the stream', { delivered: 4 }],
+    ['the consumer waits for a message beyond the end of the stream', { held: 1, delivered: 6, floor: 5 }],
   ])('fails if %s', async (_, state) => {
     serve(state);
     await expect(queue.drain(signal)).rejects.toMatchObject({ error: { code: 'in-use' } });
+    expect(answers()).toEqual([]);
+  });
+
+  it('acknowledges a message that the consumer waits for although the stream has removed it', async () => {
+    serve({ held: 1, delivered: 5, stored: [5] });
+    await expect(queue.drain(signal)).rejects.toMatchObject({ error: { code: 'in-use' } });
+    expect(server.asked.at(-1)).toMatchObject({ subject: '$JS.ACK.s.queue.1.4.0.0.0', body: '+ACK' });
   });
 
   it('fails if its time runs out during the pull', async () => {

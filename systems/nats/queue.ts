@@ -12,7 +12,8 @@ const DRAIN_BATCH = 200;
 const PAUSE_MS = 200;
 
 const streamSchema = z.object({ state: z.object({ messages: z.number(), last_seq: z.number() }) });
-const consumerSchema = z.object({ num_ack_pending: z.number(), delivered: z.object({ stream_seq: z.number() }) });
+const position = z.object({ stream_seq: z.number() });
+const consumerSchema = z.object({ num_ack_pending: z.number(), delivered: position, ack_floor: position });
 
 /** One client's view of a work-queue stream. The server confirms every acknowledgment. */
 export class NatsQueue {
@@ -51,6 +52,7 @@ export class NatsQueue {
     // A pull alone removes nothing. If its outcome stayed unknown, it would excuse any number of lost messages.
     const deliveries = await this.consumer.pull(DRAIN_BATCH, signal).catch(notRead);
     if (deliveries.length === 0) {
+      await this.#repeatLostAcknowledgment(signal).catch(() => undefined);
       await this.clock.sleep(PAUSE_MS, signal).catch(() => undefined);
       throw failed('in-use', 'the remaining messages await acknowledgment or redelivery');
     }
@@ -66,11 +68,30 @@ export class NatsQueue {
     return deliveries.map(({ value }) => value);
   }
 
+  /**
+   * An acknowledgment removes the message from the stream and from the consumer's list. After a kill, NATS 2.9 may
+   * remember only the first step. The consumer then waits forever for a message that it cannot deliver again.
+   */
+  async #repeatLostAcknowledgment(signal: AbortSignal): Promise<void> {
+    const { stream } = this.nats;
+    const consumer = consumerSchema.parse(await this.consumer.state(signal));
+    if (consumer.num_ack_pending === 0) return;
+    const oldest = consumer.ack_floor.stream_seq + 1;
+    // If the stream has lost its end, a new message may yet get that number.
+    if (oldest > (await this.#streamState(signal)).last_seq) return;
+    const { message } = await ask(this.nats, `STREAM.MSG.GET.${stream}`, { seq: oldest }, signal);
+    if (message === undefined) await this.nats.request(`$JS.ACK.${stream}.${QUEUE}.1.${oldest}.0.0.0`, '+ACK', signal);
+  }
+
   /** The consumer's own count of pending messages would not do, because its replica may lag behind the stream. */
   async #isEmpty(signal: AbortSignal): Promise<boolean> {
-    const { state } = streamSchema.parse(await ask(this.nats, `STREAM.INFO.${this.nats.stream}`, {}, signal));
+    const state = await this.#streamState(signal);
     if (state.messages === 0) return true;
     const consumer = consumerSchema.parse(await this.consumer.state(signal));
     return consumer.num_ack_pending === 0 && consumer.delivered.stream_seq >= state.last_seq;
+  }
+
+  async #streamState(signal: AbortSignal): Promise<z.infer<typeof streamSchema>['state']> {
+    return streamSchema.parse(await ask(this.nats, `STREAM.INFO.${this.nats.stream}`, {}, signal)).state;
   }
 }
