@@ -15,11 +15,15 @@ const RANKS: Partial<Record<keyof TestOptions, number>> = { plugin: -2, seed: -1
 /** Options that name files of the project. */
 const PATHS: readonly string[] = ['--plugin', '--suite', '--results', '--compose', '--client'];
 
+/** Matches what follows the first name in a flag such as `-o, --option <name=value>`. */
+const AFTER_FIRST_NAME = /[, ].*/;
+
 /** Applies the table's defaults: fills them in for required fields of the plan, and drops them from optional ones. */
 export function withDefaults(options: TargetOptions): TargetOptions {
   const entries = TEST_OPTION_ROWS.map(([key, { plan }]) => {
     const value = options[key] ?? plan?.defaultValue;
-    return [key, plan?.schema.type === 'optional' && value === plan.defaultValue ? undefined : value] as const;
+    const isImplied = plan?.schema.type === 'optional' && value === plan.defaultValue;
+    return [key, isImplied ? undefined : value] as const;
   });
   return { ...options, ...Object.fromEntries(entries) };
 }
@@ -46,7 +50,7 @@ export function runCommand(requested: TargetOptions): string {
 }
 
 function wordsOf(row: TestOptionRow, value: unknown): readonly string[] {
-  const flag = row.flag.replace(/[, ].*/, '');
+  const flag = row.flag.replace(AFTER_FIRST_NAME, '');
   if (value === undefined || value === false) return [];
   if (value === true) return [flag];
   const texts = [row.format?.(value) ?? value].flat().map(String);

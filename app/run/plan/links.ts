@@ -5,40 +5,58 @@ import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
 import { nemeses } from '../../registry/built-ins.js';
 import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
+import { defined } from '../../shared/defined.js';
 import { systemNeeds } from '../../shared/system-needs.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { nemesisIn } from './names.js';
+import type { Reason } from './obstacles.js';
 import { cutsPower, losesPowerItself } from './power.js';
+
+type LinkOptions = Partial<Pick<TestOptions, 'links' | 'basePort' | 'nemesis'>>;
+type Namespaces = NonNullable<ClusterProvider['namespaces']>;
 
 /**
  * Settles `--links`. Returns nothing for a cluster that has no such choice, so that the option can apply to a suite
  * that mixes clusters. Throws a usage error if packets are required but not available.
  */
 export function chooseLinks(
-  { links = 'auto', basePort, nemesis = [] }: Partial<Pick<TestOptions, 'links' | 'basePort' | 'nemesis'>>,
+  options: LinkOptions,
   system: System,
   { namespaces }: ClusterProvider,
   host?: HostReport,
 ): Pick<StoredPlan, 'links' | 'linksNote'> {
   if (namespaces === undefined) return {};
-  const needsAddresses = systemNeeds(system).includes('addresses');
-  const relays = (why: string, remedy = '') => {
-    if (needsAddresses) throw usageError(`${system.name} needs an address for each node, but ${why}`, remedy);
-    if (links === 'packets') throw usageError(`--links packets: ${why}`, `${remedy}\n  Or use --links relays.`);
-    return { links: 'relays', ...(links === 'auto' ? { linksNote: why } : {}) } as const;
-  };
-  if (links === 'relays') return relays('on relays all nodes share 127.0.0.1', 'Remove --links relays.');
+  const reason = whyRelays(options, system, namespaces);
+  if (reason === undefined) return { links: 'packets', ...defined({ linksNote: packetsNote(host) }) };
+  const { why, remedy = '' } = reason;
+  if (needsAddresses(system)) throw usageError(`${system.name} needs an address for each node, but ${why}`, remedy);
+  if (options.links === 'packets') throw usageError(`--links packets: ${why}`, `${remedy}\n  Or use --links relays.`);
+  return options.links === 'relays' ? { links: 'relays' } : { links: 'relays', linksNote: why };
+}
+
+/** Explains why a run gets relays instead of packets, if it does. */
+function whyRelays(options: LinkOptions, system: System, namespaces: Namespaces): Reason | undefined {
+  const { links = 'auto', basePort, nemesis = [] } = options;
+  if (links === 'relays') return { why: 'on relays all nodes share 127.0.0.1', remedy: 'Remove --links relays.' };
   // The layer needs a mount namespace. Only a named fault is worth cutting the nodes off from the host's servers.
   const needsLayer = !losesPowerItself(system) && nemesis.some((word) => cutsPower(nemeses[nemesisIn(word)]));
-  if (links === 'auto' && !needsAddresses && !needsLayer && system.links !== 'packets')
-    return relays(`the adapter does not set links: 'packets'`);
-  if (basePort !== undefined) return relays('--base-port puts all nodes on 127.0.0.1', 'Remove --base-port.');
+  const wantsPackets = links === 'packets' || system.links === 'packets' || needsAddresses(system) || needsLayer;
+  if (!wantsPackets) return { why: `the adapter does not set links: 'packets'` };
+  if (basePort !== undefined) return { why: '--base-port puts all nodes on 127.0.0.1', remedy: 'Remove --base-port.' };
   const support = namespaces.support();
-  if (!support.ok) return relays(support.why, support.remedy);
-  const [loss, duplicate] = [host?.capabilities.get('link-loss'), host?.capabilities.get('link-duplicate')];
-  if (loss?.ok === false) return { links: 'packets', linksNote: `no packet faults: ${loss.why}` };
-  if (duplicate?.ok === false) return { links: 'packets', linksNote: `no duplicates: ${duplicate.why}` };
-  return { links: 'packets' };
+  return support.ok ? undefined : support;
+}
+
+function needsAddresses(system: System): boolean {
+  return systemNeeds(system).includes('addresses');
+}
+
+/** Says which packet faults the host lacks, if any. */
+function packetsNote(host: HostReport | undefined): string | undefined {
+  const loss = host?.capabilities.get('link-loss');
+  if (loss?.ok === false) return `no packet faults: ${loss.why}`;
+  const duplicate = host?.capabilities.get('link-duplicate');
+  return duplicate?.ok === false ? `no duplicates: ${duplicate.why}` : undefined;
 }
 
 /** Throws a usage error if the host lacks a capability that the system needs. */

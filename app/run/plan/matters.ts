@@ -11,19 +11,6 @@ import type { Random } from '../../../src/random/random.js';
  */
 export type Style = 'everything' | 'focused' | RunMatter;
 
-/** The settings that the user specified, which must not be drawn. */
-export interface Pinned {
-  readonly nodes: boolean;
-  readonly nemeses: boolean;
-  readonly time: boolean;
-  readonly rate: boolean;
-  readonly concurrency?: boolean;
-  /** Names of options of the system. */
-  readonly options: readonly string[];
-  /** The theme of the run. */
-  readonly about?: RunMatter;
-}
-
 /** The relative frequency of each style. */
 const SHARES: Readonly<Record<Style, number>> = {
   everything: 1,
@@ -37,14 +24,21 @@ const SHARES: Readonly<Record<Style, number>> = {
 
 /** Draws a style for a system that supports these themes. */
 export function drawStyle(random: Random, matters: readonly RunMatter[] | undefined): Style {
-  const styles = (Object.keys(SHARES) as Style[]).filter(
-    (style) => style === 'everything' || style === 'focused' || (matters?.includes(style) ?? true),
-  );
+  const isSupported = (style: Style): boolean => {
+    const matter = matterOf(style);
+    return matter === undefined || matters === undefined || matters.includes(matter);
+  };
+  const styles = (Object.keys(SHARES) as Style[]).filter(isSupported);
   return random.pick(styles.flatMap((style) => Array.from({ length: SHARES[style] }, () => style)));
 }
 
+/** The theme of a style, unless the style has none. */
+export function matterOf(style: Style): RunMatter | undefined {
+  return style === 'everything' || style === 'focused' ? undefined : style;
+}
+
 /** The choices available to runs with a given theme. */
-interface MatterTraits {
+export interface MatterTraits {
   /** The first nemesis is always used. `others` lists how many of the rest may join it; duplicates add weight. */
   readonly nemeses: readonly [string, ...string[]];
   readonly others: readonly number[];

@@ -38,7 +38,7 @@ export function chooseNemeses(words: TestOptions['nemesis'] = ['all'], table: Fa
   const paces = pacesOf(asked.kinds, words, table);
   return {
     nemeses: [...names],
-    nemesisTraits: traitsOf(names.map((name) => lookUp<Nemesis>('nemesis', name, nemeses))),
+    nemesisTraits: traitsOfNamed(names),
     ...(Object.keys(paces).length > 0 ? { paces } : {}),
   };
 }
@@ -53,6 +53,11 @@ export function defaultNemeses(table: FaultTable): readonly string[] {
   return ordinaryNemeses()
     .map(({ name }) => name)
     .filter((name) => table.row(name).use === 'default');
+}
+
+/** What a plan stores about these nemeses, so that it can be judged without them. */
+export function traitsOfNamed(names: readonly string[]): ReturnType<typeof traitsOf> {
+  return traitsOf(names.flatMap((name) => nemeses[name] ?? []));
 }
 
 /** Returns the run's node count, or undefined if the seed draws it (in simulation without --nodes). */

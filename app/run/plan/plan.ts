@@ -1,5 +1,4 @@
 import type { HostReport } from '../../../src/control/host-report.js';
-import { namesNodes } from '../../../src/history/node-groups.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import { recoveryLimitMs } from '../../../src/plugin/limits.js';
 import type { TargetOptions as Options } from '../../deployed/resolve.js';
@@ -11,17 +10,16 @@ import { pluginsInUse } from '../../registry/registered.js';
 import { defined } from '../../shared/defined.js';
 import { lookUp } from '../../shared/suggest.js';
 import { isInUse } from '../../store/deployed.js';
-import { faultNames } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { withPowerAdvice, withSuggestion } from './advice.js';
 import { makeChoices, type Choices } from './choices.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
 import { finalReadsMs, planLoad, type Load } from './load.js';
-import type { Pinned } from './matters.js';
 import { withNumberedNodes, type NodeSources } from './named-nodes.js';
-import { chooseNames, meansAll } from './names.js';
+import { chooseNames } from './names.js';
 import { askedFaults } from './nemeses.js';
 import { plannedPatterns, plannedTerms } from './node-checks.js';
+import { pinnedBy } from './pinned.js';
 import { contendedLoad } from './portfolio.js';
 import { planSchedule, SCHEDULES, type PlannedSchedule } from './schedule.js';
 import { swarm } from './swarm.js';
@@ -221,18 +219,4 @@ function swarmPlan(draft: Draft, scheduled: PlannedSchedule): StoredPlan {
     time: pinned.time ? settled.time : undefined,
   });
   return { ...swarm(plan, partsOf(plan), pinned), command };
-}
-
-function pinnedBy(options: Options, plan: StoredPlan): Pinned {
-  return {
-    // The sides of a named cut depend on the number of nodes.
-    nodes: options.nodes !== undefined || faultNames(plan).some(namesNodes),
-    nemeses: !meansAll(options.nemesis),
-    // The length of the faults determines that of the load phase.
-    time: options.time !== undefined || options.faultLength !== undefined,
-    rate: options.rate !== undefined,
-    concurrency: options.concurrency !== undefined,
-    options: Object.keys(options.option ?? {}),
-    ...defined({ about: options.about }),
-  };
 }

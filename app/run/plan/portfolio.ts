@@ -44,11 +44,10 @@ export const BLENDS: Readonly<Record<string, Blend>> = {
 /** The sequences that `mixed` plays first. A slow system has time for only a few rounds. */
 export function openingsOf({ workload, deployed }: Pick<StoredPlan, 'workload' | 'deployed'>): readonly string[] {
   if (deployed === undefined) return [];
-  return [
-    ...(workloads[workload]?.clientsPerGroup === undefined ? [] : ['slow-commits']),
-    // Nodes without clients usually choose the leader, as etcd does for Patroni. Three of them can spare one.
-    ...(deployed.instances.filter(({ hasClients }) => !hasClients).length >= 3 ? ['stale-arbiter'] : []),
-  ];
+  const hasTransactions = workloads[workload]?.clientsPerGroup !== undefined;
+  // Nodes without clients usually choose the leader, as etcd does for Patroni. Three of them can spare one.
+  const canSpareArbiter = deployed.instances.filter(({ hasClients }) => !hasClients).length >= 3;
+  return [...(hasTransactions ? ['slow-commits'] : []), ...(canSpareArbiter ? ['stale-arbiter'] : [])];
 }
 
 export const INDEPENDENT = 'independent';
@@ -89,10 +88,10 @@ export function loadOf(random: Random) {
 export function contendedLoad(plan: StoredPlan, served: number, isAsked: boolean) {
   const { perNode, keys, ...load } = loadOf(Random.fromSeed(plan.seed).fork('load'));
   const perGroup = plan.deployed && workloads[plan.workload]?.clientsPerGroup;
-  const usual = served * Math.max(perNode, Math.ceil((perGroup ?? 0) / served));
+  const usualConcurrency = served * Math.max(perNode, Math.ceil((perGroup ?? 0) / served));
   return {
     ...(perGroup === undefined ? { keys } : {}),
     ...load,
-    concurrency: Math.max(plan.concurrency, isAsked ? 0 : usual),
+    concurrency: isAsked ? plan.concurrency : Math.max(plan.concurrency, usualConcurrency),
   };
 }

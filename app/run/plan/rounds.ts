@@ -9,12 +9,12 @@ import { CUT, replaced, SEQUENCES, type Dice } from './sequences.js';
 /** The faults that a run allows, as `nemesis/kind`. */
 export type Faults = readonly string[];
 
-/** What replaces a fault that needs five nodes or a power failure. */
-const STAND_INS: readonly (readonly [RegExp, string])[] = [
-  [/majority-minority$/, 'one-node'],
-  [/minority$/, 'one'],
-  [/^power\//, 'kill/'],
-];
+/** What replaces a fault that needs five nodes or a power failure. Several may apply, one after the other. */
+const STAND_INS = [
+  { pattern: /majority-minority$/, replacement: 'one-node' },
+  { pattern: /minority$/, replacement: 'one' },
+  { pattern: /^power\//, replacement: 'kill/' },
+] as const;
 
 /** From this round on, every third is a single fault of the least used nemesis. */
 const SINGLES_FROM = 12;
@@ -23,6 +23,18 @@ const SINGLE_EVERY = 3;
 const MID_UPDATE = 'power/mid-update';
 /** A cut in the middle of an update follows every third sequence. */
 const MID_UPDATE_EVERY = 3;
+
+/** What a list of rounds is made of. */
+interface RoundsRequest {
+  /** Sequences that come once, before the others. */
+  readonly openings?: readonly string[];
+  readonly sequences: readonly string[];
+  /** Nemeses that must appear even if the sequences do not use them. */
+  readonly singles: readonly string[];
+  readonly faults: Faults;
+  /** The least number of rounds. */
+  readonly count: number;
+}
 
 export function nemesesIn(rounds: readonly Round[]): ReadonlySet<string> {
   return new Set(rounds.flatMap(({ steps }) => steps.map(({ fault }) => nemesisIn(fault))));
@@ -41,78 +53,108 @@ export function withPowerCuts(sequences: readonly string[], faults: Faults): rea
   if (!faults.includes(MID_UPDATE)) return sequences;
   const others = sequences.filter((name) => name !== 'blackout');
   const blend = faults.includes('power/all') ? others.toSpliced(1, 0, 'blackout') : sequences;
-  const first = Math.min(1, blend.length - 1);
-  return blend.flatMap((name, i) => (i % MID_UPDATE_EVERY === first ? [name, MID_UPDATE] : name));
+  const firstCutAfter = Math.min(1, blend.length - 1);
+  return blend.flatMap((name, i) => (i % MID_UPDATE_EVERY === firstCutAfter ? [name, MID_UPDATE] : name));
 }
 
-/**
- * Draws the rounds of a run. The first measures an election, then the sequences follow in order, and then shuffled.
- * `openings` come once, before them. `singles` names nemeses that must appear even if the sequences do not use them.
- */
-export function drawRounds(
-  request: {
-    openings?: readonly string[];
-    sequences: readonly string[];
-    singles: readonly string[];
-    faults: Faults;
-    count: number;
-  },
-  random: Random,
-): Round[] {
+/** Draws the rounds of a run. The first measures an election, then the sequences follow in order, and then shuffled. */
+export function drawRounds(request: RoundsRequest, random: Random): Round[] {
   const { openings = [], sequences, singles, faults, count } = request;
-  const dice = diceOf(faults, random);
-  const rounds: Round[] = [];
-  const uses = new Map(random.shuffle(singles).map((name) => [name, 0]));
-  const add = (sequence: string, steps: readonly Step[]): void => {
-    const patience = defined({ patient: SEQUENCES[sequence]?.patient });
-    rounds.push({ sequence, steps: [...steps], calm: dice.between(0.1, 0.3), ...patience });
-    for (const name of steps.map(({ fault }) => nemesisIn(fault)))
-      if (uses.has(name)) uses.set(name, (uses.get(name) ?? 0) + 1);
-  };
-  // Steering cannot do without the length of an election, and it cuts links anyway.
-  const forRaces = sequences.some((name) => faults.includes(`${RACE}/${name}`)) ? CUT : undefined;
-  const probe = [CUT, 'kill/one', 'pause/one'].find((fault) => faults.includes(fault)) ?? forRaces;
-  if (probe !== undefined)
-    add('probe', [
-      {
-        fault: probe,
-        at: 'leader',
-        to: replaced(0.3),
-        standby: true,
-        ...(probe === CUT ? { with: { drop: 'stall' } } : {}),
-      },
-    ]);
-  const single = (name: string): void => {
-    const fault = dice.fault(...faults.filter((each) => [each, nemesisIn(each)].includes(name)));
-    add('single', [{ fault, at: dice.pick('leader', 'any'), to: { plus: dice.between(1, 2) } }]);
-  };
+  const list = new RoundList(faults, random.shuffle(singles), diceOf(faults, random));
+  const probe = probeFault(sequences, faults);
+  if (probe !== undefined) list.addProbe(probe);
+
   // The user has named these nodes or loaded a plug-in's nemesis on purpose, so even a short run must reach them.
-  for (const name of [...faults.filter(namesNodes), ...singles.filter((each) => !isBuiltInNemesis(each))]) single(name);
+  const requested = [...faults.filter(namesNodes), ...singles.filter((name) => !isBuiltInNemesis(name))];
+  for (const name of requested) list.addSingle(name);
+
   const deck = [...openings, ...sequences];
-  while (rounds.length < count) {
-    const [rarest] = [...uses].sort((a, b) => a[1] - b[1])[0] ?? [];
-    if (rarest !== undefined && rounds.length >= SINGLES_FROM && rounds.length % SINGLE_EVERY === 0) single(rarest);
+  while (list.rounds.length < count) {
+    const isTurnOfSingle = list.rounds.length >= SINGLES_FROM && list.rounds.length % SINGLE_EVERY === 0;
+    if (isTurnOfSingle) list.addRarestSingle();
     if (deck.length === 0) deck.push(...random.shuffle(sequences));
     const sequence = deck.shift() ?? '';
-    if (sequence === MID_UPDATE) add('single', [{ fault: MID_UPDATE, at: dice.pick('leader', 'any'), to: {} }]);
-    else add(sequence, SEQUENCES[sequence]?.steps(dice) ?? []);
+    if (sequence === MID_UPDATE) list.addMidUpdate();
+    else list.addSequence(sequence);
   }
-  return rounds;
+  return list.rounds;
+}
+
+/** The fault with which the first round removes the leader, if the run has one. */
+function probeFault(sequences: readonly string[], faults: Faults): string | undefined {
+  const allowed = [CUT, 'kill/one', 'pause/one'].find((fault) => faults.includes(fault));
+  if (allowed !== undefined) return allowed;
+  // Steering cannot do without the length of an election, and it cuts links anyway.
+  const steers = sequences.some((name) => faults.includes(`${RACE}/${name}`));
+  return steers ? CUT : undefined;
+}
+
+/** The rounds that have been drawn so far. */
+class RoundList {
+  readonly rounds: Round[] = [];
+  readonly #faults: Faults;
+  readonly #dice: Dice;
+  /** The number of steps of each nemesis that gets single faults. Of two equally rare ones, the earlier goes first. */
+  readonly #uses: Map<string, number>;
+
+  constructor(faults: Faults, singles: readonly string[], dice: Dice) {
+    this.#faults = faults;
+    this.#dice = dice;
+    this.#uses = new Map(singles.map((name) => [name, 0]));
+  }
+
+  addProbe(fault: string): void {
+    const step: Step = { fault, at: 'leader', to: replaced(0.3), standby: true };
+    this.#add('probe', [fault === CUT ? { ...step, with: { drop: 'stall' } } : step]);
+  }
+
+  addSequence(name: string): void {
+    this.#add(name, SEQUENCES[name]?.steps(this.#dice) ?? []);
+  }
+
+  /** Adds a round with one fault. `name` is that fault, or a nemesis of which any kind will do. */
+  addSingle(name: string): void {
+    const dice = this.#dice;
+    const fault = dice.fault(...this.#faults.filter((allowed) => allowed === name || nemesisIn(allowed) === name));
+    this.#add('single', [{ fault, at: dice.pick('leader', 'any'), to: { plus: dice.between(1, 2) } }]);
+  }
+
+  addRarestSingle(): void {
+    const [rarest] = [...this.#uses].sort(([, a], [, b]) => a - b).map(([name]) => name);
+    if (rarest !== undefined) this.addSingle(rarest);
+  }
+
+  addMidUpdate(): void {
+    this.#add('single', [{ fault: MID_UPDATE, at: this.#dice.pick('leader', 'any'), to: {} }]);
+  }
+
+  #add(sequence: string, steps: readonly Step[]): void {
+    const calm = this.#dice.between(0.1, 0.3);
+    this.rounds.push({ sequence, steps: [...steps], calm, ...defined({ patient: SEQUENCES[sequence]?.patient }) });
+    for (const { fault } of steps) {
+      const name = nemesisIn(fault);
+      const uses = this.#uses.get(name);
+      if (uses !== undefined) this.#uses.set(name, uses + 1);
+    }
+  }
 }
 
 function diceOf(faults: Faults, random: Random): Dice {
-  const allowed = (fault: string): string | undefined =>
-    STAND_INS.reduce(
-      (all, [pattern, other]) => [...all, ...all.map((each) => each.replace(pattern, other))],
-      [fault],
-    ).find((each) => faults.includes(each));
   return {
     fault: (...choices) => {
-      const possible = choices.flatMap((fault) => allowed(fault) ?? []);
+      const possible = choices.flatMap((fault) => allowedForm(fault, faults) ?? []);
       return possible.length === 0 ? '' : random.pick(possible);
     },
     maybe: (step, share = 0.5) => (random.float() < share && step.fault !== '' ? [step] : []),
     between: (min, max) => Math.round((min + random.float() * (max - min)) * 100) / 100,
     pick: (...items) => random.pick(items),
   };
+}
+
+/** Returns a fault if the run allows it, and otherwise the closest stand-in that it allows. */
+function allowedForm(fault: string, faults: Faults): string | undefined {
+  const forms = [fault];
+  for (const { pattern, replacement } of STAND_INS)
+    forms.push(...forms.map((form) => form.replace(pattern, replacement)));
+  return forms.find((form) => faults.includes(form));
 }

@@ -1,5 +1,4 @@
 import type { ClusterProvider } from '../../../src/control/provider.js';
-import { traitsOf } from '../../../src/history/harm.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
@@ -12,6 +11,7 @@ import type { StoredPlan } from '../../store/schema.js';
 import { USUAL_LOAD_MS } from '../../store/timing.js';
 import type { FaultTable } from './fault-table.js';
 import { meansAll, nemesisIn, RACE } from './names.js';
+import { traitsOfNamed } from './nemeses.js';
 import { BLENDS, INDEPENDENT, openingsOf, PORTFOLIO, portfolioIndex } from './portfolio.js';
 import { namesRaces, planRaces } from './races.js';
 import { Repertoire } from './repertoire.js';
@@ -140,7 +140,7 @@ function suitsRounds(plan: StoredPlan, options: Options, { detectionMs = 0 }: Sy
   return (options.time ?? Infinity) >= neededMs;
 }
 
-/** Returns the schedule whose turn it is, among the possible blends and, if they can earn a verdict, independent faults. */
+/** Returns the schedule whose turn it is. Independent faults get a turn only if they can earn a verdict. */
 function portfolioEntry(blends: readonly string[], plan: StoredPlan, options: Options, setting: Setting): string {
   if (blends.length === 0) return INDEPENDENT;
   const hasIndependent = !namesRaces(plan) && suitsIndependent(timingOf(plan, options, setting.table.system));
@@ -233,6 +233,6 @@ function nemesesOf(
   const added = [...used].filter((name) => !plan.nemeses.includes(name));
   return {
     nemeses: [...kept, ...added],
-    nemesisTraits: { ...plan.nemesisTraits, ...traitsOf(added.flatMap((name) => nemeses[name] ?? [])) },
+    nemesisTraits: { ...plan.nemesisTraits, ...traitsOfNamed(added) },
   };
 }

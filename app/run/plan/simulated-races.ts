@@ -1,15 +1,15 @@
-import { traitsOf } from '../../../src/history/harm.js';
+import type { System } from '../../../src/plugin/system.js';
 import { Random } from '../../../src/random/random.js';
-import { nemeses } from '../../registry/built-ins.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
 import { FaultTable } from './fault-table.js';
-import type { Pinned } from './matters.js';
 import { RACE } from './names.js';
+import { traitsOfNamed } from './nemeses.js';
+import { concurrencyOn, withDrawnOptions, type Pinned } from './pinned.js';
 import { loadOf } from './portfolio.js';
 import { defaultRaces } from './races.js';
 import { allowedFaults, suitable } from './repertoire.js';
-import { drawRounds, isPossible, nemesesIn } from './rounds.js';
+import { drawRounds, isPossible, nemesesIn, type Faults } from './rounds.js';
 
 /** Every sixth seed steers elections. A random share would leave some short searches with hardly any. */
 const EVERY = 6;
@@ -26,44 +26,58 @@ const OPTION_DRAWS = 10;
 
 /** Returns the plan of a simulated run that steers elections, or undefined if this seed or system has none. */
 export function drawRaces(plan: StoredPlan, { system, provider }: RunParts, pinned: Pinned): StoredPlan | undefined {
-  if (plan.seed % EVERY !== EVERY - 1 || (pinned.time && plan.timeMs < LEAST_MS)) return undefined;
+  const isItsTurn = plan.seed % EVERY === EVERY - 1;
+  const isTooShort = pinned.time && plan.timeMs < LEAST_MS;
+  if (!isItsTurn || isTooShort) return undefined;
+
   const random = Random.fromSeed(plan.seed).fork('races');
   const nodes = pinned.nodes ? plan.nodes : LOAD.nodes;
   const table = new FaultTable({ system }, { ...plan, nodes });
-  const able = defaultRaces(table).addsRaces ? [...plan.nemeses, RACE] : plan.nemeses;
-  const faults = allowedFaults(able, table, plan.paces);
-  const long = LONG[Math.floor(plan.seed / EVERY) % LONG.length] ?? '';
-  const sequences = suitable([...random.shuffle([...SHORT, long]), LAST], table).filter((name) =>
-    isPossible(name, faults, random),
-  );
-  const systemOptions = sequences.length === 0 ? undefined : optionsFor(plan, nodes, system, pinned, random);
+  const usable = defaultRaces(table).addsRaces ? [...plan.nemeses, RACE] : plan.nemeses;
+  const faults = allowedFaults(usable, table, plan.paces);
+  const sequences = drawSequences(plan.seed, faults, table, random);
+  if (sequences.length === 0) return undefined;
+  const systemOptions = drawOptions(plan, nodes, system, pinned, random);
   if (systemOptions === undefined) return undefined;
+
   const rounds = drawRounds({ sequences, singles: [], faults, count: sequences.length + 1 }, random);
   const acting = [...nemesesIn(rounds)];
   const { perNode, keys, rereads } = loadOf(random);
-  const clients = plan.concurrency / plan.nodes;
   return {
     ...plan,
-    ...{ nodes, systemOptions, rounds, rereads, keys, schedule: [...new Set(sequences)], nemeses: acting },
+    nodes,
+    systemOptions,
+    rounds,
+    rereads,
+    keys,
+    schedule: [...new Set(sequences)],
+    nemeses: acting,
     ...(pinned.time ? {} : { timeMs: LOAD.mostMs, playsOnce: true }),
-    nemesisTraits: traitsOf(acting.flatMap((name) => nemeses[name] ?? [])),
-    concurrency:
-      pinned.concurrency !== true ? perNode * nodes : Number.isInteger(clients) ? clients * nodes : plan.concurrency,
+    nemesisTraits: traitsOfNamed(acting),
+    concurrency: pinned.concurrency === true ? concurrencyOn(nodes, plan) : perNode * nodes,
     rate: pinned.rate ? plan.rate : LOAD.rate,
     // On a wild network, messages would not arrive within a hop.
     world: provider.virtual?.reseed(undefined, random.fork('world')),
   };
 }
 
-/** Draws options of the system under which a bare majority can elect a leader. */
-function optionsFor(plan: StoredPlan, nodes: number, system: RunParts['system'], pinned: Pinned, random: Random) {
+/** Draws the order of the sequences, and keeps those that the run allows. */
+function drawSequences(seed: number, faults: Faults, table: FaultTable, random: Random): readonly string[] {
+  const long = LONG[Math.floor(seed / EVERY) % LONG.length] ?? '';
+  const order = [...random.shuffle([...SHORT, long]), LAST];
+  return suitable(order, table).filter((name) => isPossible(name, faults, random));
+}
+
+/** Draws options of the system under which a bare majority can elect a leader. Returns undefined if it finds none. */
+function drawOptions(plan: StoredPlan, nodes: number, system: System, pinned: Pinned, random: Random) {
   const theme = system.simulate?.matters?.includes('leaders') === false ? {} : ({ matter: 'leaders' } as const);
   for (let i = 0; i < OPTION_DRAWS; i++) {
-    const drawn = system.simulate?.draw?.(random.fork(`options ${i}`), { nodes, ...theme }) ?? {};
-    const free = Object.entries(drawn).filter(([name]) => !pinned.options.includes(name));
-    const options = { ...Object.fromEntries(free), ...plan.systemOptions };
+    const drawn = system.simulate?.draw?.(random.fork(`options ${i}`), { nodes, ...theme });
+    const options = withDrawnOptions(plan, drawn, pinned);
     const parsed = system.options.safeParse(options);
-    if (parsed.success && (system.quorum?.(parsed.data, nodes) ?? 0) <= nodes / 2 + 1) return options;
+    if (!parsed.success) continue;
+    const quorum = system.quorum?.(parsed.data, nodes) ?? 0;
+    if (quorum <= nodes / 2 + 1) return options;
   }
   return undefined;
 }

@@ -7,6 +7,11 @@ import { foldersUp, portablePath } from '../../shared/paths.js';
 import { printable } from '../../shared/text.js';
 import type { StoredPlan } from '../../store/schema.js';
 
+/** Matches the name of a JavaScript or TypeScript file. */
+const MODULE_FILE = /\.[mc]?[jt]s$/;
+/** Matches the first folder of a path that could be a package or a scope, unlike `.` or `..`. */
+const PACKAGE_START = /^[@\w]/;
+
 /**
  * Loads the plug-ins of a stored run, which may come from another machine. A missing file is searched for in this
  * checkout. If it is not found, the user's own --plugin replaces it; without one, this throws a usage error.
@@ -14,14 +19,15 @@ import type { StoredPlan } from '../../store/schema.js';
 export async function useStoredPlugins({ plugins = [] }: StoredPlan, context: CliContext): Promise<void> {
   const hasReplacement = pluginsInUse().length > 0;
   for (const name of plugins) {
-    const isMissing = /\.[mc]?[jt]s$/.test(name) && !existsSync(name) && !isInPackage(name);
+    const isMissing = MODULE_FILE.test(name) && !existsSync(name) && !isInPackage(name);
     const path = isMissing ? placesOf(name).find((place) => existsSync(place)) : name;
     if (path === undefined && hasReplacement) continue;
-    if (path === undefined)
+    if (path === undefined) {
       throw usageError(
         `this run needs the plug-in ${name}, which was not found`,
         'Run the command in a checkout of the tested project, or name the file with --plugin.',
       );
+    }
     if (isMissing) notice(context, printable(`Using ${portablePath(path)} for the run's plug-in ${name}.`));
     await usePlugins([path]);
   }
@@ -29,7 +35,9 @@ export async function useStoredPlugins({ plugins = [] }: StoredPlan, context: Cl
 
 function isInPackage(name: string): boolean {
   const [first = ''] = name.split('/');
-  return /^[@\w]/.test(first) && foldersUp(process.cwd()).some((up) => existsSync(join(up, 'node_modules', first)));
+  return (
+    PACKAGE_START.test(first) && foldersUp(process.cwd()).some((up) => existsSync(join(up, 'node_modules', first)))
+  );
 }
 
 /** An absolute path may have started in another checkout, and a relative one in a folder above this one. */

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { nemeses, systems } from '../../registry/built-ins.js';
 import { kindsOn, leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { StoredPlan } from '../../store/schema.js';
-import type { Pinned } from './matters.js';
+import type { Pinned } from './pinned.js';
 import { ordinaryNemeses } from './nemeses.js';
 import { partsOf } from './target.js';
 import { swarm } from './swarm.js';

@@ -55,7 +55,10 @@ export function partsOf(plan: StoredPlan): RunParts {
   };
 }
 
-/** Nemeses, also those of plug-ins, learn only from `Run.system` which kinds to skip and whether to await a failover. */
+/**
+ * The system as a run sees it. Nemeses and rounds learn only from its released fields which kinds they must skip, and
+ * whether there is a failover to wait for.
+ */
 function runningSystem(system: System, spared: Target['spared'], promise: string | undefined): System {
   const isLeaderless = system.failover === undefined && !mayFailOver(system, promise);
   const running = isLeaderless ? { ...system, failover: false } : system;

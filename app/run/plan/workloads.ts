@@ -10,7 +10,7 @@ import { ownName } from '../../registry/models.js';
 import { EVENTUAL } from '../../registry/promises.js';
 import { lookUp } from '../../shared/suggest.js';
 import type { RunParts } from '../record/provision.js';
-import { configure } from './configure.js';
+import { configure, type Configuration } from './configure.js';
 import { chooseNames } from './names.js';
 import { targetOf } from './target.js';
 import { promisedCheckers, promiseWords } from '../../registry/promised.js';
@@ -35,32 +35,54 @@ export function workloadsOf(options: TargetOptions): readonly string[] {
 export function workloadCycle(
   options: Options,
   { system, provider }: Pick<RunParts, 'system' | 'provider'>,
-  promiseFor: (workload: string) => string | undefined,
+  promiseFor: Configuration['promiseFor'],
 ): readonly string[] {
+  if (options.workload !== undefined) return namedWorkloads(options.workload, system);
+  const offered = offeredWorkloads(system, promiseFor);
+  if (provider.virtual !== undefined) return offered.slice(0, 1);
+  const isUseful = (name: string): boolean =>
+    isUsable(name, options, system, promiseFor) && revealsBugs(name, options, system);
+  return withPreferredBetween(offered.filter((name, index) => index === 0 || isUseful(name)));
+}
+
+/** Returns the workloads that --workload names. Throws a usage error for one that the system does not support. */
+function namedWorkloads(words: readonly string[], system: System): readonly string[] {
   const supported = [...system.workloads, ...(system.workloadsIfNamed ?? [])];
-  const named = options.workload?.map((name) => ownName(name, workloads));
-  const unsupported = named?.find((each) => Object.hasOwn(workloads, each) && !supported.includes(each));
-  if (unsupported !== undefined)
+  const names = words.map((word) => ownName(word, workloads));
+  const unsupported = names.find((name) => Object.hasOwn(workloads, name) && !supported.includes(name));
+  if (unsupported !== undefined) {
     throw usageError(
       `--workload ${unsupported}: ${system.name} does not support this workload`,
       `It supports: ${supported.join(', ')}.`,
     );
-  if (named !== undefined) return chooseNames('workload', named, supported, system.workloads);
-  // A store that is right only in the end may have registers too, for which that promise says nothing.
+  }
+  return chooseNames('workload', names, supported, system.workloads);
+}
+
+/** An eventually consistent store may have registers too, for which that promise says nothing. They are left out. */
+function offeredWorkloads(system: System, promiseFor: Configuration['promiseFor']): readonly string[] {
   const fitting = system.workloads.filter((name) => canPromise(name, EVENTUAL) || promiseFor(name) !== EVENTUAL);
-  const offered = fitting.length > 0 ? fitting : system.workloads;
-  if (provider.virtual !== undefined) return offered.slice(0, 1);
+  return fitting.length > 0 ? fitting : system.workloads;
+}
+
+function isUsable(name: string, options: Options, system: System, promiseFor: Configuration['promiseFor']): boolean {
+  try {
+    checkedWorkload(name, options, system, promiseFor(name));
+    return true;
+  } catch (error) {
+    if (error instanceof FaultlineError) return false;
+    throw error;
+  }
+}
+
+/** Whether a workload can reveal one of the requested bugs. True if there are none. */
+function revealsBugs(workload: string, options: Options, system: System): boolean {
   const bugs = system.bugs?.filter(({ name }) => options.bug?.includes(name)) ?? [];
-  const isUseful = (name: string): boolean => {
-    try {
-      checkedWorkload(name, options, system, promiseFor(name));
-    } catch (error) {
-      if (error instanceof FaultlineError) return false;
-      throw error;
-    }
-    return bugs.length === 0 || bugs.some((bug) => bug.workloads.includes(name));
-  };
-  const names = offered.filter((name, index) => index === 0 || isUseful(name));
+  return bugs.length === 0 || bugs.some((bug) => bug.workloads.includes(workload));
+}
+
+/** Gives every second run to the preferred workload, if there is one. The first workload stays first. */
+function withPreferredBetween(names: readonly string[]): readonly string[] {
   const preferred = names.find((name) => workloads[name]?.preferred);
   if (names.length === 1 || preferred === undefined) return names;
   const others = names.filter((name) => name !== preferred);
@@ -98,16 +120,16 @@ export function checkedWorkload(
   promise: string | undefined,
 ): Workload {
   const workload = lookUp('workload', asked, workloads);
-  const missing = Object.keys(workload.operations).filter(
-    (f) => client.operations?.includes(f) === false && workload.optional?.includes(f) !== true,
-  );
-  if (missing.length > 0)
+  const required = Object.keys(workload.operations).filter((f) => workload.optional?.includes(f) !== true);
+  const missing = required.filter((f) => client.operations?.includes(f) === false);
+  if (missing.length > 0) {
     throw usageError(
       `--workload ${workload.name}: the client of ${name} does not define ` +
         `${missing.map((f) => `${f} (${workload.operations[f]})`).join(', ')}; it defines ` +
         `${client.operations?.join(', ')}`,
       `Add the missing operations to the client, or remove ${workload.name} from the workloads of ${name}.`,
     );
+  }
   refuseUnjudged(options, workload, promise);
   return workload;
 }
@@ -116,7 +138,7 @@ export function checkedWorkload(
 function refuseUnjudged({ failFast }: Options, workload: Workload, promise: string | undefined): void {
   const checkers = promisedCheckers(workload, promise);
   if (failFast !== true || checkers.some((checker) => checker.monitor !== undefined)) return;
-  const what = promise === undefined ? "this workload's guarantees" : promiseWords(promise);
+  const guarantee = promise === undefined ? "this workload's guarantees" : promiseWords(promise);
   const hint = 'Remove --fail-fast. The history is still checked when the run ends.';
-  throw usageError(`--fail-fast cannot detect violations of ${what} during a run`, hint);
+  throw usageError(`--fail-fast cannot detect violations of ${guarantee} during a run`, hint);
 }
