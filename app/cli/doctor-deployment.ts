@@ -3,7 +3,8 @@ import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT } from '../../src/errors.js';
 import { targetResolver, type TargetOptions } from '../deployed/resolve.js';
 import { examineDeployment } from '../doctor/examine-deployment.js';
-import { ok, type DoctorFinding } from '../doctor/finding.js';
+import { newFolder } from '../doctor/examine-system.js';
+import { isFailure, ok, type DoctorFinding } from '../doctor/finding.js';
 import { racesFinding } from '../doctor/races.js';
 import { runCommand } from '../run/plan/from-options.js';
 import { configure } from '../run/plan/configure.js';
@@ -18,62 +19,74 @@ import { notice, showProgress, type CliContext } from '../shared/context.js';
 import { ruleOutFullDisk } from '../shared/full-disk.js';
 import { hang, hangCommand, plural } from '../shared/text.js';
 import { showWaits } from '../shared/waiting.js';
-import { findingText, isFailure, newFolder } from './doctor-system.js';
-import { doctorText, isReady, missingLines } from './doctor-text.js';
+import type { StoredPlan } from '../store/schema.js';
+import { doctorText, findingText, isReady, missingLines } from './doctor-text.js';
 import { examiner } from '../doctor/examiner.js';
+
+/** Where the results go: either findings as lines of JSON, or text. */
+class Output {
+  readonly width: number;
+  readonly #context: CliContext;
+  readonly #isJson: boolean;
+
+  constructor(context: CliContext, isJson: boolean) {
+    this.width = textWidth(context.columns);
+    this.#context = context;
+    this.#isJson = isJson;
+  }
+
+  json(finding: DoctorFinding): void {
+    if (this.#isJson) this.#context.out(`${JSON.stringify(finding)}\n`);
+  }
+
+  text(...lines: readonly string[]): void {
+    if (!this.#isJson) this.#context.out(`${lines.join('\n')}\n`);
+  }
+}
 
 /** `faultline doctor --compose` or `--at`: shows the nodes and the possible faults, and tries the client. */
 export async function checkDeployment(
   { json = false, verbose = false, ...asked }: TargetOptions,
   context: CliContext,
 ): Promise<number> {
-  const width = textWidth(context.columns);
-  const print = (lines: readonly string[]): void => void (json || context.out(`${lines.join('\n')}\n`));
+  const output = new Output(context, json);
+  const { width } = output;
   const options = await targetResolver(context)(asked);
   const host = await examiner(context)(options);
+  const { system } = targetOf(options);
   if (!isReady(host)) {
-    context.err(doctorText([host], targetOf(options).system, width, verbose));
+    context.err(doctorText([host], system, width, verbose));
     return EXIT.crash;
   }
-  const faults = faultsOf(options, host);
-  if (json) context.out(`${JSON.stringify(faults)}\n`);
-  print([...hang('Faults: ', faults.detail, width), ...(verbose && !asked.at ? missingLines(host, width) : [])]);
 
-  const calm = { ...options, nemesis: ['none'] };
-  const cycle = Array.from({ length: workloadPeriod(calm) }, (_, number) => planRun(calm, 1, number));
-  const plans = new Map(cycle.map((plan) => [plan.workload, plan]));
-  const findings: DoctorFinding[] = [];
-  const dir = newFolder();
-  try {
-    using display = showWaits(context);
-    for await (const finding of examineDeployment([...plans.values()], dir, context.signal, display.waiting)) {
-      showProgress(context, '');
-      if (isFailure(finding)) ruleOutFullDisk(finding.detail, dir, false);
-      if (json) context.out(`${JSON.stringify(finding)}\n`);
-      if (verbose && finding.workload !== findings.at(-1)?.workload) print([`Workload ${finding.workload}`]);
-      if (verbose || isFailure(finding)) print([findingText(finding, width)]);
-      findings.push(finding);
-    }
-  } finally {
-    if (findings.some(isFailure) && readdirSync(dir).length > 0) notice(context, `The logs of the nodes are in ${dir}`);
-    else rmSync(dir, { recursive: true, force: true });
-  }
+  const hasFaults = asked.at === undefined;
+  const faults = hasFaults ? faultsOf(options, host) : ok('faults', 'none, because --at has only addresses');
+  const missing = verbose && hasFaults ? missingLines(host, width) : [];
+  output.json(faults);
+  output.text(...hang('Faults: ', faults.detail, width), ...missing);
+
+  const plans = plansFor(options);
+  const findings = await tryClient(plans, verbose, output, context);
   const failed = findings.find(isFailure);
   if (failed !== undefined) {
-    print([`Not ready for the workload ${failed.workload}.`]);
+    output.text(`Not ready for the workload ${failed.workload}.`);
     return EXIT.invalid;
   }
-  const passed = `the client passed ${plural(findings.length, 'check')} for ${[...plans.keys()].join(', ')}.`;
-  const next = runCommand({ ...asked, plugin: pluginsInUse() });
-  const races = cycle[0] && !asked.at ? racesFinding(cycle[0], targetOf(options).system, host, findings) : undefined;
-  if (json && races !== undefined) context.out(`${JSON.stringify(races)}\n`);
-  const steering = hang('Races:  ', races?.detail ?? '', width);
-  print([...steering, ...hang('Ready:  ', passed, width), ...hangCommand('Next:   ', next, width)]);
+
+  const [plan] = plans;
+  const races = hasFaults && plan !== undefined ? racesFinding(plan, system, host, findings) : undefined;
+  if (races !== undefined) output.json(races);
+  const workloads = plans.map(({ workload }) => workload).join(', ');
+  output.text(
+    ...hang('Races:  ', races?.detail ?? '', width),
+    ...hang('Ready:  ', `the client passed ${plural(findings.length, 'check')} for ${workloads}.`, width),
+    ...hangCommand('Next:   ', runCommand({ ...asked, plugin: pluginsInUse() }), width),
+  );
   return EXIT.valid;
 }
 
+/** Lists the nemeses of a default run. */
 function faultsOf(options: TargetOptions, host: HostReport): DoctorFinding {
-  if (options.at !== undefined) return ok('faults', 'none, because --at has only addresses');
   const target = targetOf(options);
   const { survivesPower } = configure(target.system, options);
   const table = new FaultTable(target, { cluster: target.provider.name, nodes: options.nodes, survivesPower }, host);
@@ -87,4 +100,39 @@ function powerRemark(table: FaultTable): string {
   if (row.use === 'if named') return `. Not by default: power (${row.why})`;
   const remedy = row.remedy === undefined ? '' : `. ${row.remedy}`;
   return `. No power failures: ${row.why}${remedy}`;
+}
+
+/** Plans one run without faults for each workload. */
+function plansFor(options: TargetOptions): readonly StoredPlan[] {
+  const calm = { ...options, nemesis: ['none'] };
+  const cycle = Array.from({ length: workloadPeriod(calm) }, (_, number) => planRun(calm, 1, number));
+  return [...new Map(cycle.map((plan) => [plan.workload, plan])).values()];
+}
+
+/** Checks the client with each plan, and prints the findings as they come. The nodes' logs are kept after a failure. */
+async function tryClient(
+  plans: readonly StoredPlan[],
+  verbose: boolean,
+  output: Output,
+  context: CliContext,
+): Promise<readonly DoctorFinding[]> {
+  const findings: DoctorFinding[] = [];
+  const dir = newFolder();
+  try {
+    using display = showWaits(context);
+    for await (const finding of examineDeployment(plans, dir, context.signal, display.waiting)) {
+      showProgress(context, '');
+      if (isFailure(finding)) ruleOutFullDisk(finding.detail, dir, false);
+      output.json(finding);
+      const beginsWorkload = finding.workload !== findings.at(-1)?.workload;
+      if (verbose && beginsWorkload) output.text(`Workload ${finding.workload}`);
+      if (verbose || isFailure(finding)) output.text(findingText(finding, output.width));
+      findings.push(finding);
+    }
+  } finally {
+    const hasUsefulLogs = findings.some(isFailure) && readdirSync(dir).length > 0;
+    if (hasUsefulLogs) notice(context, `The logs of the nodes are in ${dir}`);
+    else rmSync(dir, { recursive: true, force: true });
+  }
+  return findings;
 }

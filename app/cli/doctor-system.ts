@@ -1,12 +1,11 @@
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
+import type { ClusterProvider } from '../../src/control/provider.js';
 import { EXIT } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
-import { targetResolver } from '../deployed/resolve.js';
-import { examinationOf, examineTask } from '../doctor/examine-system.js';
-import type { DoctorFinding } from '../doctor/finding.js';
+import { targetResolver, type TargetOptions } from '../deployed/resolve.js';
+import { examinationOf, examineTask, newFolder } from '../doctor/examine-system.js';
+import { isFailure, type DoctorFinding } from '../doctor/finding.js';
 import { racesFinding } from '../doctor/races.js';
 import { tryNamespaces, type FirstTry } from '../doctor/try-namespaces.js';
 import { clusters } from '../registry/built-ins.js';
@@ -17,12 +16,13 @@ import type { StoredPlan } from '../store/schema.js';
 import { notice, printLine, showProgress, type CliContext } from '../shared/context.js';
 import { lookUp } from '../shared/suggest.js';
 import { ruleOutFullDisk } from '../shared/full-disk.js';
-import { hang, printableLines, hangCommand, plural, shellWord, wrap } from '../shared/text.js';
+import { hang, hangCommand, plural, shellWord, wrap } from '../shared/text.js';
 import { textWidth } from '../shared/answer.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
 import { lookForLeftovers } from '../doctor/leftovers.js';
 import { examiner } from '../doctor/examiner.js';
 import { pluginFlags } from '../shared/plugin-files.js';
+import { findingText } from './doctor-text.js';
 
 /** The options of `faultline doctor --system`. */
 export interface AdapterOptions {
@@ -37,77 +37,123 @@ export interface AdapterOptions {
   readonly json?: boolean | undefined;
 }
 
-const MARKS = { ok: 'ok', failed: 'FAILED', 'not-checked': 'skipped' } as const;
+/** The findings that are about the adapter as a whole, and are not failures. */
+interface Remarks {
+  readonly races: DoctorFinding | undefined;
+  readonly links: DoctorFinding | undefined;
+}
 
 /**
  * Checks the adapter of a system with each of its workloads, and prints each failure as soon as it is found. The exit
  * code is 1 if a check failed.
  */
 export async function examineAdapter(asked: AdapterOptions, context: CliContext): Promise<number> {
-  const { cluster = ['local'], json = false } = asked;
-  const provider = lookUp('cluster', cluster[0] ?? 'local', clusters);
-  if (cluster.length !== 1 || provider.virtual !== undefined || provider.hosts === true)
-    throw usageError(
-      `--cluster ${cluster.join(',')}: checking an adapter needs exactly one cluster of processes or containers`,
-      'Use --cluster local or docker.',
-    );
-  const target = await targetResolver(context)({ system: asked.system, cluster: provider.name, client: asked.client });
-  const { system } = targetOf(target);
-  const { links, option, workload = ['all'], nodes = system.nodes ?? 3 } = asked;
-  const options = { ...target, nemesis: ['none'], links, option, workload, nodes };
-  // Workloads take turns across runs, so one plan per workload covers all the requested ones.
-  const names = new Set(system.workloads.map((_, number) => planRun(options, 1, number).workload));
-  const plans = [...names].map((name) => planRun({ ...options, workload: [name] }, 1, 0));
+  const provider = providerFor(asked);
+  const options = await optionsFor(asked, provider, context);
+  const plans = plansFor(options);
   const mentionLeftovers = lookForLeftovers(provider, context);
   const tries: FirstTry[] = [];
   for (const plan of plans) tries.push(await examinePlan(plan, asked, context));
-  const findings = tries.flatMap((one) => one.findings);
-  const advice = plans[0] && tries[0] && (await linksAdvice(plans[0], tries[0], context));
-  const races =
-    plans[0] === undefined || findings.some(isFailure)
-      ? undefined
-      : racesFinding(plans[0], system, await examiner(context)({ ...options, dryRun: true }), findings);
-  if (!json) context.out(`${conclusion(findings, { advice, races }, asked, textWidth(context.columns)).join('\n')}\n`);
-  else for (const one of [races, advice]) if (one !== undefined) context.out(`${JSON.stringify(one)}\n`);
+  const findings = tries.flatMap((firstTry) => firstTry.findings);
+
+  const [plan] = plans;
+  const [firstTry] = tries;
+  const links = plan && firstTry && (await linksAdvice(plan, firstTry, context));
+  const races = plan && (await racesAdvice(plan, options, findings, context));
+  printConclusion(findings, { races, links }, asked, context);
   await mentionLeftovers();
   return findings.some(isFailure) ? EXIT.invalid : EXIT.valid;
 }
 
+function providerFor({ cluster = ['local'] }: AdapterOptions): ClusterProvider {
+  const provider = lookUp('cluster', cluster[0] ?? 'local', clusters);
+  const startsRealNodes = provider.virtual === undefined && provider.hosts !== true;
+  if (cluster.length === 1 && startsRealNodes) return provider;
+  throw usageError(
+    `--cluster ${cluster.join(',')}: checking an adapter needs exactly one cluster of processes or containers`,
+    'Use --cluster local or docker.',
+  );
+}
+
+/** The options of a run without faults. */
+async function optionsFor(
+  asked: AdapterOptions,
+  provider: ClusterProvider,
+  context: CliContext,
+): Promise<TargetOptions> {
+  const target = await targetResolver(context)({ system: asked.system, cluster: provider.name, client: asked.client });
+  const { system } = targetOf(target);
+  const { links, option, workload = ['all'], nodes = system.nodes ?? 3 } = asked;
+  return { ...target, nemesis: ['none'], links, option, workload, nodes };
+}
+
+/** Plans one run for each requested workload. */
+function plansFor(options: TargetOptions): readonly StoredPlan[] {
+  // Workloads take turns across runs, so as many runs as the system has workloads cover all the requested ones.
+  const names = new Set(targetOf(options).system.workloads.map((_, number) => planRun(options, 1, number).workload));
+  return [...names].map((name) => planRun({ ...options, workload: [name] }, 1, 0));
+}
+
 /** Runs the checks of one workload, with a progress line between the findings. */
 async function examinePlan(plan: StoredPlan, asked: AdapterOptions, context: CliContext): Promise<FirstTry> {
-  const { json = false, verbose = false } = asked;
-  const size = plan.nodes === 1 ? 'one node' : `${plan.nodes} nodes`;
-  const links = plan.links === undefined ? '' : `, links: ${plan.links}`;
-  const title = `${plan.system}, workload ${plan.workload}, ${size} (${plan.cluster}${links})`;
-  const findings: DoctorFinding[] = [];
+  const title = titleOf(plan);
+  if (asked.verbose === true && asked.json !== true) printLine(context, title);
+  showProgress(context, `Checking ${title}`);
+
+  const dir = newFolder();
   const clock = realClock();
   const startNs = clock.now();
+  const findings: DoctorFinding[] = [];
   let answeredMs = 0;
   const receive = (finding: DoctorFinding): void => {
     showProgress(context, '');
     if (isFailure(finding)) ruleOutFullDisk(finding.detail, dir, plan.cluster === 'local');
     if (finding.check === 'answers') answeredMs = (clock.now() - startNs) / NS_PER_MS;
-    if (!json && !verbose && isFailure(finding) && !findings.some(isFailure)) printLine(context, `Not ready: ${title}`);
+    const heading = findings.some(isFailure) ? undefined : `Not ready: ${title}`;
     findings.push(finding);
-    if (json) context.out(`${JSON.stringify(finding)}\n`);
-    else if (verbose || isFailure(finding)) context.out(`${findingText(finding, textWidth(context.columns))}\n`);
+    printFinding(finding, heading, asked, context);
     showProgress(context, `Checking ${title}: ${findings.length} done`);
   };
-  if (verbose && !json) printLine(context, title);
-  showProgress(context, `Checking ${title}`);
-  const dir = newFolder();
-  await runTask(examineTask, examinationOf(plan, dir), receive, context.signal).finally(() =>
-    showProgress(context, ''),
-  );
+  try {
+    await runTask(examineTask, examinationOf(plan, dir), receive, context.signal);
+  } finally {
+    showProgress(context, '');
+  }
+
   if (findings.some(isFailure)) notice(context, `The data and logs of the nodes are in ${dir}`);
   else rmSync(dir, { recursive: true, force: true });
   return { findings, answeredMs };
 }
 
+/** "paxos, workload register, 3 nodes (local, links: relays)" */
+function titleOf({ system, workload, nodes, cluster, links }: StoredPlan): string {
+  const size = nodes === 1 ? 'one node' : `${nodes} nodes`;
+  const place = links === undefined ? cluster : `${cluster}, links: ${links}`;
+  return `${system}, workload ${workload}, ${size} (${place})`;
+}
+
+/** Without --json or --verbose, only a failure is printed, below `heading` if there is one. */
+function printFinding(
+  finding: DoctorFinding,
+  heading: string | undefined,
+  { json, verbose }: AdapterOptions,
+  context: CliContext,
+): void {
+  if (json === true) {
+    context.out(`${JSON.stringify(finding)}\n`);
+    return;
+  }
+  if (verbose !== true) {
+    if (!isFailure(finding)) return;
+    if (heading !== undefined) printLine(context, heading);
+  }
+  context.out(`${findingText(finding, textWidth(context.columns))}\n`);
+}
+
 /** If relays were used although nobody asked for them, says why, or what happens in namespaces. */
 async function linksAdvice(plan: StoredPlan, first: FirstTry, context: CliContext): Promise<DoctorFinding | undefined> {
-  if (plan.links !== 'relays' || plan.linksNote === undefined || partsOf(plan).system.links === 'relays')
-    return undefined;
+  const hasRelaysByDefault = plan.links === 'relays' && plan.linksNote !== undefined;
+  if (!hasRelaysByDefault || partsOf(plan).system.links === 'relays') return undefined;
   const dir = newFolder();
   showProgress(context, `Trying ${plan.system} in namespaces`);
   try {
@@ -118,20 +164,36 @@ async function linksAdvice(plan: StoredPlan, first: FirstTry, context: CliContex
   }
 }
 
-export function newFolder(): string {
-  const dir = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
-  // The system may run as another user, who must be able to reach its subfolder.
-  chmodSync(dir, 0o711);
-  return dir;
+/** Says whether a default run would steer elections, unless the adapter has failed a check. */
+async function racesAdvice(
+  plan: StoredPlan,
+  options: TargetOptions,
+  findings: readonly DoctorFinding[],
+  context: CliContext,
+): Promise<DoctorFinding | undefined> {
+  if (findings.some(isFailure)) return undefined;
+  const host = await examiner(context)({ ...options, dryRun: true });
+  return racesFinding(plan, targetOf(options).system, host, findings);
 }
 
-export function isFailure({ status }: DoctorFinding): boolean {
-  return status === 'failed';
+function printConclusion(
+  findings: readonly DoctorFinding[],
+  remarks: Remarks,
+  asked: AdapterOptions,
+  context: CliContext,
+): void {
+  if (asked.json !== true) {
+    context.out(`${conclusion(findings, remarks, asked, textWidth(context.columns)).join('\n')}\n`);
+    return;
+  }
+  for (const remark of [remarks.races, remarks.links]) {
+    if (remark !== undefined) context.out(`${JSON.stringify(remark)}\n`);
+  }
 }
 
 function conclusion(
   findings: readonly DoctorFinding[],
-  { advice, races }: Readonly<Record<'advice' | 'races', DoctorFinding | undefined>>,
+  { races, links }: Remarks,
   asked: AdapterOptions,
   width: number,
 ): readonly string[] {
@@ -139,14 +201,18 @@ function conclusion(
   const skipped = findings.filter(({ status }) => status === 'not-checked');
   const passed = plural(findings.length - failed - skipped.length, 'check');
   const more = asked.verbose === true ? '' : ' Add --verbose to see every check.';
-  const links = [...hang('Links: ', advice?.detail ?? '', width), ...hang('       ', advice?.remedy ?? '', width)];
-  if (failed > 0)
-    return ['', ...wrap(`${passed} passed, ${failed} failed, ${skipped.length} skipped.${more}`, width), ...links];
+  const linksLines = [...hang('Links: ', links?.detail ?? '', width), ...hang('       ', links?.remedy ?? '', width)];
+  if (failed > 0) {
+    const counts = `${passed} passed, ${failed} failed, ${skipped.length} skipped.${more}`;
+    return ['', ...wrap(counts, width), ...linksLines];
+  }
+  // With --verbose, the skipped checks have been printed already.
+  const unshown = asked.verbose === true ? [] : skipped;
   return [
     ...hang('Ready: ', `the adapter of ${asked.system} passed ${passed}.${more}`, width),
-    ...new Set(asked.verbose === true ? [] : skipped.map((finding) => findingText(finding, width))),
+    ...new Set(unshown.map((finding) => findingText(finding, width))),
     ...hang('Races: ', races?.detail ?? '', width),
-    ...links,
+    ...linksLines,
     ...hangCommand('Next:  ', testCommand(asked), width),
   ];
 }
@@ -158,14 +224,4 @@ function testCommand({ system, client, cluster, links, nodes, workload, option =
   );
   const settings = TEST_OPTIONS.option.format(option).flatMap((setting) => ['-o', setting]);
   return `faultline test${pluginFlags()} ${[...flags, ...settings].map(shellWord).join(' ')}`;
-}
-
-export function findingText({ check, status, detail, remedy = '' }: DoctorFinding, width: number): string {
-  const head = `  ${MARKS[status].padEnd(7)} ${check.padEnd(11)} `;
-  const [words = '', ...log] = detail.split(/\n(?= {4})/);
-  return [
-    ...hang(head, words, width),
-    ...printableLines(log.join('\n')).filter((line) => line !== ''),
-    ...hang('fix: '.padStart(head.length), remedy, width),
-  ].join('\n');
 }

@@ -1,7 +1,9 @@
 import type { Capability } from '../../src/control/capability.js';
 import type { HostReport } from '../../src/control/host-report.js';
+import { groupBy } from '../../src/history/group-by.js';
 import type { Nemesis } from '../../src/plugin/nemesis.js';
 import type { System } from '../../src/plugin/system.js';
+import type { DoctorFinding } from '../doctor/finding.js';
 import { clusters, nemeses, systems } from '../registry/built-ins.js';
 import { FaultTable } from '../run/plan/fault-table.js';
 import { ordinaryNemeses } from '../run/plan/nemeses.js';
@@ -9,7 +11,22 @@ import { whyNotSteered } from '../run/plan/obstacles.js';
 import { hasLayer } from '../run/plan/power.js';
 import { CAPABILITY_TEXTS } from '../shared/capability-texts.js';
 import { definitions } from '../shared/columns.js';
-import { hang, wrapMessage } from '../shared/text.js';
+import { hang, printableLines, wrapMessage } from '../shared/text.js';
+
+const MARKS = { ok: 'ok', failed: 'FAILED', 'not-checked': 'skipped' } as const;
+/** Matches the line breaks before the indented log lines with which the detail of a finding may end. */
+const BEFORE_LOG_LINE = /\n(?= {4})/;
+
+/** Shows the result of one check of an adapter or a client. */
+export function findingText({ check, status, detail, remedy = '' }: DoctorFinding, width: number): string {
+  const head = `  ${MARKS[status].padEnd(7)} ${check.padEnd(11)} `;
+  const [words = '', ...log] = detail.split(BEFORE_LOG_LINE);
+  return [
+    ...hang(head, words, width),
+    ...printableLines(log.join('\n')).filter((line) => line !== ''),
+    ...hang('fix: '.padStart(head.length), remedy, width),
+  ].join('\n');
+}
 
 /** Whether tests can run on the cluster, although perhaps not with every fault. */
 export function isReady({ facts }: HostReport): boolean {
@@ -35,21 +52,21 @@ export function doctorText(reports: readonly HostReport[], system: System, width
     ...(ready.length === 0 ? [] : [`Ready to test with --cluster ${names(ready)}.`]),
     ...(unready.length === 0 ? [] : [`Not ready for --cluster ${names(unready)}.`]),
   ];
-  const sections = [...unready, ...ready].map((report) =>
-    [
-      wrapMessage(`${report.provider}: ${statusOf(report, system)}`, width),
-      ...(verbose
-        ? definitions(allChecks(report, system), width)
-        : [
-            ...linksLines(report, width),
-            ...powerLines(report, width),
-            ...racesLines(report, system, width),
-            ...missingLines(report, width),
-          ]),
-    ].join('\n'),
-  );
+  const sections = [...unready, ...ready].map((report) => clusterLines(report, system, width, verbose).join('\n'));
   const more = verbose ? [] : ['Add --verbose to see every check.'];
   return `${[wrapMessage(headline.join(' '), width), ...sections, ...more].join('\n\n')}\n`;
+}
+
+function clusterLines(report: HostReport, system: System, width: number, verbose: boolean): readonly string[] {
+  const title = wrapMessage(`${report.provider}: ${statusOf(report, system)}`, width);
+  if (verbose) return [title, ...definitions(allChecks(report, system), width)];
+  return [
+    title,
+    ...linksLines(report, width),
+    ...powerLines(report, width),
+    ...racesLines(report, system, width),
+    ...missingLines(report, width),
+  ];
 }
 
 function statusOf(report: HostReport, system: System): string {
@@ -61,9 +78,9 @@ function statusOf(report: HostReport, system: System): string {
 }
 
 function linksLines({ facts }: HostReport, width: number): readonly string[] {
-  return facts.flatMap(({ what, ok, detail, remedy }) =>
-    what === 'links' && ok ? hang('  links: ', remedy === undefined ? detail : `${detail}. ${remedy}`, width) : [],
-  );
+  return facts
+    .filter(({ what, ok }) => what === 'links' && ok)
+    .flatMap(({ detail, remedy }) => hang('  links: ', remedy === undefined ? detail : `${detail}. ${remedy}`, width));
 }
 
 /** If power failures are limited, `missingLines` says why and how to get them. */
@@ -85,26 +102,34 @@ function racesLines(report: HostReport, system: System, width: number): readonly
   return hang('  steered elections: ', text, width);
 }
 
+interface Problem {
+  readonly text: string;
+  readonly remedy: string | undefined;
+}
+
 /** Problems with the same remedy are listed together. Capabilities matter only once the cluster is ready. */
 export function missingLines(report: HostReport, width: number): readonly string[] {
-  const problems = isReady(report)
-    ? missingCapabilities(report)
-    : report.facts.flatMap(({ ok, what, detail, remedy }) => (ok ? [] : { text: `${what}: ${detail}`, remedy }));
+  const problems = isReady(report) ? missingCapabilities(report) : failedFacts(report);
+  const remedies = new Set(problems.flatMap(({ remedy }) => remedy ?? []));
   // Problems without a remedy come last, so that they do not appear to belong to another problem's fix.
-  return [...new Set(problems.flatMap(({ remedy }) => remedy ?? [])), undefined].flatMap((remedy) => [
-    ...problems.flatMap((problem) => (problem.remedy === remedy ? hang('  - ', problem.text, width) : [])),
+  return [...remedies, undefined].flatMap((remedy) => [
+    ...problems.filter((problem) => problem.remedy === remedy).flatMap(({ text }) => hang('  - ', text, width)),
     ...hang('  fix: ', remedy ?? '', width),
   ]);
 }
 
 /** Groups the missing capabilities by reason. */
-function missingCapabilities({ capabilities }: HostReport): readonly { text: string; remedy: string | undefined }[] {
+function missingCapabilities({ capabilities }: HostReport): readonly Problem[] {
   const missing = [...capabilities].flatMap(([name, support]) => (support.ok ? [] : { name, ...support }));
-  return missing.flatMap(({ name, why, remedy }) => {
-    const alike = missing.filter((other) => other.why === why && other.remedy === remedy).map((other) => other.name);
-    const text = `cannot ${alike.map((capability) => CAPABILITY_TEXTS[capability]).join(', ')}: ${why}`;
-    return alike[0] === name ? { text, remedy } : [];
+  const groups = groupBy(missing, ({ why, remedy }) => JSON.stringify([why, remedy]));
+  return [...groups.values()].map((alike) => {
+    const [{ why, remedy }] = alike;
+    return { text: `cannot ${alike.map(({ name }) => CAPABILITY_TEXTS[name]).join(', ')}: ${why}`, remedy };
   });
+}
+
+function failedFacts({ facts }: HostReport): readonly Problem[] {
+  return facts.filter(({ ok }) => !ok).map(({ what, detail, remedy }) => ({ text: `${what}: ${detail}`, remedy }));
 }
 
 type Row = readonly [term: string, text: string];

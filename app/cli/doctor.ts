@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { accessOf, HOST_OPTIONS, nodeCountOf } from '../../src/options/host-options.js';
 import { parseFlags } from '../shared/load-options.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
-import { flag, integer, list, text } from '../../src/options/option-spec.js';
+import { flag, integer, list, text, type OptionValues } from '../../src/options/option-spec.js';
 import type { Capability } from '../../src/control/capability.js';
 import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT, messageOf, hintOf } from '../../src/errors.js';
@@ -13,6 +13,7 @@ import { checkDeployment } from './doctor-deployment.js';
 import { examineAdapter } from './doctor-system.js';
 import { defined } from '../shared/defined.js';
 import { chooseLinks } from '../run/plan/links.js';
+import { meansAll } from '../run/plan/names.js';
 import type { Obstacle } from '../run/plan/obstacles.js';
 import { lookForLeftovers } from '../doctor/leftovers.js';
 import { commandWith } from './options.js';
@@ -64,46 +65,54 @@ const OPTIONS = {
   json: { flag: '--json', help: 'print one JSON object per cluster (for a system, per check)', parse: flag },
 } as const;
 
+type DoctorOptions = OptionValues<typeof OPTIONS>;
+
 /**
  * `faultline doctor`: reports the capabilities of this host or its Docker engine, and how to add missing ones. Exits
  * with 0 if every requested cluster is usable.
  */
 export function doctorCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('doctor', OPTIONS).action(async (flags: Record<string, unknown>) => {
-    const options = parseFlags(OPTIONS, flags);
-    const { compose, at, client, cluster } = options;
-    if ((compose ?? at ?? options.service) !== undefined || (client !== undefined && options.system === undefined))
-      return done(await checkDeployment({ ...options, cluster: cluster?.join() }, context));
-    if (options.system !== undefined)
-      return done(await examineAdapter({ ...options, system: options.system }, context));
-    const system = lookUp('system', 'paxos', systems);
-    const access = accessOf(options);
-    // Skip clusters that need --hosts if there are none; nothing is wrong with this machine.
-    const all = Object.values(clusters)
-      .filter((provider) => provider.layout === undefined && (provider.hosts !== true || access !== undefined))
-      .map(({ name }) => name);
-    const names = options.cluster === undefined || options.cluster.join() === 'all' ? all : options.cluster;
-    const reports: HostReport[] = [];
-    const mentions: (() => Promise<void>)[] = [];
-    for (const name of names) {
-      const provider = lookUp('cluster', name, clusters);
-      mentions.push(lookForLeftovers(provider, context));
-      const { links } = chooseLinks(options, system, provider);
-      const report = await provider
-        .examine({
-          nodeCount: nodeCountOf(options),
-          ...defined({ access, links }),
-          signal: context.signal,
-        })
-        .catch((error: unknown) => unusable(name, error));
-      reports.push(report);
-      if (options.json === true) context.out(`${JSON.stringify(plain(report, system))}\n`);
-    }
-    if (options.json !== true)
-      context.out(doctorText(reports, system, textWidth(context.columns), options.verbose === true));
-    await Promise.all(mentions.map((mention) => mention()));
-    done(reports.every(isReady) ? EXIT.valid : EXIT.crash);
+    done(await runDoctor(parseFlags(OPTIONS, flags), context));
   });
+}
+
+/** Checks a deployment, an adapter or the host, depending on the options. Returns the exit code. */
+function runDoctor(options: DoctorOptions, context: CliContext): Promise<number> {
+  const { compose, at, service, client, system, cluster } = options;
+  const namesDeployment = compose !== undefined || at !== undefined || service !== undefined;
+  const hasOnlyClient = client !== undefined && system === undefined;
+  if (namesDeployment || hasOnlyClient) return checkDeployment({ ...options, cluster: cluster?.join() }, context);
+  if (system !== undefined) return examineAdapter({ ...options, system }, context);
+  return checkHost(options, context);
+}
+
+/** Examines each cluster for the bundled Paxos service. */
+async function checkHost(options: DoctorOptions, context: CliContext): Promise<number> {
+  const system = lookUp('system', 'paxos', systems);
+  const access = accessOf(options);
+  const reports: HostReport[] = [];
+  const mentions: (() => Promise<void>)[] = [];
+  for (const name of clusterNames(options, access !== undefined)) {
+    const provider = lookUp('cluster', name, clusters);
+    mentions.push(lookForLeftovers(provider, context));
+    const { links } = chooseLinks(options, system, provider);
+    const request = { nodeCount: nodeCountOf(options), ...defined({ access, links }), signal: context.signal };
+    const report = await provider.examine(request).catch((error: unknown) => unusable(name, error));
+    reports.push(report);
+    if (options.json === true) context.out(`${JSON.stringify(plain(report, system))}\n`);
+  }
+  if (options.json !== true)
+    context.out(doctorText(reports, system, textWidth(context.columns), options.verbose === true));
+  await Promise.all(mentions.map((mention) => mention()));
+  return reports.every(isReady) ? EXIT.valid : EXIT.crash;
+}
+
+function clusterNames({ cluster }: DoctorOptions, hasHosts: boolean): readonly string[] {
+  if (cluster !== undefined && !meansAll(cluster)) return cluster;
+  const withOwnNodes = Object.values(clusters).filter(({ layout }) => layout === undefined);
+  // Skip clusters that need --hosts if there are none; nothing is wrong with this machine.
+  return withOwnNodes.filter(({ hosts }) => hosts !== true || hasHosts).map(({ name }) => name);
 }
 
 /** Builds the report for a cluster that could not be examined. */

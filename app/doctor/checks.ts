@@ -20,6 +20,10 @@ const OPERATIONS = 80;
 const CLIENTS = 20;
 /** The number of leftover connections and processes that counts as a leak. Connection pools keep a few open. */
 const SPARE = CLIENTS / 2;
+/** The names under which Node lists open connections and child processes. */
+const OPEN_RESOURCES: readonly string[] = ['TCPSocketWrap', 'TLSWrap', 'PipeWrap', 'ProcessWrap'];
+/** Matches the messages of libraries for a request that they gave up, such as "timeout" or "aborted". */
+const GAVE_UP = /time.?out|abort/i;
 /** The reason for skipping the checks for lost and duplicated writes. */
 export const WRONG = 'the answers were wrong before any fault';
 
@@ -31,23 +35,17 @@ export async function checkOperations(trial: DoctorTrial, workload: Workload): P
     .filter((f) => workload.optional?.includes(f) !== true || known?.includes(f) !== false)
     // An operation that only the final phase uses is covered by `checkAnswers`.
     .filter((f) => completions.length === 0 || completions.some((op) => op.f === f));
-  const never = required.filter((f) => !completions.some((op) => op.f === f && op.type === 'ok'));
+  const successes = (f: string): number => completions.filter((op) => op.f === f && op.type === 'ok').length;
+  const never = required.filter((f) => successes(f) === 0);
   if (never.length === 0)
-    return ok(
-      'operations',
-      required.map((f) => `${f} ${completions.filter((op) => op.f === f && op.type === 'ok').length}`).join(', ') +
-        ' succeeded',
-    );
+    return ok('operations', `${required.map((f) => `${f} ${successes(f)}`).join(', ')} succeeded`);
   const error = completions.find((op) => never.includes(op.f))?.error;
+  const cause = error === undefined ? '' : `: ${error.message ?? error.code}`;
+  const remedy = 'Send the request to a node by hand, for example while faultline test --nemesis none is running.';
   return failure(
     'operations',
-    `${never.join(', ')} never succeeded on healthy ` +
-      `nodes${error === undefined ? '' : `: ${error.message ?? error.code}`}`,
-    isolationHint(
-      trial.run,
-      error?.message ?? '',
-      'Send the request to a node by hand, for example while faultline test --nemesis none is running.',
-    ),
+    `${never.join(', ')} never succeeded on healthy nodes${cause}`,
+    isolationHint(trial.run, error?.message ?? '', remedy),
   );
 }
 
@@ -75,8 +73,7 @@ export async function checkClosing(trial: DoctorTrial, signal: AbortSignal): Pro
 }
 
 function resources(): number {
-  return process.getActiveResourcesInfo().filter((name) => /^(TCPSocketWrap|TLSWrap|PipeWrap|ProcessWrap)$/.test(name))
-    .length;
+  return process.getActiveResourcesInfo().filter((name) => OPEN_RESOURCES.includes(name)).length;
 }
 
 /** Checks that unanswered operations end as unknown, stop at their deadline and take effect at most once. */
@@ -100,37 +97,41 @@ export async function checkTimeouts(trial: DoctorTrial, workload: Workload): Pro
 function doubtOf({ run }: DoctorTrial, unanswered: readonly Op[], refusal: string | undefined): DoctorFinding {
   const changes = unanswered.filter((op) => changesData(op) && changesData(op, run.system.client.readOnly));
   const answered = unanswered.find(({ type }) => type === 'ok');
-  if (answered !== undefined)
+  if (answered !== undefined) {
     return failure(
       'time-outs',
       `${answered.f} succeeded while every node was paused`,
       "Make the operation wait for the database's response. If it already does, one of the node's processes " +
         'escaped the pause; child processes must not detach.',
     );
-  const certain = changes.find(
-    ({ type, error }) =>
-      type === 'fail' &&
-      (error?.code === 'timeout' || /time.?out|abort/i.test(error?.message ?? '')) &&
-      error?.code !== 'open-failed',
-  );
-  if (certain !== undefined)
+  }
+  const certain = changes.find(failedWithoutAnswer);
+  if (certain !== undefined) {
     return failure(
       'time-outs',
       `${certain.f} got no answer and was reported as failed (${certain.error?.message ?? ''}), but it may still ` +
         'take effect',
       'Return true from isDefinite, or throw failed(...), only if the request was definitely refused.',
     );
-  if (refusal !== undefined)
+  }
+  if (refusal !== undefined) {
     return failure(
       'time-outs',
       `after the pause, ${refusal}`,
       'A client is replaced after each unknown outcome. Check that connect opens a new connection, and that ' +
         'close ends the old one along with its pending work.',
     );
+  }
   const doubtful = changes.filter(({ type }) => type === 'info').length;
   return doubtful > 0
     ? ok('time-outs', `${doubtful} unanswered updates to paused nodes were correctly reported as unknown`)
     : notChecked('time-outs', 'no update reached a paused node');
+}
+
+/** Whether an operation counts as failed only because it timed out. If its client never opened, nothing was sent. */
+function failedWithoutAnswer({ type, error }: Op): boolean {
+  if (type !== 'fail' || error?.code === 'open-failed') return false;
+  return error?.code === 'timeout' || GAVE_UP.test(error?.message ?? '');
 }
 
 function deadlineOf({ unheeded, overdue }: DoctorTrial): DoctorFinding {
@@ -146,13 +147,14 @@ function deadlineOf({ unheeded, overdue }: DoctorTrial): DoctorFinding {
 
 async function retriesOf(trial: DoctorTrial, workload: Workload, unanswered: readonly Op[]): Promise<DoctorFinding> {
   const complaint = await trial.complaint();
-  if (complaint !== undefined)
+  if (complaint !== undefined) {
     return failure(
       'retries',
       `after the pause: ${complaint}`,
       'If the client library retries requests, turn that off, or give each request an ID that lets the database ' +
         'detect duplicates.',
     );
+  }
   if (workload.missesDuplicates !== undefined) return notChecked('retries', workload.missesDuplicates);
   if (!unanswered.some(({ type }) => type === 'info')) return notChecked('retries', 'no outcome was unknown');
   return ok('retries', 'operations with an unknown outcome took effect at most once');
@@ -163,7 +165,7 @@ export async function checkUnreachable(trial: DoctorTrial): Promise<readonly Doc
   const node = nodeOfThread(trial.run, 0);
   await node.signal('SIGKILL');
   const escaped = await stillReachable(trial, node);
-  if (escaped !== undefined)
+  if (escaped !== undefined) {
     return [
       failure(
         'stopping',
@@ -172,6 +174,7 @@ export async function checkUnreachable(trial: DoctorTrial): Promise<readonly Doc
           'or through a service manager.',
       ),
     ];
+  }
   return [ok('stopping', 'a killed node no longer accepts connections'), await unreachableOf(trial, node)];
 }
 
@@ -179,25 +182,26 @@ async function unreachableOf(trial: DoctorTrial, node: Node): Promise<DoctorFind
   // The first operation may hit the broken connection and end as unknown.
   const [, ...completions] = await trial.perform({ count: 8, thread: 0 });
   const hung = completions.find(
-    ({ error }) => error?.code === 'timeout' || /no client within/.test(error?.message ?? ''),
+    ({ error }) => error?.code === 'timeout' || error?.message?.includes('no client within'),
   );
-  if (hung !== undefined)
+  if (hung !== undefined) {
     return failure(
       'unreachable',
       `${hung.f} hung until its deadline while its node was down`,
       'Turn off reconnecting and queueing in the client library, so that a refused connection fails immediately.',
     );
+  }
   const doubtful = completions.find(({ type }) => type === 'info');
-  const [port] = trial.run.system.ports;
-  if (doubtful !== undefined && port !== undefined && forwarderAt(node.endpoint(port)) !== undefined)
+  if (doubtful !== undefined && hasTunnel(trial.run, node))
     return notChecked('unreachable', 'the tunnel to a stopped node still accepts connections');
-  if (doubtful !== undefined)
+  if (doubtful !== undefined) {
     return failure(
       'unreachable',
       `${doubtful.f} ended as unknown although its node was already down when it began ` +
         `(${doubtful.error?.message ?? ''})`,
       'Such an operation cannot have taken effect. Set isDefinite: neverConnected to report it as failed.',
     );
+  }
   return ok(
     'unreachable',
     completions.some(({ type }) => type === 'ok')
@@ -206,53 +210,66 @@ async function unreachableOf(trial: DoctorTrial, node: Node): Promise<DoctorFind
   );
 }
 
+function hasTunnel({ system }: Run, node: Node): boolean {
+  const [port] = system.ports;
+  return port !== undefined && forwarderAt(node.endpoint(port)) !== undefined;
+}
+
 async function stillReachable({ run }: DoctorTrial, node: Node): Promise<string | undefined> {
   // A port forwarder accepts connections even when the node is down.
   if (run.cluster.provider !== 'local') return undefined;
-  for (const port of run.system.ports) if ((await whyUnreachable(node.endpoint(port))) === undefined) return port;
+  for (const port of run.system.ports) {
+    const isReachable = (await whyUnreachable(node.endpoint(port))) === undefined;
+    if (isReachable) return port;
+  }
   return undefined;
 }
+
+const RESTARTS = {
+  SIGTERM: { check: 'restart', event: 'a clean restart of all nodes' },
+  SIGKILL: { check: 'kill', event: 'killing all nodes' },
+} as const;
 
 /** Checks that acknowledged data survives a restart of all nodes after SIGTERM or SIGKILL. */
 export async function checkRestart(
   trial: DoctorTrial,
-  how: 'SIGTERM' | 'SIGKILL',
+  how: keyof typeof RESTARTS,
   signal: AbortSignal,
 ): Promise<DoctorFinding> {
-  const [check, what] =
-    how === 'SIGTERM'
-      ? (['restart', 'a clean restart of all nodes'] as const)
-      : (['kill', 'killing all nodes'] as const);
+  const { check, event } = RESTARTS[how];
   await Promise.all(trial.nodes.map((node) => node.signal(how)));
   const [trouble] = await reviveNodes(trial.run, signal);
-  if (trouble !== undefined)
+  if (trouble !== undefined) {
     return failure(
       check,
-      `after ${what}: ${trouble}`,
+      `after ${event}: ${trouble}`,
       "The node's command line must also work when its data folder already contains data.",
     );
+  }
   await trial.perform({ count: 4 * trial.run.concurrency });
   const refusal = await trial.settle();
   const { durable = true } = trial.run.system;
-  if (refusal !== undefined && durable)
+  if (refusal !== undefined && durable) {
     return failure(
       check,
-      `after ${what}, ${refusal}`,
+      `after ${event}, ${refusal}`,
       "Clients must reconnect after losing their connection, and the node's command line must also work when its " +
         'data folder already contains data.',
     );
+  }
   const surprise = durable ? '' : ', although the adapter declares durable: false';
   const complaint = refusal ?? (await trial.complaint().catch(messageOf));
-  if (complaint === undefined) return ok(check, `acknowledged data is intact after ${what}${surprise}`);
-  if (!durable)
+  if (complaint === undefined) return ok(check, `acknowledged data is intact after ${event}${surprise}`);
+  if (!durable) {
     return ok(
       check,
-      `data is lost after ${what}, as expected with durable: false; do not use the nemeses kill, terminate and ` +
+      `data is lost after ${event}, as expected with durable: false; do not use the nemeses kill, terminate and ` +
         'power',
     );
+  }
   return failure(
     check,
-    `data is lost after ${what}: ${complaint}`,
+    `data is lost after ${event}: ${complaint}`,
     'Check that the system writes to node.dataDir and syncs to disk. If it keeps its data only in memory, set ' +
       'durable: false.',
   );
@@ -265,22 +282,23 @@ const ELECTION_MS = 5000;
 export async function checkLeader(run: Run, signal: AbortSignal): Promise<DoctorFinding> {
   let why = '';
   const find = async (): Promise<string | undefined> => {
-    const found = await whoLeads(run, signal);
-    why = found.why ?? '';
-    return found.leader ?? undefined;
+    const answer = await whoLeads(run, signal);
+    why = answer.why ?? '';
+    return answer.leader ?? undefined;
   };
   const wait = { clock: run.clock, timeoutMs: ELECTION_MS, intervalMs: 100, signal };
   const leader = await waitUntil('a leader', find, wait).catch(() => signal.throwIfAborted());
   const node = run.cluster.nodes.find(({ name }) => name === leader);
-  if (node !== undefined) {
-    const status = await run.system.status?.(node, run, run.clock.within(ELECTION_MS, signal)).catch(() => undefined);
-    const found = ok('leader', `the system reports ${node.name} as the leader`);
-    return (await termFailure(run, signal)) ?? { ...found, ...defined({ term: status?.term }) };
+  if (node === undefined) {
+    const remedy =
+      'Fix status or primaries in the adapter, or remove them. Until then, faults aimed at the leader hit an ' +
+      'arbitrary node.';
+    return failure('leader', why, remedy);
   }
-  const remedy =
-    'Fix status or primaries in the adapter, or remove them. Until then, faults aimed at the leader hit an ' +
-    'arbitrary node.';
-  return failure('leader', why, remedy);
+  const status = await run.system.status?.(node, run, run.clock.within(ELECTION_MS, signal)).catch(() => undefined);
+  const wrongTerms = await termFailure(run, signal);
+  if (wrongTerms !== undefined) return wrongTerms;
+  return { ...ok('leader', `the system reports ${node.name} as the leader`), ...defined({ term: status?.term }) };
 }
 
 const SHAPES = "compare the operations' return values with the formats in faultline reference";
@@ -289,15 +307,16 @@ const SHAPES = "compare the operations' return values with the formats in faultl
 export async function checkAnswers(trial: DoctorTrial): Promise<DoctorFinding> {
   const refusal = await trial.settle();
   const complaint = refusal === undefined ? await trial.complaint() : undefined;
-  if (refusal === undefined && complaint === undefined)
+  if (refusal === undefined && complaint === undefined) {
     return ok(
       'answers',
       trial.nodes.length === 1
         ? 'reads return the written values (single node)'
         : 'writes through one node are visible on the others',
     );
+  }
   trial.wrong = true;
-  if (refusal !== undefined)
+  if (refusal !== undefined) {
     return failure(
       'answers',
       `on healthy nodes, ${refusal}`,
@@ -305,22 +324,25 @@ export async function checkAnswers(trial: DoctorTrial): Promise<DoctorFinding> {
         "Check that the database can store the workload's values (see faultline reference) and that every node " +
           'serves its clients.',
     );
+  }
   return failure('answers', complaint ?? '', await remedyOf(trial));
 }
 
 async function remedyOf(trial: DoctorTrial): Promise<string> {
   if (trial.nodes.length === 1) return `Check that operations wait for the database to finish. If they do, ${SHAPES}.`;
-  if (trial.isRegister && !trial.shares)
+  if (trial.isRegister && !trial.shares) {
     return (
       'No node sees writes made through another node. If the nodes are independent stores, set nodes: 1; ' +
       `otherwise ${SHAPES}.`
     );
+  }
   const promise = await trial.concede();
-  if (promise !== undefined)
+  if (promise !== undefined) {
     return (
       `The answers do keep the promise ${promise}. If replicas are allowed to lag, declare that with promise: () ` +
       `=> '${promise}'. The remaining checks use this promise.`
     );
+  }
   if (trial.isRegister) return `The answers do not keep any weaker promise either; ${SHAPES}.`;
   return (
     'If replicas are allowed to lag, remove this workload. Only registers and transactions support weaker ' +

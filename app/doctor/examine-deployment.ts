@@ -7,7 +7,7 @@ import { setUp, startNodes } from '../run/record/run-nodes.js';
 import type { StoredPlan } from '../store/schema.js';
 import { checkClosing, checkLeader, checkOperations } from './checks.js';
 import { examinationOf, hasLeader } from './examine-system.js';
-import { failure, ok, type DoctorFinding } from './finding.js';
+import { failure, isFailure, ok, type DoctorFinding } from './finding.js';
 import { DoctorTrial } from './trial.js';
 
 /**
@@ -29,27 +29,33 @@ export async function* examineDeployment(
     const findings = await examineRun(run, parts.workload, signal);
     signal.throwIfAborted();
     yield* findings.map((finding) => ({ workload: plan.workload, ...finding }));
-    if (findings.some(({ status }) => status === 'failed')) return;
+    if (findings.some(isFailure)) return;
   }
 }
 
 async function examineRun(run: Run, workload: Workload, signal: AbortSignal): Promise<readonly DoctorFinding[]> {
   const findings: DoctorFinding[] = [];
-  const passes = async (check: string, work: () => Promise<DoctorFinding>): Promise<boolean> => {
-    const finding = await work().catch((error: unknown) => failure(check, messageOf(error), hintOf(error)));
-    findings.push(finding);
-    return finding.status !== 'failed';
+  const perform = async (check: string, work: () => Promise<DoctorFinding>): Promise<void> => {
+    findings.push(await work().catch((error: unknown) => failure(check, messageOf(error), hintOf(error))));
   };
   const trial = new DoctorTrial(run, workload, signal);
-  const works =
-    (await passes('starts', () => startNodes(run, signal).then(() => ok('starts', 'every node answers')))) &&
-    (await passes('operations', () =>
-      setUp(run, signal).then(() => (run.waiting?.('the checks of the client'), checkOperations(trial, workload))),
-    ));
-  if (works && hasLeader(run.system, trial.nodes.length)) await passes('leader', () => checkLeader(run, signal));
-  if (works) await passes('closing', () => checkClosing(trial, signal));
+  await perform('starts', async () => {
+    await startNodes(run, signal);
+    return ok('starts', 'every node answers');
+  });
+  if (!findings.some(isFailure)) {
+    await perform('operations', async () => {
+      await setUp(run, signal);
+      run.waiting?.('the checks of the client');
+      return checkOperations(trial, workload);
+    });
+  }
+  if (!findings.some(isFailure)) {
+    if (hasLeader(run.system, trial.nodes.length)) await perform('leader', () => checkLeader(run, signal));
+    await perform('closing', () => checkClosing(trial, signal));
+  }
   await trial.close();
-  await passes('removal', async () => {
+  await perform('removal', async () => {
     await run.system.client.teardown?.(run);
     return ok('removal', 'the client ended without an error');
   });

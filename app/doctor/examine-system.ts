@@ -1,3 +1,6 @@
+import { chmodSync, mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { messageOf, hintOf } from '../../src/errors.js';
 import type { System } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
@@ -17,7 +20,7 @@ import {
   checkUnreachable,
   WRONG,
 } from './checks.js';
-import { failure, notChecked, ok, type DoctorFinding } from './finding.js';
+import { failure, isFailure, notChecked, ok, type DoctorFinding } from './finding.js';
 import { checkLinks, watchLinks } from './links.js';
 import { DoctorTrial } from './trial.js';
 
@@ -44,6 +47,14 @@ export interface Examination {
   readonly plan: StoredPlan;
   readonly runId: string;
   readonly runDir: string;
+}
+
+/** Creates a folder for the data and logs of the nodes. */
+export function newFolder(): string {
+  const dir = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
+  // The system may run as another user, who must be able to reach its subfolder.
+  chmodSync(dir, 0o711);
+  return dir;
 }
 
 export function examinationOf(plan: StoredPlan, runDir: string): Examination {
@@ -82,7 +93,8 @@ async function* examineSystem(examination: Examination, signal: AbortSignal): As
     why = 'an earlier check ended with an error';
     yield { workload, ...failure(check, messageOf(error), hintOf(error)) };
   }
-  for (const check of CHECKS) if (!reported.has(check)) yield { workload, ...notChecked(check, why) };
+  const unreported = CHECKS.filter((check) => !reported.has(check));
+  for (const check of unreported) yield { workload, ...notChecked(check, why) };
 }
 
 /** Whether the leader check applies. */
@@ -130,20 +142,21 @@ async function* afterStart(trial: DoctorTrial, workload: Workload, signal: Abort
   if (hasLeader(run.system, trial.nodes.length)) yield await checkLeader(run, signal);
   yield await checkAnswers(trial);
   yield await checkClosing(trial, signal);
-  if (operations.status === 'failed') return;
+  if (isFailure(operations)) return;
   const timeouts = await checkTimeouts(trial, workload);
   yield* timeouts;
-  if (timeouts.some(({ check, status }) => check === 'retries' && status === 'failed')) return;
+  if (timeouts.some((finding) => finding.check === 'retries' && isFailure(finding))) return;
   const restart = trial.wrong ? notChecked('restart', WRONG) : await checkRestart(trial, 'SIGTERM', signal);
   yield restart;
   yield* await checkUnreachable(trial);
-  const { durable = true } = run.system;
-  const why = trial.wrong
-    ? WRONG
-    : restart.status === 'failed'
-      ? 'the restart check has already failed'
-      : durable
-        ? undefined
-        : 'the system does not persist its data (durable: false)';
+  const why = whyNoKill(trial, restart);
   yield why === undefined ? await checkRestart(trial, 'SIGKILL', signal) : notChecked('kill', why);
+}
+
+/** Explains why killing all nodes would tell nothing new, if that is so. */
+function whyNoKill(trial: DoctorTrial, restart: DoctorFinding): string | undefined {
+  if (trial.wrong) return WRONG;
+  if (isFailure(restart)) return 'the restart check has already failed';
+  if (trial.run.system.durable === false) return 'the system does not persist its data (durable: false)';
+  return undefined;
 }

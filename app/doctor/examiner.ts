@@ -2,7 +2,7 @@ import type { HostReport } from '../../src/control/host-report.js';
 import { accessOf, nodeCountOf } from '../../src/options/host-options.js';
 import type { TargetOptions } from '../deployed/resolve.js';
 import { chooseLinks } from '../run/plan/links.js';
-import { targetOf } from '../run/plan/target.js';
+import { targetOf, type Target } from '../run/plan/target.js';
 import { keepsPower } from '../run/plan/power.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
@@ -13,19 +13,12 @@ export function examiner(context: CliContext): (options: TargetOptions) => Promi
   const known = new Map<string, Promise<HostReport>>();
   const searched = new Set<string>();
   return async (options) => {
-    const { system, provider, deployment } = targetOf(options);
-    const hasOurImage = provider.containers === true && (options.image ?? system.image) === undefined;
-    const packages = hasOurImage ? (system.packages ?? []) : [];
-    const nodes = {
-      nodeCount: nodeCountOf(options, system.nodes),
-      packages,
-      ...defined({ deployment, pull: options.pull }),
-      ...(keepsPower(options.nemesis, system) ? { keepsPower: true } : {}),
-      ...defined({ access: accessOf(options), links: chooseLinks(options, system, provider).links }),
-    };
+    const target = targetOf(options);
+    const { provider } = target;
+    const request = requestFor(options, target);
     const prepare = options.dryRun === true ? undefined : (line: string) => notice(context, `${line}\n`);
-    const key = JSON.stringify([provider.name, nodes]);
-    const report = known.get(key) ?? provider.examine({ ...nodes, ...defined({ prepare }), signal: context.signal });
+    const key = JSON.stringify([provider.name, request]);
+    const report = known.get(key) ?? provider.examine({ ...request, ...defined({ prepare }), signal: context.signal });
     known.set(key, report);
     if (options.dryRun === true || searched.has(provider.name)) return report;
     searched.add(provider.name);
@@ -33,5 +26,17 @@ export function examiner(context: CliContext): (options: TargetOptions) => Promi
     await report;
     await mentionLeftovers();
     return report;
+  };
+}
+
+/** What the provider needs to know about the nodes of a run. */
+function requestFor(options: TargetOptions, { system, provider, deployment }: Target) {
+  const hasOurImage = provider.containers === true && (options.image ?? system.image) === undefined;
+  return {
+    nodeCount: nodeCountOf(options, system.nodes),
+    packages: hasOurImage ? (system.packages ?? []) : [],
+    ...defined({ deployment, pull: options.pull }),
+    ...(keepsPower(options.nemesis, system) ? { keepsPower: true } : {}),
+    ...defined({ access: accessOf(options), links: chooseLinks(options, system, provider).links }),
   };
 }

@@ -21,6 +21,10 @@ export function failure(check: string, detail: string, remedy?: string): DoctorF
   return { check, status: 'failed', detail, ...(remedy === undefined ? {} : { remedy }) };
 }
 
+export function isFailure({ status }: DoctorFinding): boolean {
+  return status === 'failed';
+}
+
 export function notChecked(check: string, detail: string): DoctorFinding {
   return { check, status: 'not-checked', detail };
 }

@@ -28,9 +28,10 @@ export async function checkLinks(
   if (typeof use === 'string') return notChecked('links', `traffic between the nodes cannot be measured here: ${use}`);
   const { run } = trial;
   await reviveNodes(run, signal);
-  for (const node of run.cluster.detours === undefined ? [] : run.cluster.nodes) {
+  if (run.cluster.detours !== undefined) {
     const work = { count: run.concurrency, together: true };
-    await Promise.all([inspectWhilePaused(node, run, signal), trial.perform(work)]);
+    for (const node of run.cluster.nodes)
+      await Promise.all([inspectWhilePaused(node, run, signal), trial.perform(work)]);
   }
   const { used, detours } = await use.seen();
   const [detour] = detours;
@@ -44,21 +45,21 @@ function silence({ cluster, system }: Run): DoctorFinding {
   const nowhere = cluster.detours === undefined ? '' : ' and had no direct connections';
   const silent = `the nodes sent nothing over the links between them${nowhere}`;
   const unaffected = `${silent}, so network faults cannot affect them`;
-  if (systemNeeds(system).includes('addresses'))
+  if (systemNeeds(system).includes('addresses')) {
     return failure(
       'links',
       unaffected,
       "Give each node the others' addresses from node.peer. If the nodes do not communicate, set nodes: 1.",
     );
+  }
   if (peerPorts.length === 0) return ok('links', `${silent}, so network faults are skipped`);
-  const remedy = [
+  const remedies = [
     `Each node must connect to the others at node.peer(..., '${peerPorts[0]}').`,
     'If the nodes do not communicate, set peerPorts: [].',
-    ...(cluster.provider === 'local' && !cluster.supports('addresses')
-      ? ["If they communicate over UDP, set needs: ['addresses']; relays carry only TCP."]
-      : []),
-  ].join(' ');
-  return failure('links', unaffected, remedy);
+  ];
+  const hasRelays = cluster.provider === 'local' && !cluster.supports('addresses');
+  if (hasRelays) remedies.push("If they communicate over UDP, set needs: ['addresses']; relays carry only TCP.");
+  return failure('links', unaffected, remedies.join(' '));
 }
 
 async function inspectWhilePaused(node: Node, { cluster, clock }: Run, signal: AbortSignal): Promise<void> {

@@ -12,25 +12,27 @@ const PATIENCE_MS = 5000;
 export async function termFailure(run: Run, signal: AbortSignal): Promise<DoctorFinding | undefined> {
   if (!hasOneLeaderPerTerm(run.system, run.systemOptions)) return undefined;
   const find = async () => {
-    const found = await claimsOf(run, signal);
-    return found.length === 0 ? undefined : found;
+    const current = await claimsOf(run, signal);
+    return current.length === 0 ? undefined : current;
   };
   const wait = { clock: run.clock, timeoutMs: PATIENCE_MS, intervalMs: 100, signal };
   const claims = await waitUntil('a term', find, wait).catch(() => signal.throwIfAborted());
-  if (claims === undefined)
+  if (claims === undefined) {
     return failure(
       'leader',
       'the system declares oneLeaderPerTerm, but no node reports that it leads a term',
       "Make the leader's status return its role and term, or remove oneLeaderPerTerm.",
     );
+  }
   for (const { node, term } of claims) {
     const other = claims.find((claim) => claim.term === term && claim.node !== node);
-    if (other !== undefined)
+    if (other !== undefined) {
       return failure(
         'leader',
         `the system declares oneLeaderPerTerm, but ${node} and ${other.node} both lead term ${term} without any fault`,
         'If they lead different shards, make status report on only one. Otherwise check that they form one cluster.',
       );
+    }
   }
   return undefined;
 }

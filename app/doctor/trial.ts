@@ -80,15 +80,24 @@ export class DoctorTrial {
     const keys = [...new Set(this.#ops.flatMap(({ key }): readonly Key[] => (key === undefined ? [] : [key])))];
     const final = this.#workload.final(this.run, keys, this.#rounds++);
     const refusal = unserved(await this.#interpret(timeLimit(recoveryLimitMs(this.run.system), final)));
+    if (refusal === undefined) await this.#catchUp();
+    else await this.#throwIfNodeExited();
+    return refusal;
+  }
+
+  /** Lets lagging nodes catch up, if a checker waits for that. */
+  async #catchUp(): Promise<void> {
     const awaiting = this.#checkers().filter((checker) => 'awaits' in checker);
-    if (refusal === undefined && awaiting.length > 0)
-      await this.#interpret(catchUp(this.run, awaiting, this.#ops, recoveryLimitMs(this.run.system)), { final: true });
-    if (refusal === undefined) return undefined;
+    if (awaiting.length === 0) return;
+    await this.#interpret(catchUp(this.run, awaiting, this.#ops, recoveryLimitMs(this.run.system)), { final: true });
+  }
+
+  async #throwIfNodeExited(): Promise<void> {
     for (const node of this.nodes) {
-      const end = (await node.state()) === 'stopped' ? endOf(node, this.run, 'unexpectedly') : undefined;
+      if ((await node.state()) !== 'stopped') continue;
+      const end = endOf(node, this.run, 'unexpectedly');
       if (end !== undefined) throw end;
     }
-    return refusal;
   }
 
   /** Checks the history so far against the workload and the system's promise. Returns the first problem, if any. */
@@ -140,12 +149,13 @@ export class DoctorTrial {
    * return written values unchanged.
    */
   get shares(): boolean {
-    const writers = new Map(
-      this.#ops.flatMap((op) => (op.type === 'invoke' && changesData(op) ? [[canonical(op.value), op.node]] : [])),
-    );
-    return this.#ops.some(
-      (op) => op.type === 'ok' && !changesData(op) && (writers.get(canonical(op.value)) ?? op.node) !== op.node,
-    );
+    const writes = this.#ops.filter((op) => op.type === 'invoke' && changesData(op));
+    const writers = new Map(writes.map((op) => [canonical(op.value), op.node]));
+    const reads = this.#ops.filter((op) => op.type === 'ok' && !changesData(op));
+    return reads.some((read) => {
+      const writer = writers.get(canonical(read.value));
+      return writer !== undefined && writer !== read.node;
+    });
   }
 
   #checkers(level = this.#conceded): readonly Checker[] {
@@ -192,15 +202,16 @@ export class DoctorTrial {
     return undefined;
   }
 
+  /** Wraps a client to notice overdue operations, and to keep it open for the next batch unless it is in doubt. */
   #watched(thread: number, process: number, client: Client): Client {
-    let isGood = true;
+    let isReusable = true;
     return {
       invoke: async (call, signal) => {
         this.#busy.add(process);
-        isGood = false;
+        isReusable = false;
         try {
           const outcome = await client.invoke(call, signal);
-          isGood = outcome.type !== 'info';
+          isReusable = outcome.type !== 'info';
           return outcome;
         } finally {
           this.#busy.delete(process);
@@ -208,7 +219,7 @@ export class DoctorTrial {
         }
       },
       [Symbol.asyncDispose]: async () => {
-        if (isGood) this.#idle.set(thread, { process, client });
+        if (isReusable) this.#idle.set(thread, { process, client });
         else await client[Symbol.asyncDispose]();
       },
     };
@@ -216,7 +227,8 @@ export class DoctorTrial {
 
   #record(op: Op): void {
     this.#ops.push(op);
-    if (isClientOp(op) && op.type !== 'invoke' && this.#busy.has(Number(op.process))) this.unheeded.add(op.f);
+    const isCompletion = isClientOp(op) && op.type !== 'invoke';
+    if (isCompletion && this.#busy.has(Number(op.process))) this.unheeded.add(op.f);
   }
 }
 

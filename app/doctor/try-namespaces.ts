@@ -10,7 +10,7 @@ import { provision, tearDown } from '../run/record/provision.js';
 import { setUp, startNodes } from '../run/record/run-nodes.js';
 import { checkAnswers, checkOperations } from './checks.js';
 import type { Examination } from './examine-system.js';
-import { notChecked, ok, type DoctorFinding } from './finding.js';
+import { isFailure, notChecked, ok, type DoctorFinding } from './finding.js';
 import { checkLinks, watchLinks } from './links.js';
 import { DoctorTrial } from './trial.js';
 
@@ -39,24 +39,31 @@ export async function tryNamespaces(
   const support = provider.namespaces?.support();
   if (support?.ok === false)
     return notChecked(CHECK, `Checked only on relays: ${support.why}. ${support.remedy ?? ''}`.trim());
-  const worked = !first.findings.some(({ check, status }) => status === 'failed' && REPEATED.includes(check));
-  const limitMs = worked
+  const workedOnRelays = !first.findings.some((finding) => isFailure(finding) && REPEATED.includes(finding.check));
+  const limitMs = workedOnRelays
     ? 1000 * Math.ceil((2 * first.answeredMs + SPARE_MS) / 1000)
     : Math.max(startLimitMs(system), recoveryLimitMs(system));
   const input = { ...examination, limitMs };
   const problem = await runTask(namespacesTask, input, () => undefined, signal).catch(messageOf);
   signal.throwIfAborted();
-  if (problem === null)
-    return worked
-      ? {
-          ...ok(CHECK, 'The adapter uses relays, but also works in namespaces, which allow more faults.'),
-          remedy: "Add this line to defineSystem: links: 'packets',",
-        }
-      : {
-          ...ok(CHECK, 'The adapter fails on relays, but works in namespaces, where each node has its own address.'),
-          remedy: "Add this line to defineSystem: needs: ['addresses'],",
-        };
-  if (!worked) return notChecked(CHECK, 'The adapter fails both on relays and in namespaces.');
+  return problem === null ? successFinding(workedOnRelays) : problemFinding(problem, workedOnRelays);
+}
+
+function successFinding(workedOnRelays: boolean): DoctorFinding {
+  if (workedOnRelays) {
+    return {
+      ...ok(CHECK, 'The adapter uses relays, but also works in namespaces, which allow more faults.'),
+      remedy: "Add this line to defineSystem: links: 'packets',",
+    };
+  }
+  return {
+    ...ok(CHECK, 'The adapter fails on relays, but works in namespaces, where each node has its own address.'),
+    remedy: "Add this line to defineSystem: needs: ['addresses'],",
+  };
+}
+
+function problemFinding(problem: string, workedOnRelays: boolean): DoctorFinding {
+  if (!workedOnRelays) return notChecked(CHECK, 'The adapter fails both on relays and in namespaces.');
   return {
     ...notChecked(CHECK, `The adapter stays on relays. A brief try in namespaces failed: ${problem}`),
     remedy: `${isolationCause(problem)} For details, add --links packets. To skip this check, set links: 'relays'.`,

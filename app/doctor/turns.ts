@@ -38,18 +38,21 @@ class Turns implements Generator {
     this.bookmark.current = this.generator;
     if (this.done >= count) return { kind: 'done' };
     const { free, threads } = context;
-    const whose = thread ?? threads[this.done % threads.length] ?? 0;
-    if (together ? !free.includes(whose) : free.length < threads.length) return { kind: 'pending', rest: this };
+    const taker = thread ?? threads[this.done % threads.length] ?? 0;
+    const mayStart = together ? free.includes(taker) : free.length >= threads.length;
+    if (!mayStart) return { kind: 'pending', rest: this };
     let next = ask(this.generator, context);
     // An operation that is tied to a connection cannot be handed to another client.
-    if (next.kind === 'op' && next.op.connection !== undefined)
+    if (next.kind === 'op' && next.op.connection !== undefined) {
       next = ask(
         this.generator,
-        withBusy(context, (other) => other !== whose),
+        withBusy(context, (other) => other !== taker),
       );
+    }
     if (next.kind === 'done') return next;
-    const rest = new Turns(this.bookmark, next.rest, this.options, this.done + (next.kind === 'op' ? 1 : 0));
-    return next.kind === 'op' ? { ...next, op: withThread(next.op, whose), rest } : { ...next, rest };
+    if (next.kind !== 'op') return { ...next, rest: new Turns(this.bookmark, next.rest, this.options, this.done) };
+    const rest = new Turns(this.bookmark, next.rest, this.options, this.done + 1);
+    return { ...next, op: withThread(next.op, taker), rest };
   }
 
   update(context: GeneratorContext, event: Op): Generator {
