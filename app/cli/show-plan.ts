@@ -19,31 +19,30 @@ import { roundsLines } from './show-rounds.js';
 
 /** Maximum number of client operations to show. */
 const MAX_SHOWN = 15;
+/** Matches a JSON string, or a comma outside of one. */
+const STRING_OR_COMMA = /"(?:\\.|[^"\\])*"|,/g;
 
 /** Describes all planned faults and the first client operations, assuming that the system responds instantly. */
 export function planText(plan: StoredPlan, host?: HostReport, width = Infinity): string {
   const ops = simulated(plan, host);
-  const faults = ops.filter((op) => typeof op.process === 'string' && op.type === 'invoke');
-  const calls = ops.filter((op) => typeof op.process === 'number' && op.type === 'invoke');
-  const count = faults.filter(({ f }) => f === 'start').length;
-  const how = 'each lasts until its stop; the leader is looked up when a fault starts';
-  const most = plan.leastTimeMs === undefined && plan.playsOnce !== true ? '' : 'up to ';
   const text = [
     ...replacedParts(),
     ...deploymentLines(plan, 'RUN'),
     '',
-    ...[shortLoadText(plan)].flatMap((short) => (short === undefined ? [] : [`Warning: ${short}.`, ''])),
+    ...warningLines(plan),
     ...earlyEndLines(plan),
     ...(plan.rounds === undefined ? [] : [loadText(plan), ...probeLines(plan), '', ...roundsLines(plan, width)]),
-    ...(plan.rounds !== undefined && count === 0 ? [] : [`Faults (${count}${faultLengthText(plan)}; ${how}):`]),
-    ...faults.flatMap((op) => faultLines(op, width)),
+    ...faultsLines(plan, ops, width),
     '',
-    `Client operations (${most}${calls.length} in the load phase if none is delayed; the first ` +
-      `${Math.min(MAX_SHOWN, calls.length)}):`,
-    ...calls.slice(0, MAX_SHOWN).flatMap((op) => callLines(op, width)),
+    ...callsLines(plan, ops, width),
     '',
   ].join('\n');
   return [...hangCommand('', plan.command, width), wrapMessage(text, width)].join('\n');
+}
+
+function warningLines(plan: StoredPlan): readonly string[] {
+  const shortLoad = shortLoadText(plan);
+  return shortLoad === undefined ? [] : [`Warning: ${shortLoad}.`, ''];
 }
 
 function earlyEndLines({ stopsEarly, calmMs, burst }: StoredPlan): readonly string[] {
@@ -61,6 +60,27 @@ function loadText({ leastTimeMs, timeMs, timing, playsOnce, rounds = [] }: Store
   const least = formatDuration(leastTimeMs);
   const usual = `The load lasts ${least} to ${most}, depending on how long elections take${longer}.`;
   return rounds.some(isRace) ? `${usual} Steered rounds add up to ${formatDuration(RACES_MS)}.` : usual;
+}
+
+/** Lists the independent faults. A run with rounds has some only if one of its nemeses cannot join the rounds. */
+function faultsLines(plan: StoredPlan, ops: readonly Op[], width: number): readonly string[] {
+  const faults = ops.filter((op) => typeof op.process === 'string' && op.type === 'invoke');
+  const lines = faults.flatMap((op) => faultLines(op, width));
+  const count = faults.filter(({ f }) => f === 'start').length;
+  if (plan.rounds !== undefined && count === 0) return lines;
+  const how = 'each lasts until its stop; the leader is looked up when a fault starts';
+  return [`Faults (${count}${faultLengthText(plan)}; ${how}):`, ...lines];
+}
+
+function callsLines(plan: StoredPlan, ops: readonly Op[], width: number): readonly string[] {
+  const calls = ops.filter((op) => typeof op.process === 'number' && op.type === 'invoke');
+  const shown = calls.slice(0, MAX_SHOWN);
+  const mayEndSooner = plan.leastTimeMs !== undefined || plan.playsOnce === true;
+  const count = mayEndSooner ? `up to ${calls.length}` : calls.length;
+  return [
+    `Client operations (${count} in the load phase if none is delayed; the first ${shown.length}):`,
+    ...shown.flatMap((op) => callLines(op, width)),
+  ];
 }
 
 /** The simulated history of the load phase. */
@@ -88,12 +108,11 @@ function imagined(plan: StoredPlan, host?: HostReport): Cluster {
     disk: usesLayer(system, provider) ? { cache: {} } : {},
   }));
   const canFill = clusterNeeds(plan, nemeses).includes('full-disk');
-  return {
-    provider: plan.cluster,
-    nodes,
-    supports: (capability: Capability) =>
-      (canFill || capability !== 'full-disk') && (host === undefined || host.capabilities.get(capability)?.ok === true),
-  } as unknown as Cluster;
+  const supports = (capability: Capability): boolean => {
+    if (capability === 'full-disk' && !canFill) return false;
+    return host === undefined || host.capabilities.get(capability)?.ok === true;
+  };
+  return { provider: plan.cluster, nodes, supports } as unknown as Cluster;
 }
 
 function faultLines({ time, process, f, value }: Op, width: number): readonly string[] {
@@ -112,7 +131,7 @@ function callLines({ time, process, f, key, value }: Op, width: number): readonl
 function row(head: string, json: string, width: number): readonly string[] {
   const line = `${head} ${json}`.trimEnd();
   if (line.length <= width) return [line];
-  const spaced = json.replace(/"(?:\\.|[^"\\])*"|,/g, (token) => (token === ',' ? ', ' : token));
+  const spaced = json.replace(STRING_OR_COMMA, (token) => (token === ',' ? ', ' : token));
   return [head.trimEnd(), ...hang(' '.repeat(16), spaced, width)];
 }
 

@@ -15,7 +15,22 @@ export function roundsLines({ rounds = [], playsOnce }: StoredPlan, width: numbe
   ];
 }
 
-function stepText({ fault, at, beside, of = 0, from = {}, to }: Step): string {
+/** "once step 1 is in force: kill/one at the leader, for 2 elections" */
+function stepText(step: Step): string {
+  const start = startText(step.from ?? {});
+  const targets = targetsText(step);
+  const fault = targets === '' ? step.fault : `${step.fault} at ${targets}`;
+  const course = `${fault}, ${endText(step.to)}`;
+  return start === '' ? course : `${start}: ${course}`;
+}
+
+/** Empty for a step that starts at once. */
+function startText(from: When): string {
+  return from.after === undefined ? lengthText('after ', from) : `once ${conditionText(from)}`;
+}
+
+/** Empty for a step that may hit any node. */
+function targetsText({ at, beside, of = 0 }: Step): string {
   const nodes = {
     leader: 'the leader',
     follower: 'followers',
@@ -24,10 +39,12 @@ function stepText({ fault, at, beside, of = 0, from = {}, to }: Step): string {
     rest: 'nodes that no step has hit',
     arbiter: 'a node without clients',
   };
-  const aims = [at, beside].flatMap((aim) => (aim === undefined || aim === 'any' ? [] : nodes[aim]));
-  const start = from.after === undefined ? lengthText('after ', from) : `once ${conditionText(from)}`;
-  const end = to.after === undefined ? lengthText('for ', to) || 'healed at once' : `until ${conditionText(to)}`;
-  return `${start === '' ? '' : `${start}: `}${fault}${aims.length === 0 ? '' : ` at ${aims.join(' and ')}`}, ${end}`;
+  return [at, beside].flatMap((aim) => (aim === undefined || aim === 'any' ? [] : nodes[aim])).join(' and ');
+}
+
+function endText(to: When): string {
+  if (to.after !== undefined) return `until ${conditionText(to)}`;
+  return lengthText('for ', to) || 'healed at once';
 }
 
 function conditionText(when: When): string {
