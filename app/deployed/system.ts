@@ -64,11 +64,28 @@ export function describedSystem({ database, steered }: StoredDeployed, client: s
 /** Builds the parts of a run whose nodes the provider has already started. */
 export function deployedParts(deployed: StoredDeployed, client: string | undefined, systemOptions: unknown = {}) {
   const described = withLoadedStatus(describedSystem(deployed, client), client);
+  return {
+    system: systemOf(described, deployed, detectionWith(systemOptions, described, client)),
+    spared: sparedKinds(deployed, described),
+    deployment: hinted(planned(deployed)),
+    complete: (run: Run, limit: AbortSignal) => untilComplete(described, run, limit),
+    rejoined: (run: Run, limit: AbortSignal) => untilRejoined(described, run, limit),
+  };
+}
+
+/** The `detectionMs` of a database with these `-o` options, if they change it. A client file has the last word. */
+function detectionWith(options: unknown, described: DeployedSystem, client: string | undefined): number | undefined {
+  const parsed = described.options?.safeParse(options).data;
+  if (parsed === undefined) return undefined;
+  return loadedTraits(client).detectionMs ?? described.detectionFor?.(parsed);
+}
+
+/** Completes a described system with what an adapter would say about starting its nodes. */
+function systemOf(described: DeployedSystem, deployed: StoredDeployed, detectionMs: number | undefined): System {
   const status = described.status?.bind(described);
   const name = deployed.database?.name ?? deployed.name;
-  const parsed = described.options?.safeParse(systemOptions).data;
-  const detectionMs = parsed && (loadedTraits(client).detectionMs ?? described.detectionFor?.(parsed));
-  const system: System = {
+  const slowStartMs = Math.min(SLOW_START_MS, described.recoveryMs ?? 0);
+  return {
     statusMs: STATUS_MS,
     ...(status === undefined ? {} : { primaries: (run, signal) => leadersByStatus(status, run, signal) }),
     ...described,
@@ -77,25 +94,19 @@ export function deployedParts(deployed: StoredDeployed, client: string | undefin
     name,
     description: name,
     options: described.options ?? z.strictObject({}),
-    startMs: Math.max(startLimitMs({}), deployed.startMs ?? 0, Math.min(SLOW_START_MS, described.recoveryMs ?? 0)),
+    startMs: Math.max(startLimitMs({}), deployed.startMs ?? 0, slowStartMs),
     promise: (options, workload = '') => described.promise?.(workload, options),
     advice: (options, workload) => described.advice?.(workload, options),
     start: async () => undefined,
     ready: (node, run, signal) => keepTrying(() => assertListening(node), run.clock, signal),
     client: clientOf(described, deployed),
   };
-  return {
-    system,
-    spared: sparedKinds(deployed, described),
-    deployment: hinted(planned(deployed)),
-    complete: (run: Run, limit: AbortSignal) => untilComplete(described, run, limit),
-    rejoined: (run: Run, limit: AbortSignal) => untilRejoined(described, run, limit),
-  };
 }
 
 /** A health check may need a quorum, so it cannot tell whether a single node has come back. */
 async function assertListening(node: Node): Promise<void> {
-  const why = node.instance?.hasClients === false ? undefined : await whyUnreachable(node.endpoint('client'));
+  if (node.instance?.hasClients === false) return;
+  const why = await whyUnreachable(node.endpoint('client'));
   if (why !== undefined) throw new Error(why);
 }
 

@@ -30,7 +30,7 @@ export function knownDatabases(): readonly Database[] {
 }
 
 export function isBuiltInDatabase(database: Database): boolean {
-  return DATABASES.some((each) => each === database);
+  return DATABASES.some((builtIn) => builtIn === database);
 }
 
 /** What a provider needs to find databases among the services of a project. */

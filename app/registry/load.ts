@@ -15,9 +15,8 @@ export type Brought = { readonly [K in PluginKind]: { readonly kind: K; readonly
  */
 export async function loadPlugin(name: string): Promise<readonly Brought[]> {
   const module = await imported(name);
-  const found = new Set<unknown>();
-  for (const value of Object.values(module)) gather(value, found);
-  const brought = [...found].map((thing) => ({ kind: kindOf(thing), thing }) as Brought);
+  const parts = new Set(Object.values(module).flatMap(partsIn));
+  const brought = [...parts].map((thing) => ({ kind: kindOf(thing), thing }) as Brought);
   if (brought.length > 0) return brought;
   throw badPlugin(
     `--plugin ${name}: it exports nothing that faultline can use`,
@@ -25,10 +24,11 @@ export async function loadPlugin(name: string): Promise<readonly Brought[]> {
   );
 }
 
-function gather(value: unknown, found: Set<unknown>): void {
-  if (kindOf(value) !== undefined) found.add(value);
-  else if (typeof value === 'object' && value !== null)
-    for (const one of Object.values(value)) if (kindOf(one) !== undefined) found.add(one);
+/** Returns an export if a define function has created it, and otherwise such values directly inside it. */
+function partsIn(exported: unknown): readonly unknown[] {
+  if (kindOf(exported) !== undefined) return [exported];
+  if (typeof exported !== 'object' || exported === null) return [];
+  return Object.values(exported).filter((value) => kindOf(value) !== undefined);
 }
 
 async function imported(name: string): Promise<Readonly<Record<string, unknown>>> {
@@ -38,12 +38,13 @@ async function imported(name: string): Promise<Readonly<Record<string, unknown>>
     notePluginFile(name, path);
     return module;
   } catch (error) {
-    if (error instanceof FaultlineError)
+    if (error instanceof FaultlineError) {
       throw new FaultlineError(error.code, `--plugin ${name}: ${error.message}`, {
         kind: 'usage',
         cause: error,
         hint: error.hint,
       });
+    }
     throw badPlugin(
       `--plugin ${name} cannot be loaded: ${messageOf(error)}`,
       'A plug-in must be a module that Node can import.',

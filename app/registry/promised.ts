@@ -16,14 +16,18 @@ export function promisedCheckers(workload: Workload, promise: string | undefined
   const name = promise === undefined ? LINEARIZABLE : promiseName(promise, promises);
   const guarantee = name === LINEARIZABLE ? workload : promises[name];
   if (guarantee !== undefined) return guarantee.checkers.map(checkerOf);
-  const fitting = knowing(name, Object.keys(workloads));
+  const fitting = orList(workloadsWith(name, Object.keys(workloads)));
   const needed = neededLevel(workload, name);
+  const problem = `--workload ${workload.name}: with these options the system promises only ${promiseWords(name)}`;
+  if (needed === undefined) {
+    throw usageError(
+      `${problem}, which cannot be checked for this workload`,
+      `Use --workload ${fitting}, or choose options with a stronger guarantee.`,
+    );
+  }
   throw usageError(
-    `--workload ${workload.name}: with these options the system promises only ${promiseWords(name)}, ` +
-      (needed === undefined ? 'which cannot be checked for this workload' : `but this workload needs ${needed}`),
-    needed === undefined
-      ? `Use --workload ${orList(fitting)}, or choose options with a stronger guarantee.`
-      : `Choose a stronger level, as in -o isolation=serializable, or use --workload ${orList(fitting)}.`,
+    `${problem}, but this workload needs ${needed}`,
+    `Choose a stronger level, as in -o isolation=serializable, or use --workload ${fitting}.`,
   );
 }
 
@@ -34,8 +38,9 @@ export function promiseWords(name: string): string {
 
 /** The name of the promise that `--promise` asks for, if the workload knows it. */
 export function askedPromise(asked: string | undefined, workload: string): string | undefined {
-  const name = asked === undefined ? undefined : spelledPromise(asked);
-  return name === undefined || knowing(name, [workload]).length === 0 ? undefined : name;
+  if (asked === undefined) return undefined;
+  const name = spelledPromise(asked);
+  return hasPromise(workload, name) ? name : undefined;
 }
 
 /** A promise as a plan stores it: in its usual spelling, and not at all if it is the workload's own guarantee. */
@@ -54,23 +59,31 @@ export function cycleForPromise(
   system: System,
 ): readonly string[] {
   const chosen = [...new Set(cycle)].flatMap((name) => workloads[name] ?? []);
-  if (promise === undefined || chosen[0] === undefined) return cycle;
+  const [firstChosen] = chosen;
+  if (promise === undefined || firstChosen === undefined) return cycle;
   const name = promiseName(promise, Object.assign({}, ...chosen.map(promisesOf)) as ReturnType<typeof promisesOf>);
-  const first = cycle.indexOf(knowing(name, cycle)[0] ?? '');
-  if (first >= 0) return workload === undefined ? [...cycle.slice(first), ...cycle.slice(0, first)] : cycle;
-  const needed = neededLevel(chosen[0], name);
-  const fitting = knowing(name, [...system.workloads, ...(system.workloadsIfNamed ?? [])]);
-  throw usageError(
-    `--promise ${name}: it does not apply to the workload ${orList(chosen.map((each) => each.name))}` +
-      (needed === undefined ? '' : `, which needs ${needed}`),
-    fitting.length > 0
-      ? `Use --workload ${orList(fitting)}, or remove --promise.`
-      : `It is for ${orList(knowing(name, Object.keys(workloads)))}, which this system does not support.`,
-  );
+  const start = cycle.findIndex((candidate) => hasPromise(candidate, name));
+  if (start >= 0) return workload === undefined ? [...cycle.slice(start), ...cycle.slice(0, start)] : cycle;
+
+  const needed = neededLevel(firstChosen, name);
+  const problem = `--promise ${name}: it does not apply to the workload ${orList(chosen.map(({ name }) => name))}`;
+  throw usageError(needed === undefined ? problem : `${problem}, which needs ${needed}`, promiseHint(name, system));
 }
 
-function knowing(promise: string, names: readonly string[]): readonly string[] {
-  return names.filter((name) => workloads[name] !== undefined && knows(promisesOf(workloads[name]), promise));
+/** Names the workloads that can be checked for a promise. */
+function promiseHint(promise: string, system: System): string {
+  const supported = workloadsWith(promise, [...system.workloads, ...(system.workloadsIfNamed ?? [])]);
+  if (supported.length > 0) return `Use --workload ${orList(supported)}, or remove --promise.`;
+  return `It is for ${orList(workloadsWith(promise, Object.keys(workloads)))}, which this system does not support.`;
+}
+
+function workloadsWith(promise: string, names: readonly string[]): readonly string[] {
+  return names.filter((name) => hasPromise(name, promise));
+}
+
+function hasPromise(name: string, promise: string): boolean {
+  const workload = workloads[name];
+  return workload !== undefined && knows(promisesOf(workload), promise);
 }
 
 /** What a workload of transactions needs, if `promise` is an isolation level that is not enough for it. */

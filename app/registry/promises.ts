@@ -20,6 +20,9 @@ export { isLevel, STRICT } from '../../checkers/isolation/names.js';
 /** The name for a model's own guarantee, which is the default. */
 export const LINEARIZABLE = 'linearizable';
 
+/** Matches the isolation levels and delivery promises that depend on the order of each client's operations. */
+const ABOUT_SESSIONS = /session|causal|parallel|producer/;
+
 type Promises = ModelRow['promises'];
 
 /** The usual spelling of a promise, which need not exist. */
@@ -34,7 +37,7 @@ export function isDelivery(name: string): boolean {
 
 /** Whether a promise is about the order in which each client worked. */
 export function isOfSessions(name: string): boolean {
-  return Object.hasOwn(REGISTER_PROMISES, name) || /session|causal|parallel|producer/.test(name);
+  return Object.hasOwn(REGISTER_PROMISES, name) || ABOUT_SESSIONS.test(name);
 }
 
 /** A sentence that offers these promises. Those of queues and logs are offered by their parts. */
@@ -58,7 +61,8 @@ export function promiseName(text: string, fitting: Promises = {}): string {
 
 /** A promise as it stands in a sentence. */
 export function promiseInWords(name: string): string {
-  return isLevel(name) ? levelName(name) : name === EVENTUAL ? `${name} consistency` : name;
+  if (isLevel(name)) return levelName(name);
+  return name === EVENTUAL ? `${name} consistency` : name;
 }
 
 /** Whether a model or workload with these promises can be checked for the one of this name. */

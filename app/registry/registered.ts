@@ -1,4 +1,4 @@
-import { COMMON_CHECKERS } from '../../checkers/index.js';
+import { COMMON_CHECKERS, type CheckerFactory } from '../../checkers/index.js';
 import { FaultlineError } from '../../src/errors.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { withDefaults } from '../../workloads/index.js';
@@ -67,11 +67,20 @@ function register(kind: PluginKind, thing: { readonly name: string }, plugin: st
       hint: `It comes from ${earlier.plugin}. Rename one of them.`,
     });
   }
-  const namesake = kind === 'checker' && COMMON_CHECKERS.includes(thing.name) ? checkers[thing.name] : undefined;
+  const isCommonChecker = kind === 'checker' && COMMON_CHECKERS.includes(thing.name);
+  const namesake = isCommonChecker ? checkers[thing.name] : undefined;
   parts.set(label, { part: thing, plugin, replaces: namesake === undefined && Object.hasOwn(table, thing.name) });
-  const checker = (options?: Readonly<Record<string, unknown>>) =>
-    namesake !== undefined && options?.['model'] !== undefined ? namesake(options) : thing;
-  table[thing.name] = kind === 'checker' ? checker : thing;
-  if (kind === 'workload') table[thing.name] = withDefaults(thing as Workload);
+  table[thing.name] = entryFor(kind, thing, namesake);
   if (kind === 'system') bugCatalogues.set(thing.name, thing);
+}
+
+/**
+ * Returns a part in the form in which its table holds it. A checker does not replace a common one of the same name,
+ * its `namesake`: that one is still used wherever the options name a model.
+ */
+function entryFor(kind: PluginKind, thing: object, namesake: CheckerFactory | undefined): unknown {
+  if (kind === 'workload') return withDefaults(thing as Workload);
+  if (kind !== 'checker') return thing;
+  return (options?: Readonly<Record<string, unknown>>) =>
+    namesake !== undefined && options?.['model'] !== undefined ? namesake(options) : thing;
 }
