@@ -25,12 +25,15 @@ export function usesLayer(system: System, provider: ClusterProvider | undefined)
   return hasLayer(provider) && !losesPowerItself(system);
 }
 
-/** Whether a run that could get the layer must not. A single kind of fault that needs it gets it only if named. */
+/** Whether a run that could get the layer must not. */
 export function skipsLayer({ nemeses: names, paces }: StoredPlan, system: System, provider: ClusterProvider): boolean {
-  const needsIt = (name: string): boolean =>
-    cutsPower(nemeses[name]) ||
-    paces?.[name]?.kinds?.some((kind) => nemeses[name]?.kindNeeds?.[kind]?.includes('power-loss')) === true;
-  return hasLayer(provider) && (losesPowerItself(system) || !names.some(needsIt));
+  if (!hasLayer(provider)) return false;
+  return losesPowerItself(system) || !names.some((name) => needsLayer(nemeses[name], paces?.[name]?.kinds));
+}
+
+/** If only single kinds of a nemesis cut the power, it gets the layer only if one of them is named. */
+function needsLayer(nemesis: Nemesis | undefined, namedKinds: readonly string[] = []): boolean {
+  return cutsPower(nemesis) || namedKinds.some((kind) => nemesis?.kindNeeds?.[kind]?.includes('power-loss'));
 }
 
 /** Whether the words of `--nemesis` or the system rule the layer out, so that the host need not try it. */
