@@ -20,12 +20,6 @@ export interface AcceptorState {
   readonly value: number;
 }
 
-/** The accepted ballot and value that a promise reports, if any. */
-export interface PromiseReport {
-  readonly acceptedIn: number;
-  readonly value: number;
-}
-
 /** The fields of all messages for a scope. */
 export interface Layout {
   readonly words: number;
