@@ -10,7 +10,7 @@ import {
 } from '../../src/index.js';
 import { BANK, retry } from '../../src/internal.js';
 import { namespaceOf, refusal, removeData, withClients } from '../deployed.js';
-import { TRANSACTION_WORKLOADS } from '../sql/isolation.js';
+import { TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import { concernsOf, type Concerns } from './concerns.js';
 import { accountsOf, Connections, type Position, type Send } from './connections.js';
 import { isDenied, LOGIN, type Settings } from './inspect.js';

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { EVENTUAL } from '../../src/internal.js';
 import { refusal } from '../deployed.js';
-import { TRANSACTION_WORKLOADS } from '../sql/isolation.js';
+import { TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import type { Settings } from './inspect.js';
 
 const W = 'expected majority, or a number of members that is at least 1';

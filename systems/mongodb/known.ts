@@ -1,8 +1,7 @@
 import { defineDatabase, type DeployedSystem } from '../../src/index.js';
 import { firstBytes, namespaceOf } from '../deployed.js';
 import { MONGODB_LOGS } from '../shared/log-patterns.js';
-import { TRANSACTION_WORKLOADS } from '../sql/isolation.js';
-import { DAMAGE } from '../sql/known.js';
+import { DAMAGE, TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import { clientsOf } from './client.js';
 import { adviceOf, concernsOf, conditionsOf, lossOf, OPTIONS } from './concerns.js';
 import { checkCommand, findPrimary, inspect, settingsSchema, type Settings } from './inspect.js';

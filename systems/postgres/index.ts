@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { defineSystem } from '../../src/index.js';
+import { DAMAGE } from '../shared/databases.js';
 import { POSTGRES_LOGS } from '../shared/log-patterns.js';
 import { bundledSql, hasTransactions } from '../sql/bundled.js';
 import { isolationOption, mayFork, readsAtReplicas, readsOption, type Setup } from '../sql/isolation.js';
 import { RARE_FORKS, UNFLUSHED, usualAsyncCommits } from '../sql/known-transactions.js';
-import { DAMAGE } from '../sql/known.js';
 import { whyAsynchronous } from '../sql/power.js';
 import { SqlSession } from '../sql/session.js';
 import { postgresDialect, postgresSequence, postgresTable, postgresTransactions, WORKLOADS } from './dialect.js';

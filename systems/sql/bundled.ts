@@ -1,7 +1,8 @@
 import type { Run, SystemDraft } from '../../src/index.js';
+import { TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import { adviceOf } from './advice.js';
 import { sqlClients, type Servers } from './client.js';
-import { NAMED_WORKLOADS, promiseOf, TRANSACTION_WORKLOADS, type Setup } from './isolation.js';
+import { NAMED_WORKLOADS, promiseOf, type Setup } from './isolation.js';
 
 interface Bundled<Options> {
   readonly operations: readonly string[];

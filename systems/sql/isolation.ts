@@ -1,7 +1,6 @@
 import { z } from 'zod';
+import { TRANSACTION_WORKLOADS } from '../shared/databases.js';
 
-/** The workloads whose operations run at a chosen isolation level. */
-export const TRANSACTION_WORKLOADS = ['list-append', 'multi-register', 'bank'];
 /** The workloads that run only if `--workload` names them. */
 export const NAMED_WORKLOADS = [...TRANSACTION_WORKLOADS, 'unique-ids'];
 

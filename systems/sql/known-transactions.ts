@@ -1,9 +1,10 @@
 import { z } from 'zod';
 import type { DeployedSystem, Run } from '../../src/index.js';
 import { refusal } from '../deployed.js';
+import { TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import { adviceOf, statementAdvice } from './advice.js';
 import { inSql, isolationOption, mayFork, promiseOf, readsAtReplicas, readsOption } from './isolation.js';
-import { NAMED_WORKLOADS, TRANSACTION_WORKLOADS, type Setup } from './isolation.js';
+import { NAMED_WORKLOADS, type Setup } from './isolation.js';
 
 /** What one server says about its transactions. `isolation` is the default level of the account. */
 export type TransactionFacts = Pick<Setup, 'product' | 'isolation' | 'syncWait' | 'snapshotIsolation'>;

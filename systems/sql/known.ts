@@ -11,6 +11,7 @@ import {
 } from '../../src/index.js';
 import { andList, EVENTUAL } from '../../src/internal.js';
 import { CHOOSE_NODES, isContainer, refusal, withClients } from '../deployed.js';
+import { DAMAGE } from '../shared/databases.js';
 import { GALERA_LOGS } from '../shared/log-patterns.js';
 import { sqlClients, tableName, type Claim, type Dialect, type Servers, type Table } from './client.js';
 import { promiseOf, readsAtReplicas, type Isolation, type Setup } from './isolation.js';
@@ -99,14 +100,6 @@ export interface SqlDatabase<S extends Server> extends Pick<KnownDatabase, 'reco
 /** How long a primary that no client hears from outranks one with an older term. */
 const CLAIM_NS = 60 * NS_PER_S;
 const LAGGING = 'monotonic-reads';
-const DAMAGED = 'the server trusts its files, so an operator must restore a damaged node';
-export const DAMAGE = {
-  'disk lost-directory': DAMAGED,
-  'disk bit-flip': DAMAGED,
-  'disk truncate': DAMAGED,
-  'disk misdirected-write': DAMAGED,
-  'disk lost-write': DAMAGED,
-};
 const STOPPED = 'an operator may have to bootstrap the cluster after it has lost its quorum this way';
 /** Galera and Group Replication suspect a member after five seconds by default. */
 const GROUP = {
