@@ -178,7 +178,9 @@ export function mysqlTable(id: string, workload: string, { hasDatabase = true, f
         return matched === 1;
       }
       const value = call.value as number;
-      return void (await (f === 'add' ? sql(insert, key, value) : put(sql, key, value)));
+      if (f === 'add') await sql(insert, key, value);
+      else await put(sql, key, value);
+      return undefined;
     },
   };
 }

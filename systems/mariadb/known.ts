@@ -80,12 +80,13 @@ export async function accounts(nodes: readonly Node[]): Promise<readonly Account
     const database = (await read(node, 'DATABASE')) ?? firstDatabase;
     const rootPassword = await read(node, 'ROOT_PASSWORD', 'MASTER_ROOT_PASSWORD');
     roots.push({ user: (await read(node, 'ROOT_USER')) ?? 'root', password: rootPassword ?? '', database });
-    const [user, password] = [await read(node, 'USER'), await read(node, 'PWD', 'PASSWORD')];
+    const user = await read(node, 'USER');
+    const password = await read(node, 'PWD', 'PASSWORD');
     if ((user ?? password) !== undefined) users.push({ user: user ?? 'root', password: password ?? '', database });
   }
   // In a container, root comes first, because it may ask which servers are replicas.
-  const found = nodes.some(isContainer) ? [...roots, ...users] : [...users, ...roots].slice(0, 1);
-  return found.flatMap((account) => [{ ...account, tls: { rejectUnauthorized: false } }, account]);
+  const candidates = nodes.some(isContainer) ? [...roots, ...users] : [...users, ...roots].slice(0, 1);
+  return candidates.flatMap((account) => [{ ...account, tls: { rejectUnauthorized: false } }, account]);
 }
 
 async function describe(sql: Sql): Promise<MysqlServer> {
@@ -99,7 +100,8 @@ async function describe(sql: Sql): Promise<MysqlServer> {
     'group_replication_group_name',
   ]);
   const status = await show(sql, 'STATUS', ['wsrep_cluster_state_uuid', 'wsrep_ready', 'Innodb_redo_log_enabled']);
-  const galera = (settings.wsrep_on === 'ON' && status.wsrep_cluster_state_uuid) || undefined;
+  const galeraId = settings.wsrep_on === 'ON' ? status.wsrep_cluster_state_uuid : undefined;
+  const galera = galeraId || undefined;
   if (galera !== undefined && status.wsrep_ready !== 'ON') throw new Error('it has not joined its Galera cluster');
   const sources = await sourcesOf(sql);
   // Without GTIDs, a MariaDB replica stores its position apart from its data, and may repeat changes after a crash.
@@ -131,7 +133,6 @@ function isRunning(source: Readonly<Record<string, unknown>>): boolean {
 }
 
 export function topology(servers: readonly Labeled<MysqlServer>[]): Topology {
-  const unrelated = (why: string) => refusal(`${labelsOf(servers)} are not one cluster: ${why}`, CHOOSE_NODES);
   const isReplicationGroup = usesGroupReplication(servers);
   const why = isReplicationGroup ? whyIncomplete(servers) : undefined;
   // Not a usage error, because a job may still be forming the group, or a member may be catching up.
@@ -139,22 +140,32 @@ export function topology(servers: readonly Labeled<MysqlServer>[]): Topology {
   const groups = new Set(
     servers.map(({ group, membership }) => (membership && !isReplicationGroup ? undefined : group)),
   );
-  if (groups.size > 1) throw unrelated('they are not in the same Galera cluster or replication group');
-  if (!groups.has(undefined)) return groupOf(servers);
+  if (groups.size > 1) throw unrelated(servers, 'they are not in the same Galera cluster or replication group');
+  return groups.has(undefined) ? replicationOf(servers) : groupOf(servers);
+}
+
+function unrelated(servers: readonly Labeled<MysqlServer>[], why: string): FaultlineError {
+  return refusal(`${labelsOf(servers)} are not one cluster: ${why}`, CHOOSE_NODES);
+}
+
+/** The topology of a lone server, or of a primary with ordinary replicas. */
+function replicationOf(servers: readonly Labeled<MysqlServer>[]): Topology {
   const ids = new Set(servers.map(({ id }) => id));
-  if (servers.length > 1 && ids.size === 1) throw unrelated('they have the same server_id, which prevents replication');
+  if (servers.length > 1 && ids.size === 1)
+    throw unrelated(servers, 'they have the same server_id, which prevents replication');
   const writable = servers.filter(({ isPrimary }) => isPrimary);
-  if (writable.length > 1 && writable.some(({ sources }) => sources === undefined))
+  if (writable.length > 1 && writable.some(({ sources }) => sources === undefined)) {
     throw refusal(
       `cannot tell which of ${labelsOf(writable)} is the primary`,
       'Set read_only on the replicas, or use an account that may run SHOW REPLICA STATUS.',
     );
-  const found = replicated(servers, 'replica');
+  }
+  const layout = replicated(servers, 'replica');
   const stranger = servers.find(({ isPrimary, sources }) => !isPrimary && sources?.every((id) => !ids.has(id)));
-  if (stranger !== undefined) throw unrelated(`${stranger.label} replicates a server that is not among them`);
-  if (servers.length > 1 || servers[0]?.hasBinlog === true) return found;
+  if (stranger !== undefined) throw unrelated(servers, `${stranger.label} replicates a server that is not among them`);
+  if (servers.length > 1 || servers[0]?.hasBinlog === true) return layout;
   const caveat = 'Without a binary log, commits show before they are durable, so under faults reads wait for that.';
-  return { ...found, showsEarly: true, summary: `${found.summary} ${caveat}` };
+  return { ...layout, showsEarly: true, summary: `${layout.summary} ${caveat}` };
 }
 
 /** A lone server and ordinary replication also work with the settings of a group that nobody has started. */

@@ -84,16 +84,12 @@ export const postgresSystem = defineSystem({
       loginAt,
       onPrimary: setup.layout === 'single' ? undefined : () => undefined,
       lags: () => lags(setup, workload),
-      table: (name) =>
-        hasTransactions(workload)
-          ? postgresTransactions(name, {
-              workload,
-              isolation: setup.isolation,
-              asyncCommits: systemOptions.asyncCommits ?? usualAsyncCommits(setup, { workload, nemeses }),
-            })
-          : workload === 'unique-ids'
-            ? postgresSequence(name)
-            : postgresTable(name, systemOptions.careless),
+      table: (name) => {
+        if (workload === 'unique-ids') return postgresSequence(name);
+        if (!hasTransactions(workload)) return postgresTable(name, systemOptions.careless);
+        const asyncCommits = systemOptions.asyncCommits ?? usualAsyncCommits(setup, { workload, nemeses });
+        return postgresTransactions(name, { workload, isolation: setup.isolation, asyncCommits });
+      },
     }),
   }),
 });

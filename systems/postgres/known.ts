@@ -1,8 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { messageOf, type Node } from '../../src/index.js';
 import { builtIn, CHOOSE_NODES, firstBytes, isContainer, refusal, variable } from '../deployed.js';
+import type { Table } from '../sql/client.js';
 import { knownSqlDatabase, labelsOf, replicated } from '../sql/known.js';
-import type { Labeled, Server, SqlDatabase, Topology } from '../sql/known.js';
+import type { Labeled, Server, SqlDatabase, TableOptions, Topology } from '../sql/known.js';
 import { codeOf, type Account, type Sql } from '../sql/session.js';
 import { postgresDialect, postgresSequence, postgresTable, postgresTransactions, WORKLOADS } from './dialect.js';
 import { postgresSystem } from './index.js';
@@ -71,12 +72,8 @@ export const POSTGRES: SqlDatabase<PostgresServer> = {
   describe,
   topology,
   termOf: async (sql) => Number.parseInt(String((await sql(TIMELINE)).rows[0]?.['timeline']), 16),
-  table: (name, { isolation, ...wanted }, { cluster, workload }) => ({
-    ...(workload === 'unique-ids'
-      ? postgresSequence(name)
-      : isolation === undefined
-        ? postgresTable(name, false, wanted.flushesReads)
-        : postgresTransactions(name, { workload, isolation, ...wanted })),
+  table: (name, options, { cluster, workload }) => ({
+    ...tableFor(name, workload, options),
     check: (sql) => refusePublished(sql, cluster.provider === 'compose'),
   }),
 };
@@ -173,6 +170,12 @@ async function describe(sql: Sql): Promise<PostgresServer> {
   return { ...server, volatile, risks: risksOf(server), patroni: await patroniAt(sql) };
 }
 
+function tableFor(name: string, workload: string, { isolation, flushesReads, asyncCommits }: TableOptions): Table {
+  if (workload === 'unique-ids') return postgresSequence(name);
+  if (isolation === undefined) return postgresTable(name, false, flushesReads);
+  return postgresTransactions(name, { workload, isolation, flushesReads, asyncCommits });
+}
+
 /** A subscriber stalls on a table that it does not have. In a copy, that matters only if commits wait for it. */
 async function refusePublished(sql: Sql, isCopy: boolean): Promise<void> {
   const { hasSchemas, awaitsSubscriber } = (await sql(PUBLISHING)).rows[0] ?? {};
@@ -192,19 +195,24 @@ export function topology(servers: readonly Labeled<PostgresServer>[]): Topology 
   const primary = servers.find(({ isPrimary }) => isPrimary);
   const { waits = false, namesStandbys = false, commit, patroni } = primary ?? {};
   // Even with remote_apply, a standby shows a commit before the primary does, so reads there are never linearizable.
-  const found = replicated(servers, waits ? 'standby' : 'asynchronous standby');
-  const isManaged = patroni !== undefined && found.hasPrimary;
-  if (isManaged && patroni.isSynchronous && !patroni.isPaused && !namesStandbys)
+  const layout = replicated(servers, waits ? 'standby' : 'asynchronous standby');
+  const manager = layout.hasPrimary ? patroni : undefined;
+  const shouldNameStandbys = manager !== undefined && manager.isSynchronous && !manager.isPaused;
+  if (shouldNameStandbys && !namesStandbys)
     throw new Error(`Patroni has not chosen a synchronous standby for ${primary?.label}`);
-  const { summary, ...managed } = isManaged ? underPatroni(patroni, waits) : { summary: '' };
-  const notes = [found.summary, waits ? 'Commits wait for a standby.' : '', summary];
-  const isAsynchronous = !waits || patroni?.isSynchronous === false;
-  const clusterRisk = isAsynchronous ? ASYNCHRONOUS : commit === 'remote_write' ? UNSYNCED_STANDBY : undefined;
+  const { summary, ...managed } = manager === undefined ? { summary: '' } : underPatroni(manager, waits);
+  const notes = [layout.summary, waits ? 'Commits wait for a standby.' : '', summary];
+  const clusterRisk = clusterRiskOf(waits, commit, patroni);
   return {
-    ...found,
+    ...layout,
     ...(waits ? {} : { lossCure: WAIT_FOR_STANDBY }),
     ...(clusterRisk === undefined ? {} : { clusterRisk }),
     ...managed,
     summary: notes.filter(Boolean).join(' '),
   };
+}
+
+function clusterRiskOf(waits: boolean, commit: string | undefined, patroni: Patroni | undefined): string | undefined {
+  if (!waits || patroni?.isSynchronous === false) return ASYNCHRONOUS;
+  return commit === 'remote_write' ? UNSYNCED_STANDBY : undefined;
 }

@@ -72,7 +72,9 @@ export async function configuredAccounts(nodes: readonly Node[]): Promise<readon
   const found = texts.map(async (text): Promise<readonly Account[]> => {
     const configuration: unknown = parse((await text) ?? '', { schema: 'failsafe', logLevel: 'error' });
     const superuser = at(configuration, 'postgresql', 'authentication', 'superuser');
-    const [user = 'postgres', password] = [at(superuser, 'username'), at(superuser, 'password')];
+    const name = at(superuser, 'username');
+    const user = name === undefined ? 'postgres' : name;
+    const password = at(superuser, 'password');
     return typeof user === 'string' && typeof password === 'string' ? [{ user, password, database: 'postgres' }] : [];
   });
   // Most of these files do not exist, and a template need not be valid YAML.

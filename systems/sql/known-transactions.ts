@@ -39,11 +39,18 @@ export function usualSetup(
   const { snapshotIsolation } = writers.find((server) => server.snapshotIsolation !== true) ?? writers[0] ?? {};
   const { product, isolation } = (writers[0] ?? servers[0]) as TransactionFacts;
   return {
-    ...{ product, isolation, reads: showsEarly && servers.length > 1 ? 'primary' : 'own' },
-    layout: writers.length > 1 ? 'writers' : servers.length > 1 ? 'replicas' : 'single',
+    product,
+    isolation,
+    reads: showsEarly && servers.length > 1 ? 'primary' : 'own',
+    layout: layoutOf(servers.length, writers.length),
     ...(syncWait === undefined ? {} : { syncWait }),
     ...(snapshotIsolation === undefined ? {} : { snapshotIsolation }),
   };
+}
+
+function layoutOf(servers: number, writers: number): Setup['layout'] {
+  if (writers > 1) return 'writers';
+  return servers > 1 ? 'replicas' : 'single';
 }
 
 /** Applies the parsed `-o` options. Returns undefined for a workload without transactions. */
@@ -96,8 +103,9 @@ export function transactionParts(
     conditions: (run, provider) => {
       const setup = setupOf(usual, run.workload, run.systemOptions);
       const mode = hasAsyncCommits(setup, failover, run, provider);
-      const commits = mode === false ? '' : `\n${ASYNC_COMMITS}${mode === 'flushed' ? FLUSHED : ''}`;
-      return setup && conditionsOf(setup, usual) + commits;
+      if (setup === undefined) return undefined;
+      if (mode === false) return conditionsOf(setup, usual);
+      return `${conditionsOf(setup, usual)}\n${ASYNC_COMMITS}${mode === 'flushed' ? FLUSHED : ''}`;
     },
   };
 }

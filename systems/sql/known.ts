@@ -4,6 +4,7 @@ import {
   messageOf,
   NS_PER_S,
   type CanPromise,
+  type DatabaseFacts,
   type DeployedSystem,
   type KnownDatabase,
   type Node,
@@ -75,7 +76,7 @@ export interface Settings extends Omit<Topology, 'summary' | 'clusterRisk'> {
   readonly crashCure?: string;
 }
 
-interface Wanted extends Required<Pick<TransactionSettings, 'flushesReads' | 'asyncCommits'>> {
+export interface TableOptions extends Required<Pick<TransactionSettings, 'flushesReads' | 'asyncCommits'>> {
   readonly isolation: Isolation | undefined;
 }
 
@@ -94,12 +95,14 @@ export interface SqlDatabase<S extends Server> extends Pick<KnownDatabase, 'reco
   /** Throws unless the servers form one cluster. */
   topology(servers: readonly Labeled<S>[]): Topology;
   /** The table of a run, for single statements unless `isolation` is given. */
-  table(name: string, wanted: Wanted, run: Run, settings: Settings): Table;
+  table(name: string, options: TableOptions, run: Run, settings: Settings): Table;
 }
 
 /** How long a primary that no client hears from outranks one with an older term. */
 const CLAIM_NS = 60 * NS_PER_S;
 const LAGGING = 'monotonic-reads';
+const FAILOVER_MANAGER = /patroni|spilo|repmgr|pg_autoctl|stolon/i;
+const TLS_PROBLEM = /SSL|secure conn|certificate/;
 const STOPPED = 'an operator may have to bootstrap the cluster after it has lost its quorum this way';
 /** Galera and Group Replication suspect a member after five seconds by default. */
 const GROUP = {
@@ -158,106 +161,197 @@ export function replicated(servers: readonly Labeled<Server>[], replica: string)
 export function knownSqlDatabase(database: SqlDatabase<Server>): Omit<KnownDatabase, 'names'> {
   return {
     recognizes: database.recognizes,
-    inspect: async (all, signal) => {
-      const { servers, ...login } = await logIn(database, withClients(all), signal);
-      const { summary, durable = true, clusterRisk, ...topology } = database.topology(servers);
-      const volatile = servers.find((server) => server.volatile !== undefined)?.volatile;
-      const failover = topology.failover ?? (topology.needsBootstrap === true || all.some(isManaged));
-      const transactions = usualSetup(servers, topology.showsEarly);
-      const survivesPower = whyUnsafe(servers) ?? (failover && servers.length > 1 ? clusterRisk : undefined) ?? true;
-      const risk = durable && servers.flatMap(({ risks }) => risks).find(({ setting }) => setting === volatile);
-      const stops = risk ? 'nodes are stopped only if --nemesis says so' : 'only --nemesis power stops nodes';
-      const caveat = volatile === undefined ? '' : ` With ${volatile}, a crash may lose data, so ${stops}.`;
-      return {
-        summary: `${servers[0]?.version}, ${summary}${caveat}`,
-        settings: {
-          ...topology,
-          ...login,
-          failover,
-          transactions,
-          durable: durable && volatile === undefined,
-          ...(durable ? { survivesPower } : {}),
-          ...(risk && { crashCure: `With ${risk.setting}, a crash loses the latest commits. Set ${risk.cure}.` }),
-        } satisfies Settings,
-      };
-    },
+    inspect: (nodes, signal) => inspect(database, nodes, signal),
     system: ({ settings }, canPromise) => systemOf(database, settings as unknown as Settings, canPromise),
   };
 }
 
-function isManaged({ instance }: Node): boolean {
-  const words = [...Object.keys(instance?.env ?? {}), ...(instance?.argv ?? [])];
-  return words.some((word) => /patroni|spilo|repmgr|pg_autoctl|stolon/i.test(word));
+/** Logs in to every server, and derives the settings that the plan stores. */
+async function inspect(
+  database: SqlDatabase<Server>,
+  nodes: readonly Node[],
+  signal: AbortSignal,
+): Promise<DatabaseFacts> {
+  const { servers, ...login } = await logIn(database, withClients(nodes), signal);
+  const { summary, durable: comesBack = true, clusterRisk, ...topology } = database.topology(servers);
+  const failover = topology.failover ?? (topology.needsBootstrap === true || nodes.some(isManaged));
+  const failoverRisk = failover && servers.length > 1 ? clusterRisk : undefined;
+  const survivesPower = whyUnsafe(servers) ?? failoverRisk ?? true;
+  const volatile = servers.find((server) => server.volatile !== undefined)?.volatile;
+  const risks = servers.flatMap((server) => server.risks);
+  const crashRisk = comesBack ? risks.find(({ setting }) => setting === volatile) : undefined;
+  const settings = {
+    ...topology,
+    ...login,
+    failover,
+    transactions: usualSetup(servers, topology.showsEarly),
+    durable: comesBack && volatile === undefined,
+    ...(comesBack && { survivesPower }),
+    ...(crashRisk && {
+      crashCure: `With ${crashRisk.setting}, a crash loses the latest commits. Set ${crashRisk.cure}.`,
+    }),
+  } satisfies Settings;
+  const stops = crashRisk ? 'nodes are stopped only if --nemesis says so' : 'only --nemesis power stops nodes';
+  const caveat = volatile === undefined ? '' : ` With ${volatile}, a crash may lose data, so ${stops}.`;
+  return { summary: `${servers[0]?.version}, ${summary}${caveat}`, settings };
 }
 
+function isManaged({ instance }: Node): boolean {
+  const words = [...Object.keys(instance?.env ?? {}), ...(instance?.argv ?? [])];
+  return words.some((word) => FAILOVER_MANAGER.test(word));
+}
+
+/** Builds the system under test from the settings that `inspect` stored in the plan. */
 function systemOf(database: SqlDatabase<Server>, settings: Settings, canPromise: CanPromise): DeployedSystem {
-  const { dialect, leadsGroup, workloads } = database;
-  const { hasPrimary, lagging, durable, failover, detectionMs, needsBootstrap = false, transactions } = settings;
-  const { survivesPower, crashCure } = settings;
-  // A workload that cannot be checked for the promise of a lagging replica reads at the primary by default.
-  const lags = (workload: string): boolean => lagging !== 'none' && canPromise(workload, LAGGING);
-  // Monotonic reads hide the writes that a failover loses, so the first workload should be one that shows them.
-  const showingLosses = [...workloads.filter((name) => !lags(name)).reverse(), ...workloads.filter(lags)];
-  const setupFor = (run: Run) => setupOf(transactions, run.workload, run.systemOptions);
-  const runLags = (run: Run, setup = setupFor(run)): boolean => (setup ? readsAtReplicas(setup) : lags(run.workload));
-  const table = (name: string, run: Run): Table => {
-    const flushesReads =
-      settings.showsEarly === true && !runLags(run) && run.promise !== EVENTUAL && run.nemeses.length > 0;
-    const asyncCommits = hasAsyncCommits(setupFor(run), failover, run, run.cluster.provider);
-    return database.table(name, { isolation: setupFor(run)?.isolation, flushesReads, asyncCommits }, run, settings);
-  };
-  let account: Account | undefined;
-  let leading: Claim | undefined;
-  // A deposed primary may not know it yet. Its claim must not count as another failover.
-  const onPrimary = (claim: Claim): void => {
-    if (claim.term >= (leading?.term ?? 0) || Math.abs(claim.timeNs - (leading?.timeNs ?? 0)) > CLAIM_NS)
-      leading = claim;
-  };
-  const loginAt = async (node: Node, nodes: readonly Node[]): Promise<Login> => {
-    account ??= (await accountsOf(database, nodes))[settings.account];
-    if (account === undefined) throw new Error('the variables for the login have changed since the first run');
-    return { ...node.endpoint('client'), ...account };
-  };
-  const mayLose = (crashCure !== undefined && lagging !== 'replicas') || (lagging !== 'all' && hasPrimary && failover);
+  const { hasPrimary, failover, transactions, survivesPower } = settings;
+  const reads = new Reads(settings, canPromise);
+  const logins = new Logins(database, settings.account);
+  const primary = new ClaimedPrimary();
   return {
-    workloads: mayLose ? showingLosses : workloads,
-    durable: durable || crashCure !== undefined,
+    workloads: mayLoseWrites(settings) ? reads.showingLossesFirst(database.workloads) : database.workloads,
+    ...faultTraits(settings),
+    ...(hasPrimary && { failover, primaries: async () => primary.names() }),
+    ...(transactions && transactionParts(transactions, settings)),
+    ...(survivesPower && { survivesPower: (options) => whyAsynchronous(options) ?? survivesPower }),
+    promise: (workload, options) => reads.promiseFor(workload, options),
+    footprint: (runId) =>
+      `to a new ${settings.hasDatabase ? 'table' : 'database'}, ${tableName(runId)}, and drops it afterward`,
+    complete: (nodes, signal) => requireOneCluster(database, logins, withClients(nodes), signal),
+    client: sqlClients({
+      dialect: dialectOf(database, settings),
+      lags: (run) => reads.mayLagInRun(run),
+      loginAt: (node, nodes) => logins.at(node, nodes),
+      table: (name, run) => database.table(name, tableOptions(settings, reads, run), run, settings),
+      termOf: failover ? database.termOf : undefined,
+      onPrimary: hasPrimary ? (claim) => primary.hear(claim) : undefined,
+    }),
+  };
+}
+
+/** Decides whether reads go to nodes that may lag behind, and what they promise. */
+class Reads {
+  constructor(
+    private readonly settings: Settings,
+    private readonly canPromise: CanPromise,
+  ) {}
+
+  /** A workload that cannot be checked for the promise of a lagging replica reads at the primary by default. */
+  mayLagIn(workload: string): boolean {
+    return this.settings.lagging !== 'none' && this.canPromise(workload, LAGGING);
+  }
+
+  /** For transactions, this depends on the run's options. */
+  mayLagInRun({ workload, systemOptions }: Run): boolean {
+    const setup = setupOf(this.settings.transactions, workload, systemOptions);
+    return setup === undefined ? this.mayLagIn(workload) : readsAtReplicas(setup);
+  }
+
+  promiseFor(workload: string, options: unknown): string | undefined {
+    const setup = setupOf(this.settings.transactions, workload, options);
+    if (setup !== undefined) return promiseOf(setup);
+    if (this.mayLagIn(workload)) return LAGGING;
+    // If every node may lag, there is no primary at which the other workloads could read.
+    if (this.settings.lagging === 'all' && this.canPromise(workload, EVENTUAL)) return EVENTUAL;
+    return undefined;
+  }
+
+  /** Monotonic reads hide the writes that a failover loses, so the first workload should be one that shows them. */
+  showingLossesFirst(workloads: readonly string[]): readonly string[] {
+    const showing = workloads.filter((workload) => !this.mayLagIn(workload));
+    const hiding = workloads.filter((workload) => this.mayLagIn(workload));
+    return [...showing.toReversed(), ...hiding];
+  }
+}
+
+/** Logs in with the account that `inspect` found. The plan has only its position, so it is looked up once more. */
+class Logins {
+  #account: Account | undefined;
+
+  constructor(
+    private readonly database: SqlDatabase<Server>,
+    private readonly position: number,
+  ) {}
+
+  async at(node: Node, nodes: readonly Node[]): Promise<Login> {
+    this.#account ??= (await accountsOf(this.database, nodes))[this.position];
+    if (this.#account === undefined) throw new Error('the variables for the login have changed since the first run');
+    return { ...node.endpoint('client'), ...this.#account };
+  }
+}
+
+/** The node that is the primary, as far as the clients have heard. */
+class ClaimedPrimary {
+  #leading: Claim | undefined;
+
+  /** A deposed primary may not know it yet. Its claim must not count as another failover. */
+  hear(claim: Claim): void {
+    const hasLatestTerm = claim.term >= (this.#leading?.term ?? 0);
+    const hasLeaderGoneSilent = Math.abs(claim.timeNs - (this.#leading?.timeNs ?? 0)) > CLAIM_NS;
+    if (hasLatestTerm || hasLeaderGoneSilent) this.#leading = claim;
+  }
+
+  names(): readonly string[] {
+    return this.#leading === undefined ? [] : [this.#leading.node.name];
+  }
+}
+
+/** Whether a crash or a failover may lose acknowledged writes, so that a run should look for that first. */
+function mayLoseWrites({ crashCure, lagging, hasPrimary, failover }: Settings): boolean {
+  const byCrash = crashCure !== undefined && lagging !== 'replicas';
+  const byFailover = hasPrimary && failover && lagging !== 'all';
+  return byCrash || byFailover;
+}
+
+/** Which faults the servers bear, and how long they need to notice one and to recover. Later fields override. */
+function faultTraits(settings: Settings) {
+  const { durable, hasPrimary, failover, detectionMs, survivesPower, transactions } = settings;
+  const losesCommits = settings.crashCure !== undefined;
+  const dependsOnManager = failover && hasPrimary && survivesPower === true;
+  const isGalera = transactions?.syncWait !== undefined;
+  return {
+    durable: durable || losesCommits,
     // Crash recovery can be slow, and a MySQL replica waits a minute before it connects again.
     recoveryMs: Math.max(90_000, 3 * (detectionMs ?? 0)),
     unbearable: DAMAGE,
     onlyIfNamed: {
-      ...(crashCure !== undefined && { kill: VOLATILE, terminate: VOLATILE, memory: VOLATILE, disk: VOLATILE }),
-      ...(failover && { ...(hasPrimary && survivesPower === true && { power: MANAGED }), race: NO_TERMS }),
+      ...(losesCommits && { kill: VOLATILE, terminate: VOLATILE, memory: VOLATILE, disk: VOLATILE }),
+      ...(dependsOnManager && { power: MANAGED }),
+      ...(failover && { race: NO_TERMS }),
     },
-    ...(needsBootstrap ? GROUP : {}),
-    ...(transactions?.syncWait === undefined ? {} : GALERA_LOGS),
-    ...(settings.expels === true ? EXPELLING : {}),
-    ...(detectionMs === undefined ? {} : { detectionMs }),
-    ...(hasPrimary ? { failover, primaries: async () => (leading === undefined ? [] : [leading.node.name]) } : {}),
-    ...(transactions && transactionParts(transactions, settings)),
-    ...(survivesPower && { survivesPower: (options) => whyAsynchronous(options) ?? survivesPower }),
-    promise: (workload, options) => {
-      const setup = setupOf(transactions, workload, options);
-      if (setup !== undefined) return promiseOf(setup);
-      // If every node may lag, there is no primary at which the other workloads could read.
-      return lags(workload) ? LAGGING : lagging === 'all' && canPromise(workload, EVENTUAL) ? EVENTUAL : undefined;
-    },
-    footprint: (runId) =>
-      `to a new ${settings.hasDatabase ? 'table' : 'database'}, ${tableName(runId)}, and drops it afterward`,
-    complete: async (all, signal) => {
-      const nodes = withClients(all);
-      const servers = nodes.map(async (node) => describeAt(database, node, await loginAt(node, nodes), signal));
-      database.topology(await Promise.all(servers));
-    },
-    client: sqlClients({
-      dialect: needsBootstrap && leadsGroup !== undefined ? { ...dialect, isPrimary: leadsGroup } : dialect,
-      lags: runLags,
-      loginAt,
-      table,
-      termOf: failover ? database.termOf : undefined,
-      onPrimary: hasPrimary ? onPrimary : undefined,
-    }),
+    ...(settings.needsBootstrap === true && GROUP),
+    ...(isGalera && GALERA_LOGS),
+    ...(settings.expels === true && EXPELLING),
+    ...(detectionMs !== undefined && { detectionMs }),
+  } satisfies Partial<DeployedSystem>;
+}
+
+async function requireOneCluster(
+  database: SqlDatabase<Server>,
+  logins: Logins,
+  nodes: readonly Node[],
+  signal: AbortSignal,
+): Promise<void> {
+  const servers = nodes.map(async (node) => describeAt(database, node, await logins.at(node, nodes), signal));
+  database.topology(await Promise.all(servers));
+}
+
+function dialectOf({ dialect, leadsGroup }: SqlDatabase<Server>, { needsBootstrap }: Settings): Dialect {
+  return needsBootstrap === true && leadsGroup !== undefined ? { ...dialect, isPrimary: leadsGroup } : dialect;
+}
+
+function tableOptions(settings: Settings, reads: Reads, run: Run): TableOptions {
+  const setup = setupOf(settings.transactions, run.workload, run.systemOptions);
+  return {
+    isolation: setup?.isolation,
+    flushesReads: settings.showsEarly === true && needsDurableReads(reads, run),
+    asyncCommits: hasAsyncCommits(setup, settings.failover, run, run.cluster.provider),
   };
+}
+
+/** Whether a fault could take back what a read has seen, although the run's promise forbids that. */
+function needsDurableReads(reads: Reads, run: Run): boolean {
+  if (reads.mayLagInRun(run) || run.promise === EVENTUAL) return false;
+  return run.nemeses.length > 0;
 }
 
 async function describeAt(database: SqlDatabase<Server>, node: Node, login: Login, signal: AbortSignal) {
@@ -271,11 +365,14 @@ async function describeAt(database: SqlDatabase<Server>, node: Node, login: Logi
 }
 
 async function accountsOf(database: SqlDatabase<Server>, nodes: readonly Node[]): Promise<readonly Account[]> {
-  return [...new Map((await database.accounts(nodes)).map((each) => [JSON.stringify(each), each])).values()];
+  const suggested = await database.accounts(nodes);
+  const distinct = new Map(suggested.map((account) => [JSON.stringify(account), account]));
+  return [...distinct.values()];
 }
 
 /** Finds an account that every server accepts. A replica has its primary's accounts, whatever its own variables say. */
 async function logIn(database: SqlDatabase<Server>, nodes: readonly Node[], signal: AbortSignal) {
+  // The rejection to report is that of the account that most servers accept.
   let closest: { readonly score: number; readonly message: string } | undefined;
   for (const [index, account] of (await accountsOf(database, nodes)).entries()) {
     const servers: Labeled<Server>[] = [];
@@ -284,7 +381,7 @@ async function logIn(database: SqlDatabase<Server>, nodes: readonly Node[], sign
       try {
         servers.push(await describeAt(database, node, { ...node.endpoint('client'), ...account }, signal));
       } catch (error) {
-        const lacksTls = account.tls !== undefined && /SSL|secure conn|certificate/.test(messageOf(error));
+        const lacksTls = account.tls !== undefined && TLS_PROBLEM.test(messageOf(error));
         const isRejected = database.badLogins.test(codeOf(error));
         if (!lacksTls && !isRejected) throw error;
         rejection = { message: `cannot log in as ${account.user} to ${messageOf(error)}`, lacksTls: !isRejected };

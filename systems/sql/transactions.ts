@@ -39,89 +39,150 @@ interface Transfer {
   readonly amount: number;
 }
 
+/** `alias` is a copy of the primary key, so that a row can also be found through a secondary index. */
+const COLUMNS = 'name VARCHAR(100) PRIMARY KEY, alias VARCHAR(100) NOT NULL, value TEXT NOT NULL';
 const ACCOUNTS = Array.from({ length: BANK.accounts }, (_, account) => account);
 
 /** Counts the clients, so that their flushes do not conflict. */
 let clients = 0;
 
-/**
- * A table with a row for each list, register or account. Reads are plain SELECTs, because locking reads would hide the
- * anomalies. The statements take turns, because each kind takes other locks: `alias` is a copy of the primary key.
- */
+/** A table with a row for each list, register or account. Each client needs an instance of its own. */
 export function transactionTable(syntax: Syntax, { workload, isolation, flushesReads }: TransactionSettings): Table {
-  const { name: table, drop, onConflict } = syntax;
   const level = inSql(isolation);
-  const flushRow = `flush ${clients++}`;
-  let turn = 0;
-  const where = (row: string): string => `WHERE ${turn++ % 2 === 0 ? 'name' : 'alias'} = ${quoted(row)}`;
-  const insert = (rows: readonly (string | number)[], value: string): string =>
-    `INSERT INTO ${table} VALUES ${rows.map((row) => `(${[row, row, value].map(quoted).join(', ')})`).join(', ')}`;
-  const update = (sql: Sql, row: string, value: string) => sql(`UPDATE ${table} SET value = ${value} ${where(row)}`);
-  const read = async (sql: Sql, row: string): Promise<string | undefined> =>
-    (await sql(`SELECT value FROM ${table} ${where(row)}`)).rows[0]?.['value'] as string | undefined;
-  const put = async (sql: Sql, row: string, text: string, appends = false): Promise<void> => {
-    const value = appends ? `CONCAT(${table}.value, ${quoted(` ${text}`)})` : quoted(text);
-    if (turn++ % 3 === 0) await sql(`${insert([row], text)} ${onConflict} value = ${value}`);
-    // If another transaction inserts the row first, the primary key makes this one fail.
-    else if ((await update(sql, row, value)).matched === 0) await sql(insert([row], text));
-  };
-
-  const txn = async (sql: Sql, call: Call): Promise<unknown> => {
-    const done = [];
-    for (const [f, name, value] of call.value as readonly Step[]) {
-      const row = `${call.key} ${name}`;
-      if (f === 'r') {
-        const values = (await read(sql, row))?.split(' ').map(Number) ?? [];
-        done.push([f, name, workload === 'list-append' ? values : (values[0] ?? null)]);
-      } else {
-        await put(sql, row, String(value), f === 'append');
-        done.push([f, name, value]);
-      }
-    }
-    return done;
-  };
-  const transfer = async (sql: Sql, call: Call): Promise<void> => {
-    const { from, to, amount } = call.value as Transfer;
-    const after = new Map<number, number>();
-    // In the order of the accounts, so that transfers do not deadlock.
-    for (const account of from < to ? [from, to] : [to, from]) {
-      const balance = await read(sql, String(account));
-      if (balance === undefined) throw failed('missing-account', `there is no account ${account}`);
-      if (account === from && Number(balance) < amount) throw failed('insufficient-funds');
-      after.set(account, Number(balance) + (account === from ? -amount : amount));
-    }
-    for (const [account, balance] of after) await update(sql, String(account), quoted(balance));
-  };
-  let looks = 0;
-  const balances = async (sql: Sql): Promise<unknown> => {
-    const select = `SELECT name, value FROM ${table}`;
-    const rows = [];
-    if (looks++ % 2 === 0) rows.push(...(await sql(`${select} WHERE name NOT LIKE 'flush %'`)).rows);
-    else for (const account of ACCOUNTS) rows.push(...(await sql(`${select} ${where(String(account))}`)).rows);
-    return Object.fromEntries(rows.map(({ name, value }) => [String(name), Number(value)]));
-  };
-
-  const create = syntax.create('name VARCHAR(100) PRIMARY KEY, alias VARCHAR(100) NOT NULL, value TEXT NOT NULL');
-  const open = `${insert(ACCOUNTS, String(BANK.balance))} ${onConflict} value = ${table}.value`;
+  const rows = new Rows(syntax);
+  const isBank = workload === 'bank';
+  const create = syntax.create(COLUMNS);
   return {
-    name: table,
-    create: workload === 'bank' ? [...create, open] : create,
-    hasRows: workload === 'bank',
-    drop,
+    name: syntax.name,
+    create: isBank ? [...create, rows.openAccounts()] : create,
+    hasRows: isBank,
+    drop: syntax.drop,
     perform: (_, call, transaction, onlyReads) => {
       const begin = syntax.begin(level, onlyReads);
-      return transaction(
-        async (sql) => {
-          const result = await (call.f === 'txn' ? txn : call.f === 'transfer' ? transfer : balances)(sql, call);
-          // The value must change, or the commit has nothing to wait for.
-          if (onlyReads && flushesReads === true) await put(sql, flushRow, String(turn));
-          return result;
-        },
-        begin,
-        syntax.flush?.(begin, onlyReads),
-      );
+      const body = async (sql: Sql): Promise<unknown> => {
+        const result = await perform(sql, rows, workload, call);
+        if (onlyReads && flushesReads === true) await rows.touchFlushRow(sql);
+        return result;
+      };
+      return transaction(body, begin, syntax.flush?.(begin, onlyReads));
     },
   };
+}
+
+function perform(sql: Sql, rows: Rows, workload: string, call: Call): Promise<unknown> {
+  if (call.f === 'txn') return performSteps(sql, rows, workload, call);
+  if (call.f === 'transfer') return transfer(sql, rows, call.value as Transfer);
+  return rows.balances(sql);
+}
+
+/** Returns the steps with their reads filled in. */
+async function performSteps(sql: Sql, rows: Rows, workload: string, call: Call): Promise<readonly Step[]> {
+  const done: Step[] = [];
+  for (const [f, name, value] of call.value as readonly Step[]) {
+    const row = `${call.key} ${name}`;
+    if (f === 'r') {
+      const text = await rows.read(sql, row);
+      const values = text?.split(' ').map(Number) ?? [];
+      done.push([f, name, workload === 'list-append' ? values : (values[0] ?? null)]);
+    } else {
+      if (f === 'append') await rows.append(sql, row, String(value));
+      else await rows.write(sql, row, String(value));
+      done.push([f, name, value]);
+    }
+  }
+  return done;
+}
+
+async function transfer(sql: Sql, rows: Rows, { from, to, amount }: Transfer): Promise<void> {
+  const newBalances = new Map<number, number>();
+  // In the order of the accounts, so that transfers do not deadlock.
+  const accounts = from < to ? [from, to] : [to, from];
+  for (const account of accounts) {
+    const balance = await rows.read(sql, String(account));
+    if (balance === undefined) throw failed('missing-account', `there is no account ${account}`);
+    if (account === from && Number(balance) < amount) throw failed('insufficient-funds');
+    newBalances.set(account, Number(balance) + (account === from ? -amount : amount));
+  }
+  for (const [account, balance] of newBalances) await rows.update(sql, String(account), quoted(balance));
+}
+
+/**
+ * The statements with which one client reads and writes rows. Reads are plain SELECTs, because locking reads would hide
+ * the anomalies. Equivalent statements take turns, because each kind takes other locks.
+ */
+class Rows {
+  readonly #table: string;
+  readonly #onConflict: string;
+  readonly #flushRow = `flush ${clients++}`;
+  #turn = 0;
+  #balanceReads = 0;
+
+  constructor({ name, onConflict }: Syntax) {
+    this.#table = name;
+    this.#onConflict = onConflict;
+  }
+
+  /** The statement that gives the bank its accounts. It leaves existing ones as they are, so it can be repeated. */
+  openAccounts(): string {
+    return `${this.#insertion(ACCOUNTS, String(BANK.balance))} ${this.#onConflict} value = ${this.#table}.value`;
+  }
+
+  async read(sql: Sql, row: string): Promise<string | undefined> {
+    const { rows } = await sql(`SELECT value FROM ${this.#table} ${this.#where(row)}`);
+    return rows[0]?.['value'] as string | undefined;
+  }
+
+  /** Reads all accounts, in turn with one statement and with one for each account. */
+  async balances(sql: Sql): Promise<Record<string, number>> {
+    const select = `SELECT name, value FROM ${this.#table}`;
+    const readsAtOnce = this.#balanceReads++ % 2 === 0;
+    const rows = [];
+    if (readsAtOnce) {
+      rows.push(...(await sql(`${select} WHERE name NOT LIKE 'flush %'`)).rows);
+    } else {
+      for (const account of ACCOUNTS) rows.push(...(await sql(`${select} ${this.#where(String(account))}`)).rows);
+    }
+    return Object.fromEntries(rows.map(({ name, value }) => [String(name), Number(value)]));
+  }
+
+  write(sql: Sql, row: string, text: string): Promise<void> {
+    return this.#upsert(sql, row, text, quoted(text));
+  }
+
+  append(sql: Sql, row: string, text: string): Promise<void> {
+    return this.#upsert(sql, row, text, `CONCAT(${this.#table}.value, ${quoted(` ${text}`)})`);
+  }
+
+  /** Writes the client's own row. The value must change, or the commit has nothing to wait for. */
+  touchFlushRow(sql: Sql): Promise<void> {
+    return this.write(sql, this.#flushRow, String(this.#turn));
+  }
+
+  update(sql: Sql, row: string, expression: string): ReturnType<Sql> {
+    return sql(`UPDATE ${this.#table} SET value = ${expression} ${this.#where(row)}`);
+  }
+
+  /** Gives a new row the value `text`, and sets an existing one to `expression`. */
+  async #upsert(sql: Sql, row: string, text: string, expression: string): Promise<void> {
+    const usesOneStatement = this.#turn++ % 3 === 0;
+    if (usesOneStatement) {
+      await sql(`${this.#insertion([row], text)} ${this.#onConflict} value = ${expression}`);
+      return;
+    }
+    const { matched } = await this.update(sql, row, expression);
+    // If another transaction inserts the row first, the primary key makes this one fail.
+    if (matched === 0) await sql(this.#insertion([row], text));
+  }
+
+  #insertion(rows: readonly (string | number)[], value: string): string {
+    const tuples = rows.map((row) => `(${quoted(row)}, ${quoted(row)}, ${quoted(value)})`);
+    return `INSERT INTO ${this.#table} VALUES ${tuples.join(', ')}`;
+  }
+
+  #where(row: string): string {
+    const column = this.#turn++ % 2 === 0 ? 'name' : 'alias';
+    return `WHERE ${column} = ${quoted(row)}`;
+  }
 }
 
 /** Values are part of the statement, which the drivers send faster. The workloads' names need no escaping. */
