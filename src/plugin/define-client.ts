@@ -100,6 +100,7 @@ export function defineClient<C, F extends string, Options = unknown>(
       throw looksLikeTypo(error) ? typo(run.system.name, 'connect', error) : error;
     }
   };
+  /** Opens a client whose outcomes name the node that answered, if its driver picks nodes by itself. */
   const openWatched: typeof open = async (context, run, signal) => {
     const routing = routings.get(run.cluster) ?? new Routing(run);
     routings.set(run.cluster, routing);
@@ -124,9 +125,11 @@ export function defineClient<C, F extends string, Options = unknown>(
     operations: Object.keys(operations),
     readOnly: parts.readOnly ?? ['read'],
     routes,
-    // Simulated nodes have no sockets.
-    open: (context, run, signal) =>
-      (parts.routes === false || run.cluster.exchange !== undefined ? open : openWatched)(context, run, signal),
+    open: (context, run, signal) => {
+      // Simulated nodes have no sockets.
+      const watchesSockets = parts.routes !== false && run.cluster.exchange === undefined;
+      return watchesSockets ? openWatched(context, run, signal) : open(context, run, signal);
+    },
     async teardown({ cluster }) {
       routings.get(cluster)?.[Symbol.dispose]();
     },
@@ -173,46 +176,65 @@ class PartedClient<C> implements Client {
   ) {}
 
   async invoke(call: Call, signal: AbortSignal): Promise<Outcome> {
-    const { operations, readOnly = this.run.readOnly } = this.parts;
-    const system = this.run.system.name;
-    const operation = Object.hasOwn(operations, call.f) ? operations[call.f] : undefined;
-    if (operation === undefined)
-      throw mistake(
-        system,
-        call.f,
-        `the workload calls it, but the client defines only ${Object.keys(operations).join(', ')}`,
-        `Add it: operations: { ${call.f}: (connection, { key, value }) => ... }.`,
-      );
-    const reads = !changesData(call, readOnly);
+    const operation = this.#operationFor(call.f);
+    const { readOnly = this.run.readOnly } = this.parts;
+    const onlyReads = !changesData(call, readOnly);
     let result: unknown;
     try {
       result = await operation(this.connection, call, signal);
       // `return failed(...)` must not be recorded as a success.
       if (result instanceof Failed || result instanceof BadFailure) throw result;
     } catch (thrown) {
-      if (thrown instanceof Failed) return { type: 'fail', error: thrown.error };
-      if (thrown instanceof BadFailure)
-        return { type: 'info', error: { code: 'bad-outcome', message: messageWithPlace(thrown) } };
-      if (looksLikeTypo(thrown) && !this.worked.has(call.f)) throw typo(system, call.f, thrown);
-      const definite = reads || (!signal.aborted && this.parts.isDefinite?.(thrown) === true);
-      return { type: definite ? 'fail' : 'info', error: opErrorOf(signal.aborted ? signal.reason : thrown) };
+      return this.#outcomeOfError(call, onlyReads, thrown, signal);
     }
     this.worked.add(call.f);
-    if (call.f === 'cas' && result === false) return { type: 'fail', error: { code: 'cas-mismatch' } };
-    const kind = this.run.forms?.[call.f]?.result;
-    if (ECHOES.has(call.f) || (kind === 'ignored' && !changesData(call, this.run.readOnly)))
-      return { type: 'ok', value: call.value };
-    if (isLogResult(kind)) return { type: 'ok', value: logResult(kind, `the client of ${system}: ${call.f}`, result) };
-    // A transaction may have filled in the steps that it was given.
-    const wrong = reads && result === undefined && stepsOf(call) === undefined ? 'undefined' : notData(result);
-    if (wrong !== undefined)
-      throw mistake(
-        system,
-        call.f,
-        `it returned an invalid result: ${wrong}`,
-        'Return plain JSON data, or null if there is no value.',
-      );
+    return this.#outcomeOfResult(call, onlyReads, result);
+  }
+
+  #operationFor(f: string): ClientOperation<C> {
+    const { operations } = this.parts;
+    const operation = Object.hasOwn(operations, f) ? operations[f] : undefined;
+    if (operation !== undefined) return operation;
+    throw mistake(
+      this.run.system.name,
+      f,
+      `the workload calls it, but the client defines only ${Object.keys(operations).join(', ')}`,
+      `Add it: operations: { ${f}: (connection, { key, value }) => ... }.`,
+    );
+  }
+
+  /** An error gives `fail` only if the call is certain to have had no effect, and `info` otherwise. */
+  #outcomeOfError({ f }: Call, onlyReads: boolean, thrown: unknown, signal: AbortSignal): Outcome {
+    if (thrown instanceof Failed) return { type: 'fail', error: thrown.error };
+    if (thrown instanceof BadFailure)
+      return { type: 'info', error: { code: 'bad-outcome', message: messageWithPlace(thrown) } };
+    if (looksLikeTypo(thrown) && !this.worked.has(f)) throw typo(this.run.system.name, f, thrown);
+    if (signal.aborted) return { type: onlyReads ? 'fail' : 'info', error: opErrorOf(signal.reason) };
+    const hadNoEffect = onlyReads || this.parts.isDefinite?.(thrown) === true;
+    return { type: hadNoEffect ? 'fail' : 'info', error: opErrorOf(thrown) };
+  }
+
+  #outcomeOfResult(call: Call, onlyReads: boolean, result: unknown): Outcome {
+    const { f } = call;
+    const system = this.run.system.name;
+    if (f === 'cas' && result === false) return { type: 'fail', error: { code: 'cas-mismatch' } };
+    if (this.#ignoresResult(call)) return { type: 'ok', value: call.value };
+    const kind = this.run.forms?.[f]?.result;
+    if (isLogResult(kind)) return { type: 'ok', value: logResult(kind, `the client of ${system}: ${f}`, result) };
+    // A read must return something, but a transaction may have filled in the steps that it was given.
+    const lacksResult = onlyReads && result === undefined && stepsOf(call) === undefined;
+    const problem = lacksResult ? 'undefined' : notData(result);
+    if (problem !== undefined) {
+      const hint = 'Return plain JSON data, or null if there is no value.';
+      throw mistake(system, f, `it returned an invalid result: ${problem}`, hint);
+    }
     return { type: 'ok', value: result === undefined ? call.value : result };
+  }
+
+  /** Whether the history repeats the call's own value, whatever the operation returns. */
+  #ignoresResult(call: Call): boolean {
+    if (ECHOES.has(call.f)) return true;
+    return this.run.forms?.[call.f]?.result === 'ignored' && !changesData(call, this.run.readOnly);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -9,7 +9,14 @@ const PAIRED_ID =
   'An offset is one integer that grows. Convert an ID such as "1712-0" with ' +
   'BigInt(ms) * 10n ** 9n + BigInt(sequence), and convert it back to read from there.';
 
+/** Both may be in double quotes, as in JSON. The second group has the number. */
+const INTEGER = /^("?)(-?\d+)\1$/;
+const UNSIGNED_INTEGER = /^("?)(\d+)\1$/;
+/** An ID such as `1712-0`, or the NaN that Number makes of it. */
+const LOOKS_PAIRED = /^(NaN|"?\d+\D\d+.*)$/;
+
 type Offset = number | bigint;
+type LogRecord = readonly [offset: Offset, value: number];
 
 /** Whether results of this kind are converted for every client, and not only for a client file. */
 export function isLogResult(kind: string | undefined): kind is 'offset' | 'records' {
@@ -18,22 +25,39 @@ export function isLogResult(kind: string | undefined): kind is 'offset' | 'recor
 
 /** Converts a result to an offset or null, or to `[[offset, value], ...]`. Usage errors begin with `who`. */
 export function logResult(kind: 'offset' | 'records', who: string, result: unknown): unknown {
-  if (kind === 'offset') {
-    // Kafka answers -1 if it does not know the offset.
-    if (result === undefined || result === null || ['', 'null', '-1'].includes(textOf(result) ?? '?')) return null;
-    const hint = "Return only the record's offset from the broker's confirmation, or nothing if it has none.";
-    return offsetOf(result) ?? refuse(who, `${show(result)} instead of an offset`, whyNoOffset(result) ?? hint);
-  }
+  return kind === 'offset' ? confirmedOffset(who, result) : recordsOf(who, result);
+}
+
+function confirmedOffset(who: string, result: unknown): Offset | null {
+  if (result === undefined || result === null) return null;
+  const text = textOf(result);
+  // Kafka answers -1 if it does not know the offset.
+  if (text === '' || text === 'null' || text === '-1') return null;
+  const offset = offsetOf(result);
+  if (offset !== undefined) return offset;
+  const hint = "Return only the record's offset from the broker's confirmation, or nothing if it has none.";
+  throw badResult(who, `${show(result)} instead of an offset`, whyNoOffset(result) ?? hint);
+}
+
+function recordsOf(who: string, result: unknown): readonly LogRecord[] {
   if (result === undefined || result === null) return [];
-  if (!Array.isArray(result)) return refuse(who, `${show(result)} instead of an array of records`, RECORDS);
-  return result.map((record: unknown) => {
-    const [place, stored] = fieldsOf(record) ?? refuse(who, `${show(record)} instead of a record`, RECORDS);
-    const offset =
-      offsetOf(place) ?? refuse(who, `a record with the offset ${show(place)}`, whyNoOffset(place) ?? RECORDS);
-    const digits = /^("?)(-?\d+)\1$/.exec(textOf(stored) ?? '')?.[2];
+  if (!Array.isArray(result)) throw badResult(who, `${show(result)} instead of an array of records`, RECORDS);
+  return result.map((record: unknown) => recordOf(who, record));
+}
+
+function recordOf(who: string, record: unknown): LogRecord {
+  const fields = fieldsOf(record);
+  if (fields === undefined) throw badResult(who, `${show(record)} instead of a record`, RECORDS);
+  const [place, stored] = fields;
+  const offset = offsetOf(place);
+  if (offset === undefined)
+    throw badResult(who, `a record with the offset ${show(place)}`, whyNoOffset(place) ?? RECORDS);
+  const digits = INTEGER.exec(textOf(stored) ?? '')?.[2];
+  if (digits === undefined) {
     const hint = 'Return the number that was sent, as a number, a string or a Buffer.';
-    return [offset, Number(digits ?? refuse(who, `a record with the value ${show(stored)}`, hint))];
-  });
+    throw badResult(who, `a record with the value ${show(stored)}`, hint);
+  }
+  return [offset, Number(digits)];
 }
 
 function fieldsOf(record: unknown): readonly unknown[] | undefined {
@@ -43,7 +67,7 @@ function fieldsOf(record: unknown): readonly unknown[] | undefined {
 
 function offsetOf(result: unknown): Offset | undefined {
   if (typeof result === 'number') return Number.isSafeInteger(result) && result >= 0 ? result : undefined;
-  const digits = /^("?)(\d+)\1$/.exec(textOf(result) ?? '')?.[2];
+  const digits = UNSIGNED_INTEGER.exec(textOf(result) ?? '')?.[2];
   if (digits === undefined) return undefined;
   return Number.isSafeInteger(Number(digits)) ? Number(digits) : BigInt(digits);
 }
@@ -51,7 +75,7 @@ function offsetOf(result: unknown): Offset | undefined {
 function whyNoOffset(result: unknown): string | undefined {
   if (typeof result === 'number' && result > Number.MAX_SAFE_INTEGER)
     return 'A number of this size has lost its last digits. Use a bigint or a string.';
-  return /^(NaN|"?\d+\D\d+.*)$/.test(textOf(result) ?? '') ? PAIRED_ID : undefined;
+  return LOOKS_PAIRED.test(textOf(result) ?? '') ? PAIRED_ID : undefined;
 }
 
 function textOf(result: unknown): string | undefined {
@@ -61,6 +85,6 @@ function textOf(result: unknown): string | undefined {
     : undefined;
 }
 
-function refuse(who: string, what: string, hint: string): never {
-  throw new FaultlineError('bad-client', `${who} returned ${what}`, { kind: 'usage', hint });
+function badResult(who: string, returned: string, hint: string): FaultlineError {
+  return new FaultlineError('bad-client', `${who} returned ${returned}`, { kind: 'usage', hint });
 }

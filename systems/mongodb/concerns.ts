@@ -1,6 +1,6 @@
 /** The write concern, read concern and read preference of a run, and what they promise. */
 import { z } from 'zod';
-import { EVENTUAL } from '../../src/internal.js';
+import { capitalized, EVENTUAL } from '../../src/internal.js';
 import { refusal } from '../deployed.js';
 import { TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import type { Settings } from './inspect.js';
@@ -13,11 +13,13 @@ export const OPTIONS = z.strictObject({
   readPreference: z.enum(['primary', 'primaryPreferred', 'secondary', 'secondaryPreferred', 'nearest']).optional(),
 });
 type Options = z.infer<typeof OPTIONS>;
+type ReadConcern = NonNullable<Options['readConcern']>;
+type ReadPreference = NonNullable<Options['readPreference']>;
 
 export interface Concerns {
   readonly write: { readonly w: number | string; readonly j?: boolean };
-  readonly readConcern: NonNullable<Options['readConcern']>;
-  readonly readPreference: NonNullable<Options['readPreference']>;
+  readonly readConcern: ReadConcern;
+  readonly readPreference: ReadPreference;
   /** Whether each client is a causally consistent session. Without that, a lagging register promises nothing. */
   readonly isCausal: boolean;
   readonly promise: string;
@@ -27,25 +29,59 @@ export interface Concerns {
 export function concernsOf(settings: Settings, workload: string, options: unknown, judged?: string): Concerns {
   const chosen = OPTIONS.parse(options ?? {});
   const inTransactions = TRANSACTION_WORKLOADS.includes(workload);
-  const { w = settings.w, journal: j = settings.isReplicaSet ? undefined : true } = chosen;
-  const { readPreference = judged === EVENTUAL && chosen.readConcern === undefined ? 'nearest' : 'primary' } = chosen;
-  const atPrimary = readPreference === 'primary';
-  const { readConcern = inTransactions ? 'snapshot' : atPrimary ? 'linearizable' : 'majority' } = chosen;
-  const refuse = (name: keyof Options, why: string): never => {
-    throw refusal(`-o ${name}=${chosen[name]}: ${why}`, 'Choose another value, or remove the option.');
-  };
-  if (Number(chosen.w) > settings.copies) refuse('w', `the number of members with data is ${settings.copies}`);
-  if (readPreference === 'secondary' && settings.copies === 1) refuse('readPreference', 'there is no secondary');
-  if (readConcern === (inTransactions ? 'linearizable' : 'snapshot'))
-    refuse('readConcern', `it does not apply to the workload ${workload}`);
-  if (!atPrimary && (inTransactions || readConcern === 'linearizable'))
-    refuse('readPreference', `only the primary serves ${inTransactions ? 'transactions' : 'linearizable reads'}`);
+  const readPreference = chosen.readPreference ?? usualPreference(chosen, judged);
+  const readConcern = chosen.readConcern ?? strongestConcern(inTransactions, readPreference);
+  refuseImpossible(settings, workload, chosen, { readConcern, readPreference });
   const isCausal = settings.isReplicaSet && workload === 'register' && readConcern === 'majority';
+  return {
+    write: writeConcernOf(settings, chosen),
+    readConcern,
+    readPreference,
+    isCausal,
+    promise: promiseOf(readConcern, inTransactions, isCausal),
+  };
+}
+
+function usualPreference(chosen: Options, judged: string | undefined): ReadPreference {
+  return judged === EVENTUAL && chosen.readConcern === undefined ? 'nearest' : 'primary';
+}
+
+function strongestConcern(inTransactions: boolean, readPreference: ReadPreference): ReadConcern {
+  if (inTransactions) return 'snapshot';
+  return readPreference === 'primary' ? 'linearizable' : 'majority';
+}
+
+/** Throws a usage error for options that the servers or the workload cannot work with. */
+function refuseImpossible(
+  { copies }: Settings,
+  workload: string,
+  chosen: Options,
+  { readConcern, readPreference }: Pick<Concerns, 'readConcern' | 'readPreference'>,
+): void {
+  const bad = (name: keyof Options, why: string): Error =>
+    refusal(`-o ${name}=${chosen[name]}: ${why}`, 'Choose another value, or remove the option.');
+  if (typeof chosen.w === 'number' && chosen.w > copies) throw bad('w', `the number of members with data is ${copies}`);
+  if (readPreference === 'secondary' && copies === 1) throw bad('readPreference', 'there is no secondary');
+  const inTransactions = TRANSACTION_WORKLOADS.includes(workload);
+  const inapplicable = inTransactions ? 'linearizable' : 'snapshot';
+  if (readConcern === inapplicable) throw bad('readConcern', `it does not apply to the workload ${workload}`);
+  if (readPreference === 'primary') return;
+  if (inTransactions) throw bad('readPreference', 'only the primary serves transactions');
+  if (readConcern === 'linearizable') throw bad('readPreference', 'only the primary serves linearizable reads');
+}
+
+function writeConcernOf(settings: Settings, chosen: Options): Concerns['write'] {
+  const w = chosen.w ?? settings.w;
+  if (chosen.journal !== undefined) return { w, j: chosen.journal };
+  return settings.isReplicaSet ? { w } : { w, j: true };
+}
+
+function promiseOf(readConcern: ReadConcern, inTransactions: boolean, isCausal: boolean): string {
+  if (readConcern === 'linearizable') return 'linearizable';
+  if (readConcern === 'snapshot') return 'snapshot-isolation';
+  if (inTransactions) return 'read-committed';
   // All writes are in one oplog, so causal sessions that read its committed part agree on one order.
-  const weak = inTransactions ? 'read-committed' : isCausal ? 'sequential' : EVENTUAL;
-  const promises = { linearizable: 'linearizable', snapshot: 'snapshot-isolation', majority: weak, local: weak };
-  const write = { w, ...(j === undefined ? {} : { j }) };
-  return { write, readConcern, readPreference, isCausal, promise: promises[readConcern] };
+  return isCausal ? 'sequential' : EVENTUAL;
 }
 
 /** Returns why an acknowledged write can be lost and the cure, or undefined if it cannot. */
@@ -58,16 +94,13 @@ export function lossOf(settings: Settings, { w, j }: Concerns['write']): string 
 }
 
 export function adviceOf(settings: Settings, { write, readConcern, promise }: Concerns): Record<string, string> {
-  const loss = lossOf(settings, write)?.replace(
-    /^(.)(.*)$/,
-    (_, first: string, rest) => `${first.toUpperCase()}${rest}.`,
-  );
+  const loss = lossOf(settings, write);
   const stale =
     'Secondaries and deposed primaries answer from old data. Only readPreference=primary with ' +
     'readConcern=linearizable rules that out.';
   const plain = "MongoDB's own default is readConcern=local, which can be stale. To test it, add -o readConcern=local.";
   return {
-    ...(loss !== undefined && { invalid: loss }),
+    ...(loss !== undefined && { invalid: `${capitalized(loss)}.` }),
     ...([EVENTUAL, 'sequential'].includes(promise) && { 'stale-read': stale }),
     ...(readConcern === 'linearizable' && settings.copies > 1 && { valid: plain }),
     'write-skew':

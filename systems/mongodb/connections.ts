@@ -129,8 +129,14 @@ export class Connections implements AsyncDisposable {
     const client =
       this.#clients.get(key) ??
       new MongoClient(url, {
-        ...{ appName: 'faultline', directConnection: true, retryReads: false, retryWrites: false, maxPoolSize: 0 },
-        ...{ connectTimeoutMS: CONNECT_MS, serverSelectionTimeoutMS: SELECT_MS, ...login },
+        appName: 'faultline',
+        directConnection: true,
+        retryReads: false,
+        retryWrites: false,
+        maxPoolSize: 0,
+        connectTimeoutMS: CONNECT_MS,
+        serverSelectionTimeoutMS: SELECT_MS,
+        ...login,
       });
     this.#clients.set(key, client);
     return client;

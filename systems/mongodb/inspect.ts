@@ -32,6 +32,8 @@ const configSchema = z.object({
 });
 const defaultsSchema = z.object({ defaultWriteConcern: z.object({ w: writeConcern }) });
 
+type Login = Pick<Settings, 'account' | 'database'>;
+
 export type Member = Hello & { readonly node: Node };
 
 function sharded(label: string): FaultlineError {
@@ -48,36 +50,61 @@ export function checkCommand(label: string, command: string): void {
 
 /** Returns the primary. Throws unless the members are one server or one working replica set. */
 export function primaryOf(members: readonly Member[]): Member {
-  const nodes = members.map(({ node }) => node);
-  for (const { node, msg, configsvr } of members) {
-    checkCommand(labelOf(node), node.instance?.argv.join(' ') ?? '');
-    if (msg === 'isdbgrid' || configsvr !== undefined) throw sharded(labelOf(node));
+  for (const member of members) refuseSharded(member);
+  for (const member of members) requireReady(member);
+  requireOneSet(members);
+  const primary = firstPrimary(members);
+  const stray = members.find((member) => member.primary !== primary.me);
+  if (stray !== undefined) throw new Error(`${labelOf(stray.node)} does not follow ${labelOf(primary.node)}`);
+  requireAllElectable(members, primary);
+  return primary;
+}
+
+function refuseSharded({ node, msg, configsvr }: Member): void {
+  checkCommand(labelOf(node), node.instance?.argv.join(' ') ?? '');
+  const isRouter = msg === 'isdbgrid';
+  if (isRouter || configsvr !== undefined) throw sharded(labelOf(node));
+}
+
+function requireReady({ node, isreplicaset: awaitsInitiation, ismaster, secondary, arbiterOnly }: Member): void {
+  if (awaitsInitiation) {
+    throw new FaultlineError('not-initiated', `${labelOf(node)} has not joined a replica set`, {
+      hint: 'Run rs.initiate() with all members. A compose file needs a service or a health check that does so.',
+    });
   }
-  for (const { node, isreplicaset, ismaster, secondary, arbiterOnly } of members) {
-    if (isreplicaset)
-      throw new FaultlineError('not-initiated', `${labelOf(node)} has not joined a replica set`, {
-        hint: 'Run rs.initiate() with all members. A compose file needs a service or a health check that does so.',
-      });
-    if (!ismaster && !secondary && !arbiterOnly) throw new Error(`${labelOf(node)} is still starting or recovering`);
-  }
+  const hasRole = ismaster || secondary || arbiterOnly;
+  if (!hasRole) throw new Error(`${labelOf(node)} is still starting or recovering`);
+}
+
+function requireOneSet(members: readonly Member[]): void {
+  if (members.length <= 1) return;
   const sets = new Set(members.map(({ setName }) => setName));
-  if (members.length > 1 && (sets.size > 1 || sets.has(undefined)))
-    throw unrelated(nodes, 'they are not in the same replica set');
+  if (sets.size > 1 || sets.has(undefined)) throw unrelated(nodesOf(members), 'they are not in the same replica set');
+}
+
+/** Two primaries of the same set pass here: one of them is deposed, and `primaryOf` then finds it astray. */
+function firstPrimary(members: readonly Member[]): Member {
   const [primary, rival] = members.filter(({ ismaster }) => ismaster);
   if (primary === undefined)
     throw new FaultlineError('no-primary', 'none of the nodes is the primary', { hint: 'Include every member.' });
-  if (rival !== undefined && (rival.me === primary.me || !primary.hosts.includes(rival.me ?? '')))
-    throw unrelated(nodes, 'two are primaries of sets of their own');
-  const stray = members.find((member) => member.primary !== primary.me);
-  if (stray !== undefined) throw new Error(`${labelOf(stray.node)} does not follow ${labelOf(primary.node)}`);
-  // Clients could not follow a failover to a member that is no node, and the set would look stuck.
-  const missing = primary.hosts.filter((host) => !members.some(({ me }) => me === host));
-  if (missing.length > 0)
-    throw refusal(
-      `${missing.join(', ')} can become the primary, but ${missing.length > 1 ? 'are' : 'is'} not among the nodes`,
-      'List every member with --service or --at.',
-    );
+  if (rival === undefined) return primary;
+  const isSameSet = rival.me !== primary.me && primary.hosts.includes(rival.me ?? '');
+  if (!isSameSet) throw unrelated(nodesOf(members), 'two are primaries of sets of their own');
   return primary;
+}
+
+/** Clients could not follow a failover to a member that is not among the nodes, and the set would look stuck. */
+function requireAllElectable(members: readonly Member[], primary: Member): void {
+  const missing = primary.hosts.filter((host) => !members.some(({ me }) => me === host));
+  if (missing.length === 0) return;
+  throw refusal(
+    `${missing.join(', ')} can become the primary, but ${missing.length > 1 ? 'are' : 'is'} not among the nodes`,
+    'List every member with --service or --at.',
+  );
+}
+
+function nodesOf(members: readonly Member[]): readonly Node[] {
+  return members.map(({ node }) => node);
 }
 
 export async function findPrimary(all: readonly Node[], signal: AbortSignal): Promise<Member> {
@@ -112,30 +139,29 @@ export async function inspect(all: readonly Node[], signal: AbortSignal): Promis
   throw loginRefused(primary.node, accounts.length > 1, LOGIN);
 }
 
-async function describe(primary: Member, send: Send, login: Pick<Settings, 'account' | 'database'>) {
-  const { setName, hosts, passives, arbiters } = primary;
-  const ask = (command: string) =>
-    send({ [command]: 1 }, 'admin').catch((error: unknown) => {
-      if (isDenied(error) || messageOf(error).includes('no such command')) return undefined;
-      throw error;
-    });
+async function describe(primary: Member, send: Send, login: Login): Promise<DatabaseFacts> {
   const version = String((await send({ buildInfo: 1 }))['version']);
-  if (setName === undefined) {
-    const settings: Settings = { ...login, isReplicaSet: false, copies: 1, failover: false, w: 1 };
-    return { summary: `MongoDB ${version}, one server without a replica set.`, settings };
-  }
-  if (JSON.stringify((await ask('getCmdLineOpts')) ?? {}).includes('"shardsvr"')) throw sharded(labelOf(primary.node));
-  const config = configSchema.safeParse(await ask('replSetGetConfig')).data?.config;
+  if (primary.setName !== undefined) return describeReplicaSet(primary, send, login, version);
+  const settings: Settings = { ...login, isReplicaSet: false, copies: 1, failover: false, w: 1 };
+  return { summary: `MongoDB ${version}, one server without a replica set.`, settings };
+}
+
+async function describeReplicaSet(primary: Member, send: Send, login: Login, version: string): Promise<DatabaseFacts> {
+  const { hosts, passives, arbiters } = primary;
+  const commandLine = await askIfAllowed(send, 'getCmdLineOpts');
+  if (JSON.stringify(commandLine ?? {}).includes('"shardsvr"')) throw sharded(labelOf(primary.node));
+  const config = configSchema.safeParse(await askIfAllowed(send, 'replSetGetConfig')).data?.config;
+  const defaults = defaultsSchema.safeParse(await askIfAllowed(send, 'getDefaultRWConcern')).data;
   const copies = config?.members.filter(({ arbiterOnly }) => !arbiterOnly).length ?? hosts.length + passives.length;
   const voters = config?.members.filter(({ votes }) => votes > 0).length ?? copies + arbiters.length;
-  // Since 5.0 the default is a majority, unless arbiters would make that depend on every member with data.
-  const isWeak = parseInt(version) < 5 || (arbiters.length > 0 && voters - arbiters.length <= (voters >> 1) + 1);
-  const w = defaultsSchema.safeParse(await ask('getDefaultRWConcern')).data?.defaultWriteConcern.w;
   const settings: Settings = {
-    ...{ ...login, isReplicaSet: true, copies, failover: hosts.length > 1 && voters > 2 },
-    w: w ?? (isWeak ? 1 : 'majority'),
+    ...login,
+    isReplicaSet: true,
+    copies,
+    failover: hosts.length > 1 && voters > 2,
+    w: defaults?.defaultWriteConcern.w ?? implicitWriteConcern(version, voters, arbiters.length),
     ...(config && {
-      ...config.settings,
+      electionTimeoutMillis: config.settings.electionTimeoutMillis,
       writeConcernMajorityJournalDefault: config.writeConcernMajorityJournalDefault,
     }),
   };
@@ -145,4 +171,22 @@ async function describe(primary: Member, send: Send, login: Pick<Settings, 'acco
       ? 'The account may not read its settings, so faultline assumes the defaults'
       : `Its election timeout is ${formatDuration(config.settings.electionTimeoutMillis)}`;
   return { summary: `MongoDB ${version}, a replica set of ${size}. ${details}.`, settings };
+}
+
+/** Runs an administrative command. Returns undefined if the account may not run it, or the server lacks it. */
+async function askIfAllowed(send: Send, command: string): Promise<unknown> {
+  try {
+    return await send({ [command]: 1 }, 'admin');
+  } catch (error) {
+    if (isDenied(error) || messageOf(error).includes('no such command')) return undefined;
+    throw error;
+  }
+}
+
+/** Since 5.0 the default is a majority, unless arbiters would make that depend on every member with data. */
+function implicitWriteConcern(version: string, voters: number, arbiters: number): Settings['w'] {
+  if (parseInt(version) < 5) return 1;
+  const majority = Math.floor(voters / 2) + 1;
+  const needsEveryCopy = arbiters > 0 && voters - arbiters <= majority;
+  return needsEveryCopy ? 1 : 'majority';
 }

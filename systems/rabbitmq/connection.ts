@@ -63,7 +63,8 @@ export class Connection {
 let library: Promise<{ readonly connect: typeof amqpConnect }> | undefined;
 
 async function openSession(broker: Locate, socket: AbortController): Promise<AmqpSession> {
-  const { connect } = await (library ??= import('amqplib'));
+  library ??= import('amqplib');
+  const { connect } = await library;
   const options = await broker();
   socket.signal.throwIfAborted();
   const close = (): void => socket.abort();

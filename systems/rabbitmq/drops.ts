@@ -87,8 +87,8 @@ export class DropWatch {
         giveBack();
         if (call.f === 'dequeue' && outcome.type === 'ok') held = this.#waiting.get(outcome.value);
         if (held !== undefined) held.readyMs = Infinity;
-        const found = await this.#judge(call, outcome, startMs, signal);
-        if (found !== undefined) throw found;
+        const drop = await this.#judge(call, outcome, startMs, signal);
+        if (drop !== undefined) throw drop;
         return outcome;
       },
     };
@@ -98,29 +98,39 @@ export class DropWatch {
     return this.#run.clock.now() / 1e6;
   }
 
+  /** Updates which messages may be in the queue. Returns the error that ends the run, if the call shows a drop. */
   async #judge(
     { f, value }: Call,
     outcome: Outcome,
     startMs: number,
     signal: AbortSignal,
   ): Promise<FaultlineError | undefined> {
-    if (f === 'enqueue') {
-      const sent = this.#waiting.get(value);
-      if (outcome.type === 'fail') this.#waiting.delete(value);
-      if (outcome.type === 'ok' && sent !== undefined) sent.readyMs = this.#nowMs();
-      const isRejected = outcome.type === 'info' && outcome.error.message?.includes('nacked') === true;
-      return isRejected ? this.#tooLong('the broker rejects messages') : undefined;
-    }
-    if (f === 'ack' && outcome.type !== 'fail') this.#waiting.delete(value);
-    if (f === 'ack' || f === 'nack' || (f === 'dequeue' && outcome.type === 'ok')) return undefined;
-    if (outcome.type !== 'ok') {
-      if (!['open-failed', 'in-use'].includes(outcome.error.code)) this.#returns += f === 'drain' ? BATCH : 1;
+    if (f === 'enqueue') return this.#afterEnqueue(value, outcome);
+    if (f === 'nack') return undefined;
+    if (f === 'ack') {
+      if (outcome.type !== 'fail') this.#waiting.delete(value);
       return undefined;
     }
+    if (outcome.type !== 'ok') {
+      const mayHaveReceived = !['open-failed', 'in-use'].includes(outcome.error.code);
+      if (mayHaveReceived) this.#returns += f === 'drain' ? BATCH : 1;
+      return undefined;
+    }
+    // A dequeued message stays until it is acknowledged.
+    if (f === 'dequeue') return undefined;
     const taken = [outcome.value].flat();
     for (const element of taken) this.#waiting.delete(element);
     // While another call is open, it may hold the messages that seem to be missing.
-    return taken.length === 0 && this.#calls === 0 ? this.#explainMissing(startMs, signal) : undefined;
+    const isQueueEmpty = taken.length === 0 && this.#calls === 0;
+    return isQueueEmpty ? this.#explainMissing(startMs, signal) : undefined;
+  }
+
+  #afterEnqueue(message: unknown, outcome: Outcome): FaultlineError | undefined {
+    const sent = this.#waiting.get(message);
+    if (outcome.type === 'fail') this.#waiting.delete(message);
+    if (outcome.type === 'ok' && sent !== undefined) sent.readyMs = this.#nowMs();
+    const isRejected = outcome.type === 'info' && outcome.error.message?.includes('nacked') === true;
+    return isRejected ? this.#tooLong('the broker rejects messages') : undefined;
   }
 
   async #explainMissing(startMs: number, signal: AbortSignal): Promise<FaultlineError | undefined> {
@@ -147,7 +157,8 @@ export class DropWatch {
   }
 
   #tooLong(what: string): FaultlineError | undefined {
-    const [known, length] = [this.#known, this.#longest];
+    const known = this.#known;
+    const length = this.#longest;
     if ('holds' in known)
       return length > known.holds ? unseen(`${what} once the queue held over ${known.holds} (max-length)`) : undefined;
     const setting = lengthLimit(known, length);

@@ -144,7 +144,8 @@ function watchedClients(): ClientAdapter {
   return {
     ...clients,
     setup: async (run, signal) => {
-      const [node, queue] = [run.cluster.nodes[0] as Node, namespaceOf(run)];
+      const node = run.cluster.nodes[0] as Node;
+      const queue = namespaceOf(run);
       await tryAt(node, run, signal, async (session) => {
         await declare(session, queue, run);
         await passMessage(session, queue);

@@ -35,7 +35,8 @@ export async function tryAt<T>(
   signal: AbortSignal,
   step: (session: AmqpSession) => Promise<T>,
 ): Promise<T> {
-  let [alarm, denial] = ['', ''];
+  let alarm = '';
+  let denial = '';
   const over = new AbortController();
   try {
     return await at(node, run.clock.within(TRIAL_MS, AbortSignal.any([signal, over.signal])), (session) => {

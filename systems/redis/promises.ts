@@ -1,3 +1,5 @@
+import { capitalized } from '../../src/internal.js';
+
 /** The kinds of finding by which a write that the primary took back can show, in any workload. */
 const LOSSES = [
   'lost-acknowledged',
@@ -31,7 +33,7 @@ export const CLUSTER_ADVICE = forLosses(
 
 /** The advice for a primary that is never replaced, from its answer to `survivesPower`. */
 export function diskAdvice(risk: unknown): Readonly<Record<string, string>> | undefined {
-  return typeof risk === 'string' ? forLosses(`${risk.charAt(0).toUpperCase()}${risk.slice(1)}.`) : undefined;
+  return typeof risk === 'string' ? forLosses(`${capitalized(risk)}.`) : undefined;
 }
 
 function forLosses(advice: string): Readonly<Record<string, string>> {

@@ -12,7 +12,7 @@ import {
 } from '../../src/index.js';
 import { EVENTUAL } from '../../src/internal.js';
 import { RedisConnection, type Exchange } from './connection.js';
-import { needsOlder, operationOf, OPERATIONS, outcomeOf } from './operations.js';
+import { needsOlder, operationOf, OPERATIONS, outcomeOf, type RedisOperation } from './operations.js';
 import { redisOptions, type RedisOptions } from './redis-options.js';
 import { listIn, ReplyError, type Reply } from './resp.js';
 import { ASK_MASTER, beliefIn, viewOf, type Belief } from './status.js';
@@ -113,43 +113,54 @@ export class RedisClient implements Client {
 
   async #perform(call: Call, signal: AbortSignal): Promise<Outcome> {
     const operation = operationOf(this.#run.workload, call);
-    const mayLag = this.#options.reads === 'own' || this.#run.promise === EVENTUAL;
-    const atHome = operation.readOnly && mayLag && this.#routes.isAtSentinel !== true;
-    const first = atHome ? this.#home : await this.#master(signal);
-    if (first === undefined) return { type: 'fail', error: { code: 'no-master', message: 'no master was found' } };
-    const { wait, waitMs } = this.#options;
-    // A replica rejects writes but serves reads, so the client must check the role after a read.
-    const more = operation.readOnly
-      ? atHome
-        ? []
-        : [['ROLE']]
-      : wait === 0
-        ? []
-        : [['WAIT', String(wait), String(waitMs)]];
-    const command = (this.#isOld ? operation.older : undefined) ?? operation.command;
+    const readsAtHome = operation.readOnly && this.#mayReadAtHome;
+    const target = readsAtHome ? this.#home : await this.#master(signal);
+    if (target === undefined) return { type: 'fail', error: { code: 'no-master', message: 'no master was found' } };
+
     const inCluster = this.#routes.redirected !== undefined;
-    const preface = inCluster && atHome ? [['READONLY']] : [];
-    const { server, exchange } = await this.#deliver(first, [command, ...more], signal, preface);
-    const at = server === this.#home && !inCluster ? {} : { node: server.name };
-    if (exchange.kind === 'answered') {
-      if (!this.#isOld && needsOlder(exchange.replies[0])) {
-        this.#isOld = true;
-        return this.#perform(call, signal);
-      }
-      const outcome = outcomeOf(operation, exchange.replies, this.#options);
-      if (outcome.type !== 'ok' || !operation.readOnly || atHome || listIn(exchange.replies[1])[0] === 'master')
-        return { ...outcome, ...at };
-      return {
-        type: 'fail',
-        error: {
-          code: 'not-master',
-          message: `${server.name} is a replica, not the master`,
-        },
-        ...at,
-      };
+    const preface = inCluster && readsAtHome ? [['READONLY']] : [];
+    const commands = this.#commandsFor(operation, readsAtHome);
+    const { server, exchange } = await this.#deliver(target, commands, signal, preface);
+    const isTooOld = exchange.kind === 'answered' && needsOlder(exchange.replies[0]);
+    if (isTooOld && !this.#isOld) {
+      this.#isOld = true;
+      return this.#perform(call, signal);
     }
-    const { kind, code, message } = exchange;
-    return { type: kind === 'not-sent' || operation.readOnly ? 'fail' : 'info', error: { code, message }, ...at };
+
+    const outcome = this.#outcomeOf(operation, readsAtHome, server, exchange);
+    const namesNode = inCluster || server !== this.#home;
+    return namesNode ? { ...outcome, node: server.name } : outcome;
+  }
+
+  /** Whether reads may lag behind, and the client's own node has data. */
+  get #mayReadAtHome(): boolean {
+    const mayLag = this.#options.reads === 'own' || this.#run.promise === EVENTUAL;
+    return mayLag && this.#routes.isAtSentinel !== true;
+  }
+
+  /** The operation's command, followed by the one that confirms its result, if it needs that. */
+  #commandsFor({ command: usual, older = usual, readOnly }: RedisOperation, readsAtHome: boolean): Commands {
+    const { wait, waitMs } = this.#options;
+    const command = this.#isOld ? older : usual;
+    if (readsAtHome) return [command];
+    // A replica rejects writes but serves reads, so the client must check the role after a read.
+    if (readOnly) return [command, ['ROLE']];
+    if (wait === 0) return [command];
+    return [command, ['WAIT', String(wait), String(waitMs)]];
+  }
+
+  #outcomeOf(operation: RedisOperation, readsAtHome: boolean, server: Node, exchange: Exchange): Outcome {
+    if (exchange.kind !== 'answered') {
+      const { kind, code, message } = exchange;
+      const hadNoEffect = kind === 'not-sent' || operation.readOnly;
+      return { type: hadNoEffect ? 'fail' : 'info', error: { code, message } };
+    }
+    const outcome = outcomeOf(operation, exchange.replies, this.#options);
+    const mustBeMaster = outcome.type === 'ok' && operation.readOnly && !readsAtHome;
+    if (!mustBeMaster) return outcome;
+    const [role] = listIn(exchange.replies[1]);
+    if (role === 'master') return outcome;
+    return { type: 'fail', error: { code: 'not-master', message: `${server.name} is a replica, not the master` } };
   }
 
   /** Deletes keys, and rejects unless that is confirmed. In a cluster, they must share a slot. */
@@ -201,9 +212,9 @@ export class RedisClient implements Client {
       if (exchange.kind === 'answered' && heard === undefined && routes.claimant !== undefined)
         this.#belief = undefined;
     }
-    return (
-      this.#belief?.master ?? (this.#claimant ??= await routes.claimant?.(this.#run.clock.within(CLAIM_MS, signal)))
-    );
+    if (this.#belief?.master !== undefined) return this.#belief.master;
+    this.#claimant ??= await routes.claimant?.(this.#run.clock.within(CLAIM_MS, signal));
+    return this.#claimant;
   }
 
   async #exchange(node: Node, port: string, commands: Commands, signal: AbortSignal): Promise<Exchange> {

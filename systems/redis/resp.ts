@@ -33,11 +33,9 @@ export const replyParser = (): StreamParser<Reply> => new StreamParser(replyAt);
 function replyAt(bytes: Buffer, start: number): Read<Reply> {
   const lineEnd = bytes.indexOf('\r\n', start);
   if (lineEnd < 0) return undefined;
-  const [kind, line, end] = [
-    String.fromCharCode(bytes[start] ?? 0),
-    bytes.toString('utf8', start + 1, lineEnd),
-    lineEnd + 2,
-  ];
+  const kind = String.fromCharCode(bytes[start] ?? 0);
+  const line = bytes.toString('utf8', start + 1, lineEnd);
+  const end = lineEnd + 2;
   switch (kind) {
     case '+':
       return { item: line, end };

@@ -97,7 +97,8 @@ class Keyspace {
   }
 
   #connect({ node, thread }: Omit<ClientContext, 'process'>, run: Run, onReach?: (target: Node) => void): RedisClient {
-    const [topology, shard] = [this.#topology, this.#shard];
+    const topology = this.#topology;
+    const shard = this.#shard;
     const { sentinels } = topology;
     return new RedisClient(node, run, redisOptions.parse({}), {
       advisers: sentinels.map((_, i) => sentinels[(thread + i) % sentinels.length] ?? node),

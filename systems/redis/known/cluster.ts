@@ -14,41 +14,54 @@ const JOINING_S = 40;
 /** Reads the settings of a Redis Cluster. Some members suffice, so that a project can be split into its clusters. */
 export async function inspectCluster(seen: readonly Seen[], signal: AbortSignal): Promise<DatabaseFacts> {
   const nodes = seen.map(({ node }) => node);
-  const stranger = seen.find((each) => modeOf(each) !== 'cluster');
+  const stranger = seen.find((server) => modeOf(server) !== 'cluster');
   if (stranger !== undefined) throw unrelated(nodes, `${labelOf(stranger.node)} is not in cluster mode`);
   const views = await viewsAt(nodes, signal);
   const members = await agreedMembers(views, signal);
-  const having = (matches: (self: Member) => boolean): readonly Seen[] =>
-    seen.filter((each) => views.some(({ node, self }) => node === each.node && matches(self)));
-  for (const { node, info } of having((self) => self.follows === undefined && !hasSlots(self)))
-    if (isContainer(node) && Number(info.get('uptime_in_seconds')) < JOINING_S)
-      throw new Error(`${labelOf(node)} has just started, and has neither slots nor a primary`);
+  const serversWith = (matches: (self: Member) => boolean): readonly Seen[] =>
+    seen.filter((server) => views.some(({ node, self }) => node === server.node && matches(self)));
+  for (const server of serversWith(hasNoRole)) requireNotJoining(server);
+
   const failover = replaceable(members).length > 0;
-  const keepers = failover ? seen : having(hasSlots);
-  for (const { node, info } of keepers) if (!isContainer(node)) requireRoom(node, info);
+  // Without failover, a replica that has lost its data gets it back from its primary.
+  const keepers = failover ? seen : serversWith(hasSlots);
+  for (const { node, info } of keepers) {
+    if (!isContainer(node)) requireRoom(node, info);
+  }
   const configs = await Promise.all(keepers.map((server) => persistenceOf(server, signal)));
   const [risk] = configs.flatMap((config) => powerRisk(config) ?? []);
   const timeouts = await Promise.all(nodes.map((node) => timeoutAt(node, signal)));
   const timeoutMs = Math.max(...timeouts.map((ms) => ms ?? DEFAULT_TIMEOUT_MS));
-  const cluster = { timeoutMs, replicas: replicasAmong(members) };
   const settings: Settings = {
     ports: portsOf(seen),
     sentinels: [],
-    cluster,
+    cluster: { timeoutMs, replicas: replicasAmong(members) },
     failover,
     appendOnly: keepers.every(({ info }) => info.get('aof_enabled') === '1'),
     survivesPower: risk ?? CLUSTER_POWER_RISK,
   };
+
   const { info } = seen[0] as Seen;
-  const shape = [
-    productOf(info),
-    `a cluster of ${plural(members.filter(hasSlots).length, 'shard')}`,
-    cluster.replicas === 0 ? 'no replicas' : plural(cluster.replicas, 'asynchronous replica'),
-    ...(failover || cluster.replicas === 0 ? [] : ['no automatic failover']),
-  ];
-  const after = `a failover (${timeouts.includes(undefined) ? 'presumably ' : ''}after ${timeoutMs / 1000} s)`;
-  const risks = risksOf(info, configs, failover ? after : undefined);
-  return { summary: `${shape.join(', ')}: ${risks}. A run tests one shard, which its seed picks.`, settings };
+  const failoverText = `a failover (${timeouts.includes(undefined) ? 'presumably ' : ''}after ${timeoutMs / 1000} s)`;
+  const risks = risksOf(info, configs, failover ? failoverText : undefined);
+  const shape = `${productOf(info)}, ${shapeOf(members, failover)}`;
+  return { summary: `${shape}: ${risks}. A run tests one shard, which its seed picks.`, settings };
+}
+
+function hasNoRole(member: Member): boolean {
+  return member.follows === undefined && !hasSlots(member);
+}
+
+function requireNotJoining({ node, info }: Seen): void {
+  const hasJustStarted = isContainer(node) && Number(info.get('uptime_in_seconds')) < JOINING_S;
+  if (hasJustStarted) throw new Error(`${labelOf(node)} has just started, and has neither slots nor a primary`);
+}
+
+function shapeOf(members: readonly Member[], failover: boolean): string {
+  const shards = `a cluster of ${plural(members.filter(hasSlots).length, 'shard')}`;
+  const replicas = replicasAmong(members);
+  if (replicas === 0) return `${shards}, no replicas`;
+  return `${shards}, ${plural(replicas, 'asynchronous replica')}${failover ? '' : ', no automatic failover'}`;
 }
 
 async function timeoutAt(node: Node, signal: AbortSignal): Promise<number | undefined> {
@@ -74,30 +87,39 @@ export async function requireWhole(nodes: readonly Node[], replicas: number, sig
 
 /** Returns the living members. Throws unless the nodes belong to one cluster that is up, and see each other alike. */
 async function agreedMembers(views: readonly View[], signal: AbortSignal): Promise<readonly Member[]> {
-  const nodes = views.map(({ node }) => node);
-  for (const { node, members } of views) {
-    const name = labelOf(node);
-    if (members.length === 1 && !members.some(hasSlots))
-      throw refusal(
-        `the nodes do not form one cluster: ${name} has neither slots nor peers`,
-        'Join them with redis-cli --cluster create. With --compose, a service of the project must run that command.',
-      );
-    for (const { node: other, self } of views) {
-      const known = members.find(({ id }) => id === self.id);
-      if (known === undefined) throw unrelated(nodes, `${name} does not know ${labelOf(other)}`);
-      if (isAbsent(known)) throw new Error(`${name} cannot reach ${labelOf(other)} at ${known.address}`);
-      if (known.follows !== self.follows || hasSlots(known) !== hasSlots(self))
-        throw new Error(`${name} has not learned the role of ${labelOf(other)}`);
-    }
-    const state = await ask(node, ['CLUSTER', 'INFO'], signal);
-    if (typeof state === 'string' && !state.includes('cluster_state:ok')) {
-      const served = /cluster_slots_ok:(\d+)/.exec(state)?.[1] ?? 0;
-      throw new Error(`${name} says that the cluster is down, with a primary for ${served} of ${SLOTS} slots`);
-    }
+  for (const view of views) {
+    requireAgreement(view, views);
+    await requireUp(view.node, signal);
   }
   const members = (views[0]?.members ?? []).filter((member) => !isAbsent(member));
   if (!members.some(hasSlots)) throw new Error('no primary has a slot');
   return members.map((member) => views.find(({ self }) => self.id === member.id)?.self ?? member);
+}
+
+/** Throws unless one node reaches every other, and knows the role that each claims for itself. */
+function requireAgreement({ node, members }: View, views: readonly View[]): void {
+  const name = labelOf(node);
+  if (members.length === 1 && !members.some(hasSlots)) {
+    throw refusal(
+      `the nodes do not form one cluster: ${name} has neither slots nor peers`,
+      'Join them with redis-cli --cluster create. With --compose, a service of the project must run that command.',
+    );
+  }
+  const nodes = views.map((view) => view.node);
+  for (const { node: other, self } of views) {
+    const known = members.find(({ id }) => id === self.id);
+    if (known === undefined) throw unrelated(nodes, `${name} does not know ${labelOf(other)}`);
+    if (isAbsent(known)) throw new Error(`${name} cannot reach ${labelOf(other)} at ${known.address}`);
+    const knowsRole = known.follows === self.follows && hasSlots(known) === hasSlots(self);
+    if (!knowsRole) throw new Error(`${name} has not learned the role of ${labelOf(other)}`);
+  }
+}
+
+async function requireUp(node: Node, signal: AbortSignal): Promise<void> {
+  const state = await ask(node, ['CLUSTER', 'INFO'], signal);
+  if (typeof state !== 'string' || state.includes('cluster_state:ok')) return;
+  const served = /cluster_slots_ok:(\d+)/.exec(state)?.[1] ?? 0;
+  throw new Error(`${labelOf(node)} says that the cluster is down, with a primary for ${served} of ${SLOTS} slots`);
 }
 
 function isAbsent({ flags }: Member): boolean {

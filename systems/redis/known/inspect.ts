@@ -11,22 +11,17 @@ import { persistenceOf, portsOf, productOf, risksOf, type Settings } from './set
 
 export async function inspect(nodes: readonly Node[], signal: AbortSignal): Promise<DatabaseFacts> {
   const seen = await look(nodes, signal);
-  if (new Set(seen.map(({ node, info }) => info.get('run_id') ?? node)).size < seen.length)
-    throw unrelated(nodes, 'two addresses lead to the same server');
-  if (seen.some((each) => modeOf(each) === 'cluster')) return inspectCluster(seen, signal);
-  const sentinels = seen.filter((each) => modeOf(each) === 'sentinel').map(({ node }) => node);
-  const listed = seen.filter((each) => modeOf(each) !== 'sentinel');
-  const [sentinel] = sentinels;
-  const group = sentinel === undefined ? undefined : await groupAt(sentinel, listed, signal);
-  const servers =
-    listed.length === 0 && sentinel !== undefined && group !== undefined
-      ? await look([behind(sentinel, addressIn(group))], signal)
-      : listed;
-  const masters = servers.filter(isMaster).map(({ node }) => node);
-  // With sentinels, either may be a passing state of a failover.
-  if (group === undefined && masters.length > 1) throw unrelated(masters, 'each is a primary');
-  if (group === undefined && masters.length === 0)
-    throw refusal(`every node is a replica: ${nodes.map(labelOf).join(', ')}`, `Include the primary. ${CHOOSE_NODES}`);
+  const distinct = new Set(seen.map(({ node, info }) => info.get('run_id') ?? node));
+  if (distinct.size < seen.length) throw unrelated(nodes, 'two addresses lead to the same server');
+  const isCluster = seen.some((server) => modeOf(server) === 'cluster');
+  return isCluster ? inspectCluster(seen, signal) : inspectReplicated(seen, signal);
+}
+
+/** Reads the settings of one primary, which may have replicas and sentinels. */
+async function inspectReplicated(seen: readonly Seen[], signal: AbortSignal): Promise<DatabaseFacts> {
+  const sentinels = seen.filter((server) => modeOf(server) === 'sentinel').map(({ node }) => node);
+  const listed = seen.filter((server) => modeOf(server) !== 'sentinel');
+  const { servers, group } = await serversOf(sentinels[0], listed, signal);
   const primary = primaryOf(servers);
   // A container may belong to a copy, which only the run knows.
   if (!isContainer(primary.node)) requireRoom(primary.node, primary.info);
@@ -42,10 +37,34 @@ export async function inspect(nodes: readonly Node[], signal: AbortSignal): Prom
     sentinels: sentinels.map(({ name }) => name),
     failover: sentinelCount > 0,
     appendOnly: keepers.every(({ info }) => info.get('aof_enabled') === '1'),
-    survivesPower: risk ?? (sentinelCount === 0 || failoverRisk),
+    survivesPower: risk ?? (sentinelCount > 0 ? failoverRisk : true),
     ...(group === undefined ? {} : { group: timesOf(group) }),
   };
   return { summary: summaryOf(primary.info, servers.length, sentinelCount, settings, configs), settings };
+}
+
+/** Returns the servers with data, and the sentinel's record of them. If none is listed, the sentinel names one. */
+async function serversOf(
+  sentinel: Node | undefined,
+  listed: readonly Seen[],
+  signal: AbortSignal,
+): Promise<{ readonly servers: readonly Seen[]; readonly group?: Fields }> {
+  if (sentinel === undefined) {
+    refuseUnlessOnePrimary(listed);
+    return { servers: listed };
+  }
+  const group = await groupAt(sentinel, listed, signal);
+  if (listed.length > 0) return { servers: listed, group };
+  return { servers: await look([behind(sentinel, addressIn(group))], signal), group };
+}
+
+/** Only without sentinels is this a usage error. With them, it may be a passing state of a failover. */
+function refuseUnlessOnePrimary(servers: readonly Seen[]): void {
+  const masters = servers.filter(isMaster).map(({ node }) => node);
+  if (masters.length > 1) throw unrelated(masters, 'each is a primary');
+  if (masters.length === 1) return;
+  const labels = servers.map(({ node }) => labelOf(node));
+  throw refusal(`every node is a replica: ${labels.join(', ')}`, `Include the primary. ${CHOOSE_NODES}`);
 }
 
 /** Returns the only primary. Throws unless all other servers follow it. */
