@@ -12,6 +12,11 @@ export const HINTS: Readonly<Record<string, string>> = {
   'no-primary': 'Check that primary can log in, and that it returns one of its nodes, a service, or host:port.',
 };
 
+/** The words with which servers reject a write at a replica, or report that something has not been created. */
+const NOT_PRIMARY = /read.?only|not.{0,9}(leader|primary|master)/i;
+const MISSING_KEY = /does(n't| not) (exist|host)|no such|no stream|not.?found|unknown.topic|no.?responders/i;
+const MISSING_TABLE = /does(n't| not) exist|no such table/i;
+
 /** `accepting` is a node at which a change has succeeded, if there is one. */
 export function adviceOn(
   session: ClientFileSession,
@@ -20,35 +25,48 @@ export function adviceOn(
   { code, message = '' }: OpError,
   accepting?: Node,
 ): string {
-  const { file, nodes, functions, run } = session;
-  const { f } = call;
-  const isReplica = (accepting ?? node) !== node || /read.?only|not.{0,9}(leader|primary|master)/i.test(message);
-  if (session.isWrite(call) && isReplica) {
-    if (file.primary !== undefined) return 'Check that primary names the node that accepts writes.';
-    const writer = labelOf(accepting ?? nodes.find((other) => other !== node) ?? node);
-    return (
-      `If only one node accepts writes, name it: export const primary = '${writer}'; ` +
-      'If another can take over, export a function primary(nodes) that finds it.'
-    );
-  }
+  const anotherAccepts = accepting !== undefined && accepting !== node;
+  const isReplica = anotherAccepts || NOT_PRIMARY.test(message);
+  if (session.isWrite(call) && isReplica) return adviceOnReplica(session, node, accepting);
   if (code === 'aborted' && stepsOf(call) !== undefined)
     return 'It returned false, although no other transaction was running. Throw every error that is not a conflict.';
-  const { result } = session.formOf(f);
-  if (message.includes('not done within'))
-    return result === 'records'
-      ? `${f} must not block until a record arrives. Let it return [] if there is none within about 100 ms.`
-      : `${f} must not wait: check that its promise always settles.`;
-  const isMissing = /does(n't| not) (exist|host)|no such|no stream|not.?found|unknown.topic|no.?responders/i.test(
-    message,
+  if (message.includes('not done within')) return adviceOnTimeout(session, call);
+  return adviceOnMissingData(session, message) ?? adviceOnRequest(session, call);
+}
+
+function adviceOnReplica({ file, nodes }: ClientFileSession, replica: Node, accepting: Node | undefined): string {
+  if (file.primary !== undefined) return 'Check that primary names the node that accepts writes.';
+  const writer = accepting ?? nodes.find((other) => other !== replica) ?? replica;
+  return (
+    `If only one node accepts writes, name it: export const primary = '${labelOf(writer)}'; ` +
+    'If another can take over, export a function primary(nodes) that finds it.'
   );
-  if (isMissing && session.workload.fixedKeys !== undefined && functions['create'] === undefined)
+}
+
+function adviceOnTimeout(session: ClientFileSession, { f }: Call): string {
+  return session.formOf(f).result === 'records'
+    ? `${f} must not block until a record arrives. Let it return [] if there is none within about 100 ms.`
+    : `${f} must not wait: check that its promise always settles.`;
+}
+
+/** Suggests the hook that would create what the server misses, unless the file has that hook. */
+function adviceOnMissingData({ workload, functions, run }: ClientFileSession, message: string): string | undefined {
+  const lacksCreate = workload.fixedKeys !== undefined && functions['create'] === undefined;
+  if (lacksCreate && MISSING_KEY.test(message))
     return `If it must exist first, put create(db, key) in the group: export const ${run.workload} = { create, ... };`;
-  if (/does(n't| not) exist|no such table/i.test(message) && functions['setup'] === undefined)
+  if (functions['setup'] === undefined && MISSING_TABLE.test(message))
     return 'Create the table before the run: export async function setup(db) { ... }';
-  if (session.formOf(f).refusal !== undefined) return `If it is refused, ${f} must return false instead of throwing.`;
+  return undefined;
+}
+
+/** For an error that says nothing in particular, names the usual mistake with this kind of operation. */
+function adviceOnRequest(session: ClientFileSession, call: Call): string {
+  const { f } = call;
+  const { refusal, result } = session.formOf(f);
+  if (refusal !== undefined) return `If it is refused, ${f} must return false instead of throwing.`;
   if (result === 'records') return `Check the request. At or beyond the end, ${f} must return [] instead of throwing.`;
-  if (result === 'ignored' && !session.isWrite(call)) return `Check the request. ${f} must also work a second time.`;
-  return session.isWrite(call)
-    ? 'Check the request. Keys are strings, and may be written many times. Values are signed 32-bit numbers.'
-    : `Check the request. For a missing key, ${f} must return null instead of throwing, as with rows[0]?.value.`;
+  if (session.isWrite(call))
+    return 'Check the request. Keys are strings, and may be written many times. Values are signed 32-bit numbers.';
+  if (result === 'ignored') return `Check the request. ${f} must also work a second time.`;
+  return `Check the request. For a missing key, ${f} must return null instead of throwing, as with rows[0]?.value.`;
 }

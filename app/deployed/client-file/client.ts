@@ -9,6 +9,14 @@ import type { ClientFileSession } from './session.js';
 import { argumentsOf, outcomeOf, throwIfError } from './values.js';
 import { statusError } from './watch.js';
 
+interface Attempt {
+  readonly outcome: Outcome;
+  /** The node that faultline chose for the call. Undefined if no primary was found. */
+  readonly node: Node | undefined;
+  /** The node to which the driver was seen to send the call. */
+  readonly routedTo?: string | undefined;
+}
+
 /**
  * One logical client, with a connection to each node that it has needed. Every error after connecting leaves the
  * outcome unknown, because an operation may consist of several requests.
@@ -29,32 +37,51 @@ export class FileClient implements Client {
   }
 
   async invoke(call: Call, signal: AbortSignal): Promise<Outcome> {
-    const { session, home } = this;
-    let node: Node | undefined;
-    let connection: Client | undefined;
-    let outcome: Outcome;
-    let asked: string | undefined;
-    try {
-      node = await this.#nodeFor(call, signal);
-      const opened = (connection = await this.#connectionTo(node, signal));
-      const key = session.storedKey(String(call.key ?? ''));
-      ({ result: outcome, node: asked } = await session.routing.call(node, key, () => opened.invoke(call, signal)));
-    } catch (error) {
-      if (isUsageError(error)) throw error;
-      const message = session.describe(error);
-      if (connection === undefined)
-        outcome = { type: 'fail', error: { code: node === undefined ? 'no-primary' : 'open-failed', message } };
-      else if (error instanceof Failed) outcome = { type: 'fail', error: error.error };
-      else outcome = { type: 'info', error: { code: opErrorOf(error).code, message } };
-    }
-    if (outcome.type === 'ok') this.#nodeOf.set(call.f, node ?? home);
-    else outcome = { ...outcome, error: session.redact(outcome.error) };
-    const answerer = outcome.node ?? (session.routes ? asked : node === home ? undefined : node?.name);
-    return answerer === undefined ? outcome : { ...outcome, node: answerer };
+    const attempt = await this.#attempt(call, signal);
+    const { outcome } = attempt;
+    if (outcome.type === 'ok') this.#nodeOf.set(call.f, attempt.node ?? this.home);
+    const redacted = outcome.type === 'ok' ? outcome : { ...outcome, error: this.session.redact(outcome.error) };
+    const answerer = outcome.node ?? this.#answererOf(attempt);
+    return answerer === undefined ? redacted : { ...redacted, node: answerer };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all([...this.#connections.values()].map((connection) => connection[Symbol.asyncDispose]()));
+  }
+
+  /** Chooses a node and connects to it. Until that has succeeded, the call cannot have had an effect. */
+  async #attempt(call: Call, signal: AbortSignal): Promise<Attempt> {
+    let node: Node | undefined;
+    let connection: Client;
+    try {
+      node = await this.#nodeFor(call, signal);
+      connection = await this.#connectionTo(node, signal);
+    } catch (error) {
+      if (isUsageError(error)) throw error;
+      const code = node === undefined ? 'no-primary' : 'open-failed';
+      return { outcome: { type: 'fail', error: { code, message: this.session.describe(error) } }, node };
+    }
+    return this.#send(call, node, connection, signal);
+  }
+
+  async #send(call: Call, node: Node, connection: Client, signal: AbortSignal): Promise<Attempt> {
+    const { session } = this;
+    try {
+      const key = session.storedKey(String(call.key ?? ''));
+      const routed = await session.routing.call(node, key, () => connection.invoke(call, signal));
+      return { outcome: routed.result, node, routedTo: routed.node };
+    } catch (error) {
+      if (isUsageError(error)) throw error;
+      if (error instanceof Failed) return { outcome: { type: 'fail', error: error.error }, node };
+      const message = session.describe(error);
+      return { outcome: { type: 'info', error: { code: opErrorOf(error).code, message } }, node };
+    }
+  }
+
+  /** The node to record with an outcome. Undefined means the client's own, or an unknown one if its driver routes. */
+  #answererOf({ node, routedTo }: Attempt): string | undefined {
+    if (this.session.routes) return routedTo;
+    return node === this.home ? undefined : node?.name;
   }
 
   /**
@@ -90,32 +117,52 @@ async function connectTo(session: ClientFileSession, node: Node, signal: AbortSi
     const program = await session.programs.open(node, signal);
     return {
       [Symbol.asyncDispose]: () => program[Symbol.asyncDispose](),
-      invoke: async (call, deadline) => {
-        const outcome = await program.invoke(session.asStored(call), deadline);
-        if (outcome.type !== 'ok') return outcome;
-        const form = session.formOf(call.f);
-        const result = form.refusal === undefined ? outcome.value : outcome.value !== false;
-        return { ...outcomeOf(form, call, result), ...defined({ node: outcome.node }) };
-      },
+      invoke: (call, deadline) => callProgram(session, program, call, deadline),
     };
   }
   const connection = await session.connect(node, signal);
   return {
     [Symbol.asyncDispose]: () => connection[Symbol.asyncDispose](),
     invoke: async (call, deadline) => {
-      const { f } = call;
-      const form = session.formOf(f);
-      const { result, status } = await session.call(f, connection, argumentsOf(form, session.asStored(call)), deadline);
-      const isMissing = status === 404 && f !== TRANSACTION && !session.isWrite(call);
-      const meaning = form.statuses?.[status] ?? (isMissing ? 'nothing' : undefined);
-      if (meaning === 'nothing') return outcomeOf(form, call, null);
-      if (status >= 300) {
-        const isRefusal = status >= 400 && status !== 429 && (result === false || result instanceof Response);
-        if (isRefusal && (form.refusal !== undefined || f === TRANSACTION)) return outcomeOf(form, call, false);
-        if (meaning !== 'result') throw statusError(status);
-      }
-      throwIfError(result);
-      return outcomeOf(form, call, result);
+      const form = session.formOf(call.f);
+      const answer = await session.call(call.f, connection, argumentsOf(form, session.asStored(call)), deadline);
+      return outcomeOf(form, call, resultOf(session, call, answer));
     },
   };
+}
+
+async function callProgram(
+  session: ClientFileSession,
+  program: Client,
+  call: Call,
+  signal: AbortSignal,
+): Promise<Outcome> {
+  const outcome = await program.invoke(session.asStored(call), signal);
+  if (outcome.type !== 'ok') return outcome;
+  const form = session.formOf(call.f);
+  const result = form.refusal === undefined ? outcome.value : outcome.value !== false;
+  return { ...outcomeOf(form, call, result), ...defined({ node: outcome.node }) };
+}
+
+/**
+ * Reads a function's result in the light of the HTTP status that it got. Returns null for missing data and false for a
+ * refusal, and throws if the status or the result is an error.
+ */
+function resultOf(
+  session: ClientFileSession,
+  call: Call,
+  { result, status }: { readonly result: unknown; readonly status: number },
+): unknown {
+  const form = session.formOf(call.f);
+  const isTransaction = call.f === TRANSACTION;
+  const isMissing = status === 404 && !isTransaction && !session.isWrite(call);
+  const meaning = form.statuses?.[status] ?? (isMissing ? 'nothing' : undefined);
+  if (meaning === 'nothing') return null;
+  const canBeRefused = form.refusal !== undefined || isTransaction;
+  const isRejection = status >= 400 && status !== 429;
+  const reportsRejection = result === false || result instanceof Response;
+  if (canBeRefused && isRejection && reportsRejection) return false;
+  if (status >= 300 && meaning !== 'result') throw statusError(status);
+  throwIfError(result);
+  return result;
 }

@@ -16,7 +16,8 @@ import { clip } from '../../shared/text.js';
 import { resolveHosts } from '../resolve-hosts.js';
 import { clientHider } from '../secrets.js';
 import { closerOf, isEmitter, preventResending } from './drivers.js';
-import type { ClientFile, Functions, UserFunction } from './exports.js';
+import type { ClientFile } from './exports.js';
+import type { Functions, UserFunction } from './members.js';
 import { mistake, show } from './mistake.js';
 import { clientPortOf, fileNode, isLoopback, leadsTo, nodesMatching } from './nodes.js';
 import { throwIfError, withKeys } from './values.js';
@@ -127,7 +128,8 @@ export class ClientFileSession {
   describe(error: unknown): string {
     if (error instanceof AggregateError && error.errors.length > 0) return this.describe(error.errors[0]);
     const isPlain = typeof error === 'object' && error !== null && !(error instanceof Error);
-    const source = isPlain ? ('message' in error ? error.message : show(error)) : error;
+    let source = error;
+    if (isPlain) source = 'message' in error ? error.message : show(error);
     return this.redact(opErrorOf(source)).message ?? '';
   }
 

@@ -36,20 +36,27 @@ export function statusExport(
   const { status, operations, oneLeaderPerTerm } = exports;
   const isOperation = Object.values(workloads).some((workload) => 'status' in workload.operations);
   if (isOperation && oneLeaderPerTerm === undefined) return {};
-  const isCertain = isAlone || oneLeaderPerTerm !== undefined;
   const declared = { oneLeaderPerTerm: oneLeaderPerTerm === true };
-  if (command !== undefined && Array.isArray(operations) && operations.includes('status'))
-    return { source: { ask: command, isCertain: true, ...declared } };
-  if (typeof status === 'function') {
-    if (isCertain || takesNode(status)) return { source: { ask: status as Ask, isCertain, ...declared } };
-    return { warning: `ignoring status, because it does not take a node; for leaders and terms, write ${SIGNATURE}` };
-  }
-  const isSimilar = (key: string): boolean => editDistance(key.toLowerCase(), 'status') <= 1 || SYNONYMS.test(key);
-  const similar = Object.keys(exports).find((key) => isSimilar(key) && takesNode(exports[key]));
-  const guess = similar === undefined ? '' : `unknown export "${similar}". Did you mean status?`;
-  if (oneLeaderPerTerm !== true) return guess === '' ? {} : { warning: guess };
+  const isListed = Array.isArray(operations) && operations.includes('status');
+  if (command !== undefined && isListed) return { source: { ask: command, isCertain: true, ...declared } };
+  if (typeof status !== 'function') return withoutStatus(exports);
+  const isCertain = isAlone || oneLeaderPerTerm !== undefined;
+  if (isCertain || takesNode(status)) return { source: { ask: status as Ask, isCertain, ...declared } };
+  return { warning: `ignoring status, because it does not take a node; for leaders and terms, write ${SIGNATURE}` };
+}
+
+/** For a file without the function, warns of a likely typo. Throws if the file's `oneLeaderPerTerm` needs it. */
+function withoutStatus(exports: Readonly<Record<string, unknown>>): StatusExport {
+  const { status, oneLeaderPerTerm } = exports;
+  const similar = Object.keys(exports).find((key) => resemblesStatus(key) && takesNode(exports[key]));
+  const typo = similar === undefined ? undefined : `unknown export "${similar}". Did you mean status?`;
+  if (oneLeaderPerTerm !== true) return typo === undefined ? {} : { warning: typo };
   const problem = status === undefined ? 'oneLeaderPerTerm needs status' : `status is ${show(status)}, not a function`;
-  throw mistake(guess || problem, `Export ${SIGNATURE}, which returns the node's role and term.`);
+  throw mistake(typo ?? problem, `Export ${SIGNATURE}, which returns the node's role and term.`);
+}
+
+function resemblesStatus(key: string): boolean {
+  return editDistance(key.toLowerCase(), 'status') <= 1 || SYNONYMS.test(key);
 }
 
 function takesNode(value: unknown): boolean {

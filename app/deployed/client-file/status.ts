@@ -159,7 +159,8 @@ function parsed(answer: unknown, node: Node, run: Run): NodeStatus | undefined {
   const { leader, role = null, term = null, gauges = null } = data;
   const { nodes } = run.cluster;
   const [named, other] = leader ? nodesMatching(leader, nodes, clientPortOf(run.system)) : [];
-  const name = leader === true ? node.name : other === undefined ? named?.name : undefined;
+  const onlyMatch = other === undefined ? named : undefined;
+  const name = leader === true ? node.name : onlyMatch?.name;
   return statusOf(node.name, { role, term, gauges, leader: name ?? null });
 }
 

@@ -221,7 +221,8 @@ class ClientFileTrial {
     const writes = this.#script.map((step) => this.session.isWrite(step) && !takes(step));
     const start = writes.indexOf(true);
     const end = writes.indexOf(false, start);
-    const [change, read] = [this.#script[start], this.#script[end]];
+    const change = this.#script[start];
+    const read = this.#script[end];
     if (change === undefined || read === undefined) return;
     const hidden = (f: string): FaultlineError =>
       mistake(
@@ -311,7 +312,7 @@ class ClientFileTrial {
       await this.session.run.clock.sleep(this.#settleMs, this.signal);
     const value = await this.#poll(client, node, key, step);
     if (this.#isRight(step, value)) return;
-    const shown = value === null ? 'nothing' : value === false ? 'false or nothing' : show(value);
+    const shown = showResult(value);
     throw setback(`${f} at ${labelOf(node)} returned ${shown} instead of ${show(expected?.[0])} ${when}`, hint);
   }
 
@@ -389,4 +390,9 @@ class ClientFileTrial {
 
 function isEmpty(value: unknown): boolean {
   return value === null || value === 0 || isDeepStrictEqual(value, []);
+}
+
+function showResult(value: unknown): string {
+  if (value === null) return 'nothing';
+  return value === false ? 'false or nothing' : show(value);
 }

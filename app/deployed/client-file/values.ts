@@ -3,10 +3,16 @@ import { isReadStep, stepsOf, type TransactionStep } from '../../../src/history/
 import { notData } from '../../../src/history/data.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import type { Call, Outcome } from '../../../src/plugin/client.js';
-import { isLogResult, logResult } from '../../../src/plugin/log-results.js';
+import { logResult } from '../../../src/plugin/log-results.js';
 import type { OperationForm } from '../../../src/plugin/workload.js';
 import { mistake, show } from './mistake.js';
 
+type Named = Map<string, unknown> | Readonly<Record<string, unknown>>;
+
+/** A decimal number, which may be in double quotes as in JSON. The second group has the number. */
+const NUMBER = /^("?)(-?\d+(?:\.\d+)?)\1$/;
+/** What separates or encloses the items in `1 2`, `[1,2]` or `{1;2}`. */
+const LIST_PUNCTUATION = /[\s,;[\]{}]+/;
 /** Where drivers report whether a conditional update was applied. */
 const APPLIED = ['rowCount', 'affectedRows', 'matchedCount', 'changes', 'count', 'succeeded', 'ok'];
 
@@ -32,33 +38,55 @@ export function argumentsOf({ parameters = [] }: OperationForm, { key, value }: 
 
 /** Interprets what a function returned. Throws a usage error if it makes no sense, and an Error if it reports one. */
 export function outcomeOf(form: OperationForm, call: Call, result: unknown): Outcome {
-  const { f, value } = call;
+  const { f } = call;
   const steps = stepsOf(call);
-  if (steps !== undefined)
-    return result === false
-      ? { type: 'fail', error: { code: 'aborted' } }
-      : { type: 'ok', value: completedSteps(form, f, steps, result) };
-  const code = form.refusal;
-  if (code !== undefined)
-    return wasApplied(f, result) ? { type: 'ok', value } : { type: 'fail', error: asRefusal(f, code) };
-  if (form.result === 'identifier') return { type: 'ok', value: identifierOf(f, result) };
-  if (isLogResult(form.result)) return { type: 'ok', value: logResult(form.result, f, result) };
-  if (form.result === undefined) {
-    const problem = notData(result ?? null);
-    if (problem !== undefined) throw mistake(`${f} returned ${problem}`, 'Return plain JSON data, or nothing.');
-    return { type: 'ok', value: result === undefined ? value : result };
+  if (steps !== undefined) {
+    if (result === false) return { type: 'fail', error: { code: 'aborted' } };
+    return { type: 'ok', value: completedSteps(form, f, steps, result) };
   }
-  // Data without a key always exists, so these results mean that the read was aborted or went wrong.
-  if (form.keyless === true && isConverted(form) && isNothing(textOf(result)))
+  if (form.refusal !== undefined) {
+    if (wasApplied(f, result)) return { type: 'ok', value: call.value };
+    return { type: 'fail', error: asRefusal(f, form.refusal) };
+  }
+  // Data without a key always exists, so an empty result means that the read was aborted or went wrong.
+  const mustExist = form.keyless === true && isStoredData(form);
+  if (mustExist && isNothing(textOf(result)))
     return { type: 'fail', error: { code: 'aborted', message: `${f} returned ${show(result)}` } };
-  // Data without a key may name its own parts, as a bank names its accounts.
-  if (form.keyless === true && form.result === 'list' && isNamed(result)) {
-    const entries = result instanceof Map ? [...result] : Object.entries(result);
-    return { type: 'ok', value: Object.fromEntries(entries.map(([name, item]) => [name, numberOf(f, item)])) };
+  return { type: 'ok', value: valueOf(form, call, result) };
+}
+
+function isStoredData({ result }: OperationForm): boolean {
+  return result === 'number' || result === 'list' || result === 'unordered';
+}
+
+/** Converts the result of a successful call to the value that the history records. */
+function valueOf(form: OperationForm, { f, value }: Call, result: unknown): unknown {
+  if (form.result === undefined) {
+    requirePlainData(f, result);
+    return result === undefined ? value : result;
   }
-  if (isConverted(form)) return { type: 'ok', value: (form.result === 'number' ? numberOf : listOf)(f, result) };
-  if (result === false) throw new Error(`${f} returned false`);
-  return { type: 'ok', value };
+  switch (form.result) {
+    case 'ignored':
+      if (result === false) throw new Error(`${f} returned false`);
+      return value;
+    case 'identifier':
+      return identifierOf(f, result);
+    case 'offset':
+    case 'records':
+      return logResult(form.result, f, result);
+    case 'number':
+      return numberOf(f, result);
+    case 'list':
+      // Data without a key may name its own parts, as a bank names its accounts.
+      return form.keyless === true && isNamed(result) ? numbersByName(f, result) : listOf(f, result);
+    case 'unordered':
+      return listOf(f, result);
+  }
+}
+
+function requirePlainData(f: string, result: unknown): void {
+  const problem = notData(result ?? null);
+  if (problem !== undefined) throw mistake(`${f} returned ${problem}`, 'Return plain JSON data, or nothing.');
 }
 
 /** Accepts the steps with their reads filled in, one result for each step, or one for each read. */
@@ -71,13 +99,21 @@ function completedSteps(form: OperationForm, f: string, steps: readonly Transact
     throw mistake(`${f} returned ${show(result)}`, 'Return an array with one result for each step.');
   return steps.map((step) => {
     if (!reads.includes(step)) return step;
+    const [kind, key] = step;
     const item = (result as readonly unknown[])[answered.indexOf(step)];
-    const value: unknown = Array.isArray(item) && item[0] === step[0] ? item[2] : item;
-    return [step[0], step[1], (hasLists || (Array.isArray(value) && value.length > 0) ? listOf : numberOf)(f, value)];
+    const isWholeStep = Array.isArray(item) && item[0] === kind;
+    const value: unknown = isWholeStep ? item[2] : item;
+    const isList = hasLists || (Array.isArray(value) && value.length > 0);
+    return [kind, key, isList ? listOf(f, value) : numberOf(f, value)];
   });
 }
 
-function isNamed(result: unknown): result is Map<string, unknown> | Readonly<Record<string, unknown>> {
+function numbersByName(f: string, result: Named): Record<string, number | null> {
+  const entries = result instanceof Map ? [...result] : Object.entries(result);
+  return Object.fromEntries(entries.map(([name, item]) => [name, numberOf(f, item)]));
+}
+
+function isNamed(result: unknown): result is Named {
   return result instanceof Map || (isRecord(result) && Object.keys(result).length > 0 && textOf(result) === undefined);
 }
 
@@ -97,14 +133,14 @@ function numberOf(f: string, result: unknown): number | null {
   if (Array.isArray(result) && result.length <= 1) return numberOf(f, result[0]);
   const text = textOf(result);
   if (isNothing(text)) return null;
-  const digits = /^("?)(-?\d+(?:\.\d+)?)\1$/.exec(text ?? '')?.[2];
+  const digits = NUMBER.exec(text ?? '')?.[2];
   if (digits !== undefined) return Number(digits);
   throw mistake(`${f} returned ${show(result)} instead of a number`, adviceFor(result));
 }
 
 function listOf(f: string, result: unknown): readonly number[] {
   const text = textOf(result);
-  const items: unknown = result instanceof Set ? [...result] : (text?.split(/[\s,;[\]{}]+/) ?? result);
+  const items: unknown = result instanceof Set ? [...result] : (text?.split(LIST_PUNCTUATION) ?? result);
   if (!Array.isArray(items)) throw mistake(`${f} returned ${show(result)} instead of an array`, adviceFor(result));
   return items.flatMap((item) => numberOf(f, item) ?? []);
 }
@@ -113,18 +149,29 @@ function listOf(f: string, result: unknown): readonly number[] {
 function identifierOf(f: string, result: unknown): unknown {
   if (typeof result === 'number' && Math.abs(result) > Number.MAX_SAFE_INTEGER)
     throw mistake(`${f} returned ${result}, which has lost its last digits`, 'Return it as a bigint or a string.');
-  const isBytes = result instanceof ArrayBuffer || result instanceof Uint8Array;
-  // A driver's class for identifiers, such as ObjectId or Long, has a text form. That of a Date is too coarse.
-  const isInstance = isRecord(result) && !(result instanceof Date) && notData(result) !== undefined;
-  const instance: { toString(): string } | undefined = isInstance ? result : undefined;
-  const text = instance?.toString().replace(/^\[object .*/, '');
-  const id = isBytes ? Buffer.from(new Uint8Array(result)).toString('hex') : (text ?? result);
-  const isEmpty = typeof id === 'object' && Object.keys(id ?? {}).length === 0;
-  if (typeof id !== 'boolean' && !isNothing(textOf(id)) && !isEmpty && notData(id) === undefined) return id;
+  const id = plainIdentifier(result);
+  if (isUsableIdentifier(id)) return id;
   throw mistake(
     `${f} returned ${show(result)} instead of an identifier`,
     'Return a number, a bigint, a string, bytes or a plain object, and throw if the server gives none.',
   );
+}
+
+/** Turns bytes and class instances into text, which is empty if the class has no text form. */
+function plainIdentifier(result: unknown): unknown {
+  if (result instanceof ArrayBuffer || result instanceof Uint8Array)
+    return Buffer.from(new Uint8Array(result)).toString('hex');
+  // A driver's class for identifiers, such as ObjectId or Long, has a text form. That of a Date is too coarse.
+  const isInstance = isRecord(result) && !(result instanceof Date) && notData(result) !== undefined;
+  if (!isInstance) return result;
+  const instance: { toString(): string } = result;
+  return instance.toString().replace(/^\[object .*/, '');
+}
+
+function isUsableIdentifier(id: unknown): boolean {
+  if (typeof id === 'boolean' || isNothing(textOf(id))) return false;
+  const isEmpty = typeof id === 'object' && Object.keys(id ?? {}).length === 0;
+  return !isEmpty && notData(id) === undefined;
 }
 
 function adviceFor(result: unknown): string {
