@@ -21,7 +21,7 @@ export async function loseWrite(disk: Disk, luck: Luck, earlier: readonly Sample
   if (chosen === undefined || offset === undefined) return undefined;
   const { old, now } = chosen;
   const older = olderChunk(old, now, offset, chunk);
-  return overwrite(disk, now, { offset, before: chunkAt(now, offset, chunk), after: older }, 'an older version');
+  return new Overwrite(disk, now, { offset, before: chunkAt(now, offset, chunk), after: older }, 'an older version');
 }
 
 /** Plans to copy a chunk over a different one, if possible in a file that is being written. Neither is blank. */
@@ -33,7 +33,7 @@ export async function misdirect(disk: Disk, luck: Luck, earlier: readonly Sample
   });
   const inUse = files.filter(({ isInUse }) => isInUse);
   const chosen = pick(inUse.length > 0 ? inUse : files, luck.file);
-  return chosen && overwrite(disk, chosen.now, chosen.change, `a copy of those at ${chosen.change.source}`);
+  return chosen && new Overwrite(disk, chosen.now, chosen.change, `a copy of those at ${chosen.change.source}`);
 }
 
 /** The two lengths differ only at the end of a file, which then changes its size. */
@@ -75,8 +75,9 @@ async function readRest(disk: Disk, path: string, from: number): Promise<Buffer 
   const windows: Buffer[] = [];
   while (windows.length * WINDOW < MAX_REST) {
     const window = await disk.read(path, from + windows.length * WINDOW, WINDOW);
+    windows.push(window);
     // The damaged chunk lies within the first two.
-    if (windows.push(window) > 2 && isBlank(window)) return Buffer.concat(windows);
+    if (windows.length > 2 && isBlank(window)) return Buffer.concat(windows);
   }
   return undefined;
 }
@@ -87,61 +88,109 @@ function isCutShort(now: Buffer, was: Buffer): boolean {
   return !now.equals(was) && now.subarray(0, end).equals(was.subarray(0, end));
 }
 
-function overwrite(disk: Disk, sample: Sample, { before, after, ...where }: Change, withWhat: string): Damage {
-  const { path, bytes, windows } = sample;
-  const { offset } = where;
-  // A program cuts its log at the start of a record, which may be before the chunk.
-  const from = Math.max(0, offset - WINDOW);
-  const resizes = before.length !== after.length;
-  const listed = async () => (await disk.list()).find((file) => file.path === path);
-  const holds = async (content: Buffer): Promise<boolean> =>
-    (await listed()) !== undefined && content.equals(await disk.read(path, offset, content.length + Number(resizes)));
-  const put = async (content: Buffer): Promise<void> => {
-    await disk.patch(path, offset, content);
-    if (resizes) await disk.truncate(path, offset + content.length);
-  };
-  const look = async (): Promise<Sample | undefined> => {
-    const file = await listed();
-    return file && readSample(disk, file, windows.keys());
-  };
-  let damaged: Sample | undefined;
-  let rest: Buffer | undefined;
-  let isRestored = false;
-  return {
-    detail: { file: path, bytes, ...where, length: before.length, ...(resizes ? { resized: after.length } : {}) },
-    words: `the ${before.length} bytes at ${offset} of ${path} replaced by ${withWhat}`,
-    apply: async () => {
-      if (!resizes) rest = await readRest(disk, path, from);
-      await put(after);
-      damaged = await look();
-    },
-    wasUsed: async () => {
-      const now = await look();
-      return now !== undefined && damaged !== undefined && differs(damaged, now);
-    },
-    undo: async (hasEnded) => {
-      const file = await listed();
-      if (file === undefined) return `${path} is gone`;
-      if (hasEnded === true && rest !== undefined && file.bytes >= from && file.bytes <= bytes) {
-        const marred = Buffer.from(rest).fill(after, offset - from, offset - from + after.length);
-        if (isCutShort(await disk.read(path, from, rest.length), marred)) {
-          await disk.patch(path, from, rest);
-          await disk.truncate(path, bytes);
-          isRestored = true;
-          return `${path} restored, with the data that the node had discarded`;
-        }
-      }
-      if (await holds(before)) return `${path} ${isRestored ? 'restored' : 'has its original bytes'}`;
-      // Restoring a part would tear a page that the program has written. If `apply` failed, the program has not run.
-      if (damaged !== undefined && !(await holds(after))) return `${path} was overwritten`;
-      await put(before);
-      isRestored = true;
-      return `${path} restored`;
-    },
-    redo: async () => {
-      if (!isRestored || !(await holds(before))) return false;
-      await put(after);
-      return true;
-    },
-  };
+/** The damage that replaces one chunk of a file. */
+class Overwrite implements Damage {
+  readonly detail: Damage['detail'];
+  readonly words: string;
+  /** The file just after the damage. Undefined until `apply` has succeeded. */
+  #damaged: Sample | undefined;
+  /** The undamaged data from `#restOffset` on, in case the program discards it. */
+  #rest: Buffer | undefined;
+  readonly #restOffset: number;
+  readonly #resizes: boolean;
+  #isRestored = false;
+
+  constructor(
+    private readonly disk: Disk,
+    private readonly sample: Sample,
+    private readonly change: Change,
+    withWhat: string,
+  ) {
+    const { path, bytes } = sample;
+    const { before, after, ...where } = change;
+    // A program cuts its log at the start of a record, which may be before the chunk.
+    this.#restOffset = Math.max(0, where.offset - WINDOW);
+    this.#resizes = before.length !== after.length;
+    this.detail = {
+      file: path,
+      bytes,
+      ...where,
+      length: before.length,
+      ...(this.#resizes && { resized: after.length }),
+    };
+    this.words = `the ${before.length} bytes at ${where.offset} of ${path} replaced by ${withWhat}`;
+  }
+
+  async apply(): Promise<void> {
+    if (!this.#resizes) this.#rest = await readRest(this.disk, this.sample.path, this.#restOffset);
+    await this.#put(this.change.after);
+    this.#damaged = await this.#sampleAgain();
+  }
+
+  async wasUsed(): Promise<boolean> {
+    const now = await this.#sampleAgain();
+    return now !== undefined && this.#damaged !== undefined && differs(this.#damaged, now);
+  }
+
+  async undo(hasEnded?: boolean): Promise<string> {
+    const { path } = this.sample;
+    const { before, after } = this.change;
+    const file = await this.#listed();
+    if (file === undefined) return `${path} is gone`;
+    const discarded = hasEnded === true ? await this.#discardedRest(file.bytes) : undefined;
+    if (discarded !== undefined) {
+      await this.disk.patch(path, this.#restOffset, discarded);
+      await this.disk.truncate(path, this.sample.bytes);
+      this.#isRestored = true;
+      return `${path} restored, with the data that the node had discarded`;
+    }
+    if (await this.#holds(before)) return `${path} ${this.#isRestored ? 'restored' : 'has its original bytes'}`;
+    // Restoring a part would tear a page that the program has written. If `apply` failed, the program has not run.
+    if (this.#damaged !== undefined && !(await this.#holds(after))) return `${path} was overwritten`;
+    await this.#put(before);
+    this.#isRestored = true;
+    return `${path} restored`;
+  }
+
+  async redo(): Promise<boolean> {
+    if (!this.#isRestored || !(await this.#holds(this.change.before))) return false;
+    await this.#put(this.change.after);
+    return true;
+  }
+
+  /** Returns the undamaged rest of the file, if the program has cut it off and has written nothing new. */
+  async #discardedRest(size: number): Promise<Buffer | undefined> {
+    const rest = this.#rest;
+    const endsWithinRest = size >= this.#restOffset && size <= this.sample.bytes;
+    if (rest === undefined || !endsWithinRest) return undefined;
+    const { offset, after } = this.change;
+    const start = offset - this.#restOffset;
+    const damagedRest = Buffer.from(rest).fill(after, start, start + after.length);
+    const now = await this.disk.read(this.sample.path, this.#restOffset, rest.length);
+    return isCutShort(now, damagedRest) ? rest : undefined;
+  }
+
+  /** Whether the chunk has this content. If the damage resizes the file, the file must also end there. */
+  async #holds(content: Buffer): Promise<boolean> {
+    if ((await this.#listed()) === undefined) return false;
+    const length = this.#resizes ? content.length + 1 : content.length;
+    return content.equals(await this.disk.read(this.sample.path, this.change.offset, length));
+  }
+
+  async #put(content: Buffer): Promise<void> {
+    const { path } = this.sample;
+    const { offset } = this.change;
+    await this.disk.patch(path, offset, content);
+    if (this.#resizes) await this.disk.truncate(path, offset + content.length);
+  }
+
+  async #sampleAgain(): Promise<Sample | undefined> {
+    const file = await this.#listed();
+    return file && readSample(this.disk, file, this.sample.windows.keys());
+  }
+
+  async #listed() {
+    const files = await this.disk.list();
+    return files.find(({ path }) => path === this.sample.path);
+  }
 }

@@ -17,6 +17,7 @@ import {
   endWords,
   killForSure,
   NodeFault,
+  type Comeback,
   type Findings,
 } from '../shared/node-fault.js';
 import { DAMAGES } from './damage-kinds.js';
@@ -86,7 +87,10 @@ export class DamageFault extends NodeFault<DamageAim, Damage | undefined> {
     this.held.set(node, undefined);
     const earlier = DAMAGES[this.start.kind].isSubtle === true ? await this.#watch(node, luck, signal) : [];
     // Restarting a node that has crashed meanwhile would hide its crash.
-    if (earlier.length > 0 && !this.reserve(node, await node.state(), 'disk')) return void this.held.delete(node);
+    if (earlier.length > 0 && !this.reserve(node, await node.state(), 'disk')) {
+      this.held.delete(node);
+      return;
+    }
     await killForSure(node);
     const damage = await DAMAGES[this.start.kind].plan(node, this.run, luck, earlier);
     this.held.set(node, damage);
@@ -116,13 +120,7 @@ export class DamageFault extends NodeFault<DamageAim, Damage | undefined> {
     if (comeback.kind === 'ended' || (comeback.kind === 'answers' && !destroys)) this.observed = true;
     // A node that has recovered must not exit. One that runs on destroyed data may do so at any time.
     if (comeback.kind === 'answers' && !destroys) node.expectEnd(false);
-    const met =
-      comeback.kind === 'ended'
-        ? `does not start (${endWords(comeback.end)})`
-        : comeback.kind === 'answers'
-          ? `answers${destroys ? ' despite the damage' : ''}`
-          : `does not answer (${comeback.why})`;
-    this.findings.set(node.name, `${damage.words}; ${met}`);
+    this.findings.set(node.name, `${damage.words}; ${reactionWords(comeback, destroys)}`);
   }
 
   /** Stops a node and decides whether its subtle damage counts. Returns whether the node was coping with it. */
@@ -167,4 +165,11 @@ export class DamageFault extends NodeFault<DamageAim, Damage | undefined> {
       if (!this.held.has(node)) releaseNode(node, this);
     }
   }
+}
+
+/** How a node reacted when it was started on the damaged files. */
+function reactionWords(comeback: Comeback, destroys: boolean | undefined): string {
+  if (comeback.kind === 'ended') return `does not start (${endWords(comeback.end)})`;
+  if (comeback.kind === 'answers') return destroys ? 'answers despite the damage' : 'answers';
+  return `does not answer (${comeback.why})`;
 }

@@ -47,7 +47,8 @@ export async function readSample(disk: Disk, file: DiskFile, offsets: Iterable<n
 
 /** The start of the file, the end of its data with room to grow, and evenly spaced windows between them. */
 async function chooseWindows(disk: Disk, file: DiskFile, count: number, phase: number): Promise<readonly number[]> {
-  let [last, blank] = [0, Math.ceil(file.bytes / WINDOW)];
+  let last = 0;
+  let blank = Math.ceil(file.bytes / WINDOW);
   if (blank < count) return Array.from({ length: blank + 1 }, (_, i) => i * WINDOW);
   // A preallocated log ends in zeros. Find where they begin, trying the file's last window first.
   for (let probe = blank - 1; probe > last; probe = Math.floor((last + blank) / 2))

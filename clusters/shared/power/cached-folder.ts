@@ -16,6 +16,8 @@ const WRITE_BACK_MS = 30_000;
 /** With more overwritten data than this, everything is written back, as under memory pressure. */
 const MOST_KEPT_BYTES = 256 * 2 ** 20;
 const MOST_LISTED = 8;
+/** The steps of an update that concern a file's data. The others go through the journal. */
+const DATA_STEPS: readonly UpdateStep[] = ['overwrite', 'write', 'sync'];
 
 /** A change of a name or a size that is not durable yet. */
 interface Change {
@@ -27,6 +29,21 @@ interface Change {
   readonly isCareful?: boolean;
   readonly commit?: () => void;
   readonly undo: () => void;
+}
+
+/** What a cut does to the changes in the journal. */
+interface CutJournal {
+  readonly undone: readonly Change[];
+  /** The truncations that have reached the disk. */
+  readonly truncated: readonly Change[];
+  /** The renames that survive only because the cut is not strict, and whose folder the program seems never to sync. */
+  readonly spared: readonly Change[];
+}
+
+interface SeenFile {
+  /** Undefined if the file has been removed. */
+  readonly path: string | undefined;
+  readonly size: number;
 }
 
 /** What a cut took back, with the entries and names that the kernel must forget. */
@@ -78,7 +95,8 @@ export class CachedFolder {
 
   rename(from: Place, to: Place): void {
     const { tree } = this;
-    const [entry, there] = [this.#existing(from), tree.find(to)];
+    const entry = this.#existing(from);
+    const there = tree.find(to);
     if (entry === there) return;
     const step = { step: 'rename', path: shown(from), to: shown(to) } as const;
     const replaced = there === undefined ? undefined : this.#hide(to);
@@ -177,35 +195,16 @@ export class CachedFolder {
    * pages of an overwrite without the new size, or the journal without the data.
    */
   cut({ seed, strict = false }: PowerCut, interrupted?: UpdateStep): Cut {
-    const keepsNames = interrupted !== undefined && !['overwrite', 'write', 'sync'].includes(interrupted);
-    const random = Random.fromSeed(seed ?? 0);
-    const journal = this.#journal;
-    const byLuck = seed === undefined ? 0 : random.pick([0, journal.length, random.int(journal.length + 1)]);
-    const careful = strict ? 0 : journal.findLastIndex(({ isCareful }) => isCareful === true) + 1;
-    const kept = keepsNames || this.#lacksRoom() ? journal.length : Math.max(careful, strict ? 0 : byLuck);
-    const spared = journal.slice(0, careful).filter((change) => this.#lacksFolderSync(change));
-    const truncated = journal.slice(0, kept).filter(({ step }) => step?.step === 'truncate');
-    const undone = journal.splice(kept);
-    const entries = new Set([...this.#dirty.keys(), ...this.#journaled]);
-    const paths = new Map([...this.#dirty.keys()].map((file) => [file, this.tree.placeOf(file)]));
-    const shownPaths = new Map([...paths].flatMap(([file, place]) => (place ? [[file, shown(place)] as const] : [])));
-    const sizes = new Map([...this.#dirty.keys()].map((file) => [file, fs.statSync(this.tree.pathOf(file)).size]));
+    const random = seed === undefined ? undefined : Random.fromSeed(seed);
+    const { undone, truncated, spared } = this.#cutJournal(random, strict, interrupted);
+    const changed = [...this.#dirty.keys(), ...this.#journaled];
+    const before = this.#dirtyFilesAsSeen();
+
     for (const change of undone.toReversed()) change.undo();
     this.#commit();
-    const chance = seed !== undefined && random.float() < 0.5 ? () => random.float() : () => 0;
-    const luck: Luck = interrupted === 'overwrite' ? { size: () => 0, page: () => 1 } : { size: chance, page: chance };
-    const files = [...this.#dirty].flatMap(([file, dirty]): LostFile[] => {
-      const place = this.tree.placeOf(file);
-      const bytes = place === undefined ? (sizes.get(file) ?? 0) : dirty.restore(this.tree.open(file), luck);
-      this.tree.close(file);
-      this.#clean(file);
-      const path = shownPaths.get(file) ?? (place && shown(place));
-      if (path === undefined || bytes === 0) return [];
-      const syncedMs = this.#syncedMs.get(file) ?? this.#pathSyncedMs.get(path);
-      const syncedAgoMs = syncedMs === undefined ? undefined : Math.round(this.#nowMs() - syncedMs);
-      return [{ path, writes: dirty.writes, bytes, syncedAgoMs }];
-    });
+    const files = this.#loseWrites(before, luckOf(random, interrupted));
     this.#renames = new WeakMap();
+
     const names = undone.filter(({ places }) => places.length > 0);
     const loss = {
       files: files.toSorted((a, b) => b.writes - a.writes).slice(0, MOST_LISTED),
@@ -216,9 +215,58 @@ export class CachedFolder {
       spared: latestSteps(spared),
       hasData: this.#hasData,
     };
-    const byName = undone.flatMap((change) => change.places.map((at) => [`${at.folder.id}/${at.name}`, at] as const));
-    const places = [...new Map(byName).values()];
-    return { loss, places, entries: new Set([...entries, ...places.map(({ folder }) => folder)]) };
+    const places = distinctPlaces(undone);
+    return { loss, places, entries: new Set([...changed, ...places.map(({ folder }) => folder)]) };
+  }
+
+  /** Decides how much of the journal has reached the disk, and removes the rest from it. */
+  #cutJournal(random: Random | undefined, isStrict: boolean, interrupted: UpdateStep | undefined): CutJournal {
+    const journal = this.#journal;
+    // Always drawn, so that the later draws do not depend on the other arguments.
+    const keptByLuck = random?.pick([0, journal.length, random.int(journal.length + 1)]) ?? 0;
+    // Unless the cut is strict, the rename of a synced file survives without a sync of its folder.
+    const keptByLenience = isStrict ? 0 : journal.findLastIndex(({ isCareful }) => isCareful === true) + 1;
+    const interruptsJournal = interrupted !== undefined && !DATA_STEPS.includes(interrupted);
+    let kept = isStrict ? 0 : Math.max(keptByLenience, keptByLuck);
+    if (interruptsJournal || this.#lacksRoom()) kept = journal.length;
+    this.#journal = journal.slice(0, kept);
+    return {
+      undone: journal.slice(kept),
+      truncated: this.#journal.filter(({ step }) => step?.step === 'truncate'),
+      spared: journal.slice(0, keptByLenience).filter((change) => this.#lacksFolderSync(change)),
+    };
+  }
+
+  /** The report describes files as the program last saw them, before their names and sizes are taken back. */
+  #dirtyFilesAsSeen(): ReadonlyMap<Entry, SeenFile> {
+    const files = new Map<Entry, SeenFile>();
+    for (const file of this.#dirty.keys()) {
+      const place = this.tree.placeOf(file);
+      files.set(file, { path: place && shown(place), size: fs.statSync(this.tree.pathOf(file)).size });
+    }
+    return files;
+  }
+
+  /** Takes back the unsynced data of every file, and returns the files that lost some. */
+  #loseWrites(before: ReadonlyMap<Entry, SeenFile>, luck: Luck): readonly LostFile[] {
+    const lost: LostFile[] = [];
+    for (const [file, dirty] of [...this.#dirty]) {
+      const seen = before.get(file);
+      const place = this.tree.placeOf(file);
+      // A file that has no name any more is lost as a whole.
+      const bytes = place === undefined ? (seen?.size ?? 0) : dirty.restore(this.tree.open(file), luck);
+      this.tree.close(file);
+      this.#clean(file);
+      const path = seen?.path ?? (place && shown(place));
+      if (path === undefined || bytes === 0) continue;
+      lost.push({ path, writes: dirty.writes, bytes, syncedAgoMs: this.#syncedAgoMs(file, path) });
+    }
+    return lost;
+  }
+
+  #syncedAgoMs(file: Entry, path: string): number | undefined {
+    const syncedMs = this.#syncedMs.get(file) ?? this.#pathSyncedMs.get(path);
+    return syncedMs === undefined ? undefined : Math.round(this.#nowMs() - syncedMs);
   }
 
   /** Whether the program has replaced the file twice without syncing its folder in between. */
@@ -273,6 +321,20 @@ export class CachedFolder {
     this.#journaled.clear();
     for (const { commit } of journal) commit?.();
   }
+}
+
+/** In half of the seeded cuts, some of the unsynced data survives. */
+function luckOf(random: Random | undefined, interrupted: UpdateStep | undefined): Luck {
+  if (interrupted === 'overwrite') return { size: () => 0, page: () => 1 };
+  const isPartial = random !== undefined && random.float() < 0.5;
+  const chance = isPartial ? () => random.float() : () => 0;
+  return { size: chance, page: chance };
+}
+
+function distinctPlaces(changes: readonly Change[]): readonly Place[] {
+  const places = changes.flatMap((change) => change.places);
+  const byName = new Map(places.map((place) => [`${place.folder.id}/${place.name}`, place]));
+  return [...byName.values()];
 }
 
 function latestSteps(changes: readonly Change[]): readonly FileStep[] {

@@ -70,7 +70,8 @@ export class DirtyFile {
       // A size grows on the disk only after the data that it covers.
       if (length <= 0 || (length < PAGE && end > this.size)) continue;
       if (page + length <= this.#limit && luck.page() > 0.5) continue;
-      const [durable, current] = [Buffer.concat([old], length), Buffer.alloc(length)];
+      const durable = Buffer.concat([old], length);
+      const current = Buffer.alloc(length);
       fs.readSync(descriptor, current, 0, length, page);
       if (durable.equals(current)) continue;
       if (fs.writeSync(descriptor, durable, 0, length, page) < length) throw new Error('a page cannot be restored');

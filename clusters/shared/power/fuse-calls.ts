@@ -120,7 +120,9 @@ export class FuseCalls implements Record<Exclude<CallName, 'interrupt'>, (reques
   }
 
   init(request: Request): Buffer {
-    const [background, granularityNs] = [16 | (12 << 16), 1];
+    // Two 16-bit fields: max_background and congestion_threshold.
+    const background = 16 | (12 << 16);
+    const granularityNs = 1;
     const fields = [7, 31, request.u32(8), request.u32(12) & FEATURES, background, MOST_WRITTEN, granularityNs];
     return Buffer.concat([pack(...fields, MOST_WRITTEN / PAGE)], 64);
   }
@@ -239,7 +241,9 @@ export class FuseCalls implements Record<Exclude<CallName, 'interrupt'>, (reques
 
   fallocate(request: Request): Buffer {
     const file = this.#entry(request);
-    const [from, end, mode] = [request.u64(8), request.u64(8) + request.u64(16), request.u32(24)];
+    const from = request.u64(8);
+    const end = from + request.u64(16);
+    const mode = request.u32(24);
     if ((mode & ~(ALLOCATE.keepSize | ALLOCATE.zeros)) !== 0) throw refusal('EOPNOTSUPP');
     const { size } = fs.fstatSync(this.#tree.open(file));
     const zerosEnd = (mode & ALLOCATE.zeros) === 0 ? 0 : Math.min(end, size);
@@ -260,7 +264,8 @@ export class FuseCalls implements Record<Exclude<CallName, 'interrupt'>, (reques
   }
 
   readdir(request: Request): Buffer {
-    const [handle, start] = [this.#handles.get(request.u64(0)), request.u64(8)];
+    const handle = this.#handles.get(request.u64(0));
+    const start = request.u64(8);
     if (handle === undefined) throw refusal('EINVAL');
     const { entry: folder } = handle;
     if (start === 0 || handle.names === undefined) handle.names = ['.', '..', ...this.#tree.list(folder)];

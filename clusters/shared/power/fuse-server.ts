@@ -65,7 +65,9 @@ export class FuseServer implements WriteCache {
   async noticeSyncs(mountPoint: string): Promise<void> {
     const { tree } = this.#folder;
     let id = 0;
-    this.#folder.onStep = () => void (id ||= tree.find({ folder: tree.root, name: BAIT })?.id ?? 0);
+    this.#folder.onStep = () => {
+      id ||= tree.find({ folder: tree.root, name: BAIT })?.id ?? 0;
+    };
     const dirty = await watchSyncs(mountPoint);
     this.#folder.onStep = () => undefined;
     this.#folder.flush();
@@ -133,7 +135,10 @@ export class FuseServer implements WriteCache {
     const { unique, thread } = request;
     if (this.#waiting?.has(unique) !== true) return;
     const isKilled = hasKillPending(thread);
-    if (isKilled === false) return void setTimeout(() => this.#release(request), LOOK_MS);
+    if (isKilled === false) {
+      setTimeout(() => this.#release(request), LOOK_MS);
+      return;
+    }
     this.#waiting.delete(unique);
     if (isKilled === true) this.#reply(unique, -EINTR);
     else this.#answer(request);

@@ -61,7 +61,9 @@ function mount(folder: string, mountPoint: string, onUnmounted: () => void) {
 /** Serves the requests on standard input. When that closes, or after any error, it unmounts and ends. */
 function main(folder: string, mountPoint: string): void {
   let ending: Promise<void> | undefined;
-  const end = (): void => void (ending ??= unmount().finally(die));
+  const end = (): void => {
+    ending ??= unmount().finally(die);
+  };
   const fail = (error: unknown): void => {
     if (ending === undefined) say(JSON.stringify({ event: 'failed', why: messageOf(error) }));
     end();
