@@ -155,7 +155,8 @@ function nodeOf(host: Host, answers: ReadonlyMap<string, string>, said: string):
     throw new FaultlineError('host-system', `${host.name}: there is no tar on the PATH`, {
       hint: 'Install tar on the host. faultline uses it to copy files.',
     });
-  const [node = '', version = ''] = [answers.get('node'), answers.get('version')];
+  const node = answers.get('node') ?? '';
+  const version = answers.get('version') ?? '';
   const hint =
     `Install Node.js ${OLDEST_NODE} or newer so that \`ssh ${host.address.host} node --version\` works. ` +
     'It must be on the PATH of non-interactive shells.';

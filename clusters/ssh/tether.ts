@@ -101,11 +101,15 @@ export class Tether {
     let why = 'the connection was lost';
     if (this.#lostNs === undefined) log('the ssh connection was lost; connecting again');
     else await clock.sleep(AGAIN_MS);
-    const lostNs = (this.#lostNs ??= clock.now());
+    this.#lostNs ??= clock.now();
+    const lostNs = this.#lostNs;
     while (!this.#closed && clock.now() - lostNs < patienceMs * NS_PER_MS) {
       try {
         const channel = await open();
-        if (this.#closed) return void channel.end();
+        if (this.#closed) {
+          channel.end();
+          return;
+        }
         return this.#take(channel);
       } catch (error) {
         why = messageOf(error);

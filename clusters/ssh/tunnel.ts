@@ -41,7 +41,10 @@ async function lead(host: Host, port: number, socket: Socket): Promise<void> {
   try {
     const client = await host.client();
     client.forwardOut(LOOPBACK, 0, LOOPBACK, port, (error, channel) => {
-      if (error !== undefined) return void socket.destroy();
+      if (error !== undefined) {
+        socket.destroy();
+        return;
+      }
       channel.on('error', () => socket.destroy()).on('close', () => socket.destroy());
       socket.on('close', () => channel.destroy());
       socket.pipe(channel).pipe(socket);

@@ -36,6 +36,14 @@ const EXAMPLES =
   'Examples: unix:///var/run/docker.sock, tcp://10.0.0.5:2375, ssh://me@host:22. ' +
   'Unset DOCKER_HOST to use the local engine.';
 
+/** The password in `ssh://me:secret@host`. The group has `//me`. */
+const URL_PASSWORD = /(\/\/[^:/]*):.*@/;
+/** A name that ssh would take for an option, or that means something to a shell. */
+const UNSAFE_USER = /^-|[\s'"\\;&|$`]/;
+const UNSAFE_PATH = /[^\w./@+-]/;
+
+type BadAddress = (why: string) => Error;
+
 /**
  * Finds the engine as the docker command does: from DOCKER_HOST (unix://, tcp://, ssh://) with DOCKER_TLS_VERIFY and
  * DOCKER_CERT_PATH, or else from the current context. Throws the usage error `bad-docker-host`, `bad-docker-context` or
@@ -48,35 +56,22 @@ export function engineAddress(environment: Environment): EngineAddress {
     return { kind: 'socket', path: defaultSocket(environment), source: 'the default, as DOCKER_HOST is not set' };
   const origin = context === undefined ? 'DOCKER_HOST' : `the Docker context "${context.name}"`;
   const source = `from ${origin}`;
-  const bad = (why: string): FaultlineError =>
+  const bad: BadAddress = (why) =>
     new FaultlineError(
       'bad-docker-host',
-      `${origin}: "${text.replace(/(\/\/[^:/]*):.*@/, '$1:***@')}" is not a valid engine address: ${why}`,
+      `${origin}: "${text.replace(URL_PASSWORD, '$1:***@')}" is not a valid engine address: ${why}`,
       { kind: 'usage', hint: EXAMPLES },
     );
-  if (text.startsWith('unix://')) {
-    const path = text.slice('unix://'.length);
-    if (!path.startsWith('/')) throw bad('unix:// requires an absolute path');
-    return { kind: 'socket', path, source };
-  }
+  if (text.startsWith('unix://')) return { kind: 'socket', path: socketPathOf(text, bad), source };
   const url = parseUrl(text, bad);
-  const port = url.port === '' ? undefined : Number(url.port);
-  if (port === 0) throw bad('the port must not be 0');
-  const host = url.hostname.replace(/^\[|\]$/g, '');
-  if (host === '' || host.startsWith('-')) throw bad('the host is missing or invalid');
-  const hasPath = !/^\/*$/.test(url.pathname);
-  if (url.protocol === 'ssh:') {
-    if (url.password !== '') throw bad('passwords are not supported; use a key');
-    const user = decodeURIComponent(url.username);
-    if (/^-|[\s'"\\;&|$`]/.test(user)) throw bad('the user name is invalid');
-    if (/[^\w./@+-]/.test(url.pathname)) throw bad("the socket's path may contain only letters, digits and ./@+-_");
-    const socket = hasPath && { socket: url.pathname };
-    return { kind: 'ssh', user: user === '' ? undefined : user, host, port, ...socket, source };
-  }
-  if (hasPath) throw bad('nothing may follow the host and port');
+  const { host, port } = hostAndPortOf(url, bad);
+  if (url.protocol === 'ssh:')
+    return { kind: 'ssh', user: sshUserOf(url, bad), host, port, ...sshSocketOf(url, bad), source };
+  if (hasPath(url)) throw bad('nothing may follow the host and port');
   if (context?.skipsVerification === true) throw bad("faultline always verifies the engine's certificate");
   const tls = context === undefined ? tlsFiles(environment) : tlsOfContext(context);
-  return { kind: 'tcp', host, port: port ?? (tls === undefined ? 2375 : 2376), tls, source };
+  const usualPort = tls === undefined ? 2375 : 2376;
+  return { kind: 'tcp', host, port: port ?? usualPort, tls, source };
 }
 
 /** The context that names the engine. DOCKER_HOST overrides it. */
@@ -101,7 +96,13 @@ export function hostOf(address: EngineAddress): string | undefined {
   return address.host;
 }
 
-function parseUrl(text: string, bad: (why: string) => Error): URL {
+function socketPathOf(text: string, bad: BadAddress): string {
+  const path = text.slice('unix://'.length);
+  if (!path.startsWith('/')) throw bad('unix:// requires an absolute path');
+  return path;
+}
+
+function parseUrl(text: string, bad: BadAddress): URL {
   if (!/^(tcp|ssh):\/\//.test(text)) throw bad('it must start with unix://, tcp:// or ssh://');
   let url: URL;
   try {
@@ -112,6 +113,31 @@ function parseUrl(text: string, bad: (why: string) => Error): URL {
   if (url.search !== '' || url.hash !== '') throw bad('it must not contain ? or #');
   if (url.protocol === 'tcp:' && url.username !== '') throw bad('tcp:// does not accept a user name');
   return url;
+}
+
+function hostAndPortOf(url: URL, bad: BadAddress): { readonly host: string; readonly port: number | undefined } {
+  const port = url.port === '' ? undefined : Number(url.port);
+  if (port === 0) throw bad('the port must not be 0');
+  // A URL has an IPv6 address in brackets.
+  const host = url.hostname.replace(/^\[|\]$/g, '');
+  if (host === '' || host.startsWith('-')) throw bad('the host is missing or invalid');
+  return { host, port };
+}
+
+function sshUserOf(url: URL, bad: BadAddress): string | undefined {
+  if (url.password !== '') throw bad('passwords are not supported; use a key');
+  const user = decodeURIComponent(url.username);
+  if (UNSAFE_USER.test(user)) throw bad('the user name is invalid');
+  return user === '' ? undefined : user;
+}
+
+function sshSocketOf(url: URL, bad: BadAddress): { readonly socket?: string } {
+  if (UNSAFE_PATH.test(url.pathname)) throw bad("the socket's path may contain only letters, digits and ./@+-_");
+  return hasPath(url) ? { socket: url.pathname } : {};
+}
+
+function hasPath({ pathname }: URL): boolean {
+  return /[^/]/.test(pathname);
 }
 
 function tlsOfContext({ tlsFolder }: Context): TlsFiles | undefined {

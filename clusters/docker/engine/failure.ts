@@ -22,17 +22,30 @@ const START =
   'Start the engine (on Debian: `apt-get install docker.io`, then `systemctl start docker` or `dockerd` in the ' +
   'background), or choose another engine with DOCKER_HOST or `docker context use`.';
 
-function reasonAndRemedy(address: EngineAddress, error: unknown): readonly [string, string] {
-  if (error instanceof NoAnswer)
-    return [
-      error.message,
-      address.kind === 'socket'
-        ? 'The engine is hanging, or another program is listening there. Check its log or restart it.'
-        : 'Check that the host is up and that its firewall allows the port.',
-    ];
+/** The codes and messages of Node's TLS errors. */
+const TLS_CODE = /^(ERR_SSL|ERR_TLS|ERR_OSSL|EPROTO|CERT_|UNABLE_TO|DEPTH_ZERO|SELF_SIGNED)/;
+const TLS_MESSAGE = /certificate|SSL routines|PEM/;
+/** How a plain request to a port with TLS ends. */
+const NOT_PLAIN_HTTP = /HTTPS server|socket hang up|Parse Error/;
+
+type Explanation = readonly [reason: string, remedy: string];
+
+function reasonAndRemedy(address: EngineAddress, error: unknown): Explanation {
+  if (error instanceof NoAnswer) return [error.message, silenceRemedy(address)];
   const code = (error as { readonly code?: unknown } | undefined)?.code;
   const message = messageOf(error);
-  if (address.kind === 'ssh') return sshReason(code, message);
+  if (address.kind === 'ssh') return explainSsh(code, message);
+  const explanation = explainSystemError(address, code) ?? explainTls(address, code, message);
+  return explanation ?? [message.trim(), 'Check that `docker version` works with the same DOCKER_HOST.'];
+}
+
+function silenceRemedy(address: EngineAddress): string {
+  return address.kind === 'socket'
+    ? 'The engine is hanging, or another program is listening there. Check its log or restart it.'
+    : 'Check that the host is up and that its firewall allows the port.';
+}
+
+function explainSystemError(address: EngineAddress, code: unknown): Explanation | undefined {
   switch (code) {
     case 'ENOENT':
       return ['ENOENT: there is no such socket', START];
@@ -58,23 +71,26 @@ function reasonAndRemedy(address: EngineAddress, error: unknown): readonly [stri
     case 'ENETUNREACH':
     case 'ETIMEDOUT':
       return [`${code}: the host cannot be reached`, 'Check that the host is up and has a route.'];
+    default:
+      return undefined;
   }
-  if (address.kind === 'tcp' && isTls(code, message)) return [`TLS: ${message}`, tlsRemedy(address.tls !== undefined)];
-  if (address.kind === 'tcp' && address.tls === undefined && /HTTPS server|socket hang up|Parse Error/.test(message))
-    return [
-      message,
-      'The server does not speak plain HTTP. ' + 'An engine with TLS needs DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH.',
-    ];
-  return [message.trim(), 'Check that `docker version` works with the same DOCKER_HOST.'];
 }
 
-function isTls(code: unknown, message: string): boolean {
-  return (
-    (typeof code === 'string' &&
-      /^(ERR_SSL|ERR_TLS|ERR_OSSL|EPROTO|CERT_|UNABLE_TO|DEPTH_ZERO|SELF_SIGNED)/.test(code)) ||
-    /certificate|SSL routines|PEM/.test(message) ||
-    (code === 'ECONNRESET' && /TLS/.test(message))
-  );
+function explainTls(address: EngineAddress, code: unknown, message: string): Explanation | undefined {
+  if (address.kind !== 'tcp') return undefined;
+  const usesTls = address.tls !== undefined;
+  if (isTlsError(code, message)) return [`TLS: ${message}`, tlsRemedy(usesTls)];
+  if (usesTls || !NOT_PLAIN_HTTP.test(message)) return undefined;
+  return [
+    message,
+    'The server does not speak plain HTTP. An engine with TLS needs DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH.',
+  ];
+}
+
+function isTlsError(code: unknown, message: string): boolean {
+  if (typeof code === 'string' && TLS_CODE.test(code)) return true;
+  if (code === 'ECONNRESET' && message.includes('TLS')) return true;
+  return TLS_MESSAGE.test(message);
 }
 
 function tlsRemedy(used: boolean): string {
@@ -84,15 +100,17 @@ function tlsRemedy(used: boolean): string {
     : 'Set DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH.';
 }
 
-function sshReason(code: unknown, message: string): readonly [string, string] {
+function explainSsh(code: unknown, message: string): Explanation {
   if (code === 'ENOENT')
     return ['there is no ssh command on this machine', 'Install it (on Debian: `apt-get install openssh-client`).'];
-  const remedy = /Permission denied/.test(message)
-    ? 'The host rejected your keys. Add the right one with `ssh-add`; faultline never prompts.'
-    : /verification failed/i.test(message)
-      ? 'The host is unknown or its key has changed. Connect once with ssh to verify it.'
-      : /docker/.test(message)
-        ? 'Install the docker command on the host, and allow this user to run it.'
-        : 'Check that `ssh` connects with the same user, host and port without prompting.';
-  return [message.trim(), remedy];
+  return [message.trim(), sshRemedy(message)];
+}
+
+function sshRemedy(message: string): string {
+  if (message.includes('Permission denied'))
+    return 'The host rejected your keys. Add the right one with `ssh-add`; faultline never prompts.';
+  if (/verification failed/i.test(message))
+    return 'The host is unknown or its key has changed. Connect once with ssh to verify it.';
+  if (message.includes('docker')) return 'Install the docker command on the host, and allow this user to run it.';
+  return 'Check that `ssh` connects with the same user, host and port without prompting.';
 }

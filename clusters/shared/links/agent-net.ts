@@ -148,7 +148,8 @@ export class AgentNet implements Net {
     const states = this.#states();
     const fromNs = this.#clock.now();
     const members = [...this.#members.values()];
-    const [opening, closing] = [cutOnlyIn(this.#sent, states), cutOnlyIn(states, this.#sent)];
+    const opening = cutOnlyIn(this.#sent, states);
+    const closing = cutOnlyIn(states, this.#sent);
     this.#sent = states;
     const hasPhases = opening.size > 0 && [...opening.values(), ...closing.values()].some(({ hold }) => hold);
     const receives = (links: States, to: string): boolean => members.some(({ name }) => links.has(`${name}>${to}`));

@@ -27,6 +27,8 @@ interface Links {
 }
 
 const OPEN: Links = { incoming: [], outgoing: [] };
+const NO_PACKETS = { packets: 0, bytes: 0 };
+const UNUSED_QUEUE = { withheldPackets: 0, withheldBytes: 0, heldBytes: 0, stalled: 0, delayed: 0, disturbed: 0 };
 
 /** Injects faults on a node's links with kernel rules and queues, one change at a time. */
 export class KernelLinks {
@@ -111,30 +113,22 @@ export class KernelLinks {
 
   /** Applies only the differences. Cuts go first, because they are a single fast transaction. */
   async #apply(requested: Links, peers?: readonly Peer[]): Promise<void> {
-    const known = peers === undefined || isDeepStrictEqual(peers, this.#peers) ? this.#inForce : undefined;
-    if (!this.#linked && requested.incoming.every(isOpen) && requested.outgoing.every(isOpen)) return;
+    if (!this.#linked && isAllOpen(requested)) return;
     this.#refuseIfNotLinked();
     const before = this.#inForce ?? OPEN;
+    const hasSamePeers = peers === undefined || isDeepStrictEqual(peers, this.#peers);
+    // Without a known state to compare with, everything is applied.
+    const known = hasSamePeers ? this.#inForce : undefined;
     this.#inForce = undefined;
     this.#peers = peers ?? this.#peers;
     const links = {
       incoming: requested.incoming.map((link) => this.#feasible(link, link.from)),
       outgoing: requested.outgoing.map((link) => this.#feasible(link, link.to)),
     };
-    const { incoming, outgoing } = links;
-    // A link whose rule gives way to a hold must not be open in between.
-    const takenOver = incoming.filter(({ from, hold }) => hold && (known === undefined || ruleFrom(known, from)));
-    if (takenOver.length > 0) {
-      const waiting = (link: Incoming): Incoming => (link.hold ? link : { ...link, drop: dropFrom(before, link.from) });
-      await this.#queues.apply(incoming.map(waiting), this.#peers);
-    }
+    await this.#holdBeforeUncut(links, before, known);
     await this.#cut(links, known, peers);
     if (this.#routes === undefined) await this.#break(before, links);
-    const delayed = known === undefined || disturbed(outgoing) !== disturbed(known.outgoing);
-    if (this.#packets === 'nfqueue' && (known === undefined || this.#queues.differs(incoming)))
-      await this.#queues.apply(incoming, this.#peers);
-    if (this.#packets === 'netem' && delayed)
-      await allOf(this.#netems.map((netem) => netem.apply(outgoing, this.#peers)));
+    await this.#disturb(links, known);
     this.#inForce = links;
   }
 
@@ -144,29 +138,37 @@ export class KernelLinks {
     return link.hold && (this.#packets !== 'nfqueue' || isAway) ? { ...link, hold: undefined } : link;
   }
 
+  /** A link whose rule gives way to a hold must not be open in between, so its queue starts first. */
+  async #holdBeforeUncut({ incoming }: Links, before: Links, known: Links | undefined): Promise<void> {
+    const mayHaveRule = (peer: string): boolean => known === undefined || ruleFrom(known, peer) !== undefined;
+    if (!incoming.some(({ from, hold }) => hold && mayHaveRule(from))) return;
+    const withEarlierCuts = incoming.map((link) => (link.hold ? link : { ...link, drop: dropFrom(before, link.from) }));
+    await this.#queues.apply(withEarlierCuts, this.#peers);
+  }
+
   /** Updates the rules. They let the packets of held links pass, on to the queue. */
   async #cut(links: Links, known: Links | undefined, peers: readonly Peer[] | undefined): Promise<void> {
-    const [incoming, outgoing] = [links.incoming.map(withoutHold), links.outgoing.map(withoutHold)];
-    const cuts = incoming.filter((link) => known === undefined || link.drop !== ruleFrom(known, link.from));
-    const doubled =
-      known === undefined ||
-      outgoing.some(
-        (link) => link.duplicateRate !== (known.outgoing.find(({ to }) => to === link.to)?.duplicateRate ?? 0),
-      );
+    const incoming = links.incoming.map(withoutHold);
+    const outgoing = links.outgoing.map(withoutHold);
+    const changedCuts = incoming.filter((link) => known === undefined || link.drop !== ruleFrom(known, link.from));
+    const duplicatesDiffer =
+      known === undefined || outgoing.some((link) => link.duplicateRate !== duplicateRateTo(known, link.to));
     const forPeers = (state: Links): readonly string[] =>
       peers === undefined ? [] : peerRules(this.#names, peers, state.outgoing, this.#spared);
-    const moved = known === undefined || !isDeepStrictEqual(forPeers(known), forPeers(links));
+    const peerRulesDiffer = known === undefined || !isDeepStrictEqual(forPeers(known), forPeers(links));
     const rules = linkRules(this.#names, {
-      incoming: cuts,
-      outgoing: doubled ? outgoing : undefined,
+      incoming: changedCuts,
+      outgoing: duplicatesDiffer ? outgoing : undefined,
       peers: this.#peers,
       peerPorts: this.#peerPorts,
-    }).concat(moved ? forPeers(links) : []);
+    }).concat(peerRulesDiffer ? forPeers(links) : []);
     if (this.#routes !== undefined) await this.#routes.apply(incoming, outgoing);
     else if (rules.length > 0) await this.#nft.change(rules);
     // Packets that wait for an ARP reply have passed the rules already, and would reach a peer that returns soon.
-    if (moved && peers?.some(({ name, away }) => away && outgoing.some(({ to, drop }) => to === name && drop)))
-      await run(['ip', 'neigh', 'flush', 'nud', 'incomplete']);
+    const cutsAbsentPeer = peers?.some(
+      ({ name, away }) => away && outgoing.some(({ to, drop }) => to === name && drop),
+    );
+    if (peerRulesDiffer && cutsAbsentPeer) await run(['ip', 'neigh', 'flush', 'nud', 'incomplete']);
   }
 
   /**
@@ -177,13 +179,27 @@ export class KernelLinks {
     const resetsIn = ({ incoming, outgoing }: Links): readonly Connections[] =>
       resetConnections(incoming, outgoing, this.#peers);
     const earlier = resetsIn(before);
-    const begun = resetsIn(after).filter((each) => !earlier.some((other) => isDeepStrictEqual(each, other)));
-    const due = hasHolds(before) ? begun : hasHolds(after) ? [...earlier, ...begun] : [];
+    const begun = resetsIn(after).filter((reset) => !earlier.some((other) => isDeepStrictEqual(reset, other)));
+    let due: readonly Connections[] = [];
+    if (hasHolds(before)) due = begun;
+    else if (hasHolds(after)) due = [...earlier, ...begun];
     // Without ss, the rule still applies.
     const broken = await breakConnections(due, this.#peerPorts).catch(() => []);
-    for (const { name } of broken)
-      if ([before, after].some((state) => dropFrom(state, name) === 'reset'))
-        this.#broken.set(name, (this.#broken.get(name) ?? 0) + 1);
+    for (const { name } of broken) {
+      const isResetFromPeer = dropFrom(before, name) === 'reset' || dropFrom(after, name) === 'reset';
+      if (isResetFromPeer) this.#broken.set(name, (this.#broken.get(name) ?? 0) + 1);
+    }
+  }
+
+  /** Updates what delays, loses and reorders packets. Queues act on incoming links, and netem on outgoing ones. */
+  async #disturb({ incoming, outgoing }: Links, known: Links | undefined): Promise<void> {
+    if (this.#packets === 'nfqueue') {
+      const differs = known === undefined || this.#queues.differs(incoming);
+      if (differs) await this.#queues.apply(incoming, this.#peers);
+    } else if (this.#packets === 'netem') {
+      const differs = known === undefined || disturbed(outgoing) !== disturbed(known.outgoing);
+      if (differs) await allOf(this.#netems.map((netem) => netem.apply(outgoing, this.#peers)));
+    }
   }
 
   async #stats(): Promise<readonly LinkCounts[]> {
@@ -196,21 +212,26 @@ export class KernelLinks {
     ]);
     const metered = this.#routes?.sent();
     return this.#peers.map(({ name }) => {
-      const [queue, sent] = [queues.get(name), netem.get(name)];
+      const delivered = links.get(`delivered_${name}`) ?? NO_PACKETS;
+      const stalled = links.get(`stalled_${name}`) ?? NO_PACKETS;
+      const reset = links.get(`reset_${name}`) ?? NO_PACKETS;
+      const duplicated = duplicates.get(`duplicated_${name}`) ?? NO_PACKETS;
+      const queue = queues.get(name) ?? UNUSED_QUEUE;
+      const sent = netem.get(name) ?? { delayed: 0, disturbed: 0 };
+      const broken = this.#broken.get(name) ?? 0;
       return {
         from: name,
-        deliveredPackets: (links.get(`delivered_${name}`)?.packets ?? 0) - (queue?.withheldPackets ?? 0),
-        deliveredBytes: (links.get(`delivered_${name}`)?.bytes ?? 0) - (queue?.withheldBytes ?? 0),
-        stalledPackets: (links.get(`stalled_${name}`)?.packets ?? 0) + (queue?.stalled ?? 0),
-        heldBytes: queue?.heldBytes ?? 0,
-        resets:
-          this.#routes?.resetsFrom(name) ?? (links.get(`reset_${name}`)?.packets ?? 0) + (this.#broken.get(name) ?? 0),
-        delayedPackets: queue?.delayed ?? 0,
-        disturbedPackets: queue?.disturbed ?? 0,
+        deliveredPackets: delivered.packets - queue.withheldPackets,
+        deliveredBytes: delivered.bytes - queue.withheldBytes,
+        stalledPackets: stalled.packets + queue.stalled,
+        heldBytes: queue.heldBytes,
+        resets: this.#routes?.resetsFrom(name) ?? reset.packets + broken,
+        delayedPackets: queue.delayed,
+        disturbedPackets: queue.disturbed,
         outgoing: {
           ...(metered?.get(name) ?? { deliveredPackets: 0, deliveredBytes: 0, stalledPackets: 0 }),
-          delayedPackets: sent?.delayed ?? 0,
-          disturbedPackets: (sent?.disturbed ?? 0) + (duplicates.get(`duplicated_${name}`)?.packets ?? 0),
+          delayedPackets: sent.delayed,
+          disturbedPackets: sent.disturbed + duplicated.packets,
         },
       };
     });
@@ -224,6 +245,10 @@ export class KernelLinks {
     if (!this.#linked)
       throw new AgentError('no-links', 'this run did not request link faults, so its links are not set up for them');
   }
+}
+
+function isAllOpen({ incoming, outgoing }: Links): boolean {
+  return incoming.every(isOpen) && outgoing.every(isOpen);
 }
 
 function isOpen(link: Incoming | Outgoing): boolean {
@@ -245,6 +270,10 @@ function dropFrom({ incoming }: Links, peer: string): Incoming['drop'] {
 /** How a rule cuts the link from a peer. */
 function ruleFrom({ incoming }: Links, peer: string): Incoming['drop'] {
   return incoming.map(withoutHold).find(({ from }) => from === peer)?.drop;
+}
+
+function duplicateRateTo({ outgoing }: Links, peer: string): number {
+  return outgoing.find(({ to }) => to === peer)?.duplicateRate ?? 0;
 }
 
 /** A comparison key for the faults that need netem. */

@@ -179,11 +179,13 @@ function rootCommand(device: string): readonly string[] {
 /** Checks on loopback, with the real commands, that netem delays only the intended packets. Throws AgentError. */
 export async function tryNetem(): Promise<void> {
   const netem = new Netem('lo');
-  const [slow, fast] = ['127.0.0.2', '127.0.0.3'];
+  const slow = '127.0.0.2';
+  const fast = '127.0.0.3';
   const whole = { jitterMs: 0, lossRate: 0, duplicateRate: 0, reorderRate: 0 };
   try {
     await netem.apply([{ to: 'n2', delayMs: TRIAL_MS, ...whole }], [{ name: 'n2', address: slow, mac: '' }]);
-    const [late, soon] = [await quickestMs(slow), await quickestMs(fast)];
+    const late = await quickestMs(slow);
+    const soon = await quickestMs(fast);
     if (late < TRIAL_MS * 0.8 || late === Infinity || soon > TRIAL_MS / 2)
       throw new AgentError(
         'netem',

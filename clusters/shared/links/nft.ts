@@ -41,7 +41,8 @@ export class Nft {
   }
 
   async #exchange(line: string): Promise<string> {
-    const { child, input } = (this.#open ??= this.#start());
+    this.#open ??= this.#start();
+    const { child, input } = this.#open;
     this.#text = '';
     let timer: NodeJS.Timeout | undefined;
     const answer = await new Promise<string | AgentError>((resolve) => {

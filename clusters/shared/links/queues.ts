@@ -92,7 +92,8 @@ export class Queues {
     const now = this.#child === undefined ? new Map<number, number[]>() : readCounts(await this.#ask('stats'));
     this.#latest = new Map(
       [...this.#numbers].map(([name, number]) => {
-        const [old, current] = [this.#before.get(name), now.get(number)];
+        const old = this.#before.get(name);
+        const current = now.get(number);
         const totals = COUNTS.map((count, i) => [count, (old?.[count] ?? 0) + (current?.[i] ?? 0)]);
         return [name, Object.fromEntries(totals) as QueueCounts];
       }),
@@ -172,7 +173,8 @@ export class Queues {
     if (this.#child !== undefined) return;
     const child = spawn('python3', PYTHON_ARGS, { env: toolEnvironment() });
     this.#child = child;
-    let [text, errors] = ['', ''];
+    let text = '';
+    let errors = '';
     child.stdout.setEncoding('utf8').on('data', (chunk: string) => {
       const lines = (text + chunk).split('\n');
       text = lines.pop() ?? '';

@@ -13,7 +13,8 @@ export class SharedJump {
 
   /** Returns the connection, which is reopened if it was lost. It ends when each user has called `release`. */
   async use(): Promise<{ readonly client: Client; readonly release: () => void }> {
-    const shared = (this.#shared ??= this.#open());
+    this.#shared ??= this.#open();
+    const shared = this.#shared;
     shared.users += 1;
     const client = await shared.client;
     let isReleased = false;

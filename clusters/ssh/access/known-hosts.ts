@@ -104,12 +104,27 @@ function namesHost(hosts: string, name: string): boolean {
 
 /** Backtracks only to the latest `*`. A regular expression could take exponential time. */
 function matches(pattern: string, name: string): boolean {
-  let [at, star, resume] = [0, -1, 0];
-  for (let i = 0; i < name.length;) {
-    if (pattern[at] === '*') [star, resume] = [at++, i];
-    else if (pattern[at] === '?' || pattern[at] === name[i]) [at, i] = [at + 1, i + 1];
-    else if (star < 0) return false;
-    else [at, i] = [star + 1, ++resume];
+  let at = 0;
+  let latestStar = -1;
+  /** The position in the name at which the text that the latest star matches ends. */
+  let starEnd = 0;
+  let i = 0;
+  while (i < name.length) {
+    if (pattern[at] === '*') {
+      latestStar = at;
+      starEnd = i;
+      at++;
+    } else if (pattern[at] === '?' || pattern[at] === name[i]) {
+      at++;
+      i++;
+    } else if (latestStar >= 0) {
+      // Let the star match one more character, and try the rest of the pattern again.
+      starEnd++;
+      i = starEnd;
+      at = latestStar + 1;
+    } else {
+      return false;
+    }
   }
   return /^\**$/.test(pattern.slice(at));
 }

@@ -45,13 +45,18 @@ export async function examine({ ports, numbers, packets }: ExamineRequest): Prom
     processors: cpus().length,
     nft,
     duplicate,
-    packets: 'why' in root ? { why: root.why } : packets ? await tryPackets(root.prefix) : { why: 'not checked' },
+    packets: await packetSupport(root, packets),
     clock: clockSupport(),
     tracer: tracerSupport(),
     firstPort: ports === null ? null : await firstFree(ports),
     takenPorts: numbers.filter((_, i) => !free[i]),
     networkId: networkId(),
   };
+}
+
+async function packetSupport(root: Awaited<ReturnType<typeof findRoot>>, isRequested: boolean) {
+  if ('why' in root) return { why: root.why };
+  return isRequested ? tryPackets(root.prefix) : { why: 'not checked' };
 }
 
 function networkId(): string | null {

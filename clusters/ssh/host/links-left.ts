@@ -12,6 +12,16 @@ import { findRoot } from './root.js';
 export const LINK_AGENT = fileURLToPath(new URL('./link-agent.js', import.meta.url));
 /** The chain for packet queues, shared by all runs. */
 const QUEUE_CHAIN = 'FAULTLINE';
+/** The arguments with which iptables unhooks, empties and deletes that chain. */
+const CHAIN_REMOVAL = [
+  ['-D', 'INPUT', '-j', QUEUE_CHAIN],
+  ['-F', QUEUE_CHAIN],
+  ['-X', QUEUE_CHAIN],
+];
+/** The family and name of our tables in the output of `nft list tables`. */
+const OUR_TABLES = /^table (\S+) (faultline_\S+)$/gm;
+
+type AsRoot = (...argv: readonly string[]) => Promise<string>;
 
 export interface LeftRequest {
   readonly dryRun: boolean;
@@ -27,56 +37,64 @@ export interface LeftRequest {
  * Removes the tables that killed link agents left on this host. The queue chain and netem do not identify their run, so
  * they are removed only if no agent is active. Returns a line per item. Throws AgentError.
  */
-export async function removeLeft({
-  dryRun,
-  runId,
-  devices,
-  expected = false,
-}: LeftRequest): Promise<readonly string[]> {
+export async function removeLeft(request: LeftRequest): Promise<readonly string[]> {
   const root = await findRoot();
   if ('why' in root) {
-    if (expected) throw new Error(`could not check them: ${root.why}`);
+    if (request.expected === true) throw new Error(`could not check them: ${root.why}`);
     return [];
   }
-  const asRoot = (...argv: readonly string[]): Promise<string> => run([...root.prefix, ...argv]);
-  const lines: string[] = [];
-  const found = (what: string): void => void lines.push(`${dryRun ? 'would remove' : 'removed'} ${what}`);
-  const living = runsAtWork();
-  const kept = new Set(living.flatMap(tablesOf));
-  const selected = runId === undefined ? undefined : new Set(tablesOf(runId));
+  const asRoot: AsRoot = (...argv) => run([...root.prefix, ...argv]);
+  const activeRuns = runsAtWork();
+  const removed = await removeTables(asRoot, request, activeRuns);
+  if (activeRuns.length === 0) {
+    removed.push(...(await removeQueueChains(asRoot, request)));
+    removed.push(...(await removeNetem(asRoot, request)));
+  }
+  return removed.map((item) => `${request.dryRun ? 'would remove' : 'removed'} ${item}`);
+}
+
+async function removeTables(
+  asRoot: AsRoot,
+  { dryRun, runId, expected }: LeftRequest,
+  activeRuns: readonly string[],
+): Promise<string[]> {
+  const inUse = new Set(activeRuns.flatMap(tablesOf));
   const listed = await asRoot('nft', 'list', 'tables').catch((error: unknown) => {
-    if (expected) throw error;
+    if (expected === true) throw error;
     return '';
   });
-  for (const [, family = '', name = ''] of listed.matchAll(/^table (\S+) (faultline_\S+)$/gm)) {
-    if (kept.has(name) || selected?.has(name) === false) continue;
+  const removed: string[] = [];
+  for (const [, family = '', name = ''] of listed.matchAll(OUR_TABLES)) {
+    const isSelected = runId === undefined || tablesOf(runId).includes(name);
+    if (inUse.has(name) || !isSelected) continue;
     if (!dryRun) await asRoot('nft', 'delete', 'table', family, name);
-    found(`the packet rules ${family} ${name}`);
+    removed.push(`the packet rules ${family} ${name}`);
   }
-  if (living.length > 0) return lines;
+  return removed;
+}
+
+async function removeQueueChains(asRoot: AsRoot, { dryRun }: LeftRequest): Promise<string[]> {
+  const removed: string[] = [];
   for (const iptables of ['iptables', 'ip6tables']) {
-    if (
-      !(await asRoot(iptables, '-S', QUEUE_CHAIN).then(
-        () => true,
-        () => false,
-      ))
-    )
-      continue;
-    if (!dryRun)
-      for (const [command, ...rest] of [
-        ['-D', 'INPUT', '-j', QUEUE_CHAIN],
-        ['-F', QUEUE_CHAIN],
-        ['-X', QUEUE_CHAIN],
-      ])
-        await asRoot(iptables, '-w', '5', command ?? '', ...rest).catch(() => undefined);
-    found(`the chain ${QUEUE_CHAIN} of ${iptables}`);
+    const listing = await asRoot(iptables, '-S', QUEUE_CHAIN).catch(() => undefined);
+    if (listing === undefined) continue;
+    if (!dryRun) {
+      for (const step of CHAIN_REMOVAL) await asRoot(iptables, '-w', '5', ...step).catch(() => undefined);
+    }
+    removed.push(`the chain ${QUEUE_CHAIN} of ${iptables}`);
   }
+  return removed;
+}
+
+async function removeNetem(asRoot: AsRoot, { dryRun, devices }: LeftRequest): Promise<string[]> {
+  const removed: string[] = [];
   for (const device of new Set(devices)) {
-    if (!isLeftByNetem(await run(['tc', 'qdisc', 'show', 'dev', device]).catch(() => ''))) continue;
+    const qdiscs = await run(['tc', 'qdisc', 'show', 'dev', device]).catch(() => '');
+    if (!isLeftByNetem(qdiscs)) continue;
     if (!dryRun) await asRoot('tc', 'qdisc', 'del', 'dev', device, 'root');
-    found(`netem on ${device}`);
+    removed.push(`netem on ${device}`);
   }
-  return lines;
+  return removed;
 }
 
 /** The network device that has an address. */

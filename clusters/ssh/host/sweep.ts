@@ -26,46 +26,75 @@ export type SweepReport = z.infer<typeof sweepReportSchema>;
  * Removes the processes, packet rules and folders of runs whose controller is gone. A live keeper without a controller
  * is about to clean up by itself, so this waits for it.
  */
-export async function sweep({ dryRun, runId }: SweepRequest): Promise<SweepReport> {
-  const [removed, failed]: [string[], string[]] = [[], []];
-  const verb = dryRun ? 'would remove' : 'removed';
-  const folders = PLACES.flatMap((place) => foldersIn(place, failed)).filter(
-    (folder) => runId === undefined || readConfig(folder)?.runId === runId,
-  );
+export async function sweep(request: SweepRequest): Promise<SweepReport> {
+  const { dryRun, runId } = request;
+  const report: SweepReport = { removed: [], failed: [] };
+  const allFolders = PLACES.flatMap((place) => foldersIn(place, report.failed));
+  const folders = allFolders.filter((folder) => runId === undefined || readConfig(folder)?.runId === runId);
+  await awaitAbandonedKeepers(folders, dryRun, report);
+  await removeProcesses(folders, request, report);
+  await removePacketRules(folders, request, report);
+  removeFolders(folders, dryRun, report);
+  return report;
+}
+
+async function awaitAbandonedKeepers(folders: readonly string[], dryRun: boolean, report: SweepReport): Promise<void> {
   for (const folder of folders) {
     if (keeperState(folder) !== 'alive') continue;
     const config = readConfig(folder);
-    if (existsSync(join(folder, FOLDER.attached))) continue;
-    if (dryRun || (await ended(folder, (config?.silenceMs ?? 0) + GRACE_MS)))
-      removed.push(`${verb} run ${config?.runId ?? '?'} in ${folder}, which had lost its controller`);
+    const hasController = existsSync(join(folder, FOLDER.attached));
+    if (hasController) continue;
+    const isGone = dryRun || (await ended(folder, (config?.silenceMs ?? 0) + GRACE_MS));
+    if (isGone)
+      report.removed.push(`${verbFor(dryRun)} run ${config?.runId ?? '?'} in ${folder}, which had lost its controller`);
   }
-  removed.push(
-    ...(await cleanProcesses({
-      dryRun,
-      ...(runId === undefined ? {} : { runId }),
-      onFailure: (line) => failed.push(line),
-      onUnchecked: (cause) => failed.push(cause),
-    })),
-  );
+}
+
+async function removeProcesses(
+  folders: readonly string[],
+  { dryRun, runId }: SweepRequest,
+  { removed, failed }: SweepReport,
+): Promise<void> {
+  const processes = await cleanProcesses({
+    dryRun,
+    ...(runId === undefined ? {} : { runId }),
+    onFailure: (line) => failed.push(line),
+    onUnchecked: (cause) => failed.push(cause),
+  });
+  removed.push(...processes);
   // Remove the shared memory of programs that were killed with their keeper.
-  for (const folder of folders) if (keeperState(folder) === 'ended') removed.push(...forgetEnded(folder, { dryRun }));
+  for (const folder of folders) {
+    if (keeperState(folder) === 'ended') removed.push(...forgetEnded(folder, { dryRun }));
+  }
+}
+
+async function removePacketRules(
+  folders: readonly string[],
+  { dryRun, runId }: SweepRequest,
+  { removed, failed }: SweepReport,
+): Promise<void> {
   const devices = folders
     .flatMap((folder) => readConfig(folder) ?? [])
     .filter(({ links }) => links)
     .map(({ address }) => deviceOf(address));
   const expected = folders.some((folder) => readConfig(folder)?.links === true && keeperState(folder) === 'ended');
-  removed.push(
-    ...(await removeLeft({ dryRun, runId, devices, expected }).catch((error: unknown) => {
-      failed.push(`packet rules: ${messageOf(error)}`);
-      return [] as readonly string[];
-    })),
-  );
+  try {
+    removed.push(...(await removeLeft({ dryRun, runId, devices, expected })));
+  } catch (error) {
+    failed.push(`packet rules: ${messageOf(error)}`);
+  }
+}
+
+function removeFolders(folders: readonly string[], dryRun: boolean, { removed }: SweepReport): void {
   for (const folder of folders) {
     if (!existsSync(folder) || !isLeft(folder)) continue;
     if (!dryRun) rmSync(folder, { recursive: true, force: true });
-    removed.push(`${verb} ${folder}`);
+    removed.push(`${verbFor(dryRun)} ${folder}`);
   }
-  return { removed, failed };
+}
+
+function verbFor(dryRun: boolean): string {
+  return dryRun ? 'would remove' : 'removed';
 }
 
 function foldersIn(place: string, failed: string[]): readonly string[] {
