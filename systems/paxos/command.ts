@@ -44,10 +44,8 @@ export function quorumsOf(
 ): { readonly q1: number; readonly q2: number } {
   const majority = Math.floor(nodes / 2) + 1;
   const flexible = quorums === 'flexible';
-  const [q1, q2] = [
-    explicitQ1 ?? (flexible ? Math.max(1, nodes - 1) : majority),
-    explicitQ2 ?? (flexible ? Math.min(2, nodes) : majority),
-  ];
+  const q1 = explicitQ1 ?? (flexible ? Math.max(1, nodes - 1) : majority);
+  const q2 = explicitQ2 ?? (flexible ? Math.min(2, nodes) : majority);
   if (q1 <= nodes && q2 <= nodes && q1 + q2 > nodes) return { q1, q2 };
   throw new FaultlineError(
     'bad-option',

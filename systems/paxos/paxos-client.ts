@@ -188,6 +188,7 @@ export class SessionClient implements Disposable {
 
   /** Retries the request until it gets a conclusive reply or the signal aborts. */
   async #attempts(path: string, body: unknown, signal: AbortSignal): Promise<Outcome> {
+    /** The error of an attempt that may have taken effect. Once it is set, only a conclusive reply avoids `info`. */
     let doubt: OpError | undefined;
     for (let attempt = 0; ; attempt++) {
       const result = await this.#attempt(path, body, signal);
@@ -196,19 +197,21 @@ export class SessionClient implements Disposable {
         return { type: 'ok', value: result.value, ...this.#elsewhere() };
       }
       if (result.kind === 'refused') return { type: 'fail', error: result.error, ...this.#elsewhere() };
-      // Prefer a node's own error to a timeout that interrupts a later attempt.
-      if (result.kind === 'doubtful' && result.error.code === 'session-expired')
-        return { type: 'info', error: result.error };
-      if (result.kind === 'doubtful' && (doubt === undefined || !signal.aborted)) doubt = result.error;
+      if (result.kind === 'doubtful') {
+        if (result.error.code === 'session-expired') return { type: 'info', error: result.error };
+        // Prefer a node's own error to a timeout that interrupts a later attempt.
+        if (doubt === undefined || !signal.aborted) doubt = result.error;
+      }
       const choices = this.#setting.roams ? this.#setting.endpoints.length : 1;
       // If every node rejected the request, it has failed. An unknown outcome can be resolved only by retrying.
       if (doubt === undefined && attempt + 1 >= choices) return { type: 'fail', error: result.error };
       this.#turn(result);
-      const paused = await this.#setting.clock.sleep(PAUSE_MS, signal).then(
+      const hasTimeLeft = await this.#setting.clock.sleep(PAUSE_MS, signal).then(
         () => true,
         () => false,
       );
-      if (!paused) return doubt === undefined ? { type: 'fail', error: result.error } : { type: 'info', error: doubt };
+      if (hasTimeLeft) continue;
+      return doubt === undefined ? { type: 'fail', error: result.error } : { type: 'info', error: doubt };
     }
   }
 

@@ -1,4 +1,4 @@
-import type { MessageWords, Simulation } from '../../src/index.js';
+import type { MessageWords, Random, Simulation } from '../../src/index.js';
 import { runSimulated, sortOf, type Envelope } from '../shared/sim-machine.js';
 import { ballotText, type Command, type Message, type Request, type Slot } from './core/index.js';
 import { paxosOptions } from './paxos-options.js';
@@ -8,29 +8,33 @@ import { paxosServer } from './server/program.js';
 export const paxosSimulation: Simulation = {
   run: (_file, argv, machine) => runSimulated(paxosServer, argv, machine),
   clockErrorRate: (options) => paxosOptions.parse(options).clockError,
-  draw: (random, { nodes, matter }) => ({
-    snapshotEvery: random
-      .fork('snapshots')
-      .pick(matter === 'disks' || matter === 'duels' ? [0, 10, 10, 10, 30] : [0, 10, 30, 100]),
-    reads: random
-      .fork('reads')
-      .pick(matter === 'time' ? ['lease', 'lease', 'mixed'] : ['mixed', 'mixed', 'read-index', 'lease', 'quorum']),
-    leaseMs: random
-      .fork('lease')
-      .pick(
-        matter === 'time' ? [200, 200, 500] : matter === 'leaders' || matter === 'duels' ? [0, 0, 200] : [0, 200, 500],
-      ),
-    electionTimeoutMs: random
-      .fork('election')
-      .pick(matter === 'leaders' || matter === 'time' || matter === 'duels' ? [100, 100, 200] : [100, 200, 400]),
-    ...(matter === 'time' ? { clockError: random.fork('clock error').pick([0.01, 0.01, 0.3]) } : {}),
-    ...(matter === 'duels' ? { stableLeader: false } : {}),
-    ...(nodes > 3 && random.fork('quorums').float() < 0.25 ? { quorums: 'flexible' } : {}),
-  }),
+  draw: drawOptions,
   stirs: true,
   describe: describeMessage,
   sortOf,
 };
+
+/** Draws the options of a run, with values that favor the run's theme. A repeated value is drawn more often. */
+function drawOptions(random: Random, { nodes, matter: theme }: { nodes: number; matter?: string }) {
+  const isAboutTime = theme === 'time';
+  const isAboutElections = theme === 'leaders' || theme === 'duels';
+  const wantsSnapshots = theme === 'disks' || theme === 'duels';
+  const snapshotIntervals = wantsSnapshots ? [0, 10, 10, 10, 30] : [0, 10, 30, 100];
+  const readModes = isAboutTime ? ['lease', 'lease', 'mixed'] : ['mixed', 'mixed', 'read-index', 'lease', 'quorum'];
+  let leases = [0, 200, 500];
+  if (isAboutTime) leases = [200, 200, 500];
+  else if (isAboutElections) leases = [0, 0, 200];
+  const electionTimeouts = isAboutElections || isAboutTime ? [100, 100, 200] : [100, 200, 400];
+  return {
+    snapshotEvery: random.fork('snapshots').pick(snapshotIntervals),
+    reads: random.fork('reads').pick(readModes),
+    leaseMs: random.fork('lease').pick(leases),
+    electionTimeoutMs: random.fork('election').pick(electionTimeouts),
+    ...(isAboutTime && { clockError: random.fork('clock error').pick([0.01, 0.01, 0.3]) }),
+    ...(theme === 'duels' && { stableLeader: false }),
+    ...(nodes > 3 && random.fork('quorums').float() < 0.25 && { quorums: 'flexible' }),
+  };
+}
 
 /** Describes a peer message for diagrams. */
 export function describeMessage(envelope: unknown): MessageWords {

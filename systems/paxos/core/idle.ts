@@ -13,22 +13,8 @@ const MAX_IDLE_FRACTION = 0.25;
  * when bugs are enabled, so that they do not depend on this optimization.
  */
 export function idleUntil(state: ReplicaState): number {
-  const { now, config, role, held, readsToApply, waiters, polled, lent } = state;
-  if (
-    role.kind !== 'follower' ||
-    held.length > 0 ||
-    config.bugs.size > 0 ||
-    !config.stableLeader ||
-    state.succeedsItself
-  )
-    return now;
-  if (
-    state.catchUpTo > state.log.chosenUpTo ||
-    state.received !== undefined ||
-    state.saving?.emitted === false ||
-    state.out.hasEffects
-  )
-    return now;
+  const { now, config, readsToApply, waiters, polled, lent } = state;
+  if (!isPassiveFollower(state) || hasWorkUnderWay(state)) return now;
   let until = Math.min(state.electionDeadline, now + config.electionTimeoutMs * MAX_IDLE_FRACTION);
   // In each collection, the oldest entry expires first.
   if (waiters.size > 0) until = Math.min(until, waiters.values().next().value?.deadline ?? until);
@@ -36,4 +22,14 @@ export function idleUntil(state: ReplicaState): number {
   for (const { patience } of readsToApply) if (patience !== undefined) until = Math.min(until, patience);
   for (const snapshot of lent) until = Math.min(until, snapshot.until);
   return until;
+}
+
+function isPassiveFollower({ role, config, succeedsItself }: ReplicaState): boolean {
+  return role.kind === 'follower' && config.stableLeader && !succeedsItself && config.bugs.size === 0;
+}
+
+function hasWorkUnderWay(state: ReplicaState): boolean {
+  const isCatchingUp = state.catchUpTo > state.log.chosenUpTo;
+  const hasSnapshotToSave = state.received !== undefined || state.saving?.emitted === false;
+  return state.held.length > 0 || isCatchingUp || hasSnapshotToSave || state.out.hasEffects;
 }

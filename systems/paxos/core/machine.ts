@@ -170,8 +170,9 @@ function compareAndSet(machine: Machine, key: string, from: Json, to: Json): Rep
 /** Computes the reply to a compare-and-set without applying it. */
 function casReply(machine: Machine, key: string, from: Json): Reply {
   const cell = machine.cells.get(key);
-  const found = cell === undefined ? null : 'list' in cell ? cell.list : cell.value;
-  if (jsonEqual(found, from)) return { ok: true, value: null };
+  let current: Json = null;
+  if (cell !== undefined) current = 'list' in cell ? cell.list : cell.value;
+  if (jsonEqual(current, from)) return { ok: true, value: null };
   const actual = cell === undefined ? null : contentOf(cell);
   return { ok: false, code: 'cas-mismatch', message: 'the key holds another value', definite: true, actual };
 }

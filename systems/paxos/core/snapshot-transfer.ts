@@ -26,36 +26,40 @@ export function sendParts(state: ReplicaState, to: NodeId, { slot, parts, digest
 
 /** Handles the next part of a requested snapshot. */
 export function onSnapshotPart(state: ReplicaState, from: NodeId, message: SnapshotPart): void {
-  if (state.received !== undefined || state.saving?.machine !== undefined) return;
-  if (message.slot <= state.applied && ignoresLateSnapshots(state)) {
+  const isInstallingAnother = state.received !== undefined || state.saving?.machine !== undefined;
+  if (isInstallingAnother) return;
+  const isOutdated = message.slot <= state.applied;
+  if (isOutdated && ignoresLateSnapshots(state)) {
     if (state.receiving?.digest === message.digest) state.receiving = undefined;
     return;
   }
   const asked = state.fetching?.from === from && state.fetching.vain !== true;
   if (state.receiving?.digest !== message.digest) {
-    if (message.part !== 0 || (!asked && ignoresLateSnapshots(state))) return;
-    const { digest, slot, of } = message;
-    const reader = new SnapshotReader(slot, dedupeMode(state.config));
-    state.receiving = { digest, slot, of, parts: [], sums: [], reader };
+    if (message.part !== 0) return;
+    if (!asked && ignoresLateSnapshots(state)) return;
+    state.receiving = startReceiving(state, message);
   }
   const { receiving } = state;
   if (message.part !== receiving.parts.length) return;
-  if (!take(receiving, message)) {
+  if (checksum(message.data) !== message.sum) {
     state.counters.snapshotPartsBad++;
     return;
   }
+  take(receiving, message);
   if (asked) state.fetching = { from, sentAt: state.now };
   if (state.role.kind === 'candidate') state.electionDeadline = state.now + state.electionTimeoutMs;
   if (receiving.parts.length === receiving.of) finish(state, receiving);
   else if (receiving.parts.length % WINDOW === 0) state.out.send(from, nextQuestion(state));
 }
 
-function take({ parts, sums, reader }: Receiving, { data, sum }: SnapshotPart): boolean {
-  if (checksum(data) !== sum) return false;
+function startReceiving({ config }: ReplicaState, { digest, slot, of }: SnapshotPart): Receiving {
+  return { digest, slot, of, parts: [], sums: [], reader: new SnapshotReader(slot, dedupeMode(config)) };
+}
+
+function take({ parts, sums, reader }: Receiving, { data, sum }: SnapshotPart): void {
   reader.take(data);
   parts.push(data);
   sums.push(sum);
-  return true;
 }
 
 function finish(state: ReplicaState, { slot, parts, sums, digest, reader }: Receiving): void {

@@ -162,7 +162,8 @@ export class Host {
   }
 
   #tick(): void {
-    const [now, at] = [this.#now(), this.#options.machine.monotonicMs()];
+    const now = this.#now();
+    const at = this.#options.machine.monotonicMs();
     this.#longestStopMs = Math.max(this.#longestStopMs, at - (this.#dueMs ?? at));
     this.#tickAt = Infinity;
     this.#endTurn({ kind: 'tick', now });

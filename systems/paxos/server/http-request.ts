@@ -165,6 +165,8 @@ const MEMBERS: ReadonlySet<string> = new Set<keyof Body>([
   'via',
 ]);
 const MODES: ReadonlySet<unknown> = new Set(READ_MODES);
+/** How many fields each operation has, with `f` and `key`. */
+const FIELD_COUNTS: Readonly<Record<Operation['f'], number>> = { read: 2, write: 3, append: 3, add: 3, cas: 4 };
 
 /**
  * The fast path for the common case, a well-formed operation with scalar values. Returns undefined if the input must go
@@ -172,25 +174,38 @@ const MODES: ReadonlySet<unknown> = new Set(READ_MODES);
  */
 export function plainOperation(input: unknown): Request | undefined {
   if (typeof input !== 'object' || input === null || Array.isArray(input)) return undefined;
-  let members = 0;
-  for (const name in input) {
-    if (!MEMBERS.has(name)) return undefined;
-    members++;
-  }
   const body = input as Body;
-  const { session: id, seq, firstUnacked = 1, via } = body;
   const op = operationOf(body);
-  if (op === undefined) return undefined;
-  let used = op.f === 'read' ? 2 : op.f === 'cas' ? 4 : 3;
-  if (via !== undefined) used++;
-  if (id === undefined && seq === undefined && body.firstUnacked === undefined) {
-    if (members !== used || (via !== undefined && (op.f !== 'read' || !MODES.has(via)))) return undefined;
-    return via === undefined ? { kind: 'operation', op } : { kind: 'operation', op, via: via as ReadMode };
+  if (op === undefined || !hasOnlyFieldsOf(op, body)) return undefined;
+  const hasSession = body.session !== undefined || body.seq !== undefined || body.firstUnacked !== undefined;
+  return hasSession ? inSession(op, body) : withoutSession(op, body);
+}
+
+/** Whether the body has no field besides those of its operation, its session and its read mode. */
+function hasOnlyFieldsOf(op: Operation, body: Body): boolean {
+  let fields = 0;
+  for (const name in body) {
+    if (!MEMBERS.has(name)) return false;
+    fields++;
   }
-  used += body.firstUnacked === undefined ? 2 : 3;
-  if (members !== used || via !== undefined || !isCount(id) || !isCount(seq) || !isCount(firstUnacked))
-    return undefined;
+  let used = FIELD_COUNTS[op.f];
+  if (body.session !== undefined) used++;
+  if (body.seq !== undefined) used++;
+  if (body.firstUnacked !== undefined) used++;
+  if (body.via !== undefined) used++;
+  return fields === used;
+}
+
+function inSession(op: Operation, { session: id, seq, firstUnacked = 1, via }: Body): Request | undefined {
+  if (via !== undefined) return undefined;
+  if (!isCount(id) || !isCount(seq) || !isCount(firstUnacked)) return undefined;
   return { kind: 'operation', op, session: { id, seq, firstUnacked } };
+}
+
+function withoutSession(op: Operation, { via }: Body): Request | undefined {
+  if (via === undefined) return { kind: 'operation', op };
+  if (op.f !== 'read' || !MODES.has(via)) return undefined;
+  return { kind: 'operation', op, via: via as ReadMode };
 }
 
 function operationOf({ f, key, value, from, to }: Body): Operation | undefined {

@@ -135,7 +135,10 @@ export function count(votes: readonly Extract<Fact, { kind: 'vote' }>[], q2: num
   const tallies: Tally[] = [];
   for (const { node, slot, ballot, command } of votes) {
     let tally = tallies.find((known) => known.slot === slot && sameBallot(known.ballot, ballot));
-    if (tally === undefined) tallies.push((tally = { slot, ballot, values: new Map() }));
+    if (tally === undefined) {
+      tally = { slot, ballot, values: new Map() };
+      tallies.push(tally);
+    }
     const text = JSON.stringify(command);
     const value = tally.values.get(text);
     if (value === undefined) tally.values.set(text, { command, nodes: new Set([node]) });

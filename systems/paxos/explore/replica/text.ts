@@ -11,7 +11,9 @@ export function commandText(command: Command): string {
       return `members of epoch ${command.membership.epoch}`;
     case 'operation': {
       const { op } = command;
-      return op.f === 'add' ? `x += ${op.value}` : op.f === 'write' ? `x = ${JSON.stringify(op.value)}` : op.f;
+      if (op.f === 'add') return `x += ${op.value}`;
+      if (op.f === 'write') return `x = ${JSON.stringify(op.value)}`;
+      return op.f;
     }
   }
 }

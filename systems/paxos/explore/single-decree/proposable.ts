@@ -54,8 +54,9 @@ export function proposable(
 function heeded({ values, ballots, mutant }: SynodScope, reports: number): readonly number[] {
   const highest = Math.floor((30 - Math.clz32(reports)) / values);
   const lowest = Math.floor((30 - Math.clz32(reports & ~1 & -(reports & ~1))) / values);
-  const [from, to] =
-    mutant === 'any-value' ? [0, ballots - 1] : mutant === 'lowest-ballot' ? [lowest, lowest] : [highest, highest];
+  const ballot = mutant === 'lowest-ballot' ? lowest : highest;
+  const from = mutant === 'any-value' ? 0 : ballot;
+  const to = mutant === 'any-value' ? ballots - 1 : ballot;
   const bits: number[] = [];
   for (let bit = 1 + from * values; bit < 1 + (to + 1) * values; bit++)
     if (((reports >>> bit) & 1) === 1) bits.push(bit);
