@@ -58,12 +58,19 @@ export function readTextFile(path: string, options: TextFileOptions = {}): strin
   return lines.join('\n').replace(/^\uFEFF+/gm, '');
 }
 
+/** How a file of each encoding starts, in hexadecimal. */
+const UTF_32 = /^(fffe0000|0000feff|..000000|000000..)/;
+const UTF_16LE = /^(fffe|..00..00)/;
+const UTF_16BE = /^(feff|00..00..)/;
+
 /** Recognizes an encoding by its byte order mark, or else by the zero bytes of a first character that is ASCII. */
 export function encodingOf(start: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32' {
   const hex = Buffer.from(start.subarray(0, 4)).toString('hex');
   if (hex === '00000000') return 'utf-8';
-  if (/^(fffe0000|0000feff|..000000|000000..)/.test(hex)) return 'utf-32';
-  return /^(fffe|..00..00)/.test(hex) ? 'utf-16le' : /^(feff|00..00..)/.test(hex) ? 'utf-16be' : 'utf-8';
+  if (UTF_32.test(hex)) return 'utf-32';
+  if (UTF_16LE.test(hex)) return 'utf-16le';
+  if (UTF_16BE.test(hex)) return 'utf-16be';
+  return 'utf-8';
 }
 
 const SIGNATURES = [
@@ -113,32 +120,42 @@ const PIPE_WAIT_MS = 60_000;
 function bytesOf(path: string, maxBytes: number, refuse: Refuse): Buffer {
   const known = piped.get(path);
   if (known !== undefined) return known;
-  const chunks: Buffer[] = [];
-  let [file, size, waitedMs] = [-1, 0, 0];
+  let file: number | undefined;
   let isPipe: boolean;
+  let bytes: Buffer;
   try {
     file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     isPipe = fstatSync(file).isFIFO();
-    while (size <= maxBytes) {
-      const chunk = nextChunk(file, waitedMs < PIPE_WAIT_MS);
-      if (chunk?.length === 0 && (!isPipe || size > 0 || waitedMs >= WRITER_WAIT_MS)) break;
-      if (chunk !== undefined && chunk.length > 0) {
-        chunks.push(chunk);
-        size += chunk.length;
-      } else {
-        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS);
-        waitedMs += POLL_MS;
-      }
-    }
+    bytes = readToEnd(file, isPipe, maxBytes);
   } catch (error) {
     throw refuse(`: ${PROBLEMS[(error as NodeJS.ErrnoException).code ?? ''] ?? messageOf(error)}`);
   } finally {
-    if (file >= 0) closeSync(file);
+    if (file !== undefined) closeSync(file);
   }
-  if (isPipe && size === 0) throw refuse(': this is a pipe, and nothing was written to it');
-  const bytes = Buffer.concat(chunks);
-  if (isPipe) piped.set(path, bytes);
+  if (!isPipe) return bytes;
+  if (bytes.length === 0) throw refuse(': this is a pipe, and nothing was written to it');
+  piped.set(path, bytes);
   return bytes;
+}
+
+function readToEnd(file: number, isPipe: boolean, maxBytes: number): Buffer {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  let waitedMs = 0;
+  while (size <= maxBytes) {
+    const chunk = nextChunk(file, waitedMs < PIPE_WAIT_MS);
+    if (chunk !== undefined && chunk.length > 0) {
+      chunks.push(chunk);
+      size += chunk.length;
+      continue;
+    }
+    // A pipe that no writer has opened yet also reads as ended.
+    const awaitsWriter = isPipe && size === 0 && waitedMs < WRITER_WAIT_MS;
+    if (chunk !== undefined && !awaitsWriter) break;
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS);
+    waitedMs += POLL_MS;
+  }
+  return Buffer.concat(chunks);
 }
 
 /** Returns an empty buffer at the end of the file, and undefined if a pipe has no data yet. */

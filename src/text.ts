@@ -37,7 +37,9 @@ export function formatDuration(ms: number): string {
 /** A measurement to about three significant digits (`0.42 ms`, `12.3 ms`, `1.24 s`), or a dash if there is none. */
 export function showMs(ms: number | null): string {
   if (ms === null) return '–';
-  if (ms < 999.5) return `${ms.toFixed(ms < 9.995 ? 2 : ms < 99.95 ? 1 : 0)} ms`;
+  if (ms < 9.995) return `${ms.toFixed(2)} ms`;
+  if (ms < 99.95) return `${ms.toFixed(1)} ms`;
+  if (ms < 999.5) return `${ms.toFixed(0)} ms`;
   return `${(ms / 1000).toFixed(ms < 9_995 ? 2 : 1)} s`;
 }
 

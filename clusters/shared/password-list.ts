@@ -129,7 +129,8 @@ export class PasswordList {
 
 /** Whether a password stands here. `holders` are the variables that are known to hold one. */
 function isPasswordAt(text: string, at: number, holders: ReadonlySet<string>): boolean {
-  const [before, after] = [text.slice(Math.max(0, at - 300), at), text.slice(at, at + 300)];
+  const before = text.slice(Math.max(0, at - 300), at);
+  const after = text.slice(at, at + 300);
   if (/:\/\/([^\s:/@]*:)?$/.test(before)) return /^[^\s:/]+@/.test(after);
   if (AT_POSITION.test(before)) return !/^[^"'<]*["']\s*,/.test(after);
   const [, name, anchor] = /(?:(\w+)(?::?-| ?(?:[:=]|\|\||\?\?) ?)|&([\w-]+) )["'`]?$/.exec(before) ?? [];

@@ -43,7 +43,8 @@ export function finderOf(passwords: readonly string[], programs: readonly Progra
   const known = [...new Set(secrets)].map((secret) => {
     const isEverywhere = !isOrdinary(secret) && !names.has(secret);
     const isWord = !isEverywhere || secret.length < LONG_PASSWORD || /^\d+$/.test(secret);
-    const [before, after] = [/^\w/.test(secret) ? WORD_START : '', /\w$/.test(secret) ? '(?!\\w)' : ''];
+    const before = /^\w/.test(secret) ? WORD_START : '';
+    const after = /\w$/.test(secret) ? '(?!\\w)' : '';
     return { isEverywhere, pattern: new RegExp(isWord ? before + formsOf(secret) + after : formsOf(secret), 'g') };
   });
   return (text: string): Span[] =>

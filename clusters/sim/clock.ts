@@ -178,8 +178,15 @@ export class SimClock implements Clock {
       this.#stands(due.atNs);
       due.run = undefined;
       run();
-      if (++this.#actions % ACTIONS_PER_YIELD === 0) return void setImmediate(this.#run);
-      if (!plain || this.#stirred || this.#patient) return void RESOLVED.then(this.#yield);
+      this.#actions++;
+      if (this.#actions % ACTIONS_PER_YIELD === 0) {
+        setImmediate(this.#run);
+        return;
+      }
+      if (!plain || this.#stirred || this.#patient) {
+        void RESOLVED.then(this.#yield);
+        return;
+      }
     }
   };
 
@@ -194,8 +201,12 @@ export class SimClock implements Clock {
       );
     this.#nowNs = atNs;
     const second = Math.floor(atNs / 1e9);
-    if (second !== this.#second) [this.#second, this.#before] = [second, this.#actions];
-    else if (this.#actions - this.#before > MAX_ACTIONS_PER_SECOND && !this.#broken) this.#storm();
+    if (second !== this.#second) {
+      this.#second = second;
+      this.#before = this.#actions;
+    } else if (this.#actions - this.#before > MAX_ACTIONS_PER_SECOND && !this.#broken) {
+      this.#storm();
+    }
   }
 
   #storm(): void {

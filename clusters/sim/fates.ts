@@ -14,7 +14,9 @@ interface Mood {
 }
 
 /** The share of normal, slow and lossy moods, out of ten. The rest duplicate messages. */
-const [USUAL, SLOW, LOSSY] = [5.5, 2, 1.25];
+const USUAL = 5.5;
+const SLOW = 2;
+const LOSSY = 1.25;
 /** The share of message types, out of ten, that have the same mood on all links. */
 const EVERYWHERE = 2;
 /** The maximum normal delay in the `sorts` and `stragglers` orders. */
@@ -116,7 +118,10 @@ export class Fates {
 
   #hashOf(sort: string): number {
     let hash = this.#sorts.get(sort);
-    if (hash === undefined) this.#sorts.set(sort, (hash = hashString(sort)));
+    if (hash === undefined) {
+      hash = hashString(sort);
+      this.#sorts.set(sort, hash);
+    }
     return hash;
   }
 }

@@ -208,7 +208,10 @@ export class SimNetwork implements Net {
       link.lastArrivalNs = atNs;
     }
     const narrow = trouble.bytesPerSecond !== Infinity;
-    if (!inOrder && !narrow) return void clock.at(Math.round(atNs), () => this.#arrive(link, flight), 'plain');
+    if (!inOrder && !narrow) {
+      clock.at(Math.round(atNs), () => this.#arrive(link, flight), 'plain');
+      return;
+    }
     const way: Way = {
       flight,
       n,

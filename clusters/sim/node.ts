@@ -184,7 +184,8 @@ export class SimNode implements Node, Receiver {
   }
 
   async state(): Promise<ProgramState> {
-    return this.program === undefined ? 'stopped' : this.program.paused ? 'paused' : 'running';
+    if (this.program === undefined) return 'stopped';
+    return this.program.paused ? 'paused' : 'running';
   }
 
   expectEnd(expected: boolean): void {

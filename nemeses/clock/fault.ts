@@ -80,7 +80,8 @@ export class ClockFault implements Fault {
     const baselines = await Promise.all(nodes.map((node) => baselineOf(this.#run, node, signal)));
     this.#sinceNs = this.#run.clock.now();
     for (const [i, node] of nodes.entries()) {
-      const [offsetMs, baseline] = [this.#offsetOf(i), baselines[i] ?? { offsetMs: 0, errorMs: 0 }];
+      const offsetMs = this.#offsetOf(i);
+      const baseline = baselines[i] ?? { offsetMs: 0, errorMs: 0 };
       const target = { node, offsetMs, baseline, watch: this.#watchFor(offsetMs, baseline), moved: false };
       this.#targets.push(target);
       this.#wrong.add(target);
@@ -132,21 +133,23 @@ export class ClockFault implements Fault {
 
   /** Selects the targets. Running nodes are preferred, because the clock of a stopped or paused node cannot be read. */
   async #resolve(signal: AbortSignal): Promise<readonly Node[]> {
-    const { kind, rate, betweenMs, periodMs } = this.#aim;
+    const { kind } = this.#aim;
     // A single server without roles has no leader to look for.
     const isAlone = this.#run.cluster.nodes.length === 1 && this.#run.system.primaries === undefined;
     const rule = { atLeader: kind.endsWith('-leader') && !isAlone, count: (n: number) => this.#count(n) };
     const { nodes, value } = await chooseTargets(this.#run, this.#aim, rule, signal);
     const { targets = [] } = value;
-    const how =
-      rate !== undefined
-        ? { rate }
-        : betweenMs !== undefined
-          ? { betweenMs, periodMs }
-          : { offsets: Object.fromEntries(targets.map((name, i) => [name, this.#offsetOf(i)])) };
     // A replay compares bytes, so the order of fields matters: the leader comes last.
-    this.#value = Object.assign({ kind, targets, ...how }, value);
+    this.#value = Object.assign({ kind, targets, ...this.#parametersFor(targets) }, value);
     return nodes;
+  }
+
+  /** What the history records about the drift, the strobe or the jump. */
+  #parametersFor(targets: readonly string[]) {
+    const { rate, betweenMs, periodMs } = this.#aim;
+    if (rate !== undefined) return { rate };
+    if (betweenMs !== undefined) return { betweenMs, periodMs };
+    return { offsets: Object.fromEntries(targets.map((name, i) => [name, this.#offsetOf(i)])) };
   }
 
   #count(n: number): number {

@@ -54,7 +54,8 @@ function drawOffset(random: Random): number {
 
 /** Draws two offsets that are far enough apart to distinguish. */
 function drawPair(random: Random): readonly [number, number] {
-  const [a, b] = [drawOffset(random), drawOffset(random)];
+  const a = drawOffset(random);
+  const b = drawOffset(random);
   return Math.abs(a - b) < MIN_OFFSET_MS ? [a, -b] : [a, b];
 }
 

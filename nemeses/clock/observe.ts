@@ -33,7 +33,10 @@ export async function readClock(
   const inTime = run.clock.within(ANSWER_MS, signal);
   let status: NodeStatus | undefined;
   try {
-    const reading = await timed(run, async () => (status = await run.system.status?.(node, run, inTime))?.wallMs);
+    const reading = await timed(run, async () => {
+      status = await run.system.status?.(node, run, inTime);
+      return status?.wallMs;
+    });
     if (reading !== undefined) return reading;
     if (status !== undefined || run.system.status === undefined)
       return await timed(run, () => node.programWallMs?.() ?? dateOn(node));
@@ -46,7 +49,8 @@ export async function readClock(
 
 /** Times a request for the node's clock and converts the response to a reading. */
 async function timed(run: Run, ask: () => Promise<number | undefined>): Promise<Reading | undefined> {
-  const [askedMs, askedNs] = [run.clock.wallMs(), run.clock.now()];
+  const askedMs = run.clock.wallMs();
+  const askedNs = run.clock.now();
   const wallMs = await ask();
   const takenNs = run.clock.now() - askedNs;
   if (wallMs === undefined || !Number.isFinite(wallMs)) return undefined;
@@ -133,10 +137,8 @@ export class OffsetWatch implements Watch {
   get evidence(): string | undefined {
     if (this.shown) return `${this.word}: ${this.#met.join(' and ')} ms`;
     if (this.#best === undefined) return undefined;
-    const [offset, error] = [
-      Math.round(this.#best.offsetMs - this.baseline.offsetMs),
-      Math.ceil(this.#errorOf(this.#best)),
-    ];
+    const offset = Math.round(this.#best.offsetMs - this.baseline.offsetMs);
+    const error = Math.ceil(this.#errorOf(this.#best));
     return this.verdict === false
       ? `shows ${offset} ms (give or take ${error}), not ${[...this.#missing].map(Math.round).join(' or ')}`
       : `responds too slowly to measure: ${offset} ms, give or take ${error}`;
@@ -175,7 +177,8 @@ export class DriftWatch implements Watch {
   }
 
   get verdict(): boolean | undefined {
-    return this.shown ? true : this.#telling === undefined ? undefined : false;
+    if (this.shown) return true;
+    return this.#telling === undefined ? undefined : false;
   }
 
   get evidence(): string | undefined {

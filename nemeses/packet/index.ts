@@ -77,7 +77,8 @@ const SEEN: Readonly<Record<Mishap['sort'], { readonly words: string; readonly o
  * those that it held back, and the probes show whether any were overtaken.
  */
 function effectOf(sort: Mishap['sort'], probes: Probes, during: readonly LinkChange[]): FaultEnd['effect'] {
-  const [hit, held] = [sumOf(during, 'disturbedChunks'), sumOf(during, 'delayedChunks')];
+  const hit = sumOf(during, 'disturbedChunks');
+  const held = sumOf(during, 'delayedChunks');
   const traffic = `${hit} packets between nodes were affected${sort === 'reorder' ? `, ${held} held back` : ''}`;
   if (typeof probes === 'string') return { observed: hit > 0, evidence: `${traffic}; probing failed: ${probes}` };
   const { words, of } = SEEN[sort];

@@ -150,7 +150,8 @@ export const swizzles: CourseKind = {
     return { stepMs: random.pick([20, 60, 120]), stops, goesOn: [...random.shuffle(stops)] };
   },
   course: ({ stepMs = STEPS_MS[0], stops = [], goesOn = [] }, _, drop) => {
-    const [there, back] = [cutsIn(stops, drop), cutsIn(goesOn, drop)];
+    const there = cutsIn(stops, drop);
+    const back = cutsIn(goesOn, drop);
     const stopping = there.map((_link, i) => there.slice(0, i + 1));
     const going = back.map((_link, i) => back.slice(i + 1));
     return {

@@ -83,8 +83,9 @@ export const halfCaughtUp: Race = async (stage, [leader, laggard, ...others], ra
   await kill(stage, [laggard]);
   const filled = `leader ${leader} filled its log${away.length === 0 ? '' : ` without ${rival}`}`;
   stage.amend({ text: `${laggard} was killed, and stayed down while ${filled}`, open: working });
-  const left = commitOf(await stage.status(leader));
-  await stage.until(leader, 15, (status) => (commitOf(status) ?? 0) > (left ?? 0) + 2.2 * writes);
+  const commitAtKill = commitOf(await stage.status(leader));
+  const isAhead = (commit: number | undefined, by: number): boolean => (commit ?? 0) > (commitAtKill ?? 0) + by;
+  await stage.until(leader, 15, (status) => isAhead(commitOf(status), 2.2 * writes));
   // This drops what was held for the laggard, which would bring it up to date without a snapshot.
   await stage.kill([laggard]);
   await stage.open(working);
@@ -95,11 +96,12 @@ export const halfCaughtUp: Race = async (stage, [leader, laggard, ...others], ra
   stage.pauseClients();
   const fed = [laggard, ...friends];
   stage.announce(`${leader} replicated to ${named(fed)} until ${laggard} had the snapshot`, star(leader, fed));
-  const hasJumped = async (): Promise<boolean> =>
-    (commitOf(await stage.status(laggard)) ?? 0) > (left ?? 0) + writes / 2;
-  let trips = left === undefined ? 2 + random.int(5) : 12;
-  for (; trips > 0 && !(await hasJumped()); trips--) await trip(stage, leader, fed);
-  if (left !== undefined && !(await hasJumped())) throw new Unsteered(`${laggard} did not catch up`);
+  const hasSnapshot = async (): Promise<boolean> => isAhead(commitOf(await stage.status(laggard)), writes / 2);
+  // If the system does not report its commits, the number of round trips is a guess.
+  const reportsCommits = commitAtKill !== undefined;
+  const maxTrips = reportsCommits ? 12 : 2 + random.int(5);
+  for (let trips = 0; trips < maxTrips && !(await hasSnapshot()); trips++) await trip(stage, leader, fed);
+  if (reportsCommits && !(await hasSnapshot())) throw new Unsteered(`${laggard} did not catch up`);
   stage.isSteered = true;
   // In Raft, the laggard refuses unless it has lost those writes.
   if ((await campaign(stage, rival, [laggard, ...rest], { most: 4 })) === undefined) return;

@@ -53,7 +53,10 @@ export async function campaign(stage: Stage, node: string, voters: Nodes, option
       await stage.open(beside);
       await stage.wait(1);
     }
-    if (!leads(node, status)) return (reign = undefined);
+    if (!leads(node, status)) {
+      reign = undefined;
+      return undefined;
+    }
     return (reign === undefined || reign.term !== status.term) && status;
   });
   const votes = `${voters.length === 1 ? 'the vote' : 'the votes'} of ${named(voters)}`;
@@ -100,7 +103,8 @@ const LEAST_GATHERING = 1.5;
  * Returns the links among them.
  */
 export async function gather(stage: Stage, leader: string, partners: Nodes, rival: string, units: number) {
-  const [favored, followers] = [[...partners, rival], without(stage.nodes, [leader])];
+  const favored = [...partners, rival];
+  const followers = without(stage.nodes, [leader]);
   const heard = [...from(leader, followers), ...to(leader, favored)];
   await stage.scene(`leader ${leader} heard only ${named(favored)}`, heard, 0.4);
   await stage.scene(`only ${named(favored)} got the messages of ${leader}`, star(leader, favored));

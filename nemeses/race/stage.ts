@@ -126,7 +126,8 @@ export class Stage {
     return this.repeat(elections, async () => {
       const status = await this.status(name);
       if (status !== undefined && holds(status)) return status;
-      return void (await this.hop());
+      await this.hop();
+      return undefined;
     });
   }
 

@@ -69,7 +69,8 @@ export const staleVotes: Race = async (stage, [leader, candidate, ...voters]) =>
     if (leads(candidate, status)) throw new Unsteered(`${candidate} won before its votes could be held back`);
     before = status;
     await stage.open(to(candidate, voters));
-    return void (await stage.hop());
+    await stage.hop();
+    return undefined;
   });
   if (stood === undefined) throw new Unsteered(`${candidate} did not stand for election`);
   stage.amend({ text: `${candidate} stood for ${termOf(stood)}, and the votes for it were held back` });

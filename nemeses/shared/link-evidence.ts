@@ -22,7 +22,8 @@ export async function snapshot(run: Run): Promise<Snapshot> {
 /** Returns how the counters of the given links changed between two snapshots. */
 export function changes(links: readonly LinkName[], before: Snapshot, after: Snapshot): readonly LinkChange[] {
   return links.map(({ from, to }) => {
-    const [old, now] = [before.get(linkKey({ from, to })), after.get(linkKey({ from, to }))];
+    const old = before.get(linkKey({ from, to }));
+    const now = after.get(linkKey({ from, to }));
     const grown = (counter: Counter): number => (now?.[counter] ?? 0) - (old?.[counter] ?? 0);
     return {
       from,
@@ -47,7 +48,10 @@ export async function onceMet(
   signal: AbortSignal,
 ): Promise<FaultEnd['effect']> {
   let effect = await look();
-  const isSeen = async (): Promise<boolean> => effect.observed || (effect = await look()).observed;
+  const isSeen = async (): Promise<boolean> => {
+    if (!effect.observed) effect = await look();
+    return effect.observed;
+  };
   await waitUntil('an effect', isSeen, { clock, timeoutMs: SILENCE_MS, intervalMs: 50, signal }).catch(() => undefined);
   return effect;
 }

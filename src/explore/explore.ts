@@ -84,17 +84,21 @@ export function exploreToEnd(exploration: Generator<ExploreProgress, ExploreResu
 }
 
 function ended<S>(search: Search<S>, progress: ExploreProgress, limit?: keyof ExploreLimits): ExploreResult {
-  const { violated, table } = search;
   return {
     ...progress,
-    outcome: violated !== undefined ? 'violated' : limit !== undefined ? 'limited' : 'complete',
-    ...(violated === undefined && limit !== undefined ? { limit } : {}),
-    ...(violated === undefined
-      ? {}
-      : { counterexample: counterexample(search.model, table, violated.state, violated.invariant) }),
+    ...outcomeOf(search, limit),
     collisionOdds: collisionOdds(progress.distinct, progress.generated),
-    tableBytes: table.bytes,
+    tableBytes: search.table.bytes,
   };
+}
+
+function outcomeOf<S>(
+  { model, table, violated }: Search<S>,
+  limit: keyof ExploreLimits | undefined,
+): Pick<ExploreResult, 'outcome' | 'limit' | 'counterexample'> {
+  if (violated !== undefined)
+    return { outcome: 'violated', counterexample: counterexample(model, table, violated.state, violated.invariant) };
+  return limit === undefined ? { outcome: 'complete' } : { outcome: 'limited', limit };
 }
 
 /** States are numbered and expanded in the order they are found, so the states of a level have consecutive numbers. */
@@ -127,13 +131,15 @@ class Search<S> {
 
   begin(): void {
     for (const state of this.model.initial()) this.#see(state);
-    [this.#level, this.#next] = [this.#next, []];
+    this.#level = this.#next;
+    this.#next = [];
   }
 
   /** Expands the oldest state in the queue. */
   expandNext(): void {
     if (this.#position === this.#level.length) {
-      [this.#level, this.#next] = [this.#next, []];
+      this.#level = this.#next;
+      this.#next = [];
       this.#position = 0;
       this.#depth++;
     }

@@ -123,7 +123,8 @@ export function repair(json: unknown): readonly string[] {
 export function usableResult(checker: string, result: CheckResult): CheckResult {
   // Like results.json, the copy has no undefined fields. The details may hold anything, and may be large.
   const withoutDetails = function (this: unknown, name: string, value: unknown): unknown {
-    return this === result && name === 'details' && isRecord(value) ? {} : typeof value === 'bigint' ? null : value;
+    if (this === result && name === 'details' && isRecord(value)) return {};
+    return typeof value === 'bigint' ? null : value;
   };
   const [copy] = JSON.parse(JSON.stringify([result], withoutDetails)) as [CheckResult];
   const flaws = repair(copy);

@@ -102,35 +102,50 @@ export function defineNemesis(nemesis: Nemesis): Nemesis;
 export function defineNemesis(draft: Nemesis | NemesisDraft): Nemesis {
   if ('create' in draft || !('start' in draft || 'prepare' in draft)) return checked('nemesis', draft);
   assertShape('nemesis', DRAFT, draft);
-  const { name, description, needs, stateLabel, oneAtATime } = draft;
-  const byKind = <T>(pick: (kind: FaultKind) => T): Record<string, T> =>
-    Object.fromEntries(Object.entries(draft.kinds).map(([key, kind]) => [key, pick(spelledOut(kind))]));
-  const kindsIfNamed = Object.entries(byKind((kind) => kind.onlyIfNamed)).flatMap(([kind, is]) => (is ? kind : []));
-  const groups = Object.entries(byKind((kind) => kind.groups)).flatMap(([kind, rule]) => (rule ? [[kind, rule]] : []));
-  const drawFault: Nemesis['drawFault'] = (kind, random, run) =>
-    possibleKinds(draft, run).some((each) => each.name === kind)
-      ? (draft.parameters?.draw(parseKind(draft, kind).kind, random, run) ?? {})
-      : undefined;
+  const { name, description, needs, stateLabel } = draft;
+  const drawFault: Nemesis['drawFault'] = (kind, random, run) => drawParameters(draft, kind, random, run);
   return checked('nemesis', {
-    ...(draft.schedule === undefined ? { drawFault } : {}),
+    ...(draft.schedule === undefined && { drawFault }),
     name,
     description,
     needs,
-    ...(stateLabel === undefined ? {} : { stateLabel }),
+    ...(stateLabel !== undefined && { stateLabel }),
+    ...kindFields(draft),
+    create: (run) => lifecycleOf(draft, run),
+  });
+}
+
+/** Returns undefined if the run cannot have a fault of this kind. */
+function drawParameters(draft: NemesisDraft, kind: string, random: Random, run: Run): object | undefined {
+  const isPossible = possibleKinds(draft, run).some(({ name }) => name === kind);
+  if (!isPossible) return undefined;
+  return draft.parameters?.draw(parseKind(draft, kind).kind, random, run) ?? {};
+}
+
+/** A draft has one record for each kind, while a Nemesis has one field for each property of the kinds. */
+function kindFields(draft: NemesisDraft) {
+  const kinds = Object.entries(draft.kinds).map(([name, kind]) => [name, spelledOut(kind)] as const);
+  const byKind = <T>(pick: (kind: FaultKind) => T): Record<string, T> =>
+    Object.fromEntries(kinds.map(([name, kind]) => [name, pick(kind)]));
+  const kindsIfNamed = kinds.filter(([, kind]) => kind.onlyIfNamed).map(([name]) => name);
+  const groupRules = kinds.flatMap(([name, { groups }]) => (groups ? [[name, groups] as const] : []));
+  return {
     kinds: byKind((kind) => kind.description),
     kindNeeds: byKind((kind) => kind.needs ?? []),
     kindNodes: byKind((kind) => kind.minNodes ?? 1),
-    ...(kindsIfNamed.length === 0 ? {} : { kindsIfNamed }),
-    ...(groups.length === 0 ? {} : { kindGroups: Object.fromEntries(groups) as Record<string, GroupRule> }),
-    create: (run) =>
-      new FaultLifecycle({
-        oneAtATime,
-        generator: (random) => draft.schedule?.(run, random) ?? usualSchedule(draft, run, random),
-        prepare: async (value) => {
-          const start = parseStart(draft, run, value);
-          return 'prepare' in draft ? draft.prepare(start, run) : new PlainFault(draft, run, start);
-        },
-      }),
+    ...(kindsIfNamed.length > 0 && { kindsIfNamed }),
+    ...(groupRules.length > 0 && { kindGroups: Object.fromEntries(groupRules) }),
+  };
+}
+
+function lifecycleOf(draft: NemesisDraft, run: Run): FaultLifecycle {
+  return new FaultLifecycle({
+    oneAtATime: draft.oneAtATime,
+    generator: (random) => draft.schedule?.(run, random) ?? usualSchedule(draft, run, random),
+    prepare: async (value) => {
+      const start = parseStart(draft, run, value);
+      return 'prepare' in draft ? draft.prepare(start, run) : new PlainFault(draft, run, start);
+    },
   });
 }
 
@@ -167,7 +182,7 @@ function possibleKinds(draft: NemesisDraft, run: Run): readonly ScheduledKind[] 
     if (minNodes > cluster.nodes.length || system.unbearable?.[`${draft.name} ${name}`] !== undefined) return [];
     if (!needs.every(isSupported) || when?.(run) === false) return [];
     const asked = run.paces?.[draft.name]?.kinds ?? [];
-    const names = onlyIfNamed === true ? asked.filter((each) => parseKind(draft, each).kind === name) : [name];
+    const names = onlyIfNamed === true ? asked.filter((text) => parseKind(draft, text).kind === name) : [name];
     if (names.length === 0) return [];
     const factor = typeof lengthFactor === 'number' ? lengthFactor : lengthFactor(run);
     return names.map((name) => ({ name, lengthFactor: factor, isFavored: favored?.(run) ?? onlyIfNamed === true }));
@@ -178,9 +193,11 @@ function possibleKinds(draft: NemesisDraft, run: Run): readonly ScheduledKind[] 
 function parseStart(draft: NemesisDraft, run: Run, recorded: unknown): FaultStart {
   const bad = (what: string, hint = 'A start must have a kind and an order of nodes.'): FaultlineError =>
     new FaultlineError('nemesis-value', `the start of a ${draft.name} fault: ${what}`, { hint });
-  const [kinds, nodes] = [Object.keys(draft.kinds), run.cluster.nodes.map(({ name }) => name)];
+  const kinds = Object.keys(draft.kinds);
+  const nodes = run.cluster.nodes.map(({ name }) => name);
   const value = draft.schedule === undefined ? recorded : (recorded ?? { kind: kinds[0], order: nodes });
-  const [start, drawn] = [START.safeParse(value), draft.parameters?.schema.safeParse(value)];
+  const start = START.safeParse(value);
+  const drawn = draft.parameters?.schema.safeParse(value);
   if (!start.success || drawn?.success === false) {
     const issues = [start, drawn].flatMap((result) => result?.error?.issues ?? []);
     throw bad([...new Set(issues.map(({ path, message }) => `${path.join('.')}: ${message}`))].join('; '));

@@ -227,7 +227,10 @@ async function answered(draft: SystemDraft, port: string, node: Node, run: Run, 
 }
 
 async function asked(draft: SystemDraft, port: string, node: Node, run: Run, signal: AbortSignal): Promise<void> {
-  if (draft.ready !== undefined) return void (await draft.ready(node, run, signal));
+  if (draft.ready !== undefined) {
+    await draft.ready(node, run, signal);
+    return;
+  }
   const why = await whyUnreachable(node.endpoint(port));
   if (why !== undefined) throw new Error(why);
 }

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { STOP_SIGNALS } from '../control/cluster.js';
 import { FaultlineError } from '../errors.js';
+import { capitalized } from '../text.js';
 import type { Checker } from './checker.js';
 import type { Workload } from './workload.js';
 import { marked, type PluginKind, type PluginKinds } from './kinds.js';
@@ -215,7 +216,7 @@ export function assertShape(kind: PluginKind, shape: z.ZodType, thing: { readonl
       kind: 'usage',
       hint:
         REMEDIES[`${kind}.${String(issue?.path[0])}`] ??
-        `See the reference for the fields of define${kind[0]?.toUpperCase()}${kind.slice(1)}.`,
+        `See the reference for the fields of define${capitalized(kind)}.`,
     },
   );
 }

@@ -73,8 +73,11 @@ async function preferredFirst(
   };
   let good = await look();
   const wait = { clock: run.clock, timeoutMs: PATIENCE_MS, intervalMs: 50, signal };
-  if (good.size === 0)
-    await waitUntil('a node that is free', async () => (good = await look()).size > 0, wait).catch(() => undefined);
+  const isAnyFree = async (): Promise<boolean> => {
+    good = await look();
+    return good.size > 0;
+  };
+  if (good.size === 0) await waitUntil('a node that is free', isAnyFree, wait).catch(() => undefined);
   return [...order.filter((name) => good.has(name)), ...order.filter((name) => !good.has(name))];
 }
 

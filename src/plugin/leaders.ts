@@ -15,16 +15,18 @@ export type RawStatus = { readonly [K in Exclude<keyof NodeStatus, 'term'>]?: No
 /** Normalizes a node's status. A node with a leader's role does not have to name itself in `leader`. */
 export function statusOf(node: string, raw: RawStatus | null | undefined): NodeStatus | undefined {
   if (typeof raw !== 'object' || raw === null) return undefined;
-  // Some servers report `leader: true` for themselves, and `false` or '' if they know of no leader.
-  const named: unknown = raw.leader;
-  const present = Object.entries({
-    ...raw,
-    leader: named === true ? node : named === false || named === '' ? null : named,
-  }).filter(([, value]) => value !== null && value !== undefined);
+  const fields = Object.entries({ ...raw, leader: namedLeader(node, raw.leader) });
+  const present = fields.filter(([, value]) => value !== null && value !== undefined);
   const known = Object.fromEntries(present) as Omit<NodeStatus, 'term'> & { readonly term?: string | number | bigint };
   const { leader = LEADING.test(known.role ?? '') ? node : undefined, term, ...rest } = known;
   const about = term === undefined ? {} : { term: String(term) };
   return leader === undefined ? { ...rest, ...about } : { ...rest, ...about, leader };
+}
+
+/** Some servers report `leader: true` for themselves, and `false` or '' if they know of no leader. */
+function namedLeader(node: string, leader: unknown): unknown {
+  if (leader === true) return node;
+  return leader === false || leader === '' ? null : leader;
 }
 
 /** Whether a node says of itself that it leads, by its role or by name. A status that contradicts itself does not. */

@@ -65,12 +65,8 @@ export class Gateway {
 }
 
 function refusal(status: number, answer: Readonly<Record<string, unknown>>): Error {
-  const message =
-    typeof answer['error'] === 'string'
-      ? answer['error']
-      : typeof answer['message'] === 'string'
-        ? answer['message']
-        : `status ${status}`;
+  const text = [answer['error'], answer['message']].find((field) => typeof field === 'string');
+  const message = text ?? `status ${status}`;
   const code = REFUSALS.get(message);
   return code === undefined ? new FaultlineError('etcd-error', message) : failed(code, message);
 }

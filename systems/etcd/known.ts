@@ -117,7 +117,8 @@ async function checkRead(node: Node, nodes: readonly Node[], signal: AbortSignal
   try {
     await at(node, nodes, (gateway) => get(gateway, KEY, false, signal));
   } catch (cause) {
-    const [label, message] = [labelOf(node), messageOf(cause)];
+    const label = labelOf(node);
+    const message = messageOf(cause);
     if (message.includes(ASKS_FOR_LOGIN) || message.includes('authentication failed'))
       throw loginRefused(node, !message.includes(ASKS_FOR_LOGIN), LOGIN);
     if (isDenied(cause))

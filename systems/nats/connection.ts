@@ -95,7 +95,9 @@ export class NatsConnection implements Disposable {
   ): Promise<readonly Message[]> {
     const socket = this.#socket ?? (await this.#dial(signal));
     // Stream messages keep their original subjects, so only the subscription identifies the request.
-    const [inbox, subscription] = [`${this.#inbox}.messages.${this.#asked}`, `s${this.#asked++}`];
+    const number = this.#asked++;
+    const inbox = `${this.#inbox}.messages.${number}`;
+    const subscription = `s${number}`;
     const ask = (): unknown => socket.write(`SUB ${inbox} ${subscription}\r\n${encodeMessage(subject, inbox, body)}`);
     try {
       return await this.#listen(subscription, ask, last, signal);

@@ -90,7 +90,8 @@ const accepted = new WeakMap<Node, Login>();
 
 async function inspect(nodes: readonly Node[], signal: AbortSignal): Promise<DatabaseFacts> {
   for (const node of nodes) {
-    const [label, { version, jetstream, tls_required: tls }] = [labelOf(node), await greetingOf(node)];
+    const label = labelOf(node);
+    const { version, jetstream, tls_required: tls } = await greetingOf(node);
     if (tls) throw refusal(`${label} requires TLS`, 'The bundled client has no TLS. Write a client file (--client).');
     if (/^(1|2\.[0-8])\./.test(version)) throw refusal(`${label} runs NATS ${version}`, 'Use NATS 2.9 or newer.');
     if (!jetstream)
@@ -131,7 +132,8 @@ async function logIn(node: Node, logins: readonly Login[], signal: AbortSignal):
   for (const login of logins) {
     try {
       await askAt(node, 'INFO', within(ANSWER_MS, signal), login);
-      return void accepted.set(node, login);
+      accepted.set(node, login);
+      return;
     } catch (cause) {
       const message = `${labelOf(node)}: ${messageOf(cause)}`;
       if (/not enabled for account|Permissions Violation/.test(message)) barred ??= message;

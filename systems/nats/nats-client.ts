@@ -84,7 +84,10 @@ export const natsClientsWith = (targetOf: (node: Node, run: Run) => Target): Cli
       },
       release: async ({ nats }, { key, value }, signal) => {
         const last = await seen(nats, key, signal);
-        if (last.value === value) return void (await publish(nats, key, null, signal, last.sequence));
+        if (last.value === value) {
+          await publish(nats, key, null, signal, last.sequence);
+          return;
+        }
         // The read may have been stale, so confirm it with a conditional publish.
         await publish(nats, key, last.value, signal, last.sequence);
         throw failed('not-held', 'that grant does not hold the lock');
@@ -119,7 +122,10 @@ async function read({ nats, reads, workload }: Connection, key: Key, signal: Abo
 }
 
 async function add({ nats, workload }: Connection, key: Key, value: number, signal: AbortSignal): Promise<unknown> {
-  if (workload === 'set') return void (await publish(nats, key, value, signal));
+  if (workload === 'set') {
+    await publish(nats, key, value, signal);
+    return undefined;
+  }
   const last = await seen(nats, key, signal);
   const total = ((last.value ?? 0) as number) + value;
   await publish(nats, key, total, signal, last.sequence);

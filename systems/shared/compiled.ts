@@ -8,6 +8,11 @@ const USES_BEFORE_COMPILING = 50;
  * A simulation reads thousands of statuses, logs and command lines, whereas a real node may read just one.
  */
 export function compiledWhenHot<Schema extends z.ZodType>(schema: Schema): () => Schema {
-  let [current, uses] = [schema, 0];
-  return () => (++uses === USES_BEFORE_COMPILING ? (current = z.compile(schema)) : current);
+  let current = schema;
+  let uses = 0;
+  return () => {
+    uses++;
+    if (uses === USES_BEFORE_COMPILING) current = z.compile(schema);
+    return current;
+  };
 }

@@ -103,12 +103,14 @@ export async function followBuild(
     const made = /^ ---> ([0-9a-f]{12,})\s*$/.exec(item.stream ?? '')?.[1];
     if (made !== undefined) layer(made);
     const started = item.stream === undefined ? null : /^(Step \d+\/\d+) : ([^\n]*)/.exec(item.stream);
-    if (started === null)
-      output += item.stream === undefined ? (item.status === undefined ? '' : `${item.status}\n`) : plain(item.stream);
-    else {
+    if (started !== null) {
       step = `"${started[1]} : ${started[2]}"`;
       output = '';
       log(`${started[1]?.toLowerCase()}: ${shortened(started[2] ?? '')}`);
+    } else if (item.stream !== undefined) {
+      output += plain(item.stream);
+    } else if (item.status !== undefined) {
+      output += `${item.status}\n`;
     }
   }
   if (id === undefined)

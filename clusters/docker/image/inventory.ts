@@ -35,7 +35,10 @@ export async function listImages(docker: Docker): Promise<readonly OwnImage[]> {
         .filter(({ ImageID }) => ImageID === image.Id)
         .map(({ Names, Id }) => Names[0]?.replace(/^\//, '') ?? Id.slice(0, 12)),
     }))
-    .sort((a, b) => (a.kind === b.kind ? b.createdMs - a.createdMs : a.kind === 'node' ? -1 : 1));
+    .sort((a, b) => {
+      if (a.kind === b.kind) return b.createdMs - a.createdMs;
+      return a.kind === 'node' ? -1 : 1;
+    });
 }
 
 function tagsOf({ RepoTags }: Docker.ImageInfo): readonly string[] {

@@ -94,7 +94,8 @@ export async function mountLayer(
         LogConfig: { Type: 'none', Config: {} },
       },
     });
-    const started = (container = await withDeadline(`${name}: creating the power layer`, created));
+    const started = await withDeadline(`${name}: creating the power layer`, created);
+    container = started;
     const ends = await startAttached(docker, started, `${name}: the power layer`, (said) =>
       log(`power layer of ${name}: ${said}`),
     );

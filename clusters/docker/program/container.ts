@@ -156,7 +156,9 @@ export class ProgramContainer {
         throw error;
       },
     );
-    return State === undefined ? 'stopped' : State.Paused ? 'paused' : State.Running ? 'running' : 'stopped';
+    if (State === undefined) return 'stopped';
+    if (State.Paused) return 'paused';
+    return State.Running ? 'running' : 'stopped';
   }
 
   /** See Node.signal. */

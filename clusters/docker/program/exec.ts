@@ -140,7 +140,8 @@ export async function startAttached(
     `${what}: attaching`,
     container.attach({ stream: true, hijack: true, stdin: true, stdout: true, stderr: true }),
   );
-  const [output, errors] = [new PassThrough(), new PassThrough()];
+  const output = new PassThrough();
+  const errors = new PassThrough();
   docker.modem.demuxStream(input, output, errors);
   input
     .on('end', () => output.end())

@@ -32,7 +32,8 @@ export function privateMounts(folders: readonly string[], kept: KeptPaths, stage
     const staged = (path: string): string => join(stage, relative(folder, path));
     const keep = (path: string): string => line('keep', path, staged(path));
     const protect = (path: string): string => line('mount', '-n', '-o', 'remount,bind,ro', staged(path));
-    const [readOnly, writable] = [keptBelow(folder, kept.readOnly), keptBelow(folder, kept.writable)];
+    const readOnly = keptBelow(folder, kept.readOnly);
+    const writable = keptBelow(folder, kept.writable);
     const isEmptied = privatePaths.includes(folder);
     const mode = isEmptied ? 0o1777 : statSync(folder).mode & 0o7777;
     const contents = isEmptied

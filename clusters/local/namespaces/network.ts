@@ -54,7 +54,8 @@ export async function createNetwork(nodes: readonly Station[], folder: string): 
   const machine = nodes.some(({ name }) => name === hostname()) || hostname() === 'localhost' ? '' : ` ${hostname()}`;
   const hosts = [...nodes, CONTROLLER].map(({ name, address }) => `${address} ${name}`);
   const replace = (name: string, text: (path: string) => string): readonly string[] => {
-    const [ours, theirs] = [join(folder, name), join('/etc', name)];
+    const ours = join(folder, name);
+    const theirs = join('/etc', name);
     // Without resolv.conf or nsswitch.conf, the defaults have the same effect.
     if (name !== 'hosts' && !existsSync(theirs)) return [];
     writeFileSync(ours, text(theirs));

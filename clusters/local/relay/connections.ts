@@ -69,7 +69,8 @@ export function dialledByController(): ReadonlySet<string> {
     if (latest.size >= MAX_DIALLED) latest.clear();
     socket.once('connect', () => latest.add(`${socket.localPort}>${socket.remotePort}`));
   });
-  return (dialled = latest);
+  dialled = latest;
+  return latest;
 }
 
 export function connectionsIn(table: string): readonly Connection[] {

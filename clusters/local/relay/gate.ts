@@ -40,7 +40,10 @@ export class Gate {
     const ignore = (): void => undefined;
     socket.on('error', ignore);
     const relay = await this.#relayFor(socket);
-    if (relay === undefined) return void socket.resetAndDestroy();
+    if (relay === undefined) {
+      socket.resetAndDestroy();
+      return;
+    }
     relay.carry(socket);
     socket.resume();
   }

@@ -67,7 +67,8 @@ export class LinkProber implements AsyncDisposable {
 
   #relay(from: string, to: string): Promise<Relay> {
     const key = `${from}>${to}`;
-    const [forth, back] = [this.#links.get(key), this.#links.get(`${to}>${from}`)];
+    const forth = this.#links.get(key);
+    const back = this.#links.get(`${to}>${from}`);
     if (forth === undefined || back === undefined) throw new RangeError(`no link ${key}`);
     const open = async (): Promise<Relay> => Relay.open({ forth, back }, await this.#target(), LOOPBACK);
     const relay = this.#relays.get(key) ?? open();

@@ -77,7 +77,8 @@ export class Socks {
 
   #connect(socket: Socket, { command, host, port }: Request): void {
     const relay = command === CONNECT && host !== undefined ? this.#find(host, port) : undefined;
-    const reply = relay !== undefined ? REPLY.succeeded : command === CONNECT ? REPLY.unreachable : REPLY.unsupported;
+    const refusal = command === CONNECT ? REPLY.unreachable : REPLY.unsupported;
+    const reply = relay === undefined ? refusal : REPLY.succeeded;
     socket.write(Buffer.from([VERSION, reply, 0, 1, 0, 0, 0, 0, 0, 0]));
     if (relay === undefined) {
       socket.on('error', () => undefined).end(() => socket.destroy());
@@ -101,14 +102,20 @@ interface Request {
 function requestIn(said: Buffer): Request | undefined {
   const [, command, , kind, first] = said;
   if (command === undefined || kind === undefined || first === undefined) return undefined;
-  const address = kind === BY_NAME ? 1 + first : kind === BY_ADDRESS ? 4 : 16;
-  const length = 4 + address + 2;
+  const length = 4 + addressLength(kind, first) + 2;
   if (said.length < length) return undefined;
-  const host =
-    kind === BY_NAME
-      ? said.toString('latin1', 5, 5 + first)
-      : kind === BY_ADDRESS
-        ? [...said.subarray(4, 8)].join('.')
-        : undefined;
+  const host = hostIn(said.subarray(4, length - 2), kind);
   return { command, port: said.readUInt16BE(length - 2), length, ...(host === undefined ? {} : { host }) };
+}
+
+/** A name starts with its length. The other kinds are IPv4 and IPv6. */
+function addressLength(kind: number, firstByte: number): number {
+  if (kind === BY_NAME) return 1 + firstByte;
+  return kind === BY_ADDRESS ? 4 : 16;
+}
+
+/** Returns undefined for an IPv6 address. */
+function hostIn(address: Buffer, kind: number): string | undefined {
+  if (kind === BY_NAME) return address.toString('latin1', 1);
+  return kind === BY_ADDRESS ? [...address].join('.') : undefined;
 }

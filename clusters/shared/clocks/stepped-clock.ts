@@ -39,7 +39,8 @@ export class SteppedClock {
       await this.#write(setting.offsetMs);
       return;
     }
-    const [fromMs, sinceNs] = [this.#offsetMs, this.#clock.now()];
+    const fromMs = this.#offsetMs;
+    const sinceNs = this.#clock.now();
     this.#timer = setInterval(
       () => this.#step(fromMs + ((setting.rate - 1) * (this.#clock.now() - sinceNs)) / NS_PER_MS),
       this.#stepMs,

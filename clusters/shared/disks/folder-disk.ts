@@ -47,7 +47,8 @@ export class FolderDisk implements Disk {
 
   async replace(from: string, to: string, keep: readonly string[]): Promise<void> {
     await this.#tried(`replace ${to}`, async () => {
-      const [source, target] = [this.#inside(from), this.#inside(to)];
+      const source = this.#inside(from);
+      const target = this.#inside(to);
       // Read the source first, so that the target survives if that fails.
       const names = await readdir(source);
       await mkdir(target, { recursive: true });

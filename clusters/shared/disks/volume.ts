@@ -81,13 +81,15 @@ export class Volume {
   }
 
   async rename(from: string, to: string): Promise<void> {
-    const [source, target] = [await this.#inside(from), await this.#inside(to)];
+    const source = await this.#inside(from);
+    const target = await this.#inside(to);
     await makeFolderLike(dirname(target), source);
     await rename(source, target);
   }
 
   async replace(from: string, to: string, keep: readonly string[]): Promise<void> {
-    const [source, target] = [await this.#inside(from), await this.#inside(to)];
+    const source = await this.#inside(from);
+    const target = await this.#inside(to);
     const names = await readdir(source);
     await makeFolderLike(target, source);
     await emptyFolder(target, keep);
@@ -166,7 +168,10 @@ export class Volume {
     let most = -1;
     for (const name of (await readdir(parent)).sort()) {
       const bytes = await this.#written(join(parent, name));
-      if (bytes > most) [most, this.#data] = [bytes, join(parent, name)];
+      if (bytes > most) {
+        most = bytes;
+        this.#data = join(parent, name);
+      }
     }
     this.#isLocated = most > 0;
   }
@@ -176,7 +181,9 @@ export class Volume {
    * existing files alternate, so this works on a full disk.
    */
   async setClock(text: string): Promise<void> {
-    const [rc, spare, was] = [this.#clock('rc'), this.#clock('spare'), this.#clock('was')];
+    const rc = this.#clock('rc');
+    const spare = this.#clock('spare');
+    const was = this.#clock('was');
     const file = await open(spare, 'r+');
     try {
       await file.write(text, 0);

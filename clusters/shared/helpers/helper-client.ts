@@ -124,6 +124,11 @@ class Connection {
 
 function errorOf(node: string, { code, message, hint, ours }: Failure): FaultlineError {
   if (ours === true) return new FaultlineError(code, message, hint === undefined ? {} : { hint });
-  const ourCode = code === 'bad-path' ? code : /^E[A-Z]+$/.test(code) ? 'disk' : `agent-${code}`;
-  return new FaultlineError(ourCode, `${node}: ${message}`);
+  return new FaultlineError(ourCodeFor(code), `${node}: ${message}`);
+}
+
+function ourCodeFor(code: string): string {
+  if (code === 'bad-path') return code;
+  const isErrno = /^E[A-Z]+$/.test(code);
+  return isErrno ? 'disk' : `agent-${code}`;
 }

@@ -22,7 +22,8 @@ export function run(argv: readonly string[], input = ''): Promise<string> {
   return new Promise((resolve, reject) => {
     const [file = '', ...args] = argv;
     const child = spawn(file, args, { env: toolEnvironment(), timeout: COMMAND_MS, killSignal: 'SIGKILL' });
-    let [out, err] = ['', ''];
+    let out = '';
+    let err = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => (out += text));
     child.stderr.setEncoding('utf8').on('data', (text: string) => (err += text));
     child.on('error', (error) => reject(new AgentError('command', `${argv.join(' ')}: ${error.message}`)));

@@ -89,5 +89,6 @@ export async function packFiles(files: readonly PackedFile[]): Promise<Readable>
 }
 
 function byName(a: PackedFile, b: PackedFile): number {
-  return a.name < b.name ? -1 : a.name > b.name ? 1 : 0;
+  if (a.name === b.name) return 0;
+  return a.name < b.name ? -1 : 1;
 }

@@ -271,7 +271,8 @@ export class ProcessNode implements Node, AsyncDisposable {
 
   /** The up-to-date direct clocks of the running program. */
   #directClocks(): DirectClocks | undefined {
-    const [direct, program] = [this.#wallClock?.direct, this.#program];
+    const direct = this.#wallClock?.direct;
+    const program = this.#program;
     if (direct === undefined || this.#closed || program === undefined || program.state() === 'stopped')
       return undefined;
     direct.lookInto(program);

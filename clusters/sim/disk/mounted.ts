@@ -78,7 +78,8 @@ export class Mounted implements FileSystem {
 
   rename(from: string, to: string): void {
     if (this.life.over) return;
-    const [source, target] = [place(this.#root, from, 'rename'), place(this.#root, to, 'rename')];
+    const source = place(this.#root, from, 'rename');
+    const target = place(this.#root, to, 'rename');
     const moved = source.folder.get(source.name);
     const replaced = target.folder.get(target.name);
     if (moved === undefined) throw systemError('ENOENT', 'rename', from);

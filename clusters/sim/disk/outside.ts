@@ -52,7 +52,8 @@ export class OutsideDisk implements Disk {
   async rename(from: string, to: string): Promise<void> {
     return this.#tried(`move ${from}`, () => {
       const { root } = this.#options;
-      const [source, target] = [this.#inside(from), this.#inside(to)];
+      const source = this.#inside(from);
+      const target = this.#inside(to);
       const moved = find(root, source);
       if (moved === undefined) throw systemError('ENOENT', 'rename', from);
       if (`${target}/`.startsWith(`${source}/`)) throw systemError('EINVAL', 'rename', to);

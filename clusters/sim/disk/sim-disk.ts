@@ -88,10 +88,8 @@ function wordsOf({ files, undone, changes }: FolderLoss, dataFolder: string): st
   const listed = (names: readonly string[]): string =>
     [...new Set(names.map((name) => (name.startsWith(prefix) ? name.slice(prefix.length) : name)))].join(', ');
   const hit = files.filter(({ lost }) => lost > 0);
-  const [lost, unsynced] = [
-    hit.reduce((sum, file) => sum + file.lost, 0),
-    files.reduce((sum, file) => sum + file.unsynced, 0),
-  ];
+  const lost = hit.reduce((sum, file) => sum + file.lost, 0);
+  const unsynced = files.reduce((sum, file) => sum + file.unsynced, 0);
   const parts = [
     ...(lost > 0
       ? [`${lost} of the ${unsynced} bytes that were not durable (${listed(hit.map(({ name }) => name))})`]

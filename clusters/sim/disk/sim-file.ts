@@ -111,7 +111,10 @@ export class SimFile {
   #touch(at: number, end: number): void {
     const last = this.#dirty.at(-1);
     const open = this.#dirty.length > this.#frozen && last?.kind === 'bytes' && at >= last.at && at <= last.end;
-    if (!open) return void this.#dirty.push({ kind: 'bytes', at, end });
+    if (!open) {
+      this.#dirty.push({ kind: 'bytes', at, end });
+      return;
+    }
     // Write back a dirty in-place range only if it is the first change, so that order is preserved.
     if (
       end <= last.end &&
@@ -138,7 +141,8 @@ export class SimFile {
   #leave(count: number, random: Random, undone: number): number {
     let lost = 0;
     // An append survives only if all earlier appends did.
-    let [grows, over] = [true, false];
+    let grows = true;
+    let over = false;
     for (const change of this.#take(count)) {
       if (change.kind === 'cut') {
         over ||= random.float() < undone;
@@ -148,7 +152,7 @@ export class SimFile {
       const { at, end } = change;
       const middle = Math.min(Math.max(at, this.#platter.length), end);
       const inPlace = over ? 0 : this.#leaveInPlace(at, middle, random);
-      const added = over || !grows ? 0 : this.#leaveAtEnd(middle, end, random);
+      const added: number = over || !grows ? 0 : this.#leaveAtEnd(middle, end, random);
       grows &&= added === end - middle;
       lost += end - at - inPlace - added;
     }

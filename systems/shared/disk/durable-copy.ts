@@ -106,7 +106,8 @@ export class DurableCopy {
    * covered.
    */
   folderSync(): () => void {
-    const [names, removed] = [[...this.#unlinked.keys()], [...this.#removed]];
+    const names = [...this.#unlinked.keys()];
+    const removed = [...this.#removed];
     return () => {
       for (const name of names) this.#link(name);
       for (const name of removed) rmSync(join(this.#folder, name), { force: true });

@@ -44,14 +44,16 @@ export function payloadsOf<T>(
   // A single element is never divided, whatever its size.
   if (elements.length === 1) return [`[${textOf(elements[0] as T)}]`];
   const payloads: string[] = [];
-  let [texts, bytes]: [string[], number] = [[], 0];
+  let texts: string[] = [];
+  let bytes = 0;
   for (const element of elements) {
     const text = textOf(element);
     // Count the preceding bracket or comma here, and the closing bracket below.
     const more = Buffer.byteLength(text) + 1;
     if (texts.length > 0 && bytes + more + 1 > MAX_PAYLOAD_BYTES) {
       payloads.push(`[${texts.join(',')}]`);
-      [texts, bytes] = [[], 0];
+      texts = [];
+      bytes = 0;
     }
     texts.push(text);
     bytes += more;

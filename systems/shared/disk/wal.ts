@@ -242,7 +242,8 @@ export class Wal<R> {
   async #writeInSteps(batch: Batch, bytes: Buffer, offset: number, failed?: Error): Promise<void> {
     const { files, sync, copy, skipFolderSync, sleep, idleMs = 0 } = this.#options;
     if (batch.begins) await whenThereIsSpace(() => this.#nextPiece(), this.#waiter);
-    let [from, error] = [offset, failed];
+    let from = offset;
+    let error = failed;
     while (from < bytes.length) {
       const start = from;
       from += await whenThereIsSpace(() => this.#file.writeLater(bytes, start), this.#waiter, error);

@@ -43,7 +43,8 @@ export function readVdso(image: Buffer): VdsoImage {
     if (tag === ENTRY.end) break;
     entries.set(tag, image.readBigUInt64LE(at + 8));
   }
-  const [symbols, strings] = [entries.get(ENTRY.symbols), entries.get(ENTRY.strings)];
+  const symbols = entries.get(ENTRY.symbols);
+  const strings = entries.get(ENTRY.strings);
   if (symbols === undefined || strings === undefined) throw unsupported('has no symbols');
   return {
     functions: functionsOf(image, placeOf(symbols), placeOf(strings), placeOf),
@@ -60,7 +61,8 @@ function functionsOf(
 ): ReadonlyMap<string, number> {
   const functions = new Map<string, number>();
   for (let at = symbols; at + SYMBOL_BYTES <= strings; at += SYMBOL_BYTES) {
-    const [name, isFunction] = [strings + image.readUInt32LE(at), ((image[at + 4] ?? 0) & 15) === 2];
+    const name = strings + image.readUInt32LE(at);
+    const isFunction = ((image[at + 4] ?? 0) & 15) === 2;
     if (isFunction)
       functions.set(image.toString('latin1', name, image.indexOf(0, name)), placeOf(image.readBigUInt64LE(at + 8)));
   }
