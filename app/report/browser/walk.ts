@@ -50,8 +50,19 @@ function show(newPosition: number, newStep: number): void {
   const edges = finding.querySelectorAll('p[data-edge]').length;
   const conclusion = finding.querySelector('.conclusion');
   const last = edges === 0 ? 0 : edges + Number(conclusion !== null);
-  [position, step] = [newPosition, Math.max(0, Math.min(last, newStep))];
+  position = newPosition;
+  step = Math.max(0, Math.min(last, newStep));
   for (const other of findings) other.hidden = other !== finding;
+  if (menu !== null) menu.value = String(position);
+  byId('heading').textContent = finding.dataset['headline'] ?? '';
+  highlightStep(finding, edges, last);
+  const current = step > edges ? conclusion : finding.querySelector(`p[data-edge="${step}"]`);
+  showControls(current, last);
+  current?.scrollIntoView({ block: 'nearest' });
+}
+
+/** Marks the current edge with its steps, and those that are still to come. The conclusion marks all edges. */
+function highlightStep(finding: HTMLElement, edges: number, last: number): void {
   for (const part of finding.querySelectorAll<HTMLElement>('[data-edge], .conclusion')) {
     const number = Number(part.dataset['edge'] ?? last);
     part.classList.toggle('ahead', step > 0 && number > step);
@@ -59,13 +70,13 @@ function show(newPosition: number, newStep: number): void {
   }
   for (const part of finding.querySelectorAll('[data-edges]'))
     part.classList.toggle('now', part.matches(`[data-edges~="${step}"]`));
-  const current = step > edges ? conclusion : finding.querySelector(`p[data-edge="${step}"]`);
-  if (menu !== null) menu.value = String(position);
-  byId('heading').textContent = finding.dataset['headline'] ?? '';
+}
+
+/** `current` has the text of the current step, and is null for the whole picture. */
+function showControls(current: Element | null, last: number): void {
   byId('walk-bar').hidden = last === 0;
   byId('position').textContent = step === 0 ? 'The whole proof.' : `Step ${step} of ${last}.`;
   byId('step-text').textContent = current?.textContent ?? 'Go forward to follow it one arrow at a time.';
   byId('back').setAttribute('aria-disabled', String(step === 0));
   byId('forward').setAttribute('aria-disabled', String(step === last));
-  current?.scrollIntoView({ block: 'nearest' });
 }

@@ -43,7 +43,8 @@ function drawFolds(svg: SVGElement, { view, xAt, lanesBottom }: Layout): Tick[] 
   for (const { begin, end } of operations) {
     const skipped = (events[begin]?.[0] ?? 0) - (events[busyUntil]?.[0] ?? 0) - 1;
     if (busyUntil >= 0 && busyUntil === begin - 1 && (timed || skipped > 0)) {
-      const [x, width] = [xAt(busyUntil), xAt(begin) - xAt(busyUntil)];
+      const x = xAt(busyUntil);
+      const width = xAt(begin) - xAt(busyUntil);
       shape(svg, 'rect', { class: 'fold', x, y: SIZE.axis, width, height: lanesBottom - SIZE.axis });
       const text = timed ? duration(view.timeNs(begin) - view.timeNs(busyUntil)) : plural(skipped, 'event');
       labels.push({ x: x + width / 2, text, atFault: false });
@@ -59,14 +60,18 @@ function duration(ns: number): string {
 
 /** One tick per event, those of the operations at fault first. */
 function eventTicks({ view, xAt }: Layout): readonly Tick[] {
-  const weight = (op: DrawnOperation): number => (op === view.blocked ? 2 : view.isCore(op.id) ? 1 : 0);
+  const weight = (op: DrawnOperation): number => {
+    if (op === view.blocked) return 2;
+    return view.isCore(op.id) ? 1 : 0;
+  };
   return [...view.data.operations]
     .sort((a, b) => weight(b) - weight(a))
     .flatMap((op) => ranksOf(op).map((at) => ({ x: xAt(at), text: view.eventName(at), atFault: op === view.blocked })));
 }
 
 function* timeTicks({ view, xAt }: Layout): Iterable<Tick> {
-  const [from, to] = [view.timeNs(0), view.timeNs(-1)];
+  const from = view.timeNs(0);
+  const to = view.timeNs(-1);
   const nsPerPixel = (to - from) / Math.max(1, xAt(view.data.events.length - 1) - xAt(0));
   const step = roundStep(Math.max(1, nsPerPixel * 110));
   const digits = Math.max(0, Math.min(9, Math.ceil(9 - Math.log10(step))));

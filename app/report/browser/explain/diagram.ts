@@ -24,7 +24,8 @@ export interface Diagram extends Layout {
 /** Draws what changes only with the key, the axis or the available width: lanes, axis and bars. */
 export function drawDiagram(view: View): Diagram {
   const stage = byId('stage');
-  const [above, below] = [stage.getBoundingClientRect().top + scrollY, byId('next').offsetHeight + 16];
+  const above = stage.getBoundingClientRect().top + scrollY;
+  const below = byId('next').offsetHeight + 16;
   const layout = layOut(view, { width: stage.clientWidth || 900, height: innerHeight - above - below });
   stage.className = `labels-${layout.labels}`;
   const { width, height, xAt } = layout;
@@ -52,8 +53,10 @@ function drawLanes(svg: SVGElement, { view, lane }: Layout, width: number): void
 
 function drawBar(svg: SVGElement, layout: Layout, op: DrawnOperation): Bar {
   const group = barButton(svg, layout.view, op);
-  const [x, y, end] = [layout.xAt(op.begin), layout.barTop(op.lane), layout.barEnd(op)];
-  const [middle, bottom] = [y + layout.bar / 2, y + layout.bar];
+  const x = layout.xAt(op.begin);
+  const y = layout.barTop(op.lane);
+  const end = layout.barEnd(op);
+  const bottom = y + layout.bar;
   const { view, lane, top, width } = layout;
   // In the proof the whole lane selects its operation, because a bar can be too small for a finger.
   if (!view.showsAll) shape(group, 'rect', { class: 'target', x: 1, y: y - top, width: width - 2, height: lane });
@@ -61,14 +64,25 @@ function drawBar(svg: SVGElement, layout: Layout, op: DrawnOperation): Bar {
   if (op.end < 0) shape(group, 'path', { class: 'bar open', d: `M${end} ${y}H${x + 4}${roundedLeft}H${end}` });
   else shape(group, 'rect', { class: 'bar', x, y, width: end - x, height: layout.bar, rx: Math.min(4, (end - x) / 2) });
   const label = view.showsAll ? drawLabel(group, layout, op) : drawProofLabel(group, layout, op);
-  const narrow = end - x < 24;
-  const right = op.end < 0 ? Math.min(end, x + op.call.length * SIZE.char + 30) - 6 : narrow ? end + 12 : end - 6;
-  const place = view.showsAll ? { x: right, y: y + (narrow ? 25 : 11) } : { x: x - 4, y: middle + 4 };
-  return { op, group, label, relation: shape(group, 'text', { class: 'relation', ...place }) };
+  return { op, group, label, relation: shape(group, 'text', { class: 'relation', ...relationPlace(layout, op) }) };
+}
+
+/** The mark is before a bar of the proof. Among all operations it is at the bar's end, or below a narrow one. */
+function relationPlace(layout: Layout, op: DrawnOperation): { readonly x: number; readonly y: number } {
+  const start = layout.xAt(op.begin);
+  const end = layout.barEnd(op);
+  const top = layout.barTop(op.lane);
+  if (!layout.view.showsAll) return { x: start - 4, y: top + layout.bar / 2 + 4 };
+  const isNarrow = end - start < 24;
+  const y = top + (isNarrow ? 25 : 11);
+  const isOpen = op.end < 0;
+  if (isOpen) return { x: Math.min(end, start + op.call.length * SIZE.char + 30) - 6, y };
+  return { x: isNarrow ? end + 12 : end - 6, y };
 }
 
 function barButton(svg: SVGElement, view: View, op: DrawnOperation): SVGElement {
-  const [core, blocked] = [view.isCore(op.id), op === view.blocked];
+  const core = view.isCore(op.id);
+  const blocked = op === view.blocked;
   const process = `process ${op.process}${op.node === '' ? '' : ` at ${op.node}`}`;
   const description = [op.call, process, view.interval(op), OUTCOME_WORDS[op.outcome]];
   if (core) description.push('part of the proof');
@@ -101,7 +115,9 @@ function drawProofLabel(group: SVGElement, layout: Layout, op: DrawnOperation): 
 /** The label goes inside its bar. In real time bars can be too short; then it takes the free space beside the bar. */
 function drawLabel(group: SVGElement, layout: Layout, op: DrawnOperation): SVGElement | undefined {
   const { view, xAt, barEnd, barTop } = layout;
-  const [start, end, y] = [xAt(op.begin), barEnd(op), barTop(op.lane) + 13];
+  const start = xAt(op.begin);
+  const end = barEnd(op);
+  const y = barTop(op.lane) + 13;
   const inLane = view.data.operations.filter(({ lane }) => lane === op.lane);
   const laterStarts = inLane.filter(({ begin }) => begin > op.begin).map(({ begin }) => xAt(begin));
   const right = Math.min(layout.width, ...laterStarts) - end - 8;

@@ -16,7 +16,7 @@ export function drawOverlay(diagram: Diagram): void {
     const highlights = { before, after, chosen, active: op === active, 'left-out': op.id === order?.without };
     for (const [name, on] of Object.entries(highlights)) group.classList.toggle(name, on);
     group.setAttribute('aria-pressed', String(chosen));
-    relation.textContent = before ? '◂' : after ? '▸' : '';
+    relation.textContent = relationMark(before, after);
   }
   overlay.replaceChildren();
   underlay.replaceChildren();
@@ -28,6 +28,11 @@ export function drawOverlay(diagram: Diagram): void {
   if (order === undefined || (order.whole && order.without < 0)) drawDeadEnd(diagram, order);
 }
 
+function relationMark(isBefore: boolean, isAfter: boolean): string {
+  if (isBefore) return '◂';
+  return isAfter ? '▸' : '';
+}
+
 /** A strip with one box per state; consecutive steps with the same state share a box. */
 function drawStates({ view, overlay, width, lanesBottom, xAt }: Diagram, order: VisibleOrder): void {
   const y = lanesBottom + 8;
@@ -37,7 +42,8 @@ function drawStates({ view, overlay, width, lanesBottom, xAt }: Diagram, order: 
   changes.forEach(([step, { state, at }], i) => {
     const next = changes[i + 1]?.[1];
     const from = xAt(at);
-    const to = next ? xAt(next.at) : order.whole ? Math.max(from + 12, limit) : Math.min(limit, from + 46);
+    const endIfLast = order.whole ? Math.max(from + 12, limit) : Math.min(limit, from + 46);
+    const to = next ? xAt(next.at) : endIfLast;
     const box = shape(overlay, 'g', { class: next ? 'state' : 'state now' });
     shape(box, 'title', {}, `state ${state} after step ${step + 1}`);
     shape(box, 'rect', { x: from, y, width: Math.max(1, to - from - 1), height: SIZE.states - 10, rx: 3 });
@@ -55,7 +61,8 @@ function badgeY({ view, barTop, bar, labels }: Diagram, id: number): number {
 function drawDeadEnd(diagram: Diagram, order: VisibleOrder | undefined): void {
   const { view, overlay, underlay, xAt } = diagram;
   if (view.deadEnd === undefined) return;
-  const [x, y] = [xAt(view.deadEnd.end) - 1, badgeY(diagram, view.deadEnd.id)];
+  const x = xAt(view.deadEnd.end) - 1;
+  const y = badgeY(diagram, view.deadEnd.id);
   const last = order?.steps.findLast(({ at }) => at < view.data.cut);
   if (last !== undefined)
     shape(underlay, 'line', {

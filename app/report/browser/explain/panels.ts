@@ -214,7 +214,8 @@ function definitions(terms: Readonly<Record<string, readonly Content[]>>): HTMLE
 
 function timesOf(view: View, { begin, end }: DrawnOperation): string {
   if (end < 0) return `from ${seconds(view.timeNs(begin))}`;
-  const [from, to] = [view.timeNs(begin), view.timeNs(end)];
+  const from = view.timeNs(begin);
+  const to = view.timeNs(end);
   return `${seconds(from)} – ${seconds(to)} (${showMs((to - from) / 1e6)})`;
 }
 

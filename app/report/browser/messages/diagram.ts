@@ -110,7 +110,8 @@ export class Diagram {
   }
 
   #step(event: KeyboardEvent): void {
-    const [items, selected] = [this.#items(), this.#selected];
+    const items = this.#items();
+    const selected = this.#selected;
     const at = items.findIndex((item) => item === selected);
     const last = items.length - 1;
     const to = { Home: 0, End: last, ArrowUp: Math.max(0, at - 1), ArrowDown: Math.min(last, at + 1) }[event.key];

@@ -12,13 +12,7 @@ export function drawRow(plot: Plot, row: Row, rowTop: number, height: number, ha
   const { run, matches } = view;
   const top = rowTop + 1;
   const tall = height - 2;
-  let column = -1;
-  let worst = -1;
-  let matched = 0;
-  const flush = (): void => {
-    if (column >= 0) paint(plot, column, 1.5, top, tall, worst, matched === 1, hatch);
-    column = -1;
-  };
+  const thin = new ThinBars(plot, top, tall, hatch);
   for (let n = firstAt(run, row, view.from); n < row.operations.length; n++) {
     const i = row.operations[n] ?? 0;
     const start = run.start[i] ?? 0;
@@ -26,28 +20,50 @@ export function drawRow(plot: Plot, row: Row, rowTop: number, height: number, ha
     const left = x(start);
     const width = x(run.stop[i] ?? start) - left;
     const outcome = run.outcome[i] ?? 0;
-    const match = matches[i] ?? 0;
-    if (width >= 2) {
-      flush();
-      paint(plot, left, width - 0.6, top, tall, outcome, match === 1, hatch);
-      if (match === 1 && tall >= 12)
-        drawCall(plot, i, Math.max(left, plot.left), Math.min(left + width, plot.right), top + tall / 2 + 0.5);
+    const isMatch = matches[i] === 1;
+    if (width < 2) {
+      thin.add(Math.floor(left), outcome, isMatch);
       continue;
     }
-    const at = Math.floor(left);
-    if (at !== column) {
-      flush();
-      column = at;
-      worst = -1;
-      matched = 0;
-    }
-    // Where operations share a pixel, the outcome that comes later in OUTCOMES is drawn.
-    if (match > matched || (match === matched && outcome > worst)) {
-      worst = outcome;
-      matched = match;
-    }
+    thin.flush();
+    paint(plot, left, width - 0.6, top, tall, outcome, isMatch, hatch);
+    if (isMatch && tall >= 12)
+      drawCall(plot, i, Math.max(left, plot.left), Math.min(left + width, plot.right), top + tall / 2 + 0.5);
   }
-  flush();
+  thin.flush();
+}
+
+/** Paints one bar for all narrow operations that follow each other in one column of pixels. */
+class ThinBars {
+  /** -1 if no bar is waiting. */
+  #column = -1;
+  #outcome = -1;
+  #isMatch = false;
+
+  constructor(
+    private readonly plot: Plot,
+    private readonly top: number,
+    private readonly tall: number,
+    private readonly hatch: Hatch,
+  ) {}
+
+  /** Where operations share a pixel, a matching one is drawn, and then the outcome that comes later in OUTCOMES. */
+  add(column: number, outcome: number, isMatch: boolean): void {
+    if (column !== this.#column) this.flush();
+    const prevails = isMatch === this.#isMatch ? outcome > this.#outcome : isMatch;
+    this.#column = column;
+    if (!prevails) return;
+    this.#outcome = outcome;
+    this.#isMatch = isMatch;
+  }
+
+  flush(): void {
+    const { plot, top, tall, hatch } = this;
+    if (this.#column >= 0) paint(plot, this.#column, 1.5, top, tall, this.#outcome, this.#isMatch, hatch);
+    this.#column = -1;
+    this.#outcome = -1;
+    this.#isMatch = false;
+  }
 }
 
 /** Labels a bar with the whole call, the request or the function: whichever fits. */

@@ -85,7 +85,8 @@ export class Charts {
     const plot = this.#plot(canvas, height, seen);
     if (plot === undefined) return undefined;
     const ratio = window.devicePixelRatio || 1;
-    const [width, tall] = [Math.round(plot.width * ratio), Math.round(height * ratio)];
+    const width = Math.round(plot.width * ratio);
+    const tall = Math.round(height * ratio);
     if (canvas.width !== width || canvas.height !== tall) {
       canvas.width = width;
       canvas.height = tall;

@@ -37,14 +37,14 @@ function levels(most: number): readonly number[] {
 }
 
 function duration(ms: number): string {
-  const size = Math.abs(ms);
-  const words =
-    size >= 3_600_000
-      ? `${+(size / 3_600_000).toFixed(1)} h`
-      : size >= 1000
-        ? `${+(size / 1000).toFixed(1)} s`
-        : `${+size.toFixed(1)} ms`;
+  const words = lengthWords(Math.abs(ms));
   return ms < 0 ? `−${words}` : words;
+}
+
+function lengthWords(ms: number): string {
+  if (ms >= 3_600_000) return `${+(ms / 3_600_000).toFixed(1)} h`;
+  if (ms >= 1000) return `${+(ms / 1000).toFixed(1)} s`;
+  return `${+ms.toFixed(1)} ms`;
 }
 
 /** Colors and dashes follow the order of the chart's key in html/timeline.ts. */
@@ -60,7 +60,8 @@ function at(x: number, plot: Plot, clocks: readonly ClockLine[]): Hit | undefine
   const words = clocks.map(({ node, points }) => {
     const offset = points.findLast(([when]) => when <= time)?.[1] ?? null;
     if (offset === null) return `${node} gave no answer`;
-    return `${node} ${duration(offset)}${offset === 0 ? '' : offset > 0 ? ' ahead' : ' behind'}`;
+    if (offset === 0) return `${node} ${duration(offset)}`;
+    return `${node} ${duration(offset)} ${offset > 0 ? 'ahead' : 'behind'}`;
   });
   return { words: words.join('\n') };
 }

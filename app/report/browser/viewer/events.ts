@@ -18,6 +18,13 @@ export interface Events {
   readonly spans: readonly { readonly label: string; readonly group: string; readonly words: string }[];
 }
 
+/** An event that is not an invocation or a completion. Its fields are those of `Events`. */
+interface OtherEvent {
+  readonly time: number;
+  readonly kind: number;
+  readonly of: number;
+}
+
 /** An entry as it is shown. */
 export interface Entry {
   readonly time: number;
@@ -31,7 +38,7 @@ export interface Entry {
 /** Collects the events of a run. Invocations and completions keep their history order, which is also time order. */
 export function eventsOf(run: Run): Events {
   const spans: { readonly label: string; readonly group: string; readonly words: string }[] = [];
-  const others: { readonly time: number; readonly kind: number; readonly of: number }[] = [];
+  const others: OtherEvent[] = [];
   for (const { label, group, spans: trackSpans } of run.tracks) {
     if (group === 'node') continue;
     for (const [from, to, words] of trackSpans) {
@@ -46,39 +53,46 @@ export function eventsOf(run: Run): Events {
   return { ...merged(run, others), spans };
 }
 
-function merged(
-  run: Run,
-  others: readonly { readonly time: number; readonly kind: number; readonly of: number }[],
-): Omit<Events, 'spans'> {
+/** Merges the other events, which are sorted by time, into those of the operations. At the same time, they come first. */
+function merged(run: Run, others: readonly OtherEvent[]): Omit<Events, 'spans'> {
+  const ofOperations = operationEvents(run);
+  const count = ofOperations.length + others.length;
+  const events = { time: new Float64Array(count), kind: new Uint8Array(count), of: new Int32Array(count) };
+  let nextOfOperations = 0;
+  let nextOther = 0;
+  for (let at = 0; at < count; at++) {
+    const code = ofOperations[nextOfOperations];
+    const time = code === undefined ? Infinity : timeOf(code, run);
+    const other = others[nextOther];
+    if (other !== undefined && other.time <= time) {
+      events.time[at] = other.time;
+      events.kind[at] = other.kind;
+      events.of[at] = other.of;
+      nextOther++;
+    } else if (code !== undefined) {
+      events.time[at] = time;
+      events.kind[at] = code & 1;
+      events.of[at] = code >> 1;
+      nextOfOperations++;
+    }
+  }
+  return events;
+}
+
+/** The invocations and completions in history order, each coded as twice its operation's index plus its kind. */
+function operationEvents(run: Run): Int32Array {
   const byIndex = new Int32Array(1 + Math.max(run.invoke.at(-1) ?? 0, lastCompletion(run))).fill(-1);
   for (let i = 0; i < run.total; i++) {
-    byIndex[run.invoke[i] ?? 0] = 2 * i;
+    byIndex[run.invoke[i] ?? 0] = 2 * i + KINDS.invoke;
     const completion = run.completion[i] ?? -1;
-    if (completion >= 0) byIndex[completion] = 2 * i + 1;
+    if (completion >= 0) byIndex[completion] = 2 * i + KINDS.completion;
   }
-  const count = byIndex.reduce((sum, event) => sum + (event === -1 ? 0 : 1), 0) + others.length;
-  const events = { time: new Float64Array(count), kind: new Uint8Array(count), of: new Int32Array(count) };
-  let next = 0;
-  let at = 0;
-  const put = (time: number, kind: number, of: number): void => {
-    events.time[at] = time;
-    events.kind[at] = kind;
-    events.of[at] = of;
-    at++;
-  };
-  const putOthers = (until: number): void => {
-    for (; next < others.length && (others[next]?.time ?? 0) <= until; next++)
-      put(others[next]?.time ?? 0, others[next]?.kind ?? 0, others[next]?.of ?? 0);
-  };
-  for (const event of byIndex) {
-    if (event === -1) continue;
-    const operation = event >> 1;
-    const time = (event & 1) === 0 ? (run.start[operation] ?? 0) : (run.stop[operation] ?? 0);
-    putOthers(time);
-    put(time, event & 1, operation);
-  }
-  putOthers(Infinity);
-  return events;
+  return byIndex.filter((code) => code !== -1);
+}
+
+function timeOf(code: number, run: Run): number {
+  const times = (code & 1) === KINDS.invoke ? run.start : run.stop;
+  return times[code >> 1] ?? 0;
 }
 
 function lastCompletion(run: Run): number {
@@ -97,26 +111,23 @@ export interface Shown {
  * other filter fields apply only to operations.
  */
 export function visibleEvents(events: Events, { run, matches, filter, from, to }: View, shown: Shown): Int32Array {
-  const found = new Int32Array(events.time.length);
+  const visible = new Int32Array(events.time.length);
   const words = filter.words
     .toLowerCase()
     .split(/\s+/)
     .filter((word) => word !== '');
   const has = (text: string): boolean => words.every((word) => text.toLowerCase().includes(word));
   const everything = isEmpty(filter);
+  const isVisible = (kind: number, of: number): boolean => {
+    if (kind === KINDS.invoke || kind === KINDS.completion) return shown.operations && matches[of] === 1;
+    if (kind === KINDS.log)
+      return shown.logs && (everything || has(`${textOf(run, run.log.source[of])} ${run.log.text[of]}`));
+    return shown.faults && (everything || has(events.spans[of]?.words ?? ''));
+  };
   let count = 0;
-  for (let n = firstFrom(events.time, from); n < events.time.length && (events.time[n] ?? 0) <= to; n++) {
-    const kind = events.kind[n] ?? 0;
-    const of = events.of[n] ?? 0;
-    const visible =
-      kind <= KINDS.completion
-        ? shown.operations && matches[of] === 1
-        : kind === KINDS.log
-          ? shown.logs && (everything || has(`${textOf(run, run.log.source[of])} ${run.log.text[of]}`))
-          : shown.faults && (everything || has(events.spans[of]?.words ?? ''));
-    if (visible) found[count++] = n;
-  }
-  return found.slice(0, count);
+  for (let n = firstFrom(events.time, from); n < events.time.length && (events.time[n] ?? 0) <= to; n++)
+    if (isVisible(events.kind[n] ?? 0, events.of[n] ?? 0)) visible[count++] = n;
+  return visible.slice(0, count);
 }
 
 /** Formats an event for display. */
@@ -133,19 +144,20 @@ export function entryOf(run: Run, events: Events, n: number): Entry {
     }
     case KINDS.log:
       return { time, source: textOf(run, run.log.source[of]), words: run.log.text[of] ?? '', look: 'log' };
-    default: {
-      const span = events.spans[of];
-      const change = events.kind[n] === KINDS.ends ? 'ended' : 'began';
-      const leads = change === 'ended' ? 'no longer leads' : 'leads';
-      const prefix = span?.group === 'leader' ? leads : span?.group === 'phase' ? 'phase' : change;
-      return {
-        time,
-        source: span?.label ?? '',
-        words: `${prefix}: ${span?.words ?? ''}`,
-        look: span?.group ?? 'fault',
-      };
-    }
+    default:
+      return spanEntry(events.spans[of], time, events.kind[n] === KINDS.ends);
   }
+}
+
+function spanEntry(span: Events['spans'][number] | undefined, time: number, isEnd: boolean): Entry {
+  const { label = '', group = 'fault', words = '' } = span ?? {};
+  return { time, source: label, words: `${changeWords(group, isEnd)}: ${words}`, look: group };
+}
+
+function changeWords(group: string, isEnd: boolean): string {
+  if (group === 'phase') return 'phase';
+  if (group === 'leader') return isEnd ? 'no longer leads' : 'leads';
+  return isEnd ? 'ended' : 'began';
 }
 
 function operationEntry(run: Run, operation: number, time: number, look: string, words: string): Entry {

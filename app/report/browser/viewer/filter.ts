@@ -29,7 +29,9 @@ export function matchesOf(run: Run, filter: Filter): Uint8Array {
     const expectedId = run.strings.indexOf(expected);
     return expected === '' ? () => true : (id) => id === expectedId && id !== -1;
   };
-  const [f, key, process] = [same(filter.f), same(filter.key), same(filter.process)];
+  const f = same(filter.f);
+  const key = same(filter.key);
+  const process = same(filter.process);
   const outcome = OUTCOMES.findIndex((name) => name === filter.outcome);
   const words = wordsOf(run, filter.words);
   for (let i = 0; i < run.total; i++) {

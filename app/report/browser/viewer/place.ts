@@ -5,6 +5,20 @@ import type { View } from './view.js';
 
 /** The URL is updated after the view has been unchanged for this long. */
 const QUIET_MS = 400;
+/** Two numbers of seconds: `1.2-3.4`. */
+const TIME_RANGE = /^(\d+\.?\d*|\.\d+)-(\d+\.?\d*|\.\d+)$/;
+
+/** What a URL fragment says about the view. */
+interface Place {
+  /** In microseconds. */
+  readonly range: { readonly from: number; readonly to: number } | undefined;
+  /** -1 if none is selected. */
+  readonly operation: number;
+  readonly filter: Filter;
+  readonly grouping: View['grouping'] | undefined;
+  readonly finding: View['finding'];
+  readonly isUnfolded: boolean;
+}
 
 /**
  * Encodes the view as a URL fragment for sharing, such as `at=1.2-3.4&key=k3`. Times are in seconds. The default view
@@ -32,21 +46,9 @@ export function fragmentOf({
 
 /** Restores the view from a URL fragment. Returns false, and changes nothing, if the fragment describes no view. */
 export function goTo(view: View, fragment: string): boolean {
-  const parts = new URLSearchParams(fragment.replace(/^#/, ''));
-  const [, from, to] = /^(\d+\.?\d*|\.\d+)-(\d+\.?\d*|\.\d+)$/.exec(parts.get('at') ?? '') ?? [];
-  const operation = parts.has('op') ? view.run.invoke.indexOf(Number(parts.get('op'))) : -1;
-  const filter: Filter = Object.fromEntries(
-    Object.keys(NO_FILTER).map((name) => [name, parts.get(name) ?? '']),
-  ) as unknown as Filter;
-  const grouping = GROUPINGS.find((name) => name === parts.get('by'));
-  const finding = view.run.findings[Number(parts.get('finding')) - 1];
-  const said =
-    finding !== undefined ||
-    from !== undefined ||
-    operation >= 0 ||
-    grouping !== undefined ||
-    Object.values(filter).some((value) => value !== '');
-  if (!said) return false;
+  const place = placeOf(fragment, view);
+  if (saysNothing(place)) return false;
+  const { range, operation, filter, grouping, finding } = place;
   writeFilter(filter);
   view.setFilter(readFilter());
   if (grouping !== undefined) {
@@ -55,15 +57,39 @@ export function goTo(view: View, fragment: string): boolean {
   }
   if (finding === undefined) view.leaveFinding();
   else view.showFinding(finding);
-  if (from !== undefined && to !== undefined) view.show(Number(from) * 1e6, Number(to) * 1e6, view.axis);
-  else if (finding !== undefined && parts.get('fold') === '0') view.show(0, view.run.end);
-  if (parts.get('fold') === '0') view.show(view.from, view.to);
+  showRange(view, place);
   if (operation >= 0) {
-    if (from === undefined) view.reveal(operation);
+    if (range === undefined) view.reveal(operation);
     view.select(operation);
   }
   scrollToTimeline();
   return true;
+}
+
+function placeOf(fragment: string, { run }: View): Place {
+  const parts = new URLSearchParams(fragment.replace(/^#/, ''));
+  const [, from, to] = TIME_RANGE.exec(parts.get('at') ?? '') ?? [];
+  const filterFields = Object.keys(NO_FILTER).map((name) => [name, parts.get(name) ?? '']);
+  return {
+    range: from === undefined ? undefined : { from: Number(from) * 1e6, to: Number(to) * 1e6 },
+    operation: parts.has('op') ? run.invoke.indexOf(Number(parts.get('op'))) : -1,
+    filter: Object.fromEntries(filterFields) as Filter,
+    grouping: GROUPINGS.find((name) => name === parts.get('by')),
+    finding: run.findings[Number(parts.get('finding')) - 1],
+    isUnfolded: parts.get('fold') === '0',
+  };
+}
+
+function saysNothing({ range, operation, filter, grouping, finding }: Place): boolean {
+  const hasFilter = Object.values(filter).some((value) => value !== '');
+  return range === undefined && operation < 0 && grouping === undefined && finding === undefined && !hasFilter;
+}
+
+/** `show` keeps the folds of a finding only if it is given the current axis. */
+function showRange(view: View, { range, finding, isUnfolded }: Place): void {
+  if (range !== undefined) view.show(range.from, range.to, view.axis);
+  else if (finding !== undefined && isUnfolded) view.show(0, view.run.end);
+  if (isUnfolded) view.show(view.from, view.to);
 }
 
 /** Keeps the URL in sync with the view. */

@@ -219,7 +219,8 @@ export function drawFolds(plot: Plot, top = 0): void {
 /** The range that is being selected, or else a thin line where the pointer is on any of the charts. */
 export function drawCursor({ pen, colors, view, x, height }: Plot): void {
   if (view.brush !== undefined) {
-    const [left, right] = [x(view.brush.from), x(view.brush.to)];
+    const left = x(view.brush.from);
+    const right = x(view.brush.to);
     pen.fillStyle = colors.link;
     for (const edge of [left, right]) pen.fillRect(Math.round(edge), 0, 1, height);
     pen.globalAlpha = 0.18;

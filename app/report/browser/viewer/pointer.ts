@@ -72,7 +72,8 @@ function selectRange(view: View, { time, left, right }: TimeScale, start: number
   return {
     cursor: 'crosshair',
     move: (x, event) => {
-      const [from, to] = [timeAt(Math.min(start, x)), timeAt(Math.max(start, x))];
+      const from = timeAt(Math.min(start, x));
+      const to = timeAt(Math.max(start, x));
       view.setBrush({ from, to });
       showTip(`${seconds(from)} – ${seconds(to)} (${milliseconds(to - from)})`, event);
     },

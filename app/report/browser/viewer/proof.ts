@@ -55,7 +55,8 @@ function layOut(plot: Plot): readonly Placed[] {
   const { run, finding, from, to } = plot.view;
   const freeUntil = new Map<number, number>();
   return [...(finding?.operations ?? []).entries()].reverse().flatMap(([n, operation]): readonly Placed[] => {
-    const [start = 0, stop = 0] = [run.start[operation], run.stop[operation]];
+    const start = run.start[operation] ?? 0;
+    const stop = run.stop[operation] ?? 0;
     if (stop < from || start > to) return [];
     const left = Math.max(plot.left - NARROWEST, plot.x(start));
     const width = Math.max(NARROWEST, Math.min(plot.right + NARROWEST, plot.x(stop)) - left);

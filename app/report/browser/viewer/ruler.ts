@@ -21,7 +21,8 @@ export function drawRuler(plot: Plot): void {
     const taken: (readonly [number, number])[] = [];
     for (const { text, middle } of labels) {
       const { width } = pen.measureText(text);
-      const [start, end] = [middle - width / 2, middle + width / 2];
+      const start = middle - width / 2;
+      const end = middle + width / 2;
       if (end > plot.width - 2 || taken.some(([from, to]) => start < to + SPACE && from < end + SPACE)) continue;
       pen.fillText(text, start, y);
       taken.push([start, end]);

@@ -50,7 +50,8 @@ function draw(plot: Plot): void {
   const { rows } = view.arrangement;
   const hatch = hatchOf(plot);
   const proof = new Set(view.finding?.operations);
-  const [top, height] = [rowsTop(view), rowHeight(view)];
+  const top = rowsTop(view);
+  const height = rowHeight(view);
   clipped(plot, () => {
     drawFaultBands(plot, top);
     drawTimeGrid(plot, rulerHeight(view) - 6);

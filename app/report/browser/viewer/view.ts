@@ -170,7 +170,8 @@ export class View {
   }
 
   #middle(): number {
-    const [start, stop] = [this.run.start[this.selected] ?? -1, this.run.stop[this.selected] ?? -1];
+    const start = this.run.start[this.selected] ?? -1;
+    const stop = this.run.stop[this.selected] ?? -1;
     const isVisible = this.selected >= 0 && stop >= this.from && start <= this.to;
     const range = isVisible ? { from: Math.max(start, this.from), to: Math.min(stop, this.to) } : this;
     return this.axis.time(this.axis.position(range.from) + this.axis.length(range) / 2);
