@@ -37,12 +37,14 @@ export function timeAxis(from: number, to: number): Axis {
 
 /** Milliseconds without trailing zeros: `0.5 ms`, `30 s`. */
 export function showLength(ms: number): string {
-  return ms === 0 ? '0' : ms < 1000 ? `${trimmed(ms)} ms` : `${trimmed(ms / 1000)} s`;
+  if (ms === 0) return '0';
+  return ms < 1000 ? `${trimmed(ms)} ms` : `${trimmed(ms / 1000)} s`;
 }
 
 /** The label of a rate on an axis: `50/s`, `20k/s`. */
 export function rateLabel(rate: number): string {
-  return rate === 0 ? '0' : rate < 1000 ? `${trimmed(rate)}/s` : `${trimmed(rate / 1000)}k/s`;
+  if (rate === 0) return '0';
+  return rate < 1000 ? `${trimmed(rate)}/s` : `${trimmed(rate / 1000)}k/s`;
 }
 
 function evenAxis(from: number, to: number, step: number, label: Label): Axis {

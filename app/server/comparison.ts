@@ -31,7 +31,8 @@ const LEADING_FIELDS = ['seed', 'suite', 'system', 'systemOptions', 'bugs', 'clu
 
 /** The settings of the runs. */
 export function comparePlans(first: RunFiles, second: RunFiles): readonly ComparedRow[] {
-  const [one, other] = [settingsOf(first), settingsOf(second)];
+  const one = settingsOf(first);
+  const other = settingsOf(second);
   const names = [...one.keys(), ...other.keys()];
   const leading = LEADING_FIELDS.flatMap((field) => names.filter((name) => name.split('.')[0] === field));
   return [...new Set([...leading, ...names])].map((name) => row(name, one.get(name) ?? NONE, other.get(name) ?? NONE));
@@ -69,7 +70,8 @@ export function compareOperations(first: Results, second: Results): readonly Com
 
 /** Compares how many faults were injected and how many took effect, by nemesis and kind. */
 export function compareFaults(first: Results, second: Results): readonly ComparedRow[] {
-  const [one, other] = [faultsOf(first), faultsOf(second)];
+  const one = faultsOf(first);
+  const other = faultsOf(second);
   return [...new Set([...one.keys(), ...other.keys()])]
     .sort()
     .map((name) => row(name, one.get(name) ?? NONE, other.get(name) ?? NONE));
@@ -83,17 +85,19 @@ export function compareExercised(first: Results, second: Results): readonly Comp
 /** Compares the result of each checker. */
 export function compareCheckers({ results: first }: RunFiles, { results: second }: RunFiles): readonly ComparedRow[] {
   const words = (results: Results, name: string): string => {
-    const found = results?.checkers.find((checker) => checker.name === name);
-    return found === undefined
-      ? NONE
-      : `${found.valid === true ? 'ok' : found.valid === false ? 'failed' : found.valid}: ${found.summary}`;
+    const checker = results?.checkers.find((one) => one.name === name);
+    if (checker === undefined) return NONE;
+    const { valid, summary } = checker;
+    if (typeof valid === 'string') return `${valid}: ${summary}`;
+    return `${valid ? 'ok' : 'failed'}: ${summary}`;
   };
   const names = new Set([...(first?.checkers ?? []), ...(second?.checkers ?? [])].map(({ name }) => name));
   return [...names].map((name) => row(name, words(first, name), words(second, name)));
 }
 
 function compareCounts(countsOf: CountsOf, first: Results, second: Results): readonly ComparedRow[] {
-  const [one, other] = [new Map(first && countsOf(first)), new Map(second && countsOf(second))];
+  const one = new Map(first && countsOf(first));
+  const other = new Map(second && countsOf(second));
   const names = new Set([...one.keys(), ...other.keys()]);
   return [...names].map((name) => measured(name, showCount, one.get(name), other.get(name)));
 }

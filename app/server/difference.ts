@@ -16,7 +16,8 @@ export function outcomeDifference(a: RunFiles, b: RunFiles): string {
   if (a.results === undefined || b.results === undefined || stateOf(a.results) !== stateOf(b.results))
     return `B ${verdictPhrase(b)}, while A ${verdictPhrase(a)}`;
   const both = `Both runs are ${stateOf(a.results)}`;
-  const [before, after] = [a.results.figures, b.results.figures];
+  const before = a.results.figures;
+  const after = b.results.figures;
   const changes = [
     change('throughput', before?.okPerSecond, after?.okPerSecond),
     change('median latency', before?.p50Ms, after?.p50Ms),

@@ -75,5 +75,6 @@ export function showStarted(started: string): string {
 
 /** Formats operations per second, or a dash for null. */
 export function showRate(rate: number | null): string {
-  return rate === null ? '–' : rate < 10 ? rate.toFixed(1) : showCount(rate);
+  if (rate === null) return '–';
+  return rate < 10 ? rate.toFixed(1) : showCount(rate);
 }

@@ -68,7 +68,8 @@ export function select(
     .split(/\s+/)
     .filter((word) => word !== '');
   const filters = CHOICE_NAMES.flatMap((name) => {
-    const [valuesOf, value] = [CHOICES[name], chosen[name]];
+    const valuesOf = CHOICES[name];
+    const value = chosen[name];
     return value === undefined ? [] : (run: ListedRun) => valuesOf(run).includes(value);
   });
   const found = runs.filter(
@@ -94,6 +95,9 @@ function hasWords(run: ListedRun, words: readonly string[]): boolean {
 
 /** Missing values come last in either order. */
 function compare(a: string | number | null, b: string | number | null, descending: boolean): number {
-  if (a === null || b === null) return a === b ? 0 : a === null ? 1 : -1;
-  return a === b ? 0 : a < b === descending ? 1 : -1;
+  if (a === b) return 0;
+  if (a === null) return 1;
+  if (b === null) return -1;
+  const ascending = a < b ? -1 : 1;
+  return descending ? -ascending : ascending;
 }

@@ -48,7 +48,9 @@ export function storedLogs(dir: string): readonly NodeLog[] {
   return logFilesOf(dir)
     .filter(({ name }) => !/^strace-\d+\.txt$/.test(name))
     .map(({ node, name, path }) => ({
-      ...{ node, path, sizes: sizesOf(join(dir, 'nodes', node, SIZES_FILE), name) },
+      node,
+      path,
+      sizes: sizesOf(join(dir, 'nodes', node, SIZES_FILE), name),
       content: () => createReadStream(join(dir, path)),
     }));
 }
@@ -68,7 +70,9 @@ export function logsInMemory() {
     }),
     all: (): readonly NodeLog[] =>
       [...logs].map(([node, { text, sizes }]) => ({
-        ...{ node, path: `nodes/${node}/log/program.log`, sizes },
+        node,
+        path: `nodes/${node}/log/program.log`,
+        sizes,
         content: () => [Buffer.from(text.join(''))],
       })),
   };
@@ -76,7 +80,8 @@ export function logsInMemory() {
 
 function sampling(isVirtual: boolean, look: (event: number, ms: number) => void): (op: Op) => void {
   const clock = realClock();
-  let [last, zero] = [-Infinity, Infinity];
+  let last = -Infinity;
+  let zero = Infinity;
   return (op) => {
     // An event from the controller arrives late, and the logs go on growing meanwhile.
     zero = Math.min(zero, clock.now() - op.time);

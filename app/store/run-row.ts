@@ -48,6 +48,20 @@ export const runRowSchema = z.object({
 });
 export type RunRow = z.infer<typeof runRowSchema>;
 
+const NO_MEASUREMENTS = {
+  operations: 0,
+  faults: 0,
+  bit: 0,
+  durationMs: 0,
+  okPerSecond: null,
+  p50Ms: null,
+  p99Ms: null,
+  recoveryMs: null,
+};
+
+/** A folder's name starts with its creation time: `20261218T004039.123Z-7`. */
+const CREATION_TIME = /^(\d{8})T(\d\d)(\d\d)(\d\d\.\d+)Z/;
+
 /** The verdict in a word: `stuck` for a run that was safe but made no progress. */
 export function verdictWord({ verdict, kind, crashed }: Pick<RunRow, 'verdict' | 'kind' | 'crashed'>): string {
   if (crashed === true) return 'crashed';
@@ -56,7 +70,8 @@ export function verdictWord({ verdict, kind, crashed }: Pick<RunRow, 'verdict' |
 
 /** Sorts runs, oldest first. */
 export function byStart(a: Pick<RunRow, 'started'>, b: Pick<RunRow, 'started'>): number {
-  return a.started < b.started ? -1 : a.started > b.started ? 1 : 0;
+  if (a.started === b.started) return 0;
+  return a.started < b.started ? -1 : 1;
 }
 
 /** The row of a stored run, read from its files. Throws FaultlineError `stored-file` if they are damaged. */
@@ -101,24 +116,29 @@ export function runRow(
     workload,
     nemeses,
     bugs,
-    operations: results?.operations.reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0) ?? 0,
-    faults: results?.faults.length ?? 0,
-    bit: results?.faults.filter(({ effect }) => effect?.observed === true).length ?? 0,
-    durationMs: results?.durationMs ?? 0,
-    ...(results?.interrupted === false && !hasEndedEarly(results)
-      ? { loadMs: results.rounds?.loadMs ?? plan.timeMs }
-      : {}),
-    okPerSecond: results?.figures?.okPerSecond ?? null,
-    p50Ms: results?.figures?.p50Ms ?? null,
-    p99Ms: results?.figures?.p99Ms ?? null,
-    recoveryMs: results?.figures?.recoveryMs ?? null,
+    ...(results === undefined ? NO_MEASUREMENTS : measurementsOf(results, plan)),
     ...defined({ revision: run?.revision, entry: run?.entry, batch: run?.batch, expected: run?.expected }),
   };
 }
 
-/** A folder's name starts with its creation time: `20261218T004039.123Z-7`. */
+function measurementsOf(results: StoredResults, plan: StoredPlan) {
+  const { operations, faults, durationMs, interrupted, rounds, figures } = results;
+  const hasFullLoad = !interrupted && !hasEndedEarly(results);
+  return {
+    operations: operations.reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0),
+    faults: faults.length,
+    bit: faults.filter(({ effect }) => effect?.observed === true).length,
+    durationMs,
+    ...(hasFullLoad && { loadMs: rounds?.loadMs ?? plan.timeMs }),
+    okPerSecond: figures?.okPerSecond ?? null,
+    p50Ms: figures?.p50Ms ?? null,
+    p99Ms: figures?.p99Ms ?? null,
+    recoveryMs: figures?.recoveryMs ?? null,
+  };
+}
+
 function startedOf(dir: string): string {
-  const [, date, hours, minutes, seconds] = /^(\d{8})T(\d\d)(\d\d)(\d\d\.\d+)Z/.exec(basename(dir)) ?? [];
+  const [, date, hours, minutes, seconds] = CREATION_TIME.exec(basename(dir)) ?? [];
   return date === undefined
     ? ''
     : `${date.slice(0, 4)}-${date.slice(4, 6)}-${date.slice(6)}T${hours}:${minutes}:${seconds}Z`;

@@ -43,7 +43,8 @@ class Verdicts<Row extends RunRow> {
   }
 
   lastTurn(): Turn<Row> | undefined {
-    const [turn, outage] = [this.#revisionTurn(), this.#outageTurn()];
+    const turn = this.#revisionTurn();
+    const outage = this.#outageTurn();
     if (outage?.after.crashed === true) return outage;
     const isStale = turn === undefined || (turn.after.verdict === 'valid' && !turn.isNew);
     return isStale && outage?.isNew === true && outage.after.verdict === 'valid' ? outage : turn;

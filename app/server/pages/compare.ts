@@ -30,7 +30,8 @@ const MAX_OFFERED = 20;
 
 /** How run B differs from run A: in a sentence, in charts, then in tables whose equal rows are folded away. */
 export function comparePage(first: ComparedRun, second: ComparedRun): string {
-  const [a, b] = [first.files, second.files];
+  const a = first.files;
+  const b = second.files;
   const title = outcomeDifference(a, b);
   const settings = comparePlans(a, b);
   // A simulation draws these from its seed; in other runs, the user chooses the paces.
@@ -79,7 +80,8 @@ function cardOf(compared: ComparedRun): Markup {
 
 function section(title: string, rows: readonly ComparedRow[], more?: Markup): Markup | undefined {
   if (rows.length === 0) return undefined;
-  const [different, equal] = [rows.filter(({ differs }) => differs), rows.filter(({ differs }) => !differs)];
+  const different = rows.filter(({ differs }) => differs);
+  const equal = rows.filter(({ differs }) => !differs);
   const differences = different.length === 0 ? html`<p class="meta">No difference.</p>` : table(title, different);
   return html`<section><h2>${title}</h2>${differences}${folded('equal row', equal)}${more}</section>`;
 }

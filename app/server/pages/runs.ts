@@ -45,23 +45,26 @@ function summary(found: readonly ListedRun[], total: number): Markup {
   if (found.length === 0) return total === 0 ? NO_RUNS : NO_MATCH;
   const failed = found.filter(hasFailed);
   const running = found.filter(({ state }) => state === 'running');
-  const valid = found.filter(({ state, expected = 'valid' }) => state === expected).length;
-  const unfinished = found.filter(({ state }) => state === 'unfinished').length;
-  const rest = unfinished > 0 ? `, and ${showCount(unfinished)} did not finish` : ', and none failed';
-  const runs = plural(found.length, found.length < total ? 'matching run' : 'run');
-  const sentence =
-    failed.length > 0
-      ? `${showCount(failed.length)} of ${runs} ${failed.every(({ crashed }) => crashed) ? 'crashed' : 'failed'}`
-      : running.length === found.length
-        ? `${runs} in progress`
-        : `${showCount(valid)} of ${runs} passed${valid < found.length ? rest : ''}`;
   const latest = (among: readonly ListedRun[]): string =>
     runUrl(among.reduce((a, b) => (b.started > a.started ? b : a)).dir);
-  return html`<h1>${sentence}</h1><p class="actions">
+  return html`<h1>${outcomeSentence(found, total)}</h1><p class="actions">
     ${failed.length > 0 && action(latest(failed), 'Open the latest failure')}
     ${running.length > 0 && action(latest(running), 'Follow the run in progress')}
     ${failed.length + running.length === 0 && action(latest(found), 'Open the latest run')}
     <span>${countStates(found)}${found.length < total && ` (${plural(total, 'run')} in all)`}</span></p>`;
+}
+
+function outcomeSentence(listed: readonly ListedRun[], total: number): string {
+  const runs = plural(listed.length, listed.length < total ? 'matching run' : 'run');
+  const failed = listed.filter(hasFailed);
+  if (failed.length > 0)
+    return `${showCount(failed.length)} of ${runs} ${failed.every(({ crashed }) => crashed) ? 'crashed' : 'failed'}`;
+  if (listed.every(({ state }) => state === 'running')) return `${runs} in progress`;
+  const passed = listed.filter(({ state, expected = 'valid' }) => state === expected).length;
+  const sentence = `${showCount(passed)} of ${runs} passed`;
+  if (passed === listed.length) return sentence;
+  const unfinished = listed.filter(({ state }) => state === 'unfinished').length;
+  return unfinished > 0 ? `${sentence}, and ${showCount(unfinished)} did not finish` : `${sentence}, and none failed`;
 }
 
 function filters(runs: readonly ListedRun[], query: RunQuery): Markup {

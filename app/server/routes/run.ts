@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Hono } from 'hono';
+import type { Context, Hono } from 'hono';
 import { defined } from '../../shared/defined.js';
 import { FILES } from '../../store/run-folder.js';
 import { planSchema } from '../../store/schema.js';
@@ -18,46 +18,62 @@ import type { PageSources } from './pages.js';
 
 /** The pages of one run: its report, the pages that the report links to, and the list of its files. */
 export function addRunPages(app: Hono, sources: PageSources): void {
-  const { root, catalog } = sources;
-  app.get('/runs/*', async (c) => {
-    const { pathname } = new URL(c.req.url);
-    const names = namesOf(pathname, '/runs/') ?? [];
+  const { root } = sources;
+  app.get('/runs/*', (c) => {
+    const names = namesOf(new URL(c.req.url).pathname, '/runs/') ?? [];
     // `latest` stands for both the suite and the run.
     const depth = findRun(root, names.slice(0, 1)) === undefined ? 2 : 1;
     const place = findRun(root, names.slice(0, depth));
-    if (place === undefined) {
-      // An artifact has no symbolic links.
-      const at = names.slice(0, 2).indexOf('latest');
-      const { runs, history } = catalog.list();
-      const latest = runs.findLast(({ dir }) => at === 0 || (at === 1 && dir.startsWith(`${names[0]}/`)));
-      if (latest !== undefined && !latest.dir.split('/').includes('latest'))
-        return c.redirect(runUrl([latest.dir, ...names.slice(at + 1)].join('/')));
-      const asked = names.join('/');
-      const remembered = history.find(({ dir, isGone }) => isGone === true && dir === asked);
-      return remembered === undefined ? c.notFound() : c.html(rememberedRunPage(remembered));
-    }
-    const { dir, path } = place;
-    const name = names.slice(depth).join('/');
-    const isReport = name === '' || name === FILES.report;
-    // Every page has one address, which stays valid when `latest` moves on.
-    const address = runUrl(isReport ? dir : `${dir}/${name}`);
-    if (pathname !== address) return c.redirect(address);
-
-    const { runs } = catalog.list();
-    const listed = runs.find((run) => run.dir === dir);
-    const context = {
-      dir,
-      listed,
-      ...(listed && neighbours(runs, listed)),
-      ...defined({ origin: originOf(path, runs) }),
-    };
-    if (address === runFilesUrl(dir))
-      return c.html(runFilesPage({ place, context, files: readRunFiles(path), entries: await fileEntries(path) }));
-    const stored = await readStoredPage(root, dir, isReport ? FILES.report : name);
-    const page = withNavigation(stored ?? '', dir, navigation(isReport ? 'Report' : undefined, context));
-    if (page !== undefined) return new Response(page, { headers: PAGE_HEADERS });
-    return isReport ? c.html(await pageWithoutReport(place, context, sources)) : c.redirect(fileUrl(`${dir}/${name}`));
+    if (place === undefined) return answerWithoutFolder(c, names, sources);
+    return answerWithPage(c, place, names.slice(depth).join('/'), sources);
   });
+}
+
+/** The address may stand for the latest run, or for one that only the index remembers. */
+function answerWithoutFolder(
+  c: Context,
+  names: readonly string[],
+  { catalog }: PageSources,
+): Response | Promise<Response> {
+  const { runs, history } = catalog.list();
+  const latest = pathWithoutLatest(names, runs);
+  if (latest !== undefined) return c.redirect(runUrl(latest));
+  const asked = names.join('/');
+  const remembered = history.find(({ dir, isGone }) => isGone === true && dir === asked);
+  return remembered === undefined ? c.notFound() : c.html(rememberedRunPage(remembered));
+}
+
+/** Resolves `latest` or `SUITE/latest` by the list of runs, because an artifact has no symbolic links. */
+function pathWithoutLatest(names: readonly string[], runs: readonly ListedRun[]): string | undefined {
+  const at = names.slice(0, 2).indexOf('latest');
+  if (at < 0) return undefined;
+  const suitePrefix = at === 0 ? '' : `${names[0]}/`;
+  const latest = runs.findLast(({ dir }) => dir.startsWith(suitePrefix));
+  // A folder that is itself named `latest` would redirect forever.
+  if (latest === undefined || latest.dir.split('/').includes('latest')) return undefined;
+  return [latest.dir, ...names.slice(at + 1)].join('/');
+}
+
+/** `name` is the path of the page within the run's folder. It is empty for the report. */
+async function answerWithPage(c: Context, place: RunPlace, name: string, sources: PageSources): Promise<Response> {
+  const { dir, path } = place;
+  const isReport = name === '' || name === FILES.report;
+  // Every page has one address, which stays valid when `latest` moves on.
+  const address = runUrl(isReport ? dir : `${dir}/${name}`);
+  if (new URL(c.req.url).pathname !== address) return c.redirect(address);
+
+  const context = contextOf(place, sources.catalog.list().runs);
+  if (address === runFilesUrl(dir))
+    return c.html(runFilesPage({ place, context, files: readRunFiles(path), entries: await fileEntries(path) }));
+  const stored = await readStoredPage(sources.root, dir, isReport ? FILES.report : name);
+  const page = withNavigation(stored ?? '', dir, navigation(isReport ? 'Report' : undefined, context));
+  if (page !== undefined) return new Response(page, { headers: PAGE_HEADERS });
+  return isReport ? c.html(await pageWithoutReport(place, context, sources)) : c.redirect(fileUrl(`${dir}/${name}`));
+}
+
+function contextOf({ dir, path }: RunPlace, runs: readonly ListedRun[]): RunContext {
+  const listed = runs.find((run) => run.dir === dir);
+  return { dir, listed, ...(listed && neighbours(runs, listed)), ...defined({ origin: originOf(path, runs) }) };
 }
 
 /** The plan has the path that its origin had when the run was made. The results may have moved since. */
