@@ -72,7 +72,8 @@ function scaleFor({ node }: Frame, readings: readonly Reading[]): ContinuousScal
 }
 
 function drawScale({ svg }: Frame, y: ContinuousScale): void {
-  const [top, bottom] = [SIZE.top, SIZE.height - SIZE.bottom];
+  const top = SIZE.top;
+  const bottom = SIZE.height - SIZE.bottom;
   const ahead = TICKS_MS.reduce<readonly number[]>(
     (ticks, ms) => (Math.abs(y(ms) - y(ticks.at(-1) ?? 0)) >= LABEL_PX ? [...ticks, ms] : ticks),
     [],
@@ -89,7 +90,8 @@ function drawScale({ svg }: Frame, y: ContinuousScale): void {
 function nameFaults({ svg, x }: Frame, faults: readonly FaultSpan[]): void {
   let free = 0;
   for (const { from, to, note } of faults) {
-    const [left, room] = [x(from), note.kind.length * CHAR_PX];
+    const left = x(from);
+    const room = note.kind.length * CHAR_PX;
     if (left < free || x(to) - left < room * 0.6 || left + room > SIZE.width) continue;
     free = left + room + CHAR_PX / 2;
     draw(svg, 'text', { class: 'kind', x: left.toFixed(1), y: SIZE.top - 5 }, note.kind);
@@ -180,17 +182,17 @@ function legend({ svg }: Frame, nodes: readonly string[]): void {
 /** `+2.5 s`, `−80 ms`, `+1.4 min`; zero without a sign. */
 function offsetText(ms: number): string {
   const size = Math.abs(ms);
-  const [unit, word] =
-    size < SECOND_MS
-      ? [1, 'ms']
-      : size < MINUTE_MS
-        ? [SECOND_MS, 's']
-        : size < 2 * HOUR_MS
-          ? [MINUTE_MS, 'min']
-          : size < 24 * HOUR_MS
-            ? [HOUR_MS, 'h']
-            : [24 * HOUR_MS, 'd'];
-  const figure = size / unit;
-  const rounded = unit === 1 || figure >= 10 ? Math.round(figure) : Math.round(figure * 10) / 10;
-  return `${ms > 0 ? '+' : ms < 0 ? '−' : ''}${rounded} ${word}`;
+  const { unitMs, word } = unitFor(size);
+  const figure = size / unitMs;
+  const rounded = unitMs === 1 || figure >= 10 ? Math.round(figure) : Math.round(figure * 10) / 10;
+  if (ms === 0) return `0 ${word}`;
+  return `${ms > 0 ? '+' : '−'}${rounded} ${word}`;
+}
+
+function unitFor(ms: number): { readonly unitMs: number; readonly word: string } {
+  if (ms < SECOND_MS) return { unitMs: 1, word: 'ms' };
+  if (ms < MINUTE_MS) return { unitMs: SECOND_MS, word: 's' };
+  if (ms < 2 * HOUR_MS) return { unitMs: MINUTE_MS, word: 'min' };
+  if (ms < 24 * HOUR_MS) return { unitMs: HOUR_MS, word: 'h' };
+  return { unitMs: 24 * HOUR_MS, word: 'd' };
 }

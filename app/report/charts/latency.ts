@@ -103,7 +103,10 @@ function drawQuantile(
     const sorted = new Float64Array(window).sort();
     const value = sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))];
     if (value !== undefined && sorted.length >= MIN_SAMPLES) part.push([x(((i + 0.5) / WINDOWS) * end), y(value)]);
-    else parts.push((part = []));
+    else {
+      part = [];
+      parts.push(part);
+    }
   });
   const path = parts
     .map((points) =>

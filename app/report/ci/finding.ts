@@ -20,54 +20,95 @@ export interface CiFinding {
 /** The properties of a batch that a finding needs. */
 export type Surroundings = Partial<Pick<ReportedBatch, 'root' | 'artifact' | 'flaky' | 'revision'>>;
 
+/** Where the reader finds the folder of a run: in the artifact, if that has it, or else where the run was stored. */
+interface Location {
+  /** The folder as the runner knows it, and as the reader does. */
+  readonly dir: string;
+  readonly folder: string;
+  /** Set if the folder is in an artifact, which holds the results folder `root`. */
+  readonly packed?: { readonly artifact: string; readonly root: string };
+}
+
+type Note = readonly [label: string, text: string | undefined];
+
 /** The maximum length of a sentence or quoted line, and of a whole quote. */
 const MAX_LINE = 600;
 const MAX_QUOTE = 3000;
 const MAX_NAMES = 50;
 
-export function findingOf(run: ReportedRun, { root = '.', artifact, flaky = [], revision }: Surroundings): CiFinding {
-  const { dir, verdict, expected, outcome, search } = run;
-  const isPacked = dir !== undefined && artifact !== undefined && isInside(root, dir);
-  const folder = isPacked ? relative(root, dir) : (dir ?? '');
-  const linesOf = (text: string) => printableLines(dir === undefined ? text : relocate(text, dir, folder));
+/** The break before a further sentence. That is not code, as a line that is indented more deeply would be. */
+const BREAK_BETWEEN_SENTENCES = /(?<=\.)\n {2}(?=\S)/g;
+const TIME_OF_DAY = /\d\d:\d\d:\d\d[.\d]*/g;
+/** A word that begins with a slash, also after a quote or a parenthesis. */
+const ABSOLUTE_PATH = /(?<![^\s'"(])\/\S+/g;
+
+export function findingOf(run: ReportedRun, batch: Surroundings): CiFinding {
+  const location = locationOf(run, batch);
+  const linesOf = (text: string) => printableLines(location === undefined ? text : relocate(text, location));
   const [first = '', ...quote] = linesOf(run.headline.trim());
-  const missed =
-    expected !== 'valid' && verdict !== expected && outcome === 'failed'
-      ? `Expected ${expected}, but was ${verdict}: `
-      : '';
-  const history = flakinessOf(run, { flaky });
-  const needsFolder = isPacked && run.command.startsWith('faultline replay ');
-  const groups = (search && hasGroupNotes(search) ? search.groups : []).map((group, index) => {
-    const stored = group.kept[0]?.dir;
-    const path = index === 0 || stored === undefined ? '' : ` See ${isPacked ? relative(root, stored) : stored}`;
-    return [`group ${index + 1}`, groupText(group) + path] as const;
+  const notes = notesOf(run, batch, location).flatMap(([label, text]) => {
+    if (!text) return [];
+    const room = label === 'proof' ? MAX_QUOTE : MAX_LINE;
+    return [[label, clip(linesOf(text).join('\n'), room)] as const];
   });
-  const notes = Object.entries({
-    found: run.found,
-    proof: run.proof,
-    cause: run.cause,
-    // A further sentence is not code, as a line that is indented more deeply would be.
-    next: run.advice && runnable(run.advice).replace(/(?<=\.)\n {2}(?=\S)/g, ' '),
-    ...Object.fromEntries(groups),
-    earlier: search && fixedText(search, revision),
-    missing: search?.groups[0] && search.lost,
-    history: run.since,
-    flaky: history && flakyWords(history),
-    note: needsFolder ? `To repeat it, first unpack the artifact into ${root}.` : undefined,
-  });
-  const place = {
-    label: run.logsOnly === true ? 'logs' : 'report',
-    path: printable(run.logsOnly === true ? folder : `${folder}/report.html`),
-    ...(isPacked ? { artifact: printable(artifact) } : {}),
-  };
   return {
-    sentence: missed + clip(first, MAX_LINE),
+    sentence: missedExpectation(run) + clip(first, MAX_LINE),
     quote: shortQuote(quote, MAX_QUOTE),
-    notes: notes.flatMap(([label, text]) =>
-      text ? [[label, clip(linesOf(text).join('\n'), label === 'proof' ? MAX_QUOTE : MAX_LINE)] as const] : [],
-    ),
-    place: dir === undefined ? undefined : place,
+    notes,
+    place: location && placeOf(run, location),
     command: commandText(run),
+  };
+}
+
+/** Undefined if nothing was stored. */
+function locationOf({ dir }: ReportedRun, { root = '.', artifact }: Surroundings): Location | undefined {
+  if (dir === undefined) return undefined;
+  if (artifact === undefined || !isInside(root, dir)) return { dir, folder: dir };
+  return { dir, folder: relative(root, dir), packed: { artifact, root } };
+}
+
+/** All notes that a run can have, in order. Those that do not apply have no text. */
+function notesOf(run: ReportedRun, { flaky = [], revision }: Surroundings, location?: Location): readonly Note[] {
+  const { search } = run;
+  const packed = location?.packed;
+  const flakiness = flakinessOf(run, { flaky });
+  const mustUnpack = packed !== undefined && run.command.startsWith('faultline replay ');
+  return [
+    ['found', run.found],
+    ['proof', run.proof],
+    ['cause', run.cause],
+    ['next', run.advice && runnable(run.advice).replace(BREAK_BETWEEN_SENTENCES, ' ')],
+    ...groupNotes(run, packed),
+    ['earlier', search && fixedText(search, revision)],
+    ['missing', search?.groups[0] && search.lost],
+    ['history', run.since],
+    ['flaky', flakiness && flakyWords(flakiness)],
+    ['note', mustUnpack ? `To repeat it, first unpack the artifact into ${packed.root}.` : undefined],
+  ];
+}
+
+/** A note for each group of failures of a search. The first group's run is the one that the finding links to. */
+function groupNotes({ search }: ReportedRun, packed: Location['packed']): readonly Note[] {
+  if (search === undefined || !hasGroupNotes(search)) return [];
+  return search.groups.map((group, index) => {
+    const label = `group ${index + 1}`;
+    const stored = group.kept[0]?.dir;
+    if (index === 0 || stored === undefined) return [label, groupText(group)];
+    return [label, `${groupText(group)} See ${packed ? relative(packed.root, stored) : stored}`];
+  });
+}
+
+/** The start of the sentence for a run that should have found a bug. Empty for any other. */
+function missedExpectation({ verdict, expected, outcome }: ReportedRun): string {
+  const isMissed = expected !== 'valid' && verdict !== expected && outcome === 'failed';
+  return isMissed ? `Expected ${expected}, but was ${verdict}: ` : '';
+}
+
+function placeOf({ logsOnly }: ReportedRun, { folder, packed }: Location): CiFinding['place'] {
+  return {
+    label: logsOnly === true ? 'logs' : 'report',
+    path: printable(logsOnly === true ? folder : `${folder}/report.html`),
+    ...(packed && { artifact: printable(packed.artifact) }),
   };
 }
 
@@ -83,7 +124,7 @@ export function findingsOf(
     const key = finding.quote
       .join('\n')
       .replaceAll(basename(run.dir ?? ''), '')
-      .replace(/\d\d:\d\d:\d\d[.\d]*/g, '');
+      .replace(TIME_OF_DAY, '');
     const first = firstWith.get(key);
     if (first === undefined && key !== '') firstWith.set(key, printable(run.name));
     if (first === undefined) return [run, finding];
@@ -92,9 +133,9 @@ export function findingsOf(
 }
 
 /** Replaces the runner's path of a run with one that the reader has. `collect` may have moved the run since. */
-function relocate(text: string, dir: string, folder: string): string {
+function relocate(text: string, { dir, folder }: Location): string {
   const name = `/${basename(dir)}/`;
-  return text.replaceAll(` ${resolve(dir)}/`, ` ${name}`).replace(/(?<![^\s'"(])\/\S+/g, (path) => {
+  return text.replaceAll(` ${resolve(dir)}/`, ` ${name}`).replace(ABSOLUTE_PATH, (path) => {
     const at = path.indexOf(name);
     return at < 0 ? path : `${folder}/${path.slice(at + name.length)}`;
   });
@@ -110,7 +151,10 @@ function shortQuote(quote: readonly string[], room: number): readonly string[] {
 /** The first texts that fit into `room` characters, with a line break after each. */
 export function fitting(texts: readonly string[], room: number): readonly string[] {
   let used = 0;
-  return texts.filter((text) => (used += text.length + 1) <= room);
+  return texts.filter((text) => {
+    used += text.length + 1;
+    return used <= room;
+  });
 }
 
 /** A finding as plain text. Only the quote is shortened to fit `room`, so the place and the command always remain. */

@@ -87,11 +87,13 @@ export function githubAnnotator(): Annotator {
       const level = run.outcome === 'failed' || run.outcome === 'crashed' ? 'error' : 'warning';
       const message = findingText(findingOf(run, batch), MAX_MESSAGE - 20);
       const annotation = { title: `${run.name}: ${verdictText(run)}`, message };
-      return seen[level].push(annotation) > ANNOTATED_AT_ONCE ? '' : annotationLines(level, [annotation]);
+      seen[level].push(annotation);
+      return seen[level].length > ANNOTATED_AT_ONCE ? '' : annotationLines(level, [annotation]);
     },
     end(batch) {
       const problems = (batch.problems ?? []).map(({ name, message }) => ({ title: `${name}: incomplete`, message }));
-      const [title, message] = [`${plural(batch.leftOut.length, 'run')} left out`, leftOutText(batch)];
+      const title = `${plural(batch.leftOut.length, 'run')} left out`;
+      const message = leftOutText(batch);
       return finish('error', problems) + finish('warning', message === undefined ? [] : [{ title, message }]);
     },
   };

@@ -61,13 +61,18 @@ function exercised({ exercised: counts = {} }: StoredResults, { width, paint }: 
 }
 
 function checkerLine({ name, valid, summary }: StoredChecker, { width, paint }: Page): readonly string[] {
-  const word = valid === true ? 'ok' : valid === false ? 'FAILED' : valid === 'crash' ? 'CRASHED' : 'unknown';
-  const style: Style = valid === true ? 'green' : valid === 'unknown' ? 'yellow' : 'red';
+  const { word, style } = lookOf(valid);
   const [first = '', ...more] = wrapLines(summary, width - 24);
   return [
     `${paint(style, word.padEnd(8))}${name.padEnd(14)}  ${first}`,
     ...more.map((line) => `${' '.repeat(24)}${line}`),
   ];
+}
+
+function lookOf(valid: StoredChecker['valid']): { readonly word: string; readonly style: Style } {
+  if (valid === true) return { word: 'ok', style: 'green' };
+  if (valid === 'unknown') return { word: 'unknown', style: 'yellow' };
+  return { word: valid === 'crash' ? 'CRASHED' : 'FAILED', style: 'red' };
 }
 
 /** The simplest findings of a checker. */

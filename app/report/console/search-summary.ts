@@ -40,7 +40,9 @@ export function searchSummaryText(outcome: SearchOutcome, options: SummaryOption
     `${plural(runs, 'run')} in ${seconds.toFixed(1)} s${runs === 0 ? '' : `: ${counts.join(', ')}`}.`,
   ];
   const weak = inconclusive.map(({ plan, headline }) => ({ seed: plan.seed, headline }));
-  const named = isClear ? weak : found.length > 1 ? found : [];
+  // A single failure is printed in full, so it needs no line here.
+  const failures = found.length > 1 ? found : [];
+  const named = isClear ? weak : failures;
   const lines = [
     ...paragraphs.flatMap((text) => wrap(printable(text), width)),
     ...named

@@ -178,7 +178,8 @@ function lanePerProcess(operations: readonly ExplainedOperation[]): Lanes {
 }
 
 function nodeLabels({ node, given: home }: ExplainedOperation): readonly string[] {
-  return node !== undefined ? [text(node)] : home !== undefined ? [`given ${text(home)}`] : [];
+  if (node !== undefined) return [text(node)];
+  return home === undefined ? [] : [`given ${text(home)}`];
 }
 
 function drawnOperation(

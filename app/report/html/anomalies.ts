@@ -13,6 +13,7 @@ import { abridged, proofFigure } from './proof.js';
 /** This many findings get a picture and a table, shared among the kinds; the others get only their text. */
 const DETAILED = 40;
 const MAX_TABLE_ROWS = 50;
+const WORST_FIRST: readonly StoredChecker['valid'][] = [false, 'crash', 'unknown', true];
 
 /** The details of `lead`, the finding in the headline, and then all findings, folded by kind. */
 export function findingsSection(
@@ -61,7 +62,7 @@ export function checkersSection({ checkers, headline }: StoredResults, findings:
 }
 
 function rank({ valid }: StoredChecker): number {
-  return valid === false ? 0 : valid === 'crash' ? 1 : valid === 'unknown' ? 2 : 3;
+  return WORST_FIRST.indexOf(valid);
 }
 
 function description(finding: ReportFinding, details: Part): Markup {

@@ -50,8 +50,13 @@ export function foldAxis({ folds }: FoldedTime): Markup | false {
       const at = middle(fold);
       if (places.some((place) => Math.abs(place - at) < CAPTION_WIDTH)) return [];
       places.push(at);
-      const anchor = at < 0.1 ? 0 : at > 0.9 ? 1 : at;
-      return caption(rank === 0 ? '' : 'minor', anchor, `+${showMs(fold.ns / NS_PER_MS)}`);
+      return caption(rank === 0 ? '' : 'minor', snappedToEnds(at), `+${showMs(fold.ns / NS_PER_MS)}`);
     });
   return folds.length > 0 && axis(captions);
+}
+
+/** A caption near an end of the track is aligned with that end, so that it does not stick out. */
+function snappedToEnds(at: number): number {
+  if (at < 0.1) return 0;
+  return at > 0.9 ? 1 : at;
 }

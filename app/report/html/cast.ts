@@ -13,9 +13,13 @@ import { nodeLabel, outcomeOf } from './operations.js';
 type Actor = NonNullable<Anomaly['cast']>[number];
 type Edge = NonNullable<Anomaly['edges']>[number];
 
-interface Row extends Actor {
+/** An actor, shortened to fit the picture. */
+interface ShownActor extends Actor {
   /** Undefined if the history could not be read again. */
   readonly operation: Operation | undefined;
+}
+
+interface Row extends ShownActor {
   readonly isWrong: boolean;
   /** From invocation to completion. */
   readonly bar: Stretch;
@@ -30,6 +34,15 @@ interface Link extends Edge {
   readonly target: Row | undefined;
 }
 
+/** The laid-out picture of a finding. */
+interface Picture {
+  readonly rows: readonly Row[];
+  readonly links: readonly Link[];
+  /** The operations of the rows, in order of invocation. */
+  readonly shown: readonly Operation[];
+  readonly time: FoldedTime;
+}
+
 const MAX_ROWS = 40;
 const MAX_STEPS = 6;
 const MAX_STEP_TEXT = 90;
@@ -39,21 +52,34 @@ const STEP_WIDTH = { least: 0.1, beside: 0.2 };
 /** On a narrow screen, steps take the whole track, so each arrow is drawn for both layouts. */
 const LAYOUTS = ['wide', 'narrow'] as const;
 const WHOLE: Stretch = { from: 0.01, to: 0.97 };
+/** The space in `read x = [1]` that comes before the value. */
+const BEFORE_VALUE = /(?<= =) /;
 
 /** Each operation as a bar that holds its steps, each edge as an arrow through its reason, and then the conclusion. */
 export function castFigure(anomaly: Anomaly, operations: readonly Operation[], circumstances?: Circumstances): Markup {
-  const { cast = [], edges = [], tally, message } = anomaly;
-  const actors = cast.slice(0, MAX_ROWS).map((actor) => ({
-    ...actor,
-    name: clip(actor.name, MAX_NAME),
-    steps: actor.steps.slice(0, MAX_STEPS),
-    omitted: (actor.omitted ?? 0) + actor.steps.slice(MAX_STEPS).length,
-    operation: operationAt(operations, actor.event),
-  }));
-  const shown = operations.filter((one) => actors.some(({ operation }) => operation === one));
-  const time = foldTime(shown, (one) => actors.find(({ operation }) => operation === one)?.steps.length ?? 1);
+  const { tally, message } = anomaly;
+  const picture = pictureOf(anomaly, operations);
+  const { rows, links, shown, time } = picture;
+  const causes = circumstances && faultsDuring(involvedOperations(picture), undefined, circumstances);
+  const faults = faultRows(causes ?? [], time, 2);
+  return html`<figure class="lanes proof cast ${rows.length > 3 && 'many'}">
+    <p class="kind-name"><b>${clip(titleOf(anomaly), 120)}</b>
+      ${tally !== undefined && html` <span>${clip(tally, 160)}</span>`}</p><p class="story">${message}</p>
+    <ol aria-label="What each operation did and why it must come before another, then faults">
+      ${drawRows(picture)}${faults.rows}</ol>
+    ${areTimed(shown) && foldAxis(time)}${conclusion(links, anomaly)}
+    <figcaption>${causes?.length === 0 && 'No fault was active. '}${readingHints(picture)}
+      ${omissions(anomaly, picture, faults.more)}
+    </figcaption></figure>`;
+}
+
+function pictureOf({ cast = [], edges = [], culprit }: Anomaly, operations: readonly Operation[]): Picture {
+  const actors = cast.slice(0, MAX_ROWS).map((actor) => shownActor(actor, operations));
+  const actorOf = (operation: Operation) => actors.find((actor) => actor.operation === operation);
+  const shown = operations.filter((operation) => actorOf(operation) !== undefined);
+  const time = foldTime(shown, (operation) => actorOf(operation)?.steps.length ?? 1);
   // Any operation of a cycle may be the wrong one.
-  const wrong = edges.length === 0 ? operationAt(shown, anomaly.culprit) : undefined;
+  const wrong = edges.length === 0 ? operationAt(shown, culprit) : undefined;
   const rows = actors.map((actor): Row => ({
     ...actor,
     ...placesOf(actor, time),
@@ -64,51 +90,65 @@ export function castFigure(anomaly: Anomaly, operations: readonly Operation[], c
   const links = edges
     .slice(0, 2 * MAX_ROWS)
     .map((edge, i): Link => ({ ...edge, number: i + 1, source: rowAt(edge.from), target: rowAt(edge.to) }));
-  // A read that merely shows the order of two writes may come much later, under other faults.
-  const involved = shown.filter((one) => links.some((l) => [l.source?.operation, l.target?.operation].includes(one)));
-  const causes = circumstances && faultsDuring(involved.length > 0 ? involved : shown, undefined, circumstances);
-  const faults = faultRows(causes ?? [], time, 2);
-  const omitted = [
-    ...(cast.length > rows.length ? [plural(cast.length - rows.length, 'more operation')] : []),
-    ...(edges.length > links.length ? [plural(edges.length - links.length, 'more edge')] : []),
-    ...(faults.more > 0 ? [plural(faults.more, 'more fault')] : []),
-  ];
-  return html`<figure class="lanes proof cast ${rows.length > 3 && 'many'}">
-    <p class="kind-name"><b>${clip(titleOf(anomaly), 120)}</b>
-      ${tally !== undefined && html` <span>${clip(tally, 160)}</span>`}</p><p class="story">${message}</p>
-    <ol aria-label="What each operation did and why it must come before another, then faults">
-      ${story(rows, links, time)}${faults.rows}</ol>
-    ${areTimed(shown) && foldAxis(time)}${conclusion(links, anomaly)}
-    <figcaption>${causes?.length === 0 && 'No fault was active. '}
-      ${shown.length > 0 && 'Each bar runs from begin to end, not to scale'}
-      ${time.folds.length > 0 && '; shaded gaps are folded time'}${shown.length > 0 && '. '}
-      ${rows.some(({ bar, text }) => bar !== text) && 'Steps that do not fit are beside their bar. '}
-      ${rows.some(({ steps }) => steps.length > 1) && 'Steps are in order, but their times are not known. '}
-      ${omitted.length > 0 && `Not shown: ${omitted.join(', ')}.`}
-    </figcaption></figure>`;
+  return { rows, links, shown, time };
 }
 
-function placesOf({ operation, steps }: Pick<Row, 'operation' | 'steps'>, time: FoldedTime): Pick<Row, 'bar' | 'text'> {
+function shownActor(actor: Actor, operations: readonly Operation[]): ShownActor {
+  return {
+    ...actor,
+    name: clip(actor.name, MAX_NAME),
+    steps: actor.steps.slice(0, MAX_STEPS),
+    omitted: (actor.omitted ?? 0) + actor.steps.slice(MAX_STEPS).length,
+    operation: operationAt(operations, actor.event),
+  };
+}
+
+function placesOf({ operation, steps }: ShownActor, time: FoldedTime): Pick<Row, 'bar' | 'text'> {
   const { from, to } = operation ? time.stretchOf(operation) : WHOLE;
   // The right edge belongs to the arrow that closes a cycle.
   const bar = { from, to: Math.min(to, 0.99) };
-  const [before, after] = [bar.from - WHOLE.from, WHOLE.to - bar.to];
-  if (bar.to - bar.from >= Math.min(steps.length * STEP_WIDTH.least, Math.max(before, after)))
-    return { bar, text: bar };
-  const width = Math.min(steps.length * STEP_WIDTH.beside, Math.max(before, after));
-  return { bar, text: after >= width ? { from: bar.to, to: bar.to + width } : { from: from - width, to: from } };
+  const roomAfter = WHOLE.to - bar.to;
+  const roomBeside = Math.max(bar.from - WHOLE.from, roomAfter);
+  const fitsInBar = bar.to - bar.from >= Math.min(steps.length * STEP_WIDTH.least, roomBeside);
+  if (fitsInBar) return { bar, text: bar };
+  const width = Math.min(steps.length * STEP_WIDTH.beside, roomBeside);
+  return { bar, text: roomAfter >= width ? { from: bar.to, to: bar.to + width } : { from: from - width, to: from } };
+}
+
+/** Leaves out a read that merely shows the order of two writes. It may come much later, under other faults. */
+function involvedOperations({ links, shown }: Picture): readonly Operation[] {
+  const linked = new Set(links.flatMap(({ source, target }) => [source?.operation, target?.operation]));
+  const involved = shown.filter((operation) => linked.has(operation));
+  return involved.length > 0 ? involved : shown;
+}
+
+function readingHints({ rows, shown, time }: Picture): Markup {
+  return html`${shown.length > 0 && 'Each bar runs from begin to end, not to scale'}
+    ${time.folds.length > 0 && '; shaded gaps are folded time'}${shown.length > 0 && '. '}
+    ${rows.some(({ bar, text }) => bar !== text) && 'Steps that do not fit are beside their bar. '}
+    ${rows.some(({ steps }) => steps.length > 1) && 'Steps are in order, but their times are not known. '}`;
+}
+
+function omissions({ cast = [], edges = [] }: Anomaly, { rows, links }: Picture, moreFaults: number): Part {
+  const omitted: string[] = [];
+  if (cast.length > rows.length) omitted.push(plural(cast.length - rows.length, 'more operation'));
+  if (edges.length > links.length) omitted.push(plural(edges.length - links.length, 'more edge'));
+  if (moreFaults > 0) omitted.push(plural(moreFaults, 'more fault'));
+  return omitted.length > 0 && `Not shown: ${omitted.join(', ')}.`;
 }
 
 /** Arrows lead down to the next row, and one leads back up along the right edge. Other edges only get their reasons. */
-function story(rows: readonly Row[], links: readonly Link[], time: FoldedTime): Part {
+function drawRows({ rows, links, time }: Picture): Part {
   const at = (row: Row | undefined): number => (row === undefined ? NaN : rows.indexOf(row));
   const down = rows.map((_, i) => links.find(({ source, target }) => at(source) === i && at(target) === i + 1));
   const back = links.findLast(({ source, target }) => at(target) <= at(source) && down[at(source)] === undefined);
-  const [top, bottom] = [at(back?.target), at(back?.source)];
+  const top = at(back?.target);
+  const bottom = at(back?.source);
   const folds = foldBands(time);
   const rail = back && arrow(back, () => line([1, 0], [1, 1]));
   const drawn = rows.map((row, i) => {
-    const [link, passing] = [down[i], top <= i && i <= bottom && rail];
+    const link = down[i];
+    const passing = top <= i && i <= bottom && rail;
     return [
       back && i === top && html`<li class="lane turn" aria-hidden="true">${track([folds, arrow(back, arrival)])}</li>`,
       actorRow(row, links, [folds, passing]),
@@ -116,33 +156,51 @@ function story(rows: readonly Row[], links: readonly Link[], time: FoldedTime): 
       back && i === bottom && reasonRow(back, [folds, arrow(back, departure)], 1),
     ];
   });
-  return [drawn, links.filter((link) => link !== back && !down.includes(link)).map((link) => reasonRow(link, folds))];
+  const withoutArrow = links.filter((link) => link !== back && !down.includes(link));
+  return [drawn, withoutArrow.map((link) => reasonRow(link, folds))];
 }
 
 function actorRow(row: Row, links: readonly Link[], backdrop: Part): Markup {
-  const { name, steps, omitted = 0, operation, outcome, isWrong, bar, text } = row;
-  const items = steps.map((step, i) => {
-    const edges = links.filter((l) => (l.source === row && l.fromStep === i) || (l.target === row && l.toStep === i));
-    const numbers = edges.map(({ number }) => number).join(' ');
-    // A line breaks before a value rather than inside it.
-    const phrases = clip(step, MAX_STEP_TEXT)
-      .split(/(?<= =) /)
-      .map((phrase, n) => html`${n > 0 && ' '}<span>${phrase}</span>`);
-    return html`<li><code data-edges="${numbers}">${phrases}</code></li>`;
-  });
-  const node = operation && nodeLabel(operation);
-  const where =
-    operation && `${node === undefined ? '' : `${clip(node, 16)} · `}process\u00a0${operation.invoke.process}`;
+  const { steps, operation, isWrong, bar, text } = row;
   const ending = operation && outcomeOf(operation);
   const shapes = [
     ending === 'unknown' && band('later', { from: bar.to, to: Math.max(bar.to, 0.99) }),
     band(operation ? 'call' : 'untimed', bar),
   ];
+  const items = steps.map((step, i) => stepItem(step, linksAt(row, i, links)));
   const content = html`${spacer(text.from)}<ol>${items}</ol>${spacer(1 - text.to)}`;
-  return html`<li class="lane actor ${isWrong ? 'wrong' : ending}"><div class="label">
-    <b>${name}</b> ${clip(outcome ?? '', 60)}${isWrong && html`<small class="wrong-mark">✗ wrong answer</small>`}
-    <small>${where ?? row.by}</small>${omitted > 0 && html`<small>${plural(omitted, 'step')} not shown</small>`}</div>
+  return html`<li class="lane actor ${isWrong ? 'wrong' : ending}">${actorLabel(row)}
     ${track([backdrop, html`<g class="span">${shapes}</g>`], content)}</li>`;
+}
+
+/** The links that begin or end at a step of a row. */
+function linksAt(row: Row, step: number, links: readonly Link[]): readonly Link[] {
+  return links.filter(
+    ({ source, fromStep, target, toStep }) =>
+      (source === row && fromStep === step) || (target === row && toStep === step),
+  );
+}
+
+function stepItem(step: string, links: readonly Link[]): Markup {
+  const numbers = links.map(({ number }) => number).join(' ');
+  // A line breaks before a value rather than inside it.
+  const phrases = clip(step, MAX_STEP_TEXT)
+    .split(BEFORE_VALUE)
+    .map((phrase, n) => html`${n > 0 && ' '}<span>${phrase}</span>`);
+  return html`<li><code data-edges="${numbers}">${phrases}</code></li>`;
+}
+
+function actorLabel({ name, outcome = '', isWrong, operation, by, omitted = 0 }: Row): Markup {
+  return html`<div class="label">
+    <b>${name}</b> ${clip(outcome, 60)}${isWrong && html`<small class="wrong-mark">✗ wrong answer</small>`}
+    <small>${operation ? nodeAndProcess(operation) : by}</small>
+    ${omitted > 0 && html`<small>${plural(omitted, 'step')} not shown</small>`}</div>`;
+}
+
+function nodeAndProcess(operation: Operation): string {
+  const node = nodeLabel(operation);
+  const process = `process\u00a0${operation.invoke.process}`;
+  return node === undefined ? process : `${clip(node, 16)} · ${process}`;
 }
 
 /** The reason covers the middle of its arrow: the spacers shrink in proportion, so that point stays within it. */

@@ -20,10 +20,36 @@ export interface Arrow {
   readonly isOnCycle: boolean;
 }
 
+type Row = Operation | Arrow;
+
+/** The way of an arrow through the picture. All but `lane` are positions of rows. */
+interface Route {
+  readonly arrow: Arrow;
+  readonly source: number;
+  /** The row with its reason. */
+  readonly at: number;
+  /** -1 if the operation is not shown. */
+  readonly target: number;
+  /** The earlier and the later of `at` and `target`. */
+  readonly top: number;
+  readonly bottom: number;
+  /** Its lane in the margin, counted from the inside. -1 if it needs no detour. */
+  lane: number;
+}
+
+/** The part of an arrow that lies in one row. The path's origin is at the height `y` of that row. */
+interface Stroke {
+  readonly row: number;
+  readonly path: string;
+  readonly y?: '100%';
+  readonly kind?: 'head';
+}
+
 /** Finds the operations at the ends of the edges, and the edges that are part of a cycle. */
 export function arrowsOf(edges: Anomaly['edges'] = [], operations: readonly Operation[]): readonly Arrow[] {
   const arrows = edges.map((edge): Arrow => {
-    const [from, to] = [operationAt(operations, edge.from), operationAt(operations, edge.to)];
+    const from = operationAt(operations, edge.from);
+    const to = operationAt(operations, edge.to);
     const names = [from?.invoke.index ?? edge.from, to?.invoke.index ?? edge.to] as const;
     return { from, to, names, reason: clip(edge.reason, MAX_REASON), isOnCycle: false };
   });
@@ -56,53 +82,86 @@ export function withArrows(
   arrows: readonly Arrow[],
   operationRow: (operation: Operation, lines: Part) => Markup,
 ): readonly Markup[] {
-  const rows: (Operation | Arrow)[] = shown.flatMap((operation, i) => {
+  const rows = rowsOf(shown, arrows);
+  const pieces = drawRoutes(
+    routesOf(arrows, rows),
+    rows.length,
+    arrows.some(({ isOnCycle }) => isOnCycle),
+  );
+  const unattached = arrows.filter((arrow) => !rows.includes(arrow));
+  return [...rows, ...unattached].map((row, i) => {
+    const lines = pieces[i]?.[0] && html`<svg class="arrows" aria-hidden="true">${pieces[i]}</svg>`;
+    return 'invoke' in row ? operationRow(row, lines) : reasonRow(row, shown, lines);
+  });
+}
+
+/** Each operation, followed by its arrows. One that leads to the next operation comes last. */
+function rowsOf(shown: readonly Operation[], arrows: readonly Arrow[]): readonly Row[] {
+  return shown.flatMap((operation, i) => {
     const isNext = ({ to }: Arrow): number => Number(to !== undefined && to === shown[i + 1]);
     return [operation, ...arrows.filter(({ from }) => from === operation).sort((a, b) => isNext(a) - isNext(b))];
   });
-  const parts = rows.map((): Markup[] => []);
+}
+
+/** The routes, the shortest first. Short detours get the inner lanes, so that fewer lines cross. */
+function routesOf(arrows: readonly Arrow[], rows: readonly Row[]): readonly Route[] {
   const routes = arrows
-    .map((arrow) => ({ arrow, at: rows.indexOf(arrow), target: rows.indexOf(arrow.to as Operation), lane: -1 }))
-    .filter(({ at }) => at >= 0)
-    .map((route) => ({ ...route, top: Math.min(route.at, route.target), bottom: Math.max(route.at, route.target) }))
+    .filter((arrow) => rows.includes(arrow))
+    .map((arrow): Route => {
+      const source = rows.indexOf(arrow.from as Operation);
+      const at = rows.indexOf(arrow);
+      const target = rows.indexOf(arrow.to as Operation);
+      return { arrow, source, at, target, top: Math.min(at, target), bottom: Math.max(at, target), lane: -1 };
+    })
     .sort((a, b) => a.bottom - a.top - (b.bottom - b.top));
-  // Short detours get the inner lanes, so that fewer lines cross.
-  for (const route of routes.filter(({ at, target }) => target >= 0 && target !== at + 1)) {
-    const taken = routes.filter(({ top, bottom }) => top <= route.bottom && bottom >= route.top).map((r) => r.lane);
-    do route.lane++;
-    while (taken.includes(route.lane));
+  const detours = routes.filter(({ at, target }) => target >= 0 && target !== at + 1);
+  for (const detour of detours) {
+    const beside = detours.filter(({ top, bottom }) => top <= detour.bottom && bottom >= detour.top);
+    const taken = new Set(beside.map(({ lane }) => lane));
+    while (taken.has(detour.lane)) detour.lane++;
   }
-  const spacing = Math.min(8, (GUTTER - 16) / Math.max(1, ...routes.map(({ lane }) => lane)));
-  const hasCycle = arrows.some(({ isOnCycle }) => isOnCycle);
-  // The cycle is drawn last, on top.
-  for (const { arrow, at, target, lane, top, bottom } of routes.sort(
-    (a, b) => +a.arrow.isOnCycle - +b.arrow.isOnCycle,
-  )) {
-    const draw = (row: number, path: string, y = '50%', kind = 'line'): unknown =>
-      parts[row]?.push(html`<svg y="${y}" class="${hasCycle && !arrow.isOnCycle && 'aside'}">
-        <path class="${kind}" d="${path}"/></svg>`);
-    const down = (from: number, to: number, x: number): void => {
-      for (let row = from + 1; row < to; row++) draw(row, `M${x} -${FAR}V${FAR}`);
-    };
-    down(rows.indexOf(arrow.from as Operation), at, SPINE);
-    if (target < 0) draw(at, `M${SPINE} -${FAR}V0h6`);
-    else if (lane < 0) {
-      draw(at, `M${SPINE} -${FAR}V-8`, '100%');
-      draw(at, `M${SPINE} -1l-5 -10h10z`, '100%', 'head');
-    } else {
-      const [x, sign] = [(GUTTER - 14 - lane * spacing).toFixed(1), Math.sign(target - at)];
-      const turn = `H${+x + BEND}Q${x} 0 ${x} `;
-      draw(at, `M${SPINE} -${FAR}V-${BEND}q0 ${BEND} -${BEND} ${BEND}${turn}${sign * BEND}V${sign * FAR}`);
-      down(top, bottom, +x);
-      draw(target, `M${GUTTER - 8} 0${turn}${-sign * BEND}V${-sign * FAR}`);
-      draw(target, `M${GUTTER} 0l-10 -5v10z`, '50%', 'head');
-    }
+  return routes;
+}
+
+/** Returns the pieces of arrows for each row. If there is a cycle, it is drawn last, on top, and the rest is fainter. */
+function drawRoutes(routes: readonly Route[], rowCount: number, hasCycle: boolean): readonly (readonly Markup[])[] {
+  const pieces = Array.from({ length: rowCount }, (): Markup[] => []);
+  const laneWidth = Math.min(8, (GUTTER - 16) / Math.max(1, ...routes.map(({ lane }) => lane)));
+  for (const route of routes.toSorted((a, b) => Number(a.arrow.isOnCycle) - Number(b.arrow.isOnCycle))) {
+    const isAside = hasCycle && !route.arrow.isOnCycle;
+    for (const { row, path, y = '50%', kind = 'line' } of strokesOf(route, laneWidth))
+      pieces[row]?.push(html`<svg y="${y}" class="${isAside && 'aside'}"><path class="${kind}" d="${path}"/></svg>`);
   }
-  const unattached = arrows.filter((arrow) => !rows.includes(arrow));
-  return [...rows, ...unattached].map((row, i) => {
-    const lines = parts[i]?.[0] && html`<svg class="arrows" aria-hidden="true">${parts[i]}</svg>`;
-    return 'invoke' in row ? operationRow(row, lines) : reasonRow(row, shown, lines);
-  });
+  return pieces;
+}
+
+function strokesOf(route: Route, laneWidth: number): readonly Stroke[] {
+  const { source, at, target, lane } = route;
+  const toReason = throughRowsBetween(source, at, SPINE);
+  if (target < 0) return [...toReason, { row: at, path: `M${SPINE} -${FAR}V0h6` }];
+  if (lane >= 0) return [...toReason, ...detourStrokes(route, GUTTER - 14 - lane * laneWidth)];
+  return [
+    ...toReason,
+    { row: at, path: `M${SPINE} -${FAR}V-8`, y: '100%' },
+    { row: at, path: `M${SPINE} -1l-5 -10h10z`, y: '100%', kind: 'head' },
+  ];
+}
+
+/** From the reason into the margin, up or down along it at `laneX`, and into the target from the left. */
+function detourStrokes({ at, target, top, bottom }: Route, laneX: number): readonly Stroke[] {
+  const x = laneX.toFixed(1);
+  const sign = Math.sign(target - at);
+  const turn = `H${Number(x) + BEND}Q${x} 0 ${x} `;
+  return [
+    { row: at, path: `M${SPINE} -${FAR}V-${BEND}q0 ${BEND} -${BEND} ${BEND}${turn}${sign * BEND}V${sign * FAR}` },
+    ...throughRowsBetween(top, bottom, Number(x)),
+    { row: target, path: `M${GUTTER - 8} 0${turn}${-sign * BEND}V${-sign * FAR}` },
+    { row: target, path: `M${GUTTER} 0l-10 -5v10z`, kind: 'head' },
+  ];
+}
+
+function throughRowsBetween(top: number, bottom: number, x: number): readonly Stroke[] {
+  return Array.from({ length: bottom - top - 1 }, (_, i) => ({ row: top + 1 + i, path: `M${x} -${FAR}V${FAR}` }));
 }
 
 /** Names as much of an arrow as its line does not make obvious. Screen readers get all of it. */

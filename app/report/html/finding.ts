@@ -44,16 +44,20 @@ export function findingsOf(
       const operations = operationsAt(arranged, anomaly).flatMap((position) => arranged.list[position] ?? []);
       const culprit = isViolation ? culpritOf(anomaly, operations, blocked) : undefined;
       const key = anomaly.key ?? culprit?.invoke.key;
-      const position = isViolation ? explained.findIndex((one) => one.key === key) : -1;
-      const place = walked.includes(anomaly)
-        ? `finding=${walked.indexOf(anomaly)}`
-        : position >= 0 && `key=${position}`;
-      const explanation = page === undefined || place === false ? undefined : `${page}#${place}`;
+      const keyPosition = isViolation ? explained.findIndex((one) => one.key === key) : -1;
+      const explanation = explanationLink(page, walked.indexOf(anomaly), keyPosition);
       const lost = isViolation ? lostWriteOf(anomaly, operations, culprit, course) : undefined;
       findings.set(anomaly, { anomaly, number: findings.size, operations, culprit, lost, explanation });
     }
   }
   return findings;
+}
+
+/** The page explains either findings or keys. A position is -1 if it does not explain this one. */
+function explanationLink(page: string | undefined, findingPosition: number, keyPosition: number): string | undefined {
+  if (page === undefined) return undefined;
+  if (findingPosition >= 0) return `${page}#finding=${findingPosition}`;
+  return keyPosition >= 0 ? `${page}#key=${keyPosition}` : undefined;
 }
 
 /**

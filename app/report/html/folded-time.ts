@@ -41,7 +41,8 @@ export function foldTime(
     offsets.set(event, width);
     running += event.type === 'invoke' ? 1 : -1;
     if (running === 0 && next !== undefined) idle.push([event, next]);
-    width += running > 0 ? 1 : next === undefined ? MARGIN : FOLD;
+    if (running > 0) width += 1;
+    else width += next === undefined ? MARGIN : FOLD;
   });
   const place = (event: Op | undefined): number => (event === undefined ? 1 : (offsets.get(event) ?? 0) / width);
   return {
@@ -49,7 +50,8 @@ export function foldTime(
     stretchOf: ({ invoke, completion }) => ({ from: place(invoke), to: place(completion) }),
     placeOf(time) {
       const i = events.findLastIndex((event) => event.time <= time);
-      const [last, next] = [events[i], events[i + 1]];
+      const last = events[i];
+      const next = events[i + 1];
       if (last === undefined) return 0;
       if (next === undefined) return 1;
       return place(last) + ((place(next) - place(last)) * (time - last.time)) / (next.time - last.time);

@@ -31,8 +31,12 @@ export function band(kind: string, { from, to }: Stretch): Markup {
 
 /** Text on a track, centered on `at` except at the track's ends. */
 export function caption(kind: string, at: number, text: string): Markup {
-  const anchor = at === 0 ? 'start' : at === 1 ? 'end' : 'middle';
-  return html`<text class="${kind}" x="${percent(at)}" y="50%" text-anchor="${anchor}">${text}</text>`;
+  return html`<text class="${kind}" x="${percent(at)}" y="50%" text-anchor="${anchorAt(at)}">${text}</text>`;
+}
+
+function anchorAt(at: number): string {
+  if (at === 0) return 'start';
+  return at === 1 ? 'end' : 'middle';
 }
 
 /** Shapes, and the text that lies on them. */

@@ -11,7 +11,6 @@ import {
   isChangingCut,
   type FaultSpan,
   type LeaderSpan,
-  type NodeState,
   type Spans,
 } from '../../analysis/spans.js';
 import { html, type Markup } from './escape.js';
@@ -72,7 +71,7 @@ export function faultsDuring(
     .map((fault) => (fault.harm.state === 'killed' ? { ...fault, to: Math.min(fault.to, fault.ending) } : fault))
     .filter((fault) => fault.from <= to && fault.to >= from)
     .sort((a, b) => rank(a) - rank(b) || b.to - a.to)
-    .map((fault) => ({ ...fault, words: describeFault(fault, nodes) }));
+    .map((fault) => withWords(fault, nodes));
 }
 
 /** The faults that were active when a lost write was acknowledged. */
@@ -90,43 +89,62 @@ function severityOf(fault: FaultSpan, node: string | undefined, nodes: readonly 
 }
 
 /** Collects the faults, the leader and the log lines around an operation. */
-export function meanwhile(
-  operation: Operation,
-  { spans: { faults, leaders }, nodes, log }: Circumstances,
-  isLost = false,
-): Meanwhile {
+export function meanwhile(operation: Operation, circumstances: Circumstances, isLost = false): Meanwhile {
+  const { spans, nodes, log } = circumstances;
   const { invoke, completion } = operation;
   const node = answeredBy(operation);
   const from = invoke.time;
   const to = completion?.type === 'ok' ? completion.time : invoke.time;
-  const stateOf = (fault: FaultSpan): NodeState | undefined =>
-    node === undefined ? undefined : stateUnder(fault, node, nodes);
-  const withWords = (fault: FaultSpan): FaultThen => ({ ...fault, words: describeFault(fault, nodes) });
-  // A restarting node can answer before the nemesis has confirmed the restart.
-  const over = (fault: FaultSpan): number => (stateOf(fault) === 'killed' ? fault.ending : fault.to);
-  const inForce = faults.filter((fault) => fault.from <= to && over(fault) >= from);
   const severity = (fault: FaultSpan): number => severityOf(fault, node, nodes);
-  const hurts = (fault: FaultSpan): boolean => severity(fault) < NODE_STATES.indexOf('disturbed');
+  const active = spans.faults
+    .filter((fault) => fault.from <= to && endFor(node, fault, nodes) >= from)
+    .sort((a, b) => severity(a) - severity(b));
+  const isHurt = active.some((fault) => hurts(fault, node, nodes));
   // A node does not recover from one scene of a steered election when the next begins.
-  const lately = (inForce.some(({ note }) => isRace(note)) ? [] : faults)
-    .filter((fault) => node !== undefined && over(fault) < from && over(fault) > from - RECENT_FAULT_NS && hurts(fault))
-    .sort((a, b) => over(b) - over(a))[0];
-  const next = isLost && !inForce.some(hurts) ? faults.find((fault) => fault.from > to && hurts(fault)) : undefined;
+  const isInRace = active.some(({ note }) => isRace(note));
+  const isLossExplained = isLost && isHurt;
+  const lately = isInRace || isLossExplained ? undefined : recoveredFrom(node, from, circumstances);
+  const next = isLost && !isHurt ? nextToHurt(node, to, circumstances) : undefined;
+  const recentLines = log.filter(({ source, time }) => source === node && time <= to && time > from - RECENT_LOG_NS);
   return {
     operation,
     isLost,
-    next: next && withWords(next),
     node,
-    faults: inForce.sort((a, b) => severity(a) - severity(b)).map(withWords),
-    lately:
-      lately === undefined || (isLost && inForce.some(hurts)) ? undefined : withWords({ ...lately, to: over(lately) }),
-    leader: leaders.findLast((leader) => leader.from <= to && leader.to >= from),
-    isLed: leaders.length > 0,
-    lastLines: lastMessages(
-      log.filter(({ source, time }) => source === node && time <= to && time > from - RECENT_LOG_NS),
-      LAST_MESSAGES,
-    ),
+    faults: active.map((fault) => withWords(fault, nodes)),
+    lately: lately && withWords(lately, nodes),
+    next: next && withWords(next, nodes),
+    leader: spans.leaders.findLast((leader) => leader.from <= to && leader.to >= from),
+    isLed: spans.leaders.length > 0,
+    lastLines: lastMessages(recentLines, LAST_MESSAGES),
   };
+}
+
+/** When a fault was over for a node. A restarting node can answer before the nemesis has confirmed the restart. */
+function endFor(node: string | undefined, fault: FaultSpan, nodes: readonly string[]): number {
+  const wasKilled = node !== undefined && stateUnder(fault, node, nodes) === 'killed';
+  return wasKilled ? fault.ending : fault.to;
+}
+
+/** Whether a fault does more to a node than disturb it. */
+function hurts(fault: FaultSpan, node: string | undefined, nodes: readonly string[]): boolean {
+  return severityOf(fault, node, nodes) < NODE_STATES.indexOf('disturbed');
+}
+
+/** The last fault that had hurt a node shortly before some time. It ends when it was over for that node. */
+function recoveredFrom(node: string | undefined, time: number, { spans, nodes }: Circumstances): FaultSpan | undefined {
+  if (node === undefined) return undefined;
+  return spans.faults
+    .map((fault) => ({ ...fault, to: endFor(node, fault, nodes) }))
+    .filter((fault) => fault.to < time && fault.to > time - RECENT_FAULT_NS && hurts(fault, node, nodes))
+    .sort((a, b) => b.to - a.to)[0];
+}
+
+function nextToHurt(node: string | undefined, time: number, { spans, nodes }: Circumstances): FaultSpan | undefined {
+  return spans.faults.find((fault) => fault.from > time && hurts(fault, node, nodes));
+}
+
+function withWords(fault: FaultSpan, nodes: readonly string[]): FaultThen {
+  return { ...fault, words: describeFault(fault, nodes) };
 }
 
 function describeFault(fault: FaultSpan, nodes: readonly string[]): string {

@@ -10,7 +10,7 @@ export type OutcomeName = (typeof OUTCOMES)[number];
 /** The outcome of an operation in the words of the report: `info` is called unknown. */
 export function outcomeOf({ completion }: Operation): OutcomeName {
   if (completion === undefined) return 'open';
-  return completion.type === 'ok' ? 'ok' : completion.type === 'fail' ? 'fail' : 'unknown';
+  return completion.type === 'ok' || completion.type === 'fail' ? completion.type : 'unknown';
 }
 
 /** The node that answered an operation. If that is not known, `given n2` for the node that its client was given. */
@@ -43,7 +43,8 @@ export function operationsOf({ ops, clientOperations: list }: AnalyzedHistory): 
   // The events of a history are numbered from 0, so a column is much cheaper than a map.
   const column = new Int32Array(ops.reduce((size, { index }) => Math.max(size, index + 1), 0)).fill(-1);
   list.forEach(({ invoke, completion = invoke }, position) => {
-    column[invoke.index] = column[completion.index] = position;
+    column[invoke.index] = position;
+    column[completion.index] = position;
   });
   const laneOf = assignLanes(list);
   return {

@@ -41,7 +41,9 @@ export function mark(outcome: string, word = outcome): Markup {
 
 /** A checker's verdict in one word. */
 export function checkerMark(valid: StoredChecker['valid']): Markup {
-  return mark(valid === true ? 'ok' : valid === false ? 'invalid' : valid === 'crash' ? 'crashed' : 'unknown');
+  if (valid === true) return mark('ok');
+  if (valid === false) return mark('invalid');
+  return mark(valid === 'crash' ? 'crashed' : 'unknown');
 }
 
 /** What a run tested, in one sentence. */

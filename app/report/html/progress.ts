@@ -5,6 +5,23 @@ import type { Spans } from '../../analysis/spans.js';
 import { html, type Markup } from './escape.js';
 import { axis, band, bar, caption, lane, type Stretch } from './lanes.js';
 
+/** Present for a stuck run, with the key that is stuck if there is only one. */
+type Stuck = { readonly key?: Key } | undefined;
+
+/** A row of the picture, before it is drawn. */
+interface Row {
+  readonly name: string;
+  readonly fact: string;
+  readonly bars: readonly Markup[];
+}
+
+/** Operations that share a row. For each outcome, it has the time of the last completion in each slice. */
+interface Group extends Readonly<Record<'ok' | 'fail' | 'unknown', readonly Stretch[]>> {
+  readonly name: string;
+  readonly total: number;
+  readonly successes: number;
+}
+
 /** The run is drawn in this many slices, however long it is. */
 const SLICES = 160;
 const MAX_ROWS = 5;
@@ -16,48 +33,43 @@ const MAX_ROWS = 5;
 export function progressFigure(
   operations: readonly Operation[],
   { faults, leaders, phases, end }: Spans,
-  stuck?: { readonly key?: Key },
+  stuck?: Stuck,
 ): Markup | undefined {
   if (operations.length === 0 || end === 0) return undefined;
+  const groups = groupsOf(operations, stuck, end);
+  const shown = groups
+    .toSorted((a, b) => latest(a.ok) - latest(b.ok))
+    .slice(0, MAX_ROWS)
+    .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  const rows: Row[] = [];
+  if (faults.length > 0) rows.push(spansRow('faults', 'fault', faults, stuck, end));
+  if (leaders.length > 0) rows.push(spansRow('leader', 'leader', leaders, stuck, end));
+  rows.push(...shown.map((group) => groupRow(group, stuck, end)));
+
   const final = phases.find(({ label }) => label === 'final');
   const background = final && band('fold', { from: final.from / end, to: 1 });
-  const bars = (kind: string, times: readonly Stretch[]): readonly Markup[] =>
-    sliced(times, end).map((stretch) => bar(kind, stretch));
-  const row = (name: string, fact: string, shapes: readonly Markup[]): Markup =>
-    lane('', html`<b>${clip(name, 16)}</b> ${fact}`, background, shapes);
-  const until = (times: readonly Stretch[]): string =>
-    latest(times) >= end ? 'at the end' : `until ${showTime(latest(times), 1)}`;
+  const lanes = rows.map(({ name, fact, bars }) => lane('', html`<b>${clip(name, 16)}</b> ${fact}`, background, bars));
+  const ticks = [0, 0.25, 0.5, 0.75, 1].map((at) => caption(at % 1 === 0 ? '' : 'minor', at, showTime(at * end, 1)));
+  return html`<figure class="lanes progress"><ul aria-label="Progress of the run">${lanes}</ul>
+    ${axis(ticks)}<figcaption>Green: some operations were ok. Gray: all failed. Amber: unknown. Blank: none tried.
+      ${final && `Shaded: after healing, from ${showTime(final.from, 1)}. `}
+      ${groups.length > shown.length && `The ${shown.length} of ${groups.length} rows whose last success came first.`}
+    </figcaption></figure>`;
+}
+
+function groupsOf(operations: readonly Operation[], stuck: Stuck, end: number): readonly Group[] {
   // The failures of clients that pick their nodes have no node, so such clients are grouped by the one they were given.
   const isRouted = operations.some(({ invoke }) => invoke.routed === true);
   const placeOf = (operation: Operation): string | undefined =>
     isRouted ? `given ${operation.invoke.node}` : answeredBy(operation);
-  const groups: (readonly [string, readonly Operation[]])[] = [
-    ...groupBy(operations, (operation) => (stuck && placeOf(operation)) ?? operation.invoke.f),
-  ];
-  if (stuck?.key !== undefined)
-    groups.push([`key ${stuck.key}`, operations.filter(({ invoke }) => invoke.key === stuck.key)]);
-  const rows = groups
-    .map(([name, group]) => ({ name, group, ...completions(group, end) }))
-    .sort((a, b) => latest(a.ok) - latest(b.ok))
-    .slice(0, MAX_ROWS)
-    .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }))
-    .map(({ name, group, ok, fail, unknown, successes }) => {
-      const lastOk = ok.length === 0 ? 'never ok' : `last ok at ${showTime(latest(ok), 1)}`;
-      const shapes = [...bars('fail', fail), ...bars('unknown', unknown), ...bars('ok', ok)];
-      return row(name, stuck ? lastOk : `${showCount(successes)} of ${showCount(group.length)} ok`, shapes);
-    });
-  const ticks = [0, 0.25, 0.5, 0.75, 1].map((at) => caption(at % 1 === 0 ? '' : 'minor', at, showTime(at * end, 1)));
-  return html`<figure class="lanes progress"><ul aria-label="Progress of the run">
-      ${faults.length > 0 && row('faults', stuck ? until(faults) : '', bars('fault', faults))}
-      ${leaders.length > 0 && row('leader', stuck ? until(leaders) : '', bars('leader', leaders))}${rows}</ul>
-    ${axis(ticks)}<figcaption>Green: some operations were ok. Gray: all failed. Amber: unknown. Blank: none tried.
-      ${final && `Shaded: after healing, from ${showTime(final.from, 1)}. `}
-      ${groups.length > rows.length && `The ${rows.length} of ${groups.length} rows whose last success came first.`}
-    </figcaption></figure>`;
+  const byName = groupBy(operations, (operation) => (stuck && placeOf(operation)) ?? operation.invoke.f);
+  const groups = [...byName].map(([name, members]) => groupOf(name, members, end));
+  if (stuck?.key === undefined) return groups;
+  const ofKey = operations.filter(({ invoke }) => invoke.key === stuck.key);
+  return [...groups, groupOf(`key ${stuck.key}`, ofKey, end)];
 }
 
-/** For each outcome, the last completion in each slice. */
-function completions(operations: readonly Operation[], end: number) {
+function groupOf(name: string, operations: readonly Operation[], end: number): Group {
   const none = () => new Float64Array(SLICES).fill(-1);
   const last = { ok: none(), fail: none(), info: none() };
   let successes = 0;
@@ -70,7 +82,27 @@ function completions(operations: readonly Operation[], end: number) {
   }
   const moments = (times: Float64Array): readonly Stretch[] =>
     [...times].flatMap((time) => (time < 0 ? [] : { from: time, to: time }));
-  return { ok: moments(last.ok), fail: moments(last.fail), unknown: moments(last.info), successes };
+  const total = operations.length;
+  return { name, total, successes, ok: moments(last.ok), fail: moments(last.fail), unknown: moments(last.info) };
+}
+
+function spansRow(name: string, kind: string, spans: readonly Stretch[], stuck: Stuck, end: number): Row {
+  const until = latest(spans) >= end ? 'at the end' : `until ${showTime(latest(spans), 1)}`;
+  return { name, fact: stuck ? until : '', bars: barsOf(kind, spans, end) };
+}
+
+function groupRow({ name, total, successes, ok, fail, unknown }: Group, stuck: Stuck, end: number): Row {
+  const lastOk = ok.length === 0 ? 'never ok' : `last ok at ${showTime(latest(ok), 1)}`;
+  const fact = stuck ? lastOk : `${showCount(successes)} of ${showCount(total)} ok`;
+  return {
+    name,
+    fact,
+    bars: [...barsOf('fail', fail, end), ...barsOf('unknown', unknown, end), ...barsOf('ok', ok, end)],
+  };
+}
+
+function barsOf(kind: string, times: readonly Stretch[], end: number): readonly Markup[] {
+  return sliced(times, end).map((stretch) => bar(kind, stretch));
 }
 
 function sliceAt(time: number, end: number): number {

@@ -5,17 +5,36 @@ import { briefOf, type Anomaly } from '../../shared/findings.js';
 import { clip, plural, showTime, showValue } from '../../shared/text.js';
 import { areTimed, CAPTION_WIDTH, faultRows, foldAxis, foldBands } from './backdrop.js';
 import { castFigure } from './cast.js';
-import { alongArrows, arrowsOf, withArrows } from './edges.js';
+import { alongArrows, arrowsOf, withArrows, type Arrow } from './edges.js';
 import { html, type Markup, type Part } from './escape.js';
 import type { ReportFinding } from './finding.js';
 import { foldTime, type FoldedTime } from './folded-time.js';
 import { bar, caption, lane, middle } from './lanes.js';
-import { faultsAt, faultsDuring, type Circumstances } from './meanwhile.js';
+import { faultsAt, faultsDuring, type Circumstances, type FaultThen } from './meanwhile.js';
 import { nodeLabel, outcomeOf } from './operations.js';
 import { outcomeMark } from './parts.js';
 import { storyFigure } from './story.js';
 
 type Drawn = Pick<ReportFinding, 'operations' | 'culprit' | 'lost'> & { readonly anomaly: Anomaly };
+
+/** How many operations and faults a picture shows, and how long the label of an operation may be. */
+interface Layout {
+  readonly name: string;
+  readonly operations: number;
+  readonly characters: number;
+  readonly faults: number;
+}
+
+/** A finding with the choices that all parts of its picture share. */
+interface Picture extends Drawn {
+  readonly layout: Layout;
+  /** The operations that get a row, in the order of the rows. */
+  readonly shown: readonly Operation[];
+  readonly arrows: readonly Arrow[];
+  readonly time: FoldedTime;
+  readonly isTimed: boolean;
+  readonly hasSeveralKeys: boolean;
+}
 
 /** The more operations, the lower their rows and the shorter their labels: each layout fits a phone's first screen. */
 const DENSE = { name: 'dense', operations: 22, characters: 22, faults: 1 };
@@ -26,6 +45,8 @@ const LAYOUTS = [
 /** A proof with edges is as long as its reasons need. */
 const GRAPH = { name: 'graph', operations: 40, characters: 110, faults: 2 };
 const MAX_EDGES = 80;
+/** The characters that a label leaves for a mark such as "lost" or "failed". */
+const MARK_LENGTH = 6;
 const LOST_MARK = html`<b class="wrong-mark">lost</b>`;
 
 /**
@@ -33,65 +54,30 @@ const LOST_MARK = html`<b class="wrong-mark">lost</b>`;
  * arrows, and the faults of that time. Undefined for a finding with nothing to draw.
  */
 export function proofFigure(finding: Drawn, circumstances?: Circumstances): Markup | undefined {
-  const { anomaly, operations, culprit, lost } = finding;
+  const { anomaly, operations } = finding;
   const { edges = [] } = anomaly;
   if (anomaly.story?.[0] !== undefined) return storyFigure(anomaly);
   if (anomaly.cast?.[0] !== undefined) return castFigure(anomaly, operations, circumstances);
   if (operations.length + edges.length === 0) return undefined;
-  const arrows = arrowsOf(edges.slice(0, MAX_EDGES), operations);
-  const layout = edges.length > 0 ? GRAPH : (LAYOUTS.find((one) => operations.length <= one.operations) ?? DENSE);
-  const shown = abridged({ ...finding, operations: alongArrows(operations, arrows) }, layout.operations);
-  const isTimed = areTimed(shown);
-  const time = foldTime(shown);
-  const folds = foldBands(time);
-  const hasSeveralKeys = new Set(operations.map(({ invoke }) => invoke.key)).size > 1;
-  const rows = withArrows(shown, arrows, (operation, lines) => {
-    const { key, process, index } = operation.invoke;
-    const isWrong = operation === culprit;
-    const outcome = outcomeOf(operation);
-    const prefix = hasSeveralKeys && key !== undefined ? `${clip(String(key), 8)}: ` : '';
-    const node = clip(nodeLabel(operation) ?? `p${process}`, layout === DENSE ? 8 : 16);
-    const taken = prefix.length + node.length + (outcome === 'ok' && operation !== lost ? 0 : 6);
-    const isTransaction = stepsOf(operation.invoke) !== undefined;
-    const characters = layout.characters * (layout.name === 'roomy' && isTransaction ? 2 : 1);
-    const room = isWrong ? Math.max(34, characters) : Math.max(8, characters + 2 - taken);
-    // Its own edges say which of its values matter. A mere witness may be mentioned by any.
-    const touching = arrows.filter(({ from, to }) => from === operation || to === operation);
-    const about = (touching.length > 0 ? touching : arrows).map(({ reason }) => reason).join(' ') || briefOf(anomaly);
-    const text = prefix + callText(operation, room, about);
-    const verdict = isWrong
-      ? wrongMark(operation, shown)
-      : operation === lost
-        ? LOST_MARK
-        : outcome !== 'ok' && outcomeMark(outcome);
-    const call = isTransaction ? text.split(' ').map((step) => html`<span>${step}</span> `) : text;
-    const name = layout === GRAPH && html`<b class="name">#${index}</b> `;
-    const label = html`${lines}${name}<span class="node">${node}</span> <code>${call}</code> ${verdict}
-      <span class="spoken">${isTimed && spokenTimes(operation)}, </span>
-      <span class="process">process ${process}</span>`;
-    return lane(`operation ${isWrong ? 'wrong' : outcome}`, label, folds, operationBar(operation, time, isTimed));
-  });
-  const causes =
-    circumstances && (lost ? faultsAt(lost, circumstances) : faultsDuring(operations, culprit, circumstances));
-  const faults = faultRows(causes ?? [], time, layout.faults);
-  const omitted = [
-    ...(operations.length > shown.length ? [plural(operations.length - shown.length, 'more operation')] : []),
-    ...(faults.more > 0 ? [plural(faults.more, 'more fault')] : []),
-  ];
-  const hasUnknown = shown.some((operation) => outcomeOf(operation) === 'unknown');
-  const hasGiven = shown.some((one) => one.invoke.node !== undefined && answeredBy(one) === undefined);
+  const picture = pictureOf(finding);
+  const { layout, shown, arrows, time, isTimed } = picture;
+  const rows = withArrows(shown, arrows, (operation, lines) => operationRow(operation, lines, picture));
+  const faults = faultRows(causesOf(finding, circumstances), time, layout.faults);
   const order = layout === GRAPH ? 'and why each must come before another' : 'in the order in which they began';
   return html`<figure class="lanes proof ${layout.name}">
     <ol aria-label="Operations ${order}, then faults">${rows}${faults.rows}</ol>
     ${isTimed && foldAxis(time)}
-    <figcaption>${layout === GRAPH && 'An arrow means “must come before”. '}
-      ${arrows.some(({ isOnCycle }) => isOnCycle) && 'The thick arrows form a cycle, so no order satisfies them. '}
-      ${edges.length > MAX_EDGES && `Only ${MAX_EDGES} of ${plural(edges.length, 'edge')} are shown. `}
-      Time runs to the right, not to scale${folds.length > 0 && '; shaded gaps are folded'}.
-      ${hasUnknown && 'An operation with an unknown outcome may take effect later. '}
-      ${hasGiven && 'A client that was only given a node may have been answered by any other. '}
-      ${omitted.length > 0 && `The ${circumstances ? 'timeline' : 'proof'} has ${omitted.join(' and ')}.`}
-    </figcaption></figure>`;
+    ${figureCaption(picture, faults.more, circumstances ? 'timeline' : 'proof')}</figure>`;
+}
+
+function pictureOf(finding: Drawn): Picture {
+  const { anomaly, operations } = finding;
+  const { edges = [] } = anomaly;
+  const arrows = arrowsOf(edges.slice(0, MAX_EDGES), operations);
+  const layout = edges.length > 0 ? GRAPH : (LAYOUTS.find((one) => operations.length <= one.operations) ?? DENSE);
+  const shown = abridged({ ...finding, operations: alongArrows(operations, arrows) }, layout.operations);
+  const hasSeveralKeys = new Set(operations.map(({ invoke }) => invoke.key)).size > 1;
+  return { ...finding, layout, shown, arrows, time: foldTime(shown), isTimed: areTimed(shown), hasSeveralKeys };
 }
 
 /** At most `limit` operations of a finding: the first, the last, and always the wrong one. */
@@ -101,6 +87,48 @@ export function abridged({ operations, culprit, lost }: Drawn, limit: number): r
   return operations.filter(
     (operation, i) => i < half || i >= operations.length - half || operation === culprit || operation === lost,
   );
+}
+
+/** `lines` are the parts of arrows that cross this row. */
+function operationRow(operation: Operation, lines: Part, picture: Picture): Markup {
+  const { layout, time, isTimed, culprit } = picture;
+  const { process, index } = operation.invoke;
+  const node = clip(nodeLabel(operation) ?? `p${process}`, layout === DENSE ? 8 : 16);
+  const name = layout === GRAPH && html`<b class="name">#${index}</b> `;
+  const call = callLabel(operation, node.length, picture);
+  const label = html`${lines}${name}<span class="node">${node}</span> <code>${call}</code> ${markOf(operation, picture)}
+    <span class="spoken">${isTimed && spokenTimes(operation)}, </span>
+    <span class="process">process ${process}</span>`;
+  const look = operation === culprit ? 'wrong' : outcomeOf(operation);
+  return lane(`operation ${look}`, label, foldBands(time), operationBar(operation, time, isTimed));
+}
+
+/** The call with its result, shortened to the room that the node's name leaves. A transaction can wrap between steps. */
+function callLabel(operation: Operation, nodeLength: number, picture: Picture): Part {
+  const { layout, culprit, lost, hasSeveralKeys } = picture;
+  const { key } = operation.invoke;
+  const prefix = hasSeveralKeys && key !== undefined ? `${clip(String(key), 8)}: ` : '';
+  const isTransaction = stepsOf(operation.invoke) !== undefined;
+  const characters = layout.characters * (layout.name === 'roomy' && isTransaction ? 2 : 1);
+  const hasMark = outcomeOf(operation) !== 'ok' || operation === lost;
+  const taken = prefix.length + nodeLength + (hasMark ? MARK_LENGTH : 0);
+  const room = operation === culprit ? Math.max(34, characters) : Math.max(8, characters + 2 - taken);
+  const text = prefix + callText(operation, room, wordsAbout(operation, picture));
+  return isTransaction ? text.split(' ').map((step) => html`<span>${step}</span> `) : text;
+}
+
+/** An operation's own edges say which of its values matter. A mere witness may be mentioned by any. */
+function wordsAbout(operation: Operation, { arrows, anomaly }: Picture): string {
+  const touching = arrows.filter(({ from, to }) => from === operation || to === operation);
+  const reasons = (touching.length > 0 ? touching : arrows).map(({ reason }) => reason);
+  return reasons.join(' ') || briefOf(anomaly);
+}
+
+function markOf(operation: Operation, { culprit, lost, shown }: Picture): Part {
+  if (operation === culprit) return wrongMark(operation, shown);
+  if (operation === lost) return LOST_MARK;
+  const outcome = outcomeOf(operation);
+  return outcome !== 'ok' && outcomeMark(outcome);
 }
 
 /** A shortened list cannot show what it lacks, so the mark names an element that was added before it was read. */
@@ -132,4 +160,32 @@ function operationBar(operation: Operation, time: FoldedTime, isTimed: boolean):
 function spokenTimes({ invoke, completion }: Operation): string {
   const end = completion === undefined ? 'never ended' : `ended at ${showTime(completion.time, 4)}`;
   return `, began at ${showTime(invoke.time, 4)}, ${end}`;
+}
+
+/** The cause of a lost write lies at its acknowledgment, however much later a read reveals it. */
+function causesOf(
+  { operations, culprit, lost }: Drawn,
+  circumstances: Circumstances | undefined,
+): readonly FaultThen[] {
+  if (circumstances === undefined) return [];
+  return lost ? faultsAt(lost, circumstances) : faultsDuring(operations, culprit, circumstances);
+}
+
+/** Says how to read the picture, and what only `fullView` shows. */
+function figureCaption(picture: Picture, moreFaults: number, fullView: 'timeline' | 'proof'): Markup {
+  const { anomaly, operations, shown, arrows, layout, time } = picture;
+  const edgeCount = anomaly.edges?.length ?? 0;
+  const omitted: string[] = [];
+  if (operations.length > shown.length) omitted.push(plural(operations.length - shown.length, 'more operation'));
+  if (moreFaults > 0) omitted.push(plural(moreFaults, 'more fault'));
+  const hasUnknown = shown.some((operation) => outcomeOf(operation) === 'unknown');
+  const hasGiven = shown.some((one) => one.invoke.node !== undefined && answeredBy(one) === undefined);
+  return html`<figcaption>${layout === GRAPH && 'An arrow means “must come before”. '}
+    ${arrows.some(({ isOnCycle }) => isOnCycle) && 'The thick arrows form a cycle, so no order satisfies them. '}
+    ${edgeCount > MAX_EDGES && `Only ${MAX_EDGES} of ${plural(edgeCount, 'edge')} are shown. `}
+    Time runs to the right, not to scale${time.folds.length > 0 && '; shaded gaps are folded'}.
+    ${hasUnknown && 'An operation with an unknown outcome may take effect later. '}
+    ${hasGiven && 'A client that was only given a node may have been answered by any other. '}
+    ${omitted.length > 0 && `The ${fullView} has ${omitted.join(' and ')}.`}
+  </figcaption>`;
 }

@@ -35,10 +35,14 @@ export function otherKinds<A extends Anomaly>(anomalies: readonly A[], idOf: (ex
 
 function row(moment: AnomalyMoment): Markup {
   const { text, time, event, client, wrong = false } = moment;
-  const kind = client !== undefined ? wrong && 'wrong' : time === undefined ? 'aside' : 'around';
-  return html`<li class="${kind}">
+  return html`<li class="${classOf(moment)}">
     <span class="when">${time !== undefined && showTime(time)}</span>${client !== undefined && exchange(moment, client)}
     <p>${wrong && '✗ '}${clip(text, MAX_REASON)} ${event !== undefined && html`<small>#${event}</small>`}</p></li>`;
+}
+
+function classOf({ client, time, wrong = false }: AnomalyMoment): string {
+  if (client !== undefined) return wrong ? 'wrong' : '';
+  return time === undefined ? 'aside' : 'around';
 }
 
 /** Requests come from the left and deliveries leave to the right. The sentence says the same to screen readers. */

@@ -28,6 +28,7 @@ const BESIDE_LANE = 7;
 const SIDE_ROOM = 170;
 /** The distance between the two lines of a label, in pixels. */
 export const SECOND_LINE = 13;
+const QUOTED_FIELD_NAME = /"(\w+)":/g;
 
 /** The full text of a message. */
 export function messageText({ message: { sort, detail } }: Pick<Arrow, 'message'>): string {
@@ -42,7 +43,8 @@ export function arrowCandidates(arrow: Arrow, lanes: readonly PlacedLane[], bold
   const { x1, y1, x2, y2, message } = arrow;
   const font = bold ? CARRYING_FONT * BOLD : MESSAGE_FONT;
   const aside = bold && !arrow.carries ? 4 : 0;
-  const [left, right] = [Math.min(x1, x2), Math.max(x1, x2)];
+  const left = Math.min(x1, x2);
+  const right = Math.max(x1, x2);
   const xs = [...new Set([left, ...lanes.map(({ x }) => x).filter((x) => x > left && x < right), right])].sort(
     (a, b) => a - b,
   );
@@ -50,7 +52,7 @@ export function arrowCandidates(arrow: Arrow, lanes: readonly PlacedLane[], bold
   const fromSender = x2 > x1 ? gaps : [...gaps].reverse();
   // As a last resort a label may cross lanes.
   const spans = gaps.length > 1 ? [...fromSender, [left, right] as const] : fromSender;
-  const withoutQuotes = messageText(arrow).replace(/"(\w+)":/g, '$1:');
+  const withoutQuotes = messageText(arrow).replace(QUOTED_FIELD_NAME, '$1:');
   const slope = (y2 - y1) / (x2 - x1);
   const stretch = Math.hypot(1, slope);
   return spans.flatMap(([from, to], order) => {
@@ -59,8 +61,7 @@ export function arrowCandidates(arrow: Arrow, lanes: readonly PlacedLane[], bold
       const text = fit(wording, room, font);
       if (text === '' || (text !== wording && text.length <= Math.min(message.sort.length, 6))) return [];
       const spare = (room - widthOf(text, font)) / stretch / 2;
-      const cut =
-        text === wording ? 0 : text.length <= message.sort.length + 2 ? 7 : 5 - (4 * text.length) / wording.length;
+      const cut = cutCost(text, wording, message.sort);
       return [0, -0.6, 0.6, -1, 1].flatMap((shift) =>
         [-4, 12].map((off, side) => {
           const x = (from + to) / 2 + spare * shift;
@@ -70,6 +71,13 @@ export function arrowCandidates(arrow: Arrow, lanes: readonly PlacedLane[], bold
       );
     });
   });
+}
+
+/** The more of its wording a label loses, the more it costs. It costs most if little but the message type is left. */
+function cutCost(text: string, wording: string, sort: string): number {
+  if (text === wording) return 0;
+  if (text.length <= sort.length + 2) return 7;
+  return 5 - (4 * text.length) / wording.length;
 }
 
 /** Positions beside the cross of a lost message, preferably on the side away from its line. */
@@ -96,7 +104,8 @@ export function sideCandidates(
     const room = Math.min(SIDE_ROOM, (dx > 0 ? width - lane.x : lane.x - divide) - 2 * BESIDE_LANE);
     const [first, second] = twoLines(full, room, font);
     const text = second === '' ? first : `${first}\n${second}`;
-    const cut = text.endsWith('…') ? 20 : second === '' ? 0 : 4;
+    const wrapCost = second === '' ? 0 : 4;
+    const cut = text.endsWith('…') ? 20 : wrapCost;
     return text === ''
       ? []
       : [13, 4, -6, 24].map((dy, i) => flat([lane.x, dx], y + dy, text, font, i * 0.4 + side * 0.3 + cut));
@@ -125,10 +134,13 @@ interface Along extends Pick<Candidate, 'x' | 'y' | 'text' | 'cost'> {
 function along({ x, y, slope, off, text, font, cost }: Along): Candidate {
   const angle = Math.atan(slope);
   const half = widthOf(text, font) / 2;
-  const [dx, dy] = [Math.cos(angle), Math.sin(angle)];
-  const [bx, by] = [x - dy * off, y + dx * off];
+  const dx = Math.cos(angle);
+  const dy = Math.sin(angle);
+  const bx = x - dy * off;
+  const by = y + dx * off;
   // The center of the letters is above the baseline.
-  const [mx, my] = [bx + dy * 4, by - dx * 4];
+  const mx = bx + dy * 4;
+  const my = by - dx * 4;
   const boxes = alongLine([mx - dx * half, my - dy * half], [mx + dx * half, my + dy * half], (MESSAGE_FONT + 2) / dx);
   return { text, x: bx, y: by, angle: (angle * 180) / Math.PI, anchor: 'middle', boxes, cost };
 }

@@ -74,8 +74,10 @@ export function castOf(
     Math.max(invoke.time, window.fromNs) < Math.min(completion?.time ?? Infinity, window.toNs);
   const inWindow = operations.filter((operation) => isNamed.has(operation) || lasts(operation));
   const indices = named.map(({ invoke }) => invoke.index);
-  const cost = (operation: Operation): number =>
-    operation === culprit ? -1 : named.length === 0 ? 0 : distance(operation.invoke.index, indices);
+  const cost = (operation: Operation): number => {
+    if (operation === culprit) return -1;
+    return named.length === 0 ? 0 : distance(operation.invoke.index, indices);
+  };
   const keys = new Set(named.map(({ invoke }) => invoke.key));
   const namedClients = [...new Set([culprit ?? [], named].flat().map(laneOf))];
   const others = [...inWindow]

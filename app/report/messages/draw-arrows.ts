@@ -49,8 +49,11 @@ function drawLabel({ kind, arrows, text, full, x, y, angle, anchor, carries }: L
 function drawArrow(arrow: Arrow, window: Scene['story']['window'], prefix: string): Markup {
   const { x1, y1, x2, y2, fate, early, late, carries, message, id } = arrow;
   const length = Math.max(1, Math.hypot(x2 - x1, y2 - y1));
-  const [dx, dy] = [(x2 - x1) / length, (y2 - y1) / length];
-  const [tipX, tipY] = fate === 'lost' ? [x2, y2] : [x2 - dx * 5, y2 - dy * 5];
+  const dx = (x2 - x1) / length;
+  const dy = (y2 - y1) / length;
+  const gapToLane = fate === 'lost' ? 0 : 5;
+  const tipX = x2 - dx * gapToLane;
+  const tipY = y2 - dy * gapToLane;
   const point = (x: number, y: number): string => `${round(x)} ${round(y)}`;
   const barb = (side: number): string => point(tipX - dx * 8 - dy * side, tipY - dy * 8 + dx * side);
   const line = `M${point(x1, y1)}L${point(tipX, tipY)}`;

@@ -65,7 +65,9 @@ export function drawLanes({ lanes, story: { nodes }, segments, bands, top, botto
 
 function drawLife(life: Life, x: number, y1: number, y2: number): Markup {
   const title = html`<title>${life.node}: ${life.process}${life.role === '' ? '' : `, ${life.role}`}</title>`;
-  const [from, to, height] = [round(y1), round(y2), round(y2 - y1)];
+  const from = round(y1);
+  const to = round(y2);
+  const height = round(y2 - y1);
   if (life.process === 'stopped')
     return html`<g>${title}<path class="life stopped" d="M${x} ${from}V${to}"/>
       <path class="stop" d="M${x - 9} ${from}h18"/></g>`;

@@ -18,7 +18,9 @@ function drawBox(box: OperationBox, { boxWidth, story }: Scene, prefix: string):
   const { operation, atFault, id, x, y1, y2, begins, ends, text } = box;
   const { invoke, completion } = operation;
   const outcome = outcomeOf(operation);
-  const [left, top, bottom] = [x - boxWidth, round(y1 + 1), round(y2 - 1)];
+  const left = x - boxWidth;
+  const top = round(y1 + 1);
+  const bottom = round(y2 - 1);
   const edge = (y: number, closed: boolean): string => (closed ? `M${left} ${y}H${x}` : '');
   const outline =
     `M${left} ${top}V${bottom}M${x} ${top}V${bottom}` + edge(top, begins) + edge(bottom, ends && outcome !== 'unknown');

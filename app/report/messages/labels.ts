@@ -37,60 +37,26 @@ export interface Labels {
  * direction.
  */
 export function labelsOf(scene: Scene): Labels {
-  const taken: Taken = {
-    texts: new Occupied(),
-    lines: new Occupied(),
-    thick: new Set(scene.arrows.filter((arrow) => arrow.carries).map(({ id }) => id)),
-  };
-  for (const { x, y1, y2 } of scene.boxes)
-    taken.texts.add({ x: x - scene.boxWidth, y: y1, width: scene.boxWidth + 4, height: y2 - y1 }, 'operation');
-  for (const { text, y } of scene.captions)
-    taken.texts.add(
-      { x: scene.divide + 8, y: y - 11, width: widthOf(text, CAPTION.font) + 4, height: CAPTION.line },
-      'caption',
-    );
-  const isInside = ({ x, y, width, height }: Box): boolean =>
-    x >= scene.axis && y >= 0 && x + width <= scene.width && y + height <= scene.height;
-  for (const { id, x1, y1, x2, y2 } of scene.arrows)
-    for (const box of alongLine([x1, y1], [x2, y2], 3)) taken.lines.add(box, id);
-  const labels: Label[] = [];
-  const place = (
-    label: Pick<Label, 'kind' | 'arrows' | 'full' | 'carries'>,
-    candidates: readonly Candidate[],
-  ): void => {
-    const best = cheapest(
-      candidates.filter(({ boxes }) => boxes.every(isInside)),
-      taken,
-      new Set(label.arrows),
-    );
-    if (best === undefined) return;
-    for (const box of best.boxes) taken.texts.add(box, 'label');
-    const { text, x, y, angle, anchor } = best;
-    labels.push({ ...label, text, x, y, angle, anchor });
-  };
-  for (const life of scene.story.changes)
-    place(
-      { kind: 'news', arrows: [], full: newsText(life), carries: false },
-      sideCandidates(scene, life.node, life.fromNs, newsText(life), 11.5 * BOLD),
-    );
-  for (const arrow of scene.arrows)
-    if (arrow.fate === 'lost')
-      place(
-        { kind: 'loss', arrows: [arrow.id], full: lossText(arrow), carries: arrow.carries },
-        lossCandidates(arrow, lossText(arrow)),
-      );
+  const placer = new LabelPlacer(scene);
+  for (const life of scene.story.changes) {
+    const full = newsText(life);
+    const candidates = sideCandidates(scene, life.node, life.fromNs, full, 11.5 * BOLD);
+    placer.place({ kind: 'news', arrows: [], full, carries: false }, candidates);
+  }
+  for (const arrow of scene.arrows.filter(({ fate }) => fate === 'lost')) {
+    const full = lossText(arrow);
+    placer.place({ kind: 'loss', arrows: [arrow.id], full, carries: arrow.carries }, lossCandidates(arrow, full));
+  }
   const groups = groupsOf(scene.arrows);
   for (const group of [...groups.filter(carries), ...groups.filter((one) => !carries(one))]) {
     const full = group[0] === undefined ? '' : messageText(group[0]);
-    place(
-      { kind: 'message', arrows: group.map(({ id }) => id), full, carries: carries(group) },
-      group.flatMap((arrow) => arrowCandidates(arrow, scene.lanes, carries(group))),
-    );
+    const candidates = group.flatMap((arrow) => arrowCandidates(arrow, scene.lanes, carries(group)));
+    placer.place({ kind: 'message', arrows: group.map(({ id }) => id), full, carries: carries(group) }, candidates);
   }
   const points = pointsOf(scene);
   for (const { node, atNs, full } of points)
-    place({ kind: 'note', arrows: [], full, carries: false }, sideCandidates(scene, node, atNs, full, 10.5));
-  return { labels, points };
+    placer.place({ kind: 'note', arrows: [], full, carries: false }, sideCandidates(scene, node, atNs, full, 10.5));
+  return { labels: placer.labels, points };
 }
 
 /** Why a message never arrived. */
@@ -121,25 +87,52 @@ function pointsOf({ story }: Scene): readonly Point[] {
   });
 }
 
-interface Taken {
-  readonly texts: Occupied;
-  /** The area of each arrow, by id. Covering a `thick` arrow costs more. */
-  readonly lines: Occupied;
-  readonly thick: ReadonlySet<string>;
-}
+/** Knows which parts of a scene are taken, and gives each label the cheapest position that is still free. */
+class LabelPlacer {
+  readonly labels: Label[] = [];
+  readonly #scene: Scene;
+  readonly #texts = new Occupied();
+  /** The area of each arrow, by id. Covering a thick arrow costs more. */
+  readonly #lines = new Occupied();
+  readonly #thick: ReadonlySet<string>;
 
-function cheapest(
-  candidates: readonly Candidate[],
-  taken: Taken,
-  arrowIds: ReadonlySet<string>,
-): Candidate | undefined {
-  let best: { readonly candidate: Candidate; readonly cost: number } | undefined;
-  for (const candidate of candidates) {
-    if (best !== undefined && candidate.cost >= best.cost) continue;
-    if (taken.texts.owners(candidate.boxes).size > 0) continue;
-    const crossed = [...taken.lines.owners(candidate.boxes)].filter((id) => !arrowIds.has(id));
-    const cost = candidate.cost + crossed.reduce((sum, id) => sum + (taken.thick.has(id) ? 2.5 : 1), 0);
-    if (best === undefined || cost < best.cost) best = { candidate, cost };
+  constructor(scene: Scene) {
+    this.#scene = scene;
+    this.#thick = new Set(scene.arrows.filter((arrow) => arrow.carries).map(({ id }) => id));
+    for (const { x, y1, y2 } of scene.boxes)
+      this.#texts.add({ x: x - scene.boxWidth, y: y1, width: scene.boxWidth + 4, height: y2 - y1 }, 'operation');
+    for (const { text, y } of scene.captions) {
+      const width = widthOf(text, CAPTION.font) + 4;
+      this.#texts.add({ x: scene.divide + 8, y: y - 11, width, height: CAPTION.line }, 'caption');
+    }
+    for (const { id, x1, y1, x2, y2 } of scene.arrows)
+      for (const box of alongLine([x1, y1], [x2, y2], 3)) this.#lines.add(box, id);
   }
-  return best?.candidate;
+
+  /** Leaves the label out if none of the candidates is free. */
+  place(label: Pick<Label, 'kind' | 'arrows' | 'full' | 'carries'>, candidates: readonly Candidate[]): void {
+    const inside = candidates.filter(({ boxes }) => boxes.every((box) => this.#isInside(box)));
+    const best = this.#cheapest(inside, new Set(label.arrows));
+    if (best === undefined) return;
+    for (const box of best.boxes) this.#texts.add(box, 'label');
+    const { text, x, y, angle, anchor } = best;
+    this.labels.push({ ...label, text, x, y, angle, anchor });
+  }
+
+  #isInside({ x, y, width, height }: Box): boolean {
+    const scene = this.#scene;
+    return x >= scene.axis && y >= 0 && x + width <= scene.width && y + height <= scene.height;
+  }
+
+  #cheapest(candidates: readonly Candidate[], ownArrows: ReadonlySet<string>): Candidate | undefined {
+    let best: { readonly candidate: Candidate; readonly cost: number } | undefined;
+    for (const candidate of candidates) {
+      if (best !== undefined && candidate.cost >= best.cost) continue;
+      if (this.#texts.owners(candidate.boxes).size > 0) continue;
+      const crossed = [...this.#lines.owners(candidate.boxes)].filter((id) => !ownArrows.has(id));
+      const cost = candidate.cost + crossed.reduce((sum, id) => sum + (this.#thick.has(id) ? 2.5 : 1), 0);
+      if (best === undefined || cost < best.cost) best = { candidate, cost };
+    }
+    return best?.candidate;
+  }
 }

@@ -114,7 +114,8 @@ function twoLeaders({ lives, routes, window }: Story): readonly Observation[] {
     ({ role, fromNs, toNs }) => role === 'leader' && fromNs < old.toNs && toNs > old.fromNs,
   );
   if (current === undefined) return [];
-  const [fromNs, toNs] = [Math.max(old.fromNs, current.fromNs), Math.min(old.toNs, current.toNs)];
+  const fromNs = Math.max(old.fromNs, current.fromNs);
+  const toNs = Math.min(old.toNs, current.toNs);
   const isCut = fromNs === window.fromNs || toNs === window.toNs;
   const length = `${isCut ? 'at least ' : ''}${showMs((toNs - fromNs) / NS_PER_MS)}`;
   return [

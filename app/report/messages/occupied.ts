@@ -40,12 +40,10 @@ export function alongLine(
 ): readonly Box[] {
   const steps = Math.max(1, Math.ceil(Math.hypot(x2 - x1, y2 - y1) / 10));
   return Array.from({ length: steps }, (_, i) => {
-    const [xa, ya, xb, yb] = [
-      x1 + ((x2 - x1) * i) / steps,
-      y1 + ((y2 - y1) * i) / steps,
-      x1 + ((x2 - x1) * (i + 1)) / steps,
-      y1 + ((y2 - y1) * (i + 1)) / steps,
-    ];
+    const xa = x1 + ((x2 - x1) * i) / steps;
+    const ya = y1 + ((y2 - y1) * i) / steps;
+    const xb = x1 + ((x2 - x1) * (i + 1)) / steps;
+    const yb = y1 + ((y2 - y1) * (i + 1)) / steps;
     return {
       x: Math.min(xa, xb),
       y: Math.min(ya, yb) - thickness / 2,

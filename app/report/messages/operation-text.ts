@@ -27,7 +27,8 @@ export function callText({ invoke }: Operation): string {
 export function endText(operation: Operation): string {
   const outcome = OUTCOME_WORDS[outcomeOf(operation)];
   const result = resultOf(operation, 400);
-  return printable(result === '' ? outcome : outcome === 'ok' ? `ok → ${result}` : `${outcome}: ${result}`);
+  if (result === '') return outcome;
+  return printable(outcome === 'ok' ? `ok → ${result}` : `${outcome}: ${result}`);
 }
 
 /** Breaks an operation's text to fit its box. Operations of the finding get more lines than the others. */
@@ -35,7 +36,8 @@ export function boxText({ operation, atFault, lane }: ShownOperation, boxWidth: 
   const room = boxWidth - 10;
   const lines = (text: string): readonly string[] =>
     atFault ? twoLines(text, room, 11 * BOLD).filter((line) => line !== '') : [fit(text, room, 11)];
-  const [call, result] = [lines(callText(operation)), lines(endText(operation))];
+  const call = lines(callText(operation));
+  const result = lines(endText(operation));
   const number = `#${operation.invoke.index}`;
   const name =
     [`${number} process ${lane}`, `${number} p${lane}`].find((text) => widthOf(text, 10.5) <= room) ?? number;

@@ -27,7 +27,8 @@ export function routeOf(
   messages: readonly TracedMessage[],
   nodes: readonly string[],
 ): Route {
-  const [fromNs, toNs] = [operation.invoke.time, operation.completion?.time ?? Infinity];
+  const fromNs = operation.invoke.time;
+  const toNs = operation.completion?.time ?? Infinity;
   const isInternal = ({ from, to }: TracedMessage): boolean =>
     from !== to && nodes.includes(from) && nodes.includes(to);
   const during = messages

@@ -88,7 +88,8 @@ export function sceneOf(story: Story, width: number): Scene {
   const arrows = story.messages.map((shown) => arrowOf(shown, xOf, columns.lanes, story, time));
   const boxes = story.operations.map((shown): OperationBox => {
     const { invoke, completion } = shown.operation;
-    const [begins, ends] = [invoke.time >= fromNs, completion !== undefined && completion.time <= toNs];
+    const begins = invoke.time >= fromNs;
+    const ends = completion !== undefined && completion.time <= toNs;
     const text = boxText(shown, columns.boxWidth);
     const y1 = begins ? time.y(invoke.time) : top;
     const y2 = Math.max(y1 + text.height, time.y(completion?.time ?? toNs) + (ends ? 0 : OUTSIDE));
@@ -119,7 +120,12 @@ export function sceneOf(story: Story, width: number): Scene {
 
 /** Formats a time in milliseconds. Shorter windows get more decimals. */
 export function msText(timeNs: number, { fromNs, toNs }: Story['window']): string {
-  return (timeNs / NS_PER_MS).toFixed(toNs - fromNs < 20 * NS_PER_MS ? 3 : toNs - fromNs < 1000 * NS_PER_MS ? 2 : 1);
+  return (timeNs / NS_PER_MS).toFixed(decimalsFor(toNs - fromNs));
+}
+
+function decimalsFor(windowNs: number): number {
+  if (windowNs < 20 * NS_PER_MS) return 3;
+  return windowNs < 1000 * NS_PER_MS ? 2 : 1;
 }
 
 function rowsOf(story: Story, { width, divide, boxWidth }: Columns): Pick<Scene, 'time' | 'captions'> {
@@ -171,7 +177,8 @@ function segmentsOf({ lives, window }: Story, time: TimeLayout, top: number, bot
 /** Few arrows get more room, so that they are steeper and their labels lie apart. */
 function stretchOf({ messages, folded }: Story): number {
   if (folded) return messages.length <= 12 ? 1.3 : 1;
-  return messages.length <= 40 ? 1.7 : messages.length <= 100 ? 1.35 : 1.1;
+  if (messages.length <= 40) return 1.7;
+  return messages.length <= 100 ? 1.35 : 1.1;
 }
 
 /** All points in time that are drawn, with the space that their labels need. */
@@ -203,7 +210,8 @@ function arrowOf(
   time: TimeLayout,
 ): Arrow {
   const { from, to, sentNs } = shown.message;
-  const [x1, receiver] = [xOf.get(from) ?? 0, xOf.get(to) ?? 0];
+  const x1 = xOf.get(from) ?? 0;
+  const receiver = xOf.get(to) ?? 0;
   const early = sentNs < window.fromNs;
   const y1 = early ? time.top - OUTSIDE : time.y(sentNs);
   const name = (id: string): string => printable(lanes.find((lane) => lane.id === id)?.label ?? id);

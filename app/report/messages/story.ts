@@ -122,9 +122,10 @@ function chooseMessages(
     between.length > COMFORTABLE
       ? between.filter((message) => message.routine !== true || essential.has(message))
       : between;
-  const near = nearest(telling, MAX_MESSAGES, (message) =>
-    essential.has(message) ? -2 - message.sentNs : carries(message) ? -1 : distance(message.sentNs, moments),
-  );
+  const near = nearest(telling, MAX_MESSAGES, (message) => {
+    if (essential.has(message)) return -2 - message.sentNs;
+    return carries(message) ? -1 : distance(message.sentNs, moments);
+  });
   const words = [
     [inWindow.length - between.length, 'message', 'of other clients or from a node to itself'],
     [between.length - telling.length, 'routine message', ''],

@@ -63,6 +63,7 @@ export function layOutTime(
   const timesNs = [...at.keys()].sort((a, b) => a - b);
   const gaps = timesNs.slice(1).map((time, i) => time - (timesNs[i] ?? time));
   const usualNs = [...gaps].sort((a, b) => a - b)[Math.floor((gaps.length - 1) * 0.8)] ?? 1;
+  /** For each lane, the height from which it is free. */
   const free = new Map<string, number>();
   const breaks: Break[] = [];
   const ys: number[] = [];
@@ -73,10 +74,9 @@ export function layOutTime(
     const { captions, folded } = gapBefore(time);
     const isBreak = folded || gapNs > usualNs * UNUSUAL;
     const gap = isBreak ? BREAK : stretch * Math.min(GAP, Math.max(STEP, (gapNs / usualNs) * USUAL));
-    const y = Math.max(
-      (before === undefined ? top : before + gap) + captions,
-      ...here.map(({ lane, above = 0 }) => (free.get(lane) ?? -Infinity) + above),
-    );
+    const belowPrevious = (before === undefined ? top : before + gap) + captions;
+    const clearOfLanes = here.map(({ lane, above = 0 }) => (free.get(lane) ?? -Infinity) + above);
+    const y = Math.max(belowPrevious, ...clearOfLanes);
     if (isBreak) breaks.push({ y: (y - captions + (before ?? y)) / 2, lengthNs: gapNs, untilNs: time });
     for (const { lane, below = 0 } of here)
       free.set(lane, Math.max(y + Math.max(LANE_STEP * stretch, below), free.get(lane) ?? -Infinity));
@@ -87,13 +87,17 @@ export function layOutTime(
 
 /** Interpolates linearly between the two nearest times. */
 function between(times: readonly number[], ys: readonly number[], time: number): number | undefined {
-  let [low, high] = [0, times.length - 1];
+  let low = 0;
+  let high = times.length - 1;
   while (high - low > 1) {
     const middle = (low + high) >> 1;
     if ((times[middle] ?? 0) <= time) low = middle;
     else high = middle;
   }
-  const [t0 = 0, t1 = 0, y0, y1] = [times[low], times[high], ys[low], ys[high]];
+  const t0 = times[low] ?? 0;
+  const t1 = times[high] ?? 0;
+  const y0 = ys[low];
+  const y1 = ys[high];
   if (y0 === undefined || y1 === undefined || time <= t0) return y0;
   return time >= t1 || t1 === t0 ? y1 : y0 + ((time - t0) / (t1 - t0)) * (y1 - y0);
 }

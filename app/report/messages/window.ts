@@ -24,7 +24,9 @@ const MAX_EXTRA_MESSAGES = 60;
 /** The changes of a run, in order of time. */
 export function changesOf({ states }: SortedTrace, faults: readonly FaultSpan[]): readonly Change[] {
   const changes: Change[] = [];
-  const add = (atNs: number, words: string, sinceNs = atNs): void => void changes.push({ atNs, sinceNs, words });
+  const add = (atNs: number, words: string, sinceNs = atNs): void => {
+    changes.push({ atNs, sinceNs, words });
+  };
   const before = new Map<string, { readonly value: string; readonly atNs: number }>();
   for (const { node, aspect, value, atNs } of states) {
     const last = before.get(`${aspect} ${node}`);
@@ -71,7 +73,8 @@ export function windowOf(trace: SortedTrace, faults: readonly FaultSpan[], opera
 
 /** Returns the time range from the last election before some times to the last of them, with its election in full. */
 export function windowAround(trace: SortedTrace, times: readonly number[]): Window {
-  const [firstNs, lastNs] = [Math.min(...times), Math.max(...times)];
+  const firstNs = Math.min(...times);
+  const lastNs = Math.max(...times);
   const elections = changesOf(trace, []).filter(({ sinceNs, atNs }) => sinceNs < atNs);
   const [first, last] = [firstNs, lastNs].map((ns) => elections.findLast(({ sinceNs }) => sinceNs <= ns));
   return {
