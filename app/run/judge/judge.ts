@@ -4,7 +4,7 @@ import type { Op } from '../../../src/history/op.js';
 import type { Checker, CheckResult } from '../../../src/plugin/checker.js';
 import type { Workload } from '../../../src/plugin/workload.js';
 import { NS_PER_MS, realClock } from '../../../src/time/clock.js';
-import { leavingTime, until } from '../../../src/time/deadline.js';
+import { leavingTime, until, type Deadline } from '../../../src/time/deadline.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import {
   checkerOf,
@@ -42,6 +42,15 @@ export type RunFacts = RunOutcome &
   Pick<Evidence, 'readLogs'> &
   Pick<LogFacts, 'nodeLogs'>;
 
+/** What the checkers made of a history. */
+interface Checked {
+  readonly history: AnalyzedHistory;
+  readonly judgement: Judgement;
+  readonly livenessBoundMs: number;
+  /** Set if --fail-fast ended the run. */
+  readonly endedEarly: EarlyEnd | undefined;
+}
+
 /**
  * Checks a run's history with the workload's checkers and the standard ones. `check` sets a deadline for all of it.
  * The other commands have no option that raises the limit, so there each checker has a limit of its own.
@@ -53,14 +62,31 @@ export async function judgeRun(
   limits: JudgeLimits = DEFAULT_LIMITS,
 ): Promise<StoredResults> {
   const clock = realClock();
+  const checked = await runCheckers(plan, ops, facts, limits);
+  if (checked === undefined) return unjudgedRun(facts, outOfTime(limits.timeLimitMs));
+  const results = { ...resultsOf(plan, facts, checked, limits.deadline), checkMs: Math.round(clock.now() / NS_PER_MS) };
+  const evidence = { results, history: checked.history, readLogs: facts.readLogs };
+  const headline = await headlineOf(plan, evidence, limits.deadline);
+  // The answer comes first in results.json.
+  const { format, runId, verdict, ...details } = results;
+  return { format, runId, verdict, ...headline, ...details };
+}
+
+/** Undefined if the deadline passes before the checkers can begin. */
+async function runCheckers(
+  plan: StoredPlan,
+  ops: readonly Op[],
+  facts: LogFacts,
+  limits: JudgeLimits,
+): Promise<Checked | undefined> {
   const { deadline } = limits;
-  const taken = until(deadline, () => {
+  const prepared = until(deadline, () => {
     const paired = History.from(ops);
     const history = new AnalyzedHistory(paired, plan.nemesisTraits);
     return { paired, history, round: latestRound(ops), optional: optionalNemeses(plan, history) };
   });
-  if (taken === undefined) return unjudgedRun(facts, outOfTime(limits.timeLimitMs));
-  const { paired, history, round, optional } = taken;
+  if (prepared === undefined) return undefined;
+  const { paired, history, round, optional } = prepared;
   const workload = lookUp('workload', plan.workload, workloads);
   const promised = promisedCheckers(workload, plan.promise);
   const checkers = [...promised, ...checkersOfRun(plan, workload, ops, facts)];
@@ -71,42 +97,9 @@ export async function judgeRun(
     deadline: deadline && leavingTime(deadline, ops.length),
     optionalNemeses: optional,
   });
-  const shortenedToMs = shortenedLoadMs(ops);
-  const isShortInVain = shortenedToMs !== undefined && judgement.valid !== false;
-  const coverage = coverageOf(judgement);
-  const { figures, rounds } =
-    until(deadline, () => ({
-      figures: figuresOf(history, judgement),
-      rounds: playedRounds(plan, history, coverage),
-    })) ?? {};
-  const faults = faultsIn(history, coverage);
   // If a stored run is judged by a weaker promise, what its monitor found need not be a violation.
   const endedEarly = promised.some(({ monitor }) => monitor !== undefined) ? earlyEndOf(ops) : undefined;
-  const results: Evidence['results'] = {
-    format: 1,
-    runId: facts.runId,
-    verdict: verdictOf(judgement, goneIn(ops) !== undefined, plan.stopsEarly === true && isShortInVain),
-    ...defined({ kind: judgement.kind }),
-    checkers: judgement.outcomes.map(storedChecker),
-    operations: operationCounts(history.clientOperations),
-    ...defined({ figures }),
-    livenessBoundMs: context.livenessBoundMs,
-    events: ops.length,
-    faults: [...faults],
-    leaderChanges: coverage.leaderChanges,
-    ...defined({ failoverEvidence: coverage.failoverEvidence }),
-    nodes: facts.nodes.map((node, i) => ({ ...node, ...defined({ label: plan.deployed?.instances[i]?.label }) })),
-    ...defined({ exercised: facts.exercised, rounds }),
-    troubles: [...facts.troubles, ...checkWarnings(judgement, ops, endedEarly, isShortInVain)],
-    interrupted: facts.interrupted,
-    ...defined({ zeroWallMs: facts.zeroWallMs, endedEarly, shortenedToMs }),
-    durationMs: Math.round(facts.durationMs),
-    checkMs: Math.round(clock.now() / NS_PER_MS),
-  };
-  const headline = await headlineOf(plan, { results, history, readLogs: facts.readLogs }, deadline);
-  // The answer comes first in results.json.
-  const { format, runId, verdict, ...details } = results;
-  return { format, runId, verdict, ...headline, ...details };
+  return { history, judgement, livenessBoundMs: context.livenessBoundMs, endedEarly };
 }
 
 /** The checkers that follow the workload's own: of terms, logs, liveness and coverage. */
@@ -127,6 +120,44 @@ function checkersOfRun(plan: StoredPlan, workload: Workload, ops: readonly Op[],
     // A run without a leader has other gaps, which explain more.
     ...terms.filter(({ judges }) => judges === 'coverage'),
   ];
+}
+
+/** After the deadline, the results lack their figures and rounds. */
+function resultsOf(
+  plan: StoredPlan,
+  facts: RunFacts,
+  { history, judgement, livenessBoundMs, endedEarly }: Checked,
+  deadline: Deadline | undefined,
+): Omit<Evidence['results'], 'checkMs'> {
+  const { ops } = history;
+  const shortenedToMs = shortenedLoadMs(ops);
+  const isShortInVain = shortenedToMs !== undefined && judgement.valid !== false;
+  const coverage = coverageOf(judgement);
+  const { figures, rounds } =
+    until(deadline, () => ({
+      figures: figuresOf(history, judgement),
+      rounds: playedRounds(plan, history, coverage),
+    })) ?? {};
+  return {
+    format: 1,
+    runId: facts.runId,
+    verdict: verdictOf(judgement, goneIn(ops) !== undefined, plan.stopsEarly === true && isShortInVain),
+    ...defined({ kind: judgement.kind }),
+    checkers: judgement.outcomes.map(storedChecker),
+    operations: operationCounts(history.clientOperations),
+    ...defined({ figures }),
+    livenessBoundMs,
+    events: ops.length,
+    faults: [...faultsIn(history, coverage)],
+    leaderChanges: coverage.leaderChanges,
+    ...defined({ failoverEvidence: coverage.failoverEvidence }),
+    nodes: facts.nodes.map((node, i) => ({ ...node, ...defined({ label: plan.deployed?.instances[i]?.label }) })),
+    ...defined({ exercised: facts.exercised, rounds }),
+    troubles: [...facts.troubles, ...checkWarnings(judgement, ops, endedEarly, isShortInVain)],
+    interrupted: facts.interrupted,
+    ...defined({ zeroWallMs: facts.zeroWallMs, endedEarly, shortenedToMs }),
+    durationMs: Math.round(facts.durationMs),
+  };
 }
 
 /** The warnings that arise from checking a run, as opposed to recording it. */
