@@ -10,6 +10,8 @@ const MESSAGE = /^(@?message|msg|@m)$/i;
 /** Fields that only repeat the source of the line. */
 const REDUNDANT = ['node', 'hostname', 'pid'];
 
+/** A word such as `warn` or `D2`, or one of pino's numbers. */
+const ANY_LEVEL = /^([a-z]+\d?|[1-6]0)$/i;
 const USUAL_LEVEL = /^(info|debug|trace|log|I|D\d?|[123]0)$/i;
 /** The levels of MongoDB and of pino. */
 const LEVELS = new Map(Object.entries({ W: 'WARN', E: 'ERROR', F: 'FATAL', 40: 'WARN', 50: 'ERROR', 60: 'FATAL' }));
@@ -29,10 +31,12 @@ export function readJsonLine(line: string): JsonLine | undefined {
   const rest = new Map(Object.entries(flattened(fields)).filter(([name]) => !REDUNDANT.includes(name)));
   const take = <T>(pattern: RegExp, read: (value: unknown) => T | undefined): T | undefined => {
     const [name = '', value] = [...rest].find(([name, value]) => pattern.test(name) && read(value) !== undefined) ?? [];
-    return value !== undefined && rest.delete(name) ? read(value) : undefined;
+    if (value === undefined) return undefined;
+    rest.delete(name);
+    return read(value);
   };
   const time = take(TIME, timeOf);
-  const level = take(LEVEL, (value) => (/^([a-z]+\d?|[1-6]0)$/i.test(show(value)) ? show(value) : undefined));
+  const level = take(LEVEL, (value) => (ANY_LEVEL.test(show(value)) ? show(value) : undefined));
   const message = take(MESSAGE, (value) => (typeof value === 'string' ? value : undefined));
   const words = [
     level === undefined || USUAL_LEVEL.test(level) ? undefined : (LEVELS.get(level) ?? level.toUpperCase()),

@@ -13,7 +13,7 @@ export const FAULT_TOTALS = ['injected', 'took effect', 'counted', 'healed'];
 
 /** How many of the faults were injected, took effect, counted and were healed. */
 export function faultTotals(faults: readonly StoredFault[]): readonly string[] {
-  const seen = (what: 'effect' | 'healed'): number => faults.filter((fault) => fault[what]?.observed === true).length;
+  const seen = (part: 'effect' | 'healed'): number => faults.filter((fault) => fault[part]?.observed === true).length;
   return [faults.length, seen('effect'), faults.filter(counts).length, seen('healed')].map((count) => showCount(count));
 }
 

@@ -43,8 +43,8 @@ export function heardWords({ open, down = [] }: RaceScene, nodes: readonly strin
   return [links.join('; ') || 'no node hears another', ...down.map((node) => `${node} is down`)].join('; ');
 }
 
-function clause(node: string, what: string, others: readonly string[]): readonly string[] {
-  return others.length === 0 ? [] : [`${node} ${what} ${others.join(', ')}`];
+function clause(node: string, verb: string, others: readonly string[]): readonly string[] {
+  return others.length === 0 ? [] : [`${node} ${verb} ${others.join(', ')}`];
 }
 
 /** The connected components, with their nodes in the given order. */

@@ -1,8 +1,10 @@
 import { printable } from '../shared/text.js';
 
+const SPECIAL_IN_MARKDOWN = /[\\`*_[\]<>|~&#$]/g;
+
 /** Escapes untrusted text for a line of Markdown or a table cell. */
 export function inline(text: string): string {
-  return printable(text).replace(/[\\`*_[\]<>|~&#$]/g, (char) => `\\${char}`);
+  return printable(text).replace(SPECIAL_IN_MARKDOWN, (char) => `\\${char}`);
 }
 
 /** Formats a code span that may contain backticks. */

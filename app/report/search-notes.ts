@@ -3,10 +3,13 @@ import { plural, showCount } from '../shared/text.js';
 import type { FailureGroup, Symptom, Tally } from '../store/searches.js';
 import { revisionOf } from '../store/since.js';
 
+/** Matches in `stale-read`, but not in a code such as `G-single`. */
+const HYPHEN_AFTER_WORD = /(?<=[a-z]{2})-/g;
+
 /** "stale read" */
 export function symptomText({ verdict, kind, checker, anomaly }: Symptom): string {
   if (verdict === 'failed') return 'crashed';
-  const detail = (anomaly ?? checker)?.replaceAll(/(?<=[a-z]{2})-/g, ' ');
+  const detail = (anomaly ?? checker)?.replaceAll(HYPHEN_AFTER_WORD, ' ');
   if (verdict === 'invalid' && kind !== 'liveness') return detail ?? 'invalid';
   const word = verdict === 'unknown' ? 'undecided' : 'stuck';
   return detail === undefined || detail === word ? word : `${word} (${detail})`;

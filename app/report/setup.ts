@@ -37,6 +37,6 @@ export function setupFacts(
 function versionLine(logs: readonly LogFile[]): string | undefined {
   const line = logs
     .flatMap(({ node, lines }) => (node === undefined ? [] : lines.slice(0, FIRST_LINES)))
-    .find((each) => VERSION.test(each));
+    .find((line) => VERSION.test(line));
   return line && `“${clip(logText(line), 100)}”`;
 }

@@ -57,12 +57,12 @@ export class RunCatalog {
 
   #listAnew(dirs: readonly string[]): Snapshot {
     const damaged: DamagedRun[] = [];
-    const found = dirs.map((dir) => this.#runIn(dir, damaged));
+    const listed = dirs.map((dir) => this.#runIn(dir, damaged));
     const unsettled: [string, ListedRun | undefined][] = [];
-    found.forEach((run, i) => {
+    listed.forEach((run, i) => {
       if (run === undefined || run.verdict === 'unfinished') unsettled.push([dirs[i] ?? '', run]);
     });
-    const present = new Set(found);
+    const present = new Set(listed);
     for (const run of this.#runs.values()) {
       if (present.has(run)) continue;
       if (!this.#remembered.has(run.dir)) this.#runs.delete(run.dir);

@@ -68,6 +68,6 @@ function startOf(pid: number): number | undefined {
 }
 
 function grewLately(path: string): boolean {
-  const found = statSync(path, { throwIfNoEntry: false });
-  return found !== undefined && wallClock().getTime() - found.mtimeMs < GROWING_MS;
+  const stats = statSync(path, { throwIfNoEntry: false });
+  return stats !== undefined && wallClock().getTime() - stats.mtimeMs < GROWING_MS;
 }

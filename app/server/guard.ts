@@ -16,6 +16,8 @@ const HEADERS: Readonly<Record<string, string>> = {
   'Cache-Control': 'private, no-cache',
 };
 
+const LOOPBACK = /^(localhost|127(\.\d{1,3}){3}|::1|\[::1\])$/i;
+
 /**
  * Allows only GET and HEAD. If the server is bound to loopback (`local`), it also accepts only loopback host names.
  * This prevents DNS rebinding: a remote page can point its own name here, but cannot call itself localhost.
@@ -41,7 +43,7 @@ export function guard(local: boolean): MiddlewareHandler {
 
 /** Whether an address is reachable only from this machine. */
 export function isLoopback(host: string): boolean {
-  return /^(localhost|127(\.\d{1,3}){3}|::1|\[::1\])$/i.test(host);
+  return LOOPBACK.test(host);
 }
 
 function isLocalName(host: string): boolean {

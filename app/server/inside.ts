@@ -74,8 +74,8 @@ export function runAt(root: string, url: string, prefix: string, suffix = ''): R
 
 /** Finds the run at these path segments, following `latest` links. Returns undefined if there is none. */
 export function findRun(root: string, names: readonly string[]): RunPlace | undefined {
-  const found = findInside(root, names);
-  if (found === undefined || found.names.length !== 2 || !found.stats.isDirectory()) return undefined;
-  const isRun = Object.values(FILES).some((name) => existsSync(join(found.path, name)));
-  return isRun ? { dir: found.names.join('/'), path: found.path } : undefined;
+  const entry = findInside(root, names);
+  if (entry === undefined || entry.names.length !== 2 || !entry.stats.isDirectory()) return undefined;
+  const isRun = Object.values(FILES).some((name) => existsSync(join(entry.path, name)));
+  return isRun ? { dir: entry.names.join('/'), path: entry.path } : undefined;
 }

@@ -50,7 +50,7 @@ function text(id: string, title: string, value: Field<string>, wraps = false): R
 }
 
 function figure(id: string, title: string, value: Field<number | null>, show: (figure: number) => string): RunColumn {
-  const showOrDash = (found: number | null): string => (found === null ? '–' : show(found));
+  const showOrDash = (number: number | null): string => (number === null ? '–' : show(number));
   return { id, title, value, cell: (run) => showOrDash(value(run)), numeric: true };
 }
 

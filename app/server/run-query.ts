@@ -72,16 +72,16 @@ export function select(
     const value = chosen[name];
     return value === undefined ? [] : (run: ListedRun) => valuesOf(run).includes(value);
   });
-  const found = runs.filter(
+  const matching = runs.filter(
     (run) => filters.every((fits) => fits(run)) && (words.length === 0 || hasWords(run, words)),
   );
   const column = RUN_COLUMNS.find(({ id }) => id === sort);
-  if (column === undefined) return found;
+  if (column === undefined) return matching;
   // Sorting places by an array of values touches far less memory than sorting objects.
-  const values = found.reverse().map(column.value);
+  const values = matching.reverse().map(column.value);
   return [...values.keys()]
     .sort((a, b) => compare(values[a] ?? null, values[b] ?? null, descending))
-    .map((place) => found[place] as ListedRun);
+    .map((place) => matching[place] as ListedRun);
 }
 
 function hasWords(run: ListedRun, words: readonly string[]): boolean {

@@ -54,9 +54,9 @@ export async function fileResponse({ path, names }: Inside, request: Request, si
 
 /** The text of a page in a run's folder. Undefined for anything that `fileResponse` would not serve as a page. */
 export async function readStoredPage(root: string, dir: string, name: string): Promise<string | undefined> {
-  const found = findInside(root, [...dir.split('/'), name]);
-  if (found === undefined || !found.stats.isFile() || !isPage(found.names)) return undefined;
-  await using file = await open(found.path, READ_FLAGS);
+  const target = findInside(root, [...dir.split('/'), name]);
+  if (target === undefined || !target.stats.isFile() || !isPage(target.names)) return undefined;
+  await using file = await open(target.path, READ_FLAGS);
   return await file.readFile('utf8');
 }
 

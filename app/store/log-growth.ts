@@ -10,6 +10,7 @@ import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import { logFilesOf } from './node-logs.js';
 
 export const SIZES_FILE = 'log-sizes.jsonl';
+const STRACE_OUTPUT = /^strace-\d+\.txt$/;
 /** The least time between two looks at the logs, unless a fault or a phase begins or ends. */
 const PERIOD_NS = 250 * NS_PER_MS;
 
@@ -46,7 +47,7 @@ export function watchLogs(dir: string, isVirtual: boolean): (op: Op) => void {
 /** The logs in a run's folder, with the sizes that `watchLogs` stored. */
 export function storedLogs(dir: string): readonly NodeLog[] {
   return logFilesOf(dir)
-    .filter(({ name }) => !/^strace-\d+\.txt$/.test(name))
+    .filter(({ name }) => !STRACE_OUTPUT.test(name))
     .map(({ node, name, path }) => ({
       node,
       path,

@@ -9,6 +9,9 @@ export interface Turn<Row extends RunRow> {
   readonly isNew: boolean;
 }
 
+/** A full commit hash, of which the group captures the first ten digits. */
+const COMMIT_HASH = /^([\da-f]{10})[\da-f]{30,}$/;
+
 /** Finds the last change between valid, invalid and crashed in the runs of one test, given oldest first. */
 export function lastTurn<Row extends RunRow>(runs: readonly Row[]): Turn<Row> | undefined {
   const verdicts = new Verdicts<Row>();
@@ -39,7 +42,8 @@ class Verdicts<Row extends RunRow> {
     const known = this.#revisions[place];
     if (known !== undefined) this.#revisions[place] = undefined;
     this.#places.set(key, this.#revisions.length);
-    this.#revisions.push(known !== undefined && (known.verdict === 'invalid' || !hasVerdict(run)) ? known : run);
+    const keepsKnown = known !== undefined && (known.verdict === 'invalid' || !hasVerdict(run));
+    this.#revisions.push(keepsKnown ? known : run);
   }
 
   lastTurn(): Turn<Row> | undefined {
@@ -47,7 +51,8 @@ class Verdicts<Row extends RunRow> {
     const outage = this.#outageTurn();
     if (outage?.after.crashed === true) return outage;
     const isStale = turn === undefined || (turn.after.verdict === 'valid' && !turn.isNew);
-    return isStale && outage?.isNew === true && outage.after.verdict === 'valid' ? outage : turn;
+    const hasJustRecovered = outage?.isNew === true && outage.after.verdict === 'valid';
+    return isStale && hasJustRecovered ? outage : turn;
   }
 
   /**
@@ -126,5 +131,5 @@ export function sinceMatching(verdict: string, text: string | undefined): string
 
 /** The revision, with a commit hash shortened; without one, the time of the run. */
 export function revisionOf({ revision, started }: Pick<RunRow, 'revision' | 'started'>): string {
-  return revision?.replace(/^([\da-f]{10})[\da-f]{30,}$/, '$1') ?? `${started.slice(0, 16).replace('T', ' ')} UTC`;
+  return revision?.replace(COMMIT_HASH, '$1') ?? `${started.slice(0, 16).replace('T', ' ')} UTC`;
 }

@@ -15,8 +15,8 @@ const MAX_BYTES = 256 * MEBIBYTE;
  * error that says what is wrong with it. `instead` says what can be done without the file.
  */
 export function readStored<T extends z.ZodType>(path: string, schema: T, instead = ''): z.infer<T> {
-  const refusal = (what: string, remedy: string) =>
-    new FaultlineError(CODE, `${path}: ${what}`, { kind: 'usage', hint: `${remedy} ${instead}`.trim() });
+  const refusal = (problem: string, remedy: string) =>
+    new FaultlineError(CODE, `${path}: ${problem}`, { kind: 'usage', hint: `${remedy} ${instead}`.trim() });
   const json = jsonIn(path, `The file is missing or damaged. ${instead}`.trim());
   const format = isRecord(json) ? json['format'] : undefined;
   if (typeof format === 'number' && format > FORMAT)
@@ -27,8 +27,8 @@ export function readStored<T extends z.ZodType>(path: string, schema: T, instead
   const parsed = schema.safeParse(json, { error: ({ input }) => (input === undefined ? 'is missing' : undefined) });
   if (parsed.success) return parsed.data;
   const { path: field = [], message = '' } = parsed.error.issues[0] ?? {};
-  const what = field.length === 0 ? message : `${field.join('.')}${message === 'is missing' ? '' : ':'} ${message}`;
-  throw refusal(clip(what, 200), 'The file may have been edited, or written by another version of faultline.');
+  const problem = field.length === 0 ? message : `${field.join('.')}${message === 'is missing' ? '' : ':'} ${message}`;
+  throw refusal(clip(problem, 200), 'The file may have been edited, or written by another version of faultline.');
 }
 
 /** Returns the fields that are valid on their own, and drops the others. */

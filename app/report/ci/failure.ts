@@ -16,6 +16,9 @@ export interface FailedCommand {
   readonly junit: string | undefined;
 }
 
+/** A mistake starts with `FILE:LINE: ` and goes on in the lines that are indented further. */
+const MISTAKE = /^( *)([^\s:][^:\n]*):(\d+):? (.*(?:\n\1 .*)*)/gm;
+
 /** Puts the error where the verdicts would have been: in GitHub's annotations and summary, and in the JUnit file. */
 export function reportFailureToCi({ name, error, started, junit }: FailedCommand, context: CliContext): void {
   const { GITHUB_ACTIONS, GITHUB_STEP_SUMMARY, GITHUB_WORKSPACE = '.' } = context.environment;
@@ -42,14 +45,11 @@ export function reportFailureToCi({ name, error, started, junit }: FailedCommand
   });
 }
 
-/** A mistake starts with `FILE:LINE: ` and goes on in the lines that are indented further. */
 function mistakesIn(text: string, repository: string): readonly Annotation[] {
-  return [...text.matchAll(/^( *)([^\s:][^:\n]*):(\d+):? (.*(?:\n\1 .*)*)/gm)].map(
-    ([, , file = '', line = '', message = '']) => ({
-      file: relative(repository, file),
-      line,
-      title: `Mistake in line ${line} of the suite`,
-      message: message.replace(/\n +/g, '\n'),
-    }),
-  );
+  return [...text.matchAll(MISTAKE)].map(([, , file = '', line = '', message = '']) => ({
+    file: relative(repository, file),
+    line,
+    title: `Mistake in line ${line} of the suite`,
+    message: message.replace(/\n +/g, '\n'),
+  }));
 }

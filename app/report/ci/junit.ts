@@ -3,6 +3,8 @@ import { flakyWords } from '../../store/flaky.js';
 import { flakinessOf, type BatchProblem, type ReportedBatch, type ReportedRun } from '../batch.js';
 import { commandText, findingOf, findingText } from './finding.js';
 
+const FORBIDDEN_IN_XML = /[^\t\n\r\u{20}-\u{d7ff}\u{e000}-\u{fffd}\u{10000}-\u{10ffff}]/gu;
+
 /**
  * The verdicts as JUnit XML: a test suite for the batch, a test case for each run. Invalid is a failure, a crash an
  * error, and so is an incomplete batch. Unknown runs and those that were left out are skipped. GitLab shows neither
@@ -86,10 +88,7 @@ function attributes(values: Readonly<Record<string, string | number>>): string {
 /** Escapes text. Characters that XML 1.0 forbids (control characters, lone surrogates) become visible codes. */
 function xmlText(text: string): string {
   return text
-    .replace(
-      /[^\t\n\r\u{20}-\u{d7ff}\u{e000}-\u{fffd}\u{10000}-\u{10ffff}]/gu,
-      (char) => `\\u${(char.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`,
-    )
+    .replace(FORBIDDEN_IN_XML, (char) => `\\u${(char.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`)
     .replace(/[&<>"]/g, (char) => `&#${char.charCodeAt(0)};`);
 }
 

@@ -57,7 +57,9 @@ export class ParallelProgress {
     if (this.#drawn > 0) this.#options.write(this.#erasure());
   }
 
-  readonly #leaveBlock = (): void => void (this.#drawn = 0);
+  readonly #leaveBlock = (): void => {
+    this.#drawn = 0;
+  };
 
   #erasure(): string {
     const lines = this.#drawn;

@@ -75,21 +75,26 @@ export function parseExplained(results: Checked | { readonly checkers: readonly 
   const checkers = 'checkers' in results ? results.checkers : [results];
   const ranks = new Map(simplestFirst(checkers.flatMap(({ anomalies }) => anomalies)).map((one, i) => [one, i]));
   const rank = ({ finding }: Explained): number => (finding && ranks.get(finding)) ?? ranks.size;
-  const all = checkers.flatMap(({ anomalies, details }) => {
-    const byKey = groupBy(anomalies, ({ key }) => key);
-    return [details, ...(detailsSchema.safeParse(details).data?.findings ?? [])]
-      .flatMap((finding) => findingSchema.safeParse(finding).data?.explained ?? [])
-      .filter(({ operations }) => operations.length > 0)
-      .map((explained): Explained => {
-        const ofKey = byKey.get(explained.key) ?? [];
-        // A loss has no key, because it spans many.
-        const candidates = [...ofKey, ...(byKey.get(undefined) ?? [])];
-        const finding = candidates.find(({ ops }) => ops.includes(explained.core[0] ?? -1)) ?? ofKey[0];
-        return finding === undefined ? explained : { ...explained, finding };
-      });
-  });
-  const keys = new Set<unknown>();
-  return all
-    .sort((a, b) => rank(a) - rank(b))
-    .filter(({ key }) => key === undefined || (!keys.has(key) && keys.add(key)));
+  const simplest = checkers.flatMap(explainedBy).sort((a, b) => rank(a) - rank(b));
+  return firstOfEachKey(simplest);
+}
+
+function explainedBy({ anomalies, details }: Checked): readonly Explained[] {
+  const byKey = groupBy(anomalies, ({ key }) => key);
+  return [details, ...(detailsSchema.safeParse(details).data?.findings ?? [])]
+    .flatMap((finding) => findingSchema.safeParse(finding).data?.explained ?? [])
+    .filter(({ operations }) => operations.length > 0)
+    .map((explained): Explained => {
+      const ofKey = byKey.get(explained.key) ?? [];
+      // A loss has no key, because it spans many.
+      const candidates = [...ofKey, ...(byKey.get(undefined) ?? [])];
+      const finding = candidates.find(({ ops }) => ops.includes(explained.core[0] ?? -1)) ?? ofKey[0];
+      return finding === undefined ? explained : { ...explained, finding };
+    });
+}
+
+/** Keeps all explanations that have no key. */
+function firstOfEachKey(all: readonly Explained[]): readonly Explained[] {
+  const byKey = groupBy(all, ({ key }) => key);
+  return all.filter((explained) => explained.key === undefined || byKey.get(explained.key)?.[0] === explained);
 }

@@ -166,14 +166,19 @@ function lanePerProcess(operations: readonly ExplainedOperation[]): Lanes {
   operations.forEach((operation, i) => {
     const { process, begin, end } = operation;
     let lane = lanes.find((other) => other.process === process && other.until < begin);
-    if (lane === undefined) lanes.push((lane = { process, until: -1, nodes: new Set(), members: [] }));
+    if (lane === undefined) {
+      lane = { process, until: -1, nodes: new Set(), members: [] };
+      lanes.push(lane);
+    }
     lane.until = end ?? Infinity;
     lane.members.push(i);
     for (const node of nodeLabels(operation)) lane.nodes.add(node);
   });
   lanes.sort((a, b) => a.process - b.process);
   const laneOf: number[] = [];
-  lanes.forEach(({ members }, lane) => members.forEach((i) => (laneOf[i] = lane)));
+  for (const [lane, { members }] of lanes.entries()) {
+    for (const i of members) laneOf[i] = lane;
+  }
   return { lanes: lanes.map(({ process, nodes }) => ({ process, nodes: [...nodes] })), laneOf };
 }
 
@@ -207,9 +212,9 @@ function drawnOrder(
 ): DrawnOrder {
   const byId = new Map(operations.map((operation) => [operation.id, operation]));
   const known = steps.flatMap(({ operation, state }) => {
-    const found = byId.get(operation);
-    if (found === undefined) return [];
-    const { begin, end } = found;
+    const drawn = byId.get(operation);
+    if (drawn === undefined) return [];
+    const { begin, end } = drawn;
     return { operation, state: text(state), begin, ...(end < 0 ? {} : { end }) };
   });
   const points = pointsOf(known, until);
@@ -222,25 +227,30 @@ function placesOf(
   orders: readonly DrawnOrder[],
   count: number,
 ): readonly number[] {
-  const width = ({ call, begin }: DrawnOperation): readonly [number, number] => [
-    begin,
-    Math.min(call.length, LABEL_CHARS) * CHAR_PX + PADDING_PX,
-  ];
-  const ending = new Map(
-    operations.filter(({ end }) => end >= 0).map((operation) => [operation.end, width(operation)]),
-  );
+  const gaps = gapWidths(orders, count);
+  const endingAt = new Map(operations.map((operation) => [operation.end, operation]));
+  const places: number[] = [0];
+  const afterGap = (rank: number): number => (places[rank] ?? 0) + (gaps[rank] ?? 0);
+  const afterLabel = ({ begin, call }: DrawnOperation): number => (places[begin] ?? 0) + labelWidth(call);
+  for (let rank = 1; rank < count; rank++) {
+    const ending = endingAt.get(rank);
+    places[rank] = Math.max(afterGap(rank - 1), ending === undefined ? 0 : afterLabel(ending));
+  }
+  const open = operations.filter(({ end }) => end < 0);
+  return [...places, Math.max(afterGap(count - 1), ...open.map(afterLabel))];
+}
+
+/** The least distance from each event to the next, in pixels. */
+function gapWidths(orders: readonly DrawnOrder[], count: number): readonly number[] {
   const gaps: number[] = Array.from({ length: count }, () => (count <= FEW_EVENTS ? WIDE_GAP_PX : GAP_PX));
   gaps[count - 1] = GAP_PX;
-  for (const { steps } of orders)
-    for (const [gap, { length }] of groupBy(steps, ({ at }) => Math.floor(at)))
-      gaps[gap] = Math.max(gaps[gap] ?? 0, (length + 1) * POINT_PX);
-  const places: number[] = [0];
-  for (let rank = 1; rank < count; rank++) {
-    const [begin, label] = ending.get(rank) ?? [0, 0];
-    places[rank] = Math.max((places[rank - 1] ?? 0) + (gaps[rank - 1] ?? 0), (places[begin] ?? 0) + label);
+  for (const { steps } of orders) {
+    for (const [gap, points] of groupBy(steps, ({ at }) => Math.floor(at)))
+      gaps[gap] = Math.max(gaps[gap] ?? 0, (points.length + 1) * POINT_PX);
   }
-  const open = operations
-    .filter(({ end }) => end < 0)
-    .map((operation) => (places[operation.begin] ?? 0) + width(operation)[1]);
-  return [...places, Math.max((places[count - 1] ?? 0) + (gaps[count - 1] ?? 0), ...open)];
+  return gaps;
+}
+
+function labelWidth(call: string): number {
+  return Math.min(call.length, LABEL_CHARS) * CHAR_PX + PADDING_PX;
 }

@@ -11,6 +11,12 @@ export class Markup {
 /** What a template can interpolate. `undefined` and `false` add nothing, so `condition && html` works. */
 export type Part = string | number | Markup | readonly Part[] | undefined | false;
 
+/** A line break with its indentation after a tag, before a tag, or between two placeholders. */
+const BREAK_TO_DROP = /(?<=>)\n *|\n *(?=<)|^\n *$/g;
+/** Control characters except line breaks and tabs, and format characters. */
+const INVISIBLE = /[^\P{Cc}\n\t]|\p{Cf}/gu;
+const UNSAFE_IN_SCRIPT = /[<>&\u2028\u2029]/g;
+
 const unwrapped = new WeakMap<TemplateStringsArray, readonly string[]>();
 
 /**
@@ -20,7 +26,7 @@ const unwrapped = new WeakMap<TemplateStringsArray, readonly string[]>();
 export function html(template: TemplateStringsArray, ...parts: readonly Part[]): Markup {
   let literals = unwrapped.get(template);
   if (literals === undefined) {
-    literals = template.map((literal) => literal.replace(/(?<=>)\n *|\n *(?=<)|^\n *$/g, '').replace(/\n */g, ' '));
+    literals = template.map((literal) => literal.replace(BREAK_TO_DROP, '').replace(/\n */g, ' '));
     unwrapped.set(template, literals);
   }
   return new Markup(literals.map((literal, i) => literal + partText(parts[i])).join(''));
@@ -33,16 +39,13 @@ export function html(template: TemplateStringsArray, ...parts: readonly Part[]):
 export function escapeHtml(text: string): string {
   return text
     .replace(/[&<>"'`]/g, (char) => `&#${char.charCodeAt(0)};`)
-    .replace(/[^\P{Cc}\n\t]|\p{Cf}/gu, (char) => `\\u${(char.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`);
+    .replace(INVISIBLE, (char) => `\\u${(char.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`);
 }
 
 /** JSON for a `<script>` element: no character in it can end the element or begin a comment. */
 export function scriptJson(value: unknown): Markup {
   return new Markup(
-    JSON.stringify(value).replace(
-      /[<>&\u2028\u2029]/g,
-      (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
-    ),
+    JSON.stringify(value).replace(UNSAFE_IN_SCRIPT, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`),
   );
 }
 

@@ -133,7 +133,7 @@ function tracksOf(spans: Spans, nodes: readonly string[]): readonly Track[] {
 
 /** A node's leaderships and fault states. Milder states come first, so that more severe ones are drawn over them. */
 function nodeSpans({ faults, leaders }: Spans, node: string, nodes: readonly string[]): Track['spans'] {
-  const found = faults.flatMap((fault) => {
+  const hits = faults.flatMap((fault) => {
     const state = stateUnder(fault, node, nodes);
     return state === undefined ? [] : [{ state, fault }];
   });
@@ -142,7 +142,7 @@ function nodeSpans({ faults, leaders }: Spans, node: string, nodes: readonly str
     ...leaders
       .filter((leader) => leader.node === node)
       .map(({ from, to, label }): Track['spans'][number] => [micros(from), micros(to), `leads, ${label}`, 'leading']),
-    ...found
+    ...hits
       .sort((a, b) => severity(b.state) - severity(a.state))
       .flatMap(({ state, fault }): Track['spans'] => {
         const { from, to, ending, harm, label } = fault;

@@ -18,6 +18,8 @@ interface StandalonePage {
 
 /** The folder of the assets, relative to this module when it is bundled, compiled or run from source. */
 const ASSET_FOLDERS = ['./browser/', '../../../bundle/browser/', '../../../dist/bundle/browser/'];
+/** Text that can end the `<script>` or `<style>` element around it. */
+const ENDS_ELEMENT = /<\/(script|style)|<!--/i;
 const assets = new Map<Asset, Markup>();
 
 /** An HTML file that needs no network. Its content security policy allows only the named assets, by their hashes. */
@@ -47,8 +49,7 @@ export function asset(name: Asset): Markup {
   const file = ASSET_FOLDERS.map((folder) => new URL(folder + name, import.meta.url)).find((url) => existsSync(url));
   if (file === undefined) throw new FaultlineError('no-viewer', `${name} is missing`, { hint: 'Run npm run build.' });
   const content = new Markup(readFileSync(file, 'utf8').trim());
-  if (/<\/(script|style)|<!--/i.test(content.text))
-    throw new FaultlineError('no-viewer', `${name} could end its own element`);
+  if (ENDS_ELEMENT.test(content.text)) throw new FaultlineError('no-viewer', `${name} could end its own element`);
   assets.set(name, content);
   return content;
 }

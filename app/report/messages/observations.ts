@@ -61,10 +61,10 @@ function noSuccess({ operation }: Route, story: Story): readonly Observation[] {
   ];
   const leaders = nodesThat(isLeading);
   const candidates = nodesThat(({ role }) => role === 'candidate');
-  const what = `This ${clip(invoke.f, 24)} ${completion?.type === 'fail' ? 'failed' : 'got no result'}`;
-  if (leaders.length > 0) return [{ text: `${what} although ${andList(leaders)} claimed to lead` }];
-  if (candidates.length > 1) return [{ text: `${what} while ${andList(candidates)} competed to become leader` }];
-  return [{ text: during.some(({ role }) => role !== '') ? `${what} while no node was leader` : what }];
+  const failure = `This ${clip(invoke.f, 24)} ${completion?.type === 'fail' ? 'failed' : 'got no result'}`;
+  if (leaders.length > 0) return [{ text: `${failure} although ${andList(leaders)} claimed to lead` }];
+  if (candidates.length > 1) return [{ text: `${failure} while ${andList(candidates)} competed to become leader` }];
+  return [{ text: during.some(({ role }) => role !== '') ? `${failure} while no node was leader` : failure }];
 }
 
 function answeredAlone(

@@ -22,13 +22,13 @@ export class Occupied {
 
   /** Returns the owners of all rectangles that overlap any of `boxes`. */
   owners(boxes: readonly Box[]): ReadonlySet<string> {
-    const found = new Set<string>();
+    const owners = new Set<string>();
     for (const box of boxes) {
       for (const cell of cellsOf(box)) {
-        for (const taken of this.#cells.get(cell) ?? []) if (overlap(taken.box, box)) found.add(taken.owner);
+        for (const taken of this.#cells.get(cell) ?? []) if (overlap(taken.box, box)) owners.add(taken.owner);
       }
     }
-    return found;
+    return owners;
   }
 }
 

@@ -241,6 +241,6 @@ function lossPoint(
 ): { readonly x2: number; readonly y2: number } {
   const between = lanes.map(({ x }) => x).filter((x) => (x - x1) * (x - receiver) <= 0 && x !== receiver);
   const last = x1 < receiver ? Math.max(...between, x1) : Math.min(...between, x1);
-  const way = message.lost === 'down' ? 0.9 : 0.6;
-  return { x2: receiver + (last - receiver) * (1 - way), y2: y1 + 12 + between.length * 6 };
+  const share = message.lost === 'down' ? 0.9 : 0.6;
+  return { x2: receiver + (last - receiver) * (1 - share), y2: y1 + 12 + between.length * 6 };
 }

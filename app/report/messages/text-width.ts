@@ -8,6 +8,8 @@ const WIDTHS = [
 
 /** How much wider bold letters are. */
 export const BOLD = 1.14;
+/** The longest start of a text that ends in a space, a comma or the hyphen after a word. */
+const UP_TO_LAST_BREAK = /^.+(?:[ ,]|(?<=\w)-)/;
 
 /** Estimates the width of a text in the system's sans-serif font, in pixels, erring on the wide side. */
 export function widthOf(text: string, fontSize: number): number {
@@ -23,7 +25,7 @@ export function twoLines(text: string, width: number, fontSize: number): readonl
   const first = fit(text, width, fontSize);
   if (first === text) return [text, ''];
   // Breaking inside a word or number would change its meaning.
-  const line = /^.+(?:[ ,]|(?<=\w)-)/.exec(text.slice(0, first.length))?.[0];
+  const line = UP_TO_LAST_BREAK.exec(text.slice(0, first.length))?.[0];
   return line === undefined
     ? [first, '']
     : [line.trimEnd(), fit(text.slice(line.length).trimStart(), width, fontSize) || '…'];

@@ -57,5 +57,5 @@ function standing(checker: Checker, { anomalies }: CheckResult, history: History
 }
 
 function isWanted({ finding }: StoredPlan, findings: readonly Anomaly[]): boolean {
-  return finding === undefined || findings.some((each) => isNamed(each, finding));
+  return finding === undefined || findings.some((anomaly) => isNamed(anomaly, finding));
 }

@@ -127,8 +127,8 @@ function summaryOf(figures: RoundFigures, unitFrom: RoundEnd['unitFrom'], roundC
 
 function racesOf(faults: readonly RecordedFault[]): PlayedRounds['races'] {
   if (faults.length === 0) return undefined;
-  const sum = (what: 'tried' | 'won'): number =>
-    faults.reduce((all, { race }) => all + (race?.elections[what] ?? 0), 0);
+  const sum = (outcome: 'tried' | 'won'): number =>
+    faults.reduce((all, { race }) => all + (race?.elections[outcome] ?? 0), 0);
   const steered = faults.filter(({ effect }) => effect?.observed === true).length;
   return { rounds: faults.length, steered, elections: sum('tried'), won: sum('won') };
 }

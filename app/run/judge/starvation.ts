@@ -67,7 +67,8 @@ function parallelIn(ops: readonly Op[]): number | undefined {
 function excused(result: CheckResult, judges: Checker['judges'], ops: readonly Op[], parallel: number) {
   const spans = decisiveSpans(result, judges, ops);
   const [span] = spans;
-  if (span === undefined || !spans.every((each) => isStarved(loadIn(ops, each)))) return undefined;
+  const areAllStarved = spans.every((part) => isStarved(loadIn(ops, part)));
+  if (span === undefined || !areAllStarved) return undefined;
   const unknown = judges === 'liveness' ? 'whether the system recovers' : 'enough';
   const measured = overloadText(loadIn(ops, span), span.name);
   return {

@@ -27,6 +27,8 @@ export interface ComparedRun extends ChartedRun {
 
 /** The maximum number of runs offered for comparison. */
 const MAX_OFFERED = 20;
+/** Where a name such as `timing.quietMs` may wrap: after a dot, or before a capital. */
+const WORD_BOUNDARY = /(?<=\.)|(?=[A-Z])/;
 
 /** How run B differs from run A: in a sentence, in charts, then in tables whose equal rows are folded away. */
 export function comparePage(first: ComparedRun, second: ComparedRun): string {
@@ -96,7 +98,7 @@ function table(label: string, rows: readonly ComparedRow[]): Markup {
   const head = html`<tr><th scope="col"><span class="spoken">Property</span></th>
     <th scope="col">A</th><th scope="col">B</th>${changes && html`<th scope="col">change</th>`}</tr>`;
   const row = ({ name, values, change }: ComparedRow): Markup => html`<tr>
-    <th scope="row">${name.split(/(?<=\.)|(?=[A-Z])/).map((part) => html`${part}<wbr>`)}</th>
+    <th scope="row">${name.split(WORD_BOUNDARY).map((part) => html`${part}<wbr>`)}</th>
     ${values.map((value) => html`<td>${value}</td>`)}${changes && html`<td>${change}</td>`}</tr>`;
   return html`<table class="compared" aria-label="${label}">
     <thead>${head}</thead><tbody>${rows.map(row)}</tbody></table>`;

@@ -10,10 +10,12 @@ import { link } from '../../report/html/parts.js';
 const MAX_LISTED = 100;
 /** The number of folders per page. */
 const PAGE_FOLDERS = 1000;
+/** The logs of the nodes and of other services: `nodes/n1/log/…` and `services/…`. */
+const LOG_PATH = /^(nodes\/[^/]+\/log|services)\//;
 
 /** Lists the files of a run. The logs of nodes and services get their own table: they are needed most often. */
 export function filesSection(dir: string, entries: readonly FileEntry[]): Markup {
-  const logs = entries.filter(({ name }) => /^(nodes\/[^/]+\/log|services)\//.test(name));
+  const logs = entries.filter(({ name }) => LOG_PATH.test(name));
   const topLevel = entries.filter(({ name }) => !name.includes('/'));
   const others = entries.length - logs.length - topLevel.length;
   const more = link(`${fileUrl(`${dir}/nodes`)}/`, plural(others, 'more file'));

@@ -26,14 +26,14 @@ const NO_MATCH = html`<h1>No run matches these filters</h1><p class="actions">${
 
 /** The table of runs, filtered and sorted by the query. */
 export function runsPage({ runs, history, damaged }: Listing, query: RunQuery): string {
-  const found = select(runs, query);
-  const { shown, links } = paged(found, PAGE_ROWS, query.page, (page) => queryUrl({ ...query, page }));
+  const listed = select(runs, query);
+  const { shown, links } = paged(listed, PAGE_ROWS, query.page, (page) => queryUrl({ ...query, page }));
   const list = html`${filters(runs, query)}
-    <div id="list">${found.length > 0 && table(shown, query, history)}${links}</div>
+    <div id="list">${listed.length > 0 && table(shown, query, history)}${links}</div>
     <form id="compare" action="/compare" method="get" class="choice">
       <span class="meta" role="status">Select two runs to compare them.</span> <button>Compare</button></form>`;
   const gone = history.length - runs.length;
-  const head = runs.length === 0 && damaged.length > 0 ? NONE_READABLE : summary(found, runs.length);
+  const head = runs.length === 0 && damaged.length > 0 ? NONE_READABLE : summary(listed, runs.length);
   const body = html`<div id="summary" role="status">${head}</div>${runs.length > 0 && list}
     ${gone > 0 && html`<p>The index lists ${plural(gone, 'more run')}: see ${link('/trends', 'the trends')}.</p>`}
     ${damagedRuns(damaged)}`;
@@ -41,17 +41,17 @@ export function runsPage({ runs, history, damaged }: Listing, query: RunQuery): 
 }
 
 /** How the listed runs ended, and a link to the one that most needs attention. */
-function summary(found: readonly ListedRun[], total: number): Markup {
-  if (found.length === 0) return total === 0 ? NO_RUNS : NO_MATCH;
-  const failed = found.filter(hasFailed);
-  const running = found.filter(({ state }) => state === 'running');
+function summary(listed: readonly ListedRun[], total: number): Markup {
+  if (listed.length === 0) return total === 0 ? NO_RUNS : NO_MATCH;
+  const failed = listed.filter(hasFailed);
+  const running = listed.filter(({ state }) => state === 'running');
   const latest = (among: readonly ListedRun[]): string =>
     runUrl(among.reduce((a, b) => (b.started > a.started ? b : a)).dir);
-  return html`<h1>${outcomeSentence(found, total)}</h1><p class="actions">
+  return html`<h1>${outcomeSentence(listed, total)}</h1><p class="actions">
     ${failed.length > 0 && action(latest(failed), 'Open the latest failure')}
     ${running.length > 0 && action(latest(running), 'Follow the run in progress')}
-    ${failed.length + running.length === 0 && action(latest(found), 'Open the latest run')}
-    <span>${countStates(found)}${found.length < total && ` (${plural(total, 'run')} in all)`}</span></p>`;
+    ${failed.length + running.length === 0 && action(latest(listed), 'Open the latest run')}
+    <span>${countStates(listed)}${listed.length < total && ` (${plural(total, 'run')} in all)`}</span></p>`;
 }
 
 function outcomeSentence(listed: readonly ListedRun[], total: number): string {

@@ -11,14 +11,14 @@ import type { PageSources } from './pages.js';
 export function addStored(app: Hono, { root, signal }: PageSources): void {
   app.get('/files/*', async (c) => {
     const names = namesOf(new URL(c.req.url).pathname, '/files/');
-    const found = names === undefined ? undefined : findInside(root, names);
-    if (found?.stats.isFile() === true) return fileResponse(found, c.req.raw, signal);
-    if (found?.stats.isDirectory() !== true) return c.notFound();
-    const folders = readdirSync(found.path, { withFileTypes: true })
+    const target = names === undefined ? undefined : findInside(root, names);
+    if (target?.stats.isFile() === true) return fileResponse(target, c.req.raw, signal);
+    if (target?.stats.isDirectory() !== true) return c.notFound();
+    const folders = readdirSync(target.path, { withFileTypes: true })
       .filter((entry) => entry.isDirectory())
       .map(({ name }) => name);
     const { page } = parseQuery(new URL(c.req.url).searchParams);
-    return c.html(folderPage(found.names, folders.sort(), topLevelFiles(found.path), page));
+    return c.html(folderPage(target.names, folders.sort(), topLevelFiles(target.path), page));
   });
   app.get('/zip/*', async (c) => {
     const place = runAt(root, c.req.url, '/zip/', '.zip');

@@ -4,6 +4,10 @@ import { shorten } from '../../../../src/history/call-text.js';
 import { byId, classes, element, listen, type Content } from '../dom.js';
 import { OUTCOME_WORDS, precedes, ranksOf, type View } from './view.js';
 
+/** An event or a range of events with the punctuation around it: `#3,` or `(#3–#7)`. */
+const EVENT_MENTION = /(\(?#\d+(?:–#\d+)?[,.)]?)/;
+const PARTS_OF_MENTION = /^(\(?)(#\d+)(–#\d+)?(.?)$/;
+
 /** Writes the texts around the picture and sets its controls. */
 export function writeSummary(view: View): void {
   const { finding, showsAll, otherCount, realTime, data } = view;
@@ -53,8 +57,8 @@ function scopeOf(view: View): string {
 /** Turns `#3` and `#3–#7` into links to their operations. */
 function linkEvents(view: View, text: string): readonly Content[] {
   const ids = new Map(view.data.operations.flatMap((op) => ranksOf(op).map((rank) => [view.eventName(rank), op.id])));
-  return text.split(/(\(?#\d+(?:–#\d+)?[,.)]?)/).map((part) => {
-    const [, before = '', first = '', last = '', after = ''] = /^(\(?)(#\d+)(–#\d+)?(.?)$/.exec(part) ?? [];
+  return text.split(EVENT_MENTION).map((part) => {
+    const [, before = '', first = '', last = '', after = ''] = PARTS_OF_MENTION.exec(part) ?? [];
     const id = ids.get(first);
     // The span keeps punctuation on the same line as the link.
     return id === undefined ? part : element('span', {}, before, operationLink(view, id, first + last), after);

@@ -78,7 +78,9 @@ function drawPoints(plot: Plot, { y }: Scale): readonly (Uint32Array | undefined
     const outcomeCells = cells[outcome];
     if (outcomeCells !== undefined) outcomeCells[cell] = Math.min(65_535, (outcomeCells[cell] ?? 0) + 1);
     if (outcome !== 0) continue;
-    const window = (windows[Math.min(windows.length - 1, Math.floor(left / WINDOW))] ??= new Uint32Array(STEPS + 1));
+    const position = Math.min(windows.length - 1, Math.floor(left / WINDOW));
+    const window = windows[position] ?? new Uint32Array(STEPS + 1);
+    windows[position] = window;
     const step = Math.max(0, Math.min(STEPS, Math.round((height - TOP) * 2)));
     window[step] = (window[step] ?? 0) + 1;
   }

@@ -98,7 +98,7 @@ function wordingsOf({ label: name, group }: Track, label: string): readonly stri
 
 /** What a track shows between two times, for its tooltip. */
 export function trackWords({ label, group, spans }: Track, start: number, end: number): string {
-  const found = spans.filter(([from, to]) => from <= end && start <= to);
-  if (found.length === 0) return `${label}: ${EMPTY[group]}`;
-  return found.map(([from, to, words]) => `${label}: ${words}\n${seconds(from)} – ${seconds(to)}`).join('\n');
+  const touched = spans.filter(([from, to]) => from <= end && start <= to);
+  if (touched.length === 0) return `${label}: ${EMPTY[group]}`;
+  return touched.map(([from, to, words]) => `${label}: ${words}\n${seconds(from)} – ${seconds(to)}`).join('\n');
 }
