@@ -18,7 +18,7 @@ import { ignoredResults, Objects, resultsOf, type ObjectHistory } from './object
 import { inOrder, Judge, type CheckOptions, type Judged, type KeyFinding } from './judge.js';
 import type { AnyModel } from './model.js';
 import { modelOf, models } from './models/index.js';
-import { plainProver } from './plain-search.js';
+import { plainProver, type PlainProver } from './plain-prover.js';
 import { assertOperations } from './validate.js';
 
 /** Like checkTable, but takes the operations as objects. */
@@ -72,8 +72,7 @@ class Parts {
   readonly #judge: Judge;
   /** The objects that are left to search, with the indexes of their keys, largest first. */
   readonly #hard: { readonly key: number; readonly history: ObjectHistory }[] = [];
-  /** For each key that the plain search gave up on, the row that it got to. */
-  readonly #reached = new Map<number, number>();
+  readonly #prover: PlainProver | undefined;
   /** How many keys each algorithm has judged. Only those that are not valid leave a record. */
   readonly #counts: Counts = { unique: 0, quick: 0, search: 0 };
   readonly #notValid: Judged[] = [];
@@ -88,13 +87,11 @@ class Parts {
     this.#objects = new Objects(table, results, ignoredResults(model, results));
     this.#judge = new Judge(table, model, options, this.#budget);
     const isAuto = options.algorithm !== 'search';
-    const plainly = isAuto
-      ? plainProver(this.#objects, model, options.initial, this.#budget, this.#reached)
-      : undefined;
+    this.#prover = isAuto ? plainProver(this.#objects, model, options.initial, this.#budget) : undefined;
     this.#stage(() => {
       for (let key = 0; key < table.keys.length && !this.#isCut; key++) {
         if (!this.#objects.has(key)) continue;
-        const algorithm = plainly?.(key);
+        const algorithm = this.#prover?.prove(key);
         if (algorithm === undefined) this.#judgeQuickly(key, isAuto);
         else this.#counts[algorithm]++;
       }
@@ -143,7 +140,7 @@ class Parts {
     if (this.#hard.length > 0)
       this.#stage(() => {
         for (let next = this.#hard.pop(); next !== undefined && !this.#isCut; next = this.#hard.pop())
-          this.#add(this.#judge.bySearch(next.history, this.#reached.get(next.key)));
+          this.#add(this.#judge.bySearch(next.history, this.#prover?.reached.get(next.key)));
       });
     const { table } = this.#objects;
     const withTypes = (): readonly Judged[] => {
@@ -213,29 +210,18 @@ function resultOf(
   const valid = mergeVerdicts([...judged.map(({ finding }) => finding.valid), cut === undefined || 'unknown']);
   const bad = judged.filter(({ finding }) => finding.valid === false);
   const open = judged.flatMap(({ limit }) => limit ?? []);
-  const reasons = cut === undefined || (unjudged === 0 && judged.length > 0) ? open : [...open, cut];
+  const reportsCut = cut !== undefined && (unjudged > 0 || judged.length === 0);
+  const reasons = reportsCut ? [...open, cut] : open;
   const limits = reasons.map(({ message = '' }) => message);
-  const scope = keys === 1 && table.keys[table.key[0] as number] === undefined ? '' : `${plural(keys, 'key')}, `;
-  const size = `${scope}${plural(operations, 'operation')}`;
-  const where =
-    bad.length === 1
-      ? `${badKey(bad)} (${size})`
-      : `${showCount(bad.length)} of ${plural(keys, 'key')} affected (${plural(operations, 'operation')})`;
-  const summary =
-    valid === true
-      ? `linearizable as ${model.name} (${size})`
-      : valid === 'unknown'
-        ? `undecided: ${listOf(limits, 3)}`
-        : `not linearizable as ${model.name}: ${where}`;
+  // A history without keys is about one object.
+  const hasKeys = keys !== 1 || table.keys[table.key[0] as number] !== undefined;
+  const size = { keys, hasKeys, operations };
   return {
     valid,
-    summary,
+    summary: valid === 'unknown' ? `undecided: ${listOf(limits, 3)}` : summaryOf(model, bad, size),
     anomalies: inOrder(judged.flatMap(({ anomalies }) => anomalies ?? [])),
     ...(valid === 'unknown' && reasons[0] && { reason: reasons[0] }),
-    // A history without keys is about one object.
-    ...(scope !== '' && {
-      extent: { unit: 'key', total: keys, affected: bad.length, undecided: open.length + unjudged },
-    }),
+    ...(hasKeys && { extent: { unit: 'key', total: keys, affected: bad.length, undecided: open.length + unjudged } }),
     details: {
       model: model.name,
       operations,
@@ -249,7 +235,21 @@ function resultOf(
   };
 }
 
-function badKey(bad: readonly Judged[]): string {
-  const key = bad[0]?.finding.key;
-  return key === undefined ? (bad[0]?.anomalies?.[0]?.kind ?? '') : `key ${key}`;
+/** Sums up a history that has been decided. `bad` holds its invalid keys. */
+function summaryOf(
+  { name }: AnyModel,
+  bad: readonly Judged[],
+  size: { readonly keys: number; readonly hasKeys: boolean; readonly operations: number },
+): string {
+  const keys = plural(size.keys, 'key');
+  const operations = plural(size.operations, 'operation');
+  const scope = size.hasKeys ? `${keys}, ${operations}` : operations;
+  const [first] = bad;
+  if (first === undefined) return `linearizable as ${name} (${scope})`;
+  if (bad.length === 1) return `not linearizable as ${name}: ${keyOrKind(first)} (${scope})`;
+  return `not linearizable as ${name}: ${showCount(bad.length)} of ${keys} affected (${operations})`;
+}
+
+function keyOrKind({ finding: { key }, anomalies }: Judged): string {
+  return key === undefined ? (anomalies?.[0]?.kind ?? '') : `key ${key}`;
 }
