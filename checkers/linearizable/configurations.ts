@@ -124,6 +124,35 @@ export class Configurations {
   }
 }
 
+/** Whether the operation in a slot has its USED bit in the configuration `at`. */
+export function isUsed(at: Int32Array, slot: number): boolean {
+  return (((at[MASKS + (slot >>> 5)] as number) >>> (slot & 31)) & 1) === 1;
+}
+
+/** Whether it has its FREE bit. `words` is the length of a mask. */
+export function isFree(at: Int32Array, words: number, slot: number): boolean {
+  return (((at[MASKS + words + (slot >>> 5)] as number) >>> (slot & 31)) & 1) === 1;
+}
+
+/** Whether it has neither bit, and so must still take effect or see its result. */
+export function isBound(at: Int32Array, words: number, slot: number): boolean {
+  const word = MASKS + (slot >>> 5);
+  return ((((at[word] as number) | (at[word + words] as number)) >>> (slot & 31)) & 1) === 0;
+}
+
+export function markFree(at: Int32Array, words: number, slot: number): void {
+  const word = MASKS + words + (slot >>> 5);
+  at[word] = (at[word] as number) | (1 << (slot & 31));
+}
+
+/** Marks an operation as having taken effect, and no longer free. The configuration begins at `offset`. */
+export function markUsed(data: Int32Array, words: number, slot: number, offset: number): void {
+  const word = offset + MASKS + (slot >>> 5);
+  const bit = 1 << (slot & 31);
+  data[word] = (data[word] as number) | bit;
+  data[word + words] = (data[word + words] as number) & ~bit;
+}
+
 /** The overhead of a vector and the size of a cache entry, in bytes. */
 const VECTOR_BYTES = 250;
 const EDGE_BYTES = 50;

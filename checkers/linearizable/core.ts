@@ -102,32 +102,53 @@ function fewest(
   effort: Budget,
 ): Core | undefined {
   const end = (op: number): number => ret[op] as number;
-  const last = [...new Set(suspects)].filter((op) => end(op) !== PENDING).sort((a, b) => end(b) - end(a));
+  const latestFirst = [...new Set(suspects)].filter((op) => end(op) !== PENDING).sort((a, b) => end(b) - end(a));
   const needed: number[] = [];
-  const possible = (few: number): boolean | undefined => isPossible([...needed, ...last.slice(0, few)]);
-  let few = Math.min(FIRST_FEW, last.length);
-  while (possible(few) !== false) {
-    if (few === last.length || expired(effort)) return undefined;
-    few = Math.min(2 * few, last.length);
+  const isPossibleWith = (suffix: number): boolean | undefined =>
+    isPossible([...needed, ...latestFirst.slice(0, suffix)]);
+  // The length of a suffix that is impossible together with the needed operations.
+  let suffix = Math.min(FIRST_FEW, latestFirst.length);
+  while (isPossibleWith(suffix) !== false) {
+    if (suffix === latestFirst.length || expired(effort)) return undefined;
+    suffix = Math.min(2 * suffix, latestFirst.length);
   }
-  for (let minimal = true; ; few--) {
-    const alone = needed.length === 0 ? true : possible(0);
-    const ended = few === 0 || expired(effort);
-    if (alone === false || ended)
-      return {
-        operations: [...needed, ...(alone === false ? [] : last.slice(0, few))].sort((a, b) => a - b),
-        minimal: minimal && alone === false,
-      };
-    let [fine, sure] = [0, alone === true];
-    while (few - fine > 1) {
-      const middle = (fine + few) >> 1;
-      const outcome = possible(middle);
-      if (outcome === false) few = middle;
-      else [fine, sure] = [middle, outcome === true];
+  let minimal = true;
+  for (;;) {
+    const alone = needed.length === 0 ? true : isPossibleWith(0);
+    if (alone === false) return { operations: needed.sort((a, b) => a - b), minimal };
+    if (suffix === 0 || expired(effort)) {
+      return { operations: [...needed, ...latestFirst.slice(0, suffix)].sort((a, b) => a - b), minimal: false };
     }
-    minimal &&= sure;
-    needed.push(last[few - 1] as number);
+    const shortest = shortestImpossible(isPossibleWith, suffix, alone);
+    minimal &&= shortest.isSure;
+    suffix = shortest.length - 1;
+    needed.push(latestFirst[suffix] as number);
   }
+}
+
+/**
+ * Bisects between the empty suffix, whose outcome is `ifEmpty`, and an impossible one. `isSure` is false if it is
+ * undecided whether the next shorter suffix is possible.
+ */
+function shortestImpossible(
+  isPossibleWith: (suffix: number) => boolean | undefined,
+  impossible: number,
+  ifEmpty: true | undefined,
+): { readonly length: number; readonly isSure: boolean } {
+  let length = impossible;
+  let shorter = 0;
+  let isSure = ifEmpty === true;
+  while (length - shorter > 1) {
+    const middle = (shorter + length) >> 1;
+    const outcome = isPossibleWith(middle);
+    if (outcome === false) {
+      length = middle;
+    } else {
+      shorter = middle;
+      isSure = outcome === true;
+    }
+  }
+  return { length, isSure };
 }
 
 /** Adds the operations that must be known to have been on time, up to a limit. */
@@ -174,7 +195,7 @@ export function orderOfSome(
 function orderIn(part: Part, context: Context, budget: Budget, patience = PATIENCE): Order | undefined {
   const made = searchIn(part, context);
   if (made === undefined || made.search.run(budget, patience) !== 'valid') return undefined;
-  const order = orderOf(made.search.way(), made.line, context.kinds, context.states, part.classified.kind);
+  const order = orderOf(made.search.path(), made.line, context.kinds, context.states, part.classified.kind);
   return order.map(({ op, state }) => ({ op: part.chosen[op] as number, state: context.states.show(state) }));
 }
 
@@ -240,7 +261,8 @@ function isPossible(part: Part, context: Context, effort: Budget): boolean | und
   const quick = context.model.quick?.(part.classified.history, context.initial);
   if (quick !== undefined && quick.kind !== 'not-applicable') return quick.kind === 'valid';
   const outcome = searchIn(part, context)?.search.run(effort, PATIENCE);
-  return outcome === 'valid' ? true : outcome === 'invalid' ? false : undefined;
+  if (outcome === 'valid') return true;
+  return outcome === 'invalid' ? false : undefined;
 }
 
 function searchIn({ classified, released, anywhere }: Part, context: Context): ReturnType<typeof searchOf> {

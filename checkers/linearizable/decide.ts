@@ -73,26 +73,34 @@ export function decide(
   onInvalid?: () => void,
 ): Decision {
   const classified = classify(history, context.kinds);
-  const line = layOut(classified, { begin: 0, end: history.positions });
+  const whole = { begin: 0, end: history.positions };
+  const line = layOut(classified, whole);
   const search = new Search(line, context.kinds, context.states, [startOf(context)], true);
   const completions = line.returns.length;
   for (let patience = FIRST_PATIENCE; ; patience *= LATER_PATIENCE) {
     const outcome = search.run(budget, patience);
-    const found = { visited: search.visited, completions, ordered: search.deepest };
-    if (outcome === 'valid') return { ...found, ordered: completions, valid: true };
-    if (outcome === 'time' || outcome === 'memory' || outcome === 'heap')
-      return { ...found, valid: 'unknown', limit: outcome };
-    if (outcome === 'invalid' && !explain) return { ...found, valid: false, stuck: undefined };
-    if (outcome === 'invalid') onInvalid?.();
-    const op = line.op[line.returns[search.deepest] as number] as number;
-    const piece =
-      impossiblePiece(classified, context, (history.ret[op] as number) + 1, patience, budget) ??
-      (outcome === 'invalid' ? { begin: 0, end: history.positions } : undefined);
-    if (piece === undefined) continue;
-    if (outcome !== 'invalid') onInvalid?.();
+    const progress = { visited: search.visited, completions, ordered: search.deepest };
+    if (outcome === 'valid') return { ...progress, ordered: completions, valid: true };
+    if (isLimit(outcome)) return { ...progress, valid: 'unknown', limit: outcome };
+    const blocked = line.op[line.returns[search.deepest] as number] as number;
+    const around = (history.ret[blocked] as number) + 1;
+    let piece: Piece | undefined;
+    if (outcome === 'invalid') {
+      if (!explain) return { ...progress, valid: false, stuck: undefined };
+      onInvalid?.();
+      piece = impossiblePiece(classified, context, around, patience, budget) ?? whole;
+    } else {
+      piece = impossiblePiece(classified, context, around, patience, budget);
+      if (piece === undefined) continue;
+      onInvalid?.();
+    }
     const stuck = explain ? stuckAt(classified, context, piece, budget, { search, line }) : undefined;
-    return { ...found, ordered: stuck?.steps ?? search.deepest, valid: false, stuck };
+    return { ...progress, ordered: stuck?.steps ?? search.deepest, valid: false, stuck };
   }
+}
+
+function isLimit(outcome: Outcome): outcome is Limit {
+  return outcome === 'time' || outcome === 'memory' || outcome === 'heap';
 }
 
 /**
@@ -146,28 +154,35 @@ function stuckAt(classified: Classified, context: Context, piece: Piece, budget:
   const ordered = classified.history.ret[reached] as number;
   const end = firstImpossibleEnd(classified, context, piece, ordered, patience, budget);
   const op = (classified.history.events[end - 1] as number) >> 1;
+  const prefix = { begin: 0, end: end - 1 };
   // The failed search often stopped exactly here, so it need not be repeated.
-  const known = reached === op;
-  const before = known ? failed : searchOf(classified, context, { begin: 0, end: end - 1 });
-  const outcome = known ? 'valid' : before?.search.run(atMost(budget, PREFIX_MS), Infinity);
+  const before =
+    reached === op ? { ...failed, steps: failed.search.deepest } : orderPrefix(classified, context, prefix, budget);
   // The prefix has an earlier contradiction that this piece does not show. Report that one instead.
-  if (outcome === 'invalid') return stuckAt(classified, context, { begin: 0, end: end - 1 }, budget, failed);
-  const order =
-    before === undefined
-      ? []
-      : orderOf(before.search.way(), before.line, context.kinds, context.states, classified.kind);
+  if (before === undefined) return stuckAt(classified, context, prefix, budget, failed);
+  const order = orderOf(before.search.path(), before.line, context.kinds, context.states, classified.kind);
   return {
     op,
     end,
     piece: piece.begin === 0 ? undefined : { begin: piece.begin, end },
-    steps: known
-      ? failed.search.deepest
-      : outcome === 'valid'
-        ? (before?.line.returns.length ?? 0)
-        : (before?.search.deepest ?? 0),
+    steps: before.steps,
     order: order.slice(-ORDER_SHOWN).map(({ op, state }) => ({ op, state: context.states.show(state) })),
     states: statesBefore(classified, context, { begin: piece.begin, end }, budget),
   };
+}
+
+/** Orders as many `steps` of a prefix as a short time allows. Returns undefined if the prefix is impossible. */
+function orderPrefix(
+  classified: Classified,
+  context: Context,
+  prefix: Piece,
+  budget: Budget,
+): { readonly search: Search; readonly line: Timeline; readonly steps: number } | undefined {
+  const line = layOut(classified, prefix);
+  const search = new Search(line, context.kinds, context.states, [startOf(context)], true);
+  const outcome = search.run(atMost(budget, PREFIX_MS), Infinity);
+  if (outcome === 'invalid') return undefined;
+  return { search, line, steps: outcome === 'valid' ? line.returns.length : search.deepest };
 }
 
 /**
@@ -182,7 +197,8 @@ function firstImpossibleEnd(
   patience: number,
   budget: Budget,
 ): number {
-  let [possible, impossible] = [Math.max(begin, Math.min(ordered, end - 1)), end];
+  let possible = Math.max(begin, Math.min(ordered, end - 1));
+  let impossible = end;
   for (let stride = 1; impossible - possible > 1 && !expired(budget); stride *= 4) {
     const middle = Math.min(possible + stride, (possible + impossible) >>> 1);
     if (tryPiece(classified, context, { begin, end: middle }, patience, budget) === 'invalid') impossible = middle;

@@ -84,18 +84,29 @@ const ORDERS_MS = 4000;
 export function explainedOperation(operation: Operation): ExplainedOperation {
   const { invoke, completion } = operation;
   const type = completion?.type;
-  const node = answeredBy(operation);
   const ended = type === 'ok' || type === 'fail' ? completion : undefined;
   return {
     id: invoke.index,
     process: invoke.process as number,
-    ...(node !== undefined ? { node } : invoke.node !== undefined ? { given: invoke.node } : {}),
+    ...nodeOf(operation),
     call: showCall(operation),
     begin: invoke.index,
     beginTime: invoke.time,
     ...(ended === undefined ? {} : { end: ended.index, endTime: ended.time }),
-    outcome: type === 'ok' ? 'ok' : type === 'fail' ? 'failed' : 'unknown',
+    outcome: outcomeOf(operation),
   };
+}
+
+/** The node that answered or, if that is not known, the one that the operation was sent to. */
+function nodeOf(operation: Operation): Pick<ExplainedOperation, 'node' | 'given'> {
+  const node = answeredBy(operation);
+  if (node !== undefined) return { node };
+  return operation.invoke.node === undefined ? {} : { given: operation.invoke.node };
+}
+
+function outcomeOf({ completion }: Operation): ExplainedOperation['outcome'] {
+  if (completion?.type === 'ok') return 'ok';
+  return completion?.type === 'fail' ? 'failed' : 'unknown';
 }
 
 /** Where the search got stuck, and the total number of completions. */
@@ -118,12 +129,9 @@ export function explainedByOperations(
 ): Explained {
   const shown = new Shown(object, core);
   const isRegister = context.model.register !== undefined;
-  const before =
-    ending !== undefined
-      ? endOf(ending, shown, isRegister || core.length === 1)
-      : isRegister
-        ? blockedIn(object, core, shown)
-        : {};
+  let before: Partial<Explained> = {};
+  if (ending !== undefined) before = endOf(ending, shown, isRegister || core.length === 1);
+  else if (isRegister) before = blockedIn(object, core, shown);
   const operations = shown.list;
   const without =
     core.length > MAX_WITHOUT
@@ -199,8 +207,9 @@ function violationAlone(
     const accesses = new Accesses(model, initial, table.names, table.values);
     return accesses.load(alone) ? new UniqueChecker(accesses).faultOf(alone)?.kind : 'not-applicable';
   }
-  const found = model.quick?.(alone, initial);
-  return found?.kind === 'invalid' ? found.violation.kind : found?.kind === 'valid' ? undefined : 'not-applicable';
+  const quick = model.quick?.(alone, initial);
+  if (quick?.kind === 'invalid') return quick.violation.kind;
+  return quick?.kind === 'valid' ? undefined : 'not-applicable';
 }
 
 /**
@@ -223,7 +232,7 @@ function ordersAlone(
   const classified = classify(alone, kinds);
   const made = searchOf(classified, context, { begin: 0, end: alone.positions });
   if (made === undefined || made.search.run(budget, PATIENCE) !== 'valid') return [];
-  const order = orderOf(made.search.way(), made.line, kinds, context.states, classified.kind);
+  const order = orderOf(made.search.path(), made.line, kinds, context.states, classified.kind);
   return [
     {
       operation: left.invoke.index,
@@ -361,17 +370,21 @@ export function explainCore(history: ObjectHistory, core: Core | undefined, endi
   return { anomaly: { kind: TOGETHER, message: what + where, ...brief, ops }, operations };
 }
 
-function inWords(operations: readonly Operation[], { minimal, onTimeSince, needsOthers }: Core): string {
+function inWords(operations: readonly Operation[], core: Core): string {
+  const { minimal } = core;
   const names = listOf(operations.map(showOperation));
-  const anyway = needsOthers
-    ? 'given the results of the other operations'
-    : onTimeSince === undefined
-      ? 'whatever the other operations did'
-      : 'unless another operation took effect after it had ended';
+  const anyway = premiseOf(core);
   if (operations.length === 1) return `This operation is impossible, ${anyway}: ${names}.`;
   const [all, alone] =
     operations.length === 2
       ? ['These two operations cannot both be right', 'Each is possible without the other.']
       : [`These ${operations.length} operations cannot all be right`, 'If any one is removed, the rest are possible.'];
   return `${all}, ${anyway}: ${names}.${minimal ? ` ${alone}` : ''}`;
+}
+
+/** What a core assumes about the operations outside it. */
+function premiseOf({ onTimeSince, needsOthers }: Core): string {
+  if (needsOthers) return 'given the results of the other operations';
+  if (onTimeSince === undefined) return 'whatever the other operations did';
+  return 'unless another operation took effect after it had ended';
 }

@@ -181,7 +181,7 @@ describe.each(MACHINES)('the order that a search finds: %s, %s', (model, _kind, 
             const made = searchOf(classified, context, { begin: 0, end: object.positions });
             expect(made?.search.run(budgetOf(LIMITS), 1e9)).toBe('valid');
             if (made === undefined) continue;
-            const order = orderOf(made.search.way(), made.line, kinds, context.states, classified.kind);
+            const order = orderOf(made.search.path(), made.line, kinds, context.states, classified.kind);
             let state = chosen.init();
             let latest = -1;
             for (const { op, state: said } of order) {

@@ -1,5 +1,5 @@
 import { countBelow } from '../shared/sorted.js';
-import { MASKS, STATE, STEP, UNSEEN, USES, type Uses } from './configurations.js';
+import { isBound, isUsed, markFree, STATE, STEP, UNSEEN, USES, type Uses } from './configurations.js';
 import type { Kinds } from './kinds.js';
 import type { States } from './states.js';
 import { WORD, type Timeline } from './timeline.js';
@@ -51,18 +51,8 @@ export class Reach {
    * another configuration.
    */
   simplify(at: Int32Array, open: Int32Array, uses: Uses): boolean {
-    const { kind, opened, step, returns, optional } = this.#line;
+    if (this.#hasHopelessOperation(at, open, uses)) return false;
     const state = at[STATE] as number;
-    const next = this.#nextObserver[opened[at[STEP] as number] as number] as number;
-    if (next >= 0 && !this.#states.leadsTo(state, kind[next] as number) && !this.#isWritten(next, at, open, uses))
-      return false;
-    for (let slot = 0; slot < open.length; slot++) {
-      const op = open[slot] as number;
-      if (op < 0 || optional[op] === 1 || (step[op] as number) >= returns.length) continue;
-      const word = MASKS + (slot >>> 5);
-      if (((((at[word] as number) | (at[word + this.#words] as number)) >>> (slot & 31)) & 1) === 1) continue;
-      if (!this.#states.leadsTo(state, kind[op] as number) && !this.#isWritten(op, at, open, uses)) return false;
-    }
     if (this.#lost === undefined) return true;
     if (state !== this.#lost && this.#isSeen(state, at, open)) return true;
     // The same reasoning applies as for a register. See RegisterLookAhead.
@@ -72,36 +62,60 @@ export class Reach {
     return true;
   }
 
-  /** Whether any operation can see the state, or an extension of it, before it is overwritten. */
-  #isSeen(state: number, at: Int32Array, open: Int32Array): boolean {
-    const { kind, opened, step, returns } = this.#line;
-    let end = returns.length;
-    const ends = (op: number): boolean => {
-      const of = kind[op] as number;
-      if (this.#kinds.observes[of] === 1 && this.#states.leadsTo(state, of)) return true;
-      if (this.#kinds.observes[of] === 1 || this.#kinds.overwrites[of] === 1) end = Math.min(end, step[op] as number);
-      return false;
-    };
+  /** Whether the next observer, or an open operation that is required, can no longer succeed. */
+  #hasHopelessOperation(at: Int32Array, open: Int32Array, uses: Uses): boolean {
+    const { opened, step, returns, optional } = this.#line;
+    const next = this.#nextObserver[opened[at[STEP] as number] as number] as number;
+    if (next >= 0 && !this.#canSucceed(next, at, open, uses)) return true;
     for (let slot = 0; slot < open.length; slot++) {
       const op = open[slot] as number;
-      const word = MASKS + (slot >>> 5);
-      if (op < 0 || ((((at[word] as number) | (at[word + this.#words] as number)) >>> (slot & 31)) & 1) === 1) continue;
-      if (ends(op)) return true;
+      const isRequired = op >= 0 && optional[op] === 0 && (step[op] as number) < returns.length;
+      if (!isRequired || !isBound(at, this.#words, slot)) continue;
+      if (!this.#canSucceed(op, at, open, uses)) return true;
     }
-    for (let op = opened[at[STEP] as number] as number; op < (opened[end] as number); op++)
-      if (this.#line.optional[op] === 0 && ends(op)) return true;
     return false;
+  }
+
+  #canSucceed(op: number, at: Int32Array, open: Int32Array, uses: Uses): boolean {
+    const kind = this.#line.kind[op] as number;
+    return this.#states.leadsTo(at[STATE] as number, kind) || this.#isWritten(op, at, open, uses);
+  }
+
+  /** Whether any operation can see the state, or an extension of it, before it is overwritten. */
+  #isSeen(state: number, at: Int32Array, open: Int32Array): boolean {
+    const { opened, step, returns, optional } = this.#line;
+    // The step by which the state must be gone.
+    let end = returns.length;
+    for (let slot = 0; slot < open.length; slot++) {
+      const op = open[slot] as number;
+      if (op < 0 || !isBound(at, this.#words, slot)) continue;
+      if (this.#canSee(op, state)) return true;
+      if (this.#observesOrOverwrites(op)) end = Math.min(end, step[op] as number);
+    }
+    for (let op = opened[at[STEP] as number] as number; op < (opened[end] as number); op++) {
+      if (optional[op] === 1) continue;
+      if (this.#canSee(op, state)) return true;
+      if (this.#observesOrOverwrites(op)) end = Math.min(end, step[op] as number);
+    }
+    return false;
+  }
+
+  #canSee(op: number, state: number): boolean {
+    const kind = this.#line.kind[op] as number;
+    return this.#kinds.observes[kind] === 1 && this.#states.leadsTo(state, kind);
+  }
+
+  #observesOrOverwrites(op: number): boolean {
+    const kind = this.#line.kind[op] as number;
+    return this.#kinds.observes[kind] === 1 || this.#kinds.overwrites[kind] === 1;
   }
 
   /** In a state that nothing sees, no blind operation needs to be seen. */
   #freeBlind(at: Int32Array, open: Int32Array): void {
     for (let slot = 0; slot < open.length; slot++) {
       const op = open[slot] as number;
-      const word = MASKS + (slot >>> 5);
-      const bit = 1 << (slot & 31);
-      if (op < 0 || this.#kinds.blind[this.#line.kind[op] as number] === 0 || ((at[word] as number) & bit) !== 0)
-        continue;
-      at[word + this.#words] = (at[word + this.#words] as number) | bit;
+      const isBlind = op >= 0 && this.#kinds.blind[this.#line.kind[op] as number] === 1;
+      if (isBlind && !isUsed(at, slot)) markFree(at, this.#words, slot);
     }
   }
 
@@ -111,12 +125,8 @@ export class Reach {
     const { kind, classes, opened, step } = this.#line;
     for (let slot = 0; slot < open.length; slot++) {
       const other = open[slot] as number;
-      if (
-        other < 0 ||
-        this.#kinds.overwrites[kind[other] as number] === 0 ||
-        (((at[MASKS + (slot >>> 5)] as number) >>> (slot & 31)) & 1) === 1
-      )
-        continue;
+      const overwrites = other >= 0 && this.#kinds.overwrites[kind[other] as number] === 1;
+      if (!overwrites || isUsed(at, slot)) continue;
       if (this.#leads(kind[other] as number, op)) return true;
     }
     const invoked = opened[at[STEP] as number] as number;

@@ -1,5 +1,5 @@
 import { countBelow } from '../shared/sorted.js';
-import { MASKS, STATE, STEP, UNSEEN, USES, type Uses } from './configurations.js';
+import { isBound, isFree, isUsed, markFree, markUsed, STATE, STEP, UNSEEN, USES, type Uses } from './configurations.js';
 import type { States } from './states.js';
 import { WORD, type Timeline } from './timeline.js';
 
@@ -80,43 +80,61 @@ export class RegisterLookAhead {
    * another configuration. `left` is the previous state.
    */
   simplify(at: Int32Array, open: Int32Array, uses: Uses, left: number): boolean {
-    const { kind, opened, step } = this.#line;
-    const words = this.#words;
     const state = at[STATE] as number;
+    const invoked = this.#line.opened[at[STEP] as number] as number;
+    this.#lookAtOpen(at, open);
+    if (this.#hasHopelessOperation(at, open, uses, invoked)) return false;
+    if (left !== state && this.#isMissed(left, invoked, at, uses)) return false;
+    const isLost = state === this.#lost;
+    const isSeen = !isLost && this.#isSeen(state, invoked, at, uses);
+    if (!isSeen) {
+      // An unseen write is applied only when it completes. Applying it earlier cannot help any other operation.
+      if (at[UNSEEN] === 1) return false;
+      if (!isLost && this.#isMissed(state, invoked, at, uses)) return false;
+      at[STATE] = this.#lost;
+    }
+    this.#dropWrites(at, open, uses, invoked, !isSeen);
+    return true;
+  }
+
+  /**
+   * Starts a new `#look` at the open operations that have not taken effect. Notes which states they write and look for,
+   * and the earliest completions, for two distinct states, of those that are required.
+   */
+  #lookAtOpen(at: Int32Array, open: Int32Array): void {
+    const { kind, step } = this.#line;
     const look = ++this.#look;
-    const invoked = opened[at[STEP] as number] as number;
-    // Find the earliest completions, for two distinct states, of open operations that have not taken effect.
     this.#ends.begin();
     for (let slot = 0; slot < open.length; slot++) {
       const op = open[slot] as number;
-      if (op < 0) continue;
-      const word = MASKS + (slot >>> 5);
-      if ((((at[word] as number) >>> (slot & 31)) & 1) === 1) continue;
-      const free = (((at[word + words] as number) >>> (slot & 31)) & 1) === 1;
+      if (op < 0 || isUsed(at, slot)) continue;
+      const free = isFree(at, this.#words, slot);
       const needs = this.#needs[kind[op] as number] as number;
       const makes = this.#makes[kind[op] as number] as number;
+      const isSatisfiedRead = free && makes === NONE;
       if (makes !== NONE) this.#madeAt[makes] = look;
-      if (needs !== NONE && (makes !== NONE || !free)) this.#soughtAt[needs] = look;
+      if (needs !== NONE && !isSatisfiedRead) this.#soughtAt[needs] = look;
       if (!free && this.#isRequired(op)) this.#ends.meet(step[op] as number, needs === NONE ? makes : needs);
     }
+  }
+
+  /** Whether an open operation must find a state that the register lacks, and that nothing can write in time. */
+  #hasHopelessOperation(at: Int32Array, open: Int32Array, uses: Uses, invoked: number): boolean {
+    const { kind, opened, step } = this.#line;
+    const state = at[STATE] as number;
     for (let slot = 0; slot < open.length; slot++) {
       const op = open[slot] as number;
       if (op < 0) continue;
       const needs = this.#needs[kind[op] as number] as number;
-      if (needs === NONE || needs === state || this.#madeAt[needs] === look || !this.#isRequired(op)) continue;
-      const word = MASKS + (slot >>> 5);
-      if (((((at[word] as number) | (at[word + words] as number)) >>> (slot & 31)) & 1) === 1) continue;
-      if (!this.#comesBack(needs, invoked, opened[step[op] as number] as number, at, uses)) return false;
+      if (needs === NONE) continue;
+      const isAtHand = needs === state || this.#madeAt[needs] === this.#look;
+      if (isAtHand) continue;
+      const mustFindIt = this.#isRequired(op) && isBound(at, this.#words, slot);
+      if (!mustFindIt) continue;
+      const invokedByItsEnd = opened[step[op] as number] as number;
+      if (!this.#comesBack(needs, invoked, invokedByItsEnd, at, uses)) return true;
     }
-    if (left !== state && this.#isMissed(left, invoked, at, uses)) return false;
-    const seen = state !== this.#lost && this.#isSeen(state, invoked, at, uses);
-    if (!seen) {
-      // An unseen write is applied only when it completes. Applying it earlier cannot help any other operation.
-      if (at[UNSEEN] === 1 || (state !== this.#lost && this.#isMissed(state, invoked, at, uses))) return false;
-      at[STATE] = this.#lost;
-    }
-    this.#dropWrites(at, open, uses, invoked, !seen);
-    return true;
+    return false;
   }
 
   /**
@@ -124,25 +142,21 @@ export class RegisterLookAhead {
    * never seen, no write needs to be seen.
    */
   #dropWrites(at: Int32Array, open: Int32Array, uses: Uses, invoked: number, lost: boolean): void {
-    const kind = this.#line.kind;
+    const { kind, returns } = this.#line;
+    const words = this.#words;
     for (let slot = 0; slot < open.length; slot++) {
       const op = open[slot] as number;
-      if (op < 0 || this.#needs[kind[op] as number] !== NONE) continue;
-      const word = MASKS + (slot >>> 5);
-      const free = word + this.#words;
-      const bit = 1 << (slot & 31);
-      if (((at[word] as number) & bit) !== 0 || (!lost && ((at[free] as number) & bit) === 0)) continue;
+      const isWrite = op >= 0 && this.#needs[kind[op] as number] === NONE;
+      if (!isWrite || isUsed(at, slot)) continue;
+      const mayGoUnseen = lost || isFree(at, words, slot);
+      if (!mayGoUnseen) continue;
       const makes = this.#makes[kind[op] as number] as number;
-      if (
+      const isSought =
         (this.#lastSeeker[op] as number) >= invoked ||
         this.#soughtAt[makes] === this.#look ||
-        this.#isSoughtInDoubt(makes, this.#line.returns.length, at, uses)
-      )
-        at[free] = (at[free] as number) | bit;
-      else {
-        at[word] = (at[word] as number) | bit;
-        at[free] = (at[free] as number) & ~bit;
-      }
+        this.#isSoughtInDoubt(makes, returns.length, at, uses);
+      if (isSought) markFree(at, words, slot);
+      else markUsed(at, words, slot, 0);
     }
   }
 
@@ -175,12 +189,8 @@ export class RegisterLookAhead {
 
   /** Whether a future operation must find a state that is gone and that nothing can write again. */
   #isMissed(state: number, invoked: number, at: Int32Array, uses: Uses): boolean {
-    if (
-      state >= this.#lastNeed.length ||
-      (this.#lastNeed[state] as number) < invoked ||
-      this.#madeAt[state] === this.#look
-    )
-      return false;
+    const isNeededLater = state < this.#lastNeed.length && (this.#lastNeed[state] as number) >= invoked;
+    if (!isNeededLater || this.#madeAt[state] === this.#look) return false;
     return !this.#comesBack(state, invoked, this.#line.op.length, at, uses);
   }
 

@@ -1,11 +1,25 @@
 import { CHECK_EVERY, limitHit, type Budget, type Limit } from '../shared/budget.js';
-import { Configurations, MASKS, MOVE, PARENT, STATE, STEP, UNSEEN, USES, Uses } from './configurations.js';
+import {
+  Configurations,
+  isFree,
+  isUsed,
+  markFree,
+  markUsed,
+  MASKS,
+  MOVE,
+  PARENT,
+  STATE,
+  STEP,
+  UNSEEN,
+  USES,
+  Uses,
+} from './configurations.js';
 import { RegisterLookAhead } from './register-look-ahead.js';
 import type { Kinds } from './kinds.js';
-import { wayTo, type Way } from './order.js';
+import { pathTo, type Path } from './order.js';
 import { Reach } from './reach.js';
 import { IMPOSSIBLE, type States } from './states.js';
-import { WORD, type Timeline } from './timeline.js';
+import { WORD, type OptionalClass, type Timeline } from './timeline.js';
 
 /** Why a search stopped: it found an order, proved that there is none, made no progress, or hit a limit. */
 export type Outcome = 'valid' | 'invalid' | 'stalled' | Limit;
@@ -15,6 +29,12 @@ export type Outcome = 'valid' | 'invalid' | 'stalled' | Limit;
  * last two groups, ordinary operations come first, then overwrites, then indeterminate operations.
  */
 const TIERS = 7;
+/** The first tier of each group, and how far into its group an overwrite and an indeterminate operation come. */
+const COMPLETING = 0;
+const ENABLING = 1;
+const OTHER = 4;
+const OVERWRITE = 1;
+const INDETERMINATE = 2;
 /** With many open operations, a configuration is costly. The limits are then checked after this many slots. */
 const SLOTS_PER_CHECK = 2 ** 22;
 
@@ -87,13 +107,7 @@ export class Search {
     this.#moves = new Int32Array(room);
     this.#nexts = new Int32Array(room);
     this.#tiers = new Uint8Array(room);
-    this.#lookAhead = !lookAhead
-      ? undefined
-      : states.grows
-        ? new Reach(line, kinds, states)
-        : kinds.isRegister
-          ? new RegisterLookAhead(line, states)
-          : undefined;
+    this.#lookAhead = lookAhead ? lookAheadFor(line, kinds, states) : undefined;
     this.#begin(starts);
   }
 
@@ -108,7 +122,8 @@ export class Search {
     const slots = this.#moves.length;
     let work = 0;
     while (this.#depth > 0) {
-      if ((work += slots) > SLOTS_PER_CHECK) {
+      work += slots;
+      if (work > SLOTS_PER_CHECK) {
         work = 0;
         const objectBytes = this.#states.bytes + this.#uses.bytes;
         const limit = limitHit(budget, objectBytes, this.#visited.bytes + this.#stack.byteLength);
@@ -142,8 +157,8 @@ export class Search {
   }
 
   /** Returns the path to the order found (after `valid`), or to a deepest configuration. See orderOf. */
-  way(): Way {
-    return wayTo(this.#visited, this.deepest, this.#at[STEP] === this.#line.returns.length ? this.#at : undefined);
+  path(): Path {
+    return pathTo(this.#visited, this.deepest, this.#at[STEP] === this.#line.returns.length ? this.#at : undefined);
   }
 
   #leftState(): number {
@@ -190,77 +205,90 @@ export class Search {
   #isDischarged(): boolean {
     const { returns, slot, kind } = this.#line;
     const op = returns[this.#at[STEP] as number] as number;
-    const place = slot[op] as number;
-    const marks = this.#observes[kind[op] as number] === 1 ? this.#words : 0;
-    return (((this.#at[MASKS + marks + (place >>> 5)] as number) >>> (place & 31)) & 1) === 1;
+    if (this.#observes[kind[op] as number] === 1) return isFree(this.#at, this.#words, slot[op] as number);
+    return isUsed(this.#at, slot[op] as number);
   }
 
   /** Marks a newly invoked operation as free if it is optional or an already satisfied observer. */
   #welcome(op: number): void {
     const { optional, slot, kind } = this.#line;
     const of = kind[op] as number;
-    if (
+    const hasNoObligation =
       optional[op] === 1 ||
-      (this.#observes[of] === 1 && this.#states.step(this.#at[STATE] as number, of) !== IMPOSSIBLE)
-    ) {
-      const place = slot[op] as number;
-      const word = MASKS + this.#words + (place >>> 5);
-      this.#at[word] = (this.#at[word] as number) | (1 << (place & 31));
-    }
+      (this.#observes[of] === 1 && this.#states.step(this.#at[STATE] as number, of) !== IMPOSSIBLE);
+    if (hasNoObligation) markFree(this.#at, this.#words, slot[op] as number);
   }
 
   /** Pushes every configuration that one operation leads to, the most promising on top. Returns their number. */
   #expand(): number {
     const target = this.#line.returns[this.#at[STEP] as number] as number;
-    const count = this.#gather(target);
+    const openMoves = this.#gatherOpen(target);
+    const count = this.#gatherIndeterminate(target, openMoves);
     for (let tier = TIERS - 1; tier >= 0; tier--) {
       for (let i = count - 1; i >= 0; i--)
         if (this.#tiers[i] === tier) this.#pushMove(this.#moves[i] as number, this.#nexts[i] as number);
     }
     const slot = this.#line.slot[target] as number;
-    const free = MASKS + this.#words + (slot >>> 5);
     // A free operation need not be seen to take effect.
-    if ((((this.#at[free] as number) >>> (slot & 31)) & 1) === 1)
-      this.#use(this.#push(this.#at[STATE] as number, -1), slot);
+    if (isFree(this.#at, this.#words, slot)) {
+      const base = this.#push(this.#at[STATE] as number, -1);
+      markUsed(this.#stack, this.#words, slot, base);
+    }
     return count;
   }
 
-  /** Collects the moves that are possible now, in order of completion. */
-  #gather(target: number): number {
-    const { kind, classes } = this.#line;
-    const states = this.#states;
+  /** Collects the moves of open operations that are possible now, in order of completion. Returns their number. */
+  #gatherOpen(target: number): number {
+    const { kind } = this.#line;
     const state = this.#at[STATE] as number;
-    const targetKind = kind[target] as number;
-    const found = this.#findCandidates();
+    const mayOverwrite = this.#at[UNSEEN] === 0;
+    const candidates = this.#findCandidates();
     let count = 0;
-    const unseen = this.#at[UNSEEN] === 1;
-    for (let i = 0; i < found; i++) {
+    for (let i = 0; i < candidates; i++) {
       const op = this.#candidates[i] as number;
-      if (unseen && this.#overwrites[kind[op] as number] === 1) continue;
-      const next = states.step(state, kind[op] as number);
+      const overwrites = this.#overwrites[kind[op] as number] === 1;
+      if (overwrites && !mayOverwrite) continue;
+      const next = this.#states.step(state, kind[op] as number);
       if (next === IMPOSSIBLE) continue;
+      const withinGroup = overwrites ? OVERWRITE : 0;
       this.#moves[count] = op;
       this.#nexts[count] = next;
-      this.#tiers[count++] =
-        op === target
-          ? 0
-          : (states.step(next, targetKind) !== IMPOSSIBLE ? 1 : 4) + (this.#overwrites[kind[op] as number] as number);
-    }
-    const step = this.#at[STEP] as number;
-    const vector = this.#at[USES] as number;
-    for (let i = 0; i < classes.length; i++) {
-      const { kind: effect, from } = classes[i] as Timeline['classes'][number];
-      const next = states.step(state, effect);
-      if (next === IMPOSSIBLE || (unseen && this.#overwrites[effect] === 1)) continue;
-      // A move that changes nothing is useless, unless it can hide open blind writes.
-      if (next === state && this.#overwrites[effect] !== 1) continue;
-      const used = this.#uses.of(vector, i);
-      if (used >= from.length || (from[used] as number) > step) continue;
-      this.#moves[count] = -1 - i;
-      this.#nexts[count] = next;
-      this.#tiers[count++] = states.step(next, targetKind) !== IMPOSSIBLE ? 3 : 6;
+      this.#tiers[count] = op === target ? COMPLETING : this.#groupOf(next, target) + withinGroup;
+      count++;
     }
     return count;
+  }
+
+  /** Adds a move for each class of indeterminate operations that can take effect now. Returns the new total. */
+  #gatherIndeterminate(target: number, gathered: number): number {
+    const { classes } = this.#line;
+    const state = this.#at[STATE] as number;
+    const step = this.#at[STEP] as number;
+    const vector = this.#at[USES] as number;
+    const mayOverwrite = this.#at[UNSEEN] === 0;
+    let count = gathered;
+    for (let i = 0; i < classes.length; i++) {
+      const { kind, from } = classes[i] as OptionalClass;
+      const next = this.#states.step(state, kind);
+      if (next === IMPOSSIBLE) continue;
+      const overwrites = this.#overwrites[kind] === 1;
+      if (overwrites && !mayOverwrite) continue;
+      // A move that changes nothing is useless, unless it can hide open blind writes.
+      if (next === state && !overwrites) continue;
+      const used = this.#uses.of(vector, i);
+      const hasMemberReady = used < from.length && (from[used] as number) <= step;
+      if (!hasMemberReady) continue;
+      this.#moves[count] = -1 - i;
+      this.#nexts[count] = next;
+      this.#tiers[count] = this.#groupOf(next, target) + INDETERMINATE;
+      count++;
+    }
+    return count;
+  }
+
+  /** The group of a move that leads to the state `next`, if `target` completes next. */
+  #groupOf(next: number, target: number): number {
+    return this.#states.step(next, this.#line.kind[target] as number) === IMPOSSIBLE ? OTHER : ENABLING;
   }
 
   /**
@@ -268,50 +296,67 @@ export class Search {
    * the first free one if it completes earlier.
    */
   #findCandidates(): number {
-    const { kind, step } = this.#line;
+    const { kind } = this.#line;
+    const mutators = this.#listUnusedMutators();
+    let kept = 0;
+    for (let i = 0; i < mutators; i++) {
+      const op = this.#candidates[i] as number;
+      if (this.#goesFirstOfKind(op)) this.#insertCandidate(op, kept++);
+    }
+    for (let slot = 0; slot < this.#open.length; slot++) {
+      const op = this.#open[slot] as number;
+      if (op < 0) continue;
+      this.#firstBound[kind[op] as number] = -1;
+      this.#firstFree[kind[op] as number] = -1;
+    }
+    return kept;
+  }
+
+  /** Lists them in `#candidates`, and fills in `#firstBound` and `#firstFree`. Returns their number. */
+  #listUnusedMutators(): number {
+    const { kind } = this.#line;
     const open = this.#open;
-    const found = this.#candidates;
     let count = 0;
     for (let slot = 0; slot < open.length; slot++) {
       const op = open[slot] as number;
       if (op < 0) continue;
       const of = kind[op] as number;
-      const word = MASKS + (slot >>> 5);
-      if (this.#observes[of] === 1 || (((this.#at[word] as number) >>> (slot & 31)) & 1) === 1) continue;
-      const first =
-        (((this.#at[word + this.#words] as number) >>> (slot & 31)) & 1) === 1 ? this.#firstFree : this.#firstBound;
-      const rival = first[of] as number;
-      if (rival < 0 || (step[op] as number) < (step[rival] as number)) first[of] = op;
-      found[count++] = op;
+      if (this.#observes[of] === 1 || isUsed(this.#at, slot)) continue;
+      const first = isFree(this.#at, this.#words, slot) ? this.#firstFree : this.#firstBound;
+      if (this.#completesBefore(op, first[of] as number)) first[of] = op;
+      this.#candidates[count++] = op;
     }
-    let kept = 0;
-    for (let i = 0; i < count; i++) {
-      const op = found[i] as number;
-      const of = kind[op] as number;
-      const bound = this.#firstBound[of] as number;
-      if (
-        bound !== op &&
-        !(this.#firstFree[of] === op && (bound < 0 || (step[op] as number) < (step[bound] as number)))
-      )
-        continue;
-      // There are few candidates, so insertion sort is enough.
-      let at = kept++;
-      for (; at > 0 && (step[found[at - 1] as number] as number) > (step[op] as number); at--)
-        found[at] = found[at - 1] as number;
-      found[at] = op;
+    return count;
+  }
+
+  #goesFirstOfKind(op: number): boolean {
+    const of = this.#line.kind[op] as number;
+    const bound = this.#firstBound[of] as number;
+    if (op === bound) return true;
+    return op === this.#firstFree[of] && this.#completesBefore(op, bound);
+  }
+
+  /** `rival` may be -1, for none. */
+  #completesBefore(op: number, rival: number): boolean {
+    const { step } = this.#line;
+    return rival < 0 || (step[op] as number) < (step[rival] as number);
+  }
+
+  /** Inserts an operation among the first `sorted` candidates. There are few, so insertion sort is enough. */
+  #insertCandidate(op: number, sorted: number): void {
+    const candidates = this.#candidates;
+    let at = sorted;
+    for (; at > 0 && this.#completesBefore(op, candidates[at - 1] as number); at--) {
+      candidates[at] = candidates[at - 1] as number;
     }
-    for (let slot = 0; slot < open.length; slot++) {
-      const op = open[slot] as number;
-      if (op >= 0) this.#firstBound[kind[op] as number] = this.#firstFree[kind[op] as number] = -1;
-    }
-    return kept;
+    candidates[at] = op;
   }
 
   #pushMove(move: number, next: number): void {
     const { kind, classes, slot, op } = this.#line;
     const from = this.#at[STATE] as number;
     if (move < 0) {
-      const { kind: effect, members } = classes[-1 - move] as Timeline['classes'][number];
+      const { kind: effect, members } = classes[-1 - move] as OptionalClass;
       const vector = this.#at[USES] as number;
       const base = this.#push(next, members[this.#uses.of(vector, -1 - move)] as number);
       this.#stack[base + USES] = this.#uses.plusOne(vector, -1 - move);
@@ -319,7 +364,7 @@ export class Search {
       return;
     }
     const base = this.#push(next, op[move] as number);
-    this.#use(base, slot[move] as number);
+    markUsed(this.#stack, this.#words, slot[move] as number, base);
     this.#freeOthers(base, kind[move] as number, next, next !== from);
   }
 
@@ -369,14 +414,6 @@ export class Search {
     for (let i = 0; i < this.#stride; i++) this.#at[i] = this.#stack[base + i] as number;
   }
 
-  /** Marks an operation as having taken effect. */
-  #use(base: number, slot: number): void {
-    const word = base + MASKS + (slot >>> 5);
-    const bit = 1 << (slot & 31);
-    this.#stack[word] = (this.#stack[word] as number) | bit;
-    this.#stack[word + this.#words] = (this.#stack[word + this.#words] as number) & ~bit;
-  }
-
   /** Moves the table of open operations forward or backward to a step. */
   #moveTo(step: number): void {
     if (this.#cursor === step) return;
@@ -395,4 +432,9 @@ export class Search {
       open[slot[op] as number] = op;
     }
   }
+}
+
+function lookAheadFor(line: Timeline, kinds: Kinds, states: States): RegisterLookAhead | Reach | undefined {
+  if (states.grows) return new Reach(line, kinds, states);
+  return kinds.isRegister ? new RegisterLookAhead(line, states) : undefined;
 }

@@ -1,6 +1,6 @@
 import { groupBy } from '../../src/internal.js';
 import type { Kinds } from './kinds.js';
-import { PENDING, type ObjectHistory } from './object-history.js';
+import { PENDING, pick, type ObjectHistory } from './object-history.js';
 
 /** Bits in a word of a mask. */
 export const WORD = 32;
@@ -111,68 +111,97 @@ const LONG = 4096;
  * Lays out a piece of a history. Operations invoked before the piece are optional, and those that complete after it
  * have no obligation.
  */
-export function layOut(
-  { history, kind, kinds, indeterminate, open }: Classified,
-  { begin, end, released }: Piece,
-): Timeline {
-  const { events, ret, inv } = history;
+export function layOut(classified: Classified, { begin, end, released }: Piece): Timeline {
+  const { history, indeterminate, open } = classified;
+  const { events, inv } = history;
   const carried = begin === 0 ? [] : open.at(begin);
-  const capacity = carried.length + (end - begin);
-  const op = new Int32Array(capacity);
-  const slot = new Int32Array(capacity);
-  const step = new Int32Array(capacity);
-  const optional = new Uint8Array(capacity);
-  const returns = new Int32Array(end - begin);
-  const opened = new Int32Array(end - begin + 1);
-  const number = new Map<number, number>();
-  const numbers = end - begin > LONG ? new Int32Array(history.size) : undefined;
-  const free: number[] = [];
-  let [count, steps, width] = [0, 0, 0];
-  const admit = (i: number, must: boolean): void => {
-    if (ret[i] === PENDING || (kinds.observes[kind[i] as number] === 1 && !must)) return;
-    op[count] = i;
-    optional[count] = must ? 0 : 1;
-    slot[count] = free.pop() ?? width++;
-    if (numbers === undefined) number.set(i, count + 1);
-    else numbers[i] = count + 1;
-    count++;
-  };
-  for (const i of carried) admit(i, false);
+  const builder = new TimelineBuilder(classified, carried.length, end - begin);
+  for (const i of carried) builder.invoke(i, false);
   for (let position = begin; position < end; position++) {
     const event = events[position] as number;
     const i = event >> 1;
-    if ((event & 1) === 0) {
-      admit(i, released?.[i] !== 1);
-      continue;
-    }
-    const at = (numbers === undefined ? (number.get(i) ?? 0) : (numbers[i] as number)) - 1;
-    if (at < 0) continue;
-    returns[steps] = at;
-    opened[steps] = count;
-    step[at] = ++steps;
-    free.push(slot[at] as number);
+    if ((event & 1) === 0) builder.invoke(i, released?.[i] !== 1);
+    else builder.complete(i);
   }
-  opened[steps] = count;
-  for (let i = 0; i < count; i++) step[i] = step[i] === 0 ? steps : (step[i] as number) - 1;
-  const kindOf = new Int32Array(count);
-  for (let i = 0; i < count; i++) kindOf[i] = kind[op[i] as number] as number;
-  return {
-    op: op.subarray(0, count),
-    slot: slot.subarray(0, count),
-    step: step.subarray(0, count),
-    optional: optional.subarray(0, count),
-    returns: returns.subarray(0, steps),
-    opened: opened.subarray(0, steps + 1),
-    width,
-    kind: kindOf,
-    classes: classesOf(
-      indeterminate.filter((i) => (inv[i] as number) < end),
-      kind,
-      history,
-      returns.subarray(0, steps),
+  return builder.build(indeterminate.filter((i) => (inv[i] as number) < end));
+}
+
+/** Fills the columns of a Timeline from the events of a piece. `i` is an operation's index in the history. */
+class TimelineBuilder {
+  readonly #classified: Classified;
+  readonly #op: Int32Array;
+  readonly #slot: Int32Array;
+  readonly #optional: Uint8Array;
+  /** Until `build`, one more than the step, so that 0 means that the operation has not completed. */
+  readonly #step: Int32Array;
+  readonly #returns: Int32Array;
+  readonly #opened: Int32Array;
+  /** For each `i`, one more than its number in the timeline. A short piece uses the map, and a long one the array. */
+  readonly #numberMap = new Map<number, number>();
+  readonly #numberArray: Int32Array | undefined;
+  readonly #freeSlots: number[] = [];
+  #count = 0;
+  #steps = 0;
+  #width = 0;
+
+  /** `carried` operations are open when the piece begins. */
+  constructor(classified: Classified, carried: number, events: number) {
+    this.#classified = classified;
+    this.#op = new Int32Array(carried + events);
+    this.#slot = new Int32Array(carried + events);
+    this.#optional = new Uint8Array(carried + events);
+    this.#step = new Int32Array(carried + events);
+    this.#returns = new Int32Array(events);
+    this.#opened = new Int32Array(events + 1);
+    this.#numberArray = events > LONG ? new Int32Array(classified.history.size) : undefined;
+  }
+
+  /** Gives an operation a number and a slot, unless it is indeterminate or an observer that need not happen. */
+  invoke(i: number, isRequired: boolean): void {
+    const { history, kind, kinds } = this.#classified;
+    if (history.ret[i] === PENDING) return;
+    if (!isRequired && kinds.observes[kind[i] as number] === 1) return;
+    const number = this.#count++;
+    this.#op[number] = i;
+    this.#optional[number] = isRequired ? 0 : 1;
+    this.#slot[number] = this.#freeSlots.pop() ?? this.#width++;
+    if (this.#numberArray === undefined) this.#numberMap.set(i, number + 1);
+    else this.#numberArray[i] = number + 1;
+  }
+
+  /** Makes the completion of a numbered operation the next step, and frees its slot. */
+  complete(i: number): void {
+    const number = (this.#numberArray?.[i] ?? this.#numberMap.get(i) ?? 0) - 1;
+    if (number < 0) return;
+    const step = this.#steps++;
+    this.#returns[step] = number;
+    this.#opened[step] = this.#count;
+    this.#step[number] = step + 1;
+    this.#freeSlots.push(this.#slot[number] as number);
+  }
+
+  build(indeterminate: readonly number[]): Timeline {
+    const { history, kind } = this.#classified;
+    const count = this.#count;
+    const steps = this.#steps;
+    const op = this.#op.subarray(0, count);
+    const step = this.#step.subarray(0, count);
+    const returns = this.#returns.subarray(0, steps);
+    this.#opened[steps] = count;
+    for (let number = 0; number < count; number++)
+      step[number] = step[number] === 0 ? steps : (step[number] as number) - 1;
+    return {
       op,
-    ),
-  };
+      slot: this.#slot.subarray(0, count),
+      step,
+      optional: this.#optional.subarray(0, count),
+      returns,
+      opened: this.#opened.subarray(0, steps + 1),
+      width: this.#width,
+      kind: pick(kind, op, new Int32Array(count)),
+      classes: classesOf(indeterminate, kind, history, returns, op),
+    };
+  }
 }
 
 function classesOf(
@@ -184,7 +213,8 @@ function classesOf(
 ): readonly OptionalClass[] {
   const byKind = groupBy(members, (i) => kind[i] as number);
   const firstStepAfter = (position: number): number => {
-    let [low, high] = [0, returns.length];
+    let low = 0;
+    let high = returns.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((ret[op[returns[middle] as number] as number] as number) > position) high = middle;
