@@ -39,15 +39,15 @@ export class Accesses {
   load(history: ObjectHistory): boolean {
     const { size } = history;
     const { length } = this.makes;
-    if (length < size) [this.makes, this.source] = [new Int32Array(size + length), new Int32Array(size + length)];
+    if (length < size) {
+      this.makes = new Int32Array(size + length);
+      this.source = new Int32Array(size + length);
+    }
     // A pair gets its ID only when it is first written.
     const room = this.#values.size + size;
     if (this.#writer.length < room) this.#writer = new Int32Array(room + this.#writer.length);
     if (!this.#findWriters(history)) return false;
-    for (let op = 0; op < size; op++) {
-      const value = this.needs(history, op);
-      this.source[op] = value === NONE ? NONE : value === this.initial ? size : this.#writerOf(value, size);
-    }
+    for (let op = 0; op < size; op++) this.source[op] = this.#sourceOf(this.needs(history, op), size);
     return true;
   }
 
@@ -59,17 +59,27 @@ export class Accesses {
   }
 
   #findWriters(history: ObjectHistory): boolean {
-    const { size, f, argument2 } = history;
+    const { size } = history;
     for (let op = 0; op < size; op++) {
-      const name = f[op] as number;
-      const value =
-        this.#write[name] === 1 ? argumentId(history, op) : this.#cas[name] === 1 ? (argument2[op] as number) : NONE;
+      const value = this.#written(history, op);
       this.makes[op] = value;
       if (value === NONE) continue;
       if (value === this.initial || this.#writerOf(value, op) !== UNWRITTEN) return false;
       this.#writer[value] = op;
     }
     return true;
+  }
+
+  /** The ID of the value that an operation writes, or NONE. */
+  #written(history: ObjectHistory, op: number): number {
+    const f = history.f[op] as number;
+    if (this.#write[f] === 1) return argumentId(history, op);
+    return this.#cas[f] === 1 ? (history.argument2[op] as number) : NONE;
+  }
+
+  #sourceOf(value: number, size: number): number {
+    if (value === NONE) return NONE;
+    return value === this.initial ? size : this.#writerOf(value, size);
   }
 
   #writerOf(value: number, before: number): number {

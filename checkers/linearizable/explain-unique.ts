@@ -221,62 +221,66 @@ function tooEarly({ earlier, later, chain }: Extract<UniqueFault, { kind: 'too-e
 
 /** Explains two blocks that must each precede the other as an old value coming back. */
 function crossed({ a, b }: Extract<UniqueFault, { kind: 'crossed' }>): Explanation {
-  const [old, other] = a.lastBegin.inv > b.lastBegin.inv ? [a, b] : [b, a];
+  const old = a.lastBegin.inv > b.lastBegin.inv ? a : b;
+  const other = old === a ? b : a;
+  return staleInitialValue(old, other) ?? plainlyOverwritten(old, other) ?? oldValueCameBack(old, other);
+}
+
+/** A read saw the initial value after an operation on another value had ended. Undefined in any other case. */
+function staleInitialValue(old: BlockEnds, other: BlockEnds): Explanation | undefined {
   const late = old.lastBegin;
-  const sentence = crossedBrief(old, other);
-  const was = firstEvidence(old, other);
-  const newer = showValue(other.firstValue);
-  const gone = `${nameOf(other.firstEnd)}, which ended at #${other.firstEnd?.ret ?? 0}`;
-  if (
-    late.op.f === 'read' &&
-    old.firstEnd === undefined &&
-    old.chain.length === 0 &&
-    other.firstEnd !== undefined &&
-    other.chain.length <= 1
-  ) {
-    const { firstEnd } = other;
-    return explanation(
-      'stale-read',
-      sentence,
-      `${name(late)} saw the initial value, but ${name(firstEnd)} had ended at #${firstEnd.ret}, before it began.`,
-      [...other.chain, firstEnd, late].map(({ operation }) => operation),
-    );
-  }
-  const overwriter =
-    other.firstEnd === other.lastBegin && other.firstEnd?.op.f === 'write' ? other.firstEnd : undefined;
-  if (
-    late.op.f === 'read' &&
-    old.firstEnd !== undefined &&
-    overwriter !== undefined &&
-    canonical(old.firstValue) === canonical(old.lastValue)
-  ) {
-    const seen = old.firstEnd.op.f === 'read' ? `${name(old.firstEnd)} had seen it` : `${name(old.firstEnd)} had ended`;
-    const message =
-      `${name(late)} saw ${showValue(old.lastValue)}, which ${name(overwriter)} had overwritten: ` +
-      `${showCall(overwriter.operation)} began after ${seen}, and ended at #${overwriter.ret}, before the read began.`;
-    return explanation(
-      'stale-read',
-      sentence,
-      message,
-      [...old.chain, old.firstEnd, overwriter, late]
-        .map(({ operation }) => operation)
-        .sort((x, y) => x.invoke.index - y.invoke.index),
-    );
-  }
-  const kind = late.op.f === 'read' ? 'stale-read' : late.op.f === 'cas' ? 'stale-cas' : 'write-order';
-  const operations = [...old.chain, old.firstEnd, ...other.chain, other.lastBegin, other.firstEnd, late].flatMap(
-    (entry) => (entry === undefined ? [] : [entry.operation]),
-  );
+  const { firstEnd } = other;
+  const readsInitialValue = late.op.f === 'read' && old.firstEnd === undefined && old.chain.length === 0;
+  if (!readsInitialValue || firstEnd === undefined || other.chain.length > 1) return undefined;
   return explanation(
-    kind,
-    sentence,
+    'stale-read',
+    crossedBrief(old, other),
+    `${name(late)} saw the initial value, but ${name(firstEnd)} had ended at #${firstEnd.ret}, before it began.`,
+    [...other.chain, firstEnd, late].map(({ operation }) => operation),
+  );
+}
+
+/** A whole write lies between a read and an earlier operation on the same value. Undefined in any other case. */
+function plainlyOverwritten(old: BlockEnds, other: BlockEnds): Explanation | undefined {
+  const { firstEnd: earlier, lastBegin: late } = old;
+  const overwriter = other.lastBegin;
+  const isSingleWrite = overwriter === other.firstEnd && overwriter.op.f === 'write';
+  const readsSameValue = late.op.f === 'read' && canonical(old.firstValue) === canonical(old.lastValue);
+  if (earlier === undefined || !isSingleWrite || !readsSameValue) return undefined;
+  const seen = earlier.op.f === 'read' ? `${name(earlier)} had seen it` : `${name(earlier)} had ended`;
+  return explanation(
+    'stale-read',
+    crossedBrief(old, other),
+    `${name(late)} saw ${showValue(old.lastValue)}, which ${name(overwriter)} had overwritten: ` +
+      `${showCall(overwriter.operation)} began after ${seen}, and ended at #${overwriter.ret}, before the read began.`,
+    byInvocation([...old.chain, earlier, overwriter, late]),
+  );
+}
+
+/** The general case, in which chains of cas may link the values of a block. */
+function oldValueCameBack(old: BlockEnds, other: BlockEnds): Explanation {
+  const late = old.lastBegin;
+  const newer = showValue(other.firstValue);
+  const witness = `${nameOf(other.firstEnd)}, which ended at #${other.firstEnd?.ret ?? 0}`;
+  return explanation(
+    kindOfLate(late),
+    crossedBrief(old, other),
     `${name(late)} ${late.op.f === 'write' ? 'wrote' : 'saw'} ${showValue(needed(late, old))} too late. ` +
-      `Before it began, the register already held ${newer}, as shown by ${gone}. ` +
-      `${newer} is newer than ${showValue(old.firstValue)}, because ${was}. ` +
+      `Before it began, the register already held ${newer}, as shown by ${witness}. ` +
+      `${newer} is newer than ${showValue(old.firstValue)}, because ${firstEvidence(old, other)}. ` +
       `${runs([old, other])}Each value was written once, so an overwritten value cannot come back.`,
-    [...new Set(operations)].sort((x, y) => x.invoke.index - y.invoke.index),
+    byInvocation([...old.chain, old.firstEnd, ...other.chain, other.lastBegin, other.firstEnd, late]),
     crossedEdges(old, other),
   );
+}
+
+function kindOfLate({ op }: Entry): string {
+  if (op.f === 'read') return 'stale-read';
+  return op.f === 'cas' ? 'stale-cas' : 'write-order';
+}
+
+function byInvocation(entries: readonly (Entry | undefined)[]): readonly Operation[] {
+  return entries.flatMap((entry) => entry?.operation ?? []).sort((a, b) => a.invoke.index - b.invoke.index);
 }
 
 /** The operation that saw the old value came after one that had the newer value. */

@@ -69,13 +69,24 @@ export class ShortProofs {
     const writer = from === this.#history.size ? NONE : from;
     if (writer === op) return this.#offer(1, { kind: 'cas-cycle', cas: [op] });
     if (this.#precedes(op, writer)) return this.#offer(2, { kind: 'too-early', earlier: writer, later: op, chain: [] });
+    this.#againstFirstCas(op, from, writer);
+    const isPlainlyStale = this.#overwritten(op, writer, writer);
+    if (isPlainlyStale && makes[op] === NONE) this.stale.push(op);
+    const mayBeShorter = writer !== NONE && this.size > 3;
+    if (mayBeShorter) this.#overwritten(op, writer, this.#confirmation(writer));
+  }
+
+  /** Looks for a proof based on the first cas that replaced the value of the source `from`. */
+  #againstFirstCas(op: number, from: number, writer: number): void {
     const cas = this.#consumer[from] as number;
-    if (makes[op] !== NONE && cas !== op) {
-      const [first, second] = [Math.min(cas, op), Math.max(cas, op)];
+    const isAnotherCas = this.#accesses.makes[op] !== NONE && cas !== op;
+    if (isAnotherCas) {
+      const first = Math.min(cas, op);
+      const second = Math.max(cas, op);
       this.#offer(writer === NONE ? 2 : 3, { kind: 'consumed-twice', first, second, value: this.#needs(op), writer });
-    } else if (this.#precedes(cas, op)) this.#offer(2, { kind: 'too-early', earlier: op, later: cas, chain: [cas] });
-    if (this.#overwritten(op, writer, writer) && makes[op] === NONE) this.stale.push(op);
-    if (writer !== NONE && this.size > 3) this.#overwritten(op, writer, this.#confirmation(writer));
+    } else if (this.#precedes(cas, op)) {
+      this.#offer(2, { kind: 'too-early', earlier: op, later: cas, chain: [cas] });
+    }
   }
 
   /**
@@ -100,7 +111,9 @@ export class ShortProofs {
   }
 
   #offer(size: number, fault: UniqueFault): void {
-    if (size < this.size) [this.size, this.best] = [size, fault];
+    if (size >= this.size) return;
+    this.size = size;
+    this.best = fault;
   }
 
   #fill(downTo: number): void {

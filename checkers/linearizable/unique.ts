@@ -70,11 +70,14 @@ export class UniqueChecker {
     const byStart = Array.from({ length: size }, (_, block) => block).sort((a, b) => start(a) - start(b));
     let ownerEnd = NONE;
     const placed = byStart.map((block) => {
-      const [first, last] = [f[block] as number, s[block] as number];
-      const inside = first >= last && last < ownerEnd;
-      const at = first < last ? first : inside ? ownerEnd : last;
-      if (first < last) ownerEnd = last;
-      return { block, at, after: inside ? 1 : 0 };
+      const first = f[block] as number;
+      const last = s[block] as number;
+      if (first < last) {
+        ownerEnd = last;
+        return { block, at: first, after: 0 };
+      }
+      const isInsideOwner = last < ownerEnd;
+      return isInsideOwner ? { block, at: ownerEnd, after: 1 } : { block, at: last, after: 0 };
     });
     placed.sort((a, b) => a.at - b.at || a.after - b.after || (s[a.block] as number) - (s[b.block] as number));
     return placed.flatMap(({ block }) => this.#members(head[block] as number));
@@ -130,7 +133,8 @@ export class UniqueChecker {
     const rival = this.#consumer[from] as number;
     this.#consumer[from] = op;
     if (rival === NONE) return undefined;
-    const [first, second] = [Math.min(rival, op), Math.max(rival, op)];
+    const first = Math.min(rival, op);
+    const second = Math.max(rival, op);
     return { kind: 'consumed-twice', first, second, value: this.#needs(op), writer };
   }
 
@@ -264,20 +268,24 @@ export class UniqueChecker {
     return path.slice(path.indexOf(at)).reverse();
   }
 
+  /** The value that an operation leaves in the register, or the initial one for NONE. */
+  #valueAfter(op: number): number {
+    if (op === NONE) return this.accesses.initial;
+    return this.#isRead(op) ? this.#needs(op) : (this.accesses.makes[op] as number);
+  }
+
   #ends(block: number): BlockEnds {
     const firstEnd = this.#blocks.firstEnd[block] as number;
     const lastBegin = this.#blocks.lastBegin[block] as number;
     const members = this.#members(this.#blocks.head[block] as number);
-    const valueAt = (i: number): number =>
-      i === NONE ? this.accesses.initial : this.#isRead(i) ? this.#needs(i) : (this.accesses.makes[i] as number);
     const [from = 0, to = 0] = [members.indexOf(firstEnd), members.indexOf(lastBegin)].sort((a, b) => a - b);
     const first = members[Math.max(from, 0)] ?? NONE;
     const isSource = (i: number): boolean => this.#isRead(first) && this.accesses.source[first] === i;
     return {
       firstEnd,
       lastBegin,
-      firstValue: valueAt(firstEnd),
-      lastValue: valueAt(lastBegin),
+      firstValue: this.#valueAfter(firstEnd),
+      lastValue: this.#valueAfter(lastBegin),
       chain: members.filter((i, at) => !this.#isRead(i) && at <= to && (at >= from || isSource(i))),
     };
   }

@@ -43,7 +43,8 @@ export class Zones {
     for (let position = 0; position < positions; position++) {
       const event = events[position] as number;
       if ((event & 1) === 0) continue;
-      if (!this.#fits(this.#add(inv, event >> 1, position)) || this.#broken.length > 0) return position;
+      const block = this.#add(inv, event >> 1, position);
+      if (!this.#fits(block) || this.#broken.length > 0) return position;
     }
     return NONE;
   }
@@ -58,32 +59,50 @@ export class Zones {
   tangled(history: ObjectHistory, intoWrites = false, most = Infinity): readonly number[] {
     const { events, positions, inv, size } = history;
     this.#clear(size);
-    for (let position = 0; position < positions; position++)
-      if (((events[position] as number) & 1) === 1) this.#add(inv, (events[position] as number) >> 1, position);
-    if (intoWrites) {
-      this.#s.fill(NONE, 0, this.#blocks + 1);
-      for (let op = 0; op < size; op++)
-        if (this.#accesses.makes[op] !== NONE) this.#s[this.#block[op] as number] = inv[op] as number;
+    for (let position = 0; position < positions; position++) {
+      const event = events[position] as number;
+      if ((event & 1) === 1) this.#add(inv, event >> 1, position);
     }
+    if (intoWrites) this.#countOnlyMutators(history);
+    const blocks = this.#tangledBlocks(most);
+    if (blocks.size === 0) return [];
+    const operations: number[] = [];
+    for (let op = 0; op < size; op++) if (blocks.has(this.#block[op] as number)) operations.push(op);
+    return operations;
+  }
+
+  /** Makes s the latest invocation among each block's mutators. */
+  #countOnlyMutators({ size, inv }: ObjectHistory): void {
+    this.#s.fill(NONE, 0, this.#blocks + 1);
+    for (let op = 0; op < size; op++) {
+      if (this.#accesses.makes[op] !== NONE) this.#s[this.#block[op] as number] = inv[op] as number;
+    }
+  }
+
+  #tangledBlocks(most: number): ReadonlySet<number> {
     const tangled = new Set(this.#broken.slice(0, most));
-    let [first, end] = [INITIAL, NONE];
+    let firstOfRegion = INITIAL;
+    let regionEnd = NONE;
     for (let block = INITIAL; block <= this.#blocks && tangled.size < most; block++) {
-      const [f, s] = [this.#f[block] as number, this.#s[block] as number];
-      if (f >= end) first = block;
-      else if (s > (this.#f[first] as number)) tangled.add(first).add(block);
-      end = Math.max(end, s);
+      const f = this.#f[block] as number;
+      const s = this.#s[block] as number;
+      if (f >= regionEnd) firstOfRegion = block;
+      else if (s > (this.#f[firstOfRegion] as number)) tangled.add(firstOfRegion).add(block);
+      regionEnd = Math.max(regionEnd, s);
     }
-    const found: number[] = [];
-    if (tangled.size > 0) for (let op = 0; op < size; op++) if (tangled.has(this.#block[op] as number)) found.push(op);
-    return found;
+    return tangled;
   }
 
   #clear(size: number): void {
     const { length } = this.#block;
     if (length < size + 2) {
-      const column = (): Int32Array<ArrayBuffer> => new Int32Array(size + 2 + length);
-      [this.#block, this.#replaced, this.#f, this.#s] = [column(), column(), column(), column()];
-      [this.#limit, this.#passed] = [column(), column()];
+      const room = size + 2 + length;
+      this.#block = new Int32Array(room);
+      this.#replaced = new Int32Array(room);
+      this.#f = new Int32Array(room);
+      this.#s = new Int32Array(room);
+      this.#limit = new Int32Array(room);
+      this.#passed = new Int32Array(room);
     }
     this.#block.fill(0, 0, size);
     this.#replaced.fill(0, 0, size + 1);
@@ -97,34 +116,47 @@ export class Zones {
     this.#f[block] = f;
     this.#s[block] = NONE;
     this.#limit[block] = PENDING;
-    return (this.#passed[block] = block);
+    this.#passed[block] = block;
+    return block;
   }
 
   /** Adds an operation that has just ended and the open ones whose values it needs to a block, and returns that. */
   #add(inv: Int32Array, op: number, now: number): number {
-    const { source, makes } = this.#accesses;
+    const { source } = this.#accesses;
     const blocks = this.#block;
-    let isPossible = true;
+    let foundTheirValues = true;
     let latest = NONE;
+    // Follow the sources back to an operation that has a block, or that has no source.
     let at = op;
-    while (at >= 0 && blocks[at] === 0) {
+    for (; at >= 0 && blocks[at] === 0; at = source[at] as number) {
       blocks[at] = SOUGHT;
       const begun = inv[at] as number;
-      const from = source[at] as number;
       if (begun > latest) latest = begun;
-      if (from >= 0) {
-        const replaced = this.#replaced[from] as number;
-        if (replaced !== 0) isPossible &&= makes[at] === NONE && begun < replaced;
-        else if (makes[at] !== NONE) this.#replaced[from] = now;
-      }
-      at = from;
+      if (!this.#takeValue(at, begun, now)) foundTheirValues = false;
     }
     const known = at < 0 ? 0 : (blocks[at] as number);
     const block = known > 0 ? known : this.#open(now);
-    if (!isPossible || at === UNWRITTEN || known === SOUGHT || latest > now) this.#broken.push(block);
+    const isCasCycle = known === SOUGHT;
+    const needsTheFuture = latest > now;
+    if (!foundTheirValues || at === UNWRITTEN || isCasCycle || needsTheFuture) this.#broken.push(block);
     for (at = op; at >= 0 && blocks[at] === SOUGHT; at = source[at] as number) blocks[at] = block;
     if (latest > (this.#s[block] as number)) this.#s[block] = latest;
     return block;
+  }
+
+  /**
+   * Notes that a cas has replaced the value of its source by now. Returns false if an operation cannot have found that
+   * value: it is the second cas to replace it, or a read that began after the replacement.
+   */
+  #takeValue(op: number, begun: number, now: number): boolean {
+    const { source, makes } = this.#accesses;
+    const writer = source[op] as number;
+    if (writer < 0) return true;
+    const isCas = makes[op] !== NONE;
+    const replaced = this.#replaced[writer] as number;
+    if (replaced !== 0) return !isCas && begun < replaced;
+    if (isCas) this.#replaced[writer] = now;
+    return true;
   }
 
   /** Whether a block that may have grown is still in conflict with no other. */
