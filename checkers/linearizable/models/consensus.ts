@@ -13,12 +13,10 @@ export const consensus: Model<string> = {
   description: 'A value that the first proposal decides. Every proposal returns that decision.',
   operations: { propose: 'a value other than null -> the value that is decided' },
   init: (initial) => (initial === undefined || initial === null ? '' : canonical(initial)),
-  complaint: ({ argument, result }) =>
-    argument === null || argument === undefined
-      ? 'propose needs a value other than null'
-      : result === null
-        ? 'propose must return a value, not null'
-        : undefined,
+  complaint: ({ argument, result }) => {
+    if (argument === null || argument === undefined) return 'propose needs a value other than null';
+    return result === null ? 'propose must return a value, not null' : undefined;
+  },
   step: (decided, { argument, result }) => {
     const decision = decided === '' ? canonical(argument) : decided;
     return result === undefined || canonical(result) === decision ? decision : undefined;
@@ -35,56 +33,82 @@ export const consensus: Model<string> = {
  */
 function consensusQuick(history: ObjectHistory, initial: unknown): Quick {
   if (initial !== undefined && initial !== null) return notApplicable('it was decided before');
-  const { size, inv, ret, values } = history;
-  let first = NONE;
-  let ended = NONE;
-  for (let op = 0; op < size; op++) {
-    if (ret[op] !== PENDING && (ended === NONE || (ret[op] as number) < (ret[ended] as number))) ended = op;
-    const answer = resultId(history, op);
-    if (answer === NONE) continue;
-    if (first === NONE) first = op;
-    else if (resultId(history, first) !== answer)
-      return invalid(
-        'two-decisions',
-        about(
-          history,
-          op,
-          '{node} said that {result} was decided {for key}, but another answer said {0}.',
-          values.value(resultId(history, first)),
-        ),
-        `Two different values were decided: ${showOp(history, first)} and ${showOp(history, op)}.`,
-        [first, op],
-      );
-  }
+  const first = firstWhere(history, (op) => resultId(history, op) !== NONE);
   if (first === NONE) return { kind: 'valid' };
   const decision = resultId(history, first);
-  let proposer = NONE;
-  for (let op = 0; op < size && proposer === NONE; op++) if (argumentId(history, op) === decision) proposer = op;
-  const words = showValue(values.value(decision));
-  if (proposer === NONE)
-    return invalid(
-      'never-proposed',
-      about(
-        history,
-        first,
-        '{node} said that {result} was decided {for key}, although it was never successfully proposed.',
-      ),
-      `${showOp(history, first)} returned ${words}, which was never proposed.`,
-      [first],
-    );
+  const dissenter = firstWhere(history, (op) => answersOtherwise(history, op, decision));
+  if (dissenter !== NONE) return twoDecisions(history, first, dissenter);
   // Operations are numbered in order of invocation, so `proposer` is the earliest proposal of the value.
-  if ((inv[proposer] as number) > (ret[ended] as number))
-    return invalid(
-      'decided-before',
-      about(
-        history,
-        ended,
-        '{node} answered a proposal {for key} before the decided value {0} had been proposed.',
-        values.value(decision),
-      ),
-      `${words} was decided before it was proposed: ${showOp(history, ended)} had ended before it was ` +
-        `first proposed by ${showOp(history, proposer)}.`,
-      [ended, proposer, first],
-    );
-  return { kind: 'valid' };
+  const proposer = firstWhere(history, (op) => argumentId(history, op) === decision);
+  if (proposer === NONE) return neverProposed(history, first);
+  const ended = firstToEnd(history);
+  const isProposedTooLate = (history.inv[proposer] as number) > (history.ret[ended] as number);
+  return isProposedTooLate ? decidedBefore(history, first, proposer, ended) : { kind: 'valid' };
+}
+
+function firstWhere({ size }: ObjectHistory, matches: (op: number) => boolean): number {
+  for (let op = 0; op < size; op++) if (matches(op)) return op;
+  return NONE;
+}
+
+function answersOtherwise(history: ObjectHistory, op: number, decision: number): boolean {
+  const answer = resultId(history, op);
+  return answer !== NONE && answer !== decision;
+}
+
+function firstToEnd({ size, ret }: ObjectHistory): number {
+  let first = NONE;
+  let end = PENDING;
+  for (let op = 0; op < size; op++) {
+    if ((ret[op] as number) >= end) continue;
+    first = op;
+    end = ret[op] as number;
+  }
+  return first;
+}
+
+function twoDecisions(history: ObjectHistory, first: number, dissenter: number): Quick {
+  const decision = history.values.value(resultId(history, first));
+  return invalid(
+    'two-decisions',
+    about(
+      history,
+      dissenter,
+      '{node} said that {result} was decided {for key}, but another answer said {0}.',
+      decision,
+    ),
+    `Two different values were decided: ${showOp(history, first)} and ${showOp(history, dissenter)}.`,
+    [first, dissenter],
+  );
+}
+
+function neverProposed(history: ObjectHistory, first: number): Quick {
+  const decision = history.values.value(resultId(history, first));
+  return invalid(
+    'never-proposed',
+    about(
+      history,
+      first,
+      '{node} said that {result} was decided {for key}, although it was never successfully proposed.',
+    ),
+    `${showOp(history, first)} returned ${showValue(decision)}, which was never proposed.`,
+    [first],
+  );
+}
+
+/** The value that `first` returned was proposed only after `ended` had been answered. */
+function decidedBefore(history: ObjectHistory, first: number, proposer: number, ended: number): Quick {
+  const decision = history.values.value(resultId(history, first));
+  return invalid(
+    'decided-before',
+    about(
+      history,
+      ended,
+      '{node} answered a proposal {for key} before the decided value {0} had been proposed.',
+      decision,
+    ),
+    `${showValue(decision)} was decided before it was proposed: ${showOp(history, ended)} had ended before it was ` +
+      `first proposed by ${showOp(history, proposer)}.`,
+    [ended, proposer, first],
+  );
 }

@@ -45,22 +45,32 @@ interface Steps {
 export function fillSlots(history: ObjectHistory, events: CounterEvents, amount: number): Quick {
   const steps = layOut(history, events, amount);
   if ('kind' in steps) return steps;
-  const { first, last } = steps;
-  for (let op = 0; op < history.size; op++)
-    if ((first[op] as number) > (last[op] as number) && history.ret[op] !== PENDING && floats(events, op))
-      return noPlace(history, op);
+  const { first, last, taken } = steps;
+  const unplaceable = firstWithoutStep(history, events, steps);
+  if (unplaceable !== NONE) return noPlace(history, unplaceable);
+  // The eligible additions that have no step yet, with the one that ends first on top.
   const ready = new OpHeap(history.ret);
-  for (let step = 0, op = 0; step < steps.count; step++) {
-    for (; op < history.size && (first[op] as number) <= step; op++) if (floats(events, op)) ready.push(op);
-    const next = ready.first;
-    if (steps.taken[step] === NONE) {
-      if (next === NONE) return nothingFor(history, events, events.initial + (step + 1) * amount);
+  let next = 0;
+  for (let step = 0; step < steps.count; step++) {
+    for (; next < history.size && (first[next] as number) <= step; next++) if (floats(events, next)) ready.push(next);
+    if (taken[step] === NONE) {
+      if (ready.first === NONE) return nothingFor(history, events, events.initial + (step + 1) * amount);
       ready.pop();
     }
-    const left = ready.first;
-    if (left !== NONE && history.ret[left] !== PENDING && (last[left] as number) <= step) return noPlace(history, left);
+    const waiting = ready.first;
+    const isAcknowledged = waiting !== NONE && history.ret[waiting] !== PENDING;
+    if (isAcknowledged && (last[waiting] as number) <= step) return noPlace(history, waiting);
   }
   return { kind: 'valid' };
+}
+
+/** The first acknowledged addition whose range of steps is empty, or NONE. */
+function firstWithoutStep({ size, ret }: ObjectHistory, events: CounterEvents, { first, last }: Steps): number {
+  for (let op = 0; op < size; op++) {
+    const hasStep = (first[op] as number) <= (last[op] as number);
+    if (!hasStep && ret[op] !== PENDING && floats(events, op)) return op;
+  }
+  return NONE;
 }
 
 /** Whether an addition is not tied to a step, because it adds a positive amount and returned no total. */

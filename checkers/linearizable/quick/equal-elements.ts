@@ -114,7 +114,8 @@ function contentsOf(
   const { size, inv, ret, values, names, f } = history;
   const ids = new LocalIds(history);
   const column = <T = number>(): T[] => [];
-  const [priority, priorities] = [column<number | bigint>(), column<number | bigint>()];
+  const priority = column<number | bigint>();
+  const priorities = column<number | bigint>();
   const made = { value: column(), from: column(), to: column(), priority, priorities };
   const local = (id: number): number => {
     const number = ids.of(id);

@@ -30,9 +30,7 @@ export function fencedQuick(history: ObjectHistory, initial: unknown): Quick {
   const last = (isNumber(initial) ? wholeNumber(initial) : undefined) ?? -Infinity;
   const grants = grantsOf(history, last);
   if ('kind' in grants) return grants;
-  const [acquires, unknown] = [nameOf(history, 'acquire'), [] as number[]];
-  for (let op = 0; op < history.size; op++)
-    if (history.f[op] === acquires && history.ret[op] === PENDING) unknown.push(op);
+  const unknown = indeterminateAcquires(history);
   const wrong = addReleases(history, grants, unknown.length === 0 ? Infinity : last);
   if (wrong !== undefined) return wrong;
   grants.sort(byToken);
@@ -55,19 +53,28 @@ export function fencedQuick(history: ObjectHistory, initial: unknown): Quick {
   );
 }
 
+function indeterminateAcquires(history: ObjectHistory): readonly number[] {
+  const acquire = nameOf(history, 'acquire');
+  const unknown: number[] = [];
+  for (let op = 0; op < history.size; op++) {
+    if (history.f[op] === acquire && history.ret[op] === PENDING) unknown.push(op);
+  }
+  return unknown;
+}
+
 function byToken(a: Grant, b: Grant): number {
   return Number(a.token > b.token) - Number(a.token < b.token);
 }
 
 function neverReleased(history: ObjectHistory, acquire: number, token: number | bigint, next: Grant): Quick {
-  const [op, did, what] =
-    next.acquire === NONE
-      ? [next.release, 'accepted the release of token {1}', 'released a later token']
-      : [next.acquire, 'granted token {result}', 'was granted'];
+  const isGrantKnown = next.acquire !== NONE;
+  const op = isGrantKnown ? next.acquire : next.release;
+  const did = isGrantKnown ? 'granted token {result}' : 'accepted the release of token {1}';
+  const outcome = isGrantKnown ? 'was granted' : 'released a later token';
   return invalid(
     'double-grant',
     about(history, op, `{node} ${did} {for key}, although token {0} was never released.`, token, next.token),
-    `${showOp(history, op)} ${what}, although ${showOp(history, acquire)} was never released.`,
+    `${showOp(history, op)} ${outcome}, although ${showOp(history, acquire)} was never released.`,
     [acquire, op],
   );
 }
@@ -105,7 +112,8 @@ function againstTimeBrief(
 ): Brief {
   const [isGrant, beforeGrant] = pair.map((op) => (layer[op] as number) % 2 === 0);
   const tokens = pair.map((op) => grants[(layer[op] as number) >> 1]?.token);
-  const [did, due] = [isGrant ? 'granted' : 'accepted the release of', beforeGrant ? 'requested' : 'released'];
+  const did = isGrant ? 'granted' : 'accepted the release of';
+  const due = beforeGrant ? 'requested' : 'released';
   return about(history, pair[0], `{node} ${did} token {0} {for key} before token {1} was ${due}.`, ...tokens);
 }
 
@@ -129,7 +137,8 @@ function grantsOf(history: ObjectHistory, last: number | bigint): Grant[] | Quic
   }
   grants.sort(byToken);
   const twice = grants.findIndex(({ token }, i) => token === grants[i + 1]?.token);
-  const [first, second] = [grants[twice], grants[twice + 1]];
+  const first = grants[twice];
+  const second = grants[twice + 1];
   if (twice < 0 || first === undefined || second === undefined) return grants;
   return invalid(
     'duplicate-token',

@@ -120,7 +120,8 @@ function readInsertions(
     const name = names[f[op] as number];
     if (name === words.remove) continue;
     if (name !== words.insert) return `there is an operation that is neither ${words.insert} nor ${words.remove}`;
-    const [first, second] = [argument[op] as number, argument2[op] as number];
+    const first = argument[op] as number;
+    const second = argument2[op] as number;
     if (first === nothing && second < 0) return `null was ${words.inserted}`;
     if (!ids.set(first, second, insert.length)) return `an element was ${words.inserted} twice`;
     insert.push(op);
@@ -141,7 +142,8 @@ function readRemovals(
   const nothing = values.find(null);
   for (let op = 0; op < size; op++) {
     if (names[f[op] as number] !== words.remove) continue;
-    const [first, second] = [result[op] as number, result2[op] as number];
+    const first = result[op] as number;
+    const second = result2[op] as number;
     if (ret[op] === PENDING) {
       open.push(op);
       continue;
@@ -212,10 +214,10 @@ function boundsOf(
   };
   for (let i = 0; i < elements.length; i++) {
     const element = elements[i] as number;
-    const insert = (made.insert[i] = insertOf[element] as number);
-    const remove = (made.remove[i] = removeOf[element] as number);
-    const comesFrom = (made.comesFrom[i] = insert < 0 ? 2 * element : start + (inv[insert] as number));
-    const goneBy = (made.goneBy[i] = remove < 0 ? end + 1 : start + (ret[remove] as number));
+    const insert = insertOf[element] as number;
+    const remove = removeOf[element] as number;
+    const comesFrom = insert < 0 ? 2 * element : start + (inv[insert] as number);
+    const goneBy = remove < 0 ? end + 1 : start + (ret[remove] as number);
     if (goneBy < comesFrom)
       return violation(
         history,
@@ -224,8 +226,14 @@ function boundsOf(
         [remove, insert],
         ([went, came]) => `${went} returned an element before ${came} began.`,
       );
-    const completed = insert < 0 ? comesFrom + 1 : ret[insert] === PENDING ? goneBy : start + (ret[insert] as number);
-    made.cameBy[i] = Math.min(completed, goneBy);
+    let inserted = goneBy;
+    if (insert < 0) inserted = comesFrom + 1;
+    else if (ret[insert] !== PENDING) inserted = start + (ret[insert] as number);
+    made.insert[i] = insert;
+    made.remove[i] = remove;
+    made.comesFrom[i] = comesFrom;
+    made.goneBy[i] = goneBy;
+    made.cameBy[i] = Math.min(inserted, goneBy);
     made.goesFrom[i] = Math.max(comesFrom, remove < 0 ? end : start + (inv[remove] as number));
   }
   return made;

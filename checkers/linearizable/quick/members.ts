@@ -76,11 +76,15 @@ export class Members {
 
   standingOf(element: number): Standing {
     const flags = this.#records[FIELDS * element] as number;
-    if ((flags & (ADDED_AGAIN | REMOVED_AGAIN)) !== 0)
-      return (flags & (ADDED | ADDED_AGAIN | TAKEN_AGAIN)) === (ADDED | TAKEN_AGAIN) ? 'removed-twice' : 'repeated';
-    const stays = (flags & (ADDED | NOT_2)) === ADDED;
-    const leaves = (flags & (ADDED | REMOVED | NOT_3)) === (ADDED | REMOVED);
-    return (flags & NOT_1) === 0 || stays || leaves ? 'possible' : 'impossible';
+    if ((flags & (ADDED_AGAIN | REMOVED_AGAIN)) !== 0) {
+      const isAddedOnce = (flags & (ADDED | ADDED_AGAIN)) === ADDED;
+      const isTakenTwice = (flags & TAKEN_AGAIN) !== 0;
+      return isAddedOnce && isTakenTwice ? 'removed-twice' : 'repeated';
+    }
+    const mayNeverEnter = (flags & NOT_1) === 0;
+    const mayStay = (flags & (ADDED | NOT_2)) === ADDED;
+    const mayLeave = (flags & (ADDED | REMOVED | NOT_3)) === (ADDED | REMOVED);
+    return mayNeverEnter || mayStay || mayLeave ? 'possible' : 'impossible';
   }
 
   /** Judges some operations on an element that starts absent, as if there were no others. */
@@ -109,39 +113,70 @@ export class Members {
     }
   }
 
+  /** Updates an element's record with its next operation. */
   #note(element: number, op: number): void {
-    const { f, inv, ret, result, result2 } = this.#history;
-    const records = this.#records;
-    const at = FIELDS * element;
-    const end = ret[op] as number;
-    const thereBy = records[at + THERE_BY] as number;
-    const goneBy = records[at + GONE_BY] as number;
-    const afterEntry = (inv[op] as number) > thereBy;
-    const afterExit = (inv[op] as number) > goneBy;
-    const answered = result[op] !== NONE;
-    const isSingle = answered && result2[op] === NONE;
-    const saidYes = isSingle && result[op] === this.#yes;
-    const saidNo = isSingle && result[op] === this.#no;
-    let flags = records[at] as number;
-    if (f[op] === this.#add) {
-      flags |= (flags & ADDED) === 0 ? ADDED : ADDED_AGAIN;
-      if (end !== PENDING) flags |= NOT_1;
-      if (saidNo || afterEntry) flags |= NOT_2 | NOT_3;
-      if (afterExit) flags |= NOT_3;
-      if (end < thereBy) records[at + THERE_BY] = end;
-    } else if (f[op] === this.#remove) {
-      flags |= (flags & REMOVED) === 0 ? REMOVED : REMOVED_AGAIN;
-      if (saidYes) flags |= NOT_1 | NOT_2 | ((flags & TAKEN) === 0 ? TAKEN : TAKEN_AGAIN);
-      if (afterEntry && end !== PENDING) flags |= NOT_2;
-      if (saidNo || afterExit) flags |= NOT_3;
-      if (end < goneBy) records[at + GONE_BY] = end;
-    } else if (saidYes) {
-      flags |= afterExit ? NOT_1 | NOT_3 : NOT_1;
-      if (end < thereBy) records[at + THERE_BY] = end;
-    } else if (answered && afterEntry) {
-      flags |= NOT_2;
-      if (end < goneBy) records[at + GONE_BY] = end;
+    const f = this.#history.f[op];
+    const record = FIELDS * element;
+    if (f === this.#add) this.#noteAddition(record, op);
+    else if (f === this.#remove) this.#noteRemoval(record, op);
+    else if (this.#returned(op, this.#yes)) this.#noteFind(record, op);
+    else if (this.#history.result[op] !== NONE) this.#noteMiss(record, op);
+  }
+
+  #noteAddition(record: number, op: number): void {
+    let flags = this.#records[record] as number;
+    flags |= (flags & ADDED) === 0 ? ADDED : ADDED_AGAIN;
+    if (this.#history.ret[op] !== PENDING) flags |= NOT_1;
+    const wasThereBefore = this.#returned(op, this.#no) || this.#beganAfter(op, record + THERE_BY);
+    if (wasThereBefore) flags |= NOT_2 | NOT_3;
+    if (this.#beganAfter(op, record + GONE_BY)) flags |= NOT_3;
+    this.#records[record] = flags;
+    this.#lowerToEnd(op, record + THERE_BY);
+  }
+
+  #noteRemoval(record: number, op: number): void {
+    let flags = this.#records[record] as number;
+    flags |= (flags & REMOVED) === 0 ? REMOVED : REMOVED_AGAIN;
+    if (this.#returned(op, this.#yes)) {
+      flags |= (flags & TAKEN) === 0 ? TAKEN : TAKEN_AGAIN;
+      flags |= NOT_1 | NOT_2;
     }
-    records[at] = flags;
+    const followsAddition = this.#history.ret[op] !== PENDING && this.#beganAfter(op, record + THERE_BY);
+    if (followsAddition) flags |= NOT_2;
+    const foundNothing = this.#returned(op, this.#no) || this.#beganAfter(op, record + GONE_BY);
+    if (foundNothing) flags |= NOT_3;
+    this.#records[record] = flags;
+    this.#lowerToEnd(op, record + GONE_BY);
+  }
+
+  #noteFind(record: number, op: number): void {
+    let flags = (this.#records[record] as number) | NOT_1;
+    if (this.#beganAfter(op, record + GONE_BY)) flags |= NOT_3;
+    this.#records[record] = flags;
+    this.#lowerToEnd(op, record + THERE_BY);
+  }
+
+  /** A miss that can go in front shows nothing. Any other shows that the element has left. */
+  #noteMiss(record: number, op: number): void {
+    if (!this.#beganAfter(op, record + THERE_BY)) return;
+    this.#records[record] = (this.#records[record] as number) | NOT_2;
+    this.#lowerToEnd(op, record + GONE_BY);
+  }
+
+  /** Whether an operation's result is the single value with this ID. */
+  #returned(op: number, id: number): boolean {
+    const { result, result2 } = this.#history;
+    return result[op] === id && id !== NONE && result2[op] === NONE;
+  }
+
+  /** Whether an operation began after the position in a field of the records. */
+  #beganAfter(op: number, field: number): boolean {
+    return (this.#history.inv[op] as number) > (this.#records[field] as number);
+  }
+
+  /** Lowers the position in a field of the records to the end of an operation. */
+  #lowerToEnd(op: number, field: number): void {
+    const end = this.#history.ret[op] as number;
+    if (end < (this.#records[field] as number)) this.#records[field] = end;
   }
 }

@@ -56,12 +56,8 @@ function nextOpen(heap: OpHeap, done: Uint8Array): number {
 }
 
 function refused(history: ObjectHistory, op: number, acquires: boolean, last: number): Quick {
-  const before =
-    last === NONE
-      ? acquires
-        ? 'it was held from the start'
-        : 'it was free from the start'
-      : `the previous operation was ${showOp(history, last)}`;
+  const atStart = acquires ? 'it was held from the start' : 'it was free from the start';
+  const before = last === NONE ? atStart : `the previous operation was ${showOp(history, last)}`;
   const sometimes = history.ret.includes(PENDING) ? ', including those with an unknown outcome,' : '';
   return acquires
     ? invalid(

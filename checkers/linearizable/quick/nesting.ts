@@ -87,7 +87,8 @@ function zonesOf({ cameBy, goesFrom }: Bounds): Zones {
   for (let element = 0; element < goesFrom.length; element++) last = Math.max(last, goesFrom[element] as number);
   const index = new Int32Array(last + 1).fill(-1);
   for (let element = 0; element < cameBy.length; element++) {
-    const [from, to] = [cameBy[element] as number, goesFrom[element] as number];
+    const from = cameBy[element] as number;
+    const to = goesFrom[element] as number;
     if (from < to) index[from] = index[to] = 0;
   }
   let count = 0;
@@ -98,7 +99,8 @@ function zonesOf({ cameBy, goesFrom }: Bounds): Zones {
   const elementAt = new Int32Array(Math.max(0, count - 1)).fill(-1);
   const gapAfter = new Int32Array(cameBy.length);
   for (let element = 0; element < cameBy.length; element++) {
-    const [from, to] = [cameBy[element] as number, goesFrom[element] as number];
+    const from = cameBy[element] as number;
+    const to = goesFrom[element] as number;
     if (from >= to) continue;
     elementAt[index[from] as number] = element;
     gapAfter[element] = index[to] as number;

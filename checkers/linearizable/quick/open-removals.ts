@@ -83,7 +83,9 @@ function assign(
   const { goneBy, cameBy, comesFrom, start, end, open } = lifetimes;
   const limit = (at: number): number => {
     const by = before[at] as number;
-    return by === NOTHING ? end + 1 : by >= 0 ? (goneBy[by] as number) : start + (history.ret[-2 - by] as number);
+    if (by === NOTHING) return end + 1;
+    const isElement = by >= 0;
+    return isElement ? (goneBy[by] as number) : start + (history.ret[-2 - by] as number);
   };
   const limits = Int32Array.from(left, (_, at) => limit(at));
   const order = [...left.keys()].sort(

@@ -66,7 +66,8 @@ function certainEnds(history: ObjectHistory): Int32Array {
 }
 
 function heldTwice(history: ObjectHistory, holder: number, other: number, end: number): Quick {
-  const [first, second] = [operationOf(history, holder), operationOf(history, other)];
+  const first = operationOf(history, holder);
+  const second = operationOf(history, other);
   const released = end === PENDING ? undefined : operationOf(history, (history.events[end] as number) >> 1);
   const until =
     released === undefined

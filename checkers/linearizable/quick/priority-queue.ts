@@ -115,14 +115,16 @@ function judge(
       const less = order[covered] as number;
       covering.cover(cameBy[less] as number, goesFrom[less] as number);
     }
-    const [from, to] = [goesFrom[element] as number, goneBy[element] as number];
+    const from = goesFrom[element] as number;
+    const to = goneBy[element] as number;
     if (covering.covered(from, to))
       return () => notLeast(history, lifetimes, element, coverOf(lifetimes, order.subarray(0, covered), from, to));
   }
   for (; covered < count; covered++)
     covering.cover(cameBy[order[covered] as number] as number, goesFrom[order[covered] as number] as number);
   for (const extraction of empties) {
-    const [from, to] = [start + (history.inv[extraction] as number), start + (history.ret[extraction] as number)];
+    const from = start + (history.inv[extraction] as number);
+    const to = start + (history.ret[extraction] as number);
     if (covering.covered(from, to))
       return () => notEmpty(history, lifetimes, extraction, coverOf(lifetimes, order, from, to));
   }
@@ -159,7 +161,8 @@ function smaller(
 }
 
 function notLeast(history: ObjectHistory, lifetimes: Lifetimes, element: number, there: readonly number[]): Refusal {
-  const [insert, remove] = [lifetimes.insert[element] as number, lifetimes.remove[element] as number];
+  const insert = lifetimes.insert[element] as number;
+  const remove = lifetimes.remove[element] as number;
   const lost = there.some((other) => (lifetimes.remove[other] as number) < 0);
   const [name, value] = nameElement(history, lifetimes, there[0] as number);
   const smaller =

@@ -13,7 +13,8 @@ interface Deadline {
 
 /** Reports two elements that definitely left in the wrong order: inTo(a) < inFrom(b), but outTo(b) < outFrom(a). */
 export function outOfOrder(history: ObjectHistory, { part }: Elements, a: number, b: number): Quick {
-  const [takenA, takenB] = [part[a] as number, part[b] as number];
+  const takenA = part[a] as number;
+  const takenB = part[b] as number;
   return invalid(
     'out-of-order',
     about(

@@ -85,7 +85,8 @@ interface Swept {
  * due by an earlier moment are a subset of those due by a later one, and so are the dequeues that can take them.
  */
 function sweep({ events, positions, inv, ret }: ObjectHistory, { part }: Elements, fifo: boolean): Swept {
-  let latest = NONE;
+  // The tracked element, and the position at which its dequeue begins.
+  let staysLongest = NONE;
   let filledUntil = 0;
   // How many elements still need an indeterminate dequeue, and the last position after which the queue may be empty.
   let owed = 0;
@@ -94,55 +95,87 @@ function sweep({ events, positions, inv, ret }: ObjectHistory, { part }: Element
   for (let position = 0; position < positions; position++) {
     const event = events[position] as number;
     const op = event >> 1;
-    const its = part[op] as number;
+    const role = part[op] as number;
+    // The part of such an enqueue is the dequeue of its element.
+    const isReturnedEnqueue = role >= 0;
     if ((event & 1) === 0) {
-      if (its === UNKNOWN) owed--;
-      else if (fifo && its >= 0 && (ret[its] as number) < filledUntil)
-        return { overtaken: latest, overtaker: op, empty };
-    } else if (its >= 0) {
-      if ((inv[its] as number) > filledUntil) {
-        latest = op;
-        filledUntil = inv[its] as number;
+      const overtakes = fifo && isReturnedEnqueue && (ret[role] as number) < filledUntil;
+      if (overtakes) return { overtaken: staysLongest, overtaker: op, empty };
+      if (role === UNKNOWN) owed--;
+    } else if (isReturnedEnqueue) {
+      if ((inv[role] as number) > filledUntil) {
+        staysLongest = op;
+        filledUntil = inv[role] as number;
       }
-    } else if (its === STAYS) owed++;
-    else if (its === EMPTY && lastFree < (inv[op] as number) && (empty === NONE || op < empty)) empty = op;
-    if (filledUntil <= position && owed <= 0) lastFree = position;
+    } else if (role === STAYS) {
+      owed++;
+    } else if (role === EMPTY) {
+      const wasNeverEmpty = lastFree < (inv[op] as number);
+      const isFirstSoFar = empty === NONE || op < empty;
+      if (wasNeverEmpty && isFirstSoFar) empty = op;
+    }
+    const mayBeEmpty = filledUntil <= position && owed <= 0;
+    if (mayBeEmpty) lastFree = position;
   }
   return { overtaken: NONE, overtaker: NONE, empty };
+}
+
+function falseEmpty(history: ObjectHistory, elements: Elements, empty: number): Quick {
+  const { part, unknown } = elements;
+  const { staying, returned } = elementsThroughout(history, elements, empty);
+  const named = [...staying, ...returned];
+  const names = listOf(named.map((element) => showElement(history, element)));
+  const takers = staying.length > 1 ? '. The dequeues with an unknown outcome cannot have taken them all' : '';
+  const operations = named.flatMap((element) => [element, part[element] as number]);
+  return invalid(
+    'false-empty',
+    foundNothing(history, empty, named.length, argumentOf(history, operations[0] as number)),
+    `${showOp(history, empty)} found nothing, but the queue was never empty while it ran. It held ${names}${takers}.`,
+    [...operations, ...unknown.slice(0, Math.max(0, staying.length - 1)), empty],
+  );
 }
 
 /**
  * Picks a few elements that keep the queue non-empty throughout an operation. For each moment, it picks either the
  * definitely present element that stays longest, or more elements than can have been taken.
  */
-function falseEmpty(history: ObjectHistory, { part, unknown }: Elements, empty: number): Quick {
-  const { events, inv, ret } = history;
-  const left: number[] = [];
-  const chosen: number[] = [];
-  // The first `stays` elements of `left` are chosen. `begun` counts the indeterminate dequeues invoked so far.
-  let [stays, begun] = [0, 0];
-  let [best, until, covered] = [NONE, 0, NONE];
+function elementsThroughout(
+  { events, inv, ret }: ObjectHistory,
+  { part }: Elements,
+  empty: number,
+): { readonly staying: readonly number[]; readonly returned: readonly number[] } {
+  // The elements that have entered and are never returned, and how many of them are picked.
+  const staying: number[] = [];
+  let picked = 0;
+  let unknownDequeues = 0;
+  // As in `sweep`. The returned elements that are picked keep the queue filled up to `coveredUntil`.
+  let staysLongest = NONE;
+  let filledUntil = 0;
+  const returned: number[] = [];
+  let coveredUntil = NONE;
   for (let moment = 0; moment < (ret[empty] as number); moment++) {
     const event = events[moment] as number;
-    const its = part[event >> 1] as number;
-    if (its === UNKNOWN) begun++;
-    else if ((event & 1) === 1 && its === STAYS) left.push(event >> 1);
-    else if ((event & 1) === 1 && its >= 0 && (inv[its] as number) > until)
-      [best, until] = [event >> 1, inv[its] as number];
-    if (moment < (inv[empty] as number) || covered > moment || stays > begun) continue;
-    if (until > moment && !(left.length > 0 && begun === 0)) {
-      chosen.push(best);
-      covered = until;
-    } else stays = begun + 1;
+    const op = event >> 1;
+    const role = part[op] as number;
+    if (role === UNKNOWN) {
+      unknownDequeues++;
+    } else if ((event & 1) === 1) {
+      if (role === STAYS) staying.push(op);
+      const leavesLater = role >= 0 && (inv[role] as number) > filledUntil;
+      if (leavesLater) {
+        staysLongest = op;
+        filledUntil = inv[role] as number;
+      }
+    }
+    const isCovered = coveredUntil > moment || picked > unknownDequeues;
+    if (moment < (inv[empty] as number) || isCovered) continue;
+    const oneStayingIsEnough = staying.length > 0 && unknownDequeues === 0;
+    if (filledUntil > moment && !oneStayingIsEnough) {
+      returned.push(staysLongest);
+      coveredUntil = filledUntil;
+    } else {
+      picked = unknownDequeues + 1;
+    }
   }
-  const named = [...left.slice(0, stays), ...chosen];
-  const names = listOf(named.map((element) => showElement(history, element)));
-  const takers = stays > 1 ? '. The dequeues with an unknown outcome cannot have taken them all' : '';
-  const operations = named.flatMap((element) => [element, part[element] as number]);
-  return invalid(
-    'false-empty',
-    foundNothing(history, empty, named.length, argumentOf(history, operations[0] as number)),
-    `${showOp(history, empty)} found nothing, but the queue was never empty while it ran. It held ${names}${takers}.`,
-    [...operations, ...unknown.slice(0, Math.max(0, stays - 1)), empty],
-  );
+  return { staying: staying.slice(0, picked), returned };
 }

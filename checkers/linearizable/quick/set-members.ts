@@ -85,14 +85,7 @@ function explain(history: ObjectHistory, members: Members, all: readonly number[
   const member = memberOf(history, all);
   const { add, remove, firstFound, lastFound, missed } = member;
   const name = showElement(history, all[0] as number);
-  const kind =
-    add === NONE && (firstFound !== NONE || remove !== NONE)
-      ? 'never-added'
-      : firstFound === NONE && missed.length === 0
-        ? 'wrong-answer'
-        : missed.length > 0
-          ? 'lost-element'
-          : 'stale-read';
+  const kind = kindOf(member);
   const others = [...new Set([add, remove, firstFound, lastFound])].filter((op) => op !== NONE);
   const operations = [...others, ...(missed.length <= 2 ? missed : fewestMissed(members, others, missed))];
   const words = operations.map((op) => showOp(history, op)).join('; ');
@@ -103,24 +96,39 @@ function explain(history: ObjectHistory, members: Members, all: readonly number[
   return invalid(kind, briefOf(history, member, operations), `Element ${name} ${why}: ${words}.`, operations);
 }
 
+function kindOf({ add, remove, firstFound, missed }: Member): string {
+  const wasFound = firstFound !== NONE;
+  if (add === NONE && (wasFound || remove !== NONE)) return 'never-added';
+  if (missed.length > 0) return 'lost-element';
+  return wasFound ? 'stale-read' : 'wrong-answer';
+}
+
 function briefOf(history: ObjectHistory, member: Member, operations: readonly number[]): Brief {
   const { add, remove, firstFound, lastFound } = member;
-  const precedes = (a: number, b: number): boolean => (history.ret[a] ?? PENDING) < (history.inv[b] ?? -1);
-  const found = (op: number, why: string): Brief => about(history, op, `{node} found {argument} {in key}${why}.`);
-  if (add === NONE)
-    return found(firstFound === NONE ? remove : firstFound, ', although it was never successfully added');
-  if (answer(history, add) === false) return found(add, ' already present, although nothing else had added it');
-  if (precedes(firstFound, add)) return found(firstFound, ' before it was added');
-  if (precedes(add, remove) && precedes(remove, lastFound)) return found(lastFound, ', although it had been removed');
-  const missed = operations.find(
-    (op) =>
-      answer(history, op) === false &&
-      (precedes(add, op) || precedes(firstFound, op)) &&
-      (remove === NONE || remove === op || precedes(op, remove)),
-  );
-  return missed === undefined
-    ? noOrder(operations.map((op) => operationOf(history, op)))
-    : about(history, missed, '{node} did not find {argument} {in key}, although it had been added and not removed.');
+  const foundBy = (op: number, why: string): Brief => about(history, op, `{node} found {argument} {in key}${why}.`);
+  if (add === NONE) {
+    const finder = firstFound === NONE ? remove : firstFound;
+    return foundBy(finder, ', although it was never successfully added');
+  }
+  if (answer(history, add) === false) return foundBy(add, ' already present, although nothing else had added it');
+  if (precedes(history, firstFound, add)) return foundBy(firstFound, ' before it was added');
+  const isFoundAfterRemoval = precedes(history, add, remove) && precedes(history, remove, lastFound);
+  if (isFoundAfterRemoval) return foundBy(lastFound, ', although it had been removed');
+  const miss = operations.find((op) => answer(history, op) === false && isPresentDuring(history, member, op));
+  if (miss === undefined) return noOrder(operations.map((op) => operationOf(history, op)));
+  return about(history, miss, '{node} did not find {argument} {in key}, although it had been added and not removed.');
+}
+
+/** Whether the element had entered before an operation began, and no other can have removed it before its end. */
+function isPresentDuring(history: ObjectHistory, { add, remove, firstFound }: Member, op: number): boolean {
+  const hadEntered = precedes(history, add, op) || precedes(history, firstFound, op);
+  const hadNotLeft = remove === NONE || remove === op || precedes(history, op, remove);
+  return hadEntered && hadNotLeft;
+}
+
+/** Whether a ended before b began. False if either is NONE. */
+function precedes({ inv, ret }: ObjectHistory, a: number, b: number): boolean {
+  return (ret[a] ?? PENDING) < (inv[b] ?? -1);
 }
 
 /**

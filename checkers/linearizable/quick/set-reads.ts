@@ -55,9 +55,10 @@ export function readsQuick(history: ObjectHistory): Quick {
     reads.push(read);
   }
   const bySize = reads.toSorted((a, b) => a.elements.length - b.elements.length);
-  const found = inLayers(history, additions, bySize);
-  const isLong = found.kind === 'invalid' && found.violation.operations.length > 2;
-  return (isLong ? firstMiss(history, additions, reads) : undefined) ?? found;
+  const verdict = inLayers(history, additions, bySize);
+  const hasLongProof = verdict.kind === 'invalid' && verdict.violation.operations.length > 2;
+  if (!hasLongProof) return verdict;
+  return firstMiss(history, additions, reads) ?? verdict;
 }
 
 /**
@@ -82,73 +83,108 @@ function firstMiss(history: ObjectHistory, { ids, ops }: Additions, reads: reado
   return undefined;
 }
 
+/** Finds the addition that inserted each element. Returns a violation if the answers of the additions allow none. */
 function additionsOf(history: ObjectHistory): Additions | Quick {
   const ids = new LocalIds(history);
-  const [yes, no] = [history.values.find(true), history.values.find(false)];
+  const yes = history.values.find(true);
+  const no = history.values.find(false);
   const add = nameOf(history, 'add');
   const additions: number[] = [];
   const ops: number[] = [];
-  const news = new Set<number>();
+  const reportedNew = new Set<number>();
   for (let op = 0; op < history.size; op++) {
     if (history.f[op] !== add) continue;
     additions.push(op);
     const id = ids.of(argumentId(history, op));
     const answer = resultId(history, op);
-    const first = (ops[id] ??= NONE);
-    if (answer === NONE || answer !== yes) {
-      if (first === NONE && (answer === NONE || answer !== no)) ops[id] = op;
-    } else if (news.has(id)) {
-      return invalid(
-        'wrong-answer',
-        about(
-          history,
-          op,
-          '{node} said that {argument} was new {in key}, but another addition of it got the same answer.',
-        ),
-        `${showOp(history, first)} and ${showOp(history, op)} both found that the element was new, ` +
-          'and nothing is ever removed.',
-        [first, op],
-      );
-    } else {
-      news.add(id);
+    const saidNew = answer !== NONE && answer === yes;
+    const saidPresent = answer !== NONE && answer === no;
+    ops[id] ??= NONE;
+    if (saidNew) {
+      if (reportedNew.has(id)) return newTwice(history, ops[id], op);
+      reportedNew.add(id);
+      ops[id] = op;
+    } else if (ops[id] === NONE && !saidPresent) {
       ops[id] = op;
     }
   }
+  const again = markRepeats(history, additions, ids, ops);
+  return 'kind' in again ? again : { ids, ops, again };
+}
+
+/** Computes `again`. Returns a violation if nothing can have inserted the element before such an addition ended. */
+function markRepeats(
+  history: ObjectHistory,
+  additions: readonly number[],
+  ids: LocalIds,
+  ops: readonly number[],
+): Uint8Array | Quick {
   const again = new Uint8Array(history.size);
   for (const op of additions) {
     const first = ops[ids.find(argumentId(history, op))] as number;
     if (first === op) continue;
+    if (first === NONE) return presentWithoutAddition(history, op);
+    if ((history.ret[op] as number) <= (history.inv[first] as number)) return repeatedTooEarly(history, op, first);
     again[op] = 1;
-    const refused = `${showOp(history, op)} found the element already present,`;
-    if (first === NONE)
-      return invalid(
-        'wrong-answer',
-        about(history, op, '{node} found {argument} {in key} already present, although nothing else had added it.'),
-        `${refused} but no other operation added it.`,
-        [op],
-      );
-    if ((history.ret[op] as number) > (history.inv[first] as number)) continue;
-    const why =
-      resultId(history, op) === no
-        ? `${refused} but had ended before the first possible addition began: ${showOp(history, first)}.`
-        : `${showOp(history, first)} found that the element was new, ` +
-          `but ${showOp(history, op)} had ended before it began.`;
-    const brief =
-      resultId(history, op) === no
-        ? about(history, op, '{node} found {argument} {in key} already present before it was added.')
-        : about(history, first, '{node} said that {argument} was new {in key}, although it had already been added.');
-    return invalid('wrong-answer', brief, why, [op, first]);
   }
-  return { ids, ops, again };
+  return again;
+}
+
+function newTwice(history: ObjectHistory, first: number, second: number): Quick {
+  return invalid(
+    'wrong-answer',
+    about(
+      history,
+      second,
+      '{node} said that {argument} was new {in key}, but another addition of it got the same answer.',
+    ),
+    `${showOp(history, first)} and ${showOp(history, second)} both found that the element was new, ` +
+      'and nothing is ever removed.',
+    [first, second],
+  );
+}
+
+function presentWithoutAddition(history: ObjectHistory, op: number): Quick {
+  return invalid(
+    'wrong-answer',
+    about(history, op, '{node} found {argument} {in key} already present, although nothing else had added it.'),
+    `${showOp(history, op)} found the element already present, but no other operation added it.`,
+    [op],
+  );
+}
+
+/** The addition `op` ended before `first` began, which must be the one that inserted the element. */
+function repeatedTooEarly(history: ObjectHistory, op: number, first: number): Quick {
+  if (resultId(history, op) === history.values.find(false)) {
+    return invalid(
+      'wrong-answer',
+      about(history, op, '{node} found {argument} {in key} already present before it was added.'),
+      `${showOp(history, op)} found the element already present, ` +
+        `but had ended before the first possible addition began: ${showOp(history, first)}.`,
+      [op, first],
+    );
+  }
+  return invalid(
+    'wrong-answer',
+    about(history, first, '{node} said that {argument} was new {in key}, although it had already been added.'),
+    `${showOp(history, first)} found that the element was new, but ${showOp(history, op)} had ended before it began.`,
+    [op, first],
+  );
 }
 
 function readOf(history: ObjectHistory, op: number, ids: LocalIds): WholeRead | Quick {
   const { values, result, result2 } = history;
-  const [first, second] = [result[op] as number, result2[op] as number];
+  const first = result[op] as number;
+  const second = result2[op] as number;
+  // The table keeps a list of two elements as their two IDs.
   const whole = second < 0 ? ((values.value(first) ?? []) as readonly unknown[]) : undefined;
   const elements = new Int32Array(whole?.length ?? 2);
-  for (let i = 0; i < elements.length; i++)
-    elements[i] = ids.find(whole === undefined ? (i === 0 ? first : second) : values.find(whole[i]));
+  if (whole === undefined) {
+    elements[0] = ids.find(first);
+    elements[1] = ids.find(second);
+  } else {
+    for (let i = 0; i < elements.length; i++) elements[i] = ids.find(values.find(whole[i]));
+  }
   const stranger = elements.indexOf(NONE);
   if (stranger < 0) return { op, elements };
   const value = whole === undefined ? values.value(stranger === 0 ? first : second) : whole[stranger];
@@ -172,18 +208,7 @@ function inLayers(history: ObjectHistory, additions: Additions, reads: readonly 
     let common = 0;
     if (elements.length > (smaller?.elements.length ?? 0)) top += 2;
     for (const element of elements) {
-      if (lastIn[element] === at)
-        return invalid(
-          'duplicate-element',
-          about(
-            history,
-            op,
-            '{node} returned a set {for key} that contains {0} twice.',
-            argumentOf(history, ops[element] as number),
-          ),
-          `${showOp(history, op)} contains an element twice.`,
-          [op],
-        );
+      if (lastIn[element] === at) return duplicateElement(history, op, ops[element] as number);
       if (lastIn[element] !== NONE) common++;
       else layer[ops[element] as number] = top;
       lastIn[element] = at;
@@ -199,13 +224,22 @@ function inLayers(history: ObjectHistory, additions: Additions, reads: readonly 
   return pair === undefined ? { kind: 'valid' } : explain(history, additions, lastIn, layer, pair);
 }
 
+function duplicateElement(history: ObjectHistory, read: number, add: number): Quick {
+  return invalid(
+    'duplicate-element',
+    about(history, read, '{node} returned a set {for key} that contains {0} twice.', argumentOf(history, add)),
+    `${showOp(history, read)} contains an element twice.`,
+    [read],
+  );
+}
+
 function noChain(history: ObjectHistory, ops: readonly number[], a: WholeRead, b: WholeRead): Quick {
-  const [inA, inB] = [new Set(a.elements), new Set(b.elements)];
-  const [onlyA, onlyB] = [
-    a.elements.find((element) => !inB.has(element)) ?? NONE,
-    b.elements.find((element) => !inA.has(element)) ?? NONE,
-  ];
-  const [addA, addB] = [ops[onlyA] ?? NONE, ops[onlyB] ?? NONE];
+  const inA = new Set(a.elements);
+  const inB = new Set(b.elements);
+  const onlyA = a.elements.find((element) => !inB.has(element)) ?? NONE;
+  const onlyB = b.elements.find((element) => !inA.has(element)) ?? NONE;
+  const addA = ops[onlyA] ?? NONE;
+  const addB = ops[onlyB] ?? NONE;
   return invalid(
     'incomparable-reads',
     about(
@@ -231,7 +265,8 @@ function explain(
   [ended, begun]: readonly [number, number],
 ): Quick {
   const add = nameOf(history, 'add');
-  const [x, y] = [showOp(history, ended), showOp(history, begun)];
+  const x = showOp(history, ended);
+  const y = showOp(history, begun);
   if (history.f[begun] === add) {
     if (history.f[ended] !== add)
       return invalid(
@@ -277,7 +312,8 @@ function explain(
 }
 
 function missedAddition(history: ObjectHistory, ended: number, begun: number, lost: boolean): Quick {
-  const [x, y] = [showOp(history, ended), showOp(history, begun)];
+  const x = showOp(history, ended);
+  const y = showOp(history, begun);
   const nor = lost ? '. No other read contains it either' : '';
   return invalid(
     lost ? 'lost-element' : 'stale-read',

@@ -244,32 +244,46 @@ function layersOf({ reads, appends, longest }: List, placed: readonly Append[], 
   return [...layers, ...placed.map((append) => [unread(append)]), loose.map(unread)];
 }
 
-/** Scans the layers, tracking the latest invocation so far. A stale read is reported once, however much it misses. */
+/** The operations whose layers contradict real time. A stale read is reported once, however much it misses. */
 function timingViolations(list: List, layers: readonly Layered[][], hasGaps: boolean): BuiltInViolation[] {
   const { history } = list;
-  const began = (entry: Layered | undefined): number => (entry === undefined ? -1 : (history.inv[entry.op] as number));
   const staleReads = new Set<number>();
   const violations: BuiltInViolation[] = [];
+  for (const { earlier, later } of pairsAgainstTime(history, layers)) {
+    if (hasGaps && mayFillGap(later, earlier)) continue;
+    const isStaleRead = earlier.kind === 'read' && later.kind !== 'unread';
+    if (isStaleRead && staleReads.has(earlier.op)) continue;
+    if (isStaleRead) staleReads.add(earlier.op);
+    violations.push(outOfOrder(list, earlier, later));
+    if (violations.length === MAX_REPORTED) break;
+  }
+  return violations;
+}
+
+/** Pairs each operation that ended before one in an earlier layer began with such an operation, if possible a read. */
+function* pairsAgainstTime(
+  { inv, ret }: ObjectHistory,
+  layers: readonly Layered[][],
+): Iterable<{ readonly earlier: Layered; readonly later: Layered }> {
+  const began = (entry: Layered | undefined): number => (entry === undefined ? -1 : (inv[entry.op] as number));
+  // Of the earlier layers, the operation and the read that began last.
   let latest: Layered | undefined;
   let latestRead: Layered | undefined;
   for (const layer of layers) {
     for (const later of layer) {
-      const earlier = [latestRead, latest].find((entry) => (history.ret[later.op] as number) < began(entry));
-      if (earlier === undefined) continue;
-      // An append that returned no length may fill a gap before one that did.
-      if (hasGaps && earlier.kind === 'unread' && later.kind === 'unread' && later.length === undefined) continue;
-      if (earlier.kind === 'read' && later.kind !== 'unread') {
-        if (staleReads.has(earlier.op)) continue;
-        staleReads.add(earlier.op);
-      }
-      if (violations.push(outOfOrder(list, earlier, later)) === MAX_REPORTED) return violations;
+      const earlier = [latestRead, latest].find((entry) => (ret[later.op] as number) < began(entry));
+      if (earlier !== undefined) yield { earlier, later };
     }
     for (const entry of layer) {
       if (began(entry) > began(latest)) latest = entry;
       if (entry.kind === 'read' && began(entry) > began(latestRead)) latestRead = entry;
     }
   }
-  return violations;
+}
+
+/** An unread append that returned no length may fill a gap before another one. */
+function mayFillGap(append: Layered, before: Layered): boolean {
+  return append.kind === 'unread' && append.length === undefined && before.kind === 'unread';
 }
 
 /** `later` follows `earlier` in the list's order, but had ended before `earlier` began. */
@@ -286,7 +300,8 @@ function outOfOrder(list: List, earlier: Layered, later: Layered): BuiltInViolat
     message,
     operations: [earlier.op, later.op, ...witness],
   });
-  const [first, second] = [showOp(history, earlier.op), showOp(history, later.op)];
+  const first = showOp(history, earlier.op);
+  const second = showOp(history, later.op);
   if (later.kind === 'read') {
     if (earlier.kind === 'read')
       return violation('stale-read', `${first} has fewer elements than the earlier ${second}.`);
@@ -352,17 +367,9 @@ function wrongLengths(list: List, placed: readonly AppendWithLength[]): readonly
       wrong.push([append, `${showOp(history, previous.op)} returned the same length`, previous]);
     else previous = append;
   }
-  return wrong.slice(0, MAX_REPORTED).map(([{ op, element, length = 0 }, reason, rival]) => {
-    const position = longest.indexOf(element) + 1;
-    const occupant = longest[length - 1];
-    const [clause, value, witness]: [string, unknown, readonly number[]] =
-      rival !== undefined
-        ? ['{0} got the same position', argumentOf(history, rival.op), [rival.op]]
-        : position > 0
-          ? ['a read found it as element {0}', position, firstRead(list, position)]
-          : occupant === undefined
-            ? ['no list has such a position', null, []]
-            : ['that element is {0}', history.values.value(occupant), firstRead(list, length)];
+  return wrong.slice(0, MAX_REPORTED).map(([append, reason, rival]) => {
+    const { op, element, length = 0 } = append;
+    const { clause, value, witness } = objectionTo(list, append, rival);
     const answer = `${showElement(history, element)} became element ${length}`;
     return {
       kind: 'wrong-length',
@@ -371,6 +378,24 @@ function wrongLengths(list: List, placed: readonly AppendWithLength[]): readonly
       operations: [op, ...witness],
     };
   });
+}
+
+/** What contradicts a returned length: a clause for the brief, its value `{0}`, and the operation that shows it. */
+function objectionTo(
+  list: List,
+  { element, length = 0 }: Append,
+  rival: Append | undefined,
+): { readonly clause: string; readonly value: unknown; readonly witness: readonly number[] } {
+  const { history, longest } = list;
+  if (rival !== undefined) {
+    return { clause: '{0} got the same position', value: argumentOf(history, rival.op), witness: [rival.op] };
+  }
+  const position = longest.indexOf(element) + 1;
+  if (position > 0)
+    return { clause: 'a read found it as element {0}', value: position, witness: firstRead(list, position) };
+  const occupant = longest[length - 1];
+  if (occupant === undefined) return { clause: 'no list has such a position', value: null, witness: [] };
+  return { clause: 'that element is {0}', value: history.values.value(occupant), witness: firstRead(list, length) };
 }
 
 /**

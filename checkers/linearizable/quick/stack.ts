@@ -42,7 +42,8 @@ function judge(history: ObjectHistory, lifetimes: Lifetimes): (() => Refusal) | 
     for (let element = 0; element < count; element++)
       covering.cover(cameBy[element] as number, goesFrom[element] as number);
   for (const pop of empties) {
-    const [from, to] = [start + (history.inv[pop] as number), start + (history.ret[pop] as number)];
+    const from = start + (history.inv[pop] as number);
+    const to = start + (history.ret[pop] as number);
     if (covering.covered(from, to))
       return () => notEmpty(history, lifetimes, pop, coverOf(lifetimes, [...lifetimes.insert.keys()], from, to));
   }
@@ -68,7 +69,8 @@ function below(history: ObjectHistory, lifetimes: Lifetimes, elements: readonly 
   const least = deadlines(history, lifetimes);
   const before = new Int32Array(elements.length);
   for (let position = 0; position <= end; position++) {
-    const [other, at] = [(came[position] as number) - 1, (asked[position] as number) - 1];
+    const other = (came[position] as number) - 1;
+    const at = (asked[position] as number) - 1;
     if (other >= 0) least.put(goesFrom[other] as number, goneBy[other] as number, other);
     if (at >= 0) before[at] = least.leastAbove(cameBy[elements[at] as number] as number, NOTHING);
   }
@@ -123,35 +125,26 @@ function outOfOrder(history: ObjectHistory, lifetimes: Lifetimes, elements: read
  * If one of two elements was definitely popped from below the other, returns [lower push, lower pop, upper push, upper
  * pop or -1]. Returns undefined for more complex cases.
  */
-function fromBelow(
-  { insert, remove, comesFrom, cameBy, goesFrom, goneBy, open }: Lifetimes,
-  elements: readonly number[],
-): readonly number[] | undefined {
-  if (elements.length !== 2 || open.length > 0) return undefined;
+function fromBelow(lifetimes: Lifetimes, elements: readonly number[]): readonly number[] | undefined {
+  if (elements.length !== 2 || lifetimes.open.length > 0) return undefined;
   const [first = 0, second = 0] = elements;
-  for (const [under, over] of [
-    [first, second],
-    [second, first],
-  ] as const) {
-    const [pushUnder = -1, popUnder = -1, pushOver = -1, popOver = -1] = [
-      insert[under],
-      remove[under],
-      insert[over],
-      remove[over],
-    ];
-    const isAbove =
-      (cameBy[under] as number) < (comesFrom[over] as number) && (cameBy[over] as number) < (goesFrom[under] as number);
-    if (
-      pushUnder < 0 ||
-      popUnder < 0 ||
-      pushOver < 0 ||
-      !isAbove ||
-      (popOver >= 0 && (goneBy[under] as number) > (goesFrom[over] as number))
-    )
-      continue;
-    return [pushUnder, popUnder, pushOver, popOver];
-  }
-  return undefined;
+  return poppedFromBelow(lifetimes, first, second) ?? poppedFromBelow(lifetimes, second, first);
+}
+
+function poppedFromBelow(
+  { insert, remove, comesFrom, cameBy, goesFrom, goneBy }: Lifetimes,
+  under: number,
+  over: number,
+): readonly number[] | undefined {
+  const pushUnder = insert[under] ?? -1;
+  const popUnder = remove[under] ?? -1;
+  const pushOver = insert[over] ?? -1;
+  const popOver = remove[over] ?? -1;
+  if (pushUnder < 0 || popUnder < 0 || pushOver < 0) return undefined;
+  const isAbove =
+    (cameBy[under] as number) < (comesFrom[over] as number) && (cameBy[over] as number) < (goesFrom[under] as number);
+  const mayHaveLeftFirst = popOver >= 0 && (goneBy[under] as number) > (goesFrom[over] as number);
+  return isAbove && !mayHaveLeftFirst ? [pushUnder, popUnder, pushOver, popOver] : undefined;
 }
 
 /** Limits on the number of shrinking attempts, and on the total number of elements that they check. */
@@ -168,10 +161,13 @@ export function shrink(
   impossible: (bounds: Bounds) => readonly number[] | undefined,
 ): readonly number[] {
   let kept = elements;
-  let [attempts, judged] = [0, 0];
+  let attempts = 0;
+  let judged = 0;
   for (let part = Math.ceil(kept.length / 2); part > 0; part = part === 1 ? 0 : Math.ceil(part / 2)) {
     for (let from = 0; from < kept.length && kept.length > 1;) {
-      if (++attempts > LIMITS.attempts || (judged += kept.length) > LIMITS.elements) return kept;
+      attempts++;
+      judged += kept.length;
+      if (attempts > LIMITS.attempts || judged > LIMITS.elements) return kept;
       const rest = kept.toSpliced(from, part);
       const found = impossible(compact(bounds, rest));
       if (found === undefined) from += part;

@@ -136,13 +136,21 @@ class ByEvents extends Scene {
 function tableOf(history: ObjectHistory): OpTable {
   const { size, values, names, f, argument, argument2, result, result2, events, ret, row, table } = history;
   return {
-    ...{ size, values, names, f, argument, argument2, result, result2, events },
+    size,
+    values,
+    names,
+    f,
+    argument,
+    argument2,
+    result,
+    result2,
+    events,
     keys: [undefined],
     key: new Int32Array(size),
     process: row,
     outcome: Uint8Array.from(ret, (at) => (at === PENDING ? OUTCOME.info : OUTCOME.ok)),
-    invoked: row.map((each) => table.invoked[each] as number),
-    completed: row.map((each, op) => (ret[op] === PENDING ? -1 : (table.completed[each] as number))),
+    invoked: row.map((tableRow) => table.invoked[tableRow] as number),
+    completed: row.map((tableRow, op) => (ret[op] === PENDING ? -1 : (table.completed[tableRow] as number))),
     operation: (op) => operationOf(history, op),
   };
 }
