@@ -111,18 +111,24 @@ export class Kinds {
 
   #add(history: ObjectHistory, op: number): number {
     const asked = modelOp(history, op);
-    const role = this.#model.register?.[asked.f];
-    const pair = asked.argument as readonly unknown[];
     this.observes.push(this.#model.observes?.(asked) === true ? 1 : 0);
     this.overwrites.push(this.#model.overwrites?.(asked) === true ? 1 : 0);
     this.blind.push(this.overwrites.at(-1) === 1 || this.#model.isBlind?.(asked) === true ? 1 : 0);
-    this.needs.push(
-      role === 'read' && asked.known ? this.values.id(asked.result) : role === 'cas' ? this.values.id(pair[0]) : NONE,
-    );
-    this.makes.push(
-      role === 'write' ? this.values.id(asked.argument) : role === 'cas' ? this.values.id(pair[1]) : NONE,
-    );
+    this.needs.push(this.#valueNeeded(asked));
+    this.makes.push(this.#valueMade(asked));
     return this.ops.push(asked) - 1;
+  }
+
+  #valueNeeded({ f, known, argument, result }: ModelOp): number {
+    const role = this.#model.register?.[f];
+    if (role === 'read' && known) return this.values.id(result);
+    return role === 'cas' ? this.values.id((argument as readonly unknown[])[0]) : NONE;
+  }
+
+  #valueMade({ f, argument }: ModelOp): number {
+    const role = this.#model.register?.[f];
+    if (role === 'write') return this.values.id(argument);
+    return role === 'cas' ? this.values.id((argument as readonly unknown[])[1]) : NONE;
   }
 
   #rehash(): void {

@@ -154,12 +154,17 @@ export class LinearizabilityMonitor implements HistoryMonitor {
   #firstViolation(log: KeyLog, end: number): number | undefined {
     let result = this.#check(log, end);
     if (result.valid === true) return undefined;
-    let [good, bad] = [this.#lastCheck.index, end];
+    let good = this.#lastCheck.index;
+    let bad = end;
     while (bad - good > 1) {
       const middle = Math.floor((good + bad) / 2);
       const prefix = this.#check(log, middle);
-      if (prefix.valid === false || prefix.valid === result.valid) [bad, result] = [middle, prefix];
-      else good = middle;
+      if (prefix.valid === false || prefix.valid === result.valid) {
+        bad = middle;
+        result = prefix;
+      } else {
+        good = middle;
+      }
     }
     if (result.valid === false) return bad;
     this.#giveUp(log, result.summary);

@@ -156,7 +156,9 @@ export class Objects {
     const size = countOperations(ofKey, outcome);
     // An object with all the rows of the table shares its columns, as far as they are the same.
     const isWhole = size === table.size;
-    const [row, inv, ret] = [new Int32Array(size), new Int32Array(size), new Int32Array(size)];
+    const row = new Int32Array(size);
+    const inv = new Int32Array(size);
+    const ret = new Int32Array(size);
     const events = isWhole && !outcome.includes(OUTCOME.info) ? ofKey : new Int32Array(ofKey.length);
     const numbers = isWhole ? row : (this.#numbers ??= new Int32Array(table.size));
     const positions = numberEvents(ofKey, outcome, numbers, row, inv, ret, events);

@@ -42,7 +42,8 @@ export async function inThreads(
   options: CheckOptions,
   objects: readonly number[],
 ): Promise<readonly Judged[] | undefined> {
-  const [threads, script] = [Math.min(availableParallelism(), objects.length), workerScript()];
+  const threads = Math.min(availableParallelism(), objects.length);
+  const script = workerScript();
   if (threads < 2 || script === undefined) return undefined;
   const { deadline } = withDeadline(options);
   // The workers give up first, then the wait for them, and time is left to sum up.
@@ -158,7 +159,8 @@ export function tableOfShared({ columns, names, keys, nodes, values }: SharedTab
   return {
     ...rows,
     operation: (row) => {
-      const [operation, node] = [rows.operation(row), nodes[row]];
+      const operation = rows.operation(row);
+      const node = nodes[row];
       return node === undefined ? operation : { ...operation, invoke: { ...operation.invoke, node } };
     },
   };

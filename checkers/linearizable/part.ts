@@ -15,11 +15,16 @@ export function partOf(
   const size = chosen.length;
   const rows = new Int32Array(chosen);
   const column = (of: Int32Array): Int32Array => pick(of, rows, new Int32Array(size));
-  const [result, result2] = [column(history.result), column(history.result2)];
+  const result = column(history.result);
+  const result2 = column(history.result2);
   const ret = column(history.ret);
   const ending: number[] = [];
   for (let i = 0; i < size; i++) {
-    if (!known(chosen[i] as number)) [ret[i], result[i], result2[i]] = [PENDING, -1, -1];
+    if (!known(chosen[i] as number)) {
+      ret[i] = PENDING;
+      result[i] = -1;
+      result2[i] = -1;
+    }
     if (ret[i] !== PENDING) ending.push(i);
   }
   ending.sort((a, b) => (ret[a] as number) - (ret[b] as number));
@@ -29,9 +34,14 @@ export function partOf(
   for (let position = 0, begun = 0; position < events.length; position++) {
     const next = ending[position - begun];
     const begins = next === undefined || (begun < size && (inv[begun] as number) < (ret[next] as number));
-    const op = begins ? begun++ : next;
-    (begins ? inv : ret)[op] = position;
-    events[position] = begins ? 2 * op : 2 * op + 1;
+    if (begins) {
+      inv[begun] = position;
+      events[position] = 2 * begun;
+      begun++;
+    } else {
+      ret[next] = position;
+      events[position] = 2 * next + 1;
+    }
   }
   return {
     ...history,
@@ -67,7 +77,12 @@ export function withoutUnseen(history: ObjectHistory, model: AnyModel): ObjectHi
  */
 export function prefixOf(history: ObjectHistory, positions: number): ObjectHistory {
   const size = countBelow(history.inv, positions);
-  const [ret, result] = [history.ret.slice(0, size), history.result.slice(0, size)];
-  for (let op = 0; op < size; op++) if ((ret[op] as number) >= positions) [ret[op], result[op]] = [PENDING, -1];
+  const ret = history.ret.slice(0, size);
+  const result = history.result.slice(0, size);
+  for (let op = 0; op < size; op++) {
+    if ((ret[op] as number) < positions) continue;
+    ret[op] = PENDING;
+    result[op] = -1;
+  }
   return { ...history, size, positions, ret, result };
 }
