@@ -31,7 +31,8 @@ export function cacheFault(history: Steps, register: Register, { blocks, of, lay
   const graph = new Digraph(nodes.length);
   const first = nodes.findIndex((block) => blocks[block]?.head === -1);
   for (const [id, earlier] of before) {
-    const [from, to] = [of[earlier] as number, of[id] as number];
+    const from = of[earlier] as number;
+    const to = of[id] as number;
     if (from === to) {
       if ((layer[earlier] as number) > (layer[id] as number)) return backwards(history, register, earlier, id);
     } else graph.edge(nodeOf(from), nodeOf(to), id);
@@ -61,7 +62,8 @@ interface Pair {
 }
 
 function backwards({ steps, versions }: Steps, register: Register, earlier: number, later: number): Finding {
-  const [a, b] = [steps[earlier] as Step, steps[later] as Step];
+  const a = steps[earlier] as Step;
+  const b = steps[later] as Step;
   const seen = showValue(versions[b.needs]?.value);
   const older =
     b.role === 'read' && a.needs !== b.makes
@@ -96,7 +98,8 @@ function crossed({ steps, versions }: Steps, register: Register, pairs: readonly
     (steps[later] as Step).operation,
   ]);
   const reasons = pairs.map(({ earlier, later, from, to }) => {
-    const [a, b] = [steps[earlier] as Step, steps[later] as Step];
+    const a = steps[earlier] as Step;
+    const b = steps[later] as Step;
     return (
       `one session ran ${showOperation(a.operation)} and then ${showOperation(b.operation)}, ` +
       `so ${name(from)} came before ${name(to)}`

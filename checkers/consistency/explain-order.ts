@@ -7,6 +7,9 @@ import { EDGE } from './demands.js';
 import type { Digraph } from '../shared/digraph.js';
 import type { Step, Steps } from './steps.js';
 
+/** What a step did to the value that it found. */
+const DID_TO_VALUE = { read: 'read', cas: 'replaced', write: 'overwrote' } as const;
+
 /** The message proves at most this many derived constraints and only counts the rest. */
 const MAX_PROOFS = 6;
 
@@ -113,17 +116,17 @@ class Teller {
     const { key } = from.operation.invoke;
     const value = showValue(versions[from.role === 'read' ? from.needs : from.makes]?.value);
     const did = `${from.role === 'read' ? 'read' : 'wrote'} ${value}${key === undefined ? '' : ` on ${key}`}`;
-    const fate = to.role === 'read' ? 'read' : to.role === 'cas' ? 'replaced' : 'overwrote';
     const made = edgeOf(
       from.operation,
       to.operation,
-      label === EDGE.session ? IN_SESSION : (a, b) => `${a} ${did}, which ${b} ${fate}`,
+      label === EDGE.session ? IN_SESSION : (a, b) => `${a} ${did}, which ${b} ${DID_TO_VALUE[to.role]}`,
     );
     if (!this.edges.has(`${made.from} ${made.to}`)) this.edges.set(`${made.from} ${made.to}`, made);
   }
 
   #hop(edge: number): string | undefined {
-    const [from, to] = [this.#graph.from(edge), this.#graph.to(edge)];
+    const from = this.#graph.from(edge);
+    const to = this.#graph.to(edge);
     const next = this.#history.steps[to] as Step;
     switch (this.#graph.label(edge)) {
       case EDGE.session:

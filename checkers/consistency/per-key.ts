@@ -26,33 +26,49 @@ export interface KeyResult {
  * values are searched one at a time.
  */
 export function cacheOfKeys(history: Steps, budget: Budget): readonly KeyResult[] {
+  const results = judgeDirectly(history);
+  if (results.length > 1 && results.includes(undefined)) {
+    // The keys that are easy leave their time to the others, and to the stronger promise of one order for all keys.
+    searchOpenKeys(history, results, atMost(budget, remainingMs(budget) / 4));
+    const mayHold = results.some(isOpen) && results.every((result) => result?.valid !== false);
+    if (mayHold && isSequential(history, atMost(budget, remainingMs(budget) / 2))) {
+      return history.registers.map((register) => ({ register, valid: true, anomalies: [] }));
+    }
+  }
+  searchOpenKeys(history, results, budget);
+  return results as readonly KeyResult[];
+}
+
+/** The result of each key that needs no search, and undefined for the others. */
+function judgeDirectly(history: Steps): (KeyResult | undefined)[] {
   const faults = history.registers.map((register) => valueFaults(history, register));
-  const sound = faults.every((found) => found.length === 0)
-    ? history
-    : without(history, (i) => (faults[i] ?? []).length > 0);
+  const hasFaults = (register: number): boolean => (faults[register] ?? []).length > 0;
+  const sound = faults.some(({ length }) => length > 0) ? without(history, hasFaults) : history;
   const blocks = blocksOf(sound);
-  const found = history.registers.map((register, i): KeyResult | undefined => {
-    const wrong = faults[i] ?? [];
-    if (wrong.length > 0) return { register, valid: false, anomalies: wrong };
+  return history.registers.map((register, i): KeyResult | undefined => {
+    if (hasFaults(i)) return { register, valid: false, anomalies: faults[i] ?? [] };
     if (register.repeated !== undefined) return undefined;
     const fault = cacheFault(history, register, blocks);
     return { register, valid: fault === undefined, anomalies: fault === undefined ? [] : [fault] };
   });
-  const isOpen = (result: KeyResult | undefined): boolean => result === undefined || result.limit === 'time-limit';
-  const round = (time: Budget): void => {
-    let searches = found.filter(isOpen).length;
-    for (const [i, register] of history.registers.entries())
-      if (isOpen(found[i])) found[i] = bySearch(history, register, atMost(time, remainingMs(time) / searches--));
-  };
-  if (found.length > 1 && found.includes(undefined)) {
-    // The keys that are easy leave their time to the others, and to the stronger promise of one order for all keys.
-    round(atMost(budget, remainingMs(budget) / 4));
-    const mayHold = found.some(isOpen) && found.every((result) => result?.valid !== false);
-    if (mayHold && sequential(history, atMost(budget, remainingMs(budget) / 2)).valid === true)
-      return history.registers.map((register) => ({ register, valid: true, anomalies: [] }));
+}
+
+/** Replaces the open results by those of a search. Each search gets an equal share of the time that is left. */
+function searchOpenKeys(history: Steps, results: (KeyResult | undefined)[], budget: Budget): void {
+  let searchesLeft = results.filter(isOpen).length;
+  for (const [i, register] of history.registers.entries()) {
+    if (!isOpen(results[i])) continue;
+    results[i] = bySearch(history, register, atMost(budget, remainingMs(budget) / searchesLeft));
+    searchesLeft--;
   }
-  round(budget);
-  return found as readonly KeyResult[];
+}
+
+function isOpen(result: KeyResult | undefined): boolean {
+  return result === undefined || result.limit === 'time-limit';
+}
+
+function isSequential(history: Steps, budget: Budget): boolean {
+  return sequential(history, budget).valid === true;
 }
 
 /** Merges the results of all keys. */
@@ -102,15 +118,8 @@ function without(history: Steps, faulty: (register: number) => boolean): Steps {
 function levelOf(keys: readonly KeyResult[], name: string): LevelResult {
   const valid = mergeVerdicts(keys.map((key) => key.valid));
   const bad = keys.filter((key) => key.valid === false);
-  const named = ({ register }: KeyResult): string =>
-    register.key === undefined ? 'the register' : `key ${register.key}`;
-  const open = keys.flatMap((key) => (key.why === undefined ? [] : [`${named(key)}: ${key.why}`]));
-  const summary =
-    valid === true
-      ? `${name} (${plural(keys.length, 'key')})`
-      : valid === false
-        ? `not ${name}: ${bad.length > 3 ? `${bad.length} of ${plural(keys.length, 'key')}` : listOf(bad.map(named))}`
-        : `undecided: ${listOf(open, 3)}`;
+  const open = keys.flatMap((key) => (key.why === undefined ? [] : [`${nameOf(key)}: ${key.why}`]));
+  const summary = valid === 'unknown' ? `undecided: ${listOf(open, 3)}` : summaryOf(name, keys.length, bad);
   return {
     valid,
     summary,
@@ -121,4 +130,15 @@ function levelOf(keys: readonly KeyResult[], name: string): LevelResult {
     extent: { unit: 'key', total: keys.length, affected: bad.length, undecided: open.length },
     detail: { keys: keys.length, violated: bad.length, undecided: open.length },
   };
+}
+
+/** Sums up a level that has been decided. `bad` holds the keys that break it. */
+function summaryOf(level: string, keys: number, bad: readonly KeyResult[]): string {
+  if (bad.length === 0) return `${level} (${plural(keys, 'key')})`;
+  if (bad.length > 3) return `not ${level}: ${bad.length} of ${plural(keys, 'key')}`;
+  return `not ${level}: ${listOf(bad.map(nameOf))}`;
+}
+
+function nameOf({ register: { key } }: KeyResult): string {
+  return key === undefined ? 'the register' : `key ${key}`;
 }

@@ -204,7 +204,8 @@ function ranks(steps: readonly Step[], { blocks, of }: Blocks, loose: Uint8Array
   const place = steps.map((step, id) => {
     const block = blocks[of[id] as number];
     if (loose[id] === 1 || block?.head !== id) return end(step);
-    let [f, s] = [Infinity, -1];
+    let f = Infinity;
+    let s = -1;
     for (const member of block.members) {
       f = Math.min(f, end(steps[member] as Step));
       s = Math.max(s, (steps[member] as Step).operation.invoke.index);

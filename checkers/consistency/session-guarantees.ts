@@ -77,9 +77,10 @@ function inWords(guarantee: Guarantee, { steps }: Steps, register: Register, dem
   const last = pairs.pop();
   if (last === undefined) return anomalyOf(`not-${guarantee}`, noOrder(operations), message, operations, register);
   const verb = guarantee === 'read-your-writes' || guarantee === 'monotonic-writes' ? 'wrote' : 'saw';
-  const what = rest.length === 0 ? 'that very value' : 'the newer value {0}';
-  const [a, b] = [step(last.earlier).operation, step(last.later).operation];
-  const sentence = brief(b, `{node} {did} after the same client ${verb} ${what}.`, last.older.value);
+  const value = rest.length === 0 ? 'that very value' : 'the newer value {0}';
+  const a = step(last.earlier).operation;
+  const b = step(last.later).operation;
+  const sentence = brief(b, `{node} {did} after the same client ${verb} ${value}.`, last.older.value);
   const uses = ({ earlier, later, older, younger }: Demanded): readonly [Use, Use] => [
     { operation: step(earlier).operation, value: older.value },
     { operation: step(later).operation, value: younger.value },

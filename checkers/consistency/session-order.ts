@@ -161,7 +161,7 @@ class Ranges {
 
   /** Orders the leaves from..to-1 before a node. */
   before(from: number, to: number, node: number, label: number): void {
-    for (let [low, high] = [from + this.#size, to + this.#size]; low < high; low >>= 1, high >>= 1) {
+    for (let low = from + this.#size, high = to + this.#size; low < high; low >>= 1, high >>= 1) {
       if (low & 1) this.#graph.edge(this.#node(low++), node, label);
       if (high & 1) this.#graph.edge(this.#node(--high), node, label);
     }

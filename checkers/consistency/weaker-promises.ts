@@ -4,9 +4,9 @@ import { budgetOf, type Budget, type Limits } from '../shared/budget.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { listOf } from '../shared/words.js';
 import { GUARANTEES, LEVELS, type Guarantee, type Level, type LevelResult } from './levels.js';
-import { cacheLevel, cacheOfKeys, guaranteeLevel, type KeyResult } from './per-key.js';
+import { cacheLevel, cacheOfKeys, guaranteeLevel } from './per-key.js';
 import { sequential } from './sequential.js';
-import { stepsOf } from './steps.js';
+import { stepsOf, type Steps } from './steps.js';
 
 /** Options for checking weaker promises. */
 export interface PromiseOptions {
@@ -52,19 +52,18 @@ export function weakerPromises(operations: readonly Operation[], options: Promis
 export function judgeLevel(level: Level, operations: readonly Operation[], options: PromiseOptions): LevelResult {
   if (options.linearizable === true) return implied('linearizable', [level])[level];
   const history = stepsOf(operations, options.initial);
-  const budget = budgetFor(options);
-  const keys = (): readonly KeyResult[] => cacheOfKeys(history, budget);
-  const result =
-    level === 'sequential'
-      ? sequential(history, budget)
-      : level === 'cache'
-        ? cacheLevel(keys())
-        : guaranteeLevel(level, history, keys());
+  const result = checkLevel(level, history, budgetFor(options));
   if (result.anomalies.length === 0) return result;
   // Sequential consistency is not checked key by key, and stops at the first kind of violation.
   const { extent = { unit: 'key', affected: new Set(result.anomalies.flatMap(({ key }) => key ?? [])).size } } = result;
   const anomalies = ifTimeAllows(() => result.anomalies.map(typeSlips(tableOf(operations), options.initial)));
   return { ...result, extent, anomalies: anomalies ?? result.anomalies };
+}
+
+function checkLevel(level: Level, history: Steps, budget: Budget): LevelResult {
+  if (level === 'sequential') return sequential(history, budget);
+  const keys = cacheOfKeys(history, budget);
+  return level === 'cache' ? cacheLevel(keys) : guaranteeLevel(level, history, keys);
 }
 
 function judgeAll(operations: readonly Operation[], options: PromiseOptions): Readonly<Record<Level, LevelResult>> {
