@@ -19,6 +19,8 @@ export interface Contradiction {
   readonly hint: string;
 }
 
+type Fields = Readonly<Record<string, unknown>>;
+
 /** The operations whose argument is what they write. */
 const WRITING = new Set(['write', 'put', 'cas', 'add', 'remove', 'append', 'enqueue', 'push', 'insert', 'transfer']);
 const WRITING_STEPS: readonly unknown[] = ['w', 'write', 'append', 'send'];
@@ -70,14 +72,28 @@ function writesOther(f: string, argument: unknown, value: unknown, hasError: boo
 
 /** Many clients put the reason in place of the value, so only what has the shape of the argument counts. */
 function differs(argument: unknown, value: unknown, textCounts: boolean): boolean {
-  if (isNumber(value)) return argument === null || (isNumber(argument) && canonical(argument) !== canonical(value));
-  if (typeof value === 'string')
-    return textCounts && (argument === null || (typeof argument === 'string' && argument !== value));
-  if (argument === null) return isList(value) && value.length > 0 && value.every(isNumber);
-  if (isList(value) && isList(argument))
-    return value.length === argument.length && value.some((item, n) => differs(argument[n], item, textCounts));
-  if (!isRecord(value) || !isRecord(argument) || isNumber(argument)) return false;
-  return Object.keys(value).some((n) => Object.hasOwn(argument, n) && differs(argument[n], value[n], textCounts));
+  if (argument === null) return looksLikeData(value, textCounts);
+  if (isNumber(value)) return isNumber(argument) && canonical(argument) !== canonical(value);
+  if (typeof value === 'string') return textCounts && typeof argument === 'string' && argument !== value;
+  if (isList(value) && isList(argument)) return itemsDiffer(argument, value, textCounts);
+  if (isRecord(value) && isRecord(argument) && !isNumber(argument)) return fieldsDiffer(argument, value, textCounts);
+  return false;
+}
+
+/** Without an argument to compare it with, a value counts if it is a number or a list of numbers. */
+function looksLikeData(value: unknown, textCounts: boolean): boolean {
+  if (typeof value === 'string') return textCounts;
+  if (isList(value)) return value.length > 0 && value.every(isNumber);
+  return isNumber(value);
+}
+
+function itemsDiffer(argument: readonly unknown[], value: readonly unknown[], textCounts: boolean): boolean {
+  return value.length === argument.length && value.some((item, n) => differs(argument[n], item, textCounts));
+}
+
+function fieldsDiffer(argument: Fields, value: Fields, textCounts: boolean): boolean {
+  const shared = Object.keys(value).filter((name) => Object.hasOwn(argument, name));
+  return shared.some((name) => differs(argument[name], value[name], textCounts));
 }
 
 const isList = (value: unknown): value is readonly unknown[] => Array.isArray(value);

@@ -8,23 +8,30 @@ const MAX_DEPTH = 100;
  * any two Maps, for example, would wrongly appear equal. undefined counts as null, and a bigint as a number.
  */
 export function notData(value: unknown, depth = 0): string | undefined {
-  if (value === null || value === undefined || typeof value === 'string' || typeof value === 'boolean')
-    return undefined;
   if (typeof value === 'number') return Number.isFinite(value) ? undefined : `${value} is not JSON data`;
-  if (typeof value === 'bigint' || isNumber(value)) return undefined;
-  if (typeof value !== 'object') return `a ${typeof value} is not JSON data`;
+  if (typeof value === 'function' || typeof value === 'symbol') return `a ${typeof value} is not JSON data`;
+  if (isLeaf(value)) return undefined;
+  const container = value as object;
   if (depth === MAX_DEPTH) return `a value that is nested deeper than ${MAX_DEPTH}`;
-  if (Array.isArray(value)) return firstOf(value, depth);
+  if (Array.isArray(container)) return firstOf(container, depth);
+  if (!isPlainObject(container)) return `a ${container.constructor.name || 'class instance'} is not JSON data`;
+  return firstOf(Object.values(container), depth);
+}
+
+/** Whether a value has no parts. An exact number is an object, but counts as a leaf. */
+function isLeaf(value: unknown): boolean {
+  return value === null || typeof value !== 'object' || isNumber(value);
+}
+
+function isPlainObject(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype !== null && Object.getPrototypeOf(prototype) !== null)
-    return `a ${value.constructor.name || 'class instance'} is not JSON data`;
-  return firstOf(Object.values(value), depth);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
 function firstOf(values: readonly unknown[], depth: number): string | undefined {
   for (const value of values) {
-    const found = notData(value, depth + 1);
-    if (found !== undefined) return found;
+    const reason = notData(value, depth + 1);
+    if (reason !== undefined) return reason;
   }
   return undefined;
 }
@@ -46,14 +53,16 @@ export function withExactIntegers(value: unknown): unknown {
 
 /** Applies `change` to every leaf. Returns the original value if nothing changes or if it is not JSON data. */
 function mapLeaves(value: unknown, change: (leaf: unknown) => unknown): unknown {
-  if (value === null || typeof value !== 'object' || isNumber(value)) return change(value);
+  if (isLeaf(value)) return change(value);
   return notData(value) === undefined ? mapped(value, change) : value;
 }
 
 function mapped(value: unknown, change: (leaf: unknown) => unknown): unknown {
-  if (value === null || typeof value !== 'object' || isNumber(value)) return change(value);
-  const before: readonly unknown[] = Array.isArray(value) ? value : Object.values(value);
+  if (isLeaf(value)) return change(value);
+  const before: readonly unknown[] = Array.isArray(value) ? value : Object.values(value as object);
   const after = before.map((part) => mapped(part, change));
   if (after.every((part, i) => part === before[i])) return value;
-  return Array.isArray(value) ? after : Object.fromEntries(Object.keys(value).map((name, i) => [name, after[i]]));
+  return Array.isArray(value)
+    ? after
+    : Object.fromEntries(Object.keys(value as object).map((name, i) => [name, after[i]]));
 }

@@ -68,7 +68,8 @@ interface Decimal {
 function decimalOf(text: string): Decimal {
   const [, sign = '', whole = '', fraction = '', exponent = '0'] = DECIMAL.exec(text) ?? [];
   const all = whole + fraction;
-  let [from, to] = [0, all.length];
+  let from = 0;
+  let to = all.length;
   while (from < to && all[from] === '0') from++;
   while (to > from && all[to - 1] === '0') to--;
   const power = from === to ? 0n : BigInt(exponent) - BigInt(fraction.length) + BigInt(all.length - to);

@@ -126,16 +126,10 @@ export function faultNote(value: unknown): FaultNote | undefined {
   const targets = isNames(value['targets']) ? value['targets'] : undefined;
   const known = typeof leader === 'string';
   const kind = kindHit({ kind: aimedKind, targets, leader: known || leader === null ? leader : undefined });
-  const why =
-    typeof note === 'string'
-      ? note
-      : known
-        ? `the leader ${leader} was down or held by another fault`
-        : 'no leader was known';
   const down = [killed, ended, unpowered, starved].filter(isNames);
   return {
     kind,
-    astray: kind === aimedKind ? undefined : { known, why },
+    astray: kind === aimedKind ? undefined : { known, why: whyAstray(leader, note) },
     targets: targets ?? [],
     grudge: isGrudge(grudge) ? grudge : undefined,
     down: down.length === 0 ? undefined : down.flat(),
@@ -143,6 +137,11 @@ export function faultNote(value: unknown): FaultNote | undefined {
     healed: observationIn(value, 'healed'),
     details: value,
   };
+}
+
+function whyAstray(leader: unknown, note: unknown): string {
+  if (typeof note === 'string') return note;
+  return typeof leader === 'string' ? `the leader ${leader} was down or held by another fault` : 'no leader was known';
 }
 
 interface TrackedFault extends FaultPair {
@@ -157,17 +156,32 @@ function trackFaults(operations: readonly Operation[]): { faults: TrackedFault[]
     const nemesis = nemesisOf(operation);
     if (nemesis === undefined) continue;
     const { invoke, completion } = operation;
-    const succeeded = completion !== undefined && completion.error === undefined;
     if (completion?.error !== undefined) failed.push(operation);
-    if (invoke.f === 'start' && succeeded && typeof completion.value === 'object' && completion.value !== null)
+    if (startsFault(operation)) {
       faults.push({ nemesis, start: operation, stop: undefined, undoing: Infinity });
-    const fault = invoke.f === 'stop' ? faults.findLast((each) => each.nemesis === nemesis) : undefined;
-    if (fault === undefined) continue;
-    if (fault.stop === undefined) fault.undoing = invoke.time;
-    const isRetry = wasHealed(fault.stop) === false && wasHealed(operation) !== undefined;
-    if (succeeded && (fault.stop === undefined || isRetry)) fault.stop = operation;
+    } else if (invoke.f === 'stop') {
+      const latest = faults.findLast((fault) => fault.nemesis === nemesis);
+      if (latest !== undefined) noteStop(latest, operation);
+    }
   }
   return { faults, failed };
+}
+
+function startsFault(operation: Operation): boolean {
+  const value = operation.completion?.value;
+  return operation.invoke.f === 'start' && hasSucceeded(operation) && typeof value === 'object' && value !== null;
+}
+
+/** A fault ends with its first successful stop, or with one that retries a healing which was not confirmed. */
+function noteStop(fault: TrackedFault, stop: Operation): void {
+  const isActive = fault.stop === undefined;
+  if (isActive) fault.undoing = stop.invoke.time;
+  const isRetry = wasHealed(fault.stop) === false && wasHealed(stop) !== undefined;
+  if (hasSucceeded(stop) && (isActive || isRetry)) fault.stop = stop;
+}
+
+function hasSucceeded({ completion }: Operation): boolean {
+  return completion !== undefined && completion.error === undefined;
 }
 
 function recordedFault(

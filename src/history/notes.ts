@@ -106,7 +106,7 @@ export function corePhaseOf(ops: readonly Op[]): (CoreNote & { start: Op; end: O
   const { core, ailments } = fieldsOf(start?.value);
   if (start === undefined || !Array.isArray(core) || !isRecord(ailments)) return undefined;
   const end = ops.find((op) => op.index > start.index && phaseOf(op) !== undefined);
-  return { ...({ core, ailments } as CoreNote), start, end };
+  return { core: core as CoreNote['core'], ailments: ailments as CoreNote['ailments'], start, end };
 }
 
 export function roundStartNote(op: Op): RoundStart | undefined {

@@ -47,21 +47,36 @@ export class LogBuilder extends TableBuilder {
   }
 
   protected override addValue(op: Op, process: number): void {
-    const { steps } = this;
-    const { type, f, value } = op;
-    const row = type === 'invoke' ? this.size : this.openRow(process);
-    const event = 2 * row + (type === 'invoke' ? 0 : 1);
-    const isStepped = type === 'invoke' ? STEPPED.includes(f) || f === 'consume' : steps.startOf(2 * row) > 0;
-    if (!isStepped) return super.addValue(op, process);
-    const keyed = type === 'invoke' ? isKeyed(op) : steps.isKeyed(row);
-    const complaint = !keyed
-      ? steps.add(event, value ?? (type === 'invoke' && f === 'poll' ? [['poll']] : null))
-      : type === 'invoke'
-        ? steps.askKeyed(row, f, steps.codeOf(value))
-        : steps.answerKeyed(row, value);
-    if (complaint !== undefined) this.complaints.set(event, complaint);
-    const isOnTape = complaint === undefined && !(keyed && type === 'invoke');
+    const isOnTape = op.type === 'invoke' ? this.#tapeInvocation(op) : this.#tapeResult(op, this.openRow(process));
     super.addValue(isOnTape ? { ...op, value: null } : op, process);
+  }
+
+  /** Adds the steps of the next row, if it has any. Returns whether they replace its argument in the table. */
+  #tapeInvocation(op: Op): boolean {
+    const { steps, size: row } = this;
+    const { f, value } = op;
+    if (!STEPPED.includes(f) && f !== 'consume') return false;
+    if (isKeyed(op)) {
+      this.#noteComplaint(2 * row, steps.askKeyed(row, f, steps.codeOf(value)));
+      return false;
+    }
+    const implied = f === 'poll' ? [['poll']] : null;
+    const complaint = steps.add(2 * row, value ?? implied);
+    this.#noteComplaint(2 * row, complaint);
+    return complaint === undefined;
+  }
+
+  /** Adds the steps of a result, if its invocation has any. Returns whether they replace the result in the table. */
+  #tapeResult({ value }: Op, row: number): boolean {
+    const { steps } = this;
+    if (steps.startOf(2 * row) === 0) return false;
+    const complaint = steps.isKeyed(row) ? steps.answerKeyed(row, value) : steps.add(2 * row + 1, value ?? null);
+    this.#noteComplaint(2 * row + 1, complaint);
+    return complaint === undefined;
+  }
+
+  #noteComplaint(event: number, complaint: string | undefined): void {
+    if (complaint !== undefined) this.complaints.set(event, complaint);
   }
 
   protected override argumentOf(row: number): unknown {

@@ -32,7 +32,8 @@ export function logCallParts(
 function recordsText(answer: unknown, room: number, show: Show): string {
   if (!Array.isArray(answer) || !answer.every((record) => Array.isArray(record))) return show(answer, room);
   if (answer.length === 0) return 'nothing';
-  const [first = null, last = null] = [answer[0]?.[0], answer.at(-1)?.[0]] as unknown[];
+  const first: unknown = answer[0]?.[0] ?? null;
+  const last: unknown = answer.at(-1)?.[0] ?? null;
   const values = answer.map(([, value]): unknown => value);
   const where =
     answer.length === 1 ? `offset ${show(first, room)}` : `offsets ${show(first, room)}–${show(last, room)}`;

@@ -66,8 +66,10 @@ export class LogSteps extends Codes {
    */
   fits(end: number, hasWide: boolean): boolean {
     const { tape } = this;
-    if (hasWide && tape instanceof Int32Array)
-      (this.tape = new Float64Array(tape.length)).set(tape.subarray(0, this.used));
+    if (hasWide && tape instanceof Int32Array) {
+      this.tape = new Float64Array(tape.length);
+      this.tape.set(tape.subarray(0, this.used));
+    }
     while (end > this.tape.length) this.tape = doubled(this.tape);
     return this.tape === tape;
   }
@@ -165,18 +167,26 @@ export class LogSteps extends Codes {
   #poll([f, read, note]: readonly unknown[], event: number, codes: number[]): string | undefined {
     if (f !== 'poll') return 'is neither a send nor a poll';
     if (read === undefined && (event & 1) === 1) this.unrecorded.add(event >> 1);
-    if (read !== undefined && read !== null && (!isRecord(read) || isList(read) || isNumber(read)))
-      return 'is a poll whose result is not an object with the records of each partition';
+    const byPartition = read ?? {};
+    const isObject = isRecord(byPartition) && !isNumber(byPartition);
+    if (!isObject) return 'is a poll whose result is not an object with the records of each partition';
     if (isRecord(note) && isList(note.rebalanced)) this.rebalanced.set(event >> 1, note.rebalanced);
-    const partitions = Object.entries(read ?? {});
+    const partitions = Object.entries(byPartition);
     codes.push(partitions.length);
-    for (const [name, pairs] of partitions) {
-      if (!isList(pairs) || !pairs.every(isPair)) return 'is a poll whose records are not pairs [offset, value]';
-      codes.push(this.codeOf(name), pairs.length);
-      for (const [offset, record] of pairs) {
-        const complaint = this.#pair(offset, record, codes);
-        if (complaint !== undefined) return complaint;
-      }
+    for (const [name, records] of partitions) {
+      const complaint = this.#partition(name, records, codes);
+      if (complaint !== undefined) return complaint;
+    }
+    return undefined;
+  }
+
+  /** Appends the codes of the records that a poll returned from one partition. */
+  #partition(name: string, records: unknown, codes: number[]): string | undefined {
+    if (!isList(records) || !records.every(isPair)) return 'is a poll whose records are not pairs [offset, value]';
+    codes.push(this.codeOf(name), records.length);
+    for (const [offset, record] of records) {
+      const complaint = this.#pair(offset, record, codes);
+      if (complaint !== undefined) return complaint;
     }
     return undefined;
   }

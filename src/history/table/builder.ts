@@ -61,7 +61,8 @@ export class TableBuilder {
    */
   constructor(expected = 1024, isOperation: IsOperation = () => false) {
     this.#named = new NamedClients(isOperation);
-    const rows = (this.#rows = Math.max(16, expected));
+    const rows = Math.max(16, expected);
+    this.#rows = rows;
     this.#slots = new ProcessSlots(rows, (process) => this.#named.add(process));
     this.#f = new Uint8Array(rows);
     this.#outcome = new Uint8Array(rows);
@@ -106,7 +107,10 @@ export class TableBuilder {
     const { type, error } = op;
     const process = typeof of === 'number' ? of : this.#named.numberOf(of, op);
     this.circumstances?.add(op, process !== undefined);
-    if (process === undefined) return void (this.#isOfRun ||= isRunnerNote(op, 'phase'));
+    if (process === undefined) {
+      this.#isOfRun ||= isRunnerNote(op, 'phase');
+      return;
+    }
     if (op.isStray === true) this.#strays++;
     op.ignored?.forEach((name) => this.ignore(name));
     if (type === 'fail' || type === 'info') {
@@ -253,11 +257,17 @@ export class TableBuilder {
 
   #grow(): void {
     this.#rows *= 2;
-    [this.#f, this.#outcome] = [doubled(this.#f), doubled(this.#outcome)];
-    [this.#key, this.#process, this.#events] = [doubled(this.#key), doubled(this.#process), doubled(this.#events)];
-    [this.#argument, this.#argument2] = [doubled(this.#argument), doubled(this.#argument2)];
-    [this.#result, this.#result2] = [doubled(this.#result), doubled(this.#result2)];
-    [this.#invoked, this.#completed] = [doubled(this.#invoked), doubled(this.#completed)];
+    this.#f = doubled(this.#f);
+    this.#outcome = doubled(this.#outcome);
+    this.#key = doubled(this.#key);
+    this.#process = doubled(this.#process);
+    this.#argument = doubled(this.#argument);
+    this.#argument2 = doubled(this.#argument2);
+    this.#result = doubled(this.#result);
+    this.#result2 = doubled(this.#result2);
+    this.#invoked = doubled(this.#invoked);
+    this.#completed = doubled(this.#completed);
+    this.#events = doubled(this.#events);
   }
 }
 
@@ -267,36 +277,37 @@ export function tableFrom(columns: Omit<OpTable, 'operation'>): OpTable {
 }
 
 /** Reconstructs an operation from a row, using event indices as times. */
-function rowAsOperation(
-  table: Omit<OpTable, 'operation'>,
-  row: number,
-): { readonly invoke: Op; readonly completion?: Op } {
-  const { values } = table;
+function rowAsOperation(table: Omit<OpTable, 'operation'>, row: number): Operation {
+  const invoke = invocationIn(table, row);
+  const isOpen = (table.completed[row] ?? -1) < 0;
+  return isOpen ? { invoke } : { invoke, completion: completionIn(table, row, invoke) };
+}
+
+function invocationIn(table: Omit<OpTable, 'operation'>, row: number): Op {
+  const index = table.invoked[row] ?? 0;
   const key = table.keys[table.key[row] ?? 0];
-  const f = table.names[table.f[row] ?? 0] ?? '';
-  const process: ProcessId = table.process[row] ?? 0;
-  const common = { process, f, ...(key === undefined ? {} : { key }) };
-  const value = valueOf(values, table.argument[row] ?? 0, table.argument2[row] ?? -1);
-  const at = table.invoked[row] ?? 0;
-  const invoke: Op = { index: at, time: at, type: 'invoke', value, ...common };
-  const end = table.completed[row] ?? -1;
-  if (end < 0) return { invoke };
-  const outcome = table.outcome[row];
-  const ok = outcome === OUTCOME.ok;
-  const type: OpType = ok ? 'ok' : outcome === OUTCOME.fail ? 'fail' : 'info';
-  const [first, second] = [table.result[row] ?? -1, table.result2[row] ?? -1];
-  if (ok)
-    return { invoke, completion: { index: end, time: end, type, value: valueOf(values, first, second), ...common } };
-  const error =
-    first < 0
-      ? {}
-      : {
-          error: {
-            code: values.value(first) as string,
-            ...(second < 0 ? {} : { message: values.value(second) as string }),
-          },
-        };
-  return { invoke, completion: { index: end, time: end, type, value, ...common, ...error } };
+  return {
+    index,
+    time: index,
+    type: 'invoke',
+    value: valueOf(table.values, table.argument[row] ?? 0, table.argument2[row] ?? -1),
+    process: table.process[row] ?? 0,
+    f: table.names[table.f[row] ?? 0] ?? '',
+    ...(key !== undefined && { key }),
+  };
+}
+
+function completionIn(table: Omit<OpTable, 'operation'>, row: number, invoke: Op): Op {
+  const { values, outcome } = table;
+  const index = table.completed[row] as number;
+  const first = table.result[row] as number;
+  const second = table.result2[row] as number;
+  if (outcome[row] === OUTCOME.ok)
+    return { ...invoke, index, time: index, type: 'ok', value: valueOf(values, first, second) };
+  const completion: Op = { ...invoke, index, time: index, type: outcome[row] === OUTCOME.fail ? 'fail' : 'info' };
+  if (first < 0) return completion;
+  const code = values.value(first) as string;
+  return { ...completion, error: second < 0 ? { code } : { code, message: values.value(second) as string } };
 }
 
 /** Builds a table from the client operations, in order of invocation. Its rows map back to the original objects. */
@@ -310,7 +321,8 @@ export function tableBy(builder: TableBuilder, operations: readonly Operation[])
   // Give each operation its own process, because in a partial history one process may have several open operations.
   const ends = clients.flatMap(({ completion }, row) => (completion === undefined ? [] : [{ row, completion }]));
   ends.sort((a, b) => a.completion.index - b.completion.index);
-  let [row, end] = [0, 0];
+  let row = 0;
+  let end = 0;
   while (row < clients.length || end < ends.length) {
     const begins = clients[row]?.invoke;
     const ended = ends[end];

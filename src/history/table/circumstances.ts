@@ -17,10 +17,12 @@ export class Circumstances {
 
   /** Makes room for this many events. Memory that is never touched costs nothing. */
   expect(events: number): void {
-    const [times, places] = [new Float64Array(events), new Int32Array(events)];
+    const times = new Float64Array(events);
+    const places = new Int32Array(events);
     times.set(this.#times);
     places.set(this.#places);
-    [this.#times, this.#places] = [times, places];
+    this.#times = times;
+    this.#places = places;
   }
 
   /** Records a client's event. `node` is 0 if it names none. */

@@ -56,10 +56,12 @@ export class TransactionBuilder extends TableBuilder {
   }
 
   #withValues({ invoke, completion }: Operation, row: number): Operation {
-    const [asked, answered] = [this.malformed.get(2 * row), this.malformed.get(2 * row + 1)];
+    const asked = this.malformed.get(2 * row);
+    const answered = this.malformed.get(2 * row + 1);
     const value = asked ? asked.value : this.steps.microOps(row, false);
     if (completion === undefined) return { invoke: { ...invoke, value } };
-    const result = completion.type !== 'ok' ? value : answered ? answered.value : this.steps.microOps(row, true);
+    if (completion.type !== 'ok') return { invoke: { ...invoke, value }, completion: { ...completion, value } };
+    const result = answered ? answered.value : this.steps.microOps(row, true);
     return { invoke: { ...invoke, value }, completion: { ...completion, value: result } };
   }
 }

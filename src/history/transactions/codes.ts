@@ -19,10 +19,14 @@ export class Codes {
 
   /** The ID of a code's value in the table of values. */
   idOf(code: number): number {
-    return code >= 0 ? this.#values.ofNumber(code) : (code & 1) === 0 ? this.#values.ofNumber(code / 2) : ~code >> 1;
+    if (code >= 0) return this.#values.ofNumber(code);
+    const isInteger = (code & 1) === 0;
+    return isInteger ? this.#values.ofNumber(code / 2) : ~code >> 1;
   }
 
   decode(code: number): unknown {
-    return code >= 0 ? code : (code & 1) === 0 ? code / 2 : this.#values.value(~code >> 1);
+    if (code >= 0) return code;
+    const isInteger = (code & 1) === 0;
+    return isInteger ? code / 2 : this.#values.value(~code >> 1);
   }
 }

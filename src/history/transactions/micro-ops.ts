@@ -57,13 +57,17 @@ export function answer(steps: Steps, row: number, value: unknown): string | unde
   for (const step of value) {
     const seen = step[2] ?? null;
     const isList = hasLists && isRead(step[0]);
-    const values: readonly unknown[] = !isList ? [seen] : Array.isArray(seen) ? seen : [];
+    const values = isList ? elementsOf(seen) : [seen];
     if (values.length > codes.length) codes = new Float64Array(2 * values.length);
     for (let i = 0; i < values.length; i++) codes[i] = steps.codeOf(values[i]);
     if (!steps.answer(at++, !isRead(step[0]), steps.codeOf(step[1]), codes, 0, values.length)) return differs;
     if (isList && seen !== null && seen !== values) return 'a read of a list must return an array';
   }
   return undefined;
+}
+
+function elementsOf(list: unknown): readonly unknown[] {
+  return Array.isArray(list) ? list : [];
 }
 
 function isTransaction(f: string, value: unknown): boolean {

@@ -78,7 +78,8 @@ export class Steps extends Codes {
 
   /** Whether a step is the write of this value under this name. */
   writes(step: number, name: number, value: number): boolean {
-    const [key, version] = [this.key[step] as number, this.value[step] as number];
+    const key = this.key[step] as number;
+    const version = this.value[step] as number;
     if (this.isWrite[step] !== 1 || this.#keys.second[key] !== name) return false;
     return value === (version === INITIAL ? this.#initials[key] : this.#versions.second[version]);
   }
@@ -102,16 +103,16 @@ export class Steps extends Codes {
 
   /** Rebuilds the value of a row's invocation, or that of its completion as `ok`, in the short spelling. */
   microOps(row: number, withReads: boolean): unknown[] {
-    const found: unknown[] = [];
+    const microOps: unknown[] = [];
     for (let step = this.firstStep[row] as number; step < (this.firstStep[row + 1] as number); step++) {
       const key = this.key[step] as number;
       const value = this.value[step] as number;
       const name = this.decode(this.#keys.second[key] as number);
-      if (this.isWrite[step] === 1) found.push([this.hasLists ? 'append' : 'w', name, this.#state(key, value)]);
-      else
-        found.push(['r', name, !withReads ? null : this.hasLists ? this.#list(key, value) : this.#state(key, value)]);
+      if (this.isWrite[step] === 1) microOps.push([this.hasLists ? 'append' : 'w', name, this.#state(key, value)]);
+      else if (!withReads) microOps.push(['r', name, null]);
+      else microOps.push(['r', name, this.hasLists ? this.#list(key, value) : this.#state(key, value)]);
     }
-    return found;
+    return microOps;
   }
 
   /** Joins the steps with the table whose rows they belong to. */
@@ -119,7 +120,12 @@ export class Steps extends Codes {
     const keys = this.#keys;
     const { size, process, outcome, invoked, completed, events } = table;
     return {
-      ...{ size, process, outcome, invoked, completed, events },
+      size,
+      process,
+      outcome,
+      invoked,
+      completed,
+      events,
       operation: (row) => table.operation(row),
       hasLists: this.hasLists,
       hasTime: table.hasTime ?? true,
