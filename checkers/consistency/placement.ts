@@ -142,14 +142,17 @@ export class Placement {
     else this.#latch[(this.#blocks.blocks[node - this.#steps.length] as Block).register] = NONE;
     for (let i = this.#out.start[node] as number; i < (this.#out.start[node + 1] as number); i++) {
       const next = this.#graph.to(this.#out.edge[i] as number);
-      if (--this.#waits[next]! === 0) this.#offer(next);
+      this.#waits[next]!--;
+      if (this.#waits[next] === 0) this.#offer(next);
     }
   }
 
   #takeBack(node: number): void {
     for (let i = (this.#out.start[node + 1] as number) - 1; i >= (this.#out.start[node] as number); i--) {
       const next = this.#graph.to(this.#out.edge[i] as number);
-      if (this.#waits[next]!++ === 0 && this.#isChoice(next)) this.#close(next);
+      const wasReady = this.#waits[next] === 0;
+      this.#waits[next]!++;
+      if (wasReady && this.#isChoice(next)) this.#close(next);
     }
     if (node < this.#steps.length) this.#count(node, -1);
     else this.#latch[(this.#blocks.blocks[node - this.#steps.length] as Block).register] = node - this.#steps.length;

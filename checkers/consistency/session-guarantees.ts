@@ -6,6 +6,9 @@ import type { Guarantee } from './levels.js';
 import { demandsOf, type Reason } from './session-order.js';
 import type { Register, Step, Steps, Version } from './steps.js';
 
+/** The part of a span that names its process: `, process 3`. */
+const PROCESS = /, process \d+/;
+
 /**
  * Checks a session guarantee on one register with unique values. Returns the finding, or undefined if the guarantee
  * holds. The version order cannot be observed, so the guarantee holds if any version order satisfies it. A violation is
@@ -95,7 +98,7 @@ function inWords(guarantee: Guarantee, { steps }: Steps, register: Register, dem
 
 /** Describes what a step did with a version, such as `read 7 (#10–#11)`. A cas both reads and writes. */
 function act({ role, operation }: Step, { value }: Version, reading: boolean): string {
-  const span = showSpan(operation).replace(/, process \d+/, '');
+  const span = showSpan(operation).replace(PROCESS, '');
   if (role === 'cas') return `${reading ? 'saw' : 'wrote'} ${showValue(value)} by ${showOperation(operation)}`;
   return `${role === 'read' ? 'read' : 'wrote'} ${showValue(value)} (${span})`;
 }

@@ -79,7 +79,8 @@ export function findWitness(
       if (bytes > budget.memoryBytes / 2)
         return { kind: 'unknown', limit: 'memory', placed: best, of: placement.obligations };
     }
-    if (++sinceClock >= CLOCK_INTERVAL) {
+    sinceClock++;
+    if (sinceClock >= CLOCK_INTERVAL) {
       sinceClock = 0;
       if (expired(budget)) return { kind: 'unknown', limit: 'time', placed: best, of: placement.obligations };
     }

@@ -77,7 +77,8 @@ export class Scene {
   key(step: number): string {
     const { group, name } = this.transactions.keyName(this.transactions.key[step] as number);
     const text = [...(group === undefined ? [] : [group]), name].map((part) => stepKey(part, this.#room)).join('/');
-    return /^\p{L}/u.test(text) && text !== 'a' ? text : `key ${text}`;
+    const beginsWithLetter = /^\p{L}/u.test(text);
+    return beginsWithLetter && text !== 'a' ? text : `key ${text}`;
   }
 
   /** The versions that a step wrote or read, in their order. */
@@ -125,7 +126,8 @@ export class Scene {
 
   /** A write as a noun: "append of 3 to x" or "write of x = 3". */
   write(step: number): string {
-    return this.did(step).replace(/^appended|^wrote/, (verb) => (verb === 'wrote' ? 'write of' : 'append of'));
+    if (this.transactions.hasLists) return `append of ${this.value(step)} to ${this.key(step)}`;
+    return `write of ${this.key(step)} = ${this.value(step)}`;
   }
 
   /** In a lost update, the read by which the other writer saw the same state, if there is one. */

@@ -65,12 +65,24 @@ const ALIASES: ReadonlyMap<string, IsolationLevel> = new Map([
   ['pl-1', 'read-uncommitted'],
 ]);
 
+const SQL_REPEATABLE_READ = /^\s*(?:repeatable\s+read|REPEATABLE[-_]READ)\s*$/;
+const KEYWORD_COLON = /^:/;
+/** Where two words meet in `readCommitted`. */
+const CAMEL_HUMP = /([a-z])([A-Z])/g;
+const SPACED_PLUS = /\s*\+\s*/;
+const SPACES_OR_UNDERSCORES = /[\s_]+/g;
+/** The ending of `serializability` and `serialisability`. */
+const NOUN_ENDING = /([sz])ability\b/;
+const CONSISTENCY_SUFFIX = /-consistency$/;
+
 /**
  * The usual spelling of a promise that was typed as "Snapshot Isolation", `:strong-serializable` or `PL-2`. It need not
  * exist. Throws FaultlineError `unknown-level` (usage) for SQL's REPEATABLE READ, which would accuse correct databases.
  */
 export function spelledPromise(text: string): string {
-  if (/^\s*(?:repeatable\s+read|REPEATABLE[-_]READ)\s*$/.test(text.includes(' ') ? text.toLowerCase() : text))
+  // With a space, it is SQL in any case. Without one, only in capitals: `repeatable-read` is the name of a level.
+  const spelling = text.includes(' ') ? text.toLowerCase() : text;
+  if (SQL_REPEATABLE_READ.test(spelling))
     throw new FaultlineError('unknown-level', `"${text}" is a setting of SQL, and databases differ in what it means`, {
       kind: 'usage',
       hint:
@@ -79,13 +91,13 @@ export function spelledPromise(text: string): string {
     });
   const name = text
     .trim()
-    .replace(/^:/, '')
-    .replace(/([a-z])([A-Z])/g, '$1-$2')
+    .replace(KEYWORD_COLON, '')
+    .replace(CAMEL_HUMP, '$1-$2')
     .toLowerCase()
-    .replace(/\s*\+\s*/, '+')
-    .replace(/[\s_]+/g, '-')
-    .replace(/([sz])ability\b/, '$1able')
+    .replace(SPACED_PLUS, '+')
+    .replace(SPACES_OR_UNDERSCORES, '-')
+    .replace(NOUN_ENDING, '$1able')
     .replace('isable', 'izable')
-    .replace(/-consistency$/, '');
+    .replace(CONSISTENCY_SUFFIX, '');
   return ALIASES.get(name) ?? name;
 }

@@ -62,13 +62,11 @@ function orderOf(history: Observed, earlier: number, later: number): Order | und
       if (key[step] === key[write] && source[step] !== NONE) return step;
     return NONE;
   };
-  for (
-    let read = readBefore(later), left = MAX_UPDATES;
-    read !== NONE && left-- > 0;
-    read = readBefore(source[read]!)
-  ) {
+  let read = readBefore(later);
+  for (let updates = 0; read !== NONE && updates < MAX_UPDATES; updates++) {
     if (source[read] === earlier) return { by: 'overwrite', step: readBefore(later) };
     if (source[read]! >= steps) break;
+    read = readBefore(source[read]!);
   }
   return undefined;
 }

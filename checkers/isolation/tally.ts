@@ -2,6 +2,9 @@ import type { Violation, ViolationGroup } from './decision.js';
 import { implies, type IsolationLevel } from './levels.js';
 import type { Steps } from './steps.js';
 
+/** The code of a cycle without `rw` edges that needs real time or a session: `G0-process`, `G1c-realtime`. */
+const G0_OR_G1_WITH_SUFFIX = /^G[01].*-/;
+
 /** The kinds in the order of a report: the more basic the broken guarantee, the earlier. */
 const KINDS: readonly Violation['kind'][] = [
   'never-written',
@@ -90,7 +93,7 @@ export class Tally {
       // To miss one's own write is a more basic fault than a read that changes.
       if (kind === 'internal' && first?.cycle.length === 0) return KINDS.indexOf('future-read') + 0.5;
       // G0 and G1c break only the strongest levels if they need real time or a session.
-      return KINDS.indexOf(kind) + (/^G[01].*-/.test(first?.code ?? '') ? KINDS.length : 0);
+      return KINDS.indexOf(kind) + (G0_OR_G1_WITH_SUFFIX.test(first?.code ?? '') ? KINDS.length : 0);
     };
     return groups.sort((a, b) => rank(a) - rank(b));
   }

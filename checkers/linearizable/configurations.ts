@@ -79,7 +79,10 @@ export class Configurations {
     for (let i = 0, at = id * this.stride; i < this.stride; i++) this.#data[at + i] = from[offset + i] as number;
     this.#next[id] = head;
     this.#buckets[bucket] = id;
-    if (head === EMPTY && ++this.#bucketCount * 2 > this.#buckets.length) this.#rehash();
+    if (head === EMPTY) {
+      this.#bucketCount++;
+      if (2 * this.#bucketCount > this.#buckets.length) this.#rehash();
+    }
     return id;
   }
 

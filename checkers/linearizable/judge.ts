@@ -163,8 +163,9 @@ export class Judge {
   }
 
   #impossibleTogether(object: ObjectHistory, base: BaseFinding, suspects: readonly number[]): Judged {
+    this.#shrunk++;
     const smaller =
-      this.#shrunk++ < SHRUNK_KEYS
+      this.#shrunk <= SHRUNK_KEYS
         ? coreAmong(object, this.#context, suspects, atMost(this.#budget, SHRINK_MS))
         : undefined;
     return this.#explained(
@@ -298,7 +299,8 @@ export class Judge {
   #stuck(history: ObjectHistory, found: BaseFinding, ending: Ending): Judged {
     const { stuck, completions } = ending;
     const effort = atMost(this.#budget, SHRINK_MS);
-    const core = this.#shrunk++ < SHRUNK_KEYS ? coreBefore(history, this.#context, stuck, effort) : undefined;
+    this.#shrunk++;
+    const core = this.#shrunk <= SHRUNK_KEYS ? coreBefore(history, this.#context, stuck, effort) : undefined;
     const prefix = { completions: stuck.steps, of: completions, states: stuck.states };
     return this.#explained(history, { ...found, prefix }, core, ending);
   }

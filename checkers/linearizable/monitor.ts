@@ -135,7 +135,9 @@ export class LinearizabilityMonitor implements HistoryMonitor {
     for (const log of this.#changed) {
       // Once one key has a violation, only an earlier one on another key matters.
       const event = this.#firstViolation(log, this.provenAt === undefined ? now.index : this.provenAt - 1);
-      if (event !== undefined) [earliest, this.provenAt] = [log, event];
+      if (event === undefined) continue;
+      earliest = log;
+      this.provenAt = event;
     }
     this.#changed.clear();
     this.#changedEvents = 0;

@@ -53,7 +53,11 @@ export class UniqueChecker {
   faultOf(history: ObjectHistory): UniqueFault | undefined {
     const { size, inv, ret } = history;
     this.accesses.load(history);
-    [this.#history, this.#size, this.#inv, this.#ret, this.#keptCount] = [history, size, inv, ret, 0];
+    this.#history = history;
+    this.#size = size;
+    this.#inv = inv;
+    this.#ret = ret;
+    this.#keptCount = 0;
     this.#consumer = new Int32Array(size + 1).fill(NONE);
     this.#firstReader = new Int32Array(size + 1).fill(NONE);
     this.#nextReader = new Int32Array(size);

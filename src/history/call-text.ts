@@ -2,7 +2,7 @@
 import { canonical } from './canonical.js';
 import { isReadStep, TRANSACTION, type TransactionStep } from './changes.js';
 import { isLogCall, logCallParts } from './log/call-parts.js';
-import type { Operation } from './op.js';
+import type { Operation, OpError } from './op.js';
 
 /** For these calls, unlike for a read, a null result carries no information. */
 const WITHOUT_RESULT = ['acquire', 'release', 'enqueue', 'ack', 'nack', 'delete', 'del'];
@@ -10,6 +10,16 @@ const WITHOUT_RESULT = ['acquire', 'release', 'enqueue', 'ack', 'nack', 'delete'
 const STEP = /^(r|w|read|write|append)$/;
 /** A transaction drops steps before it gives a value fewer characters than this. */
 const STEP_VALUE = 16;
+/** An error code that says little: a number, `error` or `exception`. */
+const VAGUE_CODE = /^(\d+|error|exception)$/i;
+/** The first item of a list of strings, as JSON: `timeout` in `["timeout","n1"]`. */
+const FIRST_STRING = /^\["([^"]+)"/;
+/** What a cut leaves of a surrogate pair, and of an item in a list. */
+const HALF_PAIR_AT_END = /[\ud800-\udbff]$/;
+const HALF_PAIR_AT_START = /^[\udc00-\udfff]/;
+const HALF_ITEM_AT_END = /,[^,]*$/;
+const HALF_ITEM_AT_START = /^[^,]*,/;
+const EVENT_NUMBERS = /#\d+/g;
 
 /** The parts of a call as text. A part that would say nothing is empty. */
 export interface CallParts {
@@ -61,10 +71,15 @@ export function asAnswered({ invoke, completion }: Operation): Operation {
   const { error } = completion;
   const isAnswer = completion.type === 'fail' && error !== undefined;
   if (!isAnswer) return { invoke, completion };
-  // A list has its JSON text as its code, and a number or the word "exception" says little.
-  const isVague = /^(\d+|error|exception)$/i.test(error.code);
-  const value = /^\["([^"]+)"/.exec(error.code)?.[1] ?? ((isVague && error.message) || error.code);
+  const value = answerIn(error);
   return { invoke, completion: { ...completion, type: 'ok', value } };
+}
+
+function answerIn({ code, message }: OpError): string {
+  // A list has its JSON text as its code.
+  const firstItem = FIRST_STRING.exec(code)?.[1];
+  if (firstItem !== undefined) return firstItem;
+  return VAGUE_CODE.test(code) && message ? message : code;
 }
 
 /** Whether `callText` shows only the request, because the completion adds nothing to it. */
@@ -89,10 +104,11 @@ function valueText(value: unknown, room: number, about: string): string {
 export function shorten(text: string, room: number): string {
   if (text.length <= room) return text;
   if (room < 2) return '…';
-  const head = text.slice(0, room >> 1).replace(/[\ud800-\udbff]$/, '');
-  const tail = text.slice(text.length - ((room - 1) >> 1)).replace(/^[\udc00-\udfff]/, '');
+  const head = text.slice(0, room >> 1).replace(HALF_PAIR_AT_END, '');
+  const tail = text.slice(text.length - ((room - 1) >> 1)).replace(HALF_PAIR_AT_START, '');
+  if (!text.startsWith('[')) return `${head}…${tail}`;
   // Part of a number in a list would read as another element.
-  return text.startsWith('[') ? `${head.replace(/,[^,]*$/, ',')}…${tail.replace(/^[^,]*,/, ',')}` : `${head}…${tail}`;
+  return `${head.replace(HALF_ITEM_AT_END, ',')}…${tail.replace(HALF_ITEM_AT_START, ',')}`;
 }
 
 /** The result of a successful call, unless it only echoes the argument. */
@@ -135,7 +151,8 @@ function stepsOf({ invoke: { f: name, value: asked }, completion }: Operation): 
 
 /** The key of a transaction's step. It has quotes only if it could be mistaken for something else. */
 export function stepKey(key: unknown, room = 40): string {
-  return shorten(typeof key === 'string' && /^\p{L}[\w.:/-]*$/u.test(key) ? key : canonical(key), room);
+  const plainName = /^\p{L}[\w.:/-]*$/u;
+  return shorten(typeof key === 'string' && plainName.test(key) ? key : canonical(key), room);
 }
 
 /** Shortens the values first. If that is not enough, keeps the steps whose keys and values are mentioned. */
@@ -184,7 +201,9 @@ function some(
 
 /** The words and numbers of a text, without event numbers such as `#12`. */
 function wordsOf(text: string): ReadonlySet<string> {
-  return new Set(text.replace(/#\d+/g, '').match(/[\p{L}\p{N}_-]+(?:[.:/][\p{L}\p{N}_-]+)*/gu));
+  // A word may have dots, colons and slashes inside, as in `1.5` or `k1/a`.
+  const words = /[\p{L}\p{N}_-]+(?:[.:/][\p{L}\p{N}_-]+)*/gu;
+  return new Set(text.replace(EVENT_NUMBERS, '').match(words));
 }
 
 function isAmong(words: ReadonlySet<string>, value: unknown): boolean {

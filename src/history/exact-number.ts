@@ -1,4 +1,7 @@
+/** The sign, whole part, fraction and exponent of `-12.5e3`. */
 const DECIMAL = /^([+-]?)(\d+)\.?(\d*)(?:[eE]([+-]?\d+))?$/;
+const EXPONENT_MARK = /[eE]/;
+const INTEGER = /^-?\d+$/;
 /** A number is written without an exponent if its point is at most this many places from its digits. */
 const MAX_PLACES = 400;
 
@@ -35,7 +38,7 @@ export class ExactNumber {
 export function exactNumber(text: string): number {
   const number = Number(text);
   // Fifteen digits are always exact.
-  if (text.length <= 15 && !/[eE]/.test(text)) return number;
+  if (text.length <= 15 && !EXPONENT_MARK.test(text)) return number;
   const read = decimalOf(text);
   if (Number.isFinite(number)) {
     const held = decimalOf(String(number));
@@ -55,7 +58,7 @@ export function isNumber(value: unknown): value is number {
 export function wholeNumber(number: number): number | bigint | undefined {
   if (Number.isSafeInteger(number)) return number;
   const text = textOf(decimalOf(String(number)));
-  return /^-?\d+$/.test(text) ? BigInt(text) : undefined;
+  return INTEGER.test(text) ? BigInt(text) : undefined;
 }
 
 /** The number digits × 10^power, where `digits` has no leading or trailing zeros. */

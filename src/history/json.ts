@@ -26,9 +26,12 @@ export function parseJson(text: string): unknown {
 function isPerhapsDeep(text: string): boolean {
   if (text.length <= 2 * MAX_DEPTH) return false;
   let opened = 0;
-  for (const bracket of '[{')
-    for (let at = text.indexOf(bracket); at >= 0; at = text.indexOf(bracket, at + 1))
-      if (++opened > MAX_DEPTH) return true;
+  for (const bracket of '[{') {
+    for (let at = text.indexOf(bracket); at >= 0; at = text.indexOf(bracket, at + 1)) {
+      opened++;
+      if (opened > MAX_DEPTH) return true;
+    }
+  }
   return false;
 }
 

@@ -1,6 +1,9 @@
 import type { RecordedFault } from './faults.js';
 import { RACE_KINDS, type RaceRecord, type RaceScene } from './race.js';
 
+/** The first letter of a clause, unless it begins with the name of a node, such as `n1`. */
+const FIRST_LETTER = /^(?!n\d)./;
+
 /** A fault, or one scene of a steered election. */
 export interface FaultScene extends RecordedFault {
   readonly scene?: RaceScene;
@@ -41,5 +44,5 @@ export function raceStory(race: RaceRecord | undefined): string {
   const { scenes, failure } = race;
   const clauses = scenes.map(({ text }) => text);
   const all = failure === undefined ? clauses : [`not steered, so it does not count: ${failure}`, ...clauses];
-  return all.map((clause) => `${clause.replace(/^(?!n\d)./, (letter) => letter.toUpperCase())}.`).join(' ');
+  return all.map((clause) => `${clause.replace(FIRST_LETTER, (letter) => letter.toUpperCase())}.`).join(' ');
 }

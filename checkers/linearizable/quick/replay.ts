@@ -122,7 +122,8 @@ export class Replay {
     for (let state = this.#stack.pop(); state !== undefined; state = this.#next(state.at)) {
       for (;;) {
         if (state.at >= end) return { kind: 'valid' };
-        if (++steps % CHECK_EVERY === 0 && this.#isOverLimit()) return { kind: 'limit' };
+        steps++;
+        if (steps % CHECK_EVERY === 0 && this.#isOverLimit()) return { kind: 'limit' };
         branched ||= this.#stack.length > 0 || this.#aside.length > 0;
         if (branched && ((this.#history.events[state.at] as number) & 1) === 1 && !this.#isNew(state)) break;
         furthest = Math.max(furthest, state.at);

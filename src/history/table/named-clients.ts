@@ -1,5 +1,7 @@
 import type { Op, OpType, ProcessId } from '../op.js';
 
+const TRAILING_DIGITS = /\d+$/;
+
 /** Returns whether `f` names a client operation, as opposed to an action of a nemesis. */
 export type IsOperation = (f: string) => boolean;
 
@@ -112,7 +114,7 @@ export function numbersFor(names: Iterable<string>, others: Iterable<number>): R
 function numbering(taken: Set<number>): (name: string | number) => number {
   let free = 0;
   return (name) => {
-    const suffix = typeof name === 'number' ? name : Number(/\d+$/.exec(name)?.[0] ?? NaN);
+    const suffix = typeof name === 'number' ? name : Number(TRAILING_DIGITS.exec(name)?.[0] ?? NaN);
     if (suffix >= free && suffix <= MAX_PROCESS && !taken.has(suffix)) {
       taken.add(suffix);
       return suffix;

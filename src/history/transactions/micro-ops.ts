@@ -60,7 +60,9 @@ export function answer(steps: Steps, row: number, value: unknown): string | unde
     const values = isList ? elementsOf(seen) : [seen];
     if (values.length > codes.length) codes = new Float64Array(2 * values.length);
     for (let i = 0; i < values.length; i++) codes[i] = steps.codeOf(values[i]);
-    if (!steps.answer(at++, !isRead(step[0]), steps.codeOf(step[1]), codes, 0, values.length)) return differs;
+    const matches = steps.answer(at, !isRead(step[0]), steps.codeOf(step[1]), codes, 0, values.length);
+    if (!matches) return differs;
+    at++;
     if (isList && seen !== null && seen !== values) return 'a read of a list must return an array';
   }
   return undefined;

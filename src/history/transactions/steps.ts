@@ -97,7 +97,8 @@ export class Steps extends Codes {
   }
 
   endRow(): void {
-    if (++this.rows === this.firstStep.length) this.firstStep = doubled(this.firstStep);
+    this.rows++;
+    if (this.rows === this.firstStep.length) this.firstStep = doubled(this.firstStep);
     this.firstStep[this.rows] = this.size;
   }
 
