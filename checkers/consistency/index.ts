@@ -27,11 +27,12 @@ export interface ConsistencyOptions {
  * @example checker: { checker: 'consistency', options: { level: 'sequential' } }
  */
 export function consistency({ level, init }: ConsistencyOptions): Checker {
-  if (!LEVELS.includes(level))
+  if (!LEVELS.includes(level)) {
     throw new FaultlineError('unknown-level', `there is no consistency level "${String(level)}"`, {
       kind: 'usage',
       hint: `Use one of: ${LEVELS.join(', ')}.`,
     });
+  }
   return {
     name: `consistency/${level}`,
     description: PROMISES[level],

@@ -25,22 +25,24 @@ import { findWitness } from './witness.js';
  */
 export function sequential(history: Steps, budget: Budget, mayBeLinearizable = true): LevelResult {
   const faults = history.registers.flatMap((register) => valueFaults(history, register));
-  if (faults.length > 0)
+  if (faults.length > 0) {
     return {
       valid: false,
       summary: `not sequentially consistent: ${plural(faults.length, 'impossible value')}`,
       anomalies: faults,
     };
+  }
   const blocks = blocksOf(history);
   const incoherent = history.registers.flatMap((register: Register) =>
     register.repeated === undefined ? (cacheFault(history, register, blocks) ?? []) : [],
   );
-  if (incoherent.length > 0)
+  if (incoherent.length > 0) {
     return {
       valid: false,
       summary: `not sequentially consistent: cache consistency already fails on ${plural(incoherent.length, 'key')}`,
       anomalies: incoherent,
     };
+  }
   return byStages(history, blocks, budget, mayBeLinearizable);
 }
 
@@ -76,13 +78,14 @@ function byStages(history: Steps, blocks: Blocks, budget: Budget, mayBeLineariza
     }
     const last = saturation !== undefined && saturation.limit !== 'lanes';
     const found = findWitness(graph, history, blocks, budget, last ? Infinity : deadEnds);
-    if (found.kind === 'valid')
+    if (found.kind === 'valid') {
       return {
         valid: true,
         summary: `sequentially consistent (${plural(history.steps.length, 'operation')})`,
         anomalies: [],
         detail,
       };
+    }
     if (found.kind === 'invalid') {
       return {
         valid: false,

@@ -132,9 +132,10 @@ class Judge {
       this.#settle(promise, this.#brief());
       if (!isOpen(promise) || !this.#isCut) return;
       const half = atMost(this.#budget, remainingMs(this.#budget) / 2);
-      for (const level of ISOLATION_LEVELS)
+      for (const level of ISOLATION_LEVELS) {
         if (isOpen(promise) && mayProve(level) && !expired(half))
           this.#settle(level, { budget: atMost(half, remainingMs(half) / 2), maxWork: Infinity });
+      }
     }
     if (isOpen(promise)) this.#settle(promise, this.#full());
   }

@@ -120,13 +120,14 @@ function lostUpdate(s: Scene): Story | undefined {
   const [read = 0, write = 0, other] = s.violation.steps;
   if (s.violation.kind !== 'lost-update' || other === undefined) return undefined;
   const harm = 'A balance computed this way would lose an update.';
-  if (s.rivalRead() === undefined)
+  if (s.rivalRead() === undefined) {
     return {
       brief: `a transaction ${s.did(read)} and then wrote it, but another's ${s.value(other)} came in between.`,
       message:
         `${s.who(read)} ${s.did(read)} and then ${s.did(write)}, but ${s.who(other)}'s ${s.value(other)} came in ` +
         `between, and both committed. ${harm}`,
     };
+  }
   const names = andList([write, other].map((step) => s.who(step)).sort());
   const wrote = s.transactions.hasLists ? 'appended to it' : 'overwrote it';
   return {
@@ -188,16 +189,18 @@ function shapeStory(s: Scene, keys: string, names: string): Story | undefined {
     };
   }
   if (cycle.length > 2) return undefined;
-  if (cycle.every(({ why }) => why === 'ww'))
+  if (cycle.every(({ why }) => why === 'ww')) {
     return {
       brief: `the writes of two transactions to ${keys} are interleaved.`,
       message: `The writes of ${names} to ${keys} are interleaved: neither transaction came wholly before the other.`,
     };
-  if (cycle.every(({ why }) => why === 'wr'))
+  }
+  if (cycle.every(({ why }) => why === 'wr')) {
     return {
       brief: `two transactions each saw what the other wrote, in ${keys}.`,
       message: `${names} each saw a write of the other, so one of them read what was not yet committed.`,
     };
+  }
   const order = cycle.find(({ why }) => why === 'so' || why === 'rt');
   if (order === undefined) return undefined;
   const { why, from, to, fromStep = 0, toStep = 0 } = before(s, order);

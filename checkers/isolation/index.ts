@@ -87,11 +87,12 @@ async function judged(
     return asTypeSlip(error, model, options);
   }
   const level = promise ?? (transactions.hasTime ? STRICT : STRICT_WITHOUT_TIME);
-  if (!transactions.hasTime && needsTime(level))
+  if (!transactions.hasTime && needsTime(level)) {
     throw new FaultlineError('bad-option', `--promise ${level}: this format does not record when transactions ran`, {
       kind: 'usage',
       hint: `Choose a level without real time. The strongest is ${STRICT_WITHOUT_TIME}.`,
     });
+  }
   const decision = decideIsolation(transactions, level, budgetOf(options));
   if ('repeated' in decision) return ifRepeated(repeatedError(transactions, decision), transactions);
   const worded = isolationResult(transactions, decision, level, options.firstFault);

@@ -41,9 +41,10 @@ export class LevelGraph {
     this.#lead = rules.writers === 'apart' ? 1 : 0;
     graph.reset(this.exit(rules.rw === undefined ? 0 : chains.first.length), 2 * history.steps + 4 * history.size);
     this.#addSteps();
-    for (let key = 0; key < history.keys; key++)
+    for (let key = 0; key < history.keys; key++) {
       for (let chain = chains.firstOpen[key]!; chain < chains.firstOpen[key + 1]!; chain++)
         for (const edge of this.edgesBetween(key, chain)) graph.add(...edge);
+    }
     if (rules.sessions) this.#addSessions();
     if (rules.time !== undefined) this.#addTime(rules.time);
     this.closing = graph.sort(this.#commitsInTime());

@@ -82,13 +82,14 @@ const CONSISTENCY_SUFFIX = /-consistency$/;
 export function spelledPromise(text: string): string {
   // With a space, it is SQL in any case. Without one, only in capitals: `repeatable-read` is the name of a level.
   const spelling = text.includes(' ') ? text.toLowerCase() : text;
-  if (SQL_REPEATABLE_READ.test(spelling))
+  if (SQL_REPEATABLE_READ.test(spelling)) {
     throw new FaultlineError('unknown-level', `"${text}" is a setting of SQL, and databases differ in what it means`, {
       kind: 'usage',
       hint:
         'For PostgreSQL, MySQL and MariaDB, use snapshot-isolation. ' +
         'The level repeatable-read is stronger: it also forbids write skew.',
     });
+  }
   const name = text
     .trim()
     .replace(KEYWORD_COLON, '')

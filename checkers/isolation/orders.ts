@@ -58,11 +58,12 @@ class Search {
     const { firstOpen } = level.chains;
     for (let key = 0; key < level.history.keys; key++) {
       const length = firstOpen[key + 1]! - firstOpen[key]!;
-      if (length > 0)
+      if (length > 0) {
         this.#orders.set(
           key,
           Array.from({ length }, (_, i) => firstOpen[key]! + i),
         );
+      }
     }
   }
 
@@ -160,9 +161,10 @@ class Search {
       for (const later of order) {
         offset[later] = offset[earlier]! + position[last[earlier]!]! + 1;
         following[earlier] = later;
-        if (earlier !== key && this.#fact({ earlier, later }) === undefined)
+        if (earlier !== key && this.#fact({ earlier, later }) === undefined) {
           for (const edge of level.edgesBetween(earlier, later))
             this.#pairOfEdge[level.graph.add(...edge) - this.#knownEdges] = { earlier, later };
+        }
         earlier = later;
       }
     }
@@ -236,11 +238,12 @@ class Search {
   /** The cycle that an order would close. Its two edges lead into one transaction, so no cycle needs both. */
   #cycleWith(pair: Pair): readonly Link[] | undefined {
     for (const [from, to, kind, step] of this.#level.edgesBetween(pair.earlier, pair.later)) {
-      if (kind === WW && this.#level.isEarlierInTime(to, from))
+      if (kind === WW && this.#level.isEarlierInTime(to, from)) {
         return [
           { from, to, kind, step, pair },
           { from: to, to: from, kind: RT, step: 0 },
         ];
+      }
       const path = this.#level.graph.path(to, from);
       if (path !== undefined) return [{ from, to, kind, step, pair }, ...this.#links(path)];
     }

@@ -194,7 +194,7 @@ function figuresOf({ committed, failed, unknown, readsOfOthers, openPairs }: Cov
 }
 
 function whyUnknown({ limit, coverage }: Decision, level: string): UnknownReason {
-  if (limit === undefined)
+  if (limit === undefined) {
     return {
       kind: 'too-little-evidence',
       brief: `The reads of a list fit no single order, so ${level} can be neither confirmed nor refuted.`,
@@ -203,6 +203,7 @@ function whyUnknown({ limit, coverage }: Decision, level: string): UnknownReason
         'The history breaks every stronger level.',
       advice: 'To see the reads that disagree, use `--promise read-committed`.',
     };
+  }
   const setting = limit === 'heap' ? '--max-old-space-size in NODE_OPTIONS' : `--${limit}-limit`;
   return {
     kind: `${limit}-limit`,

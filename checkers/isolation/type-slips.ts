@@ -30,9 +30,10 @@ export function withTypeSlips(result: CheckResult, transactions: Transactions, i
 function withWriters(transactions: Transactions, events: ReadonlySet<number>): readonly Operation[] {
   const { size, invoked, firstStep, key, isWrite } = transactions;
   const isUsed = new Uint8Array(transactions.keys);
-  for (let row = 0; row < size; row++)
+  for (let row = 0; row < size; row++) {
     if (events.has(invoked[row] as number))
       for (const used of key.subarray(firstStep[row], firstStep[row + 1])) isUsed[used] = 1;
+  }
   const found: Operation[] = [];
   for (let row = 0; row < size; row++) {
     let matters = events.has(invoked[row] as number);

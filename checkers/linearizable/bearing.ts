@@ -34,9 +34,10 @@ export function onElements(insert: string): Bearing {
     const put = nameOf(history, insert);
     const taken = new Map<number, number>();
     let removals = elementsIn(initial).length;
-    for (const op of known)
+    for (const op of known) {
       if (history.f[op] === put) removals++;
       else taken.set(resultId(history, op), (taken.get(resultId(history, op)) ?? 0) + 1);
+    }
     return (op) => (history.f[op] === put ? (taken.get(argumentId(history, op)) ?? 0) : removals);
   };
 }

@@ -137,11 +137,12 @@ class Parts {
 
   /** Searches the objects that are left, and sums up. */
   result(): CheckResult {
-    if (this.#hard.length > 0)
+    if (this.#hard.length > 0) {
       this.#stage(() => {
         for (let next = this.#hard.pop(); next !== undefined && !this.#isCut; next = this.#hard.pop())
           this.#add(this.#judge.bySearch(next.history, this.#prover?.reached.get(next.key)));
       });
+    }
     const { table } = this.#objects;
     const withTypes = (): readonly Judged[] => {
       const slips = typeSlips(table, this.#options.initial);

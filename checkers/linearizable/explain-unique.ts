@@ -152,13 +152,14 @@ function neverWritten(
   roles: Readonly<Record<string, RegisterRole>>,
 ): Explanation {
   const aborted = failed.find(({ invoke }) => canonical(written(roles[invoke.f], invoke.value)) === canonical(value));
-  if (aborted === undefined)
+  if (aborted === undefined) {
     return explanation(
       'phantom-value',
       although(seen, '{0} was never written', value),
       `${name(seen)} saw ${showValue(value)}, which was never written.`,
       [seen.operation],
     );
+  }
   return explanation(
     'aborted-write-seen',
     although(seen, 'the write of {0} was reported as failed', value),

@@ -269,7 +269,7 @@ export class Judge {
   #bySearch(object: ObjectHistory): Judged {
     const base = baseOf(object, 'search');
     const budget = this.#budget;
-    if (expired(budget))
+    if (expired(budget)) {
       return {
         finding: { ...base, valid: 'unknown', visited: 0 },
         limit: {
@@ -277,6 +277,7 @@ export class Judge {
           message: `${inKey(object.key)}the search had not begun within ${budget.timeMs / 1000} s`,
         },
       };
+    }
     const thorough = this.#searchesOnly
       ? undefined
       : this.#model.thorough?.(object, this.#context.initial, atMost(budget, remainingMs(budget) / 2));
@@ -286,11 +287,12 @@ export class Judge {
     const decision = decide(seen, this.#context, budget, this.#explains, () => (this.proved = unexplained(base)));
     const found = { ...base, visited: decision.visited };
     if (decision.valid === true) return { finding: { ...found, valid: true } };
-    if (decision.valid === 'unknown')
+    if (decision.valid === 'unknown') {
       return {
         finding: { ...found, valid: 'unknown', prefix: { completions: decision.ordered, of: decision.completions } },
         limit: { kind: `${decision.limit}-limit`, message: limitInWords(object.key, decision, budget) },
       };
+    }
     const { stuck, completions } = decision;
     if (stuck === undefined) return { finding: { ...found, valid: false } };
     return this.#stuck(seen, found, { stuck, completions });

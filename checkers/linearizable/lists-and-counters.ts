@@ -105,12 +105,13 @@ function checkKeys(history: History, modelName: string, context: CheckContext): 
   });
   // If this is interrupted, the verdicts so far stand.
   within(budget, () => {
-    for (const ofKey of all)
+    for (const ofKey of all) {
       judged.push(
         interpretedOperations(ofKey, modelName, { ...context, isRun: true }, (meant) =>
           checkOperations(meant, model, { ...context, ...limitsFor(meant), results, draw: false }),
         ),
       );
+    }
   });
   const keys = all.map((_, i) => judged[i] ?? outOfTime(budget.timeMs));
   const valid = mergeVerdicts(keys.map((key) => key.valid));

@@ -31,13 +31,14 @@ function assertFits(history: ObjectHistory, op: number, asked: ModelOp, model: A
     !isKnown || asked.result === undefined
       ? undefined
       : typeSlipOf(asked.result, (result) => model.complaint?.({ ...asked, result }) === undefined);
-  if (question !== undefined)
+  if (question !== undefined) {
     throw new MistypedAnswer({
       kind: 'mistyped-answer',
       message: `${showOperation(operation)}: ${question} In the model ${model.name}, ${complaint}`,
       ...brief(operation, `{node} {did}: ${question}`),
       ops: eventsOf([operation]),
     });
+  }
   const { invoke, completion } = operation;
   const events = completion === undefined ? `event ${invoke.index}` : `events ${invoke.index} and ${completion.index}`;
   const known = Object.entries(model.operations)

@@ -34,25 +34,28 @@ export function contradictionOf(
   invoked: Invoked,
   { type, f, key, value, error }: Invoked & { readonly type: OpType; readonly error?: unknown },
 ): Contradiction | undefined {
-  if (f !== invoked.f)
+  if (f !== invoked.f) {
     return {
       field: 'f',
       message: `completes ${f}, but it invoked ${invoked.f}`,
       hint: `Give a completion the same f as its invocation. ${MIXED_UP}`,
     };
+  }
   if (key !== undefined && key !== invoked.key) {
-    if (invoked.key === undefined)
+    if (invoked.key === undefined) {
       return {
         field: 'key',
         message: `completes ${f} with key ${shown(key)}, but its invocation has no key`,
         hint: 'Put the key into the invocation too: an operation that never completes needs it as well.',
       };
-    if (canonical(key) !== canonical(invoked.key))
+    }
+    if (canonical(key) !== canonical(invoked.key)) {
       return {
         field: 'key',
         message: `completes ${f} of key ${shown(invoked.key)} with key ${shown(key)}`,
         hint: MIXED_UP,
       };
+    }
   }
   if (type !== 'info' || !writesOther(f, invoked.value, value, error !== undefined)) return undefined;
   return {

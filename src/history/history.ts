@@ -24,12 +24,13 @@ export class History {
     for (const op of ops) {
       const at = open.get(op.process);
       if (op.type === 'invoke') {
-        if (at !== undefined)
+        if (at !== undefined) {
           throw pairingError(
             op.index,
             `process ${op.process} invokes ${op.f} while its ${operations[at]?.invoke.f} ` +
               `(#${operations[at]?.invoke.index}) is still open`,
           );
+        }
         open.set(op.process, operations.length);
         operations.push({ invoke: op });
         continue;

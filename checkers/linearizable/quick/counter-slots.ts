@@ -87,7 +87,7 @@ function layOut(history: ObjectHistory, events: CounterEvents, amount: number): 
     const total = seen[op] as number;
     if (Number.isNaN(total)) continue;
     const k = (total - (amounts[op] as number) - initial) / amount;
-    if (!Number.isInteger(k) || k < 0)
+    if (!Number.isInteger(k) || k < 0) {
       return invalid(
         'wrong-total',
         about(
@@ -101,6 +101,7 @@ function layOut(history: ObjectHistory, events: CounterEvents, amount: number): 
         `${showOp(history, op)} returned a total that steps of ${amount} from ${initial} cannot reach.`,
         [op],
       );
+    }
     const adds = (amounts[op] as number) > 0;
     layer[op] = 2 * k + (adds ? 1 : 0);
     greatest = Math.max(greatest, adds ? k + 1 : k);
@@ -110,7 +111,7 @@ function layOut(history: ObjectHistory, events: CounterEvents, amount: number): 
     const at = layer[op] as number;
     if (at < 0 || at % 2 === 0) continue;
     const other = taken[at >> 1] as number;
-    if (other !== NONE)
+    if (other !== NONE) {
       return invalid(
         'repeated-total',
         about(
@@ -121,6 +122,7 @@ function layOut(history: ObjectHistory, events: CounterEvents, amount: number): 
         `Two additions returned the same total: ${showOp(history, other)} and ${showOp(history, op)}.`,
         [other, op],
       );
+    }
     taken[at >> 1] = op;
   }
   return outOfOrder(history, layer) ?? { count: greatest, taken, ...possible(history, layer, greatest) };
@@ -187,12 +189,13 @@ function noPlace(history: ObjectHistory, op: number): Quick {
 
 function nothingFor(history: ObjectHistory, { seen }: CounterEvents, total: number): Quick {
   let witness = NONE;
-  for (let op = 0; op < history.size; op++)
+  for (let op = 0; op < history.size; op++) {
     if (
       (seen[op] as number) >= total &&
       (witness === NONE || (history.ret[op] as number) < (history.ret[witness] as number))
     )
       witness = op;
+  }
   return invalid(
     'over-count',
     about(

@@ -126,13 +126,14 @@ function grantsOf(history: ObjectHistory, last: number | bigint): Grant[] | Quic
     const result = history.values.value(resultId(history, op));
     const token = isNumber(result) ? wholeNumber(result) : undefined;
     if (token === undefined) return notApplicable('a grant without a token');
-    if (token <= last)
+    if (token <= last) {
       return invalid(
         'stale-token',
         about(history, op, '{node} granted token {result} {for key}, although tokens had already reached {0}.', last),
         `${showOp(history, op)} returned a stale token. Token ${last} had been granted before the history began.`,
         [op],
       );
+    }
     grants.push({ acquire: op, token, release: NONE, released: false });
   }
   grants.sort(byToken);
@@ -163,13 +164,14 @@ function addReleases(history: ObjectHistory, grants: Grant[], floor: number | bi
     const certain = ret[op] !== PENDING;
     if (grant === undefined) {
       if (!certain) continue;
-      if (token <= floor)
+      if (token <= floor) {
         return invalid(
           'never-granted',
           about(history, op, NEVER_GRANTED, value),
           `${showOp(history, op)} released a token that was never granted.`,
           [op],
         );
+      }
       const unseen = { acquire: NONE, token, release: op, released: true };
       grants.push(unseen);
       ofToken.set(token, unseen);

@@ -155,7 +155,7 @@ function readRemovals(
       continue;
     }
     const element = ids.get(first, second);
-    if (element < 0)
+    if (element < 0) {
       return violation(
         history,
         `never-${words.inserted}`,
@@ -163,6 +163,7 @@ function readRemovals(
         [op],
         ([text]) => `${text} returned an element that was never ${words.inserted}.`,
       );
+    }
     const before = remove[element] as number;
     if (before >= 0) {
       const by = insert[element] as number;
@@ -218,7 +219,7 @@ function boundsOf(
     const remove = removeOf[element] as number;
     const comesFrom = insert < 0 ? 2 * element : start + (inv[insert] as number);
     const goneBy = remove < 0 ? end + 1 : start + (ret[remove] as number);
-    if (goneBy < comesFrom)
+    if (goneBy < comesFrom) {
       return violation(
         history,
         `${words.removed}-too-early`,
@@ -226,6 +227,7 @@ function boundsOf(
         [remove, insert],
         ([went, came]) => `${went} returned an element before ${came} began.`,
       );
+    }
     let inserted = goneBy;
     if (insert < 0) inserted = comesFrom + 1;
     else if (ret[insert] !== PENDING) inserted = start + (ret[insert] as number);

@@ -61,13 +61,14 @@ export function impossibleNesting(bounds: Bounds): readonly number[] | undefined
       elementAt[at] = -1;
       covers.add(at, (gapAfter[element] as number) - 1, -1);
     }
-    if (!removed)
+    if (!removed) {
       return coverOf(
         bounds,
         elementAt.subarray(from, to + 1).filter((element) => element >= 0),
         ends[from] as number,
         ends[to + 1] as number,
       );
+    }
     split(covers, from, to, pieces);
   }
   return undefined;

@@ -78,15 +78,16 @@ function refuse(history: ObjectHistory, ids: ElementIds, part: Int32Array, op: n
   if (value === NONE) return notApplicable('a dequeue succeeded, but its result is unknown');
   const name = showValue(history.values.value(value));
   const enqueue = ids.get(history.result[op] as number, history.result2[op] as number);
-  if (enqueue === NONE)
+  if (enqueue === NONE) {
     return invalid(
       'never-added',
       about(history, op, '{node} {did}, although it was never successfully enqueued.'),
       `${showOp(history, op)} returned ${name}, which was never enqueued.`,
       [op],
     );
+  }
   const other = part[enqueue] as number;
-  if (other >= 0)
+  if (other >= 0) {
     return invalid(
       'duplicate-delivery',
       about(history, op, '{node} returned {result} {from key} a second time, although it was enqueued only once.'),
@@ -94,6 +95,7 @@ function refuse(history: ObjectHistory, ids: ElementIds, part: Int32Array, op: n
         `${showOp(history, other)} and ${showOp(history, op)}.`,
       [enqueue, other, op],
     );
+  }
   return invalid(
     'too-early',
     about(history, op, '{node} {did} before it was enqueued.'),

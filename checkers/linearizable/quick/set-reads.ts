@@ -268,7 +268,7 @@ function explain(
   const x = showOp(history, ended);
   const y = showOp(history, begun);
   if (history.f[begun] === add) {
-    if (history.f[ended] !== add)
+    if (history.f[ended] !== add) {
       return invalid(
         'future-read',
         about(
@@ -280,6 +280,7 @@ function explain(
         `${x} has ${showElement(history, begun)}, but had ended before ${y} began.`,
         [begun, ended],
       );
+    }
     const witness = history.f.findIndex(
       (f, op) =>
         f !== add &&

@@ -310,11 +310,12 @@ function outOfOrder(list: List, earlier: Layered, later: Layered): BuiltInViolat
   }
   const element = showElement(history, later.element);
   const acknowledged = `${second} had been acknowledged`;
-  if (earlier.kind !== 'read')
+  if (earlier.kind !== 'read') {
     return violation(
       'reordered',
       `Two appends are out of order: ${acknowledged} before ${first} began, but comes after it in the list.`,
     );
+  }
   if (later.kind === 'append')
     return violation('stale-read', `${first} is missing ${element}, although ${acknowledged} before that read began.`);
   const span = showSpan(operationOf(history, earlier.op));

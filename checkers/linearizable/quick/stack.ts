@@ -38,9 +38,10 @@ export function quickStack(history: ObjectHistory, initial: unknown): Quick {
 function judge(history: ObjectHistory, lifetimes: Lifetimes): (() => Refusal) | undefined {
   const { cameBy, goesFrom, start, end, empties, count } = lifetimes;
   const covering = new Covering(empties.length === 0 ? 0 : end + 1);
-  if (empties.length > 0)
+  if (empties.length > 0) {
     for (let element = 0; element < count; element++)
       covering.cover(cameBy[element] as number, goesFrom[element] as number);
+  }
   for (const pop of empties) {
     const from = start + (history.inv[pop] as number);
     const to = start + (history.ret[pop] as number);

@@ -53,10 +53,11 @@ function quickly(history: ObjectHistory, original: Transactions, budget: Budget)
   if (fault !== undefined) return wrongRead(history, new ByEvents(original, fault), fault.kind);
   const { transactions, decision, isExact } = decided(original, budget);
   const found = decision.groups[0]?.examples[0];
-  if (found === undefined)
+  if (found === undefined) {
     return isExact && decision.levels[STRICT] === true
       ? { kind: 'valid' }
       : notApplicable('values repeat, or too many orders are possible');
+  }
   const scene = new ByEvents(transactions, found);
   const kind = found.kind === 'future-read' ? 'internal' : found.kind;
   if (kind in READ_FAULTS) return wrongRead(history, scene, kind);

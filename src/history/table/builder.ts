@@ -85,11 +85,12 @@ export class TableBuilder {
   nameId(f: string): number {
     const known = this.#nameIds.get(f);
     if (known !== undefined) return known;
-    if (this.names.length === MAX_NAMES)
+    if (this.names.length === MAX_NAMES) {
       throw new FaultlineError('history-names', `more than ${MAX_NAMES} operation names; the last is "${f}"`, {
         kind: 'usage',
         hint: 'Use f only for the name of the operation, such as "read", and put its arguments in value.',
       });
+    }
     this.#nameIds.set(f, this.names.length);
     return this.names.push(f) - 1;
   }

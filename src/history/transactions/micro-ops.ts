@@ -37,11 +37,12 @@ export class MalformedTransaction extends FaultlineError {
 export function ask(steps: Steps, f: string, group: number, value: unknown): string | undefined {
   const { hasLists } = steps;
   const fits = areSteps(value, hasLists) && (value.length > 0 || NAMES.includes(f));
-  if (fits)
+  if (fits) {
     for (const step of value) {
       const key = steps.keyOf(group, steps.codeOf(step[1]));
       steps.add(key, isRead(step[0]) ? UNKNOWN_READ : steps.versionOf(key, steps.codeOf(step[2])));
     }
+  }
   steps.endRow();
   if (fits) return undefined;
   if (!isTransaction(f, value)) return `the model has no operation "${f}"`;
