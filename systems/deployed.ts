@@ -15,7 +15,7 @@ import {
   type Run,
   type System,
 } from '../src/index.js';
-import { retry, readTextFile } from '../src/internal.js';
+import { retry, readTextFile, SeparateServers } from '../src/internal.js';
 
 const HANDSHAKE_MS = 2000;
 const MAX_GREETING_BYTES = 65_536;
@@ -151,7 +151,7 @@ export function refusal(message: string, hint: string): FaultlineError {
 export const CHOOSE_NODES = 'List the nodes of one cluster with --service, or their addresses with --at.';
 
 export function unrelated(nodes: readonly Node[], why: string): FaultlineError {
-  return refusal(`${nodes.map(labelOf).join(', ')} do not form one cluster: ${why}`, CHOOSE_NODES);
+  return new SeparateServers(`${nodes.map(labelOf).join(', ')} do not form one cluster: ${why}`, CHOOSE_NODES);
 }
 
 export function loginRefused(node: Node, hadCredentials: boolean, variables: string): FaultlineError {

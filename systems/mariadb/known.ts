@@ -1,4 +1,5 @@
 import { FaultlineError, type Node } from '../../src/index.js';
+import { SeparateServers } from '../../src/internal.js';
 import { builtIn, CHOOSE_NODES, firstBytes, isContainer, refusal, variable } from '../deployed.js';
 import { isolationOption } from '../sql/isolation.js';
 import { knownSqlDatabase, labelsOf, replicated } from '../sql/known.js';
@@ -145,7 +146,7 @@ export function topology(servers: readonly Labeled<MysqlServer>[]): Topology {
 }
 
 function unrelated(servers: readonly Labeled<MysqlServer>[], why: string): FaultlineError {
-  return refusal(`${labelsOf(servers)} are not one cluster: ${why}`, CHOOSE_NODES);
+  return new SeparateServers(`${labelsOf(servers)} are not one cluster: ${why}`, CHOOSE_NODES);
 }
 
 /** The topology of a lone server, or of a primary with ordinary replicas. */

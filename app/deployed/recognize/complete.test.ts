@@ -1,9 +1,9 @@
 import { expect, it, vi } from 'vitest';
 import { SimClock } from '../../../clusters/sim/clock.js';
 import { EXIT, type Call, type DeployedSystem, type Outcome, type Run } from '../../../src/index.js';
-import { usageError } from '../../../src/options/option-spec.js';
+import { SeparateServers } from '../../../src/internal.js';
 import { workloads } from '../../registry/built-ins.js';
-import { isUnrelated, setUpWhenComplete, whileForming } from './complete.js';
+import { setUpWhenComplete, whileForming } from './complete.js';
 
 /** Sets up a known database whose writes end as given, in virtual time. */
 function setUp(invoke: (call: Call) => Promise<Outcome>, workload = 'set', more = {}): Promise<void> {
@@ -70,9 +70,11 @@ it.each([
   let turn = 0;
   const attempt = whileForming(
     { provider, jobs: async () => ({ running }) },
-    () => Promise.reject(usageError(`they do not form one cluster: ${reasons[turn]}`, '')),
+    () => Promise.reject(new SeparateServers(`they do not form one cluster: ${reasons[turn]}`, '')),
     { now: () => turn * 10e9 },
   );
-  while (!isUnrelated(await attempt(new AbortController().signal).catch((error: unknown) => error))) turn++;
+  const isFinal = () =>
+    attempt(new AbortController().signal).catch((error: unknown) => error instanceof SeparateServers);
+  while (!(await isFinal())) turn++;
   expect(turn).toBe(finalAt);
 });

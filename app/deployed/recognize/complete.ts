@@ -1,4 +1,5 @@
 import { clientNodes, labelOf, type Cluster, type Node } from '../../../src/control/cluster.js';
+import { SeparateServers } from '../../../src/control/separate-servers.js';
 import { FaultlineError, isUsageError, messageOf, hintOf } from '../../../src/errors.js';
 import { Schedule } from '../../../src/generator/schedule.js';
 import { changesData } from '../../../src/history/changes.js';
@@ -50,11 +51,6 @@ export function keepTrying<T>(
   return retry(bounded, { clock, signal: limit, pauseMs: PAUSE_MS, onError });
 }
 
-/** Whether an error says that the nodes are separate servers. */
-export function isUnrelated(error: unknown): error is FaultlineError {
-  return isUsageError(error) && error.message.includes('one cluster');
-}
-
 /**
  * Wraps an attempt for `keepTrying`. Members join a new copy one by one, so the refusal of separate servers is final
  * only once it has stayed the same for a while, with no job at work.
@@ -67,11 +63,12 @@ export function whileForming<T>(
   let first: { readonly message: string; readonly atNs: number } | undefined;
   return (signal) =>
     attempt(signal).catch(async (error: unknown) => {
-      if (cluster.provider !== 'compose' || !isUnrelated(error)) throw error;
+      if (cluster.provider !== 'compose' || !(error instanceof SeparateServers)) throw error;
       const { message, hint } = error;
       if (first?.message !== message) first = { message, atNs: clock.now() };
       const { running = [] } = (await cluster.jobs?.().catch(() => undefined)) ?? {};
-      if (clock.now() - first.atNs >= (running.length > 0 ? 2 : 1) * FORMING_MS * NS_PER_MS) throw error;
+      const patienceMs = running.length > 0 ? 2 * FORMING_MS : FORMING_MS;
+      if (clock.now() - first.atNs >= patienceMs * NS_PER_MS) throw error;
       throw new FaultlineError('forming', message, { hint, cause: error });
     });
 }

@@ -1,5 +1,5 @@
 import { labelOf, type DatabaseFacts, type Node } from '../../../src/index.js';
-import { plural } from '../../../src/internal.js';
+import { plural, SeparateServers } from '../../../src/internal.js';
 import { isContainer, refusal, unrelated } from '../../deployed.js';
 import { CLUSTER_POWER_RISK, powerRisk } from '../power.js';
 import { requireRoom } from './eviction.js';
@@ -100,7 +100,7 @@ async function agreedMembers(views: readonly View[], signal: AbortSignal): Promi
 function requireAgreement({ node, members }: View, views: readonly View[]): void {
   const name = labelOf(node);
   if (members.length === 1 && !members.some(hasSlots)) {
-    throw refusal(
+    throw new SeparateServers(
       `the nodes do not form one cluster: ${name} has neither slots nor peers`,
       'Join them with redis-cli --cluster create. With --compose, a service of the project must run that command.',
     );
