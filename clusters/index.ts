@@ -34,5 +34,5 @@ export { inputsOf as composeInputs, type Variable as ComposeVariable } from './d
 export { ingredientsOf } from './docker/compose/copy/ingredients.js';
 export { publicCopies, STAND_IN, type PublicFile, type UserFile } from './docker/compose/copy/public-copies.js';
 
-export { secretsIn } from './shared/secret-search.js';
+export { PasswordList } from './shared/password-list.js';
 export { redactor } from './shared/secrets.js';

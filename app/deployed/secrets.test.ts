@@ -21,6 +21,18 @@ it('hides the passwords that a client file contains, also on the console', () =>
   expect(print).toHaveBeenCalledWith('cannot log in with ***');
 });
 
+it.each([
+  ["connect({ password: 'a$(Xk4otter' })", 'a$(Xk4otter'],
+  ['connect({ password: 9Xk4otter })', '9Xk4otter'],
+  ["connect({ password: process.env.LOGIN || 'Xk4otter' })", 'Xk4otter'],
+  ["db.auth('app', 'Xk4otter')", 'Xk4otter'],
+])('hides the password in %s', (source, password) => {
+  using folder = temporaryFolder('faultline-test-');
+  const path = join(folder.path, 'client.mjs');
+  writeFileSync(path, source);
+  expect(clientHider(path)(`got ${password}`)).toBe('got ***');
+});
+
 it('hides the passwords that only the provider knows', () => {
   const instance = { service: 'db', env: {}, argv: [], redact: (text: string) => text.replace('Xk4otter', '***') };
   expect(secretHider([{ instance } as unknown as Node])('got Xk4otter')).toBe('got ***');

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { format } from 'node:util';
 import type { Node } from '../../src/control/cluster.js';
-import { redactor, secretsIn } from '../registry/built-ins.js';
+import { PasswordList, redactor } from '../registry/built-ins.js';
 
 type Hider = (text: string) => string;
 
@@ -13,6 +13,7 @@ export function secretHider(nodes: readonly Node[], more: readonly string[] = []
   return (text) => hide(instances[0]?.redact?.(text) ?? text);
 }
 
+/** The console's own methods, before any were replaced. */
 let printers: Partial<Console> | undefined;
 
 /**
@@ -20,23 +21,17 @@ let printers: Partial<Console> | undefined;
  * the file and its driver print with `console`, which faultline itself does not use.
  */
 export function clientHider(path: string, nodes: readonly Node[] = []): Hider {
-  const hide = secretHider(nodes, literalsIn(path));
-  const plain = (printers ??= { ...console });
+  const hide = secretHider(nodes, passwordsIn(path));
+  printers ??= { ...console };
+  const plain = printers;
   for (const level of ['debug', 'log', 'info', 'warn', 'error'] as const)
     Object.assign(console, { [level]: (...parts: unknown[]) => plain[level]?.(hide(format(...parts))) });
   return hide;
 }
 
-function literalsIn(path: string): string[] {
+function passwordsIn(path: string): string[] {
   try {
-    // What follows `||` or `??` is the default of a variable.
-    const source = readFileSync(path, 'utf8')
-      .replace(/ (\|\||\?\?) (?=['"`])/g, ' = ')
-      .replaceAll('`', '"');
-    // Code stands in the same places. With a digit, it is more likely a password that lacks its quotes.
-    const isLiteral = (text: string): boolean =>
-      ["'", '"', '@'].some((end) => source.includes(text + end)) || /^(?=.*\d)\w+$/.test(text);
-    return secretsIn(source).filter((text) => isLiteral(text) && !text.startsWith('${'));
+    return PasswordList.inCode(readFileSync(path, 'utf8'));
   } catch {
     return [];
   }

@@ -9,6 +9,8 @@ const COMMENT = /(?:^[ \t]*(?:#|;|\/\/|-- )|[ \t](?:#|\/\/) ).*/gm;
 const REFERENCE = /\$+\{?([A-Za-z_]\w*)(?::?[-=]([^${}]+))?/g;
 /** A variable, a command, or the placeholder of a template. */
 const NO_LITERAL = /\$[{(]|^\$+([A-Z_]+\d?|\d|[a-z_]*(pwd?|pass|password))$|^([:|>{[(*]+$|\{\{|`|%s$|__[A-Z_]+__$)/;
+/** In code, this is more likely a password that lacks its quotes, which the program's error would then repeat. */
+const VARIABLE_WITH_DIGIT = /^\$\{(\w*\d\w*)\}$/;
 /** A method of authentication, a variable of psql, or the mount of a file with a name such as `password`. */
 const LOOKALIKE = /auth[=: ]+(trust|md5|password|scram-sha-256|peer)\b|(?<=password) :'\w+'|^[./][^\s:]*:\/\S*$/gi;
 /** What follows a password without quotes: the next parameter, or the end of a string or statement. */
@@ -99,8 +101,29 @@ export class PasswordList {
     for (const found of secretsIn(code)) if (/^\w+$/.test(found)) this.#candidates.add(`\${${found}}`);
   }
 
+  /** The passwords in a program's source, for hiding them in what it prints. */
+  static inCode(source: string): string[] {
+    const list = new PasswordList();
+    list.addCode(source);
+    list.#resolveCandidates();
+    const candidates = [...list.#candidates];
+    // Output need not work afterward, so even a string that looks like a placeholder is hidden there.
+    const literals = candidates.filter((candidate) => !candidate.startsWith('${'));
+    const unquoted = candidates.flatMap((candidate) => VARIABLE_WITH_DIGIT.exec(candidate)?.[1] ?? []);
+    return [...list.#passwords, ...literals, ...unquoted].filter((password) => password !== '');
+  }
+
   /** Returns a function that puts STAND_IN in the place of every password. */
   replacer(): (text: string) => string {
+    const holders = this.#resolveCandidates();
+    const programs = this.#settings.map(({ name, value }) => ({ env: { [name]: value }, commands: [] }));
+    const named = { env: {}, commands: [], names: this.#names };
+    const find = finderOf(this.#passwords, [...programs, named], (text, at) => isPasswordAt(text, at, holders));
+    return (text) => replaceSpans(text, find(text), STAND_IN);
+  }
+
+  /** Turns the candidates into passwords. Returns the variables that some of them refer to. */
+  #resolveCandidates(): Set<string> {
     const holders = new Set<string>();
     // The loop also visits the candidates that it adds.
     for (const candidate of this.#candidates) {
@@ -113,10 +136,7 @@ export class PasswordList {
           for (const each of this.#settings) if (each.name === name) this.#addValue(each.value, each.isExpanded);
         }
     }
-    const programs = this.#settings.map(({ name, value }) => ({ env: { [name]: value }, commands: [] }));
-    const named = { env: {}, commands: [], names: this.#names };
-    const find = finderOf(this.#passwords, [...programs, named], (text, at) => isPasswordAt(text, at, holders));
-    return (text) => replaceSpans(text, find(text), STAND_IN);
+    return holders;
   }
 
   /** Neither a path nor a whole URL is a password. */
