@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { dependenciesOf, serviceIn, type Project, type Service } from '../read/project.js';
+import { alwaysRestarts, dependenciesOf, serviceIn, type Project, type Service } from '../read/project.js';
 import type { Candidate, Hints } from './candidate.js';
 import { mentions } from './hosts.js';
 import {
@@ -20,7 +20,6 @@ export type Setup = 'job' | 'maybe' | 'server';
 
 /** A command that runs a shell, a shell script, or code after `-e`. */
 const SCRIPT = /(^|[ /])\w*sh |\.sh\b| -e /;
-const ALWAYS_RESTARTS = /always|unless-stopped/;
 const EXPOSE_IN_DOCKERFILE = /^EXPOSE /m;
 
 /**
@@ -80,7 +79,7 @@ export class Relations {
   }
 
   #isMeantToStayUp({ name, hasHealthCheck }: Classified): boolean {
-    return hasHealthCheck || ALWAYS_RESTARTS.test(this.#definitionOf(name).restart ?? '');
+    return hasHealthCheck || alwaysRestarts(this.#definitionOf(name));
   }
 
   #looksLikeApplication(service: Classified): boolean {

@@ -126,6 +126,9 @@ export const replicasOf = (service: Service): number => service.deploy?.replicas
 /** The `db` of `service:db`. */
 export const serviceIn = (mode: string | undefined): string | undefined => /^service:(.+)/.exec(mode ?? '')?.[1];
 
+/** Whether the engine restarts it even after it has ended without an error. */
+export const alwaysRestarts = ({ restart }: Service): boolean => restart === 'always' || restart === 'unless-stopped';
+
 export const hasOwnNetwork = ({ network_mode: mode }: Service): boolean =>
   mode !== 'none' && mode?.startsWith('service:') !== true;
 

@@ -13,6 +13,8 @@ const SHELL = /^-?(ba|da|a|z|k)?sh$/;
 const WRAPPER = /^((docker|dumb)-init|tini(-static)?|catatonit|init|su|sudo|runuser|timeout)$/;
 /** These only pass output on, or wait for events. */
 const PASSIVE = /^(tail|cat|tee|logger|pause|crond?)$/;
+/** The count and the unit in `sleep 1.5m`. */
+const SLEEP_TIME = / ([\d.]+)([smhd]?)$/;
 const UNIT_MS: Readonly<Record<string, number>> = { '': 1000, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 /** The main process of a container, without those of health checks. Undefined if the engine does not tell. */
@@ -41,7 +43,7 @@ const isShell = (process: Process): boolean => SHELL.test(programOf(process));
 /** How long a process sleeps in all, if it is `sleep`. */
 export function sleepMsOf(process: Process): number | undefined {
   if (programOf(process) !== 'sleep') return undefined;
-  const [, count, unit = ''] = / ([\d.]+)([smhd]?)$/.exec(process.command) ?? [];
+  const [, count, unit = ''] = SLEEP_TIME.exec(process.command) ?? [];
   return count === undefined ? Infinity : Number(count) * (UNIT_MS[unit] ?? 0);
 }
 

@@ -61,15 +61,21 @@ export class Bystanders {
 
   async #evidence({ node, info, isLeftBehind }: Suspect): Promise<string | undefined> {
     const { Running, Restarting, ExitCode, Health } = info.State;
-    if (!Running || Restarting) return ExitCode === 0 && !Restarting ? 'ends like a job' : undefined;
-    const main = await this.#processOf(info);
-    const all = main === undefined ? [] : flattened(main);
-    const isAsleep = all.length > 0 && all.every((process) => isIdle(process, LONG_SLEEP_MS));
-    // A busy script may look idle for a moment, but not twice with the same processes.
-    const [before, now] = [this.#idle.get(info.Id), isAsleep ? all.map(({ pid }) => pid).join() : undefined];
-    this.#idle.set(info.Id, now);
-    if (now !== undefined && now === before) return 'only sleeps';
+    if (Restarting) return undefined;
+    if (!Running) return ExitCode === 0 ? 'ends like a job' : undefined;
+    if (await this.#staysAsleep(info)) return 'only sleeps';
     const isHealthy = Health === undefined || Health.Status === 'healthy';
     return isLeftBehind && isHealthy ? `never listens on port ${node.port}` : undefined;
+  }
+
+  /** A busy script may look idle for a moment, but not twice with the same processes. */
+  async #staysAsleep(info: Suspect['info']): Promise<boolean> {
+    const main = await this.#processOf(info);
+    const processes = main === undefined ? [] : flattened(main);
+    const isAsleep = processes.length > 0 && processes.every((process) => isIdle(process, LONG_SLEEP_MS));
+    const before = this.#idle.get(info.Id);
+    const now = isAsleep ? processes.map(({ pid }) => pid).join() : undefined;
+    this.#idle.set(info.Id, now);
+    return isAsleep && now === before;
   }
 }

@@ -19,7 +19,7 @@ it.each([
   const container = { inspect: async () => info(), top: async () => ({ Processes: [['1', '0', State.command]] }) };
   const source = {
     ...{ engine: { docker: { getContainer: () => container } }, project: { name: kind }, deployment: {} },
-    needs: new Map([['seed', { kind }]]),
+    needs: new Map([['seed', { setup: kind }]]),
   } as unknown as Source;
   let ns = 0;
   const over = new AbortController();

@@ -3,12 +3,13 @@ import { lastOutput, traceMessage } from '../../../../src/internal.js';
 import { inspect, serviceOf, type Inspected } from '../../inspect.js';
 import { LABEL } from '../../labels.js';
 import { isIdle, mainProcessOf } from './activity.js';
-import type { Turn } from './launch.js';
+import { hasEndedWell, type Turn } from './launch.js';
 import { listenersOf } from './listeners.js';
-import { SetupWatch, type Worker } from './setup.js';
+import { SetupWatch, type Sighting, type Worker } from './setup.js';
 import type { Source } from '../choose/source.js';
 
 const SHOWN_COLUMNS = 200;
+const NODE_VERSION = /^Node\.js v\d/;
 /** How long a job may wait for its own dependencies once the nodes are up. */
 const HELD_MS = 120_000;
 const LATE_POLL_MS = 500;
@@ -44,7 +45,7 @@ export class SetupWatcher {
     const nowMs = this.request.clock.now() / NS_PER_MS;
     this.#sinceMs ??= nowMs;
     const working = await Promise.all(containers.filter(({ State }) => State.Running).map((info) => this.#see(info)));
-    const wait = working.find((each) => each !== undefined);
+    const wait = working.find((work) => work !== undefined);
     if (wait !== undefined) return wait;
     const held = [...turns].flatMap(([name, turn]) => (turn.state === 'now' ? [] : { name, ...turn }));
     const next = held.find(({ state }) => state === 'later');
@@ -55,16 +56,11 @@ export class SetupWatcher {
 
   /** A job that finishes during the test may have reset the data, so the run then proves nothing. */
   async watchLateJobs(onLost: (error: FaultlineError) => void, signal: AbortSignal, hasFaults: boolean): Promise<void> {
-    const { docker } = this.source.engine;
     while (this.#endless.size > 0 && !signal.aborted) {
       for (const [id, worker] of this.#endless) {
-        const info = await inspect(docker, id).catch(() => undefined);
-        if (info === undefined) continue;
-        const { Running, ExitCode, Pid } = info.State;
-        const main = Running ? await mainProcessOf(docker.getContainer(id), Pid) : undefined;
-        if (signal.aborted || !(Running ? main && isIdle(main, FOREVER_MS) : ExitCode === 0)) continue;
+        const service = await this.#finishedService(id);
+        if (service === undefined || signal.aborted) continue;
         this.#endless.delete(id);
-        const service = serviceOf(info);
         const message = `${service} finished only during the test, and may have changed the database`;
         const hint = `To wait for it, add to a file for --client: export const alsoStart = ['${service}'];`;
         // A fault may also end an application.
@@ -75,19 +71,47 @@ export class SetupWatcher {
     }
   }
 
+  /** Returns the service of a container if that has ended without an error, or has gone to sleep for good. */
+  async #finishedService(id: string): Promise<string | undefined> {
+    const { docker } = this.source.engine;
+    const info = await inspect(docker, id).catch(() => undefined);
+    if (info === undefined) return undefined;
+    if (!info.State.Running) return hasEndedWell(info) ? serviceOf(info) : undefined;
+    const main = await mainProcessOf(docker.getContainer(id), info.State.Pid);
+    return main !== undefined && isIdle(main, FOREVER_MS) ? serviceOf(info) : undefined;
+  }
+
+  /** Looks at a running container, and says what to wait for if it is still at work. */
   async #see(info: Inspected): Promise<string | undefined> {
-    const { engine, needs, project, deployment } = this.source;
-    const { State, Config, HostConfig } = info;
+    const watch = this.#watchOf(info);
+    if (watch?.state !== 'working') return undefined;
     const service = serviceOf(info);
-    const worker = Config.Labels[LABEL.node] === undefined ? (needs.get(service)?.setup ?? 'server') : 'node';
+    const sighting = await this.#sightingOf(info, watch.worker);
+    const state = watch.see(sighting, this.request.clock.now() / NS_PER_MS);
+    if (state === 'working') return WAITS[watch.worker](service);
+    if (state === 'done') this.#done.add(service);
+    else this.#giveUpOn(info, watch);
+    return undefined;
+  }
+
+  /** A plain server has no watch. */
+  #watchOf(info: Inspected): SetupWatch | undefined {
+    const { needs, deployment } = this.source;
+    const service = serviceOf(info);
+    const isNode = info.Config.Labels[LABEL.node] !== undefined;
+    const worker = isNode ? 'node' : (needs.get(service)?.setup ?? 'server');
     if (worker === 'server') return undefined;
-    const key = `${project.directory} ${project.name} ${service}`;
-    const isNamed = worker !== 'node' && deployment.alsoStart?.includes(service) === true;
-    const watch =
-      this.#watches.get(info.Id) ?? new SetupWatch(worker, learned.get(key) ?? (isNamed ? Infinity : undefined));
+    const isNamed = !isNode && deployment.alsoStart?.includes(service) === true;
+    const limitMs = learned.get(this.#keyOf(service)) ?? (isNamed ? Infinity : undefined);
+    const watch = this.#watches.get(info.Id) ?? new SetupWatch(worker, limitMs);
     this.#watches.set(info.Id, watch);
-    if (watch.state !== 'working') return undefined;
-    const container = engine.docker.getContainer(info.Id);
+    return watch;
+  }
+
+  /** A node logs and listens anyway, so only its processes show whether its entry point is done. */
+  async #sightingOf(info: Inspected, worker: Worker): Promise<Sighting> {
+    const { State, HostConfig, RestartCount } = info;
+    const container = this.source.engine.docker.getContainer(info.Id);
     const isJob = worker !== 'node';
     const hasOwnPorts = isJob && HostConfig.NetworkMode?.startsWith('container:') !== true;
     const [main, log, ports] = await Promise.all([
@@ -96,15 +120,20 @@ export class SetupWatcher {
       hasOwnPorts ? listenersOf(container).catch(() => []) : [],
     ]);
     const isServing = isJob && (ports.length > 0 || State.Health?.Status === 'healthy');
-    const sighting = { main, lines: log.split('\n'), restarts: info.RestartCount, isRestarting: State.Restarting };
-    const state = watch.see({ ...sighting, isServing }, this.request.clock.now() / NS_PER_MS);
-    if (state === 'working') return WAITS[worker](service);
-    if (state === 'done') return void this.#done.add(service);
-    learned.set(key, watch.learned);
-    if (isJob) this.#endless.set(info.Id, worker);
-    if (worker === 'job') this.#warn(`the job ${service} had not finished when the test began`);
+    return { main, lines: log.split('\n'), restarts: RestartCount, isRestarting: State.Restarting, isServing };
+  }
+
+  #giveUpOn(info: Inspected, watch: SetupWatch): void {
+    const service = serviceOf(info);
+    learned.set(this.#keyOf(service), watch.learned);
+    if (watch.worker !== 'node') this.#endless.set(info.Id, watch.worker);
+    if (watch.worker === 'job') this.#warn(`the job ${service} had not finished when the test began`);
     else this.request.log(`${service} does not seem to be setting anything up any more`);
-    return undefined;
+  }
+
+  #keyOf(service: string): string {
+    const { directory, name } = this.source.project;
+    return `${directory} ${name} ${service}`;
   }
 
   #warn(message: string): void {
@@ -142,7 +171,7 @@ function hasExitedBadly({ State }: Inspected): boolean {
 
 /** The last line that says something. A stack trace and the version of Node.js may follow it. */
 export function lastLineOf(log: string): string {
-  const lines = log.split(/[\r\n]+/).filter((line) => /\w/.test(line) && !/^Node\.js v\d/.test(line));
+  const lines = log.split(/[\r\n]+/).filter((line) => /\w/.test(line) && !NODE_VERSION.test(line));
   return (traceMessage(lastOutput(log)) ?? lines.findLast((line) => /^\S/.test(line)) ?? lines.at(-1) ?? '')
     .trim()
     .slice(0, SHOWN_COLUMNS);

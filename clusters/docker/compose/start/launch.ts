@@ -26,14 +26,18 @@ export function turnsOf(
 ): ReadonlyMap<string, Turn> {
   const containersOf = (name: string): Inspected[] => containers.filter((info) => serviceOf(info) === name);
   const isUnstarted = (name: string): boolean => containersOf(name).some(({ State }) => State.Status === 'created');
+  /** What one dependency allows. */
+  const turnAfter = (on: string, condition: string): Turn => {
+    if (broken.has(on)) return { state: 'never', on, what: `${on} to start` };
+    if (!isUnstarted(on)) return conditionOf(on, condition, containersOf(on));
+    const earlier = turnOf(on);
+    return earlier.state === 'now' ? { state: 'later', on, what: `${on} to start` } : earlier;
+  };
   const turnOf = (name: string): Turn => {
-    const waits = Object.entries(services[name]?.depends_on ?? {}).flatMap(([on, { condition, required }]): Turn[] => {
-      const turn: Turn = broken.has(on)
-        ? { state: 'never', on, what: `${on} to start` }
-        : isUnstarted(on)
-          ? behind(turnOf(on), on)
-          : conditionOf(on, condition, containersOf(on));
-      return turn.state === 'now' || (turn.state === 'never' && required === false) ? [] : [turn];
+    const waits = Object.entries(services[name]?.depends_on ?? {}).flatMap(([on, { condition, required }]) => {
+      const turn = turnAfter(on, condition);
+      const isDispensable = turn.state === 'never' && required === false;
+      return turn.state === 'now' || isDispensable ? [] : [turn];
     });
     return waits.find(({ state }) => state === 'never') ?? waits[0] ?? { state: 'now' };
   };
@@ -41,21 +45,23 @@ export function turnsOf(
   return new Map(names.map((name) => [name, turnOf(name)]));
 }
 
-const behind = (turn: Turn, on: string): Turn =>
-  turn.state === 'now' ? { state: 'later', on, what: `${on} to start` } : turn;
-
 function conditionOf(on: string, condition: string, containers: readonly Inspected[]): Turn {
-  const turn = (what: string, isMet: (info: Inspected) => boolean, isHopeless: typeof isMet): Turn => {
+  const waitFor = (what: string, isMet: (info: Inspected) => boolean, isHopeless: typeof isMet): Turn => {
     const unmet = containers.filter((info) => !isMet(info));
-    return unmet.length === 0 ? { state: 'now' } : { state: unmet.some(isHopeless) ? 'never' : 'later', on, what };
+    if (unmet.length === 0) return { state: 'now' };
+    return { state: unmet.some(isHopeless) ? 'never' : 'later', on, what };
   };
   if (condition === 'service_completed_successfully')
-    return turn(`the job ${on} to finish`, ({ State }) => !State.Running && State.ExitCode === 0, hasFailed);
-  if (condition !== 'service_healthy') return { state: 'now' };
-  return turn(
-    `the health check of ${on}`,
-    ({ State }) => State.Running && !State.Restarting && (State.Health?.Status ?? 'healthy') === 'healthy',
-    // The engine also calls a container unhealthy while it waits to restart it.
-    (info) => hasFailed(info) || (info.State.Health?.Status === 'unhealthy' && !info.State.Restarting),
-  );
+    return waitFor(`the job ${on} to finish`, hasEndedWell, hasFailed);
+  if (condition === 'service_healthy') return waitFor(`the health check of ${on}`, isHealthy, staysUnhealthy);
+  return { state: 'now' };
 }
+
+export const hasEndedWell = ({ State }: Inspected): boolean => !State.Running && State.ExitCode === 0;
+
+const isHealthy = ({ State }: Inspected): boolean =>
+  State.Running && !State.Restarting && (State.Health?.Status ?? 'healthy') === 'healthy';
+
+/** The engine also calls a container unhealthy while it waits to restart it. */
+const staysUnhealthy = (info: Inspected): boolean =>
+  hasFailed(info) || (info.State.Health?.Status === 'unhealthy' && !info.State.Restarting);

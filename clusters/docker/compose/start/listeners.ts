@@ -1,6 +1,9 @@
 import type Docker from 'dockerode';
 import { EXEC_TIMEOUT_MS, execIn } from '../../program/exec.js';
 
+/** Captures the local address and port, as in `0: 0100007F:1538 00000000:0000 0A`. Of IPv6, the last four bytes count. */
+const LISTENING_SOCKET = /: \w*(\w{8}):(\w{4}) \S+ 0A /g;
+
 /** The sockets on which a container accepts connections from outside. Its image must have `cat`. */
 export async function listenersOf(container: Docker.Container): Promise<ReturnType<typeof listenersIn>> {
   const argv = ['cat', '/proc/net/tcp', '/proc/net/tcp6'] as const;
@@ -9,7 +12,7 @@ export async function listenersOf(container: Docker.Container): Promise<ReturnTy
 
 /** The listening sockets in /proc/net/tcp and tcp6, except those on loopback. */
 export function listenersIn(table: string): { host: string; port: number }[] {
-  return [...table.matchAll(/: \w*(\w{8}):(\w{4}) \S+ 0A /g)]
+  return [...table.matchAll(LISTENING_SOCKET)]
     .map(([, host = '', port = '']) => ({
       host: Buffer.from(host, 'hex').reverse().join('.'),
       port: Number.parseInt(port, 16),

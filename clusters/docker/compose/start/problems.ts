@@ -1,6 +1,7 @@
 import type { Inspected } from '../../inspect.js';
 
 export const NO_MEMORY = 'ran out of memory, and the kernel killed it';
+const READ_ONLY = /read-only file system|EROFS/i;
 const OFFLINE =
   /unreachable|resol(ve|ution)|no such host|EAI_AGAIN|ENOTFOUND|ENETUNREACH|UnknownHost|bad address|download/i;
 
@@ -15,7 +16,7 @@ export function problemOf({ State }: Inspected): string | undefined {
 
 /** What may help a service that said this and did not start. */
 export function remediesFor(output: string, isOffline: boolean): string[] {
-  if (/read-only file system|EROFS/i.test(output))
+  if (READ_ONLY.test(output))
     return [
       'A large mounted folder is read-only in the copy. Create any missing mount point in it, and mount a volume',
       'where the service writes. A second file can add that volume: --compose FILE,OVERRIDE.',

@@ -30,6 +30,7 @@ const FAILING_MS = 15_000;
 const CALM_MS = 1000;
 /** What later copies allow for an endless one, beyond the time of its last news. */
 const MARGIN_MS = 3000;
+const WORD_WITH_DIGIT = /\w*\d\w*/g;
 
 /** Decides from a series of sightings when a container has done its part of the setup. Times are in milliseconds. */
 export class SetupWatch {
@@ -57,22 +58,38 @@ export class SetupWatch {
   }
 
   see(sighting: Sighting, nowMs: number): SetupWatch['state'] {
-    const { quietMs, longMs } = PATIENCE[this.worker];
-    const { main, isServing, isRestarting, restarts } = sighting;
+    const { isServing, isRestarting, restarts } = sighting;
     this.#first ??= { atMs: nowMs, restarts };
     const ms = nowMs - this.#first.atMs;
+    const newRestarts = restarts - this.#first.restarts;
+    const hasSettled = this.#hasSettled(sighting.main, ms);
+    if (isServing || hasSettled) {
+      this.state = 'done';
+      return this.state;
+    }
+    this.#note(sighting, ms);
+    // The delay before a restart has grown while the nodes were down. The job has not yet had its chance.
+    if (isRestarting && newRestarts === 0) this.#wakesMs = ms;
+    if (ms >= this.#endMs(newRestarts > 1)) this.state = 'endless';
+    return this.state;
+  }
+
+  /** Whether its processes have nothing left to do. If the engine does not list them, only a node counts as done. */
+  #hasSettled(main: Process | undefined, ms: number): boolean {
+    const { longMs } = PATIENCE[this.worker];
     const isNode = this.worker === 'node';
     const isCalm = main !== undefined && (isNode ? !worksBesideServer(main, longMs) : isIdle(main, longMs));
     if (!isCalm) this.#busyMs = ms;
-    const isOver = main === undefined ? isNode : isCalm && (!hasScript(main) || ms - this.#busyMs >= CALM_MS);
-    if (isServing || isOver) return (this.state = 'done');
-    this.#note(sighting, ms);
-    // The delay before a restart has grown while the nodes were down. The job has not yet had its chance.
-    if (isRestarting && restarts === this.#first.restarts) this.#wakesMs = ms;
-    const patienceMs = restarts > this.#first.restarts + 1 ? Math.min(FAILING_MS, quietMs) : quietMs;
-    const endMs = Math.min(this.limitMs, Math.max(this.#newsMs, this.#wakesMs) + patienceMs);
-    if (ms >= (this.limitMs === Infinity ? PATIENCE.job.totalMs : endMs)) this.state = 'endless';
-    return this.state;
+    if (main === undefined) return isNode;
+    return isCalm && (!hasScript(main) || ms - this.#busyMs >= CALM_MS);
+  }
+
+  /** When the wait ends, unless there is more news. */
+  #endMs(keepsFailing: boolean): number {
+    if (this.limitMs === Infinity) return PATIENCE.job.totalMs;
+    const { quietMs } = PATIENCE[this.worker];
+    const patienceMs = keepsFailing ? Math.min(FAILING_MS, quietMs) : quietMs;
+    return Math.min(this.limitMs, Math.max(this.#newsMs, this.#wakesMs) + patienceMs);
   }
 
   /** A command or a line is news the first time. Times and counters do not make it new. */
@@ -80,7 +97,7 @@ export class SetupWatch {
     const processes = main === undefined ? [] : flattened(main);
     // The brief commands of a loop are seen only by chance, so each would be news at a random time.
     const commands = this.#isLoop ? [] : processes.map(({ command }) => command);
-    const signs = [...lines, ...commands].map((text) => text.replace(/\w*\d\w*/g, ''));
+    const signs = [...lines, ...commands].map((text) => text.replace(WORD_WITH_DIGIT, ''));
     for (const process of processes) {
       const sleepMs = sleepMsOf(process) ?? Infinity;
       if (sleepMs > PATIENCE[this.worker].longMs) continue;
@@ -94,7 +111,7 @@ export class SetupWatch {
         signs.push(`${process.command} again`);
       }
     }
-    for (const sign of signs.filter((each) => !this.#seen.has(each))) {
+    for (const sign of signs.filter((text) => !this.#seen.has(text))) {
       this.#seen.add(sign);
       this.#newsMs = ms;
     }

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
-import { FaultlineError, messageOf, NS_PER_MS, type Jobs, type ProvisionRequest } from '../../../../src/index.js';
+import { FaultlineError, messageOf, type Jobs, type ProvisionRequest } from '../../../../src/index.js';
 import { lastOutput, LOOK_BACK } from '../../../../src/internal.js';
 import { withDeadline } from '../../deadline.js';
 import { serviceOf, type Inspected } from '../../inspect.js';
@@ -12,23 +12,26 @@ import type { Copy, PlacedNode } from '../copy/copy.js';
 import { containerName, projectName } from '../copy/draft.js';
 import { EarlyChecks } from './health.js';
 import { jobsIn, SetupWatcher } from './jobs.js';
-import { hasFailed, MAX_RESTARTS, turnsOf, type Turn } from './launch.js';
+import { hasEndedWell, hasFailed, MAX_RESTARTS, turnsOf, type Turn } from './launch.js';
 import { listenersOf } from './listeners.js';
 import { mentions } from '../choose/hosts.js';
 import { NO_MEMORY, problemOf, remediesFor } from './problems.js';
-import { dependenciesOf, withDependencies, type Service } from '../read/project.js';
+import { Progress } from './progress.js';
+import { alwaysRestarts, dependenciesOf, withDependencies, type Service } from '../read/project.js';
 import { unneededHint, type Source } from '../choose/source.js';
 import { withSubnets } from '../copy/subnets.js';
 
 /** The time for a start, in addition to what the health checks allow. */
 const START_MS = 90_000;
 const POLL_MS = 250;
-const REPORT_MS = 1000;
 const SHOWN_LINES = 8;
 const SHOWN_COLUMNS = 300;
 /** Enough lines to reach past a stack trace. */
 const JOB_LINES = 200;
 const ERLANG_PORTS = [4369, 25_672];
+const WITHOUT_FUSE =
+  'For power failures, its volumes are on FUSE. If it cannot use that, leave power out of --nemesis.';
+/** A line of output about a host name that does not resolve. */
 const UNRESOLVED =
   /resol(ve|ution)|no such host|not known|EAI_AGAIN|ENOTFOUND|Unknown ?Host|bad address|translate host/i;
 
@@ -41,6 +44,9 @@ export class MissingServices extends FaultlineError {
     super('copy-start', `${asker} asks for ${services.join(', ')}`);
   }
 }
+
+/** For each service that has not started, whether it may. */
+type Turns = ReadonlyMap<string, Turn>;
 
 /** A node that is not ready. */
 interface Laggard {
@@ -55,6 +61,7 @@ export class CopyStarter {
   readonly bound = new Map<string, string>();
   readonly setup: SetupWatcher;
   readonly #checks: EarlyChecks;
+  readonly #bystanders: Bystanders;
   readonly #source: Source;
   readonly #copy: Copy;
   readonly #request: ProvisionRequest;
@@ -75,6 +82,7 @@ export class CopyStarter {
     this.#request = request;
     this.#docker = source.engine.docker;
     this.#checks = new EarlyChecks(this.#docker, request.clock);
+    this.#bystanders = Bystanders.in(this.#docker, copy.nodes);
     this.setup = new SetupWatcher(source, request, async (info) => lastOutput(await this.#logOf(info), SHOWN_LINES));
     this.#required = withDependencies(
       copy.nodes.map(({ program }) => program),
@@ -127,7 +135,7 @@ export class CopyStarter {
 
   /** A node's container, with the result of its health check if the engine has none yet. */
   async withHealth({ holder, port }: Pick<PlacedNode, 'holder' | 'port'>, info: Inspected): Promise<Inspected> {
-    const isListening = async () => (await listenersOf(this.container(holder))).some((each) => each.port === port);
+    const isListening = async () => (await listenersOf(this.container(holder))).some((open) => open.port === port);
     await this.#checks.run(info, isListening);
     return this.#checks.amend(info);
   }
@@ -148,49 +156,24 @@ export class CopyStarter {
    */
   async start(): Promise<void> {
     const { signal, clock, waiting } = this.#request;
-    const timeoutMs = START_MS + (this.#source.layout.startMs ?? 0);
-    const [ready, starved] = [new Set<PlacedNode>(), new Set<PlacedNode>()];
-    let [deadline, reportNs] = [clock.now() + 2 * timeoutMs * NS_PER_MS, 0];
-    let [failure, hasLaunched]: [string | undefined, boolean] = [undefined, false];
-    const renew = (): void => void (deadline = clock.now() + timeoutMs * NS_PER_MS);
-    const bystanders = Bystanders.in(this.#docker, this.#copy.nodes);
+    const progress = new Progress(clock, START_MS + (this.#source.layout.startMs ?? 0));
     waiting?.('the containers to start');
     for (;;) {
       signal.throwIfAborted();
       const containers = await this.#checked(await this.services());
       const turns = turnsOf(this.#copy.file.services, containers, this.#broken);
-      if ((await this.#revive(containers)) || (await this.#launch(turns, containers, timeoutMs))) continue;
-      const isOver = clock.now() > deadline;
-      const held = await this.#heldBack(turns, containers, isOver);
-      if (held === undefined && !hasLaunched) renew();
-      hasLaunched = held === undefined;
-      const wasConfirmed = ready.size === 0;
-      const laggards = await this.#laggards(containers, ready);
-      // The first node may be waiting for one that has failed.
-      const laggard = laggards.find(({ info }) => hasFailed(info)) ?? laggards[0];
-      const isLost = laggard !== undefined && (isOver || hasFailed(laggard.info));
-      if (isLost || clock.now() >= reportNs) {
-        reportNs = clock.now() + REPORT_MS * NS_PER_MS;
-        await this.#refuseMissing(laggards.map(({ info }) => info));
-        ({ failure } = await this.#jobsIn(containers));
-        const isLeftBehind = isOver && failure === undefined && [...ready].some(({ hasClients }) => hasClients);
-        for (const each of laggards) await bystanders.refuse({ ...each, isLeftBehind });
+      const hasStartedAny = (await this.#revive(containers)) || (await this.#launch(turns, containers, progress));
+      if (hasStartedAny) continue;
+      const checksAllNodes = progress.ready.size === 0;
+      const wait = await this.#pending(containers, turns, progress);
+      if (wait !== undefined) {
+        waiting?.(progress.failedJob === undefined ? wait : `${wait}\n${progress.failedJob}`);
+        await clock.sleep(POLL_MS, signal);
+        continue;
       }
-      // A restart clears the engine's note of the cause.
-      for (const { node, problem } of laggards) if (problem === NO_MEMORY) starved.add(node);
-      if (isLost)
-        throw await this.#failure(laggard.info, starved.has(laggard.node) ? NO_MEMORY : laggard.problem, failure);
-      let wait = held ?? (laggard && `${laggard.node.label}, which ${this.redact(laggard.problem)}`);
-      if (wait === undefined) {
-        wait = await this.setup.pending(containers, turns);
-        if (wait === undefined && wasConfirmed) break;
-        // The setup may have stopped a node, so all are checked once more at its end.
-        if (wait === undefined) ready.clear();
-        renew();
-      }
-      if (wait === undefined) continue;
-      waiting?.(failure === undefined ? wait : `${wait}\n${failure}`);
-      await clock.sleep(POLL_MS, signal);
+      if (checksAllNodes) break;
+      // The setup may have stopped a node, so all are checked once more at its end.
+      progress.ready.clear();
     }
     const started = (await this.services()).filter((info) => !this.#broken.has(serviceOf(info)));
     this.#failed = (await this.#jobsIn(started)).failure;
@@ -206,33 +189,38 @@ export class CopyStarter {
   }
 
   /** Starts the services whose turn it is. Returns whether there were any. */
-  async #launch(turns: ReadonlyMap<string, Turn>, containers: readonly Inspected[], timeoutMs: number) {
-    const { signal } = this.#request;
-    const due = [...turns].flatMap(([name, { state }]) => (state === 'now' ? name : []));
+  async #launch(turns: Turns, containers: readonly Inspected[], { timeoutMs }: Progress): Promise<boolean> {
+    const due = [...turns].filter(([, { state }]) => state === 'now').map(([name]) => name);
     if (due.length === 0) return false;
-    // Otherwise Compose would run the jobs that these depend on a second time.
+    const error = await this.#tryToStart(due, timeoutMs);
+    await this.#findPasswords(containers);
+    this.#request.signal.throwIfAborted();
+    const left = turnsOf(this.#copy.file.services, await this.services(), this.#broken);
+    const unstarted = due.filter((name) => left.has(name));
+    const areAllRequired = due.every((name) => this.#required.has(name));
+    if (error !== undefined && unstarted.length === 0 && areAllRequired) throw await this.#blame(error);
+    // One failure makes Compose abandon the others, so each of those gets an attempt of its own.
+    const unexplained = error === undefined ? 'Docker Compose did not start it' : undefined;
+    for (const name of unstarted) {
+      const why = (await this.#tryToStart([name], timeoutMs)) ?? unexplained;
+      this.#request.signal.throwIfAborted();
+      if (why === undefined) continue;
+      if (this.#required.has(name)) throw await this.#blame(why, name);
+      this.#broken.set(name, why);
+    }
+    return true;
+  }
+
+  /** Returns the message of Compose if it fails. */
+  async #tryToStart(services: readonly string[], timeoutMs: number): Promise<string | undefined> {
+    // With the dependencies, Compose would run the jobs among them a second time.
     const loose = Object.entries(this.#copy.file.services).map(([name, service]): [string, Service] => [
       name,
       { ...service, depends_on: {}, volumes_from: [] },
     ]);
     const file = { ...this.#copy.file, services: Object.fromEntries(loose) };
-    const start = (names: readonly string[]): Promise<string | undefined> =>
-      this.#compose(['start', ...names], { signal, timeoutMs }, file).then(() => undefined, messageOf);
-    const message = await start(due);
-    await this.#findPasswords(containers);
-    signal.throwIfAborted();
-    // One failure makes Compose abandon the others.
-    const left = turnsOf(this.#copy.file.services, await this.services(), this.#broken);
-    const unstarted = due.filter((name) => left.has(name));
-    if (message !== undefined && unstarted.length === 0 && due.every((name) => this.#required.has(name)))
-      throw await this.#blame(message);
-    for (const name of unstarted) {
-      const why = (await start([name])) ?? (message === undefined ? 'Docker Compose did not start it' : undefined);
-      signal.throwIfAborted();
-      if (why !== undefined && this.#required.has(name)) throw await this.#blame(why, name);
-      if (why !== undefined) this.#broken.set(name, why);
-    }
-    return true;
+    const options = { signal: this.#request.signal, timeoutMs };
+    return this.#compose(['start', ...services], options, file).then(() => undefined, messageOf);
   }
 
   /** The copy restarts only after an error, but MySQL ends without one when it has cloned another member. */
@@ -240,8 +228,9 @@ export class CopyStarter {
     for (const { service, program } of this.#copy.nodes) {
       const state = containers.find((info) => serviceOf(info) === program)?.State;
       const count = this.#revivals.get(program) ?? 0;
-      if (state?.Status !== 'exited' || state.ExitCode !== 0 || count >= MAX_RESTARTS) continue;
-      if (!/always|unless-stopped/.test(this.#source.project.file.services[service]?.restart ?? '')) continue;
+      const hasExitedWell = state?.Status === 'exited' && state.ExitCode === 0;
+      if (!hasExitedWell || count >= MAX_RESTARTS) continue;
+      if (!alwaysRestarts(this.#source.project.file.services[service] ?? {})) continue;
       this.#revivals.set(program, count + 1);
       await withDeadline(`restarting ${program}`, this.container(program).start());
       return true;
@@ -249,32 +238,74 @@ export class CopyStarter {
     return false;
   }
 
+  /** Says what the start waits for: a dependency, else a node, else the setup. Throws if waiting is in vain. */
+  async #pending(containers: readonly Inspected[], turns: Turns, progress: Progress): Promise<string | undefined> {
+    const isOver = progress.isOver();
+    const dependency = await this.#heldBack(turns, containers, isOver);
+    progress.noteLaunch(dependency === undefined);
+    const laggard = await this.#awaitedNode(containers, progress, isOver);
+    if (dependency !== undefined) return dependency;
+    if (laggard !== undefined) return `${laggard.node.label}, which ${this.redact(laggard.problem)}`;
+    const setup = await this.setup.pending(containers, turns);
+    // The setup has limits of its own, and does not use up the nodes' time.
+    progress.renew();
+    return setup;
+  }
+
   /** Names the health check or the job that keeps a node from starting. Throws if it will not pass. */
-  async #heldBack(turns: ReadonlyMap<string, Turn>, containers: readonly Inspected[], isOver: boolean) {
+  async #heldBack(turns: Turns, containers: readonly Inspected[], isOver: boolean): Promise<string | undefined> {
     const waits = [...turns].flatMap(([name, turn]) => (this.#required.has(name) && turn.state !== 'now' ? turn : []));
     const wait = waits.find(({ state }) => state === 'never') ?? waits[0];
-    if (wait === undefined || (wait.state === 'later' && !isOver)) return wait?.what;
+    if (wait === undefined) return undefined;
+    if (wait.state === 'later' && !isOver) return wait.what;
     await this.#refuseMissing(containers.filter((info) => serviceOf(info) === wait.on));
     throw await this.#blame(`the copy waited in vain for ${wait.what}`, wait.on);
   }
 
+  /** Returns a node that is not ready yet, if there is one. Throws if it has failed or its time is over. */
+  async #awaitedNode(containers: readonly Inspected[], progress: Progress, isOver: boolean) {
+    const laggards = await this.#laggards(containers, progress.ready);
+    // The first node may be waiting for one that has failed.
+    const laggard = laggards.find(({ info }) => hasFailed(info)) ?? laggards[0];
+    const isLost = laggard !== undefined && (isOver || hasFailed(laggard.info));
+    if (isLost || progress.isDiagnosisDue()) await this.#diagnose(laggards, containers, progress, isOver);
+    for (const { node, problem } of laggards) if (problem === NO_MEMORY) progress.starved.add(node);
+    if (!isLost) return laggard;
+    const problem = progress.starved.has(laggard.node) ? NO_MEMORY : laggard.problem;
+    throw await this.#failure(laggard.info, problem, progress.failedJob);
+  }
+
   /** The started nodes that are not ready. The ports of those in `ready` are not checked again. */
   async #laggards(containers: readonly Inspected[], ready: Set<PlacedNode>): Promise<Laggard[]> {
-    const found = this.#copy.nodes.map(async (node) => {
-      const info = containers.find((each) => serviceOf(each) === node.program);
+    const checks = this.#copy.nodes.map(async (node): Promise<Laggard[]> => {
+      const info = containers.find((container) => serviceOf(container) === node.program);
       if (info === undefined || info.State.Status === 'created') return [];
       const problem = problemOf(info) ?? (ready.has(node) ? undefined : await this.#portProblem(node));
-      if (problem === undefined) ready.add(node);
-      else ready.delete(node);
-      return problem === undefined ? [] : [{ node, info, problem }];
+      if (problem === undefined) {
+        ready.add(node);
+        return [];
+      }
+      ready.delete(node);
+      return [{ node, info, problem }];
     });
-    return (await Promise.all(found)).flat();
+    return (await Promise.all(checks)).flat();
+  }
+
+  /** Looks for a failed job, and throws if the choice was wrong: a service is missing, or a node is no server. */
+  async #diagnose(laggards: readonly Laggard[], containers: readonly Inspected[], progress: Progress, isOver: boolean) {
+    progress.noteDiagnosis();
+    await this.#refuseMissing(laggards.map(({ info }) => info));
+    progress.failedJob = (await this.#jobsIn(containers)).failure;
+    const isAnotherServing = [...progress.ready].some(({ hasClients }) => hasClients);
+    const isLeftBehind = isOver && progress.failedJob === undefined && isAnotherServing;
+    for (const laggard of laggards) await this.#bystanders.refuse({ ...laggard, isLeftBehind });
   }
 
   /** Throws if one of these containers has failed to look up a service that was thought unnecessary. */
   async #refuseMissing(containers: readonly Inspected[]): Promise<void> {
     const { unneeded } = this.#source;
-    for (const info of unneeded.length > 0 ? containers : []) {
+    if (unneeded.length === 0) return;
+    for (const info of containers) {
       const lines = (await this.#logOf(info, JOB_LINES)).split('\n').filter((line) => UNRESOLVED.test(line));
       const asked = unneeded.filter((service) => mentions(lines.join('\n'), service)).map(({ name }) => name);
       if (asked.length > 0) throw new MissingServices(serviceOf(info), asked);
@@ -307,8 +338,11 @@ export class CopyStarter {
   async #portProblem({ name, holder, port, hasClients }: PlacedNode): Promise<string | undefined> {
     if (!hasClients) return undefined;
     const open = await listenersOf(this.container(holder));
-    const found = open.find((listener) => listener.port === port);
-    if (found !== undefined) return void this.bound.set(name, found.host);
+    const forClients = open.find((listener) => listener.port === port);
+    if (forClients !== undefined) {
+      this.bound.set(name, forClients.host);
+      return undefined;
+    }
     const others = [...new Set(open.map((listener) => listener.port))].join(', ');
     // Patroni and RabbitMQ open other ports long before the one for clients.
     const known = this.#source.deployment.databases?.flatMap(({ otherPorts = [] }) => otherPorts) ?? [];
@@ -320,12 +354,8 @@ export class CopyStarter {
 
   /** The error of a service that a node depends on. `message` is for when its container shows nothing wrong. */
   async #blame(message: string, service?: string): Promise<FaultlineError> {
-    const info = (await this.services()).find(
-      (each) =>
-        serviceOf(each) === service &&
-        problemOf(each) !== undefined &&
-        (each.State.Running || each.State.ExitCode !== 0),
-    );
+    const containers = (await this.services()).filter((container) => serviceOf(container) === service);
+    const info = containers.find((container) => problemOf(container) !== undefined && !hasEndedWell(container));
     if (info !== undefined) {
       const isNode = info.Config.Labels[LABEL.node] !== undefined;
       return this.#failure(info, problemOf(info) ?? '', isNode ? (await this.jobs()).failure : undefined);
@@ -341,33 +371,33 @@ export class CopyStarter {
 
   /** `failedJob` comes first in the message, as the likely cause. */
   async #failure(info: Inspected, problem: string, failedJob?: string): Promise<FaultlineError> {
-    const service = serviceOf(info);
     const log = lastOutput(await this.#logOf(info), SHOWN_LINES);
-    const lines =
-      log === '' ? [] : ['. Its last output:', ...log.split('\n').map((line) => line.slice(0, SHOWN_COLUMNS))];
+    const lines = log.split('\n').map((line) => line.slice(0, SHOWN_COLUMNS));
+    const output = log === '' ? '' : ['. Its last output:', ...lines].join('\n  ');
     const cause = failedJob === undefined ? '' : `${failedJob}\n  `;
-    const remedies =
-      problem === NO_MEMORY
-        ? ['Raise its mem_limit, or give the engine more memory.']
-        : [
-            ...remediesFor(log + problem, this.#source.deployment.internet !== true),
-            unneededHint(this.#source) ?? [],
-          ].flat();
+    const message = `${cause}${serviceOf(info)} did not start in the copy: it ${this.redact(problem)}${output}`;
+    const remedies = [...this.#remediesForProblem(problem, log), ...this.#remediesForService(info)];
+    return new FaultlineError('copy-start', message, { hint: remedies.join('\n  ') });
+  }
+
+  #remediesForProblem(problem: string, log: string): string[] {
+    if (problem === NO_MEMORY) return ['Raise its mem_limit, or give the engine more memory.'];
+    const remedies = remediesFor(log + problem, this.#source.deployment.internet !== true);
+    const startMore = unneededHint(this.#source);
+    return startMore === undefined ? remedies : [...remedies, startMore];
+  }
+
+  #remediesForService(info: Inspected): string[] {
+    const service = serviceOf(info);
     const node = this.#copy.nodes.find(({ program }) => program === service);
+    const remedies: string[] = [];
     if (node?.guessed !== undefined) remedies.push(hintWithout(node.service, this.#copy.nodes));
-    if (node !== undefined && this.#request.needs.includes('power-loss'))
-      remedies.push(
-        'For power failures, its volumes are on FUSE. If it cannot use that, leave power out of --nemesis.',
-      );
+    if (node !== undefined && this.#request.needs.includes('power-loss')) remedies.push(WITHOUT_FUSE);
     if (info.State.Running && info.RestartCount === 0)
       remedies.push('If it is only slow, give it a health check with a longer start_period.');
     if (info.Config.Labels[LABEL.node] === undefined)
       remedies.push(`To test without it: export const leaveOut = ['${service}'];`);
-    return new FaultlineError(
-      'copy-start',
-      `${cause}${service} did not start in the copy: it ${this.redact(problem)}${lines.join('\n  ')}`,
-      { hint: remedies.join('\n  ') },
-    );
+    return remedies;
   }
 
   async #compose(
