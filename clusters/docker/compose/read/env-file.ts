@@ -14,10 +14,20 @@ export interface Entry {
 }
 
 const QUOTED = String.raw`"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'`;
+/** Captures the key, the quoted value and the rest of the line, or else a line that is no setting. */
 const ENTRY = new RegExp(
   String.raw`^[ \t]*(?:(?:export[ \t]+)?([\w.[\]-]+)[ \t]*[=:][ \t]*(${QUOTED})?(.*)|([^#\s].*))`,
   'gm',
 );
+const COMMENT = /(^|\s)#.*/;
+const BLANK_OR_COMMENT = /^\s*(#|$)/;
+/** A `${` that is not followed by a name and a closing brace. */
+const BROKEN_VARIABLE = /\$\{(?![A-Za-z_]\w*(\}|:?[-+?].*\}))/;
+const ESCAPED_DOLLAR = /\$\$|\\\$/g;
+/** A name without a value takes that of the environment. */
+const ONLY_NAME = /^(export\s+)?[\w.[\]-]+\s*$/;
+/** A name such as DB_PASSWORD in the syntax of cmd, PowerShell, YAML or JSON. */
+const FOREIGN_SETTING = /^(?:set |\$env:|- |\{? ?")?([A-Z][A-Z\d]*(?:_[A-Z\d]+)+)\b/i;
 export const QUOTE_IT = 'Put the value in single quotes, so that Compose takes every character as it is.';
 
 /** Returns nothing for a file that cannot be read, and leaves that error to Compose. */
@@ -33,33 +43,34 @@ export function textOf(path: string): string {
 }
 
 export function entriesIn(text: string): Entry[] {
-  let [line, counted] = [1, 0];
+  let line = 1;
+  let counted = 0;
   return [...text.matchAll(ENTRY)].map(({ 1: key, 2: quoted, 3: rest = '', 4: other = '', index }) => {
     line += text.slice(counted, index).split('\n').length - 1;
     counted = index;
     if (key === undefined) return { line, key: '', value: other, isExpanded: false, mistake: strayLine(other) };
-    const value = quoted?.slice(1, -1) ?? rest.replace(/(^|\s)#.*/, '').trim();
+    const value = quoted?.slice(1, -1) ?? rest.replace(COMMENT, '').trim();
     const isExpanded = quoted?.startsWith("'") !== true;
     return { line, key, value, isExpanded, mistake: mistakeIn(key, quoted, rest, isExpanded ? value : '') };
   });
 }
 
 function mistakeIn(key: string, quoted: string | undefined, rest: string, expanded: string): Entry['mistake'] {
-  const hasRest = !/^\s*(#|$)/.test(rest);
+  const hasRest = !BLANK_OR_COMMENT.test(rest);
   // An open quote ends at the next one, which usually opens a later value.
-  if (quoted === undefined ? /^["']/.test(rest) : hasRest && quoted.includes('\n'))
-    return [`the value of ${key} has no closing quote`, 'Add the quote at the end of the value.'];
+  const isUnclosed = quoted === undefined ? /^["']/.test(rest) : hasRest && quoted.includes('\n');
+  if (isUnclosed) return [`the value of ${key} has no closing quote`, 'Add the quote at the end of the value.'];
   if (quoted !== undefined && hasRest)
     return [`the value of ${key} goes on after its closing quote`, 'Enclose the value in the other kind of quotes.'];
-  if (/\$\{(?![A-Za-z_]\w*(\}|:?[-+?].*\}))/.test(expanded.replace(/\$\$|\\\$/g, '')))
+  if (BROKEN_VARIABLE.test(expanded.replace(ESCAPED_DOLLAR, '')))
     return [`the value of ${key} has a \${ that does not form a variable`, QUOTE_IT];
   return undefined;
 }
 
 /** The line may be the rest of a password, so only a word that is clearly a name is repeated. */
 function strayLine(text: string): Entry['mistake'] {
-  if (/^(export\s+)?[\w.[\]-]+\s*$/.test(text)) return undefined;
-  const name = /^(?:set |\$env:|- |\{? ?")?([A-Z][A-Z\d]*(?:_[A-Z\d]+)+)\b/i.exec(text)?.[1] ?? '';
+  if (ONLY_NAME.test(text)) return undefined;
+  const name = FOREIGN_SETTING.exec(text)?.[1] ?? '';
   const what = isSecretName(name) ? `the setting of ${name}` : 'it';
   return [`${what} does not have the form NAME=value`, 'Keep each setting on one line, and begin comments with #.'];
 }

@@ -9,7 +9,31 @@ import { refusal, unescaped, type ComposeFile } from './project.js';
 import type { Inputs } from './variables.js';
 
 const CHECK = 'Check the file with `docker compose config`.';
+
+// What Compose prints.
+const NOISE = /^\s*((Container|Network|Volume) |WARN\[|$)|level=warning/;
 const OF_ENV_FILE = /in variable name|unterminated quoted|Invalid template|failed to (read|load) .*: (line|required)/;
+/** Captures the path of the setting, and its value two lines below. */
+const BAD_INTERPOLATION = /invalid interpolation format for (.*?)\.?\n.*\n(.*)/;
+const ITEM_OF_ENVIRONMENT = /(?<=environment\.)\[\]/;
+const UNKNOWN_ANCHOR = /unknown anchor '(.*)' referenced/;
+const MISSING_VARIABLE = /required variable \w+ is missing/;
+const REQUIRED_VARIABLE = /required variable (\w+)/;
+const UNREADABLE_FILE = /failed to (?:read|load) (.*?): /;
+const LINE_NUMBER = /: (line \d+): /;
+/** The value in backticks after a type such as `!!str`. */
+const QUOTED_YAML_VALUE = /(?<=!!\w+ )`[^]*`/g;
+/** The braces at the end of `map[string]interface {}{"key":"value"}`. */
+const QUOTED_GO_MAP = /(?<=interface \{\})\{.*\}/g;
+
+// What stands in the user's files.
+const LEADING_NAME = /^[\w.]+(?==)/;
+/** A variable, a comment or the key `secrets`. Captures a variable's default, which can be a password. */
+const NO_PASSWORD = /\$\{\w+(?::?-([^}\n]*)|:?\?[^}\n]*)?\}|(?<=[\s=])\$[A-Z_]+\b|^[ \t]*(?:#.*|secrets:)/gm;
+const BETWEEN_ITEMS = /["']?(,|\r?\n[ \t]*- )[ \t]*/g;
+/** A key and its value, in YAML or in an env file. */
+const SETTING = /^[ \t"'-]*(?:export )?([\w.]+)[ \t:=]+(.*)/gm;
+const PUNCTUATION = /[^\p{L}\d_]+/u;
 /** The names of services and other blocks, and of the secrets that a service lists. */
 const NAMES = /(?<=^ {0,8})[\w.-]+(?=:\r?$)|(?<=secrets:\r?\n(?: *- .*\r?\n){0,40} *- (?:source: )?)[\w.-]+(?=\r?$)/gm;
 /** What editors hide, and YAML's errors do not name. */
@@ -28,10 +52,9 @@ export function shown(path: string): string {
 
 /** Drops progress and warnings. A warning may quote a part of a password. */
 export function withoutNoise(stderr: string): string {
-  const noise = /^\s*((Container|Network|Volume) |WARN\[|$)|level=warning/;
   return stderr
     .split('\n')
-    .filter((line) => !noise.test(line))
+    .filter((line) => !NOISE.test(line))
     .join('\n');
 }
 
@@ -66,90 +89,98 @@ export function unreadable(
   { named, inputs, unset }: { named: readonly string[]; inputs: Inputs; unset?: string | undefined },
 ): FaultlineError {
   if (OF_ENV_FILE.test(message)) return brokenEnvFile(message, inputs);
-  const where = (text: string): string => {
-    const places = inputs.files.flatMap((path) => {
-      const [before = '', after] = textOf(path).split(text, 2);
-      return after === undefined ? [] : `${shown(path)}, line ${before.split('\n').length}`;
-    });
-    return places[0] ?? named.join(', ');
-  };
-  const [, path, value] = /invalid interpolation format for (.*?)\.?\n.*\n(.*)/.exec(message) ?? [];
+  const where = (text: string): string => placeOf(text, inputs) ?? named.join(', ');
+  const [, path, value] = BAD_INTERPOLATION.exec(message) ?? [];
   if (path !== undefined && value !== undefined) {
-    const key = path.replace(/(?<=environment\.)\[\]/, /^[\w.]+(?==)/.exec(value)?.[0] ?? '[]').replace(/\.\[\]$/, '');
     return refusal(
-      `${where(value)}: the value of ${key} has a $ that does not form a variable`,
+      `${where(value)}: the value of ${keyOf(path, value)} has a $ that does not form a variable`,
       'Write $$ for a dollar sign, ${NAME} for a variable, and ${NAME:-default} for one with a default.',
     );
   }
-  const alias = /unknown anchor '(.*)' referenced/.exec(message)?.[1];
-  if (alias !== undefined)
+  const alias = UNKNOWN_ANCHOR.exec(message)?.[1];
+  if (alias !== undefined) {
     return refusal(
       `${where(`*${alias}`)}: a value that begins with * refers to an anchor that is not defined`,
       'Define the anchor before this line, or put the value in quotes.',
     );
-  const slip = SLIPS.flatMap(([pattern, what, remedy]) =>
-    inputs.files.flatMap((path) => {
-      const line =
-        textOf(path)
-          .split('\n')
-          .findIndex((text) => pattern.test(text)) + 1;
-      return line === 0 ? [] : `${shown(path)}, line ${line}, has ${what}. ${remedy}`;
-    }),
-  ).find(() => message.includes('yaml: ') || message.includes('go-yaml'));
-  const withoutValues = message
-    .replace(/(?<=!!\w+ )`[^]*`/g, HIDDEN)
-    .replace(/(?<=interface \{\})\{.*\}/g, `{${HIDDEN}}`);
-  const isUnset = /required variable \w+ is missing/.test(message);
+  }
+  const withoutValues = message.replace(QUOTED_YAML_VALUE, HIDDEN).replace(QUOTED_GO_MAP, `{${HIDDEN}}`);
   return refusal(
     `${named.join(', ')}: Docker Compose failed: ${rawHiderOf(inputs, process.env)(withoutValues)}`,
-    isUnset ? 'Set the variable in the environment, or in .env beside the compose file.' : (slip ?? unset ?? CHECK),
+    remedyFor(message, inputs) ?? unset ?? CHECK,
   );
 }
 
+/** The first file and line in which a text stands. */
+function placeOf(text: string, { files }: Inputs): string | undefined {
+  for (const path of files) {
+    const [before = '', after] = textOf(path).split(text, 2);
+    if (after !== undefined) return `${shown(path)}, line ${before.split('\n').length}`;
+  }
+  return undefined;
+}
+
+/** Compose calls any item of a list `[]`. In `environment`, the item itself starts with its name. */
+function keyOf(path: string, value: string): string {
+  const variable = LEADING_NAME.exec(value)?.[0] ?? '[]';
+  return path.replace(ITEM_OF_ENVIRONMENT, variable).replace(/\.\[\]$/, '');
+}
+
+function remedyFor(message: string, { files }: Inputs): string | undefined {
+  if (MISSING_VARIABLE.test(message)) return 'Set the variable in the environment, or in .env beside the compose file.';
+  const isOfYaml = message.includes('yaml: ') || message.includes('go-yaml');
+  if (!isOfYaml) return undefined;
+  for (const [pattern, what, remedy] of SLIPS) {
+    for (const path of files) {
+      const lines = textOf(path).split('\n');
+      const index = lines.findIndex((line) => pattern.test(line));
+      if (index >= 0) return `${shown(path)}, line ${index + 1}, has ${what}. ${remedy}`;
+    }
+  }
+  return undefined;
+}
+
 function brokenEnvFile(message: string, { envFiles }: Inputs): FaultlineError {
-  const path = /failed to (?:read|load) (.*?): /.exec(message)?.[1] ?? envFiles[0]?.path ?? '.env';
+  const path = UNREADABLE_FILE.exec(message)?.[1] ?? envFiles[0]?.path ?? '.env';
   if (message.includes('\\x00'))
     return refusal(`${shown(path)} is not UTF-8 text`, 'Save it as UTF-8 instead of UTF-16.');
   const entries = entriesIn(textOf(path));
   const { line, mistake } = entries.find((entry) => entry.mistake !== undefined) ?? {};
   if (mistake !== undefined) return refusal(`${shown(path)}, line ${line}: ${mistake[0]}`, mistake[1]);
-  const required = /required variable (\w+)/.exec(message)?.[1];
+  const required = REQUIRED_VARIABLE.exec(message)?.[1];
   const user = entries.find(({ value }) => value.includes(`\${${required}`));
-  if (user !== undefined)
+  if (user !== undefined) {
     return refusal(
       `${shown(path)}, line ${user.line}: the value of ${user.key} requires a variable that is not set`,
       CHECK,
     );
-  return refusal(
-    `${shown(path)}${/: (line \d+): /.exec(message)?.[1]?.replace(/^/, ', ') ?? ''}: Compose cannot read it`,
-    CHECK,
-  );
+  }
+  const reportedLine = LINE_NUMBER.exec(message)?.[1];
+  const place = reportedLine === undefined ? shown(path) : `${shown(path)}, ${reportedLine}`;
+  return refusal(`${place}: Compose cannot read it`, CHECK);
 }
 
 /** Hides what may be a password in files that cannot be parsed. Compose may quote any piece of one. */
 function rawHiderOf({ files, envFiles, variables }: Inputs, env: Environment): (text: string) => string {
   const isSecret = (key: string): boolean =>
     isSecretName(key) || variables.some((variable) => variable.name === key && variable.isSecret);
-  const texts = [...files, ...envFiles.map(({ path }) => path)].map((path) =>
-    // Of a variable, only the default can be a password.
-    textOf(path).replace(
-      /\$\{\w+(?::?-([^}\n]*)|:?\?[^}\n]*)?\}|(?<=[\s=])\$[A-Z_]+\b|^[ \t]*(?:#.*|secrets:)/gm,
-      '$1',
-    ),
-  );
-  const found = texts.flatMap((text) => [
-    ...secretsIn(text),
-    // The items of a list stand side by side in the command.
-    ...secretsIn(text.replace(/["']?(,|\r?\n[ \t]*- )[ \t]*/g, ' ')),
-    ...[...text.matchAll(/^[ \t"'-]*(?:export )?([\w.]+)[ \t:=]+(.*)/gm)].flatMap(([, key = '', value = '']) =>
-      isSecret(key) ? value.replace(/\s#.*/, '') : [],
-    ),
-  ]);
-  const whole = [...found, ...variables.flatMap(({ name, isSecret: is }) => (is && env[name]) || [])];
-  const pieces = whole.flatMap((value) => value.split(/[^\p{L}\d_]+/u)).filter((piece) => !isOrdinary(piece));
+  const paths = [...files, ...envFiles.map(({ path }) => path)];
+  const inFiles = paths.flatMap((path) => passwordsInRaw(textOf(path), isSecret));
+  const inEnvironment = variables.filter((variable) => variable.isSecret).flatMap(({ name }) => env[name] || []);
+  const whole = [...inFiles, ...inEnvironment];
+  const pieces = whole.flatMap((value) => value.split(PUNCTUATION)).filter((piece) => !isOrdinary(piece));
   const names = new Set(files.flatMap((path) => textOf(path).match(NAMES) ?? []));
   return redactor(
     [],
     [...whole, ...pieces].filter((text) => !names.has(text)),
   );
+}
+
+function passwordsInRaw(raw: string, isSecret: (key: string) => boolean): string[] {
+  const text = raw.replace(NO_PASSWORD, '$1');
+  // The items of a list stand side by side in the command.
+  const asCommand = text.replace(BETWEEN_ITEMS, ' ');
+  const settings = [...text.matchAll(SETTING)].filter(([, key = '']) => isSecret(key));
+  const values = settings.map(([, , value = '']) => value.replace(/\s#.*/, ''));
+  return [...secretsIn(text), ...secretsIn(asCommand), ...values];
 }

@@ -28,6 +28,9 @@ const OLDEST = '2.23.1';
 const MAX_TEXT_BYTES = 256 * 1024;
 const SMALL_FILE_BYTES = 64 * 2 ** 20;
 const SMALL_FOLDER = { entries: 1000, bytes: 16 * 2 ** 20 };
+const HARMLESS_DEVICE = /^\/dev\/(null|zero|u?random)$/;
+/** Files that only keep an empty folder in a repository. */
+const PLACEHOLDER = /^\.(git)?(keep|ignore)$/;
 
 /** Points the docker command at the engine that faultline uses. It resolves a context by itself. */
 function composeEnvironment(environment: Environment): Environment {
@@ -39,7 +42,7 @@ function composeEnvironment(environment: Environment): Environment {
 /** Finds the Compose plug-in or the standalone program. */
 export async function findCompose(environment: Environment = process.env): Promise<Compose> {
   const env = composeEnvironment(environment);
-  let found = 'it is not installed';
+  let obstacle = 'it is not installed';
   for (const [program, ...prefix] of [['docker', 'compose'], ['docker-compose']] as const) {
     // A build is given only a part of the project, but may print any of its passwords.
     const projects: string[] = [];
@@ -56,9 +59,9 @@ export async function findCompose(environment: Environment = process.env): Promi
     const version = answer === 'dev' ? OLDEST : /\d+\.\d+\.\d+/.exec(answer)?.[0];
     if (version === undefined) continue;
     if (version.localeCompare(OLDEST, 'en', { numeric: true }) >= 0) return compose;
-    found = `this machine has ${version}`;
+    obstacle = `this machine has ${version}`;
   }
-  throw new FaultlineError('no-compose', `--compose needs Docker Compose ${OLDEST} or newer, but ${found}`, {
+  throw new FaultlineError('no-compose', `--compose needs Docker Compose ${OLDEST} or newer, but ${obstacle}`, {
     kind: 'usage',
     hint: 'Install the package docker-compose-plugin, or put a newer docker-compose on the PATH.',
   });
@@ -140,24 +143,33 @@ export async function resolveProject(
 }
 
 function examine(path: string): HostPath {
-  let found: HostPath = { kind: 'empty' };
   try {
     const stats = statSync(path);
-    if (stats.isDirectory()) {
-      const entries = readdirSync(path, { withFileTypes: true }).filter(
-        ({ name }) => !/^\.(git)?(keep|ignore)$/.test(name),
-      );
-      // A socket leads to the original even through a read-only mount.
-      if (entries.length === 0 || entries.some((entry) => entry.isSocket())) return found;
-      return { kind: 'folder', isSmall: isSmall(path) };
-    }
-    if (!stats.isFile() && !/^\/dev\/(null|zero|u?random)$/.test(path)) return { kind: 'special' };
-    found = { kind: 'file', mode: stats.mode & 0o777, isSmall: stats.isFile() && stats.size <= SMALL_FILE_BYTES };
-    if (stats.size === 0 || stats.size > MAX_TEXT_BYTES) return found;
-    const bytes = readFileSync(path);
-    return isUtf8(bytes) && !bytes.includes(0) ? { ...found, text: bytes.toString() } : found;
+    if (stats.isDirectory()) return examineFolder(path);
+    if (!stats.isFile() && !HARMLESS_DEVICE.test(path)) return { kind: 'special' };
+    const isSmallFile = stats.isFile() && stats.size <= SMALL_FILE_BYTES;
+    const file = { kind: 'file', mode: stats.mode & 0o777, isSmall: isSmallFile } as const;
+    const text = stats.size > 0 && stats.size <= MAX_TEXT_BYTES ? plainTextOf(path) : undefined;
+    return text === undefined ? file : { ...file, text };
   } catch {
-    return found;
+    return { kind: 'empty' };
+  }
+}
+
+function examineFolder(path: string): HostPath {
+  const entries = readdirSync(path, { withFileTypes: true }).filter(({ name }) => !PLACEHOLDER.test(name));
+  // A socket leads to the original even through a read-only mount.
+  if (entries.length === 0 || entries.some((entry) => entry.isSocket())) return { kind: 'empty' };
+  return { kind: 'folder', isSmall: isSmall(path) };
+}
+
+/** Returns undefined for a file that is binary or cannot be read. */
+function plainTextOf(path: string): string | undefined {
+  try {
+    const bytes = readFileSync(path);
+    return isUtf8(bytes) && !bytes.includes(0) ? bytes.toString() : undefined;
+  } catch {
+    return undefined;
   }
 }
 

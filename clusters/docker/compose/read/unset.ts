@@ -1,58 +1,68 @@
 import { andList } from '../../../../src/internal.js';
 import { isSecretName } from '../../../shared/secret-names.js';
 import type { Environment } from '../../engine/address.js';
-import { entriesIn, QUOTE_IT, textOf } from './env-file.js';
+import { entriesIn, QUOTE_IT, textOf, type Entry } from './env-file.js';
 import { shown } from './errors.js';
 import type { Blank } from './project.js';
-import { isPartOfPassword, valuesOf, type Inputs } from './variables.js';
+import { isPartOfPassword, valuesOf, type Inputs, type Variable } from './variables.js';
 
 const SHOWN_NAMES = 6;
+const UNSET_WARNING = /The \\?"(\w+)\\?" variable is not set/g;
+/** The key at the start of a line of YAML, also in a list such as `- NAME=value`. */
+const LEADING_KEY = /^[\s"'-]*([\w.]+)[:=]/;
+
+/** A setting in an env file or a line of a compose file, and how to write a plain `$` there. */
+interface Place extends Pick<Entry, 'line' | 'key' | 'value' | 'isExpanded'> {
+  readonly path: string;
+  readonly remedy: string;
+}
 
 /** The variables that leave a gap in a project. `warnings` is what Compose printed while it read the project. */
 export function blanksOf(inputs: Inputs, warnings: string, env: Environment): Blank[] {
-  const { variables, files, envFiles } = inputs;
-  const unset = new Set([...warnings.matchAll(/The \\?"(\w+)\\?" variable is not set/g)].map(([, name = '']) => name));
+  const unset = new Set([...warnings.matchAll(UNSET_WARNING)].map(([, name = '']) => name));
   const values = valuesOf(inputs, env);
   // Compose is silent about an empty value, which is what CI passes for a secret that does not exist.
-  const named = variables.filter(
-    ({ name, isSecret, hasDefault }) => unset.has(name) || (isSecret && !hasDefault && !values[name]),
-  );
-  const entries = [
-    ...envFiles.flatMap(({ path }) => entriesIn(textOf(path)).map((entry) => ({ ...entry, path, remedy: QUOTE_IT }))),
-    ...files.flatMap((path) =>
-      textOf(path)
-        .split('\n')
-        .map((value, i) => {
-          const key = /^[\s"'-]*([\w.]+)[:=]/.exec(value)?.[1] ?? 'an argument';
-          return {
-            path,
-            line: i + 1,
-            key,
-            value,
-            isExpanded: !/^\s*#/.test(value),
-            remedy: 'Write $$ for a dollar sign.',
-          };
-        }),
-    ),
-  ];
-  const others = [...unset].filter((name) => !named.some((variable) => variable.name === name));
+  const isEmptySecret = ({ name, isSecret, hasDefault }: Variable): boolean => isSecret && !hasDefault && !values[name];
+  const known = inputs.variables.filter((variable) => unset.has(variable.name) || isEmptySecret(variable));
+  const others = [...unset].filter((name) => !known.some((variable) => variable.name === name));
+  const places = placesIn(inputs);
   return [
-    ...named.map(({ name, isSecret, services }) => ({ name, isSecret, services })),
-    ...others.flatMap((name): Blank[] => {
-      const reference = new RegExp(`\\$\\{?${name}\\b`);
-      const entry = entries.find(({ value, isExpanded }) => isExpanded && reference.test(value));
-      if (entry === undefined) return [];
-      const { path, line, key, value, remedy } = entry;
-      const services = variables.find((variable) => variable.name === key)?.services ?? [];
-      const index = value.search(reference);
-      const before = isSecretName(key) ? value[index - 1] : value[index - 1]?.replace(/\W/, ' ');
-      if (value[index + 1] === '{' || !isPartOfPassword(name, before))
-        return [{ name, isSecret: isSecretName(name), services }];
-      const what = `Compose takes a $ in ${key} for an unset variable, and drops the word after it`;
-      const sentence = `${shown(path)}, line ${line}: ${what}. ${remedy}`;
-      return [{ name: key, isSecret: true, services, sentence }];
-    }),
+    ...known.map(({ name, isSecret, services }) => ({ name, isSecret, services })),
+    ...others.flatMap((name) => unlistedBlank(name, places, inputs) ?? []),
   ];
+}
+
+function placesIn({ files, envFiles }: Inputs): Place[] {
+  const inEnvFiles = envFiles.flatMap(({ path }) =>
+    entriesIn(textOf(path)).map((entry) => ({ ...entry, path, remedy: QUOTE_IT })),
+  );
+  const inComposeFiles = files.flatMap((path) => {
+    const lines = textOf(path).split('\n');
+    return lines.map((value, i) => ({
+      path,
+      line: i + 1,
+      key: LEADING_KEY.exec(value)?.[1] ?? 'an argument',
+      value,
+      isExpanded: !value.trimStart().startsWith('#'),
+      remedy: 'Write $$ for a dollar sign.',
+    }));
+  });
+  return [...inEnvFiles, ...inComposeFiles];
+}
+
+/** Describes a name that only Compose has noticed. It may be the rest of a password, which must not be printed. */
+function unlistedBlank(name: string, places: readonly Place[], { variables }: Inputs): Blank | undefined {
+  const reference = new RegExp(`\\$\\{?${name}\\b`);
+  const place = places.find(({ value, isExpanded }) => isExpanded && reference.test(value));
+  if (place === undefined) return undefined;
+  const { path, line, key, value, remedy } = place;
+  const services = variables.find((variable) => variable.name === key)?.services ?? [];
+  const index = value.search(reference);
+  const isInBraces = value[index + 1] === '{';
+  const before = isSecretName(key) ? value[index - 1] : value[index - 1]?.replace(/\W/, ' ');
+  if (isInBraces || !isPartOfPassword(name, before)) return { name, isSecret: isSecretName(name), services };
+  const mistake = `Compose takes a $ in ${key} for an unset variable, and drops the word after it`;
+  return { name: key, isSecret: true, services, sentence: `${shown(path)}, line ${line}: ${mistake}. ${remedy}` };
 }
 
 /** Names the gaps in these services, or returns undefined if they have none. */

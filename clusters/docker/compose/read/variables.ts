@@ -41,7 +41,23 @@ interface Use extends Omit<Variable, 'services'> {
   readonly service: string | undefined;
 }
 
+/** `$$`, or a variable: `${NAME` with its operator, or `$NAME`. */
 const REFERENCE = /\$\$|\$\{([A-Za-z_]\w*)(:?[-+?])?|\$([A-Za-z_]\w*)/g;
+/** A whole variable. Captures the name and the default of `${NAME:-default}`, or the name of `$NAME`. */
+const EXPANSION = /\$\{(\w+)(?::?-([^${}]*)|:?\?[^}]*)?\}|\$(\w+)/g;
+const WITH_DEFAULT = /\$\{(\w+):?-([^${}\n]+)\}/g;
+const IN_BRACES = /\$\{[^}]*\}/g;
+const UP_TO_BRACE = /^[^}]*\}/;
+/** The path on the host in `./conf:/etc/db` or `${DIR:-./conf}:/etc/db`. */
+const BIND_SOURCE = /^((\$\{\w+:?-)?[./].*?):\//;
+const HOME = /^~(?=\/)/;
+const URL_SCHEME = /^\w[\w+]*:\/\//;
+/** An item of a list, such as `PGPORT=5433`. */
+const SETTING = /^([\w.-]+)=(.*)/s;
+const LONG_OPTION = /^--.*/;
+/** Variables that hold an address together with its login. */
+const CONNECTION_STRING = /(^|_)(DSN|(DATABASE|DB|REDIS|AMQP)_UR[LI])$/;
+/** Stands in for a variable, to find out whether that has the place of a password. */
 const MARK = 'faultlinevariable';
 
 /**
@@ -49,62 +65,113 @@ const MARK = 'faultlinevariable';
  * variables in paths take these values, or else their defaults.
  */
 export function inputsOf(named: readonly string[], values: Environment = {}): Inputs {
-  const files = new Set(composeFiles(named));
-  const [first = '.'] = files;
-  const dotenv = join(dirname(first), '.env');
-  const envFiles = new Map<string, boolean>();
-  const mounts: { path: string; isSecret: boolean }[] = [];
-  const builds = new Set<string>();
-  const profiled: Profiled[] = [];
-  const uses: Use[] = [];
-  const heirs = new Map<string, unknown>();
-  // The paths in an override file start at the project's folder, and those in an included file at its own.
-  const folders = new Map([...files].map((file) => [file, dirname(first)]));
+  const given = composeFiles(named);
+  const projectFolder = dirname(given[0] ?? '.');
+  const reader = new InputReader(given, values);
   // The loop also visits the files that it adds.
-  for (const file of files) {
-    const pathsIn = (value: unknown): string[] =>
-      [value].flat().flatMap((path) => {
-        const plain = typeof path === 'string' ? expanded(path, values) : '$';
-        return plain.includes('$')
-          ? []
-          : resolve(folders.get(file) ?? dirname(file), plain.replace(/^~(?=\/)/, homedir()));
-      });
+  for (const file of reader.files) {
+    // The paths in an override file start at the project's folder, and those in an included file at its own.
+    reader.read(file, given.includes(file) ? projectFolder : dirname(file));
+  }
+  return reader.result(join(projectFolder, '.env'));
+}
+
+/** Collects the inputs of a project, one compose file after another. */
+class InputReader {
+  /** Grows by the files of `include` and `extends`. */
+  readonly files: Set<string>;
+  /** For each path, whether it must exist. */
+  readonly #envFiles = new Map<string, boolean>();
+  readonly #mounts: { path: string; isSecret: boolean }[] = [];
+  readonly #builds = new Set<string>();
+  readonly #profiled: Profiled[] = [];
+  readonly #uses: Use[] = [];
+  /** For each service, the one that it extends. */
+  readonly #bases = new Map<string, unknown>();
+
+  constructor(
+    files: readonly string[],
+    private readonly values: Environment,
+  ) {
+    this.files = new Set(files);
+  }
+
+  /** `folder` is where the file's relative paths start. */
+  read(file: string, folder: string): void {
     const { services, ...rest } = parsed(file);
-    uses.push(...usesIn({ ...rest, ...withoutExtensions(rest) }, '', undefined));
-    for (const { environment } of [rest.secrets, rest.configs].flatMap((each) => Object.values(map(each)).map(map)))
-      if (typeof environment === 'string') uses.push(...usesIn(`\${${environment}}`, 'secret', undefined));
-    for (const kind of ['secrets', 'configs'])
-      for (const path of pathsIn(Object.values(map(rest[kind])).map((each) => map(each).file)))
-        mounts.push({ path, isSecret: kind === 'secrets' });
-    for (const entry of [rest.include].flat()) {
-      for (const path of pathsIn(map(entry).path ?? entry)) files.add(path);
-      for (const path of pathsIn(map(entry).env_file)) envFiles.set(path, true);
-    }
-    for (const [name, definition] of Object.entries(map(services))) {
-      const service = map(definition);
-      uses.push(...usesIn({ ...service, environment: spelledOut(service.environment) }, '', name));
-      if (service.build !== undefined) builds.add(name);
-      const [profile, image] = [[service.profiles].flat()[0], service.image];
-      if (typeof profile === 'string' && typeof image === 'string') profiled.push({ name, image, profile });
-      for (const path of pathsIn([service.volumes].flat().map(bindSource))) mounts.push({ path, isSecret: false });
-      heirs.set(name, map(service.extends).service ?? service.extends ?? heirs.get(name));
-      for (const path of pathsIn(map(service.extends).file)) files.add(path);
-      for (const entry of [service.env_file].flat())
-        for (const path of pathsIn(map(entry).path ?? entry))
-          envFiles.set(path, envFiles.get(path) === true || map(entry).required !== false);
+    this.#uses.push(...usesIn({ ...rest, ...withoutExtensions(rest) }, '', undefined));
+    this.#readResources(rest.secrets, true, folder);
+    this.#readResources(rest.configs, false, folder);
+    for (const entry of [rest.include].flat()) this.#readInclude(entry, folder);
+    for (const [name, service] of Object.entries(map(services))) this.#readService(name, map(service), folder);
+  }
+
+  result(dotenv: string): Inputs {
+    const uses = this.#withInheritedUses();
+    const envFiles = new Map([[dotenv, false], ...this.#envFiles]);
+    return {
+      variables: [...new Set(uses.map(({ name }) => name))].map((name) => merged(name, uses)),
+      files: [...this.files],
+      envFiles: [...envFiles].map(([path, isRequired]) => ({ path, isRequired })),
+      readsDotenv: this.#envFiles.has(dotenv),
+      mounts: this.#mounts,
+      builds: [...this.#builds],
+      profiled: this.#profiled,
+    };
+  }
+
+  /** A secret or a config takes its content from a variable or a file. Either kind of variable counts as secret. */
+  #readResources(resources: unknown, isSecret: boolean, folder: string): void {
+    for (const { environment, file } of Object.values(map(resources)).map(map)) {
+      if (typeof environment === 'string') this.#uses.push(...usesIn(`\${${environment}}`, 'secret', undefined));
+      for (const path of this.#pathsIn([file], folder)) this.#mounts.push({ path, isSecret });
     }
   }
-  for (const [service, base] of [...heirs].reverse())
-    uses.push(...uses.flatMap((use) => (base !== undefined && use.service === base ? { ...use, service } : [])));
-  return {
-    variables: [...new Set(uses.map(({ name }) => name))].map((name) => merged(name, uses)),
-    files: [...files],
-    envFiles: [...new Map([[dotenv, false], ...envFiles])].map(([path, isRequired]) => ({ path, isRequired })),
-    readsDotenv: envFiles.has(dotenv),
-    mounts,
-    builds: [...builds],
-    profiled,
-  };
+
+  #readInclude(entry: unknown, folder: string): void {
+    for (const path of this.#pathsIn(map(entry).path ?? entry, folder)) this.files.add(path);
+    for (const path of this.#pathsIn(map(entry).env_file, folder)) this.#envFiles.set(path, true);
+  }
+
+  #readService(name: string, service: Record<string, unknown>, folder: string): void {
+    this.#uses.push(...usesIn({ ...service, environment: spelledOut(service.environment) }, '', name));
+    if (service.build !== undefined) this.#builds.add(name);
+    const { image } = service;
+    const [profile] = [service.profiles].flat();
+    if (typeof profile === 'string' && typeof image === 'string') this.#profiled.push({ name, image, profile });
+    const sources = [service.volumes].flat().map(bindSource);
+    for (const path of this.#pathsIn(sources, folder)) this.#mounts.push({ path, isSecret: false });
+    this.#bases.set(name, map(service.extends).service ?? service.extends ?? this.#bases.get(name));
+    for (const path of this.#pathsIn(map(service.extends).file, folder)) this.files.add(path);
+    for (const entry of [service.env_file].flat()) this.#readEnvFile(entry, folder);
+  }
+
+  #readEnvFile(entry: unknown, folder: string): void {
+    const isRequired = map(entry).required !== false;
+    for (const path of this.#pathsIn(map(entry).path ?? entry, folder))
+      this.#envFiles.set(path, isRequired || this.#envFiles.get(path) === true);
+  }
+
+  /** Resolves a path or a list of paths. It skips those with a variable that has no value. */
+  #pathsIn(value: unknown, folder: string): string[] {
+    return [value]
+      .flat()
+      .filter((path) => typeof path === 'string')
+      .map((path) => expanded(path, this.values))
+      .filter((path) => !path.includes('$'))
+      .map((path) => resolve(folder, path.replace(HOME, homedir())));
+  }
+
+  /** A service also uses the variables of the one that it extends. Those of other files are read last, so go first. */
+  #withInheritedUses(): Use[] {
+    const uses = [...this.#uses];
+    for (const [service, base] of [...this.#bases].reverse()) {
+      if (base === undefined) continue;
+      const ofBase = uses.filter((use) => use.service === base);
+      uses.push(...ofBase.map((use) => ({ ...use, service })));
+    }
+    return uses;
+  }
 }
 
 /** The values that Compose finds for a project's variables. */
@@ -116,22 +183,22 @@ export function valuesOf({ envFiles }: Inputs, env: Environment): Environment {
 /** The passwords in a project's variables and their defaults. Nothing may mark them where they are inserted. */
 export function passwordsOf(inputs: Inputs, env: Environment): string[] {
   const values = valuesOf(inputs, env);
-  const defaults = inputs.files.flatMap((file) => [...textOf(file).matchAll(/\$\{(\w+):?-([^${}\n]+)\}/g)]);
+  const defaults = inputs.files.flatMap((file) => [...textOf(file).matchAll(WITH_DEFAULT)]);
   return inputs.variables
     .filter(({ isSecret }) => isSecret)
     .map(({ name }) => values[name] || (defaults.find((match) => match[1] === name)?.[2] ?? ''))
-    .flatMap((value) => (/^\w[\w+]*:\/\//.test(value) ? secretsIn(value) : value));
+    .flatMap((value) => (URL_SCHEME.test(value) ? secretsIn(value) : value));
 }
 
 function expanded(path: string, values: Environment): string {
   return path.replace(
-    /\$\{(\w+)(?::?-([^${}]*)|:?\?[^}]*)?\}|\$(\w+)/g,
+    EXPANSION,
     (all, name?: string, fallback?: string, bare?: string) => values[name ?? bare ?? ''] || (fallback ?? all),
   );
 }
 
 function bindSource(volume: unknown): unknown {
-  if (typeof volume === 'string') return /^((\$\{\w+:?-)?[./].*?):\//.exec(volume)?.[1];
+  if (typeof volume === 'string') return BIND_SOURCE.exec(volume)?.[1];
   return map(volume).type === 'bind' ? map(volume).source : undefined;
 }
 
@@ -178,22 +245,38 @@ export function isPartOfPassword(name: string, before = ' '): boolean {
   return /[^\s:='"]/.test(before) || !(isSecretName(name) || /^[A-Z_]+$/.test(name));
 }
 
+/** The variables in any part of a compose file. `key` is the name under which that part stands. */
 function usesIn(value: unknown, key: string, service: string | undefined): Use[] {
-  if (Array.isArray(value))
-    return value.flatMap((item: unknown, i) => {
-      const [, name, text] = (typeof item === 'string' && /^([\w.-]+)=(.*)/s.exec(item)) || [];
-      const flag = /^--.*/.exec(String(value[i - 1]))?.[0];
-      return usesIn(text ?? item, name ?? flag ?? '', service);
-    });
-  if (typeof value !== 'string') return Object.entries(map(value)).flatMap(([k, item]) => usesIn(item, k, service));
-  return [...value.matchAll(REFERENCE)].flatMap(({ 0: text, 1: braced, 2: operator = '', 3: bare, index }) => {
+  if (typeof value === 'string') return usesInText(value, key, service);
+  if (Array.isArray(value)) return value.flatMap((item: unknown, i) => usesInItem(item, value[i - 1], service));
+  return Object.entries(map(value)).flatMap(([name, member]) => usesIn(member, name, service));
+}
+
+/** An item of a list has a name if it is a setting, or if it follows an option such as `--password`. */
+function usesInItem(item: unknown, previous: unknown, service: string | undefined): Use[] {
+  const setting = typeof item === 'string' ? SETTING.exec(item) : null;
+  if (setting !== null) return usesIn(setting[2], setting[1] ?? '', service);
+  return usesIn(item, LONG_OPTION.exec(String(previous))?.[0] ?? '', service);
+}
+
+function usesInText(text: string, key: string, service: string | undefined): Use[] {
+  const uses: Use[] = [];
+  for (const reference of text.matchAll(REFERENCE)) {
+    const [, braced, operator = '', bare] = reference;
     const name = braced ?? bare;
-    if (name === undefined) return [];
-    const after = value.slice(index + text.length).replace(braced === undefined ? '' : /^[^}]*\}/, '');
-    const marked = value.slice(0, index).replace(/\$\{[^}]*\}/g, 'x') + MARK + after;
-    const isPassword = isSecretName(key) || secretsIn(marked).some((secret) => secret.includes(MARK));
-    if (isPassword && bare !== undefined && isPartOfPassword(bare, value[index - 1])) return [];
-    const isSecret = isPassword || isSecretName(name) || /(^|_)(DSN|(DATABASE|DB|REDIS|AMQP)_UR[LI])$/.test(name);
-    return { name, hasDefault: /[-+]/.test(operator), isRequired: operator.endsWith('?'), isSecret, service };
-  });
+    if (name === undefined) continue;
+    const isPassword = isSecretName(key) || hasPlaceOfPassword(text, reference);
+    if (isPassword && bare !== undefined && isPartOfPassword(bare, text[reference.index - 1])) continue;
+    const isSecret = isPassword || isSecretName(name) || CONNECTION_STRING.test(name);
+    uses.push({ name, hasDefault: /[-+]/.test(operator), isRequired: operator.endsWith('?'), isSecret, service });
+  }
+  return uses;
+}
+
+/** Whether a match of REFERENCE stands where a password would, as in `postgres://app:${LOGIN}@db`. */
+function hasPlaceOfPassword(text: string, { 0: match, 1: braced, index }: RegExpExecArray): boolean {
+  const before = text.slice(0, index).replace(IN_BRACES, 'x');
+  const rest = text.slice(index + match.length);
+  const after = braced === undefined ? rest : rest.replace(UP_TO_BRACE, '');
+  return secretsIn(before + MARK + after).some((secret) => secret.includes(MARK));
 }
