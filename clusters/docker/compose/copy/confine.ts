@@ -17,28 +17,39 @@ const REPLACED = words(`annotations attach build cap_add container_name deploy d
   label_file labels links logging ports post_start pre_stop profiles pull_policy pull_refresh_after restart scale
   volumes`);
 
+const NAMESPACES = ['pid', 'ipc', 'cgroup'];
+const FOREIGN_NAMESPACE = /^(host$|container:)/;
+/** `systempaths=unconfined` opens the host's /proc and /sys. */
+const UNMASKED_PATHS = /^systempaths/;
+const HOST_GATEWAY = /[=:]host-gateway$/;
 const HOST_CAPABILITY =
   /^(CAP_)?(ALL|SYS_(ADMIN|BOOT|MODULE|RAWIO|TIME)|DAC_READ_SEARCH|MAC_\w+|BPF|SYSLOG|AUDIT_CONTROL)$/i;
 
 /** Removes a service's access to the host. `removed` lists what the service may miss. */
 export function confine(original: Service, internet: boolean): { service: Service; removed: string[] } {
-  const service: Service = {};
-  const removed: string[] = [];
-  for (const [key, value] of Object.entries(original)) {
-    const isPrivate = ['pid', 'ipc', 'cgroup'].includes(key) && !/^(host$|container:)/.test(String(value));
-    if (KEPT.has(key) || isPrivate) service[key] = value;
-    else if (!REPLACED.has(key) && !key.startsWith('x-') && value !== false) removed.push(key);
-  }
+  const settings = Object.entries(original);
+  const service: Service = Object.fromEntries(settings.filter(([key, value]) => isKept(key, value)));
+  const removed = settings.filter(([key, value]) => isMissed(key, value)).map(([key]) => key);
   const without = (values: readonly string[], pattern: RegExp): string[] => {
     removed.push(...values.filter((value) => pattern.test(value)));
     return values.filter((value) => !pattern.test(value));
   };
   const { cap_add, security_opt, extra_hosts, post_start, deploy } = original;
   if (cap_add) service.cap_add = without(cap_add, HOST_CAPABILITY);
-  if (security_opt) service.security_opt = without(security_opt, /^systempaths/);
+  if (security_opt) service.security_opt = without(security_opt, UNMASKED_PATHS);
   // The original's published ports are on the host.
-  if (extra_hosts) service.extra_hosts = internet ? extra_hosts : without(extra_hosts, /[=:]host-gateway$/);
+  if (extra_hosts) service.extra_hosts = internet ? extra_hosts : without(extra_hosts, HOST_GATEWAY);
   if (post_start) service.post_start = post_start.map((hook) => ({ ...hook, privileged: false }));
   if (deploy?.resources?.limits) service.deploy = { resources: { limits: deploy.resources.limits } };
   return { service, removed };
+}
+
+function isKept(key: string, value: unknown): boolean {
+  const isPrivateNamespace = NAMESPACES.includes(key) && !FOREIGN_NAMESPACE.test(String(value));
+  return KEPT.has(key) || isPrivateNamespace;
+}
+
+/** Whether the copy lacks a setting that had an effect. */
+function isMissed(key: string, value: unknown): boolean {
+  return !isKept(key, value) && !REPLACED.has(key) && !key.startsWith('x-') && value !== false;
 }

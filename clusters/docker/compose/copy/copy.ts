@@ -2,7 +2,7 @@ import type { ServiceChoice } from '../../../../src/index.js';
 import type { Role } from '../../labels.js';
 import { confine } from './confine.js';
 import { Mounts } from './mounts.js';
-import { escaped, freeName, hasOwnNetwork, imageOf, replicasOf, serviceIn } from '../read/project.js';
+import { alwaysRestarts, escaped, freeName, hasOwnNetwork, imageOf, replicasOf, serviceIn } from '../read/project.js';
 import type { ComposeFile, Project, Resource, Service } from '../read/project.js';
 import type { CopiedNode } from '../choose/layout.js';
 import { selectServices } from '../choose/omitted.js';
@@ -42,90 +42,121 @@ const NETWORK_SETTING = /^(networks|hostname|domainname|extra_hosts|dns|dns_opt|
 
 /** Rewrites a project so that it shares nothing writable with the original or the host. */
 export function copyOf(project: Project, nodes: readonly CopiedNode[], options: CopyOptions): Copy {
-  const { kept } = selectServices(project, options.choice.leaveOut);
-  const internet = options.choice.internet === true;
-  const labels = (role: Role, node?: string): Record<string, string> => literal(options.labels(role, node));
-  const mounts = new Mounts(
-    project,
-    nodes.map(({ service }) => service),
-  );
-  const services: Record<string, Service> = {};
-  const removals = new Set<string>();
-  const common = (name: string, replica: number, label?: string): Service => {
-    const original = kept[name] ?? {};
-    const { service, removed } = confine(original, internet);
-    if (removed.length > 0) removals.add(`${removed.join(', ')} (${name})`);
-    return {
-      ...redirect(withAliases(service, aliasesOf(project, name, replica, label)), nodes, kept),
-      volumes: mounts.of(name, original, label),
-      image: imageOf(project, name),
-      pull_policy: 'never',
-      // Many services exit until another one is up. The provider turns this off for nodes once they run.
-      restart: (original.restart ?? 'no').replace(/always|unless-stopped/, 'on-failure'),
-      // The engine's default driver may send logs elsewhere.
-      logging: { driver: 'json-file' },
-    };
+  const copier = new Copier(project, nodes, options);
+  const placed = nodes.map((node) => copier.addNode(node));
+  copier.addOtherServices();
+  const file = copier.file(placed);
+  return {
+    // JSON drops the settings that are undefined, and unties the copy from the project's objects.
+    file: JSON.parse(JSON.stringify(file)) as ComposeFile,
+    nodes: placed,
+    seeds: copier.mounts.seeds,
+    notes: copier.notes(file),
   };
+}
 
-  const placed = nodes.map((node): PlacedNode => {
-    const replica = nodes.filter(({ service }) => service === node.service).indexOf(node) + 1;
-    const { network, program } = splitNetwork(common(node.service, replica, node.label));
-    const volumes = mounts.writable(program.volumes ?? []);
-    const supplied = literal(options.holder(node));
-    const holder = holderOf(node, kept);
+/** Builds the services of a copy, and notes how they differ from the original's. */
+class Copier {
+  readonly mounts: Mounts;
+  /** The original's services that the copy has. */
+  readonly #kept: Record<string, Service>;
+  readonly #services: Record<string, Service> = {};
+  readonly #removals = new Set<string>();
+  readonly #hasInternet: boolean;
+
+  constructor(
+    private readonly project: Project,
+    private readonly nodes: readonly CopiedNode[],
+    private readonly options: CopyOptions,
+  ) {
+    this.#kept = selectServices(project, options.choice.leaveOut).kept;
+    this.#hasInternet = options.choice.internet === true;
+    const nodeServices = nodes.map(({ service }) => service);
+    this.mounts = new Mounts(project, nodeServices);
+  }
+
+  /** A node becomes two services: a holder that keeps its network through any fault, and the program itself. */
+  addNode(node: CopiedNode): PlacedNode {
+    const replica = this.nodes.filter(({ service }) => service === node.service).indexOf(node) + 1;
+    const { network, program } = splitNetwork(this.#rewritten(node.service, replica, node.label));
+    const volumes = this.mounts.writable(program.volumes ?? []);
+    const supplied = literal(this.options.holder(node));
+    const holder = holderOf(node, this.#kept);
     const hostname = network.hostname ?? node.label;
-    services[holder] = {
+    this.#services[holder] = {
       pull_policy: 'never',
       ...supplied,
       ...network,
       hostname,
       networks: { ...network.networks, ...supplied.networks },
       sysctls: { ...network.sysctls, ...supplied.sysctls },
-      labels: { ...supplied.labels, ...labels('holder', node.name) },
+      labels: { ...supplied.labels, ...this.#labels('holder', node.name) },
     };
-    services[node.label] = {
+    this.#services[node.label] = {
       ...program,
       network_mode: `service:${holder}`,
-      labels: labels('program', node.name),
+      labels: this.#labels('program', node.name),
     };
     const aliases = Object.values(network.networks ?? {}).flatMap((attachment) => attachment?.aliases ?? []);
     return { ...node, program: node.label, holder, volumes, hosts: [...new Set([node.label, hostname, ...aliases])] };
-  });
-  const others = Object.entries(kept).filter(([name]) => !nodes.some(({ service }) => service === name));
-  for (const [name, original] of others) {
-    const service = common(name, 1);
-    services[name] = {
-      ...service,
-      deploy: { ...service.deploy, replicas: replicasOf(original) },
-      labels: labels('exec'),
+  }
+
+  addOtherServices(): void {
+    for (const [name, original] of Object.entries(this.#kept)) {
+      if (this.nodes.some(({ service }) => service === name)) continue;
+      const service = this.#rewritten(name, 1);
+      const deploy = { ...service.deploy, replicas: replicasOf(original) };
+      this.#services[name] = { ...service, deploy, labels: this.#labels('exec') };
+    }
+  }
+
+  file(placed: readonly PlacedNode[]): ComposeFile {
+    const ownerOf = (volume: string): string | undefined =>
+      placed.find(({ volumes }) => volumes.some(({ source }) => source === volume))?.name;
+    const networkSettings = { internal: !this.#hasInternet, labels: this.#labels('network') };
+    return {
+      services: this.#services,
+      networks: networksOf(this.project, Object.values(this.#kept), networkSettings),
+      volumes: volumesOf(Object.values(this.#services), (volume) => this.#labels('volume', ownerOf(volume))),
+      configs: this.project.file.configs ?? {},
+      secrets: this.project.file.secrets ?? {},
     };
   }
 
-  const file: ComposeFile = {
-    services,
-    networks: networksOf(project, Object.values(kept), { internal: !internet, labels: labels('network') }),
-    volumes: volumesOf(Object.values(services), (volume) =>
-      labels('volume', placed.find(({ volumes }) => volumes.some(({ source }) => source === volume))?.name),
-    ),
-    configs: project.file.configs ?? {},
-    secrets: project.file.secrets ?? {},
-  };
-  const changes = {
-    'Empty in the copy': mounts.emptied,
-    'Read-only in the copy': mounts.frozen,
-    'Removed from the copy': removals,
-    'External networks, replaced in the copy': new Set(
-      Object.keys(file.networks ?? {}).filter((name) => Boolean(project.file.networks?.[name]?.['external'])),
-    ),
-  };
-  return {
-    file: JSON.parse(JSON.stringify(file)) as ComposeFile,
-    nodes: placed,
-    seeds: mounts.seeds,
-    notes: Object.entries(changes).flatMap(([what, items]) =>
-      items.size > 0 ? `${what}: ${[...items].join(', ')}` : [],
-    ),
-  };
+  notes({ networks = {} }: ComposeFile): string[] {
+    const isExternal = (network: string): boolean => Boolean(this.project.file.networks?.[network]?.['external']);
+    const changes = {
+      'Empty in the copy': [...this.mounts.emptied],
+      'Read-only in the copy': [...this.mounts.frozen],
+      'Removed from the copy': [...this.#removals],
+      'External networks, replaced in the copy': Object.keys(networks).filter(isExternal),
+    };
+    return Object.entries(changes)
+      .filter(([, items]) => items.length > 0)
+      .map(([title, items]) => `${title}: ${items.join(', ')}`);
+  }
+
+  /** The changes that every service gets. Only a node has a `label`. */
+  #rewritten(name: string, replica: number, label?: string): Service {
+    const original = this.#kept[name] ?? {};
+    const { service, removed } = confine(original, this.#hasInternet);
+    if (removed.length > 0) this.#removals.add(`${removed.join(', ')} (${name})`);
+    const aliased = withAliases(service, aliasesOf(this.project, name, replica, label));
+    return {
+      ...redirect(aliased, this.nodes, this.#kept),
+      volumes: this.mounts.of(name, original, label),
+      image: imageOf(this.project, name),
+      pull_policy: 'never',
+      // Many services exit until another one is up. The provider turns this off for nodes once they run.
+      restart: alwaysRestarts(original) ? 'on-failure' : (original.restart ?? 'no'),
+      // The engine's default driver may send logs elsewhere.
+      logging: { driver: 'json-file' },
+    };
+  }
+
+  #labels(role: Role, node?: string): Record<string, string> {
+    return literal(this.options.labels(role, node));
+  }
 }
 
 /** Protects a value from Compose's interpolation. */
@@ -167,10 +198,10 @@ function redirect(service: Service, nodes: readonly CopiedNode[], kept: Record<s
     const [node] = nodesOf(serviceIn(service[key]));
     if (node !== undefined) result[key] = `service:${key === 'network_mode' ? holderOf(node, kept) : node.label}`;
   }
-  if (service.volumes_from)
-    result.volumes_from = service.volumes_from.map((from) =>
-      from.replace(/^[^:]+/, (name) => nodesOf(name)[0]?.label ?? name).replace(/:rw$/, ''),
-    );
+  // Such as `db:ro`.
+  const redirectVolumes = (from: string): string =>
+    from.replace(/^[^:]+/, (name) => nodesOf(name)[0]?.label ?? name).replace(/:rw$/, '');
+  if (service.volumes_from) result.volumes_from = service.volumes_from.map(redirectVolumes);
   result.depends_on = {};
   for (const [name, condition] of Object.entries(service.depends_on ?? {})) {
     for (const { label } of nodesOf(name)) result.depends_on[label] = condition;

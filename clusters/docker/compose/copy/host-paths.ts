@@ -31,18 +31,24 @@ export async function sendHostPaths(engine: Engine, { file, seeds }: Copy, helpe
     ...configs.map(({ source }) => file.configs?.[source]),
     ...secrets.map(({ source }) => file.secrets?.[source]),
   ]);
-  const files = used.filter((each) => each !== undefined);
-  const texts = [...binds.map(({ source }) => source), ...files.map((each) => each['file'])];
-  const named = texts.filter((text) => typeof text === 'string').map(unescaped);
-  const paths = [...new Set([...named, ...seeds.values()])].filter((at) => !OF_THE_MACHINE.test(at) && existsSync(at));
-  const missing = (await allOf(paths.map(async (path) => ((await isShared(engine, path, helper)) ? [] : path)))).flat();
+  const resources = used.filter((resource) => resource !== undefined);
+  const sources = [...binds.map(({ source }) => source), ...resources.map((resource) => resource['file'])];
+  const named = sources.filter((source) => typeof source === 'string').map(unescaped);
+  const missing = await missingOnEngine([...named, ...seeds.values()], engine, helper);
   if (missing.length === 0) return seeds;
   const folder = await upload(engine.docker, missing, helper);
   const moved = (path: string): string => (missing.includes(path) ? `${folder}/${missing.indexOf(path)}` : path);
   for (const mount of binds) mount.source = escaped(moved(unescaped(mount.source ?? '')));
-  for (const each of files)
-    if (typeof each['file'] === 'string') each['file'] = escaped(moved(unescaped(each['file'])));
+  for (const resource of resources) {
+    if (typeof resource['file'] === 'string') resource['file'] = escaped(moved(unescaped(resource['file'])));
+  }
   return new Map([...seeds].map(([volume, path]) => [volume, moved(path)]));
+}
+
+async function missingOnEngine(named: readonly string[], engine: Engine, helper: Helper): Promise<string[]> {
+  const paths = [...new Set(named)].filter((path) => !OF_THE_MACHINE.test(path) && existsSync(path));
+  const areShared = await allOf(paths.map((path) => isShared(engine, path, helper)));
+  return paths.filter((_, i) => areShared[i] !== true);
 }
 
 /** A container in the host's network has the host's name too, but not its files. */
@@ -73,8 +79,9 @@ async function upload(docker: Docker, paths: readonly string[], helper: Helper):
   await withDeadline('creating a volume', docker.createVolume({ Name, Labels: labelsOf(helper.runId, 'volume') }));
   await withMount(docker, { Type: 'volume', Source: Name, Target: '/to' }, helper, async (container) => {
     for (const [i, path] of paths.entries()) {
-      const [archive, failed] = [(await import('tar-stream')).pack(), new AbortController()];
-      const packed = stat(path).then((found) => packExactly(archive, path, String(i), found));
+      const archive = (await import('tar-stream')).pack();
+      const failed = new AbortController();
+      const packed = stat(path).then((stats) => packExactly(archive, path, String(i), stats));
       const sent = container.putArchive(Readable.from(archive), { path: '/to', abortSignal: failed.signal });
       const both = Promise.all([packed.then(() => archive.finalize()), sent]);
       await withDeadline('copying', both, UPLOAD_MS).catch((cause: unknown) => {
@@ -90,15 +97,14 @@ async function upload(docker: Docker, paths: readonly string[], helper: Helper):
 }
 
 /** Keeps owners, modes and links, as a mount would. */
-async function packExactly(archive: Pack, path: string, name: string, found: Stats): Promise<void> {
-  const header = { name, mode: found.mode & 0o7777, uid: found.uid, gid: found.gid, mtime: found.mtime };
-  if (found.isSymbolicLink()) archive.entry({ ...header, type: 'symlink', linkname: await readlink(path) });
-  if (found.isFile())
-    await pipeline(
-      createReadStream(path),
-      archive.entry({ ...header, size: found.size }) as unknown as NodeJS.WritableStream,
-    );
-  if (!found.isDirectory()) return;
+async function packExactly(archive: Pack, path: string, name: string, stats: Stats): Promise<void> {
+  const header = { name, mode: stats.mode & 0o7777, uid: stats.uid, gid: stats.gid, mtime: stats.mtime };
+  if (stats.isSymbolicLink()) archive.entry({ ...header, type: 'symlink', linkname: await readlink(path) });
+  if (stats.isFile()) {
+    const entry = archive.entry({ ...header, size: stats.size });
+    await pipeline(createReadStream(path), entry as unknown as NodeJS.WritableStream);
+  }
+  if (!stats.isDirectory()) return;
   archive.entry({ ...header, type: 'directory' });
   for (const child of await readdir(path))
     await packExactly(archive, join(path, child), `${name}/${child}`, await lstat(join(path, child)));

@@ -4,14 +4,16 @@ import type { Deployment } from '../../../../src/index.js';
 import { isSecretName } from '../../../shared/secret-names.js';
 import { textOf } from '../read/env-file.js';
 import { Mounts } from './mounts.js';
-import { unescaped, type Project } from '../read/project.js';
+import { unescaped, type Project, type Service } from '../read/project.js';
 import type { UserFile } from './public-copies.js';
 import { loadProject } from '../choose/source.js';
-import { inputsOf, valuesOf } from '../read/variables.js';
+import { inputsOf, valuesOf, type Inputs } from '../read/variables.js';
 
 const MAX_FILES = 100;
 /** A folder with such an entry holds a database's data or faultline's results, however it is mounted. */
 const DATA = /^(PG_VERSION|WiredTiger|ibdata1|appendonlydir|.*\.(aof|rdb|wal)|(index|history)\.ndjson)$/;
+/** In an env file, a line with only a name also takes its value from the environment. */
+const VARIABLE_OR_BARE_NAME = /(?<=\$\{?)\w+|^\w+$/gm;
 
 /** The files and variables from which a private copy is made, and in `lacking` whatever else it needs. */
 export async function ingredientsOf(deployment: Deployment, signal: AbortSignal) {
@@ -21,48 +23,24 @@ export async function ingredientsOf(deployment: Deployment, signal: AbortSignal)
 }
 
 export function ingredientsIn(named: readonly string[], project: Project, started: string[], nodes: string[]) {
-  const { directory, file } = project;
   const inputs = inputsOf(named, valuesOf(inputsOf(named), process.env));
   const envFiles = [...inputs.envFiles.map(({ path }) => path), ...inputs.files.map((path) => join(path, '../.env'))];
-  const files: UserFile[] = [
-    ...inputs.files.map((path) => ({ path, kind: 'compose' as const })),
-    ...envFiles.filter((path) => existsSync(path)).map((path) => ({ path, kind: 'env' as const })),
-  ];
-  const written = files.map(({ path }) => textOf(path)).join('\n');
   const data = dataFolders(project, (name) => nodes.includes(name) || !started.includes(name));
-  const used = ['COMPOSE_PROFILES', 'COMPOSE_PROJECT_NAME', ...inputs.variables.map(({ name }) => name)];
-  const referred = envFiles.flatMap((path) => textOf(path).match(/(?<=\$\{?)\w+|^\w+$/gm) ?? []);
-  used.push(...referred.filter((name) => name in process.env));
-  const lacking: string[] = [];
-  const add = (source: unknown, what: string, isSecret: (below: string) => boolean = () => false): void => {
-    if (typeof source !== 'string') return;
-    const top = resolve(directory, unescaped(source));
-    if (data.includes(top)) return;
-    const ways = inputs.files.map((path) => relative(dirname(path), top));
-    const isOwn = ways.some((way) => !way.startsWith('..') || written.includes(way));
-    const found = isOwn ? filesBelow(top, data, lacking) : [];
-    if (!isOwn) lacking.push(`${what}: it lies outside the project`);
-    else if (found.length > MAX_FILES) lacking.push(`${what}: it has more than ${MAX_FILES} files`);
-    else for (const path of found) files.push({ path, kind: isSecret(relative(top, path)) ? 'secret' : 'other' });
-  };
-  for (const name of started) {
-    const { volumes = [], configs = [], secrets = [], environment = {}, build } = file.services[name] ?? {};
-    const isSecret = (target: string): boolean =>
-      target.startsWith('/run/secrets/') ||
-      Object.entries(environment).some(([key, value]) => value === target && isSecretName(key.replace(/_FILE$/, '')));
-    for (const { source, target } of volumes.filter(({ type }) => type === 'bind'))
-      add(source, `what ${name} mounts at ${target}`, (below) => isSecret(join(target, below)));
-    for (const { source } of configs) add(file.configs?.[source]?.file, `the config ${source}`);
-    for (const { source } of secrets) add(file.secrets?.[source]?.file, `the secret ${source}`, () => true);
-    const { context, dockerfile = 'Dockerfile' } = (build ?? {}) as { context?: string; dockerfile?: string };
-    if (context === undefined) continue;
-    add(resolve(context, dockerfile), `the Dockerfile of ${name}`);
-    // A context that contains the project is usually the source of a whole application.
-    if (relative(context, directory).startsWith('..')) add(context, `the build context of ${name}`);
-    else lacking.push(`any files that the Dockerfile of ${name} copies: its context is the whole project`);
-  }
-  const passed = started.flatMap((name) => Object.keys(file.services[name]?.environment ?? {}));
-  return { files, used, passed, lacking };
+  const list = new FileList(project, inputs.files, envFiles, data);
+  for (const name of started) list.addService(name);
+  const passed = started.flatMap((name) => Object.keys(project.file.services[name]?.environment ?? {}));
+  return { files: list.files, used: usedVariables(inputs, envFiles), passed, lacking: list.lacking };
+}
+
+/** The variables that Compose reads for the project, and those of our environment that an env file refers to. */
+function usedVariables({ variables }: Inputs, envFiles: readonly string[]): string[] {
+  const referred = envFiles.flatMap((path) => textOf(path).match(VARIABLE_OR_BARE_NAME) ?? []);
+  return [
+    'COMPOSE_PROFILES',
+    'COMPOSE_PROJECT_NAME',
+    ...variables.map(({ name }) => name),
+    ...referred.filter((name) => name in process.env),
+  ];
 }
 
 function dataFolders(project: Project, mayHaveData: (service: string) => boolean): string[] {
@@ -71,19 +49,100 @@ function dataFolders(project: Project, mayHaveData: (service: string) => boolean
   return [...mounts.emptied].map((path) => resolve(project.directory, unescaped(path)));
 }
 
-/** Stops soon after MAX_FILES. It follows no link inside a folder, because that may lead anywhere. */
-function filesBelow(path: string, data: readonly string[], lacking: string[], found: string[] = []): string[] {
-  if (data.includes(path) || found.length > MAX_FILES || !existsSync(path)) return found;
-  try {
-    const entries = statSync(path).isDirectory() ? readdirSync(path, { withFileTypes: true }) : undefined;
-    if (entries === undefined) found.push(path);
-    else if (entries.some(({ name }) => DATA.test(name))) lacking.push(`the folder ${basename(path)}: it holds data`);
-    else
-      for (const entry of entries.filter(({ name }) => !['.git', 'node_modules'].includes(name)))
-        if (entry.isSymbolicLink()) lacking.push(`${basename(path)}/${entry.name}: it is a link`);
-        else filesBelow(join(path, entry.name), data, lacking, found);
-  } catch {
-    lacking.push(`the folder ${basename(path)}: it cannot be read`);
+/** Collects the files of a project, and says in `lacking` what it had to leave out. */
+class FileList {
+  readonly files: UserFile[];
+  readonly lacking: string[] = [];
+  /** The text of the compose and env files. */
+  readonly #written: string;
+
+  /** `data` are the folders that a copy replaces with empty volumes. */
+  constructor(
+    private readonly project: Project,
+    private readonly composeFiles: readonly string[],
+    envFiles: readonly string[],
+    private readonly data: readonly string[],
+  ) {
+    this.files = [
+      ...composeFiles.map((path) => ({ path, kind: 'compose' as const })),
+      ...envFiles.filter((path) => existsSync(path)).map((path) => ({ path, kind: 'env' as const })),
+    ];
+    this.#written = this.files.map(({ path }) => textOf(path)).join('\n');
   }
-  return found;
+
+  addService(name: string): void {
+    const { file } = this.project;
+    const service = file.services[name] ?? {};
+    const { volumes = [], configs = [], secrets = [] } = service;
+    for (const { source, target } of volumes.filter(({ type }) => type === 'bind'))
+      this.#add(source, `what ${name} mounts at ${target}`, (below) => isSecretPath(join(target, below), service));
+    for (const { source } of configs) this.#add(file.configs?.[source]?.file, `the config ${source}`);
+    for (const { source } of secrets) this.#add(file.secrets?.[source]?.file, `the secret ${source}`, () => true);
+    this.#addBuild(name, service);
+  }
+
+  #addBuild(name: string, { build }: Service): void {
+    const { context, dockerfile = 'Dockerfile' } = (build ?? {}) as { context?: string; dockerfile?: string };
+    if (context === undefined) return;
+    this.#add(resolve(context, dockerfile), `the Dockerfile of ${name}`);
+    // A context that contains the project is usually the source of a whole application.
+    const containsProject = !relative(context, this.project.directory).startsWith('..');
+    if (containsProject)
+      this.lacking.push(`any files that the Dockerfile of ${name} copies: its context is the whole project`);
+    else this.#add(context, `the build context of ${name}`);
+  }
+
+  /** Adds a file, or those in a folder. `isSecret` gets their paths below `source`. */
+  #add(source: unknown, description: string, isSecret: (below: string) => boolean = () => false): void {
+    if (typeof source !== 'string') return;
+    const top = resolve(this.project.directory, unescaped(source));
+    if (this.data.includes(top)) return;
+    if (!this.#belongsToProject(top)) {
+      this.lacking.push(`${description}: it lies outside the project`);
+      return;
+    }
+    const paths: string[] = [];
+    this.#collect(top, paths);
+    if (paths.length > MAX_FILES) {
+      this.lacking.push(`${description}: it has more than ${MAX_FILES} files`);
+      return;
+    }
+    for (const path of paths) this.files.push({ path, kind: isSecret(relative(top, path)) ? 'secret' : 'other' });
+  }
+
+  /** Whether a path is below a compose file's folder, or the project names it with a relative path. */
+  #belongsToProject(path: string): boolean {
+    const relativePaths = this.composeFiles.map((file) => relative(dirname(file), path));
+    return relativePaths.some((relativePath) => !relativePath.startsWith('..') || this.#written.includes(relativePath));
+  }
+
+  /** Adds the files at or below `path` to `paths`. Stops soon after MAX_FILES. */
+  #collect(path: string, paths: string[]): void {
+    if (this.data.includes(path) || paths.length > MAX_FILES || !existsSync(path)) return;
+    try {
+      if (statSync(path).isDirectory()) this.#collectFolder(path, paths);
+      else paths.push(path);
+    } catch {
+      this.lacking.push(`the folder ${basename(path)}: it cannot be read`);
+    }
+  }
+
+  /** It follows no link, because that may lead anywhere. */
+  #collectFolder(folder: string, paths: string[]): void {
+    const entries = readdirSync(folder, { withFileTypes: true });
+    if (entries.some(({ name }) => DATA.test(name))) {
+      this.lacking.push(`the folder ${basename(folder)}: it holds data`);
+      return;
+    }
+    for (const entry of entries.filter(({ name }) => !['.git', 'node_modules'].includes(name))) {
+      if (entry.isSymbolicLink()) this.lacking.push(`${basename(folder)}/${entry.name}: it is a link`);
+      else this.#collect(join(folder, entry.name), paths);
+    }
+  }
+}
+
+/** Whether a path in the container holds a secret, by its folder or by a variable such as `DB_PASSWORD_FILE`. */
+function isSecretPath(path: string, { environment = {} }: Service): boolean {
+  if (path.startsWith('/run/secrets/')) return true;
+  return Object.entries(environment).some(([key, value]) => value === path && isSecretName(key.replace(/_FILE$/, '')));
 }

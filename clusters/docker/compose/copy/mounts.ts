@@ -27,42 +27,18 @@ export class Mounts {
   constructor(project: Project, nodes: readonly string[]) {
     this.#project = project;
     this.#taken = { ...project.file.volumes };
-    for (const [name, { volumes = [] }] of Object.entries(project.file.services))
-      for (const mount of volumes.filter(({ type }) => type === 'bind')) {
-        const { source = '', target, read_only } = mount;
-        const path = project.paths[source];
-        if (this.#isData(name, mount, nodes.includes(name))) this.#folders.set(source, this.#newVolume(name, target));
-        else if (path?.kind === 'folder' && path.isSmall === true && read_only !== true)
-          this.#smallFolders.set(source, this.#newVolume(name, target));
-        else if (path?.kind === 'file' && path.isSmall === true && read_only !== true) this.#smallFiles.add(source);
-      }
+    for (const [name, { volumes = [] }] of Object.entries(project.file.services)) {
+      for (const mount of volumes.filter(({ type }) => type === 'bind')) this.#sort(name, mount, nodes.includes(name));
+    }
   }
 
   /** The mounts of a service. Those of a node, which has a `label`, get names so that its holder can share them. */
   of(name: string, service: Service, label?: string): Mount[] {
     const mounts = [...(service.volumes ?? []), ...(label === undefined ? [] : this.#implied(name, service))];
-    return mounts.flatMap((mount): Mount[] => {
-      const { type, source = '', target, read_only = false } = mount;
-      if (type === 'volume' && source === '' && label !== undefined)
-        return [{ ...mount, source: this.#newVolume(label, target) }];
-      if (type !== 'bind') return [mount];
-      const volume = this.#folders.get(source);
-      if (volume !== undefined) {
-        this.emptied.add(this.#shown(source));
-        return [{ type: 'volume', source: volume, target, read_only }];
-      }
-      const seeded = this.#smallFolders.get(source);
-      if (seeded !== undefined) {
-        this.seeds.set(seeded, unescaped(source));
-        return [{ type: 'volume', source: seeded, target, read_only, volume: { nocopy: true } }];
-      }
-      if (this.#smallFiles.has(source))
-        return [{ type, source, target, read_only: true, 'x-copy': read_only ? 'ro' : 'rw' }];
-      if (!read_only) this.frozen.add(this.#shown(source));
-      // The private SELinux label `Z` would lock the original out, and propagation would reach the host.
-      return [
-        { type, source, target, read_only: true, ...(mount.bind?.selinux === 'z' && { bind: { selinux: 'z' } }) },
-      ];
+    return mounts.map((mount) => {
+      if (mount.type === 'bind') return this.#replaceBind(mount);
+      const isAnonymous = mount.type === 'volume' && (mount.source ?? '') === '';
+      return isAnonymous && label !== undefined ? { ...mount, source: this.#newVolume(label, mount.target) } : mount;
     });
   }
 
@@ -71,6 +47,37 @@ export class Mounts {
     return mounts
       .filter(({ type, source = '', read_only }) => type === 'volume' && read_only !== true && !this.seeds.has(source))
       .map(({ source = '', target }) => ({ source, target }));
+  }
+
+  /** Decides what takes the place of a host path. One that fits nowhere becomes read-only. */
+  #sort(name: string, mount: Mount, isNode: boolean): void {
+    const { source = '', target, read_only } = mount;
+    const path = this.#project.paths[source];
+    if (this.#isData(name, mount, isNode)) {
+      this.#folders.set(source, this.#newVolume(name, target));
+      return;
+    }
+    if (read_only === true) return;
+    if (path?.kind === 'folder' && path.isSmall === true) this.#smallFolders.set(source, this.#newVolume(name, target));
+    if (path?.kind === 'file' && path.isSmall === true) this.#smallFiles.add(source);
+  }
+
+  #replaceBind({ type, source = '', target, read_only = false, bind }: Mount): Mount {
+    const volume = this.#folders.get(source);
+    if (volume !== undefined) {
+      this.emptied.add(this.#shown(source));
+      return { type: 'volume', source: volume, target, read_only };
+    }
+    const seeded = this.#smallFolders.get(source);
+    if (seeded !== undefined) {
+      this.seeds.set(seeded, unescaped(source));
+      return { type: 'volume', source: seeded, target, read_only, volume: { nocopy: true } };
+    }
+    const readOnly = { type, source, target, read_only: true };
+    if (this.#smallFiles.has(source)) return { ...readOnly, 'x-copy': read_only ? 'ro' : 'rw' };
+    if (!read_only) this.frozen.add(this.#shown(source));
+    // The private SELinux label `Z` would lock the original out, and propagation would reach the host.
+    return bind?.selinux === 'z' ? { ...readOnly, bind: { selinux: 'z' } } : readOnly;
   }
 
   #declared(name: string): readonly string[] {

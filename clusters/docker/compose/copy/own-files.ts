@@ -7,6 +7,9 @@ import { escaped, unescaped, type ComposeFile, type Mount } from '../read/projec
 import type { Source } from '../choose/source.js';
 import type { Helper } from './volumes.js';
 
+/** A path in the helper's container, such as `/from/0`, with the index of the host's file. */
+const NUMBERED_MOUNT = /\/from\/(?:\.\/)?(\d+)/g;
+
 /**
  * Copies the marked files into a volume of the run, with their owners and modes, and points their mounts at the copies.
  * Each is still a bind mount of a single file, so it behaves as in the original, and services that shared it still do.
@@ -63,7 +66,7 @@ async function runOn(
     { ...request, timeoutMs: EXEC_TIMEOUT_MS },
   );
   if (exitCode === 0) return;
-  const said = stderr.trim().replace(/\/from\/(?:\.\/)?(\d+)/g, (path, i: string) => from[Number(i)] ?? path);
+  const said = stderr.trim().replace(NUMBERED_MOUNT, (path, i: string) => from[Number(i)] ?? path);
   throw new FaultlineError('copy-start', `cannot copy a mounted file: ${said}`, {
     hint: 'Mount the file with :ro, so that it needs no copy.',
   });

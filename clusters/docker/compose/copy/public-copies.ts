@@ -1,7 +1,17 @@
 import { isUtf8 } from 'node:buffer';
 import { readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { isAlias, isMap, isScalar, isSeq, parseAllDocuments, visit } from 'yaml';
+import {
+  isAlias,
+  isMap,
+  isScalar,
+  isSeq,
+  parseAllDocuments,
+  visit,
+  type Document,
+  type Pair,
+  type YAMLMap,
+} from 'yaml';
 import { PasswordList, STAND_IN } from '../../../shared/password-list.js';
 import { isSecretName } from '../../../shared/secret-names.js';
 import type { Environment } from '../../engine/address.js';
@@ -25,6 +35,26 @@ export interface PublicFile extends UserFile {
 const MAX_BYTES = 2 ** 20;
 const SCRIPT = /\.([mc]?[jt]s|py|rb|go|java)$/;
 const SETTINGS = /\.(sh|sql|conf|cnf|cfg|ini|toml|ya?ml|json|env|xml|properties)$/;
+const YAML_OR_JSON = /\.(ya?ml|json)$/;
+const ENV_FILE = /\.env(\.|$)/;
+const KEY_FILE = /\.(pem|key)$/;
+/** The parts of a name such as `password-file.txt` that say nothing about its content. */
+const EMPTY_WORDS = /[-_.]?file|\.txt$/gi;
+const LOGIN_LISTS = ['userlist', '.netrc'];
+
+/** Any but tabs and line breaks. */
+const CONTROL_CHARACTER = /(?![\t-\r])\p{Cc}/u;
+const LONE_CARRIAGE_RETURN = /\r(?!\n)/g;
+/** JSON with such comments is not valid, although YAML may accept it. */
+const C_STYLE_COMMENT = /^\s*\/[/*]/m;
+const VARIABLE = /\$\{?(\w+)/g;
+/** One word of base64 or hex, which may be broken into long lines. */
+const ENCODED_KEY = /^([\w+/=-]{20,}\s+)*[\w+/=-]+$/;
+const MIN_KEY_LENGTH = 16;
+/** Signs of more than a password: several lines, fields as in `.pgpass`, or a setting. */
+const STRUCTURE = /\n|:.*:|\s[>=]/;
+const TRIMMED_TEXT = /\S([^]*\S)?/;
+const HASH_SETTING = /password_?hash/i;
 const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY[^]*?(-----END [A-Z ]*-----|$)/g;
 /** Those of crypt, PostgreSQL, MySQL and Redis. */
 const HASH =
@@ -43,15 +73,9 @@ export function publicCopies(
   const list = new PasswordList();
   for (const [name, value = ''] of Object.entries(environment)) list.addSetting(name, value);
   addYaml(JSON.stringify(options), list);
-  const read = originals.map((file) => learn(readFile(file), used, list));
+  const parts = originals.map((file) => learn(readFile(file), used, list));
   const scrub = list.replacer();
-  const files = read.map((file): PublicFile => {
-    if (file.text === undefined) return file;
-    const text = file.text.replace(PRIVATE_KEY, 'REMOVED').replace(HASH, 'REMOVED');
-    const isWhole = text === file.text && !/password_?hash/i.test(text);
-    const lack = 'a private key or the hash of a password was removed from it';
-    return { ...file, text: PasswordList.scrubComments(scrub(text)), ...(!isWhole && { lack }) };
-  });
+  const files = parts.map((file) => scrubbed(file, scrub));
   const variables = Object.entries(environment).map(([name, value = '']) => {
     const shown = scrub(`${name}=${value.replace(PRIVATE_KEY, 'REMOVED')}`);
     return [name, shown.slice(shown.indexOf('=') + 1)] as const;
@@ -63,8 +87,9 @@ function readFile(file: UserFile): PublicFile {
   try {
     const stats = statSync(file.path);
     if (!stats.isFile() || stats.size > MAX_BYTES) return { ...file, lack: 'it is not a file of at most 1 MiB' };
-    const [bytes, text] = [readFileSync(file.path), textOf(file.path)];
-    if (/(?![\t-\r])\p{Cc}/u.test(text)) return { ...file, lack: 'it is binary, and may contain a key' };
+    const bytes = readFileSync(file.path);
+    const text = textOf(file.path);
+    if (CONTROL_CHARACTER.test(text)) return { ...file, lack: 'it is binary, and may contain a key' };
     if (isUtf8(bytes) || bytes.includes(0)) return { ...file, text };
     return { ...file, text: bytes.toString('latin1'), encoding: 'latin1' };
   } catch {
@@ -76,33 +101,49 @@ function readFile(file: UserFile): PublicFile {
 function learn(file: PublicFile, used: readonly string[], list: PasswordList): PublicFile {
   const { path, kind, text } = file;
   if (text === undefined || text.trim() === '') return file;
-  if (kind === 'env' || (kind === 'other' && /\.env(\.|$)/.test(basename(path)))) {
-    for (const { key, value, isExpanded } of entriesIn(text)) list.addSetting(key, value, isExpanded);
-    return kind === 'env' ? { ...file, text: onlyUsed(text.replace(/\r(?!\n)/g, '\n'), used) } : file;
-  }
-  if (/\.(pem|key)$/.test(path) && text.includes('PRIVATE KEY')) return { path, kind, lack: 'it is a private key' };
-  const isKey = /^([\w+/=-]{20,}\s+)*[\w+/=-]+$/.test(text.trim()) && text.trim().length >= 16;
-  if (kind === 'secret' || isKey || (kind === 'other' && hasSecretName(path))) {
-    list.addText(text);
-    if (!isKey && /\n|:.*:|\s[>=]/.test(text.trim())) return { path, kind, lack: 'it is a file of secrets' };
-    list.addPassword(text);
-    return { ...file, text: text.replace(/\S([^]*\S)?/, STAND_IN) };
-  }
-  const isParsed = (kind === 'compose' || /\.(ya?ml|json)$/.test(path)) && addYaml(text, list);
-  if (SCRIPT.test(path)) list.addCode(text);
-  else if (!isParsed || /^\s*\/[/*]/m.test(text)) list.addText(text);
+  if (kind === 'env' || (kind === 'other' && ENV_FILE.test(basename(path))))
+    return learnEnvFile(file, text, used, list);
+  if (KEY_FILE.test(path) && text.includes('PRIVATE KEY')) return { path, kind, lack: 'it is a private key' };
+  const isSecretFile = kind === 'secret' || isKey(text) || (kind === 'other' && hasSecretName(path));
+  if (isSecretFile) return learnSecretFile(file, text, list);
+  learnSettings(file, text, list);
   return file;
 }
 
+function learnEnvFile(file: PublicFile, text: string, used: readonly string[], list: PasswordList): PublicFile {
+  for (const { key, value, isExpanded } of entriesIn(text)) list.addSetting(key, value, isExpanded);
+  if (file.kind !== 'env') return file;
+  return { ...file, text: onlyUsed(text.replace(LONE_CARRIAGE_RETURN, '\n'), used) };
+}
+
+/** A file with a single secret gets the stand-in. One with several cannot be published. */
+function learnSecretFile(file: PublicFile, text: string, list: PasswordList): PublicFile {
+  list.addText(text);
+  const hasSeveral = !isKey(text) && STRUCTURE.test(text.trim());
+  if (hasSeveral) return { path: file.path, kind: file.kind, lack: 'it is a file of secrets' };
+  list.addPassword(text);
+  return { ...file, text: text.replace(TRIMMED_TEXT, STAND_IN) };
+}
+
+function learnSettings({ path, kind }: UserFile, text: string, list: PasswordList): void {
+  const mayBeYaml = kind === 'compose' || YAML_OR_JSON.test(path);
+  const isParsed = mayBeYaml ? addYaml(text, list) : false;
+  if (SCRIPT.test(path)) list.addCode(text);
+  else if (!isParsed || C_STYLE_COMMENT.test(text)) list.addText(text);
+}
+
+const isKey = (text: string): boolean => ENCODED_KEY.test(text.trim()) && text.trim().length >= MIN_KEY_LENGTH;
+
 function hasSecretName(path: string): boolean {
-  const name = basename(path).replace(/[-_.]?file|\.txt$/gi, '');
-  return !SCRIPT.test(name) && !SETTINGS.test(name) && (isSecretName(name) || /^(userlist|\.netrc)$/.test(name));
+  const name = basename(path).replace(EMPTY_WORDS, '');
+  if (SCRIPT.test(name) || SETTINGS.test(name)) return false;
+  return isSecretName(name) || LOGIN_LISTS.includes(name);
 }
 
 /** An env file often has the keys of a whole application, also in its comments. */
 function onlyUsed(text: string, used: readonly string[]): string {
   const lines = text.split('\n');
-  const referred = [...text.matchAll(/\$\{?(\w+)/g)].map(([, name]) => name);
+  const referred = [...text.matchAll(VARIABLE)].map(([, name]) => name);
   return entriesIn(text)
     .filter(({ key, value }) => used.includes(key || value) || referred.includes(key))
     .map(({ line, value }) => `${lines.slice(line - 1, line - 1 + value.split('\n').length).join('\n')}\n`)
@@ -113,25 +154,48 @@ function onlyUsed(text: string, used: readonly string[]): string {
 function addYaml(text: string, list: PasswordList): boolean {
   const documents = parseAllDocuments(text, { logLevel: 'silent', uniqueKeys: false });
   for (const document of documents) {
-    const wordOf = (node: unknown): string => {
-      const target = isAlias(node) ? node.resolve(document) : node;
-      return isScalar(target) && target.value !== null ? (target.source ?? '') : '';
-    };
     visit(document, {
-      Pair(_, { key, value }) {
-        const name = wordOf(key);
-        if (isMap(value)) list.addName(name);
-        else if (name === 'image') list.addName(wordOf(value));
-        if (isAlias(value) && isSecretName(name)) list.addSetting(name, `\${${value.source}}`, true);
-        // The `secrets` of a service are only names.
-        for (const item of isSeq(value) && name !== 'secrets' ? value.items : [value])
-          if (item === value || isSecretName(name)) list.addSetting(name, wordOf(item), true);
-        if (name === 'secrets' && isMap(value))
-          for (const { value: secret } of value.items)
-            if (isMap(secret)) list.addSetting('secret', `\${${wordOf(secret.get('environment', true))}}`, true);
-      },
-      Seq: (_, { items }) => list.addWords(items.map(wordOf)),
+      Pair: (_, pair) => addPair(pair, document, list),
+      Seq: (_, { items }) => list.addWords(items.map((item) => wordOf(item, document))),
     });
   }
   return documents.every(({ errors, contents }) => errors.length === 0 && !isScalar(contents));
+}
+
+function addPair({ key, value }: Pair, document: Document, list: PasswordList): void {
+  const name = wordOf(key, document);
+  if (isMap(value)) list.addName(name);
+  else if (name === 'image') list.addName(wordOf(value, document));
+  // An anchor holds a password in the same way as a variable.
+  if (isAlias(value) && isSecretName(name)) list.addSetting(name, `\${${value.source}}`, true);
+  for (const item of valuesUnder(name, value)) list.addSetting(name, wordOf(item, document), true);
+  if (name === 'secrets' && isMap(value)) addSecretVariables(value, document, list);
+}
+
+/** The items of a list count only under the name of a password. The `secrets` of a service are only names. */
+function valuesUnder(name: string, value: unknown): readonly unknown[] {
+  if (!isSeq(value) || name === 'secrets') return [value];
+  return isSecretName(name) ? value.items : [];
+}
+
+/** A secret of the project may take its content from a variable. */
+function addSecretVariables(secrets: YAMLMap, document: Document, list: PasswordList): void {
+  for (const { value: secret } of secrets.items) {
+    if (isMap(secret)) list.addSetting('secret', `\${${wordOf(secret.get('environment', true), document)}}`, true);
+  }
+}
+
+/** The text of a scalar, or of the one that an alias stands for. Anything else has none. */
+function wordOf(node: unknown, document: Document): string {
+  const target = isAlias(node) ? node.resolve(document) : node;
+  return isScalar(target) && target.value !== null ? (target.source ?? '') : '';
+}
+
+/** Replaces the passwords, and removes the keys and hashes, for which there is no stand-in. */
+function scrubbed(file: PublicFile, scrub: (text: string) => string): PublicFile {
+  if (file.text === undefined) return file;
+  const text = file.text.replace(PRIVATE_KEY, 'REMOVED').replace(HASH, 'REMOVED');
+  const copy = { ...file, text: PasswordList.scrubComments(scrub(text)) };
+  const isWhole = text === file.text && !HASH_SETTING.test(text);
+  return isWhole ? copy : { ...copy, lack: 'a private key or the hash of a password was removed from it' };
 }
