@@ -21,6 +21,11 @@ const HANDSHAKE_MS = 2000;
 const MAX_GREETING_BYTES = 65_536;
 const REMOVAL_MS = 10_000;
 const REMOVAL_ATTEMPT_MS = 3000;
+/** Captures the name of `$NAME`, or the name and the default of `${NAME:-default}`. */
+const SHELL_VARIABLE = /\$(?:(\w+)|\{(\w+)(?::?-([^}]*)|:?\?[^}]*)?\})/g;
+/** `$(cat FILE)` or `$(< FILE)`. */
+const FILE_CONTENT = /^\$\((?:cat |<) *(\S+)\)$/;
+const QUOTED = /^(["'])(.*)\1$/s;
 
 /** The record of a built-in database. `bundled` is the system with which faultline starts the nodes itself. */
 export function builtIn(bundled: System, draft: DatabaseDraft): Database & { readonly bundled: System } {
@@ -75,23 +80,28 @@ export async function variable(node: Node, ...names: readonly string[]): Promise
 
 /** Returns the value of a flag on the node's command line, which may be a script for `sh -c`. */
 export async function flag(node: Node, ...names: readonly string[]): Promise<string | undefined> {
-  const { argv = [], env = {} } = node.instance ?? {};
+  const { argv = [] } = node.instance ?? {};
   for (const name of names) {
     for (const [i, word] of argv.entries()) {
       if (word === name) return argv[i + 1];
       if (word.startsWith(`${name}=`)) return word.slice(name.length + 1);
-      const value = wordAfter(name, word);
-      if (value === undefined) continue;
-      if (value.startsWith("'")) return unquoted(value);
-      const expanded = unquoted(value).replaceAll(
-        /\$(?:(\w+)|\{(\w+)(?::?-([^}]*)|:?\?[^}]*)?\})/g,
-        (_, bare?: string, braced?: string, fallback?: string) => env[bare ?? braced ?? ''] ?? fallback ?? '',
-      );
-      const path = /^\$\((?:cat |<) *(\S+)\)$/.exec(expanded)?.[1];
-      return path === undefined ? expanded : (await node.instance?.readFile?.(path))?.trimEnd();
+      const inScript = wordAfter(name, word);
+      if (inScript !== undefined) return shellValueOf(inScript, node);
     }
   }
   return undefined;
+}
+
+/** What the node's shell would make of a word: it removes the quotes, inserts variables, and reads `$(cat FILE)`. */
+async function shellValueOf(word: string, { instance }: Node): Promise<string | undefined> {
+  if (word.startsWith("'")) return unquoted(word);
+  const expanded = unquoted(word).replaceAll(
+    SHELL_VARIABLE,
+    (_, bare?: string, braced?: string, fallback?: string) => instance?.env[bare ?? braced ?? ''] ?? fallback ?? '',
+  );
+  const path = FILE_CONTENT.exec(expanded)?.[1];
+  if (path === undefined) return expanded;
+  return (await instance?.readFile?.(path))?.trimEnd();
 }
 
 /** Returns the word after `name` in a script or configuration file, with its quotes. Ignores comment lines. */
@@ -101,7 +111,7 @@ export function wordAfter(name: string, text: string): string | undefined {
 }
 
 export function unquoted(word: string): string {
-  return word.replace(/^(["'])(.*)\1$/s, '$2');
+  return word.replace(QUOTED, '$2');
 }
 
 /** Remembers a lookup for each node once it has succeeded, because it may not work while the node is down. */
@@ -135,12 +145,9 @@ export function isContainer({ instance }: Node): boolean {
 
 /** Returns what a command prints in the node's container, or nothing if it cannot run there. */
 export async function outputOf(node: Node, ...argv: readonly [string, ...string[]]): Promise<string> {
-  return isContainer(node)
-    ? node.exec(argv).then(
-        ({ stdout }) => stdout,
-        () => '',
-      )
-    : '';
+  if (!isContainer(node)) return '';
+  const result = await node.exec(argv).catch(() => undefined);
+  return result?.stdout ?? '';
 }
 
 /** Creates the error for a database that cannot be tested as it is. */
@@ -187,7 +194,8 @@ export async function removeData(
 /** Whether no address of `--at` accepts connections. Waiting would not help, because faultline has not stopped them. */
 async function areGone({ cluster }: Run): Promise<boolean> {
   if (cluster.provider !== 'at') return false;
-  return !(await Promise.all(cluster.nodes.map((node) => whyUnreachable(node.endpoint('client'))))).includes(undefined);
+  const reasons = await Promise.all(cluster.nodes.map((node) => whyUnreachable(node.endpoint('client'))));
+  return reasons.every((reason) => reason !== undefined);
 }
 
 /** Turns the answer that `inspect` stored into `survivesPower`. The plans of earlier versions have none. */

@@ -7,21 +7,29 @@ const usualPort = (scheme: string): number | undefined =>
 
 /** Turns the parsed addresses of `--at` into `host:port`. The parser cannot, because plug-ins add URL schemes. */
 export function withPorts(addresses: readonly string[]): readonly string[] {
-  const all = addresses.map((address, i, { length }) => {
-    const what = `--at: ${length === 1 ? 'the address' : `address ${i + 1}`}`;
-    const [scheme = '', rest] = address.split('://');
-    if (rest === undefined) return address;
-    const port = usualPort(scheme);
-    if (port === undefined && (/^(wss|tls)$/.test(scheme) || usualPort(scheme.replace(/s$/, '')) !== undefined))
-      throw usageError(
-        `${what} asks for TLS, but clients get only its host and port`,
-        'Write host:port, and open the TLS connection in a client file (--client).',
-      );
-    if (/:\d+$/.test(rest)) return rest;
-    if (port === undefined) throw usageError(`${what} has no port`, ADDRESS_HELP);
-    return `${rest}:${port}`;
-  });
-  const twice = all.find((each, i) => all.indexOf(each) !== i);
+  const isSingle = addresses.length === 1;
+  const all = addresses.map((address, i) => withPort(address, isSingle ? 'the address' : `address ${i + 1}`));
+  const twice = all.find((address, i) => all.indexOf(address) !== i);
   if (twice !== undefined) throw usageError(`--at: ${twice} is named twice`, 'Name each node once.');
   return all;
+}
+
+function withPort(address: string, description: string): string {
+  const [scheme = '', rest] = address.split('://');
+  if (rest === undefined) return address;
+  const port = usualPort(scheme);
+  if (port === undefined && isTlsScheme(scheme)) {
+    throw usageError(
+      `--at: ${description} asks for TLS, but clients get only its host and port`,
+      'Write host:port, and open the TLS connection in a client file (--client).',
+    );
+  }
+  if (/:\d+$/.test(rest)) return rest;
+  if (port === undefined) throw usageError(`--at: ${description} has no port`, ADDRESS_HELP);
+  return `${rest}:${port}`;
+}
+
+/** Such as `https` or `rediss`. */
+function isTlsScheme(scheme: string): boolean {
+  return scheme === 'wss' || scheme === 'tls' || usualPort(scheme.replace(/s$/, '')) !== undefined;
 }

@@ -13,21 +13,30 @@ export function refuseOptions(
   { options, workloads: usual = [], workloadsIfNamed = [], optionWorkloads }: Partial<DeployedSystem>,
   system: string,
 ): void {
-  const [names, known] = [Object.keys(option), Object.keys(options?.shape ?? {})];
+  const names = Object.keys(option);
+  const known = Object.keys(options?.shape ?? {});
   const unknown = names.find((name) => !known.includes(name));
   const allowed = known.length === 0 ? 'no options' : `only ${andList(known)}`;
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     throw usageError(
       `-o ${unknown}: with --compose, --attach or --at, ${system} takes ${allowed}.${guess(unknown, known)}`,
       'faultline takes the servers as they are. To try another setting, change their own configuration.',
     );
+  }
   const affected = optionWorkloads ?? transactionsOrAll(workloadsIfNamed);
-  const chosen = workload.length === 0 ? usual.slice(0, 1) : workload.includes('all') ? usual : workload;
-  if (names.length > 0 && !chosen.some((name) => affected.includes(ownName(name, workloads))))
+  const hasEffect = chosenWorkloads(workload, usual).some((name) => affected.includes(ownName(name, workloads)));
+  if (names.length > 0 && !hasEffect) {
     throw usageError(
       `-o ${names[0]} has no effect ${workload.length === 0 ? 'without --workload' : `on ${andList(workload)}`}`,
       `Use --workload ${orList(affected)}.`,
     );
+  }
+}
+
+/** What `--workload` selects. `usual` are the system's workloads, starting with its default. */
+function chosenWorkloads(named: readonly string[], usual: readonly string[]): readonly string[] {
+  if (named.length === 0) return usual.slice(0, 1);
+  return named.includes('all') ? usual : named;
 }
 
 /** Those of the workloads that have isolation levels, if any do. Advice and options are then about these. */

@@ -29,6 +29,9 @@ export interface Inspection extends Pick<Run, 'cluster' | 'waiting'> {
   readonly limitMs: number;
 }
 
+/** The database whose handshake a node answers, or else what the node does instead. */
+type Answer = KnownDatabase | string;
+
 const HELP = 'Check the port, or write a client file (docs/use/client-file.md) and add --client client.mjs.';
 const SUBSET_MS = 20_000;
 
@@ -36,49 +39,63 @@ const serviceOf = (node: Node): string => node.instance?.service ?? node.name;
 
 /** Asks the nodes which database they run, and reads its settings. Throws WrongGuess if they correct the guess. */
 export async function askNodes(inspection: Inspection): Promise<Database> {
+  const { cluster } = inspection;
+  const database = await databaseOf(inspection);
+  const [name] = database.names;
+  const inspect = whileForming(cluster, (signal) => database.inspect(cluster.nodes, signal));
+  try {
+    const facts = await ask(inspection, `the settings of ${name}`, `cannot read the settings of ${name}`, inspect);
+    return { name, ...facts };
+  } catch (error) {
+    throw (await splitOf(database, inspection)) ?? error;
+  }
+}
+
+/** The first of the likely servers speaks for all of them. Each doubtful one must answer like it. */
+async function databaseOf(inspection: Inspection): Promise<KnownDatabase> {
   const { cluster, guess } = inspection;
   const nodes = clientNodes(cluster);
   const doubtful = nodes.filter((node) => guess?.doubtful.includes(serviceOf(node)));
-  // The first of the likely servers speaks for all of them.
-  const asked = [...nodes.filter((node) => !doubtful.includes(node)).slice(0, 1), ...doubtful];
-  const answers: (KnownDatabase | string)[] = [];
+  const likely = nodes.find((node) => !doubtful.includes(node));
+  const asked = likely === undefined ? doubtful : [likely, ...doubtful];
+  const answers: Answer[] = [];
   for (const node of asked) answers.push(await answerOf(node, inspection));
-  const known = answers.filter((answer) => typeof answer === 'object');
-  const expected = known.find(({ names }) => names[0] === guess?.database) ?? known[0];
-  const database = asked.length > doubtful.length ? answers[0] : (expected ?? answers[0]);
+  const database = likely === undefined ? bestAnswer(answers, guess) : answers[0];
   if (typeof database !== 'object') throw refusalOf(asked[0] as Node, database ?? '', inspection);
-  const [name] = database.names;
   const strangers = asked.filter((_, i) => answers[i] !== database);
-  if (strangers.length > 0) {
-    const why = `does not answer like ${name}`;
-    const dropped = Object.fromEntries(strangers.map((node) => [serviceOf(node), why]));
-    throw new WrongGuess(strangers.map((node) => `${labelOf(node)} ${why}`).join(', and '), { dropped });
-  }
-  const inspect = whileForming(cluster, (signal) => database.inspect(cluster.nodes, signal));
-  const facts = await ask(inspection, `the settings of ${name}`, `cannot read the settings of ${name}`, inspect).catch(
-    async (error: unknown) => {
-      throw (await splitOf(database, inspection)) ?? error;
-    },
-  );
-  return { name, ...facts };
+  if (strangers.length === 0) return database;
+  const why = `does not answer like ${database.names[0]}`;
+  const dropped = Object.fromEntries(strangers.map((node) => [serviceOf(node), why]));
+  throw new WrongGuess(strangers.map((node) => `${labelOf(node)} ${why}`).join(', and '), { dropped });
 }
 
-function ask<T>(inspection: Inspection, goal: string, what: string, attempt: (signal: AbortSignal) => Promise<T>) {
+/** Among the answers of doubtful nodes, the guessed database comes first, and then any other. */
+function bestAnswer(answers: readonly Answer[], guess: Guess | undefined): Answer | undefined {
+  const databases = answers.filter((answer) => typeof answer === 'object');
+  return databases.find(({ names }) => names[0] === guess?.database) ?? databases[0] ?? answers[0];
+}
+
+/** Repeats an attempt until the time is up. `goal` is shown meanwhile, and `failure` starts the error's message. */
+async function ask<T>(
+  inspection: Inspection,
+  goal: string,
+  failure: string,
+  attempt: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
   const { cluster, limitMs, signal } = inspection;
-  return keepTrying(
-    async (inTime) => (refuseExited(cluster), attempt(inTime)),
-    realClock(),
-    within(limitMs, signal),
-    waitFor(goal, inspection),
-  ).catch((error: unknown) => {
-    throw isUsageError(error)
-      ? error
-      : usageError(`${what}: ${secretHider(cluster.nodes)(messageOf(error))}`, hintOf(error) ?? HELP);
-  });
+  const attemptIfUp = async (inTime: AbortSignal): Promise<T> => {
+    refuseExited(cluster);
+    return attempt(inTime);
+  };
+  try {
+    return await keepTrying(attemptIfUp, realClock(), within(limitMs, signal), waitFor(goal, inspection));
+  } catch (error) {
+    if (isUsageError(error)) throw error;
+    throw usageError(`${failure}: ${secretHider(cluster.nodes)(messageOf(error))}`, hintOf(error) ?? HELP);
+  }
 }
 
-/** Returns the database whose handshake a node answers, or else what the node does instead. */
-function answerOf(node: Node, inspection: Inspection): Promise<KnownDatabase | string> {
+function answerOf(node: Node, inspection: Inspection): Promise<Answer> {
   const { cluster, named } = inspection;
   const candidates = named === undefined ? knownDatabases() : [named];
   const endpoint = node.endpoint('client');

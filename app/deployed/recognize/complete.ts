@@ -79,11 +79,12 @@ export function refuseExited(cluster: Pick<Cluster, 'nodes' | 'unexpectedExits'>
   const node = cluster.nodes.find(({ name }) => name === exit?.node);
   if (exit === undefined || node === undefined) return;
   const tail = secretHider(cluster.nodes)(exit.tail);
-  if (tail.endsWith('out of memory)'))
+  if (tail.endsWith('out of memory)')) {
     throw usageError(
       `${labelOf(node)} ran out of memory during startup, and the kernel killed it`,
       'Raise its mem_limit, or give the engine more memory.',
     );
+  }
   throw usageError(
     `${labelOf(node)} exited during startup (${exit.signal ?? `exit code ${exit.code}`}):\n${tail}`,
     'Check that the project starts with empty volumes and without the internet.',
@@ -123,7 +124,10 @@ function refuseExitedCopy({ cluster }: Run): void {
 
 async function requireComplete(system: DeployedSystem, run: Run, limitMs: number, signal: AbortSignal): Promise<void> {
   const { clock, cluster } = run;
-  const attempt = (inTime: AbortSignal): Promise<void> => (refuseExitedCopy(run), assertComplete(system, run, inTime));
+  const attempt = (inTime: AbortSignal): Promise<void> => {
+    refuseExitedCopy(run);
+    return assertComplete(system, run, inTime);
+  };
   try {
     const onError = waitFor('the cluster to be complete', run);
     await keepTrying(whileForming(cluster, attempt, clock), clock, clock.within(limitMs, signal), onError);
@@ -139,7 +143,6 @@ async function requireComplete(system: DeployedSystem, run: Run, limitMs: number
 async function requireTrial({ client }: DeployedSystem, run: Run, limit: AbortSignal): Promise<void> {
   const workload = workloads[run.workload];
   if (workload === undefined) return;
-  // Calls without keys share their data, so a value would turn up in the history. The client's setup must try those.
   const first = new Schedule({ generator: workload.generator(run), threads: run.concurrency, seed: 0 }).decide(0);
   const hasKeys = first.kind === 'invoke' && first.op.key !== undefined;
   const node = clientNodes(run.cluster)[0] as Node;
@@ -152,17 +155,28 @@ async function requireTrial({ client }: DeployedSystem, run: Run, limit: AbortSi
     if (outcome.type !== 'ok') throw new Error(outcome.error.message ?? outcome.error.code);
   };
   const steps = workload.trial?.filter(({ f }) => workload.optional?.includes(f) !== true) ?? [];
-  for (const writes of hasKeys ? [true, false] : [false]) {
-    const step = steps.find((each) => changesData(each, workload.readOnly) === writes);
-    if (step === undefined) continue;
-    const onError = waitFor(writes ? 'a first write' : 'a first read', run);
-    await keepTrying((signal) => perform(step, signal), run.clock, limit, onError).catch((error: unknown) => {
-      const check = writes ? 'it has room for more data, and that the account may write' : 'the account may read';
-      throw usageError(
-        `the database accepts no ${writes ? 'writes' : 'reads'}: ${messageOf(error)}`,
-        hintOf(error) ?? `Check that ${check} the run's keys.`,
-      );
-    });
+  const write = steps.find((step) => changesData(step, workload.readOnly));
+  const read = steps.find((step) => !changesData(step, workload.readOnly));
+  // Calls without keys share their data, so a value would turn up in the history. The client's setup must try those.
+  if (write !== undefined && hasKeys) await requireFirst('write', (signal) => perform(write, signal), run, limit);
+  if (read !== undefined) await requireFirst('read', (signal) => perform(read, signal), run, limit);
+}
+
+async function requireFirst(
+  access: 'write' | 'read',
+  attempt: (signal: AbortSignal) => Promise<void>,
+  run: Run,
+  limit: AbortSignal,
+): Promise<void> {
+  try {
+    await keepTrying(attempt, run.clock, limit, waitFor(`a first ${access}`, run));
+  } catch (error) {
+    const check =
+      access === 'write' ? 'it has room for more data, and that the account may write' : 'the account may read';
+    throw usageError(
+      `the database accepts no ${access}s: ${messageOf(error)}`,
+      hintOf(error) ?? `Check that ${check} the run's keys.`,
+    );
   }
 }
 

@@ -9,6 +9,8 @@ import { heeding, within } from '../../../src/time/within.js';
 const HANDSHAKE_MS = 2500;
 /** How long a handshake has the server to itself. Most servers ignore a foreign one until it times out. */
 const HEAD_START_MS = 250;
+/** How a proxy says that the server behind it does not answer. */
+const GATEWAY_ERROR = /^HTTP\S+ 50[234]/;
 
 /** Tries the handshakes in order, and returns the first database that answers its own. */
 export async function identify(
@@ -57,7 +59,7 @@ async function speaksTls(endpoint: Endpoint, signal: AbortSignal): Promise<boole
  */
 export async function isServing(endpoint: Endpoint, signal: AbortSignal): Promise<boolean> {
   const reaction = await reactionTo('GET / HTTP/1.0\r\n\r\n', endpoint, within(HANDSHAKE_MS, signal));
-  if (reaction !== '') return reaction !== undefined && !/^HTTP\S+ 50[234]/.test(reaction);
+  if (reaction !== '') return reaction !== undefined && !GATEWAY_ERROR.test(reaction);
   return (await reactionTo('', endpoint, within(2 * HEAD_START_MS, signal))) === undefined;
 }
 

@@ -24,7 +24,7 @@ interface Target {
 }
 
 /** The runs for which the settings are read, and where a copy may wait for the first of them. */
-export interface Purpose {
+interface Purpose {
   readonly options: FaultOptions;
   readonly firstCopy: FirstCopy | undefined;
 }
@@ -33,24 +33,18 @@ export interface Purpose {
 export async function recognize(
   target: Target,
   named: KnownDatabase | undefined,
-  { options, firstCopy }: Purpose,
+  purpose: Purpose,
   context: CliContext,
 ): Promise<Database> {
   const { provider, deployment, layout } = target;
+  const { firstCopy } = purpose;
   const { signal } = context;
   const expected = named ?? knownDatabase(layout.guess?.database);
   for (const [service, command] of Object.entries(layout.guess?.commands ?? {}))
     expected?.checkCommand?.(service, command);
   const isCopy = deployment.compose !== undefined;
   const keeper = isCopy && firstCopy?.isWanted === true ? firstCopy : undefined;
-  let laterNeeds: readonly Capability[] = [];
-  if (isCopy) {
-    await firstCopy?.remove();
-    const host = await examine(target, options, context);
-    if (keeper !== undefined)
-      laterNeeds = withoutMissingDisks(expectedNeeds(options, layout.instances, expected), host);
-    notice(context, "Starting a private copy to read the database's settings ...");
-  }
+  const laterNeeds = isCopy ? await prepareCopy(target, expected, purpose, keeper !== undefined, context) : [];
 
   using display = showWaits(context);
   const start = new EarlyStart();
@@ -76,6 +70,21 @@ export async function recognize(
   if (isCopy) display.waiting('the copy to be removed');
   await start.remove();
   return database;
+}
+
+/** Makes room for a new copy. Returns what it must be prepared for, if it `isKept` for the first run. */
+async function prepareCopy(
+  target: Target,
+  expected: KnownDatabase | undefined,
+  { options, firstCopy }: Purpose,
+  isKept: boolean,
+  context: CliContext,
+): Promise<readonly Capability[]> {
+  await firstCopy?.remove();
+  const host = await examine(target, options, context);
+  const needs = isKept ? withoutMissingDisks(expectedNeeds(options, target.layout.instances, expected), host) : [];
+  notice(context, "Starting a private copy to read the database's settings ...");
+  return needs;
 }
 
 /** Builds the helper image if it is missing. The provider remembers its probes for the planning. */

@@ -10,13 +10,24 @@ export async function splitIntoClusters(
   const clusters: string[][] = [];
   const rest: (readonly string[])[] = [];
   // A replica is no cluster without its primary, whereas one member of etcd passes for one.
-  for (const part of parts) ((await isCluster(part)) ? clusters : rest).push([...part]);
-  const joins = async (part: readonly string[], among: readonly string[][]): Promise<boolean> => {
-    for (const cluster of among) if (await isCluster([...cluster, ...part])) return cluster.push(...part) > 0;
-    return false;
-  };
+  for (const part of parts) {
+    if (await isCluster(part)) clusters.push([...part]);
+    else rest.push(part);
+  }
   const merged: string[][] = [];
-  for (const cluster of clusters) if (!(await joins(cluster, merged))) merged.push(cluster);
-  for (const part of rest) if (!(await joins(part, merged))) return undefined;
+  const clusterFor = async (part: readonly string[]): Promise<string[] | undefined> => {
+    for (const cluster of merged) if (await isCluster([...cluster, ...part])) return cluster;
+    return undefined;
+  };
+  for (const cluster of clusters) {
+    const larger = await clusterFor(cluster);
+    if (larger === undefined) merged.push(cluster);
+    else larger.push(...cluster);
+  }
+  for (const part of rest) {
+    const cluster = await clusterFor(part);
+    if (cluster === undefined) return undefined;
+    cluster.push(...part);
+  }
   return merged.length > 1 ? merged : undefined;
 }

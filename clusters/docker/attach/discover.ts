@@ -3,15 +3,20 @@ import type { Deployment } from '../../../src/index.js';
 import { explainServices } from '../compose/choose/explain.js';
 import type { ServiceFacts } from '../compose/choose/facts.js';
 import { classifyServices } from '../compose/choose/kinds.js';
-import { chooseNodes } from '../compose/choose/nodes.js';
+import { chooseNodes, type NodeService } from '../compose/choose/nodes.js';
 import { withDeadline } from '../deadline.js';
 import { argvOf, environmentOf } from '../secrets.js';
 import { inspect, nameOf, refersTo, serviceOf, tcpPorts, upSince, type Inspected } from '../inspect.js';
 import { refuseLocked, type Lock } from './lock.js';
-import type { Project } from './project.js';
+import type { Project, Target } from './project.js';
 import { refusal, refuseManaged, refuseUnwell } from './refusals.js';
 
 const PROJECT = 'com.docker.compose.project';
+const PROJECT_NAME = /^\w[\w.-]*$/;
+/** `label=KEY=VALUE`. */
+const LABEL_SELECTOR = /^label=([^=]+)=(.+)$/;
+/** A first word such as `sh`, `-c` or `/run.sh` says nothing about what a container runs. */
+const SHELL_OR_SCRIPT = /(sh|-c)$/;
 
 /** Inspects every container of the engine, since one outside the project may live in a node's network. */
 export async function inspectAll(docker: Docker): Promise<readonly Inspected[]> {
@@ -26,21 +31,10 @@ export function projectOf(
   locks: readonly Lock[] = [],
 ): Project {
   const [key, value] = labelOf(attach);
-  const containers = all
-    .filter(({ Config: { Labels } }) => Labels[key] === value && Labels['com.docker.compose.oneoff'] !== 'True')
-    // An image that Compose has built passes the project's label on to containers that are not part of the project.
-    .filter(({ Config: { Labels } }) => key !== PROJECT || 'com.docker.compose.config-hash' in Labels)
-    .sort((a, b) => nameOf(a).localeCompare(nameOf(b), 'en', { numeric: true }));
+  const containers = containersWith(key, value, all);
   const name = value.replace(/[^\w.-]/g, '-');
   refuseLocked({ name, containers }, locks);
-  if (!containers.some(({ State }) => State.Running))
-    throw refusal(
-      `no running container ${key === PROJECT ? `belongs to the project "${value}"` : `has the label ${key}=${value}`}`,
-      'docker compose ls lists the running projects. To test one that does not run, use --compose with its file.',
-    );
-  const projects = new Set(containers.flatMap(({ Config }) => Config.Labels[PROJECT] ?? []));
-  if (projects.size > 1)
-    throw refusal(`${attach} selects containers of several projects: ${[...projects].join(', ')}`, 'Name one of them.');
+  refuseUnlessOneProject(attach, containers);
   containers.forEach(refuseManaged);
   const replicasOf = (service: string): Inspected[] => containers.filter((info) => serviceOf(info) === service);
   const facts = containers
@@ -48,27 +42,57 @@ export function projectOf(
     .map((info) => factsOf(info, replicasOf(serviceOf(info)), containers));
   const services = classifyServices(facts, choice.databases);
   const { nodes, lines } = chooseNodes(services, choice);
-  const targets = nodes.flatMap((node) =>
-    replicasOf(node.service).map((info, i, { length }) => ({
-      ...node,
-      info,
-      label: length === 1 ? node.service : `${node.service}-${/\d+$/.exec(info.Name)?.[0] ?? i + 1}`,
-      networkOwner: all.find((other) => refersTo(info.HostConfig.NetworkMode, other)) ?? info,
-      sidecars: all.filter((other) => isSidecar(other, info)),
-    })),
-  );
+  const targets = nodes.flatMap((node) => targetsOf(node, replicasOf(node.service), all));
   targets.forEach(refuseUnwell);
   return { name, containers, targets, lines, details: explainServices(services, nodes, () => 'not a node') };
 }
 
 function labelOf(selector: string): readonly [key: string, value: string] {
-  if (/^\w[\w.-]*$/.test(selector)) return [PROJECT, selector];
-  const [, key, value] = /^label=([^=]+)=(.+)$/.exec(selector) ?? [];
+  if (PROJECT_NAME.test(selector)) return [PROJECT, selector];
+  const [, key, value] = LABEL_SELECTOR.exec(selector) ?? [];
   if (key !== undefined && value !== undefined) return [key, value];
   throw refusal(
     `--attach takes the name of a compose project or label=KEY=VALUE, not "${selector}"`,
     'Patterns are not supported. docker compose ls lists the running projects.',
   );
+}
+
+/** The containers with a label, by name, except those of `docker compose run`. */
+function containersWith(key: string, value: string, all: readonly Inspected[]): Inspected[] {
+  return (
+    all
+      .filter(({ Config: { Labels } }) => Labels[key] === value && Labels['com.docker.compose.oneoff'] !== 'True')
+      // An image that Compose has built passes the project's label on to containers that are not part of the project.
+      .filter(({ Config: { Labels } }) => key !== PROJECT || 'com.docker.compose.config-hash' in Labels)
+      .sort((a, b) => nameOf(a).localeCompare(nameOf(b), 'en', { numeric: true }))
+  );
+}
+
+function refuseUnlessOneProject(selector: string, containers: readonly Inspected[]): void {
+  const [key, value] = labelOf(selector);
+  if (!containers.some(({ State }) => State.Running)) {
+    throw refusal(
+      `no running container ${key === PROJECT ? `belongs to the project "${value}"` : `has the label ${key}=${value}`}`,
+      'docker compose ls lists the running projects. To test one that does not run, use --compose with its file.',
+    );
+  }
+  const projects = new Set(containers.flatMap(({ Config }) => Config.Labels[PROJECT] ?? []));
+  if (projects.size > 1)
+    throw refusal(
+      `${selector} selects containers of several projects: ${[...projects].join(', ')}`,
+      'Name one of them.',
+    );
+}
+
+/** Each replica of a service is a node. Its label has the number that ends its container's name. */
+function targetsOf(node: NodeService, replicas: readonly Inspected[], all: readonly Inspected[]): Target[] {
+  return replicas.map((info, i) => ({
+    ...node,
+    info,
+    label: replicas.length === 1 ? node.service : `${node.service}-${/\d+$/.exec(info.Name)?.[0] ?? i + 1}`,
+    networkOwner: all.find((other) => refersTo(info.HostConfig.NetworkMode, other)) ?? info,
+    sidecars: all.filter((other) => isSidecar(other, info)),
+  }));
 }
 
 function isSidecar(other: Inspected, node: Inspected): boolean {
@@ -81,11 +105,13 @@ function isEndedJob({ Config, HostConfig, State }: Inspected, project: readonly 
   const program = Config.Cmd?.[0] ?? 'sh';
   const isTwin = (other: Inspected): boolean =>
     other.State.Running && other.Config.Image === Config.Image && other.Config.Cmd?.[0] === program;
-  const isServer =
-    tcpPorts(HostConfig.PortBindings).length > 0 ||
-    ['always', 'unless-stopped'].includes(HostConfig.RestartPolicy?.Name ?? '') ||
-    (!/(sh|-c)$/.test(program) && project.some(isTwin));
-  return !State.Running && State.ExitCode < 128 && State.Health === undefined && !isServer;
+  const publishesPort = tcpPorts(HostConfig.PortBindings).length > 0;
+  const alwaysRestarts = ['always', 'unless-stopped'].includes(HostConfig.RestartPolicy?.Name ?? '');
+  const hasRunningTwin = !SHELL_OR_SCRIPT.test(program) && project.some(isTwin);
+  const isServer = publishesPort || alwaysRestarts || hasRunningTwin || State.Health !== undefined;
+  // From 128 on, an exit code stands for a signal.
+  const hasEndedByItself = !State.Running && State.ExitCode < 128;
+  return hasEndedByItself && !isServer;
 }
 
 function factsOf(info: Inspected, replicas: readonly Inspected[], project: readonly Inspected[]): ServiceFacts {

@@ -73,7 +73,8 @@ class Member implements LinkedMember {
 
   /** Marks the node as away at once. Then saves the counters of its agent and removes it. */
   async leave(): Promise<void> {
-    const [visit, earlier] = [this.visit, this.#earlier];
+    const { visit } = this;
+    const earlier = this.#earlier;
     if (visit === undefined) return;
     this.visit = undefined;
     this.#earlier = visit.client.stats().then(
@@ -126,7 +127,8 @@ export class AttachedNet extends AgentNet {
         (member, i) => member.name === name && member.visit !== undefined && member.visit === visits[i],
       );
     const isKnown = (link: LinkName): boolean => {
-      const [from, to] = [present(link.from), present(link.to)];
+      const from = present(link.from);
+      const to = present(link.to);
       return from !== undefined && to !== undefined && from !== to && addressBetween(from, to) !== undefined;
     };
     const all = this.#members.flatMap((from) => this.#members.map((to) => ({ from: from.name, to: to.name })));
@@ -162,13 +164,11 @@ export class AttachedNet extends AgentNet {
       );
       const absent = this.#members.filter(({ visit }) => visit === undefined);
       const away = await this.#roomFor(absent);
-      for (const member of this.#members)
-        member.peers = this.#members
-          .filter((peer) => peer !== member)
-          .map((peer) => {
-            const { name, address, interfaces } = peer;
-            return absent.includes(peer) ? { name, address, interfaces: [], away } : { name, address, interfaces };
-          });
+      const asPeer = (member: Member): Peer => {
+        const { name, address, interfaces } = member;
+        return absent.includes(member) ? { name, address, interfaces: [], away } : { name, address, interfaces };
+      };
+      for (const member of this.#members) member.peers = this.#members.filter((peer) => peer !== member).map(asPeer);
       await allOf(this.#members.map((member) => member.send()));
     });
   }
@@ -225,7 +225,10 @@ export class AttachedNet extends AgentNet {
   }
 }
 
+/** The `0/16` of `172.18.0.0/16`, or the `/64` of `fd00::/64`. */
+const LAST_NUMBER_AND_PREFIX = /(\d*)\/\d+$/;
+
 /** The gateway of a subnet for which none is configured. */
 function firstAddress(subnet: string): string {
-  return subnet.replace(/(\d*)\/\d+$/, (_, last: string) => String(Number(last) + 1));
+  return subnet.replace(LAST_NUMBER_AND_PREFIX, (_, last: string) => String(Number(last) + 1));
 }

@@ -12,6 +12,8 @@ import { locksOn, type Lock } from './lock.js';
 
 /** How long a container may take to stop before a restart kills it. */
 const STOP_SECONDS = 3;
+/** In the JSON of the engine's events. */
+const OTHER_THAN_SIGHUP = /"signal":"(?!1")/;
 
 /** Removes the queues and delays of an agent, then runs its argument with nft. */
 const REMOVE_RULES = `
@@ -29,7 +31,7 @@ exec nft "$1"`;
  * run, the guard and `faultline clean` all do the same. Throws FaultlineError `not-restored`, and then keeps the lock.
  */
 export async function restoreRun(docker: Docker, runId: string): Promise<void> {
-  const lock = (await locksOn(docker)).find((found) => found.runId === runId);
+  const lock = (await locksOn(docker)).find((held) => held.runId === runId);
   if (lock === undefined) return;
   try {
     // Agents and tracers go first, so that they change nothing afterward. The second sweep reports failures.
@@ -51,16 +53,19 @@ export async function restoreAbandoned(docker: Docker, options: CleanOptions): P
   const lines: string[] = [];
   for (const { project, runId, controller } of await locksOn(docker)) {
     const lives = controllerLives(controller);
-    if (lives === true || (options.runId ?? runId) !== runId) continue;
+    const isSelected = options.runId === undefined || options.runId === runId;
+    if (lives === true || !isSelected) continue;
     const what = `the containers of "${project}" after run ${runId}`;
-    if (lives === undefined && options.runId === undefined)
+    if (lives === undefined && options.runId === undefined) {
       lines.push(`left alone: "${project}" may still be under test (to restore it: faultline clean --run ${runId})`);
-    else if (options.dryRun) lines.push(`would restore ${what}`);
-    else
+    } else if (options.dryRun) {
+      lines.push(`would restore ${what}`);
+    } else {
       await restoreRun(docker, runId).then(
         () => lines.push(`restored ${what}`),
         (error: unknown) => options.onFailure?.(messageOf(error)),
       );
+    }
   }
   return lines;
 }
@@ -74,9 +79,11 @@ export async function abandonedOn(docker: Docker): Promise<readonly Leftover[]> 
 /** Restarts the sidecars that are down or still in the namespaces of a node's earlier start. */
 export async function reviveSidecars(docker: Docker, node: string, sidecars: readonly string[]): Promise<void> {
   for (const id of sidecars) {
-    const [nodeSince, since] = [upSince(await inspect(docker, node)), upSince(await inspect(docker, id))];
-    if (nodeSince !== undefined && (since === undefined || Date.parse(since) < Date.parse(nodeSince)))
-      await restart(docker, id);
+    const nodeSince = upSince(await inspect(docker, node));
+    const since = upSince(await inspect(docker, id));
+    if (nodeSince === undefined) continue;
+    const isStale = since === undefined || Date.parse(since) < Date.parse(nodeSince);
+    if (isStale) await restart(docker, id);
   }
 }
 
@@ -107,7 +114,7 @@ async function revive(docker: Docker, lock: Lock, id: string): Promise<'survived
 async function isStopping(docker: Docker, id: string, since: number): Promise<boolean> {
   const until = Math.max(since, realClock().wallMs() / 1000);
   const events = docker.getEvents({ since, until, filters: { container: [id], event: ['kill'] } });
-  return /"signal":"(?!1")/.test(await withDeadline("reading the engine's events", events.then(text)));
+  return OTHER_THAN_SIGHUP.test(await withDeadline("reading the engine's events", events.then(text)));
 }
 
 async function restart(docker: Docker, id: string): Promise<void> {

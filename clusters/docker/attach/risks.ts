@@ -9,27 +9,47 @@ const UNITS = [
   ['minute', 60_000],
 ] as const;
 /** Socket states in /proc/net/tcp. */
-const [ESTABLISHED, LISTENING] = ['01', '0A'];
+const ESTABLISHED = '01';
+const LISTENING = '0A';
+/** Captures the local port, the remote address and the state, as in `0: 020012AC:1538 010012AC:D2F0 01`. */
+const SOCKET = /^ *\d+: \w+:(\w{4}) (\w+):\w{4} (\w\w) /gm;
+/** Plain, or mapped into IPv6. */
+const IPV4_ADDRESS = /^(0{16}FFFF0000)?\w{8}$/;
 
 /** Signs that somebody depends on the nodes, as sentences. */
-export function risksOf({ containers, targets }: Project, nowMs: number, socketsOf = readSockets): readonly string[] {
+export function risksOf(project: Project, nowMs: number, socketsOf = readSockets): readonly string[] {
+  const { targets } = project;
+  const [subject, have] = targets.length === 1 ? ['It', 'has'] : ['They', 'have'];
+  const outside = countOutsideCallers(project, socketsOf);
+  const callers = outside === 0 ? '' : ` and ${have} ${plural(outside, 'connection')} from outside the project`;
+  const risks = [`${subject} ${have} been up for ${uptimeOf(project, nowMs)}${callers}.`];
+  const ports = publicPortsOf(project);
+  if (ports.length > 0) risks.push(`Ports published on all addresses: ${ports.join(', ')}.`);
+  const sidecars = targets.flatMap((target) => target.sidecars.map(nameOf));
+  if (sidecars.length > 0) risks.push(`Restarting a node also restarts its sidecars: ${sidecars.join(', ')}.`);
+  return risks;
+}
+
+function countOutsideCallers({ containers, targets }: Project, socketsOf: (info: Inspected) => string): number {
+  const inside = containers.flatMap(networksOf).map(({ address }) => address);
+  const networked = targets.filter(({ info }) => networksOf(info).length > 0);
+  const callers = networked.flatMap(({ info }) => callersIn(socketsOf(info)));
+  return callers.filter((address) => !address.startsWith('127.') && !inside.includes(address)).length;
+}
+
+/** That of the oldest node, such as `3 days`. */
+function uptimeOf({ targets }: Project, nowMs: number): string {
   const upMs = nowMs - Math.min(...targets.map(({ info }) => Date.parse(info.State.StartedAt)));
   const [unit, unitMs] = UNITS.find(([, ms]) => upMs >= ms) ?? ['second', 1000];
-  const inside = containers.flatMap(networksOf).map(({ address }) => address);
-  const outside = targets
-    .flatMap(({ info }) => (networksOf(info).length === 0 ? [] : callersIn(socketsOf(info))))
-    .filter((address) => !address.startsWith('127.') && !inside.includes(address)).length;
-  const open = targets
-    .flatMap(({ info }) => Object.values(info.NetworkSettings.Ports ?? {}).flatMap((bindings) => bindings ?? []))
-    .flatMap(({ HostIp, HostPort }) => (['', '0.0.0.0', '::'].includes(HostIp) ? [HostPort] : []));
-  const sidecars = targets.flatMap((target) => target.sidecars.map(nameOf));
-  const [subject, have] = targets.length === 1 ? ['It', 'has'] : ['They', 'have'];
-  const callers = outside === 0 ? '' : ` and ${have} ${plural(outside, 'connection')} from outside the project`;
-  return [
-    `${subject} ${have} been up for ${plural(Math.floor(upMs / unitMs), unit)}${callers}.`,
-    ...(open.length === 0 ? [] : [`Ports published on all addresses: ${[...new Set(open)].join(', ')}.`]),
-    ...(sidecars.length === 0 ? [] : [`Restarting a node also restarts its sidecars: ${sidecars.join(', ')}.`]),
-  ];
+  return plural(Math.floor(upMs / unitMs), unit);
+}
+
+function publicPortsOf({ targets }: Project): string[] {
+  const bindings = targets.flatMap(({ info }) => Object.values(info.NetworkSettings.Ports ?? {}));
+  const open = bindings
+    .flatMap((ofPort) => ofPort ?? [])
+    .filter(({ HostIp }) => ['', '0.0.0.0', '::'].includes(HostIp));
+  return [...new Set(open.map(({ HostPort }) => HostPort))];
 }
 
 /** Warns about containers such as autoheal, which act on the containers of any project. */
@@ -44,13 +64,11 @@ export function watcherWarnings(all: readonly Inspected[]): readonly string[] {
 
 /** The remote IPv4 address of each accepted connection in /proc/net/tcp and tcp6. */
 function callersIn(table: string): readonly string[] {
-  const sockets = [...table.matchAll(/^ *\d+: \w+:(\w{4}) (\w+):\w{4} (\w\w) /gm)];
-  const ports = sockets.flatMap(([, port, , state]) => (state === LISTENING ? [port] : []));
-  return sockets.flatMap(([, port, remote = '', state]) =>
-    state === ESTABLISHED && ports.includes(port) && /^(0{16}FFFF0000)?\w{8}$/.test(remote)
-      ? [Buffer.from(remote.slice(-8), 'hex').reverse().join('.')]
-      : [],
-  );
+  const sockets = [...table.matchAll(SOCKET)].map(([, port, remote = '', state]) => ({ port, remote, state }));
+  const served = sockets.filter(({ state }) => state === LISTENING).map(({ port }) => port);
+  return sockets
+    .filter(({ port, remote, state }) => state === ESTABLISHED && served.includes(port) && IPV4_ADDRESS.test(remote))
+    .map(({ remote }) => Buffer.from(remote.slice(-8), 'hex').reverse().join('.'));
 }
 
 /** Empty if the container's process is not visible here, as with Docker Desktop. */
