@@ -77,6 +77,12 @@ describe.skipIf(obstacle !== undefined)(`etcd with an exporter, attached${skippe
     expect(exitCode).toBe(254);
   });
 
+  test('prints the kind of every service with --verbose', async () => {
+    const { stderr } = await faultline('test', '--attach', project.name, '--results', folder, '--verbose');
+    expect(stderr).toContain('Services:\n  etcd1: coordinator (its command starts etcd); a node\n');
+    expect(stderr).toContain('\n  exporter: idle (its command only sleeps); not a node\n');
+  });
+
   test('is VALID, and is left as it was found', async () => {
     await expectVerdict(project, '--nemesis kill/one --fault-length 6s --time 7s', 'VALID');
   });
