@@ -1,5 +1,5 @@
 /**
- * Whether a text mentions a service. `mentions` is the only test. A name is often also a user, a program or a folder,
+ * Whether a text mentions a service. `hostTestFor` is the only test. A name is often also a user, a program or a folder,
  * so two filters narrow the text first. They differ because mistakes differ in cost: a service that is started in vain
  * only takes time, but servers that are wrongly tied into one cluster end the test with an error.
  */
@@ -7,6 +7,11 @@ import { isNameOf, type Candidate } from './candidate.js';
 import type { ServiceFacts } from './facts.js';
 
 const COMMENT_LINE = /^\s*(#|-- |\/\/ ).*/gm;
+const WORD = /[\w-]+/g;
+const DOTTED_WORD = /[\w.-]+/g;
+/** A script may count through its hosts. This is the `etcd` of `etcd$i` or `etcd{1..3}`. */
+const COUNTED_STEM = /(?<![\w-])[\w-]+(?=[${])/g;
+const FINAL_NUMBER = /\d+$/;
 /** Marks a line in which a bare word may be a host. */
 const ABOUT_HOSTS =
   /host|server|addr|point|peer|seed|join|ur[li]|conn|node|member|cluster|primary|master|monitor|wait|ping|nc | -h/i;
@@ -23,9 +28,10 @@ const BEFORE_HOST = String.raw`((-h|host|from|of|monitor \S+)[ ='"]+|@|//)`;
 
 export const withoutComments = (text: string): string => text.replaceAll(COMMENT_LINE, '');
 
-/** Whether one of the service's host names stands in the text as a word. */
-export function mentions(text: string, service: ServiceFacts): boolean {
-  return hostsOf(service).some((host) => hasHost(text, host));
+/** The services with a host name that stands in the text as a word. */
+export function mentionedIn<T extends ServiceFacts>(text: string, services: readonly T[]): T[] {
+  const hasHost = hostTestFor(text);
+  return services.filter((service) => hostsOf(service).some(hasHost));
 }
 
 /** Keeps the parts of a text in which a host may stand. */
@@ -38,30 +44,27 @@ export function hostPlacesIn(text: string): string {
   return places.join('\n');
 }
 
-/** Like `mentions`, but not as part of a path. A common name such as `postgres` counts only where a host must stand. */
+/** Like `mentionedIn`, but not in a path. A common name such as `postgres` counts only where a host must stand. */
 export function clearlyMentions(text: string, service: Candidate): boolean {
-  const outsidePaths = text.replaceAll(PATH_PART, ' ');
+  const hasHost = hostTestFor(text.replaceAll(PATH_PART, ' '));
   return hostsOf(service).some((host) => {
     const isCommon = isNameOf(service, host) || COMMON_NAME.test(host);
-    return isCommon ? standsAsHost(text, host) : hasHost(outsidePaths, host);
+    return isCommon ? standsAsHost(text, host) : hasHost(host);
   });
 }
 
 const hostsOf = ({ name, aliases }: ServiceFacts): string[] => [name, ...aliases];
 
-/** A script may count through its hosts, as in `etcd$i` or `etcd{1..3}`. */
-function hasHost(text: string, host: string): boolean {
-  const stem = host.replace(/\d+$/, '');
-  const isNumbered = stem !== host && stem !== '';
-  const counted = isNumbered ? `|${escaped(stem)}[$\\{]` : '';
-  return RegExp(String.raw`(?<![\w-])(${wordFor(host)}${counted})`).test(text);
+/** Reads the text only once, because it may be the whole source of a build. */
+function hostTestFor(text: string): (host: string) => boolean {
+  const words = new Set([...(text.match(DOTTED_WORD) ?? []), ...(text.match(WORD) ?? [])]);
+  const stems = new Set(text.match(COUNTED_STEM));
+  return (host) => words.has(host) || (FINAL_NUMBER.test(host) && stems.has(host.replace(FINAL_NUMBER, '')));
 }
 
 function standsAsHost(text: string, host: string): boolean {
-  const announced = String.raw`${BEFORE_HOST}${wordFor(host)}(?![:\w]*@)`;
-  const withPort = String.raw`(?<![\w./-])${wordFor(host)}:\d`;
+  const word = String.raw`${host.replaceAll(/[^\w-]/g, '.')}(?![\w-])`;
+  const announced = String.raw`${BEFORE_HOST}${word}(?![:\w]*@)`;
+  const withPort = String.raw`(?<![\w./-])${word}:\d`;
   return RegExp(`${announced}|${withPort}`, 'i').test(text);
 }
-
-const wordFor = (host: string): string => String.raw`${escaped(host)}(?![\w-])`;
-const escaped = (host: string): string => host.replaceAll(/[^\w-]/g, '\\$&');

@@ -1,12 +1,13 @@
 import { resolve } from 'node:path';
 import { dependenciesOf, unescaped, type Mount, type Project } from '../read/project.js';
 import { textAt, type ServiceFacts } from './facts.js';
-import { hostPlacesIn, mentions, withoutComments } from './hosts.js';
+import { hostPlacesIn, mentionedIn, withoutComments } from './hosts.js';
 
 /** Finds out which services a service names: in its variables, its commands, and the files that it gets. */
 export class Mentions {
   readonly #texts = new Map<string, string>();
   readonly #files = new Map<string, string>();
+  readonly #hosts = new Map<string, readonly string[]>();
   readonly #referred = new Map<string, readonly string[]>();
 
   constructor(
@@ -33,12 +34,14 @@ export class Mentions {
   }
 
   /** The services that it names where a host would stand. */
-  hostsOf(name: string): string[] {
-    return this.#namedIn(hostPlacesIn(this.textOf(name))).filter((other) => other !== name);
+  hostsOf(name: string): readonly string[] {
+    const hosts = this.#hosts.get(name) ?? this.#namedIn(hostPlacesIn(this.textOf(name)));
+    this.#hosts.set(name, hosts);
+    return hosts.filter((other) => other !== name);
   }
 
   #namedIn(text: string): string[] {
-    return this.services.filter((service) => mentions(text, service)).map(({ name }) => name);
+    return mentionedIn(text, this.services).map(({ name }) => name);
   }
 
   #sharingVolumesWith(name: string): string[] {

@@ -107,10 +107,10 @@ class StartList {
   #partInFailovers(service: Classified): Part | undefined {
     const { relations } = this;
     const { name, kind } = service;
+    const isCoordinator = kind === 'coordinator' && relations.mayCoordinateNodes(service);
+    if (!isCoordinator && !service.managesFailovers) return undefined;
     const needs = relations.reliedOnBy(name);
-    if (kind === 'coordinator' && relations.mayCoordinateNodes(service))
-      return { isEssential: false, reason: 'the nodes may use it as their coordinator', needs };
-    if (!service.managesFailovers) return undefined;
+    if (isCoordinator) return { isEssential: false, reason: 'the nodes may use it as their coordinator', needs };
     if (relations.refersToNode(name))
       return { isEssential: true, reason: "it takes part in the nodes' failovers", needs };
     // Its hosts may be baked into its image.

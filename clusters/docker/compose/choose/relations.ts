@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { alwaysRestarts, dependenciesOf, serviceIn, type Project, type Service } from '../read/project.js';
 import type { Candidate, Hints } from './candidate.js';
-import { mentions } from './hosts.js';
+import { mentionedIn } from './hosts.js';
 import {
   coordinatorIn,
   isApplication,
@@ -54,7 +54,7 @@ export class Relations {
     const { declared } = service;
     const command = declared.argv.join(' ');
     const isScript = SCRIPT.test(command);
-    const namesNode = this.#nodes.some((node) => mentions(command, node));
+    const namesNode = mentionedIn(command, this.#nodes).length > 0;
     const isOwnWork = isScript || namesNode || this.#runsMountedFile(service);
     if (!isOwnWork && isApplication(service)) return false;
     if (command !== '' && this.isLikeNode(service)) return true;
@@ -110,7 +110,7 @@ export class Relations {
   }
 
   /** The services that it names where a host would stand. */
-  hostsOf(name: string): string[] {
+  hostsOf(name: string): readonly string[] {
     return this.#mentions.hostsOf(name);
   }
 

@@ -14,7 +14,7 @@ import { EarlyChecks } from './health.js';
 import { jobsIn, SetupWatcher } from './jobs.js';
 import { hasEndedWell, hasFailed, MAX_RESTARTS, turnsOf, type Turn } from './launch.js';
 import { listenersOf } from './listeners.js';
-import { mentions } from '../choose/hosts.js';
+import { mentionedIn } from '../choose/hosts.js';
 import { NO_MEMORY, problemOf, remediesFor } from './problems.js';
 import { Progress } from './progress.js';
 import { alwaysRestarts, dependenciesOf, withDependencies, type Service } from '../read/project.js';
@@ -307,7 +307,7 @@ export class CopyStarter {
     if (unneeded.length === 0) return;
     for (const info of containers) {
       const lines = (await this.#logOf(info, JOB_LINES)).split('\n').filter((line) => UNRESOLVED.test(line));
-      const asked = unneeded.filter((service) => mentions(lines.join('\n'), service)).map(({ name }) => name);
+      const asked = mentionedIn(lines.join('\n'), unneeded).map(({ name }) => name);
       if (asked.length > 0) throw new MissingServices(serviceOf(info), asked);
     }
   }
