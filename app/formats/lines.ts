@@ -1,12 +1,11 @@
 import { isUtf8 } from 'node:buffer';
 import { FaultlineError, messageOf } from '../../src/errors.js';
+import { NEWLINE } from './ascii.js';
 import { step, type ReadTimer } from './read-timer.js';
 
 /** Longer events and lines are rejected, because they could exhaust memory. */
 export const MAX_EVENT_BYTES = 64 * 1024 * 1024;
 export const MAX_EVENT_TEXT = `${MAX_EVENT_BYTES / 1024 / 1024} MiB`;
-export const NEWLINE = 0x0a;
-export const RETURN = 0x0d;
 const BYTE_ORDER_MARK = '\uFEFF';
 
 export interface Line {

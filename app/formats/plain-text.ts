@@ -2,7 +2,8 @@
 import { isUtf8 } from 'node:buffer';
 import { FaultlineError } from '../../src/errors.js';
 import { encodingOf } from '../../src/text-file.js';
-import { encodingError, NEWLINE, RETURN, wholeCharacters } from './lines.js';
+import { NEWLINE, RETURN } from './ascii.js';
+import { encodingError, wholeCharacters } from './lines.js';
 import type { ReadTimer } from './read-timer.js';
 
 type Chunks = AsyncIterable<Uint8Array>;

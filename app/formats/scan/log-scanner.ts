@@ -1,20 +1,33 @@
 import type { LogBuilder } from '../../../src/history/log/builder.js';
 import { SEND, STEPPED, type LogSteps, type Tape } from '../../../src/history/log/steps.js';
+import { COLON, COMMA, LIST, LIST_END, MAP, MAP_END, QUOTE, SPACE, ZERO } from '../ascii.js';
 import { EventScanner, type Scan } from './event-scanner.js';
 import { TextIds } from './text-ids.js';
 import { fourDigits, NARROW_DIGITS } from './tokens.js';
 
-const [QUOTE, COLON, LIST, LIST_END, MAP, MAP_END] = [0x22, 0x3a, 0x5b, 0x5d, 0x7b, 0x7d];
-const [SPACE, COMMA, ZERO] = [0x20, 0x2c, 0x30];
-const [SEND_NAME, POLL_NAME] = ['send', 'poll'].map((name) => Buffer.from(name).readInt32LE());
-/** What a scalar in a step stands for. */
-const [PARTITION, OFFSET, RECORD] = [0, 1, 2];
+/** The four letters of each step's name, as one number. */
+const SEND_NAME = Buffer.from('send').readInt32LE();
+const POLL_NAME = Buffer.from('poll').readInt32LE();
 /** In place of an offset in the bytes, if the value needs the full parser. */
 const UNUSUAL = -1;
 /** A list or poll with more partitions is left to the full parser. */
 const MAX_NAMES = 256;
-/** The forms of a value: steps, steps with the offset of a send, one partition's records, a scalar, partitions. */
-const [STEPS, RESULTS, RECORDS, SCALAR, NAMES] = [0, 1, 2, 3, 4];
+
+// What a scalar in a step stands for.
+const PARTITION = 0;
+const OFFSET = 1;
+const RECORD = 2;
+
+// The forms of a value.
+/** `[["send", 0, 7], ["poll"]]` */
+const STEPS = 0;
+/** Steps in which a send has its offset: `[["send", 0, [41, 7]]]` */
+const RESULTS = 1;
+/** The offsets and records of the partition that is the event's key: `[[41, 7], [42, 8]]` */
+const RECORDS = 2;
+const SCALAR = 3;
+/** The names of partitions: `[0, 1, 2]` */
+const NAMES = 4;
 
 /** Reads the common sends and polls of a log directly onto the tape of its steps. */
 export class LogScanner extends EventScanner {
@@ -40,44 +53,19 @@ export class LogScanner extends EventScanner {
     this.#steps = builder.steps;
   }
 
-  /** Most bytes of a log pass through here, so it keeps its place in a variable and takes only the usual blanks. */
   protected override steps(): number {
     const { tokens } = this;
-    const { bytes, view, isEdn } = tokens;
-    const steps = this.#steps;
-    const { tape, used } = steps;
-    let { at } = tokens;
+    const { bytes, at } = tokens;
     this.#isBare = false;
-    this.#form = bytes[at] === LIST ? STEPS : SCALAR;
-    if (bytes[at++] !== LIST) return tokens.scalar();
-    const head = bytes[at] === LIST ? bytes[at + 1] : 0;
-    if (head !== QUOTE && head !== COLON)
-      return head === 0 && bytes[at] !== LIST_END ? this.#names(at) : this.#ownRecords(at);
-    let count = 0;
-    let end = used + 1;
-    for (; at !== UNUSUAL; at = nextItem(bytes, at, isEdn)) {
-      const isKeyword = isEdn && bytes[at + 1] === COLON;
-      if (bytes[at] !== LIST || !(isKeyword || (bytes[at + 1] === QUOTE && bytes[at + 6] === QUOTE))) return NaN;
-      const name = view.getInt32(at + 2, true);
-      at += isKeyword ? 6 : 7;
-      if (name === POLL_NAME && bytes[at] === LIST_END) {
-        this.#isBare = true;
-        tape[end++] = 0;
-      } else {
-        at = nextItem(bytes, at, isEdn);
-        if (at === UNUSUAL || (name !== SEND_NAME && name !== POLL_NAME)) return NaN;
-        at = name === SEND_NAME ? this.#send(at, end) : this.#poll(at, end);
-        if (at === UNUSUAL || bytes[at] !== LIST_END) return NaN;
-        end = this.#end;
-      }
-      count++;
-      if (bytes[++at] !== LIST_END) continue;
-      tape[used] = count;
-      this.#end = end;
-      tokens.at = at + 1;
-      return steps.fits(end, tokens.hasWide) ? count : NaN;
+    if (bytes[at] !== LIST) {
+      this.#form = SCALAR;
+      return tokens.scalar();
     }
-    return NaN;
+    const firstItem = at + 1;
+    if (bytes[firstItem] === LIST_END) return this.#readOwnRecords(firstItem);
+    if (bytes[firstItem] !== LIST) return this.#readNames(firstItem);
+    const beginsWithName = bytes[firstItem + 1] === QUOTE || bytes[firstItem + 1] === COLON;
+    return beginsWithName ? this.#readSteps(firstItem) : this.#readOwnRecords(firstItem);
   }
 
   protected override ask(value: number, key: number, f: number): boolean {
@@ -85,33 +73,42 @@ export class LogScanner extends EventScanner {
     const steps = this.#steps;
     const name = builder.names[f] as string;
     if (Number.isNaN(value)) return false;
-    if (this.#form === STEPS)
-      return (this.#isStepped[f] ??= STEPPED.includes(name)) && steps.keep(2 * builder.size, this.#end);
+    if (this.#form === STEPS) return this.#hasSteps(f) && steps.keep(2 * builder.size, this.#end);
     if (this.#form === NAMES) return name === 'assign' || name === 'subscribe';
     if (this.#form !== SCALAR) return false;
     this.first = value >= 0 ? builder.values.ofNumber(value) : builder.values.id(steps.decode(value));
-    if (!(this.#isStepped[f] ??= STEPPED.includes(name)) && name !== 'consume') return true;
-    return builder.keys[key] !== undefined && steps.askKeyed(builder.size, name, value) === undefined;
+    const needsPartition = this.#hasSteps(f) || name === 'consume';
+    if (!needsPartition) return true;
+    if (builder.keys[key] === undefined) return false;
+    const problem = steps.askKeyed(builder.size, name, value);
+    return problem === undefined;
   }
 
   protected override repeats(_value: number, row: number): boolean {
-    return this.#form > RESULTS || this.#steps.answers(row);
+    const isSteps = this.#form === STEPS || this.#form === RESULTS;
+    return !isSteps || this.#steps.answers(row);
   }
 
   protected override answer(value: number, row: number): boolean {
-    const builder = this.#builder;
     const steps = this.#steps;
     if (this.#isBare) return false;
     if (this.#form === NAMES) return steps.startOf(2 * row) === 0;
-    if (this.#form !== SCALAR)
-      return (this.#form === RECORDS) === steps.isKeyed(row) && steps.keep(2 * row + 1, this.#end);
-    if (steps.startOf(2 * row) > 0) return steps.isOffset(value) && steps.confirmKeyed(row, value);
-    this.first = builder.values.id(steps.decode(value));
+    if (this.#form !== SCALAR) {
+      const fitsInvocation = (this.#form === RECORDS) === steps.isKeyed(row);
+      return fitsInvocation && steps.keep(2 * row + 1, this.#end);
+    }
+    const wasAskedAsStep = steps.startOf(2 * row) > 0;
+    if (wasAskedAsStep) return steps.isOffset(value) && steps.confirmKeyed(row, value);
+    this.first = this.#builder.values.id(steps.decode(value));
     return true;
   }
 
+  #hasSteps(f: number): boolean {
+    return (this.#isStepped[f] ??= STEPPED.includes(this.#builder.names[f] as string));
+  }
+
   /** Reads a list of partitions. Consumers name the same ones again and again, so each list is looked up only once. */
-  #names(from: number): number {
+  #readNames(from: number): number {
     const { tokens } = this;
     const codes = this.#codes;
     this.#form = NAMES;
@@ -125,78 +122,122 @@ export class LogScanner extends EventScanner {
   }
 
   /** Reads the result of a poll that has its partition as its key. */
-  #ownRecords(from: number): number {
+  #readOwnRecords(from: number): number {
     const { tokens } = this;
     const steps = this.#steps;
     const { tape, used } = steps;
     this.#form = RECORDS;
-    tape[used] = tape[used + 1] = 1;
+    // One step, which polls one partition.
+    tape[used] = 1;
+    tape[used + 1] = 1;
     tape[used + 2] = steps.own;
-    tokens.at = this.#records(from, used + 3);
+    tokens.at = this.#readRecords(from, used + 3);
     return tokens.at !== UNUSUAL && steps.fits(this.#end, tokens.hasWide) ? 1 : NaN;
   }
 
-  // The next four write at tape[place], and return the offset after what they read, or UNUSUAL.
+  /**
+   * Reads steps and the bracket after them, and returns their number or NaN. Most bytes of a log pass through here, so
+   * the offset is kept in a variable, and only the usual blanks are accepted.
+   */
+  #readSteps(from: number): number {
+    const { tokens } = this;
+    const { bytes, isEdn } = tokens;
+    const steps = this.#steps;
+    const { tape, used } = steps;
+    this.#form = STEPS;
+    this.#end = used + 1;
+    let count = 0;
+    let at = from;
+    for (;;) {
+      at = this.#readStep(at, this.#end);
+      if (at === UNUSUAL) return NaN;
+      count++;
+      if (bytes[at] === LIST_END) break;
+      at = nextItem(bytes, at, isEdn);
+      if (at === UNUSUAL) return NaN;
+    }
+    tape[used] = count;
+    tokens.at = at + 1;
+    return steps.fits(this.#end, tokens.hasWide) ? count : NaN;
+  }
 
-  #send(from: number, place: number): number {
+  // The methods that take a `place` write the tape from there on, and return the offset after what they read, or
+  // UNUSUAL. All but #readScalar and #readAnyScalar leave `#end` after what they wrote.
+
+  /** Reads `["send", ...]`, `["poll", ...]` or `["poll"]`. In EDN, the name may be a keyword. */
+  #readStep(from: number, place: number): number {
     const { bytes, view, isEdn } = this.tokens;
+    if (bytes[from] !== LIST) return UNUSUAL;
+    const isKeyword = isEdn && bytes[from + 1] === COLON;
+    const hasName = isKeyword || (bytes[from + 1] === QUOTE && bytes[from + 6] === QUOTE);
+    if (!hasName) return UNUSUAL;
+    const name = view.getInt32(from + 2, true);
+    let at = from + (isKeyword ? 6 : 7);
+    if (name === POLL_NAME && bytes[at] === LIST_END) {
+      this.#isBare = true;
+      this.#steps.tape[place] = 0;
+      this.#end = place + 1;
+      return at + 1;
+    }
+    at = nextItem(bytes, at, isEdn);
+    if (at === UNUSUAL) return UNUSUAL;
+    if (name === SEND_NAME) at = this.#readSend(at, place);
+    else if (name === POLL_NAME) at = this.#readPoll(at, place);
+    else return UNUSUAL;
+    return afterListEnd(bytes, at);
+  }
+
+  /** Reads `partition, record` or `partition, [offset, record]`. */
+  #readSend(from: number, place: number): number {
+    const { bytes, isEdn } = this.tokens;
     const { tape, none } = this.#steps;
     tape[place] = SEND;
-    let at = smallNumber(bytes, view, from, tape, place + 1);
-    if (at === UNUSUAL) at = this.#scalar(from, place + 1, PARTITION);
-    if (at === UNUSUAL || (at = nextItem(bytes, at, isEdn)) === UNUSUAL) return UNUSUAL;
-    const hasOffset = bytes[at] === LIST;
-    if (hasOffset) {
-      this.#form = RESULTS;
-      const end = smallNumber(bytes, view, ++at, tape, place + 2);
-      at = end === UNUSUAL ? this.#scalar(at, place + 2, OFFSET) : end;
-      if (at === UNUSUAL || (at = nextItem(bytes, at, isEdn)) === UNUSUAL) return UNUSUAL;
-    } else tape[place + 2] = none;
-    const end = smallNumber(bytes, view, at, tape, place + 3);
-    at = end === UNUSUAL ? this.#scalar(at, place + 3, RECORD) : end;
     this.#end = place + 4;
-    return at === UNUSUAL || !hasOffset ? at : bytes[at] === LIST_END ? at + 1 : UNUSUAL;
+    let at = this.#readScalar(from, place + 1, PARTITION);
+    at = nextItem(bytes, at, isEdn);
+    if (at === UNUSUAL) return UNUSUAL;
+    if (bytes[at] !== LIST) {
+      tape[place + 2] = none;
+      return this.#readScalar(at, place + 3, RECORD);
+    }
+    this.#form = RESULTS;
+    at = this.#readScalar(at + 1, place + 2, OFFSET);
+    at = nextItem(bytes, at, isEdn);
+    if (at === UNUSUAL) return UNUSUAL;
+    at = this.#readScalar(at, place + 3, RECORD);
+    return afterListEnd(bytes, at);
   }
 
-  #poll(from: number, place: number): number {
+  /** Reads a map from partitions to their records. */
+  #readPoll(from: number, place: number): number {
     const { bytes, isEdn } = this.tokens;
-    const { tape } = this.#steps;
+    if (bytes[from] !== MAP) return UNUSUAL;
+    this.#end = place + 1;
     let partitions = 0;
     let at = from + 1;
-    this.#end = place + 1;
-    if (bytes[from] !== MAP) return UNUSUAL;
-    for (; bytes[at] !== MAP_END; partitions++) {
-      if (partitions > 0 && (at = nextItem(bytes, at, isEdn)) === UNUSUAL) return UNUSUAL;
-      if (!isEdn && bytes[at] !== QUOTE) return UNUSUAL;
-      at = this.#scalar(at, this.#end, PARTITION);
-      if (at === UNUSUAL || bytes[at++] !== (isEdn ? SPACE : COLON)) return UNUSUAL;
-      if (partitions === MAX_NAMES || (partitions > 0 && this.#isRepeated(place + 1))) return UNUSUAL;
-      if (bytes[at] === SPACE) at++;
-      if (bytes[at] !== LIST || (at = this.#records(at + 1, this.#end + 1)) === UNUSUAL) return UNUSUAL;
+    while (bytes[at] !== MAP_END) {
+      if (partitions > 0) at = nextItem(bytes, at, isEdn);
+      if (at === UNUSUAL) return UNUSUAL;
+      at = this.#readPartitionName(at);
+      if (at === UNUSUAL || partitions === MAX_NAMES) return UNUSUAL;
+      if (partitions > 0 && this.#isRepeated(place + 1)) return UNUSUAL;
+      if (bytes[at] !== LIST) return UNUSUAL;
+      at = this.#readRecords(at + 1, this.#end + 1);
+      if (at === UNUSUAL) return UNUSUAL;
+      partitions++;
     }
-    tape[place] = partitions;
+    this.#steps.tape[place] = partitions;
     return at + 1;
   }
 
-  /** Reads the records of a partition and the bracket after them. */
-  #records(from: number, place: number): number {
-    const { bytes, view, isEdn } = this.tokens;
-    const { tape } = this.#steps;
-    let at = from;
-    let next = place + 1;
-    for (; bytes[at] !== LIST_END; next += 2) {
-      if (at > from && (at = nextItem(bytes, at, isEdn)) === UNUSUAL) return UNUSUAL;
-      if (bytes[at++] !== LIST) return UNUSUAL;
-      let end = smallNumber(bytes, view, at, tape, next);
-      at = end === UNUSUAL ? this.#scalar(at, next, OFFSET) : end;
-      if (at === UNUSUAL || (at = nextItem(bytes, at, isEdn)) === UNUSUAL) return UNUSUAL;
-      end = smallNumber(bytes, view, at, tape, next + 1);
-      at = end === UNUSUAL ? this.#scalar(at, next + 1, RECORD) : end;
-      if (at === UNUSUAL || bytes[at++] !== LIST_END) return UNUSUAL;
-    }
-    tape[place] = (next - place - 1) >> 1;
-    this.#end = next;
-    return at + 1;
+  /** Reads a key of a poll's map to tape[#end]. Returns the offset of its value, or UNUSUAL. */
+  #readPartitionName(from: number): number {
+    const { bytes, isEdn } = this.tokens;
+    if (!isEdn && bytes[from] !== QUOTE) return UNUSUAL;
+    const at = this.#readAnyScalar(from, this.#end, PARTITION);
+    const separator = isEdn ? SPACE : COLON;
+    if (at === UNUSUAL || bytes[at] !== separator) return UNUSUAL;
+    return bytes[at + 1] === SPACE ? at + 2 : at + 1;
   }
 
   /** Whether the partition that was just named is among those from tape[first] on. */
@@ -207,19 +248,55 @@ export class LogScanner extends EventScanner {
     return at < this.#end;
   }
 
-  #scalar(at: number, place: number, role: number): number {
+  /** Reads the `[offset, record]` pairs of a partition, and the bracket after them. */
+  #readRecords(from: number, place: number): number {
+    const { bytes, isEdn } = this.tokens;
+    let at = from;
+    let next = place + 1;
+    while (bytes[at] !== LIST_END) {
+      if (at > from) at = nextItem(bytes, at, isEdn);
+      if (at === UNUSUAL || bytes[at] !== LIST) return UNUSUAL;
+      at = this.#readScalar(at + 1, next, OFFSET);
+      at = nextItem(bytes, at, isEdn);
+      if (at === UNUSUAL) return UNUSUAL;
+      at = this.#readScalar(at, next + 1, RECORD);
+      at = afterListEnd(bytes, at);
+      if (at === UNUSUAL) return UNUSUAL;
+      next += 2;
+    }
+    this.#steps.tape[place] = (next - place - 1) >> 1;
+    this.#end = next;
+    return at + 1;
+  }
+
+  /** Most scalars are small numbers, which are valid in any role. */
+  #readScalar(from: number, place: number, role: number): number {
+    const { bytes, view } = this.tokens;
+    const end = smallNumber(bytes, view, from, this.#steps.tape, place);
+    return end === UNUSUAL ? this.#readAnyScalar(from, place, role) : end;
+  }
+
+  #readAnyScalar(from: number, place: number, role: number): number {
     const { tokens } = this;
     const steps = this.#steps;
-    tokens.at = at;
+    tokens.at = from;
     const code = tokens.scalar();
     steps.tape[place] = code;
-    if (Number.isNaN(code) || (role === OFFSET && !steps.isOffset(code))) return UNUSUAL;
-    return role !== PARTITION || code >= 0 || typeof steps.decode(code) === 'string' ? tokens.at : UNUSUAL;
+    if (Number.isNaN(code)) return UNUSUAL;
+    if (role === OFFSET && !steps.isOffset(code)) return UNUSUAL;
+    if (role === PARTITION && code < 0 && typeof steps.decode(code) !== 'string') return UNUSUAL;
+    return tokens.at;
   }
 }
 
-/** After an item of a list or map, returns where the next one begins. */
+/** Passes over the `]` at this offset. Returns UNUSUAL if there is none, or if `at` is UNUSUAL already. */
+function afterListEnd(bytes: Buffer, at: number): number {
+  return at !== UNUSUAL && bytes[at] === LIST_END ? at + 1 : UNUSUAL;
+}
+
+/** After an item of a list or map, returns where the next one begins. UNUSUAL is passed on. */
 function nextItem(bytes: Buffer, at: number, isEdn: boolean): number {
+  if (at === UNUSUAL) return UNUSUAL;
   const byte = bytes[at];
   if (byte === COMMA) return bytes[at + 1] === SPACE ? at + 2 : at + 1;
   return byte === SPACE && isEdn ? at + 1 : UNUSUAL;
@@ -232,7 +309,9 @@ function smallNumber(bytes: Buffer, view: DataView, from: number, tape: Tape, pl
   if (value < 0) value = 0;
   for (let digit = (bytes[at] as number) - ZERO; digit >>> 0 <= 9; digit = (bytes[++at] as number) - ZERO)
     value = (Math.imul(value, 10) + digit) | 0;
-  if (at === from || at - from > NARROW_DIGITS || (at - from > 1 && bytes[from] === ZERO)) return UNUSUAL;
+  const digits = at - from;
+  if (digits === 0 || digits > NARROW_DIGITS) return UNUSUAL;
+  if (digits > 1 && bytes[from] === ZERO) return UNUSUAL;
   tape[place] = value;
   return at;
 }

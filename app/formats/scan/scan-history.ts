@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { NEWLINE } from '../ascii.js';
 import { EventOrder, type OrderWatch } from '../event-order.js';
 import { tornLine } from '../json-error.js';
 import {
@@ -8,7 +9,6 @@ import {
   bareLine,
   longLineError,
   MAX_EVENT_BYTES,
-  NEWLINE,
   wholeCharacters,
   type Line,
 } from '../lines.js';
@@ -18,6 +18,9 @@ import type { IsOperation, OpTable, TableBuilder } from '../../../src/history/ta
 import type { EventScanner } from './event-scanner.js';
 import { builderOf, CHUNK_BYTES, expectedIn, scannerOf, type Stepped } from './stepped.js';
 import { PADDING } from './tokens.js';
+
+/** A CR that is not the first half of the line's CR LF. */
+const LONE_RETURN = /\r(?!$)/;
 
 /** The result of scanning a file. */
 export interface ScannedHistory {
@@ -46,26 +49,10 @@ export function scanHistory(
     const total = fstatSync(file).size;
     const rows = expectedIn(total);
     circumstances?.expect(2 * rows);
-    const reader = new TableReader(path, Object.assign(builderOf(steps, rows, isOperation), { circumstances }), watch);
-    let buffer = Buffer.allocUnsafe(CHUNK_BYTES + PADDING);
-    let held = 0;
-    let done = 0;
-    for (;;) {
-      if (held >= MAX_EVENT_BYTES) throw longLineError(path, reader.line);
-      if (held + PADDING === buffer.length) buffer = Buffer.concat([buffer], 2 * held + PADDING);
-      const got = readSync(file, buffer, held, buffer.length - PADDING - held, null);
-      if (got === 0) break;
-      held += got;
-      done += got;
-      const end = buffer.lastIndexOf(NEWLINE, held - 1) + 1;
-      if (end > 0) {
-        reader.lines(buffer, end);
-        buffer.copyWithin(0, end, held);
-        held -= end;
-      }
-      onProgress?.(done, total);
-    }
-    if (held > 0) reader.lastLine(buffer, held);
+    const builder = builderOf(steps, rows, isOperation);
+    builder.circumstances = circumstances;
+    const reader = new TableReader(path, builder, watch);
+    reader.readFile(file, (bytes) => onProgress?.(bytes, total));
     return reader.finish();
   } finally {
     closeSync(file);
@@ -83,7 +70,7 @@ function opened(path: string): number {
 /** Reads lines into columns with the scanner, falling back to the parser. */
 class TableReader {
   /** Number of the next line, from 1. */
-  line = 1;
+  #line = 1;
   readonly #file: string;
   readonly #builder: TableBuilder;
   readonly #scanner: EventScanner;
@@ -97,42 +84,62 @@ class TableReader {
     this.#scanner = scannerOf(builder, { order: this.#order, syntax: 'ndjson' });
   }
 
-  /** Reads the lines in bytes[0, end), which must end with a newline. */
-  lines(bytes: Buffer, end: number): void {
-    const scanner = this.#scanner;
-    for (let from = 0; from < end; this.line++) {
-      const before = scanner.events;
-      from = scanner.scan(bytes, from, end);
-      this.line += scanner.events - before;
-      if (from === end) return;
-      const to = bytes.indexOf(NEWLINE, from);
-      if (to > from) this.#slowly(bytes, from, to, true);
-      from = to + 1;
+  /** Reads an open file in chunks. A line that a chunk cuts off is held at the start of the buffer. */
+  readFile(file: number, onProgress: (bytes: number) => void): void {
+    let buffer = Buffer.allocUnsafe(CHUNK_BYTES + PADDING);
+    let held = 0;
+    let done = 0;
+    for (;;) {
+      if (held >= MAX_EVENT_BYTES) throw longLineError(this.#file, this.#line);
+      const isFull = held + PADDING === buffer.length;
+      if (isFull) buffer = Buffer.concat([buffer], 2 * held + PADDING);
+      const got = readSync(file, buffer, held, buffer.length - PADDING - held, null);
+      if (got === 0) break;
+      held += got;
+      done += got;
+      const end = buffer.lastIndexOf(NEWLINE, held - 1) + 1;
+      if (end > 0) {
+        this.#readLines(buffer, end);
+        buffer.copyWithin(0, end, held);
+        held -= end;
+      }
+      onProgress(done);
     }
-  }
-
-  /** Reads the text after the last newline, which may be truncated. */
-  lastLine(bytes: Buffer, end: number): void {
-    this.#slowly(bytes, 0, end, false);
+    // The text after the last newline may be truncated.
+    if (held > 0) this.#parseBytes(buffer.subarray(0, held), false);
   }
 
   finish(): ScannedHistory {
     return { table: this.#builder.build(), events: this.#scanner.events, torn: this.#torn };
   }
 
-  #slowly(bytes: Buffer, from: number, to: number, whole: boolean): void {
-    const block = bytes.subarray(from, to);
-    // A torn last line may end inside a character.
-    if (!isUtf8(whole ? block : wholeCharacters(block))) throw encodingError(block, this.line, this.#file);
-    // A lone CR ends a line too.
-    const texts = block.toString().split(whole ? /\r(?!$)/ : '\r');
-    for (const [i, text] of texts.entries()) {
-      if (i > 0) this.line++;
-      this.#parse({ text: bareLine(text), number: this.line, terminated: whole || i < texts.length - 1 });
+  /** Reads the lines in bytes[0, end), which must end with a newline. */
+  #readLines(bytes: Buffer, end: number): void {
+    const scanner = this.#scanner;
+    for (let from = 0; from < end; this.#line++) {
+      const before = scanner.events;
+      from = scanner.scan(bytes, from, end);
+      this.#line += scanner.events - before;
+      if (from === end) return;
+      const to = bytes.indexOf(NEWLINE, from);
+      if (to > from) this.#parseBytes(bytes.subarray(from, to), true);
+      from = to + 1;
     }
   }
 
-  #parse(read: Line): void {
+  /** Gives a line to the full parser. `hasNewline` is false only for the last line of a file. */
+  #parseBytes(block: Buffer, hasNewline: boolean): void {
+    // A torn last line may end inside a character.
+    if (!isUtf8(hasNewline ? block : wholeCharacters(block))) throw encodingError(block, this.#line, this.#file);
+    // A lone CR ends a line too.
+    const texts = block.toString().split(hasNewline ? LONE_RETURN : '\r');
+    for (const [i, text] of texts.entries()) {
+      if (i > 0) this.#line++;
+      this.#parseLine({ text: bareLine(text), number: this.#line, terminated: hasNewline || i < texts.length - 1 });
+    }
+  }
+
+  #parseLine(read: Line): void {
     const { text } = read;
     if (text.trim() === '') return;
     this.#torn = tornLine(read);

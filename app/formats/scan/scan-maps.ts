@@ -3,28 +3,33 @@ import { accessSync, closeSync, constants, openSync, readSync, statSync } from '
 import { FaultlineError } from '../../../src/errors.js';
 import { contradictionOf } from '../../../src/history/completions.js';
 import type { Circumstances } from '../../../src/history/table/circumstances.js';
-import { isNamedClient, type IsOperation, type OpTable } from '../../../src/history/table/index.js';
+import { isNamedClient, type IsOperation, type OpTable, type TableBuilder } from '../../../src/history/table/index.js';
+import { BACKSLASH, MAP, MAP_END, QUOTE } from '../ascii.js';
 import { EventOrder, type OrderWatch } from '../event-order.js';
+import type { Fields } from '../fields.js';
 import { EdnReader, plain } from '../import/edn.js';
 import { OrdinaryForms } from '../import/edn-ordinary.js';
 import { eventOf } from '../import/event-of.js';
 import { jsonFields } from '../import/jepsen-json.js';
 import { keyedEvent } from '../import/keyed-event.js';
+import type { EventScanner } from './event-scanner.js';
 import { GAPS } from './layouts.js';
 import { builderOf, CHUNK_BYTES, expectedIn, scannerOf, type Stepped } from './stepped.js';
 import { PADDING } from './tokens.js';
 
 /** A longer event sends the whole file to the full parser. */
 const BUFFER_BYTES = 4 * 1024 * 1024;
-const [QUOTE, BACKSLASH, MAP, MAP_END] = [0x22, 0x5c, 0x7b, 0x7d];
-/** What may stand before the first event. */
+/** What may stand before the first event: a byte order mark, the bracket of a list, and in EDN a tag. */
 const FIRST_GAPS = {
   json: /^(\xef\xbb\xbf)?[ \t\r\n]*(\[[ \t\r\n]*)?$/,
   edn: /^(\xef\xbb\xbf)?[ \t\r\n]*(\[[ \t\r\n]*)?(#[a-z][\w.]*)?$/,
 } as const;
+/** What may stand after the last event. */
 const LAST_GAP = /^[ \t\r\n]*(\][ \t\r\n]*)?$/;
+const LONE_RETURNS = /\r(?!\n)/g;
 
-type Fields = Readonly<Record<string, unknown>>;
+type MapSyntax = 'json' | 'edn';
+type ScanOptions = OrderWatch & { readonly keyed?: boolean | undefined };
 type FieldsOf = (text: string) => Fields | undefined;
 
 /**
@@ -33,70 +38,120 @@ type FieldsOf = (text: string) => Fields | undefined;
  */
 export function scanMaps(
   path: string,
-  syntax: 'json' | 'edn',
+  syntax: MapSyntax,
   steps: Stepped | undefined,
   onProgress?: (bytes: number, total: number) => void,
   isOperation: IsOperation = () => false,
   circumstances?: Circumstances,
-  watch?: OrderWatch & { readonly keyed?: boolean | undefined },
+  options: ScanOptions = {},
 ): OpTable | undefined {
   const total = sizeOf(path);
   if (total === 0) return undefined;
-  const builder = Object.assign(builderOf(steps, expectedIn(total), isOperation), { circumstances });
-  circumstances?.expect(2 * expectedIn(total));
-  const order = new EventOrder(watch);
-  const isKeyed = watch?.keyed === true;
-  const scanner = scannerOf(builder, { order, syntax, isKeyed });
-  const fieldsOf = syntax === 'json' ? jsonFields : ednFields(new OrdinaryForms());
-  /** Returns false if the event is out of order, contradicts its invocation or has no process. */
-  const addParsed = (fields: Fields, index: number): boolean => {
-    const written = eventOf(fields, '', { line: 1 });
-    const { process, type, time } = written;
-    if (process === undefined || order.add(process, type, written.index, time) !== undefined) return false;
-    const invoked = type === 'invoke' ? undefined : builder.invocationOf(process);
-    const isClient = typeof process === 'number' || isNamedClient(process, written, invoked !== undefined, isOperation);
-    const event = isKeyed && isClient ? keyedEvent(written, '', invoked, true) : written;
-    if (invoked !== undefined && contradictionOf(invoked, event) !== undefined) return false;
-    builder.add({ ...event, index, time: order.timeFor(time), process });
-    return true;
-  };
-  const bytes = Buffer.allocUnsafe(BUFFER_BYTES + PADDING);
+  const rows = expectedIn(total);
+  const builder = builderOf(steps, rows, isOperation);
+  builder.circumstances = circumstances;
+  circumstances?.expect(2 * rows);
+  const reader = new MapReader(builder, syntax, isOperation, options);
   const file = openSync(path, 'r');
   try {
-    let [held, done, isList] = [0, 0, false];
-    for (;;) {
-      const got = readSync(file, bytes, held, Math.min(CHUNK_BYTES + held, BUFFER_BYTES - held), null);
-      if (got === 0) break;
-      held += got;
-      bytes[held] = 0;
-      let at = 0;
-      for (;;) {
-        if (scanner.events > 0) at = scanner.scan(bytes, at, held);
-        const from = bytes.subarray(0, held).indexOf(MAP, at);
-        if (from < 0) break;
-        const gap = bytes.toString('latin1', at, from);
-        if (!(scanner.events === 0 ? FIRST_GAPS : GAPS)[syntax].test(gap)) return undefined;
-        isList ||= gap.includes('[');
-        const to = endOfMap(bytes, from, held);
-        if (to < 0) break;
-        const map = bytes.subarray(from, to);
-        const fields = isUtf8(map) ? fieldsOf(map.toString()) : undefined;
-        if (fields === undefined || !addParsed(fields, scanner.events++)) return undefined;
-        at = to;
-      }
-      bytes.copyWithin(0, at, held);
-      held -= at;
-      done += got;
-      onProgress?.(done, total);
-    }
-    const rest = bytes.toString('latin1', 0, held);
-    const isWhole = scanner.events > 0 && done === total && LAST_GAP.test(rest) && rest.includes(']') === isList;
-    return isWhole ? builder.build() : undefined;
+    const isRead = reader.readFile(file, total, onProgress);
+    return isRead ? builder.build() : undefined;
   } catch (error) {
     if (error instanceof FaultlineError) return undefined;
     throw error;
   } finally {
     closeSync(file);
+  }
+}
+
+/** Reads maps into a table with the scanner, and parses those that the scanner leaves one at a time. */
+class MapReader {
+  readonly #builder: TableBuilder;
+  readonly #syntax: MapSyntax;
+  readonly #isOperation: IsOperation;
+  readonly #isKeyed: boolean;
+  readonly #order: EventOrder;
+  readonly #scanner: EventScanner;
+  readonly #fieldsOf: FieldsOf;
+  /** Whether a bracket came before the first event. */
+  #isList = false;
+
+  constructor(builder: TableBuilder, syntax: MapSyntax, isOperation: IsOperation, options: ScanOptions) {
+    this.#builder = builder;
+    this.#syntax = syntax;
+    this.#isOperation = isOperation;
+    this.#isKeyed = options.keyed === true;
+    this.#order = new EventOrder(options);
+    this.#scanner = scannerOf(builder, { order: this.#order, syntax, isKeyed: this.#isKeyed });
+    this.#fieldsOf = syntax === 'json' ? jsonFields : ednFields(new OrdinaryForms());
+  }
+
+  /**
+   * Reads an open file of `total` bytes in chunks. A map that a chunk cuts off is held at the start of the buffer.
+   * Returns false if the file needs the full parser.
+   */
+  readFile(file: number, total: number, onProgress?: (bytes: number, total: number) => void): boolean {
+    const bytes = Buffer.allocUnsafe(BUFFER_BYTES + PADDING);
+    let held = 0;
+    let done = 0;
+    for (;;) {
+      const got = readSync(file, bytes, held, Math.min(CHUNK_BYTES + held, BUFFER_BYTES - held), null);
+      if (got === 0) break;
+      held += got;
+      bytes[held] = 0;
+      const used = this.#readMaps(bytes, held);
+      if (used === undefined) return false;
+      bytes.copyWithin(0, used, held);
+      held -= used;
+      done += got;
+      onProgress?.(done, total);
+    }
+    return this.#scanner.events > 0 && done === total && this.#isEnding(bytes.toString('latin1', 0, held));
+  }
+
+  /** Reads the whole maps in bytes[0, end). Returns the offset after them, or undefined if the file is unusual. */
+  #readMaps(bytes: Buffer, end: number): number | undefined {
+    const scanner = this.#scanner;
+    let at = 0;
+    for (;;) {
+      const isFirst = scanner.events === 0;
+      if (!isFirst) at = scanner.scan(bytes, at, end);
+      const from = bytes.subarray(0, end).indexOf(MAP, at);
+      if (from < 0) return at;
+      const gap = bytes.toString('latin1', at, from);
+      const allowedGaps = isFirst ? FIRST_GAPS : GAPS;
+      if (!allowedGaps[this.#syntax].test(gap)) return undefined;
+      this.#isList ||= gap.includes('[');
+      const to = endOfMap(bytes, from, end);
+      if (to < 0) return at;
+      const isAdded = this.#parseMap(bytes.subarray(from, to));
+      if (!isAdded) return undefined;
+      at = to;
+    }
+  }
+
+  /** Adds one event. Returns false if it is malformed or out of order, contradicts its invocation or has no process. */
+  #parseMap(map: Buffer): boolean {
+    const fields = isUtf8(map) ? this.#fieldsOf(map.toString()) : undefined;
+    if (fields === undefined) return false;
+    const written = eventOf(fields, '', { line: 1 });
+    const { process, type, time } = written;
+    if (process === undefined) return false;
+    const disorder = this.#order.add(process, type, written.index, time);
+    if (disorder !== undefined) return false;
+    const invoked = type === 'invoke' ? undefined : this.#builder.invocationOf(process);
+    const isClient =
+      typeof process === 'number' || isNamedClient(process, written, invoked !== undefined, this.#isOperation);
+    const event = this.#isKeyed && isClient ? keyedEvent(written, '', invoked, true) : written;
+    if (invoked !== undefined && contradictionOf(invoked, event) !== undefined) return false;
+    const index = this.#scanner.events++;
+    this.#builder.add({ ...event, index, time: this.#order.timeFor(time), process });
+    return true;
+  }
+
+  /** Whether the text after the last event is blank, apart from the bracket that closes a list. */
+  #isEnding(text: string): boolean {
+    return LAST_GAP.test(text) && text.includes(']') === this.#isList;
   }
 }
 
@@ -114,7 +169,7 @@ function sizeOf(path: string): number {
 function ednFields(ordinary: OrdinaryForms): FieldsOf {
   return (written) => {
     // The full parser takes a lone CR for a newline, even inside a string.
-    const text = written.replace(/\r(?!\n)/g, '\n');
+    const text = written.replace(LONE_RETURNS, '\n');
     const usual = ordinary.event(text, 0);
     if (usual !== undefined) return ordinary.end === text.length ? (usual as Fields) : undefined;
     const reader = new EdnReader(text, { source: '' });
@@ -125,13 +180,18 @@ function ednFields(ordinary: OrdinaryForms): FieldsOf {
 
 /** Returns the offset after the brace that matches the one at `from`, or -1. */
 function endOfMap(bytes: Buffer, from: number, end: number): number {
-  let [depth, inString] = [0, false];
+  let depth = 0;
+  let inString = false;
   for (let at = from; at < end; at++) {
     const byte = bytes[at];
     if (byte === BACKSLASH) at++;
     else if (byte === QUOTE) inString = !inString;
-    else if (!inString && byte === MAP) depth++;
-    else if (!inString && byte === MAP_END && --depth === 0) return at + 1;
+    else if (inString) continue;
+    else if (byte === MAP) depth++;
+    else if (byte === MAP_END) {
+      depth--;
+      if (depth === 0) return at + 1;
+    }
   }
   return -1;
 }

@@ -1,8 +1,11 @@
-const ZERO = 0x30;
+import { ZERO } from '../ascii.js';
+
 /** The longest segment. This many bytes must follow any offset at which one is looked for. */
 export const LONGEST_SEGMENT = 240;
 /** In the text of a segment, stands for any digit. */
 export const ANY_DIGIT = '\0';
+/** The `head` of a segment before a number, which is the code of ANY_DIGIT. */
+export const HEAD_OF_NUMBER = 0;
 
 /**
  * The bytes between two values that vary, such as `,"type":"ok","f":"read","value":`. The segments that can begin at
@@ -20,7 +23,7 @@ export class Segment<End> {
   /** The bytes, and the first one of the value. */
   readonly text: string;
   readonly length: number = 0;
-  /** The first byte of the value, or 0 for any digit. */
+  /** The first byte of the value, or HEAD_OF_NUMBER. */
   readonly head: number = 0;
   /** The field that the value belongs to. */
   readonly field: number = 0;
@@ -65,15 +68,22 @@ export function withSegment<End>(tree: Segment<End> | undefined, segment: Segmen
   const { text } = segment;
   let same = 0;
   while (same < text.length && text[same] === tree.text[same]) same++;
-  const branch = (fork: Segment<End>, to: Segment<End>): Segment<End> => {
-    const isDigit = to.text[fork.offset] === ANY_DIGIT;
-    const byte = isDigit ? ZERO : to.text.charCodeAt(fork.offset);
-    while (fork.branches.length < 0x80) fork.branches.push(undefined);
-    fork.branches.fill(withSegment(fork.branches[byte], to), byte, byte + (isDigit ? 10 : 1));
-    return fork;
-  };
-  if (tree.offset >= 0 && same >= tree.offset) return branch(tree, segment);
+  const isFork = tree.offset >= 0;
+  if (isFork && same >= tree.offset) {
+    addBranch(tree, segment);
+    return tree;
+  }
   const fork = new Segment<End>(text, '', 0);
   fork.offset = same;
-  return branch(branch(fork, tree), segment);
+  addBranch(fork, tree);
+  addBranch(fork, segment);
+  return fork;
+}
+
+/** Puts a segment under its byte of a fork, or under all ten digits. */
+function addBranch<End>(fork: Segment<End>, segment: Segment<End>): void {
+  const isDigit = segment.text[fork.offset] === ANY_DIGIT;
+  const byte = isDigit ? ZERO : segment.text.charCodeAt(fork.offset);
+  while (fork.branches.length < 0x80) fork.branches.push(undefined);
+  fork.branches.fill(withSegment(fork.branches[byte], segment), byte, byte + (isDigit ? 10 : 1));
 }

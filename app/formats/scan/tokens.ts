@@ -1,19 +1,9 @@
 import { exactNumber } from '../../../src/history/exact-number.js';
 import type { Codes } from '../../../src/history/transactions/codes.js';
-import { Phrases, slotOf } from './phrases.js';
+import { BACKSLASH, COLON, COMMA, DELETE, LIST_END, MAP_END, MINUS, QUOTE, SPACE, ZERO } from '../ascii.js';
 import { LONGEST_SEGMENT } from './segments.js';
 import { TextIds } from './text-ids.js';
 
-const SPACE = 0x20;
-const QUOTE = 0x22;
-const COMMA = 0x2c;
-const MINUS = 0x2d;
-const ZERO = 0x30;
-const COLON = 0x3a;
-const BACKSLASH = 0x5c;
-const LIST_END = 0x5d;
-const MAP_END = 0x7d;
-const DELETE = 0x7f;
 /** Integers of up to this many digits are exact as doubles. */
 export const EXACT_DIGITS = 15;
 /** And these fit into 32 bits. */
@@ -21,9 +11,12 @@ export const NARROW_DIGITS = 9;
 /** The length of the longest word, `false`. */
 const LONGEST_WORD = 5;
 
+// The classes of bytes, as bits.
 const BLANK = 1;
 const ENDS = 2;
 const LETTER = 4;
+/** The characters of the keywords that are scanned. */
+const WORD_CHARACTER = /[\w.?!*+/-]/;
 
 /** How many bytes a buffer must have after its input. The first must belong to no token. */
 export const PADDING = LONGEST_SEGMENT + 16;
@@ -58,7 +51,7 @@ export class Tokens {
       const character = String.fromCharCode(byte);
       if (BLANKS[syntax].includes(character)) this.#classes[byte] = BLANK | ENDS;
       else if (',]}'.includes(character)) this.#classes[byte] = ENDS;
-      else if (/[\w.?!*+/-]/.test(character)) this.#classes[byte] = LETTER;
+      else if (WORD_CHARACTER.test(character)) this.#classes[byte] = LETTER;
     }
     const words = new Map([[this.isEdn ? 'nil' : 'null', null], ['true', true] as const, ['false', false]]);
     this.#texts = new TextIds((text) => codes.codeOf(text));
@@ -109,6 +102,7 @@ export class Tokens {
     return this.isEdn || this.take(COLON) ? name : NaN;
   }
 
+  /** Reads a scalar, and returns its code or NaN. */
   scalar(): number {
     const head = this.peek();
     if (head >= ZERO && head < COLON) return this.#natural();
@@ -116,10 +110,11 @@ export class Tokens {
     const { known } = this.#recent;
     const slot = slotOf(this.view, at);
     const isKnown = this.#recent.has(slot, this.view, at) && this.#endsAt(at + (known[slot] as number), head);
-    return isKnown ? (known[slot + 1] as number) : this.#rare(at, slot);
+    return isKnown ? (known[slot + 1] as number) : this.#unknownScalar(at, slot);
   }
 
-  #rare(from: number, slot: number): number {
+  /** Reads a scalar that is neither a natural number nor a recent phrase. */
+  #unknownScalar(from: number, slot: number): number {
     const head = this.bytes[from];
     if (head === MINUS) {
       this.at = from + 1;
@@ -138,7 +133,8 @@ export class Tokens {
     for (let digit = (bytes[at] as number) - ZERO; digit >= 0 && digit <= 9; digit = (bytes[++at] as number) - ZERO)
       value = value * 10 + digit;
     const digits = at - from;
-    if (digits === 0 || (digits > 1 && bytes[from] === ZERO) || !this.#endsAt(at, ZERO)) return NaN;
+    const hasLeadingZero = digits > 1 && bytes[from] === ZERO;
+    if (digits === 0 || hasLeadingZero || !this.#endsAt(at, ZERO)) return NaN;
     if (digits <= NARROW_DIGITS) return value;
     this.hasWide = true;
     return digits > EXACT_DIGITS ? this.#codes.codeOf(exactNumber(bytes.toString('latin1', from, at))) : value;
@@ -149,7 +145,8 @@ export class Tokens {
     const { bytes, at: from } = this;
     while (((bytes[this.at] as number) - ZERO) >>> 0 <= 9) this.at++;
     const value = bytes[from] === ZERO ? NaN : Number(bytes.toString('latin1', from, this.at));
-    return value <= Number.MAX_SAFE_INTEGER || (mayRound && value < Infinity) ? value : NaN;
+    if (value <= Number.MAX_SAFE_INTEGER) return value;
+    return mayRound && value < Infinity ? value : NaN;
   }
 
   /**
@@ -167,7 +164,9 @@ export class Tokens {
         let value = 0;
         let byte = bytes[end] as number;
         for (; byte >= ZERO && byte < COLON; byte = bytes[++end] as number) value = value * 10 + (byte - ZERO);
-        if (byte !== separator || end === at || end - at > EXACT_DIGITS || bytes[at] === ZERO) break;
+        // The last item, and any that is not a plain positive integer, is left to `scalar`.
+        const isPlain = byte === separator && end > at && end - at <= EXACT_DIGITS && bytes[at] !== ZERO;
+        if (!isPlain) break;
         codes[next++] = value;
         at = end + 1;
       }
@@ -201,16 +200,67 @@ export class Tokens {
     let at = from;
     while (this.#classes[bytes[at] as number] === LETTER) at++;
     if (at === from || !this.#endsAt(at, COLON)) return NaN;
-    if (from > start) return this.#texts.of(bytes, from, at);
-    return (at - from <= LONGEST_WORD && this.#words.of(bytes, from, at)) || NaN;
+    const isKeyword = from > start;
+    if (isKeyword) return this.#texts.of(bytes, from, at);
+    if (at - from > LONGEST_WORD) return NaN;
+    // Any other word has the ID 0.
+    return this.#words.of(bytes, from, at) || NaN;
   }
 }
 
 /** The number that the four bytes at `at` spell, or -1 if they are not all digits. */
 export function fourDigits(view: DataView, at: number): number {
   const word = view.getInt32(at, true);
+  // All four bytes are converted at once: first into digits, then into two pairs, then into one number.
   const digits = (word - 0x30303030) | 0;
   const pairs = (Math.imul(digits, 10) + (digits >>> 8)) & 0x00ff00ff;
   const number = (Math.imul(pairs, 100) + (pairs >>> 16)) & 0xffff;
-  return ((digits | (word + 0x46464646)) & 0x80808080) === 0 ? number : -1;
+  // A byte below "0" sets its top bit in `digits`, and one above "9" sets it in the sum.
+  const areDigits = ((digits | (word + 0x46464646)) & 0x80808080) === 0;
+  return areDigits ? number : -1;
+}
+
+const SLOT_BITS = 9;
+/** How many numbers a slot holds. */
+const SLOT_WIDTH = 5;
+/** Three words of four bytes cover a phrase. */
+const LONGEST_PHRASE = 12;
+
+/**
+ * Remembers what short runs of bytes meant, such as `"append"` or `nil`. A history repeats a few of them all the
+ * time, and three comparisons then replace the reading of each byte. LONGEST_PHRASE bytes must follow any
+ * offset.
+ */
+class Phrases {
+  /** For each slot: the length, the meaning, and the first, middle and last four bytes. */
+  readonly known = new Int32Array(SLOT_WIDTH << SLOT_BITS);
+
+  /** Whether the phrase in this slot is at `at`. Then `known` has its length at `slot`, and its meaning after that. */
+  has(slot: number, view: DataView, at: number): boolean {
+    const { known } = this;
+    const length = known[slot] as number;
+    if (view.getInt32(at, true) !== known[slot + 2]) return false;
+    if (length <= 4) return length > 0;
+    return (
+      view.getInt32(at + (length >> 1) - 2, true) === known[slot + 3] &&
+      view.getInt32(at + length - 4, true) === known[slot + 4]
+    );
+  }
+
+  learn(slot: number, view: DataView, from: number, to: number, meaning: number): void {
+    const length = to - from;
+    if (length > LONGEST_PHRASE) return;
+    const { known } = this;
+    known[slot] = length;
+    known[slot + 1] = meaning;
+    known[slot + 2] = view.getInt32(from, true);
+    if (length <= 4) return;
+    known[slot + 3] = view.getInt32(from + (length >> 1) - 2, true);
+    known[slot + 4] = view.getInt32(to - 4, true);
+  }
+}
+
+/** The slot of a phrase by its first bytes. */
+function slotOf(view: DataView, at: number): number {
+  return SLOT_WIDTH * (Math.imul(view.getInt32(at, true), 0x9e3779b1) >>> (32 - SLOT_BITS));
 }

@@ -3,9 +3,9 @@ import { STEP_NAMES } from '../../../src/history/transactions/micro-ops.js';
 import { doubled } from '../../../src/history/transactions/pairs.js';
 import type { Steps } from '../../../src/history/transactions/steps.js';
 import { UNKNOWN_READ } from '../../../src/history/transactions/transactions.js';
+import { LIST, LIST_END } from '../ascii.js';
 import { EventScanner, type Scan } from './event-scanner.js';
 
-const [LIST, LIST_END] = [0x5b, 0x5d];
 const NONE = -1;
 /** On the tape, in place of the number of values that a read returned. */
 const WRITE = -1;
@@ -16,7 +16,7 @@ export class TransactionScanner extends EventScanner {
   readonly #null: number;
   /** The codes of the names of steps, reads first. */
   readonly #names: readonly number[];
-  /** The codes of the last event's steps. Each has WRITE or the number of values read, then its name and values. */
+  /** The codes of the last event's steps. Each has WRITE or the number of values read, then its key and values. */
   #tape = new Float64Array(1024);
   #length = 0;
 
@@ -32,38 +32,57 @@ export class TransactionScanner extends EventScanner {
   protected override steps(): number {
     const tokens = this.tokens;
     const tape = this.#tape;
-    const { hasLists } = this.#steps;
     let length = 0;
     let count = 0;
     if (!tokens.take(LIST)) return NaN;
     do {
-      const f = tokens.take(LIST) ? this.#names.indexOf(tokens.scalar()) : NONE;
-      const reads = f < STEP_NAMES.reads.length;
-      if (f === NONE || !tokens.hasMore()) return NaN;
-      const name = tokens.scalar();
-      if (Number.isNaN(name) || !tokens.hasMore()) return NaN;
-      const first = length + 2;
-      let next = first;
-      if (reads && hasLists && tokens.take(LIST)) next = tokens.items(tape, first);
-      else {
-        const code = tokens.scalar();
-        if (reads && hasLists ? code !== this.#null : Number.isNaN(code)) return NaN;
-        if (!reads || !hasLists) tape[next++] = code;
-      }
-      if (next === NONE || !tokens.take(LIST_END)) return NaN;
-      tape[length] = reads ? next - first : WRITE;
-      tape[length + 1] = name;
-      length = next;
+      length = this.#readStep(length);
+      if (length === NONE) return NaN;
       count++;
     } while (tokens.hasMore());
-    // What did not fit was dropped.
-    if (length > tape.length) this.#tape = doubled(tape);
     this.#length = length;
-    return length <= tape.length && tokens.take(LIST_END) ? count : NaN;
+    if (length > tape.length) {
+      // What did not fit was dropped, so the full parser reads this event.
+      this.#tape = doubled(tape);
+      return NaN;
+    }
+    return tokens.take(LIST_END) ? count : NaN;
+  }
+
+  /** Reads `[name, key, value]` onto the tape from `place` on. Returns the place after it, or NONE. */
+  #readStep(place: number): number {
+    const tokens = this.tokens;
+    const tape = this.#tape;
+    if (!tokens.take(LIST)) return NONE;
+    const f = this.#names.indexOf(tokens.scalar());
+    if (f === NONE || !tokens.hasMore()) return NONE;
+    const key = tokens.scalar();
+    if (Number.isNaN(key) || !tokens.hasMore()) return NONE;
+    const isRead = f < STEP_NAMES.reads.length;
+    const first = place + 2;
+    const next = isRead && this.#steps.hasLists ? this.#readList(first) : this.#readScalar(first);
+    if (next === NONE || !tokens.take(LIST_END)) return NONE;
+    tape[place] = isRead ? next - first : WRITE;
+    tape[place + 1] = key;
+    return next;
+  }
+
+  /** Reads what a read of a list returned. Null counts as the empty list. */
+  #readList(place: number): number {
+    const tokens = this.tokens;
+    if (tokens.take(LIST)) return tokens.items(this.#tape, place);
+    return tokens.scalar() === this.#null ? place : NONE;
+  }
+
+  #readScalar(place: number): number {
+    const code = this.tokens.scalar();
+    if (Number.isNaN(code)) return NONE;
+    this.#tape[place] = code;
+    return place + 1;
   }
 
   protected override ask(count: number, group: number): boolean {
-    if (!(count > 0)) return false;
+    if (Number.isNaN(count)) return false;
     const steps = this.#steps;
     const tape = this.#tape;
     for (let at = 0; at < this.#length;) {
@@ -81,8 +100,11 @@ export class TransactionScanner extends EventScanner {
     const tape = this.#tape;
     let step = steps.firstStep[row] as number;
     if (step + count !== steps.firstStep[row + 1]) return false;
-    for (let at = 0; at < this.#length; at += 2 + Math.abs(tape[at] as number), step++)
-      if (tape[at] === WRITE && !steps.writes(step, tape[at + 1] as number, tape[at + 2] as number)) return false;
+    for (let at = 0; at < this.#length; step++) {
+      const values = tape[at] as number;
+      if (values === WRITE && !steps.writes(step, tape[at + 1] as number, tape[at + 2] as number)) return false;
+      at += 2 + Math.abs(values);
+    }
     return true;
   }
 
