@@ -7,10 +7,11 @@ const isList = (value: unknown): value is readonly unknown[] => Array.isArray(va
 /** The value of an event, with what Jepsen's Kafka tests say about it in fields of their own. */
 export function withKafkaFields(fields: Readonly<Record<string, unknown>>): unknown {
   const { f, value = null } = fields;
-  if (f === 'assign' && fields['seek-to-beginning?'] === true && isList(value))
-    return { keys: value, seek: 'beginning' };
+  const seeksToBeginning = f === 'assign' && fields['seek-to-beginning?'] === true;
+  if (seeksToBeginning && isList(value)) return { keys: value, seek: 'beginning' };
   const log = fields['rebalance-log'];
-  if (!isList(log) || log.length === 0 || !isList(value) || !STEPPED.includes(f as string)) return value;
+  const wasRebalanced = isList(log) && log.length > 0;
+  if (!wasRebalanced || !isList(value) || !STEPPED.includes(f as string)) return value;
   const rebalanced = log.flatMap((change) => (isRecord(change) && isList(change.keys) ? change.keys : []));
   return value.map((step) => (isList(step) && step[0] === 'poll' ? ['poll', step[1] ?? null, { rebalanced }] : step));
 }
@@ -33,9 +34,15 @@ export function errorIn({ type, f, value, error }: Readonly<Record<string, unkno
 export function errorOf(error: unknown): OpError | undefined {
   if (error === undefined || error === null || error === '') return undefined;
   if (typeof error === 'string') return { code: error };
-  const fields = isRecord(error) ? error : {};
-  const [code, message] = isList(error) && error.length === 2 ? error : [fields.code, fields.message ?? fields.text];
-  const isCode = typeof code === 'string' || typeof code === 'number';
-  if (isCode && typeof message === 'string') return { code: String(code), message };
-  return { code: isCode && !isList(error) ? String(code) : JSON.stringify(error) };
+  if (isList(error) && error.length === 2) {
+    const [code, message] = error;
+    if (isCode(code) && typeof message === 'string') return { code: String(code), message };
+  } else if (isRecord(error) && isCode(error.code)) {
+    const code = String(error.code);
+    const message = error.message ?? error.text;
+    return typeof message === 'string' ? { code, message } : { code };
+  }
+  return { code: JSON.stringify(error) };
 }
+
+const isCode = (code: unknown): code is string | number => typeof code === 'string' || typeof code === 'number';

@@ -43,8 +43,10 @@ export interface Disorder {
  * vice versa.
  */
 export class EventOrder {
+  /** The last index, and whether every event so far had one. */
   #index = -1;
   #indexed = true;
+  /** The time that was recorded for the last event. */
   #time = -1;
   /** The latest completion time, the start time of that operation, and the latest invocation time. */
   #end = -Infinity;
@@ -64,7 +66,9 @@ export class EventOrder {
   /** Whether an event is certainly in order. `numbers` has its index and time, with NaN for what it omits. */
   isNext(numbers: Float64Array): boolean {
     const time = numbers[1] as number;
-    return !((numbers[0] as number) <= this.#index || time < this.#begin || time < this.#end);
+    // A comparison with NaN is false, so a missing number never goes back.
+    const goesBack = (numbers[0] as number) <= this.#index || time < this.#begin || time < this.#end;
+    return !goesBack;
   }
 
   /** Does what `add` and `timeFor` do for such an event, without their checks. */
@@ -73,32 +77,51 @@ export class EventOrder {
     const time = numbers[1] as number;
     if (index >= 0) this.#index = index;
     else this.#indexed = false;
+    const hasTime = !Number.isNaN(time);
     // Until an event has a time, there is none to forget.
-    if (Number.isNaN(time) && this.#begin === -Infinity) return ++this.#time;
+    if (!hasTime && this.#begin === -Infinity) return ++this.#time;
     const began = isOk ? this.#beganAt(process) : NaN;
     this.#setBegan(process, isInvoke ? time : NaN);
     if (!isInvoke && this.#overtaken.size > 0) this.#overtaken.delete(process);
-    if (Number.isNaN(time)) return ++this.#time;
-    if (isInvoke || (isOk && Number.isNaN(began))) this.#begin = time;
+    if (!hasTime) return ++this.#time;
+    // An operation whose start is unknown counts as beginning at its end.
+    const lacksStart = isOk && Number.isNaN(began);
+    if (isInvoke || lacksStart) this.#begin = time;
     if (isOk && time > this.#end) {
       this.#end = time;
-      this.#endBegan = Number.isNaN(began) ? time : began;
+      this.#endBegan = lacksStart ? time : began;
     }
-    return (this.#time = time);
+    this.#time = time;
+    return time;
   }
 
   /** Adds the next event. `index` and `time` are undefined if the event omits them. */
   add(process: ProcessId, type: OpType, index: number | undefined, time: number | undefined): Disorder | undefined {
-    if (this.#watch.onStamp !== undefined) return void this.#watch.onStamp({ index, time });
-    if (index === undefined) this.#indexed = false;
-    else if (index <= this.#index)
-      return { field: 'index', message: `expected a number above ${this.#index}, found ${index}` };
-    else this.#index = index;
-    if (type === 'invoke') {
-      this.#setBegan(process, Number(time ?? NaN));
-      if (time !== undefined && time < this.#end && !this.#indexed) this.#overtaken.set(process, this.#end);
-      return time === undefined ? undefined : this.#begins(time);
+    if (this.#watch.onStamp !== undefined) {
+      this.#watch.onStamp({ index, time });
+      return undefined;
     }
+    if (index !== undefined && index <= this.#index)
+      return { field: 'index', message: `expected a number above ${this.#index}, found ${index}` };
+    if (index === undefined) this.#indexed = false;
+    else this.#index = index;
+    return type === 'invoke' ? this.#addInvocation(process, time) : this.#addCompletion(process, type, time);
+  }
+
+  /** Returns the time to record for the last added event: its own, or one nanosecond after the previous event. */
+  timeFor(time: number | undefined): number {
+    this.#time = time ?? this.#time + 1;
+    return this.#time;
+  }
+
+  #addInvocation(process: ProcessId, time: number | undefined): Disorder | undefined {
+    this.#setBegan(process, Number(time ?? NaN));
+    if (time === undefined) return undefined;
+    if (time < this.#end && !this.#indexed) this.#overtaken.set(process, this.#end);
+    return this.#begins(time);
+  }
+
+  #addCompletion(process: ProcessId, type: OpType, time: number | undefined): Disorder | undefined {
     const began = this.#beganAt(process);
     this.#setBegan(process, NaN);
     const overtaken = this.#overtaken.size === 0 ? undefined : this.#overtaken.get(process);
@@ -110,14 +133,11 @@ export class EventOrder {
       const message = `expected at least ${overtaken}, found ${time}: the whole operation follows one that ended later`;
       return { field: 'time', message };
     }
-    return Number.isNaN(began) ? (this.#begins(time) ?? this.#ends(time, time)) : this.#ends(time, began);
+    if (Number.isNaN(began)) return this.#begins(time) ?? this.#ends(time, time);
+    return this.#ends(time, began);
   }
 
-  /** Returns the time to record for the last added event: its own, or one nanosecond after the previous event. */
-  timeFor(time: number | undefined): number {
-    return (this.#time = time ?? this.#time + 1);
-  }
-
+  /** Notes the start of an operation, which must not be earlier than the latest end. */
   #begins(time: number): Disorder | undefined {
     if (time > this.#begin) this.#begin = time;
     if (time >= this.#end || this.#tolerates(this.#end - time, this.#end - this.#endBegan)) return undefined;
@@ -129,6 +149,7 @@ export class EventOrder {
     };
   }
 
+  /** Notes the end of an operation, which must not be earlier than the latest start. */
   #ends(time: number, began: number): Disorder | undefined {
     if (time < this.#begin && !this.#tolerates(this.#begin - time, time - began)) {
       return {

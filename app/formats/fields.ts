@@ -1,6 +1,7 @@
 /** What all readers know about the names of an event's fields. */
 import { exactNumber, isNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
+import type { OpType } from '../../src/history/op.js';
 import { READS, REFUSABLE } from './broker-fields.js';
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -62,7 +63,14 @@ const TYPES: Readonly<Record<string, string>> = {
   timeout: 'info',
 };
 
-const isUsualType = (type: unknown): boolean =>
+const SEPARATORS = /[-_ :]/g;
+const CAPITALIZED = /^[A-Z]/;
+/** 2026-01-31T12:00:00.000000001Z. The groups are the day, the time of day, the fraction and the zone. */
+const DATE = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:?\d\d)?$/;
+/** `:read` */
+const KEYWORD = /^:[^\s:]/;
+
+export const isOpType = (type: unknown): type is OpType =>
   type === 'invoke' || type === 'ok' || type === 'fail' || type === 'info';
 
 /** The type of event that a word such as `OK` or `timeout` stands for. */
@@ -71,7 +79,7 @@ export function typeCalled(word: unknown): string | undefined {
 }
 
 /** `ClientId`, `client_id` and `:client-id` are all `clientid`. */
-const bareName = (name: string): string => name.toLowerCase().replace(/[-_ :]/g, '');
+const bareName = (name: string): string => name.toLowerCase().replace(SEPARATORS, '');
 
 /** Whether a field that is not one of the usual may change what an event says. */
 export const mayMatter = (name: string): boolean => KAFKA_FIELDS.includes(name) || ALL_NAMES.has(bareName(name));
@@ -79,7 +87,11 @@ export const mayMatter = (name: string): boolean => KAFKA_FIELDS.includes(name) 
 /** The names of the fields that say something and that no checker will see, if there are any. */
 export function ignoredIn(fields: Fields): readonly string[] | undefined {
   let names: string[] | undefined;
-  for (const name in fields) if (!READ.has(name) && fields[name] !== null) (names ??= []).push(name);
+  for (const name in fields) {
+    if (READ.has(name) || fields[name] === null) continue;
+    names ??= [];
+    names.push(name);
+  }
   return names;
 }
 
@@ -90,8 +102,9 @@ const RESULT = { value: [...RESULT_NAMES, 'value', 'val', 'v'] };
 
 /** Gives the fields of an event their usual names. A field with another name counts only in place of a missing one. */
 export function withUsualNames(fields: Fields): Fields {
-  if (ignoredIn(fields) === undefined && isUsualType(fields.type)) return fields;
-  const usual = withUsualType(renamed(fields, fields.time !== undefined || hasOtherTime(fields) ? NAMES : TIMELESS));
+  if (ignoredIn(fields) === undefined && isOpType(fields.type)) return fields;
+  const hasTime = fields.time !== undefined || hasOtherTime(fields);
+  const usual = withUsualType(renamed(fields, hasTime ? NAMES : TIMELESS));
   if (usual.type !== 'ok') return renamed(usual, ARGUMENT);
   return withFlags(renamed(usual, RESULT));
 }
@@ -107,23 +120,27 @@ function withUsualType(fields: Fields): Fields {
   const { type, f } = fields;
   const usual = typeCalled(type) ?? type;
   if (usual === type) return fields;
-  const isCapital = /^[A-Z]/.test(type as string) && typeof f === 'string';
+  const isCapital = CAPITALIZED.test(type as string) && typeof f === 'string';
   return { ...fields, type: usual, ...(isCapital && { f: f.toLowerCase() }) };
 }
 
 /** A read that found nothing has no value, although Go writes 0 or "". A change that was refused returns false. */
 function withFlags(fields: Fields): Fields {
-  const name = READS.includes(fields.f) ? 'found' : REFUSABLE.includes(fields.f) ? 'ok' : undefined;
-  if (name === undefined) return fields;
+  if (READS.includes(fields.f)) return withFlag(fields, 'found', null);
+  if (REFUSABLE.includes(fields.f)) return withFlag(fields, 'ok', false);
+  return fields;
+}
+
+/** Removes a flag, if there is one. If it is false, the value becomes `valueIfFalse`. */
+function withFlag(fields: Fields, name: keyof typeof FLAG_NAMES, valueIfFalse: unknown): Fields {
   const { [name]: flag, ...others } = renamed(fields, { [name]: FLAG_NAMES[name] });
   if (typeof flag !== 'boolean') return fields;
-  return flag ? { value: null, ...others } : { ...others, value: name === 'found' ? null : false };
+  return flag ? { value: null, ...others } : { ...others, value: valueIfFalse };
 }
 
 /** Converts a date such as 2026-01-31T12:00:00.000000001Z to nanoseconds since 1970, or undefined if invalid. */
 export function nanosecondsOf(date: string): number | undefined {
-  const [, day, clock, fraction = '', zone = 'Z'] =
-    /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:?\d\d)?$/.exec(date) ?? [];
+  const [, day, clock, fraction = '', zone = 'Z'] = DATE.exec(date) ?? [];
   const ms = day === undefined ? NaN : Date.parse(`${day}T${clock}${zone}`);
   return ms > 0 ? exactNumber(`${ms / 1000}${fraction.padEnd(9, '0')}`) : undefined;
 }
@@ -132,7 +149,7 @@ export function nanosecondsOf(date: string): number | undefined {
 export function wrapperProblem(fields: Fields): readonly [message: string, hint: string] | undefined {
   if ((fields.type ?? fields.process ?? fields.f) !== undefined) return undefined;
   const isHistory = (list: unknown): boolean => Array.isArray(list) && isRecord(list[0]) && !isNumber(list[0]);
-  const name = Object.keys(fields).find((one) => one !== 'value' && isHistory(fields[one]));
+  const name = Object.keys(fields).find((field) => field !== 'value' && isHistory(fields[field]));
   if (name === undefined) return undefined;
   const hint = `Pass only that list. In JSON, jq '.[${JSON.stringify(name)}]' extracts it.`;
   return [`this is not an event, but its field ${name} has a list of records`, hint];
@@ -146,21 +163,32 @@ const LAST = new WeakMap<Names, { readonly written: readonly string[]; readonly 
 /** Gives each name in `names` that is missing to the first field that is called by one of its other names. */
 export function renamed(fields: Fields, names: Names): Fields {
   const written = Object.keys(fields).filter((name) => fields[name] !== undefined);
-  let last = LAST.get(names);
-  if (last?.written.length !== written.length || last.written.some((name, n) => name !== written[n]))
-    LAST.set(names, (last = { written, usual: usualNames(written, names) }));
-  const made: Record<string, unknown> = {};
-  // To assign to __proto__ would not make a field.
-  last.usual.forEach((name, n) => (made[name === '__proto__' ? 'proto' : name] = fields[written[n] as string]));
-  return made;
+  const usual = cachedUsualNames(written, names);
+  const result: Record<string, unknown> = {};
+  for (let n = 0; n < usual.length; n++) {
+    const name = usual[n] as string;
+    // To assign to __proto__ would not make a field.
+    result[name === '__proto__' ? 'proto' : name] = fields[written[n] as string];
+  }
+  return result;
+}
+
+function cachedUsualNames(written: readonly string[], names: Names): readonly string[] {
+  const last = LAST.get(names);
+  const isSame = last?.written.length === written.length && last.written.every((name, n) => name === written[n]);
+  if (isSame) return last.usual;
+  const usual = usualNames(written, names);
+  LAST.set(names, { written, usual });
+  return usual;
 }
 
 function usualNames(written: readonly string[], names: Names): readonly string[] {
   const usual = [...written];
   const bare = written.map((name) => (Object.hasOwn(names, name) ? '' : bareName(name)));
   for (const [name, others] of Object.entries(names)) {
-    const found = written.includes(name) ? undefined : others.find((other) => bare.includes(other));
-    if (found !== undefined) usual[bare.indexOf(found)] = name;
+    if (written.includes(name)) continue;
+    const synonym = others.find((other) => bare.includes(other));
+    if (synonym !== undefined) usual[bare.indexOf(synonym)] = name;
   }
   return usual;
 }
@@ -178,7 +206,7 @@ export function withoutColons(fields: Fields): Fields {
   return isConverted || isKeyword(fields.f) || isKeyword(fields.process) ? (plain(fields) as Fields) : fields;
 }
 
-const isKeyword = (text: unknown): text is string => typeof text === 'string' && /^:[^\s:]/.test(text);
+const isKeyword = (text: unknown): text is string => typeof text === 'string' && KEYWORD.test(text);
 
 function plain(data: unknown): unknown {
   if (isKeyword(data)) return data.slice(1);

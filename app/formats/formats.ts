@@ -39,11 +39,44 @@ interface Format {
   readonly writer?: () => Promise<(op: Op) => string>;
 }
 
-const isNdjson = ({ start, name }: Sample): boolean =>
-  /^\{\s*"/.test(start) || (/^(\{\s*\}|$)/.test(start) && !name.endsWith('.edn'));
+// How the formats begin.
+const JSON_OBJECT = /^\{\s*"/;
+const EMPTY_OBJECT_OR_NOTHING = /^(\{\s*\}|$)/;
+const LIST_OF_JSON_OBJECTS = /^\[\s*\{\s*"/;
+const EMPTY_LIST = /^\[\s*\]/;
+/** A line after which JSON must go on. */
+const OPEN_LINE = /[{[,]$/;
+/** A collection, a tag, metadata, a comment, or nothing. */
+const EDN_FORM = /^([{[(#^;]|$)/;
+/** `0 :invoke :write`, perhaps after the time stamp of a CI service. */
+const TEXT_EVENT = /^(\[?\d{4}-[\d\-T :.,]+Z?\]?\s+)?[\w:"]\S*\s+:[a-z]+\s+(:\S|nil\b)/;
+/** An event as a tuple or a map. Its error may quote a line of a log. */
+const FIRST_EVENT = /^[[(\s]*([\w:]+\s+:[a-z]+\s+:|(#[\w.]+\s*)?\{\s*:|\{[^]{0,4000}?"(f|value)"\s*:)/;
+/** `w(` */
+const PLUME_STEP = /^[rw]\s*\(/;
+/** `w 7 1`, perhaps after separators. */
+const AWDIT_STEP = /^([-=]+\s+)*[rw]\s+-?\d+\s+-?\d/;
+/** At least four names with the same separator: `process,type,f,value`. */
+const TABLE_HEADER = /^"?[\w ]+"?([,;\t])("?[\w ]+"?\1){2,}"?[\w ]+"?\r?\n/;
+/** A line with which any of the formats could begin. */
+const MAY_BEGIN_HISTORY = /^\s*(\[\s*$|[[{]+\s*[":{]|\{\s*$|[\drw])/;
+
+function isNdjson({ start, name }: Sample): boolean {
+  if (JSON_OBJECT.test(start)) return true;
+  return EMPTY_OBJECT_OR_NOTHING.test(start) && !name.endsWith('.edn');
+}
+
+function isJson({ start, name }: Sample): boolean {
+  if (LIST_OF_JSON_OBJECTS.test(start) || isIndentedJson(start) || hasOperations(start)) return true;
+  return EMPTY_LIST.test(start) && name.endsWith('.json');
+}
+
 /** Whether the first object goes on in the next line, as jq prints it. */
-const isIndentedJson = (start: string): boolean =>
-  /^\{\s*"/.test(start) && /[{[,]$/.test(start.slice(0, start.indexOf('\n') + 1).trimEnd());
+function isIndentedJson(start: string): boolean {
+  const firstLine = start.slice(0, start.indexOf('\n') + 1).trimEnd();
+  return JSON_OBJECT.test(start) && OPEN_LINE.test(firstLine);
+}
+
 /** Whether the first line is a whole operation, which the reader of NDJSON does not take. */
 function hasOperations(start: string): boolean {
   try {
@@ -52,22 +85,21 @@ function hasOperations(start: string): boolean {
     return false;
   }
 }
-const isJson = ({ start, name }: Sample): boolean =>
-  /^\[\s*\{\s*"/.test(start) ||
-  isIndentedJson(start) ||
-  hasOperations(start) ||
-  (/^\[\s*\]/.test(start) && name.endsWith('.json'));
-/** A line of history.txt, perhaps after the time stamp of a CI service. */
-const isJepsenText = ({ start }: Sample): boolean =>
-  /^(\[?\d{4}-[\d\-T :.,]+Z?\]?\s+)?[\w:"]\S*\s+:[a-z]+\s+(:\S|nil\b)/.test(
-    stripVTControlCharacters(start.slice(0, 1000)),
-  );
-/** An event as a tuple or a map. Its error may quote a line of a log. */
-const FIRST_EVENT = /^[[(\s]*([\w:]+\s+:[a-z]+\s+:|(#[\w.]+\s*)?\{\s*:|\{[^]{0,4000}?"(f|value)"\s*:)/;
-const isJepsenLog = (sample: Sample): boolean =>
-  !FIRST_EVENT.test(sample.start.slice(0, 5000)) &&
-  /j(epsen)?\.(util|print|core|cli)([ "\]\p{Cc}]|:[\s\d\p{Cc}])/u.test(sample.text) &&
-  !isJepsenText(sample);
+
+function isEdn(sample: Sample): boolean {
+  return EDN_FORM.test(sample.start) && !isNdjson(sample) && !isJson(sample);
+}
+
+function isJepsenText({ start }: Sample): boolean {
+  return TEXT_EVENT.test(stripVTControlCharacters(start.slice(0, 1000)));
+}
+
+function isJepsenLog(sample: Sample): boolean {
+  if (FIRST_EVENT.test(sample.start.slice(0, 5000))) return false;
+  // `jepsen.util ` or `j.core:`. It is built only here, because a Unicode class would slow the start of every check.
+  const jepsenLogger = /j(epsen)?\.(util|print|core|cli)([ "\]\p{Cc}]|:[\s\d\p{Cc}])/u;
+  return jepsenLogger.test(sample.text) && !isJepsenText(sample);
+}
 
 const EVENT_FORMATS = {
   ndjson: {
@@ -90,7 +122,7 @@ const EVENT_FORMATS = {
   edn: {
     example:
       '{:process 0, :type :invoke, :f :write, :value 3}, one after the other or in one vector; or [0 :invoke :write 3]',
-    looksLike: (sample) => /^([{[(#^;]|$)/.test(sample.start) && !isNdjson(sample) && !isJson(sample),
+    looksLike: isEdn,
     open: async (chunks, options) => {
       const { EdnEvents } = await import('./import/jepsen-edn.js');
       return piecewise(chunks, new EdnEvents(options), options.source, options.timer);
@@ -101,16 +133,16 @@ const EVENT_FORMATS = {
     example: 'INFO [jepsen worker 0] jepsen.util: 0 :invoke :write 3, among other lines',
     looksLike: isJepsenLog,
     open: async (chunks, options, onTorn) => {
-      const { logEvents } = await import('./import/jepsen-lines.js');
-      return linewise(chunks, logEvents(options), options, onTorn);
+      const { LogEvents } = await import('./import/jepsen-lines.js');
+      return linewise(chunks, new LogEvents(options), options, onTorn);
     },
   },
   'jepsen-txt': {
     example: '0 :invoke :write 3, one per line',
     looksLike: isJepsenText,
     open: async (chunks, options, onTorn) => {
-      const { textEvents } = await import('./import/jepsen-lines.js');
-      return linewise(chunks, textEvents(options), options, onTorn);
+      const { TextEvents } = await import('./import/jepsen-lines.js');
+      return linewise(chunks, new TextEvents(options), options, onTorn);
     },
   },
 } satisfies Record<string, Format>;
@@ -118,13 +150,13 @@ const EVENT_FORMATS = {
 const SESSION_FORMATS = {
   plume: {
     example: 'w(7,1,0,3) for key, value, session and transaction, one per line',
-    looksLike: ({ start }) => /^[rw]\s*\(/.test(start),
+    looksLike: ({ start }) => PLUME_STEP.test(start),
     open: async (chunks, options) => (await import('./import/sessions.js')).plumeEvents(chunks, options),
     sessions: { initial: 0 },
   },
   awdit: {
     example: 'w 7 1 for key and value, one per line, with ----- between transactions and ===== between sessions',
-    looksLike: ({ start }) => /^([-=]+\s+)*[rw]\s+-?\d+\s+-?\d/.test(start),
+    looksLike: ({ start }) => AWDIT_STEP.test(start),
     open: async (chunks, options) => (await import('./import/sessions.js')).awditEvents(chunks, options),
     sessions: {},
   },
@@ -142,7 +174,7 @@ export const FORMAT_NAMES = Object.keys(FORMATS) as readonly HistoryFormat[];
 /** The number of bytes that is first used to detect a format. */
 export const SAMPLE_BYTES = 64 * 1024;
 /** How many characters a sample needs after its blanks and comments to tell the formats apart. */
-const TELLING = 256;
+const MIN_SAMPLE_CHARS = 256;
 
 function sampleOf(bytes: Buffer, name: string): Sample {
   const text = bytes.toString().replace(/^\uFEFF/, '');
@@ -152,7 +184,8 @@ function sampleOf(bytes: Buffer, name: string): Sample {
 /** The format of a plain text with these first bytes, or undefined if none matches or more bytes are needed. */
 export function formatIn(bytes: Buffer, name: string, isAll: boolean): HistoryFormat | undefined {
   const sample = sampleOf(bytes, name);
-  if (!isAll && (sample.start.length < TELLING || sample.start.startsWith(';'))) return undefined;
+  const isTooShort = sample.start.length < MIN_SAMPLE_CHARS || sample.start.startsWith(';');
+  if (isTooShort && !isAll) return undefined;
   return FORMAT_NAMES.findLast((format) => FORMATS[format].looksLike(sample));
 }
 
@@ -161,28 +194,24 @@ export function detectFormat(bytes: Buffer, name: string): HistoryFormat {
   const detected = formatIn(bytes, name, true);
   if (detected !== undefined) return detected;
   const { text, start } = sampleOf(bytes, name);
-  if (start.slice(0, TELLING).includes('\0'))
+  if (start.slice(0, MIN_SAMPLE_CHARS).includes('\0'))
     throw new FaultlineError('history-format', `${name}: the file holds binary data`, {
       kind: 'usage',
       hint: 'Pass a history as text, such as history.ndjson or history.edn.',
     });
-  const known = FORMAT_NAMES.map((format) => `${format}: ${FORMATS[format].example}`).join('; ');
-  throw new FaultlineError(
-    'history-format',
-    `${name}: unrecognized history format; the file begins with ${JSON.stringify(start.slice(0, 40))}`,
-    {
-      kind: 'usage',
-      hint:
-        titleHint(text, name) ??
-        (isTable(start)
-          ? TABLE_HINT
-          : `Specify the format with --format, or rewrite the history in a supported one. The formats are ${known}.`),
-    },
-  );
+  const message = `${name}: unrecognized history format; the file begins with ${JSON.stringify(start.slice(0, 40))}`;
+  throw new FaultlineError('history-format', message, {
+    kind: 'usage',
+    hint: titleHint(text, name) ?? formatHint(start),
+  });
 }
 
-const isTable = (start: string): boolean =>
-  /^"?[\w ]+"?([,;\t])("?[\w ]+"?\1){2,}"?[\w ]+"?\r?\n/.test(start.slice(0, 1000));
+function formatHint(start: string): string {
+  if (TABLE_HEADER.test(start.slice(0, 1000))) return TABLE_HINT;
+  const examples = FORMAT_NAMES.map((format) => `${format}: ${FORMATS[format].example}`).join('; ');
+  return `Specify the format with --format, or rewrite the history in a supported one. The formats are ${examples}.`;
+}
+
 const TABLE_HINT =
   'It looks like a table. Write each row as a JSON object on a line of its own, such as ' +
   '{"process":0,"f":"write","key":"x","value":3,"start":10,"end":12}.';
@@ -191,9 +220,8 @@ const TABLE_HINT =
 function titleHint(text: string, name: string): string | undefined {
   const lines = text.slice(0, SAMPLE_BYTES).split('\n', 20);
   for (const [i, line] of lines.entries()) {
-    const format =
-      /^\s*(\[\s*$|[[{]+\s*[":{]|\{\s*$|[\drw])/.test(line) &&
-      formatIn(Buffer.from(lines.slice(i).join('\n')), name, true);
+    if (!MAY_BEGIN_HISTORY.test(line)) continue;
+    const format = formatIn(Buffer.from(lines.slice(i).join('\n')), name, true);
     if (format) return `From line ${i + 1} it looks like ${format}. Remove the lines around the history.`;
   }
   return undefined;

@@ -11,6 +11,8 @@ export { readHistory, type ReadResult } from './read-history.js';
 const BATCH_CHARS = 64 * 1024;
 /** Maximum time that an event is buffered, in milliseconds. */
 const BATCH_MS = 3;
+/** Its group is the line up to the field `format`, which comes last. */
+const FIRST_LINE_WITH_FORMAT = /^([^\n]*),"format":\d+\}\n/;
 
 /**
  * Appends events to a new NDJSON file during a run, in small batches. If this process dies, the file holds a prefix of
@@ -146,7 +148,7 @@ export class JournalWriter implements Disposable {
 
 /** The text of a journal without its format number, to compare it with one that another version wrote. */
 export function withoutFormat(journal: string): string {
-  return journal.replace(/^([^\n]*),"format":\d+\}\n/, '$1}\n');
+  return journal.replace(FIRST_LINE_WITH_FORMAT, '$1}\n');
 }
 
 function isExisting(error: unknown): boolean {

@@ -28,11 +28,16 @@ export function tornLine({ text, number, terminated }: Line): { line: number; te
   // After a power failure, zeros may stand for what was not written.
   let end = text.length;
   while (text.charCodeAt(end - 1) === 0) end--;
+  const hasZeros = end < text.length;
   const written = text.slice(0, end).trimStart();
   const error = locateJsonError(written);
-  const isTorn =
-    error === undefined
-      ? end < text.length
-      : /^(\{|$)/.test(written) && error.expected !== END_OF_LINE && PART_OF_TOKEN.test(written.slice(error.offset));
-  return isTorn ? { line: number, text: text.length > 200 ? `${text.slice(0, 200)} ...` : text } : undefined;
+  const isTorn = error === undefined ? hasZeros : isStartOfObject(written, error);
+  if (!isTorn) return undefined;
+  return { line: number, text: text.length > 200 ? `${text.slice(0, 200)} ...` : text };
+}
+
+/** Whether the only fault of a text is that it ends before its object does. */
+function isStartOfObject(text: string, { expected, offset }: JsonError): boolean {
+  if (text !== '' && !text.startsWith('{')) return false;
+  return expected !== END_OF_LINE && PART_OF_TOKEN.test(text.slice(offset));
 }

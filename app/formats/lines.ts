@@ -21,12 +21,16 @@ export interface Line {
  * chunk and one line. Throws FaultlineError `history-line-length` (usage) with the file and line.
  */
 export async function* readLines(chunks: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<readonly Line[]> {
-  let [tail, tailBytes, number] = ['', 0, 1];
+  /** The line that the last chunk left unfinished. */
+  let tail = '';
+  let tailBytes = 0;
+  let number = 1;
   for await (const chunk of chunks) {
     const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength);
-    const first = bytes.indexOf(NEWLINE);
-    if (tailBytes + (first < 0 ? bytes.length : first) >= MAX_EVENT_BYTES) throw longLineError(file, number);
-    tailBytes = (first < 0 ? tailBytes : 0) + bytes.length - bytes.lastIndexOf(NEWLINE) - 1;
+    const firstEnd = bytes.indexOf(NEWLINE);
+    const firstLineBytes = tailBytes + (firstEnd < 0 ? bytes.length : firstEnd);
+    if (firstLineBytes >= MAX_EVENT_BYTES) throw longLineError(file, number);
+    tailBytes = firstEnd < 0 ? firstLineBytes : bytes.length - bytes.lastIndexOf(NEWLINE) - 1;
     const text = bytes.toString();
     const lines: Line[] = [];
     let from = 0;
@@ -61,20 +65,29 @@ export function wholeCharacters(bytes: Buffer): Buffer {
   for (let back = 1; back <= 3; back++) {
     const byte = bytes.at(-back) ?? 0;
     if (byte < 0x80) break;
-    if (byte >= 0xc0) return back < (byte < 0xe0 ? 2 : byte < 0xf0 ? 3 : 4) ? bytes.subarray(0, -back) : bytes;
+    const beginsCharacter = byte >= 0xc0;
+    if (beginsCharacter) return back < characterBytes(byte) ? bytes.subarray(0, -back) : bytes;
   }
   return bytes;
 }
 
+/** The length of a character in UTF-8, by the first of its several bytes. */
+function characterBytes(firstByte: number): number {
+  if (firstByte < 0xe0) return 2;
+  return firstByte < 0xf0 ? 3 : 4;
+}
+
 /** The error for a block of lines that is not UTF-8. `first` is the number of its first line. */
 export function encodingError(block: Buffer, first: number, file: string): FaultlineError {
-  let [number, from] = [first, 0];
+  let number = first;
+  let from = 0;
   for (; ; number++) {
     const end = block.indexOf(NEWLINE, from) + 1;
     if (end === 0 || !isUtf8(block.subarray(from, end))) break;
     from = end;
   }
-  const hint = block.subarray(from, from + 1024).some((byte) => byte < 0x07)
+  const isBinary = block.subarray(from, from + 1024).some((byte) => byte < 0x07);
+  const hint = isBinary
     ? 'It holds binary data, or mixes encodings. A history is text in UTF-8 or UTF-16.'
     : 'Save it as UTF-8. If it is in Windows-1252 or Latin-1: iconv -f WINDOWS-1252 -t UTF-8 FILE > NEW';
   return new FaultlineError('history-encoding', `${file}:${number}: not UTF-8 text`, { kind: 'usage', hint });

@@ -1,12 +1,20 @@
 import { FaultlineError } from '../../src/errors.js';
-import type { Op, OpError, OpType } from '../../src/history/op.js';
+import type { Key, Op, OpError, OpType } from '../../src/history/op.js';
 import { ORDER_HINT, type EventOrder } from './event-order.js';
 import { isNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
 import { shortened } from './import/text-error.js';
 import { locateJsonError } from './json-error.js';
 import { errorIn, errorOf, withKafkaFields } from './broker-fields.js';
-import { ignoredIn, nanosecondsOf, withoutColons, withUsualNames, wrapperProblem } from './fields.js';
+import {
+  ignoredIn,
+  isOpType,
+  nanosecondsOf,
+  withoutColons,
+  withUsualNames,
+  wrapperProblem,
+  type Fields,
+} from './fields.js';
 import { contradictionOf, type Invoked } from '../../src/history/completions.js';
 import { END_OF_LINE, parseJson } from '../../src/history/json.js';
 
@@ -52,42 +60,50 @@ const EXPECTED = {
   node: 'the name of a node',
   value: 'the result of the operation (null if it has none)',
 } as const;
+type FieldName = keyof typeof EXPECTED;
+
+/** After an object: the next one, or a comma at the end of the line, as within a JSON array. */
+const ANOTHER_OBJECT = /^(,?\s*\{|,\s*$)/;
+const NOT_A_DIGIT = /\D/;
 
 /**
  * Parses a non-blank line. Throws FaultlineError `history-json` or `history-line` (usage) with the file, line, column
  * and expected input. `isOwn` if faultline wrote the line, so that nothing in it needs interpreting.
  */
 export function parseOpLine(line: string, place: LinePlace, isOwn = false): OpLine {
-  let raw: unknown;
-  try {
-    raw = parseJson(line);
-  } catch {
-    const error = locateJsonError(line);
-    if (error?.expected === END_OF_LINE && /^(,?\s*\{|,\s*$)/.test(line.slice(error.offset))) {
-      const hint = 'Put one object on each line, or add --format json, which reads objects however they are laid out.';
-      throw lineError('history-json', place, error.offset + 1, `expected ${END_OF_LINE} after an object`, hint);
-    }
-    throw lineError(
-      'history-json',
-      place,
-      (error?.offset ?? 0) + 1,
-      `not JSON: expected ${error?.expected ?? 'a value'}`,
-    );
-  }
+  const raw = parseLineAsJson(line, place);
   if (place.line === 1) assertKnownFormat(raw, line, place);
   if (!isRecord(raw) || Array.isArray(raw)) throw lineError('history-line', place, 1, 'expected a JSON object');
   const fields = isOwn ? raw : withUsualNames(withoutColons(raw));
   const result = lineOrWrongField(fields, isOwn);
-  if (typeof result !== 'string') return result;
+  if (typeof result === 'string') throw fieldError(fields, result, line, place);
+  return result;
+}
+
+function parseLineAsJson(line: string, place: LinePlace): unknown {
+  try {
+    return parseJson(line);
+  } catch {
+    const { offset = 0, expected = 'a value' } = locateJsonError(line) ?? {};
+    if (expected === END_OF_LINE && ANOTHER_OBJECT.test(line.slice(offset))) {
+      const hint = 'Put one object on each line, or add --format json, which reads objects however they are laid out.';
+      throw lineError('history-json', place, offset + 1, `expected ${END_OF_LINE} after an object`, hint);
+    }
+    throw lineError('history-json', place, offset + 1, `not JSON: expected ${expected}`);
+  }
+}
+
+function fieldError(fields: Fields, name: FieldName, line: string, place: LinePlace): FaultlineError {
   const wrapper = wrapperProblem(fields);
-  if (wrapper !== undefined) throw lineError('history-line', place, 1, ...wrapper);
-  const found = fields[result] === undefined ? 'but it is missing' : `found ${JSON.stringify(fields[result])}`;
-  throw lineError('history-line', place, columnOf(result, line), `${result}: expected ${EXPECTED[result]}, ${found}`);
+  if (wrapper !== undefined) return lineError('history-line', place, 1, ...wrapper);
+  const actual = fields[name] === undefined ? 'but it is missing' : `found ${JSON.stringify(fields[name])}`;
+  return lineError('history-line', place, columnOf(name, line), `${name}: expected ${EXPECTED[name]}, ${actual}`);
 }
 
 /** A stored history starts with an event of the runner. In other files, `format` may mean anything. */
 function assertKnownFormat(raw: unknown, line: string, place: LinePlace): void {
-  if (!isRecord(raw) || raw.process !== 'runner' || !isNatural(raw.format) || raw.format <= HISTORY_FORMAT) return;
+  if (!isRecord(raw) || raw.process !== 'runner') return;
+  if (!isNatural(raw.format) || raw.format <= HISTORY_FORMAT) return;
   const message = `the history has format ${raw.format}, and this version of faultline reads format ${HISTORY_FORMAT}`;
   throw lineError('history-line', place, columnOf('format', line), message, 'Update faultline.');
 }
@@ -99,28 +115,19 @@ export function assertInOrder(
   place: LinePlace,
   text: string,
 ): void {
-  const found = order.add(process, type, index, time);
-  if (found !== undefined)
-    throw lineError(
-      'history-order',
-      place,
-      columnOf(found.field, text),
-      `${found.field}: ${found.message}`,
-      ORDER_HINT,
-    );
+  const disorder = order.add(process, type, index, time);
+  if (disorder === undefined) return;
+  const { field, message } = disorder;
+  throw lineError('history-order', place, columnOf(field, text), `${field}: ${message}`, ORDER_HINT);
 }
 
 /** Throws FaultlineError `history-line` (usage) if the line contradicts the invocation that it completes. */
 export function assertCompletes(line: OpLine, invoked: Invoked | undefined, place: LinePlace, text: string): void {
-  const found = invoked === undefined || line.type === 'invoke' ? undefined : contradictionOf(invoked, line);
-  if (found !== undefined)
-    throw lineError(
-      'history-line',
-      place,
-      columnOf(found.field, text),
-      `process ${line.process} ${found.message}`,
-      found.hint,
-    );
+  if (invoked === undefined || line.type === 'invoke') return;
+  const contradiction = contradictionOf(invoked, line);
+  if (contradiction === undefined) return;
+  const { field, message, hint } = contradiction;
+  throw lineError('history-line', place, columnOf(field, text), `process ${line.process} ${message}`, hint);
 }
 
 /** Creates a usage error for a position in a file. Columns start at 1. */
@@ -142,40 +149,42 @@ const FORMAT_HINT =
   'fields key, index, time, node and error are optional.';
 
 /** Validates without a schema library: reading a large history spends most of its time here. */
-function lineOrWrongField(raw: Readonly<Record<string, unknown>>, isOwn: boolean): OpLine | keyof typeof EXPECTED {
-  const { process, type, f, value } = raw;
+function lineOrWrongField(fields: Fields, isOwn: boolean): OpLine | FieldName {
+  const { process, type, f } = fields;
   // Many programs write null for what an event does not have.
-  const index = raw.index ?? undefined;
-  const time = typeof raw.time === 'string' ? (nanosecondsOf(raw.time) ?? raw.time) : (raw.time ?? undefined);
-  const [key, node] = [raw.key ?? undefined, raw.node ?? undefined];
+  const index = fields.index ?? undefined;
+  const time = timeIn(fields);
+  const key = fields.key ?? undefined;
+  const node = fields.node ?? undefined;
   if (index !== undefined && !isNatural(index)) return 'index';
-  if (time !== undefined && !(isNumber(time) && time >= 0)) return 'time';
+  if (time !== undefined && !isTime(time)) return 'time';
   if (!isProcess(process)) return 'process';
-  if (type !== 'invoke' && type !== 'ok' && type !== 'fail' && type !== 'info') return 'type';
+  if (!isOpType(type)) return 'type';
   if (typeof f !== 'string' || f === '') return 'f';
-  if (key !== undefined && typeof key !== 'string' && !isNumber(key)) return 'key';
+  if (key !== undefined && !isKey(key)) return 'key';
   if (node !== undefined && typeof node !== 'string') return 'node';
-  const error = errorOf(isOwn ? raw.error : errorIn(raw));
-  if (value === undefined && type === 'ok') return 'value';
-  let line: OpLine = {
-    index,
-    time,
-    process,
-    type,
-    f,
-    value: withKafkaFields(raw),
-    key,
-    node,
-    error,
-    ignored: ignoredIn(raw),
-  };
-  if (typeof raw.readOnly === 'boolean') line = { ...line, readOnly: raw.readOnly };
-  if (isMarkedFinal(raw)) line = { ...line, final: true };
-  return raw.routed === true ? { ...line, routed: true } : line;
+  if (fields.value === undefined && type === 'ok') return 'value';
+  const value = withKafkaFields(fields);
+  const error = errorOf(isOwn ? fields.error : errorIn(fields));
+  return withMarks({ index, time, process, type, f, value, key, node, error, ignored: ignoredIn(fields) }, fields);
+}
+
+/** The time of an event, with a date turned into nanoseconds. Any other text stays, and is then refused. */
+function timeIn({ time }: Fields): unknown {
+  if (typeof time === 'string') return nanosecondsOf(time) ?? time;
+  return time ?? undefined;
+}
+
+function withMarks(unmarked: OpLine, fields: Fields): OpLine {
+  let line = unmarked;
+  if (typeof fields.readOnly === 'boolean') line = { ...line, readOnly: fields.readOnly };
+  if (isMarkedFinal(fields)) line = { ...line, final: true };
+  if (fields.routed === true) line = { ...line, routed: true };
+  return line;
 }
 
 /** Whether the fields of an event mark a final read, in faultline's spelling or in Maelstrom's. */
-export function isMarkedFinal(fields: Readonly<Record<string, unknown>>): boolean {
+export function isMarkedFinal(fields: Fields): boolean {
   return fields.final === true || fields['final?'] === true;
 }
 
@@ -185,8 +194,16 @@ function columnOf(field: string, line: string): number {
 }
 
 /** Rejects names that consist of digits, because the checkers would silently skip such a client. */
-function isProcess(value: unknown): value is Op['process'] {
-  return isNatural(value) || (typeof value === 'string' && /\D/.test(value));
+export function isProcess(value: unknown): value is Op['process'] {
+  return isNatural(value) || (typeof value === 'string' && NOT_A_DIGIT.test(value));
+}
+
+function isTime(value: unknown): value is number {
+  return isNumber(value) && value >= 0;
+}
+
+function isKey(value: unknown): value is Key {
+  return typeof value === 'string' || isNumber(value);
 }
 
 function isNatural(value: unknown): value is number {

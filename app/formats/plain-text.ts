@@ -11,12 +11,14 @@ type Chunks = AsyncIterable<Uint8Array>;
 /** Enough for every signature below. */
 const HEAD_BYTES = 512;
 const GZIP = '\x1f\x8b';
+const LONE_RETURN = /\r[^\n]/;
+const FRESSIAN_FILE = /\.fressian(\.gz)?$/;
 const UNPACK = 'Unpack it, and pass the history in it, such as history.ndjson or history.edn.';
 const JEPSEN = 'Pass history.edn or history.txt from the same folder.';
 const piped = (program: string): string => `Unpack it first, or pipe it: ${program} -dc FILE | faultline check - ...`;
 
-/** Files that people mistake for histories: a pattern of their first bytes, what they are, and the remedy. */
-const OTHER_FILES: readonly (readonly [start: RegExp, what: string, hint: string])[] = [
+/** Files that people mistake for histories: their first bytes in hexadecimal, what they are, and the remedy. */
+const OTHER_FILES: readonly (readonly [start: RegExp, description: string, hint: string])[] = [
   [/^504b0(304|506)/, 'a zip archive', UNPACK],
   [/^.{514}7573746172(00|2020)/, 'a tar archive', UNPACK],
   [/^377abcaf271c/, 'a 7z archive', UNPACK],
@@ -28,6 +30,7 @@ const OTHER_FILES: readonly (readonly [start: RegExp, what: string, hint: string
   [/^1f8b/, 'compressed twice', piped('gzip')],
   [/^4a455053454e00/, "in Jepsen's binary format", JEPSEN],
 ];
+/** The same, by their first characters. */
 const OTHER_TEXTS: typeof OTHER_FILES = [
   [/^\s*<(!doctype html|html|head|\?xml|!--)/i, 'a web page', 'Download the raw file, not the page that shows it.'],
   [/^version https:\/\/git-lfs/, 'a Git LFS pointer', 'Fetch the history itself with `git lfs pull`.'],
@@ -39,18 +42,24 @@ const OTHER_TEXTS: typeof OTHER_FILES = [
  * UTF-8 by itself. Throws FaultlineError `history-format` or `history-encoding` (usage) for anything but text.
  */
 export async function* plainText(source: Chunks, name: string, timer?: ReadTimer): AsyncGenerator<Buffer> {
-  let { head, all } = await peeked(source, HEAD_BYTES);
-  if (head.toString('latin1', 0, 2) === GZIP)
-    ({ head, all } = await peeked((await import('./gzip.js')).unpacked(all, name, timer), HEAD_BYTES));
+  const file = await peeked(source, HEAD_BYTES);
+  const isPacked = file.head.toString('latin1', 0, 2) === GZIP;
+  const { head, all } = isPacked ? await peeked(await gunzipped(file.all, name, timer), HEAD_BYTES) : file;
   const other = otherFile(head, name);
   if (other !== undefined) throw other;
   const encoding = encodingOf(head);
   yield* lineFed(encoding === 'utf-8' ? all : decoded(all, encoding, name), name);
 }
 
+/** Loads zlib only for a file that needs it. */
+async function gunzipped(source: Chunks, name: string, timer: ReadTimer | undefined): Promise<Chunks> {
+  const { unpacked } = await import('./gzip.js');
+  return unpacked(source, name, timer);
+}
+
 /** Whether a file with this beginning can be scanned as it is. */
 export function isPlain(head: Buffer, name: string): boolean {
-  const hasLoneReturn = /\r[^\n]/.test(head.toString('latin1'));
+  const hasLoneReturn = LONE_RETURN.test(head.toString('latin1'));
   return isUtf8(wholeCharacters(head)) && !hasLoneReturn && encodingOf(head) === 'utf-8' && !otherFile(head, name);
 }
 
@@ -78,13 +87,17 @@ export async function peeked(source: Chunks, bytes: number): Promise<{ head: Buf
 
 function otherFile(head: Buffer, name: string): FaultlineError | undefined {
   const start = head.subarray(0, HEAD_BYTES);
-  const [hex, text] = [start.toString('hex'), start.toString()];
-  const refusal = (what: string, hint: string): FaultlineError =>
-    new FaultlineError('history-format', `${name}: the file is ${what}`, { kind: 'usage', hint });
-  const found = OTHER_FILES.find(([bytes]) => bytes.test(hex)) ?? OTHER_TEXTS.find(([words]) => words.test(text));
-  if (found !== undefined) return refusal(found[1], found[2]);
+  const hex = start.toString('hex');
+  const text = start.toString();
+  const refusal = (description: string, hint: string): FaultlineError =>
+    new FaultlineError('history-format', `${name}: the file is ${description}`, { kind: 'usage', hint });
+  const known = OTHER_FILES.find(([bytes]) => bytes.test(hex)) ?? OTHER_TEXTS.find(([words]) => words.test(text));
+  if (known !== undefined) {
+    const [, description, hint] = known;
+    return refusal(description, hint);
+  }
   // Fressian has no signature.
-  if (/\.fressian(\.gz)?$/.test(name) && !isUtf8(wholeCharacters(start)))
+  if (FRESSIAN_FILE.test(name) && !isUtf8(wholeCharacters(start)))
     return refusal("in Fressian, Jepsen's binary format", JEPSEN);
   return encodingOf(head) === 'utf-32' ? refusal('UTF-32 text', 'Save it as UTF-8.') : undefined;
 }
@@ -104,9 +117,11 @@ async function* decoded(chunks: Chunks, encoding: string, name: string): AsyncGe
   yield decode();
 }
 
+/** Turns lone CRs into LFs, drops a byte order mark, and cuts the chunks between characters. */
 async function* lineFed(chunks: Chunks, name: string): AsyncGenerator<Buffer> {
   let rest: Buffer = Buffer.alloc(0);
-  let [line, isFirst] = [1, true];
+  let line = 1;
+  let isFirst = true;
   for await (const chunk of chunks) {
     const bytes = Buffer.concat([rest, chunk]);
     // A line feed may follow in the next chunk.
@@ -114,7 +129,8 @@ async function* lineFed(chunks: Chunks, name: string): AsyncGenerator<Buffer> {
     rest = bytes.subarray(whole.length);
     const lines = endLines(bytes, whole.length);
     if (!isUtf8(whole)) throw encodingError(whole, line, name);
-    yield isFirst && whole.toString('hex', 0, 3) === 'efbbbf' ? whole.subarray(3) : whole;
+    const hasByteOrderMark = isFirst && whole.toString('hex', 0, 3) === 'efbbbf';
+    yield hasByteOrderMark ? whole.subarray(3) : whole;
     isFirst &&= whole.length === 0;
     line += lines;
   }

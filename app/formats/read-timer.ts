@@ -38,8 +38,12 @@ export class ReadTimer {
         if (total === undefined && this.excusesWaiting) this.deadline.at += nowMs() - since;
         isWaiting = next === undefined;
         if (next === undefined) throw new OutOfTime();
-        if (next.done === true) return void (this.total = bytes);
-        this.reached((bytes += next.value.length), total);
+        if (next.done === true) {
+          this.total = bytes;
+          return;
+        }
+        bytes += next.value.length;
+        this.reached(bytes, total);
         yield next.value;
       }
     } finally {

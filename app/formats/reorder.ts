@@ -7,13 +7,16 @@ type Batches = AsyncIterable<readonly Op[]>;
 
 interface Placed {
   readonly op: Op;
+  /** The index or time by which the event is sorted. */
   readonly at: number;
   /** Orders the events of one moment. */
   rank: number;
 }
 
-/** Operations that touch count as concurrent, unless a process has to end one before it begins the next. */
-const [BEGINS, ENDS_AND_BEGINS, ENDS] = [0, 1, 2];
+// The ranks. Operations that touch count as concurrent, unless a process has to end one before it begins the next.
+const BEGINS = 0;
+const ENDS_AND_BEGINS = 1;
+const ENDS = 2;
 
 /**
  * Puts the events of a history in an order, with indices and times that agree with it. `stamps` receives the index and
@@ -27,45 +30,72 @@ export async function* reordered(
   name: string,
   timer?: ReadTimer,
 ): Batches {
-  let [index, latest] = [0, 0];
-  const placed = (op: Op): Op => ({ ...op, index: index++, time: (latest = op.time > latest ? op.time : latest) });
-  const ops: Op[] = [];
-  for await (const batch of batches) {
-    if (order !== 'lines') for (const op of batch) ops.push(op);
-    else yield step(timer, batch.length, 'events', () => batch.map(placed));
-    if (order === 'lines') stamps.length = 0;
+  let index = 0;
+  let latestTime = 0;
+  const renumbered = (op: Op): Op => {
+    if (op.time > latestTime) latestTime = op.time;
+    return { ...op, index: index++, time: latestTime };
+  };
+  if (order === 'lines') {
+    for await (const batch of batches) {
+      yield step(timer, batch.length, 'events', () => batch.map(renumbered));
+      stamps.length = 0;
+    }
+    return;
   }
-  if (order !== 'lines') yield step(timer, ops.length, 'events', () => sorted(ops, stamps, order, name).map(placed));
+  const ops: Op[] = [];
+  for await (const batch of batches) for (const op of batch) ops.push(op);
+  yield step(timer, ops.length, 'events', () => sorted(ops, stamps, order, name).map(renumbered));
 }
 
 function sorted(ops: readonly Op[], stamps: readonly Stamp[], field: keyof Stamp, name: string): readonly Op[] {
-  const refusal = (why: string): FaultlineError =>
-    new FaultlineError('history-unsortable', `${name} cannot be sorted by ${field}: ${why}`, {
-      kind: 'usage',
-      hint: 'If the file holds several runs, check each separately. If its lines are in order, use --order lines.',
-    });
   const numbers = stamps.flatMap((stamp) => stamp[field] ?? []);
-  if (numbers.length === 0) throw refusal(`its events have no ${field}`);
-  if (field === 'index' && new Set(numbers).size < numbers.length) throw refusal('two events have the same index');
-  const last = new Map<ProcessId, Placed>();
-  let [previous, latest] = [-1, -1];
-  const events = ops.map((op, i) => {
-    const before = last.get(op.process);
-    const stamp = stamps[i]?.[field];
+  if (numbers.length === 0) throw unsortable(name, field, `its events have no ${field}`);
+  if (field === 'index' && new Set(numbers).size < numbers.length)
+    throw unsortable(name, field, 'two events have the same index');
+  const events = placed(ops, stamps, field, name);
+  return events.sort((a, b) => a.at - b.at || a.rank - b.rank).map(({ op }) => op);
+}
+
+/** Gives each event its place, so that the events of a process keep their order. */
+function placed(ops: readonly Op[], stamps: readonly Stamp[], field: keyof Stamp, name: string): Placed[] {
+  const lastOfProcess = new Map<ProcessId, Placed>();
+  let ofPreviousLine = -1;
+  let latest = -1;
+  return ops.map((op, i) => {
+    const before = lastOfProcess.get(op.process);
     const earliest = before?.at ?? -1;
-    const isDecisive = typeof op.process === 'number' && (op.type === 'invoke' || op.type === 'ok');
-    if (stamp !== undefined && stamp < earliest && isDecisive)
-      throw refusal(`process ${op.process} goes back from ${earliest} to ${stamp}`);
+    const isInvoke = op.type === 'invoke';
+    const stamp = stamps[i]?.[field];
+    if (stamp !== undefined && stamp < earliest && isDecisive(op))
+      throw unsortable(name, field, `process ${op.process} goes back from ${earliest} to ${stamp}`);
     // An event without a stamp stays near its line, and its operation does not get shorter.
-    const at = (previous = Math.max(stamp ?? (op.type === 'invoke' ? previous : latest), earliest));
+    const estimate = isInvoke ? ofPreviousLine : latest;
+    const at = Math.max(stamp ?? estimate, earliest);
+    const event = { op, at, rank: isInvoke ? BEGINS : ENDS };
+    if (before?.at === at) keepInOrder(before, event);
+    ofPreviousLine = at;
     latest = Math.max(latest, at);
-    const event = { op, at, rank: op.type === 'invoke' ? BEGINS : ENDS };
-    if (before?.at === at && before.rank !== BEGINS) {
-      before.rank = ENDS_AND_BEGINS;
-      event.rank = Math.max(event.rank, ENDS_AND_BEGINS);
-    }
-    last.set(op.process, event);
+    lastOfProcess.set(op.process, event);
     return event;
   });
-  return events.sort((a, b) => a.at - b.at || a.rank - b.rank).map(({ op }) => op);
+}
+
+/** Whether the place of an event can change a verdict. */
+function isDecisive({ process, type }: Op): boolean {
+  return typeof process === 'number' && (type === 'invoke' || type === 'ok');
+}
+
+/** Ranks two events of one process at the same moment so that sorting does not swap them. */
+function keepInOrder(first: Placed, second: Placed): void {
+  if (first.rank === BEGINS) return;
+  first.rank = ENDS_AND_BEGINS;
+  second.rank = Math.max(second.rank, ENDS_AND_BEGINS);
+}
+
+function unsortable(name: string, field: keyof Stamp, why: string): FaultlineError {
+  return new FaultlineError('history-unsortable', `${name} cannot be sorted by ${field}: ${why}`, {
+    kind: 'usage',
+    hint: 'If the file holds several runs, check each separately. If its lines are in order, use --order lines.',
+  });
 }

@@ -4,6 +4,10 @@ import type { Op } from '../../src/history/op.js';
 
 /** Matches names that are valid EDN keywords. */
 const KEYWORD = /^[A-Za-z*!_?$%&=<>.+-][A-Za-z0-9*!_?$%&=<>.+#/-]*$/;
+const INTEGER = /^-?\d+$/;
+const ESCAPE = /\\./g;
+/** EDN has the same escapes as JSON, except for these two. */
+const OTHER_ESCAPES: Readonly<Record<string, string>> = { '\\b': '\\u0008', '\\f': '\\u000c' };
 
 /**
  * Formats an event as a Jepsen EDN map. A keyed value becomes a [key value] tuple, as in jepsen.independent. Every
@@ -13,8 +17,7 @@ const KEYWORD = /^[A-Za-z*!_?$%&=<>.+-][A-Za-z0-9*!_?$%&=<>.+#/-]*$/;
 export function ednLine(op: Op): string {
   const value = op.key === undefined ? ednOf(op.value) : `[${ednOf(op.key)} ${ednOf(op.value)}]`;
   const nemesis = nemesisIn(op);
-  const process =
-    typeof op.process === 'number' ? String(op.process) : nemesis === undefined ? keyword(op.process) : ':nemesis';
+  const process = processOf(op, nemesis);
   const f = keyword(nemesis === undefined ? op.f : `${op.f}-${nemesis}`);
   const rest = [
     op.node === undefined ? '' : `, :node ${ednOf(op.node)}`,
@@ -30,13 +33,9 @@ export function ednLine(op: Op): string {
 /** Formats a JSON value as EDN. Field names become keywords where possible. */
 export function ednOf(value: unknown): string {
   if (value === null || value === undefined) return 'nil';
-  // Some readers reject a plus sign in an exponent.
-  if (typeof value === 'number')
-    return Number.isFinite(value)
-      ? String(value).replace('e+', 'e')
-      : `##${Number.isNaN(value) ? 'NaN' : value > 0 ? 'Inf' : '-Inf'}`;
+  if (typeof value === 'number') return numberOf(value);
   // Without the M suffix, EDN readers round decimals.
-  if (value instanceof ExactNumber) return /^-?\d+$/.test(value.text) ? value.text : `${value.text}M`;
+  if (value instanceof ExactNumber) return INTEGER.test(value.text) ? value.text : `${value.text}M`;
   if (typeof value === 'boolean') return String(value);
   if (typeof value === 'string') return stringOf(value);
   if (Array.isArray(value)) return `[${value.map(ednOf).join(' ')}]`;
@@ -45,13 +44,22 @@ export function ednOf(value: unknown): string {
     .join(', ')}}`;
 }
 
+function processOf({ process }: Op, nemesis: string | undefined): string {
+  if (typeof process === 'number') return String(process);
+  return nemesis === undefined ? keyword(process) : ':nemesis';
+}
+
+function numberOf(value: number): string {
+  // Some readers reject a plus sign in an exponent.
+  if (Number.isFinite(value)) return String(value).replace('e+', 'e');
+  if (Number.isNaN(value)) return '##NaN';
+  return value > 0 ? '##Inf' : '##-Inf';
+}
+
 function keyword(name: string): string {
   return KEYWORD.test(name) ? `:${name}` : stringOf(name);
 }
 
 function stringOf(text: string): string {
-  // EDN has the same escapes as JSON, except for these two.
-  return JSON.stringify(text).replace(/\\./g, (escape) =>
-    escape === '\\b' ? '\\u0008' : escape === '\\f' ? '\\u000c' : escape,
-  );
+  return JSON.stringify(text).replace(ESCAPE, (escape) => OTHER_ESCAPES[escape] ?? escape);
 }

@@ -18,6 +18,8 @@ const NO_INVOCATIONS_HINT =
   'If the file has only completions, put an invocation before each, and choose a --promise that needs no real time, ' +
   'such as serializable or sequential.';
 
+const isNoOperation: IsOperation = () => false;
+
 /** Options for reading another tool's history. */
 export interface ImportOptions extends OrderWatch {
   /** The file name, for error messages. */
@@ -58,8 +60,8 @@ export class Assembler {
   /** Reads the fields of a map. Whole operations may come in any order, so their events follow at the `end`. */
   read(fields: Fields, place: Place): Op | undefined {
     const { source, isOperation } = this.#options;
-    if (this.#count === 0 && this.#operations === undefined && isOperationRecord(fields))
-      this.#operations = new Operations(source, isOperation);
+    const isFirst = this.#count === 0 && this.#operations === undefined;
+    if (isFirst && isOperationRecord(fields)) this.#operations = new Operations(source, isOperation);
     if (this.#operations === undefined) return this.add(eventOf(fields, source, place));
     this.#operations.add(fields, place);
     return undefined;
@@ -71,39 +73,40 @@ export class Assembler {
 
   add(event: ForeignEvent): Op {
     const process = this.#processOf(event);
-    const found = this.#order.add(process, event.type, event.index, event.time);
-    if (found !== undefined)
-      throw formatError(this.#options.source, event.place, `${found.field}: ${found.message}`, ORDER_HINT);
+    const { source, keyed, isOperation = isNoOperation } = this.#options;
+    const disorder = this.#order.add(process, event.type, event.index, event.time);
+    if (disorder !== undefined)
+      throw formatError(source, event.place, `${disorder.field}: ${disorder.message}`, ORDER_HINT);
     const invoked = this.#open.get(process);
-    const { isOperation = () => false } = this.#options;
-    if (typeof process === 'string' && !isNamedClient(process, event, invoked !== undefined, isOperation))
-      return this.#op(event, process, event.key, event.value);
-    const split = this.#options.keyed ? keyedEvent(event, this.#options.source, invoked, this.#hasInvoked) : event;
-    const { key, value } = split;
-    if (event.type === 'invoke') {
-      if (invoked !== undefined)
-        throw formatError(
-          this.#options.source,
-          event.place,
-          `process ${process} invokes ${event.f} while its ${invoked.f} is still open`,
-          'A process can have only one open operation at a time.',
-        );
-      this.#open.set(process, { value, key, f: event.f });
-      this.#hasInvoked = true;
-      return this.#op(event, process, key, value);
+    const isClient = typeof process === 'number' || isNamedClient(process, event, invoked !== undefined, isOperation);
+    if (!isClient) return this.#op(event, process, event.key, event.value);
+    const split = keyed ? keyedEvent(event, source, invoked, this.#hasInvoked) : event;
+    return event.type === 'invoke' ? this.#invoke(split, process, invoked) : this.#complete(split, process, invoked);
+  }
+
+  #invoke(event: ForeignEvent, process: ProcessId, stillOpen: Invoked | undefined): Op {
+    const { f, key, value, place } = event;
+    if (stillOpen !== undefined) {
+      const message = `process ${process} invokes ${f} while its ${stillOpen.f} is still open`;
+      throw formatError(this.#options.source, place, message, 'A process can have only one open operation at a time.');
     }
-    if (invoked === undefined)
-      throw formatError(
-        this.#options.source,
-        event.place,
-        `process ${process} completes ${event.f} (${event.type}) that it did not invoke`,
-        this.#hasInvoked ? UNPAIRED_HINT : `${UNPAIRED_HINT} ${NO_INVOCATIONS_HINT}`,
-      );
+    this.#open.set(process, { value, key, f });
+    this.#hasInvoked = true;
+    return this.#op(event, process, key, value);
+  }
+
+  #complete(event: ForeignEvent, process: ProcessId, invoked: Invoked | undefined): Op {
+    const { source } = this.#options;
+    const { f, type, value, place } = event;
+    if (invoked === undefined) {
+      const hint = this.#hasInvoked ? UNPAIRED_HINT : `${UNPAIRED_HINT} ${NO_INVOCATIONS_HINT}`;
+      throw formatError(source, place, `process ${process} completes ${f} (${type}) that it did not invoke`, hint);
+    }
     this.#open.delete(process);
-    const wrong = contradictionOf(invoked, split);
-    if (wrong !== undefined)
-      throw formatError(this.#options.source, event.place, `process ${process} ${wrong.message}`, wrong.hint);
-    return this.#op(split, process, invoked.key, event.type === 'ok' ? value : invoked.value);
+    const contradiction = contradictionOf(invoked, event);
+    if (contradiction !== undefined)
+      throw formatError(source, place, `process ${process} ${contradiction.message}`, contradiction.hint);
+    return this.#op(event, process, invoked.key, type === 'ok' ? value : invoked.value);
   }
 
   /** Jepsen's older tests of queues record the dequeues of a drain while the drain is open, under the same process. */

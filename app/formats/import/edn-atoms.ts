@@ -1,5 +1,6 @@
 import { canonical } from '../../../src/history/canonical.js';
 import { exactNumber, isNumber } from '../../../src/history/exact-number.js';
+import { ZERO } from '../ascii.js';
 
 const CHARACTERS: Readonly<Record<string, string>> = {
   newline: '\n',
@@ -10,6 +11,16 @@ const CHARACTERS: Readonly<Record<string, string>> = {
   backspace: '\b',
 };
 
+/** 12, 12N, 1.5e3 and 1.5M */
+const DECIMAL = /^[+-]?\d+(N|(\.\d*)?([eE][+-]?\d{1,1000})?M?)$/;
+const INTEGER_WITH_LEADING_ZERO = /^[+-]?0\d+N?$/;
+/** Marks a number of any precision. */
+const PRECISION_SUFFIX = /[MN]$/;
+/** 1/3 */
+const RATIO = /^([+-]?\d+)\/(0*[1-9]\d*)$/;
+/** The names of the characters \u00e9 and \o351. */
+const UNICODE_CHARACTER = /^u[0-9a-fA-F]{4}$/;
+const OCTAL_CHARACTER = /^o[0-3]?[0-7]{1,2}$/;
 /** 0x1f, 017 and 2r101 */
 const OTHER_BASE = /^([+-]?)(?:0x([\da-f]+)N?|0([0-7]+)N?|([1-9]\d?)r([\da-z]+))$/i;
 /** The longest ratio or number in another base. Converting one takes quadratic time. */
@@ -37,28 +48,34 @@ export function atomOf(token: string): EdnValue | undefined {
   if (token === 'nil') return null;
   if (token === OMITTED.text) return OMITTED;
   if (token === 'true' || token === 'false') return token === 'true';
-  const first = token.charCodeAt(0);
-  const digit = first === 0x2b || first === 0x2d ? token.charCodeAt(1) : first;
-  return digit >= 0x30 && digit <= 0x39 ? numberOf(token) : new EdnName(token);
+  const hasSign = token[0] === '+' || token[0] === '-';
+  const code = token.charCodeAt(hasSign ? 1 : 0);
+  const isDigit = code >= ZERO && code <= ZERO + 9;
+  return isDigit ? numberOf(token) : new EdnName(token);
 }
 
 /** Returns the character for the literal `\name`, or undefined if it is unknown. */
 export function characterOf(name: string): string | undefined {
   if (name.length === 1) return name;
-  if (/^u[0-9a-fA-F]{4}$/.test(name)) return String.fromCharCode(parseInt(name.slice(1), 16));
-  if (/^o[0-3]?[0-7]{1,2}$/.test(name)) return String.fromCharCode(parseInt(name.slice(1), 8));
+  if (UNICODE_CHARACTER.test(name)) return String.fromCharCode(parseInt(name.slice(1), 16));
+  if (OCTAL_CHARACTER.test(name)) return String.fromCharCode(parseInt(name.slice(1), 8));
   return Object.hasOwn(CHARACTERS, name) ? CHARACTERS[name] : undefined;
 }
 
 function numberOf(token: string): number | undefined {
-  if (!/^[+-]?0\d+N?$/.test(token) && /^[+-]?\d+(N|(\.\d*)?([eE][+-]?\d{1,1000})?M?)$/.test(token))
-    return exactNumber(token.replace(/[MN]$/, ''));
+  const isDecimal = DECIMAL.test(token) && !INTEGER_WITH_LEADING_ZERO.test(token);
+  if (isDecimal) return exactNumber(token.replace(PRECISION_SUFFIX, ''));
   if (token.length > MAX_CONVERTED) return undefined;
-  const [, above, below] = /^([+-]?\d+)\/(0*[1-9]\d*)$/.exec(token) ?? [];
+  const [, above, below] = RATIO.exec(token) ?? [];
   if (above !== undefined && below !== undefined) return ratioOf(BigInt(above), BigInt(below));
-  const [, sign, hex, octal, base, digits = hex ?? octal] = OTHER_BASE.exec(token) ?? [];
-  const radix = hex !== undefined ? 16 : octal !== undefined ? 8 : Number(base);
-  if (digits === undefined || radix < 2 || radix > 36) return undefined;
+  const [, sign, hex, octal, base, digits] = OTHER_BASE.exec(token) ?? [];
+  if (hex !== undefined) return integerOf(sign, hex, 16);
+  if (octal !== undefined) return integerOf(sign, octal, 8);
+  return digits === undefined ? undefined : integerOf(sign, digits, Number(base));
+}
+
+function integerOf(sign: string | undefined, digits: string, radix: number): number | undefined {
+  if (radix < 2 || radix > 36) return undefined;
   let whole = 0n;
   for (const character of digits) {
     const digit = parseInt(character, radix);
@@ -120,9 +137,13 @@ export function sorted(elements: readonly EdnValue[]): readonly EdnValue[] {
 
 /** Stops at the first difference, so that a large element of nested sets is not read again at each level. */
 function compare(a: EdnValue, b: EdnValue): number {
-  const [[kind, x], [otherKind, y]] = [sortKeyOf(a), sortKeyOf(b)];
+  const [kind, x] = sortKeyOf(a);
+  const [otherKind, y] = sortKeyOf(b);
   if (kind !== otherKind) return kind - otherKind;
-  if (typeof x === 'string' || typeof y === 'string') return x < y ? -1 : x > y ? 1 : 0;
+  if (typeof x === 'string' || typeof y === 'string') {
+    if (x === y) return 0;
+    return x < y ? -1 : 1;
+  }
   for (let i = 0; i < x.length && i < y.length; i++) {
     const order = compare(x[i] ?? null, y[i] ?? null);
     if (order !== 0) return order;
@@ -133,6 +154,7 @@ function compare(a: EdnValue, b: EdnValue): number {
 /** The keys and values of the maps that have been compared, in the order of their keys. */
 const flatMaps = new WeakMap<EdnMap, readonly EdnValue[]>();
 
+/** Texts and names sort first, then other atoms, then lists, and maps last. */
 function sortKeyOf(form: EdnValue): readonly [kind: number, content: string | readonly EdnValue[]] {
   if (Array.isArray(form)) return [2, form as readonly EdnValue[]];
   if (isMap(form)) {
@@ -148,5 +170,6 @@ export function fieldName(key: EdnValue, namespace?: string): string {
   const name = plain(key);
   if (typeof name !== 'string') return canonical(name);
   if (namespace === undefined || !(key instanceof EdnName)) return name;
-  return name.startsWith('_/') ? name.slice(2) : name.includes('/') ? name : `${namespace}/${name}`;
+  if (name.startsWith('_/')) return name.slice(2);
+  return name.includes('/') ? name : `${namespace}/${name}`;
 }

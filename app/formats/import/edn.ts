@@ -1,5 +1,6 @@
 import type { FaultlineError } from '../../../src/errors.js';
 import { canonical } from '../../../src/history/canonical.js';
+import { BACKSLASH, QUOTE, SEMICOLON } from '../ascii.js';
 import {
   atomOf,
   characterOf,
@@ -21,19 +22,36 @@ export { EdnName, plain, type EdnMap, type EdnValue } from './edn-atoms.js';
 
 const HINT = 'The text must be EDN as Jepsen writes it: a vector of maps, or one map after the other.';
 /** Why a part of a value is missing, and the remedy. */
-type Omission = readonly [message: string, hint: string];
-const PRINT_LIMIT: Omission = [
-  'a print limit has cut off part of this value',
-  'Clojure prints "..." or "#" for what exceeds *print-length* or *print-level*. Write the history again with both ' +
+interface Omission {
+  readonly message: string;
+  readonly hint: string;
+}
+const PRINT_LIMIT: Omission = {
+  message: 'a print limit has cut off part of this value',
+  hint:
+    'Clojure prints "..." or "#" for what exceeds *print-length* or *print-level*. Write the history again with both ' +
     'set to nil.',
-];
-const JAVA_ARRAY: Omission = [
-  'this value has the address of a Java array in place of its contents',
-  'Have the client turn arrays into strings or vectors before it records them.',
-];
+};
+const JAVA_ARRAY: Omission = {
+  message: 'this value has the address of a Java array in place of its contents',
+  hint: 'Have the client turn arrays into strings or vectors before it records them.',
+};
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f', '"': '"', '\\': '\\' };
 const SYMBOLIC: readonly string[] = ['Inf', '-Inf', 'NaN'];
-const [SEMICOLON, HASH, UNDERSCORE, QUOTE, BACKSLASH] = [0x3b, 0x23, 0x5f, 0x22, 0x5c];
+const HASH = 0x23;
+const UNDERSCORE = 0x5f;
+
+/** Its group matches the quote that ends `#"..."`. The rest passes over escapes. */
+const END_OF_REGEX = /\\[^]|(")/g;
+/** Its group matches the bracket that ends `#<...>`. */
+const END_OF_OBJECT = /(>)(?=[\s,\])}]|$)/g;
+const ENDS_FORM = /[\s,\])}]/;
+const LEADING_COLONS = /^:+/;
+/** How Java prints an array: `[B@1b6d3586`. */
+const ARRAY_ADDRESS = /^\[[\w.;$[]+@[\da-f]+$/;
+/** After a backslash in a string: `u00e9` or `351`. The group has the hexadecimal digits. */
+const NUMERIC_ESCAPE = /^(?:u([0-9a-fA-F]{4})|[0-7]{1,3})/;
+const LEADING_ZERO = /^[+-]?0\d+$/;
 
 /** Maximum nesting depth. */
 const MAX_DEPTH = 500;
@@ -77,15 +95,12 @@ export class EdnReader {
     for (;;) {
       const code = text.charCodeAt(this.at);
       if (isBlank(code)) this.at++;
-      else if (code === SEMICOLON) {
-        const end = text.indexOf('\n', this.at);
-        if (end < 0 && this.#more) throw this.#cut();
-        this.at = end < 0 ? text.length : end + 1;
-      } else if (code === HASH && text.charCodeAt(this.at + 1) === UNDERSCORE) {
-        this.at += 2;
-        this.#required('a form after #_');
-      } else if (code === HASH && this.#more && this.at + 1 === text.length) throw this.#cut();
-      else return text[this.at];
+      else if (code === SEMICOLON) this.#skipComment();
+      else if (code !== HASH) return text[this.at];
+      else if (text.charCodeAt(this.at + 1) === UNDERSCORE) this.#skipDiscarded();
+      // The next chunk may begin with an underscore.
+      else if (this.#more && this.at + 1 === text.length) throw this.#cut();
+      else return '#';
     }
   }
 
@@ -95,7 +110,7 @@ export class EdnReader {
     const start = this.at;
     const form = this.#form(character);
     if (this.#omission && hasOmission(checkedPartOf(form)))
-      throw this.error(this.#omission[0], start, this.#omission[1]);
+      throw this.error(this.#omission.message, start, this.#omission.hint);
     this.#omission = undefined;
     return form;
   }
@@ -108,6 +123,17 @@ export class EdnReader {
   /** Line and column of an offset. */
   placeAt(offset: number): Required<Place> {
     return this.#places.of(offset);
+  }
+
+  #skipComment(): void {
+    const end = this.#text.indexOf('\n', this.at);
+    if (end < 0 && this.#more) throw this.#cut();
+    this.at = end < 0 ? this.#text.length : end + 1;
+  }
+
+  #skipDiscarded(): void {
+    this.at += 2;
+    this.#required('a form after #_');
   }
 
   /** Creates the error for input that ends inside a form. */
@@ -143,44 +169,66 @@ export class EdnReader {
     }
   }
 
+  /** Reads a form that begins with `#`. */
   #dispatch(): EdnValue {
-    const start = this.at;
-    const next = this.#text[++this.at];
-    if (next === undefined) throw this.#cut();
-    if (next === '{') return sorted(this.#sequence('}'));
-    if (next === '"') return this.#upTo(/\\[^]|(")/g, 'a regular expression');
-    // Before version 1.7, Clojure printed objects as #<Class text>.
-    if (next === '<') return this.#upTo(/(>)(?=[\s,\])}]|$)/g, '"#<"');
-    if (next === '^') return this.#form(next);
-    if (next === "'") return new EdnName(`#${this.#token()}`);
-    if (/[\s,\])}]/.test(next)) return this.#omitted();
-    if (next === '#') {
-      this.at++;
-      const name = this.#token();
-      if (!SYMBOLIC.includes(name))
-        throw this.error(`"##${name}" is not a number: expected ##Inf, ##-Inf or ##NaN`, start);
-      return new EdnName(`##${name}`);
+    const start = this.at++;
+    const next = this.#text[this.at];
+    switch (next) {
+      case undefined:
+        throw this.#cut();
+      case '{':
+        return sorted(this.#sequence('}'));
+      case '"':
+        return this.#upTo(END_OF_REGEX, 'a regular expression');
+      // Before version 1.7, Clojure printed objects as #<Class text>.
+      case '<':
+        return this.#upTo(END_OF_OBJECT, '"#<"');
+      case '^':
+        return this.#form(next);
+      case "'":
+        return new EdnName(`#${this.#token()}`);
+      case '#':
+        return this.#symbolicNumber(start);
+      default:
+        return ENDS_FORM.test(next) ? this.#omitted() : this.#tagged();
     }
+  }
+
+  #symbolicNumber(start: number): EdnValue {
+    this.at++;
+    const name = this.#token();
+    if (SYMBOLIC.includes(name)) return new EdnName(`##${name}`);
+    throw this.error(`"##${name}" is not a number: expected ##Inf, ##-Inf or ##NaN`, start);
+  }
+
+  /** Reads `#tag form` as the form, or `#:namespace{...}` as a map with qualified keys. */
+  #tagged(): EdnValue {
     const tag = this.#token();
-    if (tag.startsWith(':') && this.peek() === '{') return this.#map(tag.replace(/^:+/, ''));
+    if (tag.startsWith(':') && this.peek() === '{') return this.#map(tag.replace(LEADING_COLONS, ''));
     const form = this.#required('a form after the tag');
     if (tag === 'uuid' && typeof form === 'string') return form.toLowerCase();
-    if (tag !== 'object' || !Array.isArray(form) || form.length !== 3) return form;
-    if (typeof form[2] === 'string' && /^\[[\w.;$[]+@[\da-f]+$/.test(form[2])) return this.#omitted(JAVA_ARRAY);
-    // In #object[class address text], equal objects have different addresses.
-    return (form as readonly EdnValue[]).toSpliced(1, 1);
+    const isJavaObject = tag === 'object' && Array.isArray(form) && form.length === 3;
+    return isJavaObject ? this.#javaObject(form as readonly EdnValue[]) : form;
+  }
+
+  /** Drops the address from `#object[class address text]`, because equal objects have different addresses. */
+  #javaObject(parts: readonly EdnValue[]): EdnValue {
+    const text = parts[2];
+    if (typeof text === 'string' && ARRAY_ADDRESS.test(text)) return this.#omitted(JAVA_ARRAY);
+    return parts.toSpliced(1, 1);
   }
 
   /** Returns the text between the next character and the first match of `end` that has a group. */
-  #upTo(end: RegExp, what: string): string {
+  #upTo(end: RegExp, formName: string): string {
     const start = this.at;
     end.lastIndex = start + 1;
-    for (let found = end.exec(this.#text); found !== null; found = end.exec(this.#text)) {
-      if (found[1] === undefined || (this.#more && end.lastIndex === this.#text.length)) continue;
+    for (let match = end.exec(this.#text); match !== null; match = end.exec(this.#text)) {
+      const mayGoOn = this.#more && end.lastIndex === this.#text.length;
+      if (match[1] === undefined || mayGoOn) continue;
       this.at = end.lastIndex;
-      return this.#text.slice(start + 1, found.index);
+      return this.#text.slice(start + 1, match.index);
     }
-    throw this.#cut(() => this.error(`${what} is not closed`, start - 1));
+    throw this.#cut(() => this.error(`${formName} is not closed`, start - 1));
   }
 
   #omitted(why = PRINT_LIMIT): EdnValue {
@@ -190,14 +238,13 @@ export class EdnReader {
 
   #sequence(close: string): readonly EdnValue[] {
     const start = this.at++;
-    if (++this.#depth > MAX_DEPTH) throw this.error(`nested deeper than ${MAX_DEPTH} levels`);
+    this.#descend();
     const items: EdnValue[] = [];
     for (;;) {
       const character = this.peek();
       if (character === undefined) throw this.#cut(() => this.error(`not closed by "${close}"`, start));
       if (character === close) break;
-      if (character === ')' || character === ']' || character === '}')
-        throw this.error(`not closed by "${close}", found "${character}"`);
+      if (isClosing(character)) throw this.error(`not closed by "${close}", found "${character}"`);
       items.push(this.#form(character));
     }
     this.at++;
@@ -208,23 +255,30 @@ export class EdnReader {
   #map(namespace?: string): EdnMap {
     const start = this.at;
     const items = [...this.#sequence('}')];
-    if (items.length % 2 === 1 && items.at(-1) === OMITTED) items.push(OMITTED);
-    if (items.length % 2 === 1) throw this.error('a map with a key but no value', start);
+    if (items.length % 2 === 1) {
+      // A print limit leaves a single "..." in place of the last entries.
+      if (items.at(-1) !== OMITTED) throw this.error('a map with a key but no value', start);
+      items.push(OMITTED);
+    }
     const keys = items.filter((_, i) => i % 2 === 0);
-    const names = keys.map((key) => fieldName(key, namespace));
-    if (names.some((name, i) => name.length > MAX_KEY && typeof keys[i] !== 'string'))
-      throw this.error('the key of a map is too large', start);
-    const taken = new Set(names.filter((_, i) => typeof keys[i] !== 'string'));
     const entries = new Map<string, EdnValue>();
-    for (const [i, bare] of names.entries()) {
-      // Beside :a or 1, the key "a" or "1" keeps its quotes.
-      const name = typeof keys[i] === 'string' && taken.has(bare) ? JSON.stringify(bare) : bare;
-      const [item = null, earlier] = [items[2 * i + 1], entries.get(name)];
-      if (earlier !== undefined && earlier !== OMITTED && canonical(plain(earlier)) !== canonical(plain(item)))
+    for (const [i, name] of this.#fieldNames(keys, namespace, start).entries()) {
+      const value = items[2 * i + 1] ?? null;
+      if (contradicts(entries.get(name), value))
         throw this.error(`a map has two values for the key ${name}`, start, 'Remove one of them.');
-      entries.set(name, this.#omission && hasOmission(keys[i] ?? null) ? OMITTED : item);
+      const isKeyCutOff = this.#omission !== undefined && hasOmission(keys[i] ?? null);
+      entries.set(name, isKeyCutOff ? OMITTED : value);
     }
     return { kind: 'map', entries };
+  }
+
+  /** The names of the JSON fields for the keys of the map at `start`. */
+  #fieldNames(keys: readonly EdnValue[], namespace: string | undefined, start: number): readonly string[] {
+    const names = keys.map((key) => fieldName(key, namespace));
+    const ofOtherKeys = new Set(names.filter((_, i) => typeof keys[i] !== 'string'));
+    for (const name of ofOtherKeys) if (name.length > MAX_KEY) throw this.error('the key of a map is too large', start);
+    // Beside :a or 1, the key "a" or "1" keeps its quotes.
+    return names.map((name, i) => (typeof keys[i] === 'string' && ofOtherKeys.has(name) ? JSON.stringify(name) : name));
   }
 
   #string(): string {
@@ -247,11 +301,16 @@ export class EdnReader {
   #escape(): string {
     const start = this.at;
     const escape = this.#text[start + 1];
-    if (escape === undefined || (escape === 'u' && this.#more && start + 6 > this.#text.length)) throw this.#cut();
-    const [code, hex] = /^(?:u([0-9a-fA-F]{4})|[0-7]{1,3})/.exec(this.#text.slice(start + 1, start + 6)) ?? [];
-    const meant = code === undefined ? ESCAPES[escape] : String.fromCharCode(parseInt(hex ?? code, hex ? 16 : 8));
+    const mayGoOn = escape === 'u' && this.#more && start + 6 > this.#text.length;
+    if (escape === undefined || mayGoOn) throw this.#cut();
+    const [numeric, hex] = NUMERIC_ESCAPE.exec(this.#text.slice(start + 1, start + 6)) ?? [];
+    if (numeric !== undefined) {
+      this.at += 1 + numeric.length;
+      return String.fromCharCode(hex === undefined ? parseInt(numeric, 8) : parseInt(hex, 16));
+    }
+    const meant = ESCAPES[escape];
     if (meant === undefined) throw this.error(`unknown escape "\\${escape}" in a string`, start);
-    this.at += 1 + (code ?? escape).length;
+    this.at += 2;
     return meant;
   }
 
@@ -271,7 +330,7 @@ export class EdnReader {
     const token = this.#token();
     const value = atomOf(token);
     if (value !== undefined) return value === OMITTED ? this.#omitted() : value;
-    const hint = /^[+-]?0\d+$/.test(token) ? 'In Clojure, a leading zero makes a number octal. Remove it.' : HINT;
+    const hint = LEADING_ZERO.test(token) ? 'In Clojure, a leading zero makes a number octal. Remove it.' : HINT;
     throw this.error(`"${token.slice(0, 60)}" is not a number`, start, hint);
   }
 
@@ -286,15 +345,31 @@ export class EdnReader {
     return text.slice(start, at);
   }
 
-  #required(what: string): EdnValue {
-    if (++this.#depth > MAX_DEPTH) throw this.error(`nested deeper than ${MAX_DEPTH} levels`);
+  /** Reads a form that must follow. `description` names it in the error. */
+  #required(description: string): EdnValue {
+    this.#descend();
     const character = this.peek();
-    if (character === undefined) throw this.#cut(() => this.error(`${what} is missing`));
-    if (character === ')' || character === ']' || character === '}') throw this.error(`${what} is missing`);
+    if (character === undefined) throw this.#cut(() => this.error(`${description} is missing`));
+    if (isClosing(character)) throw this.error(`${description} is missing`);
     const form = this.#form(character);
     this.#depth--;
     return form;
   }
+
+  #descend(): void {
+    this.#depth++;
+    if (this.#depth > MAX_DEPTH) throw this.error(`nested deeper than ${MAX_DEPTH} levels`);
+  }
+}
+
+function isClosing(character: string): boolean {
+  return character === ')' || character === ']' || character === '}';
+}
+
+/** Whether a key that a map repeats has another value than before. */
+function contradicts(earlier: EdnValue | undefined, value: EdnValue): boolean {
+  if (earlier === undefined || earlier === OMITTED) return false;
+  return canonical(plain(earlier)) !== canonical(plain(value));
 }
 
 /** The part of an event or value that a verdict depends on. Errors and the values of a nemesis may be incomplete. */

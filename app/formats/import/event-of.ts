@@ -4,8 +4,8 @@ import { exactNumber, isNumber } from '../../../src/history/exact-number.js';
 import { jsonOf } from '../../../src/history/json.js';
 import type { Key, OpType, ProcessId } from '../../../src/history/op.js';
 import { errorIn, errorOf, withKafkaFields } from '../broker-fields.js';
-import { ignoredIn, nanosecondsOf, withUsualNames, wrapperProblem, type Fields } from '../fields.js';
-import { isMarkedFinal } from '../parse-op.js';
+import { ignoredIn, isOpType, nanosecondsOf, withUsualNames, wrapperProblem, type Fields } from '../fields.js';
+import { isMarkedFinal, isProcess } from '../parse-op.js';
 import type { ForeignEvent } from './foreign-event.js';
 import { formatError, type Place } from './text-error.js';
 
@@ -13,17 +13,19 @@ const HINT =
   'An event has a type, a process, the name f of its operation and a value: {:type :invoke, :f :write, :value 3, ' +
   ':process 0} in EDN, {"type":"invoke","f":"write","value":3,"process":0} in JSON.';
 
+/** A non-negative number that is written as a string: `12` or `12.5`. */
+const DECIMAL = /^\d+(\.\d+)?$/;
+
 /** Validates an event type. Throws FaultlineError `history-format` (usage). */
 export function opType(name: string, source: string, place: Place): OpType {
-  if (name === 'invoke' || name === 'ok' || name === 'fail' || name === 'info') return name;
+  if (isOpType(name)) return name;
   throw formatError(source, place, `"${name}" is not an event type: expected invoke, ok, fail or info`, HINT);
 }
 
 /** Validates a process number or name, which may be absent. Throws FaultlineError `history-format` (usage). */
 export function processOf(process: unknown, source: string, place: Place): ProcessId | undefined {
   if (process === undefined || process === null) return undefined;
-  if (Number.isSafeInteger(process) && (process as number) >= 0) return process as number;
-  if (typeof process === 'string' && /\D/.test(process)) return process;
+  if (isProcess(process)) return process;
   throw formatError(
     source,
     place,
@@ -36,38 +38,51 @@ export function processOf(process: unknown, source: string, place: Place): Proce
 export function eventOf(written: Fields, source: string, place: Place): ForeignEvent {
   const fields = withUsualNames(written);
   const { type, f, key = null, node = null } = fields;
-  if (type === undefined && 'valid?' in fields)
-    throw formatError(
-      source,
-      place,
-      "this is Jepsen's verdict, not a history",
-      'Pass history.edn from the same folder.',
-    );
-  if (type === undefined)
-    throw formatError(source, place, ...(wrapperProblem(fields) ?? ['an event without a type', HINT]));
-  if (typeof type !== 'string')
-    throw formatError(source, place, `type: expected invoke, ok, fail or info, found ${JSON.stringify(type)}`, HINT);
-  if (!(f === undefined || f === null || (typeof f === 'string' && f !== '')))
-    throw formatError(source, place, `f: expected the name of an operation, found ${JSON.stringify(f)}`, HINT);
+  if (typeof type !== 'string') throw typeError(fields, source, place);
+  const name = operationName(f, source, place);
   const index = numberIn(fields, 'index', source, place);
   const time = numberIn(fields, 'time', source, place);
   const error = errorOf(errorIn(fields));
   const ignored = ignoredIn(fields);
   return {
     type: opType(type, source, place),
-    // Elle's histories omit the name because they contain only transactions.
-    f: f ?? TRANSACTION,
+    f: name,
     value: withKafkaFields(fields),
     process: processOf(fields.process, source, place),
     place,
     ...(key === null ? {} : { key: keyOf(key) }),
     ...(index === undefined ? {} : { index }),
     ...(time === undefined ? {} : { time }),
-    ...(node === null ? {} : { node: typeof node === 'string' ? node : jsonOf(node) }),
+    ...(node === null ? {} : { node: nodeName(node) }),
     ...(isMarkedFinal(fields) ? { final: true } : {}),
     ...(error === undefined ? {} : { error }),
     ...(ignored === undefined ? {} : { ignored }),
   };
+}
+
+/** Says why a map has no type that is a name. It may not be an event at all. */
+function typeError(fields: Fields, source: string, place: Place): Error {
+  if (fields.type !== undefined) {
+    const message = `type: expected invoke, ok, fail or info, found ${JSON.stringify(fields.type)}`;
+    return formatError(source, place, message, HINT);
+  }
+  if ('valid?' in fields) {
+    const hint = 'Pass history.edn from the same folder.';
+    return formatError(source, place, "this is Jepsen's verdict, not a history", hint);
+  }
+  const [message, hint] = wrapperProblem(fields) ?? ['an event without a type', HINT];
+  return formatError(source, place, message, hint);
+}
+
+function operationName(f: unknown, source: string, place: Place): string {
+  // Elle's histories omit the name because they contain only transactions.
+  if (f === undefined || f === null) return TRANSACTION;
+  if (typeof f === 'string' && f !== '') return f;
+  throw formatError(source, place, `f: expected the name of an operation, found ${JSON.stringify(f)}`, HINT);
+}
+
+function nodeName(node: unknown): string {
+  return typeof node === 'string' ? node : jsonOf(node);
 }
 
 /** A key that is neither a string nor a number, such as [table, row], is known by its text. */
@@ -82,14 +97,7 @@ export function keyOf(key: unknown): Key {
 function numberIn(fields: Fields, name: 'index' | 'time', source: string, place: Place): number | undefined {
   const field = fields[name];
   if (field === undefined || field === null || field === -1) return undefined;
-  const number =
-    typeof field !== 'string'
-      ? field
-      : /^\d+(\.\d+)?$/.test(field)
-        ? exactNumber(field)
-        : name === 'time'
-          ? nanosecondsOf(field)
-          : undefined;
+  const number = typeof field === 'string' ? numberInText(field, name) : field;
   if (isNumber(number) && number >= 0) return number;
   throw formatError(
     source,
@@ -98,4 +106,10 @@ function numberIn(fields: Fields, name: 'index' | 'time', source: string, place:
       `found ${JSON.stringify(field)}`,
     'Remove this field if the events are already in the correct order.',
   );
+}
+
+/** Reads a number that is written as a string, or a time that is written as a date. */
+export function numberInText(text: string, field: 'index' | 'time'): number | undefined {
+  if (DECIMAL.test(text)) return exactNumber(text);
+  return field === 'time' ? nanosecondsOf(text) : undefined;
 }

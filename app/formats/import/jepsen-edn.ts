@@ -2,7 +2,7 @@ import type { Op } from '../../../src/history/op.js';
 import type { Fields } from '../fields.js';
 import type { ForeignEvent } from './foreign-event.js';
 import { Assembler, type ImportOptions } from './assemble.js';
-import { EdnIncomplete, EdnName, EdnReader, plain, type EdnValue } from './edn.js';
+import { EdnIncomplete, EdnName, EdnReader, plain } from './edn.js';
 import { OrdinaryForms } from './edn-ordinary.js';
 import { eventOf } from './event-of.js';
 import { afterBlanks, endOfBrackets, type PieceEvents } from './pieces.js';
@@ -13,6 +13,11 @@ const HINT =
   'or tuples [0 :invoke :write 3].';
 /** A longer event is parsed only once it is whole, because the value of one that is too long would fill the memory. */
 const LONG = 1024 * 1024;
+/** The first character of the process in a tuple such as `[0 :invoke :read nil]`. */
+const BEGINS_PROCESS = /[\d:a-z"-]/i;
+
+/** The bracket that closes the list of events, or 'none' if there is no list. */
+type ListEnd = ']' | ')' | 'none';
 
 /**
  * Reads a Jepsen history in EDN. It accepts a vector or list of maps, a sequence of maps, or one [process type f value]
@@ -26,9 +31,9 @@ export class EdnEvents implements PieceEvents {
   readonly #source: string;
   readonly #assembler: Assembler;
   readonly #ordinary = new OrdinaryForms();
-  /** The bracket that closes the list of events, 'none' if there is no list, or undefined until that is known. */
-  #close: ']' | ')' | 'none' | undefined;
-  #closed = false;
+  /** Undefined until enough of the text has come to tell. */
+  #listEnd: ListEnd | undefined;
+  #isClosed = false;
 
   constructor(options: ImportOptions) {
     this.#source = options.source;
@@ -37,100 +42,105 @@ export class EdnEvents implements PieceEvents {
 
   *feed(piece: string, last: boolean): Generator<Op> {
     const text = this.held + piece;
-    if (!last && this.#close !== undefined && this.held.length > LONG && endOfBrackets(text, 0, true) < 0) {
+    if (!last && this.#isWithinLongEvent(text)) {
       this.held = text;
       return;
     }
     const reader = new EdnReader(text, { source: this.#source, more: !last, begins: this.begins });
-    let from = 0;
+    /** The text from this offset on is held for the next piece. */
+    let done = 0;
     try {
-      if (this.#close === undefined) {
-        const found = containerOf(reader, text, last);
-        if (found !== undefined) this.#close = found;
-        from = reader.at;
-      }
-      while (this.#close !== undefined) {
-        const next = reader.peek();
-        from = reader.at;
-        if (next === undefined) break;
-        // `cat` leaves a byte order mark between two files.
-        if (next === '\uFEFF') {
-          from = ++reader.at;
-          continue;
-        }
-        if (this.#closed) throw reader.error('unexpected text after the list of events');
-        if (next === this.#close) {
-          this.#closed = true;
-          from = ++reader.at;
-          continue;
-        }
-        const begun = from;
-        const usual = this.#ordinary.event(text, begun);
-        if (usual !== undefined) reader.at = this.#ordinary.end;
-        const data = usual ?? this.#dataOf(reader.next(), reader.placeAt(begun));
-        from = reader.at;
-        const op = this.#read(data, reader.placeAt(begun));
+      this.#listEnd ??= enterList(reader, last);
+      done = reader.at;
+      while (this.#listEnd !== undefined) {
+        const character = reader.peek();
+        done = reader.at;
+        if (character === undefined) break;
+        const op = this.#readNext(reader, text, character);
+        done = reader.at;
         if (op !== undefined) yield op;
       }
-      if (last && (this.#close === ']' || this.#close === ')') && !this.#closed)
-        throw reader.error(`the list of events is not closed by "${this.#close}"`);
+      if (last) this.#assertClosed(reader);
     } catch (error) {
       if (!(error instanceof EdnIncomplete)) throw error;
-      from = afterBlanks(text, from);
+      done = afterBlanks(text, done);
     }
-    this.begins = reader.placeAt(from);
-    this.held = text.slice(from);
+    this.begins = reader.placeAt(done);
+    this.held = text.slice(done);
     if (last) yield* this.#assembler.end();
   }
 
-  #dataOf(form: EdnValue, place: Place): object {
+  #isWithinLongEvent(text: string): boolean {
+    return this.#listEnd !== undefined && this.held.length > LONG && endOfBrackets(text, 0, true) < 0;
+  }
+
+  /** Reads what begins with `character`: an event, the end of the list, or a byte order mark. */
+  #readNext(reader: EdnReader, text: string, character: string): Op | undefined {
+    // `cat` leaves a byte order mark between two files.
+    if (character === '\uFEFF') {
+      reader.at++;
+      return undefined;
+    }
+    if (this.#isClosed) throw reader.error('unexpected text after the list of events');
+    if (character === this.#listEnd) {
+      this.#isClosed = true;
+      reader.at++;
+      return undefined;
+    }
+    const place = reader.placeAt(reader.at);
+    const data = this.#readCollection(reader, text, place);
+    if (Array.isArray(data)) return this.#assembler.add(tupleEvent(data, this.#source, place));
+    return this.#assembler.read(data as Fields, place);
+  }
+
+  /** Reads the map or tuple of an event as JSON data, by the fast path if possible. */
+  #readCollection(reader: EdnReader, text: string, place: Place): object {
+    const ordinary = this.#ordinary.event(text, reader.at);
+    if (ordinary !== undefined) {
+      reader.at = this.#ordinary.end;
+      return ordinary;
+    }
+    const form = reader.next();
     if (form === null || typeof form !== 'object' || form instanceof EdnName)
       throw formatError(this.#source, place, `expected an event, found ${JSON.stringify(plain(form))}`, HINT);
     return plain(form) as object;
   }
 
-  #read(data: object, place: Place): Op | undefined {
-    return Array.isArray(data)
-      ? this.#assembler.add(tupleEvent(data, this.#source, place))
-      : this.#assembler.read(data as Fields, place);
+  #assertClosed(reader: EdnReader): void {
+    if (this.#listEnd === 'none' || this.#isClosed) return;
+    throw reader.error(`the list of events is not closed by "${this.#listEnd}"`);
   }
 }
 
-/** Looks inside the first bracket to detect a list of events. Returns undefined if more input is needed. */
-function containerOf(reader: EdnReader, text: string, last: boolean): ']' | ')' | 'none' | undefined {
-  const first = reader.peek();
-  if (first === undefined) return last ? 'none' : undefined;
-  if (first !== '[' && first !== '(') return 'none';
+/**
+ * Passes over the bracket that opens a list of events, if there is one. A tuple also begins with a bracket, so this
+ * looks inside. Returns undefined if more input is needed.
+ */
+function enterList(reader: EdnReader, last: boolean): ListEnd | undefined {
+  const bracket = reader.peek();
+  if (bracket === undefined) return last ? 'none' : undefined;
+  if (bracket !== '[' && bracket !== '(') return 'none';
   const start = reader.at++;
-  let inner: string | undefined;
-  try {
-    inner = reader.peek();
-  } catch (error) {
+  const inner = reader.peek();
+  if (inner === undefined && !last) {
     reader.at = start;
-    throw error;
+    return undefined;
   }
-  const isEvent = inner !== undefined && /[\d:a-z"-]/i.test(inner);
-  if (inner === undefined && !last) reader.at = start;
-  if (inner === undefined) return last ? (text[start] === '[' ? ']' : ')') : undefined;
-  if (isEvent) reader.at = start;
-  return isEvent ? 'none' : first === '[' ? ']' : ')';
+  if (inner !== undefined && BEGINS_PROCESS.test(inner)) {
+    reader.at = start;
+    return 'none';
+  }
+  return bracket === '[' ? ']' : ')';
 }
 
 /** `[81 :invoke :read [8 nil]]` */
 function tupleEvent(form: readonly unknown[], source: string, place: Place): ForeignEvent {
   const [process, type, f, value, error] = form;
-  if (
-    (typeof process !== 'number' && typeof process !== 'string') ||
-    typeof type !== 'string' ||
-    typeof f !== 'string' ||
-    form.length > 5
-  ) {
-    throw formatError(
-      source,
-      place,
-      `${JSON.stringify(form)} is not an event: expected [process type f value], and perhaps an error`,
-      HINT,
-    );
+  const hasProcess = typeof process === 'number' || typeof process === 'string';
+  const isEvent = hasProcess && typeof type === 'string' && typeof f === 'string' && form.length <= 5;
+  if (!isEvent) {
+    const message = `${JSON.stringify(form)} is not an event: expected [process type f value], and perhaps an error`;
+    throw formatError(source, place, message, HINT);
   }
   return eventOf({ process, type, f, value, error }, source, place);
 }

@@ -32,7 +32,7 @@ export class JsonEvents implements PieceEvents {
       const character = text[at];
       if (character === undefined) break;
       if (character !== '{' || this.#state === 'closed') {
-        this.#pass(character);
+        this.#passBracket(character);
         at++;
         continue;
       }
@@ -44,13 +44,14 @@ export class JsonEvents implements PieceEvents {
       at = end;
     }
     this.held = text.slice(at);
-    if (last && this.held !== '') throw this.#syntaxError(this.held);
-    if (last && this.#state === 'list') throw this.#error('the list of events is not closed by "]"');
-    if (last) yield* this.#assembler.end();
+    if (!last) return;
+    if (this.held !== '') throw this.#syntaxError(this.held);
+    if (this.#state === 'list') throw this.#error('the list of events is not closed by "]"');
+    yield* this.#assembler.end();
   }
 
   /** Consumes a bracket of the list. */
-  #pass(character: string): void {
+  #passBracket(character: string): void {
     if (character === '[' && this.#state === 'start') this.#state = 'list';
     else if (character === ']' && this.#state === 'list') this.#state = 'closed';
     else throw this.#error(`expected ${EXPECTED[this.#state]}, found ${JSON.stringify(character)}`);

@@ -14,7 +14,9 @@ import { formatError, type Place } from './text-error.js';
 
 /** Process, type and name, then the value and an optional error: `94  :fail :write  0 :conn-not-ready`. */
 const EVENT = /^(\d+|:\S+|"[^"]+"|[A-Za-z]\S*)\s+:([a-z]+)(?:\s+(?::(\S+)|(nil)\b)|\t([^\t]+)(?=\t))\s*([^]*)$/;
+/** A process and a type at the start of a text, even if the rest is damaged. */
 const BEGINS_LIKE_EVENT = /^("[^"]+"|\S+)(\t:[a-z]+\t|\s+:(invoke|ok|fail|info)(\s|$))|^\d+\s+:/;
+/** A process number, a type and a name, at the start of a text or separated by a tab anywhere in it. */
 const HAS_EVENT = /(^\d+\s+|\d\t):(invoke|ok|fail|info)\s+:\S/;
 /** The logger that Jepsen writes events with, in any layout. Some forks put a time in brackets before the event. */
 const LOGGER = /\bj(?:epsen)?\.(?:util|print)(?::\d+)?[\]:]?\s+(?:[-:|]\s+)?(?:\[[\d\s]+\]\s*)?/;
@@ -26,6 +28,25 @@ const REPORT = /linearizable|^\W*(FAIL in|Analysis|History)/i;
 const NEXT_EVENT = /(?<=\s)\d+\s+:(invoke|ok|fail|info)\s+:[a-z]/;
 /** What CI services put before each line. */
 const TIMESTAMP = /^\[?\d{4}-\d\d-\d\d[T ][\d:.,]+Z?\]?\s+/;
+/** A failed or unknown operation: ` :info `. */
+const UNSUCCESSFUL = /\s:(info|fail)\s/;
+/** A fifth column, or Jepsen's words for an exception. */
+const HAS_ERROR = /(\t[^\t]*){4}|\sindeterminate:/;
+const ENDS_WITH_KEYWORD_COLUMN = /\t:\S+$/;
+/** A successful event that ends before its value, or within nil, true or false: `3 :ok :read ni`. */
+const ENDS_BEFORE_VALUE = /^\S+\s+:ok\s+\S+(\s+(-|:|ni?|tr?u?|fa?l?s?))?$/;
+/** A number or keyword at the end, which may have been longer. */
+const ENDS_WITH_OPEN_TOKEN = /(\d|:[^\s\])}"]+)$/;
+const STRINGS = /"[^"]*"/g;
+const STRINGS_AND_REST = /"[^"]*"|[^"]+/g;
+const DIGITS = /^\d+$/;
+const OUTER_QUOTES = /^"|"$/g;
+const COLON_OR_OUTER_QUOTES = /^:|^"|"$/g;
+/** After a value, a tab or a keyword begins an error. */
+const BEGINS_ERROR = /^( *\t|\s+:)/;
+/** One column that begins with a keyword: `:timed-out`. */
+const KEYWORD_COLUMN = /^:[^\t]*$/;
+
 const OWN_LINES = 'Put each event on a line of its own.';
 
 /** A reader for histories with one event per line. */
@@ -37,53 +58,87 @@ export interface LineEvents {
 }
 
 /** Reads the events in jepsen.log or in the console output of a run, as text or as JSON. Other lines are skipped. */
-export function logEvents(options: ImportOptions): LineEvents {
-  const events = new EventLines(options);
-  const refusal = (line: number, message: string, hint: string) => formatError(options.source, { line }, message, hint);
-  let found = false;
-  /** The line at which the run ended, and the first that has an event but not Jepsen's logger. */
-  let boundary: number | undefined, stray: number | undefined;
-  let isReport = false;
+export class LogEvents implements LineEvents {
+  readonly #source: string;
+  readonly #events: EventLines;
+  #hasEvents = false;
+  /** The line at which the run ended. */
+  #endOfRun: number | undefined;
+  /** The first line that has an event but not Jepsen's logger. */
+  #strayLine: number | undefined;
+  /** Whether a final report has begun since the last event. Its copies of events are harmless. */
+  #isInReport = false;
+  #lastEvent = '';
+
+  constructor(options: ImportOptions) {
+    this.#source = options.source;
+    this.#events = new EventLines(options);
+  }
+
+  read(line: string, number: number, terminated = true): Op | undefined {
+    const text = loggedText(line);
+    const logger = LOGGER.exec(text);
+    const from = logger === null ? 0 : logger.index + logger[0].length;
+    const message = text.slice(from);
+    const isEvent = logger !== null && BEGINS_LIKE_EVENT.test(message);
+    if (!isEvent) {
+      this.#noteOtherLine(text, number, terminated);
+      return undefined;
+    }
+    this.#assertSameRun(message, number);
+    this.#assertNoStray();
+    if (hasSecondEvent(message)) throw this.#error(number, 'two events on one line', OWN_LINES);
+    this.#hasEvents = true;
+    this.#isInReport = false;
+    this.#lastEvent = message;
+    return this.#events.read(message, { line: number, column: from + 1 }, terminated);
+  }
+
+  end(): ReadResult['torn'] {
+    if (!this.#isInReport) this.#assertNoStray();
+    if (this.#hasEvents) return this.#events.torn;
+    const hint =
+      'The run may have ended before its first operation. Event lines look like ' +
+      '"INFO [jepsen worker 1] jepsen.util: 1 :invoke :cas [0 1]".';
+    throw this.#error(1, 'no event line', hint);
+  }
+
+  #noteOtherLine(text: string, number: number, terminated: boolean): void {
+    if (this.#hasEvents && BOUNDARY.test(text)) this.#endOfRun ??= number;
+    else if (terminated && this.#isStray(text)) this.#strayLine ??= number;
+    else if (this.#strayLine === undefined && REPORT.test(text)) this.#isInReport = true;
+    const isCutOff = !terminated && this.#endOfRun === undefined && text !== '';
+    if (isCutOff) this.#events.torn = { line: number, text };
+  }
+
   /** A bare copy of the last event says nothing new. */
-  let last = '';
-  const assertNoStray = (): void => {
-    if (stray === undefined || (boundary !== undefined && boundary < stray)) return;
+  #isStray(text: string): boolean {
+    return text !== this.#lastEvent && HAS_EVENT.test(text.replaceAll('\\t', '\t'));
+  }
+
+  /** Only the nemesis may go on after the end of the run. */
+  #assertSameRun(message: string, number: number): void {
+    if (this.#endOfRun === undefined || message.startsWith(':nemesis')) return;
+    const hint = `Split the log at line ${this.#endOfRun}, and check each run separately.`;
+    throw this.#error(number, 'the events of a second run begin here', hint);
+  }
+
+  #assertNoStray(): void {
+    if (this.#strayLine === undefined) return;
+    const isAfterRun = this.#endOfRun !== undefined && this.#endOfRun < this.#strayLine;
+    if (isAfterRun) return;
     const hint = 'Restore the line, remove it if it only repeats an event, or pass the history.edn of this run.';
-    throw refusal(stray, 'an event that is damaged or lacks the name of its logger, jepsen.util', hint);
-  };
-  return {
-    read: (line, number, terminated = true) => {
-      const text = loggedText(line);
-      const logger = LOGGER.exec(text);
-      const from = logger === null ? 0 : logger.index + logger[0].length;
-      const message = text.slice(from);
-      if (logger === null || !BEGINS_LIKE_EVENT.test(message)) {
-        if (found && BOUNDARY.test(text)) boundary ??= number;
-        else if (terminated && text !== last && HAS_EVENT.test(text.replaceAll('\\t', '\t'))) stray ??= number;
-        else isReport ||= stray === undefined && REPORT.test(text);
-        if (!terminated && boundary === undefined && text !== '') events.torn = { line: number, text };
-        return undefined;
-      }
-      if (boundary !== undefined && !message.startsWith(':nemesis')) {
-        const hint = `Split the log at line ${boundary}, and check each run separately.`;
-        throw refusal(number, 'the events of a second run begin here', hint);
-      }
-      assertNoStray();
-      if (LOGGER.test(message) && HAS_EVENT.test(message.slice(message.search(LOGGER))))
-        throw refusal(number, 'two events on one line', OWN_LINES);
-      found = true;
-      [isReport, last] = [false, message];
-      return events.read(message, { line: number, column: from + 1 }, terminated);
-    },
-    end: () => {
-      if (!isReport) assertNoStray();
-      if (found) return events.torn;
-      const hint =
-        'The run may have ended before its first operation. Event lines look like ' +
-        '"INFO [jepsen worker 1] jepsen.util: 1 :invoke :cas [0 1]".';
-      throw refusal(1, 'no event line', hint);
-    },
-  };
+    throw this.#error(this.#strayLine, 'an event that is damaged or lacks the name of its logger, jepsen.util', hint);
+  }
+
+  #error(line: number, message: string, hint: string): Error {
+    return formatError(this.#source, { line }, message, hint);
+  }
+}
+
+function hasSecondEvent(message: string): boolean {
+  const logger = message.search(LOGGER);
+  return logger >= 0 && HAS_EVENT.test(message.slice(logger));
 }
 
 /** Returns a line of a log without colors, and a record of --logging-json or of Docker's logs as a line of text. */
@@ -103,30 +158,37 @@ function loggedText(line: string): string {
 /** An escape sequence within a string is part of a value, and stays. */
 function withoutColors(line: string): string {
   if (!line.includes('\u001b')) return line;
-  return line.replace(/"[^"]*"|[^"]+/g, (part) => (part.startsWith('"') ? part : stripVTControlCharacters(part)));
+  return line.replace(STRINGS_AND_REST, (part) => (part.startsWith('"') ? part : stripVTControlCharacters(part)));
 }
 
 /** Reads Jepsen's history.txt (tab-separated) and Knossos logs (space-separated). */
-export function textEvents(options: ImportOptions): LineEvents {
-  const events = new EventLines(options);
+export class TextEvents implements LineEvents {
+  readonly #events: EventLines;
+  readonly #runs: RunWatch;
   /** Jepsen prints errors without quotes, so the message of an exception can run over several lines. */
-  let isInError = false;
-  const runs = new RunWatch(options.source);
-  return {
-    read: (line, number, terminated = true) => {
-      const whole = withoutColors(line);
-      const text = whole.replace(TIMESTAMP, '').trim();
-      if (text === '' || text.startsWith(';')) return undefined;
-      if (isInError && !BEGINS_LIKE_EVENT.test(text) && !HAS_EVENT.test(text)) return undefined;
-      isInError = /\s:(info|fail)\s/.test(text) && /(\t[^\t]*){4}|\sindeterminate:/.test(whole);
-      // A keyword is a whole error.
-      isInError &&= !/\t:\S+$/.test(text);
-      const op = events.read(text, { line: number, column: whole.indexOf(text) + 1 }, terminated);
-      if (op !== undefined) runs.add(op, number);
-      return op;
-    },
-    end: () => events.torn,
-  };
+  #isInError = false;
+
+  constructor(options: ImportOptions) {
+    this.#events = new EventLines(options);
+    this.#runs = new RunWatch(options.source);
+  }
+
+  read(line: string, number: number, terminated = true): Op | undefined {
+    const whole = withoutColors(line);
+    const text = whole.replace(TIMESTAMP, '').trim();
+    if (text === '' || text.startsWith(';')) return undefined;
+    const continuesError = this.#isInError && !BEGINS_LIKE_EVENT.test(text) && !HAS_EVENT.test(text);
+    if (continuesError) return undefined;
+    // A keyword is a whole error.
+    this.#isInError = UNSUCCESSFUL.test(text) && HAS_ERROR.test(whole) && !ENDS_WITH_KEYWORD_COLUMN.test(text);
+    const op = this.#events.read(text, { line: number, column: whole.indexOf(text) + 1 }, terminated);
+    if (op !== undefined) this.#runs.add(op, number);
+    return op;
+  }
+
+  end(): ReadResult['torn'] {
+    return this.#events.torn;
+  }
 }
 
 /** Assembles events from their text. */
@@ -141,38 +203,38 @@ class EventLines {
   }
 
   read(text: string, place: Required<Place>, terminated: boolean): Op | undefined {
-    if (terminated) return this.#assembler.add(this.#event(text, place));
+    return terminated ? this.#assembler.add(this.#event(text, place)) : this.#readUnterminated(text, place);
+  }
+
+  /** Reads a last line without a line end, unless it was cut off. */
+  #readUnterminated(text: string, place: Required<Place>): Op | undefined {
     // Several lines without their line ends would look like one that was cut off.
-    if (NEXT_EVENT.test(text.replace(/"[^"]*"/g, '""')))
+    if (NEXT_EVENT.test(text.replace(STRINGS, '""')))
       throw formatError(this.#options.source, { line: place.line }, 'two events on one line', OWN_LINES);
     const torn = { line: place.line, text: text.slice(0, 200) };
     const event = attempt(() => this.#event(text, place));
-    // Such a line ends before its value, or within nil, true or false.
-    if (event === undefined || /^\S+\s+:ok\s+\S+(\s+(-|:|ni?|tr?u?|fa?l?s?))?$/.test(text)) {
+    if (event === undefined || ENDS_BEFORE_VALUE.test(text)) {
       this.torn = torn;
       return undefined;
     }
     // Editors also save files without a last line end, so a line that may be whole is kept.
-    if (event.type === 'ok' && /(\d|:[^\s\])}"]+)$/.test(text.slice(-200))) this.torn = { ...torn, isKept: true };
+    if (event.type === 'ok' && ENDS_WITH_OPEN_TOKEN.test(text.slice(-200))) this.torn = { ...torn, isKept: true };
     return this.#assembler.add(event);
   }
 
   #event(text: string, { line, column }: Required<Place>): ForeignEvent {
     const { source, isOperation = () => false } = this.#options;
     const [, who, kind = '', keyword, nil, other = '', rest = ''] = EVENT.exec(text) ?? [];
-    if (who === undefined)
-      throw formatError(
-        source,
-        { line, column },
-        `expected "process :type :name value", found ${JSON.stringify(text.slice(0, 60))}`,
-        'An event line looks like "1  :invoke  :write  3".',
-      );
-    const process = /^\d+$/.test(who) ? Number(who) : who.replace(/^:|^"|"$/g, '');
+    if (who === undefined) {
+      const message = `expected "process :type :name value", found ${JSON.stringify(text.slice(0, 60))}`;
+      throw formatError(source, { line, column }, message, 'An event line looks like "1  :invoke  :write  3".');
+    }
+    const process = DIGITS.test(who) ? Number(who) : who.replace(COLON_OR_OUTER_QUOTES, '');
     const type = opType(kind, source, { line });
-    const f = keyword ?? (nil === undefined ? other.replace(/^"|"$/g, '') : TRANSACTION);
+    const f = nil === undefined ? (keyword ?? other.replace(OUTER_QUOTES, '')) : TRANSACTION;
+    const isClient = typeof process === 'number' || isNamedClient(process, { type: 'invoke', f }, false, isOperation);
     // Nemesis values are often not valid EDN.
-    if (typeof process === 'string' && !isNamedClient(process, { type: 'invoke', f }, false, isOperation))
-      return { process, type, f, value: rest === '' || rest === 'nil' ? null : rest, place: { line } };
+    if (!isClient) return { process, type, f, value: rest === '' || rest === 'nil' ? null : rest, place: { line } };
     const reader = new EdnReader(rest, { source, begins: { line, column: column + text.length - rest.length } });
     const { value, reason } = type === 'fail' || type === 'info' ? failureIn(reader, rest) : valueIn(reader, rest);
     const error = errorOf(errorIn({ type, f, value, error: reason }));
@@ -189,14 +251,14 @@ function valueIn(reader: EdnReader, text: string): Outcome {
   const value = reader.peek() === undefined ? null : plain(reader.next());
   const rest = text.slice(reader.at);
   if (reader.peek() === undefined) return { value };
-  if (/^( *\t|\s+:)/.test(rest)) return { value, reason: reasonIn(rest.trim()) };
+  if (BEGINS_ERROR.test(rest)) return { value, reason: reasonIn(rest.trim()) };
   throw reader.error('unexpected text after the value', reader.at, 'A tab must separate an error from the value.');
 }
 
 /** The value of a failed or unknown operation is that of its invocation, so an error may stand in its place. */
 function failureIn(reader: EdnReader, text: string): Outcome {
   if (text === '') return { value: null };
-  const value = /^:[^\t]*$/.test(text) ? undefined : attempt(() => plain(reader.next()));
+  const value = KEYWORD_COLUMN.test(text) ? undefined : attempt(() => plain(reader.next()));
   const rest = text.slice(value === undefined ? 0 : reader.at).trim();
   return { value: value ?? null, reason: rest === '' ? undefined : reasonIn(rest) };
 }

@@ -23,20 +23,21 @@ export function keyedEvent(
     const [written, inner] = pair;
     const key = keyOf(written);
     // Failed and unknown outcomes often carry a reason instead, such as [:timeout "no answer"].
-    const isReason = (type === 'fail' || type === 'info') && !isNumber(written) && key !== invoked?.key;
+    const mayBeReason = (type === 'fail' || type === 'info') && !isNumber(written);
+    const isReason = mayBeReason && invoked !== undefined && key !== invoked.key;
+    if (isReason) return event;
     const error = event.error ?? errorOf(errorIn({ type, f, value: inner }));
-    if (!isReason || invoked === undefined) return { ...event, key, value: inner, ...(error && { error }) };
+    return { ...event, key, value: inner, ...(error && { error }) };
   }
   // A client that has no value to answer with often forgets the key, which its invocation tells.
-  if (invoked !== undefined && (type !== 'ok' || !Array.isArray(value))) return event;
-  throw formatError(
-    source,
-    event.place,
-    `the value of ${f} is not a pair [key, value]`,
-    invoked !== undefined
-      ? 'Its invocation has a key. Repeat that key in the completion.'
-      : hasKeys
-        ? 'The operations before it have keys. Give it one too, or remove --keyed if those are not keys.'
-        : 'Remove --keyed if the values contain no keys.',
-  );
+  const answersWithList = type === 'ok' && Array.isArray(value);
+  if (invoked !== undefined && !answersWithList) return event;
+  const message = `the value of ${f} is not a pair [key, value]`;
+  throw formatError(source, event.place, message, missingKeyHint(invoked, hasKeys));
+}
+
+function missingKeyHint(invoked: Invoked | undefined, hasKeys: boolean): string {
+  if (invoked !== undefined) return 'Its invocation has a key. Repeat that key in the completion.';
+  if (hasKeys) return 'The operations before it have keys. Give it one too, or remove --keyed if those are not keys.';
+  return 'Remove --keyed if the values contain no keys.';
 }

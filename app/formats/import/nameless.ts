@@ -8,7 +8,9 @@ const FIRST = 1_000_000;
 interface Call {
   readonly process: number;
   readonly argument: unknown;
+  /** The canonical text of the argument. */
   readonly text: string;
+  /** The set in `exact`, or `loose`, that holds this call. */
   readonly peers: Set<Call>;
 }
 
@@ -35,40 +37,54 @@ export class Nameless {
   }
 
   processOf(event: ForeignEvent): number {
-    let open = this.#open.get(event.f);
-    if (open === undefined) this.#open.set(event.f, (open = { all: new Set(), exact: new Map(), loose: new Set() }));
-    const { all, exact, loose } = open;
-    const text = canonical(event.value);
-    if (event.type === 'invoke') {
-      const peers = hasPlaceholder(event.value) ? loose : (exact.get(text) ?? new Set());
-      const call = { process: this.#next++, argument: event.value, text, peers };
-      if (peers !== loose) exact.set(text, peers);
-      peers.add(call);
-      all.add(call);
-      return call.process;
-    }
-    const fitting =
-      all.size > 1
-        ? [...(exact.get(text) ?? []), ...[...loose].filter(({ argument }) => fits(argument, event.value))]
-        : [...all];
-    const [only] = fitting;
-    if (only === undefined || fitting.length > 1) {
-      const why =
-        all.size === 0
-          ? 'no invocation of that name is open before it'
-          : `${all.size} invocations of that name are open before it`;
-      throw formatError(
-        this.#source,
-        event.place,
-        `${event.f} (${event.type}) has no process, and ${why}`,
-        'Add a process to every event, or put each completion directly after its invocation.',
-      );
-    }
-    all.delete(only);
-    only.peers.delete(only);
-    if (only.peers !== loose && only.peers.size === 0) exact.delete(only.text);
-    return only.process;
+    const open = this.#openCalls(event.f);
+    return event.type === 'invoke' ? this.#invoke(open, event) : this.#complete(open, event);
   }
+
+  #openCalls(f: string): Open {
+    let open = this.#open.get(f);
+    if (open === undefined) {
+      open = { all: new Set(), exact: new Map(), loose: new Set() };
+      this.#open.set(f, open);
+    }
+    return open;
+  }
+
+  #invoke({ all, exact, loose }: Open, { value }: ForeignEvent): number {
+    const text = canonical(value);
+    const peers = hasPlaceholder(value) ? loose : (exact.get(text) ?? new Set());
+    if (peers !== loose) exact.set(text, peers);
+    const call = { process: this.#next++, argument: value, text, peers };
+    peers.add(call);
+    all.add(call);
+    return call.process;
+  }
+
+  #complete(open: Open, event: ForeignEvent): number {
+    const { all, exact, loose } = open;
+    const candidates = all.size > 1 ? callsFitting(open, event.value) : [...all];
+    const [call] = candidates;
+    if (call === undefined || candidates.length > 1) throw this.#unmatched(event, all.size);
+    all.delete(call);
+    call.peers.delete(call);
+    if (call.peers !== loose && call.peers.size === 0) exact.delete(call.text);
+    return call.process;
+  }
+
+  #unmatched({ f, type, place }: ForeignEvent, openCalls: number): Error {
+    const why =
+      openCalls === 0
+        ? 'no invocation of that name is open before it'
+        : `${openCalls} invocations of that name are open before it`;
+    const hint = 'Add a process to every event, or put each completion directly after its invocation.';
+    return formatError(this.#source, place, `${f} (${type}) has no process, and ${why}`, hint);
+  }
+}
+
+function callsFitting({ exact, loose }: Open, value: unknown): readonly Call[] {
+  const equal = exact.get(canonical(value)) ?? [];
+  const withPlaceholders = [...loose].filter(({ argument }) => fits(argument, value));
+  return [...equal, ...withPlaceholders];
 }
 
 const hasPlaceholder = (value: unknown): boolean =>

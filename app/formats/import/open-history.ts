@@ -54,10 +54,12 @@ export async function openHistory(
   let torn: ReadResult['torn'];
   const { name, order } = options;
   const stamps: Stamp[] = [];
-  const how = { ...options, source: name, ...(order && { onStamp: (stamp: Stamp) => stamps.push(stamp) }) };
-  const read = await FORMATS[format].open(all, how, (line) => (torn = line));
-  const batches =
-    order === undefined ? read : (await import('../reorder.js')).reordered(read, stamps, order, name, timer);
+  const importOptions = { ...options, source: name, ...(order && { onStamp: (stamp: Stamp) => stamps.push(stamp) }) };
+  let batches = await FORMATS[format].open(all, importOptions, (line) => (torn = line));
+  if (order !== undefined) {
+    const { reordered } = await import('../reorder.js');
+    batches = reordered(batches, stamps, order, name, timer);
+  }
   return { format, batches, torn: () => torn };
 }
 
@@ -69,7 +71,8 @@ async function* counted(
   let bytes = 0;
   for await (const chunk of chunks) {
     yield chunk;
-    onProgress?.((bytes += chunk.length), total);
+    bytes += chunk.length;
+    onProgress?.(bytes, total);
   }
 }
 

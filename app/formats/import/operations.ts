@@ -1,40 +1,57 @@
 /** Reads histories that have one record for each operation, with the times of its call and return. */
-import { exactNumber, isNumber, wholeNumber } from '../../../src/history/exact-number.js';
+import { isNumber, wholeNumber } from '../../../src/history/exact-number.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import { jsonOf } from '../../../src/history/json.js';
 import { shorten } from '../../../src/history/call-text.js';
-import type { ProcessId } from '../../../src/history/op.js';
+import type { OpType, ProcessId } from '../../../src/history/op.js';
 import type { IsOperation } from '../../../src/history/table/index.js';
 import { ASKING, errorOf, READS, REFUSABLE } from '../broker-fields.js';
 import {
   ARGUMENT_NAMES,
   FLAG_NAMES,
   NAMES,
-  nanosecondsOf,
   renamed,
   RESULT_NAMES,
   TIME_NAMES,
   typeCalled,
   type Fields,
 } from '../fields.js';
-import { eventOf } from './event-of.js';
+import { eventOf, numberInText } from './event-of.js';
 import type { ForeignEvent } from './foreign-event.js';
 import { formatError, type Place } from './text-error.js';
 
-const { type, process, f, key, node, error } = NAMES;
+/** The fields of an operation, each with the names that it may have in a file. */
 const FIELDS = {
-  ...{ type, process, f: [...f, 'optype', 'kind', 'action'], key, node, error },
-  ...{ value: ARGUMENT_NAMES, result: RESULT_NAMES, ...TIME_NAMES, ...FLAG_NAMES },
+  type: NAMES.type,
+  process: NAMES.process,
+  f: [...NAMES.f, 'optype', 'kind', 'action'],
+  key: NAMES.key,
+  node: NAMES.node,
+  error: NAMES.error,
+  value: ARGUMENT_NAMES,
+  result: RESULT_NAMES,
+  ...TIME_NAMES,
+  ...FLAG_NAMES,
   unknown: ['unknown', 'timedout', 'indeterminate'],
 };
+const FLAGS = ['ok', 'found', 'unknown'] as const;
+/** The fields of Porcupine's events, each of which is half of an operation. */
 const HALF = { kind: ['kind'], id: ['id'] };
-const INPUT = { f: [...f, 'type'], key, value: ARGUMENT_NAMES };
-const OUTPUT = { result: ['value', 'val', 'result'], error, unknown: ['unknown'], found: FLAG_NAMES.found };
+/** The fields within the input and the output of Porcupine's operations. */
+const INPUT = { f: [...NAMES.f, 'type'], key: NAMES.key, value: ARGUMENT_NAMES };
+const OUTPUT = {
+  result: ['value', 'val', 'result'],
+  error: NAMES.error,
+  unknown: ['unknown'],
+  found: FLAG_NAMES.found,
+};
 /** How Porcupine's own tests, and the courses that use them, number the operations of a key-value store. */
 const NUMBERED = ['get', 'put', 'append'];
 /** Programs write such an end, or a negative one, for a call that never returned. */
 const NEVER = 2 ** 62;
-const NOTHING = /^(err)?(key|queue(is)?)?(notfound|doesnotexist|empty|no(such)?(key|element))$/i;
+/** Errors that say that nothing is there, without their punctuation: `ErrNoKey`, `key not found`, `queue is empty`. */
+const NOTHING_THERE = /^(err)?(key|queue(is)?)?(notfound|doesnotexist|empty|no(such)?(key|element))$/i;
+const PUNCTUATION = /[\W_]/g;
 const HINT =
   'An operation is {"f":"write","key":"x","value":3,"result":null,"start":10,"end":12,"process":0}, with no end if ' +
   'its outcome is unknown. Only f and start are needed.';
@@ -58,8 +75,9 @@ export class Operations {
   /** The first start, from which the times count so that they stay exact. */
   #origin: number | undefined;
   /** Porcupine's events of calls that have not returned, by their ID, and the number of its events so far. */
-  readonly #called = new Map<string, readonly [Fields, Place]>();
+  readonly #called = new Map<string, { readonly fields: Fields; readonly place: Place }>();
   #events = 0;
+  /** Whether any read has a field for its answer. */
   #hasAnswers = false;
 
   constructor(source: string, isOperation: IsOperation = () => false) {
@@ -69,156 +87,227 @@ export class Operations {
 
   add(record: Fields, place: Place): void {
     const fields = renamed(record, HALF);
-    if (typeof fields.kind === 'boolean' && 'id' in fields) this.#addHalf(renamed(fields, { value: ['value'] }), place);
-    else this.#add(renamed(record, FIELDS), place);
+    const isHalf = typeof fields.kind === 'boolean' && 'id' in fields;
+    if (isHalf) this.#addHalf(renamed(fields, { value: ['value'] }), place);
+    else this.#addWhole(renamed(record, FIELDS), place);
+  }
+
+  /** The events in the order of their times. Equal times prove no order, so such operations overlap. */
+  *events(): Generator<ForeignEvent> {
+    for (const { fields, place } of this.#called.values()) this.add(fields, place);
+    this.#assertAnswers();
+    const byStart = this.#calls.sort((a, b) => a.start - b.start);
+    const byEnd = byStart.filter(({ completion }) => completion !== undefined).sort((a, b) => a.end - b.end);
+    const clients = new Clients(byStart);
+    const firstStart = byStart[0]?.start ?? 0;
+    let begun = 0;
+    let ended = 0;
+    while (begun < byStart.length || ended < byEnd.length) {
+      const starting = byStart[begun];
+      if (starting !== undefined && starting.start <= (byEnd[ended]?.end ?? Infinity)) {
+        begun++;
+        yield { ...starting.invoke, ...clients.assign(starting), time: starting.start - firstStart };
+      } else {
+        const ending = byEnd[ended++] as Call;
+        yield { ...(ending.completion as ForeignEvent), process: ending.process, time: ending.end - firstStart };
+      }
+    }
   }
 
   /** Porcupine's other form has a call and a return with the same ID, in the order of real time. */
   #addHalf({ kind: isReturn, id, value, ...others }: Fields, place: Place): void {
     const name = jsonOf(id);
     const call = this.#called.get(name);
-    if (isReturn !== (call !== undefined))
-      throw this.#error(place, `${call ? 'a second call' : 'a return without a call'} with the ID ${name}`);
-    if (call === undefined) this.#called.set(name, [{ ...others, value, start: this.#events++ }, place]);
-    else {
+    if (isReturn === true) {
+      if (call === undefined) throw this.#error(place, `a return without a call with the ID ${name}`);
       this.#called.delete(name);
-      this.add({ ...call[0], result: value, end: this.#events++ }, call[1]);
+      this.add({ ...call.fields, result: value, end: this.#events++ }, call.place);
+    } else {
+      if (call !== undefined) throw this.#error(place, `a second call with the ID ${name}`);
+      this.#called.set(name, { fields: { ...others, value, start: this.#events++ }, place });
     }
   }
 
-  #add(record: Fields, place: Place): void {
-    const fields = this.#named(record, place);
-    const { start: called, end: returned, result = null, type = null, error = null, unknown, ...flagged } = fields;
-    const { ok, found, ...rest } = flagged;
-    for (const [name, flag] of Object.entries({ ok, found, unknown }))
-      if (typeof (flag ?? false) !== 'boolean')
-        throw this.#error(place, `${name}: expected true or false, found ${shorten(jsonOf(flag), 60)}`);
-    const start = this.#time(called, 'start', place);
-    const hasEnd = (returned ?? '') !== '' && !(Number(returned) < 0 || Number(returned) >= NEVER);
-    // Go writes 0 for an end that was never set.
-    const end = hasEnd && (returned !== 0 || called === 0) ? this.#time(returned, 'end', place) : undefined;
-    if (end !== undefined && end < start) throw this.#error(place, 'the operation ends before it starts');
-    const isInDoubt = end === undefined || unknown === true || (error ?? '') !== '';
-    if (end === undefined && (type === null ? !isEmpty(result) : type !== 'info'))
-      throw this.#error(place, `the operation has ${type === null ? 'a result' : 'an outcome'}, but no end`);
-    if (type === 'invoke') throw this.#error(place, 'an event among operations');
-    if ((rest.f ?? null) === null && !Array.isArray(rest.value)) throw this.#error(place, 'the operation has no name');
-    const invoke = eventOf({ ...rest, type: 'invoke' }, this.#source, place);
-    const isRead = READS.includes(invoke.f);
-    // A failure may say that nothing is there. Any read can safely count as failed, as it has no effect.
-    const code = errorOf(error)?.code.replace(/[\W_]/g, '');
-    const hasFailed = code !== undefined && (isRead || (ASKING.includes(invoke.f) && NOTHING.test(code)));
-    const outcome = type ?? (hasFailed ? 'fail' : isInDoubt ? 'info' : 'ok');
-    if (
-      type === null &&
-      outcome === 'ok' &&
-      ok === false &&
-      !REFUSABLE.includes(invoke.f) &&
-      !(isRead && found === false)
-    )
-      throw formatError(this.#source, place, `this ${invoke.f} did not succeed, but nothing says why`, UNCLEAR_HINT);
-    // Without a result, the value is both the argument and the answer, as in Jepsen's events.
-    const answer = fields.result === undefined || invoke.f === 'txn' ? (result ?? rest.value) : result;
-    const flag = outcome !== 'ok' ? {} : isRead ? { found } : REFUSABLE.includes(invoke.f) ? { ok } : { found };
-    const last = { ...rest, type: outcome, error, value: outcome === 'ok' ? answer : null, ...flag };
-    const completion = end === undefined ? undefined : eventOf(last, this.#source, place);
-    if (isRead && (fields.result !== undefined || rest.value !== undefined)) this.#hasAnswers = true;
+  #addWhole(record: Fields, place: Place): void {
+    const fields = this.#withUsualSpelling(record, place);
+    this.#assertFlags(fields, place);
+    const start = this.#time(fields.start, 'start', place);
+    const end = hasReturned(fields) ? this.#time(fields.end, 'end', place) : undefined;
+    if (end === undefined) this.#assertPending(fields, place);
+    else if (end < start) throw this.#error(place, 'the operation ends before it starts');
+    this.#assertOperation(fields, place);
+
+    const callFields = callFieldsOf(fields);
+    const invoke = eventOf({ ...callFields, type: 'invoke' }, this.#source, place);
+    const completion = end === undefined ? undefined : this.#completionOf(fields, callFields, invoke);
+    const hasAnswer = fields.result !== undefined || fields.value !== undefined;
+    if (hasAnswer && READS.includes(invoke.f)) this.#hasAnswers = true;
     this.#calls.push({ invoke, start, completion, end: end ?? Infinity });
   }
 
   /** Gives an operation the name and type that the models know, where it has another spelling. */
-  #named(record: Fields, place: Place): Fields {
-    const isTypeName = (record.f ?? null) === null && typeof record.type === 'string' && !typeCalled(record.type);
-    const flat = isTypeName ? { ...record, f: record.type, type: null } : record;
-    const fields = (flat.f ?? null) === null && isMap(flat.value) ? this.#unwrapped(flat, place) : flat;
-    const { f, type } = fields;
-    // A number there is a setting.
+  #withUsualSpelling(record: Fields, place: Place): Fields {
+    const hasNameAsType = isMissing(record.f) && typeof record.type === 'string' && !typeCalled(record.type);
+    const named = hasNameAsType ? { ...record, f: record.type, type: null } : record;
+    const isOfPorcupine = isMissing(named.f) && isMap(named.value);
+    const fields = isOfPorcupine ? this.#unwrapped(named, place) : named;
+    // A timeout that is a number is a setting, and says nothing about the outcome.
     const doubt = typeof fields.timeout === 'boolean' && { unknown: fields.timeout || fields.unknown, timeout: null };
-    const names = typeof f === 'string' ? [f, f.toLowerCase(), f.toLowerCase().replace(/^set$/, 'put')] : [];
-    return {
-      ...fields,
-      ...doubt,
-      f: names.find((name) => this.#isOperation(name)) ?? f,
-      type: typeCalled(type) ?? type,
-    };
+    return { ...fields, ...doubt, f: this.#usualName(fields.f), type: typeCalled(fields.type) ?? fields.type };
+  }
+
+  /** The first spelling that a model knows: as written, in lower case, or `put` for `set`. */
+  #usualName(f: unknown): unknown {
+    if (typeof f !== 'string') return f;
+    const lower = f.toLowerCase();
+    const spellings = lower === 'set' ? [f, lower, 'put'] : [f, lower];
+    return spellings.find((name) => this.#isOperation(name)) ?? f;
   }
 
   /** Takes the name, key and value out of Porcupine's input, and the result out of its output. */
-  #unwrapped({ value: written, result: answered, ...others }: Fields, place: Place): Fields {
-    const { f = null, key, value = null, ...input } = renamed(written as Fields, INPUT);
-    const {
-      result = null,
-      error,
-      unknown,
-      found,
-      ...output
-    } = isMap(answered) ? renamed(answered, OUTPUT) : { result: answered };
-    const name = typeof f === 'string' ? f.toLowerCase() : key === undefined ? undefined : NUMBERED[f as number];
-    const [strange] = Object.entries({ ...input, ...output }).filter(([, field]) => !isEmpty(field));
-    // An empty append is probably a delete from a model that numbers its operations differently.
-    if (name === undefined || strange !== undefined || (f === 2 && isEmpty(value))) {
-      const what = strange === undefined ? `the input ${shorten(jsonOf(written), 60)}` : `the field ${strange[0]}`;
-      const hint = `Only your own model knows its meaning, so rewrite the operations. ${HINT}`;
-      throw formatError(this.#source, place, `${what} of this operation is not known`, hint);
-    }
+  #unwrapped({ value: input, result: output, ...others }: Fields, place: Place): Fields {
+    const { f = null, key, value = null, ...otherInputs } = renamed(input as Fields, INPUT);
+    const outputFields = isMap(output) ? renamed(output, OUTPUT) : { result: output };
+    const { result = null, error, unknown, found, ...otherOutputs } = outputFields;
+
+    const strangeField = Object.entries({ ...otherInputs, ...otherOutputs }).find(([, field]) => !isEmpty(field));
+    if (strangeField !== undefined) throw this.#unknownMeaning(place, `the field ${strangeField[0]}`);
+    const name = porcupineName(f, key, value);
+    if (name === undefined) throw this.#unknownMeaning(place, `the input ${shorten(jsonOf(input), 60)}`);
+
     // Go writes the empty value of each field that an operation does not use.
-    const reads = READS.includes(name);
-    const [argument, answer] = [reads && isEmpty(value) ? null : value, !reads && result === '' ? null : result];
+    const isRead = READS.includes(name);
     return {
       ...others,
       f: name,
       key: key ?? others.key,
-      value: argument,
-      result: answer,
+      value: isRead && isEmpty(value) ? null : value,
+      result: !isRead && result === '' ? null : result,
       error: error || others.error,
-      found: reads || found === true ? found : undefined,
+      found: isRead || found === true ? found : undefined,
       unknown,
     };
   }
 
-  #time(field: unknown, name: string, place: Place): number {
-    const time =
-      typeof field !== 'string' ? field : /^\d+(\.\d+)?$/.test(field) ? exactNumber(field) : nanosecondsOf(field);
-    if (!isNumber(time) || !Number.isFinite(Number(time)))
-      throw this.#error(
-        place,
-        `${name}: expected a number or a date, found ${field === undefined ? 'nothing' : shorten(jsonOf(field), 60)}`,
-      );
-    const [whole, origin] = [wholeNumber(time), wholeNumber((this.#origin ??= time))];
-    return whole === undefined || origin === undefined ? time - this.#origin : Number(BigInt(whole) - BigInt(origin));
+  #assertFlags(fields: Fields, place: Place): void {
+    for (const name of FLAGS) {
+      const flag = fields[name];
+      if (isMissing(flag) || typeof flag === 'boolean') continue;
+      throw this.#error(place, `${name}: expected true or false, found ${shorten(jsonOf(flag), 60)}`);
+    }
   }
 
-  /** The events in the order of their times. Equal times prove no order, so such operations overlap. */
-  *events(): Generator<ForeignEvent> {
-    for (const [call, place] of this.#called.values()) this.add(call, place);
-    this.#assertAnswers();
-    const calls = this.#calls.sort((a, b) => a.start - b.start);
-    const ends = calls.filter(({ completion }) => completion !== undefined).sort((a, b) => a.end - b.end);
-    const clients = new Clients(calls);
-    const first = calls[0]?.start ?? 0;
-    for (let [begun, ended] = [0, 0]; begun < calls.length || ended < ends.length;) {
-      const isCall = begun < calls.length && (calls[begun] as Call).start <= (ends[ended]?.end ?? Infinity);
-      const call = (isCall ? calls[begun++] : ends[ended++]) as Call;
-      const time = (isCall ? call.start : call.end) - first;
-      if (isCall) yield { ...call.invoke, ...clients.assign(call), time };
-      else yield { ...(call.completion as ForeignEvent), process: call.process, time };
+  /** The time in a field, counted from the start of the first record. */
+  #time(field: unknown, name: string, place: Place): number {
+    const time = typeof field === 'string' ? numberInText(field, 'time') : field;
+    if (!isNumber(time) || !Number.isFinite(Number(time))) {
+      const shown = field === undefined ? 'nothing' : shorten(jsonOf(field), 60);
+      throw this.#error(place, `${name}: expected a number or a date, found ${shown}`);
     }
+    this.#origin ??= time;
+    const wholeTime = wholeNumber(time);
+    const wholeOrigin = wholeNumber(this.#origin);
+    if (wholeTime === undefined || wholeOrigin === undefined) return time - this.#origin;
+    return Number(BigInt(wholeTime) - BigInt(wholeOrigin));
+  }
+
+  /** An operation without an end can have no result, and no outcome but `info`. */
+  #assertPending({ type, result }: Fields, place: Place): void {
+    if (type === 'info') return;
+    if (!isMissing(type)) throw this.#error(place, 'the operation has an outcome, but no end');
+    if (!isEmpty(result)) throw this.#error(place, 'the operation has a result, but no end');
+  }
+
+  #assertOperation({ type, f, value }: Fields, place: Place): void {
+    if (type === 'invoke') throw this.#error(place, 'an event among operations');
+    // A list of steps is a transaction, which needs no name.
+    if (isMissing(f) && !Array.isArray(value)) throw this.#error(place, 'the operation has no name');
+  }
+
+  #completionOf(fields: Fields, callFields: Fields, { f, place }: ForeignEvent): ForeignEvent {
+    const type = fields.type ?? impliedOutcome(fields, f);
+    const error = fields.error ?? null;
+    if (type !== 'ok') return eventOf({ ...callFields, type, error, value: null }, this.#source, place);
+    if (isMissing(fields.type) && hasUnexplainedFailure(fields, f))
+      throw formatError(this.#source, place, `this ${f} did not succeed, but nothing says why`, UNCLEAR_HINT);
+    const flag = REFUSABLE.includes(f) ? { ok: fields.ok } : { found: fields.found };
+    return eventOf({ ...callFields, type, error, value: answerOf(fields, f), ...flag }, this.#source, place);
   }
 
   /** Reads whose answers are in an unknown field would all seem to have found nothing. */
   #assertAnswers(): void {
     if (this.#hasAnswers) return;
-    for (const { completion: read } of this.#calls)
-      if (read?.type === 'ok' && READS.includes(read.f) && read.ignored !== undefined) {
-        const hint = 'Put the answer into the field result, or null if nothing was found.';
-        const others = shorten(read.ignored.join(', '), 60);
-        throw formatError(this.#source, read.place, `no read has a result, and this one has only ${others}`, hint);
-      }
+    for (const { completion } of this.#calls) {
+      const isRead = completion?.type === 'ok' && READS.includes(completion.f);
+      if (!isRead || completion.ignored === undefined) continue;
+      const others = shorten(completion.ignored.join(', '), 60);
+      const hint = 'Put the answer into the field result, or null if nothing was found.';
+      throw formatError(this.#source, completion.place, `no read has a result, and this one has only ${others}`, hint);
+    }
+  }
+
+  #unknownMeaning(place: Place, part: string): Error {
+    const hint = `Only your own model knows its meaning, so rewrite the operations. ${HINT}`;
+    return formatError(this.#source, place, `${part} of this operation is not known`, hint);
   }
 
   #error(place: Place, message: string): Error {
     return formatError(this.#source, place, message, HINT);
   }
+}
+
+/** The name of an operation in Porcupine's input, which may be a number. Undefined if its meaning is unknown. */
+function porcupineName(f: unknown, key: unknown, value: unknown): string | undefined {
+  if (typeof f === 'string') return f.toLowerCase();
+  if (key === undefined) return undefined;
+  // An empty append is probably a delete from a model that numbers its operations differently.
+  const isEmptyAppend = f === NUMBERED.indexOf('append') && isEmpty(value);
+  return isEmptyAppend ? undefined : NUMBERED[f as number];
+}
+
+function hasReturned({ start, end }: Fields): boolean {
+  if (isMissing(end) || end === '') return false;
+  if (Number(end) < 0 || Number(end) >= NEVER) return false;
+  // Go writes 0 for an end that was never set.
+  return end !== 0 || start === 0;
+}
+
+/** The fields that both events of an operation get: all but its times and what tells its outcome. */
+function callFieldsOf(fields: Fields): Fields {
+  const {
+    start: _start,
+    end: _end,
+    type: _type,
+    result: _result,
+    error: _error,
+    ok: _ok,
+    found: _found,
+    unknown: _unknown,
+    ...callFields
+  } = fields;
+  return callFields;
+}
+
+/** The outcome of an operation that has returned, and whose record has no type. */
+function impliedOutcome({ error, unknown }: Fields, f: string): OpType {
+  const code = errorOf(error)?.code;
+  if (code === undefined) return unknown === true ? 'info' : 'ok';
+  // Any read can safely count as failed, as it has no effect.
+  if (READS.includes(f)) return 'fail';
+  const foundNothing = ASKING.includes(f) && NOTHING_THERE.test(code.replace(PUNCTUATION, ''));
+  return foundNothing ? 'fail' : 'info';
+}
+
+/** Whether `ok` is false, and that means neither a refused change nor a read that found nothing. */
+function hasUnexplainedFailure({ ok, found }: Fields, f: string): boolean {
+  if (ok !== false || REFUSABLE.includes(f)) return false;
+  const foundNothing = READS.includes(f) && found === false;
+  return !foundNothing;
+}
+
+/** Without a result, the value is both the argument and the answer, as in Jepsen's events. */
+function answerOf({ result, value }: Fields, f: string): unknown {
+  return result === undefined || f === 'txn' ? (result ?? value) : result;
 }
 
 /** Gives each call a process, which can have only one open operation. */
@@ -235,15 +324,22 @@ class Clients {
   assign(call: Call): Pick<ForeignEvent, 'process' | 'isStray'> {
     const client = call.invoke.process;
     const last = client === undefined ? undefined : this.#last.get(client);
-    if (client === undefined || (last?.completion !== undefined && last.end >= call.start))
-      return { process: (call.process = this.#next++), isStray: true };
+    const overlapsLast = last?.completion !== undefined && last.end >= call.start;
+    if (client === undefined || overlapsLast) {
+      call.process = this.#next++;
+      return { process: call.process, isStray: true };
+    }
+    if (last === undefined) call.process = client;
     // As in Jepsen, a client goes on as a new process after a call that never returned.
-    call.process = last === undefined ? client : last.completion === undefined ? this.#next++ : last.process;
+    else if (last.completion === undefined) call.process = this.#next++;
+    else call.process = last.process;
     this.#last.set(client, call);
     return { process: call.process };
   }
 }
 
+const isMissing = (value: unknown): boolean => value === undefined || value === null;
 const isMap = (value: unknown): value is Fields => isRecord(value) && !isNumber(value);
+/** Whether a value is one of Go's zero values, or holds only such values. */
 const isEmpty = (value: unknown): boolean =>
   !value || (typeof value === 'object' && !isNumber(value) && Object.values(value).every(isEmpty));

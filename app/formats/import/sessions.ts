@@ -17,9 +17,12 @@ interface Transaction {
 
 type Sessions = Map<number, Transaction[]>;
 
+/** w(key,value,session,transaction) */
 const PLUME = /^([rw])\s*\(\s*(-?\d+)\s*,\s*(-?\d+)\s*,\s*(\d{1,15})\s*,\s*(-1|\d+)\s*\)$/;
 const PLUME_HINT = 'A line has four integers, as in w(7,1,0,3): key, value, session and transaction (-1 if aborted).';
+/** w key value */
 const AWDIT = /^([rw])\s+(-?\d+)\s+(-?\d+)$/;
+const AWDIT_SEPARATOR = /^(-+|=+)$/;
 const AWDIT_HINT = 'A step has two integers, as in "w 7 1". Dashes end a transaction, and equals signs a session.';
 const BATCH = 8192;
 
@@ -34,19 +37,24 @@ export async function* plumeEvents(
     const [, f = '', key = '', value = '', session, id] = PLUME.exec(text) ?? [];
     if (id === undefined) throw formatError(source, { line }, unexpected('r(…) or w(…)', text), PLUME_HINT);
     const process = Number(session);
-    const one: Step = [f, exactNumber(key), exactNumber(value)];
-    // Aborted steps do not say which of them belong together.
-    if (id === '-1') return void begin(sessions, process, 'fail').steps.push(one);
-    if (f === 'w' && one[2] === 0) {
+    const access: Step = [f, exactNumber(key), exactNumber(value)];
+    if (id === '-1') {
+      // Aborted steps do not say which of them belong together.
+      begin(sessions, process, 'fail').steps.push(access);
+      return;
+    }
+    const writesInitialValue = f === 'w' && access[2] === 0;
+    if (writesInitialValue) {
       // Some files begin by writing the initial state.
-      if (sessions.get(process)?.some(({ type }) => type === 'ok') !== true) return;
+      const hasCommitted = sessions.get(process)?.some(({ type }) => type === 'ok') === true;
+      if (!hasCommitted) return;
       const hint = 'Write only other values, each once per key. Only the first steps of a session may write 0.';
       throw formatError(source, { line }, `${text} writes 0, which stands for the initial value`, hint);
     }
     const name = `${process} ${id}`;
     const transaction = known.get(name) ?? begin(sessions, process, 'ok');
     known.set(name, transaction);
-    transaction.steps.push(one);
+    transaction.steps.push(access);
   });
   yield* interleaved(sessions, timer);
 }
@@ -61,9 +69,10 @@ export async function* awditEvents(
   let open: Transaction | undefined;
   await eachLine(chunks, source, (text, line) => {
     const [, f, key = '', value = ''] = AWDIT.exec(text) ?? [];
-    if (f !== undefined)
-      (open ??= begin(sessions, process, 'ok')).steps.push([f, exactNumber(key), exactNumber(value)]);
-    else if (/^(-+|=+)$/.test(text)) {
+    if (f !== undefined) {
+      open ??= begin(sessions, process, 'ok');
+      open.steps.push([f, exactNumber(key), exactNumber(value)]);
+    } else if (AWDIT_SEPARATOR.test(text)) {
       open = undefined;
       if (text.startsWith('=')) process++;
     } else throw formatError(source, { line }, unexpected('a step, "-----" or "====="', text), AWDIT_HINT);
@@ -103,12 +112,14 @@ function* interleaved(sessions: Sessions, timer: ImportOptions['timer']): Genera
       .sort((a, b) => a.at - b.at),
   );
   for (let from = 0; from < all.length; from += BATCH)
-    yield all.slice(from, from + BATCH).flatMap(({ transaction: { process, type, steps } }, i): readonly Op[] => {
-      const index = 2 * (from + i);
-      const asked = steps.map((one) => (one[0] === 'r' ? ['r', one[1], null] : one));
-      return [
-        { index, time: index, process, type: 'invoke', f: TRANSACTION, value: asked },
-        { index: index + 1, time: index + 1, process, type, f: TRANSACTION, value: type === 'ok' ? steps : asked },
-      ];
-    });
+    yield all.slice(from, from + BATCH).flatMap(({ transaction }, i) => eventsOf(transaction, 2 * (from + i)));
+}
+
+/** The invocation, with this index, and the completion of a transaction. */
+function eventsOf({ process, type, steps }: Transaction, index: number): readonly Op[] {
+  const asked = steps.map((access) => (access[0] === 'r' ? ['r', access[1], null] : access));
+  return [
+    { index, time: index, process, type: 'invoke', f: TRANSACTION, value: asked },
+    { index: index + 1, time: index + 1, process, type, f: TRANSACTION, value: type === 'ok' ? steps : asked },
+  ];
 }

@@ -3,7 +3,7 @@ import type { Op } from '../../../../src/history/op.js';
 import type { ImportOptions } from '../assemble.js';
 import { EdnReader, type EdnValue } from '../edn.js';
 import { EdnEvents } from '../jepsen-edn.js';
-import { logEvents } from '../jepsen-lines.js';
+import { LogEvents } from '../jepsen-lines.js';
 
 export function readEdn(text: string, source: string): readonly EdnValue[] {
   const reader = new EdnReader(text, { source });
@@ -17,7 +17,7 @@ export function readJepsenEdn(text: string, options: ImportOptions): readonly Op
 }
 
 export function readJepsenLog(text: string, options: ImportOptions): readonly Op[] {
-  const events = logEvents(options);
+  const events = new LogEvents(options);
   const ops = text.split('\n').flatMap((line, i) => events.read(line, i + 1) ?? []);
   events.end();
   return ops;
