@@ -1,4 +1,6 @@
+import { FaultlineError } from '../../src/errors.js';
 import type { OpType, ProcessId } from '../../src/history/op.js';
+import { shortened } from './import/text-error.js';
 
 /**
  * Threads read the clock before they log an event, so timestamps can go back slightly in a sound history. The tolerance
@@ -35,6 +37,17 @@ export interface OrderWatch {
 export interface Disorder {
   readonly field: 'index' | 'time';
   readonly message: string;
+}
+
+/** The usage error for a Disorder. Its code depends on the reader: `history-order` or `history-format`. */
+export class OutOfOrder extends FaultlineError {
+  readonly field: Disorder['field'];
+
+  /** `position` is that of the event, as in `history.edn:3:1`. */
+  constructor(code: string, position: string, { field, message }: Disorder) {
+    super(code, `${position}: ${shortened(`${field}: ${message}`)}`, { kind: 'usage', hint: ORDER_HINT });
+    this.field = field;
+  }
 }
 
 /**

@@ -1,9 +1,9 @@
 import { FaultlineError } from '../../src/errors.js';
 import type { Key, Op, OpError, OpType } from '../../src/history/op.js';
-import { ORDER_HINT, type EventOrder } from './event-order.js';
+import { OutOfOrder, type EventOrder } from './event-order.js';
 import { isNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
-import { shortened } from './import/text-error.js';
+import { positionText, shortened } from './import/text-error.js';
 import { locateJsonError } from './json-error.js';
 import { errorIn, errorOf, withKafkaFields } from './broker-fields.js';
 import {
@@ -108,7 +108,7 @@ function assertKnownFormat(raw: unknown, line: string, place: LinePlace): void {
   throw lineError('history-line', place, columnOf('format', line), message, 'Update faultline.');
 }
 
-/** Throws FaultlineError `history-order` (usage) if the line's index or time contradicts its position. */
+/** Throws OutOfOrder `history-order` if the line's index or time contradicts its position. */
 export function assertInOrder(
   { process, type, index, time }: OpLine,
   order: EventOrder,
@@ -117,8 +117,8 @@ export function assertInOrder(
 ): void {
   const disorder = order.add(process, type, index, time);
   if (disorder === undefined) return;
-  const { field, message } = disorder;
-  throw lineError('history-order', place, columnOf(field, text), `${field}: ${message}`, ORDER_HINT);
+  const position = positionText(place.file, { line: place.line, column: columnOf(disorder.field, text) });
+  throw new OutOfOrder('history-order', position, disorder);
 }
 
 /** Throws FaultlineError `history-line` (usage) if the line contradicts the invocation that it completes. */

@@ -1,6 +1,6 @@
 import { contradictionOf, type Invoked } from '../../../src/history/completions.js';
 import { isOperationRecord, type Fields } from '../fields.js';
-import { EventOrder, ORDER_HINT, type OrderWatch } from '../event-order.js';
+import { EventOrder, OutOfOrder, type OrderWatch } from '../event-order.js';
 import type { Key, Op, ProcessId } from '../../../src/history/op.js';
 import { isNamedClient, type IsOperation, type ReadOp } from '../../../src/history/table/index.js';
 import type { ReadTimer } from '../read-timer.js';
@@ -9,7 +9,7 @@ import type { ForeignEvent } from './foreign-event.js';
 import { keyedEvent } from './keyed-event.js';
 import { Nameless } from './nameless.js';
 import { Operations } from './operations.js';
-import { formatError, type Place } from './text-error.js';
+import { formatError, positionText, type Place } from './text-error.js';
 
 const UNPAIRED_HINT =
   'Every completion must follow an invocation by the same process. An excerpt cannot be checked, because it lacks ' +
@@ -75,8 +75,7 @@ export class Assembler {
     const process = this.#processOf(event);
     const { source, keyed, isOperation = isNoOperation } = this.#options;
     const disorder = this.#order.add(process, event.type, event.index, event.time);
-    if (disorder !== undefined)
-      throw formatError(source, event.place, `${disorder.field}: ${disorder.message}`, ORDER_HINT);
+    if (disorder !== undefined) throw new OutOfOrder('history-format', positionText(source, event.place), disorder);
     const invoked = this.#open.get(process);
     const isClient = typeof process === 'number' || isNamedClient(process, event, invoked !== undefined, isOperation);
     if (!isClient) return this.#op(event, process, event.key, event.value);

@@ -8,8 +8,13 @@ export interface Place {
 
 /** Creates a FaultlineError `history-format` (usage) with the position of the problem. */
 export function formatError(source: string, place: Place, message: string, hint: string): FaultlineError {
-  const where = place.column === undefined ? `${source}:${place.line}` : `${source}:${place.line}:${place.column}`;
-  return new FaultlineError('history-format', `${where}: ${shortened(message)}`, { kind: 'usage', hint });
+  const position = positionText(source, place);
+  return new FaultlineError('history-format', `${position}: ${shortened(message)}`, { kind: 'usage', hint });
+}
+
+/** `history.edn:3:14`, or `history.edn:3` without a column. */
+export function positionText(source: string, { line, column }: Place): string {
+  return column === undefined ? `${source}:${line}` : `${source}:${line}:${column}`;
 }
 
 /** A message may quote a value of many megabytes. Its end often says what was expected. */
