@@ -11,7 +11,7 @@ import { implies } from '../../checkers/isolation/levels.js';
 import { isLevel, spelledPromise as spelledLevel, STRICT } from '../../checkers/isolation/names.js';
 import { levelName } from '../../checkers/isolation/words.js';
 import { PROMISES, type ModelRow } from '../../checkers/model-table.js';
-import { usageError } from '../../src/options/option-spec.js';
+import { FaultlineError } from '../../src/errors.js';
 import { guess } from '../shared/suggest.js';
 
 export { EVENTUAL };
@@ -46,8 +46,15 @@ export function choicesAmong(names: readonly string[]): string {
   return `Choose from: ${names.filter((name) => !isDelivery(name) || !name.includes('+')).join(', ')}.`;
 }
 
+/** The usage error for a promise that no model has. */
+export class UnknownPromise extends FaultlineError {
+  constructor(message: string, hint: string) {
+    super('bad-option', message, { kind: 'usage', hint });
+  }
+}
+
 /**
- * The name of a promise, however it was spelled. Throws a usage error if no model has it, which lists the promises in
+ * The name of a promise, however it was spelled. Throws UnknownPromise if no model has it, which lists the promises in
  * `fitting`, or all if that is empty.
  */
 export function promiseName(text: string, fitting: Promises = {}): string {
@@ -56,7 +63,7 @@ export function promiseName(text: string, fitting: Promises = {}): string {
   if (Object.hasOwn(PROMISES, name) || Object.hasOwn(fitting, name)) return name;
   if (name.split('+').every((part) => Object.hasOwn(DELIVERY_PARTS, part))) return parseDelivery(name).name;
   const names = Object.keys(Object.keys(fitting).length > 0 ? fitting : PROMISES);
-  throw usageError(`unknown promise "${text}".${guess(name, names)}`, choicesAmong(names));
+  throw new UnknownPromise(`unknown promise "${text}".${guess(name, names)}`, choicesAmong(names));
 }
 
 /** A promise as it stands in a sentence. */

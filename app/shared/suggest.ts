@@ -26,13 +26,17 @@ export function unknownName(
 
 /** Returns a suggestion such as ` Did you mean kill?` (with a leading space), or '' if no name is close. */
 export function guess(name: string, names: readonly string[]): string {
+  const nearest = nearestName(name, names);
+  return nearest === undefined ? '' : ` Did you mean ${nearest}?`;
+}
+
+/** The name that a misspelled one most likely stands for, if any is close. */
+export function nearestName(name: string, names: readonly string[]): string | undefined {
   const nearest = names
     .filter((known) => name.length <= 2 * known.length + 2)
     .map((known) => ({ known, distance: editDistance(name, known) }))
     .sort((a, b) => a.distance - b.distance)[0];
-  return nearest !== undefined && nearest.distance <= Math.max(2, name.length / 3)
-    ? ` Did you mean ${nearest.known}?`
-    : '';
+  return nearest !== undefined && nearest.distance <= Math.max(2, name.length / 3) ? nearest.known : undefined;
 }
 
 /** Levenshtein distance. */
