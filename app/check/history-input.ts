@@ -92,22 +92,15 @@ export function assertTimed(format: HistoryFormat, source: string): void {
 /** Warns that the last line of a history is incomplete and will not be checked. */
 export function warnOfTornLine(torn: ReadResult['torn'], context: CliContext, prefix = ''): void {
   if (torn === undefined) return;
-  const what = torn.isKept
+  const problem = torn.isKept
     ? 'has no line end, so its value may be cut off'
     : 'was cut off; checking the lines before it';
-  notice(context, `faultline: ${prefix}line ${torn.line} ${what}`);
+  notice(context, `faultline: ${prefix}line ${torn.line} ${problem}`);
 }
 
 /** The result for a history that could not be read in time. */
 export function unreadResult({ bytes, total, deadline }: ReadTimer): CheckResult {
-  const amount = (count: number): string =>
-    count < MEBIBYTE ? plural(count, 'byte') : `${showCount(Math.floor(count / MEBIBYTE))} MiB`;
-  const progress =
-    bytes === total
-      ? `all ${amount(total)} had been read, but not yet turned into operations`
-      : total === undefined
-        ? `${amount(bytes)} had been read, and the input had not ended`
-        : `${Math.floor((100 * bytes) / total)} % of ${amount(total)} had been read`;
+  const progress = progressText(bytes, total);
   const message = `after ${deadline.limitMs / 1000} s (--time-limit), ${progress}`;
   const brief = 'The time ran out while the history was being read, so nothing was checked.';
   const advice = 'Run faultline check with a higher --time-limit.';
@@ -117,6 +110,16 @@ export function unreadResult({ bytes, total, deadline }: ReadTimer): CheckResult
     anomalies: [],
     reason: { kind: 'time-limit', brief, message, advice },
   };
+}
+
+function progressText(bytes: number, total: number | undefined): string {
+  if (total === undefined) return `${sizeText(bytes)} had been read, and the input had not ended`;
+  if (bytes === total) return `all ${sizeText(total)} had been read, but not yet turned into operations`;
+  return `${Math.floor((100 * bytes) / total)} % of ${sizeText(total)} had been read`;
+}
+
+function sizeText(bytes: number): string {
+  return bytes < MEBIBYTE ? plural(bytes, 'byte') : `${showCount(Math.floor(bytes / MEBIBYTE))} MiB`;
 }
 
 /** Adds `--keyed` for a run that used jepsen.independent. */
@@ -139,14 +142,16 @@ export function readProgress(
   let shown = '';
   return (bytes, total) => {
     if (Math.max(bytes, total ?? 0) < PROGRESS_FROM) return;
-    const now =
-      bytes === total
-        ? ''
-        : total === undefined
-          ? `${name}: ${Math.floor(bytes / MEBIBYTE)} MiB read`
-          : `${name}: ${Math.floor((100 * bytes) / total)} % of ${Math.round(total / MEBIBYTE)} MiB read`;
-    if (now === shown) return;
-    shown = now;
-    showProgress(context, now);
+    const line = progressLine(name, bytes, total);
+    if (line === shown) return;
+    shown = line;
+    showProgress(context, line);
   };
+}
+
+/** At the end of the file the line is empty, which clears it. */
+function progressLine(name: string, bytes: number, total: number | undefined): string {
+  if (total === undefined) return `${name}: ${Math.floor(bytes / MEBIBYTE)} MiB read`;
+  if (bytes === total) return '';
+  return `${name}: ${Math.floor((100 * bytes) / total)} % of ${Math.round(total / MEBIBYTE)} MiB read`;
 }

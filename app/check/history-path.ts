@@ -14,6 +14,17 @@ const HISTORIES: readonly (readonly [string, HistoryFormat])[] = [
   ['jepsen.log', 'jepsen-log'],
 ];
 
+// The other files of Jepsen's runs.
+const VERDICT_OR_OPTIONS = /^(results|test)\.edn$/;
+const BINARY_FILE = /\.(jepsen|fressian)$/;
+const PAGE_OR_CHART = /\.(html|svg|png)$/;
+/** Its group is the first line of a text that begins with an EDN map. */
+const FIRST_MAP_LINE = /^\s*(\{:.*)/;
+/** A map that has a field of an event before any inner map. */
+const EVENT_MAP = /^\{[^{]*:(type|process|f) /;
+/** A larger results.edn or test.edn is not looked into. */
+const MAX_INSPECTED_BYTES = 2 ** 27;
+
 /** A history file that a path on the command line stands for. */
 export interface HistoryFile {
   readonly path: string;
@@ -36,21 +47,29 @@ export function historiesAt(source: string, format?: string): readonly [HistoryF
   const below = runsBelow(path, 3);
   const [first, ...others] = below.flatMap((run) => historyIn(run) ?? []).map((file) => ({ path: file }));
   if (first !== undefined && basename(resolve(path)) === 'independent') return [first, ...others];
-  if (sizeOf(join(path, 'test.jepsen')) + sizeOf(join(path, 'test.fressian')) > 0)
-    throw usageError(
-      `${path}: this run of Jepsen has its history only in a binary format`,
+  throw noHistoryError(source, path, below);
+}
+
+/** Says what to pass instead of a folder that has no history. `runs` are those below it. */
+function noHistoryError(source: string, folder: string, runs: readonly string[]): FaultlineError {
+  const hasBinaryHistory = sizeOf(join(folder, 'test.jepsen')) > 0 || sizeOf(join(folder, 'test.fressian')) > 0;
+  if (hasBinaryHistory) {
+    return usageError(
+      `${folder}: this run of Jepsen has its history only in a binary format`,
       'Load the run with jepsen.store/test, and write its history with jepsen.store/write-history!.',
     );
-  const around = historyAround(path);
+  }
+  const noRun = (problem: string, hint: string) =>
+    new FaultlineError('no-run', `${source} ${problem}`, { kind: 'usage', hint });
   // Runs are named by the time at which they began.
-  const newest = below.toSorted((a, b) => basename(a).localeCompare(basename(b))).at(-1);
-  const [what, hint] =
-    newest !== undefined
-      ? ['is not the folder of one run', `Pass a run inside it, such as "${newest}".`]
-      : around !== undefined
-        ? ['is only a part of a run', `Pass "${around}".`]
-        : ['is not the folder of a stored run: it has no history', 'Pass the folder of a run, such as results/latest.'];
-  throw new FaultlineError('no-run', `${source} ${what}`, { kind: 'usage', hint });
+  const newest = runs.toSorted((a, b) => basename(a).localeCompare(basename(b))).at(-1);
+  if (newest !== undefined) return noRun('is not the folder of one run', `Pass a run inside it, such as "${newest}".`);
+  const around = historyAround(folder);
+  if (around !== undefined) return noRun('is only a part of a run', `Pass "${around}".`);
+  return noRun(
+    'is not the folder of a stored run: it has no history',
+    'Pass the folder of a run, such as results/latest.',
+  );
 }
 
 /** Git and archives turn the link store/latest into a file that holds its target where links are not supported. */
@@ -60,30 +79,45 @@ function linkedBy(path: string): string | undefined {
   return isFolder(target) ? target : undefined;
 }
 
+/** Rejects a file that a run of Jepsen stores beside its history. */
 function assertNoOtherFile(path: string): void {
+  const description = verdictOrOptions(path) ?? otherPartOfRun(path);
+  if (description === undefined) return;
+  const history = historyAround(path) ?? 'history.edn';
+  throw usageError(`${path}: this is ${description}, not a history`, `Pass "${history}" instead.`);
+}
+
+/** Describes results.edn or test.edn, unless it begins with an event: people give histories such names too. */
+function verdictOrOptions(path: string): string | undefined {
   const name = basename(path);
-  if (!/^(results|test)\.edn$|\.(jepsen|fressian|html|svg|png|log)$/.test(name)) return;
-  const history = historyAround(path);
-  const refusal = (what: string): Error =>
-    usageError(`${path}: this is ${what}, not a history`, `Pass "${history ?? 'history.edn'}" instead.`);
+  if (!VERDICT_OR_OPTIONS.test(name)) return undefined;
   const size = sizeOf(path);
-  if (/^(results|test)\.edn$/.test(name) && size > 0 && size < 2 ** 27) {
-    const [, first = ''] = /^\s*(\{:.*)/.exec(readFileSync(path).toString('utf8', 0, 4096)) ?? [];
-    const isEvent = /^\{[^{]*:(type|process|f) /.test(first) && !first.includes(':valid?');
-    if (first !== '' && !isEvent) throw refusal(name === 'test.edn' ? "Jepsen's test options" : "Jepsen's verdict");
-  }
-  if (history === undefined || history.endsWith('.ndjson') || HISTORIES.some(([file]) => file === name)) return;
-  if (/\.(jepsen|fressian)$/.test(name)) throw refusal("Jepsen's binary format");
-  const isBelow = dirname(history) !== dirname(path) && sizeOf(join(dirname(history), 'jepsen.log')) > 0;
-  if (/\.(html|svg|png)$/.test(name) || (isBelow && name.endsWith('.log')))
-    throw refusal("another file of Jepsen's run");
+  if (size === 0 || size >= MAX_INSPECTED_BYTES) return undefined;
+  const [, firstLine] = FIRST_MAP_LINE.exec(readFileSync(path).toString('utf8', 0, 4096)) ?? [];
+  if (firstLine === undefined) return undefined;
+  const isEvent = EVENT_MAP.test(firstLine) && !firstLine.includes(':valid?');
+  if (isEvent) return undefined;
+  return name === 'test.edn' ? "Jepsen's test options" : "Jepsen's verdict";
+}
+
+/** Describes a binary file, a page, a chart or the log of a node, if it lies within a run of Jepsen. */
+function otherPartOfRun(path: string): string | undefined {
+  const name = basename(path);
+  const isLog = name.endsWith('.log') && name !== 'jepsen.log';
+  if (!isLog && !BINARY_FILE.test(name) && !PAGE_OR_CHART.test(name)) return undefined;
+  const history = historyAround(path);
+  if (history === undefined || history.endsWith('.ndjson')) return undefined;
+  if (BINARY_FILE.test(name)) return "Jepsen's binary format";
+  const run = dirname(history);
+  const isInFolderOfNode = run !== dirname(path) && sizeOf(join(run, 'jepsen.log')) > 0;
+  return isLog && !isInFolderOfNode ? undefined : "another file of Jepsen's run";
 }
 
 function historyIn(folder: string, format?: string): string | undefined {
   const present = HISTORIES.filter(([name]) => sizeOf(join(folder, name)) > 0);
   // A run of faultline that was killed early has an empty history.
   if (present.length === 0 && existsSync(join(folder, 'history.ndjson'))) return join(folder, 'history.ndjson');
-  const [name] = present.find(([, its]) => its === format) ?? present[0] ?? [];
+  const [name] = present.find(([, fileFormat]) => fileFormat === format) ?? present[0] ?? [];
   return name === undefined ? undefined : join(folder, name);
 }
 
@@ -96,7 +130,7 @@ function runsBelow(folder: string, depth: number): readonly string[] {
   if (depth === 0) return [];
   const names = attempt(() => readdirSync(folder, { withFileTypes: true })) ?? [];
   return names
-    .filter((entry) => entry.isDirectory() && !/^(\.|node_modules$)/.test(entry.name))
+    .filter((entry) => entry.isDirectory() && !entry.name.startsWith('.') && entry.name !== 'node_modules')
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }))
     .map(({ name }) => join(folder, name))
     .flatMap((inner) => (historyIn(inner) === undefined ? runsBelow(inner, depth - 1) : inner));

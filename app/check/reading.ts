@@ -63,30 +63,39 @@ export async function judgeAs(
   limits: JudgeLimits & { readonly explain?: boolean },
 ): Promise<{ readonly result: CheckResult; readonly judged: CheckResult; readonly evidence: Evidence }> {
   const { row, init } = reading;
-  const { name, table, events = [] } = history;
-  const { level, checkTable, checkers: refs } = guaranteeOf(reading);
+  const { table, events = [] } = history;
+  const { checkTable, checkers: checkerRefs } = guaranteeOf(reading);
   // Loaded on demand: most models do not need it.
   const byEvents = checkTable === undefined ? await import('./events.js') : undefined;
-  const checkers = byEvents === undefined ? [] : refs.map(byEvents.checkerOf);
-  const models: readonly AnyModel[] = [row.sequential ?? [], ...checkers.map(({ model }) => model ?? [])].flat();
-  const isRegister = models.some(({ register }) => register !== undefined);
+  const checkers = byEvents === undefined ? [] : checkerRefs.map(byEvents.checkerOf);
+  const models = [row.sequential, ...checkers.map(({ model }) => model)].filter((model) => model !== undefined);
+
   const { deadline = deadlineIn(limits.timeLimitMs) } = limits;
   const evidence = beforeDeadline(deadline, () => {
-    if (isRegister || (row === MODELS[row.name] && !(row.transactions ?? row.isLog)))
-      assertShapes(table, isRegister, `${name}: `);
-    if (level === undefined && row.transactions === undefined) assertOperations(table, row);
-    if (init !== undefined) for (const model of models) assertBegins(init.value, model, row);
+    assertFits(history, reading, models);
     return evidenceIn(table, models, row.ignores);
   });
+
   const initial = init === undefined ? history.initial : init.value;
-  const how = { ...limits, deadline, ...(initial !== undefined && { initial }) };
-  const judged = (await beforeDeadline(
-    deadline,
-    () => checkTable?.(table, how) ?? byEvents?.checkEvents(checkers, events, table, how),
-  )) as CheckResult;
-  const countsFailed = !(byEvents ?? row.transactions) && row.sequential !== undefined;
-  const result = unlessClientsLeftOut(weighed(judged, countsFailed ? evidence : { ...evidence, failed: 0 }), table);
-  return { result, judged, evidence };
+  const options = { ...limits, deadline, ...(initial !== undefined && { initial }) };
+  const check = () => checkTable?.(table, options) ?? byEvents?.checkEvents(checkers, events, table, options);
+  const judged = (await beforeDeadline(deadline, check)) as CheckResult;
+
+  const leavesOutFailed = byEvents === undefined && row.transactions === undefined && row.sequential !== undefined;
+  const weighedResult = weighed(judged, leavesOutFailed ? evidence : { ...evidence, failed: 0 });
+  return { result: unlessClientsLeftOut(weighedResult, table), judged, evidence };
+}
+
+/** Throws a usage error if the values, the operations or the initial state do not fit the model. */
+function assertFits({ name, table }: ReadHistory, reading: Reading, models: readonly AnyModel[]): void {
+  const { row, init } = reading;
+  const isRegister = models.some(({ register }) => register !== undefined);
+  const hasSteps = row.transactions !== undefined || row.isLog === true;
+  const isBuiltIn = row === MODELS[row.name];
+  if (isRegister || (isBuiltIn && !hasSteps)) assertShapes(table, isRegister, `${name}: `);
+  const isOwnGuarantee = guaranteeOf(reading).level === undefined;
+  if (isOwnGuarantee && row.transactions === undefined) assertOperations(table, row);
+  if (init !== undefined) for (const model of models) assertBegins(init.value, model, row);
 }
 
 /** Rejects an operation that may have taken effect and that the model lacks. Ignoring it could change the verdict. */
@@ -122,18 +131,20 @@ function assertBegins(value: unknown, model: AnyModel, { transactions }: ModelRo
 
 /** Turns valid into unknown if the history proves nothing, and adds the skipped operations to the summary. */
 function weighed(result: CheckResult, { missing, failed, echoes }: Evidence): CheckResult {
+  const provesNothing = result.valid === true && missing !== undefined;
+  const outcome = provesNothing ? unproven(result, missing) : result;
+  const failures =
+    failed === 0 ? [] : [`${plural(failed, 'operation')} failed and ${failed === 1 ? 'is' : 'are'} left out`];
+  return { ...outcome, summary: [outcome.summary, ...failures, ...unjudgedWords(echoes)].join('; ') };
+}
+
+function unproven(result: CheckResult, missing: string): CheckResult {
   const reason = {
     kind: 'too-little-evidence',
     brief: 'The history proves nothing.',
-    message: missing ?? '',
+    message: missing,
     advice: 'Record a history in which clients read, and each kind of operation succeeds at least once.',
   } as const;
-  const noLevels = result.extent?.unit === 'transaction' && { extent: { unit: 'transaction' } };
-  const weighty: CheckResult =
-    result.valid === true && missing !== undefined
-      ? { ...result, valid: 'unknown', summary: `the history proves nothing: ${missing}`, reason, ...noLevels }
-      : result;
-  const without =
-    failed === 0 ? [] : [`${plural(failed, 'operation')} failed and ${failed === 1 ? 'is' : 'are'} left out`];
-  return { ...weighty, summary: [weighty.summary, ...without, ...unjudgedWords(echoes)].join('; ') };
+  const withoutLevels = result.extent?.unit === 'transaction' && { extent: { unit: 'transaction' } };
+  return { ...result, valid: 'unknown', summary: `the history proves nothing: ${missing}`, reason, ...withoutLevels };
 }

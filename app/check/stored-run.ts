@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { phaseStart } from '../../src/history/notes.js';
+import type { Op } from '../../src/history/op.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { ifLate, msLeft, RESERVE_PER_EVENT_MS } from '../../src/time/deadline.js';
 import { ReadTimer } from '../formats/read-timer.js';
@@ -15,7 +16,7 @@ import { promisesOf, type TimedLimits } from '../registry/models.js';
 import { choicesAmong, knows, promiseName } from '../registry/promises.js';
 import { judgedPromise } from '../registry/promised.js';
 import { defined } from '../shared/defined.js';
-import type { StoredPlan } from '../store/schema.js';
+import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { workloads } from '../registry/built-ins.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
@@ -24,7 +25,7 @@ import { notice, outLayout, type CliContext } from '../shared/context.js';
 import { exitCodeOf, judgeRun, unjudgedRun } from '../run/judge/judge.js';
 import { beforePage, writeExplanation } from '../run/explain-file.js';
 import { explainOptionsOf } from '../run/explain-options.js';
-import { earlierRun } from './earlier-run.js';
+import { earlierRun, type EarlierRun } from './earlier-run.js';
 import { unreadResult, warnOfTornLine, type FormatFlags } from './history-input.js';
 import { showCount } from '../shared/text.js';
 import { lookUp } from '../shared/suggest.js';
@@ -50,55 +51,34 @@ export async function checkRun(
 ): Promise<number> {
   const folder = RunFolder.open(path);
   assertOfRuns(options, path);
-  const stored = folder.fullPlan();
-  await useStoredPlugins(stored, context);
-  const workload = lookUp('workload', stored.workload, workloads);
-  const plan = options.level === undefined ? stored : withPromise(stored, options.level, workload);
+  const plan = await planToJudge(folder, options.level, context);
   const file = folder.path(FILES.history);
   const timer = new ReadTimer(limits.deadline);
   const read = await readHistory(file, file, timer).catch(ifLate);
-  const { ops = [], torn } = read ?? {};
-  warnOfTornLine(torn, context);
-  const { run, results: before, isIntact } = earlierRun(folder, context);
-  const nodes = before?.nodes?.map(({ name, unexpectedExits }) => ({ name, unexpectedExits })) ?? [];
-  const isComplete = phaseStart(ops, 'done') !== undefined;
-  const { events = 0, interrupted = read !== undefined && !isComplete } = before ?? {};
-  const isCut = read !== undefined && !isComplete && ops.length < events;
-  if (isCut)
-    notice(
-      context,
-      `faultline: the history has only ${showCount(ops.length)} of the ${showCount(events)} events that were recorded`,
-    );
-  const facts = {
-    durationMs: 0,
-    ...before,
-    interrupted: interrupted || isCut,
-    runId: run.id ?? before?.runId ?? basename(folder.dir),
-    nodes,
-    troubles: before?.troubles?.filter((trouble) => trouble.startsWith('not up after healing')) ?? [],
-  };
-  const logs = { readLogs: () => readLogs(folder), nodeLogs: () => storedLogs(folder.dir) };
+  const ops = read?.ops ?? [];
+  warnOfTornLine(read?.torn, context);
+
+  const earlier = earlierRun(folder, context);
+  const interrupted = wasInterrupted(read?.ops, earlier, context);
+  const facts = factsOf(folder, earlier, interrupted);
   const deadline = beforePage(options.explain, limits.deadline);
   const results =
     read === undefined
       ? unjudgedRun(facts, unreadResult(timer))
-      : await judgeRun(plan, ops, { ...facts, ...logs }, { ...limits, deadline });
-  const isSameVerdict = options.level === undefined && results.verdict === (before?.verdict ?? results.verdict);
-  const hasTime = msLeft(limits.deadline) > RESERVE_PER_EVENT_MS * ops.length;
-  if (isSameVerdict && isIntact && hasTime && !folder.has(FILES.report)) {
-    if (goesOn(controllerOf(folder.dir), folder.path(FILES.history)))
-      notice(context, 'This run may still be in progress. To get a report, check it again ten seconds after it ends.');
-    else await reportRun(folder, { plan, run: folder.run(), results, ops, trace: [] }, context);
-  }
-  const history = { file, format: {} };
-  if (options.explain !== undefined)
-    await writeExplanation(options.explain, results, explainOptionsOf(plan), context, history, limits.deadline);
-  const why: readonly NextStep[] =
-    options.explain !== undefined && existsSync(options.explain) ? [['why', options.explain]] : [];
+      : await judgeRun(plan, ops, facts, { ...limits, deadline });
+
   // The stored pages and the run's command belong to the original verdict.
-  const steps = new Map([...(isSameVerdict ? nextSteps({ folder, plan, results }) : []), ...why]);
-  if (options.json === true) context.out(`${JSON.stringify(results, null, 2)}\n`);
-  else context.out(summaryText(results, [...steps], { ...outLayout(context), verbose: options.verbose }));
+  const earlierVerdict = earlier.results?.verdict ?? results.verdict;
+  const isOriginalVerdict = options.level === undefined && results.verdict === earlierVerdict;
+  const hasTime = msLeft(limits.deadline) > RESERVE_PER_EVENT_MS * ops.length;
+  if (isOriginalVerdict && earlier.isIntact && hasTime) await writeMissingReport(folder, plan, results, ops, context);
+
+  const { explain } = options;
+  if (explain !== undefined)
+    await writeExplanation(explain, results, explainOptionsOf(plan), context, { file, format: {} }, limits.deadline);
+  const steps = new Map(isOriginalVerdict ? nextSteps({ folder, plan, results }) : []);
+  if (explain !== undefined && existsSync(explain)) steps.set('why', explain);
+  printResults(results, [...steps], options, context);
   return exitCodeOf(results);
 }
 
@@ -108,9 +88,19 @@ function assertOfRuns({ init, format, keyed, order }: CheckOptions, path: string
     const hint = "Remove --init, or add --model to check only the run's history.";
     throw usageError(`--init: ${path} is a stored run, whose workload defines the initial values`, hint);
   }
-  const flag = format !== undefined ? '--format' : keyed === true ? '--keyed' : order && '--order';
-  if (flag === undefined) return;
-  throw usageError(`${flag}: ${path} is a stored run, whose format is known`, 'Remove it from the options.');
+  const refusal = (flag: string) =>
+    usageError(`${flag}: ${path} is a stored run, whose format is known`, 'Remove it from the options.');
+  if (format !== undefined) throw refusal('--format');
+  if (keyed === true) throw refusal('--keyed');
+  if (order !== undefined) throw refusal('--order');
+}
+
+/** Reads the run's plan and loads its plug-ins. */
+async function planToJudge(folder: RunFolder, promise: string | undefined, context: CliContext): Promise<StoredPlan> {
+  const plan = folder.fullPlan();
+  await useStoredPlugins(plan, context);
+  const workload = lookUp('workload', plan.workload, workloads);
+  return promise === undefined ? plan : withPromise(plan, promise, workload);
 }
 
 /** The plan with the promise that `--promise` asks for in place of its own. */
@@ -123,4 +113,54 @@ function withPromise({ promise: _, ...plan }: StoredPlan, asked: string, workloa
     `--promise ${name}: it does not apply to this run, whose workload is ${workload.name}`,
     names.length === 0 ? 'Remove it from the options.' : choicesAmong(names),
   );
+}
+
+/** Whether the run ended early, or its history has since lost its end. `ops` is undefined if they were not read. */
+function wasInterrupted(ops: readonly Op[] | undefined, { results }: EarlierRun, context: CliContext): boolean {
+  const lacksEnd = ops !== undefined && phaseStart(ops, 'done') === undefined;
+  const recorded = results?.events ?? 0;
+  if (lacksEnd && ops.length < recorded) {
+    const counts = `${showCount(ops.length)} of the ${showCount(recorded)}`;
+    notice(context, `faultline: the history has only ${counts} events that were recorded`);
+    return true;
+  }
+  return results?.interrupted ?? lacksEnd;
+}
+
+/** What the judge needs besides the plan and the history, as far as the earlier results tell it. */
+function factsOf(folder: RunFolder, { run, results }: EarlierRun, interrupted: boolean) {
+  return {
+    durationMs: 0,
+    ...results,
+    interrupted,
+    runId: run.id ?? results?.runId ?? basename(folder.dir),
+    nodes: results?.nodes?.map(({ name, unexpectedExits }) => ({ name, unexpectedExits })) ?? [],
+    troubles: results?.troubles?.filter((trouble) => trouble.startsWith('not up after healing')) ?? [],
+    readLogs: () => readLogs(folder),
+    nodeLogs: () => storedLogs(folder.dir),
+  };
+}
+
+async function writeMissingReport(
+  folder: RunFolder,
+  plan: StoredPlan,
+  results: StoredResults,
+  ops: readonly Op[],
+  context: CliContext,
+): Promise<void> {
+  if (folder.has(FILES.report)) return;
+  const mayBeRunning = goesOn(controllerOf(folder.dir), folder.path(FILES.history));
+  if (mayBeRunning)
+    notice(context, 'This run may still be in progress. To get a report, check it again ten seconds after it ends.');
+  else await reportRun(folder, { plan, run: folder.run(), results, ops, trace: [] }, context);
+}
+
+function printResults(
+  results: StoredResults,
+  steps: readonly NextStep[],
+  { json, verbose }: CheckOptions,
+  context: CliContext,
+): void {
+  if (json === true) context.out(`${JSON.stringify(results, null, 2)}\n`);
+  else context.out(summaryText(results, steps, { ...outLayout(context), verbose }));
 }

@@ -53,9 +53,11 @@ export function filesText(files: readonly CheckedFile[], layout: CheckLayout): s
   const body = layout.verbose
     ? sorted.map((file) => findingsText(file, layout))
     : [...sorted.slice(0, MAX_FILES).map(row), ...omitted(files.length - MAX_FILES, 'more file'), ''];
-  const extent = groups.flatMap(({ 0: first, length }) =>
-    first === undefined ? [] : `${showCount(length)} of ${plural(files.length, 'file')} ${fileAnswer(first).verdict}`,
-  );
+  const extent = groups.flatMap((group) => {
+    const [first] = group;
+    if (first === undefined) return [];
+    return `${showCount(group.length)} of ${plural(files.length, 'file')} ${fileAnswer(first).verdict}`;
+  });
   const answer = shortAnswer(worst);
   const advice = answer.advice ?? 'Check this file alone to see its findings.';
   const ending =
@@ -70,60 +72,75 @@ function shortAnswer(file: CheckedFile): ReturnType<typeof fileAnswer> {
   return { ...answer, cause: clipWords(answer.cause ?? '', MAX_PARAGRAPH) };
 }
 
-function findingsText({ name, ms, result, sentence }: CheckedFile, { columns, verbose }: CheckLayout): string {
+function findingsText(file: CheckedFile, { columns, verbose }: CheckLayout): string {
+  const { name, ms, result } = file;
   const width = textWidth(columns);
-  const groups = groupFindings(result.valid === false ? result.anomalies : []);
-  const inFull = (anomaly: Anomaly): string => {
-    const { message, cast = [], tally } = anomaly;
-    const key = keyToName(anomaly);
-    if (cast.length > 0) return printable(titleOf(anomaly) + (tally === undefined ? '' : `: ${tally}`));
-    return printable(key === undefined ? message : `key ${key}: ${message}`);
-  };
-  const [lead = [], ...others] = groups.slice(0, MAX_GROUPS).map((group, i) => groupLines(group, i === 0, width));
-  const rest = [...others.flat(), ...omitted(groups.length - MAX_GROUPS, 'more kind')];
-  // A proof in words is long, so it comes last, where it shares the screen with the answer.
-  const first = groups[0]?.anomalies[0];
-  const inBrief = first && isInWords(first) && rest.length > 0 ? ['', ...rest, ...lead] : [...lead, ...rest];
-  const findings = verbose
-    ? simplestFirst(result.anomalies).flatMap((anomaly) => [
-        '',
-        ...hang('  ', inFull(anomaly), width),
-        ...proofOf(anomaly, width),
-      ])
-    : inBrief;
-  // The answer repeats the summary of an unknown verdict as its cause, and that of a valid one with remarks.
-  const isRepeated = result.valid === 'unknown' || (result.valid && !sentence && result.extent?.remarks !== undefined);
-  const summary = verbose ? result.summary : isRepeated ? '' : clipWords(result.summary, MAX_PARAGRAPH);
+  const summary = verbose ? result.summary : shortSummary(file);
   const figures = figuresText(result.figures ?? []);
   return [
     wrapMessage(`Checked ${printable(name)} in ${showCount(ms)} ms`, width),
     ...hang('  ', printable(summary), width),
     ...hang('  ', printable(verbose ? figures : clipWords(figures, MAX_PARAGRAPH)), width),
-    ...findings,
+    ...(verbose ? everyFinding(result.anomalies, width) : findingsInBrief(file, width)),
     '',
   ].join('\n');
+}
+
+/** Empty if the answer repeats the summary: as the cause of an unknown verdict, or for a valid one with remarks. */
+function shortSummary({ result, sentence }: CheckedFile): string {
+  if (result.valid === 'unknown') return '';
+  const isSentenceOfAnswer = result.valid && !sentence && result.extent?.remarks !== undefined;
+  return isSentenceOfAnswer ? '' : clipWords(result.summary, MAX_PARAGRAPH);
+}
+
+function everyFinding(anomalies: readonly Anomaly[], width: number): readonly string[] {
+  return simplestFirst(anomalies).flatMap((anomaly) => [
+    '',
+    ...hang('  ', printable(headingOf(anomaly)), width),
+    ...proofOf(anomaly, width),
+  ]);
+}
+
+function headingOf(anomaly: Anomaly): string {
+  const { message, cast = [], tally } = anomaly;
+  if (cast.length > 0) return tally === undefined ? titleOf(anomaly) : `${titleOf(anomaly)}: ${tally}`;
+  const key = keyToName(anomaly);
+  return key === undefined ? message : `key ${key}: ${message}`;
+}
+
+/** The first few kinds of findings, with a proof of the first. */
+function findingsInBrief({ result }: CheckedFile, width: number): readonly string[] {
+  if (result.valid !== false) return [];
+  const groups = groupFindings(result.anomalies);
+  const [lead = [], ...others] = groups.slice(0, MAX_GROUPS).map((group, i) => groupLines(group, i === 0, width));
+  const rest = [...others.flat(), ...omitted(groups.length - MAX_GROUPS, 'more kind')];
+  // A proof in words is long, so it comes last, where it shares the screen with the answer.
+  const first = groups[0]?.anomalies[0];
+  const leadComesLast = first !== undefined && isInWords(first) && rest.length > 0;
+  return leadComesLast ? ['', ...rest, ...lead] : [...lead, ...rest];
 }
 
 /** Describes a kind of finding and locates its simplest example. The closing answer describes the first group. */
 function groupLines({ label, anomalies }: FindingGroup, isFirst: boolean, width: number): readonly string[] {
   const [simplest] = anomalies;
   if (simplest === undefined) return [];
-  const [key, { ops }] = [keyToName(simplest), simplest];
+  const heading = hang('  ', printable(label), width);
+  const pointer = pointerTo(simplest);
+  if (!isFirst) return [...heading, ...hang('    ', `${printable(briefOf(simplest))} ${pointer}`, width)];
+  // A proof in words names its own events.
+  const pointerLines = isInWords(simplest) ? [] : hang('    ', pointer, width);
+  return ['', ...heading, ...pointerLines, ...proofOf(simplest, width, FEW_EDGES)];
+}
+
+/** `See key 3, events #12 #15.` Empty if the finding has neither. */
+function pointerTo(anomaly: Anomaly): string {
+  const { ops } = anomaly;
+  const key = keyToName(anomaly);
   const events = ops.slice(-MAX_EVENTS).map((index) => `#${index}`);
-  const place = [
-    ...(key === undefined ? [] : [`key ${clip(printable(String(key)), 24)}`]),
-    ...(ops.length === 0 ? [] : [`events ${ops.length > MAX_EVENTS ? '… ' : ''}${events.join(' ')}`]),
-  ].join(', ');
-  const example = [
-    isFirst ? '' : printable(briefOf(simplest)),
-    place === '' || (isFirst && isInWords(simplest)) ? '' : `See ${place}.`,
-  ];
-  return [
-    ...(isFirst ? [''] : []),
-    ...hang('  ', printable(label), width),
-    ...hang('    ', example.join(' '), width),
-    ...(isFirst ? proofOf(simplest, width, FEW_EDGES) : []),
-  ];
+  const parts: string[] = [];
+  if (key !== undefined) parts.push(`key ${clip(printable(String(key)), 24)}`);
+  if (ops.length > 0) parts.push(`events ${ops.length > MAX_EVENTS ? '… ' : ''}${events.join(' ')}`);
+  return parts.length === 0 ? '' : `See ${parts.join(', ')}.`;
 }
 
 function proofOf(anomaly: Anomaly, width: number, limit?: number): readonly string[] {

@@ -6,6 +6,7 @@ import { beforeDeadline, deadlineIn, OutOfTime } from '../../src/time/deadline.j
 import { builderOf } from '../formats/scan/stepped.js';
 import { sampleOf, type Rewrite } from '../registry/misreadings.js';
 import type { JudgeLimits } from '../registry/models.js';
+import { stepsOf } from './read-table.js';
 import { guaranteeOf, judgeAs, type ReadHistory, type Reading } from './reading.js';
 
 /** The share of the time limit that all trials get together, and the share of what is left that a sample gets. */
@@ -23,7 +24,7 @@ export class Trials {
   readonly #history: ReadHistory;
   readonly #limits: JudgeLimits;
   readonly #clock = realClock();
-  readonly #at: (row: number) => Operation;
+  readonly #operationAt: (row: number) => Operation;
 
   constructor(history: ReadHistory, limits: JudgeLimits, finding?: Anomaly) {
     const { table, events } = history;
@@ -31,11 +32,11 @@ export class Trials {
     this.#limits = limits;
     // A table drops the marks of final reads, and usually times and nodes.
     const whole = (event: Op): Op => ({ ...(events?.[event.index] ?? event), process: event.process });
-    this.#at = (row) => {
+    this.#operationAt = (row) => {
       const { invoke, completion } = table.operation(row);
       return { invoke: whole(invoke), ...(completion && { completion: whole(completion) }) };
     };
-    this.sample = sampleOf(table, finding, this.#at);
+    this.sample = sampleOf(table, finding, this.#operationAt);
     this.isWhole = this.sample.length === table.size;
     this.#ofKey = finding?.key === undefined ? [] : this.sample.filter(({ invoke }) => invoke.key === finding.key);
   }
@@ -43,7 +44,7 @@ export class Trials {
   all(): readonly Operation[] {
     return this.isWhole
       ? this.sample
-      : this.#inTime(() => Array.from(this.#history.table.f, (_, row) => this.#at(row)));
+      : this.#inTime(() => Array.from(this.#history.table.f, (_, row) => this.#operationAt(row)));
   }
 
   onSample(reading: Reading, rewrite?: Rewrite): Promise<Outcome> {
@@ -61,13 +62,18 @@ export class Trials {
 
   /** With a `share` of 0, this only finds out whether the history is refused. */
   onWhole(reading: Reading, stated: Reading | undefined, rewrite?: Rewrite, share = 1): Promise<Outcome> {
-    const isPlain = ({ row }: Reading): boolean => row.transactions === undefined && row.isLog === undefined;
-    const needsMore = reading.row.inFull === true && this.#history.table.times === undefined;
-    const build = (): ReadHistory =>
-      stated && !rewrite && isPlain(stated) && isPlain(reading) && !needsMore && guaranteeOf(reading).checkTable
-        ? this.#history
-        : this.#built(reading, rewrite?.(this.all()) ?? this.all());
+    const build = (): ReadHistory => {
+      if (rewrite === undefined && stated !== undefined && this.#hasTableFor(reading, stated)) return this.#history;
+      return this.#built(reading, rewrite?.(this.all()) ?? this.all());
+    };
     return this.#judge(reading, build, share);
+  }
+
+  /** Whether the table, which was built for `stated`, is all that another reading needs. */
+  #hasTableFor(reading: Reading, stated: Reading): boolean {
+    if (hasSteps(stated) || hasSteps(reading)) return false;
+    const lacksTimes = reading.row.inFull === true && this.#history.table.times === undefined;
+    return !lacksTimes && guaranteeOf(reading).checkTable !== undefined;
   }
 
   async #judge(reading: Reading, build: () => ReadHistory, share: number): Promise<Outcome> {
@@ -95,11 +101,14 @@ export class Trials {
       .flatMap(({ invoke, completion }) => (completion === undefined ? invoke : [invoke, completion]))
       .concat(table.notes ?? all.filter(isNote))
       .sort((a, b) => a.index - b.index);
-    const steps = row.transactions && { ...row.transactions, initial: init === undefined ? initial : init.value };
-    const builder = builderOf(row.isLog ? 'log' : steps, operations.length);
+    const builder = builderOf(stepsOf(row, init === undefined ? initial : init.value), operations.length);
     builder.circumstances = row.inFull && new Circumstances();
     for (const event of events) builder.add(event);
     const { hasTime = true, passedOver = [], isOfRun = false } = table;
     return { ...this.#history, events, table: Object.assign(builder.build(), { hasTime, passedOver, isOfRun }) };
   }
+}
+
+function hasSteps({ row }: Reading): boolean {
+  return row.transactions !== undefined || row.isLog !== undefined;
 }

@@ -83,29 +83,38 @@ export function checkCommand(context: CliContext, done: (code: number) => void):
       'a stored run such as results/latest, a run of Jepsen, history files, or - for standard input',
     )
     .action(async (sources: readonly [string, ...string[]], flags: Record<string, unknown>) => {
-      const options = parseFlags(OPTIONS, flags);
-      const limits = limitsOf(options, context.uptimeMs?.());
-      const absent = sources.find((source) => source !== '-' && !existsSync(source));
-      if (absent !== undefined)
-        throw usageError(
-          `${absent}: there is no such file or folder`,
-          'Pass a stored run such as results/latest, a history file, or - for standard input.',
-        );
-      const [source] = sources;
-      const isRun = options.model === undefined && sources.some(isStoredRun);
-      if (isRun && sources.length > 1)
-        throw usageError(
-          'stored runs are checked one at a time',
-          'Pass a single run, or add --model to check only the histories.',
-        );
-      const [file, ...others] = isRun ? [] : sources.flatMap((path) => historiesAt(path, options.format));
-      if (file !== undefined && others.length > 0)
-        return done(await checkFiles([file, ...others], options, limits, context));
-      if (options.explain !== undefined) explainTarget(options.explain);
-      if (file !== undefined) return done(await checkFile(file, options, limits, context));
-      const { checkRun } = await import('../check/stored-run.js');
-      done(await checkRun(source, options, limits, context));
+      done(await check(sources, parseFlags(OPTIONS, flags), context));
     });
+}
+
+/** Checks a stored run, one history or several, and returns the exit code. */
+async function check(
+  sources: readonly [string, ...string[]],
+  options: CheckOptions,
+  context: CliContext,
+): Promise<number> {
+  const limits = limitsOf(options, context.uptimeMs?.());
+  for (const source of sources) assertExists(source);
+  const isRun = options.model === undefined && sources.some(isStoredRun);
+  if (isRun && sources.length > 1) {
+    const hint = 'Pass a single run, or add --model to check only the histories.';
+    throw usageError('stored runs are checked one at a time', hint);
+  }
+  const files = isRun ? [] : sources.flatMap((path) => historiesAt(path, options.format));
+  if (files.length > 1) return checkFiles(files, options, limits, context);
+  if (options.explain !== undefined) explainTarget(options.explain);
+  const [file] = files;
+  if (file !== undefined) return checkFile(file, options, limits, context);
+  const { checkRun } = await import('../check/stored-run.js');
+  return checkRun(sources[0], options, limits, context);
+}
+
+function assertExists(source: string): void {
+  if (source === '-' || existsSync(source)) return;
+  throw usageError(
+    `${source}: there is no such file or folder`,
+    'Pass a stored run such as results/latest, a history file, or - for standard input.',
+  );
 }
 
 /** The limits for one history, on which `spentMs` have been spent already. */
@@ -129,9 +138,9 @@ async function judge(
 ) {
   const options = flagsFor(history, asked, context);
   const details = options.json === true || options.explain !== undefined;
-  const { order = options.order, ...file } = await judgeInAnyOrder(history.path, context, (how, flags) => {
+  const { order = options.order, ...file } = await judgeInAnyOrder(history.path, context, (trialContext, flags) => {
     const timer = new ReadTimer(limits.deadline, options.timeLimit === undefined);
-    return judgeFile(history.path, { ...options, ...flags, timer }, { ...limits, details }, how, prefix);
+    return judgeFile(history.path, { ...options, ...flags, timer }, { ...limits, details }, trialContext, prefix);
   });
   return { file, format: formatOf({ ...options, order }) };
 }
@@ -189,7 +198,8 @@ async function checkFiles(
 
 function exitCodeOf(files: readonly CheckedFile[]): number {
   const valid = mergeVerdicts(files.map(({ result }) => result.valid));
-  return valid === true ? EXIT.valid : valid === false ? EXIT.invalid : EXIT.unknown;
+  if (valid === 'unknown') return EXIT.unknown;
+  return valid ? EXIT.valid : EXIT.invalid;
 }
 
 /** Wraps the value, to distinguish `--init null` from a missing option. */

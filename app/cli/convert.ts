@@ -1,7 +1,7 @@
 import { closeSync, existsSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { parseFlags } from '../shared/load-options.js';
-import { flag, text, usageError, type OptionSpec } from '../../src/options/option-spec.js';
+import { flag, text, usageError, type OptionSpec, type OptionValues } from '../../src/options/option-spec.js';
 import { EXIT, messageOf } from '../../src/errors.js';
 import { FORMATS } from '../formats/formats.js';
 import { shorten } from '../../src/history/call-text.js';
@@ -18,7 +18,7 @@ import {
   orderOption,
   warnOfTornLine,
 } from '../check/history-input.js';
-import { historiesAt } from '../check/history-path.js';
+import { historiesAt, type HistoryFile } from '../check/history-path.js';
 import { commandWith } from './options.js';
 import { lookUp } from '../shared/suggest.js';
 
@@ -53,32 +53,48 @@ export function convertCommand(context: CliContext, done: (code: number) => void
   return commandWith('convert', OPTIONS)
     .argument('<file>', 'a history file, the folder of a run, or - for standard input')
     .action(async (source: string, flags: Record<string, unknown>) => {
-      const { to, out, force, format, keyed, order } = parseFlags(OPTIONS, flags);
-      const write = await lookUp('output format', to ?? (out?.endsWith('.edn') === true ? 'edn' : 'ndjson'), WRITERS)();
-      if (out !== undefined && existsSync(out) && force !== true)
-        throw usageError(`${out} already exists`, 'Choose another name, or add --force to overwrite it.');
-      const [file, another] = historiesAt(source, format);
-      if (another !== undefined)
-        throw usageError(`${source} holds several histories`, `Pass one, such as "${file.path}".`);
-      const history = await openInput(file.path, flagsFor(file, { format, keyed, order }, context), context);
-      assertTimed(history.format, source);
-      const dropped = new Set<string>();
-      const lineOf = (op: ReadOp): string => {
-        if (op.ignored !== undefined && mayBeClient(op.process))
-          for (const name of op.ignored) if (dropped.size < MAX_DROPPED) dropped.add(printable(shorten(name, 40)));
-        return write(op);
-      };
-      const events =
-        out === undefined
-          ? await toStream(history.batches, lineOf, context)
-          : await toFile(history.batches, lineOf, out, context);
-      if (dropped.size > 0) notice(context, `faultline: fields that were dropped: ${andList([...dropped])}`);
-      const torn = history.torn();
-      if (torn?.isKept) warnOfTornLine(torn, context);
-      else if (torn !== undefined) notice(context, `faultline: line ${torn.line} was cut off and has been skipped`);
-      if (out !== undefined) notice(context, `${out}: ${showCount(events)} events (from ${history.format})`);
+      await convert(source, parseFlags(OPTIONS, flags), context);
       done(EXIT.valid);
     });
+}
+
+async function convert(source: string, options: OptionValues<typeof OPTIONS>, context: CliContext): Promise<void> {
+  const { to, out, force, format, keyed, order } = options;
+  const defaultFormat = out?.endsWith('.edn') === true ? 'edn' : 'ndjson';
+  const loadWriter = lookUp('output format', to ?? defaultFormat, WRITERS);
+  const write = await loadWriter();
+  if (out !== undefined && existsSync(out) && force !== true)
+    throw usageError(`${out} already exists`, 'Choose another name, or add --force to overwrite it.');
+  const file = onlyHistoryAt(source, format);
+  const history = await openInput(file.path, flagsFor(file, { format, keyed, order }, context), context);
+  assertTimed(history.format, source);
+
+  const dropped = new Set<string>();
+  const lineOf = (op: ReadOp): string => {
+    noteDroppedFields(op, dropped);
+    return write(op);
+  };
+  const { batches } = history;
+  const events =
+    out === undefined ? await toStream(batches, lineOf, context) : await toFile(batches, lineOf, out, context);
+
+  if (dropped.size > 0) notice(context, `faultline: fields that were dropped: ${andList([...dropped])}`);
+  const torn = history.torn();
+  if (torn?.isKept) warnOfTornLine(torn, context);
+  else if (torn !== undefined) notice(context, `faultline: line ${torn.line} was cut off and has been skipped`);
+  if (out !== undefined) notice(context, `${out}: ${showCount(events)} events (from ${history.format})`);
+}
+
+function onlyHistoryAt(source: string, format: string | undefined): HistoryFile {
+  const [file, another] = historiesAt(source, format);
+  if (another === undefined) return file;
+  throw usageError(`${source} holds several histories`, `Pass one, such as "${file.path}".`);
+}
+
+/** Collects the names of a client's fields that the output will lack. */
+function noteDroppedFields({ ignored, process }: ReadOp, dropped: Set<string>): void {
+  if (ignored === undefined || !mayBeClient(process)) return;
+  for (const name of ignored) if (dropped.size < MAX_DROPPED) dropped.add(printable(shorten(name, 40)));
 }
 
 async function toStream(
