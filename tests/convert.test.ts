@@ -4,10 +4,11 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, vi } from 'vitest';
-import { EVENT_FORMAT_NAMES, FORMAT_NAMES, FORMATS, type EventFormat } from '../app/formats/formats.js';
+import { FORMAT_NAMES, FORMATS, type EventFormat } from '../app/formats/formats.js';
 import { openHistory } from '../app/formats/import/open-history.js';
 import type { Op } from '../src/history/op.js';
 import { lines, run, scratchFolder } from './command.js';
+import { EVENT_FORMAT_NAMES } from './sample-histories.js';
 
 const DOCUMENT = readFileSync(new URL('../docs/use/formats.md', import.meta.url), 'utf8');
 const { folder, file } = scratchFolder();

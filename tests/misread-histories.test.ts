@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { EVENT_FORMAT_NAMES, type EventFormat } from '../app/formats/formats.js';
+import type { EventFormat } from '../app/formats/formats.js';
 import { lines, run, scratchFolder } from './command.js';
+import { EVENT_FORMAT_NAMES } from './sample-histories.js';
 
 const { file } = scratchFolder();
 

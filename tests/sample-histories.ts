@@ -1,3 +1,10 @@
+import { FORMAT_NAMES, FORMATS, type EventFormat } from '../app/formats/formats.js';
+
+/** The formats that list events in the order in which they happened. */
+export const EVENT_FORMAT_NAMES = FORMAT_NAMES.filter(
+  (name): name is EventFormat => FORMATS[name].sessions === undefined,
+);
+
 /** An operation that succeeded: its name, its argument, and its result if that is not the argument. */
 export type Done = readonly [f: string, argument: unknown, result?: unknown, process?: number];
 

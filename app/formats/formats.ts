@@ -164,7 +164,6 @@ const SESSION_FORMATS = {
 
 /** The formats that list events in the order in which they happened. */
 export type EventFormat = keyof typeof EVENT_FORMATS;
-export const EVENT_FORMAT_NAMES = Object.keys(EVENT_FORMATS) as readonly EventFormat[];
 export type HistoryFormat = EventFormat | keyof typeof SESSION_FORMATS;
 
 /** The history formats by name. If several match a file, the last one wins: add a more specific format at the end. */
