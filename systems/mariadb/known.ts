@@ -101,16 +101,17 @@ async function describe(sql: Sql): Promise<MysqlServer> {
     'group_replication_group_name',
   ]);
   const status = await show(sql, 'STATUS', ['wsrep_cluster_state_uuid', 'wsrep_ready', 'Innodb_redo_log_enabled']);
-  const galeraId = settings.wsrep_on === 'ON' ? status.wsrep_cluster_state_uuid : undefined;
-  const galera = galeraId || undefined;
-  if (galera !== undefined && status.wsrep_ready !== 'ON') throw new Error('it has not joined its Galera cluster');
+  const usesGalera = settings.wsrep_on === 'ON' && Boolean(status.wsrep_cluster_state_uuid);
+  if (usesGalera && status.wsrep_ready !== 'ON') throw new Error('it has not joined its Galera cluster');
   const sources = await sourcesOf(sql);
   // Without GTIDs, a MariaDB replica stores its position apart from its data, and may repeat changes after a crash.
   const unsafeReplica = sources?.some((row) => row['Using_Gtid'] === 'No') ? 'MASTER_USE_GTID=no' : undefined;
   const product = version.includes('MariaDB') ? 'MariaDB' : 'MySQL';
   const { innodb_snapshot_isolation: checks } = settings;
   const isPrimary = await mysqlDialect.isPrimary(sql);
-  const group = galera ?? (settings.group_replication_group_name || undefined);
+  const flushesLazily = settings.innodb_flush_log_at_trx_commit === '0';
+  const replicationGroup = settings.group_replication_group_name || undefined;
+  const group = usesGalera ? status.wsrep_cluster_state_uuid : replicationGroup;
   return {
     product,
     isolation: isolationOption.parse(await defaultLevel(sql)),
@@ -118,14 +119,14 @@ async function describe(sql: Sql): Promise<MysqlServer> {
     version: `${product} ${version.split('.', 2).join('.')}`,
     isPrimary,
     follows: sources?.some(isRunning) ?? true,
-    volatile: settings.innodb_flush_log_at_trx_commit === '0' ? 'innodb_flush_log_at_trx_commit=0' : unsafeReplica,
+    volatile: flushesLazily ? 'innodb_flush_log_at_trx_commit=0' : unsafeReplica,
     risks: risksOf({ ...settings, ...status }, !isPrimary && group === undefined),
     hasBinlog: settings.log_bin === 'ON',
     id: Number(settings.server_id),
     sources: sources?.map((row) => Number(row['Source_Server_Id'] ?? row['Master_Server_Id'])),
     group,
     membership: await membershipOf(sql),
-    syncWait: galera === undefined ? undefined : Number(settings.wsrep_sync_wait),
+    syncWait: usesGalera ? Number(settings.wsrep_sync_wait) : undefined,
   };
 }
 

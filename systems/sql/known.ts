@@ -375,20 +375,8 @@ async function logIn(database: SqlDatabase<Server>, nodes: readonly Node[], sign
   // The rejection to report is that of the account that most servers accept.
   let closest: { readonly score: number; readonly message: string } | undefined;
   for (const [index, account] of (await accountsOf(database, nodes)).entries()) {
-    const servers: Labeled<Server>[] = [];
-    let rejection = { message: '', lacksTls: false };
-    for (const node of nodes) {
-      try {
-        servers.push(await describeAt(database, node, { ...node.endpoint('client'), ...account }, signal));
-      } catch (error) {
-        const lacksTls = account.tls !== undefined && TLS_PROBLEM.test(messageOf(error));
-        const isRejected = database.badLogins.test(codeOf(error));
-        if (!lacksTls && !isRejected) throw error;
-        rejection = { message: `cannot log in as ${account.user} to ${messageOf(error)}`, lacksTls: !isRejected };
-      }
-    }
-    if (servers.length === nodes.length)
-      return { servers, account: index, hasDatabase: account.database !== undefined };
+    const { servers, rejection } = await tryAccount(database, nodes, account, signal);
+    if (rejection === undefined) return { servers, account: index, hasDatabase: account.database !== undefined };
     const score = rejection.lacksTls ? -1 : servers.length;
     if (closest === undefined || score > closest.score) closest = { score, message: rejection.message };
   }
@@ -397,4 +385,26 @@ async function logIn(database: SqlDatabase<Server>, nodes: readonly Node[], sign
   if (score > 0) throw new FaultlineError('login', `${message}, but another node accepts it`, { hint: CHOOSE_NODES });
   const variables = database.variables[nodes.some(isContainer) ? 'container' : 'address'];
   throw refusal(message, `Set ${variables}, or log in with your own client file (--client).`);
+}
+
+/** Returns the servers that accept an account, and the last rejection if there is one. Other errors are thrown. */
+async function tryAccount(
+  database: SqlDatabase<Server>,
+  nodes: readonly Node[],
+  account: Account,
+  signal: AbortSignal,
+) {
+  const servers: Labeled<Server>[] = [];
+  let rejection: { readonly message: string; readonly lacksTls: boolean } | undefined;
+  for (const node of nodes) {
+    try {
+      servers.push(await describeAt(database, node, { ...node.endpoint('client'), ...account }, signal));
+    } catch (error) {
+      const isTlsProblem = account.tls !== undefined && TLS_PROBLEM.test(messageOf(error));
+      const isBadLogin = database.badLogins.test(codeOf(error));
+      if (!isTlsProblem && !isBadLogin) throw error;
+      rejection = { message: `cannot log in as ${account.user} to ${messageOf(error)}`, lacksTls: !isBadLogin };
+    }
+  }
+  return { servers, rejection };
 }
