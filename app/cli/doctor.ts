@@ -110,7 +110,7 @@ async function checkHost(options: DoctorOptions, context: CliContext): Promise<n
 
 function clusterNames({ cluster }: DoctorOptions, hasHosts: boolean): readonly string[] {
   if (cluster !== undefined && !meansAll(cluster)) return cluster;
-  const withOwnNodes = Object.values(clusters).filter(({ layout }) => layout === undefined);
+  const withOwnNodes = Object.values(clusters).filter((provider) => provider.layout === undefined);
   // Skip clusters that need --hosts if there are none; nothing is wrong with this machine.
   return withOwnNodes.filter(({ hosts }) => hosts !== true || hasHosts).map(({ name }) => name);
 }

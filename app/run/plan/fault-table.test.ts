@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { CAPABILITIES, type Capability } from '../../../src/control/capability.js';
 import type { HostReport, Support } from '../../../src/control/host-report.js';
 import { defineSystem } from '../../../src/plugin/define-system.js';
-import type { System } from '../../../src/plugin/system.js';
 import { sparedFaults, sparedKinds, unsparedFaults } from '../../deployed/spared.js';
 import { nemeses } from '../../registry/built-ins.js';
 import type { RunFacts } from './fault-rules.js';
@@ -35,7 +34,7 @@ function hostWith(changes: Changes['host'] = {}): HostReport {
 
 function tableWith({ system, run, host }: Changes = {}): FaultTable {
   const facts = { cluster: 'docker', nodes: 5, survivesPower: true as const, ...run };
-  return new FaultTable({ system: { ...STURDY, ...system } as System }, facts, hostWith(host));
+  return new FaultTable({ system: { ...STURDY, ...system } }, facts, hostWith(host));
 }
 
 /** A row as `use (cause): why`. */

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { HostReport, Support } from '../../../src/control/host-report.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
-import type { System } from '../../../src/plugin/system.js';
 import { isRace } from '../../store/rounds.js';
 import { FaultTable } from './fault-table.js';
 import { planRun } from './plan.js';
@@ -22,7 +21,7 @@ function scheduleOf(adapter: object, links: Support = { ok: true, by: 'relays', 
   const capabilities = new Map([['links', links] as const, ['kill', { ok: true, by: 'a signal' }] as const]);
   const host: HostReport = { provider: 'local', facts: [], capabilities };
   const plan = planOf({ nemesis: ['partition', 'kill'] });
-  const table = new FaultTable({ system: { ...system, ...adapter } as System }, plan, host);
+  const table = new FaultTable({ system: { ...system, ...adapter } }, plan, host);
   return planSchedule(plan, options, { table, provider, number: 0, period: 1 });
 }
 
