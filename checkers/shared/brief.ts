@@ -6,6 +6,13 @@ const MAX_LENGTH = 120;
 /** The maximum length of one name or value, even if the sentence has room for more. */
 const MAX_PART = 40;
 
+const TAKES: readonly string[] = ['dequeue', 'pop', 'extract-min'];
+/** `{for key}`, `{on key}` and the like, with the space before them. */
+const KEY_PLACEHOLDER = / \{(\w+) key\}/g;
+const PLACEHOLDER = /\{(\w+)\}/;
+/** One word that is not an integer: `k1`, `db-2:5432`. */
+const PLAIN_NAME = /^(?!-?\d+$)[\p{L}\p{N}_.:/@-]+$/u;
+
 /** A sentence of at most 120 characters, and the invocation of the operation that it blames. */
 export type Brief = Required<Pick<Anomaly, 'brief' | 'culprit'>>;
 
@@ -41,19 +48,25 @@ export function brief(operation: Operation, template: string, ...values: readonl
     from,
     to,
   };
-  const parts = template
+  const textOf = (name: string): string => names[name] ?? canonical(name in named ? named[name] : values[Number(name)]);
+  const parts = wordedFor(operation, template)
+    .split(PLACEHOLDER)
+    .map((part, i) => (i % 2 === 0 ? part : textOf(part)));
+  const sentence = fit(parts).replace(/^(the|node) /, (word) => word.charAt(0).toUpperCase() + word.slice(1));
+  return { brief: sentence, culprit: invoke.index };
+}
+
+/** Chooses the words of a template that depend on the operation. Only placeholders for names and values remain. */
+function wordedFor(operation: Operation, template: string): string {
+  const { invoke, recorded = operation } = operation;
+  const node = answeredBy(operation);
+  return template
     .replace('{did}', () => actionOf(operation))
     .replace('returned a total of {0} {for key}', (words) =>
       recorded.completion?.type === 'fail' ? 'answered {answer} {for key}, which is a total of {0}' : words,
     )
-    .replace(/ \{(\w+) key\}/g, invoke.key === undefined ? '' : ` $1 ${isPlain(invoke.key) ? '' : 'key '}{key}`)
-    .replace('{node}', node === undefined ? 'the system' : `${isPlain(node) ? '' : 'node '}{node}`)
-    .split(/\{(\w+)\}/)
-    .map((part, i) =>
-      i % 2 === 0 ? part : (names[part] ?? canonical(part in named ? named[part] : values[Number(part)])),
-    );
-  const sentence = fit(parts).replace(/^(the|node) /, (word) => word.charAt(0).toUpperCase() + word.slice(1));
-  return { brief: sentence, culprit: invoke.index };
+    .replace(KEY_PLACEHOLDER, invoke.key === undefined ? '' : ` $1 ${isPlain(invoke.key) ? '' : 'key '}{key}`)
+    .replace('{node}', node === undefined ? 'the system' : `${isPlain(node) ? '' : 'node '}{node}`);
 }
 
 /** Accepts a finished sentence as a brief, shortening it if necessary. */
@@ -77,26 +90,44 @@ export function lastToSucceed(operations: readonly Operation[]): Operation {
   return operations.reduce((a, b) => (end(b) > end(a) ? b : a));
 }
 
+/** The template for `{did}`. */
 function actionOf(operation: Operation): string {
   const { invoke, completion, recorded = operation } = operation;
+  const isOk = completion?.type === 'ok';
   // A proof names an operation of unknown outcome only if its effect was seen.
-  const verb = completion?.type === 'ok' ? 'accepted' : 'applied';
-  if (recorded.invoke.f !== invoke.f || (completion?.type === 'ok' && recorded.completion?.type === 'fail')) {
-    const isSilent = completion?.type !== 'ok' || callParts(asAnswered(recorded), MAX_PART).result === '';
-    if (invoke.f !== 'txn') return isSilent ? `${verb} {f} {on key}` : 'answered {f} {on key} with {answer}';
+  const verb = isOk ? 'accepted' : 'applied';
+  if (invoke.f !== 'txn' && wasReinterpreted(operation)) {
+    const hasAnswer = isOk && callParts(asAnswered(recorded), MAX_PART).result !== '';
+    return hasAnswer ? 'answered {f} {on key} with {answer}' : `${verb} {f} {on key}`;
   }
   if (casOf(operation) !== undefined) return `${verb} cas {from} → {to} {on key}`;
-  const call = (invoke.value ?? null) === null ? '{f}' : invoke.f === 'txn' ? '{f} {steps}' : '{f} {argument}';
-  if (completion?.type !== 'ok') return `${verb} ${call} {on key}`;
-  if (invoke.f === 'read' || (invoke.f === 'get' && call === '{f}')) return 'returned {result} {for key}';
-  if (/^(dequeue|pop|extract-min)$/.test(invoke.f))
-    return completion.value === null ? 'found nothing {in key}' : 'returned {result} {from key}';
-  if (invoke.f === 'txn')
-    return callParts(operation, MAX_PART).result === ''
-      ? 'committed {steps} {on key}'
-      : 'answered a transaction {on key} with {steps}';
-  const isEcho = (completion.value ?? null) === null || canonical(completion.value) === canonical(invoke.value);
-  return isEcho ? `${verb} ${call} {on key}` : `answered ${call} {on key} with {result}`;
+  return isOk ? answerOf(operation, completion.value) : `${verb} ${callOf(operation)} {on key}`;
+}
+
+/** Whether an operation is checked under another name than it was recorded with, or as a success although it failed. */
+function wasReinterpreted({ invoke, completion, recorded }: Operation): boolean {
+  if (recorded === undefined) return false;
+  return recorded.invoke.f !== invoke.f || (completion?.type === 'ok' && recorded.completion?.type === 'fail');
+}
+
+/** The template for what a node did in a successful operation. */
+function answerOf(operation: Operation, result: unknown): string {
+  const { f, value: argument } = operation.invoke;
+  const isRead = f === 'read' || (f === 'get' && (argument ?? null) === null);
+  if (isRead) return 'returned {result} {for key}';
+  if (TAKES.includes(f)) return result === null ? 'found nothing {in key}' : 'returned {result} {from key}';
+  if (f === 'txn') {
+    const hasReads = callParts(operation, MAX_PART).result !== '';
+    return hasReads ? 'answered a transaction {on key} with {steps}' : 'committed {steps} {on key}';
+  }
+  const call = callOf(operation);
+  const isEcho = (result ?? null) === null || canonical(result) === canonical(argument);
+  return isEcho ? `accepted ${call} {on key}` : `answered ${call} {on key} with {result}`;
+}
+
+function callOf({ invoke: { f, value } }: Operation): string {
+  if ((value ?? null) === null) return '{f}';
+  return f === 'txn' ? '{f} {steps}' : '{f} {argument}';
 }
 
 /** The reads of a transaction, which are the only steps that can be wrong, or else its writes. */
@@ -111,7 +142,7 @@ function casOf({ invoke: { f, value } }: Operation): readonly unknown[] | undefi
 
 /** A name that could be mistaken for a value or for part of the sentence gets a label: `key 3`, `key "a b"`. */
 function isPlain(name: Key): boolean {
-  return /^(?!-?\d+$)[\p{L}\p{N}_.:/@-]+$/u.test(String(name));
+  return PLAIN_NAME.test(String(name));
 }
 
 function showName(name: Key): string {

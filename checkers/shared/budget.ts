@@ -60,7 +60,8 @@ export function printingMs(findings: number): number {
 
 /** The limits for work that only adds to these findings. */
 export function beforePrinting<L extends Limits>(limits: L, findings: number): L {
-  const [{ deadline }, ms] = [limits, printingMs(findings)];
+  const { deadline } = limits;
+  const ms = printingMs(findings);
   return deadline === undefined || ms === 0 ? limits : { ...limits, deadline: { ...deadline, at: deadline.at - ms } };
 }
 
@@ -119,8 +120,10 @@ export function remainingMs(budget: Budget): number {
 
 /** The limit that a search has reached, if any. Typed arrays lie outside Node's heap. */
 export function limitHit(budget: Budget, objectBytes: number, arrayBytes: number): Limit | undefined {
-  if (objectBytes > FEW_BYTES && objectBytes > HEAP_SHARE * (heapBytes ??= getHeapStatistics().heap_size_limit))
-    return 'heap';
+  if (objectBytes > FEW_BYTES) {
+    heapBytes ??= getHeapStatistics().heap_size_limit;
+    if (objectBytes > HEAP_SHARE * heapBytes) return 'heap';
+  }
   if (objectBytes + arrayBytes > budget.memoryBytes) return 'memory';
   return expired(budget) ? 'time' : undefined;
 }

@@ -11,12 +11,20 @@ export interface Census {
   readonly errors: number;
 }
 
-const [ECHO, NULL, BOOLEAN, OTHER, ERROR, UNSAID, ENDINGS] = [0, 1, 2, 3, 4, 5, 6];
-const TAKEN = new WeakMap<OpTable, readonly Census[]>();
+/** The ways in which an operation can end. `UNSAID` is an unknown outcome, or a failure without an error. */
+const ECHO = 0;
+const NULL = 1;
+const BOOLEAN = 2;
+const OTHER = 3;
+const ERROR = 4;
+const UNSAID = 5;
+const ENDINGS = 6;
+
+const CACHE = new WeakMap<OpTable, readonly Census[]>();
 
 /** Counts how the operations of each name ended. The counts show when another pass would find nothing. */
 export function censusOf(table: OpTable): readonly Census[] {
-  const known = TAKEN.get(table);
+  const known = CACHE.get(table);
   if (known !== undefined) return known;
   const { names, values } = table;
   const counts = new Int32Array(ENDINGS * names.length);
@@ -26,18 +34,20 @@ export function censusOf(table: OpTable): readonly Census[] {
     const ok = of(ECHO) + of(NULL) + of(BOOLEAN) + of(OTHER);
     return { ok, echoes: of(ECHO), nulls: of(NULL), booleans: of(BOOLEAN), errors: of(ERROR) };
   });
-  TAKEN.set(table, census);
+  CACHE.set(table, census);
   return census;
 }
 
-function count(table: OpTable, counts: Int32Array, none: number, yes: number, no: number): void {
+function count(table: OpTable, counts: Int32Array, nullId: number, trueId: number, falseId: number): void {
   const { size, f, outcome, argument, argument2, result, result2 } = table;
   for (let row = 0; row < size; row++) {
     const id = result[row];
     let ending = OTHER;
     if (outcome[row] !== OUTCOME.ok) ending = outcome[row] === OUTCOME.fail && id !== -1 ? ERROR : UNSAID;
     else if (id === argument[row] && result2[row] === argument2[row]) ending = ECHO;
-    else if (result2[row] === -1 && id !== -1) ending = id === none ? NULL : id === yes || id === no ? BOOLEAN : OTHER;
+    else if (result2[row] !== -1 || id === -1) ending = OTHER;
+    else if (id === nullId) ending = NULL;
+    else if (id === trueId || id === falseId) ending = BOOLEAN;
     (counts[ENDINGS * (f[row] as number) + ending] as number)++;
   }
 }

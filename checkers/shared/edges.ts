@@ -4,7 +4,8 @@ import { showValue } from './words.js';
 
 /** Says that one operation must precede another. `reason` gets their names, such as `#12`. */
 export function edge(from: Operation, to: Operation, reason: (from: string, to: string) => string): AnomalyEdge {
-  const [a, b] = [from.invoke.index, to.invoke.index];
+  const a = from.invoke.index;
+  const b = to.invoke.index;
   return { from: a, to: b, reason: reason(`#${a}`, `#${b}`) };
 }
 

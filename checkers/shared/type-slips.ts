@@ -18,8 +18,13 @@ const DONE: Readonly<Record<string, string>> = {
 /** The operations that say whether a value is there. Their true is not a stored 1. */
 const YES_OR_NO: readonly string[] = ['contains', 'remove'];
 
-/** Says how a value entered the system, such as "written". Returns undefined if it never did. */
-type Origins = (value: unknown) => string | undefined;
+/** The operation `row` returned `seen`, which has no origin. It is `meant` in another type, which has: `how`. */
+interface Slip {
+  readonly row: number;
+  readonly seen: unknown;
+  readonly meant: unknown;
+  readonly how: string;
+}
 
 /**
  * Returns a function that adds a hint to a finding if the client may have changed a value's type. A client that returns
@@ -27,25 +32,32 @@ type Origins = (value: unknown) => string | undefined;
  * was never written.
  */
 export function typeSlips(table: OpTable, initial: unknown): (anomaly: Finding) => Finding {
-  let originOf: Origins | undefined;
+  let origins: Origins | undefined;
   return (anomaly) => {
-    originOf ??= originsIn(table, initial);
-    for (const row of rowsOf(anomaly.ops, table)) {
-      for (const seen of partsOf(valueOf(table.values, table.result[row] as number, table.result2[row] as number))) {
-        if (seen !== null && originOf(seen) !== undefined) continue;
-        for (const meant of otherTypesOf(seen)) {
-          const how = originOf(meant);
-          if (how === undefined) continue;
-          const message = withCause(anomaly.message, seen, meant, how);
-          // Null and booleans are normal answers, so the finding itself remains the better headline.
-          if (seen === null || typeof seen === 'boolean') return { ...anomaly, message };
-          const template = `{node} returned {0} {for key}, not {1}: ${typeQuestion(seen, meant)}`;
-          return { ...anomaly, message, ...brief(table.operation(row), template, seen, meant) };
-        }
+    origins ??= new Origins(table, initial);
+    const slip = firstSlip(anomaly.ops, table, origins);
+    if (slip === undefined) return anomaly;
+    const { row, seen, meant, how } = slip;
+    const message = withCause(anomaly.message, seen, meant, how);
+    // Null and booleans are normal answers, so the finding itself remains the better headline.
+    if (seen === null || typeof seen === 'boolean') return { ...anomaly, message };
+    const template = `{node} returned {0} {for key}, not {1}: ${typeQuestion(seen, meant)}`;
+    return { ...anomaly, message, ...brief(table.operation(row), template, seen, meant) };
+  };
+}
+
+function firstSlip(events: readonly number[], table: OpTable, origins: Origins): Slip | undefined {
+  for (const row of rowsOf(events, table)) {
+    const result = valueOf(table.values, table.result[row] as number, table.result2[row] as number);
+    for (const seen of partsOf(result)) {
+      if (seen !== null && origins.of(seen) !== undefined) continue;
+      for (const meant of otherTypesOf(seen)) {
+        const how = origins.of(meant);
+        if (how !== undefined) return { row, seen, meant, how };
       }
     }
-    return anomaly;
-  };
+  }
+  return undefined;
 }
 
 /** `does the client return numbers as text?` */
@@ -84,32 +96,50 @@ function withCause(message: string, seen: unknown, meant: unknown, how: string):
   );
 }
 
-function originsIn(table: OpTable, initial: unknown): Origins {
-  const { size, names, f, values, argument, argument2 } = table;
-  const done = names.map((name) => DONE[name] ?? (name === 'propose' ? 'proposed' : 'written'));
-  /**
-   * For each value, 1 + the name index of an operation that took it as an argument. A history may have millions of
-   * values, so only compound ones get a more expensive entry.
-   */
-  const taken = new Uint8Array(values.size);
-  const parts = new Map(partsOf(initial).map((value) => [canonical(value), 'in the initial state']));
-  const add = (value: unknown, how: string): void => {
-    for (const part of partsOf(value)) if (!parts.has(canonical(part))) parts.set(canonical(part), how);
-  };
-  const take = (id: number, name: number): void => {
-    taken[id] = name + 1;
-    if (typeof values.value(id) === 'object') add(values.value(id), done[name] ?? '');
-  };
-  for (let row = 0; row < size; row++) {
-    const name = f[row] as number;
-    const first = argument[row] as number;
-    const second = argument2[row] as number;
-    if (first >= 0 && taken[first] === 0) take(first, name);
-    if (second >= 0 && taken[second] === 0) take(second, name);
-    // A pair is one value, except in a cas, where it is two.
-    if (second >= 0 && names[name] !== 'cas') add(argumentOf(table, row), done[name] ?? '');
+/** Knows how each value entered the system. */
+class Origins {
+  readonly #values: OpTable['values'];
+  /** The past participle for each name of the table. */
+  readonly #participles: readonly string[];
+  /** For each value, 1 + the name index of the first operation that took it as an argument. */
+  readonly #takenBy: Uint8Array;
+  /** A history may have millions of values, so only compound ones and their parts get this more expensive entry. */
+  readonly #byText = new Map<string, string>();
+
+  constructor(table: OpTable, initial: unknown) {
+    const { size, names, f, values, argument, argument2 } = table;
+    this.#values = values;
+    this.#participles = names.map((name) => DONE[name] ?? (name === 'propose' ? 'proposed' : 'written'));
+    this.#takenBy = new Uint8Array(values.size);
+    this.#addParts(initial, 'in the initial state');
+    for (let row = 0; row < size; row++) {
+      const name = f[row] as number;
+      const second = argument2[row] as number;
+      this.#addArgument(argument[row] as number, name);
+      this.#addArgument(second, name);
+      // A pair is one value, except in a cas, where it is two.
+      if (second >= 0 && names[name] !== 'cas') this.#addParts(argumentOf(table, row), this.#participles[name] ?? '');
+    }
   }
-  return (value) => parts.get(canonical(value)) ?? done[(taken[values.find(value)] ?? 0) - 1];
+
+  /** Says how a value entered the system, such as "written". Returns undefined if it never did. */
+  of(value: unknown): string | undefined {
+    const name = (this.#takenBy[this.#values.find(value)] ?? 0) - 1;
+    return this.#byText.get(canonical(value)) ?? this.#participles[name];
+  }
+
+  #addArgument(id: number, name: number): void {
+    if (id < 0 || this.#takenBy[id] !== 0) return;
+    this.#takenBy[id] = name + 1;
+    const value = this.#values.value(id);
+    if (typeof value === 'object') this.#addParts(value, this.#participles[name] ?? '');
+  }
+
+  #addParts(value: unknown, how: string): void {
+    for (const text of partsOf(value).map((part) => canonical(part))) {
+      if (!this.#byText.has(text)) this.#byText.set(text, how);
+    }
+  }
 }
 
 /** Finds the rows of these events whose results reveal the stored state. Rows are in order of invocation. */
