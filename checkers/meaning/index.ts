@@ -8,10 +8,12 @@ import type { AnyModel } from '../linearizable/model.js';
 import { isTransactionModel, modelOf, models } from '../linearizable/models/index.js';
 import { shorten } from '../shared/brief.js';
 import { listOf, showOperation } from '../shared/words.js';
-import { DELETE_FOUND, reviseAbsence, withDeletes } from './absence.js';
+import { reviseAbsence } from './absence.js';
+import { DELETE_FOUND, withDeletes } from './deletes.js';
+import { saysNothingThere } from './replies.js';
 import { reviseResults } from './results.js';
 import { revised, Revision, type Doubt, type Meaning } from './revision.js';
-import { isDelete, saysNothingThere, TERMS } from './terms.js';
+import { isDelete, TERMS } from './terms.js';
 
 export { isDelete };
 
@@ -79,44 +81,44 @@ function isPlain({ invoke: { f, value }, completion }: Operation, model: string,
 }
 
 /** A table is usually asked for twice: to weigh its evidence, and to check it. */
-const LAST = new WeakMap<OpTable, { readonly question: string; readonly revision: Revision }>();
+const LAST_REVISION = new WeakMap<OpTable, { readonly question: string; readonly revision: Revision }>();
 
 function revisionOf(table: OpTable, model: string, { initial, ...options }: MeaningOptions): Revision {
   const isRun = options.isRun === true || table.isOfRun === true;
   const question = canonical([model, initial ?? null, isRun]);
-  const last = LAST.get(table);
+  const last = LAST_REVISION.get(table);
   if (last?.question === question) return last.revision;
   const revision = new Revision(table);
-  LAST.set(table, { question, revision });
+  LAST_REVISION.set(table, { question, revision });
   const terms = TERMS[model];
   if (terms === undefined) return revision;
-  reviseAbsence(revision, terms, initial, isRun);
+  reviseAbsence(revision, terms, initial ?? null, isRun);
   if (!isRun) reviseResults(revision, terms, initial);
   return revision;
 }
 
+/** Checks the likely meanings. A violation stands only if the weakest meanings of all doubtful rows have one too. */
 function judged<R extends CheckResult | Promise<CheckResult>>(
   { table, likely, least, doubts, obstacle, acknowledged }: Revision,
   check: (meanings: ReadonlyMap<number, Meaning>) => R,
 ): R | CheckResult {
   if (obstacle !== undefined) return unclear(table, obstacle);
   const settled = after(check(likely), (result) => {
-    const [first] = doubts;
-    if (result.valid !== false || first === undefined) return result;
+    const [firstDoubt] = doubts;
+    if (result.valid !== false || firstDoubt === undefined) return result;
     const blamed = new Set(result.anomalies.flatMap(({ ops }) => ops));
-    const doubt = doubts.find(({ row }) => blamed.has(table.invoked[row] as number)) ?? first;
-    return after(check(new Map([...likely, ...least])), (sure) =>
-      sure.valid === false ? sure : unclear(table, doubt),
-    );
+    const doubt = doubts.find(({ row }) => blamed.has(table.invoked[row] as number)) ?? firstDoubt;
+    const weakest = new Map([...likely, ...least]);
+    return after(check(weakest), (lenient) => (lenient.valid === false ? lenient : unclear(table, doubt)));
   });
-  return after(settled, (result) => {
-    if (acknowledged.size === 0) return result;
-    const remark = `results of ${listOf([...acknowledged])} were taken as acknowledgements`;
-    return {
-      ...result,
-      extent: { unit: 'key', ...result.extent, remarks: [...new Set([...(result.extent?.remarks ?? []), remark])] },
-    };
-  });
+  return after(settled, (result) => withAcknowledgedRemark(result, acknowledged));
+}
+
+function withAcknowledgedRemark(result: CheckResult, names: ReadonlySet<string>): CheckResult {
+  if (names.size === 0) return result;
+  const remark = `results of ${listOf([...names])} were taken as acknowledgements`;
+  const remarks = [...new Set([...(result.extent?.remarks ?? []), remark])];
+  return { ...result, extent: { unit: 'key', ...result.extent, remarks } };
 }
 
 /** Handles both kinds of result, because the library checks synchronously and the command asynchronously. */
@@ -130,9 +132,8 @@ function after<R extends CheckResult | Promise<CheckResult>>(
 function unclear(table: OpTable, { row, whether, advice }: Doubt): CheckResult {
   const { recorded = table.operation(row) } = table.operation(row);
   const message = `${showOperation({ ...recorded, recorded })}: it is unclear whether ${whether}`;
-  const brief = `The verdict depends on what is meant by the ${shorten(recorded.invoke.f, 30)} of event ${
-    (recorded.completion ?? recorded.invoke).index
-  }.`;
+  const { index } = recorded.completion ?? recorded.invoke;
+  const brief = `The verdict depends on what is meant by the ${shorten(recorded.invoke.f, 30)} of event ${index}.`;
   const reason = { kind: 'too-little-evidence', brief, message: `${message}.`, advice } as const;
   return { valid: 'unknown', summary: message, anomalies: [], reason };
 }

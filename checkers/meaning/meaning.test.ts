@@ -8,7 +8,7 @@ import { counter } from '../linearizable/lists-and-counters.js';
 import { MODELS, type Guarantee } from '../model-table.js';
 import { evidenceIn } from '../stats/evidence.js';
 import { CONTEXT } from '../testing/script.js';
-import { saysNothingThere } from './terms.js';
+import { saysNothingThere } from './replies.js';
 
 /** Calls one after the other by one client: `write 1`, `read > 1`, `read ! not-found`, or `write 1 ?` if in doubt. */
 function events(calls: string): readonly Op[] {

@@ -59,31 +59,40 @@ export function revised(table: OpTable, meanings: ReadonlyMap<number, Meaning>):
   if (meanings.size === 0) return table;
   const { values } = table;
   const names = [...table.names];
-  const [f, outcome] = [table.f.slice(), table.outcome.slice()];
-  const [argument, argument2] = [table.argument.slice(), table.argument2.slice()];
-  const [result, result2] = [table.result.slice(), table.result2.slice()];
+  const f = table.f.slice();
+  const outcome = table.outcome.slice();
+  const argument = table.argument.slice();
+  const argument2 = table.argument2.slice();
+  const result = table.result.slice();
+  const result2 = table.result2.slice();
   const put = (row: number, value: unknown, first: Int32Array, second: Int32Array): void => {
-    const isPair = Array.isArray(value) && value.length === 2;
-    first[row] = values.id(isPair ? value[0] : value);
-    second[row] = isPair ? values.id(value[1]) : -1;
+    first[row] = values.id(isPair(value) ? value[0] : value);
+    second[row] = isPair(value) ? values.id(value[1]) : -1;
   };
   for (const [row, meaning] of meanings) {
-    if (meaning.f !== undefined)
-      f[row] = names.includes(meaning.f) ? names.indexOf(meaning.f) : names.push(meaning.f) - 1;
+    if (meaning.f !== undefined) {
+      if (!names.includes(meaning.f)) names.push(meaning.f);
+      f[row] = names.indexOf(meaning.f);
+    }
     if (meaning.type !== undefined) outcome[row] = OUTCOME[meaning.type];
     if (meaning.argument !== undefined) put(row, meaning.argument, argument, argument2);
     if (outcome[row] !== OUTCOME.ok) result[row] = result2[row] = -1;
     else if (meaning.result !== undefined) put(row, meaning.result, result, result2);
   }
-  const operation = (row: number): Operation => {
-    const [original, meaning] = [table.operation(row), meanings.get(row)];
-    if (meaning === undefined) return original;
-    const { f = original.invoke.f, argument: value = original.invoke.value } = meaning;
-    const { completion, recorded = original } = original;
-    const invoke = { ...original.invoke, f, value };
-    if (completion === undefined) return { invoke, recorded };
-    const { type = completion.type, result = completion.value } = meaning;
-    return { invoke, completion: { ...completion, f, type, value: type === 'ok' ? result : value }, recorded };
-  };
+  const operation = (row: number): Operation => revisedOperation(table.operation(row), meanings.get(row));
   return { ...table, names, f, outcome, argument, argument2, result, result2, operation };
+}
+
+function revisedOperation(original: Operation, meaning: Meaning | undefined): Operation {
+  if (meaning === undefined) return original;
+  const { f = original.invoke.f, argument = original.invoke.value } = meaning;
+  const { completion, recorded = original } = original;
+  const invoke = { ...original.invoke, f, value: argument };
+  if (completion === undefined) return { invoke, recorded };
+  const { type = completion.type, result = completion.value } = meaning;
+  return { invoke, completion: { ...completion, f, type, value: type === 'ok' ? result : argument }, recorded };
+}
+
+export function isPair(value: unknown): value is readonly [unknown, unknown] {
+  return Array.isArray(value) && value.length === 2;
 }

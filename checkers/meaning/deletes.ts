@@ -1,0 +1,127 @@
+/** Interprets deletes. The models have none, so a delete becomes a write of the state of a missing key. */
+import { OUTCOME } from '../../src/index.js';
+import type { AnyModel } from '../linearizable/model.js';
+import type { Meaning, Revision } from './revision.js';
+import type { Terms } from './terms.js';
+
+/** A delete that found the key. Only `withDeletes` knows it. */
+export const DELETE_FOUND = 'delete-found';
+
+const HAS_ARGUMENT = {
+  whether: 'its argument is a key or a condition',
+  advice: 'A delete takes no argument. Put the key in `key`, and record a conditional delete as a cas to null.',
+};
+const FOUND_OR_REMOVED = {
+  whether: 'its result says that the key existed, or is the value that it removed',
+  advice: 'Let a delete return null, or record one that found no key as fail with the error key-not-found.',
+};
+
+/** How a missing key shows in a history. */
+export interface MissingKey {
+  /** The state of a key that was never written, or null. */
+  readonly initial: unknown;
+  /** A read of a missing key. */
+  readonly foundNothing: Meaning;
+  /** The rows whose error says that the key was missing. */
+  readonly absences: ReadonlyMap<number, unknown>;
+}
+
+/** What the result of a delete says about the key. `other` is a result of unknown meaning, such as a revision. */
+type Report = 'existed' | 'missing' | 'silent' | 'other';
+
+/**
+ * Gives each delete in `rows` one of three meanings: a read if it found no key, `DELETE_FOUND` if it surely found one,
+ * and otherwise a plain write.
+ */
+export function reviseDeletes(
+  revision: Revision,
+  rows: readonly number[],
+  { replaces = '' }: Terms,
+  { initial, foundNothing, absences }: MissingKey,
+): void {
+  if (rows.length === 0) return;
+  const { outcome } = revision.table;
+  const deletedState = foundNothing.result ?? (replaces === 'put' ? '' : null);
+  const write: Meaning = { f: replaces, argument: deletedState, result: null };
+  const results = rows.map((row) => (outcome[row] === OUTCOME.ok ? revision.result(row) : undefined));
+  const countsKeys = areCounts(results);
+  const reports = results.map((result) => reportOf(result, countsKeys));
+
+  // Unless some delete says that it found nothing, true only acknowledges.
+  const reportsMissing = reports.includes('missing') || rows.some((row) => absences.has(row));
+  const startsMissing = initial === null || initial === '';
+  const provesExistence = reportsMissing && startsMissing && !isStored(revision, replaces, deletedState);
+  // Some stores answer a delete with the value that it removed.
+  const flags = countsKeys ? [0, 1] : [false];
+  const mayBeRemovedValue = flags.every((flag) => flag === initial || isStored(revision, replaces, flag));
+
+  for (const [i, row] of rows.entries()) {
+    if (outcome[row] !== OUTCOME.fail && hasArgument(revision, row)) revision.obstacle ??= { row, ...HAS_ARGUMENT };
+
+    const report = reports[i];
+    let meaning = write;
+    if (report === 'missing') meaning = foundNothing;
+    if (report === 'existed' && provesExistence) meaning = { ...write, f: DELETE_FOUND };
+    if (report === 'other') revision.acknowledged.add(revision.name(row));
+
+    const isFlag = report === 'existed' || report === 'missing';
+    if (isFlag && mayBeRemovedValue) revision.doubt({ row, ...FOUND_OR_REMOVED }, meaning, write);
+    else revision.likely.set(row, meaning);
+  }
+}
+
+/** Whether deletes return how many keys they removed, as in Redis. Undefined stands for one that did not succeed. */
+function areCounts(results: readonly unknown[]): boolean {
+  return results.includes(1) && results.every((result) => result === undefined || result === 0 || result === 1);
+}
+
+function reportOf(result: unknown, isCount: boolean): Report {
+  if (result === undefined || result === null || result === '') return 'silent';
+  if (isCount) return result === 1 ? 'existed' : 'missing';
+  if (typeof result === 'boolean') return result ? 'existed' : 'missing';
+  return 'other';
+}
+
+/** Whether any operation tries to store `state`. `write` is the model's name for a write. */
+function isStored(revision: Revision, write: string, state: unknown): boolean {
+  for (let row = 0; row < revision.table.size; row++) {
+    const name = revision.name(row);
+    if (name === 'cas') {
+      const pair = revision.argument(row);
+      if (Array.isArray(pair) && pair[1] === state) return true;
+    } else if (name === write || name === 'append') {
+      if (revision.argument(row) === state) return true;
+    }
+  }
+  return false;
+}
+
+/** An argument that only repeats the key does not count. */
+function hasArgument(revision: Revision, row: number): boolean {
+  const { keys, key } = revision.table;
+  const argument = revision.argument(row) ?? '';
+  return argument !== '' && argument !== keys[key[row] as number];
+}
+
+/**
+ * Adds the delete that found the key, whose argument is the state that it leaves. The model's shortcuts are left out,
+ * because they assume that every write is possible in every state.
+ */
+export function withDeletes(model: AnyModel): AnyModel {
+  return {
+    name: model.name,
+    description: model.description,
+    operations: { ...model.operations, [DELETE_FOUND]: '' },
+    init: (initial) => model.init(initial),
+    key: (state) => model.key(state),
+    complaint: (op) => model.complaint?.(op),
+    step: (state, op) => {
+      if (op.f !== DELETE_FOUND) return model.step(state, op);
+      const isMissing = state === op.argument;
+      return isMissing ? undefined : op.argument;
+    },
+    observes: (op) => model.observes?.(op) === true,
+    overwrites: (op) => model.overwrites?.(op) === true,
+    silent: [...(model.silent ?? []), DELETE_FOUND],
+  };
+}
