@@ -3,7 +3,7 @@ import { plural } from '../../src/internal.js';
 import { brief, type Finding } from '../shared/brief.js';
 import { eventsOf, listOf, showOperation, showRefusal, showSpan, showValue } from '../shared/words.js';
 import { endOf, isDone, readerOf, who, whoElse, type Done } from './final-reads.js';
-import type { Lag, Outcome, Subject } from './subject.js';
+import { lagOf, type Lag, type LostWrite, type Outcome, type Subject } from './subject.js';
 
 /** A member of a set. In a list, the first, second or later occurrence of a value, so that values may repeat. */
 class Element {
@@ -26,6 +26,15 @@ class Element {
   ) {}
 }
 
+/**
+ * What became of an element in the end:
+ * - `fine`: every final read has it, or none has to.
+ * - `partial`: some nodes have it, and others lack it although they must have it.
+ * - `late`: some nodes have it, but its write is in doubt and may have taken effect between their reads.
+ * - `lost`, `lost-initial`: no node has it, although it was acknowledged or in the initial state.
+ */
+type Fate = 'fine' | 'partial' | 'late' | 'lost' | 'lost-initial';
+
 /** A grow-only set or list. Takes time linear in the number of writes and the size of the reads. */
 export class Elements implements Subject {
   readonly impossible: Finding[] = [];
@@ -44,19 +53,9 @@ export class Elements implements Subject {
     this.#byNumber = new Array<undefined>(4 * writes.length).fill(undefined);
     for (const value of itemsOf(initial)) this.#add(value, undefined);
     for (const write of writes) this.#add(write.invoke.value, write);
-    this.#stamp++;
-    for (const value of itemsOf(initial)) this.#take(value);
-    for (const write of writes.filter(isDone).sort((a, b) => a.completion.index - b.completion.index)) {
-      const element = this.#take(write.invoke.value);
-      if (element !== undefined) element.acknowledged = write;
-    }
+    this.#matchAcknowledgments(writes, initial);
     for (const read of reads) this.#contents.set(read, this.#resolve(read));
-    this.#tally(reads);
-    for (const { acknowledged: write, from, until } of this.#elements) {
-      if (write === undefined || until === 0 || until < reads.length) continue;
-      const read = reads[from - 1];
-      this.lags.push({ write, lacking: read && read.invoke.index > write.completion.index ? read : undefined });
-    }
+    this.#measureLags(reads);
   }
 
   judge(final: readonly Done[], others: readonly Done[], cutoff: number): Outcome {
@@ -64,49 +63,52 @@ export class Elements implements Subject {
     if (last === undefined) return { findings: [] };
     const elsewhere = new Set(others.flatMap((read) => this.#contentOf(read)));
     this.#tally(final);
-    const lost: NonNullable<Outcome['lost']>[number][] = [];
-    const [partial, gone, late]: [Element[], Element[], Element[]] = [[], [], []];
-    const isDue = ({ acknowledged, write = acknowledged }: Element): boolean =>
-      write === undefined || endOf(acknowledged ?? write) < cutoff;
+    const byFate: Record<Exclude<Fate, 'fine'>, Element[]> = { partial: [], late: [], lost: [], 'lost-initial': [] };
     for (const element of this.#elements) {
-      const { acknowledged, write, seen, count, from, until } = element;
-      if (count === final.length || !isDue(element)) continue;
-      if (acknowledged === undefined && write !== undefined) {
-        // A write in doubt may take effect at any time. Only a read that began after it was seen must have it.
-        const sighted = seen !== undefined && endOf(seen) < cutoff ? seen.completion.index : Infinity;
-        const lacking = until < final.length ? last : final[from - 1];
-        if (count > 0) (sighted < (lacking?.invoke.index ?? -1) ? partial : late).push(element);
-      } else if (count > 0 || elsewhere.has(element)) partial.push(element);
-      else if (acknowledged === undefined) gone.push(element);
-      else lost.push({ add: acknowledged, read: last, wasRead: seen !== undefined });
+      const fate = fateOf(element, final, elsewhere, cutoff);
+      if (fate !== 'fine') byFate[fate].push(element);
     }
-    const common = (read: Done) => this.#contentOf(read).filter(({ count }) => count === final.length);
     const findings = [
-      ...this.#disagreement(partial, final, others),
-      ...gone.slice(0, 1).map(({ value }) => ({
-        kind: 'lost-initial',
-        message: `${showValue(value)} is in the initial state, but in no final read, such as ${showSpan(last)}.`,
-        ...brief(last, '{node} lacks {0} {for key} in the end, although it was there initially.', value),
-        ops: eventsOf([last]),
-      })),
-      ...(this.#isList && this.#elements.every(isDue) ? disorder(final, final.map(common)) : []),
+      ...this.#disagreement(byFate.partial, final, others),
+      ...byFate['lost-initial'].slice(0, 1).map((element) => lostInitial(element, last)),
+      ...this.#disorder(final, cutoff),
     ];
-    const doubt =
-      late.length === 0
-        ? undefined
-        : `only some final reads have ${listOf(late.map(({ value }) => showValue(value)))}, ` +
-          'whose write got no answer and may have taken effect between those reads';
-    return { findings, lost, partial: partial.filter(({ acknowledged }) => acknowledged).length, doubt };
+    const lost = byFate.lost.map(({ acknowledged, seen }): LostWrite => ({
+      add: acknowledged as Done,
+      read: last,
+      wasRead: seen !== undefined,
+    }));
+    const partial = byFate.partial.filter(({ acknowledged }) => acknowledged !== undefined).length;
+    return { findings, lost, partial, doubt: doubtAbout(byFate.late) };
+  }
+
+  /** Of the occurrences of a value, the first are the initial ones, and the next belong to the acknowledged writes. */
+  #matchAcknowledgments(writes: readonly Operation[], initial: unknown): void {
+    this.#stamp++;
+    for (const value of itemsOf(initial)) this.#take(value);
+    for (const write of writes.filter(isDone).sort((a, b) => a.completion.index - b.completion.index)) {
+      const element = this.#take(write.invoke.value);
+      if (element !== undefined) element.acknowledged = write;
+    }
+  }
+
+  #measureLags(reads: readonly Done[]): void {
+    this.#tally(reads);
+    for (const { acknowledged, from, until } of this.#elements) {
+      const isInLastRead = until > 0 && until === reads.length;
+      if (acknowledged !== undefined && isInLastRead) this.lags.push(lagOf(acknowledged, reads[from - 1]));
+    }
   }
 
   #tally(reads: readonly Done[]): void {
     for (const element of this.#elements) element.count = element.from = element.until = 0;
-    for (const [i, read] of reads.entries())
+    for (const [i, read] of reads.entries()) {
       for (const element of this.#contentOf(read)) {
         element.count++;
         if (element.until < i) element.from = i;
         element.until = i + 1;
       }
+    }
   }
 
   #disagreement(partial: readonly Element[], final: readonly Done[], others: readonly Done[]): readonly Finding[] {
@@ -138,14 +140,36 @@ export class Elements implements Subject {
     ];
   }
 
+  /** Compares the order of the elements that all final reads have, once no write can be on its way. */
+  #disorder(final: readonly Done[], cutoff: number): readonly Finding[] {
+    if (!this.#isList || !this.#elements.every((element) => isDue(element, cutoff))) return [];
+    const commonIn = (read: Done): readonly Element[] =>
+      this.#contentOf(read).filter(({ count }) => count === final.length);
+    const first = final[0] as Done;
+    const expected = commonIn(first);
+    for (const read of final.slice(1)) {
+      const actual = commonIn(read);
+      const at = expected.findIndex((element, place) => actual[place] !== element);
+      if (at >= 0) return [ordersDisagree(first, expected[at]?.value, read, actual[at]?.value)];
+    }
+    return [];
+  }
+
   #add(value: unknown, write: Operation | undefined): void {
-    if (write?.completion?.type === 'fail') return void this.#failed.set(canonical(value), write);
+    if (write?.completion?.type === 'fail') {
+      this.#failed.set(canonical(value), write);
+      return;
+    }
     const first = this.#first(value);
     if (first !== undefined && !this.#isList) return;
     const element = new Element(value, write);
     this.#elements.push(element);
-    if (first !== undefined) first.cursor = (first.cursor ?? first).next = element;
-    else if (this.#isSmall(value)) this.#byNumber[value] = element;
+    if (first !== undefined) {
+      // While elements are added, the cursor is the last occurrence.
+      const previous = first.cursor ?? first;
+      previous.next = element;
+      first.cursor = element;
+    } else if (this.#isSmall(value)) this.#byNumber[value] = element;
     else this.#byName.set(nameOf(value), element);
   }
 
@@ -178,45 +202,33 @@ export class Elements implements Subject {
     const content: Element[] = [];
     for (const value of itemsOf(values)) {
       const element = this.#take(value);
-      const seenAt = element?.seen?.completion.index ?? Infinity;
-      if (element === undefined || (index < seenAt && index < (element.write?.invoke.index ?? -1))) {
-        this.#report(read, value, element === this.#first(value));
+      const isFirstSighting = index < (element?.seen?.completion.index ?? Infinity);
+      const precedesWrite = isFirstSighting && index < (element?.write?.invoke.index ?? -1);
+      if (element === undefined || precedesWrite) {
+        this.#report(read, value, element === this.#first(value) ? 'unexpected-element' : 'duplicate');
         continue;
       }
-      if (index < seenAt) element.seen = read;
+      if (isFirstSighting) element.seen = read;
       content.push(element);
     }
     return content;
   }
 
-  #report(read: Done, value: unknown, isUnexpected: boolean): void {
-    const kind = isUnexpected ? 'unexpected-element' : 'duplicate';
-    // The reads come in order of invocation.
+  #report(read: Done, value: unknown, kind: 'unexpected-element' | 'duplicate'): void {
+    // The reads come in order of invocation, so the first of each kind is reported.
     if (this.impossible.some((finding) => finding.kind === kind)) return;
-    const failed = this.#failed.get(canonical(value));
-    const write = this.#first(value)?.write ?? failed;
-    const why =
-      kind === 'duplicate'
-        ? this.#isList
-          ? ' more often than it was appended'
-          : ' twice in one set'
-        : write === undefined
-          ? ', which was never written'
-          : write === failed
-            ? ', although its write had failed'
-            : ' before it was written';
-    const cause =
-      write === undefined
-        ? ''
-        : write === failed
-          ? ` The write ${showRefusal(write)}.`
-          : ` See ${showOperation(write)}.`;
+    const write = this.#first(value)?.write ?? this.#failed.get(canonical(value));
+    const why = kind === 'duplicate' ? this.#whyDuplicate() : whyUnexpected(write);
     this.impossible.push({
       kind,
-      message: `A read (${showSpan(read)}) returned ${showValue(value)}${why}.${cause}`,
+      message: `A read (${showSpan(read)}) returned ${showValue(value)}${why}.${pointerTo(write)}`,
       ...brief(read, `{node} returned {0} {for key}${why}.`, value),
       ops: eventsOf(write === undefined ? [read] : [write, read]),
     });
+  }
+
+  #whyDuplicate(): string {
+    return this.#isList ? ' more often than it was appended' : ' twice in one set';
   }
 }
 
@@ -226,23 +238,65 @@ function itemsOf(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : [];
 }
 
-/** Compares the order of the elements that all final reads have. */
-function disorder(final: readonly Done[], common: readonly (readonly Element[])[]): readonly Finding[] {
-  const [first, model = []] = [final[0], common[0]];
-  for (const [i, read] of final.entries()) {
-    const at = model.findIndex((element, place) => common[i]?.[place] !== element);
-    if (at < 0 || first === undefined) continue;
-    const [a, b] = [model[at]?.value, common[i]?.[at]?.value];
-    const message =
-      `The nodes do not agree on the order in the end. The final read of ${readerOf(first)} (${showSpan(first)}) has ` +
-      `${showValue(a)} before ${showValue(b)}, and that of ${readerOf(read)} (${showSpan(read)}) the other way round.`;
-    const sentence = brief(
-      read,
-      `${who(read)} has {0} before {1} {for key} in its final read, but ${whoElse(first)} has it after.`,
-      b,
-      a,
-    );
-    return [{ kind: 'orders-disagree', message, ...sentence, ops: eventsOf([first, read]) }];
+/** Needs a tally of the `final` reads. `elsewhere` has the elements of the other last reads. */
+function fateOf(element: Element, final: readonly Done[], elsewhere: ReadonlySet<Element>, cutoff: number): Fate {
+  const { acknowledged, write, count } = element;
+  if (count === final.length || !isDue(element, cutoff)) return 'fine';
+  const isInDoubt = acknowledged === undefined && write !== undefined;
+  if (isInDoubt) {
+    if (count === 0) return 'fine';
+    return isMissedAfterSighting(element, final, cutoff) ? 'partial' : 'late';
   }
-  return [];
+  if (count > 0 || elsewhere.has(element)) return 'partial';
+  return acknowledged === undefined ? 'lost-initial' : 'lost';
+}
+
+/** Whether the element has had the time to reach every node. */
+function isDue({ acknowledged, write }: Element, cutoff: number): boolean {
+  const origin = acknowledged ?? write;
+  return origin === undefined || endOf(origin) < cutoff;
+}
+
+/** A write in doubt may take effect at any time. Only a read that began after it was seen must have it. */
+function isMissedAfterSighting({ seen, from, until }: Element, final: readonly Done[], cutoff: number): boolean {
+  if (seen === undefined || endOf(seen) >= cutoff) return false;
+  const lastLacking = until < final.length ? final.at(-1) : final[from - 1];
+  return lastLacking !== undefined && seen.completion.index < lastLacking.invoke.index;
+}
+
+function lostInitial({ value }: Element, read: Done): Finding {
+  return {
+    kind: 'lost-initial',
+    message: `${showValue(value)} is in the initial state, but in no final read, such as ${showSpan(read)}.`,
+    ...brief(read, '{node} lacks {0} {for key} in the end, although it was there initially.', value),
+    ops: eventsOf([read]),
+  };
+}
+
+function doubtAbout(late: readonly Element[]): string | undefined {
+  if (late.length === 0) return undefined;
+  return (
+    `only some final reads have ${listOf(late.map(({ value }) => showValue(value)))}, ` +
+    'whose write got no answer and may have taken effect between those reads'
+  );
+}
+
+/** The read `first` has `a` at the place where `read` has `b`. */
+function ordersDisagree(first: Done, a: unknown, read: Done, b: unknown): Finding {
+  const message =
+    `The nodes do not agree on the order in the end. The final read of ${readerOf(first)} (${showSpan(first)}) has ` +
+    `${showValue(a)} before ${showValue(b)}, and that of ${readerOf(read)} (${showSpan(read)}) the other way round.`;
+  const template = `${who(read)} has {0} before {1} {for key} in its final read, but ${whoElse(first)} has it after.`;
+  return { kind: 'orders-disagree', message, ...brief(read, template, b, a), ops: eventsOf([first, read]) };
+}
+
+function whyUnexpected(write: Operation | undefined): string {
+  if (write === undefined) return ', which was never written';
+  return write.completion?.type === 'fail' ? ', although its write had failed' : ' before it was written';
+}
+
+/** A further sentence about the write of a value that a read must not have. */
+function pointerTo(write: Operation | undefined): string {
+  if (write === undefined) return '';
+  return write.completion?.type === 'fail' ? ` The write ${showRefusal(write)}.` : ` See ${showOperation(write)}.`;
 }

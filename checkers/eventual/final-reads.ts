@@ -41,25 +41,36 @@ export interface Setting {
 
 export type Context = Pick<CheckContext, 'initial' | 'nodes' | 'withoutData' | 'nemesisTraits' | 'livenessBoundMs'>;
 
-export function settingOf(history: History, { nodes, withoutData = [], ...context }: Context): Setting {
+export function settingOf(history: History, context: Context): Setting {
   const operations = history.clientOperations();
   const byProcess = groupBy(operations, ({ invoke }) => invoke.process);
-  const from = phaseStart(history.ops, 'final')?.time ?? (phaseStart(history.ops, 'load') && Infinity);
-  const run = from === undefined ? undefined : { from, bound: context.livenessBoundMs * NS_PER_MS };
-  // Clients that pick their nodes themselves cannot be sent to each one.
-  const named = run
-    ? nodes
-    : operations.some(({ invoke }) => invoke.routed)
-      ? []
-      : [...nodes, ...operations.map(answeredBy)];
+  const run = runOf(history, context);
+  const nodes = run === undefined ? nodesOfFile(operations, context.nodes) : context.nodes;
+  const { withoutData = [] } = context;
   return {
     healing: healingOf(history, context.nemesisTraits),
-    nodes: [...new Set(named)].flatMap((node) => (node === undefined || withoutData.includes(node) ? [] : node)),
+    nodes: [...new Set(nodes)].filter((node) => !withoutData.includes(node)),
     hasMarks: operations.some((operation) => operation.invoke.f === 'read' && isMarked(operation)),
     byProcess,
-    clients: [...byProcess.values()].filter((ofProcess) => ofProcess.at(-1)?.completion?.type !== 'info').length,
+    clients: [...byProcess.values()].filter((ofProcess) => !endsInDoubt(ofProcess)).length,
     run,
   };
+}
+
+function runOf({ ops }: History, { livenessBoundMs }: Context): Setting['run'] {
+  const finalPhase = phaseStart(ops, 'final');
+  if (finalPhase === undefined && phaseStart(ops, 'load') === undefined) return undefined;
+  return { from: finalPhase?.time ?? Infinity, bound: livenessBoundMs * NS_PER_MS };
+}
+
+function nodesOfFile(operations: readonly Operation[], known: readonly string[]): readonly string[] {
+  // Clients that pick their nodes themselves cannot be sent to each one.
+  if (operations.some(({ invoke }) => invoke.routed)) return [];
+  return [...known, ...operations.map(answeredBy).filter((node) => node !== undefined)];
+}
+
+function endsInDoubt(ofProcess: readonly Operation[] = []): boolean {
+  return ofProcess.at(-1)?.completion?.type === 'info';
 }
 
 /** The last read of each reader of one key. */
@@ -73,57 +84,24 @@ export interface Ending {
 }
 
 export function endingOf(writes: readonly Operation[], reads: readonly Operation[], setting: Setting): Ending {
-  const { healing, hasMarks, nodes, byProcess, run } = setting;
-  if (run !== undefined) {
-    const quiet = writes.reduce((time, write) => Math.max(time, endOf(write)), run.from);
-    const due = healing.unhealed === undefined ? quiet + run.bound : Infinity;
-    const meant = reads.filter((read) => (hasMarks ? isMarked(read) : read.invoke.time >= run.from));
-    return endingOfRun(meant, nodes, due);
-  }
-  const healed = healing.last?.index ?? -1;
-  let [begun, quiet] = [-1, healed];
-  for (const write of writes) {
-    if (write.completion?.type === 'fail') continue;
-    begun = write.invoke.index;
-    quiet = Math.max(quiet, isDone(write) ? write.completion.index : begun);
-  }
-  const isMeant = (read: Operation): boolean => (hasMarks ? isMarked(read) : read.invoke.index > quiet);
-  const byReader = groupBy(reads, readerOf);
-  const highest = reads.reduce((most, { invoke }) => Math.max(most, Number(invoke.process)), -1);
-  // A history may leave all marked reads to new clients. Each then stands in for an earlier one.
-  const marking = new Set(reads.filter(isMarked).map(({ invoke }) => invoke.process));
-  let fresh = [...marking].every((process) => byProcess.get(process)?.every(isMarked)) ? marking.size : 0;
-  const isReplaced = (last: Operation): boolean => {
-    const { process } = last.invoke;
-    if (answeredBy(last) !== undefined) return false;
-    // After an unknown outcome, a client goes on as its process plus the number of clients.
-    if (byProcess.get(process)?.at(-1)?.completion?.type === 'info')
-      return !isMeant(last) || highest >= Number(process) + setting.clients;
-    return !isMeant(last) && fresh-- > 0;
-  };
-  const [final, early]: [Done[], Done[]] = [[], []];
-  const unread = nodes.filter((node) => !byReader.has(node));
-  for (const [reader, attempts] of byReader) {
-    const read = attempts.findLast(isDone);
-    const isCalledFinal = attempts.some((one) => isMarked(one) && isDone(one));
-    // If a later attempt failed, that one was to be the final read.
-    const isLast = isCalledFinal || attempts.every(({ invoke }) => invoke.index < (read?.completion.index ?? -1));
-    const isUsable = read !== undefined && isLast && read.completion.index > begun;
-    const isSettled = isUsable && healing.unhealed === undefined && read.invoke.index > quiet;
-    if (isSettled && isCalledFinal === hasMarks) final.push(read);
-    else if (!isCalledFinal && attempts.slice(-1).every(isReplaced)) continue;
-    else if (isUsable && read.invoke.index > (healing.unhealed?.index ?? healed)) early.push(read);
-    else unread.push(reader);
-  }
-  return { final: final.sort((a, b) => a.invoke.index - b.invoke.index), early, unread };
+  const { run } = setting;
+  return run === undefined ? endingOfFile(writes, reads, setting) : endingOfRun(writes, reads, setting, run);
 }
 
 /**
- * The ending of a run, whose reads are final from the time `due` on. A node counts as read even if another one
- * answered for it, because its clients can see nothing else.
+ * The reads of a run are final once the nodes have had the liveness bound to catch up. A node counts as read even if
+ * another one answered for it, because its clients can see nothing else.
  */
-function endingOfRun(reads: readonly Operation[], nodes: readonly string[], due: number): Ending {
-  const done = reads.filter(isDone);
+function endingOfRun(
+  writes: readonly Operation[],
+  reads: readonly Operation[],
+  { healing, hasMarks, nodes }: Setting,
+  run: NonNullable<Setting['run']>,
+): Ending {
+  const quietSince = writes.reduce((time, write) => Math.max(time, endOf(write)), run.from);
+  const due = healing.unhealed === undefined ? quietSince + run.bound : Infinity;
+  const meantAsFinal = reads.filter((read) => (hasMarks ? isMarked(read) : read.invoke.time >= run.from));
+  const done = meantAsFinal.filter(isDone);
   const last = [...new Map(done.map((read) => [readerOf(read), read])).values()];
   last.sort((a, b) => a.invoke.index - b.invoke.index);
   const asked = new Set(done.flatMap((read) => [read.invoke.node, answeredBy(read)]));
@@ -132,6 +110,87 @@ function endingOfRun(reads: readonly Operation[], nodes: readonly string[], due:
     early: last.filter(({ invoke }) => invoke.time <= due),
     unread: nodes.filter((node) => !asked.has(node)),
   };
+}
+
+/** In a file, a read is final if it began after all writes and faults. If the file has marks, it needs one too. */
+function endingOfFile(writes: readonly Operation[], reads: readonly Operation[], setting: Setting): Ending {
+  const { healing, hasMarks, nodes } = setting;
+  const lastFault = (healing.unhealed ?? healing.last)?.index ?? -1;
+  const { lastWriteBegan, quietSince } = quietOf(writes, healing);
+  const isSettled = (read: Done): boolean => healing.unhealed === undefined && read.invoke.index > quietSince;
+  const successors = new Successors(reads, setting, quietSince);
+  const byReader = groupBy(reads, readerOf);
+
+  const final: Done[] = [];
+  const early: Done[] = [];
+  const unread = nodes.filter((node) => !byReader.has(node));
+  for (const [reader, attempts] of byReader) {
+    const isCalledFinal = attempts.some((attempt) => isMarked(attempt) && isDone(attempt));
+    const read = lastReadOf(attempts, isCalledFinal, lastWriteBegan);
+    if (read !== undefined && isSettled(read) && isCalledFinal === hasMarks) {
+      final.push(read);
+      continue;
+    }
+    const isReplaced = !isCalledFinal && successors.takeOver(attempts.at(-1) as Operation);
+    if (isReplaced) continue;
+    if (read !== undefined && read.invoke.index > lastFault) early.push(read);
+    else unread.push(reader);
+  }
+  return { final: final.sort((a, b) => a.invoke.index - b.invoke.index), early, unread };
+}
+
+/** The indices of two events: where the last write began, and where the last write or fault ended. */
+function quietOf(writes: readonly Operation[], healing: Healing): { lastWriteBegan: number; quietSince: number } {
+  let lastWriteBegan = -1;
+  let quietSince = healing.last?.index ?? -1;
+  for (const write of writes) {
+    if (write.completion?.type === 'fail') continue;
+    lastWriteBegan = write.invoke.index;
+    quietSince = Math.max(quietSince, isDone(write) ? write.completion.index : write.invoke.index);
+  }
+  return { lastWriteBegan, quietSince };
+}
+
+/** The last successful read among a reader's attempts, if it can say anything about the end. */
+function lastReadOf(attempts: readonly Operation[], isCalledFinal: boolean, lastWriteBegan: number): Done | undefined {
+  const read = attempts.findLast(isDone);
+  if (read === undefined || read.completion.index <= lastWriteBegan) return undefined;
+  // If a later attempt failed, that one was meant to be the final read.
+  const isLastAttempt = attempts.every(({ invoke }) => invoke.index < read.completion.index);
+  return isCalledFinal || isLastAttempt ? read : undefined;
+}
+
+/** Knows which processes of a history without nodes owe no final read, because another process took their place. */
+class Successors {
+  readonly #setting: Setting;
+  readonly #quietSince: number;
+  readonly #highestProcess: number;
+  /** A history may leave all marked reads to new clients. Each then stands in for an earlier one. */
+  #standIns: number;
+
+  constructor(reads: readonly Operation[], setting: Setting, quietSince: number) {
+    this.#setting = setting;
+    this.#quietSince = quietSince;
+    this.#highestProcess = reads.reduce((highest, { invoke }) => Math.max(highest, Number(invoke.process)), -1);
+    const marking = new Set(reads.filter(isMarked).map(({ invoke }) => invoke.process));
+    const areAllNew = [...marking].every((process) => setting.byProcess.get(process)?.every(isMarked));
+    this.#standIns = areAllNew ? marking.size : 0;
+  }
+
+  /** Whether another process takes over from the one whose last read this is. That may use up a stand-in. */
+  takeOver(lastRead: Operation): boolean {
+    if (answeredBy(lastRead) !== undefined) return false;
+    const { hasMarks, byProcess, clients } = this.#setting;
+    const { process, index } = lastRead.invoke;
+    const isMeantAsFinal = hasMarks ? isMarked(lastRead) : index > this.#quietSince;
+    if (endsInDoubt(byProcess.get(process))) {
+      // After an unknown outcome, a client goes on as its process plus the number of clients.
+      return !isMeantAsFinal || this.#highestProcess >= Number(process) + clients;
+    }
+    if (isMeantAsFinal || this.#standIns === 0) return false;
+    this.#standIns--;
+    return true;
+  }
 }
 
 export function endOf({ invoke, completion }: Operation): number {

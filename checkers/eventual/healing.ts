@@ -10,6 +10,11 @@ export interface Healing {
   readonly unhealed: Op | undefined;
 }
 
+/** Jepsen's customary names for the events of a nemesis: a verb, and perhaps its object, as in `start-partition`. */
+const VERB_AND_OBJECT = /^(start|stop|kill|pause|resume|heal)(?:-(.+))?$/;
+/** To start one of these ends a fault. */
+const PROGRAM = /^(node|db|process)/;
+
 export function healingOf(history: History, traits: CheckContext['nemesisTraits']): Healing {
   const events = history.ops.filter(({ process }) => typeof process === 'string' && process.startsWith('nemesis'));
   const { faults } = faultsOf(history, traits);
@@ -26,15 +31,29 @@ export function healingOf(history: History, traits: CheckContext['nemesisTraits'
 function unhealedIn(events: readonly Op[]): Op | undefined {
   const open = new Map<string, Op>();
   // A plain `start` begins a fault, except beside `kill`, where it starts the nodes again.
-  const kills = events.some(({ f }) => f === 'kill');
+  const hasKills = events.some(({ f }) => f === 'kill');
+  const isRestart = (object: string): boolean =>
+    open.has(`kill ${object}`) || (object === '' ? hasKills : PROGRAM.test(object));
   for (const event of events) {
-    const [, verb, what = ''] = /^(start|stop|kill|pause|resume|heal)(?:-(.+))?$/.exec(event.f) ?? [];
-    const starts = verb === 'start';
-    const restarts = starts && (open.has(`kill ${what}`) || (what === '' ? kills : /^(node|db|process)/.test(what)));
-    if (restarts) open.delete(`kill ${what}`);
-    else if (verb === 'kill' || verb === 'pause' || starts) open.set(`${verb} ${what}`, event);
-    else if (verb === 'resume') open.delete(`pause ${what}`);
-    else if (verb !== undefined && !open.delete(`start ${what}`) && (verb === 'heal' || what === '')) open.clear();
+    const [, verb, object = ''] = VERB_AND_OBJECT.exec(event.f) ?? [];
+    switch (verb) {
+      case 'kill':
+      case 'pause':
+        open.set(`${verb} ${object}`, event);
+        break;
+      case 'resume':
+        open.delete(`pause ${object}`);
+        break;
+      case 'start':
+        if (isRestart(object)) open.delete(`kill ${object}`);
+        else open.set(`start ${object}`, event);
+        break;
+      case 'stop':
+      case 'heal':
+        if (open.has(`start ${object}`)) open.delete(`start ${object}`);
+        else if (verb === 'heal' || object === '') open.clear();
+        break;
+    }
   }
   return [...open.values()][0];
 }

@@ -1,11 +1,11 @@
 import { NS_PER_MS, type Operation } from '../../src/index.js';
 import { showMs } from '../../src/internal.js';
-import { endOf, readerOf, type Setting } from './final-reads.js';
+import { endOf, readerOf, type Done, type Setting } from './final-reads.js';
 import type { Healing } from './healing.js';
 import type { Part } from './keys.js';
 import type { Lag } from './subject.js';
 
-type Quantiles = Readonly<Record<'p50' | 'p99' | 'max', number>>;
+export type Quantiles = Readonly<Record<'p50' | 'p99' | 'max', number>>;
 
 /** A write that some reader lacked to the last never became visible. */
 export function lagsOf({ subject: { lags = [] }, ending }: Part): readonly Lag[] {
@@ -17,8 +17,9 @@ export function lagsOf({ subject: { lags = [] }, ending }: Part): readonly Lag[]
 export function usualLag(lags: readonly Lag[], { first, last }: Healing): number {
   return lags.reduce((longest, { write, lacking }) => {
     if (lacking === undefined) return longest;
-    const isBefore = lacking.invoke.index < (first?.index ?? Infinity);
-    return Math.max(longest, lacking.invoke.time - Math.max(endOf(write), isBefore ? 0 : (last?.time ?? 0)));
+    const isBeforeFaults = lacking.invoke.index < (first?.index ?? Infinity);
+    const healedAt = isBeforeFaults ? 0 : (last?.time ?? 0);
+    return Math.max(longest, lacking.invoke.time - Math.max(endOf(write), healedAt));
   }, 0);
 }
 
@@ -27,14 +28,19 @@ export function usualLag(lags: readonly Lag[], { first, last }: Healing): number
  * still missing then may have been missing for much longer. Its time counts only if it is above the median of the rest.
  */
 export function visibleMsOf(lags: readonly Lag[], parts: readonly Part[], { run }: Setting): Quantiles | undefined {
-  const parting = new Set<Operation | undefined>();
-  for (const { reads } of run === undefined ? [] : parts) {
-    const ofLoad = reads.filter(({ invoke }) => invoke.time < (run?.from ?? 0));
-    for (const read of new Map(ofLoad.map((each) => [readerOf(each), each])).values()) parting.add(read);
-  }
-  const watched = quantilesOf(lags.filter(({ lacking }) => !parting.has(lacking)));
-  if (parting.size === 0) return watched;
-  return quantilesOf(lags.filter((lag) => !parting.has(lag.lacking) || msOf(lag) > (watched?.p50 ?? 0)));
+  if (run === undefined) return quantilesOf(lags);
+  const lastOfLoad = new Set<Operation | undefined>(parts.flatMap(({ reads }) => lastReadsBefore(run.from, reads)));
+  const isCutShort = ({ lacking }: Lag): boolean => lastOfLoad.has(lacking);
+  const measured = quantilesOf(lags.filter((lag) => !isCutShort(lag)));
+  if (lastOfLoad.size === 0) return measured;
+  const median = measured?.p50 ?? 0;
+  return quantilesOf(lags.filter((lag) => !isCutShort(lag) || msOf(lag) > median));
+}
+
+/** The last read of each reader that began before this time. */
+function lastReadsBefore(time: number, reads: readonly Done[]): readonly Done[] {
+  const earlier = reads.filter(({ invoke }) => invoke.time < time);
+  return [...new Map(earlier.map((read) => [readerOf(read), read])).values()];
 }
 
 export function visibleWords({ p50, p99, max }: Quantiles): string {

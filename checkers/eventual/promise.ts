@@ -14,6 +14,10 @@ export type EventualModel = keyof typeof EVENTUAL_WRITES;
 
 export const EVENTUAL_MODELS = Object.keys(EVENTUAL_WRITES) as readonly EventualModel[];
 
+export function isCounter(model: EventualModel): boolean {
+  return model.endsWith('counter');
+}
+
 export function isEventualModel(name: string): name is EventualModel {
   return Object.hasOwn(EVENTUAL_WRITES, name);
 }

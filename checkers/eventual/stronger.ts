@@ -36,10 +36,13 @@ function endsInAgreement(ofKey: readonly Operation[], model: EventualModel, sett
   const { final, early, unread } = endingOf(writes, reads, setting);
   const last = [...final, ...early];
   const acknowledged = writes.filter(isDone).reduce((latest, { completion }) => Math.max(latest, completion.index), -1);
-  const stateOf = ({ completion: { value } }: Done): string =>
-    canonical(
-      model === 'set' && Array.isArray(value ?? []) ? ((value ?? []) as unknown[]).map(canonical).sort() : value,
-    );
   const isAfterWrites = last.some(({ invoke }) => invoke.index > acknowledged);
-  return unread.length === 0 && isAfterWrites && new Set(last.map(stateOf)).size === 1;
+  return unread.length === 0 && isAfterWrites && new Set(last.map((read) => stateOf(read, model))).size === 1;
+}
+
+/** The result of a read as text, which is the same for equal states. */
+function stateOf({ completion: { value } }: Done, model: EventualModel): string {
+  const elements = value ?? [];
+  const isSet = model === 'set' && Array.isArray(elements);
+  return canonical(isSet ? elements.map(canonical).sort() : value);
 }

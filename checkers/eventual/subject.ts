@@ -7,11 +7,24 @@ export interface Lag {
   readonly lacking: Done | undefined;
 }
 
+/** The lag of a write, where `read` is the last read that lacks it. */
+export function lagOf(write: Done, read: Done | undefined): Lag {
+  const beganLater = read !== undefined && read.invoke.index > write.completion.index;
+  return { write, lacking: beganLater ? read : undefined };
+}
+
+/** An acknowledged write that no last read has, with a final read that lacks it. */
+export interface LostWrite {
+  readonly add: Done;
+  readonly read: Done;
+  /** Whether an earlier read had it. */
+  readonly wasRead: boolean;
+}
+
 /** What is wrong with the final reads of one key. */
 export interface Outcome {
   readonly findings: readonly Finding[];
-  /** The acknowledged writes that no last read has, each with a final read that lacks it. */
-  readonly lost?: readonly { readonly add: Done; readonly read: Done; readonly wasRead: boolean }[];
+  readonly lost?: readonly LostWrite[];
   /** The number of acknowledged writes that some last reads have and others lack. */
   readonly partial?: number;
   /** Why reads without a finding still cannot be called right. */

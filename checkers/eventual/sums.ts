@@ -18,14 +18,14 @@ export function sumsOf(amounts: readonly bigint[]): Sums {
   const least = amounts.reduce((sum, amount) => (amount < 0n ? sum + amount : sum), 0n);
   const most = amounts.reduce((sum, amount) => (amount > 0n ? sum + amount : sum), 0n);
   // Counting from the least sum, to leave out a negative amount is to add its size.
-  const sizes = amounts.flatMap((amount) => (amount === 0n ? [] : amount < 0n ? -amount : amount));
+  const sizes = amounts.filter((amount) => amount !== 0n).map((amount) => (amount < 0n ? -amount : amount));
   const unit = sizes.reduce(gcd, 0n);
-  let inner: ((sum: bigint) => boolean | undefined) | undefined;
+  let isReachable: ((sum: bigint) => boolean | undefined) | undefined;
   const has = (sum: bigint): boolean | undefined => {
     if (sum === least || sum === most || sum === 0n) return true;
     if (sum < least || sum > most || (sum - least) % unit !== 0n) return false;
-    inner ??= reachable(bundled(sizes.map((size) => size / unit)), (most - least) / unit);
-    return inner((sum - least) / unit);
+    isReachable ??= reachable(bundled(sizes.map((size) => size / unit)), (most - least) / unit);
+    return isReachable((sum - least) / unit);
   };
   return { least, most, has };
 }
@@ -52,7 +52,8 @@ function reachable(sizes: readonly bigint[], total: bigint): (sum: bigint) => bo
   const sums = new Set([0n]);
   let steps = 0;
   for (const size of sizes) {
-    if ((steps += sums.size) > MAX_STEPS) return (sum) => sums.has(sum) || undefined;
+    steps += sums.size;
+    if (steps > MAX_STEPS) return (sum) => sums.has(sum) || undefined;
     for (const sum of [...sums]) sums.add(sum + size);
   }
   return (sum) => sums.has(sum);

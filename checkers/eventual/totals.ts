@@ -4,12 +4,28 @@ import { brief, type Finding } from '../shared/brief.js';
 import { countBelow } from '../shared/sorted.js';
 import { eventsOf, listOf, showSpan } from '../shared/words.js';
 import { endOf, isDone, readerOf, who, whoElse, type Done } from './final-reads.js';
-import type { Lag, Outcome, Subject } from './subject.js';
+import { lagOf, type Lag, type Outcome, type Subject } from './subject.js';
 import { sumsOf, type Sums } from './sums.js';
 
 /** If any amount is a fraction, all are counted in these parts of one. */
-const PARTS = 1e9;
+export const PARTS = 1e9;
 const NOTHING = sumsOf([]);
+
+/** The totals that a final read may return: `owed`, plus any of the `sums` of the `open` additions. */
+interface Expectation {
+  /** The acknowledged additions that have had the time to reach every node, and the total that they make. */
+  readonly due: readonly Operation[];
+  readonly owed: bigint;
+  readonly open: readonly Operation[];
+  readonly sums: Sums;
+}
+
+/** Two last reads that differ, and why they must not. `read` is at fault. */
+interface Conflict {
+  readonly read: Done;
+  readonly other: Done;
+  readonly why: string;
+}
 
 /** A counter. Integers are exact. Fractions are compared with a range, which has room for their rounding. */
 export class Totals implements Subject {
@@ -23,7 +39,8 @@ export class Totals implements Subject {
   readonly #initial: bigint;
 
   constructor(writes: readonly Operation[], reads: readonly Done[], initial: unknown) {
-    const adds = (this.#adds = writes.filter(({ completion }) => completion?.type !== 'fail'));
+    const adds = writes.filter(({ completion }) => completion?.type !== 'fail');
+    this.#adds = adds;
     this.#reads = reads;
     const start = isNumber(initial) ? initial : 0;
     const amounts = [start, ...adds.map(({ invoke }) => invoke.value as number)];
@@ -36,73 +53,112 @@ export class Totals implements Subject {
   }
 
   judge(final: readonly Done[], others: readonly Done[], cutoff: number): Outcome {
-    const isDue = (add: Operation): boolean => isDone(add) && endOf(add) < cutoff;
-    const open = this.#adds.filter((add) => !isDue(add));
-    const due = this.#adds.filter(isDue);
-    const owed = due.reduce((sum, add) => sum + this.#amount(add), this.#initial);
-    const sums = sumsOf(open.map((add) => this.#amount(add)));
-    const fits = (read: Done): boolean | undefined => this.#fits(this.#total(read) - owed, sums);
-    const [wrong, first] = [final.findLast((read) => fits(read) === false), final[0]];
-    if (first === undefined) return { findings: [] };
-    const differs = (a: Done, b: Done): boolean => !this.#fits(this.#total(a) - this.#total(b), NOTHING);
-    const totalsOf = (reads: readonly Done[]): string =>
-      listOf(reads.map((read) => `${this.#show(this.#total(read))} at ${readerOf(read)}`));
-    const disagreement = (read: Done, other: Done, why: string): Finding => ({
-      kind: 'replicas-disagree',
-      message: `The nodes do not agree in the end: ${totalsOf([...final, ...others])}. ${why} See ${showSpan(read)}.`,
-      ...brief(
-        read,
-        `${who(read)} ended with {result} {for key}, but ${whoElse(other)} with {0}.`,
-        other.completion.value,
-      ),
-      ops: eventsOf([other, read]),
-    });
-    if (wrong !== undefined) {
-      const [least, most] = [owed + sums.least, owed + sums.most];
-      const range =
-        `, and ${plural(open.length, 'addition')} in doubt can make that ` +
-        `${this.#show(least)} to ${this.#show(most)}`;
-      const total = this.#total(wrong);
-      const gap = least < total && total < most ? `, but not ${this.#show(total)}` : '';
-      const why = `The acknowledged additions make ${this.#show(owed)}${open.length === 0 ? '' : range}${gap}.`;
-      const other = final.find((read) => differs(read, wrong)) ?? others.find(fits);
-      if (other !== undefined) return { findings: [disagreement(wrong, other, why)] };
-      // With amounts of both signs, a wrong total may as well come from an addition that was applied twice.
-      const isLoss = total < least && this.lags !== undefined;
-      const sentence = '{node} returned {result} {for key} in the end, but the acknowledged additions make {0}.';
-      const finding = {
-        kind: isLoss ? 'lost-acknowledged' : 'wrong-total',
-        message: `Every final read returned ${this.#show(total)}, such as ${showSpan(wrong)}. ${why}`,
-        ...brief(wrong, sentence, this.#isWhole ? owed : Number(owed) / PARTS),
-        ops: eventsOf([...due.slice(-1), wrong]),
-      };
-      return { findings: [finding] };
-    }
-    // An addition in doubt may take effect between two reads, but cannot be taken back.
+    if (final.length === 0) return { findings: [] };
+    const expected = this.#expectationAt(cutoff);
+    const wrong = final.findLast((read) => this.#meets(read, expected) === false);
+    if (wrong !== undefined) return { findings: [this.#explain(wrong, expected, final, others)] };
+
     const isQuiet = this.#adds.every((add) => endOf(add) < cutoff);
-    let highest = first;
-    for (const read of isQuiet && sums.least === 0n ? final : []) {
+    if (isQuiet) {
+      const conflict = this.#takenBack(final, expected) ?? this.#neverSpread(final, cutoff);
+      if (conflict !== undefined) return { findings: [this.#disagreement(conflict, [...final, ...others])] };
+    }
+    return { findings: [], doubt: this.#doubtAbout(final, expected) };
+  }
+
+  #expectationAt(cutoff: number): Expectation {
+    const isDue = (add: Operation): boolean => isDone(add) && endOf(add) < cutoff;
+    const due = this.#adds.filter(isDue);
+    const open = this.#adds.filter((add) => !isDue(add));
+    const owed = due.reduce((sum, add) => sum + this.#amount(add), this.#initial);
+    return { due, owed, open, sums: sumsOf(open.map((add) => this.#amount(add))) };
+  }
+
+  /** Undefined if there are too many sums to tell. */
+  #meets(read: Done, { owed, sums }: Expectation): boolean | undefined {
+    return this.#fits(this.#total(read) - owed, sums);
+  }
+
+  /** A wrong total is a disagreement if another node has another total. Otherwise all nodes are wrong alike. */
+  #explain(wrong: Done, expected: Expectation, final: readonly Done[], others: readonly Done[]): Finding {
+    const { due, owed, sums } = expected;
+    const total = this.#total(wrong);
+    const why = this.#showExpectation(expected, total);
+    const other = final.find((read) => this.#differ(read, wrong)) ?? others.find((read) => this.#meets(read, expected));
+    if (other !== undefined) return this.#disagreement({ read: wrong, other, why }, [...final, ...others]);
+    // With amounts of both signs, a wrong total may as well come from an addition that was applied twice.
+    const isLoss = total < owed + sums.least && this.lags !== undefined;
+    const template = '{node} returned {result} {for key} in the end, but the acknowledged additions make {0}.';
+    return {
+      kind: isLoss ? 'lost-acknowledged' : 'wrong-total',
+      message: `Every final read returned ${this.#show(total)}, such as ${showSpan(wrong)}. ${why}`,
+      ...brief(wrong, template, this.#isWhole ? owed : Number(owed) / PARTS),
+      ops: eventsOf([...due.slice(-1), wrong]),
+    };
+  }
+
+  #showExpectation({ owed, open, sums }: Expectation, wrongTotal: bigint): string {
+    const certain = `The acknowledged additions make ${this.#show(owed)}`;
+    if (open.length === 0) return `${certain}.`;
+    const least = owed + sums.least;
+    const most = owed + sums.most;
+    const range = `${this.#show(least)} to ${this.#show(most)}`;
+    const gap = least < wrongTotal && wrongTotal < most ? `, but not ${this.#show(wrongTotal)}` : '';
+    return `${certain}, and ${plural(open.length, 'addition')} in doubt can make that ${range}${gap}.`;
+  }
+
+  /** An addition in doubt may take effect between two reads, but cannot be taken back. */
+  #takenBack(final: readonly Done[], { sums }: Expectation): Conflict | undefined {
+    const mayDecrease = sums.least < 0n;
+    if (mayDecrease) return undefined;
+    let highest = final[0] as Done;
+    for (const read of final) {
       const isAfter = read.invoke.index > highest.completion.index;
       if (this.#total(read) > this.#total(highest)) highest = read;
-      else if (isAfter && differs(read, highest))
-        return {
-          findings: [disagreement(read, highest, 'No addition in doubt explains that the later read is lower.')],
-        };
+      else if (isAfter && this.#differ(read, highest))
+        return { read, other: highest, why: 'No addition in doubt explains that the later read is lower.' };
     }
-    // Nor can it be on its way for ever.
-    const isOld = (read: Done): boolean =>
-      this.#reads.some((old) => endOf(old) < cutoff && readerOf(old) === readerOf(read) && !differs(old, read));
-    const other = final.find((read) => differs(read, first));
-    if (other !== undefined && isQuiet && cutoff < Infinity && isOld(first) && isOld(other))
-      return { findings: [disagreement(other, first, 'An addition in doubt has reached only some of them.')] };
-    const doubt =
-      other !== undefined
-        ? `the final reads differ (${totalsOf(final)}), ` +
-          `but additions that got no answer may have taken effect between them`
-        : fits(first) === undefined
-          ? `the ${plural(open.length, 'addition')} in doubt have too many sums to tell whether one is the total`
-          : undefined;
-    return { findings: [], doubt };
+    return undefined;
+  }
+
+  /** Nor can it be on its way for ever: two nodes must not keep different totals from before the cutoff. */
+  #neverSpread(final: readonly Done[], cutoff: number): Conflict | undefined {
+    const first = final[0] as Done;
+    const differing = final.find((read) => this.#differ(read, first));
+    if (differing === undefined || cutoff === Infinity) return undefined;
+    const isUnchanged = (read: Done): boolean =>
+      this.#reads.some((old) => endOf(old) < cutoff && readerOf(old) === readerOf(read) && !this.#differ(old, read));
+    if (!isUnchanged(first) || !isUnchanged(differing)) return undefined;
+    return { read: differing, other: first, why: 'An addition in doubt has reached only some of them.' };
+  }
+
+  #disagreement({ read, other, why }: Conflict, lastReads: readonly Done[]): Finding {
+    const template = `${who(read)} ended with {result} {for key}, but ${whoElse(other)} with {0}.`;
+    return {
+      kind: 'replicas-disagree',
+      message: `The nodes do not agree in the end: ${this.#showTotals(lastReads)}. ${why} See ${showSpan(read)}.`,
+      ...brief(read, template, other.completion.value),
+      ops: eventsOf([other, read]),
+    };
+  }
+
+  #doubtAbout(final: readonly Done[], expected: Expectation): string | undefined {
+    const first = final[0] as Done;
+    if (final.some((read) => this.#differ(read, first))) {
+      const totals = this.#showTotals(final);
+      return `the final reads differ (${totals}), but additions that got no answer may have taken effect between them`;
+    }
+    if (this.#meets(first, expected) !== undefined) return undefined;
+    const additions = plural(expected.open.length, 'addition');
+    return `the ${additions} in doubt have too many sums to tell whether one is the total`;
+  }
+
+  #showTotals(reads: readonly Done[]): string {
+    return listOf(reads.map((read) => `${this.#show(this.#total(read))} at ${readerOf(read)}`));
+  }
+
+  #differ(a: Done, b: Done): boolean {
+    return !this.#fits(this.#total(a) - this.#total(b), NOTHING);
   }
 
   #fits(sum: bigint, sums: Sums): boolean | undefined {
@@ -116,9 +172,12 @@ export class Totals implements Subject {
     const most = this.#running(this.#adds, (amount) => amount > 0n);
     for (const read of reads) {
       const count = countBelow(begins, read.completion.index);
-      const [from = 0n, to = 0n, total] = [least[count], most[count], this.#total(read)];
+      const from = least[count] ?? 0n;
+      const to = most[count] ?? 0n;
+      const total = this.#total(read);
+      const isInRange = from - this.#slack <= total && total <= to + this.#slack;
       const isFraction = this.#isWhole && wholeNumber((read.completion.value ?? 0) as number) === undefined;
-      if (!isFraction && from - this.#slack <= total && total <= to + this.#slack) continue;
+      if (isInRange && !isFraction) continue;
       const message =
         `A read (${showSpan(read)}) returned ${String(read.completion.value)}, but the additions that had begun and ` +
         `did not fail can only make ${this.#isWhole ? 'whole ' : ''}totals ` +
@@ -136,11 +195,10 @@ export class Totals implements Subject {
     const lags: Lag[] = [];
     let at = reads.length - 1;
     for (let count = writes.length; count > 0; count--) {
-      const [write, sum] = [writes[count - 1] as Done, (sums[count] as bigint) - this.#slack];
+      const sum = (sums[count] as bigint) - this.#slack;
       while (at >= 0 && this.#total(reads[at] as Done) >= sum) at--;
-      const read = reads[at];
-      if (at < reads.length - 1)
-        lags.push({ write, lacking: read && read.invoke.index > write.completion.index ? read : undefined });
+      const isInLastRead = at < reads.length - 1;
+      if (isInLastRead) lags.push(lagOf(writes[count - 1] as Done, reads[at]));
     }
     return lags;
   }
@@ -148,7 +206,13 @@ export class Totals implements Subject {
   /** The total after each number of additions, of which only some count. */
   #running(adds: readonly Operation[], counts: (amount: bigint) => boolean): readonly bigint[] {
     let sum = this.#initial;
-    return [sum, ...adds.map((add) => this.#amount(add)).map((amount) => (counts(amount) ? (sum += amount) : sum))];
+    const totals = [sum];
+    for (const add of adds) {
+      const amount = this.#amount(add);
+      if (counts(amount)) sum += amount;
+      totals.push(sum);
+    }
+    return totals;
   }
 
   #amount({ invoke }: Operation): bigint {
