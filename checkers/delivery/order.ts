@@ -32,11 +32,16 @@ export function overtakings(messages: readonly number[], arrivals: Arrivals, ord
   const fronts = new Map<number, number[]>();
   const frontOf = (message: number): number[] => {
     const name = order === 'fifo' ? 0 : (producer[message] as number);
-    return fronts.get(name) ?? (fronts.set(name, []).get(name) as number[]);
+    let front = fronts.get(name);
+    if (front === undefined) {
+      front = [];
+      fronts.set(name, front);
+    }
+    return front;
   };
   const latest = (front: readonly number[]): number =>
     front.length === 0 ? -1 : (sent[front[front.length - 1] as number] as number);
-  const found: Overtaking[] = [];
+  const pairs: Overtaking[] = [];
   let next = 0;
   for (const late of begun) {
     for (; next < ended.length && (to[ended[next] as number] as number) < (from[late] as number); next++) {
@@ -46,7 +51,7 @@ export function overtakings(messages: readonly number[], arrivals: Arrivals, ord
     }
     const front = frontOf(late);
     const since = confirmed[late] as number;
-    if (latest(front) > since) found.push({ late, early: front[countRankedBelow(front, sent, since + 1)] as number });
+    if (latest(front) > since) pairs.push({ late, early: front[countRankedBelow(front, sent, since + 1)] as number });
   }
-  return found;
+  return pairs;
 }

@@ -57,16 +57,20 @@ export function parseDelivery(text: string = DEFAULT_DELIVERY): Delivery {
     name,
     losesNothing: parts.includes('at-least-once') || parts.includes('exactly-once'),
     repeatsNothing: parts.includes('at-most-once') || parts.includes('exactly-once'),
-    order: parts.includes('fifo') ? 'fifo' : parts.includes('fifo-per-producer') ? 'fifo-per-producer' : 'any',
+    order: parts.find(isOrder) ?? 'any',
   };
+}
+
+function isOrder(part: string): part is keyof typeof ORDERS {
+  return Object.hasOwn(ORDERS, part);
 }
 
 function objection(text: string, parts: readonly string[]): string {
   if (!parts.every((part) => Object.hasOwn(DELIVERY_PARTS, part))) return `unknown promise "${text}"`;
   const deliveries = parts.filter((part) => Object.hasOwn(DELIVERIES, part));
   const isBoth = deliveries.includes('at-least-once') && deliveries.includes('at-most-once');
-  const what = deliveries.length > 1 ? 'delivery' : 'order';
-  return `the promise "${text}" names more than one ${what}${isBoth ? '; both together are exactly-once' : ''}`;
+  const part = deliveries.length > 1 ? 'delivery' : 'order';
+  return `the promise "${text}" names more than one ${part}${isBoth ? '; both together are exactly-once' : ''}`;
 }
 
 /** What a history that keeps the promise shows. `noun` is "message" or "record". */

@@ -43,8 +43,10 @@ export function sceneOf(
 
 /** The time of each event by its index, in nanoseconds, if a clock gave them. */
 export function clockOf({ times, invoked, size }: OpTable): Float64Array | undefined {
-  const [first = 0, last = 0] = [invoked[0], invoked[size - 1]];
-  return (times?.[last] ?? 0) - (times?.[first] ?? 0) > MIN_STEP_NS * (last - first) ? times : undefined;
+  const first = invoked[0] ?? 0;
+  const last = invoked[size - 1] ?? 0;
+  const duration = (times?.[last] ?? 0) - (times?.[first] ?? 0);
+  return duration > MIN_STEP_NS * (last - first) ? times : undefined;
 }
 
 /** The median, the 99th percentile and the longest of the times from a confirmation to the first delivery. */

@@ -38,11 +38,11 @@ export function short(value: unknown): string {
 /** The headline of a loss. `where` is a template of `brief` for the queue or the partition. */
 export function lossSentence({ elements, example, node }: Loss, noun: string, where: string, fate: string): string {
   const which = example === elements[0] ? 'starting with' : 'including';
-  const what =
+  const object =
     elements.length === 1
       ? `${noun} {argument} ${where}, but it was ${fate}`
       : `${plural(elements.length, noun)} that were ${fate}, ${which} {argument} ${where}`;
-  return brief(example.add, `${node === undefined ? 'The broker' : '{node}'} confirmed ${what}.`).brief;
+  return brief(example.add, `${node === undefined ? 'The broker' : '{node}'} confirmed ${object}.`).brief;
 }
 
 export function wrong(moment: Beat): Beat {
@@ -139,7 +139,8 @@ function faultBeat(fault: FaultScene, beats: readonly Beat[]): Beat {
   const state = harm.stateLabel ?? harm.state;
   // Of a nemesis that a file does not describe, only its own evidence says what it did.
   const seen = state === 'disturbed' && effect?.observed === true ? shorten(effect.evidence, 80) : undefined;
-  const what = fault.scene?.text ?? cut ?? seen ?? (down.length === 0 ? undefined : `${listOf(down)} ${state}`);
+  const stateOfTargets = down.length === 0 ? undefined : `${listOf(down)} ${state}`;
+  const detail = fault.scene?.text ?? cut ?? seen ?? stateOfTargets;
   const until = ending === Infinity ? '' : `, until ${showTime(ending, 1)}`;
-  return { time: from, text: `Fault (${nemesis} ${kind})${what === undefined ? '' : `: ${what}`}${until}.` };
+  return { time: from, text: `Fault (${nemesis} ${kind})${detail === undefined ? '' : `: ${detail}`}${until}.` };
 }

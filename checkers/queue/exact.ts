@@ -6,6 +6,8 @@ import { Findings } from './findings.js';
 import { drained, Messages } from './messages.js';
 import { reorderedIn } from './reordered.js';
 
+/** The kinds of finding in which an element came out twice. */
+const REPEATED = /^(duplicate-delivery|\w+-twice)$/;
 const AGAIN = 'A broker may deliver a message again. To count that and still find losses, use --model queue.';
 
 /** `check` judges enqueues and dequeues. */
@@ -19,7 +21,7 @@ export async function checkExactQueue(
   const initial = Array.isArray(options.initial) ? options.initial.length : 0;
   const result = await (hasDrains ? inTime(options, () => check(withoutDrains(table, initial))) : check(table));
   const anomalies = result.anomalies.map((anomaly) =>
-    /^(duplicate-delivery|\w+-twice)$/.test(anomaly.kind) ? { ...anomaly, advice: AGAIN } : anomaly,
+    REPEATED.test(anomaly.kind) ? { ...anomaly, advice: AGAIN } : anomaly,
   );
   if (!hasDrains || !isFifo || result.valid === false) return { ...result, anomalies };
   // The dequeues of a drain overlap, so their order has not been checked yet.
@@ -33,19 +35,16 @@ export async function checkExactQueue(
 
 /** A drain stands for a dequeue of each of its messages and one that finds nothing, each at some time during it. */
 function withoutDrains(table: OpTable, initial: number): OpTable {
-  const { size, names, f, key, outcome } = table;
   const inBatches = drainsInBatches(table);
-  const operations = Array.from({ length: size }, (_, row) => table.operation(row));
+  const operations = Array.from({ length: table.size }, (_, row) => table.operation(row));
   // By key, how many messages no answer accounts for. The first drain in doubt may take them at any later time.
-  const left = table.keys.map(() => initial);
-  for (const [row, { invoke, completion }] of operations.entries()) {
-    const taken = outcome[row] !== OUTCOME.ok ? 0 : invoke.f === 'drain' ? drained(table, row).length : 1;
-    const added = invoke.f === 'enqueue' ? Number(outcome[row] !== OUTCOME.fail) : -taken;
-    if (invoke.f !== 'dequeue' || completion?.value !== null) (left[key[row] as number] as number) += added;
+  const unaccounted = table.keys.map(() => initial);
+  for (const [row, operation] of operations.entries()) {
+    (unaccounted[table.key[row] as number] as number) += growthBy(table, row, operation);
   }
   return tableOf(
     operations.flatMap((operation, row): readonly Operation[] => {
-      if (names[f[row] as number] !== 'drain') return [operation];
+      if (table.names[table.f[row] as number] !== 'drain') return [operation];
       const { completion } = operation;
       const invoke = { ...operation.invoke, f: 'dequeue', value: null };
       if (completion?.type === 'ok') {
@@ -54,8 +53,20 @@ function withoutDrains(table: OpTable, initial: number): OpTable {
         return results.map((value) => ({ invoke, completion: { ...completion, f: 'dequeue', value } }));
       }
       if (inBatches && completion?.type === 'fail') return [];
-      const [count = 0] = left.splice(key[row] as number, 1, 0);
+      const key = table.key[row] as number;
+      const count = unaccounted[key] ?? 0;
+      unaccounted[key] = 0;
       return Array.from({ length: count }, () => ({ invoke }));
     }),
   );
+}
+
+/** The most by which an operation can have made its queue longer. It is negative if it surely took messages. */
+function growthBy(table: OpTable, row: number, { invoke, completion }: Operation): number {
+  const outcome = table.outcome[row];
+  if (invoke.f === 'enqueue') return outcome === OUTCOME.fail ? 0 : 1;
+  if (outcome !== OUTCOME.ok) return 0;
+  if (invoke.f === 'drain') return -drained(table, row).length;
+  const foundNothing = invoke.f === 'dequeue' && completion?.value === null;
+  return foundNothing ? 0 : -1;
 }

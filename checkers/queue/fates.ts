@@ -30,18 +30,41 @@ export interface Fates {
   strayAck: number;
 }
 
+/** One queue, and the rows of the operations that last showed it to be empty. Either row may be NONE. */
+interface Ending {
+  readonly table: OpTable;
+  readonly messages: Messages;
+  readonly queue: QueueLog;
+  readonly inBatches: boolean;
+  readonly lastDrain: number;
+  /** The last drain, or a later dequeue that found nothing. */
+  readonly lastEmpty: number;
+}
+
+/** The messages of one queue that should have come, before any excuse is considered. */
+type Shortfall = Pick<Fates, 'lost' | 'notRedelivered' | 'unseen'>;
+
 /** With `inBatches`, a drain takes only some messages, and one that failed took none. */
 export function fatesOf(table: OpTable, messages: Messages, inBatches: boolean): Fates {
   const fates: Fates = {
-    ...{ unexpected: [], duplicates: [], lost: [], notRedelivered: [] },
-    ...{ excused: 0, hidden: 0, doubts: 0, postponed: 0, unseen: 0, isUndrained: false, strayAck: NONE },
+    unexpected: [],
+    duplicates: [],
+    lost: [],
+    notRedelivered: [],
+    excused: 0,
+    hidden: 0,
+    doubts: 0,
+    postponed: 0,
+    unseen: 0,
+    isUndrained: false,
+    strayAck: NONE,
   };
   for (const queue of messages.queues) {
     for (const message of queue.arrived) {
       if (isUnexpected(table, messages, message)) fates.unexpected.push(message);
       else if (isDuplicate(messages, queue, message)) fates.duplicates.push(message);
     }
-    if (queue.messages.length > 0) addMissing(table, messages, queue, inBatches, fates);
+    if (queue.messages.length > 0) addMissing(fates, endingOf(table, messages, queue, inBatches));
   }
   return fates;
 }
@@ -58,80 +81,124 @@ function isDuplicate({ copies, deliveries, afterAck }: Messages, { hasAcks }: Qu
   return (deliveries[message] as number) > (copies[message] as number);
 }
 
-function addMissing(table: OpTable, messages: Messages, queue: QueueLog, inBatches: boolean, fates: Fates): void {
-  const { invoked, completed, outcome, names, f } = table;
-  const { confirmations, deliveries, confirm, last, nack, maybeAcked } = messages;
-  const began = (row: number): number => invoked[row] ?? NONE;
-  const drain = inBatches ? lastOfEmptyDrains(table, queue) : (queue.drains.findLast(isOk(table)) ?? NONE);
+function endingOf(table: OpTable, messages: Messages, queue: QueueLog, inBatches: boolean): Ending {
+  if (inBatches) {
+    const lastDrain = lastOfEmptyDrains(table, queue);
+    return { table, messages, queue, inBatches, lastDrain, lastEmpty: lastDrain };
+  }
+  const lastDrain = queue.drains.findLast((row) => table.outcome[row] === OUTCOME.ok) ?? NONE;
   // An empty answer after which something came may have been that of a replica that lagged.
-  const empty = !inBatches && began(queue.lastEmpty) > queue.lastDelivery ? Math.max(drain, queue.lastEmpty) : drain;
-  const [lost, notRedelivered]: [Missing[], Missing[]] = [[], []];
-  let unseen = 0;
-  for (const message of queue.messages) {
-    // A run sends each value once, so it is not known what a repeated one stands for.
-    if (inBatches && (confirmations[message] as number) > 1) continue;
-    const lacking = (confirmations[message] as number) - (deliveries[message] as number);
-    if (lacking > 0) {
-      if ((completed[confirm[message] as number] as number) > began(empty)) unseen += lacking;
-      else for (let copy = 0; copy < lacking; copy++) lost.push({ message, empty });
-    } else if (queue.hasAcks && maybeAcked[message] === 0 && deliveries[message] !== 0) {
-      const [taken, returned] = [last[message] as number, nack[message] as number];
-      const isReturned = returned > taken && outcome[returned] === OUTCOME.ok;
-      // A dequeue finds nothing while a consumer holds the message, but a drain waits for it.
-      const proof = isReturned ? empty : drain;
-      const since = Math.max(
-        completed[taken] as number,
-        isReturned ? (completed[returned] as number) : began(returned),
-      );
-      if (since < began(proof) && !isUnexpected(table, messages, message))
-        notRedelivered.push({ message, empty: proof });
-    }
-  }
-  if (inBatches && (drain === NONE || unseen > 0)) {
-    fates.isUndrained = true;
-    fates.unseen += unseen + lost.length;
-    return;
-  }
-  fates.unseen += unseen;
-  if (queue.strayAck !== NONE && notRedelivered.splice(0).length > 0) fates.strayAck = queue.strayAck;
-  const isDrain = (row: number): boolean => names[f[row] as number] === 'drain';
-  // Without an ack a message comes back, unless the dequeue lasted into the drain. A drain acknowledges by itself.
-  const takers = queue.doubts.filter((row) =>
-    isDrain(row)
-      ? !inBatches || outcome[row] === OUTCOME.info
-      : !queue.hasAcks || completed[row] === NONE || (completed[row] as number) > began(drain),
-  );
-  const capacity = takers.some(isDrain) ? Infinity : takers.length;
-  const missing = lost.length + notRedelivered.length;
-  const postponable = (): number => {
-    const isEarly = underEarlyClock(table);
-    const sent = lost.filter(({ message }) => isEarly(confirm[message] as number));
-    const leased = notRedelivered.filter(({ message }) =>
-      [last, nack].some((rows) => isEarly(rows[message] as number)),
-    );
-    return sent.length + leased.length + (queue.hasAcks ? queue.doubts.filter(isEarly).length : 0);
-  };
-  if (missing > capacity && inBatches && missing <= capacity + postponable()) fates.postponed += missing;
-  else if (missing > capacity) {
-    for (const one of lost) fates.lost.push(one);
-    for (const one of notRedelivered) fates.notRedelivered.push(one);
-    fates.excused += capacity;
-  } else if (missing > 0) {
-    fates.hidden += missing;
-    fates.doubts += takers.length;
-  }
+  const stayedEmpty = began(table, queue.lastEmpty) > queue.lastDelivery;
+  const lastEmpty = stayedEmpty ? Math.max(lastDrain, queue.lastEmpty) : lastDrain;
+  return { table, messages, queue, inBatches, lastDrain, lastEmpty };
 }
 
 /** The last drain, if that of every node was empty. Nodes may disagree about the queue. */
 function lastOfEmptyDrains(table: OpTable, queue: QueueLog): number {
   // The load has filled the queue again since an audit.
   const resumed = lastAuditEnd(table.notes ?? []);
-  const drains = queue.drains.filter((row) => (table.invoked[row] as number) > resumed);
+  const drains = queue.drains.filter((row) => began(table, row) > resumed);
   const lastByNode = new Map(drains.map((row) => [table.operation(row).invoke.node, row]));
-  const isEmpty = (row: number): boolean => isOk(table)(row) && drained(table, row).length === 0;
+  const isEmpty = (row: number): boolean => table.outcome[row] === OUTCOME.ok && drained(table, row).length === 0;
   return [...lastByNode.values()].every(isEmpty) ? (drains.at(-1) ?? NONE) : NONE;
 }
 
-function isOk({ outcome }: OpTable): (row: number) => boolean {
-  return (row) => outcome[row] === OUTCOME.ok;
+/** Adds the missing messages of one queue to `fates`: as violations only if nothing else can account for them all. */
+function addMissing(fates: Fates, ending: Ending): void {
+  const { table, queue, inBatches, lastDrain } = ending;
+  const shortfall = shortfallOf(ending);
+  fates.unseen += shortfall.unseen;
+  const isUndrained = inBatches && (lastDrain === NONE || shortfall.unseen > 0);
+  if (isUndrained) {
+    fates.isUndrained = true;
+    fates.unseen += shortfall.lost.length;
+    return;
+  }
+  // If an ack names no known message, those that look unacknowledged may not be.
+  if (queue.strayAck !== NONE && shortfall.notRedelivered.length > 0) {
+    fates.strayAck = queue.strayAck;
+    shortfall.notRedelivered.length = 0;
+  }
+
+  const missing = shortfall.lost.length + shortfall.notRedelivered.length;
+  if (missing === 0) return;
+  const takers = queue.doubts.filter((row) => mayHaveTaken(ending, row));
+  const capacity = takers.some((row) => isDrain(table, row)) ? Infinity : takers.length;
+  if (missing <= capacity) {
+    fates.hidden += missing;
+    fates.doubts += takers.length;
+  } else if (inBatches && missing <= capacity + countPostponable(ending, shortfall)) {
+    fates.postponed += missing;
+  } else {
+    for (const entry of shortfall.lost) fates.lost.push(entry);
+    for (const entry of shortfall.notRedelivered) fates.notRedelivered.push(entry);
+    fates.excused += capacity;
+  }
+}
+
+function shortfallOf(ending: Ending): Shortfall {
+  const { table, messages, queue, inBatches, lastEmpty } = ending;
+  const { confirmations, deliveries, confirm, maybeAcked } = messages;
+  const shortfall: Shortfall = { lost: [], notRedelivered: [], unseen: 0 };
+  for (const message of queue.messages) {
+    // A run sends each value once, so it is not known what a repeated one stands for.
+    if (inBatches && (confirmations[message] as number) > 1) continue;
+    const lacking = (confirmations[message] as number) - (deliveries[message] as number);
+    if (lacking > 0) {
+      const isConfirmedTooLate = ended(table, confirm[message] as number) > began(table, lastEmpty);
+      if (isConfirmedTooLate) shortfall.unseen += lacking;
+      else for (let copy = 0; copy < lacking; copy++) shortfall.lost.push({ message, empty: lastEmpty });
+      continue;
+    }
+    const isUnacknowledged = queue.hasAcks && maybeAcked[message] === 0 && deliveries[message] !== 0;
+    const empty = isUnacknowledged ? missedRedelivery(ending, message) : NONE;
+    if (empty !== NONE) shortfall.notRedelivered.push({ message, empty });
+  }
+  return shortfall;
+}
+
+/** The row of an operation that should have got an unacknowledged message again, or NONE. */
+function missedRedelivery({ table, messages, lastDrain, lastEmpty }: Ending, message: number): number {
+  const taken = messages.last[message] as number;
+  const nack = messages.nack[message] as number;
+  const isReturned = nack > taken && table.outcome[nack] === OUTCOME.ok;
+  // A dequeue finds nothing while a consumer holds the message, but a drain waits for it.
+  const proof = isReturned ? lastEmpty : lastDrain;
+  const heldUntil = Math.max(ended(table, taken), isReturned ? ended(table, nack) : began(table, nack));
+  return heldUntil < began(table, proof) && !isUnexpected(table, messages, message) ? proof : NONE;
+}
+
+/** Whether a dequeue or drain from `queue.doubts` may have removed messages for good. */
+function mayHaveTaken({ table, queue, inBatches, lastDrain }: Ending, row: number): boolean {
+  // A drain acknowledges by itself.
+  if (isDrain(table, row)) return !inBatches || table.outcome[row] === OUTCOME.info;
+  if (!queue.hasAcks) return true;
+  // Without an ack a message comes back, unless the dequeue lasted into the drain.
+  return ended(table, row) === NONE || ended(table, row) > began(table, lastDrain);
+}
+
+/** How many messages the broker may still hide, because it handled them while its clock was ahead. */
+function countPostponable({ table, messages, queue }: Ending, { lost, notRedelivered }: Shortfall): number {
+  const { confirm, last, nack } = messages;
+  const isEarly = underEarlyClock(table);
+  const sent = lost.filter(({ message }) => isEarly(confirm[message] as number));
+  const leased = notRedelivered.filter(
+    ({ message }) => isEarly(last[message] as number) || isEarly(nack[message] as number),
+  );
+  const maybeLeased = queue.hasAcks ? queue.doubts.filter(isEarly) : [];
+  return sent.length + leased.length + maybeLeased.length;
+}
+
+function isDrain({ names, f }: OpTable, row: number): boolean {
+  return names[f[row] as number] === 'drain';
+}
+
+/** The index of a row's invocation. NONE for the row NONE. */
+function began({ invoked }: OpTable, row: number): number {
+  return invoked[row] ?? NONE;
+}
+
+/** The index of a row's completion. NONE if it never completed. */
+function ended({ completed }: OpTable, row: number): number {
+  return completed[row] as number;
 }

@@ -22,6 +22,14 @@ const MAX_DESCRIBED = 20;
 
 type Account = Omit<Finding, 'kind'>;
 
+/** Why a message should not have come, in the words for the brief, the story and the message of a finding. */
+interface Unexpected {
+  readonly why: string;
+  readonly although: string;
+  readonly cause: string;
+  readonly advice?: string | undefined;
+}
+
 const REFUSED =
   'Check the client first: after a negative confirm or a lost connection, an enqueue must end as info, not as fail.';
 const LEASE =
@@ -84,24 +92,16 @@ export class Findings {
 
   unexpected(messages: readonly number[]): readonly Finding[] {
     return described('unexpected-element', 'unexpected messages', 0, messages, (message) => {
-      const [take, value] = [this.#operation('first', message), this.#value(message)];
+      const take = this.#operation('first', message);
+      const value = this.#value(message);
       const send = this.#messages.send[message] === NONE ? undefined : this.#operation('send', message);
-      const hasFailed = send?.completion?.type === 'fail';
-      const why = hasFailed ? 'whose enqueue failed' : 'which had not been enqueued';
-      const early = hasFailed ? 'its enqueue failed' : 'it had not been sent yet';
-      const advice = send === undefined ? this.#slip(value) : hasFailed ? REFUSED : undefined;
-      const cause =
-        send === undefined
-          ? 'No client enqueued it'
-          : `Its enqueue (${showSpan(send)}) ${hasFailed ? showRefusal(send) : 'began only later'}`;
+      const { why, although, cause, advice } = this.#whyUnexpected(value, send);
       return {
         message: `${showTake(take)} delivered ${showValue(value)}. ${cause}.`,
         ...brief(take, `${brokerOf(take)} delivered message {0} {from key}, ${why}.`, value),
         story: this.#narrator.tell([
           ...(send === undefined ? [] : [enqueued(send)]),
-          wrong(
-            delivered(take, value, send === undefined ? ', although no client had sent it' : `, although ${early}`),
-          ),
+          wrong(delivered(take, value, `, although ${although}`)),
         ]),
         ops: eventsOf(send === undefined ? [take] : [send, take]),
         ...(advice !== undefined && { advice }),
@@ -112,11 +112,13 @@ export class Findings {
   notRedelivered(missing: readonly Missing[]): readonly Finding[] {
     return described('not-redelivered', 'not delivered again', 1, missing, ({ message, empty }) => {
       const { nack, last } = this.#messages;
-      const [take, end, value] = [this.#operation('last', message), this.#table.operation(empty), this.#value(message)];
+      const take = this.#operation('last', message);
+      const end = this.#table.operation(empty);
+      const value = this.#value(message);
       const nacks = (nack[message] as number) > (last[message] as number) ? [this.#operation('nack', message)] : [];
       const then = nacks[0] ? `sent a nack (${showSpan(nacks[0])})` : 'never acknowledged it';
-      const what = nacks[0] ? 'the consumer sent a nack' : 'no consumer acknowledged it';
-      const sentence = `${brokerOf(take)} delivered message {0} {from key}, ${what}, and it never came again.`;
+      const outcome = nacks[0] ? 'the consumer sent a nack' : 'no consumer acknowledged it';
+      const sentence = `${brokerOf(take)} delivered message {0} {from key}, ${outcome}, and it never came again.`;
       return {
         message:
           `${showTake(take)} delivered ${showValue(value)}, and the consumer ${then}. It had to come again, ` +
@@ -138,16 +140,19 @@ export class Findings {
   duplicates(messages: readonly number[]): readonly Finding[] {
     return described('duplicate', 'duplicates', 2, messages, (message) => {
       const { afterAck, ack, first, copies, deliveries } = this.#messages;
-      const [send, take] = [this.#operation('send', message), this.#operation('first', message)];
+      const send = this.#operation('send', message);
+      const take = this.#operation('first', message);
       const value = this.#value(message);
-      const isAfterAck =
-        ![NONE, ack[message]].includes(afterAck[message]) && ack[message] !== first[message] && copies[message] === 1;
+      // A drain acknowledges by itself, so it may be both the ack and one of the two deliveries.
+      const isAckSeparate = ack[message] !== afterAck[message] && ack[message] !== first[message];
+      const isAfterAck = afterAck[message] !== NONE && isAckSeparate && copies[message] === 1;
       const again = this.#operation(isAfterAck ? 'afterAck' : 'last', message);
       const acks = isAfterAck ? [this.#operation('ack', message)] : [];
-      const [came, copied] = [times(deliveries[message] as number), times(copies[message] as number)];
+      const came = times(deliveries[message] as number);
+      const copied = times(copies[message] as number);
       const repeat = this.#repeat(message, take, again);
       const limit = isAfterAck ? 'after its ack' : 'more often than it was sent';
-      const what = isAfterAck
+      const how = isAfterAck
         ? 'again after a consumer had acknowledged it'
         : `${came}, although it was enqueued ${copied}`;
       return {
@@ -155,7 +160,7 @@ export class Findings {
           `Message ${showValue(value)} was enqueued ${copied} (${showSpan(send)}) and delivered ${came}: ` +
           `first by ${showTake(take, 'a')}, and again by ${showTake(again, 'a')}` +
           (acks[0] ? `, which began after it had been acknowledged (${showSpan(acks[0])}).` : '.'),
-        ...brief(again, `Message {0} {of key} was delivered ${what}.`, value),
+        ...brief(again, `Message {0} {of key} was delivered ${how}.`, value),
         story: this.#narrator.tell([enqueued(send), ...repeat], repeat[0]?.time),
         rule: `Under ${this.#promise}, a message must not come ${limit}.`,
         ops: eventsOf([send, take, ...acks, again]),
@@ -165,8 +170,10 @@ export class Findings {
 
   reordered(pairs: readonly Overtaking[]): readonly Finding[] {
     return described('reordered', 'out of order', 3, pairs, ({ late, early }) => {
-      const [lateSend, earlySend] = [this.#operation('send', late), this.#operation('send', early)];
-      const [lateTake, earlyTake] = [this.#operation('first', late), this.#operation('first', early)];
+      const lateSend = this.#operation('send', late);
+      const earlySend = this.#operation('send', early);
+      const lateTake = this.#operation('first', late);
+      const earlyTake = this.#operation('first', early);
       const values = [this.#value(late), this.#value(early)];
       const [one, two] = values.map(showValue);
       const inOne = isSame(lateTake, earlyTake);
@@ -193,6 +200,17 @@ export class Findings {
     });
   }
 
+  #whyUnexpected(value: unknown, send: Operation | undefined): Unexpected {
+    const why = 'which had not been enqueued';
+    if (send === undefined)
+      return { why, although: 'no client had sent it', cause: 'No client enqueued it', advice: this.#slip(value) };
+    const enqueue = `Its enqueue (${showSpan(send)})`;
+    if (send.completion?.type !== 'fail')
+      return { why, although: 'it had not been sent yet', cause: `${enqueue} began only later` };
+    const cause = `${enqueue} ${showRefusal(send)}`;
+    return { why: 'whose enqueue failed', although: 'its enqueue failed', cause, advice: REFUSED };
+  }
+
   /** With acks, earlier deliveries were allowed, so the story begins with the one that was acknowledged. */
   #repeat(message: number, first: Operation, last: Operation): readonly Beat[] {
     const { ack, afterAck, copies } = this.#messages;
@@ -203,9 +221,11 @@ export class Findings {
       wrong(delivered(two, value, isSame(one, two) ? ', in the same drain' : '', ' again,')),
     ];
     if (afterAck[message] === NONE || copies[message] !== 1) return twice(first, last);
-    const [settling, again] = [this.#operation('ack', message), this.#operation('afterAck', message)];
+    const settling = this.#operation('ack', message);
+    const again = this.#operation('afterAck', message);
     if (settling.invoke.f === 'drain') return twice(settling, again);
-    const [{ process }, row] = [this.#table, ack[message] as number];
+    const { process } = this.#table;
+    const row = ack[message] as number;
     const before = this.#table.operation(Math.max(0, process.lastIndexOf(process[row] as number, row - 1)));
     const isTake = before.invoke.f === 'dequeue' && canonical(before.completion?.value) === canonical(value);
     return twice(isTake ? before : first, again, settled(settling, value, 'acknowledged {}'));
@@ -251,8 +271,8 @@ function described<T>(
 
 function enqueued(send: Operation, then = ''): Beat {
   const { key, value } = send.invoke;
-  const what = `message ${short(value)}${key === undefined ? '' : ` to queue ${stepKey(key)}`}`;
-  return sent(send, short(value), (client, node) => `${client} ${then}sent ${what}, ${answerTo(send, node)}.`);
+  const object = `message ${short(value)}${key === undefined ? '' : ` to queue ${stepKey(key)}`}`;
+  return sent(send, short(value), (client, node) => `${client} ${then}sent ${object}, ${answerTo(send, node)}.`);
 }
 
 function delivered(take: Operation, value: unknown, remark = '', again = ''): Beat {
@@ -265,9 +285,9 @@ function delivered(take: Operation, value: unknown, remark = '', again = ''): Be
 
 /** An ack or a nack. In `did`, {} is the message. */
 function settled(operation: Operation, value: unknown, did: string): Beat {
-  const what = did.replace('{}', () => `message ${short(value)}`);
+  const action = did.replace('{}', () => `message ${short(value)}`);
   const label = `${operation.invoke.f} ${short(value)}`;
-  return sent(operation, label, (client, node) => `${client} ${what}, ${answerTo(operation, node)}.`);
+  return sent(operation, label, (client, node) => `${client} ${action}, ${answerTo(operation, node)}.`);
 }
 
 /** The operation that found the queue empty, or took all that was left. */
@@ -275,9 +295,9 @@ function emptied(end: Operation, value: unknown, fate: string): Beat {
   const taken = end.completion?.value;
   const count = end.invoke.f === 'drain' && Array.isArray(taken) ? taken.length : 0;
   const label = count === 0 ? 'empty' : plural(count, 'message');
-  const what = count === 0 ? 'found the queue empty' : `took all that was left (${label})`;
+  const action = count === 0 ? 'found the queue empty' : `took all that was left (${label})`;
   const where = answeredBy(end) === undefined ? '' : ` at ${answeredBy(end)}`;
-  return wrong(received(end, label, (client) => `${client} ${what}${where}, yet message ${short(value)} ${fate}.`));
+  return wrong(received(end, label, (client) => `${client} ${action}${where}, yet message ${short(value)} ${fate}.`));
 }
 
 /** The subject of a template of `brief`. */

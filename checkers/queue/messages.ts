@@ -77,14 +77,32 @@ export class Messages {
     for (let row = 0; row < size; row++)
       if (f[row] === drain && outcome[row] === OUTCOME.ok) room += drained(table, row).length;
     const column = (): Int32Array => new Int32Array(room);
-    [this.value, this.tries, this.copies, this.confirmations] = [column(), column(), column(), column()];
-    [this.deliveries, this.send, this.confirm, this.first] = [column(), column(), column(), column()];
-    [this.last, this.ack, this.afterAck, this.nack] = [column(), column(), column(), column()];
-    [this.otherBegan, this.#key, this.maybeAcked] = [column(), column(), new Uint8Array(room)];
+    this.value = column();
+    this.tries = column();
+    this.copies = column();
+    this.confirmations = column();
+    this.deliveries = column();
+    this.send = column();
+    this.confirm = column();
+    this.first = column();
+    this.last = column();
+    this.ack = column();
+    this.afterAck = column();
+    this.nack = column();
+    this.otherBegan = column();
+    this.#key = column();
+    this.maybeAcked = new Uint8Array(room);
     this.#byValue = new Int32Array(values.size + room);
     this.queues = keys.map(() => ({
-      ...{ messages: [], arrived: [], doubts: [], failures: [], drains: [] },
-      ...{ hasAcks: false, strayAck: NONE, lastEmpty: NONE, lastDelivery: NONE },
+      messages: [],
+      arrived: [],
+      doubts: [],
+      failures: [],
+      drains: [],
+      hasAcks: false,
+      strayAck: NONE,
+      lastEmpty: NONE,
+      lastDelivery: NONE,
     }));
     this.#read();
   }
@@ -118,9 +136,11 @@ export class Messages {
     if (value === this.#null && outcome[row] !== OUTCOME.fail)
       throw refusal(`event ${invoked[row]} enqueues null`, 'Give each enqueue its message as the argument.');
     const message = this.#messageOf(queue, row, value);
-    if ((this.tries[message] as number)++ === 0) this.send[message] = row;
+    if (this.tries[message] === 0) this.send[message] = row;
+    (this.tries[message] as number)++;
     if (outcome[row] === OUTCOME.fail) return;
-    if ((this.copies[message] as number)++ === 0) this.send[message] = row;
+    if (this.copies[message] === 0) this.send[message] = row;
+    (this.copies[message] as number)++;
     if (outcome[row] !== OUTCOME.ok) return;
     (this.confirmations[message] as number)++;
     this.confirm[message] = row;
@@ -138,25 +158,28 @@ export class Messages {
   }
 
   #dequeue(queue: QueueLog, row: number): void {
-    const { outcome, result, result2 } = this.#table;
-    const [first, second] = [result[row] as number, result2[row] as number];
-    let isEmpty = false;
-    if (outcome[row] === OUTCOME.fail) isEmpty = this.#emptyWords.includes(first) || this.#emptyWords.includes(second);
-    else if (outcome[row] === OUTCOME.ok) {
+    const { outcome, result, result2, values, process } = this.#table;
+    const first = result[row] as number;
+    const second = result2[row] as number;
+    if (outcome[row] === OUTCOME.ok) {
       const value = this.#idOf(first, second);
-      isEmpty = value === this.#null || (this.#byValue[value] === 0 && this.#emptyWords.includes(value));
-      if (!isEmpty) this.#held.set(this.#table.process[row] as number, this.#deliver(queue, row, value));
+      const isEmptyWord = this.#byValue[value] === 0 && this.#emptyWords.includes(value);
+      if (value === this.#null || isEmptyWord) queue.lastEmpty = Math.max(queue.lastEmpty, row);
+      else this.#held.set(process[row] as number, this.#deliver(queue, row, value));
+    } else if (outcome[row] === OUTCOME.fail) {
+      // A failure has the code and the message of its error in place of a result.
+      const saysEmpty = this.#emptyWords.includes(first) || this.#emptyWords.includes(second);
+      if (saysEmpty) queue.lastEmpty = Math.max(queue.lastEmpty, row);
+      else if (!UNCONNECTED.includes(values.value(first))) queue.failures.push(row);
     }
-    if (isEmpty) queue.lastEmpty = Math.max(queue.lastEmpty, row);
-    else if (outcome[row] === OUTCOME.fail && !UNCONNECTED.includes(this.#table.values.value(first)))
-      queue.failures.push(row);
   }
 
   #deliver(queue: QueueLog, row: number, value: number): number {
     const { invoked, completed } = this.#table;
     const message = this.#messageOf(queue, row, value);
     const began = invoked[row] as number;
-    if ((this.deliveries[message] as number)++ === 0) {
+    (this.deliveries[message] as number)++;
+    if (this.deliveries[message] === 1) {
       this.first[message] = row;
       queue.arrived.push(message);
     } else if (row !== this.first[message])
