@@ -3,7 +3,7 @@ import { plural } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { failoverEvidence } from './failover-evidence.js';
 import { failoversOf, reignsOf } from './failovers.js';
-import { events, name } from './fault-words.js';
+import { events, name, tookEffect } from './fault-words.js';
 import { uncountedFaults } from './uncounted.js';
 
 /** The evidence that the faults put the system to the test. */
@@ -24,7 +24,7 @@ export interface Earned {
 export function earned(history: History, all: readonly RecordedFault[], context: CheckContext): Earned | undefined {
   const { timing, optionalNemeses = [] } = context;
   if (timing === undefined) return undefined;
-  const faults = all.filter(({ effect }) => effect?.observed === true);
+  const faults = all.filter(tookEffect);
   const course = { faults, reigns: reignsOf(history, all), failovers: failoversOf(history, all, context.nodes.length) };
   const { words, gap } = failoverEvidence(course, timing, context);
   const uncounted = uncountedFaults(history, course, timing, context);
@@ -36,26 +36,18 @@ export function earned(history: History, all: readonly RecordedFault[], context:
   const isHarmless = (nemesis: string): boolean =>
     faults.every((fault) => fault.nemesis !== nemesis || uncounted.has(fault));
   const harmless = [...new Set(faults.map(({ nemesis }) => nemesis))].filter(isHarmless);
-  const nothing = notes.slice(0, faults.length === uncounted.size ? 1 : 0).map((first): Anomaly => ({
-    ...first,
-    kind: 'nothing-counts',
-    brief: 'The faults were too short or too early to expose a bug, or hit no data.',
-    message: `no fault counts. For example, ${first.message}`,
-  }));
   // A run with rounds does not promise to test every nemesis.
   const unreached = harmless.filter((nemesis) => optionalNemeses.includes(nemesis));
-  const warnings = harmless
-    .filter((nemesis) => nothing.length === 0 && !unreached.includes(nemesis))
-    .map((nemesis): Anomaly => ({
-      kind: 'nemesis-uncounted',
-      message: `no ${nemesis} fault counts`,
-      brief: `No ${shorten(nemesis, 28)} fault could have exposed a bug. The report says why.`,
-      ops: [],
-    }));
+  const required = harmless.filter((nemesis) => !optionalNemeses.includes(nemesis));
+
+  const gaps = gap === undefined ? [] : [gap];
+  const [example] = notes;
+  const nothingCounts = example !== undefined && uncounted.size === faults.length;
+  if (nothingCounts) gaps.push(noFaultCounts(example));
   const reasons = Object.fromEntries([...uncounted].map(([{ startIndex }, why]) => [startIndex, why]));
   return {
-    gaps: [...(gap === undefined ? [] : [gap]), ...nothing],
-    warnings,
+    gaps,
+    warnings: nothingCounts ? [] : required.map(uncountedNemesis),
     unreached,
     notes,
     phrases: [
@@ -63,5 +55,23 @@ export function earned(history: History, all: readonly RecordedFault[], context:
       words,
     ],
     details: { failoverEvidence: words, uncounted: reasons },
+  };
+}
+
+function noFaultCounts(example: Anomaly): Anomaly {
+  return {
+    ...example,
+    kind: 'nothing-counts',
+    brief: 'The faults were too short or too early to expose a bug, or hit no data.',
+    message: `no fault counts. For example, ${example.message}`,
+  };
+}
+
+function uncountedNemesis(nemesis: string): Anomaly {
+  return {
+    kind: 'nemesis-uncounted',
+    message: `no ${nemesis} fault counts`,
+    brief: `No ${shorten(nemesis, 28)} fault could have exposed a bug. The report says why.`,
+    ops: [],
   };
 }

@@ -31,26 +31,40 @@ export function failoverEvidence(course: Course, timing: Timing, context: CheckC
     return { words: 'failover was not tested, because the client has a fixed primary' };
   if (!timing.failover && failovers.length === 0)
     return { words: context.nodes.length === 1 ? 'a single node has no failover' : 'this system has no failover' };
-  const what = failovers[0]?.isInferred === true ? 'apparent failover' : 'failover';
-  const seen = failovers.length === 0 ? 'no failover was seen' : plural(failovers.length, what);
-  const isPartitioned = context.nemeses
-    .flatMap((name) => context.nemesisTraits?.[name] ?? [])
-    .some(({ needs, stateLabel }) => needs.includes('links') && stateLabel !== STEERED);
-  // Writes also pause and resume if a primary stops waiting for a replica, or a driver turns to another node.
-  const isForced = failovers.some(
-    ({ isInferred, forcedBy }) => !isInferred && forcedBy !== undefined && isCut(forcedBy),
-  );
-  if (!timing.failover || !isPartitioned || isForced) return { words: seen };
+  const seen = showFailovers(failovers);
+  const needsLongCuts = timing.failover && wasToBePartitioned(context) && !failovers.some(isForcedByCut);
+  if (!needsLongCuts) return { words: seen };
+
   const cuts = course.faults.filter(isCut).map(firstStep);
   const long = longCuts(cuts, course.reigns, timing, context.nodes);
-  // Named nodes may never lead, and a reader must not take such a run for a test of the leader's loss.
-  const isSpared =
-    course.reigns.length > 0 &&
-    cuts.every(({ kind }) => namesNodes(kind)) &&
-    leaderCuts(cuts, course.reigns, context.nodes).length === 0;
-  return long === undefined
-    ? { words: seen, gap: tooShort(cuts, course, timing, context) }
-    : { words: `${long}; ${isSpared ? 'the leader was never fully cut off; ' : ''}${seen}` };
+  if (long === undefined) return { words: seen, gap: tooShort(cuts, course, timing, context) };
+  const caveat = sparesLeader(cuts, course.reigns, context.nodes) ? 'the leader was never fully cut off; ' : '';
+  return { words: `${long}; ${caveat}${seen}` };
+}
+
+function showFailovers(failovers: readonly Failover[]): string {
+  const [first] = failovers;
+  if (first === undefined) return 'no failover was seen';
+  return plural(failovers.length, first.isInferred ? 'apparent failover' : 'failover');
+}
+
+function wasToBePartitioned({ nemeses, nemesisTraits }: CheckContext): boolean {
+  const traits = nemeses.flatMap((name) => nemesisTraits?.[name] ?? []);
+  return traits.some(({ needs, stateLabel }) => needs.includes('links') && stateLabel !== STEERED);
+}
+
+/**
+ * An inferred failover proves nothing. Writes also pause and resume if a primary stops waiting for a replica, or a
+ * driver turns to another node.
+ */
+function isForcedByCut({ isInferred, forcedBy }: Failover): boolean {
+  return !isInferred && forcedBy !== undefined && isCut(forcedBy);
+}
+
+/** Named nodes may never lead, and a reader must not take such a run for a test of the leader's loss. */
+function sparesLeader(cuts: readonly RecordedFault[], reigns: readonly Reign[], nodes: readonly string[]): boolean {
+  const areAllNamed = cuts.every(({ kind }) => namesNodes(kind));
+  return reigns.length > 0 && areAllNamed && leaderCuts(cuts, reigns, nodes).length === 0;
 }
 
 /** A partition that flaps or moves holds each cut for only one step, however long it goes on. */
@@ -65,11 +79,11 @@ function longCuts(cuts: readonly RecordedFault[], reigns: readonly Reign[], timi
   if (declared !== undefined && !mustHitLeader(timing, reigns)) {
     const long = cuts.filter((cut) => lasted(cut, declared.ms));
     if (long.length === 0) return undefined;
-    const what =
+    const subject =
       uncut(cuts, declared.ms, nodes).length === 0
         ? 'every node was cut off for'
         : `${plural(long.length, 'cut')} lasted`;
-    return `${what} at least ${showSeconds(declared.ms)} (${declared.by})`;
+    return `${subject} at least ${showSeconds(declared.ms)} (${declared.by})`;
   }
   const leaderMs = declared?.ms ?? 2 * quietMs;
   if (leaderCuts(cuts, reigns, nodes).some((cut) => lasted(cut, leaderMs)))
@@ -101,27 +115,36 @@ function leaderCuts(cuts: readonly RecordedFault[], reigns: readonly Reign[], no
 }
 
 function tooShort(cuts: readonly RecordedFault[], course: Course, timing: Timing, { nodes }: CheckContext): Anomaly {
-  const { declared, quietMs } = timing;
-  const longest = (of: readonly RecordedFault[]): string => showSeconds(Math.max(...of.map(lengthMs)));
-  const why = (): string => {
-    if (cuts.length === 0) return 'no cut took effect';
-    if (declared !== undefined && !mustHitLeader(timing, course.reigns))
-      return `the longest cut lasted ${longest(cuts)}, but ${declared.by} asks for ${showSeconds(declared.ms)}`;
-    if (course.reigns.length === 0) {
-      const left = uncut(cuts, quietMs, nodes);
-      const what =
-        left.length === nodes.length ? `the longest cut lasted ${longest(cuts)}` : `${listOf(left)} had no long cut`;
-      return `${what}, and with no leader known, every node must be cut off for ${showSeconds(quietMs)}`;
-    }
-    const hits = leaderCuts(cuts, course.reigns, nodes);
-    if (hits.length === 0) return 'the leader was never cut off from the majority';
-    const allowed = showSeconds(declared?.ms ?? 2 * quietMs);
-    return `the leader was cut off for at most ${longest(hits)}, and a failover gets ${allowed}`;
-  };
   return {
     kind: 'failover-untested',
     brief: 'No failover was seen during a cut, and the cuts may have been too short to cause one.',
-    message: why(),
+    message: whyTooShort(cuts, course.reigns, timing, nodes),
     ops: cuts.map(({ startIndex }) => startIndex),
   };
+}
+
+function whyTooShort(
+  cuts: readonly RecordedFault[],
+  reigns: readonly Reign[],
+  timing: Timing,
+  nodes: readonly string[],
+): string {
+  if (cuts.length === 0) return 'no cut took effect';
+  const { declared, quietMs } = timing;
+  const longest = `the longest cut lasted ${showLongest(cuts)}`;
+  if (declared !== undefined && !mustHitLeader(timing, reigns))
+    return `${longest}, but ${declared.by} asks for ${showSeconds(declared.ms)}`;
+  if (reigns.length === 0) {
+    const spared = uncut(cuts, quietMs, nodes);
+    const lack = spared.length === nodes.length ? longest : `${listOf(spared)} had no long cut`;
+    return `${lack}, and with no leader known, every node must be cut off for ${showSeconds(quietMs)}`;
+  }
+  const hits = leaderCuts(cuts, reigns, nodes);
+  if (hits.length === 0) return 'the leader was never cut off from the majority';
+  const allowed = showSeconds(declared?.ms ?? 2 * quietMs);
+  return `the leader was cut off for at most ${showLongest(hits)}, and a failover gets ${allowed}`;
+}
+
+function showLongest(cuts: readonly RecordedFault[]): string {
+  return showSeconds(Math.max(...cuts.map(lengthMs)));
 }

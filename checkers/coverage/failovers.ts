@@ -1,5 +1,6 @@
 import { NS_PER_MS, type History, type RecordedFault } from '../../src/index.js';
 import { isRace, isRunnerNote, leaderNote, roundEndNote, roundStartNote } from '../../src/internal.js';
+import { tookEffect } from './fault-words.js';
 
 /** How long after a fault the monitor may note the leader that was elected during it. */
 const NOTED_NS = 500 * NS_PER_MS;
@@ -44,25 +45,36 @@ export function reignsOf({ ops }: History, faults: readonly RecordedFault[]): re
 export function failoversOf(history: History, faults: readonly RecordedFault[], nodes: number): readonly Failover[] {
   const reigns = reignsOf(history, faults);
   if (reigns.length === 0) return inferred(history, faults);
-  return reigns.flatMap(({ node, time, since = time }, i) => {
+  return reigns.flatMap((reign, i) => {
     const before = reigns[i - 1];
-    if (before === undefined || before.node === node) return [];
+    if (before === undefined || before.node === reign.node) return [];
     const hits = faults.filter(
-      (fault) => fault.from <= time && fault.to > before.time && affects(fault, before.node, nodes),
+      (fault) => fault.from <= reign.time && fault.to > before.time && affects(fault, before.node, nodes),
     );
-    if (hits.length === 0) return [];
-    const race = hits.findLast((fault) => isRace(fault) && hits.every(({ from }) => from <= fault.from));
-    if (race !== undefined)
-      return race.effect?.observed === true ? { time, isInferred: false, forcedBy: undefined } : [];
-    // A node that led all along, for example another shard, has not taken over.
-    if (since < time && since < Math.max(before.time, ...hits.map(({ from }) => from))) return [];
-    // A leader that is shut down or asked to hand over can be replaced without any timeout.
-    const left = hits.some(
-      (fault) => fault.nemesis === 'transfer' || (fault.harm.part === 'programs' && !isPause(fault)),
-    );
-    const active = left ? [] : hits.filter(({ to }) => time <= to + NOTED_NS);
-    return { time, isInferred: false, forcedBy: active.find(isCut) ?? active.find(isPause) };
+    return failoverBetween(before, reign, hits) ?? [];
   });
+}
+
+/** Decides whether a change of leader is a failover. `hits` are the faults that affected the old leader. */
+function failoverBetween(before: Reign, after: Reign, hits: readonly RecordedFault[]): Failover | undefined {
+  if (hits.length === 0) return undefined;
+  const { time, since = time } = after;
+  const lastHitNs = Math.max(...hits.map(({ from }) => from));
+  const race = hits.findLast((fault) => isRace(fault) && fault.from === lastHitNs);
+  if (race !== undefined) return tookEffect(race) ? { time, isInferred: false, forcedBy: undefined } : undefined;
+  // A node that led all along, for example another shard, has not taken over.
+  const ledAllAlong = since < time && since < Math.max(before.time, lastHitNs);
+  if (ledAllAlong) return undefined;
+  return { time, isInferred: false, forcedBy: forcingFault(hits, time) };
+}
+
+function forcingFault(hits: readonly RecordedFault[], time: number): RecordedFault | undefined {
+  // A leader that is shut down or asked to hand over can be replaced without any timeout.
+  const makesLeave = (fault: RecordedFault): boolean =>
+    fault.nemesis === 'transfer' || (fault.harm.part === 'programs' && !isPause(fault));
+  if (hits.some(makesLeave)) return undefined;
+  const active = hits.filter(({ to }) => time <= to + NOTED_NS);
+  return active.find(isCut) ?? active.find(isPause);
 }
 
 /** Whether a fault aims at a node, or keeps it from hearing or reaching at least half of the nodes. */

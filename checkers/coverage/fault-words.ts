@@ -8,6 +8,10 @@ export function name({ nemesis, kind, targets }: RecordedFault): string {
   return `${nemesis} ${kind}${isPlain ? '' : ` of ${listOf(targets)}`}`;
 }
 
+export function tookEffect({ effect }: RecordedFault): boolean {
+  return effect?.observed === true;
+}
+
 export function events({ startIndex, endIndex }: RecordedFault): readonly number[] {
   return endIndex === undefined ? [startIndex] : [startIndex, endIndex];
 }

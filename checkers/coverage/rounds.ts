@@ -16,10 +16,10 @@ export function roundsOf({ ops }: History): readonly RoundLeaders[] {
     if (op.f !== 'round') return [];
     const next = bounds[n + 1];
     const during = ops.slice(i, next?.i);
-    const elections = during.flatMap((each) => roundEndNote(each)?.elections ?? []);
+    const elections = during.flatMap((event) => roundEndNote(event)?.elections ?? []);
     const names = [
       ...[op, next?.op ?? op].map((bound) => roundStartNote(bound)?.leader),
-      ...during.flatMap((each) => leaderNote(each)?.node ?? []),
+      ...during.flatMap((event) => leaderNote(event)?.node ?? []),
       ...elections.map(({ to }) => to),
     ];
     const leaders = names.flatMap((name) => name ?? []);

@@ -4,61 +4,102 @@ import {
   NS_PER_MS,
   type CheckContext,
   type History,
+  type Operation,
   type RecordedFault,
   type Timing,
 } from '../../src/index.js';
 import { listOf } from '../shared/words.js';
 import { lasted, type Course } from './failover-evidence.js';
 import { lengthMs, showSeconds } from './fault-words.js';
-import { isCut, isPause } from './failovers.js';
+import { isCut, isPause, type Failover } from './failovers.js';
+
+/** The timeouts of a system, and the signs that one has expired. */
+interface Timeouts {
+  /** The shortest timeout that is declared or was measured. */
+  readonly shortestMs: number;
+  readonly failovers: readonly Failover[];
+  /** The calls that went unanswered with an error that did not occur before the first fault. */
+  readonly disturbed: readonly Operation[];
+}
 
 /** Returns the faults that took effect but could not have exposed a bug in this system, each with the reason. */
 export function uncountedFaults(
   history: History,
-  { faults, failovers }: Course,
+  course: Course,
   timing: Timing,
   { withoutData = [] }: CheckContext,
 ): ReadonlyMap<RecordedFault, string> {
   const calls = history.clientOperations();
-  const wroteNs = calls.find(({ invoke, completion }) => changesData(invoke) && completion?.type === 'ok')?.completion
-    ?.time;
-  const failures = calls.filter((call) => !isAnswered(call));
-  const firstNs = faults[0]?.from ?? 0;
-  const usualErrors = new Set(
-    failures.flatMap(({ completion }) =>
-      completion?.type === 'fail' && completion.time < firstNs ? [completion.error?.code] : [],
-    ),
+  const firstWrite = calls.find(({ invoke, completion }) => changesData(invoke) && completion?.type === 'ok');
+  const firstWriteNs = firstWrite?.completion?.time ?? Infinity;
+  const timeouts = timeoutsOf(calls, course, timing);
+  const reasons = new Map<RecordedFault, string>();
+  for (const fault of course.faults) {
+    const reason =
+      fault.harm.state === 'killed'
+        ? whyNothingToLose(fault, firstWriteNs, withoutData)
+        : whyTooShort(fault, timeouts, calls, timing);
+    if (reason !== undefined) reasons.set(fault, reason);
+  }
+  return reasons;
+}
+
+function timeoutsOf(calls: readonly Operation[], { faults, failovers }: Course, timing: Timing): Timeouts {
+  const unanswered = calls.filter((call) => !isAnswered(call));
+  const firstFaultNs = faults[0]?.from ?? 0;
+  const earlyFailures = unanswered.filter(
+    ({ completion }) => completion?.type === 'fail' && completion.time < firstFaultNs,
   );
-  const measured = failovers.flatMap(({ time, forcedBy }) => (forcedBy ? (time - forcedBy.from) / NS_PER_MS : []));
-  const timeoutMs = Math.min(timing.declared?.ms ?? timing.quietMs, ...measured);
-
-  const outlastedTimeout = (fault: RecordedFault): boolean =>
-    lasted(fault, timeoutMs) ||
-    failovers.some(({ forcedBy }) => forcedBy === fault) ||
-    failures.some(
-      ({ invoke, completion }) =>
-        completion !== undefined &&
-        invoke.time >= fault.from &&
-        completion.time <= fault.undoing &&
-        !usualErrors.has(completion.error?.code),
-    );
-  const heldUpClient = ({ from, undoing }: RecordedFault): boolean =>
-    calls.some(({ invoke, completion }) => invoke.time < (from + undoing) / 2 && (completion?.time ?? 0) >= undoing);
-
-  const why = (fault: RecordedFault): string | undefined => {
-    const stopped = fault.down ?? fault.targets;
-    if (fault.harm.state === 'killed' && (wroteNs ?? Infinity) > fault.from)
-      return 'no write had been acknowledged yet';
-    if (fault.harm.state === 'killed' && stopped.length > 0 && stopped.every((node) => withoutData.includes(node)))
-      return `${listOf(stopped)} ${stopped.length === 1 ? 'holds' : 'hold'} no data`;
-    if (!(isPause(fault) || (isCut(fault) && timing.failover)) || outlastedTimeout(fault)) return undefined;
-    if (timing.failover) return `it ended after ${showSeconds(lengthMs(fault))}, before any known timeout`;
-    return heldUpClient(fault) ? undefined : 'no operation had to wait for it';
+  const usualErrors = new Set(earlyFailures.map(errorCodeOf));
+  const measuredMs = failovers.flatMap(({ time, forcedBy }) => (forcedBy ? (time - forcedBy.from) / NS_PER_MS : []));
+  return {
+    shortestMs: Math.min(timing.declared?.ms ?? timing.quietMs, ...measuredMs),
+    failovers,
+    disturbed: unanswered.filter((call) => !usualErrors.has(errorCodeOf(call))),
   };
-  return new Map(
-    faults.flatMap((fault) => {
-      const reason = why(fault);
-      return reason === undefined ? [] : [[fault, reason] as const];
-    }),
+}
+
+function errorCodeOf({ completion }: Operation): string | undefined {
+  return completion?.error?.code;
+}
+
+/** A kill tests something only if the nodes had data. */
+function whyNothingToLose(
+  kill: RecordedFault,
+  firstWriteNs: number,
+  withoutData: readonly string[],
+): string | undefined {
+  if (firstWriteNs > kill.from) return 'no write had been acknowledged yet';
+  const stopped = kill.down ?? kill.targets;
+  const hitNoData = stopped.length > 0 && stopped.every((node) => withoutData.includes(node));
+  if (hitNoData) return `${listOf(stopped)} ${stopped.length === 1 ? 'holds' : 'hold'} no data`;
+  return undefined;
+}
+
+/** A pause, or a cut in a system with failover, tests something only if it lasts long enough to be noticed. */
+function whyTooShort(
+  fault: RecordedFault,
+  timeouts: Timeouts,
+  calls: readonly Operation[],
+  { failover }: Timing,
+): string | undefined {
+  const needsTime = isPause(fault) || (isCut(fault) && failover);
+  if (!needsTime || outlastedTimeout(fault, timeouts)) return undefined;
+  if (failover) return `it ended after ${showSeconds(lengthMs(fault))}, before any known timeout`;
+  return heldUpClient(fault, calls) ? undefined : 'no operation had to wait for it';
+}
+
+function outlastedTimeout(fault: RecordedFault, { shortestMs, failovers, disturbed }: Timeouts): boolean {
+  if (lasted(fault, shortestMs)) return true;
+  if (failovers.some(({ forcedBy }) => forcedBy === fault)) return true;
+  return disturbed.some(
+    ({ invoke, completion }) =>
+      completion !== undefined && invoke.time >= fault.from && completion.time <= fault.undoing,
   );
+}
+
+/** Whether a call lasted through the second half of a fault. */
+function heldUpClient({ from, undoing }: RecordedFault, calls: readonly Operation[]): boolean {
+  const middle = (from + undoing) / 2;
+  return calls.some(({ invoke, completion }) => invoke.time < middle && (completion?.time ?? 0) >= undoing);
 }

@@ -1,0 +1,62 @@
+/** Finds the runs in which the service was not observed under faults. */
+import {
+  anyInForce,
+  isAnswered,
+  NS_PER_S,
+  type Anomaly,
+  type CheckContext,
+  type History,
+  type RecordedFault,
+} from '../../src/index.js';
+import { phaseStart, plural } from '../../src/internal.js';
+import { listOf } from '../shared/words.js';
+import { name, tookEffect } from './fault-words.js';
+
+/** How long a service may take to recover from a fault, in nanoseconds. Shorter faults only test what follows them. */
+const RECOVERY_NS = NS_PER_S;
+
+const UNSERVED = 'No operation succeeded under the faults, so the run tested too little.';
+
+/**
+ * Reports a run in which nothing succeeded during any long fault that spared a majority. Such a run never tested the
+ * service under faults.
+ */
+export function idle(faults: readonly RecordedFault[], history: History, { nodes }: CheckContext): readonly Anomaly[] {
+  const isLong = ({ from, to }: RecordedFault): boolean => to - from >= RECOVERY_NS;
+  const sparesMajority = ({ targets }: RecordedFault): boolean =>
+    targets.length > 0 && targets.length * 2 < nodes.length;
+  const bearable = faults.filter((fault) => tookEffect(fault) && isLong(fault) && sparesMajority(fault));
+  const during = (time: number): boolean => anyInForce(bearable, time);
+  const tried = history.clientOperations().filter(({ invoke }) => during(invoke.time));
+  const wasServed = tried.some((call) => isAnswered(call) && during(call.completion?.time ?? Infinity));
+  if (tried.length === 0 || wasServed) return [];
+  const message =
+    `none of ${plural(tried.length, 'operation')} succeeded during the faults that spared a majority ` +
+    `and lasted at least a second (${listOf([...new Set(bearable.map(name))], 3)})`;
+  return [{ kind: 'idle-under-faults', message, brief: UNSERVED, ops: bearable.map(({ startIndex }) => startIndex) }];
+}
+
+/** Many rounds stop the service on purpose. What they test is the answers between the first fault and the last. */
+export function servedAmid(faults: readonly RecordedFault[], history: History): boolean {
+  const from = faults[0]?.from ?? Infinity;
+  const to = faults.at(-1)?.to ?? 0;
+  return history
+    .clientOperations()
+    .some((call) => isAnswered(call) && call.invoke.time > from && (call.completion?.time ?? Infinity) < to);
+}
+
+/** Reports a run in which nothing succeeded before the final healing, so behavior under faults was not observed. */
+export function unserved(history: History, { nemeses }: CheckContext): readonly Anomaly[] {
+  const heal = phaseStart(history.ops, 'heal')?.index;
+  if (heal === undefined || nemeses.length === 0) return [];
+  const load = history.clientOperations().filter(({ invoke }) => invoke.index < heal);
+  if (load.length === 0 || load.some(isAnswered)) return [];
+  return [
+    {
+      kind: 'never-served',
+      brief: UNSERVED,
+      message: `none of ${plural(load.length, 'operation')} succeeded before everything was healed`,
+      ops: load.slice(0, 3).map(({ invoke }) => invoke.index),
+    },
+  ];
+}

@@ -1,0 +1,152 @@
+/** Finds the requested nemeses and kinds of fault that never took effect, or never hit the leader. */
+import { z } from 'zod';
+import { faultsOf, type Anomaly, type CheckContext, type History, type RecordedFault } from '../../src/index.js';
+import { namesNodes, plural } from '../../src/internal.js';
+import { shorten } from '../shared/brief.js';
+import { tookEffect } from './fault-words.js';
+
+/**
+ * One in this many nemeses may have no observed effect and cause only a warning. When many run together, some get no
+ * opportunity (for example, there is no leader to hand over from), and the others still make the run a test. If fewer
+ * are requested, each must take effect.
+ */
+const TOLERATE_ONE_IN = 5;
+/** A round gives a nemesis one short fault, which may well have no effect. This many without one are suspicious. */
+const FAIR_TRIES = 3;
+
+const obstacleNote = z.looseObject({ obstacle: z.string() });
+
+/** A requested nemesis that had no observed effect, and the finding that says so. */
+interface Untested {
+  readonly nemesis: string;
+  readonly finding: Anomaly;
+}
+
+/** The requested nemeses that had no observed effect, by what follows from that. */
+export interface UntestedNemeses {
+  /** Findings that make the verdict unknown. */
+  readonly gaps: readonly Anomaly[];
+  /** Takes the place of `gaps` if there are only a few among many nemeses. */
+  readonly warnings: readonly Anomaly[];
+  /** The names of the optional nemeses that did not get a fair chance. */
+  readonly excused: readonly string[];
+}
+
+export function untestedNemeses(
+  faults: readonly RecordedFault[],
+  history: History,
+  context: CheckContext,
+): UntestedNemeses {
+  const { failed } = faultsOf(history);
+  const threw = new Set(failed.map(({ nemesis }) => nemesis));
+  const untested: Untested[] = [];
+  const excused: string[] = [];
+  for (const nemesis of context.nemeses) {
+    const finding = findingAbout(nemesis, faults, history, context);
+    if (finding === undefined) continue;
+    const isOptional = context.optionalNemeses?.includes(nemesis) === true;
+    if (isOptional && !threw.has(nemesis) && !hadFairChance(finding)) excused.push(nemesis);
+    else untested.push({ nemesis, finding });
+  }
+  if (isTolerated(untested, context)) return { gaps: [], warnings: untested.map(asWarning), excused };
+  return { gaps: untested.map(({ finding }) => finding), warnings: [], excused };
+}
+
+/** Says why a nemesis was not tested. Undefined if it was. */
+function findingAbout(
+  nemesis: string,
+  faults: readonly RecordedFault[],
+  history: History,
+  { kinds = {} }: CheckContext,
+): Anomaly | undefined {
+  const started = faults.filter((fault) => fault.nemesis === nemesis);
+  const effective = started.filter(tookEffect);
+  if (effective.length === 0) return withoutEffect(nemesis, started, history);
+  // If only faults at the leader were requested, a fault that hit another node does not count.
+  const alwaysMissed = kinds[nemesis] !== undefined && effective.every(({ astray }) => astray !== undefined);
+  return alwaysMissed ? neverHit(effective, `nemesis ${nemesis}: `) : undefined;
+}
+
+function withoutEffect(nemesis: string, started: readonly RecordedFault[], history: History): Anomaly {
+  const ops = started.map(({ startIndex }) => startIndex);
+  const [failure] = started.flatMap(({ race }) => race?.failure ?? []);
+  if (failure !== undefined) {
+    const which = started.length === 1 ? 'the race' : `the first of ${started.length} races`;
+    const brief = 'No election could be steered, so races were not tested.';
+    return { kind: 'unsteered', message: `${which} failed: ${failure}`, brief, ops };
+  }
+  const brief = `No ${shorten(nemesis, 28)} fault took effect, so that kind of fault was not tested.`;
+  const obstacle = obstacleOf(nemesis, history);
+  if (obstacle !== undefined)
+    return { kind: 'fault-impossible', message: `nemesis ${nemesis}: ${obstacle}`, brief, ops };
+  const why =
+    started.length === 0
+      ? 'never injected a fault'
+      : `injected ${plural(started.length, 'fault')} with no observed effect`;
+  return { kind: 'no-effect', message: `nemesis ${nemesis} ${why}`, brief, ops };
+}
+
+/** Why a nemesis cannot work here, if one of its stops says so. That includes the stop after a failed start. */
+function obstacleOf(nemesis: string, history: History): string | undefined {
+  const stops = history.ops.filter(({ process, f }) => f === 'stop' && process === `nemesis/${nemesis}`);
+  return stops.flatMap(({ value }) => obstacleNote.safeParse(value).data?.obstacle ?? []).at(-1);
+}
+
+/** A nemesis that cannot work here, or that missed the leader, has had its chance. */
+function hadFairChance({ kind, ops }: Anomaly): boolean {
+  // A correct system may never let itself be steered.
+  if (kind === 'unsteered') return false;
+  return kind !== 'no-effect' || ops.length >= FAIR_TRIES;
+}
+
+function isTolerated(untested: readonly Untested[], { nemeses, nemesisTraits }: CheckContext): boolean {
+  if (untested.length === 0) return true;
+  // Data that no power failure reaches shows only during a run, so it must not use up the allowance of the others.
+  const isBeyondPowerFailures = ({ nemesis, finding }: Untested): boolean =>
+    finding.kind === 'fault-impossible' && nemesisTraits?.[nemesis]?.needs.includes('power-loss') === true;
+  const counted = untested.filter((entry) => !isBeyondPowerFailures(entry));
+  return Math.max(1, counted.length) * TOLERATE_ONE_IN <= nemeses.length;
+}
+
+/** Rewords a tolerated finding so that it does not read like the reason for an unknown verdict. */
+function asWarning({ nemesis, finding }: Untested): Anomaly {
+  const start = `No ${shorten(nemesis, 28)} fault took effect, but other kinds did.`;
+  if (finding.kind === 'no-effect') return { ...finding, brief: `${start} A longer run helps to test this kind too.` };
+  if (finding.kind === 'fault-impossible')
+    return { ...finding, brief: `${start} This kind cannot work in this setup.` };
+  return finding;
+}
+
+/** Reports each fault between named nodes that never took effect: no other fault can stand in for it. */
+export function unplayed(faults: readonly RecordedFault[], context: CheckContext): readonly Anomaly[] {
+  return context.nemeses.flatMap((nemesis) =>
+    (context.kinds?.[nemesis] ?? []).filter(namesNodes).flatMap((kind) => {
+      const started = faults.filter((fault) => fault.nemesis === nemesis && fault.kind === kind);
+      if (started.some(tookEffect)) return [];
+      const why =
+        started.length === 0 ? 'was never injected' : `had no observed effect: ${started[0]?.effect?.evidence ?? ''}`;
+      const brief = `The fault ${shorten(kind, 40)} did not take effect, so it was not tested.`;
+      return {
+        kind: 'no-effect',
+        message: `${nemesis}/${kind} ${why}`,
+        brief,
+        ops: started.map(({ startIndex }) => startIndex),
+      };
+    }),
+  );
+}
+
+/** Warns if no fault aimed at the leader ever hit it. */
+export function missedLeader(faults: readonly RecordedFault[]): readonly Anomaly[] {
+  const missed = faults.filter(({ astray }) => astray !== undefined);
+  const hitLeader = faults.some(({ kind }) => kind.includes('leader'));
+  return missed.length === 0 || hitLeader ? [] : [neverHit(missed)];
+}
+
+function neverHit(faults: readonly RecordedFault[], whose = ''): Anomaly {
+  const [first] = faults.flatMap((fault) => fault.astray ?? []);
+  const verb = first?.known === true ? 'hit' : 'found';
+  const message = `${whose}the leader was never ${verb}: ${first?.why ?? ''}`;
+  const brief = `The leader was never ${verb}, so faults at the leader were not tested.`;
+  return { kind: `leader-not-${verb}`, message, brief, ops: faults.map(({ startIndex }) => startIndex) };
+}
