@@ -13,6 +13,7 @@ import {
   anyInForce,
   faultsOf,
   type UnknownReason,
+  type Verdict,
 } from '../../src/index.js';
 import { corePhaseOf, phaseStart, plural } from '../../src/internal.js';
 import { groupByName, outcomesOf, reasonOf } from '../shared/figures.js';
@@ -103,32 +104,39 @@ function check(history: History, context: CheckContext): CheckResult {
   const findings = [...alone, ...places, ...judged(clientsOf(fresh, places, at, context))];
   const stuck = findings.filter(({ state }) => state === 'stuck');
   const open = findings.filter(({ state }) => state === 'open');
-  const untried = context.nodes.filter(
-    (node) =>
-      !tried.some(({ invoke }) => invoke.node === node) && operations.some(({ invoke }) => invoke.node === node),
-  );
+  const untried = context.nodes.filter((node) => !isAnyAt(node, tried) && isAnyAt(node, operations));
   const partly = partlyServed(operations, stuck);
-  const recoveryMs = Object.fromEntries(
-    places.flatMap(({ need, firstOkMs }) =>
-      firstOkMs === undefined || need.key !== undefined ? [] : [[need.name, firstOkMs]],
-    ),
-  );
-  const valid =
-    stuck.length > 0 ? false : tried.length === 0 || open.length > 0 || untried.length > 0 ? 'unknown' : true;
+  const recoveryMs = recoveryTimes(places);
+  const isUnproven = tried.length === 0 || open.length > 0 || untried.length > 0;
+  let valid: Verdict = true;
+  if (stuck.length > 0) valid = false;
+  else if (isUnproven) valid = 'unknown';
+  const stuckNeeds = stuck.map(({ need }) => need);
+  const openNeeds = open.map(({ need }) => need);
+  const phrases = [
+    summaryOf(stuckNeeds, openNeeds, untried, tried, recoveryMs, context),
+    ...partly.map(({ f, at }) => `in the whole run, ${f} succeeded only at ${listOf(at)}`),
+  ];
   return {
     valid,
-    summary: `${summaryOf(
-      stuck.map(({ need }) => need),
-      open.map(({ need }) => need),
-      untried,
-      tried,
-      recoveryMs,
-      context,
-    )}${partly.map(({ f, at }) => `; in the whole run, ${f} succeeded only at ${listOf(at)}`).join('')}`,
+    summary: phrases.join('; '),
     anomalies: stuck.map((finding) => ({ ...anomalyOf(finding, partly), brief: briefOf(finding, tried, context) })),
     ...(valid === 'unknown' && { reason: CUT_SHORT }),
     details: { recoveryMs, boundMs: context.livenessBoundMs, availability },
   };
+}
+
+function isAnyAt(node: string, operations: readonly Operation[]): boolean {
+  return operations.some(({ invoke }) => invoke.node === node);
+}
+
+/** For each kind of operation at each node, the milliseconds from the healing to its first success. */
+function recoveryTimes(places: readonly LivenessFinding[]): Readonly<Record<string, number>> {
+  return Object.fromEntries(
+    places.flatMap(({ need, firstOkMs }) =>
+      firstOkMs === undefined || need.key !== undefined ? [] : [[need.name, firstOkMs]],
+    ),
+  );
 }
 
 /** Finds stuck operations that never succeeded at some nodes, even before the faults, but did succeed at others. */
@@ -222,8 +230,8 @@ function summaryOf(
   const bound = `${context.livenessBoundMs / 1000} s`;
   if (stuck.length > 0) {
     const nothing = !tried.some(({ completion }) => completion?.type === 'ok');
-    const what = nothing ? 'no operation succeeded' : `${listOf(stuck.map(({ name }) => name))} had no success`;
-    return `stuck: ${what} within ${bound} after healing`;
+    const lack = nothing ? 'no operation succeeded' : `${listOf(stuck.map(({ name }) => name))} had no success`;
+    return `stuck: ${lack} within ${bound} after healing`;
   }
   if (tried.length === 0) return 'no operation was tried after healing';
   if (open.length > 0)
@@ -249,8 +257,8 @@ function briefOf(
   if (phases.isQuorum === true)
     return `Stuck: a client ${client} was not served ${within}, although a quorum was healthy.`;
   const isTotal = !tried.some(({ completion }) => completion?.type === 'ok');
-  const what = isTotal ? 'no operation succeeded' : `${shorten(need.name, routed ? 40 : 28)} had no success`;
-  return `Stuck: ${what} ${within} after all faults had ended.`;
+  const lack = isTotal ? 'no operation succeeded' : `${shorten(need.name, routed ? 40 : 28)} had no success`;
+  return `Stuck: ${lack} ${within} after all faults had ended.`;
 }
 
 function anomalyOf({ need, lasting: lastingMs, phases }: LivenessFinding, partly: readonly ServedInPart[]): Anomaly {

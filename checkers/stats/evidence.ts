@@ -45,44 +45,68 @@ export function evidenceIn(
   isRun = false,
 ): Evidence {
   const table = likelyTable(recorded, models.map(builtInName)[0] ?? '', { isRun });
-  const { size, names, f, outcome } = table;
+  const tallies = talliesOf(table);
+  const unanswered = unansweredIn(table, recorded, tallies, models, ignores);
+  const untested = unanswered.filter(({ attempts }) => attempts >= ENOUGH_ATTEMPTS);
+  const succeeded = tallies.reduce((sum, { ok }) => sum + ok, 0);
+  const failed = tallies.reduce((sum, tally) => sum + tally.failed, 0);
+  const echoes = echoesIn(table, models);
+
+  let lack: string | undefined;
+  let missing: string | undefined;
+  if (succeeded === 0) {
+    const operations = plural(table.size, 'operation');
+    lack = table.size === 0 ? 'the history contains no client operation' : `none of ${operations} ever succeeded`;
+    missing = lack + because(firstRows(table, () => true));
+  } else if (untested.length > 0) {
+    missing = unansweredWords(untested);
+  } else if (models.length > 0 && !models.some((model) => canBeWrong(table, model))) {
+    lack = 'nothing was read, so no answer could be wrong';
+    missing = lack;
+  }
+  return { unanswered, missing, lack, untested, failed, echoes };
+}
+
+/** How the operations of one name ended. */
+interface Tally {
+  readonly ok: number;
+  readonly failed: number;
+  readonly attempts: number;
+}
+
+function talliesOf({ names, f, outcome }: OpTable): readonly Tally[] {
   const counts = countOutcomes(f, outcome, new Int32Array(3 * names.length));
-  const census = names.map((_, name) => {
+  return names.map((_, name) => {
     const [ok = 0, failed = 0, unknown = 0] = counts.subarray(3 * name);
     return { ok, failed, attempts: ok + failed + unknown };
   });
-  const succeeded = census.reduce((sum, name) => sum + name.ok, 0);
-  const failed = census.reduce((sum, name) => sum + name.failed, 0);
-  const isRefused = (name: number): boolean =>
-    f.some((of, row) => of === name && outcome[row] === OUTCOME.fail && isAnswered(recorded.operation(row)));
-  const answered = census.map(({ ok, failed }, name) => ok > 0 || (failed > 0 && isRefused(name)));
-  const unanswered = census.flatMap(({ attempts }, i): readonly Unanswered[] => {
-    const name = names[i] as string;
-    if (attempts === 0 || answered[i] === true || ignores?.test(name) === true) return [];
-    return [{ f: name, attempts, operations: firstRows(table, (row) => f[row] === i) }];
-  });
-  if (answered[names.indexOf('txn')] === true)
-    unanswered.push(...models.flatMap((model) => unansweredWrites(table, model)));
-  const untested = unanswered.filter((operation) => operation.attempts >= ENOUGH_ATTEMPTS);
-  const ignored = models.flatMap((model) => (resultsOf(table, model) === 'ignore' ? (model.echoes ?? []) : []));
-  const echoes = [...new Set(ignored)].filter((name) => names.includes(name));
-  const lack =
-    size === 0
-      ? 'the history contains no client operation'
-      : succeeded === 0
-        ? `none of ${plural(size, 'operation')} ever succeeded`
-        : untested.length === 0 && models.length > 0 && !models.some((model) => canBeWrong(table, model))
-          ? 'nothing was read, so no answer could be wrong'
-          : undefined;
-  const errors = succeeded === 0 ? because(firstRows(table, () => true)) : '';
-  const missing = lack !== undefined ? lack + errors : untested.length > 0 ? unansweredWords(untested) : undefined;
-  return { unanswered, missing, lack, untested, failed, echoes };
 }
 
 /** Counts rows at 3 * name + outcome. Unlike `censusOf`, it reads no values, which some tables compute on demand. */
 function countOutcomes(f: Uint8Array, outcome: Uint8Array, counts: Int32Array): Int32Array {
   for (let row = 0; row < f.length; row++) (counts[3 * (f[row] as number) + (outcome[row] as number)] as number)++;
   return counts;
+}
+
+/** `table` is the likely meaning of `recorded`. A refusal is an answer too. */
+function unansweredIn(
+  table: OpTable,
+  recorded: OpTable,
+  tallies: readonly Tally[],
+  models: readonly SequentialModel<unknown>[],
+  ignores: RegExp | undefined,
+): readonly Unanswered[] {
+  const { names, f, outcome } = table;
+  const wasRefused = (name: number): boolean =>
+    f.some((of, row) => of === name && outcome[row] === OUTCOME.fail && isAnswered(recorded.operation(row)));
+  const answered = tallies.map(({ ok, failed }, name) => ok > 0 || (failed > 0 && wasRefused(name)));
+  const unanswered = tallies.flatMap(({ attempts }, i): readonly Unanswered[] => {
+    const name = names[i] as string;
+    if (attempts === 0 || answered[i] === true || ignores?.test(name) === true) return [];
+    return [{ f: name, attempts, operations: firstRows(table, (row) => f[row] === i) }];
+  });
+  if (answered[names.indexOf('txn')] !== true) return unanswered;
+  return [...unanswered, ...models.flatMap((model) => unansweredWrites(table, model))];
 }
 
 /** The transactions that write, if none succeeded. They share their name with those that only read. */
@@ -100,6 +124,12 @@ function unansweredWrites(table: OpTable, model: SequentialModel<unknown>): read
     attempts++;
   }
   return attempts === 0 ? [] : [{ f: 'txn that writes', attempts, operations: firstRows(table, writes) }];
+}
+
+function echoesIn(table: OpTable, models: readonly SequentialModel<unknown>[]): readonly string[] {
+  const ignoring = models.filter((model) => resultsOf(table, model) === 'ignore');
+  const echoes = new Set(ignoring.flatMap((model) => model.echoes ?? []));
+  return [...echoes].filter((name) => table.names.includes(name));
 }
 
 /** `read (6 attempts) never succeeded: mostly "timeout"`. */
@@ -122,11 +152,11 @@ export function because(operations: readonly Operation[]): string {
 }
 
 function firstRows(table: OpTable, matches: (row: number) => boolean): readonly Operation[] {
-  const found: Operation[] = [];
-  for (let row = 0; row < table.size && found.length < MAX_SEARCHED; row++) {
-    if (matches(row)) found.push(table.operation(row));
+  const operations: Operation[] = [];
+  for (let row = 0; row < table.size && operations.length < MAX_SEARCHED; row++) {
+    if (matches(row)) operations.push(table.operation(row));
   }
-  return found;
+  return operations;
 }
 
 /** Whether any successful operation has a result that depends on the state. */

@@ -3,6 +3,7 @@ import {
   changesData,
   faultsOf,
   tableOf,
+  type Anomaly,
   type CheckContext,
   type Checker,
   type CheckResult,
@@ -14,7 +15,7 @@ import { isRunnerNote, plural, stepsOf, transactionTable } from '../../src/inter
 import { fewCommits } from '../shared/aborts.js';
 import { groupByName, latenciesOf, outcomesOf, reasonOf, type Latencies, type Outcomes } from '../shared/figures.js';
 import { shorten } from '../shared/brief.js';
-import { because, evidenceIn, unansweredWords, unjudgedWords, type Evidence } from './evidence.js';
+import { because, evidenceIn, unansweredWords, unjudgedWords, type Evidence, type Unanswered } from './evidence.js';
 
 /** Outcomes and latencies of a group of operations. */
 export interface Figures extends Outcomes {
@@ -46,39 +47,14 @@ function check(history: History, { models = [], nodes }: CheckContext): CheckRes
   // While a quorum is left alone, the other nodes are under a fault.
   const hadCore = history.ops.some((op) => isRunnerNote(op, 'core'));
   const isCalm = faults.length === 0 && failed.length === 0 && !hadCore;
-  const isDoubtful = ({ completion }: Operation): boolean =>
-    completion?.type === 'info' && completion.error?.code !== 'interrupted';
   const doubtful = isCalm ? operations.filter(isDoubtful) : [];
-  const inDoubt = doubtful.length === 0 ? '' : `, though there was no fault${because(doubtful)}`;
-  const counts =
-    `${plural(total.total, 'operation')}: ${total.ok} ok, ${total.fail} failed, ${total.info + total.open} ` +
-    `unknown${inDoubt}`;
+  const headline = missing ?? (unanswered.length > 0 ? unansweredWords(unanswered) : showTotal(total, doubtful));
   return {
     valid: missing === undefined ? true : 'unknown',
-    summary: [missing ?? (unanswered.length > 0 ? unansweredWords(unanswered) : counts), ...unjudgedWords(echoes)].join(
-      '; ',
-    ),
+    summary: [headline, ...unjudgedWords(echoes)].join('; '),
     anomalies: [
-      ...unanswered
-        .toSorted((a, b) => b.attempts - a.attempts)
-        .map(({ f, attempts, operations: attempted }) => ({
-          kind: 'never-succeeded',
-          message: `${f} was tried ${plural(attempts, 'time')} and never succeeded, so it was not tested.`,
-          brief: `${shorten(f, 28)} never succeeded in ${plural(attempts, 'attempt')}, so it was not tested.`,
-          ops: firstOf(attempted),
-        })),
-      ...(doubtful.length === 0
-        ? []
-        : [
-            {
-              kind: 'doubt-without-fault',
-              message:
-                `${plural(doubtful.length, 'operation')} had an unknown outcome though there was no ` +
-                `fault${because(doubtful)}. Is the database overloaded, or does the adapter leave something open?`,
-              brief: `${plural(doubtful.length, 'operation')} had an unknown outcome, although there was no fault.`,
-              ops: firstOf(doubtful),
-            },
-          ]),
+      ...unanswered.toSorted((a, b) => b.attempts - a.attempts).map(neverSucceeded),
+      ...(doubtful.length > 0 ? [doubtWithoutFault(doubtful)] : []),
     ],
     ...(missing !== undefined && { reason: unknownReason(evidence) }),
     details: {
@@ -100,6 +76,35 @@ function unlessAborted(evidence: Evidence, history: History): Advised {
     .filter(({ invoke }) => stepsOf(invoke) !== undefined && changesData(invoke));
   const lack = evidence.missing === undefined ? fewCommits(writes, 'writing transaction', history) : undefined;
   return lack === undefined ? evidence : { ...evidence, lack, advice, missing: lack + because(writes) };
+}
+
+function isDoubtful({ completion }: Operation): boolean {
+  return completion?.type === 'info' && completion.error?.code !== 'interrupted';
+}
+
+function showTotal({ total, ok, fail, info, open }: Figures, doubtful: readonly Operation[]): string {
+  const remark = doubtful.length === 0 ? '' : `, though there was no fault${because(doubtful)}`;
+  return `${plural(total, 'operation')}: ${ok} ok, ${fail} failed, ${info + open} unknown${remark}`;
+}
+
+function neverSucceeded({ f, attempts, operations }: Unanswered): Anomaly {
+  return {
+    kind: 'never-succeeded',
+    message: `${f} was tried ${plural(attempts, 'time')} and never succeeded, so it was not tested.`,
+    brief: `${shorten(f, 28)} never succeeded in ${plural(attempts, 'attempt')}, so it was not tested.`,
+    ops: firstOf(operations),
+  };
+}
+
+function doubtWithoutFault(doubtful: readonly Operation[]): Anomaly {
+  return {
+    kind: 'doubt-without-fault',
+    message:
+      `${plural(doubtful.length, 'operation')} had an unknown outcome though there was no ` +
+      `fault${because(doubtful)}. Is the database overloaded, or does the adapter leave something open?`,
+    brief: `${plural(doubtful.length, 'operation')} had an unknown outcome, although there was no fault.`,
+    ops: firstOf(doubtful),
+  };
 }
 
 function unknownReason({ lack, advice, untested: [only, ...others] }: Advised): UnknownReason {
