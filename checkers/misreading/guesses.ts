@@ -39,17 +39,22 @@ export function sampleOf(table: OpTable, finding?: Anomaly, at = (row: number) =
   const rows = Array.from({ length: PART }, (_, row) => row);
   let count = rows.filter((row) => key[row] === affected).length;
   let next = PART;
-  for (; affected !== undefined && next < size && count < PART; next++)
-    if (key[next] === affected) [count] = [count + 1, rows.push(next)];
+  for (; affected !== undefined && next < size && count < PART; next++) {
+    if (key[next] !== affected) continue;
+    rows.push(next);
+    count++;
+  }
   return rows.map((row) => {
     const cut = invoked[key[row] === affected ? next : PART] ?? Infinity;
     return (completed[row] as number) < cut ? at(row) : { invoke: at(row).invoke };
   });
 }
 
+const NOUN_IN_MODEL = /register|counter|queue|stack|set|list|string|bank|log|mutex/;
+
 /** The word for one object of a model. */
 export function nounOf(model: string): string {
-  const noun = /register|counter|queue|stack|set|list|string|bank|log|mutex/.exec(model)?.[0] ?? 'object';
+  const noun = NOUN_IN_MODEL.exec(model)?.[0] ?? 'object';
   return noun === 'mutex' ? 'lock' : noun;
 }
 
@@ -73,48 +78,54 @@ function startOf(value: unknown, model: string): string {
 
 /** A weaker model excuses a real bug too, so each needs a sign in the history that it was meant. */
 function otherModels(sample: readonly Operation[], model: string): readonly Guess[] {
-  const done = sample.filter(({ completion }) => completion?.type === 'ok');
-  const named = (f: string): readonly Operation[] => done.filter(({ invoke }) => invoke.f === f);
+  if (model === 'bank') return [{ question: 'May an account be overdrawn?', model: 'bank-with-overdraft' }];
+  if (model.endsWith('mutex')) return otherLocks(sample, model);
+  return otherQueues(sample, model);
+}
+
+function otherQueues(sample: readonly Operation[], model: string): readonly Guess[] {
   const [put, take] = ORDERS[model] ?? ['enqueue', 'dequeue'];
-  const taken = named(take).flatMap(({ invoke, completion }) =>
-    (completion?.value ?? null) === null ? [] : [canonical([invoke.key, completion?.value])],
-  );
-  const owners = new Set(named('acquire').map(({ invoke }) => canonical(invoke.value)));
-  const orders = Object.entries(ORDERS).map(([other, [insert, remove, first]]): [boolean, Guess] => [
-    model in ORDERS && other !== model && taken.length >= MIN_REMOVALS,
-    {
-      question: `Should the ${first} element come out first?`,
-      model: other,
-      rewrite: renamed({ [put]: insert, [take]: remove }),
-      edit: `rename ${put} to ${insert} and ${take} to ${remove}`,
-    },
-  ]);
-  const signs: readonly (readonly [boolean, Guess])[] = [
-    ...orders,
-    [model === 'fifo-queue', { question: 'Does the queue promise no order?', model: 'unordered-queue' }],
-    [
-      model.endsWith('-queue') && new Set(taken).size < taken.length,
-      { question: "Is this a broker's queue, which may deliver a message again?", model: 'queue' },
-    ],
-    [
-      model.endsWith('mutex') && named('release').length > 1 && outermost(sample).length < sample.length - 1,
-      {
-        question: 'Is the lock reentrant?',
-        rewrite: outermost,
-        edit: 'record only the outermost acquire and release of a holder',
-      },
-    ],
-    [
-      model === 'fenced-mutex' && named('acquire').every((one) => one.invoke.value === one.completion?.value),
-      { question: 'Do the values name owners, and not fencing tokens?', model: 'owner-mutex' },
-    ],
-    [
-      model === 'owner-mutex' &&
-        named('release').length > 1 &&
-        named('release').every(({ invoke }) => !owners.has(canonical(invoke.value))),
-      { question: 'Are the values something other than owners?', model: 'mutex' },
-    ],
-    [model === 'bank', { question: 'May an account be overdrawn?', model: 'bank-with-overdraft' }],
-  ];
-  return signs.flatMap(([isShown, guess]) => (isShown ? [guess] : []));
+  const taken = successesOf(take, sample)
+    .filter(({ completion }) => (completion?.value ?? null) !== null)
+    .map(({ invoke, completion }) => canonical([invoke.key, completion?.value]));
+  const guesses: Guess[] = [];
+  if (model in ORDERS && taken.length >= MIN_REMOVALS) {
+    for (const [other, [insert, remove, first]] of Object.entries(ORDERS)) {
+      if (other === model) continue;
+      guesses.push({
+        question: `Should the ${first} element come out first?`,
+        model: other,
+        rewrite: renamed({ [put]: insert, [take]: remove }),
+        edit: `rename ${put} to ${insert} and ${take} to ${remove}`,
+      });
+    }
+  }
+  if (model === 'fifo-queue') guesses.push({ question: 'Does the queue promise no order?', model: 'unordered-queue' });
+  const repeatsElements = new Set(taken).size < taken.length;
+  if (model.endsWith('-queue') && repeatsElements)
+    guesses.push({ question: "Is this a broker's queue, which may deliver a message again?", model: 'queue' });
+  return guesses;
+}
+
+function otherLocks(sample: readonly Operation[], model: string): readonly Guess[] {
+  const grants = successesOf('acquire', sample);
+  const releases = successesOf('release', sample);
+  const guesses: Guess[] = [];
+  const hasNestedGrants = releases.length > 1 && outermost(sample).length < sample.length - 1;
+  if (hasNestedGrants) {
+    const edit = 'record only the outermost acquire and release of a holder';
+    guesses.push({ question: 'Is the lock reentrant?', rewrite: outermost, edit });
+  }
+  const grantsOnlyEcho = grants.every(({ invoke, completion }) => invoke.value === completion?.value);
+  if (model === 'fenced-mutex' && grantsOnlyEcho)
+    guesses.push({ question: 'Do the values name owners, and not fencing tokens?', model: 'owner-mutex' });
+  const owners = new Set(grants.map(({ invoke }) => canonical(invoke.value)));
+  const noOwnerReleases = releases.length > 1 && releases.every(({ invoke }) => !owners.has(canonical(invoke.value)));
+  if (model === 'owner-mutex' && noOwnerReleases)
+    guesses.push({ question: 'Are the values something other than owners?', model: 'mutex' });
+  return guesses;
+}
+
+function successesOf(f: string, operations: readonly Operation[]): readonly Operation[] {
+  return operations.filter(({ invoke, completion }) => invoke.f === f && completion?.type === 'ok');
 }

@@ -1,4 +1,5 @@
 import { canonical, isNumber, type Operation } from '../../src/index.js';
+import { groupBy } from '../../src/internal.js';
 import { isRead, microOpsOf } from '../linearizable/micro-ops.js';
 
 /** What stores commonly answer for a new key. */
@@ -10,6 +11,8 @@ const OFTEN = 3;
 /** A value that is written this often belongs to a small range, in which the initial value may lie too. */
 const COMMON = 10;
 const MAX_STATES = 6;
+/** At most this many totals of a counter are followed through its additions in doubt. */
+const MAX_TOTALS = 2 ** 8;
 
 /** An operation, or a step of a transaction. */
 interface Access {
@@ -22,56 +25,85 @@ interface Access {
   readonly end: number;
 }
 
+/** The accesses that write each value, on any key, by the canonical form of the value. */
+type Writers = ReadonlyMap<string, readonly Access[]>;
+
 /**
  * The states in which the objects of a history may have begun, judging by what was seen before any write. Undefined
  * stands for the model's own. A value that a failed or later write explains is a finding, and is not offered.
  */
 export function initialStates(model: string, operations: readonly Operation[]): readonly unknown[] {
   const all = operations.flatMap((operation) => accessesOf(operation, model));
-  const [byKey, writers] = [new Map<unknown, Access[]>(), new Map<string, Access[]>()];
-  for (const access of all) {
-    append(byKey, access.key, access);
-    if (isWrite(access)) append(writers, canonical(access.argument), access);
+  const byKey = groupBy(all, ({ key }) => key);
+  const writers = groupBy(all.filter(isWrite), ({ argument }) => canonical(argument));
+  const states: unknown[] = [];
+  const likeliestByKey: [string, unknown][] = [];
+  for (const [key, accesses] of byKey) {
+    const ofKey = statesOf(model, accesses, writers);
+    for (const state of ofKey) states.push(state);
+    if (ofKey[0] !== undefined) likeliestByKey.push([String(key), ofKey[0]]);
   }
-  const found = [...byKey].map(([key, accesses]) => [key, statesOf(model, accesses, writers)] as const);
-  const each = found.flatMap(([key, [state]]) => (state === undefined ? [] : [[String(key), state] as const]));
-  const states = [
-    ...found.flatMap(([, some]) => some),
-    ...([...byKey.values()].some((accesses) => earlyReads(accesses).length > 0) ? [undefined] : []),
-  ];
+  const wasReadEarly = [...byKey.values()].some((accesses) => earlyReads(accesses).length > 0);
+  if (wasReadEarly) states.push(undefined);
   const distinct = [...new Map(states.map((state) => [canonical(state), state])).values()].slice(0, MAX_STATES);
-  return model === 'multi-register' && each.length > 1 ? [...distinct, Object.fromEntries(each)] : distinct;
+  const mayDifferByKey = model === 'multi-register' && likeliestByKey.length > 1;
+  return mayDifferByKey ? [...distinct, Object.fromEntries(likeliestByKey)] : distinct;
 }
 
-function statesOf(model: string, accesses: readonly Access[], writers: ReadonlyMap<string, Access[]>): unknown[] {
-  const done = accesses.filter(({ type }) => type === 'ok');
-  const reads = done.filter(({ f }) => READS.includes(f));
-  const isStrange = (value: unknown): boolean => value !== null && !writers.has(canonical(value));
-  const [first] = reads;
-  if (model.endsWith('counter')) return first === undefined ? [] : totalsBefore(first, accesses);
-  if (model.endsWith('mutex')) {
-    const [{ f, type, argument }] = accesses as [Access];
-    return f === 'release' && type === 'ok' ? [model === 'mutex' ? true : argument] : [];
+/** The possible initial states of one key, the most likely first. */
+function statesOf(model: string, accesses: readonly Access[], writers: Writers): readonly unknown[] {
+  if (model.endsWith('counter')) {
+    const firstRead = accesses.find(isSuccessfulRead);
+    return firstRead === undefined ? [] : totalsBefore(firstRead, accesses);
   }
-  if (model === 'set' || model === 'append-list') {
-    const elements = Array.isArray(first?.result) ? first.result.filter(isStrange) : [];
-    return elements.length > 0 && (earlyReads(accesses).length > 0 || reads.length >= OFTEN) ? [elements] : [];
-  }
-  const taken = done.filter(({ f, result }) => REMOVALS.includes(f) && isStrange(result)).sort((a, b) => a.end - b.end);
-  if (taken[0] !== undefined) {
-    const isShown = taken[0].start < firstWrite(accesses) || (taken.length >= OFTEN && /fifo|stack/.test(model));
-    const elements = taken.map(({ result }) => result);
-    return !isShown ? [] : [model === 'stack' ? elements.reverse() : elements];
-  }
-  return earlyReads(accesses).flatMap(({ result, end }) => {
-    const same = writers.get(canonical(result)) ?? [];
-    const isAborted = same.some(({ f, type, start }) => f !== 'cas' && type === 'fail' && start < end);
-    return result === null ||
-      isAborted ||
-      (same.length > 0 && same.length < COMMON && !BLANK.includes(canonical(result)))
-      ? []
-      : [result];
-  });
+  if (model.endsWith('mutex')) return holdersBefore(accesses[0] as Access, model);
+  if (model === 'set' || model === 'append-list') return elementsBefore(accesses, writers);
+  const strangeRemovals = accesses.filter(
+    ({ f, type, result }) => type === 'ok' && REMOVALS.includes(f) && isStrange(result, writers),
+  );
+  if (strangeRemovals.length > 0) return contentsBefore(strangeRemovals, accesses, model);
+  return earlyReads(accesses)
+    .filter((read) => mayBeInitialValue(read, writers))
+    .map(({ result }) => result);
+}
+
+/** A lock that is released before anything else was held from the start. */
+function holdersBefore({ f, type, argument }: Access, model: string): readonly unknown[] {
+  if (f !== 'release' || type !== 'ok') return [];
+  return [model === 'mutex' ? true : argument];
+}
+
+/** A set or list may have begun with the elements of its first read that were never written. */
+function elementsBefore(accesses: readonly Access[], writers: Writers): readonly unknown[] {
+  const reads = accesses.filter(isSuccessfulRead);
+  const firstResult = reads[0]?.result;
+  const elements = Array.isArray(firstResult) ? firstResult.filter((element) => isStrange(element, writers)) : [];
+  const isCredible = earlyReads(accesses).length > 0 || reads.length >= OFTEN;
+  return elements.length > 0 && isCredible ? [elements] : [];
+}
+
+/** A queue or stack may have begun with the elements that were removed but never inserted. */
+function contentsBefore(removals: readonly Access[], accesses: readonly Access[], model: string): readonly unknown[] {
+  const inOrder = removals.toSorted((a, b) => a.end - b.end);
+  const precedesWrites = (inOrder[0] as Access).start < firstWrite(accesses);
+  const keepsOrder = model.includes('fifo') || model.includes('stack');
+  const isCredible = precedesWrites || (keepsOrder && removals.length >= OFTEN);
+  if (!isCredible) return [];
+  const elements = inOrder.map(({ result }) => result);
+  return [model === 'stack' ? elements.reverse() : elements];
+}
+
+function mayBeInitialValue({ result, end }: Access, writers: Writers): boolean {
+  if (result === null) return false;
+  const writes = writers.get(canonical(result)) ?? [];
+  const followsFailedWrite = writes.some(({ f, type, start }) => f !== 'cas' && type === 'fail' && start < end);
+  if (followsFailedWrite) return false;
+  return writes.length === 0 || writes.length >= COMMON || BLANK.includes(canonical(result));
+}
+
+/** Whether no operation writes a value. */
+function isStrange(value: unknown, writers: Writers): boolean {
+  return value !== null && !writers.has(canonical(value));
 }
 
 /** The totals that a counter had before its additions, unless lost or repeated additions explain the read as well. */
@@ -81,20 +113,27 @@ function totalsBefore({ result, start, end }: Access, accesses: readonly Access[
   let totals = isNumber(result) ? [Number(result)] : [];
   for (const add of adds.filter(({ type }) => type !== 'fail')) {
     const without = totals.map((total) => total - Number(add.argument));
-    totals = add.type === 'ok' && add.end < start ? without : [...new Set([...totals, ...without])].slice(0, 2 ** 8);
+    const isSurelyIncluded = add.type === 'ok' && add.end < start;
+    totals = isSurelyIncluded ? without : [...new Set([...totals, ...without])].slice(0, MAX_TOTALS);
   }
   return totals.every((total) => Math.abs(total) > noise) ? totals.sort((a, b) => roundness(b) - roundness(a)) : [];
 }
 
+/** The number of trailing zeros. */
 function roundness(total: number): number {
   return /0*$/.exec(String(total))?.[0].length ?? 0;
 }
 
 function earlyReads(accesses: readonly Access[]): readonly Access[] {
   const limit = firstWrite(accesses);
-  return accesses.filter(({ f, type, start }) => READS.includes(f) && type === 'ok' && start < limit);
+  return accesses.filter((access) => isSuccessfulRead(access) && access.start < limit);
 }
 
+function isSuccessfulRead({ f, type }: Access): boolean {
+  return type === 'ok' && READS.includes(f);
+}
+
+/** The index of the event that first acknowledged a write. */
 function firstWrite(accesses: readonly Access[]): number {
   return accesses.reduce(
     (first, one) => (isWrite(one) && one.type === 'ok' ? Math.min(first, one.end) : first),
@@ -108,21 +147,24 @@ function isWrite({ f }: Access): boolean {
 
 function accessesOf({ invoke, completion }: Operation, model: string): readonly Access[] {
   const { f, key, value: argument, index: start } = invoke;
-  const [type, end, result] = [completion?.type, completion?.index ?? Infinity, completion?.value ?? null];
+  const type = completion?.type;
+  const end = completion?.index ?? Infinity;
+  const result = completion?.value ?? null;
   const access = { f, key, argument, result, type, start, end };
-  if (model === 'multi-register')
-    return (microOpsOf(type === 'ok' ? result : argument) ?? []).map(([step, name, value = null]) => ({
-      ...{ ...access, f: isRead(step) ? 'read' : 'write' },
-      ...{ key: name, argument: value, result: value },
+  if (model === 'multi-register') {
+    const steps = microOpsOf(type === 'ok' ? result : argument) ?? [];
+    return steps.map(([step, name, value = null]) => ({
+      ...access,
+      f: isRead(step) ? 'read' : 'write',
+      key: name,
+      argument: value,
+      result: value,
     }));
+  }
   if (f !== 'cas' || !Array.isArray(argument)) return [access];
   const [from, to] = argument as readonly unknown[];
   return [
     { ...access, f: 'read', result: from },
     { ...access, argument: to },
   ];
-}
-
-function append<K>(lists: Map<K, Access[]>, key: K, access: Access): void {
-  if (lists.get(key)?.push(access) === undefined) lists.set(key, [access]);
 }

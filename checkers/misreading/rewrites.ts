@@ -19,7 +19,8 @@ function eachEvent(change: (event: Op, invoke: Op) => Op): Rewrite {
 
 /** Takes [key value] tuples apart, as `--keyed` does. */
 export const withKeys: Rewrite = eachEvent((event, invoke) => {
-  const [asked, said] = [keyedPair(invoke.f, invoke.value), keyedPair(event.f, event.value)];
+  const asked = keyedPair(invoke.f, invoke.value);
+  const said = keyedPair(event.f, event.value);
   if (invoke.key !== undefined || asked === undefined) return event;
   const name = canonical(asked[0]);
   const value = said !== undefined && canonical(said[0]) === name ? said[1] : event.value;
