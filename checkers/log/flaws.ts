@@ -1,9 +1,9 @@
 /** Finds the anomalies of a log in its ledger. Takes the time to sort the offsets, and linear time otherwise. */
-import { overtakings } from '../delivery/order.js';
 import type { Order } from '../delivery/promises.js';
 import type { Finding } from '../shared/brief.js';
 import { countBelowNear, orderOf } from '../shared/sorted.js';
-import { NEVER, NONE, type Ledger, type Partition, type Sighting } from './ledger.js';
+import { NEVER, NONE, type Ledger, type Partition } from './ledger.js';
+import { OrderSearch } from './order-search.js';
 import type { Group, Replay, Sequence } from './replay.js';
 import { Spans, type Span } from './spans.js';
 import type { Kind, Words } from './words.js';
@@ -17,6 +17,7 @@ interface Known {
   readonly slots: Int32Array;
 }
 
+/** The gaps in what a group read, each with its first slot and its number of known records. */
 interface Gaps {
   readonly gaps: Spans;
   readonly firsts: number[];
@@ -50,13 +51,17 @@ export class Flaws {
     this.#words = words;
     for (let record = 0; record < ledger.size; record++)
       this.#hasUnreal ||= ledger.chances(record) === 0 && ledger.home[record] !== NONE;
-    for (const partition of ledger.partitions) this.#jumps(partition);
-    this.#slots();
+    for (const partition of ledger.partitions) this.#judgeJumps(partition);
+    this.#judgeRivals();
+    this.#judgeDoubles();
     for (const rewind of replay.rewinds) this.#note('nonmonotonic-poll', 1, () => words.rewind(rewind, rewind.record));
-    for (const group of replay.groups.values()) this.#group(group, replay);
-    for (let record = 0; record < ledger.size; record++) this.#record(record);
+    for (const group of replay.groups.values()) this.#judgeGroup(group, replay);
+    for (let record = 0; record < ledger.size; record++) {
+      if (this.#isUnexpected(record)) this.#noteUnexpected(record);
+      if (this.#mayBeMissing(record)) this.#judgeMissing(record);
+    }
     if (this.lost.size > 0) this.counts.set('lost-acknowledged', this.lost.size);
-    this.#order(replay, order);
+    this.#judgeOrder(replay, order);
   }
 
   #note(kind: Kind, count: number, describe: () => Finding): void {
@@ -72,25 +77,22 @@ export class Flaws {
     let { keys: offsets, ids: slots } = partition.byOffset.sorted();
     // To pass a record that should not be there is right.
     const isReal = (slot: number): boolean => ledger.chances(ledger.holder[slot] as number) > 0;
-    if (this.#hasUnreal)
-      [offsets, slots] = [offsets.filter((_, n) => isReal(slots[n] as number)), slots.filter(isReal)];
+    if (this.#hasUnreal) {
+      offsets = offsets.filter((_, n) => isReal(slots[n] as number));
+      slots = slots.filter(isReal);
+    }
     this.#known.set(partition, { offsets, slots });
     return { offsets, slots };
   }
 
   /** Judges each record inside a jump once, by the latest reader that passed it, and then crosses it off. */
-  #jumps(partition: Partition): void {
+  #judgeJumps(partition: Partition): void {
     const { jumps } = partition;
     if (jumps.size === 0) return;
     const ledger = this.#ledger;
     const { offsets, slots } = this.#knownIn(partition);
     // For a slot that is crossed off, a later one that may not be.
     const next = new Int32Array(slots.length + 1);
-    const open = (from: number): number => {
-      let n = from;
-      while (next[n] !== 0) n = next[n] = next[next[n] as number] || (next[n] as number);
-      return n;
-    };
     const order = orderOf(new Float64Array(jumps.toRow.subarray(0, jumps.size)));
     for (let rank = order.length - 1, near = 0; rank >= 0; rank--) {
       const jump = order[rank] as number;
@@ -99,7 +101,7 @@ export class Flaws {
       let skipped: number[] | undefined;
       let vanished: number[] | undefined;
       near = above(offsets, jumps.from[jump] as number, near);
-      for (let n = open(near); n < offsets.length && (offsets[n] as number) < to; n = open(n)) {
+      for (let n = firstOpen(next, near); n < offsets.length && (offsets[n] as number) < to; n = firstOpen(next, n)) {
         next[n] = n + 1;
         const slot = slots[n] as number;
         const record = ledger.holder[slot] as number;
@@ -121,21 +123,28 @@ export class Flaws {
     this.#note(kind, slots.length, () => this.#words.jump(kind, jump, slots));
   }
 
-  #slots(): void {
+  /** Of two records at one offset, one that was never read is lost once a poll has got there. */
+  #judgeRivals(): void {
     const ledger = this.#ledger;
     for (const rival of ledger.rivals) {
       const { slot } = rival;
       this.#note('inconsistent-offsets', 1, () => this.#words.rivalry(rival));
       const passer = ledger.slotRead[slot] === NONE ? this.#passedBy.get(slot) : ledger.slotRead[slot];
-      for (const record of [rival.record, ledger.holder[slot] as number])
-        if (passer !== undefined && ledger.firstRead[record] === NONE) this.lost.set(record, passer);
+      if (passer === undefined) continue;
+      for (const record of [rival.record, ledger.holder[slot] as number]) {
+        if (ledger.firstRead[record] === NONE) this.lost.set(record, passer);
+      }
     }
+  }
+
+  #judgeDoubles(): void {
+    const ledger = this.#ledger;
     const copies = new Map<number, number>();
     for (const { record, slot, row } of ledger.doubles) {
       const copy = (copies.get(record) ?? 0) + 1;
       copies.set(record, copy);
       if (this.#isTooMany(record, copy))
-        this.#note('duplicate', 1, () => this.#words.duplicate(this.#home(record), { record, slot, row }));
+        this.#note('duplicate', 1, () => this.#words.duplicate(ledger.homeOf(record), { record, slot, row }));
     }
   }
 
@@ -144,46 +153,58 @@ export class Flaws {
     return copies >= Math.max(1, this.#ledger.chances(record));
   }
 
-  #home(record: number): Sighting {
-    return { record, slot: this.#ledger.home[record] as number, row: this.#ledger.homeWitness[record] as number };
-  }
-
-  /** Its first offset, or NaN. */
-  #offsetOf(record: number): number {
-    const slot = this.#ledger.home[record] ?? NONE;
-    return slot === NONE ? NaN : this.#ledger.offsetAt(slot);
-  }
-
-  #record(record: number): void {
+  /** Whether a record was read although no send of it can have taken effect by then. */
+  #isUnexpected(record: number): boolean {
     const ledger = this.#ledger;
-    const [first, confirmed] = [ledger.firstRead[record] as number, ledger.confirmed[record] as number];
-    if (first !== NONE && (ledger.chances(record) === 0 || ledger.end(first) < (ledger.sent[record] as number)))
-      this.#note('unexpected-element', 1, () => this.#words.unexpected(record));
-    if (confirmed === NEVER) return;
-    const { reach, hasRivals } = ledger.partitionAt(record);
-    // A reader from the beginning can only have missed it if no poll has returned it since that reader began.
-    if (
-      first !== NONE &&
-      (reach.start === NONE || ledger.end(ledger.lastRead[record] as number) > ledger.begin(reach.start))
-    )
-      return;
+    const firstRead = ledger.firstRead[record] as number;
+    if (firstRead === NONE) return false;
+    return ledger.chances(record) === 0 || ledger.end(firstRead) < (ledger.sent[record] as number);
+  }
+
+  #noteUnexpected(record: number): void {
+    this.#note('unexpected-element', 1, () => this.#words.unexpected(record));
+  }
+
+  /** A reader from the beginning can only have missed a record if no poll has returned it since that reader began. */
+  #mayBeMissing(record: number): boolean {
+    const ledger = this.#ledger;
+    if (ledger.confirmed[record] === NEVER) return false;
+    if (ledger.firstRead[record] === NONE) return true;
+    const { start } = ledger.partitionAt(record).reach;
+    return start !== NONE && ledger.end(ledger.lastRead[record] as number) <= ledger.begin(start);
+  }
+
+  /** Decides whether a confirmed record that the furthest reader did not get is lost, gone or only unread. */
+  #judgeMissing(record: number): void {
+    const ledger = this.#ledger;
     // If a log was cut back, a poll may have passed the place before the record was sent. A later one is better proof.
     const passer = this.lost.get(record);
     if (passer !== undefined && ledger.end(passer) > (ledger.sent[record] as number)) return;
-    // A record that was confirmed before another was sent lies below it, whatever is known of their offsets.
-    // Unless the other was only put ahead of it: nothing shows that the log was cut back, and the reader stopped early.
-    const isAhead = !hasRivals && !reach.isEnd && this.#offsetOf(record) > this.#offsetOf(reach.record);
-    if (confirmed > reach.sent || isAhead) {
-      if (first === NONE && passer === undefined) this.unread.push(record);
-    } else if (first === NONE) this.lost.set(record, reach.row);
-    else if (!this.gone.has(record)) {
+    const wasRead = ledger.firstRead[record] !== NONE;
+    if (!this.#isWithinReach(record)) {
+      if (!wasRead && passer === undefined) this.unread.push(record);
+    } else if (!wasRead) {
+      this.lost.set(record, ledger.partitionAt(record).reach.row);
+    } else if (!this.gone.has(record)) {
       this.gone.add(record);
       this.#note('vanished', 1, () => this.#words.vanishedWithoutOffset(record));
     }
   }
 
-  #group(group: Group, { isShared, doubts: others }: Replay): void {
+  /** Whether the reader that got furthest from the beginning has passed the place of a record. */
+  #isWithinReach(record: number): boolean {
     const ledger = this.#ledger;
+    const { reach, hasRivals } = ledger.partitionAt(record);
+    // A record that was confirmed before another was sent lies below it, whatever is known of their offsets.
+    if ((ledger.confirmed[record] as number) > reach.sent) return false;
+    // Unless the other was only put ahead of it: nothing shows that the log was cut back, and the reader stopped early.
+    const wasOvertaken = !hasRivals && !reach.isEnd && ledger.firstOffset(record) > ledger.firstOffset(reach.record);
+    return !wasOvertaken;
+  }
+
+  #judgeGroup(group: Group, { isShared, doubts: others }: Replay): void {
+    const ledger = this.#ledger;
+    // Assigned readers then commit offsets for this group too.
     const isMixed = isShared && group.name === '' && !group.commits;
     const doubts = group.commits ? [] : [...group.doubts, ...(isMixed ? others : [])].sort((a, b) => a - b);
     for (const [partition, stretches] of group.read) {
@@ -192,7 +213,8 @@ export class Flaws {
       const seeks = group.seeks.get(partition) ?? [];
       const began = (rows: readonly number[], n: number): number =>
         n < rows.length ? ledger.begin(rows[n] as number) : NEVER;
-      let [doubt, seek] = [0, 0];
+      let doubt = 0;
+      let seek = 0;
       // A poll without an answer, or a seek, explains one gap if it began before the group had read on.
       for (const gap of orderOf(ends)) {
         const count = counts[gap] as number;
@@ -208,13 +230,17 @@ export class Flaws {
     }
   }
 
-  /** Finds the gaps between stretches that contain known records, each with its first slot and its record count. */
+  /** Finds the gaps between stretches that contain known records. */
   #gapsIn(partition: Partition, stretches: Spans, isMixed: boolean): Gaps {
-    const found: Gaps = { gaps: new Spans(), firsts: [], counts: [] };
+    const result: Gaps = { gaps: new Spans(), firsts: [], counts: [] };
     const ledger = this.#ledger;
     const { offsets, slots } = this.#knownIn(partition);
     const order = orderOf(stretches.from.subarray(0, stretches.size));
-    let [reached, reachedBy, earliest, next] = [NaN, NONE, NEVER, 0];
+    // Of the stretches so far: the highest offset, the poll that got it, and the earliest start of a poll.
+    let reached = NaN;
+    let reachedBy = NONE;
+    let earliest = NEVER;
+    let first = 0;
     for (let rank = 0; rank < order.length; rank++) {
       const n = order[rank] as number;
       const from = stretches.from[n] as number;
@@ -223,13 +249,13 @@ export class Flaws {
       if (from <= reached) this.reread += Math.min(reached, to) - from + 1;
       // A group that began above the gap and went back later has not read past it.
       else if (from > reached + 1 && earliest < ledger.end(row)) {
-        const first = (next = above(offsets, reached, next));
+        first = above(offsets, reached, first);
         const count = countBelowNear(offsets, from, first, offsets.length) - first;
-        const read = count > 0 ? (ledger.slotRead[slots[first + count - 1] as number] as number) : NONE;
-        if (count > 0 && (!isMixed || read === NONE || ledger.begin(read) > ledger.end(row))) {
-          found.gaps.add(reached, from, reachedBy, row);
-          found.firsts.push(slots[first] as number);
-          found.counts.push(count);
+        const isExcused = count > 0 && isMixed && this.#wasReadBy(slots[first + count - 1] as number, ledger.end(row));
+        if (count > 0 && !isExcused) {
+          result.gaps.add(reached, from, reachedBy, row);
+          result.firsts.push(slots[first] as number);
+          result.counts.push(count);
         }
       }
       if (!(to <= reached)) {
@@ -238,62 +264,28 @@ export class Flaws {
       }
       earliest = Math.min(earliest, ledger.begin(row));
     }
-    return found;
+    return result;
   }
 
-  #order({ batched, sequences }: Replay, order: Order): void {
-    const ledger = this.#ledger;
-    const { producer, sent, confirmed, tries, copies, home } = ledger;
-    const place = new Float64Array(ledger.size);
-    // A log that was cut back gives lower offsets to later records. That is a loss, and no change of order.
-    const isThere = (record: number): boolean => !this.lost.has(record) && !this.gone.has(record);
-    const isSingle = (record: number): boolean => tries[record] === 1 && copies[record] === 0 && isThere(record);
-    const isLate = new Uint8Array(place.length);
-    const overtaken = new Set<number>();
-    const report = (late: number, early: number, placeOf: (record: number) => Sighting): void => {
-      if (isLate[late] === 0)
-        this.#note('nonmonotonic-send', 1, () => this.#words.overtaken(placeOf(late), placeOf(early)));
-      isLate[late] = 1;
-    };
-    const sweep = (records: readonly number[], placeOf: (record: number) => Sighting): void => {
-      const arrivals = { producer, sent, confirmed, from: place, to: place };
-      const singles = records.filter(isSingle);
-      // An order that is not promised is still counted.
-      const all = overtakings(singles, arrivals, 'fifo');
-      const found = order === 'fifo-per-producer' && all.length > 0 ? overtakings(singles, arrivals, order) : all;
-      for (const { late, early } of found) report(late, early, placeOf);
-      for (const { late } of all) overtaken.add(late);
-    };
-    const atHome = (record: number): Sighting => this.#home(record);
+  /** Whether the first poll that returned anything from a slot had begun by this event. */
+  #wasReadBy(slot: number, event: number): boolean {
+    const read = this.#ledger.slotRead[slot] as number;
+    return read !== NONE && this.#ledger.begin(read) <= event;
+  }
+
+  #judgeOrder({ batched, sequences }: Replay, order: Order): void {
+    // This counts the copies of records without offsets, so it must come before the search.
     const firstRows = sequences.map((sequence) => this.#firstRows(sequence));
-    for (const partition of ledger.partitions) {
-      if (this.#isInOrder(partition)) continue;
-      const records = [...partition.byValue.sorted().ids].filter((record) => home[record] !== NONE);
-      for (const record of records) place[record] = this.#offsetOf(record);
-      sweep(records, atHome);
-    }
-    for (const [late, early] of batched)
-      if (this.#offsetOf(early) < this.#offsetOf(late) && isSingle(late) && isSingle(early))
-        report(late, early, atHome);
-    for (const rows of firstRows) {
-      const records = [...rows.keys()];
-      records.forEach((record, n) => (place[record] = n));
-      sweep(records, (record) => ({ record, slot: NONE, row: rows.get(record) as number }));
-    }
-    for (const late of overtaken) if (isLate[late] === 0) this.byOthers++;
-  }
-
-  /** Whether no record is behind one that was sent after its confirmation, which spares the search for such pairs. */
-  #isInOrder({ byOffset, hasRivals }: Partition): boolean {
-    const { holder, sent, confirmed, tries } = this.#ledger;
-    const { ids: slots } = byOffset.sorted();
-    for (let n = 0, latest = NONE; n < slots.length; n++) {
-      const record = holder[slots[n] as number] as number;
-      if (tries[record] !== 1) continue;
-      if ((confirmed[record] as number) < latest) return false;
-      latest = Math.max(latest, sent[record] as number);
-    }
-    return !hasRivals;
+    const search = new OrderSearch(this.#ledger, {
+      order,
+      isThere: (record) => !this.lost.has(record) && !this.gone.has(record),
+      onLate: (late, early, locate) =>
+        this.#note('nonmonotonic-send', 1, () => this.#words.overtaken(locate(late), locate(early))),
+    });
+    for (const partition of this.#ledger.partitions) search.inPartition(partition);
+    for (const [first, second] of batched) search.inBatch(first, second);
+    for (const rows of firstRows) search.inSequence(rows);
+    this.byOthers = search.byOthers;
   }
 
   /** The records of a sequence in their order, each with its first poll. Notes those that come more than once. */
@@ -302,8 +294,12 @@ export class Flaws {
     const firsts = new Map<number, number>();
     const repeats = new Map<number, number>();
     records.forEach((record, n) => {
-      const [first, row] = [firsts.get(record), rows[n] as number];
-      if (first === undefined) return void firsts.set(record, row);
+      const first = firsts.get(record);
+      const row = rows[n] as number;
+      if (first === undefined) {
+        firsts.set(record, row);
+        return;
+      }
       const copy = (repeats.get(record) ?? 0) + 1;
       repeats.set(record, copy);
       if (copy <= (copies[record] as number)) return;
@@ -315,6 +311,18 @@ export class Flaws {
     });
     return firsts;
   }
+}
+
+/** The first index from `from` on that is not crossed off. It shortens the chains in `next` on its way. */
+function firstOpen(next: Int32Array, from: number): number {
+  let n = from;
+  while (next[n] !== 0) {
+    const later = next[n] as number;
+    const further = (next[later] as number) || later;
+    next[n] = further;
+    n = further;
+  }
+  return n;
 }
 
 /** The index of the first offset above this one. */

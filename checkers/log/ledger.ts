@@ -12,9 +12,24 @@ export const NEVER = 2 ** 31 - 1;
 const FEW = 4096;
 
 const COLUMNS = [
-  ...(['tries', 'refusals', 'producer', 'sent', 'confirmed', 'send', 'firstRead', 'lastRead'] as const),
-  ...(['home', 'homeWitness', 'copies', 'holder', 'witness', 'slotRead'] as const),
-];
+  'tries',
+  'refusals',
+  'producer',
+  'sent',
+  'confirmed',
+  'send',
+  'firstRead',
+  'lastRead',
+  'home',
+  'homeWitness',
+  'copies',
+  'holder',
+  'witness',
+  'slotRead',
+] as const;
+
+/** A natural number without leading zeros, short enough to be exact as a double. */
+const NUMERAL = /^(0|[1-9]\d{0,14})$/;
 
 export interface Partition {
   readonly id: number;
@@ -91,11 +106,23 @@ export class Ledger {
     this.steps = steps;
     // Memory that is never touched costs nothing. Few histories have more records than operations.
     const column = (): Int32Array => new Int32Array(table.size + 1);
-    [this.tries, this.refusals, this.producer, this.sent] = [column(), column(), column(), column()];
-    [this.confirmed, this.send, this.firstRead, this.lastRead] = [column(), column(), column(), column()];
-    [this.home, this.homeWitness, this.copies, this.#partitionIds] = [column(), column(), column(), column()];
-    [this.#values, this.#offsets] = [new Float64Array(table.size + 1), new Float64Array(table.size + 1)];
-    [this.holder, this.witness, this.slotRead] = [column(), column(), column()];
+    this.tries = column();
+    this.refusals = column();
+    this.producer = column();
+    this.sent = column();
+    this.confirmed = column();
+    this.send = column();
+    this.firstRead = column();
+    this.lastRead = column();
+    this.home = column();
+    this.homeWitness = column();
+    this.copies = column();
+    this.#partitionIds = column();
+    this.holder = column();
+    this.witness = column();
+    this.slotRead = column();
+    this.#values = new Float64Array(table.size + 1);
+    this.#offsets = new Float64Array(table.size + 1);
     const huge = [...steps.hugeOffsets]
       .map((code) => ({ code, offset: BigInt(wholeNumber(steps.decode(code) as number) ?? 0) }))
       .sort((a, b) => (a.offset < b.offset ? -1 : 1));
@@ -111,7 +138,8 @@ export class Ledger {
   #grow(): void {
     for (const name of COLUMNS) this[name] = doubled(this[name]);
     this.#partitionIds = doubled(this.#partitionIds);
-    [this.#values, this.#offsets] = [doubled(this.#values), doubled(this.#offsets)];
+    this.#values = doubled(this.#values);
+    this.#offsets = doubled(this.#offsets);
   }
 
   /** Returns a double that is ordered like the offset with this code, or NaN if the offset is unknown. */
@@ -138,13 +166,10 @@ export class Ledger {
   #named(key: number, text: string): Partition {
     const known = this.#byName.get(`${key} ${text}`);
     if (known !== undefined) return known;
-    const prefix = this.table.keys[key];
-    const plain = /^(0|[1-9]\d{0,14})$/.test(text) ? Number(text) : text;
-    const name = prefix === undefined ? plain : text === OWN_KEY ? prefix : `${prefix}/${text}`;
     const reach = { sent: NONE, record: NONE, row: NONE, start: NONE, isEnd: false };
     const partition = {
       id: this.partitions.length,
-      name,
+      name: partitionName(this.table.keys[key], text),
       byValue: new NumberMap(),
       byOffset: new NumberMap(),
       jumps: new Spans(),
@@ -215,6 +240,17 @@ export class Ledger {
     return this.#offsets[slot] as number;
   }
 
+  /** The first offset of a record, or NaN. */
+  firstOffset(record: number): number {
+    const slot = this.home[record] ?? NONE;
+    return slot === NONE ? NaN : this.offsetAt(slot);
+  }
+
+  /** The first sighting of a record at an offset. */
+  homeOf(record: number): Sighting {
+    return { record, slot: this.home[record] as number, row: this.homeWitness[record] as number };
+  }
+
   partitionAt(record: number): Partition {
     return this.partitions[this.#partitionIds[record] as number] as Partition;
   }
@@ -226,4 +262,10 @@ export class Ledger {
   end(row: number): number {
     return this.table.completed[row] as number;
   }
+}
+
+/** `key` is that of the operation, which may be the partition itself or the log that it belongs to. */
+function partitionName(key: Key | undefined, text: string): Key {
+  if (key === undefined) return NUMERAL.test(text) ? Number(text) : text;
+  return text === OWN_KEY ? key : `${key}/${text}`;
 }

@@ -34,7 +34,8 @@ function stall(operations: readonly Operation[], boundMs: number): Anomaly | und
   );
   const polls = answered.slice(progress + 1).filter(({ invoke }) => invoke.f === 'poll');
   const marker = answered.find(({ invoke }) => invoke.f === 'send')?.invoke;
-  const [first, last] = [polls[0]?.invoke, polls.at(-1)?.invoke];
+  const first = polls[0]?.invoke;
+  const last = polls.at(-1)?.invoke;
   if (marker === undefined || first === undefined || last === undefined) return undefined;
   const seconds = (last.time - first.time) / NS_PER_MS / 1000;
   if (seconds * 1000 < STALLED * boundMs) return undefined;

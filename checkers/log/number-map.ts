@@ -32,10 +32,14 @@ export class NumberMap {
 
   #place(key: number, id: number): number {
     const size = this.#size;
-    if (size === this.#keys.length) [this.#keys, this.#ids] = [doubled(this.#keys), doubled(this.#ids)];
+    if (size === this.#keys.length) {
+      this.#keys = doubled(this.#keys);
+      this.#ids = doubled(this.#ids);
+    }
     const keys = this.#keys;
     const isLast = size === 0 || key > (keys[size - 1] as number);
-    const at = isLast ? size : (this.#finger = countBelowNear(keys, key, this.#finger, size));
+    if (!isLast) this.#finger = countBelowNear(keys, key, this.#finger, size);
+    const at = isLast ? size : this.#finger;
     if (at < size && keys[at] === key) return this.#ids[at] as number;
     const stray = at < size && this.#strays.size > 0 ? this.#strays.get(key) : undefined;
     if (stray !== undefined || id < 0) return stray ?? id;
@@ -65,8 +69,11 @@ export class NumberMap {
     const keys = new Float64Array(this.#size + this.#strays.size);
     keys.set(this.#keys.subarray(0, this.#size));
     keys.set([...this.#strays.keys()], this.#size);
-    const ids = new Int32Array(keys.sort().length).map((_, n) => this.idOf(keys[n] as number, -1));
-    [this.#keys, this.#ids, this.#size] = [keys, ids, keys.length];
+    keys.sort();
+    const ids = new Int32Array(keys.length).map((_, n) => this.idOf(keys[n] as number, -1));
+    this.#keys = keys;
+    this.#ids = ids;
+    this.#size = keys.length;
     this.#strays.clear();
   }
 }

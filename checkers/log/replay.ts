@@ -42,6 +42,14 @@ interface Reader {
   readonly positions: Map<Partition, Position>;
 }
 
+/** The argument of an `assign` or a `subscribe`. */
+interface Request {
+  readonly partitions: readonly unknown[];
+  readonly seek: 'beginning' | 'end' | null;
+  /** Empty if it names no group. */
+  readonly group: string;
+}
+
 export class Replay {
   readonly groups = new Map<string, Group>();
   /** The steps of assigned readers that led backward, each with the record that it led to. */
@@ -90,18 +98,21 @@ export class Replay {
     const isGroup = names[f[row] as number] === 'consume';
     const asked = this.#argument(row);
     const partition = ledger.partitionOf(row, ledger.steps.own);
-    const reader = (this.#keyedReaders[this.#keyedIds.id(2 * partition.id + Number(isGroup), process)] ??= newReader());
+    const id = this.#keyedIds.id(2 * partition.id + Number(isGroup), process);
+    const reader = (this.#keyedReaders[id] ??= newReader());
     if (isGroup) {
       if (reader.group?.name !== asked) reader.group = this.#groupOf(String(asked), key[row]);
-    } else if (asked !== null) {
-      const at = reader.positions.get(partition)?.at ?? NaN;
-      const isSmall = Number.isSafeInteger(asked);
-      const readsOn = isSmall
-        ? at + 1 === asked
-        : at >= 0 && BigInt(ledger.showOffset(at)) + 1n === wholeNumber(asked as number);
-      if (!readsOn) reader.positions.set(partition, positionAt(isSmall ? (asked as number) : NaN, row));
+    } else if (asked !== null && !this.#readsOn(reader.positions.get(partition), asked)) {
+      reader.positions.set(partition, positionAt(Number.isSafeInteger(asked) ? (asked as number) : NaN, row));
     }
     return reader;
+  }
+
+  /** Whether a poll asks for the offset that follows the last one that its reader got. */
+  #readsOn(position: Position | undefined, offset: unknown): boolean {
+    const at = position?.at ?? NaN;
+    if (Number.isSafeInteger(offset)) return at + 1 === offset;
+    return at >= 0 && BigInt(this.#ledger.showOffset(at)) + 1n === wholeNumber(offset as number);
   }
 
   #groupOf(name: string, key = NONE): Group {
@@ -206,7 +217,8 @@ export class Replay {
       position.since = row;
       position.hasRead = true;
       position.sequence = sequence;
-      if (position.start === NONE || (sent[record] as number) < reach.sent || sent[record] === NEVER) continue;
+      const isFurthest = position.start !== NONE && (sent[record] as number) >= reach.sent && sent[record] !== NEVER;
+      if (!isFurthest) continue;
       reach.sent = sent[record] as number;
       reach.record = record;
       reach.row = row;
@@ -236,7 +248,8 @@ export class Replay {
     else if (f === 'crash') reader.positions.clear();
     else if (f === 'seek') this.#seek(row, reader, this.#argument(row));
     else if (f === 'assign' || f === 'subscribe') {
-      const [key, value] = [table.keys[table.key[row] as number], this.#argument(row)];
+      const key = table.keys[table.key[row] as number];
+      const value = this.#argument(row);
       // An offset or a group for one partition is repeated by the polls.
       if (key === undefined || !isPartition(value)) this.#join(row, reader, f, value);
     }
@@ -244,26 +257,40 @@ export class Replay {
 
   #join(row: number, reader: Reader, f: string, value: unknown): void {
     const outcome = this.#ledger.table.outcome[row];
-    const { keys, seek = null, group = null } = isObject(value) ? value : { keys: value ?? [] };
-    const { positions } = reader;
-    if (outcome !== OUTCOME.ok || f === 'subscribe') positions.clear();
+    if (outcome !== OUTCOME.ok || f === 'subscribe') reader.positions.clear();
     if (outcome === OUTCOME.fail) return;
+    const request = this.#requestOf(row, value);
+    if (f === 'subscribe') {
+      reader.group = this.#groupOf(request.group);
+      reader.hasSubscribed ||= request.group === '';
+    } else {
+      reader.group = undefined;
+      if (outcome === OUTCOME.ok) this.#assign(row, reader, request);
+    }
+    this.isShared ||= reader.assigned !== undefined && reader.hasSubscribed;
+  }
+
+  /** Takes a list of partitions, or an object with `keys`, `seek` and `group`. Throws a usage error otherwise. */
+  #requestOf(row: number, value: unknown): Request {
+    const { keys, seek = null, group = null } = isObject(value) ? value : { keys: value ?? [] };
     if (!Array.isArray(keys) || !keys.every(isPartition)) throw this.#refusal(row, 'it names no list of partitions');
     if (seek !== null && seek !== 'beginning' && seek !== 'end')
       throw this.#refusal(row, 'its "seek" is neither "beginning" nor "end"');
     if (group !== null && !isPartition(group)) throw this.#refusal(row, 'its group is neither a string nor a number');
-    if (f === 'subscribe') {
-      const name = `${(group as string | null) ?? ''}`;
-      reader.group = this.#groupOf(name);
-      reader.hasSubscribed ||= name === '';
-    } else if (outcome === OUTCOME.ok) {
-      const named = new Set(keys.map((name) => this.#partition(row, name)));
-      for (const partition of positions.keys()) if (seek !== null || !named.has(partition)) positions.delete(partition);
-      if (seek === 'beginning') for (const partition of named) positions.set(partition, positionAt(0, row));
-      reader.assigned = named;
+    return { partitions: keys, seek, group: `${(group as string | null) ?? ''}` };
+  }
+
+  /** Without a seek, a reader keeps its position in the partitions that it had before. */
+  #assign(row: number, reader: Reader, { partitions, seek }: Request): void {
+    const { positions } = reader;
+    const assigned = new Set(partitions.map((name) => this.#partition(row, name)));
+    for (const partition of positions.keys()) {
+      if (seek !== null || !assigned.has(partition)) positions.delete(partition);
     }
-    if (f === 'assign') reader.group = undefined;
-    this.isShared ||= reader.assigned !== undefined && reader.hasSubscribed;
+    if (seek === 'beginning') {
+      for (const partition of assigned) positions.set(partition, positionAt(0, row));
+    }
+    reader.assigned = assigned;
   }
 
   #seek(row: number, { group, assigned, positions }: Reader, value: unknown): void {
@@ -324,11 +351,14 @@ function extend(stretches: Spans, offset: number, row: number): void {
 }
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return isRecord(value) && !Array.isArray(value) && !isNumber(value);
+  return isRecord(value) && !isNumber(value);
 }
 
 function entry<K, V>(map: Map<K, V>, key: K, make: () => V): V {
   let value = map.get(key);
-  if (value === undefined) map.set(key, (value = make()));
+  if (value === undefined) {
+    value = make();
+    map.set(key, value);
+  }
   return value;
 }

@@ -26,8 +26,10 @@ export class Spans {
   }
 
   #grow(): void {
-    [this.from, this.to] = [doubled(this.from), doubled(this.to)];
-    [this.fromRow, this.toRow] = [doubled(this.fromRow), doubled(this.toRow)];
+    this.from = doubled(this.from);
+    this.to = doubled(this.to);
+    this.fromRow = doubled(this.fromRow);
+    this.toRow = doubled(this.toRow);
   }
 
   /** The first span that has this offset inside it and was ended by this operation. */

@@ -35,8 +35,8 @@ export class Beats {
   saw(sighting: Sighting, remark = ''): Beat {
     if (this.isSend(sighting)) return this.#put(sighting, remark);
     const { record, slot, row } = sighting;
-    const what = this.#value(record) + this.#at(slot);
-    return this.read(row, this.#label(this.#value(record), slot), `read record ${what}${remark}`);
+    const placed = this.#value(record) + this.#at(slot);
+    return this.read(row, this.#label(this.#value(record), slot), `read record ${placed}${remark}`);
   }
 
   /** A poll, of which only `label` matters. */
@@ -55,8 +55,8 @@ export class Beats {
   jump({ from, to, toRow: row }: Span, record: number, slot: number, remark = ''): Beat {
     const ledger = this.#ledger;
     const next = ledger.showOffset(to);
-    const way = `${from < 0 ? 'the beginning' : `offset ${ledger.showOffset(from)}`} straight to offset ${next}`;
-    const did = `went from ${way}, without record ${this.#value(record)}${this.#at(slot)}${remark}`;
+    const stretch = `${from < 0 ? 'the beginning' : `offset ${ledger.showOffset(from)}`} straight to offset ${next}`;
+    const did = `went from ${stretch}, without record ${this.#value(record)}${this.#at(slot)}${remark}`;
     return wrong(this.read(row, `no ${this.#value(record)}`, did));
   }
 
@@ -64,9 +64,9 @@ export class Beats {
   passed(record: number, row: number, remark = ''): Beat {
     const ledger = this.#ledger;
     const { jumps, reach } = ledger.partitionAt(record);
-    const [slot, value] = [ledger.home[record] as number, this.#value(record)];
-    const offset = slot === NONE ? NaN : ledger.offsetAt(slot);
-    const jump = jumps.across(offset, row);
+    const slot = ledger.home[record] as number;
+    const value = this.#value(record);
+    const jump = jumps.across(ledger.firstOffset(record), row);
     if (jump !== undefined) return this.jump(jump, record, slot, remark);
     if (slot !== NONE && ledger.slotRead[slot] === row) {
       const rivals = ledger.rivals.filter((one) => one.slot === slot).map((one) => one.record);
@@ -84,10 +84,12 @@ export class Beats {
   }
 
   #put({ record, slot, row }: Sighting, remark: string): Beat {
-    const [send, value, at] = [this.#operation(row), this.#value(record), this.#at(slot)];
+    const send = this.#operation(row);
+    const value = this.#value(record);
+    const at = this.#at(slot);
     const label = this.#label(value, slot);
-    const what = `record ${value} to partition ${stepKey(this.#ledger.partitionAt(record).name)}`;
-    return sent(send, label, (client, node) => `${client} sent ${what}, ${answerTo(send, node)}${at}${remark}.`);
+    const object = `record ${value} to partition ${stepKey(this.#ledger.partitionAt(record).name)}`;
+    return sent(send, label, (client, node) => `${client} sent ${object}, ${answerTo(send, node)}${at}${remark}.`);
   }
 
   /** An offset that is too long for the arrow is left to the sentence. */

@@ -85,17 +85,11 @@ export class Words {
 
   unexpected(record: number): Finding {
     const ledger = this.#ledger;
-    const [poll, send] = [ledger.firstRead[record] as number, ledger.send[record] as number];
-    const failed = send !== NONE && ledger.chances(record) === 0;
-    const why =
-      send === NONE ? 'which no client had sent there' : failed ? 'whose send had failed' : 'before it was sent';
-    const more =
-      send === NONE
-        ? ''
-        : ` The send (${this.#span(send)}) ${failed ? showRefusal(this.#operation(send)) : 'began later'}.`;
+    const poll = ledger.firstRead[record] as number;
+    const send = ledger.send[record] as number;
+    const { why, but, more } = this.#whyUnexpected(record);
     const message = `A poll (${this.#span(poll)}) returned ${this.#named(record)}, ${why}.${more}`;
     const template = `A reader got record {0} from partition {key}, ${why}.`;
-    const but = send === NONE ? 'although no client had sent it there' : failed ? 'although its send had failed' : why;
     const slot = ledger.homeWitness[record] === poll ? (ledger.home[record] as number) : NONE;
     const story = [...this.#beats.send(record), wrong(this.#beats.saw({ record, slot, row: poll }, `, ${but}`))];
     return this.#finding('unexpected-element', record, [poll, send], { message, template, story });
@@ -118,11 +112,11 @@ export class Words {
       (kind === 'vanished'
         ? `an earlier poll (${this.#span(read)}).`
         : `another poll (${this.#span(read)}), so it was still there.`);
-    const what = `ecord {0} at ${this.#offset(slot)} of partition {key}`;
+    const place = `${this.#offset(slot)} of partition {key}`;
     const template =
       kind === 'vanished'
-        ? `R${what} was read, and was gone when a later reader passed there.`
-        : `A reader skipped r${what}, although it is still there.`;
+        ? `Record {0} at ${place} was read, and was gone when a later reader passed there.`
+        : `A reader skipped record {0} at ${place}, although it is still there.`;
     const seen = this.#beats.saw({ record, slot, row: read }, kind === 'vanished' ? '' : ', so it was still there');
     const story = [...this.#beats.send(record), seen, this.#beats.jump(jump, record, slot)];
     const telling = { message, template, story, ...(kind === 'vanished' && { since: seen.time }) };
@@ -171,7 +165,7 @@ export class Words {
   duplicate(first: Sighting, again: Sighting): Finding {
     const { record } = first;
     const chances = this.#ledger.chances(record);
-    const sent = chances > 1 ? `was sent only ${chances} times` : chances === 1 ? 'was sent once' : 'has no send';
+    const sent = howOftenSent(chances);
     const message = `In ${this.#partition(record)}, ${this.#saw(first)}, and ${this.#saw(again)}. It ${sent}.`;
     const where = first.slot === NONE ? '' : `: at ${this.#offset(first.slot)} and at ${this.#offset(again.slot)}`;
     const template = `Record {0} ${sent}, but is in partition {key} ${chances > 1 ? 'more often' : 'twice'}${where}.`;
@@ -183,8 +177,10 @@ export class Words {
   }
 
   overtaken(late: Sighting, early: Sighting): Finding {
-    const [first, second] = [this.#ledger.send[late.record] as number, this.#ledger.send[early.record] as number];
-    const [a, b] = [this.#value(late.record), this.#value(early.record)];
+    const first = this.#ledger.send[late.record] as number;
+    const second = this.#ledger.send[early.record] as number;
+    const a = this.#value(late.record);
+    const b = this.#value(early.record);
     const order =
       first === second
         ? `One operation (${this.#span(first)}) sent ${a} and then ${b}`
@@ -222,6 +218,18 @@ export class Words {
     return this.#finding('group-skip', record, [gap.toRow, gap.fromRow, witness], { message, template, story });
   }
 
+  /** Why a record must not be there: a clause for the message, one for the story, and a further sentence. */
+  #whyUnexpected(record: number): Record<'why' | 'but' | 'more', string> {
+    const send = this.#ledger.send[record] as number;
+    if (send === NONE)
+      return { why: 'which no client had sent there', but: 'although no client had sent it there', more: '' };
+    const theSend = ` The send (${this.#span(send)})`;
+    if (this.#ledger.chances(record) > 0)
+      return { why: 'before it was sent', but: 'before it was sent', more: `${theSend} began later.` };
+    const more = `${theSend} ${showRefusal(this.#operation(send))}.`;
+    return { why: 'whose send had failed', but: 'although its send had failed', more };
+  }
+
   /** The first of `rows` is at fault. */
   #finding(kind: Kind, record: number, rows: number[], telling: Telling): Finding {
     const { message, template, other = record, since } = telling;
@@ -241,7 +249,8 @@ export class Words {
   /** `a poll (#4–#5, process 1) returned 7 at offset 3` */
   #saw({ slot, record, row }: Sighting): string {
     const { names, f: called } = this.#ledger.table;
-    const [f, isSend] = [names[called[row] as number] as string, this.#beats.isSend({ slot, record, row })];
+    const f = names[called[row] as number] as string;
+    const isSend = this.#beats.isSend({ slot, record, row });
     const where = slot === NONE ? '' : ` at ${this.#offset(slot)}`;
     return `a ${f} (${this.#span(row)}) ${isSend ? 'put' : 'returned'} ${this.#value(record)}${where}`;
   }
@@ -269,4 +278,9 @@ export class Words {
   #offset(slot: number): string {
     return `offset ${this.#ledger.showOffset(this.#ledger.offsetAt(slot))}`;
   }
+}
+
+function howOftenSent(times: number): string {
+  if (times > 1) return `was sent only ${times} times`;
+  return times === 1 ? 'was sent once' : 'has no send';
 }
