@@ -13,6 +13,9 @@ export interface Half {
   readonly side: 'withdrawal' | 'deposit';
 }
 
+/** How much of a transfer shows in a read. */
+type Share = 'whole' | 'none' | Half['side'];
+
 /** Of the first reads with a wrong total, at least one, returns the one that the fewest halves explain. */
 export function simplestOf(wrong: readonly Reading[], ledger: Ledger): { reading: Reading; halves: readonly Half[] } {
   let best = { reading: wrong[0] as Reading, halves: [] as readonly Half[] };
@@ -44,35 +47,61 @@ function halvesIn(wrong: Reading, { readings, transfers, opening }: Ledger): rea
     );
     if (between.length > MAX_TRANSFERS) continue;
     const change = new Map([...wrong.balances].map(([name, now]) => [name, now - (start.balances.get(name) ?? 0)]));
-    const halves = search(between, change, 1) ?? search(between, change, 2);
+    const halves = new HalfSearch(between, change).find(1) ?? new HalfSearch(between, change).find(2);
     if (halves !== undefined && halves.length > 0) return halves;
   }
   return [];
 }
 
-function search(transfers: readonly Transfer[], change: ReadonlyMap<string, number>, most: number) {
-  const left = new Map(change);
-  const lastUse = new Map(transfers.flatMap(({ from, to }, i) => [[from, i] as const, [to, i] as const]));
-  const move = (account: string, amount: number) => left.set(account, (left.get(account) ?? 0) - amount);
-  let steps = 0;
-  const from = (i: number, spare: number): readonly Half[] | undefined => {
-    const isHopeless = [...left].some(([account, rest]) => rounded(rest) !== 0 && (lastUse.get(account) ?? -1) < i);
-    if (isHopeless || steps++ > MAX_STEPS) return undefined;
-    const transfer = transfers[i];
+/** Decides for one transfer after another how much of it shows, and backtracks, until they make the `change`. */
+class HalfSearch {
+  readonly #transfers: readonly Transfer[];
+  /** By account, the part of the change that the decisions so far do not explain. */
+  readonly #unexplained: Map<string, number>;
+  /** By account, the position of its last transfer. */
+  readonly #lastUse: ReadonlyMap<string, number>;
+  #steps = 0;
+
+  constructor(transfers: readonly Transfer[], change: ReadonlyMap<string, number>) {
+    this.#transfers = transfers;
+    this.#unexplained = new Map(change);
+    this.#lastUse = new Map(transfers.flatMap(({ from, to }, i) => [[from, i] as const, [to, i] as const]));
+  }
+
+  /** Returns at most `maxHalves` halves among the transfers from `position` on, or undefined if none fit. */
+  find(maxHalves: number, position = 0): readonly Half[] | undefined {
+    if (this.#isHopeless(position) || this.#steps > MAX_STEPS) return undefined;
+    this.#steps++;
+    const transfer = this.#transfers[position];
     if (transfer === undefined) return [];
-    const whole = transfer.operation.completion?.type === 'fail' ? [] : ['whole' as const];
-    for (const side of [...whole, 'none', ...(spare > 0 ? (['withdrawal', 'deposit'] as const) : [])] as const) {
-      const isHalf = side === 'withdrawal' || side === 'deposit';
-      const apply = (amount: number): void => {
-        if (side === 'whole' || side === 'withdrawal') move(transfer.from, -amount);
-        if (side === 'whole' || side === 'deposit') move(transfer.to, amount);
-      };
-      apply(transfer.amount);
-      const rest = from(i + 1, spare - Number(isHalf));
-      apply(-transfer.amount);
-      if (rest !== undefined) return isHalf ? [{ transfer, side }, ...rest] : rest;
+    for (const share of sharesOf(transfer, maxHalves)) {
+      const isHalf = share === 'withdrawal' || share === 'deposit';
+      this.#explain(transfer, share, transfer.amount);
+      const rest = this.find(isHalf ? maxHalves - 1 : maxHalves, position + 1);
+      this.#explain(transfer, share, -transfer.amount);
+      if (rest !== undefined) return isHalf ? [{ transfer, side: share }, ...rest] : rest;
     }
     return undefined;
-  };
-  return from(0, most);
+  }
+
+  /** Whether an account has an unexplained change, but no transfer left. */
+  #isHopeless(position: number): boolean {
+    return [...this.#unexplained].some(
+      ([account, rest]) => rounded(rest) !== 0 && (this.#lastUse.get(account) ?? -1) < position,
+    );
+  }
+
+  /** A negative amount takes the decision back. */
+  #explain({ from, to }: Transfer, share: Share, amount: number): void {
+    const unexplained = this.#unexplained;
+    if (share === 'whole' || share === 'withdrawal') unexplained.set(from, (unexplained.get(from) ?? 0) + amount);
+    if (share === 'whole' || share === 'deposit') unexplained.set(to, (unexplained.get(to) ?? 0) - amount);
+  }
+}
+
+/** In the order in which they are tried. */
+function sharesOf({ operation }: Transfer, maxHalves: number): readonly Share[] {
+  const shares: Share[] = operation.completion?.type === 'fail' ? ['none'] : ['whole', 'none'];
+  if (maxHalves > 0) shares.push('withdrawal', 'deposit');
+  return shares;
 }

@@ -74,7 +74,8 @@ function totalOf(balances: Balances): number {
 /** Drivers return large and decimal numbers as text. */
 function moneyOf(value: unknown): number {
   if (typeof value === 'string') return value.trim() === '' ? NaN : Number(value);
-  return typeof value === 'number' ? value : isNumber(value) ? Number(canonical(value)) : NaN;
+  if (typeof value === 'number') return value;
+  return isNumber(value) ? Number(canonical(value)) : NaN;
 }
 
 function balancesOf(value: unknown, where: string): Balances {
