@@ -12,6 +12,7 @@ import {
 } from '../../src/index.js';
 import { phaseStart, plural, until } from '../../src/internal.js';
 import { explainedOperation, type Explained } from '../linearizable/explanation.js';
+import type { Finding } from '../shared/brief.js';
 import { explainedInTime } from '../shared/budget.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { lossBrief, lossesOf, tellLoss, type Loss, type LostElement } from './losses.js';
@@ -63,46 +64,46 @@ function check(history: History, { nemesisTraits }: CheckContext): CheckResult {
   let explained: Explained | undefined;
   const explain = (): readonly Anomaly[] => {
     const losses = lossesOf(elements, faultsOf(history, nemesisTraits).faults, history);
-    const slips = typeSlips(tableOf(additions.length > 0 ? history.clientOperations() : []), undefined);
-    const anomalies = losses.map((loss) =>
-      slips({
-        kind: 'lost-acknowledged',
-        message: tellLoss(loss),
-        brief: lossBrief(loss).brief,
-        ops: loss.ops,
-        culprit: loss.example.read.invoke.index,
-        ...(loss.example.step && { title: 'lost write', tally: plural(elements.length, 'write') }),
-      }),
-    );
+    const withTypeHint = typeSlips(tableOf(additions.length > 0 ? history.clientOperations() : []), undefined);
+    const anomalies = losses.map((loss) => withTypeHint(findingOf(loss, elements.length)));
     const [largest] = losses;
     explained = largest && explanationOf(largest, anomalies[0]?.message ?? '', history);
     return anomalies;
   };
+  const anomalies = elements.length === 0 ? [] : explainedInTime(`An acknowledged ${noun} was lost.`, explain);
   return {
     valid: elements.length === 0,
-    summary:
-      elements.length === 0
-        ? `no acknowledged ${noun} was lost (${plural(total, noun)})`
-        : `${elements.length} of ${plural(total, `acknowledged ${noun}`)} ` +
-          `${elements.length === 1 ? 'is' : 'are'} missing from the final reads`,
-    anomalies: elements.length === 0 ? [] : explainedInTime(`An acknowledged ${noun} was lost.`, explain),
+    summary: summaryOf(elements.length, total, noun),
+    anomalies,
     extent: { unit: 'write', total, affected: elements.length, state: 'lost' },
     details: { acknowledged: total, lost: elements.length, ...(explained && { explained }) },
   };
 }
 
+function summaryOf(missing: number, total: number, noun: string): string {
+  if (missing === 0) return `no acknowledged ${noun} was lost (${plural(total, noun)})`;
+  const are = missing === 1 ? 'is' : 'are';
+  return `${missing} of ${plural(total, `acknowledged ${noun}`)} ${are} missing from the final reads`;
+}
+
+/** `total` counts the elements of all losses. */
+function findingOf(loss: Loss, total: number): Finding {
+  return {
+    kind: 'lost-acknowledged',
+    message: tellLoss(loss),
+    brief: lossBrief(loss).brief,
+    ops: loss.ops,
+    culprit: loss.example.read.invoke.index,
+    ...(loss.example.step && { title: 'lost write', tally: plural(total, 'write') }),
+  };
+}
+
 /** The proof of a loss, so that the page of explanations can lead with the same finding as the verdict. */
-function explanationOf({ example: { add, read, key, step } }: Loss, message: string, history: History): Explained {
+function explanationOf({ example }: Loss, message: string, history: History): Explained {
+  const { add, read, key } = example;
   return {
     ...(key === undefined ? {} : { key }),
-    model:
-      step === undefined
-        ? add.invoke.f === 'add'
-          ? 'set'
-          : 'append-list'
-        : step.isList
-          ? 'list-append'
-          : 'multi-register',
+    model: modelNameOf(example),
     message,
     operations: [add, read].map(explainedOperation),
     hidden: (history.byKey().get(key)?.length ?? 2) - 2,
@@ -111,6 +112,11 @@ function explanationOf({ example: { add, read, key, step } }: Loss, message: str
     blocked: read.invoke.index,
     without: [],
   };
+}
+
+function modelNameOf({ add, step }: LostElement): string {
+  if (step !== undefined) return step.isList ? 'list-append' : 'multi-register';
+  return add.invoke.f === 'add' ? 'set' : 'append-list';
 }
 
 /** Lists the lost elements. Linear in the number of operations and the size of the reads. */
@@ -128,12 +134,12 @@ function lostOf(key: Key | undefined, operations: readonly Operation[]): readonl
   const everRead = new Set(reads.flatMap((read) => [...elementsOf(read)]));
   return operations.flatMap((add): readonly LostElement[] => {
     if (!isAddition(add) || add.completion?.type !== 'ok') return [];
-    const [element, acknowledged] = [canonical(add.invoke.value), add.completion.index];
+    const element = canonical(add.invoke.value);
+    const acknowledged = add.completion.index;
     const later = last.filter(({ read }) => read.invoke.index > acknowledged);
     const [first] = later;
-    return first === undefined || later.some(({ elements }) => elements.has(element))
-      ? []
-      : [{ add, key, read: first.read, wasRead: everRead.has(element) }];
+    if (first === undefined || later.some(({ elements }) => elements.has(element))) return [];
+    return [{ add, key, read: first.read, wasRead: everRead.has(element) }];
   });
 }
 

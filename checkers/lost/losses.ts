@@ -1,11 +1,13 @@
 import { answeredBy, NS_PER_S, type History, type Key, type Operation, type RecordedFault } from '../../src/index.js';
 import { groupBy, isRace, leaderNote, plural, scenesOf, showCount, showTime } from '../../src/internal.js';
 import { brief, type Brief } from '../shared/brief.js';
-
 import { eventsOf, listOf, showValue } from '../shared/words.js';
 
 /** Replication lags, and a cut takes hold before it is recorded, so a loss may reach this far beyond its fault. */
 const NEAR_NS = NS_PER_S;
+
+/** A name of a list or register that needs no quotes. */
+const SHORT_WORD = /^\w{1,12}$/;
 
 /** An acknowledged addition whose element is in none of the final reads. */
 export interface LostElement {
@@ -47,6 +49,7 @@ export function lossesOf(
   for (const element of elements) {
     const time = timeOf(element);
     const fault = blamed(scenes, time, nodeOf(element));
+    // Each fault has two groups, with the IDs `id` and `id + 1`.
     const id = 2 * (fault?.startIndex ?? -1);
     const previous = groups.get(id)?.elements.at(-1);
     // Elements that were acknowledged well after both the fault and its loss had ended are reported separately.
@@ -74,62 +77,58 @@ export function lossesOf(
 }
 
 export function lossBrief({ elements, example, node }: Loss): Brief {
+  const subject = node === undefined ? 'The system' : '{node}';
+  const isOne = elements.length === 1;
   if (example.step !== undefined) {
-    const more =
-      elements.length === 1 ? ', but it is' : ` and ${plural(elements.length - 1, 'more write')}, but they are`;
-    const what = `${example.step.isList ? 'append' : 'write'} of {0} to {1} {in key}${more}`;
-    const { value, name } = example.step;
-    const plain = /^\w{1,12}$/.test(String(name)) ? what.replace('{1}', String(name)) : what;
-    return brief(
-      example.add,
-      `${node === undefined ? 'The system' : '{node}'} committed the ${plain} lost.`,
-      value,
-      name,
-    );
+    const { value, name, isList } = example.step;
+    const target = SHORT_WORD.test(String(name)) ? String(name) : '{1}';
+    const write = `${isList ? 'append' : 'write'} of {0} to ${target} {in key}`;
+    const more = isOne ? ', but it is' : ` and ${plural(elements.length - 1, 'more write')}, but they are`;
+    return brief(example.add, `${subject} committed the ${write}${more} lost.`, value, name);
   }
   const which = example === elements[0] ? 'starting with' : 'including';
-  const what =
-    elements.length === 1
-      ? '{argument} {for key}, but it is'
-      : `${plural(elements.length, 'element')}, ${which} {argument} {for key}, that are`;
-  return brief(
-    example.add,
-    `${node === undefined ? 'The system' : '{node}'} acknowledged ${what} missing from the final reads.`,
-  );
+  const object = isOne
+    ? '{argument} {for key}, but it is'
+    : `${plural(elements.length, 'element')}, ${which} {argument} {for key}, that are`;
+  return brief(example.add, `${subject} acknowledged ${object} missing from the final reads.`);
 }
 
 /**
  * Describes a loss: its size, the acknowledging nodes, the time, the fault, the next leader, and any earlier reads.
  * `item` is a broker's word for an element. Brokers confirm, because there it is the consumer that acknowledges.
  */
-export function tellLoss(
-  { elements, example, node, fault, successor }: Loss,
-  proof = 'no final read contains',
-  item?: 'message' | 'record',
-): string {
-  const times = elements.map(timeOf);
-  const [from, to] = [seconds(times[0] ?? 0), seconds(times.at(-1) ?? 0)];
-  const one = elements.length === 1;
+export function tellLoss(loss: Loss, proof = 'no final read contains', item?: 'message' | 'record'): string {
+  const { elements, example, successor } = loss;
   const verb = item === undefined ? 'acknowledged' : 'confirmed';
   const noun = `${verb} ${item ?? (example.step?.isList === false ? 'write' : 'element')}`;
-  const what = one
-    ? `The ${noun} ${showValue((example.step ?? example.add.invoke).value)} is gone`
-    : `${plural(elements.length, noun)} are gone`;
+  const size =
+    elements.length === 1
+      ? `The ${noun} ${showValue((example.step ?? example.add.invoke).value)} is gone: ${proof} it.`
+      : `${plural(elements.length, noun)} are gone: ${proof} them.`;
+  const sentences = [size, tellAcknowledgment(loss, verb)];
+  if (successor !== undefined) sentences.push(`${successor.node} became the leader at ${seconds(successor.time)}.`);
+  if (elements.some(({ wasRead }) => wasRead)) sentences.push(tellEarlierReads(elements));
+  return sentences.join(' ');
+}
+
+/** `All were acknowledged by n1 at 2.5 s, while it was cut off from n2 (...).` */
+function tellAcknowledgment({ elements, example, node, fault }: Loss, verb: string): string {
+  const times = elements.map(timeOf);
+  const from = seconds(times[0] ?? 0);
+  const to = seconds(times.at(-1) ?? 0);
   const when = from === to ? `at ${from}` : `between ${from} and ${to}`;
   const by = node === undefined ? sharesOf(elements) : ` by ${node}`;
-  const who = `${one ? 'It was' : 'All were'} ${verb}${by} ${when}`;
+  const start = `${elements.length === 1 ? 'It was' : 'All were'} ${verb}${by} ${when}`;
+  if (fault === undefined) return `${start}.`;
   const during = times.filter((time) => isActive(fault, time)).length;
   const part = during > 0 && during < times.length ? `${showCount(during)} of them ` : '';
-  const under = fault === undefined ? '' : `, ${part}${sufferedBy(node, fault, timeOf(example))}`;
-  const next = successor === undefined ? '' : ` ${successor.node} became the leader at ${seconds(successor.time)}.`;
+  return `${start}, ${part}${sufferedBy(node, fault, timeOf(example))}.`;
+}
+
+function tellEarlierReads(elements: readonly LostElement[]): string {
+  if (elements.length === 1) return 'It had been read before.';
   const read = elements.filter(({ wasRead }) => wasRead).length;
-  const seen =
-    read === 0
-      ? ''
-      : one
-        ? ' It had been read before.'
-        : ` ${read === elements.length ? 'All' : read} of them had been read before.`;
-  return `${what}: ${proof} ${one ? 'it' : 'them'}. ${who}${under}.${next}${seen}`;
+  return `${read === elements.length ? 'All' : read} of them had been read before.`;
 }
 
 /** ` (20 by n1 and 3 by n2)`, as far as the nodes are known. */
@@ -159,23 +158,26 @@ function isActive(fault: RecordedFault | undefined, time: number): boolean {
  */
 function blamed(faults: readonly RecordedFault[], time: number, node: string | undefined): RecordedFault | undefined {
   if (faults.length === 0) return undefined;
-  const then = faults.filter((fault) => isActive(fault, time));
-  const hits = (fault: RecordedFault): boolean =>
-    node === undefined
-      ? fault.grudge !== undefined || fault.harm.state === 'partly cut'
-      : cutOff(node, fault) !== undefined || fault.targets.includes(node);
-  const about = then.findLast(hits);
-  if (about !== undefined) return about;
-  const next = faults.find(
-    (fault) =>
-      fault.from > time &&
-      (fault.harm.losesData === true
-        ? node === undefined || fault.targets.includes(node)
-        : fault.from < time + NEAR_NS && hits(fault)),
-  );
-  const last = then.at(-1) ?? faults.findLast(({ ending }) => ending < time);
+  const active = faults.filter((fault) => isActive(fault, time));
+  const hit = active.findLast((fault) => hits(fault, node));
+  if (hit !== undefined) return hit;
+  const next = faults.find((fault) => canUndo(fault, time, node));
+  const last = active.at(-1) ?? faults.findLast(({ ending }) => ending < time);
   if (next === undefined || last === undefined) return next ?? last;
-  return last.ending >= time || next.from - time < time - last.ending ? next : last;
+  const isNextNearer = next.from - time < time - last.ending;
+  return active.length > 0 || isNextNearer ? next : last;
+}
+
+function hits(fault: RecordedFault, node: string | undefined): boolean {
+  if (node === undefined) return fault.grudge !== undefined || fault.harm.state === 'partly cut';
+  return cutOff(node, fault) !== undefined || fault.targets.includes(node);
+}
+
+/** Whether a later fault can lose what a node acknowledged at this time. */
+function canUndo(fault: RecordedFault, time: number, node: string | undefined): boolean {
+  if (fault.from <= time) return false;
+  if (fault.harm.losesData === true) return node === undefined || fault.targets.includes(node);
+  return fault.from < time + NEAR_NS && hits(fault, node);
 }
 
 function sufferedBy(node: string | undefined, fault: RecordedFault, time: number): string {

@@ -1,7 +1,7 @@
 /** Finds the acknowledged writes of transactions that the final reads of a run lack. */
-import { canonical, type History, type Operation } from '../../src/index.js';
-import { isReadStep, stepsOf } from '../../src/internal.js';
-import { finalPhaseOf } from '../shared/final-phase.js';
+import { canonical, type History, type Key, type Operation } from '../../src/index.js';
+import { groupBy, isReadStep, stepsOf } from '../../src/internal.js';
+import { finalPhaseOf, type FinalPhase } from '../shared/final-phase.js';
 import type { LostElement } from './losses.js';
 
 interface Write {
@@ -28,25 +28,35 @@ export function lostInTransactions(history: History): { acknowledged: number; el
   const final = finalPhaseOf(history);
   const elements: LostElement[] = [];
   let acknowledged = 0;
-  for (const [key, operations] of history.byKey())
+  for (const [key, operations] of history.byKey()) {
     for (const item of itemsOf(operations)) {
       const due = item.writes.filter(({ operation }) => final.follows(operation));
       acknowledged += due.length;
-      const finals = item.reads.filter(({ operation }) => final.includes(operation));
-      const read = finals.at(-1)?.operation;
-      if (read === undefined || !final.isEveryNode(finals.map(({ operation }) => operation))) continue;
-      const valuesIn = (reads: Item['reads']): ReadonlySet<string> =>
-        new Set(reads.flatMap(({ value }) => (item.isList ? value : [value])).map((value) => canonical(value)));
-      const shown = valuesIn(finals);
-      const isLost = item.isList ? (value: string) => !shown.has(value) : undone(item, shown, final.includes);
-      const lost = due.filter(({ value }) => isLost(canonical(value)));
-      const everRead = valuesIn(lost.length === 0 ? [] : item.reads);
-      for (const { operation, value } of lost) {
-        const step = { name: item.name, value, isList: item.isList };
-        elements.push({ add: operation, key, read, wasRead: everRead.has(canonical(value)), step });
-      }
+      for (const element of lostOf(item, due, key, final)) elements.push(element);
     }
+  }
   return { acknowledged, elements };
+}
+
+/** Those of the `due` writes to an item that its final reads lack. */
+function lostOf(item: Item, due: readonly Write[], key: Key | undefined, final: FinalPhase): readonly LostElement[] {
+  const finals = item.reads.filter(({ operation }) => final.includes(operation));
+  const read = finals.at(-1)?.operation;
+  if (read === undefined || !final.isEveryNode(finals.map(({ operation }) => operation))) return [];
+  const shown = valuesIn(finals, item);
+  const isLost = item.isList ? (value: string) => !shown.has(value) : undone(item, shown, final.includes);
+  const lost = due.filter(({ value }) => isLost(canonical(value)));
+  if (lost.length === 0) return [];
+  const everRead = valuesIn(item.reads, item);
+  return lost.map(({ operation, value }) => {
+    const step = { name: item.name, value, isList: item.isList };
+    return { add: operation, key, read, wasRead: everRead.has(canonical(value)), step };
+  });
+}
+
+/** The values of a register or the elements of a list that some reads show, in canonical form. */
+function valuesIn(reads: Item['reads'], { isList }: Item): ReadonlySet<string> {
+  return new Set(reads.flatMap(({ value }) => (isList ? value : [value])).map((value) => canonical(value)));
 }
 
 /**
@@ -56,12 +66,12 @@ export function lostInTransactions(history: History): { acknowledged: number; el
 function undone({ writes }: Item, shown: ReadonlySet<string>, isFinal: (operation: Operation) => boolean) {
   const byValue = new Map(writes.map((write) => [canonical(write.value), write]));
   if (byValue.size < writes.length || byValue.has('null')) return () => false;
-  const successors = new Map<string | undefined, string[]>();
-  for (const [value, { replaced }] of byValue)
-    if (successors.get(replaced)?.push(value) === undefined) successors.set(replaced, [value]);
+  const successors = groupBy(byValue.keys(), (value) => byValue.get(value)?.replaced);
   const laterThan = (value: string): ReadonlySet<string> => {
     const later = new Set(value === 'null' ? byValue.keys() : successors.get(value));
-    for (const each of later) for (const next of successors.get(each) ?? []) later.add(next);
+    for (const reached of later) {
+      for (const next of successors.get(reached) ?? []) later.add(next);
+    }
     later.delete(value);
     return later;
   };
@@ -88,13 +98,15 @@ function itemsOf(operations: readonly Operation[]): Iterable<Item> {
       const id = typeof name === 'string' ? `"${name}` : canonical(name);
       const item: Item = items.get(id) ?? { name, isList: false, writes: [], reads: [] };
       items.set(id, item);
-      if (!isReadStep(step)) {
+      if (isReadStep(step)) {
+        if (!isOk) continue;
+        if (!written.has(item)) item.reads.push({ operation, value });
+      } else {
         item.isList ||= f === 'append';
         const replaced = item.isList || !known.has(item) ? undefined : canonical(known.get(item));
         item.writes.push({ operation, value, replaced });
         written.add(item);
-      } else if (!isOk) continue;
-      else if (!written.has(item)) item.reads.push({ operation, value });
+      }
       known.set(item, value);
     }
   }
