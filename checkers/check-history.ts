@@ -33,14 +33,14 @@ export async function checkHistory(
 
 async function checkPlain(table: OpTable, chosen: AnyModel, options: CheckOptions): Promise<CheckResult> {
   const result = await inTime(options, () => checkInParallel(table, chosen, options));
+  if (result.valid !== false || options.explain === false || chosen.register === undefined) return result;
+  return withWeakerPromises(result, table, chosen, options);
+}
+
+/** Adds to the violation of a register which weaker promises still hold, unless the history is too long for that. */
+function withWeakerPromises(result: CheckResult, table: OpTable, chosen: AnyModel, options: CheckOptions): CheckResult {
   const searched = result.details?.searched !== 0;
-  if (
-    result.valid !== false ||
-    options.explain === false ||
-    chosen.register === undefined ||
-    table.size > (searched ? MAX_TO_SEARCH : MAX_FOR_PROMISES)
-  )
-    return result;
+  if (table.size > (searched ? MAX_TO_SEARCH : MAX_FOR_PROMISES)) return result;
   const limits = beforePrinting(options, result.anomalies.length);
   const how = {
     initial: chosen.init(options.initial),

@@ -222,16 +222,16 @@ function levelsResult(
   const decision = decideIsolation(transactions, level, budgetOf(limits));
   const judged = (): CheckResult & Pick<IsolationResult, 'levels' | 'coverage'> => {
     if ('repeated' in decision) {
-      const found = linearizable(input.operations, modelOf(name), limits);
-      if (found.valid !== true && level !== STRICT) throw repeatedError(transactions, decision);
-      return { ...found, ...decisionBySearch(transactions, found) };
+      const searched = linearizable(input.operations, modelOf(name), limits);
+      if (searched.valid !== true && level !== STRICT) throw repeatedError(transactions, decision);
+      return { ...searched, ...decisionBySearch(transactions, searched) };
     }
     const explained = limits.explain === false ? { ...decision, groups: [] } : decision;
     const result = isolationResult(transactions, explained, level);
     return { ...withTypeSlips(result, transactions, limits.initial), ...decision };
   };
   const { valid, summary, anomalies, levels, coverage } = judged();
-  const strongest = strongestOf(ISOLATION_LEVELS.filter((each) => levels[each] === true));
+  const strongest = strongestOf(ISOLATION_LEVELS.filter((candidate) => levels[candidate] === true));
   const whole = { valid, summary, anomalies: located(anomalies, input), levels, strongest, coverage };
   return withQuestion(whole, { operations: input.operations, model: name, limits }, (other, _, how) => {
     const steps = transactionsIn(other, { hasLists: name === 'list-append', initial: how.initial });
@@ -243,12 +243,14 @@ function levelsResult(
 /** The first write tells lists from registers. Without one, an initial value or a read of an array does. */
 function inferredModel(operations: readonly Operation[], initial: unknown): TransactionModel {
   let readsList = false;
-  for (const { invoke, completion } of operations)
-    for (const value of [invoke.value, completion?.value])
+  for (const { invoke, completion } of operations) {
+    for (const value of [invoke.value, completion?.value]) {
       for (const [f, , seen] of microOpsOf(value, ['append', 'w', 'write']) ?? []) {
         if (!isRead(f)) return f === 'append' ? 'list-append' : 'multi-register';
         readsList ||= Array.isArray(seen);
       }
+    }
+  }
   return readsList && (initial ?? null) === null ? 'list-append' : 'multi-register';
 }
 

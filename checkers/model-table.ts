@@ -206,7 +206,8 @@ function laggingRow(model: EventualModel): ModelRow {
     promises: { [EVENTUAL]: { sentence: EVENTUAL_SENTENCE, checkers: [{ checker: EVENTUAL, options: { model } }] } },
     // It takes a read that lags for a loss.
     replaces: ['lost'],
-    ...(model === 'append-list' ? { alias: 'append' } : model === 'counter' && { alias: 'counter' }),
+    ...(model === 'append-list' && { alias: 'append' }),
+    ...(model === 'counter' && { alias: 'counter' }),
   };
 }
 
@@ -218,7 +219,10 @@ function transactionRow(model: TransactionModel): ModelRow {
   });
   const { name, description, operations } = modelOf(model);
   return {
-    ...{ name, description, operations, sequential: modelOf(model) },
+    name,
+    description,
+    operations,
+    sequential: modelOf(model),
     ...guaranteeOf(),
     transactions: { hasLists: model === 'list-append' },
     promises: isolationPromises(guaranteeOf),
@@ -227,14 +231,14 @@ function transactionRow(model: TransactionModel): ModelRow {
   };
 }
 
+function sequentialRow(model: AnyModel): ModelRow {
+  if (isTransactionModel(model.name)) return transactionRow(model.name);
+  if (isEventualModel(model.name)) return laggingRow(model.name);
+  return withDrain(linearizableRow(model));
+}
+
 const ROWS: readonly ModelRow[] = [
-  ...Object.values(models).map((model) =>
-    isTransactionModel(model.name)
-      ? transactionRow(model.name)
-      : isEventualModel(model.name)
-        ? laggingRow(model.name)
-        : withDrain(linearizableRow(model)),
-  ),
+  ...Object.values(models).map(sequentialRow),
   QUEUE,
   LOG,
   bankRow('bank', ', with no negative balance'),

@@ -103,49 +103,52 @@ export function acceptHistory(history: GivenHistory, isOperation: IsOperation): 
 
 function acceptEvents(items: readonly unknown[], isOperation: IsOperation): Accepted {
   const parsed = items.map((item, i) => eventOf(fieldsOf(item, `event ${i}`, EVENT), i));
-  const names = new Set(
-    parsed.flatMap(({ process, type, f }) =>
-      typeof process === 'string' && type === 'invoke' && isNamedClient(process, { type, f }, false, isOperation)
-        ? [process]
-        : [],
-    ),
-  );
-  if (
-    parsed.length > 0 &&
-    parsed.every(({ process, type }) => typeof process === 'string' && (type === 'invoke' || !names.has(process)))
-  ) {
-    throw inputError(
-      'event 0',
-      `process: ${JSON.stringify(parsed[0]?.process)} is a name, like all other processes, and none completes an ` +
-        'operation of the model',
-      'Give every client a whole number. Names are for processes that are not checked, such as a nemesis.',
-    );
-  }
-  const numbers = numbersFor(
-    names,
-    parsed.flatMap(({ process }) => (typeof process === 'number' ? [process] : [])),
-  );
-  const ops =
-    names.size === 0
-      ? parsed
-      : parsed.map((op) =>
-          typeof op.process === 'string' ? { ...op, process: numbers.get(op.process) ?? op.process } : op,
-        );
-  const { operations } = History.from(ops);
-  for (const { invoke, completion } of operations) {
-    if (completion !== undefined && completion.f !== invoke.f)
-      throw inputError(
-        `event ${completion.index}`,
-        `process ${completion.process} completes ${completion.f}, but it invoked ${invoke.f} (event ${invoke.index})`,
-        'Give a completion the same f as its invocation.',
-      );
-  }
+  const { operations } = History.from(withNumberedClients(parsed, isOperation));
+  for (const operation of operations) assertSameName(operation);
   return {
     noun: 'event',
     operations: operations.filter(({ invoke }) => typeof invoke.process === 'number'),
     at: (events) => events,
     hasProcesses: true,
   };
+}
+
+/** Gives a number to each named process that is a client. */
+function withNumberedClients(ops: readonly Op[], isOperation: IsOperation): readonly Op[] {
+  const names = new Set<string>();
+  for (const { process, type, f } of ops) {
+    if (typeof process !== 'string' || type !== 'invoke') continue;
+    if (isNamedClient(process, { type, f }, false, isOperation)) names.add(process);
+  }
+  assertHasClient(ops, names);
+  if (names.size === 0) return ops;
+  const taken = ops.map(({ process }) => process).filter((process) => typeof process === 'number');
+  const numbers = numbersFor(names, taken);
+  return ops.map((op) =>
+    typeof op.process === 'string' ? { ...op, process: numbers.get(op.process) ?? op.process } : op,
+  );
+}
+
+function assertHasClient(ops: readonly Op[], namedClients: ReadonlySet<string>): void {
+  const [first] = ops;
+  const showsClient = ({ process, type }: Op): boolean =>
+    typeof process === 'number' || (type !== 'invoke' && namedClients.has(process));
+  if (first === undefined || ops.some(showsClient)) return;
+  throw inputError(
+    'event 0',
+    `process: ${JSON.stringify(first.process)} is a name, like all other processes, and none completes an ` +
+      'operation of the model',
+    'Give every client a whole number. Names are for processes that are not checked, such as a nemesis.',
+  );
+}
+
+function assertSameName({ invoke, completion }: Operation): void {
+  if (completion === undefined || completion.f === invoke.f) return;
+  throw inputError(
+    `event ${completion.index}`,
+    `process ${completion.process} completes ${completion.f}, but it invoked ${invoke.f} (event ${invoke.index})`,
+    'Give a completion the same f as its invocation.',
+  );
 }
 
 function eventOf(fields: Fields, index: number): Op {
@@ -178,7 +181,7 @@ function eventOf(fields: Fields, index: number): Op {
 }
 
 function errorIn({ error }: Fields): Pick<Op, 'error'> {
-  const parts: unknown[] = Array.isArray(error) ? error : isRecord(error) ? [error['code'], error['message']] : [error];
+  const parts: readonly unknown[] = isRecord(error) ? [error['code'], error['message']] : [error].flat();
   const [code, message] = parts.filter((part) => typeof part === 'string' || typeof part === 'number').map(String);
   return code === undefined ? {} : { error: { code, ...(message !== undefined && { message }) } };
 }
@@ -228,56 +231,48 @@ function acceptOperations(items: readonly unknown[]): Accepted {
 
 function draftsOf(fields: Fields, item: number): readonly Draft[] {
   const where = `operation ${item}`;
-  const { start, end, process = item } = fields;
-  if (!isTime(start))
-    throw inputError(
-      where,
-      `start: expected a number, found ${shown(start)}`,
-      `${OPERATION} Take all times from one clock, such as performance.now.`,
-    );
-  if (end !== undefined && !isTime(end))
-    throw inputError(where, `end: expected a number, or nothing, found ${shown(end)}`, OPERATION);
-  if (end !== undefined && end < start)
-    throw inputError(
-      where,
-      `it ends (${end}) before it starts (${start})`,
-      'Take both times from one monotonic clock, such as performance.now.',
-    );
-  if (!isNumber(process))
-    throw inputError(
-      where,
-      `process: expected a whole number from 0 up, or nothing, found ${shown(process)}`,
-      OPERATION,
-    );
-  const type = fields.type ?? (end === undefined ? 'info' : 'ok');
+  const { start, end } = timesIn(fields, where);
+  const { process = item } = fields;
+  if (!isNumber(process)) {
+    const message = `process: expected a whole number from 0 up, or nothing, found ${shown(process)}`;
+    throw inputError(where, message, OPERATION);
+  }
+  const type = outcomeIn(fields, where);
+  const common = { process, f: nameIn(fields, where), ...keyIn(fields, where) };
+  const argument = dataIn(fields, 'value', where);
+  const invoke: Draft = { item, event: { time: start, type: 'invoke', value: argument, ...common } };
+  if (end === undefined) return [invoke];
+  const value = type === 'ok' ? dataIn(fields, 'result', where) : argument;
+  return [invoke, { item, event: { time: end, type, value, ...common, ...errorIn(fields) } }];
+}
+
+function timesIn({ start, end }: Fields, where: string): { readonly start: number; readonly end?: number } {
+  if (!isTime(start)) {
+    const hint = `${OPERATION} Take all times from one clock, such as performance.now.`;
+    throw inputError(where, `start: expected a number, found ${shown(start)}`, hint);
+  }
+  if (end === undefined) return { start };
+  if (!isTime(end)) throw inputError(where, `end: expected a number, or nothing, found ${shown(end)}`, OPERATION);
+  if (end < start) {
+    const hint = 'Take both times from one monotonic clock, such as performance.now.';
+    throw inputError(where, `it ends (${end}) before it starts (${start})`, hint);
+  }
+  return { start, end };
+}
+
+function outcomeIn(fields: Fields, where: string): 'ok' | 'fail' | 'info' {
+  const hasEnd = fields.end !== undefined;
+  const type = fields.type ?? (hasEnd ? 'ok' : 'info');
   if (type !== 'ok' && type !== 'fail' && type !== 'info')
     throw inputError(where, `type: expected ok, fail or info, found ${shown(type)}`, OPERATION);
-  if (end === undefined && type !== 'info')
+  if (hasEnd) return type;
+  if (type !== 'info')
     throw inputError(where, `it is ${type}, but has no end`, 'Set end to the time when it completed.');
-  if (end === undefined && (fields.result ?? null) !== null)
-    throw inputError(
-      where,
-      'it has a result, but no end',
-      'Set end to the time when the result arrived, or omit both if there was no result.',
-    );
-  const common = { process, f: nameIn(fields, where), ...keyIn(fields, where) };
-  const value = dataIn(fields, 'value', where);
-  const invoke = { item, event: { time: start, type: 'invoke' as const, value, ...common } };
-  return end === undefined
-    ? [invoke]
-    : [
-        invoke,
-        {
-          item,
-          event: {
-            time: end,
-            type,
-            value: type === 'ok' ? dataIn(fields, 'result', where) : value,
-            ...common,
-            ...errorIn(fields),
-          },
-        },
-      ];
+  if ((fields.result ?? null) !== null) {
+    const hint = 'Set end to the time when the result arrived, or omit both if there was no result.';
+    throw inputError(where, 'it has a result, but no end', hint);
+  }
+  return type;
 }
 
 function fieldsOf(item: unknown, where: string, form: string): Fields {
@@ -318,13 +313,9 @@ function isTime(value: unknown): value is number {
 }
 
 function nameOf(value: unknown): string {
-  return value === null
-    ? 'null'
-    : Array.isArray(value)
-      ? 'an array'
-      : typeof value === 'object'
-        ? 'an object'
-        : shown(value);
+  if (value === null) return 'null';
+  if (Array.isArray(value)) return 'an array';
+  return typeof value === 'object' ? 'an object' : shown(value);
 }
 
 function shown(value: unknown): string {

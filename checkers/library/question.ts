@@ -1,5 +1,5 @@
 import { canonical, tableOf, type Anomaly, type Operation, type Verdict } from '../../src/index.js';
-import { guessesAbout, sampleOf } from '../misreading/guesses.js';
+import { guessesAbout, sampleOf, type Guess } from '../misreading/guesses.js';
 import { budgetOf, remainingMs, within, type Limits as Resources } from '../shared/budget.js';
 
 interface Limits extends Resources {
@@ -18,34 +18,33 @@ export function withQuestion<R extends { readonly valid: Verdict; readonly anoma
 ): R & { readonly question?: string } {
   if (result.valid !== false || limits.explain === false) return result;
   const budget = budgetOf({ ...limits, timeLimitMs: limits.timeLimitMs / 4 });
-  return (
-    within(budget, () => {
-      const sample = sampleOf(tableOf(operations), result.anomalies[0]);
-      for (const guess of guessesAbout(sample, model, limits.initial)) {
-        const { init = { value: limits.initial }, rewrite = (same: readonly Operation[]) => same } = guess;
-        const holds = (some: readonly Operation[]): boolean => {
-          const how = { ...limits, initial: init.value, timeLimitMs: remainingMs(budget), explain: false };
-          try {
-            return check(rewrite(some), guess.model ?? model, how) === true;
-          } catch {
-            return false;
-          }
-        };
-        if (!holds(sample) || (sample.length < operations.length && !holds(operations))) continue;
-        const steps = [
-          guess.edit,
-          guess.model && `use the model ${guess.model}`,
-          guess.keyed && 'give each operation its key as `key`',
-          guess.init &&
-            (init.value === undefined ? 'leave out `initial`' : `pass { initial: ${canonical(init.value)} }`),
-        ];
-        const remedy = steps
-          .filter(Boolean)
-          .join(', and ')
-          .replace(/^./, (first) => first.toUpperCase());
-        return { ...result, question: `${guess.question} ${remedy}. The history is then valid.` };
-      }
-      return undefined;
-    }) ?? result
-  );
+  const isValidUnder = (guess: Guess, part: readonly Operation[]): boolean => {
+    const initial = guess.init === undefined ? limits.initial : guess.init.value;
+    const guessLimits = { ...limits, initial, timeLimitMs: remainingMs(budget), explain: false };
+    try {
+      return check(guess.rewrite?.(part) ?? part, guess.model ?? model, guessLimits) === true;
+    } catch {
+      return false;
+    }
+  };
+  const confirmed = within(budget, () => {
+    const sample = sampleOf(tableOf(operations), result.anomalies[0]);
+    const isWhole = sample.length === operations.length;
+    return guessesAbout(sample, model, limits.initial).find(
+      (guess) => isValidUnder(guess, sample) && (isWhole || isValidUnder(guess, operations)),
+    );
+  });
+  if (confirmed === undefined) return result;
+  return { ...result, question: `${confirmed.question} ${remedyFor(confirmed)}. The history is then valid.` };
+}
+
+/** What a user of the library must change if the guess is right. */
+function remedyFor({ edit, model, keyed, init }: Guess): string {
+  const steps: string[] = [];
+  if (edit !== undefined) steps.push(edit);
+  if (model !== undefined) steps.push(`use the model ${model}`);
+  if (keyed) steps.push('give each operation its key as `key`');
+  if (init !== undefined)
+    steps.push(init.value === undefined ? 'leave out `initial`' : `pass { initial: ${canonical(init.value)} }`);
+  return steps.join(', and ').replace(/^./, (first) => first.toUpperCase());
 }

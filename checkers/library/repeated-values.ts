@@ -5,8 +5,16 @@ import { ISOLATION_LEVELS } from '../isolation/levels.js';
 import { STRICT } from '../isolation/names.js';
 
 const NO_COVERAGE: Coverage = {
-  ...{ committed: 0, failed: 0, unknown: 0, reads: 0, readsOfOthers: 0 },
-  ...{ keys: 0, unknownButSeen: 0, keysReadLast: 0, openPairs: 0, missingAppends: 0 },
+  committed: 0,
+  failed: 0,
+  unknown: 0,
+  reads: 0,
+  readsOfOthers: 0,
+  keys: 0,
+  unknownButSeen: 0,
+  keysReadLast: 0,
+  openPairs: 0,
+  missingAppends: 0,
 };
 
 /** What is known if a check had to be interrupted. */
@@ -29,7 +37,8 @@ export function decisionBySearch(
 function coverageOf({ size, outcome, firstStep, isWrite, key, value }: Transactions): Coverage {
   const count = (type: keyof typeof OUTCOME): number => outcome.filter((one) => one === OUTCOME[type]).length;
   const lastWriter = new Map<number | undefined, number>();
-  let [reads, readsOfOthers] = [0, 0];
+  let reads = 0;
+  let readsOfOthers = 0;
   for (let row = 0; row < size; row++) {
     if (outcome[row] !== OUTCOME.ok) continue;
     for (let step = firstStep[row] as number; step < (firstStep[row + 1] as number); step++) {
