@@ -58,16 +58,29 @@ function lockProbe(key: Key, grantOf: (attempt: number) => number): Generator {
   });
 }
 
-function after(state: State, { type, f, error }: Op): State {
-  if (type === 'invoke') return state;
-  const { attempt, holds, doubted } = state;
-  const next: State = { ...state, f: 'acquire', attempt: attempt + 1, holds: false };
-  if (f === 'acquire') {
-    if (type === 'ok') return { ...state, f: 'release', holds: true };
-    const left = type === 'info' ? [attempt, ...doubted] : doubted;
-    return left.length === 0 ? next : { ...state, f: 'release', doubted: left };
-  }
-  if (holds) return type === 'ok' ? { ...state, done: true } : error?.code === 'not-held' ? next : state;
-  const [first = attempt, ...others] = doubted;
-  return { ...next, doubted: type === 'ok' ? others : [...others, first] };
+function after(state: State, event: Op): State {
+  if (event.type === 'invoke') return state;
+  if (event.f === 'acquire') return afterAcquire(state, event);
+  return state.holds ? afterRelease(state, event) : afterReleaseOfDoubted(state, event);
+}
+
+function afterAcquire(state: State, { type }: Op): State {
+  if (type === 'ok') return { ...state, f: 'release', holds: true };
+  const doubted = type === 'info' ? [state.attempt, ...state.doubted] : state.doubted;
+  return doubted.length === 0 ? nextAttempt(state) : { ...state, f: 'release', doubted };
+}
+
+function afterRelease(state: State, { type, error }: Op): State {
+  if (type === 'ok') return { ...state, done: true };
+  return error?.code === 'not-held' ? nextAttempt(state) : state;
+}
+
+/** A grant that could not be released may still take effect, so it goes to the end of the line. */
+function afterReleaseOfDoubted(state: State, { type }: Op): State {
+  const [first = state.attempt, ...others] = state.doubted;
+  return { ...nextAttempt(state), doubted: type === 'ok' ? others : [...others, first] };
+}
+
+function nextAttempt(state: State): State {
+  return { ...state, f: 'acquire', attempt: state.attempt + 1, holds: false };
 }

@@ -83,28 +83,38 @@ function after(state: State, event: Op, { concurrency, longEveryNs }: Habits): S
   const { process, key, f, type, value, time } = event;
   if (typeof process !== 'number' || key === undefined) return state;
   const thread = process % concurrency;
+  if (type !== 'invoke')
+    return f === 'acquire' ? afterAcquire(state, thread, event, longEveryNs) : afterRelease(state, thread, event);
+  if (f !== 'acquire') return { ...state, latest: key };
+  const grant = { key, name: value as number, releases: 0, until: 0 };
+  return attempted({ ...withGrant(state, thread, grant), latest: key }, key, time);
+}
+
+function afterAcquire(state: State, thread: number, { type, key, time }: Op, longEveryNs: number): State {
+  if (type === 'fail') return withoutGrant(state, thread);
+  const grant = state.grants.get(thread);
+  if (type !== 'ok' || grant === undefined || time < state.nextLong) return state;
+  // A long hold on a replaced lock is pointless, because no client will try it again.
+  const isInUse = state.window.some((lock) => lock.key === key);
+  if (!isInUse) return state;
+  return { ...withGrant(state, thread, { ...grant, until: time + LONG_HOLD_NS }), nextLong: time + longEveryNs };
+}
+
+function afterRelease(state: State, thread: number, { type, error }: Op): State {
+  const grant = state.grants.get(thread);
+  const isOver = type === 'ok' || error?.code === 'not-held';
+  if (isOver || grant === undefined) return withoutGrant(state, thread);
+  const releases = grant.releases + 1;
+  return releases < MAX_RELEASES ? withGrant(state, thread, { ...grant, releases }) : withoutGrant(state, thread);
+}
+
+function withGrant(state: State, thread: number, grant: Grant): State {
+  return { ...state, grants: new Map(state.grants).set(thread, grant) };
+}
+
+function withoutGrant(state: State, thread: number): State {
   const grants = new Map(state.grants);
-  const grant = grants.get(thread);
-  if (f === 'acquire') {
-    if (type === 'invoke')
-      return attempted(
-        { ...state, latest: key, grants: grants.set(thread, { key, name: value as number, releases: 0, until: 0 }) },
-        key,
-        time,
-      );
-    if (type === 'fail') grants.delete(thread);
-    // A long hold on a replaced lock is pointless, because no client will try it again.
-    const isLong =
-      type === 'ok' && grant !== undefined && time >= state.nextLong && state.window.some((lock) => lock.key === key);
-    return isLong
-      ? { ...state, grants: grants.set(thread, { ...grant, until: time + LONG_HOLD_NS }), nextLong: time + longEveryNs }
-      : { ...state, grants };
-  }
-  if (type === 'invoke') return { ...state, latest: key };
-  const isOver = type === 'ok' || event.error?.code === 'not-held';
-  if (!isOver && grant !== undefined && grant.releases + 1 < MAX_RELEASES)
-    grants.set(thread, { ...grant, releases: grant.releases + 1 });
-  else grants.delete(thread);
+  grants.delete(thread);
   return { ...state, grants };
 }
 

@@ -39,21 +39,10 @@ export function logFinal(run: Run, round: number): Generator {
   });
 }
 
+/** With `isWhole`, the client reads the partition from the beginning. Otherwise it starts at its marker. */
 function untilMarker(run: Run, thread: number, round: number, key: string, isWhole: boolean): Generator {
   const abilities = abilitiesOf(run);
-  const update = (search: Search, event: Op): Search => {
-    const { type, f, value, time } = event;
-    if (type === 'invoke') return f === 'send' ? { ...search, marker: value, empty: PATIENCE } : search;
-    // Only a reader that came from the beginning in one piece shows that the end of a log was cut off.
-    if (type !== 'ok') return { ...after(search, event), time: time + PAUSE_NS, ...(type === 'info' && { next: 0 }) };
-    if (f === 'send') {
-      const jumps = isOffset(value) && (!isWhole || value < search.next);
-      return { ...search, empty: 0, ...(jumps && { next: isWhole ? 0 : value, assigned: undefined }) };
-    }
-    const records = recordsIn(value);
-    if (f === 'poll' && records.length === 0) return { ...search, empty: search.empty + 1, time: time + PAUSE_NS };
-    return { ...after(search, event), isFound: records.some(([, record]) => record === search.marker) };
-  };
+  const update = (search: Search, event: Op): Search => searchAfter(search, event, isWhole);
   return gen.withState<Search>({ next: 0, empty: PATIENCE, time: 0 }, update, (search, context, serial) => {
     if (search.isFound === true) return undefined;
     const { time } = search;
@@ -61,6 +50,24 @@ function untilMarker(run: Run, thread: number, round: number, key: string, isWho
     const n = (serial * run.concurrency + thread) * LOG_PARTITIONS.length + LOG_PARTITIONS.indexOf(key);
     return { f: 'send', key, value: finalValue(round, n), time };
   });
+}
+
+function searchAfter(search: Search, event: Op, isWhole: boolean): Search {
+  const { type, f, value, time } = event;
+  if (type === 'invoke') return f === 'send' ? { ...search, marker: value, empty: PATIENCE } : search;
+  // Only a reader that came from the beginning in one piece shows that the end of a log was cut off.
+  if (type !== 'ok') return { ...after(search, event), time: time + PAUSE_NS, ...(type === 'info' && { next: 0 }) };
+  if (f === 'send') return afterMarker({ ...search, empty: 0 }, value, isWhole);
+  const records = recordsIn(value);
+  if (f === 'poll' && records.length === 0) return { ...search, empty: search.empty + 1, time: time + PAUSE_NS };
+  return { ...after(search, event), isFound: records.some(([, record]) => record === search.marker) };
+}
+
+/** Moves the reader to its marker. One that reads everything moves only if it is past the marker, and starts again. */
+function afterMarker(search: Search, offset: unknown, isWhole: boolean): Search {
+  if (!isOffset(offset)) return search;
+  if (!isWhole) return { ...search, next: offset, assigned: undefined };
+  return offset < search.next ? { ...search, next: 0, assigned: undefined } : search;
 }
 
 function untilCaughtUp(thread: number): Generator {

@@ -40,7 +40,8 @@ function next(state: State, context: GeneratorContext, serial: number, abilities
   const luck = context.draw(1);
   const followed = LOG_PARTITIONS.slice(0, state.readers.length);
   if (luck < SEND_SHARE) return { f: 'send', key: pick(followed, 2) as string, value: serial + 1, thread };
-  const [key, process] = [partitionOf(thread), context.processOf(thread)];
+  const key = partitionOf(thread);
+  const process = context.processOf(thread);
   if (abilities.joins && luck < SEND_SHARE + GROUP_SHARE) return { ...consume(reader, process), key, thread };
   // After a log has lost its tail, a reader may be beyond its end.
   const end = state.ends[key] ?? reader.next;

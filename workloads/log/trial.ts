@@ -34,19 +34,20 @@ export const LOG_TRIAL: readonly TrialStep[] = [
 export async function examineLog(trial: Trial): Promise<void> {
   if (trial.has('subscribe') !== trial.has('consume'))
     throw trial.mistake('a consumer group needs both subscribe and consume', 'Add the other one, or remove both.');
-  const [key, other] = [trial.newKey(), trial.newKey()];
+  const key = trial.newKey();
+  const other = trial.newKey();
   const [first, second, third] = await trial.withClient(async (call) => {
     await expectEnd(trial, call, key, 0);
     const sent: (Entry[0] | null)[] = [];
     for (const value of [A, B, C]) sent.push((await call('send', key, value)) as Entry[0] | null);
-    const found = await read(trial, call, key, 0, [A, B, C]);
-    for (const [n, [offset, value]] of found.entries())
+    const entries = await read(trial, call, key, 0, [A, B, C]);
+    for (const [n, [offset, value]] of entries.entries())
       if (sent[n] !== null && sent[n] !== offset)
         throw trial.setback(
           `send returned the offset ${sent[n]} for ${value}, but poll has that record at ${offset}`,
           'Both must return the same offset. A length or a count is none.',
         );
-    return found as [Entry, Entry, Entry];
+    return entries as [Entry, Entry, Entry];
   });
   await trial.withClient(async (call) => {
     await read(trial, call, key, second[0], [B, C]);
@@ -60,7 +61,7 @@ export async function examineLog(trial: Trial): Promise<void> {
 
 /** Reads from an offset until these values have come, in this order. A record may be in the log twice. */
 async function read(trial: Trial, call: TrialCall, key: string, from: Entry[0], values: readonly number[]) {
-  const found: Entry[] = [];
+  const entries: Entry[] = [];
   let next = from;
   if (trial.has('assign')) await call('assign', key, from);
   const isComplete = await trial.until(async () => {
@@ -71,16 +72,16 @@ async function read(trial: Trial, call: TrialCall, key: string, from: Entry[0], 
       if (offset < asked) throw trial.setback(`${report}, which is before that`, cursorHint(trial));
       if (offset < next) throw trial.setback(`${report}, after a record at ${BigInt(next) - 1n}`, INCLUSIVE);
       next = after(entry);
-      const expected = values[found.length];
-      if (expected === undefined || value === found.at(-1)?.[1]) continue;
+      const expected = values[entries.length];
+      if (expected === undefined || value === entries.at(-1)?.[1]) continue;
       if (value !== expected) throw trial.setback(`${report}, and skipped the record ${expected}`, INCLUSIVE);
-      found.push(entry);
+      entries.push(entry);
     }
-    return found.length === values.length;
+    return entries.length === values.length;
   });
-  if (isComplete) return found;
+  if (isComplete) return entries;
   const hint = `${INCLUSIVE} Offset 0 means the beginning. ${from === 0 ? '' : cursorHint(trial)}`;
-  throw trial.setback(`poll from offset ${next} never returned the record ${values[found.length]}`, hint.trim());
+  throw trial.setback(`poll from offset ${next} never returned the record ${values[entries.length]}`, hint.trim());
 }
 
 async function expectEnd(trial: Trial, call: TrialCall, key: string, offset: Entry[0]): Promise<void> {
@@ -98,7 +99,7 @@ async function refuseTimestamps(trial: Trial, key: string, [offset]: Entry): Pro
   const burst = async (call: TrialCall, client: number): Promise<unknown[]> => {
     const offsets = [];
     for (let n = 0; n < BURST; n++) offsets.push(await call('send', key, client * BURST + n));
-    return offsets.filter((each) => each !== null);
+    return offsets.filter((sent) => sent !== null);
   };
   const bursts = Array.from({ length: BURST }, (_, client) => trial.withClient((call) => burst(call, client)));
   const offsets = (await Promise.all(bursts)).flat();
@@ -121,8 +122,9 @@ async function examineGroup(trial: Trial, key: string): Promise<void> {
         return isDone(batch);
       });
     });
-  if ((await member((batch) => batch.length > 0)) && (await member((batch) => batch.length + missing.size === 0)))
-    return;
+  const hasFirstRead = await member((batch) => batch.length > 0);
+  const hasSecondFinished = hasFirstRead && (await member((batch) => batch.length + missing.size === 0));
+  if (hasSecondFinished) return;
   throw missing.size > 0
     ? trial.setback(`consume never returned the record ${[...missing][0]}`, FROM_START)
     : trial.setback('consume returns the same records again and again', 'It must commit them, and then return [].');

@@ -36,7 +36,8 @@ export function withAcks({ concurrency }: Run, canNack: boolean): Generator {
       const overdue = free.find((one) => time - (heldBy(one)?.time ?? time) > HOLD_NS);
       const thread = overdue ?? free[Math.floor(context.draw(1) * free.length)];
       if (thread === undefined) return 'pending';
-      const [held, luck] = [heldBy(thread), context.draw(2)];
+      const held = heldBy(thread);
+      const luck = context.draw(2);
       if (held === undefined) return { ...enqueueOrDequeue(backlog, context, serial), thread, connection: 'same' };
       if (held.type === 'fail' || luck < ABANDON_SHARE)
         return { ...enqueueOrDequeue(backlog, context, serial), thread, connection: 'new' };
@@ -69,20 +70,7 @@ interface Draining {
 export function drainAfterLeases({ concurrency }: Run, round: number): Generator {
   return gen.withState<Draining>(
     { next: new Map(), awaited: [], hasMarker: false, retrying: new Set() },
-    (state, event) => {
-      if (event.type === 'invoke') return state;
-      const taken: readonly unknown[] = event.type === 'ok' && Array.isArray(event.value) ? event.value : [];
-      const awaited = holds(event) ? [...state.awaited, event.value] : state.awaited.filter((m) => !taken.includes(m));
-      const thread = Number(event.process) % concurrency;
-      const { hasMarker, retrying } = state;
-      const call = callAfter(event, { ...state, awaited, hasMarker: hasMarker && !retrying.has(thread) });
-      return {
-        next: new Map(state.next).set(thread, call),
-        awaited,
-        hasMarker: hasMarker || holds(event),
-        retrying: event.f === 'dequeue' && event.type !== 'ok' ? new Set(retrying).add(thread) : retrying,
-      };
-    },
+    (state, event) => drainingAfter(state, event, Number(event.process) % concurrency),
     ({ next }, { threads, free }, serial) => {
       if (threads.every((thread) => next.get(thread) === null)) return undefined;
       const [call] = free
@@ -94,10 +82,28 @@ export function drainAfterLeases({ concurrency }: Run, round: number): Generator
   );
 }
 
-function callAfter({ f, type, value, time }: Op, { awaited, hasMarker }: Draining): gen.OpSpec | null {
+function drainingAfter(state: Draining, event: Op, thread: number): Draining {
+  if (event.type === 'invoke') return state;
+  const { hasMarker, retrying } = state;
+  const taken: readonly unknown[] = event.type === 'ok' && Array.isArray(event.value) ? event.value : [];
+  const awaited = holds(event)
+    ? [...state.awaited, event.value]
+    : state.awaited.filter((message) => !taken.includes(message));
+  const needsMarker = !hasMarker || retrying.has(thread);
+  const mayHideMessage = event.f === 'dequeue' && event.type !== 'ok';
+  return {
+    next: new Map(state.next).set(thread, callAfter(event, needsMarker, awaited.length > 0)),
+    awaited,
+    hasMarker: hasMarker || holds(event),
+    retrying: mayHideMessage ? new Set(retrying).add(thread) : retrying,
+  };
+}
+
+/** The next call of a client, or null if it is done. */
+function callAfter({ f, type, value, time }: Op, needsMarker: boolean, awaitsMarker: boolean): gen.OpSpec | null {
   if (type !== 'ok') return { f: f === 'dequeue' && type === 'info' ? 'enqueue' : f, time: time + PAUSE_NS };
-  if (f === 'enqueue' && !hasMarker) return { f: 'dequeue' };
+  if (f === 'enqueue' && needsMarker) return { f: 'dequeue' };
   if (f !== 'drain') return { f: 'drain', connection: 'new' };
   if (!Array.isArray(value) || value.length > 0) return { f };
-  return awaited.length > 0 ? { f, time: time + PAUSE_NS } : null;
+  return awaitsMarker ? { f, time: time + PAUSE_NS } : null;
 }

@@ -66,7 +66,7 @@ export function finalPhase(run: Run, keys: readonly Key[], plan: FinalPhase, rou
     const from = plan.apart === true ? Math.floor((thread * keys.length) / nodes) : 0;
     const reads = [...keys.slice(from), ...keys.slice(0, from)]
       .filter((_key, i) => i % readers === Math.floor(thread / nodes))
-      .map((each) => untilOk(() => withKey(look, each)));
+      .map((keyToRead) => untilOk(() => withKey(look, keyToRead)));
     return gen.concat(...probes, ...waits, ...reads);
   });
 }

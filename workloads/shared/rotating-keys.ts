@@ -139,7 +139,8 @@ class RotatingKeysGenerator implements Generator {
           draw: (i) => context.draw(base + 1 + i),
         });
     const { key, used, spared, seen } = state;
-    const spent = used - spared + 1 >= opsPerKey / (rereads && this.nextKey < BRIEF_KEYS ? 3 : 1);
+    const isBrief = rereads && this.nextKey < BRIEF_KEYS;
+    const spent = used - spared + 1 >= (isBrief ? opsPerKey / 3 : opsPerKey);
     const window = this.window.with(at, spent ? freshKey(this.nextKey) : { key, used: used + 1, spared, seen });
     return {
       kind: 'op',

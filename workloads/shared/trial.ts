@@ -1,7 +1,9 @@
 import type { OperationForm, TrialStep } from '../../src/index.js';
 
 // Workloads also write large and negative numbers. These are not sorted, either as numbers or as text.
-export const [A, B, C] = [7, -101, 2_000_003];
+export const A = 7;
+export const B = -101;
+export const C = 2_000_003;
 
 /** The form of a `read` of one key. */
 export function readForm(result: 'number' | 'list' | 'unordered'): OperationForm {
