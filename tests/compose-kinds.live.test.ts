@@ -31,7 +31,7 @@ export const write = () => undefined;
 
 const SERVICES = lines(
   'Services:',
-  "  fill: setup job (it runs a database's tool); started, because it may set the nodes up",
+  "  fill: setup job (it runs a database's tool); started, because the client file may rely on it",
   '  store: database (its command starts redis); a node',
   '  web: server (it has a port); not started, because no node needs it',
 );
