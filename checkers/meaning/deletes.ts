@@ -29,38 +29,32 @@ export interface MissingKey {
 /** What the result of a delete says about the key. `other` is a result of unknown meaning, such as a revision. */
 type Report = 'existed' | 'missing' | 'silent' | 'other';
 
+/** How the deletes of a history are to be understood. */
+interface Convention {
+  /** A delete that says nothing about the key. */
+  readonly write: Meaning;
+  /** Whether deletes return how many keys they removed. */
+  readonly countsKeys: boolean;
+  /** Whether a true or a 1 shows that the key existed. */
+  readonly provesExistence: boolean;
+  /** Whether a flag or count may instead be the value that was removed, which some stores return. */
+  readonly mayBeRemovedValue: boolean;
+}
+
 /**
  * Gives each delete in `rows` one of three meanings: a read if it found no key, `DELETE_FOUND` if it surely found one,
  * and otherwise a plain write.
  */
-export function reviseDeletes(
-  revision: Revision,
-  rows: readonly number[],
-  { replaces = '' }: Terms,
-  { initial, foundNothing, absences }: MissingKey,
-): void {
+export function reviseDeletes(revision: Revision, rows: readonly number[], terms: Terms, missingKey: MissingKey): void {
   if (rows.length === 0) return;
-  const { outcome } = revision.table;
-  const deletedState = foundNothing.result ?? (replaces === 'put' ? '' : null);
-  const write: Meaning = { f: replaces, argument: deletedState, result: null };
-  const results = rows.map((row) => (outcome[row] === OUTCOME.ok ? revision.result(row) : undefined));
-  const countsKeys = areCounts(results);
-  const reports = results.map((result) => reportOf(result, countsKeys));
+  const { write, countsKeys, provesExistence, mayBeRemovedValue } = conventionOf(revision, rows, terms, missingKey);
+  for (const row of rows) {
+    const hasFailed = revision.table.outcome[row] === OUTCOME.fail;
+    if (!hasFailed && hasArgument(revision, row)) revision.obstacle ??= { row, ...HAS_ARGUMENT };
 
-  // Unless some delete says that it found nothing, true only acknowledges.
-  const reportsMissing = reports.includes('missing') || rows.some((row) => absences.has(row));
-  const startsMissing = initial === null || initial === '';
-  const provesExistence = reportsMissing && startsMissing && !isStored(revision, replaces, deletedState);
-  // Some stores answer a delete with the value that it removed.
-  const flags = countsKeys ? [0, 1] : [false];
-  const mayBeRemovedValue = flags.every((flag) => flag === initial || isStored(revision, replaces, flag));
-
-  for (const [i, row] of rows.entries()) {
-    if (outcome[row] !== OUTCOME.fail && hasArgument(revision, row)) revision.obstacle ??= { row, ...HAS_ARGUMENT };
-
-    const report = reports[i];
+    const report = reportOf(resultOf(revision, row), countsKeys);
     let meaning = write;
-    if (report === 'missing') meaning = foundNothing;
+    if (report === 'missing') meaning = missingKey.foundNothing;
     if (report === 'existed' && provesExistence) meaning = { ...write, f: DELETE_FOUND };
     if (report === 'other') revision.acknowledged.add(revision.name(row));
 
@@ -70,7 +64,34 @@ export function reviseDeletes(
   }
 }
 
-/** Whether deletes return how many keys they removed, as in Redis. Undefined stands for one that did not succeed. */
+function conventionOf(
+  revision: Revision,
+  rows: readonly number[],
+  { replaces = '' }: Terms,
+  { initial, foundNothing, absences }: MissingKey,
+): Convention {
+  const deletedState = foundNothing.result ?? (replaces === 'put' ? '' : null);
+  const results = rows.map((row) => resultOf(revision, row));
+  const countsKeys = areCounts(results);
+  // Unless some delete says that it found nothing, true only acknowledges.
+  const reportsMissing =
+    results.some((result) => reportOf(result, countsKeys) === 'missing') || rows.some((row) => absences.has(row));
+  const startsMissing = initial === null || initial === '';
+  const flags = countsKeys ? [0, 1] : [false];
+  return {
+    write: { f: replaces, argument: deletedState, result: null },
+    countsKeys,
+    provesExistence: reportsMissing && startsMissing && !isStored(revision, replaces, deletedState),
+    mayBeRemovedValue: flags.every((flag) => flag === initial || isStored(revision, replaces, flag)),
+  };
+}
+
+/** Undefined if the delete did not succeed. */
+function resultOf(revision: Revision, row: number): unknown {
+  return revision.table.outcome[row] === OUTCOME.ok ? revision.result(row) : undefined;
+}
+
+/** Whether deletes return how many keys they removed, as in Redis. */
 function areCounts(results: readonly unknown[]): boolean {
   return results.includes(1) && results.every((result) => result === undefined || result === 0 || result === 1);
 }

@@ -46,11 +46,15 @@ export function saysNothingThere(f: string, { code, message = '' }: OpError, isR
   const isTake = TAKES.includes(f);
   const word = lettersAndDigits(GENERIC_CODE.test(code) ? message : innerCode);
   const mayBeFromDriver = isRun && message !== '';
-  if (mayBeFromDriver && isTake && word === 'empty') return undefined;
+  if (mayBeFromDriver && word === 'empty' && isTake) return undefined;
   const saysWhatIsMissing = isTake ? NO_ELEMENT.test(word) : says(NO_KEY, NO_SUCH_KEY) || NO_KEY_CODE.test(word);
   if (saysWhatIsMissing) return 'surely';
-
   if (mayBeFromDriver || says(...OTHER_THING)) return undefined;
+  return certaintyOfVagueWord(word, isTake, isRun);
+}
+
+/** Judges a word that does not say what is missing, such as `notfound` or `404`. */
+function certaintyOfVagueWord(word: string, isTake: boolean, isRun: boolean): Certainty {
   if (!isTake && NOT_FOUND.test(word)) return 'surely';
   if (isRun) return undefined;
   const isAmbiguous = NOT_FOUND.test(word) || MAYBE.test(word) || word === 'empty';
