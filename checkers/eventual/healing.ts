@@ -36,6 +36,7 @@ function unhealedIn(events: readonly Op[]): Op | undefined {
     open.has(`kill ${object}`) || (object === '' ? hasKills : PROGRAM.test(object));
   for (const event of events) {
     const [, verb, object = ''] = VERB_AND_OBJECT.exec(event.f) ?? [];
+    if (verb === undefined) continue;
     switch (verb) {
       case 'kill':
       case 'pause':
