@@ -1,7 +1,7 @@
 /**
- * Whether a text mentions a service. `hostTestFor` is the only test. A name is often also a user, a program or a folder,
- * so two filters narrow the text first. They differ because mistakes differ in cost: a service that is started in vain
- * only takes time, but servers that are wrongly tied into one cluster end the test with an error.
+ * Whether a text mentions a service. `hostTestFor` finds a host name among its words. A name is often also a user, a
+ * program or a folder, so two filters narrow the text first: a generous one for what to start, and a strict one for
+ * ties. A service that is started in vain only takes time, but a wrong tie between servers ends the test with an error.
  */
 import { isNameOf, type Candidate } from './candidate.js';
 import type { ServiceFacts } from './facts.js';

@@ -56,7 +56,7 @@ class StartList {
       this.#add(needed, isEssential, needed === name ? reason : `${name} depends on it`);
   }
 
-  /** What the started services name is needed too, unless it is a user of theirs: a shared env_file names everything. */
+  /** The hosts of the started services are needed too, except for their users: a shared env_file names them all. */
   addNamedHosts(): void {
     const { relations } = this;
     const reasons = new Map([...this.started].map(([name, { reason }]) => [name, reason]));

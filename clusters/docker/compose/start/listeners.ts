@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { EXEC_TIMEOUT_MS, execIn } from '../../program/exec.js';
 
-/** Captures the local address and port, as in `0: 0100007F:1538 00000000:0000 0A`. Of IPv6, the last four bytes count. */
+/** Captures the last four bytes of the local address, and the port, as in `0: 0100007F:1538 00000000:0000 0A`. */
 const LISTENING_SOCKET = /: \w*(\w{8}):(\w{4}) \S+ 0A /g;
 
 /** The sockets on which a container accepts connections from outside. Its image must have `cat`. */
