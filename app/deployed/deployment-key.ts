@@ -60,9 +60,9 @@ function refuseWithoutDeployment({ cluster = 'local', system, client }: Options)
 }
 
 function refuseOwnNodes(options: Options, key: DeploymentKey): void {
-  const given = OWN_NODES.filter((name) => options[name] !== undefined);
+  const present = OWN_NODES.filter((name) => options[name] !== undefined);
   // `--cluster compose` only repeats what `--compose` says.
-  const conflict = given.find((name) => name !== 'cluster' || options.cluster !== key);
+  const conflict = present.find((name) => name !== 'cluster' || options.cluster !== key);
   if (conflict === undefined) return;
   const flag = longFlag(TEST_OPTIONS[conflict]);
   throw usageError(

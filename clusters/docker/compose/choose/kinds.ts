@@ -94,8 +94,12 @@ export function classifyServices(
   const all = services.map((service) => withHints(service, databases));
   return all.map((service, i) => {
     const ownFacts = declared[i];
-    const own = ownFacts === undefined ? service : withHints(ownFacts, databases);
-    const evidence = { ...service, declared: own, managesFailovers: managesFailovers(own, all, databases) };
+    const asDeclared = ownFacts === undefined ? service : withHints(ownFacts, databases);
+    const evidence = {
+      ...service,
+      declared: asDeclared,
+      managesFailovers: managesFailovers(asDeclared, all, databases),
+    };
     return { ...evidence, ...classify(evidence, all, databases) };
   });
 }

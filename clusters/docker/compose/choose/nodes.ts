@@ -52,7 +52,7 @@ export function chooseNodes(services: Group, deployment: Deployment): Choice {
 function wishesOf(all: Group, deployment: Deployment): Wishes {
   const { service: askedNames = [], nodes, planned, ports = {} } = deployment;
   const find = (names: readonly string[]): Group =>
-    [...new Set(names)].flatMap((wanted) => all.filter(({ name }) => name === wanted));
+    [...new Set(names)].flatMap((service) => all.filter(({ name }) => name === service));
   const require = (setting: string, names: readonly string[]): Group => {
     requireServices(setting, names, namesOf(all));
     return find(names);

@@ -114,14 +114,14 @@ function selectWith(images: Images, omitted: ReadonlyMap<string, string>, deploy
   const services = classifyProject(project, deployment.databases);
   const layout = layoutOf(project, deployment, services);
   const nodes = [...new Set(layout.nodes.map(({ service }) => service))];
-  const wanted = needsOf(project, services, nodes, deployment, omitted);
-  const skipped = skippedAmong(wanted, images);
-  const unneeded = services.filter(({ name }) => !omitted.has(name) && !wanted.has(name));
+  const allNeeds = needsOf(project, services, nodes, deployment, omitted);
+  const skipped = skippedAmong(allNeeds, images);
+  const unneeded = services.filter(({ name }) => !omitted.has(name) && !allNeeds.has(name));
   const leaveOut = [...(deployment.leaveOut ?? []), ...unneeded.map(({ name }) => name), ...skipped.keys()];
   const { omitted: absent } = selectServices(project, leaveOut);
-  const essential = [...wanted].filter(([, { isEssential }]) => isEssential).map(([name]) => name);
+  const essential = [...allNeeds].filter(([, { isEssential }]) => isEssential).map(([name]) => name);
   requireImages(images, essential);
-  const needs = new Map([...wanted].filter(([name]) => !absent.has(name)));
+  const needs = new Map([...allNeeds].filter(([name]) => !absent.has(name)));
 
   const lines = [...layout.lines];
   if (unneeded.length > 0) lines.push(`Not started, because no node needs them: ${shortList(unneeded)}`);
@@ -129,16 +129,16 @@ function selectWith(images: Images, omitted: ReadonlyMap<string, string>, deploy
   const details = explainServices(services, layout.nodes, (name) => {
     if (needs.has(name)) return `started, because ${needs.get(name)?.reason}`;
     if (skipped.has(name)) return `not started: ${skipped.get(name)}`;
-    if (omitted.has(name) || wanted.has(name)) return `left out, because it ${omitted.get(name) ?? absent.get(name)}`;
+    if (omitted.has(name) || allNeeds.has(name)) return `left out, because it ${omitted.get(name) ?? absent.get(name)}`;
     return 'not started, because no node needs it';
   });
   return { project, deployment: { ...deployment, leaveOut }, layout: { ...layout, lines, details }, needs, unneeded };
 }
 
 /** The services that a copy cannot have and can do without, each with the reason. */
-function skippedAmong(wanted: ReadonlyMap<string, Need>, { project, failures }: Images): Map<string, string> {
+function skippedAmong(allNeeds: ReadonlyMap<string, Need>, { project, failures }: Images): Map<string, string> {
   const skipped = new Map<string, string>();
-  for (const [name, { isEssential }] of wanted) {
+  for (const [name, { isEssential }] of allNeeds) {
     if (isEssential) continue;
     const shared = sharedPart(project, name);
     const failure = failures.get(name);

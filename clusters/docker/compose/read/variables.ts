@@ -65,13 +65,13 @@ const MARK = 'faultlinevariable';
  * variables in paths take these values, or else their defaults.
  */
 export function inputsOf(named: readonly string[], values: Environment = {}): Inputs {
-  const given = composeFiles(named);
-  const projectFolder = dirname(given[0] ?? '.');
-  const reader = new InputReader(given, values);
+  const topFiles = composeFiles(named);
+  const projectFolder = dirname(topFiles[0] ?? '.');
+  const reader = new InputReader(topFiles, values);
   // The loop also visits the files that it adds.
   for (const file of reader.files) {
     // The paths in an override file start at the project's folder, and those in an included file at its own.
-    reader.read(file, given.includes(file) ? projectFolder : dirname(file));
+    reader.read(file, topFiles.includes(file) ? projectFolder : dirname(file));
   }
   return reader.result(join(projectFolder, '.env'));
 }
