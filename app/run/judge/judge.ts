@@ -98,7 +98,7 @@ async function runCheckers(
     optionalNemeses: optional,
   });
   // If a stored run is judged by a weaker promise, what its monitor found need not be a violation.
-  const endedEarly = promised.some(({ monitor }) => monitor !== undefined) ? earlyEndOf(ops) : undefined;
+  const endedEarly = promised.some((checker) => checker.monitor !== undefined) ? earlyEndOf(ops) : undefined;
   return { history, judgement, livenessBoundMs: context.livenessBoundMs, endedEarly };
 }
 
