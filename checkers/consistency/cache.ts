@@ -1,3 +1,4 @@
+import { capitalized } from '../../src/internal.js';
 import { brief, type Brief, type Finding } from '../shared/brief.js';
 import { edge, IN_SESSION, olderValueEdges, type Use } from '../shared/edges.js';
 import { showOperation, showSpan, showValue } from '../shared/words.js';
@@ -128,7 +129,7 @@ function crossed({ steps, versions }: Steps, register: Register, pairs: readonly
       steps[last.later] as Step,
       last.to.head < 0 ? '{0}' : '{0}; no order of writes fits',
     ),
-    `No order of the writes fits. ${capital([...reasons, ...start].join('; and '))}.${sources}`,
+    `No order of the writes fits. ${capitalized([...reasons, ...start].join('; and '))}.${sources}`,
     [...operations, ...writes],
     register,
     olderValueEdges(uses(last), premises, IN_SESSION, isInitial),
@@ -139,8 +140,4 @@ function crossed({ steps, versions }: Steps, register: Register, pairs: readonly
 function afterInSession(versions: Steps['versions'], earlier: Step, later: Step, what: string): Brief {
   const [verb, version] = earlier.role === 'read' ? ['read', earlier.needs] : ['wrote', earlier.makes];
   return brief(later.operation, `{node} {did} after the same client ${verb} ${what}.`, versions[version]?.value);
-}
-
-function capital(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 }

@@ -7,7 +7,7 @@ import {
   type Operation,
   type OpTable,
 } from '../../src/index.js';
-import { plural, shorten, showCount, showTime, type FaultScene } from '../../src/internal.js';
+import { capitalized, plural, shorten, showCount, showTime, type FaultScene } from '../../src/internal.js';
 import { cutOff, type Loss } from '../lost/losses.js';
 import { brief } from '../shared/brief.js';
 import { listOf } from '../shared/words.js';
@@ -60,10 +60,6 @@ function beat(operation: Operation, sentence: Sentence): AnomalyMoment {
   const client = `process ${operation.invoke.process}`;
   const text = sentence(client, node ?? 'the broker').replace(/^(at|the|process) /, capitalized);
   return { text, event: operation.invoke.index, client, ...(node !== undefined && { node }) };
-}
-
-function capitalized(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /** Puts the moments of a finding in order, with the faults between them. */

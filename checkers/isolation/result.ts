@@ -1,6 +1,6 @@
 /** Puts a decision into words and data for the console, the reports and `--json`. */
 import type { Anomaly, AnomalyEdge, CheckResult, Figure, UnknownReason } from '../../src/index.js';
-import { andList, plural, showCount, showTime, type Transactions } from '../../src/internal.js';
+import { capitalized, andList, plural, showCount, showTime, type Transactions } from '../../src/internal.js';
 import { explainedInTime } from '../shared/budget.js';
 import { eventsOf } from '../shared/words.js';
 import type { Coverage, Decision, Dependency, Violation, ViolationGroup } from './decision.js';
@@ -8,7 +8,7 @@ import { reasonOf, withCases } from './explain-edge.js';
 import { Scene } from './explain-scene.js';
 import { storyOf } from './explain-story.js';
 import { ISOLATION_LEVELS, strongestOf, type IsolationLevel } from './levels.js';
-import { capitalized, levelName, ruleOf, titleOf } from './words.js';
+import { levelName, ruleOf, titleOf } from './words.js';
 
 const MAX_BRIEF = 120;
 /** The room for names and values in a brief, tried in turn until it fits. */

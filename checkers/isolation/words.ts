@@ -1,4 +1,5 @@
 /** The plain names of levels and anomalies, and what a level demands. */
+import { capitalized } from '../../src/internal.js';
 import type { Violation } from './decision.js';
 import type { IsolationLevel } from './levels.js';
 
@@ -76,8 +77,4 @@ function demandOf({ kind, cycle }: Violation): string {
   return overwrites && (kind === 'read-skew' || kind === 'non-monotonic-view')
     ? 'a transaction that writes a key after another must not miss what that one wrote or built on'
     : KINDS[kind][0];
-}
-
-export function capitalized(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -1,4 +1,5 @@
 import { canonical, tableOf, type Anomaly, type Operation, type Verdict } from '../../src/index.js';
+import { capitalized } from '../../src/internal.js';
 import { guessesAbout, sampleOf, type Guess } from '../misreading/guesses.js';
 import { budgetOf, remainingMs, within, type Limits as Resources } from '../shared/budget.js';
 
@@ -46,5 +47,5 @@ function remedyFor({ edit, model, keyed, init }: Guess): string {
   if (keyed) steps.push('give each operation its key as `key`');
   if (init !== undefined)
     steps.push(init.value === undefined ? 'leave out `initial`' : `pass { initial: ${canonical(init.value)} }`);
-  return steps.join(', and ').replace(/^./, (first) => first.toUpperCase());
+  return capitalized(steps.join(', and '));
 }

@@ -1,6 +1,6 @@
 /** Builds the one-sentence form of a finding. */
 import { answeredBy, canonical, type Anomaly, type Key, type Operation } from '../../src/index.js';
-import { asAnswered, callParts, shorten } from '../../src/internal.js';
+import { capitalized, asAnswered, callParts, shorten } from '../../src/internal.js';
 
 const MAX_LENGTH = 120;
 /** The maximum length of one name or value, even if the sentence has room for more. */
@@ -52,7 +52,7 @@ export function brief(operation: Operation, template: string, ...values: readonl
   const parts = wordedFor(operation, template)
     .split(PLACEHOLDER)
     .map((part, i) => (i % 2 === 0 ? part : textOf(part)));
-  const sentence = fit(parts).replace(/^(the|node) /, (word) => word.charAt(0).toUpperCase() + word.slice(1));
+  const sentence = fit(parts).replace(/^(the|node) /, (word) => capitalized(word));
   return { brief: sentence, culprit: invoke.index };
 }
 

@@ -1,3 +1,4 @@
+import { doubled } from '../../src/internal.js';
 /** The maximum number of edge visits spent on shortening a cycle. */
 const CYCLE_EFFORT = 400_000;
 const NONE = -1;
@@ -169,10 +170,4 @@ export class Digraph {
 export interface Adjacency {
   readonly start: Int32Array;
   readonly edge: Int32Array;
-}
-
-function doubled(array: Int32Array): Int32Array<ArrayBuffer> {
-  const made = new Int32Array(2 * array.length);
-  made.set(array);
-  return made;
 }

@@ -1,5 +1,5 @@
 import { html, type Markup } from '../../report/html/escape.js';
-import { clip, plural, showCount } from '../../shared/text.js';
+import { capitalized, clip, plural, showCount } from '../../shared/text.js';
 import type { Listing } from '../catalog.js';
 import { RUN_COLUMNS, showStarted, type RunColumn } from '../run-columns.js';
 import { CHOICE_NAMES, CHOICES, queryUrl, select, type Choice, type RunQuery } from '../run-query.js';
@@ -91,7 +91,7 @@ function sortChoice({ sort, descending }: RunQuery): Markup {
 function choice(name: Choice, values: readonly string[], chosen: string | undefined): Markup | undefined {
   if (values.length === 0 && chosen === undefined) return undefined;
   const all = chosen === undefined || values.includes(chosen) ? values : [chosen, ...values];
-  const label = name === 'nemesis' ? 'Fault' : name.charAt(0).toUpperCase() + name.slice(1);
+  const label = name === 'nemesis' ? 'Fault' : capitalized(name);
   return html`<label>${label} <select name="${name}">
     <option value="">any</option>
     ${all.map((value) => html`<option${value === chosen && ' selected'}>${value}</option>`)}</select></label>`;
