@@ -10,7 +10,7 @@ import { defined } from '../../shared/defined.js';
 import { FULL_DISK } from '../../store/deployed.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { clusterNeeds } from '../record/provision.js';
-import { nemesisIn } from './names.js';
+import { nemesisOfFault } from './names.js';
 import { isDeployment, obstaclesTo, whyNotSteered, type Obstacle, type Reason } from './obstacles.js';
 import { cutsPower, hasLayer, LAYER_KINDS, usesLayer } from './power.js';
 
@@ -88,7 +88,7 @@ export function kindRules(nemesis: Nemesis, circumstances: Circumstances): reado
   return [
     ...declaredRules(name, circumstances),
     ...Object.entries(kindNodes).map(([kind, least]) => nodesRule(`${name}/${kind}`, least, circumstances)),
-    ...LAYER_KINDS.filter((fault) => nemesisIn(fault) === name).map((fault) => layerRule(fault, circumstances)),
+    ...LAYER_KINDS.filter((fault) => nemesisOfFault(fault) === name).map((fault) => layerRule(fault, circumstances)),
     ...needsByKind.map(([kind, needs]) => capabilityRule(`${name}/${kind}`, needs, circumstances)),
     ...needsByKind.map(([kind, needs]) => smallDiskRule(`${name}/${kind}`, needs, nemesis, circumstances)),
     ...kindsIfNamed.map((kind) => ifNamed(`${name}/${kind}`, 'nemesis', 'it runs only if --nemesis names the kind')),

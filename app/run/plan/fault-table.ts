@@ -3,7 +3,7 @@ import type { System } from '../../../src/plugin/system.js';
 import type { SparedKind } from '../../deployed/spared.js';
 import { nemeses } from '../../registry/built-ins.js';
 import { kindRules, nemesisRules, type Cause, type Circumstances, type Rule, type RunFacts } from './fault-rules.js';
-import { nemesisIn } from './names.js';
+import { nemesisOfFault } from './names.js';
 import type { Obstacle } from './obstacles.js';
 
 /** A row of the table: a fault is used by default, unless a rule says otherwise and gives the reason. */
@@ -73,7 +73,7 @@ export class FaultTable {
 
   /** Returns all rules for a nemesis or a kind. */
   rules(fault: string): readonly Rule[] {
-    const name = nemesisIn(fault);
+    const name = nemesisOfFault(fault);
     if (fault === name) return this.#cached(this.#nemesisRules, name, nemesisRules);
     return this.rulesForKinds(name).filter((rule) => rule.fault === fault);
   }

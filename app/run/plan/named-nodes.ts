@@ -4,7 +4,7 @@ import type { GroupRule, Nemesis } from '../../../src/plugin/nemesis.js';
 import { joinKind, splitKind, type NodeGroups } from '../../../src/history/node-groups.js';
 import { nemeses } from '../../registry/built-ins.js';
 import { guess } from '../../shared/suggest.js';
-import { nemesisIn } from './names.js';
+import { nemesisOfFault } from './names.js';
 
 /** Stands for the nodes that a fault does not name. */
 const REST = 'rest';
@@ -28,7 +28,7 @@ export interface NodeSources {
 
 /** The kind in a word of `--nemesis`, and its groups if that kind takes any. */
 export function kindIn(word: string, known: Readonly<Record<string, Nemesis>> = nemeses): ReturnType<typeof splitKind> {
-  const name = nemesisIn(word);
+  const name = nemesisOfFault(word);
   const kind = word.slice(name.length + 1);
   const split = splitKind(kind);
   return known[name]?.kindGroups?.[split.kind] === undefined ? { kind } : split;
@@ -40,7 +40,7 @@ export function kindIn(word: string, known: Readonly<Record<string, Nemesis>> = 
  */
 export function withNumberedNodes(word: string, sources: NodeSources): string {
   const { kind, groups } = kindIn(word);
-  const rule = nemeses[nemesisIn(word)]?.kindGroups?.[kind];
+  const rule = nemeses[nemesisOfFault(word)]?.kindGroups?.[kind];
   if (groups === undefined || rule === undefined) return word;
   const roster = new Roster(word, sources);
   const named = groups.map((group) => group.flatMap((name) => roster.nodesCalled(name)));
@@ -53,7 +53,7 @@ export function withNumberedNodes(word: string, sources: NodeSources): string {
     throw roster.error('no node is left for the other side');
   if (sides.length > (rule.max ?? Infinity))
     throw roster.error(`${kind} takes ${rule.max} groups, but got ${sides.length}`);
-  return `${nemesisIn(word)}/${joinKind(kind, sides)}`;
+  return `${nemesisOfFault(word)}/${joinKind(kind, sides)}`;
 }
 
 /** Puts the nodes that no group names where `rest` stands, or into a further group if the kind needs that. */

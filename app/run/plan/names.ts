@@ -6,7 +6,7 @@ import { lookUp } from '../../shared/suggest.js';
 export const RACE = 'race';
 
 /** The nemesis in the name of a fault: `disk` for both `disk` and `disk/bit-flip`. */
-export function nemesisIn(fault: string): string {
+export function nemesisOfFault(fault: string): string {
   const slash = fault.indexOf('/');
   return slash === -1 ? fault : fault.slice(0, slash);
 }

@@ -13,7 +13,7 @@ import { guess, lookUp } from '../../shared/suggest.js';
 import type { StoredPace, StoredPlan } from '../../store/schema.js';
 import type { FaultTable } from './fault-table.js';
 import { GROUPS_HINT, kindIn } from './named-nodes.js';
-import { chooseNames, nemesisIn } from './names.js';
+import { chooseNames, nemesisOfFault } from './names.js';
 import { isDeployment, type Obstacle, type Reason } from './obstacles.js';
 
 /** The part of a plan that `--nemesis` controls. */
@@ -80,7 +80,7 @@ export function askedFaults(
 ): { readonly names: readonly string[]; readonly kinds: AskedKinds } {
   const kinds: Record<string, readonly string[]> = {};
   for (const [i, word] of words.entries()) {
-    const name = nemesisIn(word);
+    const name = nemesisOfFault(word);
     if (!(name in known)) refuseStrayNodes(name, words[i - 1] ?? '', known);
     if (word === name) continue;
     const nemesis = lookUp('nemesis', name, known);
@@ -88,7 +88,7 @@ export function askedFaults(
     const isImplied = words.includes(name) && nemesis.kindsIfNamed?.includes(kind) !== true;
     if (!isImplied) kinds[name] = [...new Set([...(kinds[name] ?? []), word.slice(name.length + 1)])];
   }
-  return { names: [...new Set(words.map(nemesisIn))], kinds };
+  return { names: [...new Set(words.map(nemesisOfFault))], kinds };
 }
 
 /** Explains how to name nodes if an unknown nemesis looks like an attempt to do so. */
@@ -106,7 +106,7 @@ function checkedKind(word: string, { kinds, kindGroups }: Nemesis, known: Readon
     const takingNodes = Object.keys(kindGroups).join(', ');
     throw usageError(`--nemesis ${word}: the kinds that take nodes are ${takingNodes}`, GROUPS_HINT);
   }
-  lookUp(`kind of ${nemesisIn(word)}`, kind, kinds);
+  lookUp(`kind of ${nemesisOfFault(word)}`, kind, kinds);
   if (kindGroups?.[kind] !== undefined && groups === undefined)
     throw usageError(`--nemesis ${word}: the nodes are missing`, GROUPS_HINT);
   return kind;
@@ -139,7 +139,7 @@ export function refuseKinds(asked: AskedKinds, table: FaultTable): void {
 /** Puts into words why a run cannot use a kind although it is named, if that is so. */
 function refusalOf(fault: string, table: FaultTable): Required<Reason> | undefined {
   // A deployment is spared only what was not named when it was resolved. Naming it afterward comes too late.
-  const declared = table.rule(`${nemesisIn(fault)}/${kindIn(fault).kind}`, 'system', 'deployment');
+  const declared = table.rule(`${nemesisOfFault(fault)}/${kindIn(fault).kind}`, 'system', 'deployment');
   if (declared !== undefined) {
     const why = `${table.system.name} is not designed to survive this fault: ${declared.why}`;
     return { why, remedy: 'Remove it from the options.' };

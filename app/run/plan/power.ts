@@ -4,7 +4,7 @@ import { needsOf, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
 import { isBuiltInCluster, nemeses } from '../../registry/built-ins.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { nemesisIn } from './names.js';
+import { nemesisOfFault } from './names.js';
 
 /** The kinds of fault that must watch a program's calls, which only the layer under its data folder can. */
 export const LAYER_KINDS: readonly string[] = ['power/mid-update', 'power/unsynced-rename'];
@@ -38,7 +38,7 @@ function needsLayer(nemesis: Nemesis | undefined, namedKinds: readonly string[] 
 
 /** Whether the words of `--nemesis` or the system rule the layer out, so that the host need not try it. */
 export function keepsPower(words: readonly string[] | undefined, system: System): boolean {
-  const named = (words ?? []).flatMap((word) => nemeses[nemesisIn(word)] ?? []);
+  const named = (words ?? []).flatMap((word) => nemeses[nemesisOfFault(word)] ?? []);
   const isList = words !== undefined && !words.includes('all');
   const isLeftOut = isList && !needsOf(named).includes('power-loss');
   return losesPowerItself(system) || isLeftOut;

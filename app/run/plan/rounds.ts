@@ -3,7 +3,7 @@ import type { Random } from '../../../src/random/random.js';
 import { isBuiltInNemesis } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
 import type { Round, Step } from '../../store/rounds.js';
-import { nemesisIn, RACE } from './names.js';
+import { nemesisOfFault, RACE } from './names.js';
 import { CUT, replaced, SEQUENCES, type Dice } from './sequences.js';
 
 /** The faults that a run allows, as `nemesis/kind`. */
@@ -37,7 +37,7 @@ interface RoundsRequest {
 }
 
 export function nemesesIn(rounds: readonly Round[]): ReadonlySet<string> {
-  return new Set(rounds.flatMap(({ steps }) => steps.map(({ fault }) => nemesisIn(fault))));
+  return new Set(rounds.flatMap(({ steps }) => steps.map(({ fault }) => nemesisOfFault(fault))));
 }
 
 /** Whether a run allows all the faults that a sequence requires. */
@@ -115,7 +115,7 @@ class RoundList {
   /** Adds a round with one fault. `name` is that fault, or a nemesis of which any kind will do. */
   addSingle(name: string): void {
     const dice = this.#dice;
-    const fault = dice.fault(...this.#faults.filter((allowed) => allowed === name || nemesisIn(allowed) === name));
+    const fault = dice.fault(...this.#faults.filter((allowed) => allowed === name || nemesisOfFault(allowed) === name));
     this.#add('single', [{ fault, at: dice.pick('leader', 'any'), to: { plus: dice.between(1, 2) } }]);
   }
 
@@ -132,7 +132,7 @@ class RoundList {
     const calm = this.#dice.between(0.1, 0.3);
     this.rounds.push({ sequence, steps: [...steps], calm, ...defined({ patient: SEQUENCES[sequence]?.patient }) });
     for (const { fault } of steps) {
-      const name = nemesisIn(fault);
+      const name = nemesisOfFault(fault);
       const uses = this.#uses.get(name);
       if (uses !== undefined) this.#uses.set(name, uses + 1);
     }

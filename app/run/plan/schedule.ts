@@ -10,7 +10,7 @@ import { isRace, type Round } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { USUAL_LOAD_MS } from '../../store/timing.js';
 import type { FaultTable } from './fault-table.js';
-import { meansAll, nemesisIn, RACE } from './names.js';
+import { meansAll, nemesisOfFault, RACE } from './names.js';
 import { traitsOfNamed } from './nemeses.js';
 import { BLENDS, INDEPENDENT, openingsOf, PORTFOLIO, portfolioIndex } from './portfolio.js';
 import { namesRaces, planRaces } from './races.js';
@@ -175,7 +175,7 @@ function roundsFor(plan: StoredPlan, options: Options, choice: Choice, { timeMs 
   const { schedule, openings } = choice;
   const { faults } = choice.repertoire;
   const sequences = sequencesToPlay(plan, choice);
-  const unsteered = [...new Set(faults.map(nemesisIn))].filter((name) => nemeses[name]?.steers !== true);
+  const unsteered = [...new Set(faults.map(nemesisOfFault))].filter((name) => nemeses[name]?.steers !== true);
   const singles = usesEveryNemesis(schedule, options) ? unsteered : [];
   const count = Math.min(MAX_ROUNDS, 4 + Math.ceil(timeMs / 2000));
   const draw = (length: number): Round[] =>
