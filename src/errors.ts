@@ -10,16 +10,24 @@ export class FaultlineError extends Error {
   /** Advice on how to fix the problem. */
   readonly hint: string | undefined;
   readonly exitCode: number;
+  /** The flag that is at fault, such as `--service`, if there is one. */
+  readonly flag: string | undefined;
 
   constructor(
     code: string,
     message: string,
-    options: { readonly hint?: string | undefined; readonly cause?: unknown; readonly kind?: 'usage' | 'crash' } = {},
+    options: {
+      readonly hint?: string | undefined;
+      readonly cause?: unknown;
+      readonly kind?: 'usage' | 'crash';
+      readonly flag?: string | undefined;
+    } = {},
   ) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.name = 'FaultlineError';
     this.code = code;
     this.hint = options.hint;
+    this.flag = options.flag;
     this.exitCode = options.kind === 'usage' ? EXIT.usage : EXIT.crash;
   }
 }

@@ -65,7 +65,7 @@ async function readProject(options: TestOptions, files: readonly string[], conte
 
 /** A project may be readable only in CI, so that is a warning. A wrong --service is still an error. */
 function unreadableSurvey(error: unknown) {
-  if (!(error instanceof FaultlineError) || error.message.startsWith('--service')) throw error;
+  if (!(error instanceof FaultlineError) || error.flag === '--service') throw error;
   const lines = [`warning: the suite is not fitted to the project, which cannot be read here: ${error.message}`];
   return { lines, containers: 0, database: undefined };
 }

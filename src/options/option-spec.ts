@@ -25,8 +25,10 @@ export type OptionTable = Readonly<Record<string, OptionSpec<unknown>>>;
 /** The values that a table's options parse to. */
 export type OptionValues<T extends OptionTable> = { readonly [K in keyof T]: ReturnType<T[K]['parse']> | undefined };
 
+/** A mistake in the options. Begin the message with the flag that is at fault, if there is one. */
 export function usageError(message: string, hint?: string): FaultlineError {
-  return new FaultlineError('bad-option', message, { kind: 'usage', hint });
+  const flag = /^--[a-z-]+/.exec(message)?.[0];
+  return new FaultlineError('bad-option', message, { kind: 'usage', hint, flag });
 }
 
 /** Returns a parser for whole numbers from `min` to `max`. */

@@ -175,9 +175,9 @@ function withEarlierNames(drafts: readonly Draft[]): readonly Draft[] {
   return drafts.map((draft) => (draft.entry.matrix === undefined ? draft : { ...draft, name: earlier(draft.name) }));
 }
 
-/** Errors about the machine or the system may name an option too, but have codes of their own. */
+/** Errors about the machine or the system may mention an option too, but do not blame it. */
 function blamesOption(error: unknown): boolean {
-  return isUsageError(error) && error.message.startsWith(error.code === 'bad-option' ? '--' : '--service');
+  return isUsageError(error) && error.flag !== undefined;
 }
 
 function refuse(file: string, mistakes: readonly Mistake[]): void {

@@ -73,12 +73,12 @@ function wishesOf(all: Group, deployment: Deployment): Wishes {
 export function requireServices(setting: string, names: readonly string[], services: readonly string[]): void {
   const unknown = names.find((name) => !services.includes(name));
   if (unknown === undefined) return;
-  const who = setting.startsWith('--')
-    ? `${setting} names "${unknown}"`
-    : `the client file names "${unknown}" in ${setting}`;
+  const flag = setting.startsWith('--') ? setting : undefined;
+  const who = flag === undefined ? `the client file names "${unknown}" in ${setting}` : `${flag} names "${unknown}"`;
   throw refusal(
     `${who}, but there is no such service`,
     `The services are ${services.join(', ')}. One that is in a profile needs COMPOSE_PROFILES.`,
+    flag,
   );
 }
 

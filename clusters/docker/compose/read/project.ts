@@ -160,6 +160,6 @@ export function imageOf(project: Project, service: string): string {
   return project.file.services[service]?.image ?? `${project.name}-${service}`;
 }
 
-export function refusal(message: string, hint: string): FaultlineError {
-  return new FaultlineError('compose-refused', message, { kind: 'usage', hint });
+export function refusal(message: string, hint: string, flag?: string): FaultlineError {
+  return new FaultlineError('compose-refused', message, { kind: 'usage', hint, flag });
 }
