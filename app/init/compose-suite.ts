@@ -3,13 +3,12 @@ import { dirname, join } from 'node:path';
 import { FaultlineError } from '../../src/errors.js';
 import type { TestOptions } from '../../src/options/test-options.js';
 import { knownDatabase, useClient } from '../deployed/clients.js';
-import { composeInputs, databaseHints, surveyCompose } from '../registry/built-ins.js';
+import { composeInputs, databaseHints, envFileValues, surveyCompose } from '../registry/built-ins.js';
 import type { CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { portablePath } from '../shared/paths.js';
 import { andList, shellWord } from '../shared/text.js';
 import { inline, MAKE_NIGHTLY, SUITE_FILE, suiteHead, type NewFile } from './file.js';
-import { namesIn } from './secrets.js';
 
 /** Enough for five workloads to take turns. With the other entries, three shards get about four runs each. */
 const RUNS = 8;
@@ -148,9 +147,7 @@ function nearbyClient([first = '.']: readonly string[]): string | undefined {
 
 /** Compose refuses a project whose `${NAME:?}` is unset. "1" also passes for a port, a count and a tag. */
 function withPlaceholders({ variables, envFiles }: ReturnType<typeof composeInputs>, { environment }: CliContext) {
-  const local = namesIn(envFiles[0]?.path);
-  const unset = variables.filter(
-    ({ name, hasDefault }) => !hasDefault && !environment[name] && local.get(name) !== 'filled',
-  );
+  const local = envFileValues(envFiles[0]?.path ?? '');
+  const unset = variables.filter(({ name, hasDefault }) => !hasDefault && !environment[name] && !local.get(name));
   return { ...environment, ...Object.fromEntries(unset.map(({ name }) => [name, '1'])) };
 }

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { readFileSync, statSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import { composeInputs } from '../registry/built-ins.js';
+import { composeInputs, envFileValues } from '../registry/built-ins.js';
 import { isInside } from '../shared/paths.js';
 
 /** Whether a fresh clone has a file. A `new` one is neither committed nor ignored. */
@@ -118,13 +118,13 @@ class JobNeeds {
   }
 
   #addVariables({ variables, envFiles: [dotenv, ...otherEnvFiles], readsDotenv }: Inputs): void {
-    const localValues = namesIn(dotenv?.path);
+    const localValues = envFileValues(dotenv?.path ?? '');
     const jobHasDotenv = dotenv !== undefined && (readsDotenv || this.#stateOf(dotenv.path) === 'tracked');
     const isDotenvMissing = bytesOf(dotenv?.path) === undefined;
     const comesWithDotenv = (name: string): boolean => {
       if (!jobHasDotenv) return false;
       // An empty value in a committed file is a blank that is filled in elsewhere.
-      if (localValues.get(name) === 'empty') return readsDotenv;
+      if (localValues.get(name) === '') return readsDotenv;
       return localValues.has(name) || isDotenvMissing;
     };
     const referenced = otherEnvFiles.flatMap(({ path }) => variablesReferencedIn(path));
@@ -145,9 +145,9 @@ class JobNeeds {
   }
 }
 
-/** Whether the job must give a variable a value. `local` is its state in the user's `.env`. */
-function needsValue({ hasDefault, isSecret }: Variable, local: 'filled' | 'empty' | undefined): boolean {
-  if (local === 'filled') return true;
+/** Whether the job must give a variable a value. `local` is its value in the user's `.env`. */
+function needsValue({ hasDefault, isSecret }: Variable, local: string | undefined): boolean {
+  if (local !== undefined && local !== '') return true;
   if (hasDefault) return false;
   // No secret can be empty, so a variable that is empty on purpose gets none. An empty password is never on purpose.
   return local === undefined || isSecret;
@@ -156,14 +156,6 @@ function needsValue({ hasDefault, isSecret }: Variable, local: 'filled' | 'empty
 function variablesReferencedIn(envFile: string): readonly Variable[] {
   const references = String(bytesOf(envFile) ?? '').matchAll(REFERENCE);
   return [...references].map(([, name = '']) => ({ name, hasDefault: true, isSecret: true, services: [] }));
-}
-
-/** The variables that an env file sets. */
-export function namesIn(path: string | undefined): ReadonlyMap<string, 'filled' | 'empty'> {
-  const lines = String(bytesOf(path) ?? '').matchAll(/^[^\S\n]*(?:export +)?(\w+) *[=:](.*)/gm);
-  return new Map(
-    [...lines].map(([, name = '', rest = '']) => [name, /^\s*(""|'')?(\s+#.*|\s*)$/.test(rest) ? 'empty' : 'filled']),
-  );
 }
 
 function bytesOf(path: string | undefined): Buffer | undefined {

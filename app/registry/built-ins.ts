@@ -45,6 +45,7 @@ export {
   connectEngine,
   defaultComposeFile,
   ensureImage,
+  envFileValues,
   ingredientsOf,
   listImages,
   liveNodes,

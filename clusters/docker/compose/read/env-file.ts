@@ -74,3 +74,9 @@ function strayLine(text: string): Entry['mistake'] {
   const what = isSecretName(name) ? `the setting of ${name}` : 'it';
   return [`${what} does not have the form NAME=value`, 'Keep each setting on one line, and begin comments with #.'];
 }
+
+/** The values that an env file sets, by name. Empty if the file cannot be read. */
+export function valuesIn(path: string): ReadonlyMap<string, string> {
+  const settings = entriesIn(textOf(path)).filter(({ key }) => key !== '');
+  return new Map(settings.map(({ key, value }) => [key, value]));
+}
