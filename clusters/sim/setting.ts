@@ -14,6 +14,7 @@ export const ORDERS = {
   rounds:
     'messages arrive together at the end of a round, or a whole link loses its round: ' +
     'communication-closed rounds (after Drăgoi et al., OOPSLA 2020)',
+  // After ByzzFuzz, OOPSLA 2023.
   sorts:
     'each message type on each link is treated differently, and this changes over time: normal, very slow, ' +
     'mostly lost, or duplicated with a copy that may arrive much later',

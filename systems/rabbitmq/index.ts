@@ -29,6 +29,7 @@ export const rabbitmqSystem = defineSystem({
   options: rabbitmqOptions,
   nodes: 3,
   detectionMs: 1250 * TICK_SECONDS,
+  // A node needs about 7 s of CPU time to boot.
   startMs: 120_000,
   recoveryMs: RECOVERY_MS,
   workloads: ['queue'],

@@ -1,4 +1,7 @@
-/** Exit codes of the server program. */
+/**
+ * Exit codes of the server program: `data` for a damaged folder or a missing identity, `io` for a failed fsync or a
+ * disk that is full at the start, and `config` for a folder that is in use.
+ */
 export const SERVER_EXIT = { usage: 64, data: 65, io: 74, config: 78, defect: 70 } as const;
 
 /** A fatal server error, with a one-line message and an exit code. */

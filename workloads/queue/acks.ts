@@ -3,6 +3,7 @@ import { gen, type Generator, type Op, type Run } from '../../src/index.js';
 import { finalValue } from '../shared/final-phase.js';
 import { backlogAfter, enqueueOrDequeue } from './mix.js';
 
+/** The shares of messages that a client abandons by disconnecting, or returns, so that redelivery is tested. */
 const ABANDON_SHARE = 0.05;
 const NACK_SHARE = 0.05;
 /** After this time, a client that holds a message goes first. Faults can hit held messages, but no lease runs out. */

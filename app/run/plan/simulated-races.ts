@@ -11,7 +11,10 @@ import { defaultRaces } from './races.js';
 import { allowedFaults, suitable } from './repertoire.js';
 import { drawRounds, isPossible, nemesesIn, type Faults } from './rounds.js';
 
-/** Every sixth seed steers elections. A random share would leave some short searches with hardly any. */
+/**
+ * Every sixth seed steers elections, which costs about five times as much as another run. A random share would leave
+ * some short searches with hardly any.
+ */
 const EVERY = 6;
 /** Each run plays the short sequences, and one of the long ones in turn. `stale-acks` often has no visible effect. */
 const SHORT = ['stale-acks', 'unheard-winner', 'comeback', 'stale-acks'];

@@ -99,7 +99,7 @@ class Member implements LinkedMember {
 /**
  * The links between containers that get a new network namespace, and perhaps new addresses, with every start. From a
  * node's end until its next agent is ready, its peers enforce its cuts in both directions, for every address that it
- * could get.
+ * could get. A cut between two nodes that crash together is therefore open for a moment.
  */
 export class AttachedNet extends AgentNet {
   readonly #site: AgentSite;

@@ -9,7 +9,10 @@ import { helperIdentity, LABEL } from '../../labels.js';
 import { ATTACHED, startAttached } from '../../program/exec.js';
 
 const CLIENTS = '/clients';
-/** In a network without a way out, an old engine never answers for an unknown name, unless it can ask a server here. */
+/**
+ * In a network without a way out, an old engine never answers for an unknown name, unless it can ask a server here. On
+ * Docker 20.10, the lookup can still take ten seconds to fail.
+ */
 const NOWHERE = '127.0.0.2';
 
 type NamesRequest = Pick<ProvisionRequest, 'runId' | 'log' | 'deployment'> & { readonly image: string };
@@ -21,6 +24,9 @@ type Hooks = Required<Pick<EngineNodeSpec, 'afterEnd' | 'aroundStart'>>;
  * The engine forgets the names of a stopped container, but a node's names belong to its holder, which keeps running.
  * So the containers of a started copy are pointed at a filter in front of the engine's name server. Returns the hooks
  * that hide the names of a holder while its node is dead.
+ *
+ * The names still resolve for a program that asks 127.0.0.11 directly, mounts /etc/resolv.conf, or reads that file only
+ * at its start.
  */
 export async function filterNames(
   docker: Docker,
