@@ -376,7 +376,7 @@ export const TEST_OPTIONS = {
   verbose: {
     flag: '--verbose',
     group: 'Output',
-    help: "also print each checker's result and the tables of operations and faults",
+    help: "print more details, such as each checker's result and the tables of operations and faults",
     ...SWITCH,
     repeatIn: 'batch',
   },
