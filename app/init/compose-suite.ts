@@ -48,7 +48,7 @@ export async function composeSuite(
 
 async function readProject(options: TestOptions, files: readonly string[], context: CliContext): Promise<Project> {
   const compose = files.map((path) => portablePath(path));
-  const environment = withPlaceholders(composeInputs(compose), context);
+  const inputs = composeInputs(compose);
   const client = options.client === undefined ? nearbyClient(compose) : portablePath(options.client);
   const clientFile = await useClient(client);
   const namedDatabase = knownDatabase(client)?.names[0];
@@ -56,6 +56,8 @@ async function readProject(options: TestOptions, files: readonly string[], conte
     ...defined(clientFile?.choice ?? {}),
     ...defined({ service: options.service, database: namedDatabase }),
   };
+  // The client file may have set variables.
+  const environment = withPlaceholders(inputs, context);
   const survey = await surveyCompose(compose, environment, databaseHints(), choice).catch(unreadableSurvey);
   const hasOperations = clientFile?.system !== undefined;
   const database = hasOperations ? undefined : (namedDatabase ?? knownDatabase(survey.database)?.names[0]);
