@@ -162,7 +162,7 @@ async function showLayout(
   return layout;
 }
 
-/** The later answers come first, and so overrule the earlier ones. */
+/** The later answers overrule the earlier ones. */
 function mergeAnswers(earlier: Answers | undefined, later: Answers): Answers {
   return {
     dropped: { ...earlier?.dropped, ...later.dropped },

@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { SimClock } from '../../../clusters/sim/clock.js';
 import { EXIT, type Call, type DeployedSystem, type Outcome, type Run } from '../../../src/index.js';
+import { FaultlineError } from '../../../src/errors.js';
 import { SeparateServers } from '../../../src/internal.js';
 import { workloads } from '../../registry/built-ins.js';
 import { setUpWhenComplete, whileForming } from './complete.js';
@@ -77,4 +78,10 @@ it.each([
     attempt(new AbortController().signal).catch((error: unknown) => error instanceof SeparateServers);
   while (!(await isFinal())) turn++;
   expect(turn).toBe(finalAt);
+});
+
+it('also waits if a plug-in says that the servers are not one cluster', async () => {
+  const refusal = new FaultlineError('separate', 'a and b do not form one cluster', { kind: 'usage' });
+  const attempt = whileForming({ provider: 'compose' }, () => Promise.reject(refusal));
+  await expect(attempt(new AbortController().signal)).rejects.toMatchObject({ code: 'forming' });
 });

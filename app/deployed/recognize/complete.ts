@@ -51,6 +51,11 @@ export function keepTrying<T>(
   return retry(bounded, { clock, signal: limit, pauseMs: PAUSE_MS, onError });
 }
 
+function reportsSeparateServers(error: unknown): error is FaultlineError {
+  // A plug-in cannot import the class, so it says so in its message.
+  return error instanceof SeparateServers || (isUsageError(error) && error.message.includes('one cluster'));
+}
+
 /**
  * Wraps an attempt for `keepTrying`. Members join a new copy one by one, so the refusal of separate servers is final
  * only once it has stayed the same for a while, with no job at work.
@@ -63,7 +68,7 @@ export function whileForming<T>(
   let first: { readonly message: string; readonly atNs: number } | undefined;
   return (signal) =>
     attempt(signal).catch(async (error: unknown) => {
-      if (cluster.provider !== 'compose' || !(error instanceof SeparateServers)) throw error;
+      if (cluster.provider !== 'compose' || !reportsSeparateServers(error)) throw error;
       const { message, hint } = error;
       if (first?.message !== message) first = { message, atNs: clock.now() };
       const { running = [] } = (await cluster.jobs?.().catch(() => undefined)) ?? {};
