@@ -16,10 +16,11 @@ export interface Entry {
 const QUOTED = String.raw`"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'`;
 /** Captures the key, the quoted value and the rest of the line, or else a line that is no setting. */
 const ENTRY = new RegExp(
-  String.raw`^[ \t]*(?:(?:export[ \t]+)?([\w.[\]-]+)[ \t]*[=:][ \t]*(${QUOTED})?(.*)|([^#\s].*))`,
+  String.raw`^[ \t]*(?:(?:export[ \t]+)?([\w.[\]-]+)[ \t]*[=:](?:[ \t]*(${QUOTED}))?(.*)|([^#\s].*))`,
   'gm',
 );
-const COMMENT = /(^|\s)#.*/;
+/** A `#` right after the `=` belongs to the value. */
+const COMMENT = /\s#.*/;
 const BLANK_OR_COMMENT = /^\s*(#|$)/;
 /** A `${` that is not followed by a name and a closing brace. */
 const BROKEN_VARIABLE = /\$\{(?![A-Za-z_]\w*(\}|:?[-+?].*\}))/;
@@ -58,7 +59,7 @@ export function entriesIn(text: string): Entry[] {
 function mistakeIn(key: string, quoted: string | undefined, rest: string, expanded: string): Entry['mistake'] {
   const hasRest = !BLANK_OR_COMMENT.test(rest);
   // An open quote ends at the next one, which usually opens a later value.
-  const isUnclosed = quoted === undefined ? /^["']/.test(rest) : hasRest && quoted.includes('\n');
+  const isUnclosed = quoted === undefined ? /^\s*["']/.test(rest) : hasRest && quoted.includes('\n');
   if (isUnclosed) return [`the value of ${key} has no closing quote`, 'Add the quote at the end of the value.'];
   if (quoted !== undefined && hasRest)
     return [`the value of ${key} goes on after its closing quote`, 'Enclose the value in the other kind of quotes.'];
