@@ -38,7 +38,7 @@ export function lostWriteOf(
  * Names the write that a wrong answer lacks. The evidence against that answer is either the write itself, or a read
  * that had seen it. Then it is the last of the candidates that the evidence shows, and that is not shown afterward.
  */
-export function writeBehind(
+export function missingWrite(
   evidence: Operation,
   candidates: readonly Operation[],
   shownByEvidence: ShownWrites,
@@ -58,7 +58,7 @@ function missedWrite(
   const [evidence] = proof.filter(isEarlier).sort((a, b) => endOf(b) - endOf(a));
   if (evidence === undefined) return undefined;
   const returned = returnedBy(wrong);
-  const write = writeBehind(evidence, ofKey.filter(isEarlier).filter(writesOneValue), returnedBy(evidence), returned);
+  const write = missingWrite(evidence, ofKey.filter(isEarlier).filter(writesOneValue), returnedBy(evidence), returned);
   if (write === undefined || !writesOneValue(write)) return undefined;
   // A dequeue that skips an element returns the later one, which is not lost.
   const wasTaken = changesData(wrong.invoke) && returned.includes(write);

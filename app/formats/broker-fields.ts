@@ -18,13 +18,22 @@ export function withKafkaFields(fields: Readonly<Record<string, unknown>>): unkn
 
 export const READS: readonly unknown[] = ['read', 'get'];
 /** The operations that were refused if their result is `false`. */
-export const REFUSABLE: readonly unknown[] = ['write', 'put', 'cas', 'append', 'enqueue', 'push', 'acquire', 'release'];
+export const REFUSED_IF_FALSE: readonly unknown[] = [
+  'write',
+  'put',
+  'cas',
+  'append',
+  'enqueue',
+  'push',
+  'acquire',
+  'release',
+];
 /** The operations that may find nothing. */
-export const ASKING: readonly unknown[] = ['read', 'get', 'dequeue', 'pop', 'extract-min', 'cas', 'delete'];
+export const MAY_FIND_NOTHING: readonly unknown[] = ['read', 'get', 'dequeue', 'pop', 'extract-min', 'cas', 'delete'];
 
 /** The error of an event. Many tests give the reason why an operation failed as its value: `:exhausted`. */
 export function errorIn({ type, f, value, error }: Readonly<Record<string, unknown>>): unknown {
-  return error ?? (type === 'fail' && typeof value === 'string' && ASKING.includes(f) ? value : undefined);
+  return error ?? (type === 'fail' && typeof value === 'string' && MAY_FIND_NOTHING.includes(f) ? value : undefined);
 }
 
 /**

@@ -2,7 +2,7 @@
 import { exactNumber, isNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
 import type { OpType } from '../../src/history/op.js';
-import { READS, REFUSABLE } from './broker-fields.js';
+import { READS, REFUSED_IF_FALSE } from './broker-fields.js';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -127,7 +127,7 @@ function withUsualType(fields: Fields): Fields {
 /** A read that found nothing has no value, although Go writes 0 or "". A change that was refused returns false. */
 function withFlags(fields: Fields): Fields {
   if (READS.includes(fields.f)) return withFlag(fields, 'found', null);
-  if (REFUSABLE.includes(fields.f)) return withFlag(fields, 'ok', false);
+  if (REFUSED_IF_FALSE.includes(fields.f)) return withFlag(fields, 'ok', false);
   return fields;
 }
 
@@ -160,7 +160,7 @@ type Names = Readonly<Record<string, readonly string[]>>;
 /** For each table of names, the last fields that it was used for. The records of a file mostly have the same. */
 const LAST = new WeakMap<Names, { readonly written: readonly string[]; readonly usual: readonly string[] }>();
 
-/** Gives each name in `names` that is missing to the first field that is called by one of its other names. */
+/** Gives each missing name in `names` to the first field that has one of its spellings, whatever the case. */
 export function renamed(fields: Fields, names: Names): Fields {
   const written = Object.keys(fields).filter((name) => fields[name] !== undefined);
   const usual = cachedUsualNames(written, names);

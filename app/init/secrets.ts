@@ -39,7 +39,7 @@ const REFERENCE = /\$\{?(\w+)/g;
 type Inputs = ReturnType<typeof composeInputs>;
 type Variable = Omit<Inputs['variables'][number], 'isRequired'>;
 
-/** Finds what the projects need beyond the repository. Each project is a value of --compose. */
+/** Finds what the projects need beyond the repository. Each project is a list of compose files. */
 export function jobInputs(projects: readonly (readonly string[])[], stateOf: (path: string) => GitState): JobInputs {
   const needs = new JobNeeds(stateOf);
   for (const project of projects) needs.addProject(composeInputs(project));
@@ -59,7 +59,8 @@ class JobNeeds {
     for (const service of inputs.builds) this.#builds.add(service);
     for (const path of inputs.files) this.#addComposeFile(path);
     // The variables of `.env` can come from secrets. The file itself is needed only if an env_file names it.
-    const envFiles = inputs.readsDotenv ? inputs.envFiles : inputs.envFiles.slice(1);
+    const [_dotenv, ...otherEnvFiles] = inputs.envFiles;
+    const envFiles = inputs.isDotenvAnEnvFile ? inputs.envFiles : otherEnvFiles;
     for (const file of envFiles) this.#addEnvFile(file);
     for (const mount of inputs.mounts) this.#addMount(mount);
     this.#addVariables(inputs);
@@ -89,7 +90,7 @@ class JobNeeds {
     const state = this.#stateOf(path);
     if (state === 'tracked') return;
     if (isSecret) return this.#addSecretFile(path);
-    // A missing or ignored folder holds data, which the copy does not use. Paths elsewhere belong to the machine.
+    // A missing or ignored folder holds data, which a test does not use. Paths elsewhere belong to the machine.
     const stats = statSync(path, { throwIfNoEntry: false });
     if (stats === undefined || state === 'outside') return;
     if (stats.isFile()) {
@@ -117,14 +118,15 @@ class JobNeeds {
     this.#secrets.set(name, { name, file, isPassword: true, services: [] });
   }
 
-  #addVariables({ variables, envFiles: [dotenv, ...otherEnvFiles], readsDotenv }: Inputs): void {
+  #addVariables({ variables, envFiles: [dotenv, ...otherEnvFiles], isDotenvAnEnvFile }: Inputs): void {
     const localValues = envFileValues(dotenv?.path ?? '');
-    const jobHasDotenv = dotenv !== undefined && (readsDotenv || this.#stateOf(dotenv.path) === 'tracked');
+    const jobHasDotenv = dotenv !== undefined && (isDotenvAnEnvFile || this.#stateOf(dotenv.path) === 'tracked');
     const isDotenvMissing = bytesOf(dotenv?.path) === undefined;
     const comesWithDotenv = (name: string): boolean => {
       if (!jobHasDotenv) return false;
       // An empty value in a committed file is a blank that is filled in elsewhere.
-      if (localValues.get(name) === '') return readsDotenv;
+      if (localValues.get(name) === '') return isDotenvAnEnvFile;
+      // If the job gets a `.env` that is not here, it may hold any variable.
       return localValues.has(name) || isDotenvMissing;
     };
     const referenced = otherEnvFiles.flatMap(({ path }) => variablesReferencedIn(path));
@@ -153,6 +155,7 @@ function needsValue({ hasDefault, isSecret }: Variable, local: string | undefine
   return local === undefined || isSecret;
 }
 
+/** These count as having a default, so they become secrets only if the user's `.env` sets them. */
 function variablesReferencedIn(envFile: string): readonly Variable[] {
   const references = String(bytesOf(envFile) ?? '').matchAll(REFERENCE);
   return [...references].map(([, name = '']) => ({ name, hasDefault: true, isSecret: true, services: [] }));

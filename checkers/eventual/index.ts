@@ -41,7 +41,10 @@ function withoutEarlierMarks(history: History): History {
   return ops === history.ops ? history : History.from(ops);
 }
 
-/** A `remove` that failed has become a `contains`, which says nothing if reads may lag. */
+/**
+ * Replaces recorded operations by their interpretations. A failed `remove` stays as it is: it has become a `contains`,
+ * which says nothing if reads may lag.
+ */
 function withMeanings(history: History, operations: readonly Operation[]): History {
   const changed = operations.filter(({ invoke, recorded }) => recorded !== undefined && invoke.f !== 'contains');
   const events = changed.flatMap(({ invoke, completion }) => [invoke, completion ?? invoke]);
@@ -65,8 +68,8 @@ export function checkEventual(history: History, model: EventualModel, context: C
   if (refusal !== undefined) return { valid: 'unknown', summary: refusal.message, anomalies: [], reason: refusal };
 
   const review = reviewOf(history, model, context);
-  const { acknowledged, broken, lost } = review;
-  const isViolated = broken.length > 0 || lost.length > 0;
+  const { acknowledged, broken: brokenKeys, lost } = review;
+  const isViolated = brokenKeys.length > 0 || lost.length > 0;
   const anomalies = isViolated
     ? explainedInTime('The history is not eventually consistent.', () => findingsOf(review, history, context.initial))
     : [];

@@ -10,6 +10,8 @@ import { DELETES, TAKES, type Terms } from './terms.js';
 const ABSENCE_WORDS = ['empty', 'not-found', 'key-does-not-exist', 'key-not-found'];
 const IF_UNSURE =
   'If that is what it means, record it as ok with the result null. If not, record another error, such as timeout.';
+/** In a column of a table, the absence of a value. */
+const NO_VALUE = -1;
 const NOT_A_MEMBER: Meaning = { f: 'contains', type: 'ok', result: false };
 
 /** What the operations of one name do. */
@@ -25,21 +27,24 @@ interface Role {
 
 /**
  * Turns the answers that say "nothing is there" into reads that found nothing, and deletes into writes. `initial` is
- * the state of a key that was never written, or null.
+ * the state of a key that was never written, or null. `isRun` says that faultline recorded the history itself. Its
+ * clients report absence clearly, so an unclear error then stays a failure.
  */
 export function reviseAbsence(revision: Revision, terms: Terms, initial: unknown, isRun: boolean): void {
-  const { finds } = terms;
-  if (finds === undefined || terms.mayWithhold) return;
+  const { readName } = terms;
+  if (readName === undefined) return;
+  // An empty answer proves nothing if the queue may hold elements back.
+  if (terms.mayWithhold) return;
   const { table } = revision;
   const roles = table.names.map((name) => roleOf(name, terms));
   const words = absenceWordsIn(table);
   if (words.length === 0 && !hasDeletesOrErrors(table, roles)) return;
 
   const { absences, deletes, readsNull, reportsMismatch } = new Survey(table, roles, words, isRun);
-  const isTake = TAKES.includes(finds);
-  // A client that reads null tells a deleted key from one that has its first value.
+  const isTake = TAKES.includes(readName);
+  // If the client reads null, a deleted key can be distinguished from one that has its initial value.
   const isAbsentNull = isTake || (deletes.length > 0 && readsNull);
-  const foundNothing: Meaning = { f: finds, argument: null, type: 'ok', result: isAbsentNull ? null : initial };
+  const foundNothing: Meaning = { f: readName, argument: null, type: 'ok', result: isAbsentNull ? null : initial };
   reviseDeletes(revision, deletes, terms, { initial, foundNothing, absences });
 
   const whether = `that means that ${isTake ? 'there was no element' : 'the key did not exist'}`;
@@ -48,17 +53,21 @@ export function reviseAbsence(revision: Revision, terms: Terms, initial: unknown
     const meaning = role.testsMembership ? NOT_A_MEMBER : foundNothing;
     // An update that matches no row is "not found" too.
     const mayBeMismatch = role.isCas && !reportsMismatch && !mentionsKey(errorOf(table, row));
-    if (certainty === 'surely' && !mayBeMismatch) revision.likely.set(row, meaning);
-    else if (!isRun) revision.doubt({ row, whether, advice: IF_UNSURE }, meaning, revision.likely.get(row) ?? {});
+    if (certainty === 'surely' && !mayBeMismatch) {
+      revision.likely.set(row, meaning);
+    } else if (!isRun) {
+      const asBefore = revision.likely.get(row) ?? {};
+      revision.doubt({ row, whether, advice: IF_UNSURE }, { likely: meaning, least: asBefore });
+    }
   }
 }
 
-function roleOf(name: string, { finds, replaces, checks }: Terms): Role {
-  const canReplace = replaces !== undefined;
-  const isRead = name === finds;
+function roleOf(name: string, { readName, writeName, checkedType }: Terms): Role {
+  const canReplace = writeName !== undefined;
+  const isRead = name === readName;
   const isDelete = canReplace && DELETES.includes(name);
   const isCas = name === 'cas';
-  const testsMembership = checks === 'boolean' && (name === 'remove' || name === 'contains');
+  const testsMembership = checkedType === 'boolean' && (name === 'remove' || name === 'contains');
   const canFindNothing = isRead || isDelete || testsMembership || (isCas && canReplace);
   return { isRead, isDelete, isCas, testsMembership, canFindNothing };
 }
@@ -101,7 +110,7 @@ class Survey {
       const role = roles[f[row] as number] as Role;
       if (role.isDelete) this.deletes.push(row);
       if (outcome[row] === OUTCOME.fail) this.#noteFailure(row, role);
-      const readOneValue = role.isRead && outcome[row] === OUTCOME.ok && result2[row] === -1;
+      const readOneValue = role.isRead && outcome[row] === OUTCOME.ok && result2[row] === NO_VALUE;
       if (!readOneValue) continue;
       if (result[row] === nullId) this.readsNull = true;
       else if (words.length > 0 && words.includes(result[row] as number)) this.absences.set(row, 'surely');
@@ -110,7 +119,7 @@ class Survey {
 
   #noteFailure(row: number, { isCas, canFindNothing }: Role): void {
     const { names, f, result, result2 } = this.#table;
-    const hasError = result[row] !== -1;
+    const hasError = result[row] !== NO_VALUE;
     if (isCas && !hasError) this.reportsMismatch = true;
     if (!hasError || !canFindNothing) return;
 

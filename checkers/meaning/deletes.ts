@@ -4,7 +4,7 @@ import type { AnyModel } from '../linearizable/model.js';
 import type { Meaning, Revision } from './revision.js';
 import type { Terms } from './terms.js';
 
-/** A delete that found the key. Only `withDeletes` knows it. */
+/** The name for a delete that found the key. A model understands it only through `withDeletes`. */
 export const DELETE_FOUND = 'delete-found';
 
 const HAS_ARGUMENT = {
@@ -26,7 +26,7 @@ export interface MissingKey {
   readonly absences: ReadonlyMap<number, unknown>;
 }
 
-/** What the result of a delete says about the key. `other` is a result of unknown meaning, such as a revision. */
+/** What the result of a delete says about the key. `other` is a result of unknown meaning, such as a version. */
 type Report = 'existed' | 'missing' | 'silent' | 'other';
 
 /** How the deletes of a history are to be understood. */
@@ -43,7 +43,7 @@ interface Convention {
 
 /**
  * Gives each delete in `rows` one of three meanings: a read if it found no key, `DELETE_FOUND` if it surely found one,
- * and otherwise a plain write.
+ * and otherwise a plain write. A write keeps the outcome of its delete.
  */
 export function reviseDeletes(revision: Revision, rows: readonly number[], terms: Terms, missingKey: MissingKey): void {
   if (rows.length === 0) return;
@@ -56,10 +56,10 @@ export function reviseDeletes(revision: Revision, rows: readonly number[], terms
     let meaning = write;
     if (report === 'missing') meaning = missingKey.foundNothing;
     if (report === 'existed' && provesExistence) meaning = { ...write, f: DELETE_FOUND };
-    if (report === 'other') revision.acknowledged.add(revision.name(row));
+    if (report === 'other') revision.withOtherResults.add(revision.name(row));
 
     const isFlag = report === 'existed' || report === 'missing';
-    if (isFlag && mayBeRemovedValue) revision.doubt({ row, ...FOUND_OR_REMOVED }, meaning, write);
+    if (isFlag && mayBeRemovedValue) revision.doubt({ row, ...FOUND_OR_REMOVED }, { likely: meaning, least: write });
     else revision.likely.set(row, meaning);
   }
 }
@@ -67,10 +67,11 @@ export function reviseDeletes(revision: Revision, rows: readonly number[], terms
 function conventionOf(
   revision: Revision,
   rows: readonly number[],
-  { replaces = '' }: Terms,
+  { writeName = '' }: Terms,
   { initial, foundNothing, absences }: MissingKey,
 ): Convention {
-  const deletedState = foundNothing.result ?? (replaces === 'put' ? '' : null);
+  // The model with `put` holds strings, and a missing string is empty.
+  const deletedState = foundNothing.result ?? (writeName === 'put' ? '' : null);
   const results = rows.map((row) => resultOf(revision, row));
   const countsKeys = areCounts(results);
   // Unless some delete says that it found nothing, true only acknowledges.
@@ -79,10 +80,10 @@ function conventionOf(
   const startsMissing = initial === null || initial === '';
   const flags = countsKeys ? [0, 1] : [false];
   return {
-    write: { f: replaces, argument: deletedState, result: null },
+    write: { f: writeName, argument: deletedState, result: null },
     countsKeys,
-    provesExistence: reportsMissing && startsMissing && !isStored(revision, replaces, deletedState),
-    mayBeRemovedValue: flags.every((flag) => flag === initial || isStored(revision, replaces, flag)),
+    provesExistence: reportsMissing && startsMissing && !isStored(revision, writeName, deletedState),
+    mayBeRemovedValue: flags.every((flag) => flag === initial || isStored(revision, writeName, flag)),
   };
 }
 

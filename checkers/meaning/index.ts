@@ -30,7 +30,7 @@ export function builtInName(model: AnyModel): string {
 
 /** The model that can check a table that `interpreted` has passed on. */
 export function fitted(model: AnyModel, { names }: OpTable): AnyModel {
-  const plain = TERMS[builtInName(model)]?.replaces === 'put' && isRenamed(names) ? modelOf('register') : model;
+  const plain = TERMS[builtInName(model)]?.writeName === 'put' && isRenamed(names) ? modelOf('register') : model;
   return names.includes(DELETE_FOUND) ? withDeletes(plain) : plain;
 }
 
@@ -47,7 +47,7 @@ export function interpreted<R extends CheckResult | Promise<CheckResult>>(
   check: (table: OpTable) => R,
 ): R | CheckResult {
   if (isTransactionModel(model)) return check(asTransactions(table));
-  if (TERMS[model]?.replaces === 'put' && holdsMoreThanText(table))
+  if (TERMS[model]?.writeName === 'put' && holdsMoreThanText(table))
     return interpreted(asRegisters(table), 'register', options, check);
   return judged(revisionOf(table, model, options), (meanings) => check(revised(table, meanings)));
 }
@@ -65,7 +65,7 @@ export function interpretedOperations<R extends CheckResult | Promise<CheckResul
   return judged(revisionOf(table, model, options), (meanings) => {
     const plain = ([row, meaning]: readonly [number, Meaning]): [number, Meaning] => [
       row,
-      meaning.f === DELETE_FOUND ? { ...meaning, f: TERMS[model]?.replaces ?? '' } : meaning,
+      meaning.f === DELETE_FOUND ? { ...meaning, f: TERMS[model]?.writeName ?? '' } : meaning,
     ];
     const meant = revised(table, new Map([...meanings].map(plain)));
     return check(Array.from(meant.f, (_, row) => meant.operation(row)));
@@ -76,7 +76,7 @@ export function interpretedOperations<R extends CheckResult | Promise<CheckResul
 function isPlain({ invoke: { f, value }, completion }: Operation, model: string, { isRun }: MeaningOptions): boolean {
   if (isDelete(model, f)) return false;
   if (completion?.type !== 'ok') return !(completion?.error && saysNothingThere(f, completion.error, isRun));
-  if (f === TERMS[model]?.finds) return typeof completion.value !== 'string';
+  if (f === TERMS[model]?.readName) return typeof completion.value !== 'string';
   return isRun === true || completion.value === null || completion.value === value;
 }
 
@@ -99,7 +99,7 @@ function revisionOf(table: OpTable, model: string, { initial, ...options }: Mean
 
 /** Checks the likely meanings. A violation stands only if the weakest meanings of all doubtful rows have one too. */
 function judged<R extends CheckResult | Promise<CheckResult>>(
-  { table, likely, least, doubts, obstacle, acknowledged }: Revision,
+  { table, likely, least, doubts, obstacle, withOtherResults }: Revision,
   check: (meanings: ReadonlyMap<number, Meaning>) => R,
 ): R | CheckResult {
   if (obstacle !== undefined) return unclear(table, obstacle);
@@ -111,7 +111,7 @@ function judged<R extends CheckResult | Promise<CheckResult>>(
     const weakest = new Map([...likely, ...least]);
     return after(check(weakest), (lenient) => (lenient.valid === false ? lenient : unclear(table, doubt)));
   });
-  return after(settled, (result) => withAcknowledgedRemark(result, acknowledged));
+  return after(settled, (result) => withAcknowledgedRemark(result, withOtherResults));
 }
 
 function withAcknowledgedRemark(result: CheckResult, names: ReadonlySet<string>): CheckResult {

@@ -26,20 +26,20 @@ export function reviseResults(revision: Revision, terms: Terms, initial: unknown
   const unexplained = reviseReplies(revision, terms, isChange);
   const counts = reviseCounts(revision, unexplained);
   // A string that was appended to is no longer what any operation stored.
-  const isAppendedString = terms.replaces !== undefined && names.includes('append');
+  const isAppendedString = terms.writeName !== undefined && names.includes('append');
   if (!isAppendedString) {
     const writes = unexplained.filter((row) => stores.includes(revision.name(row)) && !counts.has(row));
     reviseWrites(revision, terms, writes, initial);
   }
   for (const row of unexplained) {
-    if (!revision.likely.has(row)) revision.acknowledged.add(revision.name(row));
+    if (!revision.likely.has(row)) revision.withOtherResults.add(revision.name(row));
   }
 }
 
 /** Whether any change returned something other than its argument, null, or a boolean that the model checks. */
-function hasResultsToInterpret(table: OpTable, isChange: readonly boolean[], { checks }: Terms): boolean {
+function hasResultsToInterpret(table: OpTable, isChange: readonly boolean[], { checkedType }: Terms): boolean {
   return censusOf(table).some(({ ok, echoes, nulls, booleans }, name) => {
-    const plain = echoes + nulls + (checks === 'boolean' ? booleans : 0);
+    const plain = echoes + nulls + (checkedType === 'boolean' ? booleans : 0);
     return isChange[name] === true && ok > plain;
   });
 }
@@ -57,7 +57,7 @@ function reviseReplies(revision: Revision, terms: Terms, isChange: readonly bool
 
     const reply = replyTo(revision, row);
     if (reply === 'refused') reviseRefusal(revision, terms, row);
-    else if (reply === 'error') revision.doubt({ row, ...TOOK_EFFECT }, {}, { type: 'info' });
+    else if (reply === 'error') revision.doubt({ row, ...TOOK_EFFECT }, { likely: {}, least: { type: 'info' } });
     else if (reply === 'done') continue;
     else if (differsInOldValue(revision, row)) reviseOldValue(revision, row);
     else unexplained.push(row);
@@ -65,9 +65,9 @@ function reviseReplies(revision: Revision, terms: Terms, isChange: readonly bool
   return unexplained;
 }
 
-function isCheckedByModel(revision: Revision, { checks, stores }: Terms, row: number): boolean {
+function isCheckedByModel(revision: Revision, { checkedType, stores }: Terms, row: number): boolean {
   const result = revision.result(row);
-  if (typeof result !== checks) return false;
+  if (typeof result !== checkedType) return false;
   const mayBeStoredValue =
     typeof result === 'number' && stores?.includes(revision.name(row)) === true && revision.argument(row) === null;
   return !mayBeStoredValue;
@@ -87,9 +87,10 @@ function isBoolean(value: unknown): value is boolean {
   return typeof value === 'boolean';
 }
 
-function reviseRefusal(revision: Revision, { replaces }: Terms, row: number): void {
+function reviseRefusal(revision: Revision, { writeName }: Terms, row: number): void {
   // Some stores answer a write with whether the key was new.
-  if (revision.name(row) === replaces) revision.doubt({ row, ...TOOK_EFFECT }, { type: 'fail' }, { type: 'info' });
+  if (revision.name(row) === writeName)
+    revision.doubt({ row, ...TOOK_EFFECT }, { likely: { type: 'fail' }, least: { type: 'info' } });
   else revision.likely.set(row, { type: 'fail' });
 }
 
@@ -116,7 +117,7 @@ function reviseCounts(revision: Revision, unexplained: readonly number[]): Reado
     if (zeros.length + ones.length < rows.length) continue;
     // Without a 1, the 0 may as well be a status.
     const likely: Meaning = ones.length > 0 ? { type: 'fail' } : {};
-    for (const row of zeros) revision.doubt({ row, ...TOOK_EFFECT }, likely, { type: 'info' });
+    for (const row of zeros) revision.doubt({ row, ...TOOK_EFFECT }, { likely, least: { type: 'info' } });
     for (const row of rows) counts.add(row);
   }
   return counts;
@@ -127,7 +128,7 @@ function reviseWrites(revision: Revision, terms: Terms, rows: readonly number[],
   const [first] = rows;
   if (first === undefined) return;
   const wereStored = adoptStoredResults(revision, terms, rows, initial);
-  if (wereStored || terms.replaces === undefined) return;
+  if (wereStored || terms.writeName === undefined) return;
   if (contradictArguments(revision.table, rows)) revision.obstacle ??= { row: first, ...CONTRADICTION };
 }
 

@@ -25,8 +25,8 @@ export class Revision {
   readonly doubts: Doubt[] = [];
   /** A doubt that leaves nothing to check. */
   obstacle: Doubt | undefined;
-  /** The names of the changes that returned something other than their argument, such as a revision. */
-  readonly acknowledged = new Set<string>();
+  /** The names of the changes that returned something other than their argument, such as a version number. */
+  readonly withOtherResults = new Set<string>();
 
   constructor(table: OpTable) {
     this.table = table;
@@ -47,7 +47,8 @@ export class Revision {
     return this.table.names[this.table.f[row] as number] as string;
   }
 
-  doubt(doubt: Doubt, likely: Meaning, least: Meaning): void {
+  /** Records a row that has two meanings. An empty meaning is the row as it was recorded. */
+  doubt(doubt: Doubt, { likely, least }: { readonly likely: Meaning; readonly least: Meaning }): void {
     this.doubts.push(doubt);
     this.likely.set(doubt.row, likely);
     this.least.set(doubt.row, least);

@@ -134,14 +134,14 @@ class ValueTrace {
 }
 
 /** The stored values that a successful operation has seen. */
-function valuesSeenBy(revision: Revision, { finds, isList }: Terms, row: number): readonly unknown[] {
+function valuesSeenBy(revision: Revision, { readName, isList }: Terms, row: number): readonly unknown[] {
   const name = revision.name(row);
   if (name === 'cas') {
     const pair = revision.argument(row);
     return isPair(pair) ? [pair[0]] : [];
   }
   if (name === 'contains' || name === 'remove') return revision.result(row) === true ? [revision.argument(row)] : [];
-  if (name !== finds && name !== 'drain') return [];
+  if (name !== readName && name !== 'drain') return [];
   const result = revision.result(row);
   const returnsElements = isList === true || name === 'drain';
   return returnsElements && Array.isArray(result) ? result : [result];

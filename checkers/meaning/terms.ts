@@ -3,25 +3,25 @@
 /** The operations of a model by what they do. */
 export interface Terms {
   /** Returns the state, or takes an element. */
-  readonly finds?: string;
+  readonly readName?: string;
   /** Replaces the state, and so stands in for a delete. */
-  readonly replaces?: string;
-  /** Those that put their argument where `finds` can see it. */
+  readonly writeName?: string;
+  /** Those that put their argument where `readName` can see it. */
   readonly stores?: readonly string[];
   /** The other changes. */
   readonly changes?: readonly string[];
   /** The type of the results of changes that the model checks by itself. */
-  readonly checks?: 'number' | 'boolean';
-  /** Set if `finds` returns a list of what was stored. */
+  readonly checkedType?: 'number' | 'boolean';
+  /** Set if `readName` returns a list of what was stored. */
   readonly isList?: true;
   /** Set if "empty" proves nothing, because the object may hold elements back. */
   readonly mayWithhold?: true;
 }
 
-const REGISTER: Terms = { finds: 'read', replaces: 'write', stores: ['write', 'cas'] };
-const STRING: Terms = { finds: 'get', replaces: 'put', stores: ['put'], changes: ['append'] };
-const COUNTER: Terms = { finds: 'read', changes: ['add'], checks: 'number' };
-const QUEUE: Terms = { finds: 'dequeue', stores: ['enqueue'] };
+const REGISTER: Terms = { readName: 'read', writeName: 'write', stores: ['write', 'cas'] };
+const STRING: Terms = { readName: 'get', writeName: 'put', stores: ['put'], changes: ['append'] };
+const COUNTER: Terms = { readName: 'read', changes: ['add'], checkedType: 'number' };
+const QUEUE: Terms = { readName: 'dequeue', stores: ['enqueue'] };
 const LOCK: Terms = { changes: ['acquire', 'release'] };
 
 export const TERMS: Readonly<Record<string, Terms>> = {
@@ -29,18 +29,18 @@ export const TERMS: Readonly<Record<string, Terms>> = {
   'cas-register': REGISTER,
   'append-string': STRING,
   kv: STRING,
-  'append-list': { finds: 'read', stores: ['append'], checks: 'number', isList: true },
-  set: { finds: 'read', stores: ['add'], changes: ['remove'], checks: 'boolean', isList: true },
+  'append-list': { readName: 'read', stores: ['append'], checkedType: 'number', isList: true },
+  set: { readName: 'read', stores: ['add'], changes: ['remove'], checkedType: 'boolean', isList: true },
   counter: COUNTER,
   'grow-only-counter': COUNTER,
   'fifo-queue': QUEUE,
   'unordered-queue': QUEUE,
   queue: { ...QUEUE, changes: ['ack', 'nack'], mayWithhold: true },
-  stack: { finds: 'pop', stores: ['push'] },
-  'priority-queue': { finds: 'extract-min', stores: ['insert'] },
+  stack: { readName: 'pop', stores: ['push'] },
+  'priority-queue': { readName: 'extract-min', stores: ['insert'] },
   mutex: LOCK,
   'owner-mutex': LOCK,
-  'fenced-mutex': { ...LOCK, checks: 'number' },
+  'fenced-mutex': { ...LOCK, checkedType: 'number' },
 };
 
 export const DELETES: readonly string[] = ['delete', 'del', 'remove'];
@@ -51,5 +51,5 @@ export const TAKES: readonly string[] = ['dequeue', 'pop', 'extract-min'];
 
 /** Whether the operations named `f` delete a key of the model. */
 export function isDelete(model: string, f: string): boolean {
-  return DELETES.includes(f) && TERMS[model]?.replaces !== undefined;
+  return DELETES.includes(f) && TERMS[model]?.writeName !== undefined;
 }

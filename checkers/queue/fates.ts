@@ -16,12 +16,13 @@ export interface Fates {
   /** With an entry for each missing copy. */
   readonly lost: Missing[];
   readonly notRedelivered: Missing[];
-  /** How many of the missing messages operations in doubt may have taken. */
+  /** How many of the reported messages may have been taken by operations in doubt. That is never all of them. */
   excused: number;
-  /** Missing messages that operations in doubt account for, and the number of those operations. */
-  hidden: number;
-  doubts: number;
-  /** Missing messages that may be hidden still, because a clock was ahead. */
+  /** Missing messages that are not reported, because operations in doubt may have taken them all. */
+  maybeTaken: number;
+  /** The number of those operations. */
+  takers: number;
+  /** Missing messages that the broker may still hold back, because a clock was ahead. */
   postponed: number;
   /** Confirmed messages that did not come, in a queue that was not emptied after them. */
   unseen: number;
@@ -35,6 +36,7 @@ interface Ending {
   readonly table: OpTable;
   readonly messages: Messages;
   readonly queue: QueueLog;
+  /** Whether the queue was drained in batches until it was empty, as in faultline's own runs. */
   readonly inBatches: boolean;
   readonly lastDrain: number;
   /** The last drain, or a later dequeue that found nothing. */
@@ -42,7 +44,11 @@ interface Ending {
 }
 
 /** The messages of one queue that should have come, before any excuse is considered. */
-type Shortfall = Pick<Fates, 'lost' | 'notRedelivered' | 'unseen'>;
+interface Shortfall {
+  lost: Missing[];
+  notRedelivered: Missing[];
+  unseen: number;
+}
 
 /** With `inBatches`, a drain takes only some messages, and one that failed took none. */
 export function fatesOf(table: OpTable, messages: Messages, inBatches: boolean): Fates {
@@ -52,8 +58,8 @@ export function fatesOf(table: OpTable, messages: Messages, inBatches: boolean):
     lost: [],
     notRedelivered: [],
     excused: 0,
-    hidden: 0,
-    doubts: 0,
+    maybeTaken: 0,
+    takers: 0,
     postponed: 0,
     unseen: 0,
     isUndrained: false,
@@ -117,7 +123,7 @@ function addMissing(fates: Fates, ending: Ending): void {
   // If an ack names no known message, those that look unacknowledged may not be.
   if (queue.strayAck !== NONE && shortfall.notRedelivered.length > 0) {
     fates.strayAck = queue.strayAck;
-    shortfall.notRedelivered.length = 0;
+    shortfall.notRedelivered = [];
   }
 
   const missing = shortfall.lost.length + shortfall.notRedelivered.length;
@@ -125,8 +131,8 @@ function addMissing(fates: Fates, ending: Ending): void {
   const takers = queue.doubts.filter((row) => mayHaveTaken(ending, row));
   const capacity = takers.some((row) => isDrain(table, row)) ? Infinity : takers.length;
   if (missing <= capacity) {
-    fates.hidden += missing;
-    fates.doubts += takers.length;
+    fates.maybeTaken += missing;
+    fates.takers += takers.length;
   } else if (inBatches && missing <= capacity + countPostponable(ending, shortfall)) {
     fates.postponed += missing;
   } else {

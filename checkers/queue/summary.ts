@@ -70,7 +70,7 @@ export function factsOf(review: Review): Pick<CheckResult, 'extent' | 'figures' 
 function allowedIn({ promise, messages, fates, totals, overtaken, reordered }: Review): readonly string[] {
   const phrases: string[] = [];
   if (!promise.losesNothing) {
-    const missing = fates.lost.length + fates.notRedelivered.length + fates.hidden + fates.postponed + fates.unseen;
+    const missing = fates.lost.length + fates.notRedelivered.length + fates.maybeTaken + fates.postponed + fates.unseen;
     phrases.push(...counted(missing, 'did not come'));
   }
   if (promise.repeatsNothing) {
@@ -124,7 +124,7 @@ export function doubtOf(review: Review): StatedReason | undefined {
 }
 
 function doubtAboutLosses({ table, fates, inBatches }: Review): StatedReason | undefined {
-  const { unseen, isUndrained, hidden, doubts, postponed, strayAck } = fates;
+  const { unseen, isUndrained, maybeTaken, takers, postponed, strayAck } = fates;
   if (isUndrained || unseen > 0) {
     return tooLittleEvidence(
       'The queue was not drained, so no loss could be detected.',
@@ -135,11 +135,11 @@ function doubtAboutLosses({ table, fates, inBatches }: Review): StatedReason | u
         : 'End the history by draining the queue at every node, until a drain returns [].',
     );
   }
-  if (hidden > 0) {
+  if (maybeTaken > 0) {
     return tooLittleEvidence(
       'Messages are missing, but operations with an unknown outcome may have taken them.',
-      `${plural(hidden, 'message is', 'messages are')} missing, but ` +
-        `${plural(doubts, 'dequeue or drain', 'dequeues or drains')} with an unknown outcome may have taken that many`,
+      `${plural(maybeTaken, 'message is', 'messages are')} missing, but ` +
+        `${plural(takers, 'dequeue or drain', 'dequeues or drains')} with an unknown outcome may have taken that many`,
       'Record the history again with a longer timeout for dequeue and drain, or with ack as an operation of its own.',
     );
   }

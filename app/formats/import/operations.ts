@@ -5,7 +5,7 @@ import { jsonOf } from '../../../src/history/json.js';
 import { shorten } from '../../../src/history/call-text.js';
 import type { OpType, ProcessId } from '../../../src/history/op.js';
 import type { IsOperation } from '../../../src/history/table/index.js';
-import { ASKING, errorOf, READS, REFUSABLE } from '../broker-fields.js';
+import { MAY_FIND_NOTHING, errorOf, READS, REFUSED_IF_FALSE } from '../broker-fields.js';
 import {
   ARGUMENT_NAMES,
   FLAG_NAMES,
@@ -35,8 +35,9 @@ const FIELDS = {
   unknown: ['unknown', 'timedout', 'indeterminate'],
 };
 const FLAGS = ['ok', 'found', 'unknown'] as const;
-/** The fields of Porcupine's events, each of which is half of an operation. */
+/** The fields of Porcupine's events, each of which is half of an operation. Go writes them as `Kind` and `Id`. */
 const HALF = { kind: ['kind'], id: ['id'] };
+const HALF_VALUE = { value: ['value'] };
 /** The fields within the input and the output of Porcupine's operations. */
 const INPUT = { f: [...NAMES.f, 'type'], key: NAMES.key, value: ARGUMENT_NAMES };
 const OUTPUT = {
@@ -74,9 +75,10 @@ export class Operations {
   readonly #calls: Call[] = [];
   /** The first start, from which the times count so that they stay exact. */
   #origin: number | undefined;
-  /** Porcupine's events of calls that have not returned, by their ID, and the number of its events so far. */
+  /** Porcupine's events of calls that have not returned, by their ID. */
   readonly #called = new Map<string, { readonly fields: Fields; readonly place: Place }>();
-  #events = 0;
+  /** Counts Porcupine's events, which have an order but no times. */
+  #logicalTime = 0;
   /** Whether any read has a field for its answer. */
   #hasAnswers = false;
 
@@ -88,7 +90,7 @@ export class Operations {
   add(record: Fields, place: Place): void {
     const fields = renamed(record, HALF);
     const isHalf = typeof fields.kind === 'boolean' && 'id' in fields;
-    if (isHalf) this.#addHalf(renamed(fields, { value: ['value'] }), place);
+    if (isHalf) this.#addHalf(renamed(fields, HALF_VALUE), place);
     else this.#addWhole(renamed(record, FIELDS), place);
   }
 
@@ -114,17 +116,17 @@ export class Operations {
     }
   }
 
-  /** Porcupine's other form has a call and a return with the same ID, in the order of real time. */
+  /** Porcupine can record a call and its return as two events with the same ID, in the order of real time. */
   #addHalf({ kind: isReturn, id, value, ...others }: Fields, place: Place): void {
     const name = jsonOf(id);
     const call = this.#called.get(name);
     if (isReturn === true) {
       if (call === undefined) throw this.#error(place, `a return without a call with the ID ${name}`);
       this.#called.delete(name);
-      this.add({ ...call.fields, result: value, end: this.#events++ }, call.place);
+      this.add({ ...call.fields, result: value, end: this.#logicalTime++ }, call.place);
     } else {
       if (call !== undefined) throw this.#error(place, `a second call with the ID ${name}`);
-      this.#called.set(name, { fields: { ...others, value, start: this.#events++ }, place });
+      this.#called.set(name, { fields: { ...others, value, start: this.#logicalTime++ }, place });
     }
   }
 
@@ -230,7 +232,7 @@ export class Operations {
     if (type !== 'ok') return eventOf({ ...callFields, type, error, value: null }, this.#source, place);
     if (isMissing(fields.type) && hasUnexplainedFailure(fields, f))
       throw formatError(this.#source, place, `this ${f} did not succeed, but nothing says why`, UNCLEAR_HINT);
-    const flag = REFUSABLE.includes(f) ? { ok: fields.ok } : { found: fields.found };
+    const flag = REFUSED_IF_FALSE.includes(f) ? { ok: fields.ok } : { found: fields.found };
     return eventOf({ ...callFields, type, error, value: answerOf(fields, f), ...flag }, this.#source, place);
   }
 
@@ -294,13 +296,13 @@ function impliedOutcome({ error, unknown }: Fields, f: string): OpType {
   if (code === undefined) return unknown === true ? 'info' : 'ok';
   // Any read can safely count as failed, as it has no effect.
   if (READS.includes(f)) return 'fail';
-  const foundNothing = ASKING.includes(f) && NOTHING_THERE.test(code.replace(PUNCTUATION, ''));
+  const foundNothing = MAY_FIND_NOTHING.includes(f) && NOTHING_THERE.test(code.replace(PUNCTUATION, ''));
   return foundNothing ? 'fail' : 'info';
 }
 
 /** Whether `ok` is false, and that means neither a refused change nor a read that found nothing. */
 function hasUnexplainedFailure({ ok, found }: Fields, f: string): boolean {
-  if (ok !== false || REFUSABLE.includes(f)) return false;
+  if (ok !== false || REFUSED_IF_FALSE.includes(f)) return false;
   const foundNothing = READS.includes(f) && found === false;
   return !foundNothing;
 }

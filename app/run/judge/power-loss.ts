@@ -1,4 +1,13 @@
-/** Finds the acknowledged write that a finding lacks, and the power failures that can have taken it. */
+/**
+ * Finds the acknowledged write that a finding lacks, and the power failures that can have taken it.
+ *
+ * The times of a power failure, in order:
+ *
+ *     failure.time    the nodes lose power; as recorded, this is a little early
+ *     fault.from      the nemesis reports that they are down, so no later answer is from before the cut
+ *     fault.undoing   it begins to start them again
+ *     fault.to        they are up
+ */
 import { canonical } from '../../../src/history/canonical.js';
 import { changesData, stepsOf } from '../../../src/history/changes.js';
 import type { RecordedFault } from '../../../src/history/faults.js';
@@ -6,7 +15,7 @@ import { groupBy } from '../../../src/history/group-by.js';
 import { answeredBy, type Operation } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
-import { writeBehind } from '../../analysis/lost-write.js';
+import { missingWrite } from '../../analysis/lost-write.js';
 import type { NodeCut } from '../../analysis/power-cuts.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { shownBy, type ShownWrites } from '../../analysis/shown-writes.js';
@@ -20,7 +29,7 @@ export interface Suspicion {
   readonly acknowledged: number;
   /** A file that was last synced before this time cannot have kept the write. */
   readonly unsyncedFrom: number;
-  /** Unset if the finding shows only that some writes are missing. `lost` is then the last one before the cut. */
+  /** Whether `lost` is known to be missing. If not, only some writes are, and it is the last one before the cut. */
   readonly isNamed: boolean;
   /** Set if the write was never acknowledged. `acknowledged` is then the time at which a read showed it. */
   readonly wasOnlyRead?: true;
@@ -82,7 +91,7 @@ export class PowerLosses {
     this.#culprits = new Set(decisiveFindings(results).map(({ culprit }) => culprit));
   }
 
-  /** Lists the suspicions for a finding, the earliest power failure first. */
+  /** Lists the suspicions for a finding in the order in which to try them, the earliest power failure first. */
   suspicionsOf(finding: StoredAnomaly): readonly Suspicion[] {
     const symptom = this.#symptomOf(finding);
     if (symptom === undefined) return [];
@@ -122,10 +131,11 @@ export class PowerLosses {
   #hasOtherExplanation(failure: PowerFailure, loss: Loss, symptom: Symptom): boolean {
     return this.#history.faults.some(({ nemesis, harm, from, undoing, to }) => {
       if (nemesis === failure.fault.nemesis) return false;
-      const mayCauseFailover = this.#nodeCount > 1 && harm.state !== 'disturbed';
+      const stopsOrCutsOffNodes = harm.state !== 'disturbed';
+      const mayCauseFailover = this.#nodeCount > 1 && stopsOrCutsOffNodes;
       if (harm.losesData !== true && !mayCauseFailover) return false;
       // Damage to files can take a write at any later time.
-      const damagesFiles = harm.losesData === true && harm.state === 'disturbed';
+      const damagesFiles = harm.losesData === true && !stopsOrCutsOffNodes;
       const atRiskUntil = damagesFiles ? acknowledgedAt(symptom.wrong) : failure.time;
       const wasActiveThen = from < atRiskUntil && undoing > loss.acknowledged;
       return wasActiveThen && !wasSeenAfter(to, loss, symptom);
@@ -173,7 +183,7 @@ export class PowerLosses {
 
   /**
    * The first lost write is often too close to the sync to show which came first. So it is followed by a later lost
-   * write, and by the last write to any key before the failure.
+   * write, and by the last write to any key before the failure. The three may be the same.
    */
   #examplesOf(failure: PowerFailure, loss: Loss, wrong: Operation): readonly Omit<Suspicion, 'cut'>[] {
     const first = loss.lost;
@@ -200,18 +210,18 @@ function lossIn(failure: PowerFailure, symptom: Symptom): Loss | undefined {
   const { wrong, firstWrong, successful } = symptom;
   const isBefore = (operation: Operation): boolean => precedes(operation, failure);
   const isSum = OF_SUMS.includes(symptom.kind);
-  const evidence = (isSum ? successful : symptom.proof).findLast(isBefore);
-  if (evidence === undefined || acknowledgedAt(wrong) <= failure.fault.from) return undefined;
+  const witness = (isSum ? successful : symptom.proof).findLast(isBefore);
+  if (witness === undefined || acknowledgedAt(wrong) <= failure.fault.from) return undefined;
 
   const earlierWrites = successful.filter((operation) => isWrite(operation) && isBefore(operation));
   const shownAfterward = shownBy(readsAfter(failure, symptom));
   if (!isSum) {
-    const shownBefore = shownBy([evidence]);
+    const shownBefore = shownBy([witness]);
     const open = symptom.unacknowledged.filter(({ invoke }) => invoke.time < failure.time);
     // The last candidate wins, so an acknowledged write is preferred to an open one.
-    const lost = writeBehind(evidence, [...open, ...earlierWrites], shownBefore, shownAfterward);
+    const lost = missingWrite(witness, [...open, ...earlierWrites], shownBefore, shownAfterward);
     if (lost !== undefined && isOnlyWriteOfItsValue(lost, earlierWrites)) {
-      const acknowledged = acknowledgedAt(isAcknowledged(lost) ? lost : evidence);
+      const acknowledged = acknowledgedAt(isAcknowledged(lost) ? lost : witness);
       return { lost, acknowledged, isNamed: true, earlierWrites, shownAfterward };
     }
     const isAllStillThere = lost === undefined && earlierWrites.some((write) => shownBefore.includes(write));
@@ -227,7 +237,7 @@ function lossIn(failure: PowerFailure, symptom: Symptom): Loss | undefined {
 /** Whether an operation was acknowledged before a failure. */
 function precedes(operation: Operation, failure: PowerFailure): boolean {
   if (acknowledgedAt(operation) > failure.fault.from) return false;
-  // The recorded time is a little early, and an answer may still be on its way.
+  // A node that lost power can only have answered before the cut, even if the call seems to begin after it.
   return operation.invoke.time < failure.time || lostPower(answeredBy(operation), failure);
 }
 

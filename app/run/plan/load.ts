@@ -36,7 +36,7 @@ export interface Load {
   /** Returns the rate for a load of this length, or undefined for the default of --rate. */
   readonly rateFor: (timeMs: number) => number | undefined;
   /** The fields of the plan that say how the load begins and ends. */
-  readonly course: Pick<StoredPlan, 'stopsEarly' | 'calmMs' | 'burst'>;
+  readonly startAndEnd: Pick<StoredPlan, 'stopsEarly' | 'calmMs' | 'burst'>;
 }
 
 /** Settles what the options leave open about the load. */
@@ -48,7 +48,7 @@ export function planLoad(options: TargetOptions, setting: LoadSetting): Load {
     concurrency: concurrencyOf(options, served, preferred.concurrency),
     ...lengthsOf(options, setting),
     rateFor: (timeMs) => options.rate ?? rateOf(preferred, timeMs),
-    course: courseOf(options, setting),
+    startAndEnd: startAndEndOf(options, setting),
   };
 }
 
@@ -84,7 +84,10 @@ function lengthsOf(options: TargetOptions, setting: LoadSetting): Pick<Load, 'ti
 }
 
 /** Without --time, a load on real nodes begins with a burst without faults, and ends at its first violation. */
-function courseOf(options: TargetOptions, { isSimulated, workload, nemesisCount }: LoadSetting): Load['course'] {
+function startAndEndOf(
+  options: TargetOptions,
+  { isSimulated, workload, nemesisCount }: LoadSetting,
+): Load['startAndEnd'] {
   if (options.time !== undefined || isSimulated) return {};
   const hasOwnRate = options.rate !== undefined || workload.rate !== undefined;
   // Servers that may have other users get no burst.

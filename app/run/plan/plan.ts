@@ -34,7 +34,7 @@ interface Draft {
   readonly settled: Options;
   readonly choices: Choices;
   readonly load: Load;
-  /** The fields of the plan that store no option. */
+  /** The fields of the plan that are computed, and not just copied from an option. */
   readonly derived: ReturnType<typeof derivedFields>;
   /** The plan of the run if its faults stay independent. */
   readonly plan: StoredPlan;
@@ -118,17 +118,18 @@ function settleOptions(options: Options, choices: Choices, load: Load, seed: num
 function derivedFields({ livenessBound, bug, deployed }: Options, choices: Choices, load: Load) {
   const { system, workload, access, promise } = choices;
   const { systemOptions, survivesPower, adviceFor } = choices.configuration;
-  // Nodes in use are not polled. A single node needs no votes, so it may lead before its term is on disk.
+  // Servers that may have other users are not asked for their terms. A single node needs no votes, so it may lead
+  // before its term is on disk.
   const checksTerms = !isInUse(deployed) && choices.nodes !== 1;
   return {
     ...choices.links,
     systemOptions,
     workload: workload.name,
     concurrency: load.concurrency,
-    // The command must leave the default out, because a bound that it names does not grow with slow elections.
+    // The default is not settled as an option, because a bound in the repeat command would not grow with slow elections.
     livenessBoundMs: livenessBound ?? recoveryLimitMs(system),
     ...choices.faults,
-    ...load.course,
+    ...load.startAndEnd,
     ...defined({
       survivesPower,
       logPatterns: plannedPatterns(system, bug),
@@ -144,14 +145,14 @@ function derivedFields({ livenessBound, bug, deployed }: Options, choices: Choic
 /** The options that repeat a run with independent faults. */
 function repeatOptions({ options, settled, load }: Pick<Draft, 'options' | 'settled' | 'load'>): Options {
   const repeated = keepingBurst(settled, load);
-  if (load.course.stopsEarly !== true) return repeated;
-  // With --time in its command, a repeat would run the whole load. The length of the faults then determines it again.
+  if (load.startAndEnd.stopsEarly !== true) return repeated;
+  // With --time in its command, a repeat would not stop early. Without it, the repeat derives the same length.
   return { ...repeated, time: undefined, faultLength: options.faultLength };
 }
 
 /** With --rate in its command, a repeat would have no burst. */
-function keepingBurst(options: Options, { course }: Load): Options {
-  return course.burst === undefined ? options : { ...options, rate: undefined };
+function keepingBurst(options: Options, { startAndEnd }: Load): Options {
+  return startAndEnd.burst === undefined ? options : { ...options, rate: undefined };
 }
 
 /** Completes a draft with its schedule: none, independent faults, those that a simulation draws, or rounds. */

@@ -1,3 +1,11 @@
+/**
+ * Plans how the faults of a run follow each other.
+ *
+ * A *sequence* is a pattern of faults, such as `depose`, and a *round* plays one sequence or one single fault. A *race*
+ * is a sequence that *steers* an election: it holds back messages to decide who wins. A *blend*, such as `mixed`, draws
+ * its rounds from several sequences. The *portfolio* takes the blends in turn, one per run. Without rounds, the faults
+ * are *independent*, and each nemesis has its own *pace*.
+ */
 import type { ClusterProvider } from '../../../src/control/provider.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
@@ -44,7 +52,7 @@ type Options = Partial<TestOptions>;
 interface Setting {
   readonly table: FaultTable;
   readonly provider: ClusterProvider;
-  /** The number of the run within its turn, from 0. */
+  /** The number of the run among those of its command or suite entry, from 0. */
   readonly number: number;
   /** The number of runs after which the workloads repeat. */
   readonly period: number;
@@ -103,8 +111,8 @@ function chooseSchedule(plan: StoredPlan, options: Options, setting: Setting, ra
   if (isDefault && provider.virtual !== undefined) return undefined;
   if (isDefault && !suitsRounds(plan, options, table.system)) return undefined;
 
-  const steered = asked.find((name) => name === 'races' || name in RACES);
-  const { addsRaces, racesNote } = planRaces(plan, table, { isAll: meansAll(options.nemesis), schedule: steered });
+  const askedRace = asked.find((name) => name === 'races' || name in RACES);
+  const { addsRaces, racesNote } = planRaces(plan, table, { isAll: meansAll(options.nemesis), schedule: askedRace });
   const repertoire = new Repertoire(plan, addsRaces, table, random);
   const blends = PORTFOLIO.filter((name) => name !== INDEPENDENT && repertoire.allows(name));
   if (isDefault && blends.length === 0) return undefined;
@@ -163,6 +171,7 @@ function refuseImpossible(schedule: readonly string[], repertoire: Repertoire, {
 /** Without --time, this sets only the bounds. The run chooses between them once it has measured an election. */
 function chooseLength(plan: StoredPlan, options: Options, { openings }: Choice, system: System): Length {
   if (options.time !== undefined) return { timeMs: plan.timeMs };
+  // With rounds, --fault-length is the length of an election.
   const detectionMs = options.faultLength ?? system.detectionMs ?? 0;
   const slowMs = Math.min(MAX_SLOW_LOAD_MS, DETECTIONS * detectionMs);
   const extraMs = openings.includes('slow-commits') ? SLOW_COMMITS_MS : 0;
@@ -177,6 +186,7 @@ function roundsFor(plan: StoredPlan, options: Options, choice: Choice, { timeMs 
   const sequences = sequencesToPlay(plan, choice);
   const unsteered = [...new Set(faults.map(nemesisOfFault))].filter((name) => nemeses[name]?.steers !== true);
   const singles = usesEveryNemesis(schedule, options) ? unsteered : [];
+  // The run repeats its rounds if they end before the load does.
   const count = Math.min(MAX_ROUNDS, 4 + Math.ceil(timeMs / 2000));
   const draw = (length: number): Round[] =>
     withOptionalRaces(drawRounds({ openings, sequences, singles, faults, count: length }, random), choice, timeMs);

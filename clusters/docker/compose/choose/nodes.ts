@@ -53,20 +53,21 @@ function wishesOf(all: Group, deployment: Deployment): Wishes {
   const { service: askedNames = [], nodes, planned, ports = {} } = deployment;
   const find = (names: readonly string[]): Group =>
     [...new Set(names)].flatMap((service) => all.filter(({ name }) => name === service));
-  const require = (setting: string, names: readonly string[]): Group => {
+  const existing = (setting: string, names: readonly string[]): Group => {
     requireServices(setting, names, namesOf(all));
     return find(names);
   };
   const inPlan = (hasClients: boolean): Group | undefined =>
     planned && find(planned.filter((node) => node.hasClients === hasClients).map(({ service }) => service));
 
-  require('port', Object.keys(ports));
+  existing('port', Object.keys(ports));
   const withoutClients =
-    inPlan(false) ?? (deployment.withoutClients && require('withoutClients', deployment.withoutClients));
-  const asked = require('--service', askedNames);
+    inPlan(false) ?? (deployment.withoutClients && existing('withoutClients', deployment.withoutClients));
+  const asked = existing('--service', askedNames);
   let listed: Group | undefined;
-  if (askedNames.length > 1) listed = asked.filter(({ watches }) => watches === undefined);
-  if (askedNames.length === 0 && nodes !== undefined) listed = require('nodes', nodes);
+  // A watcher, such as a sentinel, has no clients even if --service lists it.
+  if (askedNames.length > 1) listed = asked.filter((service) => !isWatcher(service));
+  if (askedNames.length === 0 && nodes !== undefined) listed = existing('nodes', nodes);
   return { asked, listed, planned: inPlan(true), withoutClients };
 }
 
@@ -96,6 +97,7 @@ function assignRoles(all: Group, { asked, listed, planned, withoutClients }: Wis
   const rest = all.filter((service) => !serving.includes(service));
   const voting = withoutClients ?? votersFor(serving, rest.filter(mayBeNode));
   const others = rest.filter((service) => !voting.includes(service));
+  // The clusters of other databases, which the user may have meant instead.
   const rivals = clusters.filter((group) => group[0]?.database && group.every((member) => others.includes(member)));
   return { serving, voting, others, rivals };
 }
@@ -105,7 +107,7 @@ function servingNodes(serving: Group, { asked, listed }: Wishes, deployment: Dep
   return serving.map((service) => {
     const port = ports[service.name] ?? deployment.port ?? portOf(service, serving, databases) ?? noPort(service);
     const node = nodeOf(service, true, port);
-    const isNamed = listed !== undefined || (asked.includes(service) && service.watches === undefined);
+    const isNamed = listed !== undefined || (asked.includes(service) && !isWatcher(service));
     if (isNamed) return node;
     return { ...node, guessed: isLikely(service, serving) ? 'likely' : 'doubtful' };
   });
@@ -117,6 +119,10 @@ function votingNodes(voting: Group, serving: readonly NodeService[], deployment:
   return voting.map((service) =>
     nodeOf(service, false, ports[service.name] ?? portOf(service, [service], databases) ?? clientPort),
   );
+}
+
+function isWatcher({ watches }: Classified): boolean {
+  return watches !== undefined;
 }
 
 function nodeOf({ name, published, exposed }: Classified, hasClients: boolean, port: number): NodeService {
@@ -131,7 +137,7 @@ function noPort({ name }: Classified): never {
   );
 }
 
-/** Whether a service is so clearly a server that it must be tested, or else the start must fail. */
+/** Whether a service is clearly a server. If such a node does not answer, that is an error and not a wrong guess. */
 function isLikely(service: Classified, nodes: Group): boolean {
   const hasTwin = nodes.some((other) => other !== service && areTwins(service, other));
   return service.runsDatabase || startsAsUsual(service) || service.replicas > 1 || isFollower(service) || hasTwin;

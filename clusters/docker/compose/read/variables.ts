@@ -28,7 +28,7 @@ export interface Inputs {
   /** The absolute paths of `.env` and of every `env_file`, whether they exist or not. `.env` comes first. */
   readonly envFiles: readonly { readonly path: string; readonly isRequired: boolean }[];
   /** An `env_file` names `.env`, so that the project needs the file itself and not only its variables. */
-  readonly readsDotenv: boolean;
+  readonly isDotenvAnEnvFile: boolean;
   /** The absolute paths of bind mounts, and of the files of configs and secrets. */
   readonly mounts: readonly { readonly path: string; readonly isSecret: boolean }[];
   /** The services whose images are built. */
@@ -113,7 +113,7 @@ class InputReader {
       variables: [...new Set(uses.map(({ name }) => name))].map((name) => merged(name, uses)),
       files: [...this.files],
       envFiles: [...envFiles].map(([path, isRequired]) => ({ path, isRequired })),
-      readsDotenv: this.#envFiles.has(dotenv),
+      isDotenvAnEnvFile: this.#envFiles.has(dotenv),
       mounts: this.#mounts,
       builds: [...this.#builds],
       profiled: this.#profiled,
