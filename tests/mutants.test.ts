@@ -3,17 +3,18 @@ import { expect, it } from 'vitest';
 import { systems } from '../app/registry/built-ins.js';
 import { run } from './command.js';
 
-it('docs/inside/mutants.md has a row for every bug and every control, in the order of the list', () => {
-  const rows = readFileSync(new URL('../docs/inside/mutants.md', import.meta.url), 'utf8')
+it('docs/inside/mutants.md lists every bug and every control in its tables', () => {
+  const listed = readFileSync(new URL('../docs/inside/mutants.md', import.meta.url), 'utf8')
     .replace(/.*^## Bugs found$/ms, '')
     .split('\n')
-    .flatMap((line) => /^\| `([a-z0-9-]+)` \|/.exec(line)?.[1] ?? []);
+    .filter((line) => line.startsWith('|'))
+    .flatMap((line) => line.match(/(?<=`)[a-z0-9-]+(?=`)/g) ?? []);
   const all = Object.values(systems).filter(({ simulate }) => simulate !== undefined);
   const expected = [
     ...all.flatMap(({ bugs = [] }) => bugs.map(({ name }) => name)),
     ...all.flatMap(({ controls = [] }) => controls.map(({ name }) => name)),
   ];
-  expect([...rows].sort()).toEqual([...expected].sort());
+  expect([...listed].sort()).toEqual([...expected].sort());
 });
 
 it('mutants --except leaves bugs out, but not all of them', async () => {
