@@ -30,7 +30,7 @@ describe('the secrets of a job', () => {
     ['environment: ["P=${PW}"]', { '.env': 'PW=x' }, ''],
     ['environment: ["P=${PW}", "U=${U}"]', { '.env': 'U=x' }, 'PW'],
     ['environment: ["P=${PW}", "U=${U}"]', { '.env': 'PW= # fill in\nU=' }, 'PW'],
-    ['environment: ["P=${PW:-x}"]', { '.env': 'PW=#abc' }, 'PW'],
+    ['environment: ["P=${PW:-x}"]', { '!.env': 'PW=#abc' }, 'PW'],
     ['environment: ["P=${PW:-x}", "U=${U:-x}"]', { '!.env': 'PW=y\r\nU=\r\n' }, 'PW'],
     ['environment: ["H=${HOME}", "D=$PWD", "E=$$E"]', { '!.env': 'COMPOSE_PROFILES=a' }, 'COMPOSE_PROFILES'],
     ['env_file: .env, environment: ["P=${PW}"]', { '!.env': 'PW=x' }, 'FILE_ENV'],
