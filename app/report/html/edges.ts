@@ -123,7 +123,7 @@ function routesOf(arrows: readonly Arrow[], rows: readonly Row[]): readonly Rout
   return routes;
 }
 
-/** Returns the pieces of arrows for each row. If there is a cycle, it is drawn last, on top, and the rest is fainter. */
+/** Returns the pieces of arrows for each row. If there is a cycle, it is drawn on top, and the rest is fainter. */
 function drawRoutes(routes: readonly Route[], rowCount: number, hasCycle: boolean): readonly (readonly Markup[])[] {
   const pieces = Array.from({ length: rowCount }, (): Markup[] => []);
   const laneWidth = Math.min(8, (GUTTER - 16) / Math.max(1, ...routes.map(({ lane }) => lane)));

@@ -103,7 +103,7 @@ function operationRow(operation: Operation, lines: Part, picture: Picture): Mark
   return lane(`operation ${look}`, label, foldBands(time), operationBar(operation, time, isTimed));
 }
 
-/** The call with its result, shortened to the room that the node's name leaves. A transaction can wrap between steps. */
+/** The call with its result, shortened to the room that the node's name leaves. Transactions wrap between steps. */
 function callLabel(operation: Operation, nodeLength: number, picture: Picture): Part {
   const { layout, culprit, lost, hasSeveralKeys } = picture;
   const { key } = operation.invoke;

@@ -70,7 +70,7 @@ class LogReader {
   readonly #wasWatched: boolean;
   /** The position of the first noted size that includes the current line. */
   #nextSize = 0;
-  /** The lines from before the load. A container may print an old log from its volume, and do so again at each start. */
+  /** The lines from before the load. A container may print an old log from its volume at each start. */
   readonly #oldLines = new Set<string>();
   #lastComplaint = -Infinity;
 

@@ -66,7 +66,7 @@ function firstTearAmong(suspicions: readonly Suspicion[]): number {
   return tears.reduce((first, { cut }) => Math.min(first, cut.time), Infinity);
 }
 
-/** Ignores the cuts after `tornAt`: a damaged file loses every key, also those that are first read after a later cut. */
+/** Ignores the cuts after `tornAt`: a damaged file loses every key, even those first read after a later cut. */
 function firstExplained(
   findings: readonly StoredAnomaly[],
   losses: PowerLosses,

@@ -126,7 +126,7 @@ function derivedFields({ livenessBound, bug, deployed }: Options, choices: Choic
     systemOptions,
     workload: workload.name,
     concurrency: load.concurrency,
-    // The default is not settled as an option, because a bound in the repeat command would not grow with slow elections.
+    // The default is not settled as an option: a bound in the repeat command would not grow with slow elections.
     livenessBoundMs: livenessBound ?? recoveryLimitMs(system),
     ...choices.faults,
     ...load.startAndEnd,

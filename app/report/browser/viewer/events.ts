@@ -53,7 +53,7 @@ export function eventsOf(run: Run): Events {
   return { ...merged(run, others), spans };
 }
 
-/** Merges the other events, which are sorted by time, into those of the operations. At the same time, they come first. */
+/** Merges the other events, which are sorted by time, into those of the operations. In a tie, they come first. */
 function merged(run: Run, others: readonly OtherEvent[]): Omit<Events, 'spans'> {
   const ofOperations = operationEvents(run);
   const count = ofOperations.length + others.length;
