@@ -9,7 +9,7 @@ import { EVENTUAL, isDelivery, isLevel } from '../registry/promises.js';
 import { CAPABILITY_TEXTS } from '../shared/capability-texts.js';
 import type { CliContext } from '../shared/context.js';
 import { lookUp } from '../shared/suggest.js';
-import { capitalized, wrap } from '../shared/text.js';
+import { andList, capitalized, wrap } from '../shared/text.js';
 import type { CommandRow } from './command-row.js';
 import { commandWith, optionHelp } from './options.js';
 import { CLIENT_FIELDS, membersOf, SYSTEM_FIELDS, TIME_LIMITS } from './reference-plugins.js';
@@ -81,8 +81,7 @@ async function optionsPage(context: CliContext, rows: readonly CommandRow[]): Pr
     ),
     ...commands.flatMap((command) => commandBlocks(command, command.name(), described)),
     '## Commands for developing faultline',
-    'Each lists its options with `--help`.',
-    definitions('command', Object.fromEntries(forDevelopers.map(({ name, summary }) => [name, summary]))),
+    `${andList(forDevelopers.map(({ name }) => code(name)))} describe their options with \`--help\`.`,
   ];
 }
 
