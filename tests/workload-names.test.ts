@@ -30,7 +30,6 @@ const HOMONYMS = [
   "cli/test.ts: queue in flags['queue']",
   "cli/test.ts: queue in name === 'queue'",
   'deployed/client-file/advice.ts: read in /read.?only|not.{0,9}(leader|primary|mas',
-  'formats/import/jepsen-lines.ts: read in read: (line, number, terminated = true) ',
   "report/console/parallel-progress.ts: write in 'write'",
   'run/report.ts: write in write: (text) => context.err(text)',
   "store/older-results.ts: write in unit: 'write'",

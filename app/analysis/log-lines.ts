@@ -70,12 +70,12 @@ function placeFile(
   const clock = new LogClock(offsetsOf(node, clocks), zeroWallMs, endMs);
   /** How far a wall clock time lies outside the run. Used to guess its time zone. */
   const outside = (wallMs: number): number => Math.max(0, zeroWallMs - wallMs, wallMs - zeroWallMs - endMs);
-  const parsed = lines.map((line) => ({ line, read: readLine(line, outside) }));
-  const placed = parsed.map(({ line, read }): LogLine => {
-    const text = isVerbatim ? line : clip(read.text, MAX_LINE_CHARS);
-    return { time: clock.advanceTo(read) * NS_PER_MS, source, text };
+  const parsed = lines.map((line) => ({ line, parts: readLine(line, outside) }));
+  const placed = parsed.map(({ line, parts }): LogLine => {
+    const text = isVerbatim ? line : clip(parts.text, MAX_LINE_CHARS);
+    return { time: clock.advanceTo(parts) * NS_PER_MS, source, text };
   });
-  const firstDated = parsed.findIndex(({ read }) => read.wallMs !== undefined || read.runMs !== undefined);
+  const firstDated = parsed.findIndex(({ parts }) => parts.wallMs !== undefined || parts.runMs !== undefined);
   const firstTime = placed[firstDated]?.time;
   if (firstTime === undefined) return undefined;
   return placed.map((line, i) => (i < firstDated ? { ...line, time: firstTime } : line));

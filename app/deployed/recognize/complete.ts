@@ -163,25 +163,38 @@ async function requireTrial({ client }: DeployedSystem, run: Run, limit: AbortSi
   const write = steps.find((step) => changesData(step, workload.readOnly));
   const read = steps.find((step) => !changesData(step, workload.readOnly));
   // Calls without keys share their data, so a value would turn up in the history. The client's setup must try those.
-  if (write !== undefined && hasKeys) await requireFirst('write', (signal) => perform(write, signal), run, limit);
-  if (read !== undefined) await requireFirst('read', (signal) => perform(read, signal), run, limit);
+  if (write !== undefined && hasKeys) await requireFirst(WRITING, (signal) => perform(write, signal), run, limit);
+  if (read !== undefined) await requireFirst(READING, (signal) => perform(read, signal), run, limit);
 }
 
+/** The words for a kind of access to the database. */
+interface Access {
+  readonly first: string;
+  readonly refusal: string;
+  readonly hint: string;
+}
+
+const WRITING: Access = {
+  first: 'a first write',
+  refusal: 'the database accepts no writes',
+  hint: "Check that it has room for more data, and that the account may write the run's keys.",
+};
+const READING: Access = {
+  first: 'a first read',
+  refusal: 'the database accepts no reads',
+  hint: "Check that the account may read the run's keys.",
+};
+
 async function requireFirst(
-  access: 'write' | 'read',
+  access: Access,
   attempt: (signal: AbortSignal) => Promise<void>,
   run: Run,
   limit: AbortSignal,
 ): Promise<void> {
   try {
-    await keepTrying(attempt, run.clock, limit, waitFor(`a first ${access}`, run));
+    await keepTrying(attempt, run.clock, limit, waitFor(access.first, run));
   } catch (error) {
-    const check =
-      access === 'write' ? 'it has room for more data, and that the account may write' : 'the account may read';
-    throw usageError(
-      `the database accepts no ${access}s: ${messageOf(error)}`,
-      hintOf(error) ?? `Check that ${check} the run's keys.`,
-    );
+    throw usageError(`${access.refusal}: ${messageOf(error)}`, hintOf(error) ?? access.hint);
   }
 }
 
