@@ -80,7 +80,7 @@ async function statedReading(
     guaranteeOf(reading);
     return reading;
   } catch (error) {
-    // Suggesting a model needs the history, but nobody should have to type one in to learn that --model is missing.
+    // Suggesting a model needs the history. Standard input may never end, so a missing --model is reported at once.
     if (source === '-' && model === undefined) throw error;
     const history = await readForAdvice(source, options, context);
     throw await advised(error, limits, (advice) => advice.withBetterOptions(error, history, options, limits));

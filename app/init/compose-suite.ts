@@ -18,7 +18,7 @@ const CAVEATS: Readonly<Record<string, string>> = {
   redis: 'Redis replicates asynchronously, so with Sentinel, expect INVALID runs that lose writes in a failover.',
 };
 
-/** What can be told about a project and its client without starting anything. */
+/** What is known about a project and its client before anything starts. */
 interface Project {
   readonly compose: readonly string[];
   /** The client file or database that the suite names. */

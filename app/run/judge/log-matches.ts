@@ -103,7 +103,7 @@ class LineMatcher {
   #patternFor({ line, text, endsLine }: Piece): RegExp | undefined {
     if (line === this.#settledLine) return undefined;
     const pattern = this.#alarming.find((alarming) => alarming.test(text));
-    // If the line goes on, a match may still follow, so it matters whether this piece is to be ignored.
+    // An ignored piece of a long line also rules out matches in the rest of that line.
     if (pattern === undefined && endsLine) return undefined;
     const isIgnored = this.#ignored.some((ignored) => ignored.test(text));
     if (pattern !== undefined || isIgnored) this.#settledLine = line;

@@ -13,7 +13,7 @@ export function withUniqueWrites(original: Transactions): { transactions: Transa
   const { writes, renumbered } = renumberRepeats(original, value);
   const unclear = unclearReads(original, writes);
   for (const read of unclear) {
-    // A read of a key that nobody writes constrains nothing.
+    // Moved to a key without writes, the read constrains nothing.
     key[read] = keys;
     value[read] = INITIAL;
   }
