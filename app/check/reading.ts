@@ -133,8 +133,8 @@ function assertBegins(value: unknown, model: AnyModel, { transactions }: ModelRo
 function weighed(result: CheckResult, { missing, failed, echoes }: Evidence): CheckResult {
   const provesNothing = result.valid === true && missing !== undefined;
   const outcome = provesNothing ? unproven(result, missing) : result;
-  const failures =
-    failed === 0 ? [] : [`${plural(failed, 'operation')} failed and ${failed === 1 ? 'is' : 'are'} left out`];
+  const verb = failed === 1 ? 'is' : 'are';
+  const failures = failed === 0 ? [] : [`${plural(failed, 'operation')} failed and ${verb} left out`];
   return { ...outcome, summary: [outcome.summary, ...failures, ...unjudgedWords(echoes)].join('; ') };
 }
 

@@ -27,7 +27,8 @@ export function readStored<T extends z.ZodType>(path: string, schema: T, instead
   const parsed = schema.safeParse(json, { error: ({ input }) => (input === undefined ? 'is missing' : undefined) });
   if (parsed.success) return parsed.data;
   const { path: field = [], message = '' } = parsed.error.issues[0] ?? {};
-  const problem = field.length === 0 ? message : `${field.join('.')}${message === 'is missing' ? '' : ':'} ${message}`;
+  const separator = message === 'is missing' ? ' ' : ': ';
+  const problem = field.length === 0 ? message : field.join('.') + separator + message;
   throw refusal(clip(problem, 200), 'The file may have been edited, or written by another version of faultline.');
 }
 

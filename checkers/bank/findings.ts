@@ -114,6 +114,8 @@ function negativeBalance(reading: Reading): Wording {
 
 function wrongAccounts(reading: Reading, opening: Opening, isMissing: boolean): Wording {
   const accounts = isMissing ? lacking(reading, opening) : lacking(opening, reading);
+  const verb = isMissing ? 'lacks' : 'adds';
+  const noun = accounts.length === 1 ? 'account' : 'the accounts';
   return {
     reading,
     template: isMissing
@@ -121,7 +123,7 @@ function wrongAccounts(reading: Reading, opening: Opening, isMissing: boolean): 
       : '{node} showed an account {0} {of key} that was never opened.',
     values: [nameOf(accounts[0] ?? '')],
     why:
-      `It ${isMissing ? 'lacks' : 'adds'} ${accounts.length === 1 ? 'account' : 'the accounts'} ${listOf(accounts)}. ` +
+      `It ${verb} ${noun} ${listOf(accounts)}. ` +
       `The bank has the accounts ${listOf([...opening.balances.keys()], 10)}, and no transfer changes that.`,
   };
 }

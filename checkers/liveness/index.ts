@@ -257,7 +257,8 @@ function briefOf(
   if (phases.isQuorum === true)
     return `Stuck: a client ${client} was not served ${within}, although a quorum was healthy.`;
   const isTotal = !tried.some(({ completion }) => completion?.type === 'ok');
-  const lack = isTotal ? 'no operation succeeded' : `${shorten(need.name, routed ? 40 : 28)} had no success`;
+  const nameWidth = routed ? 40 : 28;
+  const lack = isTotal ? 'no operation succeeded' : `${shorten(need.name, nameWidth)} had no success`;
   return `Stuck: ${lack} ${within} after all faults had ended.`;
 }
 

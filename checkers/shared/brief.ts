@@ -65,8 +65,19 @@ function wordedFor(operation: Operation, template: string): string {
     .replace('returned a total of {0} {for key}', (words) =>
       recorded.completion?.type === 'fail' ? 'answered {answer} {for key}, which is a total of {0}' : words,
     )
-    .replace(KEY_PLACEHOLDER, invoke.key === undefined ? '' : ` $1 ${isPlain(invoke.key) ? '' : 'key '}{key}`)
-    .replace('{node}', node === undefined ? 'the system' : `${isPlain(node) ? '' : 'node '}{node}`);
+    .replace(KEY_PLACEHOLDER, keyPhrase(invoke.key))
+    .replace('{node}', nodePhrase(node));
+}
+
+/** The replacement for `KEY_PLACEHOLDER`, whose first group is the preposition. */
+function keyPhrase(key: Operation['invoke']['key']): string {
+  if (key === undefined) return '';
+  return isPlain(key) ? ' $1 {key}' : ' $1 key {key}';
+}
+
+function nodePhrase(node: string | undefined): string {
+  if (node === undefined) return 'the system';
+  return isPlain(node) ? '{node}' : 'node {node}';
 }
 
 /** Accepts a finished sentence as a brief, shortening it if necessary. */

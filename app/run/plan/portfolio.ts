@@ -47,7 +47,10 @@ export function openingsOf({ workload, deployed }: Pick<StoredPlan, 'workload' |
   const hasTransactions = workloads[workload]?.clientsPerGroup !== undefined;
   // Nodes without clients usually choose the leader, as etcd does for Patroni. Three of them can spare one.
   const canSpareArbiter = deployed.instances.filter(({ hasClients }) => !hasClients).length >= 3;
-  return [...(hasTransactions ? ['slow-commits'] : []), ...(canSpareArbiter ? ['stale-arbiter'] : [])];
+  const openings: string[] = [];
+  if (hasTransactions) openings.push('slow-commits');
+  if (canSpareArbiter) openings.push('stale-arbiter');
+  return openings;
 }
 
 export const INDEPENDENT = 'independent';

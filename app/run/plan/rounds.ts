@@ -120,7 +120,8 @@ class RoundList {
   }
 
   addRarestSingle(): void {
-    const [rarest] = [...this.#uses].sort(([, a], [, b]) => a - b).map(([name]) => name);
+    const byUses = [...this.#uses].sort(([, a], [, b]) => a - b);
+    const rarest = byUses[0]?.[0];
     if (rarest !== undefined) this.addSingle(rarest);
   }
 
