@@ -79,6 +79,8 @@ export class EventScanner {
   protected answer?(value: number, row: number): boolean;
   /** Whether the last steps certainly write nothing but what a row's invocation does. */
   protected repeats?(value: number, row: number): boolean;
+  /** Keeps what the last steps say about a row that did not succeed. Returns false if that needs the full parser. */
+  protected answerPartly?(row: number): boolean;
 
   /**
    * Reads the events in bytes[from, end), with the line end after each or the gap before it. Returns the offset at
@@ -299,6 +301,7 @@ export class EventScanner {
       const repeatsArgument = this.repeats?.(value, row) ?? builder.hasArgument(row, this.first, this.#second);
       if (!repeatsArgument) return false;
     }
+    if (hasValue && this.answerPartly?.(row) === false) return false;
     this.#completeWithError(layout, process);
     return true;
   }

@@ -98,9 +98,15 @@ export class LogScanner extends EventScanner {
       return fitsInvocation && steps.keep(2 * row + 1, this.#end);
     }
     const wasAskedAsStep = steps.startOf(2 * row) > 0;
-    if (wasAskedAsStep) return steps.isOffset(value) && steps.confirmKeyed(row, value);
+    if (wasAskedAsStep) return steps.confirmKeyed(row, value);
     this.first = this.#builder.values.id(steps.decode(value));
     return true;
+  }
+
+  protected override answerPartly(row: number): boolean {
+    if (this.#form === SCALAR || this.#form === NAMES) return true;
+    const fitsInvocation = (this.#form === RECORDS) === this.#steps.isKeyed(row);
+    return fitsInvocation && this.#steps.keepPartial(row, this.#end);
   }
 
   #hasSteps(f: number): boolean {

@@ -75,6 +75,10 @@ export class LogBuilder extends TableBuilder {
     return complaint === undefined;
   }
 
+  protected override addPartialResult(value: unknown, row: number): void {
+    if (this.steps.startOf(2 * row) > 0) this.steps.addPartial(row, value);
+  }
+
   #noteComplaint(event: number, complaint: string | undefined): void {
     if (complaint !== undefined) this.complaints.set(event, complaint);
   }
@@ -93,7 +97,8 @@ export class LogBuilder extends TableBuilder {
         : Object.assign(op, { value: steps.rebuild(event) });
     const operation = (row: number): Operation => {
       const { invoke, completion } = bare.operation(row);
-      const last = completion && filled(completion, completion.type === 'ok' ? 2 * row + 1 : 2 * row);
+      const hasResult = completion?.type === 'ok' || steps.startOf(2 * row + 1) > 0;
+      const last = completion && filled(completion, hasResult ? 2 * row + 1 : 2 * row);
       return { invoke: filled(invoke, 2 * row), ...(last && { completion: last }) };
     };
     BUILT.set(bare.events, this);

@@ -15,6 +15,7 @@ export type Tape = Int32Array | Float64Array;
 const isList = (value: unknown): value is readonly unknown[] => Array.isArray(value);
 const isWide = (code: number): boolean => (code | 0) !== code;
 const isPair = (value: unknown): value is readonly [unknown, unknown] => isList(value) && value.length === 2;
+const isAnsweredPoll = (step: unknown): boolean => isList(step) && step[0] === 'poll' && (step[1] ?? null) !== null;
 export const isPartition = (name: unknown): boolean => typeof name === 'string' || isNumber(name);
 
 /**
@@ -22,6 +23,8 @@ export const isPartition = (name: unknown): boolean => typeof name === 'string' 
  *
  * - a send: SEND, the partition, the offset and the record;
  * - a poll: the number of partitions, and for each its name, its number of records, and their offsets and values.
+ *
+ * An operation that did not succeed has a result only if its completion gives an offset or a record.
  */
 export class LogSteps extends Codes {
   /** Half as wide until a code needs more, because touching new memory is much of the time. */
@@ -36,6 +39,8 @@ export class LogSteps extends Codes {
   readonly rebalanced = new Map<number, readonly unknown[]>();
   /** The rows that succeeded, but have a poll that still reads `["poll"]`. What it returned is unknown. */
   readonly unrecorded = new Set<number>();
+  /** The rows that did not succeed, and whose polls have results that are malformed or do not fit the invocation. */
+  readonly unreadable = new Set<number>();
   readonly own = this.codeOf(OWN_KEY);
   #starts: Int32Array;
 
@@ -76,6 +81,48 @@ export class LogSteps extends Codes {
 
   /** Adds the value of an event. Returns what is wrong with it, if anything. */
   add(event: number, value: unknown): string | undefined {
+    const end = this.#write(event, value);
+    if (typeof end === 'string') return end;
+    return this.keep(event, end) ? undefined : 'its result has other steps than its invocation';
+  }
+
+  /** Adds the value of a `fail` or `info`, which may be anything. It may also lack the steps that were not reached. */
+  addPartial(row: number, value: unknown): void {
+    if (!isList(value)) return;
+    const steps = this.isKeyed(row) ? [['poll', { [OWN_KEY]: value }]] : this.#withStepsNotReached(row, value);
+    const end = this.#write(2 * row + 1, steps);
+    this.unrecorded.delete(row);
+    const isRead = typeof end === 'number' && this.keepPartial(row, end);
+    if (!isRead && value.some(isAnsweredPoll)) this.unreadable.add(row);
+  }
+
+  #withStepsNotReached(row: number, reached: readonly unknown[]): readonly unknown[] {
+    if (reached.length >= this.countOf(row)) return reached;
+    return [...reached, ...(this.rebuild(2 * row) as readonly unknown[]).slice(reached.length)];
+  }
+
+  /** Like `keep`, for a row that did not succeed. A value that only repeats the invocation is dropped. */
+  keepPartial(row: number, end: number): boolean {
+    return this.#hasResults() ? this.keep(2 * row + 1, end) : true;
+  }
+
+  /** Whether the new value has the offset of a send, or a partition that a poll returned. */
+  #hasResults(): boolean {
+    const { tape, used } = this;
+    for (let n = tape[used] as number, at = used + 1; n > 0; n--, at = this.after(at)) {
+      const hasResult = tape[at] === SEND ? tape[at + 2] !== this.none : tape[at] !== 0;
+      if (hasResult) return true;
+    }
+    return false;
+  }
+
+  /** The number of steps of a row. */
+  countOf(row: number): number {
+    return this.tape[this.startOf(2 * row)] as number;
+  }
+
+  /** Writes a new value. Returns where it ends, or what is wrong with it. */
+  #write(event: number, value: unknown): number | string {
     if (!isList(value) || !value.every(isList)) return 'its value is not a list of steps';
     const codes = [value.length];
     for (const [n, step] of value.entries()) {
@@ -84,7 +131,7 @@ export class LogSteps extends Codes {
     }
     this.fits(this.used + codes.length, codes.some(isWide));
     this.tape.set(codes, this.used);
-    return this.keep(event, this.used + codes.length) ? undefined : 'its result has other steps than its invocation';
+    return this.used + codes.length;
   }
 
   /** Whether a row has its partition as its key. Its one step then names OWN_KEY, and its argument is in the table. */
@@ -104,13 +151,16 @@ export class LogSteps extends Codes {
   /** Adds the result of such a row. Returns what is wrong with it, if anything. */
   answerKeyed(row: number, result: unknown): string | undefined {
     const start = this.startOf(2 * row);
-    const sent = this.tape[start + 1] === SEND ? [result, this.decode(this.tape[start + 4] as number)] : undefined;
-    return this.add(2 * row + 1, [sent ? ['send', OWN_KEY, sent] : ['poll', { [OWN_KEY]: result }]]);
+    if (this.tape[start + 1] !== SEND) return this.add(2 * row + 1, [['poll', { [OWN_KEY]: result }]]);
+    if (this.confirmKeyed(row, this.codeOf(result ?? null))) return undefined;
+    return this.add(2 * row + 1, [['send', OWN_KEY, [result, this.decode(this.tape[start + 4] as number)]]]);
   }
 
-  /** Adds the code of the offset that such a row got. Returns false if it is no send. */
-  confirmKeyed(row: number, offset: number): boolean {
-    return this.#addOwn(2 * row + 1, SEND, offset, this.tape[this.startOf(2 * row) + 4] as number);
+  /** Adds the code of a send's result. Returns false for any other row, or if it is neither offset nor record. */
+  confirmKeyed(row: number, result: number): boolean {
+    const record = this.tape[this.startOf(2 * row) + 4] as number;
+    if (this.isOffset(result)) return this.#addOwn(2 * row + 1, SEND, result, record);
+    return result === record && this.#addOwn(2 * row + 1, SEND, this.none, record);
   }
 
   #addOwn(event: number, step: number, count: number, value: number): boolean {

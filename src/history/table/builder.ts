@@ -116,6 +116,7 @@ export class TableBuilder {
     op.ignored?.forEach((name) => this.ignore(name));
     if (type === 'fail' || type === 'info') {
       const idOf = (text: string | undefined): number => (text === undefined ? -1 : this.values.id(text));
+      this.addPartialResult?.(op.value, this.openRow(process));
       this.complete(op.index, process, OUTCOMES[type], idOf(error?.code), idOf(error?.message));
       return;
     }
@@ -163,6 +164,9 @@ export class TableBuilder {
   hasArgument(row: number, first: number, second: number): boolean {
     return this.#argument[row] === first && this.#argument2[row] === second;
   }
+
+  /** Keeps what the value of a `fail` or `info` says about the steps of a row, which is -1 if none is open. */
+  protected addPartialResult?(value: unknown, row: number): void;
 
   /** Adds an invocation, or a completion as `ok`. */
   protected addValue(op: Op, process: number): void {
