@@ -25,6 +25,7 @@ const someOp = fc.record(
     value: fc.jsonValue(),
     key: fc.oneof(fc.string(), fc.integer()),
     node: fc.string(),
+    final: fc.constant(true as const),
     error: fc.oneof(
       fc.record({ code: fc.string() }),
       fc.record({ code: fc.string(), message: fc.string({ unit: 'grapheme' }) }),
