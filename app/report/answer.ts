@@ -46,6 +46,7 @@ export function answerOf(results: StoredResults): Answer {
     ...damageOf(results),
     ...remarksOf(results),
     plural(operationCount(results), 'operation'),
+    ...(results.verdict === 'unknown' ? writesOf(results) : []),
     faults.length === 0 ? 'no faults' : `${plural(effective, 'fault')} took effect`,
     ...legendOf(results.nodes.filter(({ name }) => words.has(name))),
   ];
@@ -61,8 +62,13 @@ function validExtent(results: StoredResults): readonly string[] {
     ...remarksOf(results),
     ...(failover === undefined ? [] : [failover]),
     `${showCount(operations.reduce((sum, { ok }) => sum + ok, 0))} operations ok`,
+    ...writesOf(results),
     ...(recoveryMs === null ? [] : [`recovered in ${showMs(recoveryMs)}`]),
   ];
+}
+
+function writesOf({ acknowledgedWrites }: StoredResults): readonly string[] {
+  return acknowledgedWrites === undefined ? [] : [`${plural(acknowledgedWrites, 'write')} acknowledged`];
 }
 
 function remarksOf({ checkers }: StoredResults): readonly string[] {

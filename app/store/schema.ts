@@ -201,6 +201,8 @@ export const resultsSchema = z.object({
       maxMs: z.number().nullable(),
     }),
   ),
+  /** The successful operations that may change data. Absent in runs of older versions. */
+  acknowledgedWrites: z.int().exactOptional(),
   /** Key figures for comparing runs. A figure is null if there was nothing to measure. */
   figures: z
     .object({

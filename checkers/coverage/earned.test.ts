@@ -27,9 +27,9 @@ function fault(nemesis: string, target: string, from: number, to: number, more =
   ];
 }
 
-/** Judges events in a run in which a write succeeds every second from the first on. */
+/** Judges events in a run in which two writes succeed every second from the first on. */
 async function judge(events: readonly Event[][], timing: Partial<Timing> = {}, context: Partial<CheckContext> = {}) {
-  const all = [...events, ...Array.from({ length: 80 }, (_, i) => write(i + 1.5))].flat();
+  const all = [...events, ...Array.from({ length: 160 }, (_, i) => write(i / 2 + 1.25))].flat();
   const nemeses = new Set(all.flatMap(({ process }) => /^nemesis\/(.*)/.exec(String(process))?.[1] ?? []));
   const { valid, summary, anomalies, details } = await coverage.check(history(...all.sort((a, b) => a.time - b.time)), {
     ...CONTEXT,
@@ -138,6 +138,74 @@ describe('a fault that could not have exposed a bug', () => {
       valid: 'unknown',
       summary: expect.stringContaining('no fault counts') as string,
     });
+  });
+});
+
+describe('the writes that the faults met', () => {
+  const kill = fault('kill', 'n1', 29, 30);
+  const read = (second: number): Event[] => write(second).map((event) => ({ ...event, f: 'read' }));
+  const ending = (type: Op['type'], f: string, code: string) => (second: number) =>
+    write(second, second + 0.01, type).map((event, i) => ({ ...event, f, ...(i === 1 && { error: { code } }) }));
+  const refusal = ending('fail', 'acquire', 'held');
+  const timeout = ending('info', 'write', 'timeout');
+  /** `count` calls, a tenth of a second apart. */
+  const calls = (count: number, call: (second: number) => Event[], from = 1): Event[] =>
+    Array.from({ length: count }, (_, i) => call(from + i / 10)).flat();
+
+  async function gapIn(events: readonly Event[][], context: Partial<CheckContext> = {}) {
+    const all = [...events.flat(), ...read(29.5)].sort((a, b) => a.time - b.time);
+    const { valid, anomalies } = await coverage.check(history(...all), {
+      ...CONTEXT,
+      nodes: ['n1', 'n2', 'n3'],
+      nemeses: ['kill'],
+      nemesisTraits: TRAITS_OF_OLD_RUNS,
+      timing: { failover: false, namesLeader: false, quietMs: 30_000, adaptsBound: true },
+      ...context,
+    });
+    return valid === true ? undefined : anomalies[0];
+  }
+
+  it('must number 20, however many reads and later writes there are', async () => {
+    expect(await gapIn([kill, calls(20, write)])).toBeUndefined();
+    expect(await gapIn([kill, calls(19, write), calls(100, read, 10), calls(100, write, 31)])).toMatchObject({
+      kind: 'few-writes',
+      brief: 'Only 19 writes were acknowledged before the last fault ended, so the run tested too little.',
+      message: 'too few writes were acknowledged: the run needed 20, and the clients tried 19',
+    });
+  });
+
+  it('must number one for each second of a short run', async () => {
+    const early = fault('kill', 'n1', 4.5, 5);
+    expect(await gapIn([early, calls(5, write)])).toBeUndefined();
+    expect((await gapIn([early, calls(4, write)]))?.kind).toBe('few-writes');
+  });
+
+  it('do not include those that only met a fault which does not count', async () => {
+    const events = [fault('kill', 'n1', 4.5, 5), fault('kill', 'n3', 29, 30), calls(2, write), calls(50, write, 10)];
+    expect(await gapIn(events)).toBeUndefined();
+    expect((await gapIn(events, { withoutData: ['n3'] }))?.kind).toBe('few-writes');
+  });
+
+  it('are blamed on their error if most went unanswered', async () => {
+    expect(await gapIn([kill, calls(13, write), calls(40, timeout, 10)])).toMatchObject({
+      kind: 'writes-failed',
+      message: expect.stringContaining('tried 53. The 40 unanswered writes ended with "timeout"') as string,
+    });
+  });
+
+  it('may be few if the system refused many more by its rules', async () => {
+    expect(await gapIn([kill, calls(1, write), calls(20, refusal, 10)])).toBeUndefined();
+    expect((await gapIn([kill, calls(13, write), calls(10, refusal, 10)]))?.kind).toBe('few-writes');
+  });
+
+  it('may be few in a shrunk run, and in a run of an older version', async () => {
+    expect(await gapIn([kill, calls(2, write)], { hasFixedLoad: true })).toBeUndefined();
+    expect(await gapIn([kill, calls(2, write)], { timing: undefined })).toBeUndefined();
+  });
+
+  it('are not required of a workload that only reads', async () => {
+    const cut = fault('partition', 'n1', 29, 30);
+    expect(await gapIn([cut, calls(5, read)], { nemeses: ['partition'] })).toBeUndefined();
   });
 });
 

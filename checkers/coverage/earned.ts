@@ -4,6 +4,7 @@ import { shorten } from '../shared/brief.js';
 import { failoverEvidence } from './failover-evidence.js';
 import { failoversOf, reignsOf } from './failovers.js';
 import { events, name, tookEffect } from './fault-words.js';
+import { fewWrites } from './few-writes.js';
 import { uncountedFaults } from './uncounted.js';
 
 /** The evidence that the faults put the system to the test. */
@@ -44,6 +45,9 @@ export function earned(history: History, all: readonly RecordedFault[], context:
   const [example] = notes;
   const nothingCounts = example !== undefined && uncounted.size === faults.length;
   if (nothingCounts) gaps.push(noFaultCounts(example));
+  const counted = faults.filter((fault) => !uncounted.has(fault));
+  const shortage = context.hasFixedLoad === true ? undefined : fewWrites(history, counted);
+  if (shortage !== undefined) gaps.push(shortage);
   const reasons = Object.fromEntries([...uncounted].map(([{ startIndex }, why]) => [startIndex, why]));
   return {
     gaps,

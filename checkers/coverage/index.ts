@@ -51,6 +51,7 @@ export const coverage: Checker = {
     'With rounds, answers between faults count too, and a nemesis that they did not reach is only listed,',
     'unless it was requested by name. A partitioned system must have failed over during a cut, or have been cut for',
     'long enough. A fault that could not have exposed a bug does not count, and at least one must count.',
+    'Before the last one ends, 20 writes must be acknowledged, or one for each second if it ends sooner.',
   ].join(' '),
   judges: 'coverage',
   check: async (history, context) => check(history, context),

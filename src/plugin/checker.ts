@@ -156,6 +156,8 @@ export interface CheckContext {
   readonly nemesisTraits?: TraitsByNemesis | undefined;
   /** What is known about the system's failover. Undefined for a history without a plan, and for older runs. */
   readonly timing?: Timing | undefined;
+  /** Whether a script dictates the operations, as in a shrunk run, which is meant to have few. */
+  readonly hasFixedLoad?: boolean;
   /** The nodes that hold none of the clients' data, such as sentinels. */
   readonly withoutData?: readonly string[];
   /** The kinds of fault that each nemesis was restricted to, if any. */

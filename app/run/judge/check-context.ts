@@ -15,6 +15,7 @@ export function planContext(
     nemesisTraits: plan.nemesisTraits,
     kinds: askedKinds(plan),
     timing: plan.timing,
+    hasFixedLoad: plan.script?.load !== undefined,
     withoutData: plan.deployed?.instances.flatMap(({ hasClients }, i) => (hasClients ? [] : `n${i + 1}`)) ?? [],
     livenessBoundMs: livenessBoundOf(plan, round),
     concurrency: plan.concurrency,

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { changesData } from '../../../src/history/changes.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { isRunnerNote, phaseStart, VIOLATED } from '../../../src/history/notes.js';
 import type { Op, Operation } from '../../../src/history/op.js';
@@ -107,6 +108,10 @@ export function operationCounts(operations: readonly Operation[]): StoredResults
       const info = calls.length - ok - fail;
       return { f, ok, fail, info, ...percentiles(latencies), maxMs: latencies.at(-1) ?? null };
     });
+}
+
+export function acknowledgedWrites(operations: readonly Operation[]): number {
+  return operations.filter(({ invoke, completion }) => completion?.type === 'ok' && changesData(invoke)).length;
 }
 
 function percentiles(sorted: Float64Array): Record<'p50Ms' | 'p99Ms', number | null> {

@@ -24,7 +24,7 @@ import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import { goneIn } from '../record/gone-servers.js';
 import type { RunOutcome } from '../record/record.js';
 import { planContext } from './check-context.js';
-import { coverageOf, faultsIn, figuresOf, operationCounts, shortenedLoadMs } from './figures.js';
+import { acknowledgedWrites, coverageOf, faultsIn, figuresOf, operationCounts, shortenedLoadMs } from './figures.js';
 import { headlineOf } from './headline.js';
 import { logCheckers, type LogFacts } from './log-findings.js';
 import { unlessNeverServed } from './never-served.js';
@@ -145,6 +145,7 @@ function resultsOf(
     ...defined({ kind: judgement.kind }),
     checkers: judgement.outcomes.map(storedChecker),
     operations: operationCounts(history.clientOperations),
+    acknowledgedWrites: acknowledgedWrites(history.clientOperations),
     ...defined({ figures }),
     livenessBoundMs,
     events: ops.length,

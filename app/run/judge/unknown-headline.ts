@@ -20,8 +20,10 @@ const INTERRUPTED = {
   advice: 'Run it again and let it finish.',
 };
 
+const CHECK_THE_WRITES = 'If writes also fail with --nemesis none, fix their error or raise --call-timeout.';
+
 /** Any other first word may be a name, such as that of a node, and keeps its case. */
-const ORDINARY_FIRST_WORD = /^(no|none|nothing|the) /;
+const ORDINARY_FIRST_WORD = /^(no|none|nothing|the|too) /;
 const UNPUNCTUATED_END = /[^.?]$/;
 
 export function unknownHeadline(plan: StoredPlan, { results }: Evidence): Headline {
@@ -75,6 +77,8 @@ function remedyFor(gap: string | undefined, plan: StoredPlan, faultCount: number
   if (gap === 'fault-impossible') return 'Remove that cause, or leave this fault out of --nemesis.';
   if (gap === 'unsteered')
     return 'If the rounds were cut short, raise --time. Otherwise check the role and term that status returns.';
+  if (gap === 'few-writes') return remedyForFewWrites(plan);
+  if (gap === 'writes-failed') return `${runLonger(plan)} ${CHECK_THE_WRITES}`;
   if (gap === 'failover-untested' || gap === 'nothing-counts') return remedyForShortFaults(gap, plan);
   return runLonger(plan);
 }
@@ -114,7 +118,17 @@ function remedyForShortFaults(gap: string, plan: StoredPlan): string {
   );
 }
 
-function runLonger({ timeMs, nemeses }: StoredPlan): string {
-  const longer = `Run longer: repeat it with --time ${Math.max(30, Math.ceil((3 * timeMs) / 1000))}s.`;
-  return nemeses.length > 1 ? `${longer} Fewer kinds of fault at once (--nemesis) also help.` : longer;
+function remedyForFewWrites(plan: StoredPlan): string {
+  const clients = `--concurrency (now ${plan.concurrency})`;
+  const more = plan.rate === 0 ? clients : `--rate (now ${plan.rate}), or ${clients} if the system is slow`;
+  return `Raise ${more}. Or run longer, with ${longerTime(plan)}.`;
+}
+
+function longerTime({ timeMs }: StoredPlan): string {
+  return `--time ${Math.max(30, Math.ceil((3 * timeMs) / 1000))}s`;
+}
+
+function runLonger(plan: StoredPlan): string {
+  const longer = `Run longer: repeat it with ${longerTime(plan)}.`;
+  return plan.nemeses.length > 1 ? `${longer} Fewer kinds of fault at once (--nemesis) also help.` : longer;
 }

@@ -1,0 +1,54 @@
+import {
+  changesData,
+  isAnswered,
+  NS_PER_S,
+  type Anomaly,
+  type History,
+  type Operation,
+  type RecordedFault,
+} from '../../src/index.js';
+import { phaseStart, plural } from '../../src/internal.js';
+import { reasonOf } from '../shared/figures.js';
+
+/** The writes that must be acknowledged before the last fault ends. A shorter run needs one for each second. */
+const ENOUGH_WRITES = 20;
+
+/**
+ * Reports a run whose faults met so few acknowledged writes that a loss could easily have been missed. `faults` are
+ * those that count. A workload that never writes needs none.
+ */
+export function fewWrites(history: History, faults: readonly RecordedFault[]): Anomaly | undefined {
+  const writes = history.clientOperations().filter(({ invoke }) => changesData(invoke));
+  if (faults.length === 0 || writes.length === 0) return undefined;
+  const startNs = phaseStart(history.ops, 'load')?.time ?? 0;
+  const endNs = Math.max(...faults.map(({ undoing }) => undoing));
+  const seconds = Math.max(1, Math.floor((endNs - startNs) / NS_PER_S));
+  const needed = Math.min(ENOUGH_WRITES, seconds);
+
+  const completed = writes.filter(({ completion }) => completion !== undefined && completion.time <= endNs);
+  const acknowledged = completed.filter(({ completion }) => completion?.type === 'ok').length;
+  const unanswered = completed.filter((write) => !isAnswered(write));
+  const refused = completed.length - acknowledged - unanswered.length;
+  // A lock that is held or a show that is sold out takes no more writes, and each refusal tests an earlier one.
+  const isSaturated = acknowledged > 0 && refused >= needed;
+  if (acknowledged >= needed || isSaturated) return undefined;
+
+  const haveMostFailed = 2 * unanswered.length > completed.length;
+  const tried = writes.filter(({ invoke }) => invoke.time <= endNs).length;
+  const shortfall = `the run needed ${needed}, and the clients tried ${tried}`;
+  return {
+    kind: haveMostFailed ? 'writes-failed' : 'few-writes',
+    brief: `${showAcknowledged(acknowledged)} before the last fault ended, so the run tested too little.`,
+    message: `too few writes were acknowledged: ${shortfall}${haveMostFailed ? showErrors(unanswered) : ''}`,
+    ops: [],
+  };
+}
+
+function showAcknowledged(count: number): string {
+  return count === 0 ? 'No write was acknowledged' : `Only ${plural(count, 'write was', 'writes were')} acknowledged`;
+}
+
+function showErrors(unanswered: readonly Operation[]): string {
+  const ending = reasonOf(unanswered, 'ended with ');
+  return ending === undefined ? '' : `. The ${plural(unanswered.length, 'unanswered write')} ${ending}`;
+}
