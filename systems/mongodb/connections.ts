@@ -41,7 +41,9 @@ const helloSchema = z.object({
   hosts: names,
   passives: names,
   arbiters: names,
-  secondaryDelaySecs: z.number().default(0),
+  secondaryDelaySecs: z.number().optional(),
+  /** The name of the same delay in a reply to `isMaster`. */
+  slaveDelay: z.number().optional(),
   /** A primary's term, in hexadecimal digits of a fixed length. */
   electionId: z.coerce.string().default(''),
   msg: z.string().optional(),

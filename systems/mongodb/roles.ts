@@ -7,8 +7,8 @@ const HELLO_MS = 2000;
 
 type Role = (hello: Hello) => boolean;
 const isPrimary: Role = ({ ismaster }) => ismaster;
-const isSecondary: Role = ({ secondary, hidden, secondaryDelaySecs }) =>
-  secondary && !hidden && secondaryDelaySecs === 0;
+const isDelayed: Role = ({ secondaryDelaySecs, slaveDelay }) => (secondaryDelaySecs ?? slaveDelay ?? 0) > 0;
+const isSecondary: Role = (hello) => hello.secondary && !hello.hidden && !isDelayed(hello);
 /** The roles that each preference accepts, the best first. */
 const ROLES: Readonly<Record<Concerns['readPreference'], readonly Role[]>> = {
   primary: [isPrimary],
