@@ -62,8 +62,16 @@ export const MARIADB_LOGS: LogPatterns = {
   logPatterns: [
     / got signal (4|7|8|11)\b/,
     /Assertion failure(:| in )|Assertion [`'].*' failed/,
+    // MySQL's reason for an abort, since 8.0 and in 5.7.
+    /\[InnoDB\] \[FATAL\] |\dZ \d+ \[ERROR\] \[FATAL\] InnoDB: /,
     'Database page corruption on disk',
     ' is inconsistent with group',
+  ],
+  ignoredLogPatterns: [
+    // MySQL reports every abort as an assertion too. The line before it says whether the abort is deliberate.
+    /Assertion failure.*(ib::fatal|ut0ut\.cc)/,
+    'Semaphore wait has lasted',
+    'percent of the buffer pool is occupied by lock heaps',
   ],
 };
 

@@ -208,6 +208,15 @@ it.each([
   ['postgres', false, '[9] LOG:  incorrect resource manager data checksum in record at 0/15FA3A0'],
   ['mariadb', true, '261226 19:00:00 [ERROR] mariadbd got signal 11 ;'],
   ['mariadb', true, '0x7f  InnoDB: Assertion failure in file btr0cur.cc line 310'],
+  ['mariadb', true, '8 [ERROR] [MY-013183] [InnoDB] Assertion failure: row0sel.cc:5292:!use_semi_consistent thread 1'],
+  ['mariadb', true, '8 [ERROR] [MY-011899] [InnoDB] [FATAL] Unable to read page [page id: space=5, page number=7]'],
+  ['mariadb', true, '2026-01-01T00:00:00.1Z 8 [ERROR] [FATAL] InnoDB: Apparent corruption of an index page'],
+  ['mariadb', false, '0 [ERROR] [MY-012872] [InnoDB] [FATAL] Semaphore wait has lasted > 600 seconds.'],
+  ['mariadb', false, '0 [ERROR] [MY-013183] [InnoDB] Assertion failure: srv0srv.cc:1878:ib::fatal triggered thread 1'],
+  ['mariadb', false, '2026-01-01T00:00:00.1Z 0 [ERROR] [FATAL] InnoDB: Semaphore wait has lasted > 600 seconds.'],
+  ['mariadb', false, '0x7f  InnoDB: Assertion failure in thread 1 in file ut0ut.cc line 918'],
+  ['mariadb', false, '[InnoDB] [FATAL] Over 95 percent of the buffer pool is occupied by lock heaps or the adaptive'],
+  ['mariadb', false, '0 [ERROR] [FATAL] InnoDB: innodb_fatal_semaphore_wait_threshold was exceeded for dict_sys.latch'],
   ['mariadb', false, '0 [Note] Recovering after a crash using tc.log'],
 ])('the patterns of %s count (%s) the line %s', async (name, counts, line) => {
   expect((await search([[5, line]], { patterns: systems[name] as System })).valid).toBe(!counts);
