@@ -177,7 +177,7 @@ function unstableLeader({ leaders, from, to }: Standstill): Diagnosis | undefine
 function noLeader({ history, leadersSoFar, from, to }: Standstill): Diagnosis | undefined {
   const last = leadersSoFar.at(-1);
   if (last === undefined || last.to > (from + to) / 2) return undefined;
-  // The monitor can miss that a restarted leader leads again.
+  // Writes that succeed show a leader that the monitor has missed.
   const leaderless = history.ops.filter(({ time }) => time > Math.max(from, last.to) && time <= to);
   if (leaderless.some((op) => op.type === 'ok' && changesData(op))) return undefined;
   return {

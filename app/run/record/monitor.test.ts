@@ -76,6 +76,32 @@ describe('the monitor', () => {
     expect(noted).toBe('L.....-.+.-..');
   });
 
+  describe.each<[string, Partial<Run['system']>]>([
+    ['primaries', { primaries: async () => ['n1'] }],
+    ['a status with a term', { status: async () => ({ leader: 'n1', term: '1' }) }],
+    ['a status without a term', { status: async () => ({ leader: 'n1' }) }],
+  ])('with %s that always names n1', (_, system) => {
+    it.each([
+      ['n1', 'stopped', 'L+'],
+      ['n1', 'running', 'L'],
+      ['n2', 'stopped', 'L'],
+    ])('after a restart of %s, which was %s, has noted %s', async (restarted, state, expected) => {
+      const nodes = ['n1', 'n2'].map((name) => ({ name, state: async () => state, restart: async () => undefined }));
+      const run = { cluster: { nodes }, clock: realClock(), system } as unknown as Run;
+      let noted = '';
+      const monitor = new Monitor(run, {
+        leader: () => (noted += 'L'),
+        leading: ({ leads }) => (noted += leads ? '+' : '-'),
+      });
+      monitor.watchRestarts();
+      await monitor.poll();
+      await nodes.find(({ name }) => name === restarted)?.restart();
+      await monitor.poll();
+      await monitor.poll();
+      expect(noted).toBe(expected);
+    });
+  });
+
   it('reads the clock through the node if the status has none', async () => {
     const notes: ClocksNote[] = [];
     const run = runOf(

@@ -23,6 +23,16 @@ interface Punctuality {
   late: number;
 }
 
+/** The latest leader, and what was last noted about it. */
+interface Leader {
+  readonly note: LeaderNote;
+  leads: boolean;
+  /** The number of polls in a row that it has missed. */
+  missed: number;
+  /** Whether it was restarted since it last answered. */
+  wasRestarted: boolean;
+}
+
 /** Callbacks for the monitor's observations. */
 export interface MonitorNotes {
   leader(note: LeaderNote): void;
@@ -51,7 +61,7 @@ export class Monitor implements AsyncDisposable {
   /** The last leader returned by `primaries`. Used until a status reports one. */
   #primary: string | undefined;
   #term: string | undefined;
-  #leader: { readonly note: LeaderNote; leads: boolean; missed: number } | undefined;
+  #leader: Leader | undefined;
   #loop: Promise<void> | undefined;
   /** Shared by all polls, because a stack trace is expensive. */
   #late: FaultlineError | undefined;
@@ -59,6 +69,17 @@ export class Monitor implements AsyncDisposable {
   constructor(run: Run, notes: MonitorNotes) {
     this.#run = run;
     this.#notes = notes;
+  }
+
+  /**
+   * Readers of the history end a leader's span at the fault that kills it, so they need a note if it leads again. Polls
+   * alone miss that if the restart is quick, or if `primaries` names the node even while it is down.
+   */
+  watchRestarts(): void {
+    const { cluster } = this.#run;
+    // In simulation, waiting for a node's state would reorder the events of the run.
+    if (cluster.exchange !== undefined) return;
+    for (const node of cluster.nodes) this.#watchRestartsOf(node);
   }
 
   start(): void {
@@ -130,6 +151,17 @@ export class Monitor implements AsyncDisposable {
     return this.#run.system.statusMs ?? ANSWER_MS;
   }
 
+  /** Changes the node in place, because clusters and adapters recognize nodes by identity. */
+  #watchRestartsOf(node: Node): void {
+    const restart = node.restart.bind(node);
+    node.restart = async (options) => {
+      const leader = this.#leader;
+      const isLeaderDown = leader?.note.node === node.name && (await node.state()) === 'stopped';
+      await restart(options);
+      if (isLeaderDown) leader.wasRestarted = true;
+    };
+  }
+
   /** A node that is down or paused is not slow. */
   async #notePunctuality(node: Node, answered: boolean, isLate: boolean): Promise<void> {
     const counts = this.#punctuality.get(node.name) ?? { inTime: 0, late: 0 };
@@ -188,7 +220,7 @@ export class Monitor implements AsyncDisposable {
   }
 
   #noteNewLeader(note: LeaderNote): void {
-    this.#leader = { note, leads: true, missed: 0 };
+    this.#leader = { note, leads: true, missed: 0, wasRestarted: false };
     this.#notes.leader(note);
   }
 
@@ -199,8 +231,10 @@ export class Monitor implements AsyncDisposable {
     const answer = isLeading(leader.note.node);
     leader.missed = answer === undefined ? leader.missed + 1 : 0;
     const leads = answer ?? (leader.leads && leader.missed < MAX_MISSED_POLLS);
-    if (leads !== leader.leads) this.#notes.leading?.({ ...leader.note, leads });
+    const isBack = leader.wasRestarted && answer === true;
+    if (leads !== leader.leads || isBack) this.#notes.leading?.({ ...leader.note, leads });
     leader.leads = leads;
+    if (answer !== undefined) leader.wasRestarted = false;
   }
 
   /** Finds the leader through `primaries` while no status reports one. Such leaders get consecutive numbers. */

@@ -145,6 +145,7 @@ function startMonitor({ plan, run, parts, sinks, recorder }: Recording): Monitor
     leading: note('leading'),
     ...defined({ clocks, state: sinks.state }),
   });
+  monitor.watchRestarts();
   // Polling would add to the load that --rate allows.
   if (!isInUse(plan.deployed)) monitor.start();
   return monitor;
