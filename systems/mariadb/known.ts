@@ -5,6 +5,7 @@ import { isolationOption } from '../sql/isolation.js';
 import { knownSqlDatabase, labelsOf, replicated } from '../sql/known.js';
 import type { Labeled, Server, SqlDatabase, Topology } from '../sql/known.js';
 import type { Account, Sql } from '../sql/session.js';
+import { readsWait, updatesLag, weakestWaiting, type Waiting } from '../sql/waiting.js';
 import { defaultLevel, mysqlDialect, mysqlTable, mysqlTransactions, show, sourcesOf, WORKLOADS } from './dialect.js';
 import { leadsGroup, membershipOf, viewOf, whyIncomplete, type Membership } from './group.js';
 import { mariadbSystem } from './index.js';
@@ -18,8 +19,6 @@ export interface MysqlServer extends Server {
   /** Identifies its Galera cluster or replication group. */
   readonly group: string | undefined;
   readonly membership: Membership | undefined;
-  /** The value of wsrep_sync_wait, if it uses Galera. */
-  readonly syncWait: number | undefined;
 }
 
 const START_GROUP =
@@ -98,7 +97,9 @@ async function describe(sql: Sql): Promise<MysqlServer> {
     'innodb_snapshot_isolation',
     'wsrep_on',
     'wsrep_sync_wait',
+    'wsrep_dirty_reads',
     'group_replication_group_name',
+    'group_replication_consistency',
   ]);
   const status = await show(sql, 'STATUS', ['wsrep_cluster_state_uuid', 'wsrep_ready', 'Innodb_redo_log_enabled']);
   const usesGalera = settings.wsrep_on === 'ON' && Boolean(status.wsrep_cluster_state_uuid);
@@ -112,6 +113,8 @@ async function describe(sql: Sql): Promise<MysqlServer> {
   const flushesLazily = settings.innodb_flush_log_at_trx_commit === '0';
   const replicationGroup = settings.group_replication_group_name || undefined;
   const group = usesGalera ? status.wsrep_cluster_state_uuid : replicationGroup;
+  const membership = await membershipOf(sql);
+  const isInGroup = membership !== undefined && membership.state !== 'OFFLINE';
   return {
     product,
     isolation: isolationOption.parse(await defaultLevel(sql)),
@@ -125,8 +128,10 @@ async function describe(sql: Sql): Promise<MysqlServer> {
     id: Number(settings.server_id),
     sources: sources?.map((row) => Number(row['Source_Server_Id'] ?? row['Master_Server_Id'])),
     group,
-    membership: await membershipOf(sql),
+    membership,
     syncWait: usesGalera ? Number(settings.wsrep_sync_wait) : undefined,
+    dirtyReads: usesGalera && settings.wsrep_dirty_reads === 'ON',
+    groupConsistency: isInGroup ? settings.group_replication_consistency : undefined,
   };
 }
 
@@ -180,13 +185,7 @@ function usesGroupReplication(servers: readonly MysqlServer[]): boolean {
 }
 
 function groupOf(servers: readonly Labeled<MysqlServer>[]): Topology {
-  // The lowest bit of wsrep_sync_wait makes reads wait until their node has caught up.
-  const lagging = servers.find(({ syncWait = 0 }) => syncWait % 2 === 0);
-  const syncWait = (lagging ?? servers[0])?.syncWait;
-  const kind = syncWait === undefined ? 'Group Replication' : `Galera with wsrep_sync_wait=${syncWait}`;
-  const promise = lagging
-    ? 'reads may lag behind, but must be monotonic'
-    : 'each single statement must be linearizable';
+  const waiting = weakestWaiting(servers);
   const memberships = servers.flatMap(({ membership }) => membership ?? []);
   const durable = memberships.every(({ startsOnBoot }) => startsOnBoot);
   const expels = memberships.length > 1;
@@ -198,13 +197,26 @@ function groupOf(servers: readonly Labeled<MysqlServer>[]): Topology {
       : '',
   ];
   return {
-    summary: `${kind}: ${promise}.${notes.join('')}`,
+    summary: `${groupInWords(waiting)}: ${promiseInWords(waiting)}.${notes.join('')}`,
     durable,
     expels,
     detectionMs: 1000 * (SUSPECT_SECONDS + Math.max(0, ...memberships.map(({ expelSeconds }) => expelSeconds))),
     hasPrimary: servers.some(({ isPrimary }) => !isPrimary),
-    lagging: lagging ? 'all' : 'none',
+    lagging: readsWait(waiting) ? 'none' : 'all',
     needsBootstrap: true,
-    ...(syncWait === undefined ? {} : { clusterRisk: UNSYNCED_TRANSFER }),
+    ...(waiting.syncWait === undefined ? {} : { clusterRisk: UNSYNCED_TRANSFER }),
   };
+}
+
+function groupInWords({ syncWait, dirtyReads, groupConsistency }: Waiting): string {
+  if (dirtyReads === true) return 'Galera with wsrep_dirty_reads=ON';
+  if (syncWait !== undefined) return `Galera with wsrep_sync_wait=${syncWait}`;
+  if (groupConsistency === undefined) return 'Group Replication';
+  return `Group Replication with group_replication_consistency=${groupConsistency}`;
+}
+
+function promiseInWords(waiting: Waiting): string {
+  if (!readsWait(waiting)) return 'reads may lag behind, but must be monotonic';
+  if (!updatesLag(waiting)) return 'each single statement must be linearizable';
+  return 'reads must be linearizable, but an UPDATE may miss a recent write, which is not checked';
 }

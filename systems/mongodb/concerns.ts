@@ -2,9 +2,11 @@
 import { z } from 'zod';
 import { capitalized, EVENTUAL } from '../../src/internal.js';
 import { refusal } from '../deployed.js';
+import { forKinds, forLosses, type Advice } from '../shared/advice.js';
 import { TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import type { Settings } from './inspect.js';
 
+const SESSION_FINDINGS = ['read-your-writes', 'monotonic-writes'];
 const W = 'expected majority, or a number of members that is at least 1';
 export const OPTIONS = z.strictObject({
   w: z.union([z.literal('majority'), z.int().min(1, W)], { error: W }).optional(),
@@ -93,16 +95,21 @@ export function lossOf(settings: Settings, { w, j }: Concerns['write']): string 
   return 'a write is acknowledged before its journal is on disk. Use j=true (-o journal=true)';
 }
 
-export function adviceOf(settings: Settings, { write, readConcern, promise }: Concerns): Record<string, string> {
+export function adviceOf(settings: Settings, { write, readConcern, isCausal, promise }: Concerns): Advice {
   const loss = lossOf(settings, write);
+  const cure = loss && `${capitalized(loss)}.`;
+  const hasCopies = settings.copies > 1;
+  const readsMayLag = hasCopies && readConcern !== 'linearizable';
   const stale =
     'Secondaries and deposed primaries answer from old data. Only readPreference=primary with ' +
     'readConcern=linearizable rules that out.';
   const plain = "MongoDB's own default is readConcern=local, which can be stale. To test it, add -o readConcern=local.";
   return {
-    ...(loss !== undefined && { invalid: `${capitalized(loss)}.` }),
-    ...([EVENTUAL, 'sequential'].includes(promise) && { 'stale-read': stale }),
-    ...(readConcern === 'linearizable' && settings.copies > 1 && { valid: plain }),
+    ...forLosses(cure, readsMayLag),
+    // A causal session waits for what it has seen, so it can miss only what was rolled back.
+    ...forKinds(SESSION_FINDINGS, isCausal && cure),
+    ...([EVENTUAL, 'sequential'].includes(promise) && readsMayLag && { 'stale-read': stale }),
+    ...(readConcern === 'linearizable' && hasCopies && { valid: plain }),
     'write-skew':
       'MongoDB offers at most snapshot isolation. Let a transaction also write the documents that it reads.',
   };

@@ -14,7 +14,7 @@ const ALONE: Settings = { ...SET, isReplicaSet: false, copies: 1, failover: fals
 const member = (name: string, more: Partial<Member> = {}): Member => ({
   ...{ node: { name } as Node, me: name, setName: 'rs', primary: 'a', hosts: ['a', 'b'], passives: [], arbiters: [] },
   ...{ ismaster: name === 'a', secondary: name !== 'a', arbiterOnly: false, hidden: false, isreplicaset: false },
-  ...{ secondaryDelaySecs: 0, electionId: '', ...more },
+  ...{ electionId: '', ...more },
 });
 
 describe('the concerns', () => {
@@ -49,7 +49,22 @@ describe('the concerns', () => {
   ])('have a cure only if they can lose writes (%#)', (settings, options, cure) => {
     const concerns = concernsOf(settings, 'set', options);
     const expected: unknown = cure && expect.stringContaining(cure);
-    expect([lossOf(settings, concerns.write), adviceOf(settings, concerns)['invalid']]).toEqual([expected, expected]);
+    expect([lossOf(settings, concerns.write), adviceOf(settings, concerns)['lost-acknowledged']]).toEqual([
+      expected,
+      expected,
+    ]);
+  });
+
+  it.each([
+    ['stale-read', 'set', { w: 1 }, 'w=majority'],
+    ['stale-read', 'set', { w: 1, readConcern: 'local' }, 'readConcern=linearizable'],
+    ['read-your-writes', 'register', { w: 1, readConcern: 'majority' }, 'w=majority'],
+    ['lost-add', 'counter', { w: 1, readConcern: 'local' }, undefined],
+    ['phantom-value', 'register', { w: 1 }, undefined],
+    ['invalid', 'set', { w: 1 }, undefined],
+  ])('after %s in %s with %j name the cure %s', (kind, workload, options, cure) => {
+    const expected: unknown = cure && expect.stringContaining(cure);
+    expect(adviceOf(SET, concernsOf(SET, workload, options))[kind]).toEqual(expected);
   });
 });
 
@@ -67,22 +82,25 @@ it.each([
   expect(() => primaryOf(members)).toThrow(why);
 });
 
-it('sends a client to its own primary or else the newest, and no reads to a delayed member', async () => {
-  const members = [
-    member('a', { electionId: '09' }),
-    member('b', { electionId: '0a', ismaster: true, secondary: false }),
-    member('c', { secondaryDelaySecs: 60 }),
-    member('d'),
-  ];
-  const nodes = members.map(({ node }) => node);
-  const roles = new Roles(nodes, { hello: async (node) => members[nodes.indexOf(node)] as Member }, realClock());
-  expect(() => roles.select('primary')).toThrow(Failed);
-  await setImmediate();
-  const chosen = (['primary', 'secondary', 'nearest'] as const).map((preference) =>
-    nodes.map((home) => roles.select(preference, home).name).join(''),
-  );
-  expect(chosen).toEqual(['abbb', 'dddd', 'abbd']);
-});
+it.each([{ secondaryDelaySecs: 60 }, { slaveDelay: 60 }, { hidden: true }])(
+  'sends a client to its own primary or else the newest, and no reads to a member with %j',
+  async (unfit) => {
+    const members = [
+      member('a', { electionId: '09' }),
+      member('b', { electionId: '0a', ismaster: true, secondary: false }),
+      member('c', unfit),
+      member('d', { slaveDelay: 0 }),
+    ];
+    const nodes = members.map(({ node }) => node);
+    const roles = new Roles(nodes, { hello: async (node) => members[nodes.indexOf(node)] as Member }, realClock());
+    expect(() => roles.select('primary')).toThrow(Failed);
+    await setImmediate();
+    const chosen = (['primary', 'secondary', 'nearest'] as const).map((preference) =>
+      nodes.map((home) => roles.select(preference, home).name).join(''),
+    );
+    expect(chosen).toEqual(['abbb', 'dddd', 'abbd']);
+  },
+);
 
 it.each([
   ['MongoServerError', 10_107, true],

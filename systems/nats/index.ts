@@ -45,13 +45,18 @@ export const natsSystem = defineSystem({
   unbearable: { 'disk lost-directory': 'a NATS server with an empty data folder starts over under its old name' },
   onlyIfNamed: { race: 'an election in NATS takes four to nine seconds, so a steered round takes about twenty' },
   survivesPower,
-  advice: (options, workload) => adviceOf(workload, survivesPower(options)),
+  advice: (options, workload, nodes) => adviceOf(workload, survivesPower(options), mayDiverge(options, nodes)),
   install: checkVersion,
   start: natsProgram,
   status: statusOf,
   primaries: leadersOf,
   client: natsClients,
 });
+
+/** The version is not known before the run, but one that can sync every write is newer than 2.9. */
+function mayDiverge(options: unknown, nodes: number | undefined): boolean {
+  return nodes !== 1 && natsOptions.parse(options).sync !== 'always';
+}
 
 function survivesPower(options: unknown): true | string {
   const { storage, sync } = natsOptions.parse(options);

@@ -61,7 +61,7 @@ export const knownNats = builtIn(natsSystem, {
     unbearable: { ...natsSystem.unbearable },
     onlyIfNamed: { ...natsSystem.onlyIfNamed },
     ...storedSurvival(settings),
-    advice: (workload) => adviceOf(workload, settings['survivesPower']),
+    advice: (workload) => adviceOf(workload, settings['survivesPower'], settings['mayDiverge'] === true),
     ...(settings['monitoring'] === true ? { status: statusOf } : {}),
     primaries: leadersOf,
     footprint: (id) => `to a new stream, ${namespaceOf({ id })}, and removes it afterward`,
@@ -111,9 +111,10 @@ async function inspect(nodes: readonly Node[], signal: AbortSignal): Promise<Dat
   const risks = await Promise.all(nodes.map(async (node) => powerRisk(node, (await greetingOf(node)).version)));
   const polled = nodes.map(async (node) => canBePolled(node, (await greetingOf(node)).server_id, signal));
   const monitoring = nodes.length > 1 && !(await Promise.all(polled)).includes(false);
+  const mayDiverge = nodes.length > 1 && greetings.some(({ version }) => version.startsWith('2.9.'));
   return {
     summary: `${shape}: writes to a stream with ${replicas} on disk are linearizable.`,
-    settings: { monitoring, survivesPower: risks.find((risk) => risk !== undefined) ?? true },
+    settings: { monitoring, mayDiverge, survivesPower: risks.find((risk) => risk !== undefined) ?? true },
   };
 }
 

@@ -25,7 +25,13 @@ it.each([
 });
 
 it('names the cure for a log or a queue, and no setting that is already in use', () => {
-  expect(natsSystem.advice?.({}, 'log')?.['invalid']).toContain('use -o sync=always');
-  expect(natsSystem.advice?.({ sync: 'always' }, 'log')?.['invalid']).not.toContain('sync');
+  expect(natsSystem.advice?.({}, 'log')?.['lost-acknowledged']).toContain('use -o sync=always');
+  expect(natsSystem.advice?.({ sync: 'always' }, 'log')).toEqual({});
   expect(natsSystem.advice?.({}, 'queue')?.['duplicate']).toContain('--promise at-least-once');
+});
+
+it('blames neither the disk nor the version for a repeated record, nor replicas that do not exist', () => {
+  expect(Object.keys(natsSystem.advice?.({}, 'log', 3) ?? {})).not.toContain('duplicate');
+  expect(natsSystem.advice?.({}, 'log', 3)?.['inconsistent-offsets']).toContain('NATS 2.9');
+  expect(natsSystem.advice?.({}, 'log', 1)?.['lost-acknowledged']).not.toContain('NATS 2.9');
 });

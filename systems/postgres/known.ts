@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { messageOf, type Node } from '../../src/index.js';
+import { andList } from '../../src/internal.js';
 import { builtIn, CHOOSE_NODES, firstBytes, isContainer, refusal, variable } from '../deployed.js';
 import type { Table } from '../sql/client.js';
 import { knownSqlDatabase, labelsOf, replicated } from '../sql/known.js';
@@ -12,11 +13,9 @@ import { risksOf, type Durability } from './power.js';
 
 const SSL_REQUEST = Buffer.from('0000000804d2162f', 'hex');
 
-const SYNCHRONOUS = 'synchronous_commit=on, and synchronous_mode in Patroni or else synchronous_standby_names';
 const WAIT_FOR_STANDBY =
-  'A failover loses the commits that have not reached the new primary. ' +
-  `Make commits wait for a standby: ${SYNCHRONOUS}.`;
-const ASYNCHRONOUS = `a failover can promote a standby that lacks the latest commits; set ${SYNCHRONOUS}`;
+  'A failover loses the commits that have not reached the new primary. Make commits wait for a standby';
+const ASYNCHRONOUS = 'a failover can promote a standby that lacks the latest commits';
 const UNSYNCED_STANDBY =
   'with synchronous_commit=remote_write, a standby confirms commits before it syncs them, and may be promoted ' +
   'without them; set synchronous_commit=on';
@@ -202,17 +201,29 @@ export function topology(servers: readonly Labeled<PostgresServer>[]): Topology 
     throw new Error(`Patroni has not chosen a synchronous standby for ${primary?.label}`);
   const { summary, ...managed } = manager === undefined ? { summary: '' } : underPatroni(manager, waits);
   const notes = [layout.summary, waits ? 'Commits wait for a standby.' : '', summary];
-  const clusterRisk = clusterRiskOf(waits, commit, patroni);
+  const missing = primary && missingSynchrony(primary);
+  const clusterRisk = clusterRiskOf(missing, commit);
   return {
     ...layout,
-    ...(waits ? {} : { lossCure: WAIT_FOR_STANDBY }),
+    ...(missing === undefined ? {} : { lossCure: `${WAIT_FOR_STANDBY}: set ${missing}.` }),
     ...(clusterRisk === undefined ? {} : { clusterRisk }),
     ...managed,
     summary: notes.filter(Boolean).join(' '),
   };
 }
 
-function clusterRiskOf(waits: boolean, commit: string | undefined, patroni: Patroni | undefined): string | undefined {
-  if (!waits || patroni?.isSynchronous === false) return ASYNCHRONOUS;
+/** Names the settings that a primary lacks for a failover to keep every commit, if any. */
+function missingSynchrony({ waits, namesStandbys, commit, patroni }: PostgresServer): string | undefined {
+  const standbys = patroni === undefined ? 'synchronous_standby_names' : 'synchronous_mode in Patroni';
+  const hasStandbys = (waits || namesStandbys) && patroni?.isSynchronous !== false;
+  const missing = [
+    ...(['off', 'local'].includes(commit) ? ['synchronous_commit=on'] : []),
+    ...(hasStandbys ? [] : [standbys]),
+  ];
+  return missing.length === 0 ? undefined : andList(missing);
+}
+
+function clusterRiskOf(missing: string | undefined, commit: string | undefined): string | undefined {
+  if (missing !== undefined) return `${ASYNCHRONOUS}; set ${missing}`;
   return commit === 'remote_write' ? UNSYNCED_STANDBY : undefined;
 }

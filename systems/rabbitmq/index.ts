@@ -1,4 +1,5 @@
 import { defineSystem, type Node, type Run } from '../../src/index.js';
+import { forKinds, LOSSES } from '../shared/advice.js';
 import { RABBITMQ_LOGS } from '../shared/log-patterns.js';
 import { UNSYNCED_CLASSIC, UNSYNCED_METADATA } from './power.js';
 import { rabbitmqClients } from './rabbitmq-client.js';
@@ -44,7 +45,7 @@ export const rabbitmqSystem = defineSystem({
   },
   onlyIfNamed: { race: SLOW_RACES },
   survivesPower: (options) => (isMirrored(options) ? UNSYNCED_CLASSIC : UNSYNCED_METADATA),
-  advice: (options) => (isMirrored(options) ? { invalid: USE_QUORUM } : undefined),
+  advice: (options) => (isMirrored(options) ? forKinds(LOSSES, USE_QUORUM) : undefined),
   install: checkInstalled,
   start: serverProgram,
   ready: (node, _, signal) => statusOf(node, signal),

@@ -125,7 +125,9 @@ describe('with -o queue=mirrored', () => {
 
   it('names the quorum queue as the cure', () => {
     const system = knownRabbitmq.system({ summary: '', settings: { survivesPower: 'no' } }, () => false);
-    expect(system.advice?.('queue', system.options?.parse(systemOptions))?.['invalid']).toContain('queue=quorum');
+    expect(system.advice?.('queue', system.options?.parse(systemOptions))?.['lost-acknowledged']).toContain(
+      'queue=quorum',
+    );
     expect(system.survivesPower?.(systemOptions)).toContain('queue=quorum');
     expect([system.advice?.('queue', {}), system.survivesPower?.({})]).toEqual([undefined, 'no']);
   });

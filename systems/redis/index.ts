@@ -42,7 +42,7 @@ export const redisSystem: System = {
   packages: ['redis-server', 'redis-sentinel'],
   promise: (_, workload) => promiseFor(workload),
   advice: (options, _, nodes) =>
-    nodes === 1 ? diskAdvice(survivesPower(options, nodes)) : failoverAdvice('-o wait=1 and -o minReplicas=1'),
+    nodes === 1 ? diskAdvice(survivesPower(options, nodes)) : failoverAdvice(unusedReliefs(options)),
   onlyIfNamed: { race: 'Redis servers hold no elections, because the sentinels choose the primary' },
   survivesPower,
   start: startNode,
@@ -105,4 +105,9 @@ async function answers(node: Node, signal: AbortSignal): Promise<boolean> {
     askOnce(node.endpoint('sentinel'), [['SENTINEL', 'DEBUG', ...times]], signal),
   ]);
   return replies.every((reply) => reply !== undefined);
+}
+
+function unusedReliefs(options: unknown): readonly string[] {
+  const parsed = redisOptions.parse(options);
+  return (['wait', 'minReplicas'] as const).filter((name) => parsed[name] === 0).map((name) => `-o ${name}=1`);
 }

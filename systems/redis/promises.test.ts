@@ -9,6 +9,8 @@ function known(changes: object) {
 
 it.each([
   [{}, 3, expect.stringContaining('No setting prevents this')],
+  [{ wait: 1 }, 3, expect.stringContaining('With -o minReplicas=1, the loss')],
+  [{ wait: 1, minReplicas: 1 }, 3, expect.not.stringContaining('-o')],
   [{}, 1, expect.stringContaining('use -o fsync=always')],
   [{ fsync: 'always' }, 1, undefined],
 ])('names the cure for a lost record with %j on %i nodes', (options, nodes, advice) => {
@@ -17,7 +19,8 @@ it.each([
 
 it.each([
   [{ failover: true }, expect.stringContaining('No setting prevents this')],
-  [{ survivesPower: 'set appendfsync always' }, 'Set appendfsync always.'],
+  [{ survivesPower: 'set appendfsync always' }, 'If the run cut the power: set appendfsync always.'],
+  [{ survivesPower: 'set aof-load-truncated yes', syncsWrites: true }, undefined],
   [{ survivesPower: true }, undefined],
 ])('names the cure for a repeated identifier at servers with %j', (settings, advice) => {
   expect(known(settings).advice?.('unique-ids', {})?.['duplicate-id']).toEqual(advice);

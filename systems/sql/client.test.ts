@@ -25,6 +25,7 @@ async function clientAtReplica(workload = 'register', promise?: string) {
     table: (name) => postgresTable(name),
     onPrimary: () => undefined,
     lags: (run) => run.workload === 'register',
+    readsEverywhere: (run) => run.workload === 'set',
   });
   const nodes = ['n1', 'n2'].map((name) => ({ name, instance: {} })) as Node[];
   const run = { id: 'fl-1', workload, promise, clock: realClock(), cluster: { nodes }, system: {} } as unknown as Run;
@@ -56,6 +57,13 @@ it('reads a list at its replica only under the promise eventual', async () => {
   expect(await (await clientAtReplica('append')).call('read')).toMatchObject({ node: 'n1' });
   const { call } = await clientAtReplica('append', 'eventual');
   expect([(await call('read')).node, (await call('append')).node]).toEqual(['n2', 'n1']);
+});
+
+it('reads at a member that catches up first, even over a new connection', async () => {
+  const { call, disconnect } = await clientAtReplica('set');
+  expect([(await call('read')).node, (await call('write')).node]).toEqual(['n2', 'n1']);
+  disconnect();
+  expect(await call('read')).toMatchObject({ type: 'ok', node: 'n2' });
 });
 
 it('sends a transaction to the primary only if it writes', async () => {

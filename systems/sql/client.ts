@@ -61,6 +61,8 @@ export interface Servers {
   readonly termOf?: ((sql: Sql) => Promise<number>) | undefined;
   /** Whether each node answers reads from its own copy, which may lag behind. Under `eventual` it always does. */
   lags?(run: Run): boolean;
+  /** Whether each node answers reads, although only the primary accepts writes and no node lags. */
+  readsEverywhere?(run: Run): boolean;
 }
 
 export function tableName(runId: string): string {
@@ -107,6 +109,7 @@ class Router implements Disposable {
   /** The node that got the last call. */
   asked: Node;
   readonly #lags: boolean;
+  readonly #readsAtOwn: boolean;
   readonly #candidates: readonly Candidate[];
   #primary: Candidate | undefined;
   #confirmedAt = 0;
@@ -123,6 +126,7 @@ class Router implements Disposable {
     this.own = sessionAt(node);
     this.asked = node;
     this.#lags = run.promise === EVENTUAL || servers.lags?.(run) === true;
+    this.#readsAtOwn = this.#lags || servers.readsEverywhere?.(run) === true;
     this.#candidates = nodes.map((each) => ({ node: each, session: sessionAt(each) }));
   }
 
@@ -133,7 +137,7 @@ class Router implements Disposable {
   async perform(call: Call, signal: AbortSignal): Promise<unknown> {
     this.asked = this.node;
     const onlyReads = !changesData(call, this.run.readOnly);
-    const session = this.#lags && onlyReads ? this.own : await this.writer(signal);
+    const session = this.#readsAtOwn && onlyReads ? this.own : await this.writer(signal);
     const transaction: Transaction = (...parts) => session.transaction(signal, ...parts);
     const result = await this.table.perform(session.until(signal), call, transaction, onlyReads);
     this.#hasUsedOwn ||= session === this.own;

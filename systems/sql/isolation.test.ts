@@ -51,6 +51,8 @@ it.each<[string, Setup]>([
   ['long-fork', { ...STANDBY, reads: 'primary' }],
   ['stale-read', { ...GALERA, syncWait: 7 }],
   ['aborted-read', MYSQL],
+  ['long-fork', MARIADB],
+  ['stale-read', { ...GALERA, layout: 'single' }],
 ])('no setting is blamed for %s with %j', (kind, setup) => {
   expect(adviceOf(setup, 'known')[kind]).toBeUndefined();
 });

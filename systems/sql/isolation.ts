@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { TRANSACTION_WORKLOADS } from '../shared/databases.js';
+import { readsWait, type Waiting } from './waiting.js';
 
 /** The workloads that run only if `--workload` names them. */
 export const NAMED_WORKLOADS = [...TRANSACTION_WORKLOADS, 'unique-ids'];
@@ -31,14 +32,12 @@ export function inSql(isolation: Isolation): string {
 }
 
 /** The settings that decide what transactions promise. */
-export interface Setup {
+export interface Setup extends Waiting {
   readonly product: 'PostgreSQL' | 'MariaDB' | 'MySQL';
   readonly isolation: Isolation;
   readonly reads: z.infer<typeof readsOption>;
   /** One server, a primary with replicas, or several nodes that accept writes. */
   readonly layout: 'single' | 'replicas' | 'writers';
-  /** Galera's wsrep_sync_wait. */
-  readonly syncWait?: number | undefined;
   /** MariaDB's innodb_snapshot_isolation, if the server has that setting. */
   readonly snapshotIsolation?: boolean | undefined;
 }
@@ -58,11 +57,12 @@ export function mayFork(setup: Setup, workload: string): boolean {
 }
 
 /** Returns what users expect from the name of the level, which may be more than the database delivers. */
-export function promiseOf({ product, isolation, layout, syncWait = 0 }: Setup): string {
+export function promiseOf(setup: Setup): string {
+  const { product, isolation, layout } = setup;
   if (isolation === 'read-uncommitted') return product === 'PostgreSQL' ? 'read-committed' : isolation;
   if (isolation === 'read-committed') return isolation;
   // Locks order only the transactions of one node. Between nodes, only writes conflict.
   if (isolation === 'serializable' && layout !== 'writers') return isolation;
-  // Not the level repeatable-read, which forbids write skew. With the lowest bit, BEGIN waits for its node to catch up.
-  return syncWait % 2 === 1 ? 'strong-snapshot-isolation' : 'snapshot-isolation';
+  // Not the level repeatable-read, which forbids write skew.
+  return readsWait(setup) ? 'strong-snapshot-isolation' : 'snapshot-isolation';
 }

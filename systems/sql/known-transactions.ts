@@ -1,13 +1,15 @@
 import { z } from 'zod';
 import type { DeployedSystem, Run } from '../../src/index.js';
 import { refusal } from '../deployed.js';
+import { forKinds, LOSSES } from '../shared/advice.js';
 import { TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import { adviceOf, statementAdvice } from './advice.js';
 import { inSql, isolationOption, mayFork, promiseOf, readsAtReplicas, readsOption } from './isolation.js';
 import { NAMED_WORKLOADS, type Setup } from './isolation.js';
+import { weakestWaiting, type Waiting } from './waiting.js';
 
 /** What one server says about its transactions. `isolation` is the default level of the account. */
-export type TransactionFacts = Pick<Setup, 'product' | 'isolation' | 'syncWait' | 'snapshotIsolation'>;
+export type TransactionFacts = Pick<Setup, 'product' | 'isolation' | 'snapshotIsolation'> & Waiting;
 
 type Conditions = Pick<Run, 'workload' | 'systemOptions' | 'nemeses'>;
 
@@ -34,8 +36,7 @@ export function usualSetup(
   showsEarly = false,
 ): Setup {
   const writers = servers.filter(({ isPrimary }) => isPrimary);
-  // One node that does not wait, or that does not check snapshots, is enough to break the guarantee.
-  const { syncWait } = servers.find((server) => (server.syncWait ?? 0) % 2 === 0) ?? servers[0] ?? {};
+  // One node that does not check snapshots is enough to break the guarantee.
   const { snapshotIsolation } = writers.find((server) => server.snapshotIsolation !== true) ?? writers[0] ?? {};
   const { product, isolation } = (writers[0] ?? servers[0]) as TransactionFacts;
   return {
@@ -43,7 +44,7 @@ export function usualSetup(
     isolation,
     reads: showsEarly && servers.length > 1 ? 'primary' : 'own',
     layout: layoutOf(servers.length, writers.length),
-    ...(syncWait === undefined ? {} : { syncWait }),
+    ...weakestWaiting(servers),
     ...(snapshotIsolation === undefined ? {} : { snapshotIsolation }),
   };
 }
@@ -79,10 +80,14 @@ export function usualAsyncCommits(
   return nemeses.length > 0 || failover ? 'flushed' : true;
 }
 
-/** The parts of a system that concern transactions, and its advice. The cures keep commits from being lost. */
+/**
+ * The parts of a system that concern transactions, and its advice. The cures keep commits from being lost. `mayLagIn`
+ * tells whether a workload of single statements reads at nodes that may lag behind.
+ */
 export function transactionParts(
   usual: Setup,
   { failover, lossCure, crashCure }: Readonly<{ failover: boolean; lossCure?: string; crashCure?: string }>,
+  mayLagIn: (workload: string) => boolean = () => false,
 ): Pick<DeployedSystem, 'workloadsIfNamed' | 'options' | 'advice' | 'conditions'> {
   return {
     workloadsIfNamed: NAMED_WORKLOADS,
@@ -90,14 +95,14 @@ export function transactionParts(
     advice: (workload, options) => {
       const setup = setupOf(usual, workload, options);
       const cure = (failover ? lossCure : undefined) ?? crashCure;
-      if (setup === undefined) return statementAdvice(usual, cure);
+      if (setup === undefined) return statementAdvice(usual, cure, mayLagIn(workload));
       const { asyncCommits = false } = OPTIONS.parse(options);
       const loss = asyncCommits ? UNFLUSHED : cure;
       return {
         ...adviceOf(setup, 'known'),
         ...(mayFork(setup, workload) && !asyncCommits && { valid: RARE_FORKS }),
         ...(usual.reads === 'primary' && readsAtReplicas(setup) && { 'incompatible-order': TAKEN_BACK }),
-        ...(loss !== undefined && { 'lost-acknowledged': loss, 'incompatible-order': loss, 'wrong-balance': loss }),
+        ...forKinds(LOSSES, loss),
       };
     },
     conditions: (run, provider) => {

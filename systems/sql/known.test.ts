@@ -63,6 +63,14 @@ describe('topology', () => {
     expect(topology()).toMatchObject({ lagging, hasPrimary });
   });
 
+  it.each([
+    [[7, 3], 'wsrep_sync_wait=7: each single statement must be linearizable'],
+    [[7, 1], 'wsrep_sync_wait=1: reads must be linearizable, but an UPDATE may miss'],
+    [[1, 6], 'wsrep_sync_wait=6: reads may lag'],
+  ])('of Galera with wsrep_sync_wait at %j says "%s"', (values, summary) => {
+    expect(my(...values.map(galera)).summary).toContain(summary);
+  });
+
   it('of a server without a binary log shows commits early', () => {
     expect([my({ hasBinlog: false }).showsEarly, my({}).showsEarly]).toEqual([true, undefined]);
   });

@@ -12,7 +12,7 @@ import {
 } from '../../src/index.js';
 import { andList, EVENTUAL } from '../../src/internal.js';
 import { CHOOSE_NODES, isContainer, refusal, withClients } from '../deployed.js';
-import { DAMAGE } from '../shared/databases.js';
+import { DAMAGE, TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import { GALERA_LOGS } from '../shared/log-patterns.js';
 import { sqlClients, tableName, type Claim, type Dialect, type Servers, type Table } from './client.js';
 import { promiseOf, readsAtReplicas, type Isolation, type Setup } from './isolation.js';
@@ -20,6 +20,7 @@ import { hasAsyncCommits, setupOf, transactionParts, usualSetup, type Transactio
 import { whyUnsafe, whyAsynchronous, type Risk } from './power.js';
 import { codeOf, SqlSession, type Account, type Login, type Sql } from './session.js';
 import type { TransactionSettings } from './transactions.js';
+import { readsWait } from './waiting.js';
 
 /** What one server says about itself. */
 export interface Server extends TransactionFacts {
@@ -211,7 +212,7 @@ function systemOf(database: SqlDatabase<Server>, settings: Settings, canPromise:
     workloads: mayLoseWrites(settings) ? reads.showingLossesFirst(database.workloads) : database.workloads,
     ...faultTraits(settings),
     ...(hasPrimary && { failover, primaries: async () => primary.names() }),
-    ...(transactions && transactionParts(transactions, settings)),
+    ...(transactions && transactionParts(transactions, settings, (workload) => reads.mayBeStaleIn(workload))),
     ...(survivesPower && { survivesPower: (options) => whyAsynchronous(options) ?? survivesPower }),
     promise: (workload, options) => reads.promiseFor(workload, options),
     footprint: (runId) =>
@@ -220,6 +221,7 @@ function systemOf(database: SqlDatabase<Server>, settings: Settings, canPromise:
     client: sqlClients({
       dialect: dialectOf(database, settings),
       lags: (run) => reads.mayLagInRun(run),
+      readsEverywhere: ({ workload }) => reads.areCurrentEverywhere(workload),
       loginAt: (node, nodes) => logins.at(node, nodes),
       table: (name, run) => database.table(name, tableOptions(settings, reads, run), run, settings),
       termOf: failover ? database.termOf : undefined,
@@ -240,10 +242,21 @@ class Reads {
     return this.settings.lagging !== 'none' && this.canPromise(workload, LAGGING);
   }
 
+  /** If every node may lag, even the reads of the other workloads can be stale. */
+  mayBeStaleIn(workload: string): boolean {
+    return this.settings.lagging === 'all' || this.mayLagIn(workload);
+  }
+
   /** For transactions, this depends on the run's options. */
   mayLagInRun({ workload, systemOptions }: Run): boolean {
     const setup = setupOf(this.settings.transactions, workload, systemOptions);
     return setup === undefined ? this.mayLagIn(workload) : readsAtReplicas(setup);
+  }
+
+  /** The members of a group that catch up before each read must all be read. Transactions follow `-o reads`. */
+  areCurrentEverywhere(workload: string): boolean {
+    const { transactions } = this.settings;
+    return transactions !== undefined && readsWait(transactions) && !TRANSACTION_WORKLOADS.includes(workload);
   }
 
   promiseFor(workload: string, options: unknown): string | undefined {

@@ -28,7 +28,7 @@ async function inspect(
     endpoint: () => ({ host: '127.0.0.1', port }),
     instance: { env: {}, argv: ['server'], label: `db${port}` },
   })) as unknown as Node[];
-  return known.system(await known.inspect(nodes, new AbortController().signal), () => false);
+  return known.system(await known.inspect(nodes, new AbortController().signal), (workload) => workload === 'register');
 }
 
 const promising = (reason: string | true): unknown => reason === true || expect.stringMatching(reason);
@@ -71,6 +71,21 @@ describe('a known PostgreSQL', () => {
     expect(await adviceWith({ ...patroni(true), ...WAITS })).toBeUndefined();
   });
 
+  it.each<[Row, string]>([
+    [patroni(false), 'set synchronous_mode in Patroni.'],
+    [{ ...patroni(false), ...WAITS }, 'set synchronous_mode in Patroni.'],
+    [{ ...patroni(true), namesStandbys: true, commit: 'local' }, 'set synchronous_commit=on.'],
+    [{ ...patroni(false), commit: 'local' }, 'set synchronous_commit=on and synchronous_mode in Patroni.'],
+  ])('with %j names only the settings that are missing: %s', async (primary, cure) => {
+    expect((await postgres([primary, STANDBY])).advice?.('append', {})?.['lost-acknowledged']).toContain(cure);
+  });
+
+  it('does not name the cure for a loss after a stale read at a standby', async () => {
+    const system = await postgres([patroni(false), STANDBY]);
+    expect(system.advice?.('register', {})).not.toHaveProperty('stale-read');
+    expect(system.advice?.('append', {})).toHaveProperty('stale-read');
+  });
+
   it('promises nothing for commits that an option makes asynchronous', async () => {
     expect((await postgres([{}])).survivesPower?.({ asyncCommits: true })).toContain('-o asyncCommits=true');
   });
@@ -88,6 +103,7 @@ describe('a known MariaDB or MySQL', () => {
   const mysql = (servers: readonly Row[]) =>
     inspect(MYSQL, servers, ({ sources = [], ...settings }, statement, names) => {
       if (statement.includes('SLAVES')) return sources as readonly Row[];
+      if (statement.includes('MEMBER_STATE')) return [{ id: 'a', state: 'ONLINE' }];
       const asked = Object.entries({ ...USUAL, ...settings }).filter(([name]) => names.includes(name));
       return asked.map(([name, value]) => ({ Variable_name: name, Value: value }));
     });
@@ -130,6 +146,37 @@ describe('a known MariaDB or MySQL', () => {
     const adviceWith = async (other: Row) => (await mysql([GALERA, other])).advice?.('register', {})?.['stale-read'];
     expect(await adviceWith({ ...GALERA, wsrep_sync_wait: '0' })).toContain('wsrep_sync_wait=7');
     expect(await adviceWith(GALERA)).toBeUndefined();
+  });
+
+  const DIRTY = { ...GALERA, wsrep_dirty_reads: 'ON' };
+  const member = (consistency: string) => ({
+    ...{ version: '8.4.0', server_uuid: 'a', group_replication_group_name: 'g' },
+    group_replication_consistency: consistency,
+  });
+
+  it.each<[readonly Row[], string]>([
+    [[GALERA, DIRTY], 'Set wsrep_dirty_reads=OFF, so'],
+    [[{ ...GALERA, wsrep_sync_wait: '6' }, DIRTY], 'Set wsrep_sync_wait=7 and wsrep_dirty_reads=OFF, so'],
+    [[member('BEFORE'), member('EVENTUAL')], 'Set group_replication_consistency=BEFORE, so'],
+    [[member('AFTER'), member('AFTER')], 'Set group_replication_consistency=BEFORE, so'],
+    [[member('BEFORE_ON_PRIMARY_FAILOVER'), member('BEFORE')], 'Set group_replication_consistency=BEFORE, so'],
+  ])('with %j lets reads lag, and says: %s', async (servers, cure) => {
+    const system = await mysql(servers);
+    expect([system.promise?.('register'), system.promise?.('bank')]).toEqual(['monotonic-reads', 'snapshot-isolation']);
+    for (const workload of ['register', 'list-append']) {
+      expect(system.advice?.(workload, {})?.['stale-read']).toContain(cure);
+      expect(system.advice?.(workload, {})).not.toHaveProperty('lost-acknowledged');
+    }
+  });
+
+  it.each([
+    [[GALERA, { ...GALERA, wsrep_dirty_reads: 'OFF' }]],
+    [[member('BEFORE'), member('BEFORE_AND_AFTER')]],
+    [[member('BEFORE'), { ...member('BEFORE'), read_only: 'ON' }]],
+  ])('with %j must not serve stale reads', async (servers) => {
+    const system = await mysql(servers);
+    expect([system.promise?.('register'), system.promise?.('bank')]).toEqual([undefined, 'strong-snapshot-isolation']);
+    expect(system.advice?.('list-append', {})).not.toHaveProperty('stale-read');
   });
 });
 

@@ -4,7 +4,7 @@ import { isContainer, refusal, unrelated } from '../../deployed.js';
 import { CLUSTER_POWER_RISK, powerRisk } from '../power.js';
 import { requireRoom } from './eviction.js';
 import { ask, configOf, look, modeOf, type Seen } from './servers.js';
-import { persistenceOf, portsOf, productOf, risksOf, type Settings } from './settings.js';
+import { persistenceOf, portsOf, productOf, risksOf, syncsWrites, type Settings } from './settings.js';
 import { hasSlots, replaceable, SLOTS, viewsAt, type Member, type View } from './slots.js';
 
 const DEFAULT_TIMEOUT_MS = 15_000;
@@ -38,6 +38,7 @@ export async function inspectCluster(seen: readonly Seen[], signal: AbortSignal)
     cluster: { timeoutMs, replicas: replicasAmong(members) },
     failover,
     appendOnly: keepers.every(({ info }) => info.get('aof_enabled') === '1'),
+    syncsWrites: syncsWrites(configs),
     survivesPower: risk ?? CLUSTER_POWER_RISK,
   };
 

@@ -1,8 +1,9 @@
 import type { DeployedSystem } from '../../../src/index.js';
 import { EVENTUAL } from '../../../src/internal.js';
 import { builtIn, firstBytes, namespaceOf, PINGS, storedSurvival } from '../../deployed.js';
+import type { Advice } from '../../shared/advice.js';
 import { redisSystem } from '../index.js';
-import { CLUSTER_ADVICE, diskAdvice, failoverAdvice, promiseFor } from '../promises.js';
+import { clusterAdvice, diskAdvice, failoverAdvice, promiseFor } from '../promises.js';
 import { clientsOf } from './clients.js';
 import { requireWhole } from './cluster.js';
 import { inspect } from './inspect.js';
@@ -48,8 +49,7 @@ function deployed(settings: Settings): DeployedSystem {
     workloads: redisSystem.workloads,
     workloadsIfNamed: redisSystem.workloadsIfNamed ?? [],
     promise: promiseFor,
-    advice: () =>
-      failover ? failoverAdvice('WAIT after each write and min-replicas-to-write') : diskAdvice(settings.survivesPower),
+    advice: () => adviceOf(settings),
     conditions: ({ promise }) => (promise === EVENTUAL && replicas <= 0 ? NO_REPLICA : undefined),
     failover,
     onlyIfNamed: { ...redisSystem.onlyIfNamed },
@@ -73,16 +73,19 @@ function deployed(settings: Settings): DeployedSystem {
     footprint: (id) => `keys that start with ${namespaceOf({ id })}/, and removes them afterward`,
     complete: (nodes, signal) => new Topology(nodes, settings).complete(signal),
     client,
-    ...(cluster === undefined ? {} : clusterTraits(cluster, failover)),
+    ...(cluster === undefined ? {} : clusterTraits(cluster)),
   };
 }
 
-function clusterTraits(
-  { timeoutMs, replicas }: NonNullable<Settings['cluster']>,
-  failover: boolean,
-): Partial<DeployedSystem> {
+function adviceOf({ cluster, failover, appendOnly, syncsWrites = false, survivesPower }: Settings): Advice | undefined {
+  // The other risks of a power failure keep a server from starting, and lose nothing.
+  if (!failover) return syncsWrites ? undefined : diskAdvice(survivesPower);
+  if (cluster !== undefined) return clusterAdvice(appendOnly, syncsWrites);
+  return failoverAdvice(['WAIT after each write', 'min-replicas-to-write']);
+}
+
+function clusterTraits({ timeoutMs, replicas }: NonNullable<Settings['cluster']>): Partial<DeployedSystem> {
   return {
-    ...(failover ? { advice: () => CLUSTER_ADVICE } : {}),
     onlyIfNamed: { race: 'the members of a Redis Cluster do not report their elections' },
     // The ping that goes unanswered may be sent only after half the timeout.
     detectionMs: Math.ceil(1.5 * timeoutMs) + ELECTION_MS,

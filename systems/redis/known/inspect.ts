@@ -7,7 +7,7 @@ import { pairsIn } from '../status.js';
 import { inspectCluster } from './cluster.js';
 import { requireRoom } from './eviction.js';
 import { addressIn, ask, behind, look, modeOf, type Fields, type Seen } from './servers.js';
-import { persistenceOf, portsOf, productOf, risksOf, type Settings } from './settings.js';
+import { persistenceOf, portsOf, productOf, risksOf, syncsWrites, type Settings } from './settings.js';
 
 export async function inspect(nodes: readonly Node[], signal: AbortSignal): Promise<DatabaseFacts> {
   const seen = await look(nodes, signal);
@@ -37,6 +37,7 @@ async function inspectReplicated(seen: readonly Seen[], signal: AbortSignal): Pr
     sentinels: sentinels.map(({ name }) => name),
     failover: sentinelCount > 0,
     appendOnly: keepers.every(({ info }) => info.get('aof_enabled') === '1'),
+    syncsWrites: syncsWrites(configs),
     survivesPower: risk ?? (sentinelCount > 0 ? failoverRisk : true),
     ...(group === undefined ? {} : { group: timesOf(group) }),
   };

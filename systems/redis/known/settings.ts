@@ -14,6 +14,8 @@ export const settingsSchema = z.object({
   /** Whether a cluster can replace a primary, or any sentinel watches it, even one that is not a node. */
   failover: z.boolean(),
   appendOnly: z.boolean(),
+  /** Whether every write is synced before it is acknowledged. */
+  syncsWrites: z.boolean().optional(),
   survivesPower: z.unknown().optional(),
 });
 
@@ -26,6 +28,10 @@ export function portsOf(servers: readonly Seen[]): Settings['ports'] {
 export async function persistenceOf({ node, info }: Seen, signal: AbortSignal): Promise<Persistence> {
   const config = await configOf(node, PERSISTENCE_SETTINGS, signal);
   return new Map(config).set('appendonly', info.get('aof_enabled') === '1' ? 'yes' : 'no');
+}
+
+export function syncsWrites(configs: readonly Persistence[]): boolean {
+  return configs.every((config) => config.get('appendonly') === 'yes' && unsyncedBy(config) === undefined);
 }
 
 export function productOf(info: Fields): string {
