@@ -9,7 +9,13 @@ const { signal } = new AbortController();
 
 /** A client at n2, with servers that record their statements. */
 async function clientAtReplica(workload = 'register', promise?: string) {
-  const state = { primary: 'n1', error: '', statements: [] as string[], sockets: [] as Socket[] };
+  const state = {
+    primary: 'n1',
+    error: '',
+    statements: [] as string[],
+    missed: [] as string[],
+    sockets: [] as Socket[],
+  };
   const driver: Driver = async (socket, { host }) => {
     state.sockets.push(socket);
     return async (statement) => {
@@ -24,6 +30,7 @@ async function clientAtReplica(workload = 'register', promise?: string) {
     loginAt: ({ name }) => ({ host: name, port: 0, user: '', password: '' }),
     table: (name) => postgresTable(name),
     onPrimary: () => undefined,
+    onNoPrimary: (asked) => state.missed.push(...asked.map(({ name }) => name)),
     lags: (run) => run.workload === 'register',
     readsEverywhere: (run) => run.workload === 'set',
   });
@@ -44,6 +51,7 @@ it('writes to the current primary, and nowhere if there is none', async () => {
   state.primary = 'n2';
   expect(await call('write')).toMatchObject({ type: 'ok', node: 'n2' });
   expect(state.statements.map((line) => line.slice(0, 10))).toEqual(['n1: INSERT', 'n2: INSERT']);
+  expect(state.missed).toEqual(['n1', 'n2']);
 });
 
 it('ends its session with its connection to a replica, which may restart with older data', async () => {

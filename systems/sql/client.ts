@@ -57,6 +57,8 @@ export interface Servers {
   table(name: string, run: Run): Table;
   /** If present, only one node accepts writes, and this is called whenever a client finds it. */
   readonly onPrimary?: ((claim: Claim) => void) | undefined;
+  /** Called if a client has asked these nodes since `sinceNs`, and none has answered as the primary. */
+  readonly onNoPrimary?: ((nodes: readonly Node[], sinceNs: number) => void) | undefined;
   /** Asks a primary for a number that grows with each failover. */
   readonly termOf?: ((sql: Sql) => Promise<number>) | undefined;
   /** Whether each node answers reads from its own copy, which may lag behind. Under `eventual` it always does. */
@@ -168,7 +170,8 @@ class Router implements Disposable {
   }
 
   async #findPrimary(candidates: readonly Candidate[], signal: AbortSignal): Promise<Candidate & { term: number }> {
-    const { dialect, termOf } = this.servers;
+    const { dialect, termOf, onNoPrimary } = this.servers;
+    const sinceNs = this.run.clock.now();
     const found = new AbortController();
     const answers = candidates.map(async (candidate) => {
       const sql = candidate.session.until(AbortSignal.any([signal, found.signal]));
@@ -180,6 +183,8 @@ class Router implements Disposable {
     } catch (error) {
       const { errors } = error as AggregateError;
       const reasons = candidates.map(({ node }, i) => `${labelOf(node)}: ${messageOf(errors[i])}`);
+      const asked = candidates.map(({ node }) => node);
+      onNoPrimary?.(asked, sinceNs);
       throw failed('no-primary', reasons.join('; '));
     } finally {
       found.abort();

@@ -2,7 +2,6 @@ import {
   FaultlineError,
   labelOf,
   messageOf,
-  NS_PER_S,
   type CanPromise,
   type DatabaseFacts,
   type DeployedSystem,
@@ -14,7 +13,8 @@ import { andList, EVENTUAL } from '../../src/internal.js';
 import { CHOOSE_NODES, isContainer, refusal, withClients } from '../deployed.js';
 import { DAMAGE, TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import { GALERA_LOGS } from '../shared/log-patterns.js';
-import { sqlClients, tableName, type Claim, type Dialect, type Servers, type Table } from './client.js';
+import { ClaimedPrimary } from './claimed-primary.js';
+import { sqlClients, tableName, type Dialect, type Servers, type Table } from './client.js';
 import { promiseOf, readsAtReplicas, type Isolation, type Setup } from './isolation.js';
 import { hasAsyncCommits, setupOf, transactionParts, usualSetup, type TransactionFacts } from './known-transactions.js';
 import { whyUnsafe, whyAsynchronous, type Risk } from './power.js';
@@ -99,8 +99,6 @@ export interface SqlDatabase<S extends Server> extends Pick<KnownDatabase, 'reco
   table(name: string, options: TableOptions, run: Run, settings: Settings): Table;
 }
 
-/** How long a primary that no client hears from outranks one with an older term. */
-const CLAIM_NS = 60 * NS_PER_S;
 const LAGGING = 'monotonic-reads';
 const FAILOVER_MANAGER = /patroni|spilo|repmgr|pg_autoctl|stolon/i;
 const TLS_PROBLEM = /SSL|secure conn|certificate/;
@@ -226,6 +224,7 @@ function systemOf(database: SqlDatabase<Server>, settings: Settings, canPromise:
       table: (name, run) => database.table(name, tableOptions(settings, reads, run), run, settings),
       termOf: failover ? database.termOf : undefined,
       onPrimary: hasPrimary ? (claim) => primary.hear(claim) : undefined,
+      onNoPrimary: (nodes, sinceNs) => primary.miss(nodes, sinceNs),
     }),
   };
 }
@@ -289,22 +288,6 @@ class Logins {
     this.#account ??= (await accountsOf(this.database, nodes))[this.position];
     if (this.#account === undefined) throw new Error('the variables for the login have changed since the first run');
     return { ...node.endpoint('client'), ...this.#account };
-  }
-}
-
-/** The node that is the primary, as far as the clients have heard. */
-class ClaimedPrimary {
-  #leading: Claim | undefined;
-
-  /** A deposed primary may not know it yet. Its claim must not count as another failover. */
-  hear(claim: Claim): void {
-    const hasLatestTerm = claim.term >= (this.#leading?.term ?? 0);
-    const hasLeaderGoneSilent = Math.abs(claim.timeNs - (this.#leading?.timeNs ?? 0)) > CLAIM_NS;
-    if (hasLatestTerm || hasLeaderGoneSilent) this.#leading = claim;
-  }
-
-  names(): readonly string[] {
-    return this.#leading === undefined ? [] : [this.#leading.node.name];
   }
 }
 
