@@ -2,7 +2,8 @@
 import { exactNumber, isNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
 import type { OpType } from '../../src/history/op.js';
-import { READS, REFUSED_IF_FALSE } from './broker-fields.js';
+import { errorOf, MAY_FIND_NOTHING, READS, REFUSED_IF_FALSE } from './broker-fields.js';
+import { OUTCOME_NAMES, outcomeOf, splitFlags, typeCalled, type Claim } from './outcome.js';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -36,11 +37,8 @@ export const NAMES = {
 } as const;
 export const ARGUMENT_NAMES = ['value', 'val', 'v', 'input', 'argument', 'arg', 'args'] as const;
 export const RESULT_NAMES = ['result', 'output', 'response'] as const;
-/** Flags whose value `false` overrides what a completion seems to say. */
-export const FLAG_NAMES = {
-  found: ['found', 'exists'],
-  ok: ['ok', 'success', 'succeeded', 'swapped', 'applied'],
-} as const;
+/** The flag by which a read says whether it found a value. */
+export const FOUND = { found: ['found', 'exists'] } as const;
 const withUnits = (...stems: string[]): readonly string[] =>
   ['', 'time', 'at', 'ts', 'ns', 'us', 'ms', 'timens'].flatMap((unit) => stems.map((stem) => stem + unit));
 /** The times of a record that is a whole operation. */
@@ -49,21 +47,12 @@ export const TIME_NAMES = {
   end: withUnits('end', 'ended', 'return', 'returned', 'finish', 'finished', 'completed', 'complete'),
 } as const;
 const ALL_NAMES = new Set<string>([
-  ...Object.values({ ...NAMES, ...FLAG_NAMES }).flat(),
+  ...Object.values({ ...NAMES, ...FOUND, ...OUTCOME_NAMES }).flat(),
   ...ARGUMENT_NAMES,
   ...RESULT_NAMES,
 ]);
-const TYPES: Readonly<Record<string, string>> = {
-  invoke: 'invoke',
-  ok: 'ok',
-  success: 'ok',
-  fail: 'fail',
-  info: 'info',
-  unknown: 'info',
-  timeout: 'info',
-};
 
-const SEPARATORS = /[-_ :]/g;
+const SEPARATORS = /[-_ :?]/g;
 const CAPITALIZED = /^[A-Z]/;
 /** 2026-01-31T12:00:00.000000001Z. The groups are the day, the time of day, the fraction and the zone. */
 const DATE = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:?\d\d)?$/;
@@ -72,11 +61,6 @@ const KEYWORD = /^:[^\s:]/;
 
 export const isOpType = (type: unknown): type is OpType =>
   type === 'invoke' || type === 'ok' || type === 'fail' || type === 'info';
-
-/** The type of event that a word such as `OK` or `timeout` stands for. */
-export function typeCalled(word: unknown): string | undefined {
-  return typeof word === 'string' && Object.hasOwn(TYPES, word.toLowerCase()) ? TYPES[word.toLowerCase()] : undefined;
-}
 
 /** `ClientId`, `client_id` and `:client-id` are all `clientid`. */
 const bareName = (name: string): string => name.toLowerCase().replace(SEPARATORS, '');
@@ -105,8 +89,8 @@ export function withUsualNames(fields: Fields): Fields {
   if (ignoredIn(fields) === undefined && isOpType(fields.type)) return fields;
   const hasTime = fields.time !== undefined || hasOtherTime(fields);
   const usual = withUsualType(renamed(fields, hasTime ? NAMES : TIMELESS));
-  if (usual.type !== 'ok') return renamed(usual, ARGUMENT);
-  return withFlags(renamed(usual, RESULT));
+  if (usual.type !== 'ok') return withoutFlags(renamed(usual, ARGUMENT));
+  return withFlagsApplied(renamed(usual, RESULT));
 }
 
 /** A field such as `timestamp` may also hold something else. */
@@ -124,18 +108,36 @@ function withUsualType(fields: Fields): Fields {
   return { ...fields, type: usual, ...(isCapital && { f: f.toLowerCase() }) };
 }
 
-/** A read that found nothing has no value, although Go writes 0 or "". A change that was refused returns false. */
-function withFlags(fields: Fields): Fields {
-  if (READS.includes(fields.f)) return withFlag(fields, 'found', null);
-  if (REFUSED_IF_FALSE.includes(fields.f)) return withFlag(fields, 'ok', false);
-  return fields;
+/** Flags add nothing to an invocation or a failure. One that claims success stays, so that a warning names it. */
+function withoutFlags(fields: Fields): Fields {
+  const { claim, others } = splitFlags(fields);
+  const isContradicted = claim === 'successful' && fields.type !== 'invoke';
+  return claim === undefined || isContradicted ? fields : others;
 }
 
-/** Removes a flag, if there is one. If it is false, the value becomes `valueIfFalse`. */
-function withFlag(fields: Fields, name: keyof typeof FLAG_NAMES, valueIfFalse: unknown): Fields {
-  const { [name]: flag, ...others } = renamed(fields, { [name]: FLAG_NAMES[name] });
-  if (typeof flag !== 'boolean') return fields;
-  return flag ? { value: null, ...others } : { ...others, value: valueIfFalse };
+/** Lets flags such as `found` and `committed` override what an `ok` event seems to say. */
+function withFlagsApplied(written: Fields): Fields {
+  const { found, ...rest } = renamed(written, FOUND);
+  const saysFound = READS.includes(written.f) && typeof found === 'boolean';
+  // A read that found nothing has no value, although Go writes 0 or "".
+  const fields = saysFound ? { ...rest, value: found ? (rest.value ?? null) : null } : written;
+  const { claim, others } = splitFlags(fields);
+  if (claim === undefined) return fields;
+  const foundNothing = saysFound && !found && claim === 'unsuccessful' && errorOf(fields.error) === undefined;
+  return withOutcome({ value: null, ...others }, foundNothing ? 'successful' : claim);
+}
+
+function withOutcome(fields: Fields, claim: Claim): Fields {
+  const { f, error } = fields;
+  if (claim === 'successful') return fields;
+  if (claim === 'unsuccessful' && errorOf(error) === undefined) {
+    if (REFUSED_IF_FALSE.includes(f)) return { ...fields, value: false };
+    // In Go, `ok` is also false if nothing is there. The checkers know this error as ambiguous.
+    if (MAY_FIND_NOTHING.includes(f)) return { ...fields, type: 'fail', error: claim };
+  }
+  // Only a transaction repeats its steps. Any other value may be a placeholder for the result.
+  const value = Array.isArray(fields.value) ? fields.value : null;
+  return { ...fields, type: outcomeOf(f, claim, error), value };
 }
 
 /** Converts a date such as 2026-01-31T12:00:00.000000001Z to nanoseconds since 1970, or undefined if invalid. */

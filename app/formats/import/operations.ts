@@ -3,19 +3,11 @@ import { isNumber, wholeNumber } from '../../../src/history/exact-number.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import { jsonOf } from '../../../src/history/json.js';
 import { shorten } from '../../../src/history/call-text.js';
-import type { OpType, ProcessId } from '../../../src/history/op.js';
+import type { ProcessId } from '../../../src/history/op.js';
 import type { IsOperation } from '../../../src/history/table/index.js';
-import { MAY_FIND_NOTHING, errorOf, READS, REFUSED_IF_FALSE } from '../broker-fields.js';
-import {
-  ARGUMENT_NAMES,
-  FLAG_NAMES,
-  NAMES,
-  renamed,
-  RESULT_NAMES,
-  TIME_NAMES,
-  typeCalled,
-  type Fields,
-} from '../fields.js';
+import { errorOf, READS, REFUSED_IF_FALSE } from '../broker-fields.js';
+import { ARGUMENT_NAMES, FOUND, NAMES, renamed, RESULT_NAMES, TIME_NAMES, type Fields } from '../fields.js';
+import { OUTCOME_NAMES, outcomeOf, splitFlags, typeCalled, type Claim } from '../outcome.js';
 import { eventOf, numberInText } from './event-of.js';
 import type { ForeignEvent } from './foreign-event.js';
 import { formatError, type Place } from './text-error.js';
@@ -31,7 +23,8 @@ const FIELDS = {
   value: ARGUMENT_NAMES,
   result: RESULT_NAMES,
   ...TIME_NAMES,
-  ...FLAG_NAMES,
+  ...FOUND,
+  ok: OUTCOME_NAMES.ok,
   unknown: ['unknown', 'timedout', 'indeterminate'],
 };
 const FLAGS = ['ok', 'found', 'unknown'] as const;
@@ -44,15 +37,12 @@ const OUTPUT = {
   result: ['value', 'val', 'result'],
   error: NAMES.error,
   unknown: ['unknown'],
-  found: FLAG_NAMES.found,
+  ...FOUND,
 };
 /** How Porcupine's own tests, and the courses that use them, number the operations of a key-value store. */
 const NUMBERED = ['get', 'put', 'append'];
 /** Programs write such an end, or a negative one, for a call that never returned. */
 const NEVER = 2 ** 62;
-/** Errors that say that nothing is there, without their punctuation: `ErrNoKey`, `key not found`, `queue is empty`. */
-const NOTHING_THERE = /^(err)?(key|queue(is)?)?(notfound|doesnotexist|empty|no(such)?(key|element))$/i;
-const PUNCTUATION = /[\W_]/g;
 const HINT =
   'An operation is {"f":"write","key":"x","value":3,"result":null,"start":10,"end":12,"process":0}, with no end if ' +
   'its outcome is unknown. Only f and start are needed.';
@@ -139,9 +129,9 @@ export class Operations {
     else if (end < start) throw this.#error(place, 'the operation ends before it starts');
     this.#assertOperation(fields, place);
 
-    const callFields = callFieldsOf(fields);
+    const { claim, others: callFields } = splitFlags(callFieldsOf(fields));
     const invoke = eventOf({ ...callFields, type: 'invoke' }, this.#source, place);
-    const completion = end === undefined ? undefined : this.#completionOf(fields, callFields, invoke);
+    const completion = end === undefined ? undefined : this.#completionOf(fields, claim, callFields, invoke);
     const hasAnswer = fields.result !== undefined || fields.value !== undefined;
     if (hasAnswer && READS.includes(invoke.f)) this.#hasAnswers = true;
     this.#calls.push({ invoke, start, completion, end: end ?? Infinity });
@@ -153,9 +143,7 @@ export class Operations {
     const named = hasNameAsType ? { ...record, f: record.type, type: null } : record;
     const isOfPorcupine = isMissing(named.f) && isMap(named.value);
     const fields = isOfPorcupine ? this.#unwrapped(named, place) : named;
-    // A timeout that is a number is a setting, and says nothing about the outcome.
-    const doubt = typeof fields.timeout === 'boolean' && { unknown: fields.timeout || fields.unknown, timeout: null };
-    return { ...fields, ...doubt, f: this.#usualName(fields.f), type: typeCalled(fields.type) ?? fields.type };
+    return { ...fields, f: this.#usualName(fields.f), type: typeCalled(fields.type) ?? fields.type };
   }
 
   /** The first spelling that a model knows: as written, in lower case, or `put` for `set`. */
@@ -226,14 +214,15 @@ export class Operations {
     if (isMissing(f) && !Array.isArray(value)) throw this.#error(place, 'the operation has no name');
   }
 
-  #completionOf(fields: Fields, callFields: Fields, { f, place }: ForeignEvent): ForeignEvent {
-    const type = fields.type ?? impliedOutcome(fields, f);
+  #completionOf(fields: Fields, claim: Claim | undefined, call: Fields, { f, place }: ForeignEvent): ForeignEvent {
     const error = fields.error ?? null;
-    if (type !== 'ok') return eventOf({ ...callFields, type, error, value: null }, this.#source, place);
-    if (isMissing(fields.type) && hasUnexplainedFailure(fields, f))
+    const hasError = errorOf(error) !== undefined;
+    const type = fields.type ?? (hasError ? outcomeOf(f, claim, error) : 'ok');
+    if (type !== 'ok') return eventOf({ ...call, type, error, value: null }, this.#source, place);
+    if (isMissing(fields.type) && claim === 'unsuccessful' && !explainsFailure(fields, f))
       throw formatError(this.#source, place, `this ${f} did not succeed, but nothing says why`, UNCLEAR_HINT);
-    const flag = REFUSED_IF_FALSE.includes(f) ? { ok: fields.ok } : { found: fields.found };
-    return eventOf({ ...callFields, type, error, value: answerOf(fields, f), ...flag }, this.#source, place);
+    const completion = { ...call, ...(claim && { status: claim }), type, error, found: fields.found };
+    return eventOf({ ...completion, value: answerOf(fields, f) }, this.#source, place);
   }
 
   /** Reads whose answers are in an unknown field would all seem to have found nothing. */
@@ -274,37 +263,15 @@ function hasReturned({ start, end }: Fields): boolean {
   return end !== 0 || start === 0;
 }
 
-/** The fields that both events of an operation get: all but its times and what tells its outcome. */
+/** The fields that both events of an operation get: all but its times, its type and its answer. */
 function callFieldsOf(fields: Fields): Fields {
-  const {
-    start: _start,
-    end: _end,
-    type: _type,
-    result: _result,
-    error: _error,
-    ok: _ok,
-    found: _found,
-    unknown: _unknown,
-    ...callFields
-  } = fields;
-  return callFields;
+  const { start: _start, end: _end, type: _type, result: _result, error: _error, found: _found, ...call } = fields;
+  return call;
 }
 
-/** The outcome of an operation that has returned, and whose record has no type. */
-function impliedOutcome({ error, unknown }: Fields, f: string): OpType {
-  const code = errorOf(error)?.code;
-  if (code === undefined) return unknown === true ? 'info' : 'ok';
-  // Any read can safely count as failed, as it has no effect.
-  if (READS.includes(f)) return 'fail';
-  const foundNothing = MAY_FIND_NOTHING.includes(f) && NOTHING_THERE.test(code.replace(PUNCTUATION, ''));
-  return foundNothing ? 'fail' : 'info';
-}
-
-/** Whether `ok` is false, and that means neither a refused change nor a read that found nothing. */
-function hasUnexplainedFailure({ ok, found }: Fields, f: string): boolean {
-  if (ok !== false || REFUSED_IF_FALSE.includes(f)) return false;
-  const foundNothing = READS.includes(f) && found === false;
-  return !foundNothing;
+/** Whether a lack of success means a refused change, or a read that found nothing. */
+function explainsFailure({ found }: Fields, f: string): boolean {
+  return REFUSED_IF_FALSE.includes(f) || (READS.includes(f) && found === false);
 }
 
 /** Without a result, the value is both the argument and the answer, as in Jepsen's events. */
