@@ -30,8 +30,14 @@ const TEXTS: Record<HistoryFormat, (seen: string) => string> = {
   'jepsen-txt': (seen) => lines(...fields(seen).map((all) => all.join('\t'))),
   plume: (seen) => lines('w(7,1,0,0)', 'w(7,2,0,1)', `r(7,${seen === 'thé' ? 2 : 1},0,2)`),
   awdit: (seen) => lines('w 7 1', '-----', 'w 7 2', '-----', `r 7 ${seen === 'thé' ? 2 : 1}`),
+  dbcop: (seen) =>
+    lines(
+      '[[{"events":[["w",7,1]],"committed":true},',
+      '{"events":[["w",7,2]],"committed":true},',
+      `{"events":[["r",7,${seen === 'thé' ? 2 : 1}]],"committed":true}]]`,
+    ),
 };
-const hasTime = (format: HistoryFormat): boolean => format !== 'plume' && format !== 'awdit';
+const hasTime = (format: HistoryFormat): boolean => !['plume', 'awdit', 'dbcop'].includes(format);
 
 const utf8 = (text: string): Buffer => Buffer.from(text);
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');

@@ -43,6 +43,12 @@ interface Format {
 const JSON_OBJECT = /^\{\s*"/;
 const EMPTY_OBJECT_OR_NOTHING = /^(\{\s*\}|$)/;
 const LIST_OF_JSON_OBJECTS = /^\[\s*\{\s*"/;
+/** `[[{"name":`, which is not EDN. The first inner lists may be empty. */
+const NESTED_JSON_OBJECTS = /^\[\s*(\[\s*\]\s*,\s*)*(\[\s*)+\{\s*"[^"]*"\s*:/;
+/** The fields that dbcop's command writes before its sessions, up to the first bracket of those. */
+const DBCOP_WRAPPER = /^\{\s*("(params|info|start|end)"\s*:[^[]{0,2000})?"data"\s*:\s*(?=\[)/;
+/** The first transaction of dbcop's sessions. */
+const DBCOP_SESSIONS = /^\[\s*(\[\s*\]\s*,\s*)*\[\s*\{[^[{]{0,200}"events"\s*:/;
 const EMPTY_LIST = /^\[\s*\]/;
 /** A line after which JSON must go on. */
 const OPEN_LINE = /[{[,]$/;
@@ -67,7 +73,8 @@ function isNdjson({ start, name }: Sample): boolean {
 }
 
 function isJson({ start, name }: Sample): boolean {
-  if (LIST_OF_JSON_OBJECTS.test(start) || isIndentedJson(start) || hasOperations(start)) return true;
+  if (LIST_OF_JSON_OBJECTS.test(start) || NESTED_JSON_OBJECTS.test(start)) return true;
+  if (isIndentedJson(start) || hasOperations(start)) return true;
   return EMPTY_LIST.test(start) && name.endsWith('.json');
 }
 
@@ -158,6 +165,12 @@ const SESSION_FORMATS = {
     example: 'w 7 1 for key and value, one per line, with ----- between transactions and ===== between sessions',
     looksLike: ({ start }) => AWDIT_STEP.test(start),
     open: async (chunks, options) => (await import('./import/sessions.js')).awditEvents(chunks, options),
+    sessions: {},
+  },
+  dbcop: {
+    example: '[[{"events":[{"Write":{"variable":7,"version":1}}],"committed":true}, ...], ...], a list of sessions',
+    looksLike: ({ start }) => DBCOP_SESSIONS.test(start.replace(DBCOP_WRAPPER, '')),
+    open: async (chunks, options) => (await import('./import/dbcop.js')).dbcopEvents(chunks, options),
     sessions: {},
   },
 } satisfies Record<string, Format>;

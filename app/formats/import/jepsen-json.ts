@@ -7,6 +7,7 @@ import { endOfBrackets, isBlank, type PieceEvents } from './pieces.js';
 import { formatError, Places, type Place } from './text-error.js';
 
 const HINT = 'An event is an object such as {"type":"invoke","f":"write","value":3,"process":0}.';
+const NESTED_HINT = `Pass one list of events, in the order in which they happened. ${HINT}`;
 const EXPECTED = { start: '"[" or an event', list: 'an event or "]"', closed: 'nothing more', 'no list': 'an event' };
 
 /** Reads JSON objects, in an array or one after the other. It buffers only the incomplete object of a chunk. */
@@ -54,6 +55,8 @@ export class JsonEvents implements PieceEvents {
   #passBracket(character: string): void {
     if (character === '[' && this.#state === 'start') this.#state = 'list';
     else if (character === ']' && this.#state === 'list') this.#state = 'closed';
+    else if (character === '[' && this.#state === 'list')
+      throw formatError(this.#source, this.begins, 'this JSON has a nested list in place of an event', NESTED_HINT);
     else throw this.#error(`expected ${EXPECTED[this.#state]}, found ${JSON.stringify(character)}`);
   }
 

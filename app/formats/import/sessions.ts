@@ -1,15 +1,15 @@
 /** Reads the formats that record only the order of transactions within each session. */
 import { TRANSACTION } from '../../../src/history/changes.js';
 import { exactNumber } from '../../../src/history/exact-number.js';
-import type { Op } from '../../../src/history/op.js';
+import type { Key, Op } from '../../../src/history/op.js';
 import { readLines } from '../lines.js';
 import { step } from '../read-timer.js';
 import type { ImportOptions } from './assemble.js';
 import { formatError } from './text-error.js';
 
-type Step = readonly [f: string, key: number, value: number];
+export type Step = readonly [f: string, key: Key, value: number | null];
 
-interface Transaction {
+export interface Transaction {
   readonly process: number;
   readonly type: 'ok' | 'fail';
   readonly steps: Step[];
@@ -56,7 +56,7 @@ export async function* plumeEvents(
     known.set(name, transaction);
     transaction.steps.push(access);
   });
-  yield* interleaved(sessions, timer);
+  yield* interleaved([...sessions.values()], timer);
 }
 
 /** The format of AWDIT's tests. Throws FaultlineError `history-format` (usage). */
@@ -77,7 +77,7 @@ export async function* awditEvents(
       if (text.startsWith('=')) process++;
     } else throw formatError(source, { line }, unexpected('a step, "-----" or "====="', text), AWDIT_HINT);
   });
-  yield* interleaved(sessions, timer);
+  yield* interleaved([...sessions.values()], timer);
 }
 
 async function eachLine(
@@ -105,9 +105,12 @@ function begin(sessions: Sessions, process: number, type: Transaction['type']): 
  * Lists the transactions as if all sessions had run for the same time. No verdict depends on this order, but the
  * checker's guesses about the order of writes start from it.
  */
-function* interleaved(sessions: Sessions, timer: ImportOptions['timer']): Generator<readonly Op[]> {
+export function* interleaved(
+  sessions: readonly (readonly Transaction[])[],
+  timer: ImportOptions['timer'],
+): Generator<readonly Op[]> {
   const all = step(timer, Infinity, 'events', () =>
-    [...sessions.values()]
+    sessions
       .flatMap((session) => session.map((transaction, i) => ({ transaction, at: i / session.length })))
       .sort((a, b) => a.at - b.at),
   );

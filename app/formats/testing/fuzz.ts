@@ -47,6 +47,10 @@ export const SAMPLES: Readonly<Record<HistoryFormat, readonly string[]>> = {
   'jepsen-txt': [`${LINES.join('\n')}\n`],
   plume: ['w(7,1,0,0)\nr(7,1,1,1)\nw(7,2,1,1)\nw(8,3,0,-1)\n'],
   awdit: ['w 7 1\n-----\nr 7 1\n=====\nw 7 2\n'],
+  dbcop: [
+    '[[{"events":[{"Write":{"variable":7,"version":1}},["r",8,null]],"committed":true}],\n[]]\n',
+    '{"info":"a history with a single transaction","data":[[{"events":[["w",7,1]],"committed":false}]]}\n',
+  ],
 };
 
 const SLIPS = [...'{}[]()",:;#^\\ \t\n\0-.0179ex\uFEFFé', '#_', '\r\n', 'nil', 'null', '1e999', '__proto__', '[[[['];
