@@ -6,6 +6,7 @@ export { withKey, withThread } from './generator/ask.js';
 export * from './history/group-by.js';
 export * from './history/call-text.js';
 export { isReadStep, stepsOf } from './history/changes.js';
+export type { SetUse } from './history/unordered.js';
 export { keyedPair } from './history/keyed-pair.js';
 export * from './history/notes.js';
 export { RACE_KINDS, raceIn, STEERED, type RaceRecord, type RaceScene } from './history/race.js';

@@ -7,6 +7,7 @@ import { usageError } from '../../src/options/option-spec.js';
 import type { CheckResult } from '../../src/plugin/checker.js';
 import { beforeDeadline, deadlineIn } from '../../src/time/deadline.js';
 import {
+  assertOrdered,
   assertShapes,
   evidenceIn,
   MODELS,
@@ -93,8 +94,9 @@ function assertFits({ name, table }: ReadHistory, reading: Reading, models: read
   const hasSteps = row.transactions !== undefined || row.isLog === true;
   const isBuiltIn = row === MODELS[row.name];
   if (isRegister || (isBuiltIn && !hasSteps)) assertShapes(table, isRegister, `${name}: `);
-  const isOwnGuarantee = guaranteeOf(reading).level === undefined;
-  if (isOwnGuarantee && row.transactions === undefined) assertOperations(table, row);
+  const { level } = guaranteeOf(reading);
+  if (isBuiltIn) assertOrdered(table, row.name, level, name);
+  if (level === undefined && row.transactions === undefined) assertOperations(table, row);
   if (init !== undefined) for (const model of models) assertBegins(init.value, model, row);
 }
 

@@ -104,8 +104,9 @@ export class Trials {
     const builder = builderOf(stepsOf(row, init === undefined ? initial : init.value), operations.length);
     builder.circumstances = row.inFull && new Circumstances();
     for (const event of events) builder.add(event);
-    const { hasTime = true, passedOver = [], isOfRun = false } = table;
-    return { ...this.#history, events, table: Object.assign(builder.build(), { hasTime, passedOver, isOfRun }) };
+    const { hasTime = true, passedOver = [], isOfRun = false, sets = [] } = table;
+    const built = Object.assign(builder.build(), { hasTime, passedOver, isOfRun, sets });
+    return { ...this.#history, events, table: built };
   }
 }
 

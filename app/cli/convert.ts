@@ -1,6 +1,7 @@
 import { closeSync, existsSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { parseFlags } from '../shared/load-options.js';
+import { placeOfSet } from '../../src/history/unordered.js';
 import { flag, text, usageError, type OptionSpec, type OptionValues } from '../../src/options/option-spec.js';
 import { EXIT, messageOf } from '../../src/errors.js';
 import { FORMATS } from '../formats/formats.js';
@@ -70,7 +71,9 @@ async function convert(source: string, options: OptionValues<typeof OPTIONS>, co
   assertTimed(history.format, source);
 
   const dropped = new Set<string>();
+  let hasSets = false;
   const lineOf = (op: ReadOp): string => {
+    hasSets ||= mayBeClient(op.process) && placeOfSet(op.value) !== undefined;
     noteDroppedFields(op, dropped);
     return write(op);
   };
@@ -79,6 +82,7 @@ async function convert(source: string, options: OptionValues<typeof OPTIONS>, co
     out === undefined ? await toStream(batches, lineOf, context) : await toFile(batches, lineOf, out, context);
 
   if (dropped.size > 0) notice(context, `faultline: fields that were dropped: ${andList([...dropped])}`);
+  if (hasSets) notice(context, 'faultline: sets became sorted lists, whose order no client saw');
   const torn = history.torn();
   if (torn?.isKept) warnOfTornLine(torn, context);
   else if (torn !== undefined) notice(context, `faultline: line ${torn.line} was cut off and has been skipped`);

@@ -1,5 +1,6 @@
 import { canonical } from '../../../src/history/canonical.js';
 import { exactNumber, isNumber } from '../../../src/history/exact-number.js';
+import { asUnordered, isUnordered } from '../../../src/history/unordered.js';
 import { ZERO } from '../ascii.js';
 
 const CHARACTERS: Readonly<Record<string, string>> = {
@@ -25,6 +26,7 @@ const OCTAL_CHARACTER = /^o[0-3]?[0-7]{1,2}$/;
 const OTHER_BASE = /^([+-]?)(?:0x([\da-f]+)N?|0([0-7]+)N?|([1-9]\d?)r([\da-z]+))$/i;
 /** The longest ratio or number in another base. Converting one takes quadratic time. */
 const MAX_CONVERTED = 2000;
+const LONG_EXPONENT = /^[+-]?\d+(\.\d*)?[eE][+-]?\d{1001,}M?$/;
 
 const BLANK = 1;
 const ENDS_TOKEN = 2;
@@ -60,6 +62,15 @@ export function characterOf(name: string): string | undefined {
   if (UNICODE_CHARACTER.test(name)) return String.fromCharCode(parseInt(name.slice(1), 16));
   if (OCTAL_CHARACTER.test(name)) return String.fromCharCode(parseInt(name.slice(1), 8));
   return Object.hasOwn(CHARACTERS, name) ? CHARACTERS[name] : undefined;
+}
+
+/** The limit that a number exceeds, if that is why `atomOf` has refused it. */
+export function limitExceededBy(token: string): string | undefined {
+  if (LONG_EXPONENT.test(token)) return 'an exponent may have at most 1,000 digits';
+  const isRatio = RATIO.test(token);
+  if (token.length <= MAX_CONVERTED) return isRatio ? 'a ratio that is not an integer must be below 1e308' : undefined;
+  if (!isRatio && !OTHER_BASE.test(token)) return undefined;
+  return `${isRatio ? 'a ratio' : 'a number that is not decimal'} may have at most 2,000 characters`;
 }
 
 function numberOf(token: string): number | undefined {
@@ -115,7 +126,10 @@ export type EdnValue = null | boolean | number | string | EdnName | EdnMap | rea
 export function plain(value: EdnValue): unknown {
   if (value instanceof EdnName) return value.text.startsWith(':') ? value.text.slice(1) : value.text;
   if (value === null || typeof value !== 'object' || isNumber(value)) return value;
-  if (Array.isArray(value)) return (value as readonly EdnValue[]).map(plain);
+  if (Array.isArray(value)) {
+    const list = (value as readonly EdnValue[]).map(plain);
+    return isUnordered(value) ? asUnordered(list) : list;
+  }
   return Object.fromEntries(Array.from((value as EdnMap).entries, ([name, item]) => [name, plain(item)]));
 }
 
@@ -132,7 +146,7 @@ export function hasOmission(form: EdnValue): boolean {
 /** Sorts the elements of a set, so that equal sets become equal arrays. Numbers come first, in ascending order. */
 export function sorted(elements: readonly EdnValue[]): readonly EdnValue[] {
   const numbers = elements.filter((element) => typeof element === 'number').sort((a, b) => a - b);
-  return [...numbers, ...elements.filter((element) => typeof element !== 'number').sort(compare)];
+  return asUnordered([...numbers, ...elements.filter((element) => typeof element !== 'number').sort(compare)]);
 }
 
 /** Stops at the first difference, so that a large element of nested sets is not read again at each level. */

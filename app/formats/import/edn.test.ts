@@ -117,3 +117,14 @@ describe('sets', () => {
     expect(reads).toBe(0);
   });
 });
+
+it.each([
+  [`0x${'f'.repeat(2000)}`, 'a number that is not decimal may have at most 2,000 characters'],
+  [`-2r${'1'.repeat(2000)}`, 'a number that is not decimal may have at most 2,000 characters'],
+  [`1/${'3'.repeat(2000)}`, 'a ratio may have at most 2,000 characters'],
+  [`1${'0'.repeat(400)}/3`, 'must be below 1e308'],
+  [`1.5e${'1'.repeat(1001)}`, 'an exponent may have at most 1,000 digits'],
+  [`0x${'g'.repeat(2000)}`, 'is not a number'],
+])('names the limit that a long number exceeds (%#)', (number, message) => {
+  expect(() => readEdn(number, 'h')).toThrow(message);
+});

@@ -10,6 +10,7 @@ import {
   fieldName,
   hasOmission,
   isMap,
+  limitExceededBy,
   OMITTED,
   plain,
   sorted,
@@ -330,6 +331,9 @@ export class EdnReader {
     const token = this.#token();
     const value = atomOf(token);
     if (value !== undefined) return value === OMITTED ? this.#omitted() : value;
+    const limit = limitExceededBy(token);
+    if (limit !== undefined)
+      throw this.error(`the number ${token.slice(0, 20)}... is too long: ${limit}`, start, 'Write it as a string.');
     const hint = LEADING_ZERO.test(token) ? 'In Clojure, a leading zero makes a number octal. Remove it.' : HINT;
     throw this.error(`"${token.slice(0, 60)}" is not a number`, start, hint);
   }

@@ -4,6 +4,7 @@ import { pairingError } from '../history.js';
 import { isRunnerNote } from '../notes.js';
 import { type Key, type Op, type OpType, type ProcessId, isClientOp, type Operation } from '../op.js';
 import { doubled } from '../transactions/pairs.js';
+import { placeOfSet, type SetUse } from '../unordered.js';
 import type { Circumstances } from './circumstances.js';
 import { OUTCOME, valueOf, type OpTable } from './op-table.js';
 import { NamedClients, type IsOperation } from './named-clients.js';
@@ -31,6 +32,7 @@ export class TableBuilder {
   readonly names: string[] = [];
   readonly keys: (Key | undefined)[] = [];
   readonly #ignoredFields = new Set<string>();
+  readonly #sets: SetUse[] = [];
   /** Set it before the first event to keep times, nodes and the events of other processes. */
   circumstances: Circumstances | undefined;
   readonly #nameIds = new Map<string, number>();
@@ -121,7 +123,14 @@ export class TableBuilder {
       return;
     }
     if (error !== undefined) this.ignore('error');
+    this.#noteSet(op);
     this.addValue(op, process);
+  }
+
+  #noteSet({ index, f, value }: Op): void {
+    const place = placeOfSet(value);
+    if (place === undefined || this.#sets.some((use) => use.f === f && use.place === place)) return;
+    this.#sets.push({ event: index, f, place });
   }
 
   /** Notes that a client's event has a field that is not read. */
@@ -239,6 +248,7 @@ export class TableBuilder {
       strays: this.#strays,
       isOfRun: this.#isOfRun,
       ignoredFields: [...this.#ignoredFields],
+      sets: this.#sets,
       f: this.#f.subarray(0, size),
       key: this.#key.subarray(0, size),
       process,

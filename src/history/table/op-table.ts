@@ -1,4 +1,5 @@
 import type { Key, Op, Operation } from '../op.js';
+import type { SetUse } from '../unordered.js';
 import type { PassedOver } from './named-clients.js';
 import type { ValueTable } from './values.js';
 
@@ -41,6 +42,8 @@ export interface OpTable {
   readonly isOfRun?: boolean;
   /** The fields of the clients' events in a file that were not read. */
   readonly ignoredFields?: readonly string[];
+  /** For each name of an operation, the first events in a file whose values have sets. */
+  readonly sets?: readonly SetUse[];
   /** The number of operations that belong to no session, because their client is unknown or had another open. */
   readonly strays?: number;
   /** False if the order of events says nothing about real time, as in formats that record only sessions. */
