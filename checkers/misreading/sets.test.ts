@@ -81,7 +81,8 @@ describe.each(Object.entries(FORMS))('in %s', (_, line) => {
       ],
     ],
   ])('accepts a set whose order does not matter to %s', async (options, calls) => {
-    expect((await check(calls, options)).code).toBe(0);
+    const { code, out } = await check(calls, options);
+    expect([code, out]).toEqual([0, expect.not.stringContaining('out of order')]);
   });
 });
 

@@ -20,11 +20,12 @@ export function reorderedIn(table: OpTable, messages: Messages, order: Order, is
   };
   const isComparable = (message: number): boolean =>
     messages.copies[message] === 1 && !isUnexpected(table, messages, message);
+  const drainsHaveOrder = table.sets?.some(({ f, place }) => f === 'drain' && place === 'value') !== true;
   return messages.queues.flatMap((queue) => {
     const arrived = queue.arrived.filter(isComparable);
     fillIn(columns, arrived, table, messages);
     const byLate = new Map(overtakings(arrived, columns, order).map((pair) => [pair.late, pair]));
-    for (const pair of overtakingsWithinDrains(arrived, columns, messages, order)) {
+    for (const pair of drainsHaveOrder ? overtakingsWithinDrains(arrived, columns, messages, order) : []) {
       if (!byLate.has(pair.late)) byLate.set(pair.late, pair);
     }
     return unexcused([...byLate.values()], columns.to, table, holdersIn(queue, isRun));
