@@ -17,6 +17,8 @@ const HINT =
   '{"events":[{"Write":{"variable":7,"version":1}},{"Read":{"variable":8,"version":null}}],"committed":true}.';
 /** The file is parsed as one string. */
 const MAX_MEBIBYTES = 256;
+/** `cat` leaves one between two files. */
+const BYTE_ORDER_MARKS = /^\uFEFF/gm;
 
 /** Throws FaultlineError `history-format` (usage). */
 export async function* dbcopEvents(
@@ -37,7 +39,7 @@ async function wholeText(chunks: AsyncIterable<Uint8Array>, source: string): Pro
       throw refusal(`${source}: the file is longer than ${MAX_MEBIBYTES} MiB`, 'Write it in the format plume.');
     all.push(chunk);
   }
-  return new TextDecoder().decode(Buffer.concat(all));
+  return Buffer.concat(all).toString().replace(BYTE_ORDER_MARKS, '');
 }
 
 function parsed(text: string, source: string): unknown {
@@ -72,10 +74,9 @@ function transactionOf(written: unknown, process: number, place: string): Transa
 
 function stepOf(event: unknown, place: string): Step {
   const [f, variable, version] = partsOf(event);
-  const hasVariable = isNumber(variable) || typeof variable === 'string';
-  if (hasVariable && f === 'r' && (isNumber(version) || version === null)) return [f, variable, version];
-  if (hasVariable && f === 'w' && isNumber(version)) return [f, variable, version];
-  throw unexpected(place, 'a read or a write with a variable and a version', event);
+  if (isNumber(variable) && f === 'r' && (isNumber(version) || version === null)) return [f, variable, version];
+  if (isNumber(variable) && f === 'w' && isNumber(version)) return [f, variable, version];
+  throw unexpected(place, 'a read or a write with a numeric variable and version', event);
 }
 
 /** An event is `["w",7,1]`, `{"Write":{"variable":7,"version":1}}` or `{"write":true,"variable":7,"value":1}`. */

@@ -1,13 +1,13 @@
 /** Reads the formats that record only the order of transactions within each session. */
 import { TRANSACTION } from '../../../src/history/changes.js';
 import { exactNumber } from '../../../src/history/exact-number.js';
-import type { Key, Op } from '../../../src/history/op.js';
+import type { Op } from '../../../src/history/op.js';
 import { readLines } from '../lines.js';
 import { step } from '../read-timer.js';
 import type { ImportOptions } from './assemble.js';
 import { formatError } from './text-error.js';
 
-export type Step = readonly [f: string, key: Key, value: number | null];
+export type Step = readonly [f: string, key: number, value: number | null];
 
 export interface Transaction {
   readonly process: number;
