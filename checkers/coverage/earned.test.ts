@@ -11,6 +11,10 @@ const leads = (second: number, node: string): Event[] => [
   at(second, { process: 'monitor', type: 'info', f: 'leader', value: { node, term: String(second) } }),
 ];
 
+const round = (second: number, leader: string): Event[] => [
+  at(second, { process: 'runner', type: 'info', f: 'round', value: { number: 1, sequence: 'depose', leader } }),
+];
+
 function write(from: number, to = from + 0.01, type: Op['type'] = 'ok'): Event[] {
   const call = { process: Math.round(from * 100), f: 'write', value: 1 };
   return [at(from, { ...call, type: 'invoke' }), at(to, { ...call, type })];
@@ -45,6 +49,7 @@ async function judge(events: readonly Event[][], timing: Partial<Timing> = {}, c
     summary,
     uncounted,
     words: details?.['failoverEvidence'],
+    roundsWithFailover: details?.['failovers'],
     briefs: anomalies.flatMap(({ brief }) => brief ?? []),
   };
 }
@@ -62,12 +67,26 @@ describe('a failover', () => {
   it.each([
     ['the leader was shut down', [fault('terminate', 'n1', 3, 3.5), fault('partition', 'n1', 2, 5), leads(4, 'n2')]],
     ['the leader handed over', [fault('transfer', 'n1', 3, 3.5), fault('partition', 'n1', 2, 5), leads(4, 'n2')]],
-    ['a follower was cut off', [fault('partition', 'n3', 2, 5), leads(4, 'n2')]],
     ['it came long after the cut', [fault('partition', 'n1', 2, 5), leads(9, 'n2')]],
-    ['the same node won again', [fault('partition', 'n1', 2, 5), leads(4, 'n1')]],
   ])('says nothing about cuts if %s', async (_, events) => {
-    const { valid, briefs } = await judge([led, ...events]);
-    expect([valid, briefs[0]]).toEqual(['unknown', expect.stringContaining('No failover was seen during a cut')]);
+    const { valid, briefs, roundsWithFailover } = await judge([led, round(1, 'n1'), ...events]);
+    expect([valid, roundsWithFailover]).toEqual(['unknown', 1]);
+    expect(briefs[0]).toContain('The leader was replaced only after a cut had healed, or by other faults.');
+  });
+
+  it.each([
+    ['a follower was cut off', [fault('partition', 'n3', 2, 5), leads(4, 'n2')]],
+    ['the same node won again', [fault('partition', 'n1', 2, 5), leads(4, 'n1')]],
+  ])('is not seen, in the verdict or in the rounds, if %s', async (_, events) => {
+    const { valid, briefs, roundsWithFailover } = await judge([led, round(1, 'n1'), ...events]);
+    expect([valid, roundsWithFailover]).toEqual(['unknown', 0]);
+    expect(briefs[0]).toContain('No failover was seen during a cut');
+  });
+
+  it('belongs to the round before the one that finds the new leader', async () => {
+    const first = [round(1, 'n1'), fault('partition', 'n1', 2, 5)];
+    const second = [round(5.2, 'n2'), fault('partition', 'n2', 6, 9), leads(8, 'n3')];
+    expect(await judge([...first, ...second])).toMatchObject({ words: '2 failovers', roundsWithFailover: 2 });
   });
 
   it('is not required if the system was not to be partitioned', async () => {

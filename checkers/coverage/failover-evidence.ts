@@ -115,9 +115,12 @@ function leaderCuts(cuts: readonly RecordedFault[], reigns: readonly Reign[], no
 }
 
 function tooShort(cuts: readonly RecordedFault[], course: Course, timing: Timing, { nodes }: CheckContext): Anomaly {
+  const wasReplaced = course.failovers.some(({ isInferred }) => !isInferred);
   return {
     kind: 'failover-untested',
-    brief: 'No failover was seen during a cut, and the cuts may have been too short to cause one.',
+    brief: wasReplaced
+      ? 'The leader was replaced only after a cut had healed, or by other faults. The cuts may have been too short.'
+      : 'No failover was seen during a cut, and the cuts may have been too short to cause one.',
     message: whyTooShort(cuts, course.reigns, timing, nodes),
     ops: cuts.map(({ startIndex }) => startIndex),
   };

@@ -14,7 +14,7 @@ import { shorten } from '../shared/brief.js';
 import { listOf } from '../shared/words.js';
 import { earned, type Earned } from './earned.js';
 import { events, name, tookEffect } from './fault-words.js';
-import { failovers, noFailover, roundsOf, type RoundLeaders } from './rounds.js';
+import { noFailover, reviewRounds, type RoundsReview } from './rounds.js';
 import { idle, servedAmid, unserved } from './service.js';
 import { missedLeader, unplayed, untestedNemeses, type UntestedNemeses } from './untested.js';
 
@@ -62,8 +62,8 @@ interface Review {
   readonly history: History;
   readonly context: CheckContext;
   readonly faults: readonly RecordedFault[];
-  /** Empty if the faults were independent. */
-  readonly rounds: readonly RoundLeaders[];
+  /** Undefined if the faults were independent. */
+  readonly rounds: RoundsReview | undefined;
   /** Undefined if the plan does not say what to expect of a failover. */
   readonly evidence: Earned | undefined;
   readonly untested: UntestedNemeses;
@@ -96,7 +96,7 @@ function check(history: History, context: CheckContext): CheckResult {
       healed: faults.filter(({ healed }) => healed?.observed === true).length,
       byKind: Object.fromEntries(countByKind(faults)),
       leaderChanges: leaderChanges(history),
-      ...(rounds.length > 0 && { failovers: failovers(rounds) ?? null, unreached }),
+      ...(rounds !== undefined && { failovers: rounds.withFailover ?? null, unreached }),
       ...evidence?.details,
       failed,
     },
@@ -110,7 +110,7 @@ function reviewOf(history: History, faults: readonly RecordedFault[], context: C
     history,
     context,
     faults,
-    rounds: roundsOf(history),
+    rounds: reviewRounds(history, faults, context.nodes.length),
     evidence,
     untested,
     bypasses: pastLinks(history),
@@ -124,7 +124,7 @@ function gapsOf({ history, context, faults, rounds, evidence, untested, bypasses
   // Cuts that were too short say more than the nemeses that had no turn because of them.
   const shortCuts = evidenceGaps.filter(({ kind, ops }) => kind === 'failover-untested' && ops.length > 0);
   const nemesisGaps = shortCuts.length > 0 ? untested.gaps.filter(({ kind }) => kind !== 'no-effect') : untested.gaps;
-  const servedBetweenRounds = rounds.length > 0 && servedAmid(faults, history);
+  const servedBetweenRounds = rounds !== undefined && servedAmid(faults, history);
   const gaps = [
     ...bypasses.slice(0, 1),
     ...shortCuts,
@@ -150,7 +150,7 @@ function leaderWarnings({
   untested,
 }: Review): readonly Anomaly[] {
   // Rounds aim at the leader even in a system that has none, so there a miss is no finding.
-  if (rounds.length > 0) return evidence === undefined ? noFailover(rounds) : [];
+  if (rounds !== undefined) return evidence === undefined ? noFailover(rounds) : [];
   const isLeaderless = timing?.failover === false && !timing.namesLeader;
   if (nodes.length === 1 || isLeaderless) return [];
   const mayBeReported = untested.gaps.length > 0 || untested.warnings.length > 0;
