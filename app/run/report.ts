@@ -2,6 +2,7 @@ import { relative } from 'node:path';
 import { messageOf } from '../../src/errors.js';
 import { leastLoadMs, LONGEST_FAULT } from '../../src/plugin/limits.js';
 import { describedSystem } from '../deployed/system.js';
+import { isBuiltInNemesis } from '../registry/built-ins.js';
 import { replacedParts } from '../registry/registered.js';
 import { Progress } from '../report/console/progress.js';
 import { isLive, wantsColor } from '../shared/style.js';
@@ -16,6 +17,7 @@ import { faultNames } from '../store/fault-names.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { isOpenEnded } from '../store/timing.js';
+import { contendedLoad } from './plan/portfolio.js';
 import type { JudgedRun } from './report-pages.js';
 
 /** A run that has been checked and stored. */
@@ -77,11 +79,26 @@ export function headerText(plan: StoredPlan, folder: RunFolder, runId: string): 
     ...linksLines(plan),
     ...deploymentLines(plan, runId),
     ...(plan.schedule === undefined || plan.script !== undefined ? [] : [`schedule: ${plan.schedule.join(', ')}`]),
+    ...fewerClientsLines(plan),
     ...probeLines(plan),
     ...replacedParts(),
     ...(short === undefined ? [] : [`faultline: ${short}`]),
     `stored in ${shortPath(folder.dir)}\n`,
   ].join('\n');
+}
+
+/** Rounds need built-in faults, and have more clients. A user who swaps in a nemesis would not expect the change. */
+function fewerClientsLines(plan: StoredPlan): readonly string[] {
+  const { nemeses, rounds, schedule, world, nodes, deployed, concurrency } = plan;
+  const mayHaveLostRounds = rounds === undefined && schedule === undefined && world === undefined && nodes > 1;
+  if (!mayHaveLostRounds || nemeses.length === 0 || nemeses.some(isBuiltInNemesis)) return [];
+  const served = deployed?.instances.filter(({ hasClients }) => hasClients).length ?? nodes;
+  const inRounds = contendedLoad(plan, served, false).concurrency;
+  if (inRounds === concurrency) return [];
+  return [
+    `schedule: independent, because rounds need built-in faults. It has ${plural(concurrency, 'client')}; ` +
+      `for as many as in rounds, use --concurrency ${inRounds}.`,
+  ];
 }
 
 /** Says why a run may take minutes. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { TRAITS_OF_OLD_RUNS } from '../../src/history/harm.js';
-import type { CheckContext, Op, Timing } from '../../src/index.js';
+import { grudgeRecord, isolateFirst, type CheckContext, type Op, type Timing } from '../../src/index.js';
 import { CONTEXT, history } from '../testing/script.js';
 import { coverage } from './index.js';
 
@@ -20,9 +20,14 @@ function write(from: number, to = from + 0.01, type: Op['type'] = 'ok'): Event[]
   return [at(from, { ...call, type: 'invoke' }), at(to, { ...call, type })];
 }
 
+function isolating(node: string) {
+  return grudgeRecord(isolateFirst([...new Set([node, 'n1', 'n2', 'n3'])]));
+}
+
 function fault(nemesis: string, target: string, from: number, to: number, more = {}): Event[] {
   const [process, seen] = [`nemesis/${nemesis}`, { observed: true, evidence: '' }];
-  const value = { kind: 'one', targets: [target], ...more };
+  const grudge = nemesis === 'partition' ? { grudge: isolating(target) } : {};
+  const value = { kind: 'one', targets: [target], ...grudge, ...more };
   return [
     at(from, { process, type: 'invoke', f: 'start', value }),
     at(from, { process, type: 'info', f: 'start', value }),
@@ -118,6 +123,33 @@ describe('a failover', () => {
     const cuts = [fault('partition', 'n1', 2, 32), fault('partition', 'n2', 33, 63)];
     expect((await judge(cuts)).summary).toContain('n3 had no long cut');
     expect((await judge([led, ...cuts])).summary).toContain('the leader was cut off for at most 30 s');
+  });
+});
+
+describe("a plug-in's cut", () => {
+  const GRUDGE = { grudge: { n1: ['n2', 'n3'], n2: ['n1'], n3: ['n1'] } };
+  const NO_GRUDGE = 'The nemesis cut does not say which links it cut, so failover is untested.';
+  const judgeCut = async (events: Event[][], needs: string[], timing: Partial<Timing> = {}) => {
+    const { valid, briefs } = await judge([leads(0, 'n1'), ...events], timing, { nemesisTraits: { cut: { needs } } });
+    return valid === true ? 'valid' : briefs[0];
+  };
+
+  it.each<[string, string[], Event[], Partial<Timing>]>([
+    ['the leader changed, but was not its target', ['links'], leads(4, 'n2'), {}],
+    ['its nemesis also kills', ['links', 'kill'], [], { declared: { ms: 1000, by: 'electionTimeoutMs' } }],
+    ['its nemesis also kills, and the leader changed', ['links', 'kill'], leads(4, 'n2'), {}],
+    ['it had to hit the leader', ['links'], [], { declared: { ms: 1000, by: 'detectionMs' }, needsLeaderCut: true }],
+  ])('needs a grudge if %s', async (_, needs, events, timing) => {
+    expect(await judgeCut([fault('cut', 'n3', 2, 7), events], needs, timing)).toBe(NO_GRUDGE);
+    expect(await judgeCut([fault('cut', 'n3', 2, 7, GRUDGE), events], needs, timing)).toBe('valid');
+  });
+
+  it('needs none if its targets show the failover', async () => {
+    expect(await judgeCut([fault('cut', 'n1', 2, 7), leads(4, 'n2')], ['links'])).toBe('valid');
+  });
+
+  it('is not asked for one if it was too short anyway', async () => {
+    expect(await judgeCut([fault('cut', 'n1', 2, 7)], ['links'])).toContain('may have been too short');
   });
 });
 

@@ -1,5 +1,13 @@
-import { NS_PER_MS, type Anomaly, type CheckContext, type RecordedFault, type Timing } from '../../src/index.js';
+import {
+  anyInForce,
+  NS_PER_MS,
+  type Anomaly,
+  type CheckContext,
+  type RecordedFault,
+  type Timing,
+} from '../../src/index.js';
 import { namesNodes, plural, STEERED } from '../../src/internal.js';
+import { shorten } from '../shared/brief.js';
 import { listOf } from '../shared/words.js';
 import { lengthMs, showSeconds } from './fault-words.js';
 import { isCut, type Failover, type Reign } from './failovers.js';
@@ -37,7 +45,8 @@ export function failoverEvidence(course: Course, timing: Timing, context: CheckC
 
   const cuts = course.faults.filter(isCut).map(firstStep);
   const long = longCuts(cuts, course.reigns, timing, context.nodes);
-  if (long === undefined) return { words: seen, gap: tooShort(cuts, course, timing, context) };
+  if (long === undefined)
+    return { words: seen, gap: lacksGrudge(course, timing, context) ?? tooShort(cuts, course, timing, context) };
   const caveat = sparesLeader(cuts, course.reigns, context.nodes) ? 'the leader was never fully cut off; ' : '';
   return { words: `${long}; ${caveat}${seen}` };
 }
@@ -48,9 +57,13 @@ function showFailovers(failovers: readonly Failover[]): string {
   return plural(failovers.length, first.isInferred ? 'apparent failover' : 'failover');
 }
 
-function wasToBePartitioned({ nemeses, nemesisTraits }: CheckContext): boolean {
-  const traits = nemeses.flatMap((name) => nemesisTraits?.[name] ?? []);
-  return traits.some(({ needs, stateLabel }) => needs.includes('links') && stateLabel !== STEERED);
+function wasToBePartitioned(context: CheckContext): boolean {
+  return context.nemeses.some((nemesis) => cutsLinks(nemesis, context));
+}
+
+function cutsLinks(nemesis: string, { nemesisTraits }: CheckContext): boolean {
+  const traits = nemesisTraits?.[nemesis];
+  return traits !== undefined && traits.needs.includes('links') && traits.stateLabel !== STEERED;
 }
 
 /**
@@ -112,6 +125,25 @@ function leaderCuts(cuts: readonly RecordedFault[], reigns: readonly Reign[], no
   // The monitor may note the first leader only after the first fault has begun.
   const leaderAt = (ns: number): string => (reigns.findLast(({ time }) => time <= ns) ?? reigns[0])?.node ?? '';
   return cuts.filter((cut) => reigns.length > 0 && isolates(cut, leaderAt(cut.from), nodes));
+}
+
+/** Reports a plug-in's fault that might have been the missing evidence, had it said which links it cut. */
+function lacksGrudge({ faults, reigns }: Course, timing: Timing, context: CheckContext): Anomaly | undefined {
+  const isUndescribed = ({ nemesis, grudge, details }: RecordedFault): boolean =>
+    cutsLinks(nemesis, context) && grudge === undefined && !('stepMs' in details || 'downMs' in details);
+  const changes = reigns.filter(({ node }, i) => i > 0 && node !== reigns[i - 1]?.node);
+  const neededMs = timing.declared?.ms ?? (reigns.length === 0 ? 1 : 2) * timing.quietMs;
+  const mayBeEvidence = (fault: RecordedFault): boolean =>
+    !isCut(fault) || lasted(fault, neededMs) || changes.some(({ time }) => anyInForce([fault], time));
+  const suspects = faults.filter((fault) => isUndescribed(fault) && mayBeEvidence(fault));
+  const [first] = suspects;
+  if (first === undefined) return undefined;
+  return {
+    kind: 'no-grudge',
+    brief: `The nemesis ${shorten(first.nemesis, 28)} does not say which links it cut, so failover is untested.`,
+    message: `the start of ${first.nemesis} returned no grudge, so faultline cannot tell which nodes were cut off`,
+    ops: suspects.map(({ startIndex }) => startIndex),
+  };
 }
 
 function tooShort(cuts: readonly RecordedFault[], course: Course, timing: Timing, { nodes }: CheckContext): Anomaly {

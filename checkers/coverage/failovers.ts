@@ -21,8 +21,14 @@ export interface Failover {
   readonly forcedBy: RecordedFault | undefined;
 }
 
-/** A steered election is no cut: its links keep changing, and it may kill the leader. */
-export const isCut = (fault: RecordedFault): boolean => fault.harm.state === 'partly cut' && !isRace(fault);
+/**
+ * A nemesis that also kills or pauses shows by its `grudge` which of its faults cut links. A steered election is no cut:
+ * its links keep changing, and it may kill the leader.
+ */
+export function isCut(fault: RecordedFault): boolean {
+  return (fault.harm.state === 'partly cut' || fault.grudge !== undefined) && !isRace(fault);
+}
+
 export const isPause = ({ harm }: RecordedFault): boolean => harm.state === 'paused';
 
 /** Who led when, according to the monitor and the rounds. Empty if the system names no leader. */
@@ -71,7 +77,7 @@ function failoverBetween(before: Reign, after: Reign, hits: readonly RecordedFau
 function forcingFault(hits: readonly RecordedFault[], time: number): RecordedFault | undefined {
   // A leader that is shut down or asked to hand over can be replaced without any timeout.
   const makesLeave = (fault: RecordedFault): boolean =>
-    fault.nemesis === 'transfer' || (fault.harm.part === 'programs' && !isPause(fault));
+    fault.nemesis === 'transfer' || (fault.harm.part === 'programs' && !isPause(fault) && !isCut(fault));
   if (hits.some(makesLeave)) return undefined;
   const active = hits.filter(({ to }) => time <= to + NOTED_NS);
   return active.find(isCut) ?? active.find(isPause);

@@ -2,11 +2,12 @@
 import { namesNodes } from '../../../src/history/node-groups.js';
 import { TEST_OPTIONS } from '../../../src/options/test-options.js';
 import { decisiveChecker } from '../../analysis/results.js';
+import { isBuiltInNemesis, nemeses } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
 import { briefOf } from '../../shared/findings.js';
 import { pluginFlags } from '../../shared/plugin-files.js';
 import { resultAnswer } from '../../shared/result-answer.js';
-import { capitalized, shellWord } from '../../shared/text.js';
+import { andList, capitalized, formatDuration, shellWord } from '../../shared/text.js';
 import { faultNames } from '../../store/fault-names.js';
 import type { StoredChecker, StoredPlan } from '../../store/schema.js';
 import type { Evidence, Headline } from './evidence.js';
@@ -21,6 +22,9 @@ const INTERRUPTED = {
 };
 
 const CHECK_THE_WRITES = 'If writes also fail with --nemesis none, fix their error or raise --call-timeout.';
+
+const RETURN_A_GRUDGE =
+  'Return grudge beside stop: for each node, the nodes that it cannot hear, as in { n1: ["n2"], n2: ["n1"] }.';
 
 /** Any other first word may be a name, such as that of a node, and keeps its case. */
 const ORDINARY_FIRST_WORD = /^(no|none|nothing|the|too) /;
@@ -77,6 +81,7 @@ function remedyFor(gap: string | undefined, plan: StoredPlan, faultCount: number
   if (gap === 'fault-impossible') return 'Remove that cause, or leave this fault out of --nemesis.';
   if (gap === 'unsteered')
     return 'If the rounds were cut short, raise --time. Otherwise check the role and term that status returns.';
+  if (gap === 'no-grudge') return RETURN_A_GRUDGE;
   if (gap === 'few-writes') return remedyForFewWrites(plan);
   if (gap === 'writes-failed') return `${runLonger(plan)} ${CHECK_THE_WRITES}`;
   if (gap === 'failover-untested' || gap === 'nothing-counts') return remedyForShortFaults(gap, plan);
@@ -101,6 +106,10 @@ function remedyForShortFaults(gap: string, plan: StoredPlan): string {
   const { timing, rounds, client, deployed, leastTimeMs } = plan;
   if (timing?.failover !== true) return runLonger(plan);
   const { declared, needsLeaderCut } = timing;
+  const selfPaced = plan.nemeses.filter((name) => !isBuiltInNemesis(name) && nemeses[name]?.drawFault === undefined);
+  const haveAllOwnPace = selfPaced.length > 0 && selfPaced.length === plan.nemeses.length;
+  if (declared !== undefined && needsLeaderCut !== true && haveAllOwnPace)
+    return `Let the faults of ${andList(selfPaced)} last at least ${formatDuration(declared.ms)} between start and stop.`;
   if (declared?.by === 'electionTimeoutMs')
     return `Repeat it with longer faults: --fault-length ${Math.ceil(declared.ms / 1000)}s, and without --time.`;
   const isNamedCutWithoutLength = declared?.by !== '--fault-length' && faultNames(plan).some(namesNodes);
