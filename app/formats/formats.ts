@@ -6,6 +6,7 @@ import { isOperationRecord, type Fields } from './fields.js';
 import type { ImportOptions } from './import/assemble.js';
 import type { LineEvents } from './import/jepsen-lines.js';
 import { afterBlanks, endOfBrackets, piecewise } from './import/pieces.js';
+import type { SessionList } from './import/session-list.js';
 import { eachLine, readLines } from './lines.js';
 import { readBatches, type ReadResult } from './read-history.js';
 
@@ -18,6 +19,12 @@ interface Sample {
 }
 
 type Batches = AsyncIterable<readonly Op[]>;
+
+interface Sessions {
+  readonly read: (chunks: AsyncIterable<Uint8Array>, options: ImportOptions) => Promise<SessionList>;
+  /** The value of a register before its first write. */
+  readonly initial?: unknown;
+}
 
 /**
  * A history format. Readers and writers of other tools' formats are imported on demand, to keep the start of `check`
@@ -34,7 +41,7 @@ interface Format {
     onTorn: (torn: ReadResult['torn']) => void,
   ) => Promise<Batches>;
   /** Set if the format records sessions of transactions over registers, but no real time. */
-  readonly sessions?: { readonly initial?: unknown };
+  readonly sessions?: Sessions;
   /** Loads the function that writes one event as a line. Without it, `convert --to` does not offer the format. */
   readonly writer?: () => Promise<(op: Op) => string>;
 }
@@ -154,24 +161,28 @@ const EVENT_FORMATS = {
   },
 } satisfies Record<string, Format>;
 
+function ofSessions(sessions: Sessions): Pick<Format, 'open' | 'sessions'> {
+  async function* batches(chunks: AsyncIterable<Uint8Array>, options: ImportOptions): Batches {
+    yield* (await sessions.read(chunks, options)).events(options.timer);
+  }
+  return { sessions, open: async (chunks, options) => batches(chunks, options) };
+}
+
 const SESSION_FORMATS = {
   plume: {
     example: 'w(7,1,0,3) for key, value, session and transaction, one per line',
     looksLike: ({ start }) => PLUME_STEP.test(start),
-    open: async (chunks, options) => (await import('./import/sessions.js')).plumeEvents(chunks, options),
-    sessions: { initial: 0 },
+    ...ofSessions({ read: async (...input) => (await import('./import/sessions.js')).readPlume(...input), initial: 0 }),
   },
   awdit: {
     example: 'w 7 1 for key and value, one per line, with ----- between transactions and ===== between sessions',
     looksLike: ({ start }) => AWDIT_STEP.test(start),
-    open: async (chunks, options) => (await import('./import/sessions.js')).awditEvents(chunks, options),
-    sessions: {},
+    ...ofSessions({ read: async (...input) => (await import('./import/sessions.js')).readAwdit(...input) }),
   },
   dbcop: {
     example: '[[{"events":[{"Write":{"variable":7,"version":1}}],"committed":true}, ...], ...], a list of sessions',
     looksLike: ({ start }) => DBCOP_SESSIONS.test(start.replace(DBCOP_WRAPPER, '')),
-    open: async (chunks, options) => (await import('./import/dbcop.js')).dbcopEvents(chunks, options),
-    sessions: {},
+    ...ofSessions({ read: async (...input) => (await import('./import/dbcop.js')).readDbcop(...input) }),
   },
 } satisfies Record<string, Format>;
 

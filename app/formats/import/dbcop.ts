@@ -4,13 +4,20 @@ import { shorten } from '../../../src/history/call-text.js';
 import { isNumber } from '../../../src/history/exact-number.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import { jsonOf, parseJson } from '../../../src/history/json.js';
-import type { Op } from '../../../src/history/op.js';
 import { identity } from '../../../src/history/table/values.js';
 import { locateJsonError } from '../json-error.js';
 import { step } from '../read-timer.js';
 import type { ImportOptions } from './assemble.js';
-import { interleaved, type Step, type Transaction } from './sessions.js';
+import { SessionList } from './session-list.js';
 import { formatError, Places } from './text-error.js';
+
+type Step = readonly [f: 'r' | 'w', variable: number, version: number | null];
+
+interface Transaction {
+  readonly process: number;
+  readonly isCommitted: boolean;
+  readonly steps: readonly Step[];
+}
 
 const HINT =
   'A history of dbcop is a list of sessions, and a session is a list of transactions such as ' +
@@ -21,13 +28,12 @@ const MAX_MEBIBYTES = 256;
 const BYTE_ORDER_MARKS = /^\uFEFF/gm;
 
 /** Throws FaultlineError `history-format` (usage). */
-export async function* dbcopEvents(
+export async function readDbcop(
   chunks: AsyncIterable<Uint8Array>,
   { source, timer }: ImportOptions,
-): AsyncGenerator<readonly Op[]> {
+): Promise<SessionList> {
   const text = await wholeText(chunks, source);
-  const sessions = step(timer, text.length, 'bytes', () => withInitialReads(sessionsIn(parsed(text, source), source)));
-  yield* interleaved(sessions, timer);
+  return step(timer, text.length, 'bytes', () => listOf(transactionsIn(parsed(text, source), source)));
 }
 
 async function wholeText(chunks: AsyncIterable<Uint8Array>, source: string): Promise<string> {
@@ -52,10 +58,10 @@ function parsed(text: string, source: string): unknown {
 }
 
 /** dbcop's command puts the sessions into the field `data`, beside its parameters. */
-function sessionsIn(file: unknown, source: string): Transaction[][] {
+function transactionsIn(file: unknown, source: string): readonly Transaction[] {
   const sessions = fieldOf(file, 'data') ?? file;
   if (!isList(sessions)) throw unexpected(source, 'a list of sessions', file);
-  return sessions.map((session, process) => {
+  return sessions.flatMap((session, process) => {
     const place = `${source}: session ${process}`;
     if (!isList(session)) throw unexpected(place, 'a list of transactions', session);
     return session.map((written, n) => transactionOf(written, process, `${place}, transaction ${n}`));
@@ -69,7 +75,7 @@ function transactionOf(written: unknown, process: number, place: string): Transa
   if (!isList(events)) throw unexpected(place, 'a list of events', written);
   if (typeof isCommitted !== 'boolean') throw unexpected(place, '"committed": true or false', written);
   const performed = events.filter((event) => !isCommitted || fieldOf(event, 'success') !== false);
-  return { process, type: isCommitted ? 'ok' : 'fail', steps: performed.map((event) => stepOf(event, place)) };
+  return { process, isCommitted, steps: performed.map((event) => stepOf(event, place)) };
 }
 
 function stepOf(event: unknown, place: string): Step {
@@ -92,15 +98,19 @@ function partsOf(event: unknown): readonly unknown[] {
 }
 
 /** As in dbcop, a read of version 0 found the initial state, unless a transaction writes that version. */
-function withInitialReads(sessions: Transaction[][]): Transaction[][] {
-  const transactions = sessions.flat();
+function listOf(transactions: readonly Transaction[]): SessionList {
   const writtenAsZero = new Set<unknown>();
   for (const { steps } of transactions)
     for (const [f, variable, version] of steps) if (f === 'w' && version === 0) writtenAsZero.add(identity(variable));
-  for (const { steps } of transactions)
-    for (const [n, [f, variable, version]] of steps.entries())
-      if (version === 0 && !writtenAsZero.has(identity(variable))) steps[n] = [f, variable, null];
-  return sessions;
+  const list = new SessionList();
+  for (const { process, isCommitted, steps } of transactions) {
+    const transaction = list.begin(process, isCommitted);
+    for (const [f, variable, version] of steps) {
+      const isInitial = version === 0 && !writtenAsZero.has(identity(variable));
+      list.add(transaction, f === 'w', variable, isInitial ? null : version);
+    }
+  }
+  return list;
 }
 
 const isList = (value: unknown): value is readonly unknown[] => Array.isArray(value);

@@ -1,83 +1,85 @@
-/** Reads the formats that record only the order of transactions within each session. */
-import { TRANSACTION } from '../../../src/history/changes.js';
+/** Reads the text formats that record only the order of transactions within each session. */
 import { exactNumber } from '../../../src/history/exact-number.js';
-import type { Op } from '../../../src/history/op.js';
-import { readLines } from '../lines.js';
-import { step } from '../read-timer.js';
+import { identity } from '../../../src/history/table/values.js';
+import { ZERO } from '../ascii.js';
+import { readLines, type Line } from '../lines.js';
 import type { ImportOptions } from './assemble.js';
+import { SessionList } from './session-list.js';
 import { formatError } from './text-error.js';
 
-export type Step = readonly [f: string, key: number, value: number | null];
-
-export interface Transaction {
-  readonly process: number;
-  readonly type: 'ok' | 'fail';
-  readonly steps: Step[];
+/** How a line with a step is written. It begins with r or w. */
+interface StepSyntax {
+  /** Its groups are the integers. */
+  readonly pattern: RegExp;
+  /** The usual line without its first letter and its digits, which is read without the pattern. */
+  readonly punctuation: string;
+  readonly integers: number;
 }
 
-type Sessions = Map<number, Transaction[]>;
-
 /** w(key,value,session,transaction) */
-const PLUME = /^([rw])\s*\(\s*(-?\d+)\s*,\s*(-?\d+)\s*,\s*(\d{1,15})\s*,\s*(-1|\d+)\s*\)$/;
+const PLUME: StepSyntax = {
+  pattern: /^[rw]\s*\(\s*(-?\d+)\s*,\s*(-?\d+)\s*,\s*(\d{1,15})\s*,\s*(-1|\d+)\s*\)$/,
+  punctuation: '(,,,)',
+  integers: 4,
+};
 const PLUME_HINT = 'A line has four integers, as in w(7,1,0,3): key, value, session and transaction (-1 if aborted).';
+const ABORTED = -1;
 /** w key value */
-const AWDIT = /^([rw])\s+(-?\d+)\s+(-?\d+)$/;
+const AWDIT: StepSyntax = { pattern: /^[rw]\s+(-?\d+)\s+(-?\d+)$/, punctuation: '  ', integers: 2 };
 const AWDIT_SEPARATOR = /^(-+|=+)$/;
 const AWDIT_HINT = 'A step has two integers, as in "w 7 1". Dashes end a transaction, and equals signs a session.';
-const BATCH = 8192;
+/** Integers of up to this many digits are exact as doubles. */
+const EXACT_DIGITS = 15;
 
 /** The text format of Plume, PolySI and IsoVista. Throws FaultlineError `history-format` (usage). */
-export async function* plumeEvents(
-  chunks: AsyncIterable<Uint8Array>,
-  { source, timer }: ImportOptions,
-): AsyncGenerator<readonly Op[]> {
-  const sessions: Sessions = new Map();
-  const known = new Map<string, Transaction>();
+export async function readPlume(chunks: AsyncIterable<Uint8Array>, { source }: ImportOptions): Promise<SessionList> {
+  const list = new SessionList();
+  /** For each session, its committed transactions by their IDs in the file. */
+  const committed = new Map<number, Map<unknown, number>>();
   await eachLine(chunks, source, (text, line) => {
-    const [, f = '', key = '', value = '', session, id] = PLUME.exec(text) ?? [];
-    if (id === undefined) throw formatError(source, { line }, unexpected('r(…) or w(…)', text), PLUME_HINT);
-    const process = Number(session);
-    const access: Step = [f, exactNumber(key), exactNumber(value)];
-    if (id === '-1') {
+    const integers = integersIn(text, PLUME);
+    if (integers === undefined) throw formatError(source, { line }, unexpected('r(…) or w(…)', text), PLUME_HINT);
+    const { 0: key = 0, 1: value = 0, 2: process = 0, 3: id } = integers;
+    const isWrite = text[0] === 'w';
+    if (id === ABORTED) {
       // Aborted steps do not say which of them belong together.
-      begin(sessions, process, 'fail').steps.push(access);
+      list.add(list.begin(process, false), isWrite, key, value);
       return;
     }
-    const writesInitialValue = f === 'w' && access[2] === 0;
-    if (writesInitialValue) {
+    if (isWrite && value === 0) {
       // Some files begin by writing the initial state.
-      const hasCommitted = sessions.get(process)?.some(({ type }) => type === 'ok') === true;
-      if (!hasCommitted) return;
+      if (!committed.has(process)) return;
       const hint = 'Write only other values, each once per key. Only the first steps of a session may write 0.';
       throw formatError(source, { line }, `${text} writes 0, which stands for the initial value`, hint);
     }
-    const name = `${process} ${id}`;
-    const transaction = known.get(name) ?? begin(sessions, process, 'ok');
-    known.set(name, transaction);
-    transaction.steps.push(access);
+    if (!committed.has(process)) committed.set(process, new Map());
+    const session = committed.get(process) as Map<unknown, number>;
+    let transaction = session.get(identity(id));
+    if (transaction === undefined) {
+      transaction = list.begin(process, true);
+      session.set(identity(id), transaction);
+    }
+    list.add(transaction, isWrite, key, value);
   });
-  yield* interleaved([...sessions.values()], timer);
+  return list;
 }
 
 /** The format of AWDIT's tests. Throws FaultlineError `history-format` (usage). */
-export async function* awditEvents(
-  chunks: AsyncIterable<Uint8Array>,
-  { source, timer }: ImportOptions,
-): AsyncGenerator<readonly Op[]> {
-  const sessions: Sessions = new Map();
+export async function readAwdit(chunks: AsyncIterable<Uint8Array>, { source }: ImportOptions): Promise<SessionList> {
+  const list = new SessionList();
   let process = 0;
-  let open: Transaction | undefined;
+  let open: number | undefined;
   await eachLine(chunks, source, (text, line) => {
-    const [, f, key = '', value = ''] = AWDIT.exec(text) ?? [];
-    if (f !== undefined) {
-      open ??= begin(sessions, process, 'ok');
-      open.steps.push([f, exactNumber(key), exactNumber(value)]);
+    const integers = integersIn(text, AWDIT);
+    if (integers !== undefined) {
+      open ??= list.begin(process, true);
+      list.add(open, text[0] === 'w', integers[0] as number, integers[1] as number);
     } else if (AWDIT_SEPARATOR.test(text)) {
       open = undefined;
       if (text.startsWith('=')) process++;
     } else throw formatError(source, { line }, unexpected('a step, "-----" or "====="', text), AWDIT_HINT);
   });
-  yield* interleaved([...sessions.values()], timer);
+  return list;
 }
 
 async function eachLine(
@@ -85,44 +87,40 @@ async function eachLine(
   source: string,
   read: (text: string, line: number) => void,
 ): Promise<void> {
-  for await (const lines of readLines(chunks, source))
-    for (const { text, number } of lines) if (text.trim() !== '') read(text.trim(), number);
+  const readAll = (lines: readonly Line[]): void => {
+    for (const { text, number } of lines) {
+      const trimmed = text.trim();
+      if (trimmed !== '') read(trimmed, number);
+    }
+  };
+  for await (const lines of readLines(chunks, source)) readAll(lines);
+}
+
+/** The integers of a step, or undefined if the line is none. */
+function integersIn(text: string, syntax: StepSyntax): readonly number[] | undefined {
+  if (text[0] !== 'r' && text[0] !== 'w') return undefined;
+  return usualIntegersIn(text, syntax) ?? syntax.pattern.exec(text)?.slice(1).map(exactNumber);
+}
+
+/** Reads a line that has only short natural numbers, and no extra blanks. */
+function usualIntegersIn(text: string, { punctuation, integers }: StepSyntax): readonly number[] | undefined {
+  const numbers = new Array<number>(integers);
+  let at = 1;
+  for (let n = 0; n < integers; n++) {
+    if (text.charCodeAt(at++) !== punctuation.charCodeAt(n)) return undefined;
+    const from = at;
+    let number = 0;
+    for (; at < text.length; at++) {
+      const digit = text.charCodeAt(at) - ZERO;
+      if (digit < 0 || digit > 9) break;
+      number = 10 * number + digit;
+    }
+    if (at === from || at - from > EXACT_DIGITS) return undefined;
+    numbers[n] = number;
+  }
+  return text.slice(at) === punctuation.slice(integers) ? numbers : undefined;
 }
 
 function unexpected(expected: string, text: string): string {
   return `expected ${expected}, found ${JSON.stringify(text.slice(0, 60))}`;
-}
-
-function begin(sessions: Sessions, process: number, type: Transaction['type']): Transaction {
-  const transaction = { process, type, steps: [] };
-  const session = sessions.get(process) ?? [];
-  sessions.set(process, session);
-  session.push(transaction);
-  return transaction;
-}
-
-/**
- * Lists the transactions as if all sessions had run for the same time. No verdict depends on this order, but the
- * checker's guesses about the order of writes start from it.
- */
-export function* interleaved(
-  sessions: readonly (readonly Transaction[])[],
-  timer: ImportOptions['timer'],
-): Generator<readonly Op[]> {
-  const all = step(timer, Infinity, 'events', () =>
-    sessions
-      .flatMap((session) => session.map((transaction, i) => ({ transaction, at: i / session.length })))
-      .sort((a, b) => a.at - b.at),
-  );
-  for (let from = 0; from < all.length; from += BATCH)
-    yield all.slice(from, from + BATCH).flatMap(({ transaction }, i) => eventsOf(transaction, 2 * (from + i)));
-}
-
-/** The invocation, with this index, and the completion of a transaction. */
-function eventsOf({ process, type, steps }: Transaction, index: number): readonly Op[] {
-  const asked = steps.map((access) => (access[0] === 'r' ? ['r', access[1], null] : access));
-  return [
-    { index, time: index, process, type: 'invoke', f: TRANSACTION, value: asked },
-    { index: index + 1, time: index + 1, process, type, f: TRANSACTION, value: type === 'ok' ? steps : asked },
-  ];
 }
