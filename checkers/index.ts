@@ -15,7 +15,7 @@ import { withMonitor } from './linearizable/monitor.js';
 import { liveness } from './liveness/index.js';
 import { log } from './log/index.js';
 import { markers } from './log/markers.js';
-import { lost, withLosses } from './lost/index.js';
+import { lost, withLostElements, withLostWrites } from './lost/index.js';
 import { queue } from './queue/index.js';
 import { stats } from './stats/index.js';
 
@@ -57,6 +57,8 @@ const EVENTUAL_OPTIONS = z
   .strictObject({ model: z.enum(EVENTUAL_MODELS).default('set'), init: z.unknown() })
   .partial({ init: true });
 
+const REGISTERS = ['register', 'cas-register'];
+
 /** A plug-in's checker of such a name is for its own workloads. The built-in ones name a model, and keep theirs. */
 export const COMMON_CHECKERS = ['bank', 'eventual', 'isolation', 'log'];
 
@@ -64,11 +66,14 @@ export const COMMON_CHECKERS = ['bank', 'eventual', 'isolation', 'log'];
 export const checkers: Readonly<Record<string, CheckerFactory>> = {
   linearizable: (options) => {
     const chosen = parsed('linearizable', LINEARIZABLE_OPTIONS, options);
-    return withMonitor(linearizable(chosen), usersModelOf(chosen.model), chosen.init);
+    const model = usersModelOf(chosen.model);
+    const isRegister = REGISTERS.some((name) => model === modelOf(name));
+    const checker = isRegister ? withLostWrites(linearizable(chosen), chosen.init) : linearizable(chosen);
+    return withMonitor(checker, model, chosen.init);
   },
   consistency: (options) => consistency(parsed('consistency', CONSISTENCY_OPTIONS, options)),
   isolation: (options) => isolation(parsed('isolation', ISOLATION_OPTIONS, options)),
-  append: without(withMonitor(withLosses(append), modelOf('append-list'))),
+  append: without(withMonitor(withLostElements(append), modelOf('append-list'))),
   counter: without(withMonitor(counter, modelOf('counter'))),
   bank: (options) => bank(parsed('bank', BANK_OPTIONS, options)),
   eventual: (options) => eventual(parsed('eventual', EVENTUAL_OPTIONS, options)),

@@ -1,13 +1,10 @@
 import {
-  canonical,
   tableOf,
   type CheckContext,
   type Anomaly,
   type Checker,
   type CheckResult,
   type History,
-  type Key,
-  type Operation,
   faultsOf,
 } from '../../src/index.js';
 import { phaseStart, plural, until } from '../../src/internal.js';
@@ -15,8 +12,15 @@ import { explainedOperation, type Explained } from '../linearizable/explanation.
 import type { Finding } from '../shared/brief.js';
 import { explainedInTime } from '../shared/budget.js';
 import { typeSlips } from '../shared/type-slips.js';
+import { isAddition, lostElements } from './elements.js';
 import { lossBrief, lossesOf, tellLoss, type Loss, type LostElement } from './losses.js';
+import { lostInRegisters } from './registers.js';
 import { lostInTransactions } from './transactions.js';
+
+const LOST = 'lost-acknowledged';
+/** The ranks of a loss. Only one that is no mere lag comes before the stale reads that it causes. */
+const FOR_GOOD = -1;
+const MAYBE_LATE = 1;
 
 /**
  * Reports acknowledged additions that are permanently lost, across all keys, along with the node that acknowledged
@@ -36,21 +40,39 @@ export const lost: Checker = {
   check: async (history, context) => check(history, context),
 };
 
-/** Adds the lost elements to a checker's violations. Without them, a loss of elements once read looks like a lag. */
-export function withLosses(checker: Checker): Checker {
+/** Adds the lost elements to the violations of a checker of lists. */
+export function withLostElements(checker: Checker): Checker {
+  return withLosses(checker, lostElements);
+}
+
+/** Adds the lost writes to the violations of a checker of registers. `init` is the state before the first write. */
+export function withLostWrites(checker: Checker, init: unknown): Checker {
+  return withLosses(checker, (history, { initial }) => lostInRegisters(history, init === undefined ? initial : init));
+}
+
+/** A checker of linearizability finds a lost write too, but cannot tell it from a stale read. */
+function withLosses(checker: Checker, find: (history: History, context: CheckContext) => readonly LostElement[]) {
   return {
     ...checker,
-    stands: (finding) => finding.kind !== 'lost-acknowledged' && checker.stands?.(finding) === true,
+    stands: (finding) => finding.kind !== LOST && checker.stands?.(finding) === true,
     check: async (history, context) => {
       const result = await checker.check(history, context);
       if (result.valid !== false || phaseStart(history.ops, 'final') === undefined) return result;
-      const losses = until(context.deadline, () => check(history, context).anomalies) ?? [];
-      return { ...result, anomalies: [...result.anomalies, ...losses] };
+      const losses = until(context.deadline, () => {
+        const elements = find(history, context);
+        return { count: elements.length, findings: explain(elements, history, context).findings };
+      });
+      if (losses === undefined) return result;
+      const anomalies = [...result.anomalies, ...losses.findings];
+      if (!losses.findings.some(({ rank }) => rank === FOR_GOOD)) return { ...result, anomalies };
+      // Promises that ignore real time survive a loss, and naming them would make it sound like lag.
+      const summary = `not linearizable: ${plural(losses.count, 'acknowledged write')} lost`;
+      return { ...result, summary, anomalies };
     },
-  };
+  } satisfies Checker;
 }
 
-function check(history: History, { nemesisTraits }: CheckContext): CheckResult {
+function check(history: History, context: CheckContext): CheckResult {
   const additions = history
     .clientOperations()
     .filter(isAddition)
@@ -58,19 +80,14 @@ function check(history: History, { nemesisTraits }: CheckContext): CheckResult {
   const transactions = lostInTransactions(history);
   const total = additions.length + transactions.acknowledged;
   const noun = transactions.acknowledged > 0 ? 'write' : 'element';
-  const elements = [...(additions.length > 0 ? lostElements(history) : []), ...transactions.elements].sort(
-    (a, b) => (a.add.completion?.index ?? 0) - (b.add.completion?.index ?? 0),
-  );
+  const elements = [...(additions.length > 0 ? lostElements(history) : []), ...transactions.elements];
   let explained: Explained | undefined;
-  const explain = (): readonly Anomaly[] => {
-    const losses = lossesOf(elements, faultsOf(history, nemesisTraits).faults, history);
-    const withTypeHint = typeSlips(tableOf(additions.length > 0 ? history.clientOperations() : []), undefined);
-    const anomalies = losses.map((loss) => withTypeHint(findingOf(loss, elements.length)));
-    const [largest] = losses;
-    explained = largest && explanationOf(largest, anomalies[0]?.message ?? '', history);
-    return anomalies;
+  const describe = (): readonly Anomaly[] => {
+    const { findings, largest } = explain(elements, history, context);
+    explained = largest && explanationOf(largest, findings[0]?.message ?? '', history);
+    return findings;
   };
-  const anomalies = elements.length === 0 ? [] : explainedInTime(`An acknowledged ${noun} was lost.`, explain);
+  const anomalies = elements.length === 0 ? [] : explainedInTime(`An acknowledged ${noun} was lost.`, describe);
   return {
     valid: elements.length === 0,
     summary: summaryOf(elements.length, total, noun),
@@ -78,6 +95,26 @@ function check(history: History, { nemesisTraits }: CheckContext): CheckResult {
     extent: { unit: 'write', total, affected: elements.length, state: 'lost' },
     details: { acknowledged: total, lost: elements.length, ...(explained && { explained }) },
   };
+}
+
+/** Returns a finding for each loss. The first is about the largest. */
+function explain(
+  elements: readonly LostElement[],
+  history: History,
+  { nemesisTraits }: CheckContext,
+): { readonly findings: readonly Finding[]; readonly largest: Loss | undefined } {
+  const inOrder = elements.toSorted((a, b) => (a.add.completion?.index ?? 0) - (b.add.completion?.index ?? 0));
+  const losses = lossesOf(inOrder, faultsOf(history, nemesisTraits).faults, history);
+  const hasAdditions = elements.some(({ add }) => isAddition(add));
+  const withTypeHint = typeSlips(tableOf(hasAdditions ? history.clientOperations() : []), undefined);
+  const findings = losses.map((loss) => {
+    const finding = findingOf(loss, elements.length);
+    const hinted = withTypeHint(finding);
+    // A client that returns another type makes every write look lost.
+    if (hinted !== finding) return hinted;
+    return { ...finding, rank: loss.elements.every(({ mayBeLate }) => mayBeLate) ? MAYBE_LATE : FOR_GOOD };
+  });
+  return { findings, largest: losses[0] };
 }
 
 function summaryOf(missing: number, total: number, noun: string): string {
@@ -89,12 +126,13 @@ function summaryOf(missing: number, total: number, noun: string): string {
 /** `total` counts the elements of all losses. */
 function findingOf(loss: Loss, total: number): Finding {
   return {
-    kind: 'lost-acknowledged',
+    kind: LOST,
     message: tellLoss(loss),
     brief: lossBrief(loss).brief,
     ops: loss.ops,
     culprit: loss.example.read.invoke.index,
-    ...(loss.example.step && { title: 'lost write', tally: plural(total, 'write') }),
+    title: 'lost write',
+    tally: plural(total, 'write'),
   };
 }
 
@@ -117,36 +155,4 @@ function explanationOf({ example }: Loss, message: string, history: History): Ex
 function modelNameOf({ add, step }: LostElement): string {
   if (step !== undefined) return step.isList ? 'list-append' : 'multi-register';
   return add.invoke.f === 'add' ? 'set' : 'append-list';
-}
-
-/** Lists the lost elements. Linear in the number of operations and the size of the reads. */
-function lostElements(history: History): readonly LostElement[] {
-  return [...history.byKey()].flatMap(([key, operations]) => lostOf(key, operations));
-}
-
-function lostOf(key: Key | undefined, operations: readonly Operation[]): readonly LostElement[] {
-  const reads = operations.filter(({ invoke, completion }) => invoke.f === 'read' && completion?.type === 'ok');
-  // A read that misses an element may just be stale. The element is lost only if every node's final read misses it.
-  const last = [...new Map(reads.map((read) => [read.invoke.node, read])).values()].map((read) => ({
-    read,
-    elements: elementsOf(read),
-  }));
-  const everRead = new Set(reads.flatMap((read) => [...elementsOf(read)]));
-  return operations.flatMap((add): readonly LostElement[] => {
-    if (!isAddition(add) || add.completion?.type !== 'ok') return [];
-    const element = canonical(add.invoke.value);
-    const acknowledged = add.completion.index;
-    const later = last.filter(({ read }) => read.invoke.index > acknowledged);
-    const [first] = later;
-    if (first === undefined || later.some(({ elements }) => elements.has(element))) return [];
-    return [{ add, key, read: first.read, wasRead: everRead.has(element) }];
-  });
-}
-
-function isAddition({ invoke: { f } }: Operation): boolean {
-  return f === 'add' || f === 'append';
-}
-
-function elementsOf({ completion }: Operation): ReadonlySet<string> {
-  return new Set(Array.isArray(completion?.value) ? (completion.value as readonly unknown[]).map(canonical) : []);
 }

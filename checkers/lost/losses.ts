@@ -6,6 +6,9 @@ import { eventsOf, listOf, showValue } from '../shared/words.js';
 /** Replication lags, and a cut takes hold before it is recorded, so a loss may reach this far beyond its fault. */
 const NEAR_NS = NS_PER_S;
 
+/** A write that no node shows this long after its acknowledgment counts as lost, not as late. */
+const OVERDUE_NS = 5 * NS_PER_S;
+
 /** A name of a list or register that needs no quotes. */
 const SHORT_WORD = /^\w{1,12}$/;
 
@@ -21,6 +24,15 @@ export interface LostElement {
   readonly wasRead: boolean;
   /** For a transaction: the list or register, and what it wrote there. */
   readonly step?: { readonly name: unknown; readonly value: unknown; readonly isList: boolean };
+  /** For a register that is written on its own: what `add` wrote. */
+  readonly register?: { readonly value: unknown };
+  /** Set if nodes that only lag would have given the same final reads. */
+  readonly mayBeLate?: boolean;
+}
+
+/** Whether a read began so long after a write was acknowledged that lag is no excuse for missing it. */
+export function isLongAfter(read: Operation, { invoke, completion = invoke }: Operation): boolean {
+  return read.invoke.time - completion.time >= OVERDUE_NS;
 }
 
 /** The elements that were lost to one fault. */
@@ -86,6 +98,10 @@ export function lossBrief({ elements, example, node }: Loss): Brief {
     const more = isOne ? ', but it is' : ` and ${plural(elements.length - 1, 'more write')}, but they are`;
     return brief(example.add, `${subject} committed the ${write}${more} lost.`, value, name);
   }
+  if (example.register !== undefined) {
+    const template = `${subject} acknowledged the write of {0} {to key}, but it is lost: the final reads returned {1}.`;
+    return brief(example.add, template, example.register.value, example.read.completion?.value ?? null);
+  }
   const which = example === elements[0] ? 'starting with' : 'including';
   const object = isOne
     ? '{argument} {for key}, but it is'
@@ -100,10 +116,12 @@ export function lossBrief({ elements, example, node }: Loss): Brief {
 export function tellLoss(loss: Loss, proof = 'no final read contains', item?: 'message' | 'record'): string {
   const { elements, example, successor } = loss;
   const verb = item === undefined ? 'acknowledged' : 'confirmed';
-  const noun = `${verb} ${item ?? (example.step?.isList === false ? 'write' : 'element')}`;
+  const isOfRegister = example.step?.isList === false || example.register !== undefined;
+  const noun = `${verb} ${item ?? (isOfRegister ? 'write' : 'element')}`;
+  const { value } = example.step ?? example.register ?? example.add.invoke;
   const size =
     elements.length === 1
-      ? `The ${noun} ${showValue((example.step ?? example.add.invoke).value)} is gone: ${proof} it.`
+      ? `The ${noun} ${showValue(value)} is gone: ${proof} it.`
       : `${plural(elements.length, noun)} are gone: ${proof} them.`;
   const sentences = [size, tellAcknowledgment(loss, verb)];
   if (successor !== undefined) sentences.push(`${successor.node} became the leader at ${seconds(successor.time)}.`);

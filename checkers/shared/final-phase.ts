@@ -18,6 +18,6 @@ export function finalPhaseOf(history: History): FinalPhase {
   return {
     includes,
     follows: ({ completion }) => completion?.type === 'ok' && completion.index < start,
-    isEveryNode: (operations) => nodesOf(operations).size === asked.size,
+    isEveryNode: (operations) => nodesOf(operations).size >= asked.size,
   };
 }
