@@ -1,11 +1,12 @@
 import type { Workload } from '../../src/index.js';
 import { finalPhase, finalValue } from '../shared/final-phase.js';
 import { rotatingKeys } from '../shared/rotating-keys.js';
-import { A, B } from '../shared/trial.js';
+import { A, B, OR_THE_SERVER } from '../shared/trial.js';
 
 /** The value proposed in the final phase to learn each key's decision. */
 const LATE = finalValue(99, 0);
 const DECIDES = 'propose must store the value only if the key has none, and return what is stored.';
+const KEEPS = `${DECIDES} ${OR_THE_SERVER}`;
 
 /**
  * Proposes 12 unique values per key, so that some proposals compete and others arrive after the decision. All clients
@@ -30,6 +31,6 @@ export const consensusWorkload: Workload = {
   forms: { propose: { parameters: ['key', 'value'], result: 'number', statuses: { 409: 'result' } } },
   trial: [
     { f: 'propose', value: B, expected: [B], when: 'for a new key', hint: DECIDES },
-    { f: 'propose', value: A, expected: [B], when: 'for a decided key', hint: DECIDES },
+    { f: 'propose', value: A, expected: [B], when: 'for a decided key', hint: KEEPS },
   ],
 };

@@ -5,6 +5,9 @@ export const A = 7;
 export const B = -101;
 export const C = 2_000_003;
 
+/** A trial sees only what the client returns, so it cannot tell who ignored a condition. */
+export const OR_THE_SERVER = 'If the client already sends that condition, then the server ignores it.';
+
 /** The form of a `read` of one key. */
 export function readForm(result: 'number' | 'list' | 'unordered'): OperationForm {
   return { parameters: ['key'], synonyms: ['get'], result };
@@ -28,6 +31,7 @@ export function readBack(expected: unknown, after: string, more: string): TrialS
 }
 
 export function decides(f: string, value: unknown, expected: boolean, when: string): TrialStep {
-  const hint = `${f} must check its condition, and return true if it took effect and false if not.`;
+  const rule = `${f} must check its condition, and return true if it took effect and false if not.`;
+  const hint = expected ? rule : `${rule} ${OR_THE_SERVER}`;
   return { f, value, expected: [expected], when, hint };
 }
