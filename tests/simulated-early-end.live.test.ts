@@ -29,12 +29,14 @@ function forgetful(system: System, fromMs: number): System {
 }
 
 describe('the plan', () => {
-  it('of a real run ends early and begins calmly only without --time', () => {
+  it('of a real run begins calmly, and ends early only without --time', () => {
     const plan = (options: object) => planRun({ links: 'relays', ...options }, 1, 0);
     expect(plan({})).toMatchObject({ stopsEarly: true, calmMs: CALM_MS });
     expect(plan({ nemesis: ['none'] })).not.toHaveProperty('calmMs');
     expect(plan({ nemesis: ['none'] })).toHaveProperty('stopsEarly', true);
     expect(plan({ time: 30_000 })).not.toHaveProperty('stopsEarly');
+    expect([600_000, 30_000, 8000].map((time) => plan({ time }).calmMs)).toEqual([CALM_MS, CALM_MS, 800]);
+    expect(plan({ time: 12_000, faultLength: 10_000 })).not.toHaveProperty('calmMs');
     expect(planRun({ cluster: 'sim' }, 1, 0)).not.toHaveProperty('stopsEarly');
   });
 

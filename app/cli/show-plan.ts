@@ -46,7 +46,8 @@ function warningLines(plan: StoredPlan): readonly string[] {
 }
 
 function earlyEndLines({ stopsEarly, calmMs, burst }: StoredPlan): readonly string[] {
-  if (stopsEarly !== true) return [];
+  if (stopsEarly !== true)
+    return calmMs === undefined ? [] : [`The first ${formatDuration(calmMs)} have no faults.`, ''];
   const calm = calmMs === undefined ? '' : ` Its first ${formatDuration(calmMs)} have no faults.`;
   const rate = burst === undefined ? '' : ` It begins at ${burst.rate} operations a second.`;
   return [`The load ends at its first violation.${calm}${rate}`, ''];

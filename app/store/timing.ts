@@ -17,9 +17,9 @@ export const timingSchema = z.object({
 export const QUIET_MS = 30_000;
 /** Without --time, only a system that fails over slowly gets rounds for longer than this. */
 export const USUAL_LOAD_MS = 60_000;
-/** Without --time, a load on real nodes begins with this many milliseconds without faults. */
+/** A load on real nodes begins with this many milliseconds without faults. */
 export const CALM_MS = 3000;
-/** Without --rate, the calm has this many operations a second, because some replicas lag only under load. */
+/** Without --time and --rate, the calm has this many operations a second, because some replicas lag only under load. */
 export const BURST_RATE = 1000;
 /** Without --time, the load lasts this many elections, within the bounds of the plan. */
 const ELECTIONS_IN_LOAD = 150;

@@ -14,6 +14,8 @@ const FAULTS_IN_LOAD = 4;
 const LEAST_LOAD_MS = 30_000;
 /** A container takes seconds to restart, so its nemeses need longer to get a turn each. */
 const LEAST_DEPLOYED_LOAD_MS = 60_000;
+/** At most this share of a short load is free of faults. */
+const CALM_SHARE = 0.1;
 const LEAST_CLIENTS_PER_NODE = 2;
 
 /** What the load depends on, apart from the options. */
@@ -83,22 +85,24 @@ function lengthsOf(options: TargetOptions, setting: LoadSetting): Pick<Load, 'ti
   return { timeMs: timeFor(faultsMs), faultLengthMs: noticedMs };
 }
 
-/** Without --time, a load on real nodes begins with a burst without faults, and ends at its first violation. */
-function startAndEndOf(
-  options: TargetOptions,
-  { isSimulated, workload, nemesisCount }: LoadSetting,
-): Load['startAndEnd'] {
-  if (options.time !== undefined || isSimulated) return {};
+/** A load on real nodes begins without faults. Without --time, that is a burst, and a violation ends the load. */
+function startAndEndOf(options: TargetOptions, setting: LoadSetting): Load['startAndEnd'] {
+  if (setting.isSimulated) return {};
+  const calm = defined({ calmMs: calmMsOf(options, setting) });
+  if (options.time !== undefined) return calm;
+  const { workload } = setting;
   const hasOwnRate = options.rate !== undefined || workload.rate !== undefined;
   // Servers that may have other users get no burst.
   const hasBurst = !hasOwnRate && !isInUse(options.deployed);
-  return {
-    stopsEarly: true,
-    ...defined({
-      calmMs: nemesisCount > 0 ? CALM_MS : undefined,
-      burst: hasBurst ? { rate: BURST_RATE, ms: CALM_MS } : undefined,
-    }),
-  };
+  return { stopsEarly: true, ...calm, ...defined({ burst: hasBurst ? { rate: BURST_RATE, ms: CALM_MS } : undefined }) };
+}
+
+function calmMsOf(options: TargetOptions, setting: LoadSetting): number | undefined {
+  if (setting.nemesisCount === 0) return undefined;
+  const { timeMs, faultLengthMs = 0 } = lengthsOf(options, setting);
+  // A load that has little room for its long faults must begin them at once.
+  const isTight = timeMs < FAULTS_IN_LOAD * faultLengthMs;
+  return isTight ? undefined : Math.min(CALM_MS, Math.round(CALM_SHARE * timeMs));
 }
 
 /** A generous estimate of the final phase at the plan's rate. Waiting for its turn must not make a client stuck. */
