@@ -80,7 +80,7 @@ describe('a lost write', () => {
     ],
   ])('is shown under the fault of its acknowledgment if it %s', async (_, events) => {
     const { header, meanwhile, explain } = await pagesOf('cas-register', [...old, ...events]);
-    expect(header).toMatch(/write 2 lost .*fault: partition of-n1.*was acknowledged in or after round 1/);
+    expect(header).toMatch(/write 2 lost .*at the time: partition of-n1.*was acknowledged in or after round 1/);
     expect(meanwhile).toMatch(/15\.000 s.*partition of-n1/);
     expect(header + meanwhile).not.toContain('of-n3');
     expect(explain).toContain('"loss":{"time":15001000000,"node":"n1"}');
@@ -110,7 +110,7 @@ describe('a lost write', () => {
     expect(pages.headline).toBe('The system acknowledged 7 for k1, but it is missing from the final reads.');
     expect(pages.explained).toBe(pages.headline);
     expect(pages.explain).toContain('"nodes":["given n2"]');
-    expect(pages.header).toMatch(/given n2 add 7 lost .*given n5 read.*fault: partition of-n1/);
+    expect(pages.header).toMatch(/given n2 add 7 lost .*given n5 read.*at the time: partition of-n1/);
     expect(pages.meanwhile).toContain('not known which node answered: the client was given n2');
   });
 

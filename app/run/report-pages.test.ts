@@ -9,7 +9,7 @@ describe('writePages', () => {
     const dir = '/no/where';
     const folder = { dir, path: (name: string) => `${dir}/${name}`, has: () => false, write: files.set.bind(files) };
     await writePages(folder as unknown as RunFolder, { ...lostUpdate(), trace: [] });
-    expect(files.get('explain.html')).toMatch(/id="walk-bar".*T1 must come before T2.*fault: pause/s);
+    expect(files.get('explain.html')).toMatch(/id="walk-bar".*T1 must come before T2.*at the time: pause/s);
     expect(files.get('report.html')).toContain('href="explain.html#finding=0"');
   });
 });

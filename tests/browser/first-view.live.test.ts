@@ -90,7 +90,7 @@ describe.skipIf(chromiumPath === undefined)(`the first view of a report${skipRea
   it('gives a screen reader the proof as a list', async () => {
     await open(staleRead());
     expect((await page.locator('header').getByRole('list').ariaSnapshot()).replace(/\s+/g, ' ')).toMatch(
-      /n1 .*write 22 .*ended at 1\.0050 s.* n2 .*read → null .*wrong answer ?, began at 2\.0000 s.*fault: pause/,
+      /n1 .*write 22 .*ended at 1\.0050 s.* n2 .*read → null .*wrong answer ?, began at 2\.0000 s.*at the time: pause/,
     );
   });
 

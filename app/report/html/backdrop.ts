@@ -12,6 +12,9 @@ import type { FaultThen } from './meanwhile.js';
 export const CAPTION_WIDTH = 0.18;
 const MIN_WIDTH = 0.006;
 
+/** The caption for the rows of faults. */
+export const MAYBE_UNRELATED = 'A fault that was active at the time need not be the cause. ';
+
 /** Whether the operations have times. A history file may have none. */
 export function areTimed(operations: readonly Operation[]): boolean {
   return operations.some(({ invoke, completion = invoke }) => ![0, completion.index].includes(completion.time));
@@ -22,12 +25,14 @@ export function foldBands({ folds }: FoldedTime): readonly Markup[] {
   return folds.map((fold) => band('fold', fold));
 }
 
-/** A row for each of the first `limit` different faults, and the number of faults left out. */
-export function faultRows(
-  causes: readonly FaultThen[],
-  time: FoldedTime,
-  limit: number,
-): { readonly rows: readonly Markup[]; readonly more: number } {
+export interface FaultRows {
+  readonly rows: readonly Markup[];
+  /** The number of faults left out. */
+  readonly more: number;
+}
+
+/** A row for each of the first `limit` different faults. */
+export function faultRows(causes: readonly FaultThen[], time: FoldedTime, limit: number): FaultRows {
   const faults = [...groupBy(causes, ({ words }) => words)];
   const faultBar = ({ from, to }: FaultThen): Markup => {
     const left = Math.min(1 - MIN_WIDTH, time.placeOf(from));
@@ -36,7 +41,9 @@ export function faultRows(
   return {
     rows: faults
       .slice(0, limit)
-      .map(([words, repeats]) => lane('cause', `fault: ${clip(words, 56)}`, foldBands(time), repeats.map(faultBar))),
+      .map(([words, repeats]) =>
+        lane('cause', `at the time: ${clip(words, 52)}`, foldBands(time), repeats.map(faultBar)),
+      ),
     more: faults.slice(limit).flatMap(([, repeats]) => repeats).length,
   };
 }

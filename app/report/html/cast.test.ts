@@ -25,7 +25,7 @@ describe('the picture of named operations', () => {
       'appended 10 to x',
       'T2 must come before T1: T3 read x with 10 before 6',
       'read x = [2 3 5 10 6]',
-      'fault: pause',
+      'at the time: pause',
       '+7.99 s',
       'T1 before T2 before T1: no order can satisfy that. Under snapshot isolation',
     ];

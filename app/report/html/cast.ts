@@ -3,7 +3,7 @@
 import type { Operation } from '../../../src/history/op.js';
 import { MAX_REASON, operationAt, titleOf, type Anomaly } from '../../shared/findings.js';
 import { clip, plural } from '../../shared/text.js';
-import { areTimed, faultRows, foldAxis, foldBands } from './backdrop.js';
+import { areTimed, faultRows, foldAxis, foldBands, MAYBE_UNRELATED } from './backdrop.js';
 import { html, type Markup, type Part } from './escape.js';
 import { foldTime, type FoldedTime } from './folded-time.js';
 import { band, middle, percent, track, type Stretch } from './lanes.js';
@@ -68,7 +68,8 @@ export function castFigure(anomaly: Anomaly, operations: readonly Operation[], c
     <ol aria-label="What each operation did and why it must come before another, then faults">
       ${drawRows(picture)}${faults.rows}</ol>
     ${areTimed(shown) && foldAxis(time)}${conclusion(links, anomaly)}
-    <figcaption>${causes?.length === 0 && 'No fault was active. '}${readingHints(picture)}
+    <figcaption>${causes?.length === 0 && 'No fault was active. '}${faults.rows.length > 0 && MAYBE_UNRELATED}
+      ${readingHints(picture)}
       ${omissions(anomaly, picture, faults.more)}
     </figcaption></figure>`;
 }

@@ -3,7 +3,15 @@ import { changesData, stepsOf } from '../../../src/history/changes.js';
 import { answeredBy, type Operation } from '../../../src/history/op.js';
 import { briefOf, type Anomaly } from '../../shared/findings.js';
 import { clip, plural, showTime, showValue } from '../../shared/text.js';
-import { areTimed, CAPTION_WIDTH, faultRows, foldAxis, foldBands } from './backdrop.js';
+import {
+  areTimed,
+  CAPTION_WIDTH,
+  faultRows,
+  foldAxis,
+  foldBands,
+  MAYBE_UNRELATED,
+  type FaultRows,
+} from './backdrop.js';
 import { castFigure } from './cast.js';
 import { alongArrows, arrowsOf, withArrows, type Arrow } from './edges.js';
 import { html, type Markup, type Part } from './escape.js';
@@ -67,7 +75,7 @@ export function proofFigure(finding: Drawn, circumstances?: Circumstances): Mark
   return html`<figure class="lanes proof ${layout.name}">
     <ol aria-label="Operations ${order}, then faults">${rows}${faults.rows}</ol>
     ${isTimed && foldAxis(time)}
-    ${figureCaption(picture, faults.more, circumstances ? 'timeline' : 'proof')}</figure>`;
+    ${figureCaption(picture, faults, circumstances ? 'timeline' : 'proof')}</figure>`;
 }
 
 function pictureOf(finding: Drawn): Picture {
@@ -172,15 +180,16 @@ function causesOf(
 }
 
 /** Says how to read the picture, and what only `fullView` shows. */
-function figureCaption(picture: Picture, moreFaults: number, fullView: 'timeline' | 'proof'): Markup {
+function figureCaption(picture: Picture, faults: FaultRows, fullView: 'timeline' | 'proof'): Markup {
   const { anomaly, operations, shown, arrows, layout, time } = picture;
   const edgeCount = anomaly.edges?.length ?? 0;
   const omitted: string[] = [];
   if (operations.length > shown.length) omitted.push(plural(operations.length - shown.length, 'more operation'));
-  if (moreFaults > 0) omitted.push(plural(moreFaults, 'more fault'));
+  if (faults.more > 0) omitted.push(plural(faults.more, 'more fault'));
   const hasUnknown = shown.some((operation) => outcomeOf(operation) === 'unknown');
   const hasGiven = shown.some((one) => one.invoke.node !== undefined && answeredBy(one) === undefined);
-  return html`<figcaption>${layout === GRAPH && 'An arrow means “must come before”. '}
+  return html`<figcaption>${faults.rows.length > 0 && MAYBE_UNRELATED}
+    ${layout === GRAPH && 'An arrow means “must come before”. '}
     ${arrows.some(({ isOnCycle }) => isOnCycle) && 'The thick arrows form a cycle, so no order satisfies them. '}
     ${edgeCount > MAX_EDGES && `Only ${MAX_EDGES} of ${plural(edgeCount, 'edge')} are shown. `}
     Time runs to the right, not to scale${time.folds.length > 0 && '; shaded gaps are folded'}.
