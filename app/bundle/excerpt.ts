@@ -7,6 +7,7 @@ import { operationsOf } from '../report/html/operations.js';
 import { logText, nearness, placeLines, type LogLine } from '../analysis/log-lines.js';
 import { AnalyzedHistory } from '../analysis/analyzed-history.js';
 import type { Spans } from '../analysis/spans.js';
+import { unsuccessfulCalls } from '../analysis/unsuccessful-calls.js';
 import type { JudgedRun } from '../run/report-pages.js';
 import { storyTimes } from '../shared/findings.js';
 import { clip, printable } from '../shared/text.js';
@@ -53,7 +54,13 @@ export async function excerptOf(
       ...(ended ? [{ time: to, source: 'fault', text: `healed: ${label}` }] : []),
     ])
     .filter(isNear);
-  const calls = callsOf(finding);
+  const { unknown } = unsuccessfulCalls(finding.anomaly, history.clientOperations);
+  const proof = [...new Set([...finding.operations, ...(finding.lost ? [finding.lost] : [])])];
+  const calls = callLines(proof, finding);
+  const doubts = callLines(
+    unknown.filter((operation) => !proof.includes(operation)),
+    finding,
+  );
   const show = (some: readonly LogLine[]): string[] =>
     some
       .toSorted((a, b) => a.time - b.time)
@@ -66,9 +73,14 @@ export async function excerptOf(
       omitted > 0 ? `Lines of ${source} may be missing. See run/nodes/.` : [],
     ),
   ];
-  const brief = show([...faults.slice(0, MAX_QUOTED), ...calls.slice(-MAX_QUOTED), ...tellingLines(logged)]);
+  const brief = show([
+    ...faults.slice(0, MAX_QUOTED),
+    ...calls.slice(-MAX_QUOTED),
+    ...doubts.slice(-MAX_QUOTED),
+    ...tellingLines(logged),
+  ]);
   return {
-    full: `${[...notes, ...show([...faults, ...calls, ...logged])].join('\n')}\n`,
+    full: `${[...notes, ...show([...faults, ...calls, ...doubts, ...logged])].join('\n')}\n`,
     brief: brief.map((line) => clip(printable(line.slice('2000-01-01T'.length)), 200)).join('\n'),
   };
 }
@@ -87,18 +99,24 @@ export function windowsOf({ anomaly, operations, lost }: ReportFinding, { faults
   return [[since(time), Math.max(time, ...causes.map(({ to }) => to)) + REJOIN], ...windows];
 }
 
-function callsOf({ anomaly, operations, lost, culprit }: ReportFinding): LogLine[] {
-  return [...new Set([...operations, ...(lost ? [lost] : [])])].map((operation) => {
+function callLines(operations: readonly Operation[], { anomaly, lost, culprit }: ReportFinding): LogLine[] {
+  return operations.map((operation) => {
     let role = '';
     if (operation === lost) role = 'acknowledged, later lost: ';
     else if (operation === culprit) role = 'wrong answer: ';
     const { key } = operation.invoke;
     const node = answeredBy(operation);
     const where = (key === undefined ? '' : ` on key ${stepKey(key)}`) + (node === undefined ? '' : ` at ${node}`);
-    const outcome = { ok: '', fail: ' (failed)' }[String(operation.completion?.type)] ?? ' (outcome unknown)';
-    const text = role + callText(operation, 80, anomaly.message) + where + outcome;
+    const text = role + callText(operation, 80, anomaly.message) + where + outcomeText(operation);
     return { time: endOf(operation), source: 'client', text };
   });
+}
+
+function outcomeText({ completion }: Operation): string {
+  if (completion?.type === 'ok') return '';
+  const outcome = completion?.type === 'fail' ? 'failed' : 'outcome unknown';
+  const error = completion?.error;
+  return error === undefined ? ` (${outcome})` : ` (${outcome}: ${printable(error.message ?? error.code)})`;
 }
 
 /** For each pattern, the first lines that differ in more than their numbers. Only the start of a message counts. */

@@ -23,7 +23,7 @@ interface IssueParts extends JudgedRun {
 /** The text to paste into an issue. */
 export function issueText(parts: IssueParts): string {
   const { plan, run, results, project, excerpt, caveats } = parts;
-  const { verdict, sentence, extent, cause } = answerOf(results);
+  const { verdict, sentence, extent, cause, calls } = answerOf(results);
   const [lead] = decisiveFindings(results);
   const hasStandIn = [...project.entries.map(({ bytes }) => bytes), project.variables.join(), plan.command].some(
     (text) => text.includes(STAND_IN),
@@ -37,6 +37,7 @@ export function issueText(parts: IssueParts): string {
       (isInWords(lead)
         ? fenced(proofLines(lead, 110, FEW_EDGES).join('\n'))
         : `Finding: ${prose(clip(lead.message, 600))}`),
+    calls !== undefined && prose(calls),
     '## Setup',
     ...setupBlocks(parts),
     ...(excerpt?.brief ? ['## What happened', `From \`logs.txt\`, ${prose(clock)}:`, fenced(excerpt.brief)] : []),

@@ -23,13 +23,14 @@ export interface CheckedFile {
   readonly operations: number;
   readonly ms: number;
   readonly result: FileResult;
+  readonly calls?: Answer['calls'];
 }
 
 /**
  * Builds the closing answer of `check`. The caller adds the advice for an invalid history, which depends on the
  * options.
  */
-export function fileAnswer({ result, operations, sentence }: CheckedFile): Answer {
+export function fileAnswer({ result, operations, sentence, calls }: CheckedFile): Answer {
   const answer = resultAnswer(result);
   const { unit, total = Infinity, remarks = [] } = result.extent ?? {};
   // A history that was not read to its end has no known size.
@@ -38,5 +39,5 @@ export function fileAnswer({ result, operations, sentence }: CheckedFile): Answe
   const extent = [...(unit === 'key' && total <= 1 ? [] : answer.extent), ...remarks, ...size];
   if (result.valid === true) return { verdict: 'valid', sentence: sentence ?? answer.sentence, extent };
   const advice = result.question?.text ?? answer.advice;
-  return { ...answer, verdict: result.valid === false ? 'invalid' : 'unknown', extent, advice };
+  return { ...answer, verdict: result.valid === false ? 'invalid' : 'unknown', extent, calls, advice };
 }

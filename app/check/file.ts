@@ -2,7 +2,8 @@ import type { OpTable } from '../../src/history/table/index.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { CheckResult } from '../../src/plugin/checker.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
-import { ifLate, untilAsync } from '../../src/time/deadline.js';
+import { ifLate, until, untilAsync } from '../../src/time/deadline.js';
+import { callsText, candidatesIn } from '../analysis/unsuccessful-calls.js';
 import {
   beforePrinting,
   fileModels,
@@ -14,7 +15,7 @@ import {
   type TimedLimits,
 } from '../registry/models.js';
 import { notice, showProgress, type CliContext } from '../shared/context.js';
-import { briefOf } from '../shared/findings.js';
+import { briefOf, simplestFirst } from '../shared/findings.js';
 import { lookUp } from '../shared/suggest.js';
 import { printable } from '../shared/text.js';
 import type * as Advice from './advice.js';
@@ -63,7 +64,7 @@ export async function judgeFile(
   const { result, table } = judgement;
   const operations = table?.size ?? 0;
   const json = { source, model: options.model, level, operations, leftOut: leftOutOf(judgement), ms, ...result };
-  return { name: inputName(source), sentence, operations, ms, result, json };
+  return { name: inputName(source), sentence, operations, ms, result, calls: callsOf(judgement, limits), json };
 }
 
 /** What the options say that the history is. If they name no usable model or promise, the error suggests some. */
@@ -167,6 +168,13 @@ async function advised<T>(
 ): Promise<T> {
   const advice = await import('./advice.js');
   return (await untilAsync(deadline, () => improve(advice))) ?? unadvised;
+}
+
+/** The unsuccessful calls around the leading finding. */
+function callsOf({ result, table }: Judgement, { deadline }: TimedLimits): string | undefined {
+  const [lead] = result.valid === false ? simplestFirst(result.anomalies) : [];
+  if (lead === undefined || table === undefined) return undefined;
+  return until(deadline, () => callsText(lead, candidatesIn(table, lead)));
 }
 
 /** What the verdict does not cover, for `--json`. */

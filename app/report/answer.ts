@@ -29,7 +29,7 @@ export function nodeTitle({ name, label }: StoredResults['nodes'][number]): stri
 
 /** What the console and the pages say first about a run. */
 export function answerOf(results: StoredResults): Answer {
-  const { headline, cause, advice, faults } = results;
+  const { headline, cause, calls, advice, faults } = results;
   const sentence = briefOf({ message: headline });
   if (results.verdict === 'valid') {
     const next = advice ?? (faults.length === 0 ? UNDER_FAULTS : AFTER_VALID);
@@ -51,7 +51,7 @@ export function answerOf(results: StoredResults): Answer {
     ...legendOf(results.nodes.filter(({ name }) => words.has(name))),
   ];
   const verdict = results.verdict === 'invalid' && results.kind === 'liveness' ? 'stuck' : results.verdict;
-  return { verdict, sentence, extent, cause, advice };
+  return { verdict, sentence, extent, cause, calls, advice };
 }
 
 function validExtent(results: StoredResults): readonly string[] {

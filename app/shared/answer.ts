@@ -10,6 +10,8 @@ export interface Answer {
   readonly extent: readonly string[];
   /** The likely cause, in one or two sentences. */
   readonly cause?: string | undefined;
+  /** The calls around the finding that failed or have an unknown outcome. */
+  readonly calls?: string | undefined;
   /** What to do next, in one or two sentences. */
   readonly advice?: string | undefined;
 }
@@ -55,6 +57,7 @@ export function answerText(answer: Answer, steps: readonly NextStep[], { columns
     ...packed(answer.extent, textWidth(columns) - INDENT).flatMap((line) => paragraph(blank, line)),
     '',
     ...paragraph(label('cause'), answer.cause),
+    ...paragraph(label('calls'), answer.calls),
     ...paragraph(label('next'), answer.advice),
     ...steps.map(([name, target]) => label(name) + copyable(printable(target)).slice(INDENT)),
   ];

@@ -185,9 +185,11 @@ export const resultsSchema = z.object({
   kind: z.enum(['safety', 'liveness', 'coverage']).exactOptional(),
   /** The result in one sentence. */
   headline: z.string(),
-  /** For a stuck or unknown run: the likely cause, and what to do about it. */
+  /** The likely cause, and what to do about it. */
   cause: z.string().exactOptional(),
   advice: z.string().exactOptional(),
+  /** The calls around the headline's finding that failed or have an unknown outcome. */
+  calls: z.string().exactOptional(),
   checkers: z.array(checkerSchema),
   /** Client operations by function and outcome, with the latencies of ok operations in milliseconds. */
   operations: z.array(

@@ -73,6 +73,7 @@ export function renderHtml(
     ${answerBlock(results, runnableCommand(plan.command), lead, { explanation, messages })}
     ${results.verdict === 'valid' && figuresLine(results)}
     ${proof ?? progressFigure(operations.list, spans, results.kind === 'liveness' ? simplest : undefined)}
+    ${results.calls !== undefined && html`<p id="calls">${results.calls}</p>`}
     ${otherKinds(decisive, (example) => `example-${findings.get(example)?.number}`)}
     ${roundsPointer(results.rounds, symptom, circumstances)}
     ${aboutRun(input)}${plan.deployed === undefined && setup}

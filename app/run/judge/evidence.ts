@@ -1,3 +1,4 @@
+import type { Anomaly } from '../../../src/plugin/checker.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import type { LogFile } from '../../store/node-logs.js';
 import type { StoredResults } from '../../store/schema.js';
@@ -8,7 +9,15 @@ export interface Evidence {
   readonly history: AnalyzedHistory;
   /** Absent if the run keeps no logs. */
   readonly readLogs?: (() => Promise<readonly LogFile[]>) | undefined;
+  readonly faultFree?: FaultFree | undefined;
+  /** Whether a violation would be none under eventual consistency, which the system may really promise. */
+  readonly onlyLags?: boolean | undefined;
 }
+
+/** When the leading finding occurred without a fault: before the first, or between two. Or another kind did before. */
+export type FaultFree =
+  | { readonly when: 'before' | 'between' }
+  | { readonly when: 'other-before'; readonly other: Anomaly };
 
 /** The likely cause of a verdict, and what to do about it. */
 export interface Diagnosis {
@@ -17,4 +26,4 @@ export interface Diagnosis {
 }
 
 /** The sentence of a verdict, with its likely cause and the next step where they are known. */
-export type Headline = Pick<StoredResults, 'headline' | 'cause' | 'advice'>;
+export type Headline = Pick<StoredResults, 'headline' | 'cause' | 'calls' | 'advice'>;

@@ -187,10 +187,3 @@ it("does not take a plug-in's checker named logs for the search of the nodes' lo
     advice: 'Look at it.',
   });
 });
-
-it("names the promise eventual for a stale read of a user's own counter", async () => {
-  const [read, stale] = call(2, 'read') as [Event, Event];
-  const events = [...call(1, 'add'), read, { ...stale, value: 0 }];
-  const { advice } = await judged(events, {}, { workload: 'counter', client: 'db.mjs' });
-  expect(advice).toContain('use --promise eventual');
-});

@@ -1,19 +1,20 @@
 import { until, type Deadline } from '../../../src/time/deadline.js';
 import { systems, workloads } from '../../registry/built-ins.js';
-import { modelFor, promisesOf } from '../../registry/models.js';
-import { EVENTUAL, promiseInWords } from '../../registry/promises.js';
+import { modelFor } from '../../registry/models.js';
+import { promiseInWords } from '../../registry/promises.js';
 import { counts, decisiveChecker, decisiveFindings, operationCount, UNDER_FAULTS } from '../../analysis/results.js';
+import { callsText } from '../../analysis/unsuccessful-calls.js';
 import { defined } from '../../shared/defined.js';
-import { briefOf } from '../../shared/findings.js';
+import { briefOf, titleOf } from '../../shared/findings.js';
 import { resultAnswer } from '../../shared/result-answer.js';
 import { plural } from '../../shared/text.js';
 import { isInUse } from '../../store/deployed.js';
-import { hasEndedEarly } from '../../store/run-row.js';
 import type { StoredAnomaly, StoredChecker, StoredPlan } from '../../store/schema.js';
 import { goneIn } from '../record/gone-servers.js';
+import { LAG_ADVICE } from './lag-advice.js';
 import { LOGGED } from './log-findings.js';
 import { lossStory, outageStory, powerAdvice } from './power-story.js';
-import type { Diagnosis, Evidence, Headline } from './evidence.js';
+import type { Diagnosis, Evidence, FaultFree, Headline } from './evidence.js';
 import { stuckCause } from './stuck-cause.js';
 import { isAboutTerms } from './term-findings.js';
 import { unknownHeadline } from './unknown-headline.js';
@@ -35,7 +36,10 @@ const CUT_SHORT = {
   advice: 'Repeat the run with the promise that you want to check, or with --time to run the whole load.',
 };
 
-const WITHOUT_FAULTS = 'This needs no fault: it happened before the first one.';
+const BEFORE_FAULTS = 'This needs no fault: it happened before the first one.';
+const BETWEEN_FAULTS =
+  'This may need no fault: none was active while its key was in use. An earlier one may have left damage, though.';
+const TRY_WITHOUT = 'To see whether this needs a fault, run it again with --nemesis none.';
 
 /** The sentence of a verdict. Where they are known, it comes with the likely cause and the next step. */
 export async function headlineOf(plan: StoredPlan, evidence: Evidence, deadline?: Deadline): Promise<Headline> {
@@ -96,7 +100,9 @@ async function invalidHeadline(
     return { headline, cause: String(checker.details?.['cause']), ...defined({ advice: logged.advice }) };
   if (gone !== undefined) return { headline, advice: `Also find out why ${gone}.` };
   if (results.kind === 'liveness') return { headline, ...(await stuckDiagnosis(plan, evidence, deadline)) };
-  return { headline, ...violationDiagnosis(plan, evidence, findings, deadline) };
+  const [lead] = findings;
+  const calls = lead && until(deadline, () => callsText(lead, evidence.history.clientOperations));
+  return { headline, ...violationDiagnosis(plan, evidence, findings, deadline), ...defined({ calls }) };
 }
 
 function isLogged({ kind }: StoredAnomaly): boolean {
@@ -121,25 +127,34 @@ function violationDiagnosis(
   findings: readonly StoredAnomaly[],
   deadline: Deadline | undefined,
 ): Partial<Diagnosis> {
-  const { results } = evidence;
+  const { faultFree } = evidence;
   const ofTerms = findings.find(isAboutTerms);
   const isHeadlineAboutTerms = ofTerms !== undefined && ofTerms === findings[0];
-  const powerLoss = isHeadlineAboutTerms ? undefined : until(deadline, () => lossStory(plan, evidence));
+  const mayBePower = !isHeadlineAboutTerms && faultFree?.when !== 'before';
+  const powerLoss = mayBePower ? until(deadline, () => lossStory(plan, evidence)) : undefined;
   const logged = findings.find(isLogged);
-  const cameBeforeFaults = hasEndedEarly(results) && plan.nemeses.length > 0 && results.faults.length === 0;
 
   const causes: string[] = [];
-  if (cameBeforeFaults) causes.push(WITHOUT_FAULTS);
+  if (faultFree !== undefined) causes.push(faultFreeCause(faultFree));
   if (powerLoss !== undefined) causes.push(powerLoss.cause);
   if (ofTerms !== undefined && !isHeadlineAboutTerms)
     causes.push(`${powerLoss === undefined ? 'The likely cause is that' : 'Also,'} ${ofTerms.message}`);
   if (logged !== undefined) causes.push(`Also, ${logged.message}`);
 
-  const checker = decisiveChecker(results);
   const wrongAnswers = findings.filter((finding) => !isLogged(finding));
-  const advice = findingAdvice(plan, wrongAnswers) ?? levelAdvice(plan, checker) ?? lagAdvice(plan, checker);
+  const advice = findingAdvice(plan, wrongAnswers) ?? promiseAdvice(plan, evidence, findings) ?? faultAdvice(faultFree);
   const cause = causes.length === 0 ? undefined : causes.join(' ');
   return { ...defined({ advice }), ...powerLoss, ...defined({ cause }) };
+}
+
+function faultFreeCause(faultFree: FaultFree): string {
+  if (faultFree.when !== 'other-before') return faultFree.when === 'before' ? BEFORE_FAULTS : BETWEEN_FAULTS;
+  const other = titleOf(faultFree.other);
+  return `This may need no fault: before the first one, the run already had another finding (${other}).`;
+}
+
+function faultAdvice(faultFree: FaultFree | undefined): string | undefined {
+  return faultFree === undefined || faultFree.when === 'before' ? undefined : TRY_WITHOUT;
 }
 
 /** Suspects a client file first, then asks the checker, then the system about each finding in turn. */
@@ -149,8 +164,19 @@ function findingAdvice(plan: StoredPlan, findings: readonly StoredAnomaly[]): st
   const hasOwnClient = client !== undefined && deployed?.database === undefined;
   const isTornTransaction = lead?.cast !== undefined && NOT_ATOMIC.includes(lead.kind);
   if (hasOwnClient && isTornTransaction) return CHECK_THE_CLIENT;
+  if (lead?.advice !== undefined) return lead.advice;
   const advised = findings.find(({ kind }) => Object.hasOwn(advice, kind));
-  return lead?.advice ?? advice[advised?.kind ?? 'invalid'];
+  if (advised === undefined) return advice['invalid'];
+  const cure = advice[advised.kind];
+  // The cure for one kind of finding must not look like that for the headline.
+  return advised.kind === lead?.kind ? cure : `For another finding (${titleOf(advised)}): ${cure}`;
+}
+
+/** Offers a weaker promise only if the history keeps one. No isolation level allows a lost write. */
+function promiseAdvice(plan: StoredPlan, evidence: Evidence, [lead]: readonly StoredAnomaly[]): string | undefined {
+  if (evidence.onlyLags === true) return LAG_ADVICE;
+  const checker = evidence.results.checkers.find(({ anomalies }) => lead !== undefined && anomalies.includes(lead));
+  return levelAdvice(plan, checker);
 }
 
 /** A system may be judged at an isolation level that it never promised, or that its client does not ask for. */
@@ -161,13 +187,4 @@ function levelAdvice({ promise, client }: StoredPlan, checker: StoredChecker | u
   if (promise === undefined)
     return `Strict serializability is the default. If the system promises less, name its level with ${option}.`;
   return client && `Check that the client file begins its transactions at a level that promises ${promise}.`;
-}
-
-/** A user's own store may never have promised that reads see the latest writes. */
-function lagAdvice(plan: StoredPlan, checker: StoredChecker | undefined): string | undefined {
-  const { promise, client, plugins = [], workload } = plan;
-  const mayLag = EVENTUAL in promisesOf(workloads[workload] ?? { checkers: [] });
-  const isOwnStore = client !== undefined || plugins.length > 0;
-  if (!mayLag || !isOwnStore || promise !== undefined || checker?.judges !== 'safety') return undefined;
-  return `Linearizability is the default. If the system lets reads lag, use --promise ${EVENTUAL}.`;
 }

@@ -50,7 +50,7 @@ export async function judgeInterim(
 }
 
 /** A finding about an open operation waits for its outcome, which may change what the finding is. */
-function standing(checker: Checker, { anomalies }: CheckResult, history: History): readonly Anomaly[] {
+export function standing(checker: Checker, { anomalies }: CheckResult, history: History): readonly Anomaly[] {
   const unfinished = history.clientOperations().filter(({ completion }) => completion === undefined);
   const open = new Set(unfinished.map(({ invoke }) => invoke.index));
   return anomalies.filter((finding) => !finding.ops.some((event) => open.has(event)) && checker.stands?.(finding));

@@ -24,8 +24,10 @@ import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import { goneIn } from '../record/gone-servers.js';
 import type { RunOutcome } from '../record/record.js';
 import { planContext } from './check-context.js';
+import { preferFaultFree } from './fault-free.js';
 import { acknowledgedWrites, coverageOf, faultsIn, figuresOf, operationCounts, shortenedLoadMs } from './figures.js';
 import { headlineOf } from './headline.js';
+import { isExplainedByLag } from './lag-advice.js';
 import { logCheckers, type LogFacts } from './log-findings.js';
 import { unlessNeverServed } from './never-served.js';
 import { latestRound, optionalNemeses, playedRounds } from './rounds.js';
@@ -43,7 +45,7 @@ export type RunFacts = RunOutcome &
   Pick<LogFacts, 'nodeLogs'>;
 
 /** What the checkers made of a history. */
-interface Checked {
+interface Checked extends Pick<Evidence, 'faultFree' | 'onlyLags'> {
   readonly history: AnalyzedHistory;
   readonly judgement: Judgement;
   readonly livenessBoundMs: number;
@@ -65,7 +67,8 @@ export async function judgeRun(
   const checked = await runCheckers(plan, ops, facts, limits);
   if (checked === undefined) return unjudgedRun(facts, outOfTime(limits.timeLimitMs));
   const results = { ...resultsOf(plan, facts, checked, limits.deadline), checkMs: Math.round(clock.now() / NS_PER_MS) };
-  const evidence = { results, history: checked.history, readLogs: facts.readLogs };
+  const { history, faultFree, onlyLags } = checked;
+  const evidence = { results, history, readLogs: facts.readLogs, faultFree, onlyLags };
   const headline = await headlineOf(plan, evidence, limits.deadline);
   // The answer comes first in results.json.
   const { format, runId, verdict, ...details } = results;
@@ -90,16 +93,19 @@ async function runCheckers(
   const workload = lookUp('workload', plan.workload, workloads);
   const promised = promisedCheckers(workload, plan.promise);
   const checkers = [...promised, ...checkersOfRun(plan, workload, ops, facts)];
-  const context = planContext(plan, round);
-  const judgement = await judge(unlessStarved(checkers, ops), paired, {
+  const context = {
     ...limits,
-    ...context,
+    ...planContext(plan, round),
     deadline: deadline && leavingTime(deadline, ops.length),
     optionalNemeses: optional,
-  });
+  };
+  const judged = await judge(unlessStarved(checkers, ops), paired, context);
+  const isViolated = judged.valid === false && judged.kind === 'safety';
+  const led = isViolated ? await preferFaultFree(judged, promised, history, context) : { judgement: judged };
+  const onlyLags = isViolated && (await isExplainedByLag(plan, paired, context));
   // If a stored run is judged by a weaker promise, what its monitor found need not be a violation.
   const endedEarly = promised.some((checker) => checker.monitor !== undefined) ? earlyEndOf(ops) : undefined;
-  return { history, judgement, livenessBoundMs: context.livenessBoundMs, endedEarly };
+  return { ...led, history, onlyLags, livenessBoundMs: context.livenessBoundMs, endedEarly };
 }
 
 /** The checkers that follow the workload's own: of terms, logs, liveness and coverage. */

@@ -1,0 +1,94 @@
+/** The calls around a finding that did not succeed. A proof rarely needs them, but they often lead to the cause. */
+import { callText, shorten, stepKey } from '../../src/history/call-text.js';
+import { changesData } from '../../src/history/changes.js';
+import type { Operation } from '../../src/history/op.js';
+import { OUTCOME, type OpTable } from '../../src/history/table/index.js';
+import { eventsNamed, isInWords, type Anomaly } from '../shared/findings.js';
+import { andList, plural } from '../shared/text.js';
+
+/** How many calls of each sort are named, and the room for a call and for an error. */
+const MAX_NAMED = 2;
+const CALL_LENGTH = 40;
+const ERROR_LENGTH = 100;
+
+const WHO_IS_WRONG =
+  'If that error rules out an effect, the system is wrong. If not, the client must report the outcome as unknown.';
+
+interface UnsuccessfulCalls {
+  /** The failed operations of the proof, if they have an error. */
+  readonly failed: readonly Operation[];
+  /** The writes to the finding's key that ended with an unknown outcome during the proof. */
+  readonly unknown: readonly Operation[];
+}
+
+/** `operations` must include those of the proof and those with an unknown outcome, in order of invocation. */
+export function unsuccessfulCalls(finding: Anomaly, operations: readonly Operation[]): UnsuccessfulCalls {
+  const events = new Set(eventsNamed(finding));
+  const proof = operations.filter(
+    ({ invoke, completion = invoke }) => events.has(invoke.index) || events.has(completion.index),
+  );
+  const failed = proof.filter(({ completion }) => completion?.type === 'fail' && completion.error !== undefined);
+  const [first] = proof;
+  // The key of a transaction or a message stands for many objects, and most of its calls are about others.
+  if (first === undefined || isInWords(finding)) return { failed, unknown: [] };
+
+  const key = finding.key ?? first.invoke.key;
+  const end = proof.reduce((last, { invoke, completion = invoke }) => Math.max(last, completion.index), 0);
+  const unknown = operations.filter((operation) => {
+    const { invoke, completion } = operation;
+    if (invoke.key !== key || !hasUnknownOutcome(operation) || !changesData(invoke)) return false;
+    return invoke.index < end && (completion?.index ?? Infinity) > first.invoke.index;
+  });
+  return { failed, unknown };
+}
+
+/** The operations of a table that `unsuccessfulCalls` needs. */
+export function candidatesIn(table: OpTable, finding: Anomaly): readonly Operation[] {
+  const events = new Set(eventsNamed(finding));
+  const operations: Operation[] = [];
+  for (let row = 0; row < table.size; row++) {
+    const isNamed = events.has(table.invoked[row] as number) || events.has(table.completed[row] as number);
+    if (isNamed || table.outcome[row] === OUTCOME.info) operations.push(table.operation(row));
+  }
+  return operations;
+}
+
+/** Describes the `unsuccessfulCalls` of a finding. Undefined if there are none. */
+export function callsText(finding: Anomaly, operations: readonly Operation[]): string | undefined {
+  const { failed, unknown } = unsuccessfulCalls(finding, operations);
+  const sentences = failed.slice(0, MAX_NAMED).map(failureSentence);
+  if (failed.length > 0 && finding.kind.startsWith('aborted-')) sentences.push(WHO_IS_WRONG);
+  if (unknown.length > 0) sentences.push(unknownSentence(unknown));
+  return sentences.length === 0 ? undefined : sentences.join(' ');
+}
+
+function failureSentence(operation: Operation): string {
+  const { code = '', message = code } = operation.completion?.error ?? {};
+  const error = message.includes(code) ? message : `${code}: ${message}`;
+  const [firstLine = ''] = error.split('\n');
+  return `The ${named(operation)} (#${operation.invoke.index}) failed with "${shorten(firstLine, ERROR_LENGTH)}".`;
+}
+
+/** Names the latest ones, which are nearest to the wrong answer. */
+function unknownSentence(unknown: readonly Operation[]): string {
+  const key = unknown[0]?.invoke.key;
+  const writes = plural(unknown.length, 'write') + (key === undefined ? '' : ` to ${stepKey(key)}`);
+  const examples = unknown.slice(-MAX_NAMED).map((operation) => {
+    const { invoke, completion } = operation;
+    const end = completion === undefined ? 'never ended' : completion.error?.code;
+    const facts = end === undefined ? `#${invoke.index}` : `#${invoke.index}, ${shorten(end, CALL_LENGTH)}`;
+    return `${named(operation)} (${facts})`;
+  });
+  const link = unknown.length > MAX_NAMED ? ', the last being' : ':';
+  return `Meanwhile, ${writes} had an unknown outcome${link} ${andList(examples)}.`;
+}
+
+/** "write 7 at n2". */
+function named({ invoke }: Operation): string {
+  const call = callText({ invoke }, CALL_LENGTH);
+  return invoke.node === undefined || invoke.routed === true ? call : `${call} at ${invoke.node}`;
+}
+
+function hasUnknownOutcome({ completion }: Operation): boolean {
+  return completion === undefined || completion.type === 'info';
+}

@@ -1,0 +1,156 @@
+// Each history has a known cause, and the first lines about it must not point to another.
+import { describe, expect, it } from 'vitest';
+import { nemesis, phase, type Event } from '../../../checkers/testing/run-events.js';
+import { decisiveFindings } from '../../analysis/results.js';
+import { syntheticRun } from '../../report/testing/synthetic-run.js';
+import type { StoredPlan } from '../../store/schema.js';
+import { judgeRun } from './judge.js';
+
+const PLAN = { ...syntheticRun({ seed: 1, operations: 10 }).plan, nodes: 2, nemeses: ['partition'], progress: false };
+const FACTS = { runId: 'r', nodes: [], troubles: [], interrupted: false, durationMs: 1, zeroWallMs: 0 };
+const CUT = { kind: 'one', targets: ['n1'] };
+
+/** A call at a second of the run, such as `n1 write 2 k1`, `n2 read [1] k1` or `n1 write 2 k1 info timeout`. */
+function call(second: number, text: string): Event[] {
+  const [node, f, json, key, type = 'ok', code] = text.split(' ') as [string, string, string, string, 'ok'?, string?];
+  const value: unknown = JSON.parse(json);
+  const common = { process: Math.round(second * 1000), f, key, node };
+  const error = code === undefined ? {} : { error: { code, message: 'try again' } };
+  const result = f === 'read' || f === 'write' ? value : null;
+  return [
+    { ...common, time: second * 1e9, type: 'invoke', value: f === 'read' ? null : value },
+    { ...common, time: second * 1e9 + 1e5, type, value: result, ...error },
+  ];
+}
+
+/** Judges a run with a partition from 10 s to 20 s, whose final phase begins at 60 s. */
+async function judged(calls: Record<number, string>, plan: Partial<StoredPlan> = {}) {
+  const events = [
+    phase(0, 'load'),
+    ...nemesis(10_000, 'start', CUT),
+    ...nemesis(20_000, 'stop', CUT),
+    phase(59_900, 'heal'),
+    phase(60_000, 'final'),
+    ...Object.entries(calls).flatMap(([second, text]) => call(Number(second), text)),
+    phase(70_000, 'done'),
+  ];
+  const ops = events.toSorted((a, b) => a.time - b.time).map((event, index) => ({ ...event, index }));
+  const results = await judgeRun({ ...PLAN, workload: 'register', ...plan }, ops, FACTS);
+  return { ...results, lead: decisiveFindings(results)[0] };
+}
+
+const staleAt = (second: number, key: string) => ({
+  [second]: `n1 write 1 ${key}`,
+  [second + 0.1]: `n1 write 2 ${key}`,
+  [second + 0.2]: `n2 read 1 ${key}`,
+});
+/** Its proof has one operation less, so it would lead. */
+const SIMPLER_UNDER_FAULT = { 15: 'n1 write 1 cut', 15.1: 'n2 read null cut' };
+
+describe('a finding that needs no fault', () => {
+  it('leads if it came before the first fault', async () => {
+    const { lead, cause } = await judged({ ...staleAt(1, 'early'), ...SIMPLER_UNDER_FAULT });
+    expect(lead?.key).toBe('early');
+    expect(cause).toBe('This needs no fault: it happened before the first one.');
+  });
+
+  it('leads even if its key has a simpler proof later', async () => {
+    const { headline, cause } = await judged({ ...staleAt(1, 'k'), 15: 'n2 read null k' });
+    expect(headline).toBe('n2 returned 1 for k, although the newer value 2 had been written.');
+    expect(cause).toContain('needs no fault');
+  });
+
+  it('leads if its key met no fault, but an earlier fault stays a suspect', async () => {
+    const { lead, cause, advice } = await judged({ ...SIMPLER_UNDER_FAULT, ...staleAt(30, 'late') });
+    expect(lead?.key).toBe('late');
+    expect(cause).toMatch(/^This may need no fault.*may have left damage/);
+    expect(advice).toContain('--nemesis none');
+  });
+
+  it.each([
+    ['during a fault', staleAt(12, 'k')],
+    ['while the nodes recover', staleAt(20.5, 'k')],
+    ['on a key that met a fault', { 12: 'n1 write 0 k', ...staleAt(30, 'k') }],
+    ['by a read during a fault of a write before it', { 1: 'n1 write 1 k', 15: 'n2 read null k' }],
+  ])('is not claimed for one %s', async (_, calls) => {
+    const { verdict, cause } = await judged(calls);
+    expect(verdict).toBe('invalid');
+    expect(cause).toBeUndefined();
+  });
+
+  it('is only suspected for a loss, if the time before the first fault had another kind', async () => {
+    const calls = { ...staleAt(1, 'early'), 5: 'n1 write 1 k', 61: 'n1 read null k', 62: 'n2 read null k' };
+    const { lead, cause } = await judged(calls);
+    expect(lead?.kind).toBe('lost-acknowledged');
+    expect(cause).toMatch(/^This may need no fault.*\(stale read\)/);
+  });
+});
+
+describe('a lost write', () => {
+  const FINAL = { 61: 'n1 read 1 k', 62: 'n2 read null k' };
+
+  it('to a register leads, with the writes in doubt that came after it', async () => {
+    const writes = { 11: 'n1 write 1 k', 12: 'n1 write 2 k', 13: 'n2 write 3 k info timeout' };
+    const { headline, calls, checkers } = await judged({ ...writes, ...FINAL, ...SIMPLER_UNDER_FAULT });
+    expect(headline).toBe('n1 acknowledged the write of 2 to k, but it is lost: the final reads returned 1.');
+    expect(calls).toMatch(/^Meanwhile, 1 write to k had an unknown outcome: write 3 at n2 \(#\d+, timeout\)\.$/);
+    expect(checkers[0]?.summary).toBe('not linearizable: 1 acknowledged write lost');
+  });
+
+  it.each([
+    ['one node has it', { 11: 'n1 write 1 k', 12: 'n1 write 2 k', ...FINAL, 61: 'n1 read 2 k' }],
+    ['one node was not read', { 12: 'n1 write 2 k', 61: 'n1 read null k', 62: 'n2 read null other' }],
+    ['a write in doubt may have replaced it', { 11: 'n1 write 1 k info timeout', 12: 'n1 write 2 k', ...FINAL }],
+    ['all nodes may just lag', { 58: 'n1 write 1 k', 59: 'n1 write 2 k', ...FINAL }],
+  ])('to a register is not claimed if %s', async (_, calls) => {
+    expect((await judged(calls)).lead?.kind).toBe('stale-read');
+  });
+
+  it.each([
+    ['append', 'append'],
+    ['set', 'add'],
+  ])('of the workload %s leads only if lag cannot explain it', async (workload, f) => {
+    const leadOf = async (calls: Record<number, string>) => (await judged(calls, { workload })).lead?.kind;
+    const endingWith = (list: string) => ({ 61: `n1 read ${list} k`, 62: `n2 read ${list} k` });
+    const stale = { 15: `n1 ${f} 1 other`, 15.1: 'n2 read [] other', 16: 'n2 read [1] other' };
+    expect(await leadOf({ ...stale, 30: `n1 ${f} 1 k`, ...endingWith('[]') })).toBe('lost-acknowledged');
+    const recent = { ...stale, 59: `n1 ${f} 1 k` };
+    expect(await leadOf({ ...recent, 59.1: 'n1 read [1] k', ...endingWith('[]') })).toBe('lost-acknowledged');
+    expect(await leadOf({ ...recent, 59.1: `n1 ${f} 2 k`, ...endingWith('[2]') })).toBe('lost-acknowledged');
+    expect(await leadOf({ ...recent, ...endingWith('[]') })).not.toBe('lost-acknowledged');
+  });
+});
+
+it('a failed write that was read comes with its error', async () => {
+  const { calls } = await judged({ 11: 'n1 write 7 k fail busy', 12: 'n2 read 7 k' });
+  expect(calls).toMatch(
+    /^The write 7 at n1 \(#\d+\) failed with "busy: try again"\. If that error rules out an effect/,
+  );
+});
+
+describe('eventual consistency', () => {
+  const own = { workload: 'counter', plugins: ['store.mjs'] };
+  const LAGS = { 11: 'n1 add 2 k', 12: 'n2 read 0 k' };
+  const ending = (first: number, second: number) => ({ 61: `n1 read ${first} k`, 62: `n2 read ${second} k` });
+
+  it('is offered if the history keeps it', async () => {
+    expect((await judged({ ...LAGS, ...ending(2, 2) }, own)).advice).toContain('--promise eventual');
+  });
+
+  it.each([
+    ['a doubled write', ending(4, 4)],
+    ['a lost write', ending(0, 0)],
+    ['nodes that never agree', ending(2, 0)],
+  ])('is not offered for %s', async (_, final) => {
+    const { verdict, advice } = await judged({ ...LAGS, ...final }, own);
+    expect(verdict).toBe('invalid');
+    expect(advice).toBeUndefined();
+  });
+});
+
+it("a system's cure for one kind of finding is not offered for another", async () => {
+  const plan = { advice: { 'stale-read': 'Read from the leader.' } };
+  expect((await judged(SIMPLER_UNDER_FAULT, plan)).advice).toBe('Read from the leader.');
+  const { advice } = await judged({ 12: 'n1 write 2 k', 61: 'n1 read null k', 62: 'n2 read null k' }, plan);
+  expect(advice).toBe('For another finding (stale read): Read from the leader.');
+});

@@ -1,0 +1,108 @@
+/** Looks for evidence that a violation needs no fault. Without it, a fault beside a proof looks like its cause. */
+import { nemesisIn } from '../../../src/history/faults.js';
+import { History } from '../../../src/history/history.js';
+import type { Anomaly, CheckContext, Checker } from '../../../src/plugin/checker.js';
+import { NS_PER_S } from '../../../src/time/clock.js';
+import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import { judge, type CheckerOutcome, type Judgement } from '../../registry/built-ins.js';
+import { simplestFirst } from '../../shared/findings.js';
+import type { FaultFree } from './evidence.js';
+import { standing, takesPartialHistories } from './interim.js';
+
+/** Nodes get this long to recover from a fault before the time counts as free of faults. */
+const RECOVERY_NS = 2 * NS_PER_S;
+/** Puts a finding ahead of the others of its rank, but not of a lower one. */
+const HEAD_START = 0.5;
+
+/** A finding with the position of its checker. */
+interface Placed {
+  readonly finding: Anomaly;
+  readonly position: number;
+}
+
+/**
+ * If the leading kind of violation also occurs without faults, makes such an example lead. `checkers` are the workload's,
+ * and `judgement` begins with their outcomes.
+ */
+export async function preferFaultFree(
+  judgement: Judgement,
+  checkers: readonly Checker[],
+  history: AnalyzedHistory,
+  context: CheckContext,
+): Promise<{ readonly judgement: Judgement; readonly faultFree?: FaultFree }> {
+  if (context.nemeses.length === 0) return { judgement };
+  const firstFault = history.ops.findIndex((op) => nemesisIn(op) !== undefined);
+  if (firstFault < 0) return { judgement, faultFree: { when: 'before' } };
+  const all = violationsIn(judgement.outcomes, checkers);
+  const [lead] = simplestFirst(all.map(({ finding }) => finding));
+  if (lead === undefined) return { judgement };
+
+  const ofKind = all.filter(({ finding }) => finding.kind === lead.kind);
+  const early = await violationsOf(History.from(history.ops.slice(0, firstFault)), checkers, context);
+  const earlyOfKind = early.filter(({ finding }) => finding.kind === lead.kind);
+  // The full check has drawn its own findings, so one of those is the better example.
+  const drawn = ofKind.filter((one) => earlyOfKind.some((other) => isSame(one.finding, other.finding)));
+  const before = simplest(drawn) ?? simplest(earlyOfKind);
+  if (before !== undefined) return { judgement: ledBy(before, lead, judgement), faultFree: { when: 'before' } };
+
+  const between = simplest(ofKind.filter((one) => isBetweenFaults(one, checkers, history)));
+  if (between !== undefined) return { judgement: ledBy(between, lead, judgement), faultFree: { when: 'between' } };
+
+  const other = simplest(early)?.finding;
+  return other === undefined ? { judgement } : { judgement, faultFree: { when: 'other-before', other } };
+}
+
+function violationsIn(outcomes: readonly CheckerOutcome[], checkers: readonly Checker[]): readonly Placed[] {
+  return outcomes.flatMap((outcome, position) => {
+    if (outcome.status !== 'judged' || outcome.result.valid !== false) return [];
+    if (checkers[position]?.judges !== 'safety') return [];
+    return outcome.result.anomalies.map((finding) => ({ finding, position }));
+  });
+}
+
+/** The findings that the beginning of a history proves, whatever follows. */
+async function violationsOf(start: History, checkers: readonly Checker[], context: CheckContext): Promise<Placed[]> {
+  const violations: Placed[] = [];
+  for (const [position, checker] of checkers.entries()) {
+    if (checker.judges !== 'safety' || !takesPartialHistories(checker)) continue;
+    // A checker may refuse a history that has hardly begun.
+    const judgement = await judge([checker], start, context).catch(() => undefined);
+    const outcome = judgement?.outcomes[0];
+    if (outcome?.status !== 'judged' || outcome.result.valid !== false) continue;
+    for (const finding of standing(checker, outcome.result, start)) violations.push({ finding, position });
+  }
+  return violations;
+}
+
+/** Whether no fault was active from the first use of a finding's key to the end of its proof. */
+function isBetweenFaults({ finding, position }: Placed, checkers: readonly Checker[], history: AnalyzedHistory) {
+  // A loss may have happened at any time before the final reads.
+  if (finding.key === undefined || checkers[position]?.stands?.(finding) !== true) return false;
+  const from = history.byKey.get(finding.key)?.[0]?.invoke.time;
+  const to = history.ops[finding.ops.at(-1) ?? -1]?.time;
+  if (from === undefined || to === undefined) return false;
+  return history.faults.every((fault) => {
+    const began = history.ops[fault.startIndex]?.time ?? 0;
+    return to < began || fault.to + RECOVERY_NS < from;
+  });
+}
+
+function isSame(one: Anomaly, other: Anomaly): boolean {
+  return one.ops.length === other.ops.length && one.ops.every((event, i) => event === other.ops[i]);
+}
+
+function simplest(placed: readonly Placed[]): Placed | undefined {
+  const [first] = simplestFirst(placed.map(({ finding }) => finding));
+  return placed.find(({ finding }) => finding === first);
+}
+
+/** Puts an example in the place of `lead`, whose tally covers the whole run. */
+function ledBy({ finding, position }: Placed, lead: Anomaly, judgement: Judgement): Judgement {
+  const outcome = judgement.outcomes[position];
+  if (finding === lead || outcome?.status !== 'judged' || outcome.result.valid !== false) return judgement;
+  const { rank = 0, tally } = lead;
+  const example = { ...finding, rank: rank - HEAD_START, ...(tally !== undefined && { tally }) };
+  const anomalies = [example, ...outcome.result.anomalies.filter((other) => other !== finding)];
+  const outcomes = judgement.outcomes.with(position, { ...outcome, result: { ...outcome.result, anomalies } });
+  return { ...judgement, outcomes };
+}
