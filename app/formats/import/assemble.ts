@@ -18,6 +18,8 @@ const NO_INVOCATIONS_HINT =
   'If the file has only completions, put an invocation before each, and choose a --promise that needs no real time, ' +
   'such as serializable or sequential.';
 
+const LOG_STEPS: readonly unknown[] = ['send', 'poll', 'consume'];
+
 const isNoOperation: IsOperation = () => false;
 
 /** Options for reading another tool's history. */
@@ -36,7 +38,7 @@ export interface ImportOptions extends OrderWatch {
 
 /**
  * Builds a history from a stream of imported events. Events are numbered consecutively in file order, and `fail` and
- * `info` events get their invocation's argument as their value.
+ * `info` events get their invocation's argument as their value, unless they say what a log answered before the failure.
  *
  * Throws FaultlineError `history-format` (usage) if an index or time contradicts the event's position, a client
  * completes an operation that it did not invoke, contradicts its invocation or has two open at once, or a keyed value
@@ -105,7 +107,7 @@ export class Assembler {
     const contradiction = contradictionOf(invoked, event);
     if (contradiction !== undefined)
       throw formatError(source, place, `process ${process} ${contradiction.message}`, contradiction.hint);
-    return this.#op(event, process, invoked.key, type === 'ok' ? value : invoked.value);
+    return this.#op(event, process, invoked.key, type === 'ok' || hasStepsOfLog(event) ? value : invoked.value);
   }
 
   /** Jepsen's older tests of queues record the dequeues of a drain while the drain is open, under the same process. */
@@ -130,4 +132,10 @@ export class Assembler {
       ...(event.isStray === undefined ? undefined : { isStray: event.isStray }),
     };
   }
+}
+
+/** Whether a value has sends or polls, or the records that a poll of one partition returned. */
+function hasStepsOfLog({ f, value }: ForeignEvent): boolean {
+  const steps = Array.isArray(value) ? value.filter(Array.isArray) : [];
+  return steps.some(([name]) => [f, name].some((word) => LOG_STEPS.includes(word)));
 }
