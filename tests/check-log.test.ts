@@ -15,7 +15,7 @@ const poll = (read: string, more = ''): string[] => done(1, 'poll', '[[:poll]]',
 const ABORT = ', :error {:type :abort, :abort-ok? true}';
 const START = [
   ...done(0, 'send', '[[:send 7 1]]', '[[:send 7 [0 1]]]'),
-  ...done(0, 'txn', '[[:poll] [:send 7 2]]', '[[:poll {7 [[0 1]]}] [:send 7 [2 2]]]', 'fail', ABORT),
+  ...done(0, 'txn', '[[:poll] [:send 7 2]]', '[[:poll {}] [:send 7 [2 2]]]', 'fail', ABORT),
   ...done(0, 'txn', '[[:send 8 1] [:send 7 3]]', '[[:send 8 [nil 1]] [:send 7 [4 3]]]'),
   '{:type :info, :process :nemesis, :f :kill, :value :all}',
   ...[2, 3, 4, 5, 6].flatMap((process) => done(process, 'crash', 'nil', 'nil', 'info')),
@@ -23,6 +23,11 @@ const START = [
   ...done(1, 'assign', '(7 8)', '(7 8)', 'ok', ', :seek-to-beginning? true'),
 ];
 const ALL = poll('{7 [[0 1] [4 3]], 8 [[0 1]]}');
+const abortedPoll = (read: string): string[] => done(1, 'poll', '[[:poll]]', `[[:poll ${read}]]`, 'fail');
+const IN_DOUBT = [
+  ...done(7, 'txn', '[[:send 7 4] [:send 8 2] [:poll]]', '[[:send 7 4] [:send 8 [2 2]] [:poll]]', 'info'),
+  ...done(0, 'send', '[[:send 8 3]]', '[[:send 8 [4 3]]]'),
+];
 
 /** A file is scanned, and standard input is parsed. Both must give the same answer. */
 async function check(events: readonly string[]): Promise<{ code: number | null; text: string }> {
@@ -48,7 +53,15 @@ describe('check --model log', () => {
       1,
       /confirmed record 1 in partition 7, but it was lost/,
     ],
-    ['an aborted record', poll('{7 [[0 1] [2 2] [4 3]], 8 [[0 1]]}'), 1, /record 2 from partition 7, whose send had/],
+    [
+      'an aborted record',
+      poll('{7 [[0 1] [2 2] [4 3]], 8 [[0 1]]}'),
+      1,
+      /record 2 from partition 7, whose transaction was aborted/,
+    ],
+    ['a copy that an aborted poll got', [...ALL, ...abortedPoll('{8 [[3 1]]}')], 0, /1 record duplicated, which/],
+    ['a step back in an aborted poll', [...ALL, ...abortedPoll('{7 [[0 1]]}')], 1, /went back from offset 4/],
+    ['a torn transaction', [...IN_DOUBT, ...poll('{7 [[0 1] [4 3] [6 4]], 8 [[0 1] [4 3]]}')], 1, /Only part of a/],
     ['a reader that goes back', [...ALL, ...poll('{7 [[0 1]]}')], 1, /went back from offset 4 to offset 0/],
     ['the same in a rebalance', [...ALL, ...poll('{7 [[0 1]]}', ', :rebalance-log [{:keys [7]}]')], 0, /✓ VALID/],
     ['a partition that was not read', poll('{7 [[0 1] [4 3]]}'), 2, /UNKNOWN 1 confirmed record was never read/],

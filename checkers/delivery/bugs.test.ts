@@ -42,6 +42,9 @@ function inLog(
   };
 }
 
+/** What a loss is called in a transaction of unknown outcome. */
+const TORN = 'torn-transaction';
+
 const PLANTED: readonly Planted[] = [
   inQueue('invents', 'unexpected-element', ALWAYS),
   inQueue('keeps-refused', 'unexpected-element', ALWAYS),
@@ -58,14 +61,14 @@ const PLANTED: readonly Planted[] = [
   inQueue('reorders-producers', 'reordered', ANY_ORDER),
   inLog('invents', 'unexpected-element', ALWAYS),
   inLog('keeps-refused', 'unexpected-element', ALWAYS),
-  inLog('loses', 'lost-acknowledged', LOSS, ['group-skip']),
-  inLog('loses', 'lost-acknowledged', LOSS, [], { offsets: 'polls' }),
-  inLog('loses', 'lost-acknowledged', LOSS, [], { offsets: 'none' }),
+  inLog('loses', 'lost-acknowledged', LOSS, ['group-skip', TORN]),
+  inLog('loses', 'lost-acknowledged', LOSS, [TORN], { offsets: 'polls' }),
+  inLog('loses', 'lost-acknowledged', LOSS, [TORN], { offsets: 'none' }),
   inLog('deletes', 'vanished', LOSS, ['group-skip', 'poll-skip', 'lost-acknowledged']),
-  inLog('overwrites', 'inconsistent-offsets', LOSS, ['lost-acknowledged', 'vanished']),
+  inLog('overwrites', 'inconsistent-offsets', LOSS, ['lost-acknowledged', 'vanished', TORN]),
   inLog('skips', 'poll-skip', LOSS),
   inLog('rewinds', 'nonmonotonic-poll', LOSS),
-  inLog('skips-for-a-group', 'group-skip', LOSS),
+  inLog('skips-for-a-group', 'group-skip', LOSS, [], { namesGroups: true }),
   inLog('repeats', 'duplicate', TWICE),
   inLog('reorders-a-producer', 'nonmonotonic-send', OWN_ORDER),
   inLog('reorders-producers', 'nonmonotonic-send', ANY_ORDER),

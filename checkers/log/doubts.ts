@@ -7,6 +7,9 @@ import { NONE, type Ledger } from './ledger.js';
 
 const ADVICE_FOR_RUN =
   'If poll failed, the history has its errors. Otherwise let it return more at once, or raise --liveness-bound.';
+const ADVICE_WITHOUT_OFFSET =
+  'Record the offsets of sends in info events too. Or, after the final reads, send once more to each partition and ' +
+  'read on to those records.';
 
 /**
  * Why a history without a violation does not show that the promise was kept. `unread` are the confirmed records that
@@ -39,6 +42,22 @@ export function doubtOf(
       `starting with ${example} (${showSpan(ledger.table.operation(ledger.send[first] as number))}), ` +
       `and no reader passed ${them}`,
     pollAdvice(ledger),
+  );
+}
+
+/** `unread` are records that no reader read or passed, although another record of their transaction was read. */
+export function doubtOfAtomicity(ledger: Ledger, unread: readonly number[]): StatedReason | undefined {
+  const [first] = unread;
+  if (first === undefined) return undefined;
+  const count = new Set(unread.map((record) => ledger.send[record])).size;
+  const span = showSpan(ledger.table.operation(ledger.send[first] as number));
+  const missing = `${showValue(ledger.value(first))} in partition ${stepKey(ledger.partitionAt(first).name)}`;
+  const hasOffset = ledger.home[first] !== NONE;
+  return tooLittleEvidence(
+    `Only part of ${plural(count, 'transaction')} was read, but no reader is known to have passed the rest.`,
+    `a transaction (${span}) must have committed, because one of its records was read, ` +
+      `but no reader got or passed its record ${missing}`,
+    hasOffset ? pollAdvice(ledger) : ADVICE_WITHOUT_OFFSET,
   );
 }
 

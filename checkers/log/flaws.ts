@@ -1,28 +1,20 @@
 /** Finds the anomalies of a log in its ledger. Takes the time to sort the offsets, and linear time otherwise. */
 import type { Order } from '../delivery/promises.js';
 import type { Finding } from '../shared/brief.js';
-import { countBelowNear, orderOf } from '../shared/sorted.js';
+import { countBelow, orderOf } from '../shared/sorted.js';
+import { Commits } from './commits.js';
+import { DirtyReads } from './dirty-reads.js';
+import { GroupSearch, type GroupSkip } from './groups.js';
+import { above, KnownOffsets } from './known.js';
 import { NEVER, NONE, type Ledger, type Partition } from './ledger.js';
 import { OrderSearch } from './order-search.js';
-import type { Group, Replay, Sequence } from './replay.js';
-import { Spans, type Span } from './spans.js';
+import type { MissedRewind, Replay, Sequence } from './replay.js';
+import { Reprocessing } from './reprocessing.js';
+import type { Span } from './spans.js';
 import type { Kind, Words } from './words.js';
 
 /** All anomalies are counted, but only this many of a kind are described. */
 const MAX_DESCRIBED = 5;
-
-/** The offsets of a partition that are known to hold a record, ascending, and the slot of each. */
-interface Known {
-  readonly offsets: Float64Array;
-  readonly slots: Int32Array;
-}
-
-/** The gaps in what a group read, each with its first slot and its number of known records. */
-interface Gaps {
-  readonly gaps: Spans;
-  readonly firsts: number[];
-  readonly counts: number[];
-}
 
 export class Flaws {
   readonly counts = new Map<Kind, number>();
@@ -33,35 +25,42 @@ export class Flaws {
   readonly gone = new Set<number>();
   /** The confirmed records that no reader read or passed. */
   readonly unread: number[] = [];
-  /** How many records a group got again, and how many that it lacks may have gone to polls without an answer. */
-  reread = 0;
-  excused = 0;
+  /** The same for the transactions of unknown outcome that must have committed. */
+  readonly unreadOfCommitted: number[] = [];
+  readonly groups: GroupSearch;
+  readonly reprocessing: Reprocessing;
   /** How many records were overtaken only by those of other producers, if the promise allows just that. */
   byOthers = 0;
   readonly #ledger: Ledger;
   readonly #words: Words;
-  /** Whether a record that should not be there has an offset. */
-  readonly #hasUnreal: boolean = false;
-  readonly #known = new Map<Partition, Known>();
+  readonly #commits: Commits;
+  readonly #known: KnownOffsets;
   /** For each slot, a poll that jumped over it. */
   readonly #passedBy = new Map<number, number>();
 
   constructor(ledger: Ledger, replay: Replay, order: Order, words: Words) {
     this.#ledger = ledger;
     this.#words = words;
-    for (let record = 0; record < ledger.size; record++)
-      this.#hasUnreal ||= ledger.chances(record) === 0 && ledger.home[record] !== NONE;
+    this.#commits = new Commits(ledger, replay.inDoubt);
+    this.#known = new KnownOffsets(ledger);
+    this.groups = new GroupSearch(ledger, this.#known, replay.groups.values());
+    this.reprocessing = new Reprocessing(ledger, replay.groups.values(), this.#commits);
     for (const partition of ledger.partitions) this.#judgeJumps(partition);
     this.#judgeRivals();
     this.#judgeDoubles();
     for (const rewind of replay.rewinds) this.#note('nonmonotonic-poll', 1, () => words.rewind(rewind, rewind.record));
-    for (const group of replay.groups.values()) this.#judgeGroup(group, replay);
+    for (const missed of replay.missedRewinds) this.#judgeMissedRewind(missed);
+    for (const skip of this.groups.skips) this.#noteGroupSkip(skip);
+    for (const repeat of this.reprocessing.repeats)
+      this.#note('processed-twice', 1, () => words.processedTwice(repeat));
+    this.#judgeDirtyReads(replay.relays);
     for (let record = 0; record < ledger.size; record++) {
       if (this.#isUnexpected(record)) this.#noteUnexpected(record);
       if (this.#mayBeMissing(record)) this.#judgeMissing(record);
     }
-    if (this.lost.size > 0) this.counts.set('lost-acknowledged', this.lost.size);
     this.#judgeOrder(replay, order);
+    this.#judgeTorn();
+    if (this.lost.size > 0) this.counts.set('lost-acknowledged', this.lost.size);
   }
 
   #note(kind: Kind, count: number, describe: () => Finding): void {
@@ -70,27 +69,12 @@ export class Flaws {
     if (examples.length < MAX_DESCRIBED) this.examples.set(kind, [...examples, describe]);
   }
 
-  #knownIn(partition: Partition): Known {
-    const cached = this.#known.get(partition);
-    if (cached !== undefined) return cached;
-    const ledger = this.#ledger;
-    let { keys: offsets, ids: slots } = partition.byOffset.sorted();
-    // To pass a record that should not be there is right.
-    const isReal = (slot: number): boolean => ledger.chances(ledger.holder[slot] as number) > 0;
-    if (this.#hasUnreal) {
-      offsets = offsets.filter((_, n) => isReal(slots[n] as number));
-      slots = slots.filter(isReal);
-    }
-    this.#known.set(partition, { offsets, slots });
-    return { offsets, slots };
-  }
-
   /** Judges each record inside a jump once, by the latest reader that passed it, and then crosses it off. */
   #judgeJumps(partition: Partition): void {
     const { jumps } = partition;
     if (jumps.size === 0) return;
     const ledger = this.#ledger;
-    const { offsets, slots } = this.#knownIn(partition);
+    const { offsets, slots } = this.#known.in(partition);
     // For a slot that is crossed off, a later one that may not be.
     const next = new Int32Array(slots.length + 1);
     const order = orderOf(new Float64Array(jumps.toRow.subarray(0, jumps.size)));
@@ -121,6 +105,44 @@ export class Flaws {
 
   #noteJump(kind: 'vanished' | 'poll-skip', jump: Span, slots: readonly number[]): void {
     this.#note(kind, slots.length, () => this.#words.jump(kind, jump, slots));
+  }
+
+  #judgeMissedRewind(missed: MissedRewind): void {
+    const { offsets, slots } = this.#known.in(missed.partition);
+    const first = countBelow(offsets, missed.aborted.first);
+    const count = above(offsets, missed.aborted.last, first) - first;
+    if (count > 0) this.#note('poll-skip', count, () => this.#words.missedRewind(missed, slots[first] as number));
+  }
+
+  #noteGroupSkip(skip: GroupSkip): void {
+    this.#note('group-skip', skip.count, () => this.#words.groupSkip(skip));
+    // In a history with nothing but groups, this is the only sign of a torn transaction.
+    const record = this.#ledger.holder[skip.first] as number;
+    if (this.#commits.owed.has(record) && !this.lost.has(record)) this.lost.set(record, skip.gap.toRow);
+  }
+
+  #judgeDirtyReads(relays: readonly number[]): void {
+    const words = this.#words;
+    const reads = new DirtyReads(this.#ledger, relays, MAX_DESCRIBED);
+    for (const read of reads.own) this.#note('precommitted-read', 1, () => words.ownRead(read));
+    for (const record of reads.early)
+      this.#note('precommitted-read', 1, () => words.earlyRead(reads.chainFrom(record)));
+    for (const cycle of reads.cycles) this.#note('circular-reads', 1, () => words.cycle(cycle));
+    if (reads.cycleCount > 0) this.counts.set('circular-reads', reads.cycleCount);
+  }
+
+  /** A missing record that was never confirmed is no loss of its own: it shows that its transaction was torn. */
+  #judgeTorn(): void {
+    const commits = this.#commits;
+    const torn = new Set<number>();
+    for (const record of commits.owed) {
+      const poll = this.lost.get(record);
+      const row = this.#ledger.send[record] as number;
+      this.lost.delete(record);
+      if (poll === undefined || torn.has(row)) continue;
+      torn.add(row);
+      this.#note('torn-transaction', 1, () => this.#words.torn(commits.proofFor(record), record, poll));
+    }
   }
 
   /** Of two records at one offset, one that was never read is lost once a poll has got there. */
@@ -168,10 +190,18 @@ export class Flaws {
   /** A reader from the beginning can only have missed a record if no poll has returned it since that reader began. */
   #mayBeMissing(record: number): boolean {
     const ledger = this.#ledger;
-    if (ledger.confirmed[record] === NEVER) return false;
+    if (this.#dueSince(record) === NEVER) return false;
     if (ledger.firstRead[record] === NONE) return true;
     const { start } = ledger.partitionAt(record).reach;
     return start !== NONE && ledger.end(ledger.lastRead[record] as number) <= ledger.begin(start);
+  }
+
+  /** The event from which on a record is known to be in the log, or NEVER. */
+  #dueSince(record: number): number {
+    const ledger = this.#ledger;
+    const confirmed = ledger.confirmed[record] as number;
+    if (confirmed !== NEVER || !this.#commits.owed.has(record)) return confirmed;
+    return ledger.end(this.#commits.proofFor(record).row);
   }
 
   /** Decides whether a confirmed record that the furthest reader did not get is lost, gone or only unread. */
@@ -182,7 +212,8 @@ export class Flaws {
     if (passer !== undefined && ledger.end(passer) > (ledger.sent[record] as number)) return;
     const wasRead = ledger.firstRead[record] !== NONE;
     if (!this.#isWithinReach(record)) {
-      if (!wasRead && passer === undefined) this.unread.push(record);
+      const unread = ledger.confirmed[record] === NEVER ? this.unreadOfCommitted : this.unread;
+      if (!wasRead && passer === undefined) unread.push(record);
     } else if (!wasRead) {
       this.lost.set(record, ledger.partitionAt(record).reach.row);
     } else if (!this.gone.has(record)) {
@@ -196,81 +227,10 @@ export class Flaws {
     const ledger = this.#ledger;
     const { reach, hasRivals } = ledger.partitionAt(record);
     // A record that was confirmed before another was sent lies below it, whatever is known of their offsets.
-    if ((ledger.confirmed[record] as number) > reach.sent) return false;
+    if (this.#dueSince(record) > reach.sent) return false;
     // Unless the other was only put ahead of it: nothing shows that the log was cut back, and the reader stopped early.
     const wasOvertaken = !hasRivals && !reach.isEnd && ledger.firstOffset(record) > ledger.firstOffset(reach.record);
     return !wasOvertaken;
-  }
-
-  #judgeGroup(group: Group, { isShared, doubts: others }: Replay): void {
-    const ledger = this.#ledger;
-    // Assigned readers then commit offsets for this group too.
-    const isMixed = isShared && group.name === '' && !group.commits;
-    const doubts = group.commits ? [] : [...group.doubts, ...(isMixed ? others : [])].sort((a, b) => a - b);
-    for (const [partition, stretches] of group.read) {
-      const { gaps, firsts, counts } = this.#gapsIn(partition, stretches, isMixed);
-      const ends = new Float64Array(gaps.toRow.subarray(0, gaps.size)).map((row) => ledger.end(row));
-      const seeks = group.seeks.get(partition) ?? [];
-      const began = (rows: readonly number[], n: number): number =>
-        n < rows.length ? ledger.begin(rows[n] as number) : NEVER;
-      let doubt = 0;
-      let seek = 0;
-      // A poll without an answer, or a seek, explains one gap if it began before the group had read on.
-      for (const gap of orderOf(ends)) {
-        const count = counts[gap] as number;
-        if (began(doubts, doubt) < (ends[gap] as number)) doubt++;
-        else if (began(seeks, seek) < (ends[gap] as number)) seek++;
-        else {
-          const describe = (): Finding => this.#words.groupSkip(group.name, gaps.at(gap), firsts[gap] as number, count);
-          this.#note('group-skip', count, describe);
-          continue;
-        }
-        this.excused += count;
-      }
-    }
-  }
-
-  /** Finds the gaps between stretches that contain known records. */
-  #gapsIn(partition: Partition, stretches: Spans, isMixed: boolean): Gaps {
-    const result: Gaps = { gaps: new Spans(), firsts: [], counts: [] };
-    const ledger = this.#ledger;
-    const { offsets, slots } = this.#knownIn(partition);
-    const order = orderOf(stretches.from.subarray(0, stretches.size));
-    // Of the stretches so far: the highest offset, the poll that got it, and the earliest start of a poll.
-    let reached = NaN;
-    let reachedBy = NONE;
-    let earliest = NEVER;
-    let first = 0;
-    for (let rank = 0; rank < order.length; rank++) {
-      const n = order[rank] as number;
-      const from = stretches.from[n] as number;
-      const to = stretches.to[n] as number;
-      const row = stretches.fromRow[n] as number;
-      if (from <= reached) this.reread += Math.min(reached, to) - from + 1;
-      // A group that began above the gap and went back later has not read past it.
-      else if (from > reached + 1 && earliest < ledger.end(row)) {
-        first = above(offsets, reached, first);
-        const count = countBelowNear(offsets, from, first, offsets.length) - first;
-        const isExcused = count > 0 && isMixed && this.#wasReadBy(slots[first + count - 1] as number, ledger.end(row));
-        if (count > 0 && !isExcused) {
-          result.gaps.add(reached, from, reachedBy, row);
-          result.firsts.push(slots[first] as number);
-          result.counts.push(count);
-        }
-      }
-      if (!(to <= reached)) {
-        reached = to;
-        reachedBy = stretches.toRow[n] as number;
-      }
-      earliest = Math.min(earliest, ledger.begin(row));
-    }
-    return result;
-  }
-
-  /** Whether the first poll that returned anything from a slot had begun by this event. */
-  #wasReadBy(slot: number, event: number): boolean {
-    const read = this.#ledger.slotRead[slot] as number;
-    return read !== NONE && this.#ledger.begin(read) <= event;
   }
 
   #judgeOrder({ batched, sequences }: Replay, order: Order): void {
@@ -283,7 +243,7 @@ export class Flaws {
         this.#note('nonmonotonic-send', 1, () => this.#words.overtaken(locate(late), locate(early))),
     });
     for (const partition of this.#ledger.partitions) search.inPartition(partition);
-    for (const [first, second] of batched) search.inBatch(first, second);
+    for (const [first, second] of [...batched, ...this.#commits.batched]) search.inBatch(first, second);
     for (const rows of firstRows) search.inSequence(rows);
     this.byOthers = search.byOthers;
   }
@@ -323,10 +283,4 @@ function firstOpen(next: Int32Array, from: number): number {
     n = further;
   }
   return n;
-}
-
-/** The index of the first offset above this one. */
-function above(offsets: Float64Array, offset: number, near: number): number {
-  const n = countBelowNear(offsets, offset, near, offsets.length);
-  return n < offsets.length && offsets[n] === offset ? n + 1 : n;
 }

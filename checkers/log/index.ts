@@ -13,16 +13,19 @@ import { parseDelivery, type Delivery } from '../delivery/promises.js';
 import { clockOf, delayFigures, fullTable } from '../delivery/scene.js';
 import { Narrator } from '../delivery/story.js';
 import { explainedInTime } from '../shared/budget.js';
-import { doubtOf, typeSlipIn } from './doubts.js';
+import type { StatedReason } from '../shared/reasons.js';
+import { doubtOf, doubtOfAtomicity, typeSlipIn } from './doubts.js';
 import { Flaws } from './flaws.js';
 import { Ledger, NEVER, NONE } from './ledger.js';
 import { lossesIn } from './losses.js';
 import { Replay } from './replay.js';
+import { uncheckedIn } from './unchecked.js';
 import { Words, type Kind } from './words.js';
 
 type Context = Pick<CheckContext, 'initial' | 'nemesisTraits'>;
 
 const ifLossless = ({ losesNothing }: Delivery): boolean => losesNothing;
+const ifAtMostOnce = ({ repeatsNothing }: Delivery): boolean => repeatsNothing;
 
 /** The plain name of a kind, what is counted, what happened to that, and which promises forbid it. */
 type Rule = readonly [title: string, noun: string, fate: string, forbids: (promise: Delivery) => boolean];
@@ -31,9 +34,13 @@ type Rule = readonly [title: string, noun: string, fate: string, forbids: (promi
 const KINDS: Readonly<Record<Kind, Rule>> = {
   'lost-acknowledged': ['lost records', 'record', 'lost', ifLossless],
   'unexpected-element': ['unexpected records', 'record', 'read but not sent', () => true],
+  'torn-transaction': ['torn transactions', 'transaction', 'torn', ifLossless],
+  'precommitted-read': ['uncommitted reads', 'record', 'read before the commit', () => true],
+  'circular-reads': ['circular reads', 'cycle', 'of reads', () => true],
   'inconsistent-offsets': ['offsets used twice', 'record', 'at an offset that was taken', ifLossless],
   vanished: ['vanished records', 'record', 'gone after a read', ifLossless],
-  duplicate: ['duplicated records', 'record', 'duplicated', ({ repeatsNothing }) => repeatsNothing],
+  duplicate: ['duplicated records', 'record', 'duplicated', ifAtMostOnce],
+  'processed-twice': ['processed twice', 'record', 'processed twice', ifAtMostOnce],
   'nonmonotonic-send': ['reordered records', 'record', 'overtaken', ({ order }) => order !== 'any'],
   'poll-skip': ['skipped by a reader', 'record', 'skipped by a reader', ifLossless],
   'nonmonotonic-poll': ['readers that went back', 'step', 'back by a reader', ifLossless],
@@ -94,29 +101,39 @@ export function checkLog(table: OpTable, promise: Delivery, { initial, nemesisTr
   assertStartsEmpty(initial);
   const ledger = new Ledger(table, logStepsOf(table));
   const words = new Words(ledger, promise.name, new Narrator(table, nemesisTraits));
-  const flaws = new Flaws(ledger, new Replay(ledger), promise.order, words);
+  const replay = new Replay(ledger);
+  const flaws = new Flaws(ledger, replay, promise.order, words);
   const gone = [...flaws.gone].filter((record) => ledger.confirmed[record] !== NEVER).length;
   const review: Review = { promise, ledger, flaws, gone, ...tallyOf(ledger) };
 
   const occurrences = occurrencesIn(review);
   const forbidden = occurrences.filter(({ isForbidden }) => isForbidden);
-  const remarks = remarksOn(occurrences, review);
+  const slip = flaws.counts.has('unexpected-element') ? typeSlipIn(ledger) : undefined;
+  const isInvalid = forbidden.length > 0 && slip === undefined;
+  // A violation stands whatever else was not checked.
+  const unchecked = isInvalid ? [] : uncheckedIn(ledger, replay, flaws, promise);
+  const remarks = [...remarksOn(occurrences, review), ...unchecked];
   const facts = factsOf(review, remarks);
   const withRemarks = (text: string): string => [text, ...remarks].join('; ');
 
-  const slip = flaws.counts.has('unexpected-element') ? typeSlipIn(ledger) : undefined;
-  if (forbidden.length > 0 && slip === undefined) {
+  if (isInvalid) {
     const explain = (): readonly Anomaly[] => forbidden.flatMap((occurrence) => findingsOf(occurrence, review, words));
     const anomalies = explainedInTime(`The log breaks ${promise.name}.`, explain);
     return { ...facts, valid: false, summary: withRemarks(andList(forbidden.map(({ phrase }) => phrase))), anomalies };
   }
-  const reason = slip ?? doubtOf(ledger, review.confirmed, review.read, promise.losesNothing ? flaws.unread : []);
+  const reason = slip ?? doubtIn(review);
   if (reason !== undefined) {
     const extent = { ...facts.extent, affected: 0 };
     return { ...facts, extent, valid: 'unknown', summary: withRemarks(reason.message), anomalies: [], reason };
   }
   const summary = withRemarks(`the log kept ${promise.name} for ${plural(review.confirmed, 'confirmed record')}`);
   return { ...facts, valid: true, summary, anomalies: [] };
+}
+
+function doubtIn({ promise, ledger, flaws, confirmed, read }: Review): StatedReason | undefined {
+  if (!promise.losesNothing) return doubtOf(ledger, confirmed, read, []);
+  if (flaws.unread.length > 0) return doubtOf(ledger, confirmed, read, flaws.unread);
+  return doubtOfAtomicity(ledger, flaws.unreadOfCommitted) ?? doubtOf(ledger, confirmed, read, []);
 }
 
 function assertStartsEmpty(initial: unknown): void {
@@ -171,8 +188,8 @@ function factsOf(
   const overtaken = flaws.byOthers + (flaws.counts.get('nonmonotonic-send') ?? 0);
   const rareFigures: readonly Figure[] = [
     { label: 'confirmed but not read', value: flaws.unread.length },
-    { label: 'read again by a group', value: flaws.reread },
-    { label: 'missed by a group after a seek or an unanswered poll', value: flaws.excused },
+    { label: 'read again by a group', value: flaws.groups.reread },
+    { label: 'missed by a group after a seek or an unanswered poll', value: flaws.groups.excused },
   ];
   return {
     extent: { unit: 'confirmed record', total: confirmed, affected, state: stateOfAffected(review), remarks },

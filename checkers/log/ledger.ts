@@ -255,6 +255,12 @@ export class Ledger {
     return this.partitions[this.#partitionIds[record] as number] as Partition;
   }
 
+  /** Jepsen calls a transaction `send` or `poll` if all its steps are of that kind. */
+  isTransaction(row: number): boolean {
+    const { names, f } = this.table;
+    return this.steps.countOf(row) > 1 || names[f[row] as number] === 'txn';
+  }
+
   begin(row: number): number {
     return this.table.invoked[row] as number;
   }

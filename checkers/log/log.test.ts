@@ -148,10 +148,14 @@ describe('the checker log', () => {
     expect(await then(poll(1, 0, 1), call(1, 'assign', '["p"]', 'fail'), poll(1, 1), poll(1, 0))).toBe(true);
   });
 
-  it('lets assigned readers commit for the group where consumers both assign and subscribe', async () => {
-    const parts = [sends(3), subscribe(1), poll(1, 0), call(2, 'assign', '["p"]'), poll(2, 1), poll(1, 2)];
-    expect(await briefsOf(...parts)).toMatch(/^group-skip/);
-    expect(await briefsOf(...parts, subscribe(2))).toBe(true);
+  it('lets an assigned reader commit for the group whose name it shares', async () => {
+    const gap = (member: Lines, other: Lines) => briefsOf(sends(3), member, poll(1, 0), other, poll(2, 1), poll(1, 2));
+    const named = (process: number, f: string): Lines => call(process, f, '{"keys":["p"],"group":"g"}');
+    expect(await gap(subscribe(1), call(2, 'assign', '["p"]'))).toBe(true);
+    expect(await gap(named(1, 'subscribe'), named(2, 'assign'))).toBe(true);
+    expect(await gap(named(1, 'subscribe'), call(2, 'assign', '["p"]'))).toMatch(/^group-skip/);
+    expect(await gap(subscribe(1), named(2, 'subscribe'))).toMatch(/^group-skip/);
+    expect(await briefsOf(sends(3), subscribe(1), poll(1, 0), poll(1, 2), readAll(3))).toMatch(/^group-skip/);
   });
 
   it('suspects the client if every record comes back as text', async () => {

@@ -1,6 +1,8 @@
 /** Goes through the events once, fills in the ledger and follows each reader. */
 import { isNumber, isRecord, OUTCOME, valueOf, wholeNumber } from '../../src/index.js';
 import { isPartition, malformedLogOperation, Pairs, SEND, STEPPED } from '../../src/internal.js';
+import { sendsEchoRecords } from './echoes.js';
+import { Group } from './groups.js';
 import { NEVER, NONE, type Ledger, type Partition } from './ledger.js';
 import { Spans, type Span } from './spans.js';
 
@@ -14,6 +16,30 @@ interface Position {
   /** The operation that put it at the beginning, if it has read on from there. */
   readonly start: number;
   sequence: Sequence | undefined;
+  /** What its last poll got beyond here, if that operation did not succeed. */
+  ahead: Stretch | undefined;
+}
+
+/** The first and the last offset that the operation `row` got from a partition. */
+export interface Stretch {
+  readonly first: number;
+  readonly last: number;
+  readonly row: number;
+}
+
+/** A reader went on to the offset `next` with the poll `row`, although the transaction that got `aborted` had failed. */
+export interface MissedRewind {
+  readonly partition: Partition;
+  readonly aborted: Stretch;
+  readonly next: number;
+  readonly row: number;
+}
+
+/** An operation that did not succeed moves only a copy of its reader's position. `first` is the first offset it got. */
+interface Attempt {
+  readonly kept: Position;
+  readonly moved: Position;
+  readonly first: number;
 }
 
 /** Records without offsets, in the order in which they are in the log, and the operation that shows each. */
@@ -22,23 +48,14 @@ export interface Sequence {
   readonly rows: number[];
 }
 
-export interface Group {
-  readonly name: string;
-  /** The stretches of consecutive offsets that it read. */
-  readonly read: Map<Partition, Spans>;
-  /** Polls of its members that failed or are in doubt, and their seeks. */
-  readonly doubts: number[];
-  readonly seeks: Map<Partition, number[]>;
-  commits: boolean;
-}
-
 interface Reader {
   group: Group | undefined;
+  /** While it is assigned, the group for which it may commit offsets. */
+  commitsFor: Group | undefined;
   /** The partitions of its last `assign`. */
   assigned: ReadonlySet<Partition> | undefined;
   /** The partitions in which it has got furthest from the beginning since its last empty poll. */
   readonly leads: Partition[];
-  hasSubscribed: boolean;
   readonly positions: Map<Partition, Position>;
 }
 
@@ -57,38 +74,48 @@ export class Replay {
   readonly sequences: Sequence[] = [];
   /** Records that one operation sent to one partition, each with the next. */
   readonly batched: (readonly [number, number])[] = [];
-  /** Polls of readers outside any group that failed or are in doubt. */
-  readonly doubts: number[] = [];
-  /**
-   * Whether a consumer both assigns and subscribes to a group without a name, as in Jepsen's tests. There, all
-   * consumers have the same group ID, so those that are assigned commit offsets for the group too.
-   */
-  isShared = false;
+  readonly missedRewinds: MissedRewind[] = [];
+  /** The operations of unknown outcome that have several steps, or got an offset. */
+  readonly inDoubt: number[] = [];
+  /** The transactions that both send and poll and did not fail, in the order of their ends. */
+  readonly relays: number[] = [];
+  /** How many transactions poll, how many of them did not succeed, and how many of those show records. */
+  readonly polling = { all: 0, unsuccessful: 0, unsuccessfulWithRecords: 0 };
+  hasTransactions = false;
+  readonly ignoresSendResults: boolean;
+  readonly #hasGroups: boolean;
   readonly #ledger: Ledger;
   readonly #readers = new Map<number, Reader>();
   readonly #keyedReaders: Reader[] = [];
   readonly #keyedIds = new Pairs();
   /** By partition, the last record that was confirmed. */
   readonly #lastSent: number[] = [];
+  /** A reader counts as assigned until it subscribes. */
+  readonly #newReader = (): Reader => ({ ...newReader(), commitsFor: this.#hasGroups ? this.#groupOf('') : undefined });
 
   constructor(ledger: Ledger) {
     this.#ledger = ledger;
     const { names, f, events, completed, outcome } = ledger.table;
+    this.ignoresSendResults = sendsEchoRecords(ledger);
+    this.#hasGroups = names.includes('subscribe');
     const isStepped = names.map((name) => STEPPED.includes(name) || name === 'consume');
     for (let n = 0; n < events.length; n++) {
       const event = events[n] as number;
       const row = event >> 1;
-      if (isStepped[f[row] as number] === true) this.#steps(row, event, outcome[row] as number);
-      else if ((event & 1) === 0) this.#move(row, names[f[row] as number] as string);
+      const isEnd = (event & 1) === 1;
+      if (isStepped[f[row] as number] !== true) {
+        if (!isEnd) this.#move(row, names[f[row] as number] as string);
+      } else if (!isEnd) this.#begin(row);
+      else if (outcome[row] === OUTCOME.ok) this.#succeed(row);
+      else this.#abandon(row);
     }
-    for (let row = completed.indexOf(NONE); row >= 0; row = completed.indexOf(NONE, row + 1))
-      this.#steps(row, 2 * row + 1, OUTCOME.info);
+    for (let row = completed.indexOf(NONE); row >= 0; row = completed.indexOf(NONE, row + 1)) this.#abandon(row);
   }
 
   #readerOf(row: number): Reader {
     const { table, steps } = this.#ledger;
     const process = table.process[row] as number;
-    return steps.isKeyed(row) ? this.#keyedReader(row, process) : entry(this.#readers, process, newReader);
+    return steps.isKeyed(row) ? this.#keyedReader(row, process) : entry(this.#readers, process, this.#newReader);
   }
 
   /** With the partition as its key, each operation says where it reads: from an offset, or for a group. */
@@ -116,31 +143,93 @@ export class Replay {
   }
 
   #groupOf(name: string, key = NONE): Group {
-    const made = (): Group => ({ name, read: new Map(), doubts: [], seeks: new Map(), commits: false });
-    return entry(this.groups, `${key} ${name}`, made);
+    return entry(this.groups, `${key} ${name}`, () => new Group(name));
   }
 
-  #steps(row: number, event: number, outcome: number): void {
+  #begin(row: number): void {
     const ledger = this.#ledger;
     const { steps } = ledger;
     const { tape } = steps;
-    const isEnd = (event & 1) === 1;
-    const isOk = isEnd && outcome === OUTCOME.ok;
-    const start = steps.startOf(isOk ? event : 2 * row);
-    for (let n = tape[start] as number, at = start + 1; n > 0; n--) {
-      if (tape[at] === SEND) {
-        const partition = ledger.partitionOf(row, tape[at + 1] as number);
-        const value = tape[at + 3] as number;
-        ledger.reserve(1);
-        if (isOk) this.#confirm(row, partition, ledger.offsetOf(tape[at + 2] as number), value);
-        else if (!isEnd) this.#send(row, ledger.recordOf(partition, value), outcome);
-      } else if (isOk && (steps.unrecorded.size === 0 || !steps.unrecorded.has(row))) this.#poll(row, at);
-      else if (isEnd) this.#doubt(row);
-      if (n > 1) at = steps.after(at);
+    const start = steps.startOf(2 * row);
+    for (let n = tape[start] as number, at = start + 1; n > 0; n--, at = steps.after(at)) {
+      if (tape[at] !== SEND) continue;
+      ledger.reserve(1);
+      this.#send(row, ledger.recordOf(ledger.partitionOf(row, tape[at + 1] as number), tape[at + 3] as number));
     }
   }
 
-  #send(row: number, record: number, outcome: number): void {
+  #succeed(row: number): void {
+    const ledger = this.#ledger;
+    const { steps } = ledger;
+    const { tape } = steps;
+    const start = steps.startOf(2 * row + 1);
+    const isRecorded = steps.unrecorded.size === 0 || !steps.unrecorded.has(row);
+    const hasOffsets = !this.ignoresSendResults || !steps.isKeyed(row);
+    let polls = 0;
+    for (let n = tape[start] as number, at = start + 1; n > 0; n--) {
+      if (tape[at] === SEND) {
+        const offset = hasOffsets ? ledger.offsetOf(tape[at + 2] as number) : NaN;
+        this.#confirm(row, ledger.partitionOf(row, tape[at + 1] as number), offset, tape[at + 3] as number);
+      } else {
+        polls++;
+        if (isRecorded) this.#poll(row, at);
+        else this.#doubt(row);
+      }
+      if (n > 1) at = steps.after(at);
+    }
+    if (ledger.isTransaction(row)) this.#noteTransaction(row, polls);
+  }
+
+  /**
+   * Ends an operation that failed or is in doubt. An abort takes back the sends of a transaction and the progress of
+   * its reader, but what the broker showed it still counts.
+   */
+  #abandon(row: number): void {
+    const ledger = this.#ledger;
+    const { steps } = ledger;
+    const { tape } = steps;
+    const result = steps.startOf(2 * row + 1);
+    const start = result || steps.startOf(2 * row);
+    const attempts = new Map<Partition, Attempt>();
+    let polls = 0;
+    let unknown = 0;
+    for (let n = tape[start] as number, at = start + 1; n > 0; n--, at = steps.after(at)) {
+      if (tape[at] === SEND) continue;
+      polls++;
+      // A poll that shows no records here may have lost its answer.
+      if (result === 0 || !this.#poll(row, at, attempts)) unknown++;
+    }
+    for (let n = 0; n < unknown; n++) this.#doubt(row);
+    if (attempts.size > 0) this.#takeBack(row, attempts);
+    const isTransaction = ledger.isTransaction(row);
+    if (ledger.table.outcome[row] === OUTCOME.info && (isTransaction || result > 0)) this.inDoubt.push(row);
+    if (!isTransaction) return;
+    this.#noteTransaction(row, polls);
+    if (polls > 0) this.polling.unsuccessful++;
+    if (polls > unknown) this.polling.unsuccessfulWithRecords++;
+  }
+
+  #noteTransaction(row: number, polls: number): void {
+    const { steps, table } = this.#ledger;
+    this.hasTransactions = true;
+    if (polls === 0) return;
+    this.polling.all++;
+    this.#readerOf(row).group?.transactions.push(row);
+    if (polls < steps.countOf(row) && table.outcome[row] !== OUTCOME.fail) this.relays.push(row);
+  }
+
+  /** Leaves a reader where it was before an operation that did not succeed, and notes how far that got. */
+  #takeBack(row: number, attempts: ReadonlyMap<Partition, Attempt>): void {
+    const reader = this.#readerOf(row);
+    for (const [partition, { kept, moved, first }] of attempts) {
+      const wentBack = moved.at <= kept.at;
+      kept.ahead = wentBack ? undefined : { first, last: moved.at, row };
+      reader.positions.set(partition, kept);
+    }
+    this.#rebalance(row, reader.positions);
+  }
+
+  #send(row: number, record: number): void {
     const ledger = this.#ledger;
     if (ledger.tries[record] === 0) {
       ledger.sent[record] = ledger.begin(row);
@@ -148,11 +237,12 @@ export class Replay {
       ledger.producer[record] = ledger.table.process[row] as number;
     }
     ledger.tries[record] = (ledger.tries[record] as number) + 1;
-    if (outcome === OUTCOME.fail) ledger.refusals[record] = (ledger.refusals[record] as number) + 1;
+    if (ledger.table.outcome[row] === OUTCOME.fail) ledger.refusals[record] = (ledger.refusals[record] as number) + 1;
   }
 
   #confirm(row: number, partition: Partition, offset: number, value: number): void {
     const ledger = this.#ledger;
+    ledger.reserve(1);
     const record = ledger.see(partition, offset, value, row, false);
     if (ledger.confirmed[record] !== NEVER) return;
     ledger.confirmed[record] = ledger.end(row);
@@ -163,19 +253,20 @@ export class Replay {
   }
 
   #doubt(row: number): void {
-    const { group, positions } = this.#readerOf(row);
+    const { group, commitsFor, positions } = this.#readerOf(row);
     if (!this.#ledger.steps.isKeyed(row) || this.#argument(row) === null) positions.clear();
-    (group ?? this).doubts.push(row);
+    (group?.doubts ?? commitsFor?.assignedDoubts)?.push(row);
   }
 
-  #poll(row: number, step: number): void {
+  /** Returns whether the poll got any records. `attempts` is given if its operation did not succeed. */
+  #poll(row: number, step: number, attempts?: Map<Partition, Attempt>): boolean {
     const ledger = this.#ledger;
     const { steps } = ledger;
     const { tape } = steps;
     const reader = this.#readerOf(row);
-    const { group, positions } = reader;
     let isEmpty = true;
-    if (steps.rebalanced.size > 0) this.#rebalance(row, reader);
+    if (steps.rebalanced.size > 0) this.#rebalance(row, reader.positions);
+    if (attempts !== undefined) this.#rebalance(row, attempts);
     for (let n = tape[step] as number, at = step + 1; n > 0; n--) {
       const from = at + 2;
       const code = tape[at] as number;
@@ -183,17 +274,63 @@ export class Replay {
       if (at === from) continue;
       isEmpty = false;
       const partition = ledger.partitionOf(row, code);
-      // Between the polls of a member, the system may move it. Within one, the records are in order.
-      const position = group ? undefined : entry(positions, partition, unknownPosition);
+      // The system may move the members of a group at any time, so they have no positions.
+      if (reader.group !== undefined) {
+        this.#read(row, partition, from, at, undefined, this.#stretchesOf(reader.group, partition, row));
+        continue;
+      }
+      const first = ledger.offsetOf(tape[from] as number);
       const { start, isEnd } = partition.reach;
-      this.#read(row, partition, from, at, position, group && entry(group.read, partition, noStretches));
+      this.#read(row, partition, from, at, this.#positionOf(reader, partition, first, row, attempts));
       if (partition.reach.start !== start || partition.reach.isEnd !== isEnd) reader.leads.push(partition);
+      if (reader.commitsFor === undefined) continue;
+      const last = ledger.offsetOf(tape[at - 2] as number);
+      entry(reader.commitsFor.assignedReads, partition, noStretches).add(first, last, row, row);
     }
-    if (isEmpty && reader.leads.length > 0) reachEnds(reader);
+    if (isEmpty && attempts === undefined && reader.leads.length > 0) reachEnds(reader);
+    return !isEmpty;
   }
 
-  #rebalance(row: number, { positions }: Reader): void {
-    for (const name of this.#ledger.steps.rebalanced.get(row) ?? []) positions.delete(this.#partition(row, name));
+  /** Where to note what the operation `row` read for a group. */
+  #stretchesOf(group: Group, partition: Partition, row: number): Spans {
+    const ledger = this.#ledger;
+    group.hasPlainPolls ||= !ledger.isTransaction(row);
+    return entry(ledger.table.outcome[row] === OUTCOME.fail ? group.aborted : group.read, partition, noStretches);
+  }
+
+  /** The position that a poll moves, whose first offset is `first`. */
+  #positionOf(
+    reader: Reader,
+    partition: Partition,
+    first: number,
+    row: number,
+    attempts?: Map<Partition, Attempt>,
+  ): Position {
+    const attempt = attempts?.get(partition);
+    if (attempt !== undefined) return attempt.moved;
+    const kept = entry(reader.positions, partition, unknownPosition);
+    if (kept.ahead !== undefined) this.#resume(kept, kept.ahead, partition, first, row);
+    if (attempts === undefined) return kept;
+    const moved = { ...kept, sequence: undefined };
+    attempts.set(partition, { kept, moved, first });
+    return moved;
+  }
+
+  /** After an abort, a reader must get the same records again. After an unknown outcome, it may also go on. */
+  #resume(position: Position, ahead: Stretch, partition: Partition, next: number, row: number): void {
+    position.ahead = undefined;
+    const wentOn = next > ahead.last;
+    if (!wentOn) return;
+    const wasAborted = this.#ledger.table.outcome[ahead.row] === OUTCOME.fail;
+    if (wasAborted) this.missedRewinds.push({ partition, aborted: ahead, next, row });
+    position.at = ahead.last;
+    position.since = ahead.row;
+    position.hasRead = false;
+  }
+
+  /** Forgets the partitions that the system took from a reader or gave to it during an operation. */
+  #rebalance(row: number, byPartition: Map<Partition, unknown>): void {
+    for (const name of this.#ledger.steps.rebalanced.get(row) ?? []) byPartition.delete(this.#partition(row, name));
   }
 
   /** Notes the records of one partition at tape[from, to), for an assigned reader or for a group. */
@@ -260,14 +397,10 @@ export class Replay {
     if (outcome !== OUTCOME.ok || f === 'subscribe') reader.positions.clear();
     if (outcome === OUTCOME.fail) return;
     const request = this.#requestOf(row, value);
-    if (f === 'subscribe') {
-      reader.group = this.#groupOf(request.group);
-      reader.hasSubscribed ||= request.group === '';
-    } else {
-      reader.group = undefined;
-      if (outcome === OUTCOME.ok) this.#assign(row, reader, request);
-    }
-    this.isShared ||= reader.assigned !== undefined && reader.hasSubscribed;
+    const group = this.#hasGroups ? this.#groupOf(request.group) : undefined;
+    reader.group = f === 'subscribe' ? group : undefined;
+    reader.commitsFor = f === 'subscribe' ? undefined : group;
+    if (f === 'assign' && outcome === OUTCOME.ok) this.#assign(row, reader, request);
   }
 
   /** Takes a list of partitions, or an object with `keys`, `seek` and `group`. Throws a usage error otherwise. */
@@ -301,10 +434,11 @@ export class Replay {
     }
     for (const [name, offset] of Object.entries(value)) {
       const partition = this.#partition(row, name);
-      if (group !== undefined) entry(group.seeks, partition, () => []).push(row);
-      else if (outcome !== OUTCOME.ok || !Number.isSafeInteger(offset) || assigned?.has(partition) === false)
-        positions.delete(partition);
-      else positions.set(partition, positionAt(offset as number, row));
+      const isExact = Number.isSafeInteger(offset);
+      const target = isExact ? (offset as number) : NaN;
+      if (group !== undefined) entry(group.seeks, partition, noStretches).add(target, target, row, row);
+      else if (outcome !== OUTCOME.ok || !isExact || assigned?.has(partition) === false) positions.delete(partition);
+      else positions.set(partition, positionAt(target, row));
     }
   }
 
@@ -324,9 +458,9 @@ export class Replay {
 
 const newReader = (): Reader => ({
   group: undefined,
+  commitsFor: undefined,
   assigned: undefined,
   leads: [],
-  hasSubscribed: false,
   positions: new Map(),
 });
 const noStretches = (): Spans => new Spans();
@@ -339,7 +473,8 @@ function reachEnds({ leads, positions }: Reader): void {
 }
 
 function positionAt(next: number, since: number): Position {
-  return { at: next - 1, since, hasRead: false, start: next === 0 ? since : NONE, sequence: undefined };
+  const start = next === 0 ? since : NONE;
+  return { at: next - 1, since, hasRead: false, start, sequence: undefined, ahead: undefined };
 }
 
 function extend(stretches: Spans, offset: number, row: number): void {

@@ -32,6 +32,17 @@ export class Spans {
     this.toRow = doubled(this.toRow);
   }
 
+  /** These spans, followed by the others. It is no copy if there are no others. */
+  with(others: Spans): Spans {
+    if (others.size === 0) return this;
+    const all = new Spans();
+    for (const { size, from, to, fromRow, toRow } of [this, others]) {
+      for (let n = 0; n < size; n++)
+        all.add(from[n] as number, to[n] as number, fromRow[n] as number, toRow[n] as number);
+    }
+    return all;
+  }
+
   /** The first span that has this offset inside it and was ended by this operation. */
   across(offset: number, toRow: number): Span | undefined {
     const rows = this.toRow.subarray(0, this.size);

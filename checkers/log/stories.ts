@@ -1,5 +1,5 @@
 /** The moments of which the stories of a log's anomalies are made. */
-import { answeredBy, type Operation } from '../../src/index.js';
+import { answeredBy, OUTCOME, type Operation } from '../../src/index.js';
 import { stepKey } from '../../src/internal.js';
 import { answerTo, received, sent, short, wrong, type Beat } from '../delivery/story.js';
 import { NONE, type Ledger, type Sighting } from './ledger.js';
@@ -27,6 +27,12 @@ export class Beats {
     return row === NONE ? [] : [this.#put({ record, slot, row }, '')];
   }
 
+  /** The send of a record, for a story that ends before its transaction does. */
+  uncommittedSend(record: number): Beat {
+    const send = this.#operation(this.#ledger.send[record] as number);
+    return sent(send, this.#value(record), (client) => `${client} sent ${this.#object(record)} in a transaction.`);
+  }
+
   /** A sighting, after the send unless that is the sighting. */
   origin(sighting: Sighting): readonly Beat[] {
     return [...(this.isSend(sighting) ? [] : this.send(sighting.record)), this.saw(sighting)];
@@ -43,7 +49,17 @@ export class Beats {
   read(row: number, label: string, did: string): Beat {
     const poll = this.#operation(row);
     const node = answeredBy(poll);
-    return received(poll, label, (client) => `${node === undefined ? '' : `at ${node}, `}${client} ${did}.`);
+    const where = node === undefined ? '' : `at ${node}, `;
+    const unsuccessful = this.#unsuccessful(row);
+    const aside = unsuccessful === undefined ? '' : `, in ${unsuccessful},`;
+    return received(poll, label, (client) => `${where}${client}${aside} ${did}.`);
+  }
+
+  /** A read that names its partition, for a story about several. */
+  readFrom(row: number, record: number, remark = ''): Beat {
+    const value = this.#value(record);
+    const partition = stepKey(this.#ledger.partitionAt(record).name);
+    return this.read(row, value, `read record ${value} from partition ${partition}${remark}`);
   }
 
   /** The poll that had brought a reader to an offset. */
@@ -88,8 +104,25 @@ export class Beats {
     const value = this.#value(record);
     const at = this.#at(slot);
     const label = this.#label(value, slot);
-    const object = `record ${value} to partition ${stepKey(this.#ledger.partitionAt(record).name)}`;
-    return sent(send, label, (client, node) => `${client} sent ${object}, ${answerTo(send, node)}${at}${remark}.`);
+    const object = this.#object(record);
+    const unsuccessful = this.#unsuccessful(row);
+    const isPlain = slot === NONE && !this.#ledger.isTransaction(row);
+    if (unsuccessful === undefined || isPlain)
+      return sent(send, label, (client, node) => `${client} sent ${object}, ${answerTo(send, node)}${at}${remark}.`);
+    return sent(send, label, (client) => `${client}, in ${unsuccessful}, sent ${object}${at}${remark}.`);
+  }
+
+  #object(record: number): string {
+    return `record ${this.#value(record)} to partition ${stepKey(this.#ledger.partitionAt(record).name)}`;
+  }
+
+  /** Describes an operation that did not succeed. */
+  #unsuccessful(row: number): string | undefined {
+    const ledger = this.#ledger;
+    const outcome = ledger.table.outcome[row];
+    if (outcome === OUTCOME.ok) return undefined;
+    if (outcome === OUTCOME.fail) return ledger.isTransaction(row) ? 'an aborted transaction' : 'a failed operation';
+    return `${ledger.isTransaction(row) ? 'a transaction' : 'an operation'} of unknown outcome`;
   }
 
   /** An offset that is too long for the arrow is left to the sentence. */

@@ -1,11 +1,15 @@
 /** Puts the anomalies of a log into words. */
 import type { Operation } from '../../src/index.js';
-import { plural, stepKey } from '../../src/internal.js';
+import { plural, showCount, stepKey } from '../../src/internal.js';
 import { lossSentence, short, wrong, type Beat, type Narrator } from '../delivery/story.js';
 import { tellLoss, type Loss } from '../lost/losses.js';
 import { brief, type Finding } from '../shared/brief.js';
 import { eventsOf, listOf, showRefusal, showSpan, showValue } from '../shared/words.js';
+import type { Chain, Read } from './dirty-reads.js';
+import type { GroupSkip } from './groups.js';
 import { NONE, type Ledger, type Sighting } from './ledger.js';
+import type { MissedRewind } from './replay.js';
+import type { Repeat } from './reprocessing.js';
 import type { Span } from './spans.js';
 import { Beats } from './stories.js';
 
@@ -18,7 +22,11 @@ export type Kind =
   | 'nonmonotonic-send'
   | 'poll-skip'
   | 'nonmonotonic-poll'
-  | 'group-skip';
+  | 'group-skip'
+  | 'torn-transaction'
+  | 'precommitted-read'
+  | 'circular-reads'
+  | 'processed-twice';
 
 interface Telling {
   readonly message: string;
@@ -28,6 +36,7 @@ interface Telling {
   readonly story: readonly Beat[];
   /** The last time at which all looked well. */
   readonly since?: number;
+  readonly advice?: string;
 }
 
 /** What the promises that forbid each kind demand. No promise allows a record that was made up. */
@@ -40,7 +49,22 @@ const RULES: Readonly<Partial<Record<Kind, string>>> = {
   'poll-skip': 'a reader must get every record on its way',
   'nonmonotonic-poll': 'a reader must only move forward, unless it seeks',
   'group-skip': 'a consumer group must get every record on its way',
+  'torn-transaction': 'either all records of a transaction must be in the log, or none',
+  'precommitted-read': 'no poll may return a record before its transaction has committed',
+  'circular-reads': 'no poll may return a record before its transaction has committed',
+  'processed-twice': 'only one committed transaction of a group may consume a record',
 };
+
+/** A client can cause each of these findings on a correct broker. */
+const ADVICE = {
+  isolation:
+    "Check that the consumers read only committed records. Kafka's default isolation.level is read_uncommitted.",
+  rewind: "Check that the client seeks back after an abort. Kafka's consumer does not do that by itself.",
+  atomicity: 'If these sends were a batch and no transaction, record each as an operation of its own.',
+  offsets:
+    'Check that the client commits its offsets inside the transaction. If it commits them separately, record that ' +
+    'as a commit.',
+} as const;
 
 export class Words {
   readonly narrator: Narrator;
@@ -92,7 +116,9 @@ export class Words {
     const template = `A reader got record {0} from partition {key}, ${why}.`;
     const slot = ledger.homeWitness[record] === poll ? (ledger.home[record] as number) : NONE;
     const story = [...this.#beats.send(record), wrong(this.#beats.saw({ record, slot, row: poll }, `, ${but}`))];
-    return this.#finding('unexpected-element', record, [poll, send], { message, template, story });
+    const isAborted = send !== NONE && ledger.chances(record) === 0 && ledger.isTransaction(send);
+    const telling = { message, template, story, ...(isAborted && { advice: ADVICE.isolation }) };
+    return this.#finding('unexpected-element', record, [poll, send], telling);
   }
 
   jump(kind: 'vanished' | 'poll-skip', jump: Span, slots: readonly number[]): Finding {
@@ -198,14 +224,13 @@ export class Words {
     return this.#finding('nonmonotonic-send', late.record, rows, { message, template, story, other: early.record });
   }
 
-  /** `gap` lies between two stretches that the group read. It has `count` known records, from the slot `first` on. */
-  groupSkip(name: string, gap: Span, first: number, count: number): Finding {
+  groupSkip({ name, gap, first, count }: GroupSkip): Finding {
     const ledger = this.#ledger;
     const record = ledger.holder[first] as number;
     const where = this.#offset(first);
     const more = count === 1 ? '' : ` and ${plural(count - 1, 'more record')}`;
     const message =
-      `The consumer group${name === '' ? '' : ` ${showValue(name)}`} read ${this.#partition(record)} up to offset ` +
+      `The ${groupNamed(name)} read ${this.#partition(record)} up to offset ` +
       `${ledger.showOffset(gap.from)} (${this.#span(gap.fromRow)}) and from offset ${ledger.showOffset(gap.to)} ` +
       `(${this.#span(gap.toRow)}). No member got ${this.#value(record)} at ${where}${more} between them.`;
     const template = `A consumer group read past record {0} at ${where} of partition {key}, which no member got.`;
@@ -218,6 +243,115 @@ export class Words {
     return this.#finding('group-skip', record, [gap.toRow, gap.fromRow, witness], { message, template, story });
   }
 
+  /** `slot` is the first that the reader left behind. */
+  missedRewind({ aborted, next, row }: MissedRewind, slot: number): Finding {
+    const ledger = this.#ledger;
+    const record = ledger.holder[slot] as number;
+    const where = this.#offset(slot);
+    const onward = `offset ${ledger.showOffset(next)}`;
+    const message =
+      `A transaction (${this.#span(aborted.row)}) polled ${this.#named(record)} at ${where}, and was aborted. ` +
+      `The next poll of its reader (${this.#span(row)}) did not return it again, but went on at ${onward}.`;
+    const template = `A reader skipped record {0} at ${where} of partition {key}: it did not go back after an abort.`;
+    const story = [
+      this.#beats.saw({ record, slot, row: aborted.row }),
+      wrong(this.#beats.read(row, onward, `went on at ${onward} instead of going back to ${where}`)),
+    ];
+    return this.#finding('poll-skip', record, [row, aborted.row], { message, template, story, advice: ADVICE.rewind });
+  }
+
+  /** `proof` is a read of another record of the same transaction, and `poll` passed the place of this one. */
+  torn(proof: Sighting, record: number, poll: number): Finding {
+    const ledger = this.#ledger;
+    const row = ledger.send[record] as number;
+    const message =
+      `A transaction (${this.#span(row)}) must have committed, because a poll ` +
+      `(${this.#span(proof.row)}) returned its ${this.#named(proof.record)}. But no poll returned its ` +
+      `${this.#named(record)}, although one (${this.#span(poll)}) passed its place.`;
+    const template = 'Only part of a transaction took effect: its record {0} is missing from partition {key}.';
+    const story = [
+      ...this.#beats.send(proof.record),
+      ...this.#beats.send(record, ledger.home[record]),
+      this.#beats.readFrom(proof.row, proof.record, ', so the transaction had committed'),
+      this.#beats.passed(record, poll, `. No reader ever got it from ${this.#partition(record)}`),
+    ];
+    const isBatch = this.#operation(row).invoke.f === 'send';
+    const telling = { message, template, story, ...(isBatch && { advice: ADVICE.atomicity }) };
+    return this.#finding('torn-transaction', record, [poll, row, proof.row], telling);
+  }
+
+  ownRead({ row, record }: Read): Finding {
+    const message = `A transaction (${this.#span(row)}) polled its own ${this.#named(record)} before it had committed.`;
+    const template = 'A transaction read its own record {0} from partition {key} before it had committed.';
+    const read = this.#beats.readFrom(row, record, ' in the same transaction, before the commit');
+    const story = [this.#beats.uncommittedSend(record), wrong(read)];
+    return this.#finding('precommitted-read', record, [row], { message, template, story, advice: ADVICE.isolation });
+  }
+
+  earlyRead(chain: Chain): Finding {
+    const [{ row, record }, ...rest] = chain as readonly [Read, ...Read[]];
+    const last = (rest.at(-1) as Read).record;
+    const lastSend = this.#ledger.send[last] as number;
+    const message =
+      `A poll (${this.#span(row)}) returned ${this.#named(record)} before its transaction had committed. ` +
+      `${this.#chain(rest)} That record was sent (${this.#span(lastSend)}) only after the first poll had ended.`;
+    const template = 'A reader got record {0} from partition {key} before its transaction had committed.';
+    const story = [
+      ...chain.slice(0, -1).map((read) => this.#beats.uncommittedSend(read.record)),
+      ...this.#beats.send(last),
+      wrong(this.#beats.readFrom(row, record, ', whose transaction was still open')),
+      ...rest.map((read) => this.#beats.readFrom(read.row, read.record, ' in the same transaction')),
+    ];
+    const rows = [...chain.map((read) => read.row), lastSend];
+    return this.#finding('precommitted-read', record, rows, { message, template, story, advice: ADVICE.isolation });
+  }
+
+  cycle(cycle: Chain): Finding {
+    const { record } = cycle[0] as Read;
+    const message = `${this.#chain(cycle)} None of them can have committed first.`;
+    const who = cycle.length === 2 ? 'Two' : showCount(cycle.length);
+    const template = `${who} transactions read each other's records, including {0} from partition {key}.`;
+    const story = [
+      ...cycle.map((read) => this.#beats.uncommittedSend(read.record)),
+      ...cycle.map((read) => wrong(this.#beats.readFrom(read.row, read.record, ' in the same transaction'))),
+    ];
+    const rows = cycle.map(({ row }) => row);
+    const telling = { message, template, story, advice: ADVICE.isolation };
+    return { ...this.#finding('circular-reads', record, rows, telling), code: 'G1c' };
+  }
+
+  processedTwice({ name, record, offset, first, second }: Repeat): Finding {
+    const where = Number.isNaN(offset) ? '' : ` at offset ${this.#ledger.showOffset(offset)}`;
+    const message =
+      `Two transactions of the ${groupNamed(name)} (${this.#span(first)}, and ${this.#span(second)}) ` +
+      `consumed ${this.#named(record)}${where}, and both committed.`;
+    const template = `Two committed transactions of one group consumed record {0}${where} of partition {key}.`;
+    const story = [
+      ...this.#beats.send(record),
+      this.#beats.readFrom(first, record, `${where}, ${this.#committed(first)}`),
+      wrong(this.#beats.readFrom(second, record, `${where} again for the same group, ${this.#committed(second)}`)),
+    ];
+    return this.#finding('processed-twice', record, [second, first], {
+      message,
+      template,
+      story,
+      advice: ADVICE.offsets,
+    });
+  }
+
+  #committed(row: number): string {
+    const isConfirmed = this.#operation(row).completion?.type === 'ok';
+    return isConfirmed ? 'and committed its transaction' : 'and a later read of its sends shows that it committed';
+  }
+
+  /** Tells which transaction read from which. */
+  #chain(chain: Chain): string {
+    const tell = ({ row, record }: Read): string =>
+      `The transaction ${this.#span(row)} read ${this.#named(record)}, ` +
+      `sent by ${this.#span(this.#ledger.send[record] as number)}.`;
+    return chain.map(tell).join(' ');
+  }
+
   /** Why a record must not be there: a clause for the message, one for the story, and a further sentence. */
   #whyUnexpected(record: number): Record<'why' | 'but' | 'more', string> {
     const send = this.#ledger.send[record] as number;
@@ -227,19 +361,22 @@ export class Words {
     if (this.#ledger.chances(record) > 0)
       return { why: 'before it was sent', but: 'before it was sent', more: `${theSend} began later.` };
     const more = `${theSend} ${showRefusal(this.#operation(send))}.`;
+    if (this.#ledger.isTransaction(send))
+      return { why: 'whose transaction was aborted', but: 'although its transaction was aborted', more };
     return { why: 'whose send had failed', but: 'although its send had failed', more };
   }
 
   /** The first of `rows` is at fault. */
   #finding(kind: Kind, record: number, rows: number[], telling: Telling): Finding {
-    const { message, template, other = record, since } = telling;
+    const { message, template, other = record, since, advice } = telling;
     const ledger = this.#ledger;
     const operations = rows.filter((row) => row !== NONE).map((row) => this.#operation(row));
     const { name } = ledger.partitionAt(record);
     const { invoke } = operations[0] as Operation;
     const sentence = brief({ invoke: { ...invoke, key: name } }, template, ledger.value(record), ledger.value(other));
     const story = this.narrator.tell(telling.story, since);
-    return { kind, message, ...sentence, story, ...this.#rule(kind), key: name, ops: eventsOf(operations) };
+    const ops = eventsOf(operations);
+    return { kind, message, ...sentence, story, ...this.#rule(kind), ...(advice && { advice }), key: name, ops };
   }
 
   #rule(kind: Kind): Pick<Finding, 'rule'> {
@@ -278,6 +415,10 @@ export class Words {
   #offset(slot: number): string {
     return `offset ${this.#ledger.showOffset(this.#ledger.offsetAt(slot))}`;
   }
+}
+
+function groupNamed(name: string): string {
+  return name === '' ? 'consumer group' : `consumer group ${showValue(name)}`;
 }
 
 function howOftenSent(times: number): string {

@@ -22,6 +22,8 @@ export interface LogOptions extends Conditions<LogBug> {
   readonly firstOffset?: number;
   /** Groups commit by an operation of their own. Otherwise a poll does it. */
   readonly hasCommits?: boolean;
+  /** Default: sometimes. An assigned reader may commit for a group without a name, which excuses a skip. */
+  readonly namesGroups?: true;
   /** Readers take all partitions and never seek. */
   readonly isSteady?: boolean;
 }
@@ -72,7 +74,7 @@ interface Step {
 export function logBroker(options: LogOptions, dice: Dice<LogBug>): Broker {
   const { offsets = 'all', firstOffset = 0, hasCommits = false, isSteady = false, doubt = 0 } = options;
   const partitions = options.partitions.map((name): Partition => ({ name, entries: [], toRetry: [], passed: 0 }));
-  const groups = (dice.chance(0.5) ? [undefined] : ['g1', 'g2']).map((name): Group => ({
+  const groups = (dice.chance(0.5) && !options.namesGroups ? [undefined] : ['g1', 'g2']).map((name): Group => ({
     name,
     members: new Set(),
     committed: new Map(),
@@ -137,7 +139,7 @@ export function logBroker(options: LogOptions, dice: Dice<LogBug>): Broker {
     return pairs;
   }
 
-  function poll(reader: Reader, most: number): Step {
+  function poll(reader: Reader, most: number, commitsItself = !hasCommits): Step {
     const effect = (isRefused: boolean): readonly unknown[] => {
       // A poll that fails may still move its reader on. A member that commits by itself would then skip records.
       if (isRefused && (doubt === 0 || (reader.group !== undefined && hasCommits))) return [];
@@ -147,7 +149,7 @@ export function logBroker(options: LogOptions, dice: Dice<LogBug>): Broker {
         const pairs = read(reader, partition, position, most);
         if (pairs.length > 0 || dice.chance(0.2)) found[partition.name] = pairs;
       }
-      if (!hasCommits) commit(reader);
+      if (commitsItself) commit(reader);
       return ['poll', found];
     };
     return { asked: ['poll'], effect };
@@ -158,7 +160,9 @@ export function logBroker(options: LogOptions, dice: Dice<LogBug>): Broker {
     const effect = (): unknown => {
       // A failed poll excuses a skip, so only histories with doubts have them.
       const isRefused = mayFail && (doubt > 0 || f === 'send') && dice.chance(0.05);
-      const results = steps.map((step) => step.effect(isRefused));
+      // The polls of a transaction must not see its sends.
+      const polls = steps.map((step) => (step.asked[0] === 'poll' ? step.effect(isRefused) : undefined));
+      const results = steps.map((step, n) => polls[n] ?? step.effect(isRefused));
       return isRefused ? new Refusal('refused') : results;
     };
     const onDoubt = (): void => steps.forEach((step) => step.onDoubt?.());
@@ -241,6 +245,7 @@ export function logBroker(options: LogOptions, dice: Dice<LogBug>): Broker {
     readers.set(process, reader);
     const sendOne = (): Step => send(dice.random.pick(partitions), process);
     const pollSome = (): Step => poll(reader, 1 + dice.random.int(4));
+    const pollAndCommit = (): Step => poll(reader, 1 + dice.random.int(4), true);
     while (client % 4 < 2) yield callOf(dice.chance(0.15) ? [sendOne(), sendOne()] : [sendOne()]);
     while ((yield join(reader, client % 4 === 3)) instanceof Refusal);
     while (!dice.chance(isSteady ? 0.001 : 0.03)) {
@@ -249,7 +254,8 @@ export function logBroker(options: LogOptions, dice: Dice<LogBug>): Broker {
       else if (maySeek && dice.chance(0.08)) yield seek(reader);
       else if (hasCommits && reader.group !== undefined && dice.chance(0.3))
         yield control('commit', null, () => commit(reader));
-      else yield callOf(dice.chance(0.1) ? dice.random.shuffle([sendOne(), pollSome(), pollSome()]) : [pollSome()]);
+      else if (dice.chance(0.1)) yield callOf(dice.random.shuffle([sendOne(), pollAndCommit(), pollAndCommit()]));
+      else yield callOf([pollSome()]);
     }
   }
 
