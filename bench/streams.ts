@@ -6,6 +6,7 @@ import { ednLine } from '../app/formats/write-edn.js';
 import { logBroker, type LogBug } from '../checkers/delivery/testing/log-broker.js';
 import { queueBroker, type QueueBug } from '../checkers/delivery/testing/queue-broker.js';
 import { Dice, simulate } from '../checkers/delivery/testing/simulation.js';
+import { transactionalBroker, type TransactionBug } from '../checkers/delivery/testing/transactional-broker.js';
 import type { Op } from '../src/index.js';
 import { showCount } from '../src/text.js';
 import { median, printProcess, runCommand, runNode, verdictOf, writeHistory } from './whole-process.js';
@@ -40,6 +41,16 @@ export function logRow(name: string, bug?: LogBug): Row {
   return { name, model: 'log', events, valid: bug === undefined };
 }
 
+function transactionRow(name: string): Row {
+  const events = (operations: number, doubt = DOUBT): Iterable<Op> => {
+    const log = { partitions: [0, 1, 2, 3, 4, 5, 6, 7], offsets: 'all', readers: 'members', isSteady: true } as const;
+    const options = { seed: 1, doubt, operations, hasPartialResults: true, ...log };
+    const dice = new Dice<TransactionBug>(options);
+    return simulate(transactionalBroker(options, dice), dice);
+  };
+  return { name, model: 'log', events, valid: true };
+}
+
 const ROWS: readonly Row[] = [
   queueRow('queue without acks', false),
   queueRow('queue with acks', true),
@@ -48,6 +59,7 @@ const ROWS: readonly Row[] = [
   logRow('log'),
   { ...logRow('log (EDN)'), isEdn: true },
   logRow('log that loses records', 'loses'),
+  transactionRow('log with transactions'),
 ];
 
 /** Times `faultline check` on histories of simulated brokers. `--small` leaves out those of a million operations. */

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { History } from '../../src/index.js';
 import { checkOperations, modelOf } from '../linearizable/index.js';
 import { CONTEXT } from '../testing/script.js';
-import { tryCorrectBrokers } from './testing/correct-brokers.js';
+import { tryCorrectBrokers, tryCorrectTransactions } from './testing/correct-brokers.js';
 import type { QueueBug } from './testing/queue-broker.js';
 import { judged, queueSample, textOf } from './testing/samples.js';
 
@@ -14,6 +14,12 @@ describe('correct brokers', () => {
     const { falseAlarm, validShare } = await tryCorrectBrokers(model, 'quick', 10_000);
     expect(falseAlarm).toBeUndefined();
     expect(validShare).toBeGreaterThan(share);
+  });
+
+  it('raise none in 10,000 histories of a log with transactions', { tags: 'long' }, async () => {
+    const { falseAlarm, validShare } = await tryCorrectTransactions('many', 10_000);
+    expect(falseAlarm).toBeUndefined();
+    expect(validShare).toBeGreaterThan(0.8);
   });
 });
 

@@ -1,6 +1,6 @@
 /** Holds the checkers to brokers that keep a promise, and use every freedom that it leaves them. */
 import { Random } from '../../../src/index.js';
-import { judged, logSample, queueSample, textOf, type Sample } from './samples.js';
+import { judged, logSample, queueSample, textOf, transactionSample, type Sample } from './samples.js';
 
 const DELIVERIES = ['exactly-once', 'at-least-once', 'at-most-once'] as const;
 const ORDERS = ['+fifo', '+fifo-per-producer', ''] as const;
@@ -39,13 +39,26 @@ export interface Outcome {
  * Judges histories with 10% of their operations in doubt, and cuts every fourth short. Half come from a broker that
  * keeps every promise. Each is judged for the strongest promise of its broker, and every third also for a weaker one.
  */
-export async function tryCorrectBrokers(model: Sample['model'], seed: string, count: number): Promise<Outcome> {
+export function tryCorrectBrokers(model: Sample['model'], seed: string, count: number): Promise<Outcome> {
+  return tryAll(seed, count, (ownSeed, delivery, order) => sampleOf(model, ownSeed, delivery, order));
+}
+
+/** The same for a log with transactions, which always keeps every promise. */
+export function tryCorrectTransactions(seed: string, count: number): Promise<Outcome> {
+  return tryAll(seed, count, (ownSeed) => transactionSample(ownSeed));
+}
+
+async function tryAll(
+  seed: string,
+  count: number,
+  sampleFor: (seed: string, delivery: Delivery, order: Order) => Sample,
+): Promise<Outcome> {
   const random = Random.fromSeed(seed);
   let [whole, valid, shortest] = [0, 0, Infinity];
   let falseAlarm: string | undefined;
   for (let i = 0; i < count; i++) {
     const [delivery, order] = i % 2 === 0 ? [DELIVERIES[0], ORDERS[0]] : [random.pick(DELIVERIES), random.pick(ORDERS)];
-    const all = sampleOf(model, `${seed} ${i}`, delivery, order).events;
+    const { model, events: all } = sampleFor(`${seed} ${i}`, delivery, order);
     const isCut = random.int(4) === 0;
     const events = isCut ? all.slice(0, all.length - random.int(all.length / 2)) : all;
     const weaker =

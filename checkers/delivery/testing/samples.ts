@@ -5,6 +5,7 @@ import { CONTEXT } from '../../testing/script.js';
 import { logBroker, type LogBug, type LogOptions } from './log-broker.js';
 import { queueBroker, type QueueBug, type QueueOptions } from './queue-broker.js';
 import { Dice, simulate } from './simulation.js';
+import { transactionalBroker, type TransactionBug, type TransactionOptions } from './transactional-broker.js';
 
 export interface Sample {
   readonly model: 'queue' | 'log';
@@ -44,6 +45,23 @@ export function logSample(seed: string, fixed: Partial<LogOptions> = {}): Sample
   };
   const dice = new Dice<LogBug>(options);
   return { model: 'log', events: [...simulate(logBroker(options, dice), dice)], struck: dice.struck };
+}
+
+/** A short history of a log with transactions. The seed chooses whatever `fixed` leaves open. */
+export function transactionSample(seed: string, fixed: Partial<TransactionOptions> = {}): Sample {
+  const random = Random.fromSeed(seed).fork('options');
+  const options: TransactionOptions = {
+    seed,
+    operations: 8 + random.int(48),
+    doubt: random.pick([0, 0.03, 0.1]),
+    partitions: random.pick([[7], [0, 1], [0, 1, 2]]),
+    offsets: random.pick(['all', 'all', 'all', 'polls', 'none'] as const),
+    readers: random.pick(['assigned', 'members', 'mixed'] as const),
+    hasPartialResults: random.int(4) > 0,
+    ...fixed,
+  };
+  const dice = new Dice<TransactionBug>(options);
+  return { model: 'log', events: [...simulate(transactionalBroker(options, dice), dice)], struck: dice.struck };
 }
 
 export function judged({ model, events }: Omit<Sample, 'struck'>, promise: string): Promise<CheckResult> {

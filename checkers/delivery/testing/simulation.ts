@@ -6,10 +6,14 @@ export interface Call {
   readonly f: string;
   readonly value: unknown;
   readonly key?: Key | undefined;
+  /** Does the next of the steps that come before `effect`. Returns false if none is left. */
+  readonly advance?: () => boolean;
   /** What the broker does, at one instant. Returns the result, or a `Refusal`. */
   readonly effect: () => unknown;
   /** Called if the client gets no answer. */
   readonly onDoubt?: () => void;
+  /** The value of a `fail` or `info`. Default: `value`. */
+  readonly partialResult?: () => unknown;
 }
 
 /** The answer that ends an operation as `fail`. */
@@ -120,20 +124,21 @@ export function* simulate({ phases, disconnect }: Broker, dice: Dice): Generator
           else active.splice(at, 1);
         }
       } else if (dice.chance(doubtNow / 2)) {
-        // An operation gets here twice, before and after its effect.
+        // An operation gets here at each of its turns, before and after its effect.
         const isLate = client.isApplied !== true && dice.chance(0.6);
         late.push(() => {
           if (isLate) call.effect();
           disconnect(process);
         });
         call.onDoubt?.();
-        yield event(client, 'info', call, call.value, 'timeout');
+        yield event(client, 'info', call, call.partialResult?.() ?? call.value, 'timeout');
         active[at] = connect(client.number);
-      } else if (client.isApplied !== true) Object.assign(client, { isApplied: true, result: call.effect() });
-      else {
+      } else if (client.isApplied !== true) {
+        if (call.advance?.() !== true) Object.assign(client, { isApplied: true, result: call.effect() });
+      } else {
         client.call = undefined;
         yield result instanceof Refusal
-          ? event(client, 'fail', call, call.value, result.code)
+          ? event(client, 'fail', call, call.partialResult?.() ?? call.value, result.code)
           : event(client, 'ok', call, result);
       }
     }
