@@ -5,7 +5,7 @@ import { MEBIBYTE, readTextFile, type TextFileOptions } from '../../../src/text-
 import { importModule } from '../../registry/import-module.js';
 import { lineAt, parseJsonFile } from '../../shared/json-file.js';
 import { clip } from '../../shared/text.js';
-import { excessIn, textMistakeIn, type TextMistake } from './yaml-mistakes.js';
+import { excessIn, pastingMistakeIn, textMistakeIn, type TextMistake } from './yaml-mistakes.js';
 
 /** The contents of a suite file before validation. */
 export interface SuiteSource {
@@ -37,6 +37,7 @@ function fromText(file: string, text: string): SuiteSource {
   refuse(excessIn(text));
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, merge: true, prettyErrors: false, uniqueKeys: false });
+  refuse(pastingMistakeIn(text, document));
   // YAML would read a JavaScript-style comment as part of the next key.
   if (extname(file).toLowerCase() === '.json' && (document.errors.length > 0 || UNQUOTED_MISTAKE.test(unquoted(text))))
     parseJsonFile(file, text, 'bad-suite', 'Fix the JSON syntax at that line.');

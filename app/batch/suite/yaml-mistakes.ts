@@ -7,6 +7,7 @@ import {
   isScalar,
   Lexer,
   Parser,
+  visit,
   type Document,
   type Scalar,
   type YAMLError,
@@ -36,6 +37,18 @@ const KNOWN_ERRORS: Readonly<Record<string, readonly [what: string, hint: string
   TAG_RESOLVE_FAILED: ['a value begins with !, which YAML takes for a tag', QUOTE_IT],
 };
 
+const FENCE = /^[ \t]*(```|~~~)/m;
+const COMMENT = /(?<=^|[ \t])#.*/gm;
+/** A space outside ASCII, or one without width. */
+const SPACES = '[\\u00A0\\u2000-\\u200B\\u202F\\u2060\\u3000]';
+/** Such a space at the edge of a key or value. Within a value, it does no harm. */
+const ODD_SPACE = new RegExp(`(?<=^|[\\s:,[{-])${SPACES}|${SPACES}(?=$|[\\s:,#\\]}])`, 'm');
+const SPACE_NAMES: Readonly<Record<string, string>> = {
+  '\u00A0': 'a no-break space',
+  '\u202F': 'a no-break space',
+  '\u200B': 'a zero-width space',
+};
+
 /** Finds what would overflow the stack or fill the memory while the document is built. */
 export function excessIn(text: string): TextMistake | undefined {
   const parser = new Parser();
@@ -49,6 +62,37 @@ export function excessIn(text: string): TextMistake | undefined {
       return { offset, what: `nested deeper than ${MAX_DEPTH} levels`, hint: 'Look for unclosed brackets.' };
   }
   return undefined;
+}
+
+/** Finds what came along from a web page or a chat, and changes the meaning of the YAML. */
+export function pastingMistakeIn(text: string, document: Document): TextMistake | undefined {
+  const inert = withoutFreeText(text, document);
+  const fence = FENCE.exec(inert);
+  if (fence !== null) {
+    const hint = 'Remove the fences and any text outside them.';
+    return { offset: fence.index, what: `this line is a Markdown fence (${fence[0].trim()})`, hint };
+  }
+  const space = ODD_SPACE.exec(inert);
+  if (space === null) return undefined;
+  const code = `U+${space[0].charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`;
+  const what = `${SPACE_NAMES[space[0]] ?? 'an unusual space'} (${code}) is used here, which YAML takes for a letter`;
+  return {
+    offset: space.index,
+    what,
+    hint: 'Type the line again. If the character is meant, put the value in quotes.',
+  };
+}
+
+/** Blanks out what may hold any character: comments, quoted values and blocks. */
+function withoutFreeText(text: string, document: Document): string {
+  let kept = '';
+  visit(document, {
+    Scalar: (_, { type, range }) => {
+      if (type === 'PLAIN' || !range || range[0] < kept.length) return;
+      kept += text.slice(kept.length, range[0]) + text.slice(range[0], range[1]).replace(/./g, 'x');
+    },
+  });
+  return (kept + text.slice(kept.length)).replace(COMMENT, (comment) => ' '.repeat(comment.length));
 }
 
 /** The first syntax error, or else the first thing that is valid YAML but would be misread or take too much memory. */
@@ -101,8 +145,6 @@ class Walk {
     const { source = '', type } = node;
     this.#values += Math.floor(source.length / TOKEN_LENGTH);
     if (type !== 'PLAIN') return;
-    if (source.startsWith('\u00A0'))
-      this.#fail(node, 'a no-break space is used for indentation', 'Type the line again.');
     if (key !== 'name' && /^[“„‘].*[“”’]$/.test(source))
       this.#fail(
         node,
