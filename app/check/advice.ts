@@ -5,10 +5,12 @@ import { jsonOf } from '../../src/history/json.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { CheckResult } from '../../src/plugin/checker.js';
 import {
+  asCollection,
   FOREIGN_MODELS,
   guessesAbout,
   hasKey,
   nounOf,
+  readsOnlyUnwritten,
   withKeys,
   withoutKeys,
   type Guess,
@@ -32,6 +34,9 @@ interface Remedy {
   /** The model that fits best. The text may name others after it. */
   readonly row: ModelRow;
 }
+
+/** Options that accept a history once its operations are renamed. `text` says both. */
+interface Renamed extends Remedy, Question {}
 
 /** At most this many models are suggested. */
 const MAX_MODELS = 4;
@@ -57,7 +62,11 @@ export async function withQuestion(
   }
   // Without real time, nothing was read "before" a write.
   if (history.table.hasTime === false) return result;
-  return withFirstValidGuess(result, trials, stated);
+  const isNonsense = readsOnlyUnwritten(trials.sample, stated.row.name, stated.init?.value);
+  const renamed = isNonsense ? await renamingRemedy(trials, stated, stated) : undefined;
+  if (renamed === undefined) return withFirstValidGuess(result, trials, stated);
+  const { row: _row, ...question } = renamed;
+  return { ...result, question };
 }
 
 /** Tries the likely misunderstandings, and asks about the first one without which the history is valid. */
@@ -136,7 +145,8 @@ export async function withBetterOptions(
   options: Omit<Stated, 'row'> & { readonly model?: string | undefined; readonly level?: string | undefined },
   limits: JudgeLimits,
 ): Promise<unknown> {
-  if (!isUsageError(error) || error instanceof UnknownPromise) return error;
+  // No other option makes up for a promise that does not exist.
+  if (!isUsageError(error) || error instanceof UnknownPromise || error.code === 'unknown-level') return error;
   const { model, level: promise, keyed, init } = options;
   const hasOperations = history !== undefined && history.table.size > 0;
   const trials = hasOperations ? new Trials(history, limits) : undefined;
@@ -196,7 +206,27 @@ async function remedy(trials: Trials, stated: Stated, meant: Stated = stated): P
     if (acceptsWhole) chosen.push(reading);
   }
   const [best] = chosen;
-  return best && { text: sentence(changes(stated, best, chosen)), row: best.row };
+  if (best === undefined) return renamingRemedy(trials, stated, meant);
+  return { text: sentence(changes(stated, best, chosen)), row: best.row };
+}
+
+/** Finds out whether the history is that of a set or list whose operations have other names. */
+async function renamingRemedy(trials: Trials, stated: Stated, meant: Stated): Promise<Renamed | undefined> {
+  for (const keyed of mayBeKeyed(trials, stated) ? [true, false] : [false]) {
+    const rekey = rewriteFor({ keyed }, stated) ?? unchanged;
+    const renaming = asCollection(rekey(trials.sample), meant.row?.name);
+    const row = fileModels[renaming?.model ?? ''];
+    if (renaming === undefined || row === undefined) continue;
+    const { description, edit, rewrite } = renaming;
+    for (const promise of new Set([meant.promise, undefined])) {
+      const reading = { row, promise, keyed, init: meant.init };
+      const outcome = await trials.onWhole(reading, undefined, (operations) => rewrite(rekey(operations)), 0);
+      if (!isAccepted(outcome)) continue;
+      const text = `This history looks like ${description}. ${sentence([edit, ...changes(stated, reading)])}`;
+      return { text, row, edit, options: optionsOf(reading) };
+    }
+  }
+  return undefined;
 }
 
 /** The other readings that accept the sample, the nearest to `meant` first. */
@@ -204,7 +234,11 @@ async function acceptingSample(trials: Trials, stated: Stated, meant: Stated): P
   const accepting: { reading: Reading; distance: number }[] = [];
   for (const reading of readings(trials, meant, mayBeKeyed(trials, stated))) {
     if (hasSameOptions(reading, stated)) continue;
-    const outcome = await trials.onSample(reading, rewriteFor(reading, stated));
+    const rewrite = rewriteFor(reading, stated) ?? unchanged;
+    // A register accepts any value, and would then blame the system for all of them.
+    const isOwnIdea = reading.row !== meant.row;
+    if (isOwnIdea && readsOnlyUnwritten(rewrite(trials.sample), reading.row.name, reading.init?.value)) continue;
+    const outcome = await trials.onSample(reading, rewrite);
     if (isAccepted(outcome)) accepting.push({ reading, distance: distanceOf(reading, outcome, meant) });
   }
   return accepting.sort((a, b) => a.distance - b.distance).map(({ reading }) => reading);
@@ -239,10 +273,12 @@ function knowsAll({ operations, transactions, ignores }: ModelRow, names: Readon
 }
 
 /** Turns the operations as they were read into those that `reading` would have read. */
-function rewriteFor(reading: Reading, stated: Stated): Rewrite | undefined {
+function rewriteFor(reading: Stated, stated: Stated): Rewrite | undefined {
   if (isKeyed(reading) === isKeyed(stated)) return undefined;
   return isKeyed(reading) ? withKeys : withoutKeys;
 }
+
+const unchanged: Rewrite = (operations) => operations;
 
 function isAccepted({ error, reason }: Outcome): boolean {
   return error === undefined && reason?.kind !== 'wrong-type';

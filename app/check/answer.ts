@@ -3,7 +3,7 @@ import type { Answer } from '../shared/answer.js';
 import { resultAnswer } from '../shared/result-answer.js';
 import { plural } from '../shared/text.js';
 
-/** A likely misunderstanding of an invalid history. With `options` and after `edit`, the history is valid. */
+/** A likely misunderstanding of an invalid history. `options` and `edit` clear it up. */
 export interface Question {
   /** The question and the remedy. */
   readonly text: string;

@@ -1,0 +1,67 @@
+/** Tells a broken system from a history that is about another kind of object. */
+import { canonical, type Operation } from '../../src/index.js';
+import { TERMS } from '../meaning/terms.js';
+import { renamed, type Rewrite } from './rewrites.js';
+
+/** A model that fits a history once its operations have other names. */
+export interface Renaming {
+  readonly model: string;
+  /** Completes "This history looks like ...". */
+  readonly description: string;
+  readonly edit: string;
+  readonly rewrite: Rewrite;
+}
+
+/** The models whose reads return all that was inserted, each with its noun and the name of its insertion. */
+const COLLECTIONS = {
+  set: ['set', 'add'],
+  'append-list': ['list', 'append'],
+} as const;
+
+/** Whether reads returned values, but under this model none that was written or is the initial state. */
+export function readsOnlyUnwritten(operations: readonly Operation[], model: string, initial: unknown = null): boolean {
+  const { readName, stores, changes = [], isList = false } = TERMS[model] ?? {};
+  // A string that was appended to is no longer what any operation stored.
+  const hasAppends = changes.includes('append') && operations.some(({ invoke }) => invoke.f === 'append');
+  if (readName === undefined || stores === undefined || hasAppends) return false;
+  const results = resultsOf(operations, readName).filter((value) => canonical(value) !== canonical(initial));
+  const seen = isList ? results.flat() : results;
+  const given = operations.filter(({ invoke }) => stores.includes(invoke.f)).flatMap(valuesGivenTo);
+  const written = new Set([...given, ...(Array.isArray(initial) ? initial : [])].map(canonical));
+  return seen.length > 0 && !seen.some((value) => written.has(canonical(value)));
+}
+
+/** What a change may have stored. Some clients record it only in the completion. */
+function valuesGivenTo({ invoke, completion }: Operation): readonly unknown[] {
+  const values = [invoke.value, completion?.value];
+  return invoke.f === 'cas' ? values.flat() : values;
+}
+
+function resultsOf(operations: readonly Operation[], f: string): readonly unknown[] {
+  const results = operations.filter(({ invoke, completion }) => invoke.f === f && completion?.type === 'ok');
+  return results.map(({ completion }) => completion?.value ?? null).filter((value) => value !== null);
+}
+
+/** Recognizes two operations of which one returns lists of the other's arguments. `meant` is the user's model. */
+export function asCollection(operations: readonly Operation[], meant: string | undefined): Renaming | undefined {
+  const names = [...new Set(operations.map(({ invoke }) => invoke.f))];
+  const takesNothing = (f: string): boolean =>
+    operations.every(({ invoke }) => invoke.f !== f || invoke.value === null);
+  const read = names.find(takesNothing);
+  const insert = names.find((f) => f !== read);
+  if (names.length !== 2 || read === undefined || insert === undefined) return undefined;
+  const results = resultsOf(operations, read);
+  if (results.flat().length === 0 || !results.every(Array.isArray)) return undefined;
+
+  const model = meant === 'append-list' ? meant : 'set';
+  const [noun, insertion] = COLLECTIONS[model];
+  const pairs = [[insert, insertion] as const, [read, 'read'] as const].filter(([theirs, ours]) => theirs !== ours);
+  const rewrite = renamed(Object.fromEntries(pairs));
+  if (pairs.length === 0 || readsOnlyUnwritten(rewrite(operations), model)) return undefined;
+  return {
+    model,
+    description: `a ${noun} ${pairs.map(([theirs, ours]) => `whose ${ours} is called ${theirs}`).join(' and ')}`,
+    edit: `rename ${pairs.map(([theirs, ours]) => `${theirs} to ${ours}`).join(' and ')}`,
+    rewrite,
+  };
+}
