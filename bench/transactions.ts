@@ -6,7 +6,17 @@ import { ednLine } from '../app/formats/write-edn.js';
 import type { IsolationLevel } from '../checkers/isolation/levels.js';
 import { storeEvents, type StoreOptions } from '../checkers/isolation/testing/store.js';
 import { showCount } from '../src/text.js';
-import { median, printProcess, runCommand, runNode, verdictOf, writeHistory } from './whole-process.js';
+import type { Op } from '../src/index.js';
+import {
+  inTurn,
+  median,
+  printProcess,
+  runCommand,
+  runNode,
+  verdictOf,
+  writeHistory,
+  type WholeProcess,
+} from './whole-process.js';
 
 interface Row {
   readonly store: StoreOptions & { readonly transactions: number };
@@ -39,6 +49,14 @@ const ROWS: readonly Row[] = [
 ];
 const BIG: Row = { store: { transactions: 10_000_000, mode: STRICT }, promise: STRICT, valid: true };
 
+/** Registers whose history is also written without times. */
+const UNTIMED: readonly Row[] = [
+  { store: { transactions: 100_000, mode: STRICT }, promise: 'read-committed', valid: true },
+  { store: { transactions: 100_000, mode: 'read-committed' }, promise: 'read-committed', valid: true },
+  { store: { transactions: 100_000, mode: STRICT }, promise: 'causal', valid: true },
+  { store: { transactions: 100_000, mode: 'read-committed' }, promise: 'causal', valid: false },
+];
+
 /**
  * Times `faultline check` on histories of a simulated store. `--small` leaves out those of a million transactions, and
  * `--big` adds one of ten million.
@@ -65,7 +83,47 @@ export async function benchTransactions(): Promise<void> {
         `${(statSync(file).size / 1e6).toFixed(0).padStart(5)} MB read`,
       );
     }
+    await benchWithoutTimes(dir);
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }
+}
+
+/** Compares each history as NDJSON with the same in the format `plume`, which has no times. */
+async function benchWithoutTimes(dir: string): Promise<void> {
+  const timed = join(dir, 'history.ndjson');
+  const untimed = join(dir, 'history.txt');
+  for (const { store, promise, valid } of UNTIMED) {
+    // The format has no unknown outcomes, and would count each step of a failed transaction as one.
+    const events = [...storeEvents({ ...STORE, ...store, hasLists: false, unknown: 0 })];
+    const committed = withoutFailures(events);
+    await writeHistory(committed, timed, ndjsonLine);
+    await writeHistory(
+      committed.filter(({ type }) => type === 'ok'),
+      untimed,
+      plumeLines,
+    );
+    const check = (file: string) => () =>
+      runCommand(['check', file, '--model', 'multi-register', '--promise', promise]);
+    const [withTimes, withoutTimes] = (await inTurn(5, [check(timed), check(untimed)])) as [WholeProcess, WholeProcess];
+    const label = `${showCount(store.transactions)} registers, ${store.mode} as ${promise}`;
+    const ratio = (withoutTimes.processorSeconds / withTimes.processorSeconds).toFixed(2);
+    printProcess(label, verdictOf(withTimes, valid), withTimes);
+    printProcess('  the same without times', verdictOf(withoutTimes, valid), withoutTimes, `  ${ratio} times as long`);
+  }
+}
+
+function withoutFailures(events: readonly Op[]): readonly Op[] {
+  const invoked = new Map<Op['process'], Op>();
+  const failed = new Set<Op | undefined>();
+  for (const event of events) {
+    if (event.type === 'fail') failed.add(event).add(invoked.get(event.process));
+    invoked.set(event.process, event);
+  }
+  return events.filter((event) => !failed.has(event));
+}
+
+function plumeLines({ index, process, value }: Op): string {
+  const steps = value as readonly (readonly [f: string, key: number, value: number | null])[];
+  return steps.map(([f, key, version]) => `${f}(${key},${version ?? 0},${process},${index})`).join('\n');
 }

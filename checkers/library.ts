@@ -16,7 +16,7 @@ import { transactionsIn } from '../src/internal.js';
 import { judgeLevel, PROMISES, type Level } from './consistency/index.js';
 import { decideIsolation } from './isolation/decide.js';
 import type { Coverage } from './isolation/decision.js';
-import { ISOLATION_LEVELS, strongestOf, type IsolationLevel } from './isolation/levels.js';
+import { ISOLATION_LEVELS, strongestKept, type IsolationLevel } from './isolation/levels.js';
 import { isLevel, spelledPromise, STRICT } from './isolation/names.js';
 import { repeatedError } from './isolation/repeated.js';
 import { isolationResult } from './isolation/result.js';
@@ -231,7 +231,7 @@ function levelsResult(
     return { ...withTypeSlips(result, transactions, limits.initial), ...decision };
   };
   const { valid, summary, anomalies, levels, coverage } = judged();
-  const strongest = strongestOf(ISOLATION_LEVELS.filter((candidate) => levels[candidate] === true));
+  const strongest = strongestKept(levels, level);
   const whole = { valid, summary, anomalies: located(anomalies, input), levels, strongest, coverage };
   return withQuestion(whole, { operations: input.operations, model: name, limits }, (other, _, how) => {
     const steps = transactionsIn(other, { hasLists: name === 'list-append', initial: how.initial });

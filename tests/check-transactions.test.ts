@@ -25,6 +25,7 @@ const append = (key: string, value: unknown): Step => ['append', key, value];
 
 const SKEW = together([r('x', []), append('y', 1)], [r('y', []), append('x', 1)]);
 const STALE = inTurn([append('x', 1)], [r('x', [])], [r('x', [1])]);
+const FUTURE = inTurn([r('x', [1])], [append('x', 1)]);
 const NOWHERE = inTurn([append('x', 1)], [r('x', [])]);
 const FORK = together([w('x', 1)], [w('y', 1)], [r('x', 1), r('y', null)], [r('x', null), r('y', 1)]);
 const REPEATED = inTurn([w('x', 1)], [w('x', 2)], [w('x', 1)], [r('x', 1)]);
@@ -42,6 +43,10 @@ describe('check of transactions', () => {
     ['write skew', SKEW, LISTS, [], 1, /INVALID +Write skew[^]*no --promise was given/],
     ['write skew', SKEW, LISTS, ['--promise', 'Snapshot Isolation'], 0, /VALID +No violation of snapshot isolation/],
     ['write skew', SKEW, LISTS, ['--promise', 'repeatable-read'], 1, /--promise\s+snapshot-isolation/],
+    ['write skew', SKEW, LISTS, ['--promise', 'snapshot-isolation,serializable'], 1, /breaks serializability/],
+    ['a stale read', STALE, LISTS, ['--promise', 'strong-read-committed'], 0, /No violation of strong read committed/],
+    ['a read of the future', FUTURE, LISTS, ['--promise', 'strong-read-committed'], 1, /G1c-realtime/],
+    ['a read of the future', FUTURE, LISTS, ['--promise', 'strong-session-read-committed'], 0, /VALID/],
     ['a stale read', STALE, LISTS, ['--promise', ':strong-serializable'], 1, /INVALID +Stale read/],
     ['a stale read', STALE, LISTS, ['--promise', 'linearizable'], 1, /INVALID +Stale read/],
     ['a stale read', STALE, LISTS, ['--promise', 'serializable'], 0, /✓ VALID/],

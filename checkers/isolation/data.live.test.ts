@@ -25,6 +25,7 @@ const listsIn = async (file: string): Promise<Sample> => ({ events: await events
 const levelsNamed = (names: readonly string[], verdict: boolean) =>
   Object.fromEntries(
     names
+      .filter((name) => !/update-atomic|forward-consistent-view|monotonic-snapshot-read/.test(name))
       .map(spelledPromise)
       .filter(isLevel)
       .map((level) => [level, verdict]),

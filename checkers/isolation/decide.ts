@@ -8,7 +8,7 @@ import { dependenciesOf, shortCycles } from './cycles.js';
 import type { Decision, Dependency, RepeatedValue } from './decision.js';
 import { Graph } from './graph.js';
 import { LevelGraph } from './level-graph.js';
-import { implies, ISOLATION_LEVELS, needsTime, type IsolationLevel } from './levels.js';
+import { implies, isMinor, ISOLATION_LEVELS, needsTime, type IsolationLevel } from './levels.js';
 import type { Observed } from './observed.js';
 import { searchOrders } from './orders.js';
 import { observe } from './reads.js';
@@ -16,16 +16,28 @@ import { RULES } from './rules.js';
 import { indexSteps } from './steps.js';
 import { Tally } from './tally.js';
 
+const STRONGEST: readonly IsolationLevel[] = ['strict-serializable', 'strong-snapshot-isolation'];
+const STRONGEST_WITHOUT_TIME: readonly IsolationLevel[] = [
+  'strong-session-serializable',
+  'strong-session-snapshot-isolation',
+];
 /** The levels that are judged early, because each verdict on them settles many others for a typical database. */
 const TELLING: readonly IsolationLevel[] = ['update-serializable', 'snapshot-isolation', 'read-atomic', 'serializable'];
 /** In a longer history, a level other than the promised one is first tried on the beginning, where it often fails. */
 const LONG = 20_000;
 /** The cycles that a search collects at the promised level. Weaker ones need fewer, and the rest only a verdict. */
 const CYCLES = 1000;
-/** The work of a brief search, which most levels get: a constant, and an amount for each step of the history. */
+/** The work of a brief search: a constant, and an amount for each step of the history. */
 const WORK = 20_000_000;
 const WORK_PER_STEP = 200;
-/** The share of the remaining time that such a search gets. */
+/** Before levels with real time are tried as a shortcut, the promised level gets this share of that work. */
+const FIRST_SHARE = 0.02;
+/** Up to this many transactions, each of the other levels gets a brief search. */
+const SHORT = 10_000;
+/** In a longer history they share this work, which includes building their graphs, and the minor ones get none. */
+const SHARED_WORK = 2_000_000;
+const SHARED_WORK_PER_STEP = 8;
+/** The share of the remaining time that a brief search gets, and that the other levels get together. */
 const TIME_SHARE = 0.25;
 /** The work between two looks at the clock. */
 const CHECK_EVERY = 20_000;
@@ -33,8 +45,8 @@ const CHECK_EVERY = 20_000;
 const BYTES_PER_EDGE = 250;
 
 /**
- * Judges a history at every isolation level, and finds the violations of the promised one. With `onlyPromise`, the
- * other levels are unknown unless they follow from it. `effort` scales the work of a brief search.
+ * Decides the promised level and finds its violations, and then judges the other levels with limited work. With
+ * `onlyPromise`, those are unknown unless they follow from it. `effort` scales the work of a brief search.
  */
 export function decideIsolation(
   transactions: Transactions,
@@ -45,15 +57,16 @@ export function decideIsolation(
   const steps = indexSteps(transactions);
   if ('repeated' in steps) return steps;
   const tally = new Tally(steps, promise);
-  // Strong levels go first: they leave the fewest orders open, and settle the promise if they hold.
-  const strongest: readonly IsolationLevel[] = transactions.hasTime
-    ? ['strict-serializable', 'strong-snapshot-isolation']
-    : ['strong-session-serializable', 'strong-session-snapshot-isolation'];
-  const above = (['snapshot-isolation', 'serializable'] as const).filter(
-    (level) => implies(level, promise) && RULES[level] !== RULES[promise],
-  );
-  const sequence = onlyPromise ? [promise] : [...strongest, ...above, promise, ...TELLING, ...ISOLATION_LEVELS];
-  return new Judge(observe(steps, tally), tally, promise, budget, onlyPromise ? Infinity : effort).decide(sequence);
+  const judge = new Judge(observe(steps, tally), tally, promise, budget, onlyPromise ? Infinity : effort);
+  return judge.decide(onlyPromise ? [] : otherLevels(promise, transactions.hasTime));
+}
+
+/** The order in which the other levels are judged. Strong ones go first: they leave the fewest orders open. */
+function otherLevels(promise: IsolationLevel, hasTime: boolean): readonly IsolationLevel[] {
+  const strongest = hasTime ? STRONGEST : STRONGEST_WITHOUT_TIME;
+  const above = (['snapshot-isolation', 'serializable'] as const).filter((level) => implies(level, promise));
+  const all = new Set([...strongest, ...above, ...TELLING, ...ISOLATION_LEVELS]);
+  return [...all].filter((level) => level !== promise && (hasTime || !needsTime(level)));
 }
 
 /** What one search may use. */
@@ -68,15 +81,17 @@ class Judge {
   readonly #promise: IsolationLevel;
   readonly #budget: Budget;
   readonly #graph = new Graph();
-  readonly #verdicts = new Map<IsolationLevel, Verdict>();
+  readonly #verdicts = new Map<IsolationLevel, boolean>();
   readonly #cycles: (readonly Dependency[])[] = [];
   /** The chains of the levels that forbid lost updates, and, once needed, those of the others. */
   readonly #updateChains: Chains;
   #observedChains: Chains | undefined;
   readonly #maxWork: number;
   #limit: Limit | undefined;
-  /** Whether the last search was stopped. */
-  #isCut = false;
+  /** The levels that were searched to the end, although their verdict may be unknown. */
+  readonly #finished = new Set<IsolationLevel>();
+  /** The work so far, with the edges and nodes of all graphs. */
+  #work = 0;
 
   constructor(history: Observed, tally: Tally, promise: IsolationLevel, budget: Budget, effort: number) {
     this.#maxWork = effort * (WORK + WORK_PER_STEP * history.steps);
@@ -88,60 +103,78 @@ class Judge {
     if (this.#updateChains.next === history.next) this.#observedChains = this.#updateChains;
   }
 
-  decide(sequence: readonly IsolationLevel[]): Decision {
-    const verdicts = this.#verdicts;
+  decide(others: readonly IsolationLevel[]): Decision {
     const coverage = coverageOf(this.#history, this.#updateChains);
     for (const level of this.#tally.ruledOut) this.#record(level, false);
-    const levelsNow = () =>
-      Object.fromEntries(
-        ISOLATION_LEVELS.map((level) => [level, verdicts.get(level) ?? 'unknown']),
-      ) as Decision['levels'];
-    // If this is interrupted, the verdicts so far stand.
+    // If a stage is interrupted, the verdicts so far stand.
+    const wasInTime = ifTimeAllows(() => {
+      this.#judgePromise();
+      return true;
+    });
+    ifTimeAllows(() => this.#judgeOthers(others));
+    const verdicts = ISOLATION_LEVELS.map((level) => [level, this.#verdicts.get(level) ?? 'unknown']);
+    const levels = Object.fromEntries(verdicts) as Decision['levels'];
     const groups = ifTimeAllows(() => {
-      this.#judgeAll(sequence);
-      const levels = levelsNow();
       for (const cycle of this.#cycles) this.#tally.addCycle(classify(this.#history, cycle, levels));
       return this.#tally.groups();
     });
-    const levels = levelsNow();
-    const decision = { levels, groups: groups ?? [], coverage };
+    const unfinished = others.filter((level) => this.#isOpen(level) && !isMinor(level)).length;
+    const decision = { levels, groups: groups ?? [], coverage, ...(unfinished > 0 && { unfinished }) };
     if (levels[this.#promise] !== 'unknown') return decision;
-    const limit = groups === undefined ? 'time' : this.#limit;
+    const limit = wasInTime === true ? this.#limit : 'time';
     return limit === undefined ? decision : { ...decision, limit };
   }
 
-  #judgeAll(sequence: readonly IsolationLevel[]): void {
-    const verdicts = this.#verdicts;
-    // Reads that are wrong by themselves must not hide the cycles among the others.
-    if (verdicts.get('read-committed') === false && implies(this.#promise, 'read-committed'))
-      this.#judge('read-committed', this.#promise === 'read-committed' ? this.#full() : this.#brief());
-    for (const level of sequence) {
-      if (verdicts.has(level) || (level !== this.#promise && expired(this.#budget))) continue;
-      if (level === this.#promise) this.#judgePromise();
-      else this.#settle(level, this.#brief());
-    }
+  /** Whether more work could decide a level. */
+  #isOpen(level: IsolationLevel): boolean {
+    return !this.#verdicts.has(level) && !this.#finished.has(level) && this.#canJudge(level);
   }
 
-  /** If a brief search leaves the promise open, the stronger levels get half of the time: they have fewer orders. */
   #judgePromise(): void {
     const promise = this.#promise;
-    const isOpen = (level: IsolationLevel): boolean => typeof this.#verdicts.get(level) !== 'boolean';
-    const mayProve = (level: IsolationLevel): boolean =>
-      RULES[level] !== RULES[promise] && implies(level, promise) && isOpen(level) && this.#canJudge(level);
-    if (this.#maxWork < Infinity && ISOLATION_LEVELS.some(mayProve)) {
-      this.#settle(promise, this.#brief());
-      if (!isOpen(promise) || !this.#isCut) return;
-      const half = atMost(this.#budget, remainingMs(this.#budget) / 2);
-      for (const level of ISOLATION_LEVELS) {
-        if (isOpen(promise) && mayProve(level) && !expired(half))
-          this.#settle(level, { budget: atMost(half, remainingMs(half) / 2), maxWork: Infinity });
-      }
-    }
-    if (isOpen(promise)) this.#settle(promise, this.#full());
+    // Reads that are wrong by themselves must not hide the cycles among the others.
+    if (this.#verdicts.get('read-committed') === false && implies(promise, 'read-committed'))
+      this.#judge('read-committed', promise === 'read-committed' ? this.#full() : this.#brief());
+    const hasStronger = ISOLATION_LEVELS.some((level) => this.#mayProve(level));
+    if (hasStronger && this.#maxWork < Infinity) this.#tryShortcuts();
+    if (this.#isOpen(promise)) this.#settle(promise, this.#full());
   }
 
-  #brief(): Effort {
-    return { budget: atMost(this.#budget, TIME_SHARE * remainingMs(this.#budget)), maxWork: this.#maxWork };
+  /** A stronger level leaves fewer orders open, so it may prove the promise where a search for that takes long. */
+  #tryShortcuts(): void {
+    const promise = this.#promise;
+    // Real time leaves hardly any order open, so those levels are worth an early try.
+    const timed = STRONGEST.filter((level) => this.#mayProve(level));
+    if (timed.length > 0) this.#settle(promise, this.#brief(FIRST_SHARE));
+    for (const level of timed) if (this.#mayProve(level)) this.#settle(level, this.#brief());
+    if (this.#isOpen(promise)) this.#settle(promise, this.#brief());
+    const half = atMost(this.#budget, remainingMs(this.#budget) / 2);
+    for (const level of ISOLATION_LEVELS) {
+      if (this.#mayProve(level) && !expired(half))
+        this.#settle(level, { budget: atMost(half, remainingMs(half) / 2), maxWork: Infinity });
+    }
+  }
+
+  #mayProve(level: IsolationLevel): boolean {
+    const promise = this.#promise;
+    return this.#isOpen(promise) && this.#isOpen(level) && implies(level, promise) && RULES[level] !== RULES[promise];
+  }
+
+  #judgeOthers(levels: readonly IsolationLevel[]): void {
+    const { size, steps } = this.#history;
+    const { budget } = this.#brief();
+    const isShort = size <= SHORT;
+    const end = this.#work + (isShort ? Infinity : SHARED_WORK + SHARED_WORK_PER_STEP * steps);
+    for (const level of levels.filter((other) => isShort || !isMinor(other))) {
+      if (this.#work >= end || expired(budget)) return;
+      // A level that is hard to decide must leave some work for the rest.
+      const maxWork = Math.min(this.#maxWork, (end - this.#work) / 2);
+      if (this.#isOpen(level)) this.#settle(level, { budget, maxWork });
+    }
+  }
+
+  #brief(share = 1): Effort {
+    return { budget: atMost(this.#budget, TIME_SHARE * remainingMs(this.#budget)), maxWork: share * this.#maxWork };
   }
 
   #full(): Effort {
@@ -153,24 +186,25 @@ class Judge {
   }
 
   #settle(level: IsolationLevel, effort: Effort): void {
-    const verdict = this.#canJudge(level) ? this.#judge(level, effort) : 'unknown';
-    for (const same of ISOLATION_LEVELS) if (RULES[same] === RULES[level]) this.#record(same, verdict);
+    const verdict = this.#judge(level, effort);
+    this.#work += this.#graph.work;
+    if (verdict === undefined) return;
+    for (const same of ISOLATION_LEVELS.filter((other) => RULES[other] === RULES[level])) {
+      this.#finished.add(same);
+      if (verdict !== 'unknown') this.#record(same, verdict);
+    }
   }
 
   /** Records a verdict, and all that follow from it. */
-  #record(level: IsolationLevel, verdict: Verdict): void {
-    if (verdict === 'unknown') {
-      if (!this.#verdicts.has(level)) this.#verdicts.set(level, verdict);
-      return;
-    }
+  #record(level: IsolationLevel, verdict: boolean): void {
     for (const other of ISOLATION_LEVELS) {
       const follows = verdict ? implies(level, other) : implies(other, level);
       if (follows) this.#verdicts.set(other, verdict);
     }
   }
 
-  /** Judges one level. If the promise implies it, its cycles are kept as violations. */
-  #judge(name: IsolationLevel, effort: Effort): Verdict {
+  /** Judges one level. If the promise implies it, its cycles are kept as violations. Undefined if it was stopped. */
+  #judge(name: IsolationLevel, effort: Effort): Verdict | undefined {
     const level = this.#graphOf(name);
     const isPromised = implies(this.#promise, name);
     const isCyclic = level.closing.length > 0;
@@ -180,8 +214,7 @@ class Judge {
     const cycles = isCyclic
       ? shortCycles(level)
       : searchOrders(level, this.#enoughCycles(name), this.#limiter(name, effort));
-    this.#isCut = cycles === undefined;
-    if (cycles === undefined) return 'unknown';
+    if (cycles === undefined) return undefined;
     if (cycles.length === 0) return this.#history.isBroken.includes(1) ? 'unknown' : true;
     if (isPromised) for (const cycle of cycles) this.#cycles.push(dependenciesOf(level, cycle));
     return false;
@@ -189,13 +222,18 @@ class Judge {
 
   /** The graph of a level, or only that of a long history's beginning if it already has a cycle. */
   #graphOf(name: IsolationLevel): LevelGraph {
-    const history = this.#history;
-    const chains = this.#chainsOf(name);
-    if (name !== this.#promise && history.size > LONG) {
-      const beginning = new LevelGraph(history, chains, RULES[name], this.#graph, history.size >> 4);
+    const { size } = this.#history;
+    if (name !== this.#promise && size > LONG) {
+      const beginning = this.#build(name, size >> 4);
       if (beginning.closing.length > 0) return beginning;
     }
-    return new LevelGraph(history, chains, RULES[name], this.#graph);
+    return this.#build(name, size);
+  }
+
+  #build(name: IsolationLevel, rows: number): LevelGraph {
+    const level = new LevelGraph(this.#history, this.#chainsOf(name), RULES[name], this.#graph, rows);
+    this.#work += this.#graph.nodes + this.#graph.edges;
+    return level;
   }
 
   #chainsOf(name: IsolationLevel): Chains {

@@ -129,6 +129,8 @@ export interface Decision {
   /** The violations of the promised level. Kinds that break weaker levels come first. */
   readonly groups: readonly ViolationGroup[];
   readonly coverage: Coverage;
+  /** How many levels besides the promised one are unknown because their share of the work ran out. */
+  readonly unfinished?: number;
   /** Why the promised level is unknown. Without it, lists disagree on an order, so read uncommitted is open. */
   readonly limit?: Limit;
 }

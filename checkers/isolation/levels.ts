@@ -1,3 +1,5 @@
+import type { Verdict } from '../../src/index.js';
+
 /** The isolation levels, the strongest first, each with the levels that it implies directly. */
 const IMPLIES = {
   'strict-serializable': [
@@ -10,7 +12,7 @@ const IMPLIES = {
   'serializable+linearizable-keys': ['serializable'],
   'serializable+external-reads': ['serializable'],
   serializable: ['repeatable-read', 'update-serializable', 'snapshot-isolation'],
-  'strong-snapshot-isolation': ['strong-session-snapshot-isolation'],
+  'strong-snapshot-isolation': ['strong-session-snapshot-isolation', 'strong-read-committed'],
   'strong-session-snapshot-isolation': ['snapshot-isolation', 'parallel-snapshot-isolation'],
   'update-serializable': ['consistent-view'],
   'repeatable-read': ['cursor-stability', 'monotonic-atomic-view'],
@@ -19,11 +21,15 @@ const IMPLIES = {
   'consistent-view': ['cursor-stability', 'monotonic-view'],
   prefix: ['monotonic-atomic-view'],
   causal: ['read-atomic'],
-  'read-atomic': ['monotonic-atomic-view'],
+  'read-atomic': ['monotonic-atomic-view', 'strong-session-read-committed'],
   'monotonic-view': ['monotonic-atomic-view'],
   'cursor-stability': ['read-committed'],
   'monotonic-atomic-view': ['read-committed'],
+  'strong-read-committed': ['strong-session-read-committed', 'strong-read-uncommitted'],
+  'strong-session-read-committed': ['read-committed', 'strong-session-read-uncommitted'],
   'read-committed': ['read-uncommitted'],
+  'strong-read-uncommitted': ['strong-session-read-uncommitted'],
+  'strong-session-read-uncommitted': ['read-uncommitted'],
   'read-uncommitted': [],
 } as const;
 
@@ -46,7 +52,25 @@ export function strongestOf(levels: readonly IsolationLevel[]): readonly Isolati
   return levels.filter((level) => !levels.some((other) => other !== level && implies(other, level)));
 }
 
+/**
+ * Whether a level is one of Elle's variants of read committed and read uncommitted. No database promises them, and
+ * nearly every history keeps them, so a verdict names them only if they were asked for.
+ */
+export function isMinor(level: IsolationLevel): boolean {
+  return level.startsWith('strong-') && implies('strong-read-committed', level);
+}
+
+/** The strongest levels that hold, without the minor ones other than the promise. */
+export function strongestKept(
+  levels: Readonly<Record<IsolationLevel, Verdict>>,
+  promise: IsolationLevel,
+): readonly IsolationLevel[] {
+  return strongestOf(
+    ISOLATION_LEVELS.filter((level) => levels[level] === true && (level === promise || !isMinor(level))),
+  );
+}
+
 /** Whether a level can be judged only if the history records real time. */
 export function needsTime(level: IsolationLevel): boolean {
-  return level.startsWith('serializable+') || implies(level, 'strong-snapshot-isolation');
+  return level.startsWith('serializable+') || implies(level, 'strong-read-uncommitted');
 }

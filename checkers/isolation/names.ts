@@ -1,5 +1,6 @@
 import { FaultlineError } from '../../src/index.js';
-import type { IsolationLevel } from './levels.js';
+import { andList } from '../../src/internal.js';
+import { implies, ISOLATION_LEVELS, strongestOf, type IsolationLevel } from './levels.js';
 
 /** The level at which transactions are judged unless another is promised. */
 export const STRICT = 'strict-serializable' satisfies IsolationLevel;
@@ -24,7 +25,11 @@ export const LEVEL_SENTENCES: Readonly<Record<IsolationLevel, string>> = {
   'monotonic-view': 'After seeing a transaction, a later read misses nothing on which that one depended.',
   'cursor-stability': 'Read committed, and no update is lost between a read and a write of the same key.',
   'monotonic-atomic-view': 'After seeing one write of a transaction, a later read misses none of its others.',
+  'strong-read-committed': 'Read committed, and no transaction sees or overwrites one that began after it ended.',
+  'strong-session-read-committed': 'Read committed, and no transaction sees or overwrites a later one of its session.',
   'read-committed': 'Transactions read only what was committed.',
+  'strong-read-uncommitted': 'Read uncommitted, and the order of writes agrees with real time.',
+  'strong-session-read-uncommitted': 'Read uncommitted, and the order of writes keeps that of each session.',
   'read-uncommitted': 'The writes of two transactions are in the same order on every key.',
 };
 
@@ -39,6 +44,10 @@ const ALIASES: ReadonlyMap<string, IsolationLevel> = new Map([
   ['strict', STRICT],
   ['pl-ss', STRICT],
   ['conflict-serializable', 'serializable'],
+  // A history shows only what reads returned, so these cannot be told from their conflict-based twins.
+  ['view-serializable', 'serializable'],
+  ['1sr', 'serializable'],
+  ['session-serializable', 'strong-session-serializable'],
   ['pl-3', 'serializable'],
   ['pl-3u', 'update-serializable'],
   ['pl-2.99', 'repeatable-read'],
@@ -63,9 +72,24 @@ const ALIASES: ReadonlyMap<string, IsolationLevel> = new Map([
   ['rc', 'read-committed'],
   ['ru', 'read-uncommitted'],
   ['pl-1', 'read-uncommitted'],
+  ['strong-pl-2', 'strong-read-committed'],
+  ['strong-session-pl-2', 'strong-session-read-committed'],
+  ['strong-pl-1', 'strong-read-uncommitted'],
+  ['strong-session-pl-1', 'strong-session-read-uncommitted'],
+]);
+
+/** The levels that only Elle has, each with the nearest weaker and stronger ones in Elle's hierarchy. */
+const ONLY_IN_ELLE: ReadonlyMap<string, readonly [weaker: IsolationLevel, stronger: IsolationLevel]> = new Map([
+  ['update-atomic', ['read-atomic', 'parallel-snapshot-isolation']],
+  ['forward-consistent-view', ['consistent-view', 'snapshot-isolation']],
+  ['pl-fcv', ['consistent-view', 'snapshot-isolation']],
+  ['monotonic-snapshot-read', ['read-committed', 'snapshot-isolation']],
+  ['pl-msr', ['read-committed', 'snapshot-isolation']],
 ]);
 
 const SQL_REPEATABLE_READ = /^\s*(?:repeatable\s+read|REPEATABLE[-_]READ)\s*$/;
+/** What separates the names in `a,b` and `[:a :b]`. */
+const LIST_PUNCTUATION = /[,[\]]|\s(?=:)/;
 const KEYWORD_COLON = /^:/;
 /** Where two words meet in `readCommitted`. */
 const CAMEL_HUMP = /([a-z])([A-Z])/g;
@@ -77,18 +101,34 @@ const CONSISTENCY_SUFFIX = /-consistency$/;
 
 /**
  * The usual spelling of a promise that was typed as "Snapshot Isolation", `:strong-serializable` or `PL-2`. It need not
- * exist. Throws FaultlineError `unknown-level` (usage) for SQL's REPEATABLE READ, which would accuse correct databases.
+ * exist. A list of levels, as elle-cli takes it, stands for the one that implies the others. Throws FaultlineError
+ * `unknown-level` (usage) if there is none, for a level that only Elle has, and for SQL's REPEATABLE READ, which would
+ * accuse correct databases.
  */
 export function spelledPromise(text: string): string {
+  const names = text
+    .split(LIST_PUNCTUATION)
+    .filter((part) => part.trim() !== '')
+    .map(spelledName);
+  if (names.length < 2 || !names.every(isLevel)) return names.join(',');
+  const strongest = strongestOf([...new Set(names)]);
+  if (strongest.length === 1) return strongest[0]!;
+  const above = ISOLATION_LEVELS.findLast((level) => strongest.every((listed) => implies(level, listed)));
+  throw levelError(
+    `a check has one promise, but of ${andList(strongest)}, none implies another`,
+    `Check each in turn. A history that keeps ${above ?? STRICT} keeps them all.`,
+  );
+}
+
+function spelledName(text: string): string {
   // With a space, it is SQL in any case. Without one, only in capitals: `repeatable-read` is the name of a level.
   const spelling = text.includes(' ') ? text.toLowerCase() : text;
   if (SQL_REPEATABLE_READ.test(spelling)) {
-    throw new FaultlineError('unknown-level', `"${text}" is a setting of SQL, and databases differ in what it means`, {
-      kind: 'usage',
-      hint:
-        'For PostgreSQL, MySQL and MariaDB, use snapshot-isolation. ' +
+    throw levelError(
+      `"${text}" is a setting of SQL, and databases differ in what it means`,
+      'For PostgreSQL, MySQL and MariaDB, use snapshot-isolation. ' +
         'The level repeatable-read is stronger: it also forbids write skew.',
-    });
+    );
   }
   const name = text
     .trim()
@@ -100,5 +140,14 @@ export function spelledPromise(text: string): string {
     .replace(NOUN_ENDING, '$1able')
     .replace('isable', 'izable')
     .replace(CONSISTENCY_SUFFIX, '');
-  return ALIASES.get(name) ?? name;
+  const [weaker, stronger] = ONLY_IN_ELLE.get(name) ?? [];
+  if (weaker === undefined) return ALIASES.get(name) ?? name;
+  throw levelError(
+    `Elle has the level ${text.trim()}, but faultline does not`,
+    `The nearest weaker level is ${weaker}, and the nearest stronger one is ${stronger}.`,
+  );
+}
+
+function levelError(message: string, hint: string): FaultlineError {
+  return new FaultlineError('unknown-level', message, { kind: 'usage', hint });
 }

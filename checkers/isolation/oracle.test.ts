@@ -1,11 +1,13 @@
-import { describe, it } from 'vitest';
-import { ISOLATION_LEVELS, type IsolationLevel } from './levels.js';
+import { describe, expect, it } from 'vitest';
+import { implies, ISOLATION_LEVELS, needsTime, type IsolationLevel } from './levels.js';
+import type { Verdicts } from './testing/brute-force.js';
 import { checked } from './testing/checked.js';
 import { sampleFrom } from './testing/steps.js';
 
 const but = (...forbidding: IsolationLevel[]) => ISOLATION_LEVELS.filter((level) => !forbidding.includes(level));
 
-const COMMITTED = ['read-uncommitted', 'read-committed'] as const;
+const UNCOMMITTED = ['read-uncommitted', 'strong-session-read-uncommitted', 'strong-read-uncommitted'] as const;
+const COMMITTED = [...UNCOMMITTED, 'read-committed', 'strong-session-read-committed', 'strong-read-committed'] as const;
 const STABLE = [...COMMITTED, 'cursor-stability'] as const;
 const MONOTONIC = ['monotonic-view', 'monotonic-atomic-view'] as const;
 const ATOMIC = [...STABLE, ...MONOTONIC, 'read-atomic'] as const;
@@ -28,7 +30,28 @@ const EXAMPLES: readonly Example[] = [
     needsLists: true,
     allowed: [],
   },
-  { name: 'circular reads', kind: 'circular-reads', lines: ['w x 1, r y 1', 'w y 1, r x 1'], allowed: [COMMITTED[0]] },
+  { name: 'circular reads', kind: 'circular-reads', lines: ['w x 1, r y 1', 'w y 1, r x 1'], allowed: UNCOMMITTED },
+  {
+    name: "a read of a later transaction's write",
+    kind: 'circular-reads',
+    lines: ['r x 1', 'w x 1'],
+    timing: 'inTurn',
+    allowed: but(
+      'strong-read-committed',
+      'strong-snapshot-isolation',
+      'strict-serializable',
+      'serializable+linearizable-keys',
+      'serializable+external-reads',
+    ),
+  },
+  {
+    name: 'appends against the order of real time',
+    kind: 'dirty-write',
+    lines: ['w x 1', 'w x 2', 'r x 2.1'],
+    timing: 'inTurn',
+    needsLists: true,
+    allowed: ISOLATION_LEVELS.filter((level) => !needsTime(level)),
+  },
   { name: 'a fractured read', kind: 'fractured-read', lines: ['w x 1, w y 1', 'r x 1, r y nil'], allowed: STABLE },
   {
     name: 'a fractured read with the older value first',
@@ -87,9 +110,25 @@ const EXAMPLES: readonly Example[] = [
   },
 ];
 
+it.each([
+  ['strong-session-read-committed', ['r x 1', 'w x 1'], 'circular-reads'],
+  ['strong-session-read-uncommitted', ['w x 1', 'w x 2', 'r x 2.1'], 'monotonic-writes'],
+] as const)('%s is the weakest level that forbids %j in a session', (level, lines, kind) => {
+  const verdicts = ISOLATION_LEVELS.filter((other) => !other.startsWith('serializable+')).map((other) => [
+    other,
+    !implies(other, level),
+  ]);
+  const { groups } = checked(
+    sampleFrom(lines, true, 'session'),
+    level,
+    Object.fromEntries(verdicts) as Partial<Verdicts>,
+  );
+  expect(groups[0]?.kind).toBe(kind);
+});
+
 describe.each(['lists', 'registers'])('the textbook anomalies, on %s', (model) => {
   const hasLists = model === 'lists';
-  it.for(EXAMPLES.filter(({ needsLists }) => hasLists || !needsLists))('$name', (example, { expect }) => {
+  it.for(EXAMPLES.filter(({ needsLists }) => hasLists || !needsLists))('$name', (example) => {
     const { lines, timing, allowed, kind } = example;
     const verdicts = Object.fromEntries(ISOLATION_LEVELS.map((level) => [level, allowed.includes(level)]));
     for (const promise of ISOLATION_LEVELS) {

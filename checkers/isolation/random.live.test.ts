@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { History, Random } from '../../src/index.js';
 import { checkOperations, modelOf } from '../linearizable/index.js';
-import { implies, ISOLATION_LEVELS } from './levels.js';
+import { implies, isMinor, ISOLATION_LEVELS } from './levels.js';
+import { UNCOMMITTED } from './testing/brute-force.js';
 import { checked, LIMITS, promisesFor } from './testing/checked.js';
 import { randomFormula } from './testing/formulas.js';
 import { shortestCycle } from './testing/shortest-cycle.js';
@@ -18,13 +19,15 @@ describe('10,000 random small histories', { timeout: 600_000 }, () => {
 
   it.each(['lists', 'registers'])('separate every two levels that differ, on %s', (model) => {
     const all = histories().filter(({ hasLists }) => hasLists === (model === 'lists'));
-    for (const level of ISOLATION_LEVELS) {
+    // The textbook anomalies separate the minor levels.
+    const major = ISOLATION_LEVELS.filter((level) => !isMinor(level));
+    for (const level of major) {
       const kept = all.filter(({ verdicts }) => verdicts[level] === true);
       expect(Math.min(kept.length, all.length - kept.length), level).toBeGreaterThan(50);
       // Without predicate reads, repeatable read is the same as serializable.
       const same = level === 'repeatable-read' ? 'serializable' : level;
-      const unbroken = ISOLATION_LEVELS.filter((other) => kept.every(({ verdicts }) => verdicts[other] === true));
-      expect(unbroken).toEqual(ISOLATION_LEVELS.filter((other) => implies(same, other)));
+      const unbroken = major.filter((other) => kept.every(({ verdicts }) => verdicts[other] === true));
+      expect(unbroken).toEqual(major.filter((other) => implies(same, other)));
     }
   });
 
@@ -41,7 +44,7 @@ describe('10,000 random small histories', { timeout: 600_000 }, () => {
     const random = Random.fromSeed(SEED);
     for (const sample of histories().slice(0, 2000)) {
       const broken = ISOLATION_LEVELS.filter(
-        (level) => sample.verdicts[level] === false && level !== 'read-uncommitted',
+        (level) => sample.verdicts[level] === false && !UNCOMMITTED.includes(level),
       );
       checked(withFinalRead(sample, random), STRICT, Object.fromEntries(broken.map((level) => [level, false])));
     }

@@ -7,7 +7,7 @@ import type { Coverage, Decision, Dependency, Violation, ViolationGroup } from '
 import { reasonOf, withCases } from './explain-edge.js';
 import { Scene } from './explain-scene.js';
 import { storyOf } from './explain-story.js';
-import { ISOLATION_LEVELS, strongestOf, type IsolationLevel } from './levels.js';
+import { strongestKept, type IsolationLevel } from './levels.js';
 import { levelName, ruleOf, titleOf } from './words.js';
 
 const MAX_BRIEF = 120;
@@ -30,7 +30,7 @@ export function isolationResult(
 ): CheckResult {
   const { levels, coverage } = decision;
   const valid = levels[promise];
-  const strongest = strongestOf(ISOLATION_LEVELS.filter((level) => levels[level] === true));
+  const strongest = strongestKept(levels, promise);
   const findings = findingsOf(transactions, decision, promise, firstFault);
   return {
     valid,
@@ -87,7 +87,7 @@ function summaryOf(
 }
 
 function remarksOf(
-  { levels, coverage: { missingAppends } }: Decision,
+  { levels, coverage: { missingAppends }, unfinished = 0 }: Decision,
   promise: IsolationLevel,
   strongest: readonly IsolationLevel[],
 ): readonly string[] {
@@ -99,6 +99,7 @@ function remarksOf(
   else if (!strongest.includes(promise)) remarks.push(`promised: ${name}`);
   if (strongest.length > 0) remarks.push(keeps(strongest));
   else if (levels['read-uncommitted'] === false) remarks.push('keeps no isolation level');
+  if (unfinished > 0) remarks.push(`${plural(unfinished, 'other level')} left undecided`);
   if (missingAppends > 0) remarks.push(`note: later reads lack ${plural(missingAppends, 'acknowledged append')}`);
   return remarks;
 }
@@ -200,7 +201,7 @@ function whyUnknown({ limit, coverage }: Decision, level: string): UnknownReason
       brief: `The reads of a list fit no single order, so ${level} can be neither confirmed nor refuted.`,
       message:
         `Only reads show the order of appends, and ${level} lets them show appends that are later undone. ` +
-        'The history breaks every stronger level.',
+        'The history breaks read committed.',
       advice: 'To see the reads that disagree, use `--promise read-committed`.',
     };
   }

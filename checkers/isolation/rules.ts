@@ -30,7 +30,11 @@ const SNAPSHOTS: Rules = { rw: 'all', writers: 'apart' };
 
 export const RULES: Readonly<Record<IsolationLevel, Rules>> = {
   'read-uncommitted': { ignoresReads: true },
+  'strong-session-read-uncommitted': { ignoresReads: true, sessions: true },
+  'strong-read-uncommitted': { ignoresReads: true, time: 'all' },
   'read-committed': {},
+  'strong-session-read-committed': { sessions: true },
+  'strong-read-committed': { time: 'all' },
   // Its chains of updates make the difference.
   'cursor-stability': {},
   'monotonic-atomic-view': { view: { path: 'direct', stepByStep: true } },

@@ -45,6 +45,9 @@ interface Placed {
   readonly conflicts: number;
 }
 
+/** The levels that do not constrain reads. */
+export const UNCOMMITTED = ISOLATION_LEVELS.filter((level) => level.endsWith('read-uncommitted'));
+
 const setOf = <T>(items: readonly T[], bits: (item: T) => number): number =>
   items.reduce((set, item) => set | bits(item), 0);
 
@@ -65,7 +68,8 @@ export function bruteForce({ events, hasLists }: Sample): Verdicts {
   for (const read of hasLists ? reads : []) {
     const [longest, list] = [lists.get(read[1]) ?? [], valuesOf(read)];
     if (startsWith(list, longest)) lists.set(read[1], list);
-    else if (!startsWith(longest, list)) return { ...none, 'read-uncommitted': 'unknown' };
+    else if (!startsWith(longest, list))
+      return { ...none, ...Object.fromEntries(UNCOMMITTED.map((level) => [level, 'unknown'])) };
   }
   for (const [key, list] of lists)
     lists.set(
@@ -125,7 +129,7 @@ export function bruteForce({ events, hasLists }: Sample): Verdicts {
     }
   }
   if (!hasDirtyRead) extend([], ISOLATION_LEVELS, true);
-  extend([], ['read-uncommitted'], false);
+  extend([], UNCOMMITTED, false);
   return verdicts(kept);
 }
 
@@ -170,9 +174,14 @@ function place(order: readonly Placed[], next: Committed): { placed: Placed; kee
     conflicts: closed(sources | outdated, 'conflicts'),
   };
   const sees = (set: number): boolean => (set & (missed | ~done)) === 0;
+  const follows = (set: number): boolean => (set & ~done) === 0;
   const keeps = {
     'read-uncommitted': true,
+    'strong-session-read-uncommitted': follows(session),
+    'strong-read-uncommitted': follows(earlier),
     'read-committed': true,
+    'strong-session-read-committed': follows(session),
+    'strong-read-committed': follows(earlier),
     'cursor-stability': isCursorStable,
     'monotonic-atomic-view': isAtomic,
     'monotonic-view': isMonotonic,

@@ -41,6 +41,6 @@ export function checked(sample: Sample, promise: IsolationLevel, expected: Parti
 
 /** The promises for the i-th history of a test: one in turn, and for every tenth history all. */
 export function promisesFor(i: number): readonly IsolationLevel[] {
-  const turn = (i + Math.floor(i / 20)) % ISOLATION_LEVELS.length;
+  const turn = (i + Math.floor(i / ISOLATION_LEVELS.length)) % ISOLATION_LEVELS.length;
   return i % 10 === 0 ? ISOLATION_LEVELS : ISOLATION_LEVELS.slice(turn, turn + 1);
 }

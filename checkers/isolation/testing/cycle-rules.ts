@@ -96,7 +96,11 @@ const isTimeless = (cycle: Cycle): boolean => !cycle.has('so', 'rt');
 /** The cycles that a level forbids in addition to those of the levels that it implies. */
 const FORBIDS: Record<IsolationLevel, (cycle: Cycle) => boolean> = {
   'read-uncommitted': (c) => !c.has('wr', 'rw', 'so', 'rt'),
+  'strong-session-read-uncommitted': (c) => !c.has('wr', 'rw', 'rt'),
+  'strong-read-uncommitted': (c) => !c.has('wr', 'rw'),
   'read-committed': (c) => !c.has('rw', 'so', 'rt'),
+  'strong-session-read-committed': (c) => !c.has('rw', 'rt'),
+  'strong-read-committed': (c) => !c.has('rw'),
   'cursor-stability': (c) => c.isLostUpdate,
   'monotonic-atomic-view': (c) => c.shape === 'rw wr' && c.goesBack,
   'monotonic-view': (c) => isTimeless(c) && c.goesBack,

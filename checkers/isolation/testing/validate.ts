@@ -1,7 +1,7 @@
 /** Checks what the checker says about its violations against the history itself. */
 import type { Transactions } from '../../../src/internal.js';
 import type { Decision, Dependency, Violation } from '../decision.js';
-import { implies, ISOLATION_LEVELS, type IsolationLevel } from '../levels.js';
+import { implies, isMinor, ISOLATION_LEVELS, type IsolationLevel } from '../levels.js';
 import { codesOf, Cycle, FITS, forbids } from './cycle-rules.js';
 import { demand, Facts, type Located } from './facts.js';
 import { startsWith, writesTo, type Name, type Sample, type Txn } from './steps.js';
@@ -106,7 +106,7 @@ function checkNamedCycle(
   if (isInferred && kind === 'dependency-cycle' && code === undefined) return;
   demand(kind in FITS && FITS[kind](cycle), `${cycle.shape} is ${kind}`);
   demand(codesOf(kind, cycle).includes(code), `the code of ${cycle.shape} is ${code}`);
-  const kept = ISOLATION_LEVELS.find((level) => levels[level] === true && forbids(level, cycle));
+  const kept = ISOLATION_LEVELS.find((level) => !isMinor(level) && levels[level] === true && forbids(level, cycle));
   demand(kept === undefined, `a history that keeps ${kept} has ${kind}`);
   if (kind !== 'internal' && kind !== 'lost-update') return;
   const read = facts.read(steps[0]);
