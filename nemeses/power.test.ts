@@ -3,14 +3,18 @@ import {
   FaultlineError,
   realClock,
   type FileStep,
+  type Node,
   type PowerCut,
   type PowerLoss,
   type PowerRecord,
   type Run,
+  type System,
   type UpdateStep,
 } from '../src/index.js';
 import { powerNemesis } from './power/index.js';
 import { lossWords } from './power/loss-words.js';
+import { recordOf } from './power/record.js';
+import { zeroLostTails } from './power/zero-tail.js';
 import { AtWork } from './testing/run.js';
 
 const NOTHING: PowerLoss = {
@@ -125,6 +129,23 @@ describe('a power failure of nodes with write caches', () => {
     expect(cuts).toMatchObject([{ strict }, { strict }]);
   });
 
+  it.each([
+    ['in a log', { ...LOG, zeros: 31 }, true, ', which left 31 zero bytes at the end of log'],
+    [
+      'in a log of messages',
+      { path: 'server.log', writes: 1, bytes: 9, zeros: 9 },
+      false,
+      'no data file ends in zeros',
+    ],
+    ['nowhere', LOG, false, 'no data file ends in zeros'],
+  ])('of the kind zero-tail counts only if data was hit: zeros %s', async (_, file, observed, words) => {
+    const { power, start, cuts } = fakeRun({ loss: { ...NOTHING, files: [file], fileCount: 1 } });
+    await start('zero-tail');
+    const { effect, obstacle } = await power.stop();
+    expect([cuts[0]?.zeros, effect.observed, obstacle]).toEqual([true, observed, undefined]);
+    expect(effect.evidence).toContain(words);
+  });
+
   const FUTILE = [
     ['has written nothing to its data folder', { loss: { ...NOTHING, hasData: false } }],
     ['kept its unsynced data, as it is in use', { loss: new FaultlineError('still-open', 'it is in use') }],
@@ -162,6 +183,32 @@ describe('a power failure of nodes with write caches', () => {
     const { start } = fakeRun({ hasCache: false }, {});
     expect(await start('one', { power: { n1: NOTHING } })).not.toHaveProperty('power');
   });
+});
+
+it('counts ages from the kill, and says how precise they are', () => {
+  const delays = { beforeMs: 20, afterMs: 3 };
+  const loss = { ...NOTHING, files: [{ ...LOG, changedAgoMs: 100 }], delays };
+  expect(recordOf(loss, { beganNs: 0, cutNs: 10e6, askedNs: 40e6, answeredNs: 64e6 })).toMatchObject({
+    files: [{ syncedAgoMs: 779, changedAgoMs: 49 }],
+    cutAtNs: 10e6,
+    errorMs: 1,
+  });
+});
+
+it('puts zeros only where a simulated cut has shortened an append-only file', async () => {
+  let sizes = { log: 50, state: 50, intact: 50 };
+  const patches: unknown[] = [];
+  const disk = {
+    list: async () => Object.entries(sizes).map(([path, bytes]) => ({ path, bytes })),
+    patch: async (...patch: unknown[]) => void patches.push(patch),
+  };
+  const system = { appendOnlyFiles: () => ['log', 'intact'] } as unknown as System;
+  const result = await zeroLostTails({ disk } as unknown as Node, system, async () => {
+    sizes = { log: 30, state: 30, intact: 50 };
+    return 'lost some';
+  });
+  expect(result).toEqual({ words: 'lost some', files: [{ path: 'log', zeros: 20 }] });
+  expect(patches).toEqual([['log', 30, Buffer.alloc(20)]]);
 });
 
 it.each<[Partial<PowerRecord>, string]>([

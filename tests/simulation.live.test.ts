@@ -51,6 +51,20 @@ describe('faultline test --cluster sim', () => {
     expect(stored('again', 'history.ndjson')).toBe(history);
   });
 
+  it('leaves zeros at the end of a log if asked to, which the correct service survives', async () => {
+    const { exitCode, stderr } = await faultline(
+      'zeros',
+      '--seed',
+      '1',
+      '--time',
+      '5s',
+      '--nemesis',
+      'power/zero-tail',
+    );
+    expect(exitCode, stderr).toBe(0);
+    expect(stored('zeros', 'history.ndjson')).toMatch(/left \d+ zero bytes at the end of/);
+  });
+
   it('transfers leadership to any node and to a named node', { tags: 'long' }, async () => {
     const { exitCode, stdout, stderr } = await faultline(
       'transfer',

@@ -28,6 +28,14 @@ const KINDS: Readonly<Record<string, FaultKind>> = {
     when: hasCaches,
     onlyIfNamed: true,
   },
+  'zero-tail': {
+    description:
+      'Cuts the power to one node, and leaves zeros in place of the unsynced data at the end of its files. ' +
+      'If the system or the cluster simulates power failures itself, this needs `appendOnlyFiles`.',
+    lengthFactor: 0.5,
+    when: (run) => hasCaches(run) || run.system.appendOnlyFiles !== undefined,
+    onlyIfNamed: true,
+  },
 };
 
 /**

@@ -1,5 +1,6 @@
 import type { PowerRecord } from '../../src/index.js';
-import { holdsData, nameStep } from '../../src/internal.js';
+import { andList, holdsData, nameStep, plural } from '../../src/internal.js';
+import type { ZeroedFile } from './zero-tail.js';
 
 /** Describes what a cut took back, such as "lost unsynced data of aof (14 writes, last synced 0.8 s before)". */
 export function lossWords({ after, files, fileCount, names, nameCount }: PowerRecord): string {
@@ -7,7 +8,7 @@ export function lossWords({ after, files, fileCount, names, nameCount }: PowerRe
   const lost: string[] = [];
   if (file !== undefined) {
     const { path, writes, syncedAgoMs } = file;
-    const sync = syncedAgoMs === undefined ? 'never synced' : `last synced ${syncedAgoMs} ms before`;
+    const sync = syncedAgoMs === undefined ? 'never synced' : `last synced ${Math.round(syncedAgoMs)} ms before`;
     lost.push(
       `unsynced data of ${path} (${writes} ${writes === 1 ? 'write' : 'writes'}, ${sync})${more(fileCount, 'file')}`,
     );
@@ -16,6 +17,13 @@ export function lossWords({ after, files, fileCount, names, nameCount }: PowerRe
   if (name !== undefined) lost.push(`${nameStep(name)}${more(nameCount, 'name change')}`);
   const when = after === undefined ? '' : `cut right after ${nameStep(after)}, `;
   return `${when}lost ${lost.join(', and ') || 'nothing'}`;
+}
+
+/** Describes the zeros that a cut left, to follow the words for its loss. */
+export function zeroWords(files: readonly ZeroedFile[]): string {
+  if (files.length === 0) return ', so no data file ends in zeros';
+  const tails = files.map(({ path, zeros = 0 }) => `${plural(zeros, 'zero byte')} at the end of ${path}`);
+  return `, which left ${andList(tails)}`;
 }
 
 function more(count: number, noun: string): string {

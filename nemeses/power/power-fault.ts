@@ -11,7 +11,9 @@ import {
 } from '../../src/index.js';
 import { Downing, type DowningStart } from '../shared/downing.js';
 import { killForSure } from '../shared/node-fault.js';
-import { lossWords } from './loss-words.js';
+import { lossWords, zeroWords } from './loss-words.js';
+import { recordOf } from './record.js';
+import { killDuringSync, zeroedDataFiles, zeroLostTails, type ZeroedFile } from './zero-tail.js';
 
 /** How long a cut in the middle of an update waits for the steps that were drawn. */
 const STEP_MS = 1000;
@@ -33,10 +35,13 @@ export class PowerFault extends Downing<PowerStart> {
   readonly #records: Record<string, PowerRecord> = {};
   /** Why a node was only killed in effect, by its name. */
   readonly #futile = new Map<string, string>();
+  readonly #leavesZeros = this.start.kind === 'zero-tail';
+  #hasLeftZeros = false;
 
   override async begin(signal: AbortSignal): Promise<FaultValue> {
     const value = await super.begin(signal);
     if (this.#futile.size === this.held.size) this.observed = false;
+    if (this.#leavesZeros && !this.#hasLeftZeros) this.observed = false;
     return Object.keys(this.#records).length === 0 ? value : { ...value, power: this.#records };
   }
 
@@ -53,6 +58,15 @@ export class PowerFault extends Downing<PowerStart> {
       await killForSure(node);
       return this.#onlyKilled(node, 'has no volume for its data');
     }
+    if (!this.#leavesZeros) return this.#simulate(node);
+    await killDuringSync(node, this.run);
+    const { words, files } = await zeroLostTails(node, system, () => this.#simulate(node));
+    return words + this.#noteZeros(files);
+  }
+
+  /** Lets the cluster or the system simulate the power failure. */
+  async #simulate(node: Node): Promise<string> {
+    const { cluster, system } = this.run;
     if (cluster.powerCut !== undefined) return cluster.powerCut(node);
     if (system.powerLoss === undefined)
       throw new FaultlineError(
@@ -75,31 +89,41 @@ export class PowerFault extends Downing<PowerStart> {
         : Random.fromSeed(luck)
             .fork(node.name)
             .int(2 ** 31);
-    const loss = await cache.cut({ seed, strict: kind === 'unsynced-rename' }).catch((error: unknown) => {
+    const request = { seed, strict: kind === 'unsynced-rename', zeros: this.#leavesZeros };
+    const askedNs = clock.now();
+    const loss = await cache.cut(request).catch((error: unknown) => {
       if (error instanceof FaultlineError && error.code === 'still-open') return error;
       throw error;
     });
     if (loss instanceof FaultlineError) return this.#onlyKilled(node, `kept its unsynced data, as ${loss.message}`);
-    const sinceMs = Math.round((clock.now() - cutNs) / 1e6);
-    const files = loss.files.map((file) =>
-      file.syncedAgoMs === undefined ? file : { ...file, syncedAgoMs: Math.max(0, file.syncedAgoMs - sinceMs) },
-    );
-    const record = { ...loss, files, cutAfterMs: Math.round((cutNs - this.#beganNs) / 1e6), after };
+    const record = { ...recordOf(loss, { beganNs: this.#beganNs, cutNs, askedNs, answeredNs: clock.now() }), after };
     this.#records[node.name] = record;
-    if (loss.hasData) return lossWords(record);
-    return this.#onlyKilled(
-      node,
-      'has written nothing to its data folder, and a power failure affects only that folder',
-    );
+    if (!loss.hasData)
+      return this.#onlyKilled(
+        node,
+        'has written nothing to its data folder, and a power failure affects only that folder',
+      );
+    return lossWords(record) + (this.#leavesZeros ? this.#noteZeros(zeroedDataFiles(loss)) : '');
   }
 
   /** Stops the disk at a step of an update, or else after any write. Returns the step, if one was asked for. */
   async #freeze(cache: WriteCache, steps?: readonly UpdateStep[]): Promise<FileStep | undefined> {
-    const drawn = steps === undefined ? undefined : await cache.freezeAfter(steps, STEP_MS);
-    const taken = drawn ?? (await cache.freezeAfter(['write'], WRITE_MS));
+    const taken = (await this.#freezeAsPlanned(cache, steps)) ?? (await cache.freezeAfter(['write'], WRITE_MS));
     if (taken === undefined) return undefined;
     await this.run.clock.sleep(LAST_SYNC_MS);
     return steps === undefined ? undefined : taken;
+  }
+
+  async #freezeAsPlanned(cache: WriteCache, steps?: readonly UpdateStep[]): Promise<FileStep | undefined> {
+    // Zeros need unsynced data, and many programs write to a log of messages first.
+    if (this.#leavesZeros) return cache.freezeAfter(['write'], STEP_MS, true);
+    return steps && cache.freezeAfter(steps, STEP_MS);
+  }
+
+  /** Returns the evidence. */
+  #noteZeros(files: readonly ZeroedFile[]): string {
+    this.#hasLeftZeros ||= files.length > 0;
+    return zeroWords(files);
   }
 
   #onlyKilled({ name }: Node, why: string): string {

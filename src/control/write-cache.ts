@@ -6,6 +6,8 @@ export interface PowerCut {
   readonly seed?: number | undefined;
   /** Whether a synced file that was renamed gets its old name back if its folder was not synced. */
   readonly strict?: boolean | undefined;
+  /** Whether files keep their new size, with zeros in place of the unsynced data at their end. */
+  readonly zeros?: boolean | undefined;
 }
 
 /** Tracks the changes to a node's data folder that were not synced, so that a power failure can take them back. */
@@ -14,9 +16,10 @@ export interface WriteCache {
   flush(): Promise<void>;
   /**
    * Waits until the program takes one of the steps, and then freezes its changes to files until it is killed, for
-   * at most 2 seconds. Returns undefined if it takes none within `patienceMs`.
+   * at most 2 seconds. Returns undefined if it takes none within `patienceMs`. With `onlyData`, it ignores files
+   * that seem to hold no data, such as logs of messages.
    */
-  freezeAfter(steps: readonly UpdateStep[], patienceMs: number): Promise<FileStep | undefined>;
+  freezeAfter(steps: readonly UpdateStep[], patienceMs: number, onlyData?: boolean): Promise<FileStep | undefined>;
   /**
    * Takes back what was not synced. The program must have exited. Throws FaultlineError `still-open`, and changes
    * nothing, if another process has a file open for writing.

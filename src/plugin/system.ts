@@ -116,7 +116,8 @@ export interface System<Options = unknown> extends LogPatterns {
   promise?(options: unknown, workload?: string, nodes?: number): string | undefined;
   /**
    * Returns what to do after a run with the given parsed options, such as the setting that cures a finding. The keys
-   * are kinds of finding, `invalid` for any other violation, and `valid`.
+   * are kinds of finding, `invalid` for any other violation, `valid`, and `zero-tail` for a node that does not start
+   * because its log ends in zeros.
    */
   advice?(options: unknown, workload: string, nodes?: number): Readonly<Record<string, string>> | undefined;
   /**

@@ -12,7 +12,7 @@ import type { StoredPlan } from '../../store/schema.js';
 import { clusterNeeds } from '../record/provision.js';
 import { nemesisOfFault } from './names.js';
 import { isDeployment, obstaclesTo, whyNotSteered, type Obstacle, type Reason } from './obstacles.js';
-import { cutsPower, hasLayer, LAYER_KINDS, usesLayer } from './power.js';
+import { cutsPower, hasLayer, LAYER_KINDS, usesLayer, ZERO_TAIL } from './power.js';
 
 /** Where a rule comes from. */
 export type Cause =
@@ -89,6 +89,7 @@ export function kindRules(nemesis: Nemesis, circumstances: Circumstances): reado
     ...declaredRules(name, circumstances),
     ...Object.entries(kindNodes).map(([kind, least]) => nodesRule(`${name}/${kind}`, least, circumstances)),
     ...LAYER_KINDS.filter((fault) => nemesisOfFault(fault) === name).map((fault) => layerRule(fault, circumstances)),
+    zeroTailRule(name, circumstances),
     ...needsByKind.map(([kind, needs]) => capabilityRule(`${name}/${kind}`, needs, circumstances)),
     ...needsByKind.map(([kind, needs]) => smallDiskRule(`${name}/${kind}`, needs, nemesis, circumstances)),
     ...kindsIfNamed.map((kind) => ifNamed(`${name}/${kind}`, 'nemesis', 'it runs only if --nemesis names the kind')),
@@ -183,6 +184,16 @@ function layerRule(fault: string, { system, run }: Circumstances): Rule | undefi
     why: `it needs faultline's own file system under the data folder, but ${who} simulates power failures itself`,
     remedy:
       'Use --nemesis power, or test a system without powerLoss on the local cluster, in Docker or with --compose.',
+  });
+}
+
+/** Without the layer, only the system can tell which files may end in zeros. */
+function zeroTailRule(name: string, { system, run }: Circumstances): Rule | undefined {
+  if (name !== nemesisOfFault(ZERO_TAIL)) return undefined;
+  if (usesLayer(system, clusters[run.cluster]) || system.appendOnlyFiles !== undefined) return undefined;
+  return never(ZERO_TAIL, 'layer', {
+    why: `${system.name} does not say which of its files are logs`,
+    remedy: 'Define appendOnlyFiles in the adapter.',
   });
 }
 

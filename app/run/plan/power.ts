@@ -9,6 +9,8 @@ import { nemesisOfFault } from './names.js';
 /** The kinds of fault that must watch a program's calls, which only the layer under its data folder can. */
 export const LAYER_KINDS: readonly string[] = ['power/mid-update', 'power/unsynced-rename'];
 
+export const ZERO_TAIL = 'power/zero-tail';
+
 export const cutsPower = (nemesis: Nemesis | undefined): boolean => nemesis?.needs.includes('power-loss') === true;
 
 /** Whether the system discards its unsynced writes itself. */

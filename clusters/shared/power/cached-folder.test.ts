@@ -92,6 +92,18 @@ class Unmounted implements Subject {
   }
 }
 
+/** A folder with the file `log`, whose first contents are synced. */
+function withLog(text: string) {
+  const subject = new Unmounted();
+  const { folder } = subject;
+  const log = folder.create({ folder: folder.tree.root, name: 'log' }, MAKERS.file);
+  const read = (): string => fs.readFileSync(folder.tree.pathOf(log), 'latin1');
+  const append = (more: string): number => folder.write(log, Buffer.from(more), read().length);
+  append(text);
+  folder.syncFile(log, false);
+  return { subject, folder, log, append, read };
+}
+
 // Other systems refuse names that are not UTF-8.
 describe.runIf(process.platform === 'linux')('the folder with a write cache, against a model', () => {
   afterEach(() => vi.restoreAllMocks());
@@ -147,12 +159,56 @@ describe.runIf(process.platform === 'linux')('the folder with a write cache, aga
     subject.end();
   });
 
+  it('leaves zeros only in place of unsynced bytes, whatever the seed', () => {
+    for (let seed = 0; seed < 40; seed++) {
+      const { folder, log, append, read } = withLog('synced 101\n');
+      append('unsynced 102\n'.repeat(200));
+      const seen = read();
+      const [{ zeros = 0 } = {}] = folder.cut({ seed, zeros: true }).loss.files;
+      const kept = seen.length - zeros;
+      expect([zeros > 0, kept >= 'synced 101\n'.length]).toEqual([true, true]);
+      expect(read()).toBe(seen.slice(0, kept) + '\0'.repeat(zeros));
+      folder.tree.close(log);
+    }
+  });
+
+  it('leaves no zeros in a file that was synced, and counts those in one that was preallocated', () => {
+    const { folder, log, read } = withLog('synced\0\0\0\0\0\0');
+    expect(folder.cut({ seed: 1, zeros: true }).loss.files).toEqual([]);
+    folder.write(log, Buffer.from('more'), 6);
+    expect(folder.cut({ seed: 1, zeros: true }).loss.files).toMatchObject([{ zeros: 4 }]);
+    expect(read()).toBe('synced\0\0\0\0\0\0');
+  });
+
+  it('reports the numbers that were lost and those that were durable, with their ages', () => {
+    const { subject, folder, append } = withLog('k1=101 t=0.250 7\n');
+    subject.perform({ is: 'wait', ms: 5 });
+    append('k1=102\n');
+    subject.perform({ is: 'wait', ms: 2 });
+    expect(folder.cut({}).loss).toMatchObject({
+      files: [{ numbers: [102], changedAgoMs: 2, syncedAgoMs: 7, isTorn: false, zeros: 0 }],
+      durable: [{ path: 'log', numbers: [101], agoMs: 7 }],
+    });
+  });
+
+  it.each([
+    ['survives', 'rename', 'log', { renamedFrom: 'new', size: 0 }],
+    ['is taken back', undefined, 'log', { renamedFrom: undefined }],
+    ['replaces nothing', 'rename', 'other', { renamedFrom: undefined }],
+  ] as const)('says whether an unsynced file replaced another if the rename %s', (_, interrupted, to, expected) => {
+    const { subject, folder } = withLog('old');
+    subject.perform({ is: 'create', path: 'new', kind: 'file' });
+    subject.perform({ is: 'write', file: 'new', at: 0, length: 10, tag: 1 });
+    subject.perform({ is: 'rename', path: 'new', to });
+    expect(folder.cut({}, interrupted).loss.files).toMatchObject([expected]);
+  });
+
   const [file, folder] = [DirtyFile.prototype, CachedFolder.prototype];
   const real = { ...Object.getOwnPropertyDescriptors(file), ...Object.getOwnPropertyDescriptors(folder) };
   const MUTANTS = {
     'forgets a page': () =>
-      vi.spyOn(file, 'keep').mockImplementation(function (this: DirtyFile, descriptor, from, to) {
-        real.keep.value?.call(this, descriptor, from, to - from > 2 * PAGE ? to - PAGE : to);
+      vi.spyOn(file, 'keep').mockImplementation(function (this: DirtyFile, descriptor, from, to, atMs) {
+        real.keep.value?.call(this, descriptor, from, to - from > 2 * PAGE ? to - PAGE : to, atMs);
       }),
     'never makes a truncation durable': () => vi.spyOn(file, 'commitResize').mockReturnValue(),
     'keeps data that depends on a lost truncation': () => vi.spyOn(file, 'loseResize').mockReturnValue(),

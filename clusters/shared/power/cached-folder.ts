@@ -8,7 +8,8 @@ import {
   type UpdateStep,
 } from '../../../src/index.js';
 import { holdsData } from '../../../src/internal.js';
-import { DirtyFile, type Luck } from './dirty-file.js';
+import { DirtyFile, type Luck, type Restored } from './dirty-file.js';
+import { DurableLog } from './durable-log.js';
 import { refusal, shown, Tree, type Entry, type Place } from './tree.js';
 
 /** Changes of this age have reached the disk without a sync, as on Linux. */
@@ -27,14 +28,20 @@ interface Change {
   readonly places: readonly Place[];
   /** Whether it renames a file that was synced. */
   readonly isCareful?: boolean;
+  /** Whether it truncates a file to nothing. */
+  readonly empties?: boolean;
   readonly commit?: () => void;
   readonly undo: () => void;
 }
 
+interface DatedChange extends Change {
+  readonly atMs: number;
+}
+
 /** What a cut does to the changes in the journal. */
 interface CutJournal {
-  readonly undone: readonly Change[];
-  /** The truncations that have reached the disk. */
+  readonly undone: readonly DatedChange[];
+  /** The truncations to nothing that have reached the disk. */
   readonly truncated: readonly Change[];
   /** The renames that survive only because the cut is not strict, and whose folder the program seems never to sync. */
   readonly spared: readonly Change[];
@@ -49,6 +56,8 @@ interface SeenFile {
 /** What a cut took back, with the entries and names that the kernel must forget. */
 export interface Cut {
   readonly loss: PowerLoss;
+  /** The moment from which the ages in `loss` are counted. */
+  readonly atMs: number;
   readonly entries: ReadonlySet<Entry>;
   readonly places: readonly Place[];
 }
@@ -64,18 +73,20 @@ export class CachedFolder {
   onStep: (step: FileStep) => void = () => undefined;
   readonly #nowMs: () => number;
   readonly #dirty = new Map<Entry, DirtyFile>();
-  #journal: (Change & { readonly atMs: number })[] = [];
+  #journal: DatedChange[] = [];
   readonly #journaled = new Set<Entry>();
   #syncedMs = new WeakMap<Entry, number>();
   /** The same by path, for a file that was removed and created again. */
   readonly #pathSyncedMs = new Map<string, number>();
   /** For each folder, how often a synced file was renamed to each name since the folder itself was synced. */
   #renames = new WeakMap<Entry, Map<string, number>>();
+  readonly #durable: DurableLog;
   #keptBytes = 0;
   #hasData = false;
 
   constructor(folder: string, nowMs: () => number) {
     this.tree = new Tree(folder);
+    this.#durable = new DurableLog(this.tree);
     this.#nowMs = nowMs;
   }
 
@@ -107,7 +118,9 @@ export class CachedFolder {
       throw error;
     }
     this.#hasData ||= holdsData(step.to);
-    const isCareful = !this.#dirty.has(entry);
+    const dirty = this.#dirty.get(entry);
+    if (dirty !== undefined && replaced !== undefined) dirty.replacement = step;
+    const isCareful = dirty === undefined;
     const counts = this.#renames.get(to.folder) ?? new Map<string, number>();
     if (isCareful) this.#renames.set(to.folder, counts.set(to.name, (counts.get(to.name) ?? 0) + 1));
     const undo = (): void => {
@@ -147,6 +160,7 @@ export class CachedFolder {
       step: to < from && place !== undefined ? { step: 'truncate', path: shown(place) } : undefined,
       entries: [file],
       places: [],
+      empties: to === 0,
       commit: () => dirty.commitResize(from, to),
       undo: () => dirty.loseResize(from, to),
     });
@@ -157,7 +171,7 @@ export class CachedFolder {
     const dirty = this.#dirty.get(file);
     const hasGrown = (): boolean => dirty?.size !== fs.fstatSync(this.tree.open(file)).size;
     if (this.#journaled.has(file) || (dirty !== undefined && (!isDataOnly || hasGrown()))) this.#commit();
-    this.#clean(file);
+    this.#makeDurable(file);
     this.#syncedMs.set(file, this.#nowMs());
     const place = this.tree.placeOf(file);
     if (place === undefined) return;
@@ -178,7 +192,7 @@ export class CachedFolder {
     const dueMs = this.#nowMs() - ageMs;
     const due = [...this.#dirty].filter(([, { sinceMs }]) => sinceMs <= dueMs);
     if (due.length > 0 || (this.#journal[0]?.atMs ?? Infinity) <= dueMs) this.#commit();
-    for (const [file] of due) this.#clean(file);
+    for (const [file] of due) this.#makeDurable(file);
   }
 
   /** Makes everything durable, and starts a new account of syncs and data. */
@@ -186,6 +200,7 @@ export class CachedFolder {
     this.writeBack(0);
     this.#syncedMs = new WeakMap();
     this.#pathSyncedMs.clear();
+    this.#durable.clear();
     this.#renames = new WeakMap();
     this.#hasData = false;
   }
@@ -194,45 +209,49 @@ export class CachedFolder {
    * Takes back what is not durable. `interrupted` is the last step of an update, which gets its worst case: the new
    * pages of an overwrite without the new size, or the journal without the data.
    */
-  cut({ seed, strict = false }: PowerCut, interrupted?: UpdateStep): Cut {
+  cut({ seed, strict = false, zeros = false }: PowerCut, interrupted?: UpdateStep): Cut {
+    const atMs = this.#nowMs();
     const random = seed === undefined ? undefined : Random.fromSeed(seed);
-    const { undone, truncated, spared } = this.#cutJournal(random, strict, interrupted);
+    const interruptsJournal = interrupted !== undefined && !DATA_STEPS.includes(interrupted);
+    // A file's new size reaches the disk only after all that precedes it in the journal.
+    const { undone, truncated, spared } = this.#cutJournal(random, strict, interruptsJournal || zeros);
     const changed = [...this.#dirty.keys(), ...this.#journaled];
     const before = this.#dirtyFilesAsSeen();
 
     for (const change of undone.toReversed()) change.undo();
     this.#commit();
-    const files = this.#loseWrites(before, luckOf(random, interrupted));
+    const files = this.#loseWrites(before, luckOf(random, interrupted, zeros), zeros, atMs);
     this.#renames = new WeakMap();
 
     const names = undone.filter(({ places }) => places.length > 0);
     const loss = {
-      files: files.toSorted((a, b) => b.writes - a.writes).slice(0, MOST_LISTED),
+      files: files.toSorted(byImportance).slice(0, MOST_LISTED),
       fileCount: files.length,
       names: latestSteps(names),
       nameCount: names.length,
+      namesAgoMs: names[0] && atMs - names[0].atMs,
+      durable: this.#durable.list(atMs),
       truncated: latestSteps(truncated),
       spared: latestSteps(spared),
       hasData: this.#hasData,
     };
     const places = distinctPlaces(undone);
-    return { loss, places, entries: new Set([...changed, ...places.map(({ folder }) => folder)]) };
+    return { loss, atMs, places, entries: new Set([...changed, ...places.map(({ folder }) => folder)]) };
   }
 
   /** Decides how much of the journal has reached the disk, and removes the rest from it. */
-  #cutJournal(random: Random | undefined, isStrict: boolean, interrupted: UpdateStep | undefined): CutJournal {
+  #cutJournal(random: Random | undefined, isStrict: boolean, keepsAll: boolean): CutJournal {
     const journal = this.#journal;
     // Always drawn, so that the later draws do not depend on the other arguments.
     const keptByLuck = random?.pick([0, journal.length, random.int(journal.length + 1)]) ?? 0;
     // Unless the cut is strict, the rename of a synced file survives without a sync of its folder.
     const keptByLenience = isStrict ? 0 : journal.findLastIndex(({ isCareful }) => isCareful === true) + 1;
-    const interruptsJournal = interrupted !== undefined && !DATA_STEPS.includes(interrupted);
     let kept = isStrict ? 0 : Math.max(keptByLenience, keptByLuck);
-    if (interruptsJournal || this.#lacksRoom()) kept = journal.length;
+    if (keepsAll || this.#lacksRoom()) kept = journal.length;
     this.#journal = journal.slice(0, kept);
     return {
       undone: journal.slice(kept),
-      truncated: this.#journal.filter(({ step }) => step?.step === 'truncate'),
+      truncated: this.#journal.filter(({ empties }) => empties === true),
       spared: journal.slice(0, keptByLenience).filter((change) => this.#lacksFolderSync(change)),
     };
   }
@@ -248,25 +267,32 @@ export class CachedFolder {
   }
 
   /** Takes back the unsynced data of every file, and returns the files that lost some. */
-  #loseWrites(before: ReadonlyMap<Entry, SeenFile>, luck: Luck): readonly LostFile[] {
+  #loseWrites(before: ReadonlyMap<Entry, SeenFile>, luck: Luck, leavesZeros: boolean, atMs: number): LostFile[] {
     const lost: LostFile[] = [];
     for (const [file, dirty] of [...this.#dirty]) {
       const seen = before.get(file);
       const place = this.tree.placeOf(file);
-      // A file that has no name any more is lost as a whole.
-      const bytes = place === undefined ? (seen?.size ?? 0) : dirty.restore(this.tree.open(file), luck);
+      const { sinceMs, ...restored } =
+        place === undefined
+          ? lostAsWhole(dirty, seen?.size ?? 0)
+          : dirty.restore(this.tree.open(file), luck, leavesZeros);
       this.tree.close(file);
       this.#clean(file);
-      const path = seen?.path ?? (place && shown(place));
-      if (path === undefined || bytes === 0) continue;
-      lost.push({ path, writes: dirty.writes, bytes, syncedAgoMs: this.#syncedAgoMs(file, path) });
+      const pathNow = place && shown(place);
+      const path = seen?.path ?? pathNow;
+      if (path === undefined || restored.bytes === 0) continue;
+      const { writes, replacement } = dirty;
+      const syncedMs = this.#syncedMs.get(file) ?? this.#pathSyncedMs.get(path);
+      lost.push({
+        path,
+        writes,
+        ...restored,
+        syncedAgoMs: syncedMs === undefined ? undefined : atMs - syncedMs,
+        changedAgoMs: atMs - sinceMs,
+        renamedFrom: replacement?.to === pathNow ? replacement?.path : undefined,
+      });
     }
     return lost;
-  }
-
-  #syncedAgoMs(file: Entry, path: string): number | undefined {
-    const syncedMs = this.#syncedMs.get(file) ?? this.#pathSyncedMs.get(path);
-    return syncedMs === undefined ? undefined : Math.round(this.#nowMs() - syncedMs);
   }
 
   /** Whether the program has replaced the file twice without syncing its folder in between. */
@@ -299,9 +325,14 @@ export class CachedFolder {
     const dirty = this.#dirty.get(file) ?? new DirtyFile(descriptor, this.#nowMs());
     this.#dirty.set(file, dirty);
     this.#keptBytes -= dirty.keptBytes;
-    dirty.keep(descriptor, from, to);
+    dirty.keep(descriptor, from, to, this.#nowMs());
     this.#keptBytes += dirty.keptBytes;
     return dirty;
+  }
+
+  #makeDurable(file: Entry): void {
+    this.#durable.note(file, this.#nowMs(), this.#dirty.get(file)?.lastEnd);
+    this.#clean(file);
   }
 
   #clean(file: Entry): void {
@@ -324,11 +355,20 @@ export class CachedFolder {
 }
 
 /** In half of the seeded cuts, some of the unsynced data survives. */
-function luckOf(random: Random | undefined, interrupted: UpdateStep | undefined): Luck {
+function luckOf(random: Random | undefined, interrupted: UpdateStep | undefined, leavesZeros: boolean): Luck {
   if (interrupted === 'overwrite') return { size: () => 0, page: () => 1 };
   const isPartial = random !== undefined && random.float() < 0.5;
   const chance = isPartial ? () => random.float() : () => 0;
-  return { size: chance, page: chance };
+  return { size: chance, page: leavesZeros ? () => 0 : chance };
+}
+
+/** A file that has no name any more is lost as a whole. */
+function lostAsWhole({ sinceMs }: DirtyFile, bytes: number): Restored {
+  return { bytes, size: 0, sinceMs, numbers: [], isTorn: false, zeros: 0 };
+}
+
+function byImportance(a: LostFile, b: LostFile): number {
+  return Number(holdsData(b.path)) - Number(holdsData(a.path)) || b.writes - a.writes;
 }
 
 function distinctPlaces(changes: readonly Change[]): readonly Place[] {

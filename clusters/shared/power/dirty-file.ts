@@ -1,7 +1,11 @@
 import * as fs from 'node:fs';
+import type { FileStep } from '../../../src/index.js';
+import { latestNumbers, numbersIn, textBetween } from './numbers.js';
 
 export const PAGE = 4096;
 const SECTOR = 512;
+/** How many of a file's lost pages are searched for numbers. */
+const MAX_READ_PAGES = 16;
 const ZEROS = Buffer.alloc(0);
 const ZERO_PAGE = Buffer.alloc(PAGE);
 const READ = Buffer.alloc(PAGE);
@@ -9,10 +13,27 @@ const READ = Buffer.alloc(PAGE);
 /** Numbers from 0 to 1 for a file's size and for each page. The higher, the more has reached the disk by chance. */
 export type Luck = Readonly<Record<'size' | 'page', () => number>>;
 
+/** What a cut did to a file. `LostFile` describes the fields. */
+export interface Restored {
+  readonly bytes: number;
+  readonly size: number;
+  /** When the oldest change was made that was taken back. */
+  readonly sinceMs: number;
+  readonly numbers: readonly number[];
+  readonly isTorn: boolean;
+  readonly zeros: number;
+}
+
+/** An overwritten page that was taken back. */
+interface LostPage {
+  readonly durable: Buffer;
+  readonly unsynced: Buffer;
+}
+
 /** The durable state of a file that has changed since its last sync. Only the pages that differ are kept. */
 export class DirtyFile {
-  /** The number of writes and truncations. */
-  writes = 0;
+  /** The rename by which it has replaced another file, if any. */
+  replacement: FileStep | undefined;
   /** The memory that its pages take. */
   keptBytes = 0;
   /** The durable size. */
@@ -21,6 +42,8 @@ export class DirtyFile {
   readonly #pages = new Map<number, Buffer>();
   /** Nothing that was written from here on can be on the disk, because it depends on a resize that is not. */
   #limit = Infinity;
+  /** When each write or truncation was made, and where the bytes end that it changed. */
+  readonly #changes: { readonly atMs: number; readonly end: number }[] = [];
 
   constructor(
     descriptor: number,
@@ -29,9 +52,19 @@ export class DirtyFile {
     this.size = fs.fstatSync(descriptor).size;
   }
 
+  /** The number of writes and truncations. */
+  get writes(): number {
+    return this.#changes.length;
+  }
+
+  /** Where the last change ended. */
+  get lastEnd(): number | undefined {
+    return this.#changes.at(-1)?.end;
+  }
+
   /** Must precede every change of the bytes from `from` to `to`. */
-  keep(descriptor: number, from: number, to: number): void {
-    this.writes++;
+  keep(descriptor: number, from: number, to: number, atMs: number): void {
+    this.#changes.push({ atMs, end: to });
     for (let page = from - (from % PAGE); from < to && page < to; page += PAGE) {
       if (this.#pages.has(page)) continue;
       const length = page < this.size ? fs.readSync(descriptor, READ, 0, Math.min(PAGE, this.size - page), page) : 0;
@@ -56,28 +89,72 @@ export class DirtyFile {
 
   /**
    * Restores the durable state, except for what survives by luck: single pages, and the start of what was appended.
-   * Returns how many bytes were taken back.
+   * With `leavesZeros`, the file keeps its size, and the end of what was appended reads as zeros.
    */
-  restore(descriptor: number, luck: Luck): number {
+  restore(descriptor: number, luck: Luck, leavesZeros = false): Restored {
     const { size } = fs.fstatSync(descriptor);
     const most = Math.max(this.size, Math.min(size, this.#limit));
-    const reach = this.size + (most - this.size) * Math.max(0, luck.size() * 2.5 - 1.25);
-    const end = reach >= most ? most : Math.max(this.size, reach - (reach % SECTOR));
+    const byLuck = this.#survivingEnd(most, luck);
+    const end = leavesZeros && byLuck === most ? this.size : byLuck;
+    const tail = textBetween(descriptor, end, size);
     fs.ftruncateSync(descriptor, end);
-    let bytes = Math.max(0, size - end);
+    const { lost, isTorn } = this.#restorePages(descriptor, end, luck);
+    const newSize = leavesZeros ? most : end;
+    fs.ftruncateSync(descriptor, newSize);
+
+    const bytes = Math.max(0, size - end) + sum(lost.map(({ durable }) => durable.length));
+    const isOnlyTail = lost.length === 0 && this.#limit === Infinity;
+    const firstLost = isOnlyTail ? this.#changes.find((change) => change.end > end) : undefined;
+    return {
+      // A truncation that is taken back counts even if it removed only zeros.
+      bytes: Math.max(bytes, end - size),
+      size: newSize,
+      sinceMs: firstLost?.atMs ?? this.sinceMs,
+      numbers: latestNumbers([...lost.slice(-MAX_READ_PAGES).flatMap(numbersLostWith), ...numbersIn(tail)]),
+      isTorn,
+      zeros: leavesZeros ? newSize - end + sum(lost.map(zerosLeftIn)) : 0,
+    };
+  }
+
+  /** How far the data reaches that is on the disk, if the file can be at most `most` bytes long. */
+  #survivingEnd(most: number, luck: Luck): number {
+    const reach = this.size + (most - this.size) * Math.max(0, luck.size() * 2.5 - 1.25);
+    return reach >= most ? most : Math.max(this.size, reach - (reach % SECTOR));
+  }
+
+  #restorePages(descriptor: number, end: number, luck: Luck): { lost: readonly LostPage[]; isTorn: boolean } {
+    const lost: LostPage[] = [];
+    let isTorn = false;
     for (const [page, old] of this.#pages) {
       const length = Math.min(PAGE, this.size - page);
+      if (length <= 0) continue;
       // A size grows on the disk only after the data that it covers.
-      if (length <= 0 || (length < PAGE && end > this.size)) continue;
-      if (page + length <= this.#limit && luck.page() > 0.5) continue;
+      const precedesNewData = length < PAGE && end > this.size;
+      const survives = precedesNewData || (page + length <= this.#limit && luck.page() > 0.5);
       const durable = Buffer.concat([old], length);
-      const current = Buffer.alloc(length);
-      fs.readSync(descriptor, current, 0, length, page);
-      if (durable.equals(current)) continue;
+      const unsynced = Buffer.alloc(length);
+      fs.readSync(descriptor, unsynced, 0, length, page);
+      if (durable.equals(unsynced)) continue;
+      isTorn ||= survives;
+      if (survives) continue;
       if (fs.writeSync(descriptor, durable, 0, length, page) < length) throw new Error('a page cannot be restored');
-      bytes += length;
+      lost.push({ durable, unsynced });
     }
-    // A truncation that is taken back counts even if it removed only zeros.
-    return Math.max(bytes, end - size);
+    return { lost, isTorn };
   }
+}
+
+function numbersLostWith({ durable, unsynced }: LostPage): readonly number[] {
+  const kept = new Set(numbersIn(durable.toString('latin1')));
+  return numbersIn(unsynced.toString('latin1')).filter((number) => !kept.has(number));
+}
+
+/** A preallocated log does not grow, but the records that it loses leave zeros too. */
+function zerosLeftIn({ durable, unsynced }: LostPage): number {
+  const lastData = (page: Buffer): number => page.findLastIndex((byte) => byte !== 0);
+  return Math.max(0, lastData(unsynced) - lastData(durable));
+}
+
+function sum(counts: readonly number[]): number {
+  return counts.reduce((total, count) => total + count, 0);
 }

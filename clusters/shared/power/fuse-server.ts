@@ -11,6 +11,7 @@ import {
   type UpdateStep,
   type WriteCache,
 } from '../../../src/index.js';
+import { holdsData } from '../../../src/internal.js';
 import { readOrEmpty } from '../fallback.js';
 import type { CachedFolder } from './cached-folder.js';
 import { PAGE } from './dirty-file.js';
@@ -78,7 +79,7 @@ export class FuseServer implements WriteCache {
     this.#folder.flush();
   }
 
-  freezeAfter(steps: readonly UpdateStep[], patienceMs: number): Promise<FileStep | undefined> {
+  freezeAfter(steps: readonly UpdateStep[], patienceMs: number, onlyData = false): Promise<FileStep | undefined> {
     return new Promise((resolve) => {
       const end = (step?: FileStep): void => {
         clearTimeout(timer);
@@ -88,6 +89,7 @@ export class FuseServer implements WriteCache {
       const timer = setTimeout(end, patienceMs);
       this.#folder.onStep = (taken) => {
         if (!steps.includes(taken.step)) return;
+        if (onlyData && !holdsData(taken.path)) return;
         this.#waiting ??= new Map();
         this.#interrupted = taken.step;
         clearTimeout(this.#thawTimer);
@@ -98,6 +100,7 @@ export class FuseServer implements WriteCache {
   }
 
   async cut(request: PowerCut): Promise<PowerLoss> {
+    const beganNs = this.#clock.now();
     const interrupted = request.seed === undefined ? undefined : this.#interrupted;
     this.#thaw();
     // The changed pages of a mapped file arrive only when it is closed.
@@ -107,13 +110,13 @@ export class FuseServer implements WriteCache {
       throw new FaultlineError('still-open', `another process is still writing to ${open().slice(0, 3).join(', ')}`);
     });
     if (this.#blind > 0) this.#folder.writeBack(0);
-    const { loss, places, entries } = this.#folder.cut(request, interrupted);
+    const { loss, places, entries, atMs } = this.#folder.cut(request, interrupted);
     for (const { folder, name } of places) {
       const text = Buffer.from(`${name}\0`, 'latin1');
       await this.#notify(FORGET_NAME, Buffer.concat([pack(BigInt(folder.id), name.length, 0), text]));
     }
     for (const { id } of entries) await this.#notify(FORGET_FILE, pack(BigInt(id), 0n, 0n));
-    return loss;
+    return { ...loss, delays: { beforeMs: atMs - beganNs / 1e6, afterMs: this.#clock.now() / 1e6 - atMs } };
   }
 
   #receive(request: Request): void {

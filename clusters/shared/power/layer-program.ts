@@ -73,7 +73,7 @@ function main(folder: string, mountPoint: string): void {
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, end);
   const perform = dispatcher(LAYER_REQUESTS, {
     flush: () => server.flush(),
-    freezeAfter: ({ steps, patienceMs }) => server.freezeAfter(steps, patienceMs),
+    freezeAfter: ({ steps, patienceMs, onlyData }) => server.freezeAfter(steps, patienceMs, onlyData),
     cut: (request) => server.cut(request),
   });
   serveStandardInput(perform, (error) => {

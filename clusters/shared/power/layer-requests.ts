@@ -4,12 +4,28 @@ import { DONE, maybe, request } from '../helpers/requests.js';
 
 const step = z.object({ step: z.enum(UPDATE_STEPS), path: z.string(), to: z.string().optional() });
 const steps = z.array(step).readonly();
-const file = z.object({ path: z.string(), writes: z.int(), bytes: z.int(), syncedAgoMs: z.number().optional() });
+const numbers = z.array(z.int()).readonly();
+const file = z.object({
+  path: z.string(),
+  writes: z.int(),
+  bytes: z.int(),
+  syncedAgoMs: z.number().optional(),
+  changedAgoMs: z.number().optional(),
+  numbers: numbers.optional(),
+  isTorn: z.boolean().optional(),
+  zeros: z.int().optional(),
+  renamedFrom: z.string().optional(),
+  size: z.int().optional(),
+});
+const durableFile = z.object({ path: z.string(), agoMs: z.number(), numbers });
 const loss = z.object({
   files: z.array(file).readonly(),
   fileCount: z.int(),
   names: steps,
   nameCount: z.int(),
+  namesAgoMs: z.number().optional(),
+  durable: z.array(durableFile).readonly().optional(),
+  delays: z.object({ beforeMs: z.number(), afterMs: z.number() }).optional(),
   truncated: steps,
   spared: steps,
   hasData: z.boolean(),
@@ -22,9 +38,13 @@ const REPLY_MS = 60_000;
 export const LAYER_REQUESTS = {
   flush: request({}, DONE, REPLY_MS),
   freezeAfter: request(
-    { steps: z.array(z.enum(UPDATE_STEPS)).readonly(), patienceMs: z.number() },
+    { steps: z.array(z.enum(UPDATE_STEPS)).readonly(), patienceMs: z.number(), onlyData: z.boolean().optional() },
     maybe(step),
     REPLY_MS,
   ),
-  cut: request({ seed: z.number().optional(), strict: z.boolean().optional() }, loss, REPLY_MS),
+  cut: request(
+    { seed: z.number().optional(), strict: z.boolean().optional(), zeros: z.boolean().optional() },
+    loss,
+    REPLY_MS,
+  ),
 };

@@ -55,7 +55,7 @@ export async function connectLayer({ onLost, ...ends }: LayerOptions): Promise<W
   const watch = setInterval(ping, PING_EVERY_MS).unref();
   return {
     flush: () => layer.flush().catch(lose),
-    freezeAfter: (steps, patienceMs) => layer.freezeAfter({ steps, patienceMs }).catch(lose),
+    freezeAfter: (steps, patienceMs, onlyData) => layer.freezeAfter({ steps, patienceMs, onlyData }).catch(lose),
     cut: (request) => {
       cuts++;
       return layer
