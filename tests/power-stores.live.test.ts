@@ -45,6 +45,16 @@ describe.concurrent('a power failure', { timeout: 300_000 }, () => {
     await test(context, 'redis', '--nodes 1 --nemesis power -o fsync=always', EXIT.valid);
   });
 
+  it('keeps Redis from starting if it leaves zeros', { tags: 'long' }, async (context) => {
+    const output = await test(context, 'redis', '--nodes 1 --nemesis power/zero-tail -o fsync=always', EXIT.invalid);
+    context.expect(output).toMatch(/Bad file format.* did not start .* zero bytes at the end of \S+\.aof/);
+    context.expect(output).toContain('aof-load-corrupt-tail-max-size');
+  });
+
+  it('costs etcd nothing if it leaves zeros', { tags: 'long' }, async (context) => {
+    await test(context, 'etcd', '--nodes 3 --nemesis power/zero-tail', EXIT.valid);
+  });
+
   it('costs NATS confirmed records of a log by default', async (context) => {
     const run = runner(context, 'nats', '--nodes 1 --workload log --nemesis power --name log');
     const results = () => readFileSync(join(folder, 'log/latest/results.json'), 'utf8');

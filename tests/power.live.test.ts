@@ -101,6 +101,12 @@ describe.skipIf(obstacle).concurrent(titled('power failures of a small server', 
     expect(text).toMatch(/was acknowledged at .*power cut at/);
   });
 
+  it('do not ask for syncs of one that syncs, and drops a write in recovery', { tags: 'long' }, async () => {
+    const { code, text } = await shortTest('forgets');
+    expect(code, text).toBe(EXIT.invalid);
+    expect(text).toMatch(/recovery lost the write/);
+  });
+
   it('do not accuse one that writes a new file, syncs and renames it', async () => {
     const { code, text } = await shortTest('renames');
     expect(code, text).toBe(EXIT.valid);

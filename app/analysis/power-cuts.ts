@@ -10,27 +10,67 @@ import { printable } from '../shared/text.js';
 
 const step = z.object({ step: z.enum(UPDATE_STEPS), path: z.string(), to: z.string().optional() });
 const steps = z.array(step).catch([]);
-const file = z.object({ path: z.string(), writes: z.number(), syncedAgoMs: z.number().optional() });
+const numbers = z.array(z.number()).catch([]);
+const file = z.object({
+  path: z.string(),
+  writes: z.number(),
+  syncedAgoMs: z.number().optional(),
+  changedAgoMs: z.number().optional(),
+  numbers,
+  isTorn: z.boolean().optional(),
+  zeros: z.number().optional(),
+  renamedFrom: z.string().optional(),
+  size: z.number().optional(),
+});
+const durableFile = z.object({ path: z.string(), agoMs: z.number(), numbers });
 
 /** Reads a `PowerRecord`. A part of the wrong form counts as missing. */
 const record = z.object({
   cutAfterMs: z.number(),
+  cutAtNs: z.number().optional().catch(undefined),
+  errorMs: z.number().catch(0),
   after: step.optional().catch(undefined),
   files: z.array(file).catch([]),
   fileCount: z.number().catch(0),
   names: steps,
   nameCount: z.number().catch(0),
+  namesAgoMs: z.number().optional().catch(undefined),
+  durable: z.array(durableFile).optional().catch(undefined),
   truncated: steps,
   spared: steps,
 });
+type CutRecord = z.infer<typeof record>;
+
+/** A file that lost writes. `LostFile` describes the other fields. */
+export interface CutFile extends Omit<z.infer<typeof file>, 'syncedAgoMs' | 'changedAgoMs'> {
+  /** Undefined if the file was not synced since the load began. */
+  readonly synced: number | undefined;
+  /** No change that was taken back is older than this. It is -Infinity if the run did not record that. */
+  readonly changed: number;
+}
+
+export interface DurableCutFile {
+  readonly path: string;
+  /** When it became durable, at the latest. */
+  readonly time: number;
+  readonly numbers: readonly number[];
+}
 
 /** What a power failure did to one node. Times are in nanoseconds on the run's clock. */
-export interface NodeCut extends Omit<z.infer<typeof record>, 'files'> {
+export interface NodeCut extends Pick<
+  CutRecord,
+  'after' | 'fileCount' | 'names' | 'nameCount' | 'truncated' | 'spared'
+> {
   readonly fault: RecordedFault;
   readonly node: string;
   readonly time: number;
-  /** `synced` is undefined if the file was not synced since the load began. */
-  readonly files: readonly { readonly path: string; readonly writes: number; readonly synced: number | undefined }[];
+  /** How imprecise the times of its files are. */
+  readonly errorNs: number;
+  readonly files: readonly CutFile[];
+  /** Like `changed` of a file, for `names`. */
+  readonly namesChanged: number;
+  /** Undefined if the run did not record them. */
+  readonly durable: readonly DurableCutFile[] | undefined;
 }
 
 /** The power failures that recorded what they took back, in order. */
@@ -43,15 +83,29 @@ export function powerCutsOf(ops: readonly Op[], faults: readonly RecordedFault[]
     return Object.entries(power).flatMap(([node, value]) => {
       const { data } = record.safeParse(value);
       if (data === undefined) return [];
-      const time = began + data.cutAfterMs * NS_PER_MS;
-      const files = data.files.map(({ path, writes, syncedAgoMs }) => ({
-        path,
-        writes,
-        synced: syncedAgoMs === undefined ? undefined : time - syncedAgoMs * NS_PER_MS,
-      }));
-      return [{ ...data, fault, node, time, files }];
+      return { fault, node, ...dated(data, began) };
     });
   });
+}
+
+/** Turns the ages in a record into times. */
+function dated(data: CutRecord, began: number): Omit<NodeCut, 'fault' | 'node'> {
+  const time = data.cutAtNs ?? began + data.cutAfterMs * NS_PER_MS;
+  const errorNs = data.errorMs * NS_PER_MS;
+  const latest = (agoMs: number): number => time - agoMs * NS_PER_MS;
+  const earliest = (agoMs = Infinity): number => latest(agoMs) - errorNs;
+  return {
+    ...data,
+    time,
+    errorNs,
+    files: data.files.map(({ syncedAgoMs, changedAgoMs, ...rest }) => ({
+      ...rest,
+      synced: syncedAgoMs === undefined ? undefined : latest(syncedAgoMs),
+      changed: earliest(changedAgoMs),
+    })),
+    namesChanged: earliest(data.namesAgoMs),
+    durable: data.durable?.map(({ agoMs, ...rest }) => ({ ...rest, time: latest(agoMs) })),
+  };
 }
 
 /** A program's file name, short and safe to print. */

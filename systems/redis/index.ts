@@ -2,7 +2,7 @@ import { FaultlineError, messageOf, waitUntil, type Node, type Run, type System 
 import { REDIS_LOGS } from '../shared/log-patterns.js';
 import { sentinelConfig, serverConfig } from './config.js';
 import { askOnce } from './connection.js';
-import { FAILOVER_LOSS, fsyncLoss } from './power.js';
+import { FAILOVER_LOSS, fsyncLoss, ZERO_TAIL_ADVICE } from './power.js';
 import { diskAdvice, failoverAdvice, promiseFor } from './promises.js';
 import { redisClients } from './redis-client.js';
 import { redisOptions } from './redis-options.js';
@@ -41,8 +41,10 @@ export const redisSystem: System = {
   ...REDIS_LOGS,
   packages: ['redis-server', 'redis-sentinel'],
   promise: (_, workload) => promiseFor(workload),
-  advice: (options, _, nodes) =>
-    nodes === 1 ? diskAdvice(survivesPower(options, nodes)) : failoverAdvice(unusedReliefs(options)),
+  advice: (options, _, nodes) => ({
+    ...(nodes === 1 ? diskAdvice(survivesPower(options, nodes)) : failoverAdvice(unusedReliefs(options))),
+    ...ZERO_TAIL_ADVICE,
+  }),
   onlyIfNamed: { race: 'Redis servers hold no elections, because the sentinels choose the primary' },
   survivesPower,
   start: startNode,

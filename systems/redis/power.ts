@@ -11,6 +11,13 @@ export const CLUSTER_POWER_RISK =
   'Redis Cluster does not sync every change of nodes.conf, so a member may forget its cluster or fail to start; ' +
   'keep a copy of that file';
 
+/** What to do if a server does not start because of zeros. `aof-load-truncated` covers only a file that ends early. */
+export const ZERO_TAIL_ADVICE = {
+  'zero-tail':
+    'Redis does not load an append-only file that ends in zeros. With Redis 8.4 or later, set ' +
+    'aof-load-corrupt-tail-max-size, for example to 1mb. Otherwise, repair the file with redis-check-aof --fix.',
+};
+
 /** Explains what an `appendfsync` other than `always` may lose. */
 export function fsyncLoss(appendfsync: string): string {
   const writes = appendfsync === 'everysec' ? 'the last second of writes' : 'the writes of the last 30 seconds';

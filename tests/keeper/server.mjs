@@ -9,6 +9,7 @@ const text = fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : '';
 const whole = text.slice(0, text.lastIndexOf('\n') + 1);
 if (whole !== text) fs.truncateSync(file, whole.length);
 const entries = whole.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line)]));
+if (way === 'forgets') entries.pop();
 const lineOf = (entry) => `${JSON.stringify(entry)}\n`;
 
 function sync(path) {
@@ -28,6 +29,10 @@ const WAYS = {
     const descriptor = fs.openSync(file, 'a');
     fs.writeSync(descriptor, lineOf(entry));
     fs.fsync(descriptor, () => fs.closeSync(descriptor));
+  },
+  forgets: (entry) => {
+    fs.appendFileSync(file, lineOf(entry));
+    sync(file);
   },
   'in-place': () => writeAll(file),
   renames: () => {

@@ -28,9 +28,10 @@ function cutRow({ time, node, after, files, fileCount, names, nameCount, truncat
   const more = (count: number, noun: string): readonly string[] => (count > 0 ? [`and ${plural(count, noun)}`] : []);
   const lost = [
     ...truncated.map(({ path }) => `the contents of ${showPath(path)}, which had been truncated`),
-    ...files.map(({ path, writes, synced }) => {
+    ...files.map(({ path, writes, synced, zeros = 0 }) => {
       const when = synced === undefined ? 'never synced under load' : `last synced at ${showTime(synced)}`;
-      return `${showPath(path)}: ${plural(writes, 'unsynced write')}, ${when}`;
+      const tail = zeros === 0 ? '' : `, replaced by ${plural(zeros, 'zero byte')}`;
+      return `${showPath(path)}: ${plural(writes, 'unsynced write')}${tail}, ${when}`;
     }),
     ...more(fileCount - files.length, 'more file'),
     ...names.map(stepWords),

@@ -70,7 +70,12 @@ describe('the cause of a stuck run', () => {
       [],
       { nodes: [{ name: 'n1', unexpectedExits: [exit] }], troubles: ['not up after healing: n2: no answer'] },
     ],
-    ['Nothing succeeded after a power failure in which n2 lost writes to members.', powerCut(1.1), { nodes }],
+    [
+      'Nothing succeeded after a power failure. The cut took back unsynced writes to the file log on n2 ' +
+        '(last synced at 1.1 s) and the file members on n2',
+      powerCut(1.1),
+      { nodes },
+    ],
     [`The clients' most common error`, [...powerCut(1.1), ...call(5, 'read')], { nodes }],
     ['n1 did not come back', [], { troubles: ['not up after healing: n1: no answer'] }],
     [`The clients' most common error was "busy".`, [], { exercised: { elections: 80, electionsWon: 60 } }],

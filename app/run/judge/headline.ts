@@ -13,7 +13,9 @@ import type { StoredAnomaly, StoredChecker, StoredPlan } from '../../store/schem
 import { goneIn } from '../record/gone-servers.js';
 import { LAG_ADVICE } from './lag-advice.js';
 import { LOGGED } from './log-findings.js';
-import { lossStory, outageStory, powerAdvice } from './power-story.js';
+import { powerAdvice } from './power-advice.js';
+import { failedStartStory, outageStory } from './power-outage.js';
+import { lossStory } from './power-story.js';
 import type { Diagnosis, Evidence, FaultFree, Headline } from './evidence.js';
 import { stuckCause } from './stuck-cause.js';
 import { isAboutTerms } from './term-findings.js';
@@ -57,8 +59,8 @@ function validHeadline(plan: StoredPlan, evidence: Evidence): Headline {
   const ofSystem = plan.advice?.valid;
   // A report adds this itself, but only to a verdict that has no advice.
   const usual = ofSystem !== undefined && evidence.results.faults.length === 0 ? UNDER_FAULTS : undefined;
-  const ofRun = powerAdvice(evidence) ?? validAdvice(plan, evidence) ?? usual;
-  const advice = [ofRun, ofSystem].filter(Boolean).join(' ');
+  const ofRun = validAdvice(plan, evidence) ?? usual;
+  const advice = [powerAdvice(evidence), ofRun, ofSystem].filter(Boolean).join(' ');
   return advice === '' ? { headline } : { headline, advice };
 }
 
@@ -96,8 +98,10 @@ async function invalidHeadline(
   const headline = checker ? resultAnswer({ ...checker, anomalies: findings }).sentence : '';
   const logged = findings.find(isLogged);
   const isDecidedByLogs = logged !== undefined && logged === checker?.anomalies[0];
-  if (isDecidedByLogs)
-    return { headline, cause: String(checker.details?.['cause']), ...defined({ advice: logged.advice }) };
+  if (isDecidedByLogs) {
+    const usual = { cause: String(checker.details?.['cause']), ...defined({ advice: logged.advice }) };
+    return { headline, ...(failedStartStory(plan, evidence, checker.details) ?? usual) };
+  }
   if (gone !== undefined) return { headline, advice: `Also find out why ${gone}.` };
   if (results.kind === 'liveness') return { headline, ...(await stuckDiagnosis(plan, evidence, deadline)) };
   const [lead] = findings;

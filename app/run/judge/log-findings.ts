@@ -70,7 +70,7 @@ async function checkLogs(
     summary: `${plural(affected, 'node')} logged a failure (${searched})`,
     anomalies: shown.map((sighting) => findingOf(sighting, faultBefore(sighting, plan, history))),
     extent: { unit: 'node', total: plan.nodes, affected, state: 'logged a failure' },
-    details: { cause: faultBefore(first, plan, history) },
+    details: { cause: faultBefore(first, plan, history), node: first.node, time: first.time },
   };
 }
 

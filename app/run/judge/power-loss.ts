@@ -3,17 +3,16 @@
  *
  * The times of a power failure, in order:
  *
- *     failure.time    the nodes lose power; as recorded, this is a little early
+ *     failure.time    the nodes are about to be killed
  *     fault.from      the nemesis reports that they are down, so no later answer is from before the cut
  *     fault.undoing   it begins to start them again
  *     fault.to        they are up
  */
 import { canonical } from '../../../src/history/canonical.js';
-import { changesData, stepsOf } from '../../../src/history/changes.js';
+import { changesData, isReadStep, stepsOf, writtenValue } from '../../../src/history/changes.js';
 import type { RecordedFault } from '../../../src/history/faults.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { answeredBy, type Operation } from '../../../src/history/op.js';
-import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { missingWrite } from '../../analysis/lost-write.js';
 import type { NodeCut } from '../../analysis/power-cuts.js';
@@ -27,13 +26,21 @@ import type { Evidence } from './evidence.js';
 export interface Suspicion {
   readonly lost: Operation;
   readonly acknowledged: number;
-  /** A file that was last synced before this time cannot have kept the write. */
-  readonly unsyncedFrom: number;
+  /** When an answer showed that it was missing. */
+  readonly missed: number;
   /** Whether `lost` is known to be missing. If not, only some writes are, and it is the last one before the cut. */
   readonly isNamed: boolean;
   /** Set if the write was never acknowledged. `acknowledged` is then the time at which a read showed it. */
-  readonly wasOnlyRead?: true;
-  readonly cut: NodeCut;
+  readonly wasOnlyRead: boolean;
+  /** The time of the power failure, and what it did to each node. */
+  readonly time: number;
+  readonly cuts: readonly NodeCut[];
+  /** The numbers that the write stored, if it is known to be missing. */
+  readonly numbers: readonly number[];
+  /** The numbers of the writes that were in progress when the power failed. */
+  readonly openNumbers: readonly number[];
+  /** When the last write to the same key began that survived the power failure. -Infinity if none is known. */
+  readonly survivorBegan: number;
 }
 
 /** One fault that cut the power of one or more nodes. */
@@ -70,15 +77,11 @@ interface Loss extends Pick<Suspicion, 'lost' | 'acknowledged' | 'isNamed'> {
 /** Findings about sums, whose proofs need not name the writes that are missing. */
 const OF_SUMS = ['lost-add', 'wrong-balance', 'missing-account'];
 
-/** How late the recorded time of a sync may be. */
-const SYNC_ERROR_NS = 200 * NS_PER_MS;
-
 /** Traces the findings of a run back to its power failures. */
 export class PowerLosses {
   readonly #history: AnalyzedHistory;
   readonly #nodeCount: number;
   readonly #failures: readonly PowerFailure[];
-  /** The acknowledged writes to all keys, in order of acknowledgment. */
   readonly #allWrites: readonly Operation[];
   /** The events that the decisive findings blame. */
   readonly #culprits: ReadonlySet<number | undefined>;
@@ -87,7 +90,7 @@ export class PowerLosses {
     this.#history = history;
     this.#nodeCount = plan.nodes;
     this.#failures = failuresOf(history.powerCuts);
-    this.#allWrites = successfulInOrder(history.clientOperations.filter(isWrite));
+    this.#allWrites = history.clientOperations.filter(isWrite);
     this.#culprits = new Set(decisiveFindings(results).map(({ culprit }) => culprit));
   }
 
@@ -154,7 +157,11 @@ export class PowerLosses {
   #hitHolder(failure: PowerFailure, loss: Loss): boolean {
     const holder = this.#holderOf(loss);
     const hitMajority = 2 * failure.cuts.length > this.#nodeCount;
-    return holder === undefined || lostPower(holder, failure) || hitMajority;
+    if (holder === undefined || lostPower(holder, failure) || hitMajority) return true;
+    // Without a leader, the node that acknowledged the write may only have passed it on.
+    const numbers = loss.isNamed ? numbersOf(loss.lost) : [];
+    const dropped = failure.cuts.flatMap(({ files }) => files.flatMap((file) => file.numbers));
+    return this.#leaderAt(loss.acknowledged) === undefined && numbers.some((number) => dropped.includes(number));
   }
 
   /** The node that was responsible for the write: the leader at that time, or else the node that acknowledged it. */
@@ -166,36 +173,37 @@ export class PowerLosses {
     return this.#history.spans.leaders.findLast(({ from }) => from <= time)?.node;
   }
 
-  /** Pairs each node that lost power, the holder first, with the writes that may show what it had not synced. */
+  /** The first lost write may be too close to a sync to show which came first, so later lost writes follow it. */
   #suspicionsAbout(failure: PowerFailure, loss: Loss, { wrong }: Symptom): readonly Suspicion[] {
-    const { lost, acknowledged, isNamed } = loss;
-    const holder = this.#holderOf(loss);
-    const cuts = failure.cuts.toSorted((a, b) => Number(b.node === holder) - Number(a.node === holder));
-    if (!isAcknowledged(lost))
-      return cuts.map((cut) => ({ lost, acknowledged, isNamed, unsyncedFrom: 0, wasOnlyRead: true, cut }));
-    const examples = this.#examplesOf(failure, loss, wrong);
-    const suspicions = cuts.flatMap((cut) => examples.map((example) => ({ ...example, cut })));
-    if (!isNamed) return suspicions;
-    // A program may sync, and only then write the page that commits. So a sync just after the write is tried last.
-    const unsyncedFrom = acknowledged + SYNC_ERROR_NS / 4;
-    return [...suspicions, ...cuts.map((cut) => ({ lost, acknowledged, isNamed, unsyncedFrom, cut }))];
-  }
-
-  /**
-   * The first lost write is often too close to the sync to show which came first. So it is followed by a later lost
-   * write, and by the last write to any key before the failure. The three may be the same.
-   */
-  #examplesOf(failure: PowerFailure, loss: Loss, wrong: Operation): readonly Omit<Suspicion, 'cut'>[] {
-    const first = loss.lost;
-    const later = laterLostWrite(loss, wrong) ?? first;
-    const last = this.#allWrites.findLast((write) => precedes(write, failure)) ?? first;
-    return [first, later, last].map((lost) => ({
+    const { time, cuts, fault } = failure;
+    const { isNamed, earlierWrites, shownAfterward } = loss;
+    const open = this.#allWrites.filter((write) => isInProgress(write, time, fault.from));
+    const survivor = isNamed ? earlierWrites.findLast((write) => shownAfterward.includes(write)) : undefined;
+    return [loss.lost, ...laterLostWrites(loss, wrong)].map((lost) => ({
       lost,
-      acknowledged: acknowledgedAt(lost),
-      isNamed: loss.isNamed && (lost === first || lost === later),
-      unsyncedFrom: Math.min(lost.invoke.time, loss.acknowledged + SYNC_ERROR_NS),
+      acknowledged: lost === loss.lost ? loss.acknowledged : acknowledgedAt(lost),
+      missed: acknowledgedAt(wrong),
+      isNamed,
+      wasOnlyRead: !isAcknowledged(lost),
+      time,
+      cuts,
+      numbers: isNamed ? numbersOf(lost) : [],
+      openNumbers: open.flatMap(numbersOf),
+      survivorBegan: survivor?.invoke.time ?? -Infinity,
     }));
   }
+}
+
+/** Whether a write was cut off by a power failure that lasted from `from` to `to`. */
+function isInProgress(write: Operation, from: number, to: number): boolean {
+  return !isAcknowledged(write) && write.invoke.time < to && (write.completion?.time ?? Infinity) > from;
+}
+
+/** The numbers that a write stores. */
+function numbersOf({ invoke }: Operation): readonly number[] {
+  const steps = stepsOf(invoke)?.filter((step) => !isReadStep(step));
+  const values = steps?.map(([, , value]) => value) ?? [writtenValue(invoke)];
+  return values.filter((value) => typeof value === 'number');
 }
 
 function failuresOf(allCuts: readonly NodeCut[]): readonly PowerFailure[] {
@@ -272,13 +280,14 @@ function showsWrite(operation: Operation, { lost, isNamed }: Loss, { kind, first
   return !isWrite(operation) && acknowledgedAt(operation) < firstWrong.invoke.time;
 }
 
-/** The middle one of the later writes that the wrong answer lacks too. Only a read of a whole collection shows them. */
-function laterLostWrite(loss: Loss, wrong: Operation): Operation | undefined {
-  if (!loss.isNamed || !readsCollection(wrong)) return undefined;
+/** The middle and the last of the later writes that the wrong answer lacks too. Only a whole collection shows them. */
+function laterLostWrites(loss: Loss, wrong: Operation): readonly Operation[] {
+  if (!loss.isNamed || !readsCollection(wrong)) return [];
   const missing = loss.earlierWrites.filter(
     (write) => acknowledgedAt(write) > loss.acknowledged && !loss.shownAfterward.includes(write),
   );
-  return missing[Math.floor(missing.length / 2)];
+  const middle = Math.floor(missing.length / 2);
+  return missing.filter((_, i) => i === middle || i === missing.length - 1);
 }
 
 function isWrite({ invoke }: Operation): boolean {

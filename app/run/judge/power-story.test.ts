@@ -1,11 +1,14 @@
 import { describe, expect, it } from 'vitest';
+import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
-import type { LostFile, PowerRecord } from '../../../src/history/power.js';
+import type { DurableFile, LostFile, PowerRecord } from '../../../src/history/power.js';
 import { BANK } from '../../../src/plugin/bank.js';
+import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { renderHtml } from '../../report/html/render.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { judgeRun, type RunFacts } from './judge.js';
+import { failedStartStory } from './power-outage.js';
 
 type Event = Omit<Op, 'index'>;
 
@@ -47,13 +50,26 @@ function fault(s: number, nemesis: string, value: object): Event[] {
   ];
 }
 
+/** A record in which the files that lost writes are the only ones that were synced, unless it says otherwise. */
+function recordOf(record: Partial<PowerRecord>): Partial<PowerRecord> {
+  const durable = record.files?.flatMap(({ path, syncedAgoMs }) =>
+    syncedAgoMs === undefined ? [] : synced(path, syncedAgoMs),
+  );
+  return { cutAfterMs: 100, durable: durable ?? [], ...record };
+}
+
 function cut(s: number, record: Partial<PowerRecord>, targets = ['n1'], kind = 'one'): Event[] {
-  const power = Object.fromEntries(targets.map((node) => [node, { cutAfterMs: 100, ...record }]));
+  const power = Object.fromEntries(targets.map((node) => [node, recordOf(record)]));
   return fault(s, 'power', { kind, targets, unpowered: targets, power });
 }
 
-function file(path: string, syncedAgoMs?: number): LostFile {
-  return { path, writes: 3, bytes: 30, syncedAgoMs };
+/** A file that changed right after its last sync. */
+function file(path: string, syncedAgoMs?: number, more: Partial<LostFile> = {}): LostFile {
+  return { path, writes: 3, bytes: 30, syncedAgoMs, changedAgoMs: syncedAgoMs, ...more };
+}
+
+function synced(path: string, agoMs: number, ...numbers: number[]): DurableFile {
+  return { path, agoMs, numbers };
 }
 
 const opsOf = (events: readonly (Event | Event[])[]): Op[] =>
@@ -69,7 +85,9 @@ const TRUNCATE = { step: 'truncate', path: 'state.json' } as const;
 const RENAME = { step: 'rename', path: 'state.tmp', to: 'state' } as const;
 const OPENED = Array.from({ length: BANK.accounts }, () => BANK.balance);
 const COMMIT = (['create', 'remove', 'create'] as const).map((step) => ({ step, path: 'db-journal' }));
-const STORY = 'was acknowledged at 3.1 s, appendonly.aof last synced at 2.9 s, power cut at 3.4 s.';
+const STORY =
+  'was acknowledged at 3.1 s, before the power cut at 3.4 s. The cut took back unsynced writes to appendonly.aof ' +
+  '(last synced at 2.9 s). Nothing was synced after the write began.';
 
 describe('a loss after a power failure', () => {
   const append = (s: number, value: number): Event[] => call(s, 'txn', [['append', 'x', value]]);
@@ -80,7 +98,7 @@ describe('a loss after a power failure', () => {
     ['register', '"write 2" on k', [write(1, 1), write(3.1, 2), read(3.2, 2), read(11, 1)]],
     ['set', '"add 2" on k', [call(1, 'add', 1), call(3.1, 'add', 2), read(11, [1])]],
     ['append', '"append 2" on k', [call(1, 'append', 1, 1), call(3.1, 'append', 2, 2), read(11, [1])]],
-    ['counter', 'The last write on k before the cut', [call(1, 'add', 5, 5), call(3.1, 'add', 5, 10), read(11, 5)]],
+    ['counter', 'The last write on k', [call(1, 'add', 5, 5), call(3.1, 'add', 5, 10), read(11, 5)]],
     ['queue', '"enqueue 2" on k', [call(3.1, 'enqueue', 2), call(11, 'drain', null, [])]],
     ['log', '"send 2" on k', [send(1, 1), send(3.1, 2), send(10.5, 3), poll(11, 0, 1, 3)]],
     ['log', '"send 2" on k', [send(1, 1), send(3.1, 2), poll(3.2, 0, 1, 2), send(10.5, 3), poll(11, 0, 1, 3)]],
@@ -91,7 +109,7 @@ describe('a loss after a power failure', () => {
     ],
     [
       'bank',
-      'The last write on k before the cut',
+      'The last write on k',
       [call(3.1, 'transfer', transfer), ...[5, 11].map((s) => call(s, 'balances', null, OPENED))],
     ],
   ])('is explained for the workload %s', async (workload, what, events) => {
@@ -115,36 +133,66 @@ describe('a loss after a power failure', () => {
 
   it("ends with the system's own cure", async () => {
     const { advice } = await judged([...STALE, cut(3.4, AOF)], { survivesPower: 'it syncs late; set sync=always' });
-    expect(advice).toBe('The system does not promise to survive this: it syncs late; set sync=always.');
+    expect(advice).toBe('This is a known risk: it syncs late; set sync=always.');
   });
 
   it.each<[string, Partial<PowerRecord>, string]>([
     [
-      ', the file log never synced under load, power',
+      'to the file log (never synced under load).',
       { files: [file('server.log'), file('x.pid'), file('log')] },
       'Sync each',
     ],
-    [', the file items last synced', { files: [file('kv.log'), file('meta', 100), file('items', 500)] }, 'Sync each'],
-    ['/S-R3F-b/1.blk never', { files: [file('x/_js_/C-R3F-a/1.blk'), file('x/_js_/S-R3F-b/1.blk')] }, 'Sync each'],
-    [' 3.10 s, the file wal last synced at 3.08 s, power cut at 3.40 s.', { files: [file('wal', 320)] }, 'Sync each'],
     [
-      'right after the truncation of state.json. The disk kept the truncation of state.json, but',
+      'to kv.log (never synced under load) and the file items (last',
+      { files: [file('kv.log'), file('items', 500)] },
+      'Sync each',
+    ],
+    [
+      'to x/_js_/S-R3F-b/1.blk (never',
+      { files: [file('x/_js_/C-R3F-a/1.blk'), file('x/_js_/S-R3F-b/1.blk')] },
+      'Sync each',
+    ],
+    [
+      'at 3.40 s. The cut took back unsynced writes to the file wal (last synced at 3.08 s)',
+      { files: [file('wal', 320)] },
+      'Sync each',
+    ],
+    ['to app.log (never', { files: [file('app.log')] }, 'Sync each'],
+    [
+      'The disk kept the truncation of state.json, but not the new contents. The cut took back unsynced writes to the',
       { files: [file('stats'), file('state.json', 10)], truncated: [TRUNCATE], after: TRUNCATE },
       'Replace a file',
     ],
     ['took back the rename of state.tmp to state,', { files: [file('state.tmp')], names: [RENAME] }, 'Sync the new'],
     ['took back the removal of db-journal,', { files: [file('db-journal')], names: COMMIT }, 'Sync the folder'],
-    [', the file db never', { files: [file('db'), file('db-journal')], names: COMMIT }, 'Sync each'],
+    ['to the file db (never', { files: [file('db'), file('db-journal')], names: COMMIT }, 'Sync each'],
     [
-      ', the file db never',
+      'to the file db (never',
       { files: [file('db'), file('db-journal')], truncated: [{ step: 'truncate', path: 'db-journal' }] },
       'Sync each',
     ],
-    ['interrupted a later update of state.json', { files: [file('state.json', 0)] }, 'Never overwrite'],
-    ['interrupted a later update of db', { after: { step: 'remove', path: 'db' } }, 'Never overwrite'],
-    ['No file explains', {}, 'If --nemesis kill'],
-    ['No file explains', { files: [file('table'), file('wal', 100)] }, 'If --nemesis kill'],
-    ['No file explains', { files: [file('base/5/16384'), file('LOG')] }, 'If --nemesis kill'],
+    [
+      'renamed over state.json, which came back empty. POSIX allows that, but ext4 prevents it by default',
+      { files: [file('state.json', undefined, { renamedFrom: 'state.tmp', size: 0, changedAgoMs: 1 })] },
+      'Sync the new',
+    ],
+    [
+      'which came back without all its data. POSIX',
+      { files: [file('state.json', undefined, { renamedFrom: 'state.tmp', size: 512 })] },
+      'Sync the new',
+    ],
+    ['a later update of state.json half done', { files: [file('state.json', 0, { isTorn: true })] }, 'Never overwrite'],
+    ['kept the removal of the file db', { after: { step: 'remove', path: 'db' } }, 'Replace a file'],
+    ["so it was only in the program's memory", {}, 'Write and sync'],
+    ["so it was only in the program's memory", { names: [RENAME], namesAgoMs: 5 }, 'Write and sync'],
+    ['So recovery lost the write, unless', { files: [file('wal', 100)] }, 'Check that a restart'],
+    ['only to base/5/16384, which', { files: [file('base/5/16384'), file('wal', 100)] }, 'Check that a restart'],
+    ['the program synced the file wal.', { files: [file('table'), file('wal', 100)] }, 'Try --nemesis kill'],
+    [
+      'to the file wal (last synced at 2.9 s).',
+      { files: [file('wal', 500)], durable: undefined },
+      'Try --nemesis kill',
+    ],
   ])('says "%s"', async (words, record, cure) => {
     const { cause, advice } = await judged([...STALE, cut(3.4, record)]);
     expect(cause).toContain(words);
@@ -162,18 +210,14 @@ describe('a loss after a power failure', () => {
     expect((await judged(adds, { workload: 'set' })).cause).toBe(`"add 2" on k ${STORY}`);
   });
 
-  it.each([
-    ['may not have covered', [call(3.1, 'add', 1), cut(3.4, { files: [file('lock.mdb'), file('data.mdb', 300.5)] })]],
-    ['No file explains', [call(1, 'add', 1), call(3.1, 'add', 2), cut(3.4, AOF)]],
-  ])('says "%s" of a sync that did not precede the write', async (words, events) => {
-    expect((await judged([...events, read(11, [])], { workload: 'set' })).cause).toContain(words);
-  });
-
   it('keeps to the cut that damaged a file, although another key is first read after a later cut', async () => {
     const other = [write(1.5, 1), read(12, null)].flat().map((event) => ({ ...event, key: 'other' }));
-    const cuts = [cut(3.4, { files: [file('state', 10)] }), cut(7, { names: [{ step: 'remove', path: 'state' }] })];
+    const cuts = [
+      cut(3.4, { files: [file('state', 10, { isTorn: true })] }),
+      cut(7, { names: [{ step: 'remove', path: 'state' }] }),
+    ];
     const { cause } = await judged([write(1, 1), read(5, null), other, ...cuts]);
-    expect(cause).toContain('power cut at 3.4 s. The cut interrupted a later update of state');
+    expect(cause).toContain('power cut at 3.4 s. The cut left a later update of the file state half done.');
   });
 
   it('tells of a write that was read before it was durable', async () => {
@@ -183,14 +227,16 @@ describe('a loss after a power failure', () => {
       type: one.type === 'ok' ? 'info' : one.type,
     }));
     expect(await judged([write(1, 1), open, read(3.2, 2), cut(3.4, AOF), read(11, 1)])).toMatchObject({
-      cause: '"write 2" on k was read at 3.2 s but never acknowledged, and was gone after the power cut at 3.4 s.',
+      cause: expect.stringContaining(
+        'was read at 3.2 s but never acknowledged, and was gone after the power cut',
+      ) as string,
       advice: expect.stringMatching(/^Do not let reads/) as string,
     });
   });
 
   it('says which nodes lost power', async () => {
     const { cause } = await judged([...STALE, leader(0, 'n2'), cut(3.4, AOF, ['n1', 'n2'])], { nodes: 3 });
-    expect(cause).toContain('appendonly.aof on n2 last synced at 2.9 s, power cut on n1 and n2 at 3.4 s.');
+    expect(cause).toMatch(/power cut on n1 and n2 at 3.4 s.* appendonly.aof on n1 and n2 \(last synced at 2.9 s\)/);
   });
 
   it.each<[string, (Event | Event[])[], Partial<StoredPlan>]>([
@@ -214,6 +260,84 @@ describe('a loss after a power failure', () => {
   });
 });
 
+describe('a loss in a program that does sync', () => {
+  const adds = [call(1, 'add', 101), call(2, 'add', 102), call(3.1, 'add', 103)];
+  const open = call(3.5, 'add', 104).map((event): Event => {
+    return event.type === 'ok' ? { ...event, process: 1, type: 'info' } : { ...event, process: 1, time: 3.0995e9 };
+  });
+  const lastIsLost = [...adds, open, read(11, [101, 102])];
+  const story = async (events: Event[], plan: Partial<StoredPlan> = {}): Promise<string> => {
+    const { cause, advice } = await judged([...lastIsLost, events], { workload: 'set', ...plan });
+    return `${cause}\n${advice}`;
+  };
+  /** Its last sync and its next write came while the client waited for the acknowledgment. */
+  const wal = (...numbers: number[]): LostFile => file('wal', 300.5, { writes: 1, numbers });
+  const KEPT = [synced('wal', 300.5, 101, 102, 103)];
+  const RECOVERY = /still on disk, in the file wal, so recovery lost the write\.\nLook at how a node recovers/;
+  const OPEN = /\nTry --nemesis kill.* Otherwise, sync each write/;
+
+  it.each<[string, Partial<PowerRecord>, RegExp]>([
+    ['the cut took nothing', { durable: KEPT }, RECOVERY],
+    ['it took only a later write', { files: [file('wal', 300.5, { changedAgoMs: 2 })], durable: KEPT }, RECOVERY],
+    ['it took only a write that was still open', { files: [wal(104)], durable: KEPT }, RECOVERY],
+    [
+      'it took a log of messages with the value',
+      { files: [file('access.log', undefined, { numbers: [103] })], durable: KEPT },
+      RECOVERY,
+    ],
+    ['an older write survived the loss of an index', { files: [file('index', 2500)], durable: KEPT }, RECOVERY],
+    ['no write survived the loss of an index', { files: [file('index', 500)], durable: KEPT }, OPEN],
+    ['a commit record may have followed the sync', { files: [wal()], durable: KEPT }, OPEN],
+    ['the value is both in the lost and in the synced bytes', { files: [wal(103)], durable: KEPT }, OPEN],
+    ['the log is binary', { files: [wal()] }, OPEN],
+    ['the times are too vague', { files: [file('wal', 290)], errorMs: 20 }, OPEN],
+    ['the value was written after the sync', { files: [wal(103)] }, /contained the written value\.\nSync each write/],
+  ])('is told as far as the run shows it if %s', async (_, record, expected) => {
+    expect(await story(cut(3.4, record))).toMatch(expected);
+  });
+
+  it('does not name a setting for syncs as the cure', async () => {
+    expect(await story(cut(3.4, { durable: KEPT }), { survivesPower: 'set sync=always' })).toMatch(RECOVERY);
+  });
+
+  it('names the zeros of an earlier cut', async () => {
+    const zeros = cut(1.4, { files: [file('wal', 5, { zeros: 40 })] }, ['n1'], 'zero-tail');
+    expect(await story([...zeros, ...cut(3.4, { durable: KEPT })])).toMatch(
+      /The cut at 1.4 s had left 40 zero bytes at the end of the file wal\.\nLet recovery treat zeros/,
+    );
+  });
+
+  describe('and has two tiers', () => {
+    const both = (n1: Partial<PowerRecord>, n2: Partial<PowerRecord>): Event[] => {
+      const targets = ['n1', 'n2'];
+      return fault(3.4, 'power', { targets, unpowered: targets, power: { n1: recordOf(n1), n2: recordOf(n2) } });
+    };
+    const volume = { files: [file('volume.dat', undefined, { numbers: [103] })] };
+
+    it('names the files of both', async () => {
+      expect(await story(both({ files: [file('000001.log')] }, volume), { nodes: 2 })).toContain(
+        'to 000001.log on n1 (never synced under load) and volume.dat on n2 (never synced under load). ' +
+          'The lost bytes of volume.dat on n2 contained',
+      );
+    });
+
+    it('does not blame recovery at the one that kept the value', async () => {
+      const text = await story(both({ durable: KEPT }, { files: [file('names.db', 500)] }), { nodes: 2 });
+      expect(text).toMatch(/unsynced writes to names.db on n2 .* still on disk, in the file wal on n1\.\nTry/);
+    });
+
+    it('prefers a cut of the other node that took the value', async () => {
+      const text = await story([...cut(3.4, { durable: KEPT }), ...cut(6, volume, ['n2'])], { nodes: 2 });
+      expect(text).toContain('power cut on n2 at 6.0 s. The cut took back unsynced writes to volume.dat on n2');
+    });
+
+    it('does not blame recovery if another node lost data too', async () => {
+      const cuts = [...cut(3.4, { durable: KEPT }), ...cut(6, { files: [file('names.db')] }, ['n2'])];
+      expect(await story(cuts, { nodes: 2 })).not.toContain('recover');
+    });
+  });
+});
+
 describe('a node that never serves again', () => {
   const refused = [11, 22].map((s) =>
     read(s, null).map((event): Event => (event.type === 'ok' ? { ...event, type: 'fail' } : event)),
@@ -226,16 +350,55 @@ describe('a node that never serves again', () => {
       verdict: 'invalid',
       cause:
         'n1 never served again after it lost power at 3.4 s, right after the truncation of state.json. The disk ' +
-        'kept the truncation of state.json, but not its new contents. n1 crashed (exit code 1): ' +
+        'kept the truncation of state.json, but not the new contents. It crashed (exit code 1): ' +
         '"SyntaxError: no JSON".',
       advice: expect.stringMatching(/^Replace a file/) as string,
+    });
+  });
+
+  describe('after a cut that left zeros', () => {
+    const down = { ...facts, troubles: ['not up after healing: n1: it exited after its restart'] };
+    const zeroed = (path: string): Event[] =>
+      cut(3.4, { files: [file(path, 5, { zeros: 31 })] }, ['n1'], 'zero-tail').map((event) =>
+        event.f === 'stop' && event.type === 'info'
+          ? { ...event, value: { kind: 'zero-tail', effect: SEEN, healed: { ...SEEN, observed: false } } }
+          : event,
+      );
+    const plan = { survivesPower: 'set sync=always', advice: { 'zero-tail': 'Set repair=yes.' } };
+    const ZEROS =
+      'n1 did not start again after it lost power at 3.4 s. The cut left 31 zero bytes at the end of x.aof, ' +
+      'in place of unsynced data.';
+
+    it("names the file, quotes the log and gives the system's cure", async () => {
+      expect(await judged([write(1, 1), zeroed('x.aof'), ...refused], plan, down)).toMatchObject({
+        cause: `${ZEROS} It crashed (exit code 1): "SyntaxError: no JSON".`,
+        advice: 'Set repair=yes.',
+      });
+    });
+
+    it('does not give that cure for zeros outside the log', async () => {
+      const { advice } = await judged([write(1, 1), zeroed('nodes.conf'), ...refused], plan, down);
+      expect(advice).toMatch(/^Let recovery treat zeros/);
+    });
+
+    it.each([
+      ['n1', 4e9, ZEROS],
+      ['n1', 2e9, undefined],
+      ['n2', 4e9, undefined],
+    ])('explains only a later line of its own log (%s, %d)', async (node, time, cause) => {
+      const events = [write(1, 1), zeroed('x.aof'), ...refused];
+      const evidence = {
+        results: await judged(events, plan, down),
+        history: new AnalyzedHistory(History.from(opsOf(events)), undefined),
+      };
+      expect(failedStartStory(PLAN, evidence, { node, time })?.cause).toBe(cause);
     });
   });
 
   it('is explained if only one key is stuck', async () => {
     const others = [12, 15, 19].map((s) => read(s, null).map((event) => ({ ...event, process: 1, key: 'other' })));
     const { cause } = await judged([write(1, 1), cut(3.4, { files: [file('data.mdb')] }), ...refused, ...others]);
-    expect(cause).toMatch(/^n1 never served k again after it lost power at 3.4 s. The cut took back writes: data.mdb/);
+    expect(cause).toMatch(/^n1 never served k again after it lost power at 3.4 s. .* unsynced writes to data.mdb/);
   });
 
   it.each([
@@ -253,6 +416,14 @@ describe('a valid run with power failures', () => {
     expect((await judged(events)).advice).toMatch(/renames a file to state without .* power\/unsynced-rename/);
     const tested = await judged([...events, cut(5, {}, ['n1'], 'unsynced-rename')]);
     expect([tested.verdict, tested.advice?.includes('rename')]).toEqual(['valid', false]);
+  });
+
+  it('says that zeros were not tried, unless they were or the power was never cut', async () => {
+    const mentions = async (all: Event[][]) =>
+      (await judged(all)).advice?.includes('--nemesis power/zero-tail') === true;
+    const zeros = cut(5, { files: [file('wal', 5, { zeros: 9 })] }, ['n1'], 'zero-tail');
+    const killed = [write(1, 1), read(2, 1), fault(3.4, 'kill', {}), read(11, 1)];
+    expect(await Promise.all([events, [...events, zeros], killed].map(mentions))).toEqual([true, false, false]);
   });
 
   it('shows in the report what each cut took back, with harmless names', async () => {

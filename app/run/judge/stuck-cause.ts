@@ -9,11 +9,11 @@ import { traceMessage } from '../../../src/log-tail.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { logText, placeLines } from '../../analysis/log-lines.js';
-import { showPath } from '../../analysis/power-cuts.js';
 import type { LeaderSpan } from '../../analysis/spans.js';
 import { clip, plural, showCount, showMs } from '../../shared/text.js';
 import type { StoredResults } from '../../store/schema.js';
 import type { Diagnosis, Evidence } from './evidence.js';
+import { damageOf, damageText, mainDamage } from './power-damage.js';
 
 /** The phase in which the system made no progress. Times are in nanoseconds on the run's clock. */
 interface Standstill extends Evidence {
@@ -68,15 +68,21 @@ export async function stuckCause(evidence: Evidence): Promise<Diagnosis> {
 export function crashCause(nodes: StoredResults['nodes']): Diagnosis | undefined {
   const [node, ...others] = nodes.filter(({ unexpectedExits }) => unexpectedExits.length > 0);
   if (node === undefined) return undefined;
-  const [, how = '', tail = ''] = EXIT_WITH_TAIL.exec(node.unexpectedExits.at(-1) ?? '') ?? [];
-  const lines = tail.trim().split('\n');
-  const line = traceMessage(tail) ?? lines.findLast((text) => FATAL.test(text)) ?? lines.at(-1);
-  const quote = line ? `: "${clip(logText(line), MAX_QUOTE)}"` : '';
   const more = others.length === 0 ? '' : ` So did ${plural(others.length, 'other node')}.`;
   return {
-    cause: `${node.name} crashed (${how})${quote}.${more}`,
+    cause: `${node.name} crashed ${crashOf(nodes, node.name)}.${more}`,
     advice: `Read the end of its log, in nodes/${node.name}/log of the run's folder.`,
   };
+}
+
+/** How a node's program last exited unexpectedly, as in `(exit code 1): "bad checksum"`. Undefined if it never did. */
+export function crashOf(nodes: StoredResults['nodes'], name: string): string | undefined {
+  const exit = nodes.find((node) => node.name === name)?.unexpectedExits.at(-1);
+  if (exit === undefined) return undefined;
+  const [, how = '', tail = ''] = EXIT_WITH_TAIL.exec(exit) ?? [];
+  const lines = tail.trim().split('\n');
+  const line = traceMessage(tail) ?? lines.findLast((text) => FATAL.test(text)) ?? lines.at(-1);
+  return line ? `(${how}): "${clip(logText(line), MAX_QUOTE)}"` : `(${how})`;
 }
 
 function standstillOf(evidence: Evidence): Standstill {
@@ -97,8 +103,13 @@ function standstillOf(evidence: Evidence): Standstill {
   };
 }
 
+/** The nodes that were still down after all faults had been healed. */
+export function nodesNotUp({ troubles }: Evidence['results']): readonly string[] {
+  return troubles.flatMap((trouble) => NOT_UP.exec(trouble)?.[1] ?? []);
+}
+
 function nodesDown({ results }: Standstill): Diagnosis | undefined {
-  const down = results.troubles.flatMap((trouble) => NOT_UP.exec(trouble)?.[1] ?? []);
+  const down = nodesNotUp(results);
   if (down.length === 0) return undefined;
   return {
     cause: `${clip(down.join(', '), MAX_QUOTE)} did not come back after the faults.`,
@@ -152,15 +163,12 @@ function failedElections(standstill: Standstill): Diagnosis | undefined {
 function lostFile({ history, results }: Standstill): Diagnosis | undefined {
   if (results.nodes.length < 2) return undefined;
   const served = history.ops.findLast(({ type }) => type === 'ok')?.time ?? Infinity;
-  const lost = history.powerCuts
-    .filter(({ time }) => Math.abs(time - served) < AT_ONCE_NS)
-    .flatMap(({ node, files }) => files.map((file) => ({ ...file, node })));
-  // Most systems expect to lose the tail of a log, so a file that was never synced is the likelier cause.
-  const file = lost.find(({ synced }) => synced === undefined) ?? lost[0];
-  if (file === undefined) return undefined;
+  const cuts = history.powerCuts.filter(({ time }) => Math.abs(time - served) < AT_ONCE_NS);
+  const damage = mainDamage(cuts.flatMap((cut) => damageOf(cut)));
+  if (damage.length === 0) return undefined;
   return {
-    cause: `Nothing succeeded after a power failure in which ${file.node} lost writes to ${showPath(file.path)}.`,
-    advice: "Check that this file is synced. The report's list of faults names the other lost writes.",
+    cause: `Nothing succeeded after a power failure. ${damageText(damage, { namesNodes: true, decimals: 1 })}`,
+    advice: "Check whether the nodes can recover without that data. The report's list of faults has all that was lost.",
   };
 }
 

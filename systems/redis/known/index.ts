@@ -3,6 +3,7 @@ import { EVENTUAL } from '../../../src/internal.js';
 import { builtIn, firstBytes, namespaceOf, PINGS, storedSurvival } from '../../deployed.js';
 import type { Advice } from '../../shared/advice.js';
 import { redisSystem } from '../index.js';
+import { ZERO_TAIL_ADVICE } from '../power.js';
 import { clusterAdvice, diskAdvice, failoverAdvice, promiseFor } from '../promises.js';
 import { clientsOf } from './clients.js';
 import { requireWhole } from './cluster.js';
@@ -49,7 +50,7 @@ function deployed(settings: Settings): DeployedSystem {
     workloads: redisSystem.workloads,
     workloadsIfNamed: redisSystem.workloadsIfNamed ?? [],
     promise: promiseFor,
-    advice: () => adviceOf(settings),
+    advice: () => ({ ...adviceOf(settings), ...ZERO_TAIL_ADVICE }),
     conditions: ({ promise }) => (promise === EVENTUAL && replicas <= 0 ? NO_REPLICA : undefined),
     failover,
     onlyIfNamed: { ...redisSystem.onlyIfNamed },

@@ -1,0 +1,88 @@
+/** Works out what a run shows about the way in which a write was lost in a power failure. */
+import type { CutFile, DurableCutFile, NodeCut } from '../../analysis/power-cuts.js';
+import { damageOf, mainDamage, pathsOf, type Damage } from './power-damage.js';
+import type { Suspicion } from './power-loss.js';
+
+/** A file that became durable after the write began, so that it may hold the write. */
+export interface SavedFile extends DurableCutFile {
+  readonly cut: NodeCut;
+}
+
+export interface Blame {
+  readonly suspicion: Suspicion;
+  /**
+   * - `cut`: nothing but the damage explains the loss.
+   * - `open`: the damage may explain it, but so may the program.
+   * - `program`: the cut did nothing that explains it.
+   */
+  readonly culprit: 'cut' | 'open' | 'program';
+  /** If the culprit is the program, this is only minor damage. */
+  readonly damage: readonly Damage[];
+  /** The damaged files whose lost bytes contain the written value. */
+  readonly droppedFrom: readonly Damage[];
+  readonly saved: readonly SavedFile[];
+  /** The saved files that still contained the written value after the cut. */
+  readonly keptIn: readonly SavedFile[];
+}
+
+export function blameFor(suspicion: Suspicion, nodeCount: number): Blame {
+  const { cuts, lost, acknowledged, numbers } = suspicion;
+  const saved = cuts.flatMap((cut) => savedSince(lost.invoke.time, cut));
+  const keptIn = saved.filter((file) => hasAny(file, numbers));
+  const allDamage = cuts
+    .flatMap((cut) => damageOf(cut, acknowledged))
+    .filter((one) => !lostOnlyOpenWrites(one, suspicion, keptIn))
+    .map((one) => ({ ...one, isMinor: one.isMinor || wasSurvived(one, suspicion) }));
+  const damage = mainDamage(allDamage);
+  const droppedFrom = damage.filter((one) => 'file' in one && hasAny(one.file, numbers));
+  const facts = { suspicion, damage, droppedFrom, saved, keptIn };
+
+  const isHarmless = saved.length > 0 && damage.every(({ isMinor }) => isMinor);
+  if (damage.length === 0 || isHarmless) return { ...facts, culprit: 'program' };
+  // A node that kept its power may have synced the write.
+  const isAllKnown = cuts.length === nodeCount && cuts.every(({ durable }) => durable !== undefined);
+  const wasSafeNowhere = saved.every((file) => lacksWrite(file, facts));
+  return { ...facts, culprit: isAllKnown && wasSafeNowhere ? 'cut' : 'open' };
+}
+
+/** Older runs recorded only the syncs of the files that lost writes. */
+function savedSince(time: number, cut: NodeCut): readonly SavedFile[] {
+  const durable = cut.durable ?? cut.files.map(({ path, synced = -Infinity }) => ({ path, time: synced, numbers: [] }));
+  return durable.filter((file) => file.time >= time).map((file) => ({ ...file, cut }));
+}
+
+function hasAny(file: CutFile | SavedFile, numbers: readonly number[]): boolean {
+  return numbers.some((number) => file.numbers.includes(number));
+}
+
+function isAbout(damage: Damage, { cut, path }: SavedFile): boolean {
+  return damage.cut === cut && pathsOf(damage).includes(path);
+}
+
+/**
+ * The next write often reaches a log before the client has the previous acknowledgment, so times cannot tell the two
+ * apart. Their values can: the log has kept this write, and each write that it lost has the value of an open one.
+ */
+function lostOnlyOpenWrites(
+  damage: Damage,
+  { numbers, openNumbers }: Suspicion,
+  keptIn: readonly SavedFile[],
+): boolean {
+  if (damage.kind !== 'unsynced' || hasAny(damage.file, numbers)) return false;
+  const open = damage.file.numbers.filter((number) => openNumbers.includes(number));
+  return open.length >= damage.file.writes && keptIn.some((file) => isAbout(damage, file));
+}
+
+/** If a write to the same key survived although the file lost all from that time, the program can do without it. */
+function wasSurvived(damage: Damage, { survivorBegan }: Suspicion): boolean {
+  if (damage.kind !== 'unsynced' || damage.file.isTorn === true) return false;
+  const { changed } = damage.file;
+  return changed > -Infinity && changed + damage.cut.errorNs < survivorBegan;
+}
+
+/** Whether the run shows that a sync of this file did not make the write safe. */
+function lacksWrite(file: SavedFile, facts: Pick<Blame, 'damage' | 'droppedFrom' | 'keptIn'>): boolean {
+  const wasDestroyed = facts.damage.some((one) => one.kind !== 'unsynced' && isAbout(one, file));
+  const cameAfterSync = facts.droppedFrom.some((one) => isAbout(one, file)) && !facts.keptIn.includes(file);
+  return wasDestroyed || cameAfterSync;
+}

@@ -1,0 +1,116 @@
+/** Tells how a power failure put a node out of service. */
+import { isJournal } from '../../../src/history/data-files.js';
+import { answeredBy, type Key, type Operation } from '../../../src/history/op.js';
+import { stepWords, type NodeCut } from '../../analysis/power-cuts.js';
+import { decisiveFindings } from '../../analysis/results.js';
+import { capitalized, clip, showTime } from '../../shared/text.js';
+import type { StoredPlan } from '../../store/schema.js';
+import type { Diagnosis, Evidence } from './evidence.js';
+import { CURES, CUT_OFF_ZEROS, kindToCure, knownRisk, ZERO_TAIL } from './power-advice.js';
+import { damageOf, damageText, mainDamage, zerosWords, type Damage } from './power-damage.js';
+import { crashOf, nodesNotUp } from './stuck-cause.js';
+
+const COPE = 'Sync a file before relying on it, and let recovery cope with an update that is incomplete.';
+/** The story is about one node, which its first word names. */
+const WORDING = { namesNodes: false, decimals: 1 };
+
+/** Explains by a power failure why a node never served again. Undefined if none fits. */
+export function outageStory(plan: StoredPlan, evidence: Evidence, usual: Diagnosis): Diagnosis | undefined {
+  const { history, results } = evidence;
+  // A damaged file may fail only one key.
+  const key = decisiveFindings(results)[0]?.key;
+  const lastServed = lastServedByNode(history.clientOperations, key);
+  const cut = history.powerCuts
+    .filter((one) => preventedStart(one, evidence) || endedService(one, lastServed, plan, evidence))
+    .find(didHarm);
+  if (cut === undefined) return undefined;
+  const served = key === undefined ? 'never served' : `never served ${clip(String(key), 30)}`;
+  const { cause, advice } = storyOf(plan, cut, preventedStart(cut, evidence) ? 'did not start' : served);
+  const crash = crashOf(results.nodes, cut.node);
+  return { cause: `${cause} ${crash === undefined ? usual.cause : `It crashed ${crash}.`}`, advice };
+}
+
+/** Explains a failure that a node logged at some time, if a power failure before it kept that node from starting. */
+export function failedStartStory(
+  plan: StoredPlan,
+  evidence: Evidence,
+  { node, time }: Readonly<Record<string, unknown>> = {},
+): Diagnosis | undefined {
+  const cut = evidence.history.powerCuts.find((one) => one.node === node && preventedStart(one, evidence));
+  if (cut === undefined || !didHarm(cut)) return undefined;
+  const wasLoggedEarlier = typeof time === 'number' && time < cut.time;
+  return wasLoggedEarlier ? undefined : storyOf(plan, cut, 'did not start');
+}
+
+function didHarm(cut: NodeCut): boolean {
+  const hasZeros = zerosWords(cut, WORDING) !== undefined;
+  return hasZeros || cut.after !== undefined || damageOf(cut).some(({ isMinor }) => !isMinor);
+}
+
+function storyOf(plan: StoredPlan, cut: NodeCut, outcome: string): Diagnosis {
+  const zeros = zerosWords(cut, WORDING);
+  const damage = mainDamage(damageOf(cut)).filter((one) => one.kind !== 'unsynced' || (one.file.zeros ?? 0) === 0);
+  const after = cut.after === undefined ? '' : `, right after ${stepWords(cut.after)}`;
+  const sentences = [
+    `${cut.node} ${outcome} again after it lost power at ${showTime(cut.time, 1)}${after}.`,
+    damageText(damage, WORDING),
+    zeros && `The cut left ${zeros}, in place of unsynced data.`,
+  ];
+  return { cause: sentences.filter(Boolean).join(' '), advice: adviceFor(plan, cut, damage) };
+}
+
+function adviceFor(plan: StoredPlan, { files, after }: NodeCut, damage: readonly Damage[]): string {
+  const kind = kindToCure(damage, true);
+  const zeroed = files.filter(({ zeros = 0 }) => zeros > 0);
+  if (kind === 'unsynced' && zeroed.length > 0) {
+    const isInJournal = zeroed.some(({ path }) => isJournal(path));
+    return (isInJournal ? plan.advice?.[ZERO_TAIL] : undefined) ?? CUT_OFF_ZEROS;
+  }
+  const known = knownRisk(plan);
+  if (known !== undefined) return known;
+  if (after?.step === 'overwrite') return capitalized(CURES.emptied);
+  return kind === 'unsynced' ? COPE : capitalized(CURES[kind]);
+}
+
+/** Whether this was a node's last cut, after which it crashed at once, and was still down at the end of the run. */
+function preventedStart(cut: NodeCut, { history, results }: Evidence): boolean {
+  const { node, fault } = cut;
+  if (fault.healed?.observed !== false || crashOf(results.nodes, node) === undefined) return false;
+  const isLast = history.powerCuts.findLast((one) => one.node === node) === cut;
+  return isLast && nodesNotUp(results).includes(node) && !wasDamagedAfter(fault.from, node, history);
+}
+
+/** When the last successful operation at each node began. Those at an unknown node are listed under undefined. */
+function lastServedByNode(
+  operations: readonly Operation[],
+  key: Key | undefined,
+): ReadonlyMap<string | undefined, number> {
+  const times = new Map<string | undefined, number>();
+  for (const operation of operations) {
+    const { invoke, completion } = operation;
+    const isOfKey = key === undefined || invoke.key === key;
+    if (completion?.type === 'ok' && isOfKey) times.set(answeredBy(operation), invoke.time);
+  }
+  return times;
+}
+
+/** Whether a node served before a cut and never after it, and nothing else explains that. */
+function endedService(
+  { node, fault }: NodeCut,
+  lastServed: ReadonlyMap<string | undefined, number>,
+  plan: StoredPlan,
+  evidence: Evidence,
+): boolean {
+  const served = lastServed.get(node) ?? lastServed.get(undefined) ?? Infinity;
+  if (served >= fault.from) return false;
+  // Among several nodes, one that is up may only be waiting for the others.
+  const isDown = crashOf(evidence.results.nodes, node) !== undefined || fault.healed?.observed === false;
+  if (plan.nodes !== 1 && !isDown) return false;
+  return !wasDamagedAfter(served, node, evidence.history);
+}
+
+/** Whether a disk fault has touched a node's files since some time. */
+function wasDamagedAfter(time: number, node: string, { faults }: Evidence['history']): boolean {
+  const damage = faults.filter(({ harm }) => harm.losesData === true && harm.state === 'disturbed');
+  return damage.some(({ targets, to }) => targets.includes(node) && to > time);
+}
