@@ -37,9 +37,9 @@ export function withPowerAdvice(plan: StoredPlan, table: FaultTable, provider: C
 /** Says what a power failure would add to this run, if anything is known about that. */
 function untestedText({ survivesPower, nemeses: names }: StoredPlan): string | undefined {
   if (typeof survivesPower === 'string')
-    return `The power was not cut; --nemesis power may show this weakness: ${survivesPower}.`;
+    return `To test power failures, use --nemesis power. They are a known risk: ${survivesPower}.`;
   if (names.includes('kill'))
-    return 'A kill loses nothing that the kernel has; --nemesis power tests whether writes are synced in time.';
+    return 'Unsynced writes survive a kill. To test that writes are synced, use --nemesis power.';
   return undefined;
 }
 

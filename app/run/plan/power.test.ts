@@ -136,9 +136,9 @@ describe('the links of an adapter that does not ask for packets', () => {
 
 describe('the advice after a valid run', () => {
   it.each([
-    [REASON, ['pause'], YES, /--nemesis power may show this weakness: it syncs once a second; set sync=always\.$/],
-    [undefined, ['kill'], YES, /^A kill loses nothing .* --nemesis power/],
-    [true, ['all'], NO_FUSE, /--nemesis power .* there is no \/dev\/fuse\. Add the device\.$/],
+    [REASON, ['pause'], YES, /use --nemesis power\. They are a known risk: it syncs once a second; set sync=always\.$/],
+    [undefined, ['kill'], YES, /^Unsynced writes survive a kill.* --nemesis power/],
+    [true, ['all'], NO_FUSE, /--nemesis power\. .* there is no \/dev\/fuse\. Add the device\.$/],
     [undefined, ['pause'], YES, /^$/],
     [REASON, ['kill', 'power'], YES, /^$/],
     [REASON, ['kill'], { ok: false as const, why: 'it never works here' }, /^$/],
@@ -157,7 +157,15 @@ describe('the kinds that need the layer', () => {
         `${who} simulates power failures itself`,
       );
     for (let seed = 0; seed < 50; seed++)
-      expect(JSON.stringify(planOf(options, YES, seed))).not.toMatch(/mid-update|unsynced-rename/);
+      expect(JSON.stringify(planOf(options, YES, seed))).not.toMatch(/mid-update|unsynced-rename|zero-tail/);
+  });
+
+  it('do not include zeros, which need only to know the logs', () => {
+    const nemesis = ['power/zero-tail'];
+    for (const cluster of ['sim', 'docker'])
+      expect(planOf({ cluster, nemesis }).paces?.['power']?.kinds).toEqual(['zero-tail']);
+    const own = adapter({ powerLoss: () => 'lost nothing' });
+    expect(() => planOf({ ...own, nemesis })).toThrow('does not say which of its files are logs');
   });
 
   it('share the rounds with cuts of all nodes if only power is named', () => {
@@ -172,7 +180,7 @@ describe('the kinds that need the layer', () => {
     const firsts = rounds.map(({ steps }) => steps[0]?.fault);
     expect(firsts.slice(2, 4)).toEqual(['power/all', 'power/mid-update']);
     expect(firsts.slice(0, 12).filter((fault) => fault === 'power/mid-update')).toHaveLength(3);
-    expect(JSON.stringify(rounds)).not.toContain('unsynced-rename');
+    expect(JSON.stringify(rounds)).not.toMatch(/unsynced-rename|zero-tail/);
   });
 
   it('include one that must be named, also beside the usual ones', () => {
