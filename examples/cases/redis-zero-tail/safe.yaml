@@ -1,0 +1,3 @@
+services:
+  redis:
+    command: redis-server --protected-mode no --appendonly yes --appendfsync always --aof-load-corrupt-tail-max-size 1mb

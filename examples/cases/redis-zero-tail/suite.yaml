@@ -1,0 +1,10 @@
+name: redis-zero-tail
+defaults:
+  compose: compose.yaml
+  nemesis: power/zero-tail
+entries:
+  - name: unsafe
+    expect: invalid
+    finding: logged-failure
+  - name: safe
+    compose: compose.yaml,safe.yaml
