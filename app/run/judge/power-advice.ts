@@ -7,7 +7,6 @@ import type { Damage } from './power-damage.js';
 
 /** A kind of power fault, and the key of a system's own advice about it. */
 export const ZERO_TAIL = 'zero-tail';
-export const CUT_OFF_ZEROS = 'Let recovery treat zeros at the end of a file as an incomplete write, and cut them off.';
 
 const REPLACE = 'write a new file, sync it, rename it over the old one, and sync the folder.';
 /** What prevents each kind of damage, as the end of a sentence. */

@@ -6,10 +6,11 @@ import { decisiveFindings } from '../../analysis/results.js';
 import { capitalized, clip, showTime } from '../../shared/text.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { Diagnosis, Evidence } from './evidence.js';
-import { CURES, CUT_OFF_ZEROS, kindToCure, knownRisk, ZERO_TAIL } from './power-advice.js';
+import { CURES, kindToCure, knownRisk, ZERO_TAIL } from './power-advice.js';
 import { damageOf, damageText, mainDamage, zerosWords, type Damage } from './power-damage.js';
 import { crashOf, nodesNotUp } from './stuck-cause.js';
 
+const CUT_OFF_ZEROS = 'Let recovery treat zeros at the end of a file as an incomplete write, and cut them off.';
 const COPE = 'Sync a file before relying on it, and let recovery cope with an update that is incomplete.';
 /** The story is about one node, which its first word names. */
 const WORDING = { namesNodes: false, decimals: 1 };

@@ -273,7 +273,7 @@ describe('a loss in a program that does sync', () => {
   /** Its last sync and its next write came while the client waited for the acknowledgment. */
   const wal = (...numbers: number[]): LostFile => file('wal', 300.5, { writes: 1, numbers });
   const KEPT = [synced('wal', 300.5, 101, 102, 103)];
-  const RECOVERY = /still on disk, in the file wal, so recovery lost the write\.\nLook at how a node recovers/;
+  const RECOVERY = /still on disk, in the file wal, which points to recovery\.\nLook at how a node recovers/;
   const OPEN = /\nTry --nemesis kill.* Otherwise, sync each write/;
 
   it.each<[string, Partial<PowerRecord>, RegExp]>([
@@ -296,14 +296,20 @@ describe('a loss in a program that does sync', () => {
     expect(await story(cut(3.4, record))).toMatch(expected);
   });
 
-  it('does not name a setting for syncs as the cure', async () => {
-    expect(await story(cut(3.4, { durable: KEPT }), { survivesPower: 'set sync=always' })).toMatch(RECOVERY);
+  it('does not blame recovery in a system that is known to acknowledge early', async () => {
+    const text = await story(cut(3.4, { durable: KEPT }), { survivesPower: 'set sync=always' });
+    expect(text).toMatch(/written by then\.\nThis is a known risk/);
+  });
+
+  it('does not blame recovery if a later lost write was never synced', async () => {
+    const events = [...adds, call(3.2, 'add', 105), read(11, [101, 102]), cut(3.4, { durable: KEPT })];
+    expect((await judged(events, { workload: 'set' })).cause).toMatch(/^"add 105".* only in the program's memory/);
   });
 
   it('names the zeros of an earlier cut', async () => {
     const zeros = cut(1.4, { files: [file('wal', 5, { zeros: 40 })] }, ['n1'], 'zero-tail');
     expect(await story([...zeros, ...cut(3.4, { durable: KEPT })])).toMatch(
-      /The cut at 1.4 s had left 40 zero bytes at the end of the file wal\.\nLet recovery treat zeros/,
+      /The cut at 1.4 s left 40 zero bytes at the end of the file wal\.\nLook at .* cuts off zeros/,
     );
   });
 

@@ -6,7 +6,7 @@ import type { NodeCut } from '../../analysis/power-cuts.js';
 import { andList, capitalized, clip, showTime } from '../../shared/text.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { Diagnosis, Evidence } from './evidence.js';
-import { CURES, CUT_OFF_ZEROS, kindToCure, knownRisk } from './power-advice.js';
+import { CURES, kindToCure, knownRisk } from './power-advice.js';
 import { blameFor, type Blame, type SavedFile } from './power-blame.js';
 import {
   damagedFiles,
@@ -25,6 +25,7 @@ const MAX_FINDINGS = 30;
 const ADVICE = {
   unseen: 'Do not let reads see a write before it is synced. A database may have a setting for reads of durable data.',
   recovery: 'Look at how a node recovers its data after a restart. --nemesis kill may show the same loss.',
+  zeros: 'Look at how a node recovers its data after a restart, and whether it cuts off zeros at the end of a file.',
   memory: 'Write and sync the data before acknowledging a write. --nemesis kill may show the same loss.',
   either: 'Check that a restart recovers all synced data, and that a write reaches the file before it is acknowledged.',
   tryKill: 'Try --nemesis kill, which takes nothing back. If that loses writes too, syncing is not the problem.',
@@ -59,13 +60,20 @@ export function lossStory(plan: StoredPlan, evidence: Evidence): Diagnosis | und
 
 /** Takes the first power failure that can explain the loss. The program is blamed only if none can. */
 function bestOf(blames: readonly Blame[], plan: StoredPlan, cuts: readonly NodeCut[]): Blame | undefined {
-  const first = blames.find(({ culprit }) => culprit !== 'program');
-  if (first !== undefined) {
-    const ofSameFailure = blames.filter(({ suspicion }) => suspicion.time === first.suspicion.time);
-    return ofSameFailure.find(({ culprit }) => culprit === 'cut') ?? first;
-  }
-  const isKnownToLose = typeof plan.survivesPower === 'string';
-  return blames.find(({ suspicion }) => (suspicion.isNamed || isKnownToLose) && !isHarmedElsewhere(suspicion, cuts));
+  const ofDamage = blames.filter(({ culprit }) => culprit !== 'program');
+  if (ofDamage.length > 0) return earliestOf(ofDamage, ({ culprit }) => culprit === 'cut');
+  const isKnownToLose = knownRisk(plan) !== undefined;
+  const ofProgram = blames.filter(
+    ({ suspicion }) => (suspicion.isNamed || isKnownToLose) && !isHarmedElsewhere(suspicion, cuts),
+  );
+  // A write that no sync followed shows that the program buffers, whatever a sync has caught of an earlier one.
+  return earliestOf(ofProgram, ({ saved }) => saved.length === 0);
+}
+
+/** Picks among the lost writes of the earliest power failure. */
+function earliestOf(blames: readonly Blame[], isPreferred: (blame: Blame) => boolean): Blame | undefined {
+  const [first] = blames;
+  return blames.find((blame) => blame.suspicion.time === first?.suspicion.time && isPreferred(blame)) ?? first;
 }
 
 /** In a system with tiers or shards, a write may depend on a node that another power failure hit. */
@@ -82,14 +90,13 @@ function isConclusive({ culprit, keptIn }: Blame): boolean {
 function diagnosisOf(plan: StoredPlan, blame: Blame, allCuts: readonly NodeCut[]): Diagnosis {
   const { suspicion, culprit } = blame;
   const wording = wordingOf(plan, blame);
-  const zeros = culprit === 'cut' ? undefined : earlierZerosText(suspicion, allCuts, wording);
+  const zeros = culprit === 'cut' ? undefined : zerosText(suspicion, allCuts, wording);
   const sentences = [
     writeText(suspicion, plan.nodes, wording),
     ...(culprit === 'program' ? programSentences(blame, plan, wording) : damageSentences(blame, wording)),
     zeros,
   ];
-  const advice = culprit === 'program' && zeros !== undefined ? CUT_OFF_ZEROS : lossAdvice(plan, blame);
-  return { cause: sentences.filter(Boolean).join(' '), advice };
+  return { cause: sentences.filter(Boolean).join(' '), advice: lossAdvice(plan, blame, zeros !== undefined) };
 }
 
 function wordingOf({ nodes }: StoredPlan, { suspicion, damage }: Blame): Wording {
@@ -137,24 +144,26 @@ function damageSentences(blame: Blame, wording: Wording): readonly (string | fal
   ];
 }
 
-function programSentences(blame: Blame, { nodes }: StoredPlan, wording: Wording): readonly string[] {
+function programSentences(blame: Blame, plan: StoredPlan, wording: Wording): readonly (string | false)[] {
   const { suspicion, damage, saved, keptIn } = blame;
   const nothingLost =
     damage.length === 0
       ? 'The cut took back nothing that had been written by then.'
       : `The cut took back earlier writes only to ${namesOnly(damage, wording)}, which the write is unlikely to need.`;
-  // A node that comes back with the write may still follow one that lacks it.
-  const suspect = nodes === 1 ? 'recovery' : 'recovery or a failover';
-  if (keptIn.length > 0)
+  if (saved.length === 0) {
+    const wasInMemory = suspicion.isNamed && wasNeverSaved(blame, plan.nodes);
     return [
       nothingLost,
-      `The value was still on disk, in ${savedFiles(keptIn, wording)}, so ${suspect} lost the write.`,
+      wasInMemory && "Nothing was synced after the write began, so it was only in the program's memory.",
     ];
-  if (saved.length > 0)
+  }
+  // A system that acknowledges early may have synced the value, but not its commit.
+  if (knownRisk(plan) !== undefined) return [nothingLost];
+  // A node that comes back with the write may still follow one that lacks it.
+  const suspect = plan.nodes === 1 ? 'recovery' : 'recovery or a failover';
+  if (keptIn.length === 0)
     return [nothingLost, syncedText(saved, wording), `So ${suspect} lost the write, unless it was only in memory.`];
-  return wasNeverSaved(blame, nodes) && suspicion.isNamed
-    ? [nothingLost, "Nothing was synced after the write began, so it was only in the program's memory."]
-    : [nothingLost];
+  return [nothingLost, `The value was still on disk, in ${savedFiles(keptIn, wording)}, which points to ${suspect}.`];
 }
 
 function wasNeverSaved({ suspicion: { cuts }, saved }: Blame, nodeCount: number): boolean {
@@ -178,26 +187,23 @@ function namesOnly(damage: readonly Damage[], wording: Wording): string {
 }
 
 /** A program that appends after zeros loses the later records, however well it syncs them. */
-function earlierZerosText(
-  { cuts, time }: Suspicion,
-  allCuts: readonly NodeCut[],
-  wording: Wording,
-): string | undefined {
+function zerosText({ cuts, time }: Suspicion, allCuts: readonly NodeCut[], wording: Wording): string | undefined {
   const cut = allCuts
-    .filter((one) => one.time < time && !cuts.includes(one) && cuts.some(({ node }) => node === one.node))
+    .filter((one) => one.time <= time && cuts.some(({ node }) => node === one.node))
     .findLast((one) => zerosWords(one, wording) !== undefined);
-  return cut && `The cut at ${showTime(cut.time, 1)} had left ${zerosWords(cut, wording)}.`;
+  return cut && `The cut at ${showTime(cut.time, wording.decimals)} left ${zerosWords(cut, wording)}.`;
 }
 
-function lossAdvice(plan: StoredPlan, blame: Blame): string {
+function lossAdvice(plan: StoredPlan, blame: Blame, hadZeros: boolean): string {
   const { suspicion, culprit, damage, keptIn, saved } = blame;
-  const wasOnDisk = culprit === 'program' && keptIn.length > 0;
-  if (wasOnDisk && plan.nodes === 1) return ADVICE.recovery;
   if (culprit === 'cut' && suspicion.wasOnlyRead) return ADVICE.unseen;
   const known = knownRisk(plan);
   if (known !== undefined) return known;
-  if (wasOnDisk) return ADVICE.recovery;
-  if (culprit === 'program') return wasNeverSaved(blame, plan.nodes) ? ADVICE.memory : ADVICE.either;
+  if (culprit === 'program') {
+    if (wasNeverSaved(blame, plan.nodes)) return ADVICE.memory;
+    if (hadZeros) return ADVICE.zeros;
+    return keptIn.length > 0 ? ADVICE.recovery : ADVICE.either;
+  }
   const cure = CURES[kindToCure(damage, saved.length > 0)];
   return culprit === 'cut' ? capitalized(cure) : `${ADVICE.tryKill} Otherwise, ${cure}`;
 }
