@@ -209,7 +209,7 @@ function numbersOf({ invoke }: Operation): readonly number[] {
 function failuresOf(allCuts: readonly NodeCut[]): readonly PowerFailure[] {
   return [...groupBy(allCuts, ({ fault }) => fault)].map(([fault, cuts]) => {
     const time = Math.max(...cuts.map((cut) => cut.time));
-    return { fault, cuts, time };
+    return { fault, cuts: cuts.toSorted((a, b) => a.node.localeCompare(b.node)), time };
   });
 }
 

@@ -157,6 +157,7 @@ describe('a loss after a power failure', () => {
       { files: [file('wal', 320)] },
       'Sync each',
     ],
+    ['The report lists 2 more files', { files: [file('wal'), file('server.log')], fileCount: 3 }, 'Sync each'],
     ['to app.log (never', { files: [file('app.log')] }, 'Sync each'],
     [
       'The disk kept the truncation of state.json, but not the new contents. The cut took back unsynced writes to the',
@@ -274,7 +275,7 @@ describe('a loss in a program that does sync', () => {
   const wal = (...numbers: number[]): LostFile => file('wal', 300.5, { writes: 1, numbers });
   const KEPT = [synced('wal', 300.5, 101, 102, 103)];
   const RECOVERY = /still on disk, in the file wal, which points to recovery\.\nLook at how a node recovers/;
-  const OPEN = /\nTry --nemesis kill.* Otherwise, sync each write/;
+  const OPEN = /\nTry --nemesis kill.* Otherwise, sync each of those files/;
 
   it.each<[string, Partial<PowerRecord>, RegExp]>([
     ['the cut took nothing', { durable: KEPT }, RECOVERY],

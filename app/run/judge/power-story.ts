@@ -3,7 +3,7 @@ import { callText } from '../../../src/history/call-text.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import type { NodeCut } from '../../analysis/power-cuts.js';
-import { andList, capitalized, clip, showTime } from '../../shared/text.js';
+import { andList, capitalized, clip, plural, showTime } from '../../shared/text.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { Diagnosis, Evidence } from './evidence.js';
 import { CURES, kindToCure, knownRisk } from './power-advice.js';
@@ -28,6 +28,7 @@ const ADVICE = {
   zeros: 'Look at how a node recovers its data after a restart, and whether it cuts off zeros at the end of a file.',
   memory: 'Write and sync the data before acknowledging a write. --nemesis kill may show the same loss.',
   either: 'Check that a restart recovers all synced data, and that a write reaches the file before it is acknowledged.',
+  syncNamed: 'sync each of those files that a write needs (fsync or fdatasync) before acknowledging it.',
   tryKill: 'Try --nemesis kill, which takes nothing back. If that loses writes too, syncing is not the problem.',
 };
 
@@ -132,7 +133,9 @@ function victimsWords(cuts: readonly NodeCut[], nodeCount: number): string {
 }
 
 function damageSentences(blame: Blame, wording: Wording): readonly (string | false)[] {
-  const { culprit, damage, droppedFrom, saved, keptIn } = blame;
+  const { suspicion, culprit, damage, droppedFrom, saved, keptIn } = blame;
+  const fileCount = suspicion.cuts.reduce((sum, cut) => sum + cut.fileCount, 0);
+  const unnamed = fileCount - damage.length;
   const isOpen = culprit === 'open';
   const where = droppedFrom.length === damage.length ? '' : ` of ${namesOnly(droppedFrom, wording)}`;
   return [
@@ -141,6 +144,7 @@ function damageSentences(blame: Blame, wording: Wording): readonly (string | fal
     !isOpen && saved.length === 0 && 'Nothing was synced after the write began.',
     isOpen && keptIn.length > 0 && `The value was still on disk, in ${savedFiles(keptIn, wording)}.`,
     isOpen && keptIn.length === 0 && saved.length > 0 && syncedText(saved, wording),
+    unnamed > 0 && `The report lists ${plural(unnamed, 'more file')} that lost writes.`,
   ];
 }
 
@@ -204,6 +208,7 @@ function lossAdvice(plan: StoredPlan, blame: Blame, hadZeros: boolean): string {
     if (hadZeros) return ADVICE.zeros;
     return keptIn.length > 0 ? ADVICE.recovery : ADVICE.either;
   }
-  const cure = CURES[kindToCure(damage, saved.length > 0)];
-  return culprit === 'cut' ? capitalized(cure) : `${ADVICE.tryKill} Otherwise, ${cure}`;
+  const kind = kindToCure(damage, saved.length > 0);
+  if (culprit === 'cut') return capitalized(CURES[kind]);
+  return `${ADVICE.tryKill} Otherwise, ${kind === 'unsynced' ? ADVICE.syncNamed : CURES[kind]}`;
 }
