@@ -192,9 +192,10 @@ function namesOnly(damage: readonly Damage[], wording: Wording): string {
 
 /** A program that appends after zeros loses the later records, however well it syncs them. */
 function zerosText({ cuts, time }: Suspicion, allCuts: readonly NodeCut[], wording: Wording): string | undefined {
-  const cut = allCuts
+  const withZeros = allCuts
     .filter((one) => one.time <= time && cuts.some(({ node }) => node === one.node))
-    .findLast((one) => zerosWords(one, wording) !== undefined);
+    .filter((one) => zerosWords(one, wording) !== undefined);
+  const cut = withZeros.findLast((one) => !cuts.includes(one)) ?? withZeros[0];
   return cut && `The cut at ${showTime(cut.time, wording.decimals)} left ${zerosWords(cut, wording)}.`;
 }
 
