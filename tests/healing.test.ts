@@ -148,3 +148,30 @@ it('records the effect of a fault if the run is interrupted while its node is st
   expect(failed).toHaveLength(1);
   expect(faults).toMatchObject([{ effect: { observed: true }, healed: undefined }]);
 });
+
+it.each([
+  ['once', 1],
+  ['until the load is over', Infinity],
+])('ends a steered election whose links fail to clear %s', async (_, failures) => {
+  const plan = planRun({ cluster: 'sim', nodes: 3, time: 8000, rate: 10, schedule: ['stale-votes'] }, 1, 0);
+  const parts = partsOf(plan);
+  const seen: Op[] = [];
+  let failed = 0;
+  const setup = async ({ cluster: { net } }: Run): Promise<void> => {
+    const clear = net.clear.bind(net);
+    vi.spyOn(net, 'clear').mockImplementation(async (owner) => {
+      const isHealing = seen.some(({ value }) => value === 'heal');
+      if (owner === 'nemesis/race' && !isHealing && failed++ < failures) throw new Error('no answer');
+      return clear(owner);
+    });
+  };
+  await recordRun(
+    plan,
+    { ...parts, system: { ...parts.system, client: { ...parts.system.client, setup } } },
+    { runId: 'run', runDir: '/run', event: (op) => seen.push(op) },
+    new AbortController().signal,
+  );
+  const history = faultsOf(History.from(seen));
+  expect(history.failed[0]).toMatchObject({ nemesis: 'race', message: 'no answer' });
+  expect(history.faults.filter(({ endIndex }) => endIndex === undefined)).toEqual([]);
+});

@@ -132,7 +132,7 @@ function gapsOf({ history, context, faults, rounds, evidence, untested, bypasses
     ...(servedBetweenRounds ? [] : idle(faults, history, context)),
     ...unplayed(faults, context),
     ...unserved(history, context),
-    ...unended(faults),
+    ...unended(faults, history),
   ];
   return gaps.length > 0 ? gaps : evidenceGaps;
 }
@@ -194,15 +194,20 @@ const UNUSED = [
     'faultline doctor --system checks this',
 ].join(' ');
 
-function unended(faults: readonly RecordedFault[]): readonly Anomaly[] {
+function unended(faults: readonly RecordedFault[], history: History): readonly Anomaly[] {
+  const { failed } = faultsOf(history);
   return faults
     .filter(({ endIndex }) => endIndex === undefined)
-    .map(({ nemesis, kind, startIndex }) => ({
-      kind: 'never-ended',
-      brief: `A ${shorten(nemesis, 28)} fault was never ended, so recovery was not tested.`,
-      message: `${nemesis} ${kind} (#${startIndex}) was never ended`,
-      ops: [startIndex],
-    }));
+    .map(({ nemesis, kind, startIndex }) => {
+      const failure = failed.find((call) => call.nemesis === nemesis && call.index > startIndex);
+      const why = failure === undefined ? '' : `, because its stop failed: ${failure.message}`;
+      return {
+        kind: 'never-ended',
+        brief: `A ${shorten(nemesis, 28)} fault was never ended, so recovery was not tested.`,
+        message: `${nemesis} ${kind} (#${startIndex}) was never ended${why}`,
+        ops: [startIndex],
+      };
+    });
 }
 
 function ineffective(faults: readonly RecordedFault[]): readonly Anomaly[] {

@@ -81,6 +81,7 @@ function remedyFor(gap: string | undefined, plan: StoredPlan, faultCount: number
   if (gap === 'fault-impossible') return 'Remove that cause, or leave this fault out of --nemesis.';
   if (gap === 'unsteered')
     return 'If the rounds were cut short, raise --time. Otherwise check the role and term that status returns.';
+  if (gap === 'never-ended') return 'Find out from runner.log why the fault could not be healed, and repeat the run.';
   if (gap === 'no-grudge') return RETURN_A_GRUDGE;
   if (gap === 'few-writes') return remedyForFewWrites(plan);
   if (gap === 'writes-failed') return `${runLonger(plan)} ${CHECK_THE_WRITES}`;

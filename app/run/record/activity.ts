@@ -1,6 +1,5 @@
 import { isClientOp, type Op } from '../../../src/history/op.js';
 import type { FaultEnd } from '../../../src/plugin/nemesis.js';
-import { INTERRUPTED } from './interpreter.js';
 
 const NEMESIS = 'nemesis/';
 
@@ -47,8 +46,8 @@ export class Activity {
   }
 }
 
-/** A fault counts as healed unless its nemesis reports otherwise. */
+/** A fault counts as healed unless its stop has failed or reports otherwise. */
 function isHealed({ value, error }: Op): boolean {
-  if (error?.code === INTERRUPTED.code) return false;
+  if (error !== undefined) return false;
   return (value as Partial<FaultEnd> | null)?.healed?.observed !== false;
 }

@@ -30,6 +30,8 @@ const FIRST_WRITES = 3;
 const WRITES_POLL_MS = 2;
 const FAVOR_MS = 40;
 const READ_BACK_MS = 200;
+const STOP_ATTEMPTS = 3;
+const STOP_PAUSE_MS = 500;
 
 /** What all rounds of a run share. */
 export interface RoundContext {
@@ -145,9 +147,19 @@ export class RunningRound {
     }
     hit.endingNs = run.clock.now();
     this.#reach('ending', index);
-    const end = await recording.callNemesis(nemesis, { f: 'stop', value: null });
+    const end = await this.#stop(nemesis);
     this.isUnsteered ||= raceIn(end)?.failure !== undefined;
     if (step.to.after === 'played') await this.#readBack();
+  }
+
+  /** Repeats a stop that fails, because the later rounds would play under its fault. Returns the result. */
+  async #stop(nemesis: string): Promise<unknown> {
+    const { recording, timer } = this.context;
+    for (let attempt = 1; ; attempt++) {
+      const end = await recording.callNemesis(nemesis, { f: 'stop', value: null });
+      if (end !== undefined || attempt === STOP_ATTEMPTS) return end;
+      await recording.run.clock.sleep(STOP_PAUSE_MS, timer.signal);
+    }
   }
 
   /** Waits for the end of a steered election. The clients pause once its writes are under way. */
