@@ -3,6 +3,7 @@ import type { Node } from '../../src/control/cluster.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { DeployedSystem } from '../../src/plugin/known-database.js';
 import { leadersByStatus } from '../../src/plugin/leaders.js';
+import { tearDownClient } from '../../src/plugin/client-hooks.js';
 import { startLimitMs } from '../../src/plugin/limits.js';
 import { joinedPatterns } from '../../src/plugin/log-patterns.js';
 import { whyUnreachable } from '../../src/plugin/reach.js';
@@ -116,6 +117,8 @@ function clientOf(described: DeployedSystem, { database, unspared }: StoredDeplo
   return {
     ...client,
     open: (...args) => client.open(...args),
+    // The wait for the cluster has its own limit, and so has the client inside.
+    setupMs: Infinity,
     async setup(run, signal) {
       hosts = resolveHosts(run.cluster);
       await setUpWhenComplete(described, run, signal).catch((error: unknown) => {
@@ -126,7 +129,7 @@ function clientOf(described: DeployedSystem, { database, unspared }: StoredDeplo
     },
     async teardown(run) {
       using _hosts = hosts;
-      await client.teardown?.(run);
+      await tearDownClient(client, run);
     },
   };
 }

@@ -8,6 +8,7 @@ import type { Run } from '../../src/plugin/system.js';
 import { whoLeads } from '../../src/plugin/who-leads.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { waitUntil } from '../../src/time/wait.js';
+import { heeding } from '../../src/time/within.js';
 import { isolationHint } from '../run/record/isolation.js';
 import { nodeOfThread } from '../run/record/recording.js';
 import { reviveNodes } from '../run/record/run-nodes.js';
@@ -55,12 +56,14 @@ export async function checkClosing(trial: DoctorTrial, signal: AbortSignal): Pro
   const openMs = 5000 + (run.system.client.startMs?.(run) ?? 0);
   const before = resources();
   for (let i = 0; i < CLIENTS; i++) {
-    const client = await run.system.client.open(
-      { thread: 0, process: 0, node: nodeOfThread(trial.run, 0) },
-      run,
-      run.clock.within(openMs, signal),
-    );
-    await client[Symbol.asyncDispose]();
+    const limit = run.clock.within(openMs, signal);
+    try {
+      await heeding(limit, openAndClose(run, limit));
+    } catch (error) {
+      if (!limit.aborted || signal.aborted) throw error;
+      const hint = 'Look in connect and close for a promise that never settles.';
+      return failure('closing', `a client was not opened and closed within ${openMs / 1000} s`, hint);
+    }
   }
   for (let tries = 0; tries < 20 && resources() - before >= SPARE; tries++) await run.clock.sleep(100, signal);
   const left = resources() - before;
@@ -70,6 +73,11 @@ export async function checkClosing(trial: DoctorTrial, signal: AbortSignal): Pro
     `${CLIENTS} clients were opened and closed, but ${left} connections or processes remain`,
     "Close the connection in the client's close function: close: (connection) => ...",
   );
+}
+
+async function openAndClose(run: Run, signal: AbortSignal): Promise<void> {
+  const client = await run.system.client.open({ thread: 0, process: 0, node: nodeOfThread(run, 0) }, run, signal);
+  await client[Symbol.asyncDispose]();
 }
 
 function resources(): number {

@@ -1,4 +1,5 @@
 import { messageOf, hintOf } from '../../src/errors.js';
+import { tearDownClient } from '../../src/plugin/client-hooks.js';
 import type { Run } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { partsOf } from '../run/plan/target.js';
@@ -56,7 +57,7 @@ async function examineRun(run: Run, workload: Workload, signal: AbortSignal): Pr
   }
   await trial.close();
   await perform('removal', async () => {
-    await run.system.client.teardown?.(run);
+    await tearDownClient(run.system.client, run);
     return ok('removal', 'the client ended without an error');
   });
   return findings;

@@ -2,6 +2,7 @@ import { chmodSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { messageOf, hintOf } from '../../src/errors.js';
+import { tearDownClient } from '../../src/plugin/client-hooks.js';
 import type { System } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { realClock } from '../../src/time/clock.js';
@@ -124,12 +125,11 @@ async function* findings({ plan, ...place }: Examination, signal: AbortSignal): 
       await trial.close();
     }
     disposed = true;
-    await run.system.client.teardown?.(run);
-    await run.cluster[Symbol.asyncDispose]();
+    await tearDownClient(run.system.client, run).finally(() => run.cluster[Symbol.asyncDispose]());
     yield ok('removal', 'all programs were stopped');
   } finally {
     if (!disposed) {
-      await run.system.client.teardown?.(run).catch(() => undefined);
+      await tearDownClient(run.system.client, run).catch(() => undefined);
       await run.cluster[Symbol.asyncDispose]();
     }
   }

@@ -62,6 +62,8 @@ export interface ClientParts<C, F extends string = string, Options = unknown> {
   close?(connection: C): unknown;
   /** Runs once before the load, for example to create a schema or keys. */
   setup?(run: Run<Options>, signal: AbortSignal): Promise<void>;
+  /** How long `setup` may take, in milliseconds. The default is 2 min, and grows with the system's `startMs`. */
+  readonly setupMs?: number;
 }
 
 /**
@@ -134,6 +136,7 @@ export function defineClient<C, F extends string, Options = unknown>(
       routings.get(cluster)?.[Symbol.dispose]();
     },
     ...(parts.setup === undefined ? {} : { setup: prepare }),
+    ...(parts.setupMs === undefined ? {} : { setupMs: parts.setupMs }),
   };
 }
 

@@ -80,7 +80,7 @@ const SHAPES = {
       statusMs: SPAN,
       ...OPTIONAL,
       ...LOG_PATTERN_FIELDS,
-      client: z.looseObject({ open: METHOD }),
+      client: z.looseObject({ open: METHOD, setupMs: z.number().positive().or(z.literal(Infinity)).optional() }),
     })
     .refine(({ oneLeaderPerTerm, status }) => !oneLeaderPerTerm || status !== undefined, {
       path: ['oneLeaderPerTerm'],

@@ -273,6 +273,11 @@ export interface ClientAdapter<Options = unknown> {
   /** Runs once before the load, for example to create a schema or keys. */
   setup?(run: Run<Options>, signal: AbortSignal): Promise<void>;
   /**
+   * How long `setup` and `teardown` may each take, in milliseconds. The defaults are 2 min and 30 s, and grow with the
+   * system's `startMs`. Infinity is for a client that keeps its own limits.
+   */
+  readonly setupMs?: number;
+  /**
    * Returns the time allowed for opening a client on top of the call timeout, in milliseconds. Use it if the client
    * itself is slow to start. Called after `setup`. Defaults to 0.
    */

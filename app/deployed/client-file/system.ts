@@ -46,6 +46,8 @@ export function systemOf(file: ClientFile): DeployedSystem {
     client: {
       ...(operations === undefined ? {} : { operations }),
       setup: (run, signal) => inSession(run, (session) => prepare(session, signal)),
+      // Every call into the file has its own limit.
+      setupMs: Infinity,
       startMs: (run) => sessionOf(run.cluster.nodes)?.programs?.startMs ?? 0,
       routes: (run) => sessionOf(run.cluster.nodes)?.routes ?? false,
       open: ({ node }, run, signal) =>

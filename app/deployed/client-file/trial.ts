@@ -144,10 +144,19 @@ class ClientFileTrial {
     const connection = await session
       .connect(node, this.#within(CALL_MS))
       .catch(this.#failure(`cannot connect to ${labelOf(node)}`, HINTS['open-failed']));
-    await session
-      .callHook(f, connection, args, this.#within(f === 'remove' ? CALL_MS : SETUP_MS))
-      .catch(this.#failure(`${f} failed at ${labelOf(node)}`, hint))
-      .finally(() => connection[Symbol.asyncDispose]());
+    const limitMs = f === 'remove' ? CALL_MS : SETUP_MS;
+    const limit = this.#within(limitMs);
+    try {
+      await session.callHook(f, connection, args, limit);
+    } catch (error) {
+      if (!limit.aborted) return this.#failure(`${f} failed at ${labelOf(node)}`, hint)(error);
+      throw setback(
+        `${f} did not finish within ${formatDuration(limitMs)} at ${labelOf(node)}`,
+        `Look in ${f} for a request that gets no answer, or a promise that never settles.`,
+      );
+    } finally {
+      await connection[Symbol.asyncDispose]();
+    }
   }
 
   /** Runs the workload's own part of the trial. A call that is always too slow would look like an outage. */

@@ -5,6 +5,7 @@ import { Schedule } from '../../../src/generator/schedule.js';
 import { changesData } from '../../../src/history/changes.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { DeployedSystem } from '../../../src/plugin/known-database.js';
+import { setUpClient } from '../../../src/plugin/client-hooks.js';
 import { recoveryLimitMs } from '../../../src/plugin/limits.js';
 import type { Run } from '../../../src/plugin/system.js';
 import type { TrialStep } from '../../../src/plugin/workload.js';
@@ -112,7 +113,7 @@ export async function setUpWhenComplete(system: DeployedSystem, run: Run, signal
   try {
     await requireComplete(system, run, limitMs, signal);
     run.waiting?.("the client's setup");
-    await system.client.setup?.(run, signal);
+    await setUpClient(system.client, run, signal);
     if (system.probe === undefined) await requireTrial(system, run, clock.within(limitMs, signal));
   } catch (error) {
     refuseExitedCopy(run);

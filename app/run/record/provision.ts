@@ -1,11 +1,12 @@
 import type { Capability } from '../../../src/control/capability.js';
 import type { Deployment } from '../../../src/control/deployment.js';
 import type { ClusterProvider, SimulationRequest } from '../../../src/control/provider.js';
-import { messageOf } from '../../../src/errors.js';
+import { FaultlineError, messageOf } from '../../../src/errors.js';
 import type { Phase } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import type { TraceEvent } from '../../../src/history/trace.js';
 import type { Checker, HistoryMonitor } from '../../../src/plugin/checker.js';
+import { HOOK_TIMEOUT, tearDownClient } from '../../../src/plugin/client-hooks.js';
 import { needsOf, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System, Run } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
@@ -178,10 +179,11 @@ export const LEFTOVER_MARK = 'left behind: ';
 export async function tearDown(run: Run): Promise<readonly string[]> {
   const { cluster, system } = run;
   const left: string[] = [];
-  await system.client.teardown?.(run).catch((error: unknown) => {
+  await tearDownClient(system.client, run).catch((error: unknown) => {
     run.log(`the client of ${system.name}: teardown failed: ${messageOf(error)}`);
     // On other clusters, the data goes with the nodes.
     if (['at', 'attach'].includes(cluster.provider)) left.push(`the run's data was not removed: ${messageOf(error)}`);
+    else if (error instanceof FaultlineError && error.code === HOOK_TIMEOUT) left.push(error.message);
   });
   try {
     await cluster[Symbol.asyncDispose]();

@@ -1,5 +1,6 @@
 import { FaultlineError, isUsageError, messageOf } from '../../../src/errors.js';
 import { labelOf, type Node } from '../../../src/control/cluster.js';
+import { setUpClient } from '../../../src/plugin/client-hooks.js';
 import { startLimitMs, whySilent } from '../../../src/plugin/limits.js';
 import { whyUnreachable } from '../../../src/plugin/reach.js';
 import type { Run } from '../../../src/plugin/system.js';
@@ -34,7 +35,7 @@ export async function setUp(run: Run, signal: AbortSignal): Promise<void> {
   const { name, client } = run.system;
   try {
     if (client.setup !== undefined) run.waiting?.("the client's setup");
-    await client.setup?.(run, signal);
+    await setUpClient(client, run, signal);
   } catch (error) {
     signal.throwIfAborted();
     if (isUsageError(error)) throw await blameJob(run.cluster, error);
