@@ -46,3 +46,4 @@ export {
   untilAsync,
   type Deadline,
 } from './time/deadline.js';
+export { isDeclaredRefusal } from './history/answered.js';

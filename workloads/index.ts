@@ -48,7 +48,11 @@ export function withDefaults(workload: Workload): Workload {
       !onlyIfGrouped &&
       Object.keys(operations).every((f) => names.includes(f) || optional.includes(f)),
   ) ?? {};
-  const forms = names.map((f) => [f, workload.forms?.[f] ?? original.forms?.[f] ?? usualForm(f)] as const);
+  const forms = names.map((f) => {
+    const form = workload.forms?.[f] ?? original.forms?.[f] ?? usualForm(f);
+    const isOwn = !USUAL_NAMES.includes(f) && original.operations?.[f] === undefined;
+    return [f, isOwn ? { mayBeRejected: true, ...form } : form] as const;
+  });
   // A workload may be an instance of a class, whose methods and getters a spread would lose.
   const { name, description, operations, checkers, optional = [] } = workload;
   const methods = { generator: workload.generator.bind(workload), final: workload.final.bind(workload) };

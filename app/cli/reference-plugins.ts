@@ -102,6 +102,7 @@ export const SYSTEM_FIELDS: Readonly<Record<keyof SystemDraft, string>> = {
 /** The fields of a system's `client`. */
 export const CLIENT_FIELDS: Readonly<Record<keyof ClientParts<unknown>, string>> = {
   setup: '`(run, signal)` runs once, after all nodes are ready and before any client connects. Create tables here.',
+  setupMs: "How long `setup` may take, in milliseconds. The default is 2 min, and grows with the system's `startMs`.",
   connect: "Required. `({ node }, run, signal)` returns one client's connection to its node.",
   operations:
     'Required. A function `(connection, { key, value }, signal)` for each operation, which returns the result or ' +

@@ -19,6 +19,7 @@ import { corePhaseOf, phaseStart, plural } from '../../src/internal.js';
 import { groupByName, outcomesOf, reasonOf } from '../shared/figures.js';
 import { shorten } from '../shared/brief.js';
 import { listOf } from '../shared/words.js';
+import { onlyRefused, withRefusalsAsAnswers } from './refusals.js';
 
 /**
  * The fraction of the bound that the history must cover (the runner's clock may end the phase slightly early), and the
@@ -91,7 +92,7 @@ function check(history: History, context: CheckContext): CheckResult {
       details: { availability },
     };
   }
-  const operations = history.clientOperations();
+  const { operations, refused } = withRefusalsAsAnswers(history.clientOperations());
   const at = operations.some(({ invoke }) => invoke.routed === true) ? AT_IF_ROUTED : 'at';
   const alone = aloneIn(history, operations, at, context);
   const tried = operations.filter(
@@ -120,7 +121,10 @@ function check(history: History, context: CheckContext): CheckResult {
   return {
     valid,
     summary: phrases.join('; '),
-    anomalies: stuck.map((finding) => ({ ...anomalyOf(finding, partly), brief: briefOf(finding, tried, context) })),
+    anomalies: [
+      ...stuck.map((finding) => ({ ...anomalyOf(finding, partly), brief: briefOf(finding, tried, context) })),
+      ...(valid === true ? onlyRefused(fresh, refused) : []),
+    ],
     ...(valid === 'unknown' && { reason: CUT_SHORT }),
     details: { recoveryMs, boundMs: context.livenessBoundMs, availability },
   };

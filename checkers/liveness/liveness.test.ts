@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { CheckContext, History, Op } from '../../src/index.js';
+import { asRefusal } from '../../src/history/answered.js';
+import type { CheckContext, History, Op, OpError } from '../../src/index.js';
 import { CONTEXT, history } from '../testing/script.js';
 import { liveness } from './index.js';
 
@@ -149,4 +150,31 @@ it('does not blame the node that a stuck client was only given', async () => {
   expect((await liveness.check(run, context)).anomalies.map(({ brief }) => brief)).toEqual([
     'Stuck: write from clients given n2 had no success within 1 s after all faults had ended.',
   ]);
+});
+
+describe('a final phase with nothing but failures', () => {
+  const SOLD = asRefusal('book', 'sold');
+
+  /** One client books `soldKey` during the load, and tries the key `seat` for two seconds after it. */
+  function judged(error: OpError, soldKey: string, sale: 'ok' | 'info' | 'fail' = 'ok', f = 'book') {
+    const call = (events: readonly Event[], key: string): Event[] => events.map((event) => ({ ...event, f, key }));
+    const attempts = Array.from({ length: 20 }, (_, i) => call(op(200 + 100 * i, 0, 'fail'), 'seat'))
+      .flat()
+      .map((event) => (event.type === 'fail' ? { ...event, error } : event));
+    const events = [...call(op(10, 0, sale), soldKey), runner(100, 'phase', 'final'), ...attempts];
+    return liveness.check(history(...events), { ...CONTEXT, nodes: ['n1'], concurrency: 1 });
+  }
+
+  it.each(['ok', 'info'] as const)('is not stuck if a write that ended as %s explains the refusals', async (sale) => {
+    expect(await judged(SOLD, 'seat', sale)).toMatchObject({ valid: true, anomalies: [{ kind: 'only-refused' }] });
+  });
+
+  it.each<[string, Parameters<typeof judged>]>([
+    ['only another key was written', [SOLD, 'other']],
+    ['the write to the key had failed', [SOLD, 'seat', 'fail']],
+    ['they are no refusals', [{ code: 'no-leader' }, 'seat']],
+    ['a lock is never granted', [asRefusal('acquire', 'held'), 'seat', 'ok', 'acquire']],
+  ])('is stuck if %s', async (_, args) => {
+    expect((await judged(...args)).valid).toBe(false);
+  });
 });

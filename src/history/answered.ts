@@ -47,6 +47,11 @@ export function isRefusal(f: string, { code, message }: OpError = { code: '' }):
   return Object.hasOwn(REFUSALS, f) && REFUSALS[f]?.test(reason) === true && !FAILURE.test(reason);
 }
 
+/** Whether an error is the refusal of an operation that no built-in rule knows. See `asRefusal`. */
+export function isDeclaredRefusal(error: OpError | undefined): boolean {
+  return error?.message === REFUSED;
+}
+
 /** Returns an error with this code that counts as a refusal, also in a stored history. */
 export function asRefusal(f: string, code: string): OpError {
   return isRefusal(f, { code }) ? { code } : { code, message: REFUSED };

@@ -1,5 +1,7 @@
 import { FaultlineError, messageOf } from '../errors.js';
+import { asRefusal } from '../history/answered.js';
 import type { OpError } from '../history/op.js';
+import type { KnownForm } from './system.js';
 
 /** The error of an operation that definitely had no effect. */
 export class Failed extends Error {
@@ -22,6 +24,12 @@ export function failed(code: string, message?: string): Error {
   if (message === undefined || message === null) return new Failed({ code });
   if (typeof message !== 'string') return new BadFailure('second', message);
   return new Failed({ code, message });
+}
+
+/** The error to record. It is a refusal if it has the code that a plug-in's workload gives to one. */
+export function failureOf(f: string, form: KnownForm | undefined, { error }: Failed): OpError {
+  const isRefused = form?.mayBeRejected === true && error.code === form.refusal;
+  return isRefused ? asRefusal(f, error.code) : error;
 }
 
 /** The result of calling `failed` with an argument that is not a string. */

@@ -5,7 +5,7 @@ import type { ClientAdapter, Run } from './system.js';
 import type { Call, Client, ClientContext, Outcome } from './client.js';
 import { isLogResult, logResult } from './log-results.js';
 import { Routing } from './routing.js';
-import { BadFailure, Failed, looksLikeTypo, messageWithPlace, opErrorOf } from './client-errors.js';
+import { BadFailure, Failed, failureOf, looksLikeTypo, messageWithPlace, opErrorOf } from './client-errors.js';
 
 /** A value that the built-in workloads write or append. It is a 32-bit integer that is unique within the run. */
 export type WrittenValue = number;
@@ -208,7 +208,7 @@ class PartedClient<C> implements Client {
 
   /** An error gives `fail` only if the call is certain to have had no effect, and `info` otherwise. */
   #outcomeOfError({ f }: Call, onlyReads: boolean, thrown: unknown, signal: AbortSignal): Outcome {
-    if (thrown instanceof Failed) return { type: 'fail', error: thrown.error };
+    if (thrown instanceof Failed) return { type: 'fail', error: failureOf(f, this.run.forms?.[f], thrown) };
     if (thrown instanceof BadFailure)
       return { type: 'info', error: { code: 'bad-outcome', message: messageWithPlace(thrown) } };
     if (looksLikeTypo(thrown) && !this.worked.has(f)) throw typo(this.run.system.name, f, thrown);

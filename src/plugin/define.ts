@@ -54,6 +54,7 @@ const FORM = z
     isName: z.boolean(),
     mayNotWait: z.literal([true, false, 'if-unanswered']),
     refusal: z.string(),
+    mayBeRejected: z.boolean(),
     statuses: z.record(z.string(), z.enum(['nothing', 'result'])),
   })
   .partial();

@@ -347,7 +347,7 @@ export interface Run<Options = unknown> {
   /** The mean number of operations per second across all clients. 0 means as fast as possible. */
   readonly rate: number;
   /** The workload's `forms`, which say what the result of each operation means. */
-  readonly forms?: Readonly<Record<string, { readonly result?: string; readonly follows?: string }>> | undefined;
+  readonly forms?: Readonly<Record<string, KnownForm>> | undefined;
   /** How long an operation may take, in milliseconds. */
   readonly callTimeoutMs?: number;
   /** The least time that the final phase gets, in milliseconds. */
@@ -367,4 +367,12 @@ export interface Run<Options = unknown> {
   log(message: string): void;
   /** Tells the user what the start is waiting for. The text completes "waiting for", and must contain no password. */
   readonly waiting?: (what: string) => void;
+}
+
+/** The fields of an `OperationForm` that matter to every kind of client. */
+export interface KnownForm {
+  readonly result?: string;
+  readonly follows?: string;
+  readonly refusal?: string;
+  readonly mayBeRejected?: boolean;
 }

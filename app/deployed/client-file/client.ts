@@ -1,13 +1,14 @@
 import type { Node } from '../../../src/control/cluster.js';
 import { isUsageError } from '../../../src/errors.js';
 import { TRANSACTION } from '../../../src/history/changes.js';
-import { Failed, opErrorOf } from '../../../src/plugin/client-errors.js';
+import { Failed, failureOf, opErrorOf } from '../../../src/plugin/client-errors.js';
 import type { Call, Client, Outcome } from '../../../src/plugin/client.js';
+import type { OperationForm } from '../../../src/plugin/workload.js';
 import { EVENTUAL, isDelivery, isLevel, letsReadsLag } from '../../registry/promises.js';
 import { defined } from '../../shared/defined.js';
 import type { ClientFileSession } from './session.js';
-import { argumentsOf, outcomeOf, throwIfError } from './values.js';
-import { statusError } from './watch.js';
+import { argumentsOf, errorIn, outcomeOf, throwIfError } from './values.js';
+import { isRejection, statusError } from './watch.js';
 
 interface Attempt {
   readonly outcome: Outcome;
@@ -72,7 +73,8 @@ export class FileClient implements Client {
       return { outcome: routed.result, node, routedTo: routed.node };
     } catch (error) {
       if (isUsageError(error)) throw error;
-      if (error instanceof Failed) return { outcome: { type: 'fail', error: error.error }, node };
+      if (error instanceof Failed)
+        return { outcome: { type: 'fail', error: failureOf(call.f, session.formOf(call.f), error) }, node };
       const message = session.describe(error);
       return { outcome: { type: 'info', error: { code: opErrorOf(error).code, message } }, node };
     }
@@ -156,13 +158,23 @@ function resultOf(
   const form = session.formOf(call.f);
   const isTransaction = call.f === TRANSACTION;
   const isMissing = status === 404 && !isTransaction && !session.isWrite(call);
+  // After a read's 404, only `false` is sure to be a result, and not the text of an error page.
+  const isAnswer = isAnswerToRejection(form, status, result) && (!isMissing || result === false);
+  if (isAnswer && form.statuses?.[status] === undefined) return result;
   const meaning = form.statuses?.[status] ?? (isMissing ? 'nothing' : undefined);
   if (meaning === 'nothing') return null;
   const canBeRefused = form.refusal !== undefined || isTransaction;
-  const isRejection = status >= 400 && status !== 429;
+  const isClientError = status >= 400 && status !== 429;
   const reportsRejection = result === false || result instanceof Response;
-  if (canBeRefused && isRejection && reportsRejection) return false;
+  if (canBeRefused && isClientError && reportsRejection) return false;
   if (status >= 300 && meaning !== 'result') throw statusError(status);
   throwIfError(result);
   return result;
+}
+
+/** A function that returns nothing, the response or an error has not said what the status means. */
+function isAnswerToRejection(form: OperationForm, status: number, result: unknown): boolean {
+  const isRecordedAsIs = form.result === undefined && form.refusal === undefined;
+  if (form.mayBeRejected !== true || !isRecordedAsIs || !isRejection(status)) return false;
+  return result !== undefined && !(result instanceof Response) && errorIn(result) === undefined;
 }

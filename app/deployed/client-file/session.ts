@@ -1,8 +1,9 @@
 import { clientNodes, labelOf, type Cluster, type Endpoint, type Node } from '../../../src/control/cluster.js';
 import { FaultlineError, isUsageError } from '../../../src/errors.js';
+import { asRefusal } from '../../../src/history/answered.js';
 import { changesData } from '../../../src/history/changes.js';
 import type { OpError } from '../../../src/history/op.js';
-import { looksLikeTypo, messageWithPlace, opErrorOf } from '../../../src/plugin/client-errors.js';
+import { Failed, looksLikeTypo, messageWithPlace, opErrorOf } from '../../../src/plugin/client-errors.js';
 import type { Call } from '../../../src/plugin/client.js';
 import { ClientPrograms } from '../../../src/plugin/command-client.js';
 import { whyUnreachable } from '../../../src/plugin/reach.js';
@@ -21,7 +22,7 @@ import type { Functions, UserFunction } from './members.js';
 import { mistake, show } from './mistake.js';
 import { clientPortOf, fileNode, isLoopback, leadsTo, nodesMatching } from './nodes.js';
 import { throwIfError, withKeys } from './values.js';
-import { statusError, Watch } from './watch.js';
+import { isRejection, statusError, Watch } from './watch.js';
 
 const PRIMARY_INTERVAL_NS = 100 * NS_PER_MS;
 const PRIMARY_MS = 2000;
@@ -158,7 +159,10 @@ export class ClientFileSession {
     const watch = this.#watch();
     using _peers = this.#mayMissCopy && this.isOnTrial ? watch.notePeers() : undefined;
     const { mayNotWait } = this.formOf(f);
-    const work = (): Promise<unknown> => this.#enter(f, () => perform(connection.db, ...args, signal));
+    const work = (): Promise<unknown> =>
+      this.#enter(f, () => perform(connection.db, ...args, signal)).catch((error: unknown) => {
+        throw this.#withStatus(f, error, watch.status);
+      });
     const { result, isEarly } = this.isOnTrial
       ? await watch.runStrictly(this.file.path, work, signal, mayNotWait === 'if-unanswered')
       : { result: await heeding(signal, watch.run(work)), isEarly: false };
@@ -267,6 +271,12 @@ export class ClientFileSession {
         throw mistake(`${f}: ${messageWithPlace(error)}`, 'Look for a typo or a missing await.');
       throw error instanceof TypeError && error.cause === undefined ? new Error(messageWithPlace(error)) : error;
     }
+  }
+
+  /** After a status such as 409, `failed` reports a refusal. Any other error leaves the outcome unknown. */
+  #withStatus(f: string, error: unknown, status: number): unknown {
+    if (this.formOf(f).mayBeRejected !== true || !isRejection(status) || isUsageError(error)) return error;
+    return error instanceof Failed ? new Failed(asRefusal(f, error.error.code)) : statusError(status, error);
   }
 
   /** A client with a fixed address would test some other server, which no fault reaches. */

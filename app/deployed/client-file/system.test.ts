@@ -4,6 +4,7 @@ import { request } from 'node:http';
 import { connect as dial, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
+  failed,
   isRefusal,
   realClock,
   within,
@@ -11,7 +12,9 @@ import {
   type FaultlineError,
   type Node,
   type Run,
+  type Workload,
 } from '../../../src/index.js';
+import { withDefaults } from '../../../workloads/index.js';
 import { workloads } from '../../registry/built-ins.js';
 import { readExports } from './exports.js';
 import { nodesMatching, type FileNode } from './nodes.js';
@@ -394,4 +397,57 @@ it('gives the copy of a cluster time to serve its first operation', async () => 
   attempts = 0;
   await (await runOf(forming, { provider: 'compose' })).setup();
   expect(attempts).toBeGreaterThan(10);
+});
+
+describe("an HTTP status after a plug-in's operation", () => {
+  const post = (node: Endpoint, key: string) => send('POST')(node, key);
+  const CLIENTS = {
+    'returns response.ok': async (node: Endpoint, key: string) => (await post(node, key)).ok,
+    'returns a word': async (node: Endpoint, key: string) => ((await post(node, key)).ok ? 'booked' : 'sold'),
+    'returns nothing': async (node: Endpoint, key: string) => void (await post(node, key)),
+    'returns an error': async (node: Endpoint, key: string) => post(node, key).then(() => ({ error: 'sold' })),
+    'hides errors': async (node: Endpoint, key: string) => post(node, key).then(Boolean, () => false),
+    throws: async (node: Endpoint, key: string) => post(node, key).then(fail('sold')),
+    fails: async (node: Endpoint, key: string) => post(node, key).then(() => Promise.reject(failed('sold'))),
+  };
+
+  async function outcomeAfter(status: number | 'reset', client: keyof typeof CLIENTS, f = 'book', more = {}) {
+    const seats: Workload = { ...(workloads['lock'] as Workload), name: 'seats', operations: { [f]: '' }, forms: {} };
+    Object.assign(workloads, { seats: withDefaults({ ...seats, trial: [], ...more }) });
+    onTestFinished(() => void Reflect.deleteProperty(workloads, 'seats'));
+    const { first, call } = await runOf({ seats: { [f]: CLIENTS[client] } });
+    first.refuse = () => status;
+    const outcome = await call(f);
+    if (outcome.type === 'ok') return outcome.value;
+    return isRefusal(f, outcome.error) ? 'refused' : `${outcome.type} ${outcome.error.code}`;
+  }
+
+  it.each<[number | 'reset', keyof typeof CLIENTS, unknown]>([
+    [409, 'returns response.ok', false],
+    [422, 'returns response.ok', false],
+    [410, 'returns a word', 'sold'],
+    [409, 'fails', 'refused'],
+    [409, 'throws', 'info http-409'],
+    [409, 'returns nothing', 'info http-409'],
+    [409, 'returns an error', 'info http-409'],
+    [401, 'returns response.ok', 'info http-401'],
+    [408, 'returns response.ok', 'info http-408'],
+    [429, 'returns response.ok', 'info http-429'],
+    [503, 'returns response.ok', 'info http-503'],
+    [503, 'fails', 'fail sold'],
+    ['reset', 'hides errors', 'info exception'],
+  ])('%s, if the function %s, gives %s', async (status, client, expected) => {
+    expect(await outcomeAfter(status, client)).toBe(expected);
+  });
+
+  it('stays an error for the name of a built-in operation, or if the workload says so', async () => {
+    expect(await outcomeAfter(409, 'returns a word', 'append')).toBe('info http-409');
+    const forms = { book: { mayBeRejected: false } };
+    expect(await outcomeAfter(409, 'returns a word', 'book', { forms })).toBe('info http-409');
+  });
+
+  it('keeps the false of a read after a 404, but no text', async () => {
+    expect(await outcomeAfter(404, 'returns response.ok', 'isSold', { readOnly: ['isSold'] })).toBe(false);
+    expect(await outcomeAfter(404, 'returns a word', 'isSold', { readOnly: ['isSold'] })).toBeNull();
+  });
 });

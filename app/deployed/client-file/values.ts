@@ -194,8 +194,13 @@ function wasApplied(f: string, result: unknown): boolean {
 
 /** Throws the error that a function returned instead of throwing it. */
 export function throwIfError(result: unknown): void {
-  if (result instanceof Error) throw result;
+  const error = errorIn(result);
+  if (error !== undefined) throw error;
+}
+
+export function errorIn(result: unknown): Error | undefined {
+  if (result instanceof Error) return result;
   const error = isRecord(result) ? result['error'] : undefined;
   const message = isRecord(error) ? error['message'] : error;
-  if (typeof message === 'string' && message !== '') throw new Error(message);
+  return typeof message === 'string' && message !== '' ? new Error(message) : undefined;
 }

@@ -100,8 +100,17 @@ export class Watch {
   }
 }
 
-export function statusError(status: number): Error {
-  return Object.assign(new Error(`the server answered with HTTP status ${status}`), { code: `http-${status}` });
+/** These are about the login, the route or the load, and say nothing about the data. */
+const NOT_ABOUT_DATA: readonly number[] = [401, 405, 407, 408, 421, 425, 429];
+
+/** Whether a status may be a service's considered no, such as 409 for a seat that is sold. */
+export function isRejection(status: number): boolean {
+  return status >= 400 && status < 500 && !NOT_ABOUT_DATA.includes(status);
+}
+
+export function statusError(status: number, cause?: unknown): Error {
+  const error = new Error(`the server answered with HTTP status ${status}`, { cause });
+  return Object.assign(error, { code: `http-${status}` });
 }
 
 let isSubscribed = false;

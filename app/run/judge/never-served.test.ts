@@ -38,3 +38,22 @@ it('quotes the error from before the faults', async () => {
   const { reason } = await judged('write denied, fault, write timeout, write timeout');
   expect(reason?.message).toBe('It mostly ended with "denied"');
 });
+
+it.each([
+  ['book', 'http-409', 'unknown'],
+  ['book', 'http-429', false],
+  ['book', 'http-503', false],
+  ['write', 'http-409', false],
+])('judges a deployment in whose final phase each %s ends in doubt with %s', async (f, code, valid) => {
+  const call = { process: 0, f, value: null };
+  const events: Omit<Op, 'index' | 'time'>[] = [
+    { ...call, type: 'invoke' },
+    { ...call, type: 'ok' },
+    { process: 'runner', type: 'info', f: 'phase', value: 'final' },
+    { ...call, type: 'invoke' },
+    { ...call, type: 'info', error: { code } },
+  ];
+  const history = History.from(events.map((event, index) => ({ ...event, index, time: index })));
+  const checker = unlessNeverServed(stuck, { forms: { book: { mayBeRejected: true } } });
+  expect((await checker.check(history, {} as CheckContext)).valid).toBe(valid);
+});

@@ -1,22 +1,26 @@
 import { commonestError } from '../../../src/history/commonest-error.js';
 import { groupBy } from '../../../src/history/group-by.js';
+import { phaseStart } from '../../../src/history/notes.js';
 import type { History } from '../../../src/history/history.js';
+import type { OpError } from '../../../src/history/op.js';
 import type { Checker, UnknownReason } from '../../../src/plugin/checker.js';
 import type { Workload } from '../../../src/plugin/workload.js';
+import { isRejection } from '../../deployed/client-file/watch.js';
 import { clip } from '../../shared/text.js';
 
 const MAX_NAME = 28;
 
 /**
  * Keeps a liveness checker from calling a deployment stuck that did not work in the first place. That is a problem of
- * its setup, and says nothing about how it recovers.
+ * its setup, and says nothing about how it recovers. Nor is a service stuck whose client takes its answers for errors.
  */
 export function unlessNeverServed(checker: Checker, workload: Pick<Workload, 'forms'>): Checker {
   return {
     ...checker,
     async check(history, context) {
       const result = await checker.check(history, context);
-      const reason = result.valid === false ? neverServed(history, workload) : undefined;
+      const reason =
+        result.valid === false ? (neverServed(history, workload) ?? rejected(history, workload)) : undefined;
       return reason === undefined ? result : { ...result, valid: 'unknown', anomalies: [], reason };
     },
   };
@@ -41,4 +45,33 @@ function neverServed(history: History, { forms }: Pick<Workload, 'forms'>): Unkn
     };
   }
   return undefined;
+}
+
+/** Finds an operation whose final calls the service has mostly turned down, while its client reported no result. */
+function rejected(history: History, { forms }: Pick<Workload, 'forms'>): UnknownReason | undefined {
+  const finalIndex = phaseStart(history.ops, 'final')?.index ?? Infinity;
+  const unserved = history
+    .clientOperations()
+    .filter(({ invoke, completion }) => invoke.index > finalIndex && completion?.type !== 'ok');
+  const inDoubt = unserved.filter(
+    ({ invoke, completion }) =>
+      forms?.[invoke.f]?.mayBeRejected === true &&
+      completion?.type === 'info' &&
+      isRejection(statusIn(completion.error)),
+  );
+  const [example] = inDoubt;
+  if (example === undefined || 2 * inDoubt.length <= unserved.length) return undefined;
+  const f = clip(example.invoke.f, MAX_NAME);
+  const status = statusIn(example.completion?.error);
+  return {
+    kind: 'too-little-evidence',
+    brief: `The service answered ${f} with status ${status}, but the client did not say what that means.`,
+    message: `After that status, ${f} threw an error or returned no result, so its outcome was unknown`,
+    advice: `If ${status} is a correct answer, return a result for it, as in: if (response.status === ${status}) return false;`,
+  };
+}
+
+/** The HTTP status that an error stands for, or NaN. */
+function statusIn(error: OpError | undefined): number {
+  return Number(/^http-(\d+)$/.exec(error?.code ?? '')?.[1]);
 }
