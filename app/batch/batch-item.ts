@@ -7,6 +7,7 @@ import { verdictOf, type ReportedRun } from '../report/batch.js';
 import { decisiveFindings } from '../analysis/results.js';
 import { FEW_EDGES, isNamed, proofLines } from '../shared/findings.js';
 import { foundText } from '../report/console/summary.js';
+import { unstartedText } from '../report/verdict.js';
 import { exitCodeOf } from '../run/judge/judge.js';
 import { planRun } from '../run/plan/plan.js';
 import { targetOf } from '../run/plan/target.js';
@@ -68,7 +69,18 @@ export function isDivided({ search, options }: SearchItem): boolean {
 /** The result of an item, with the exit code that it would have on its own. */
 export interface ItemResult extends Pick<
   ReportedRun,
-  'verdict' | 'headline' | 'found' | 'proof' | 'evidence' | 'cause' | 'advice' | 'seed' | 'dir' | 'logsOnly' | 'command'
+  | 'verdict'
+  | 'headline'
+  | 'found'
+  | 'proof'
+  | 'evidence'
+  | 'caveat'
+  | 'cause'
+  | 'advice'
+  | 'seed'
+  | 'dir'
+  | 'logsOnly'
+  | 'command'
 > {
   readonly code: number;
   readonly search?: Tally;
@@ -172,10 +184,11 @@ export function resultOf({ folder, plan: { seed, command }, results }: FinishedR
   const [lead] = decisiveFindings(results);
   const proof = (lead && proofLines(lead, Infinity, FEW_EDGES).join('\n')) || undefined;
   const evidence = verdict === 'valid' ? results.failoverEvidence : undefined;
+  const caveat = verdict === 'valid' ? unstartedText(results) : undefined;
   return {
     verdict,
     headline,
-    ...defined({ found: foundText(results), proof, evidence, cause, advice }),
+    ...defined({ found: foundText(results), proof, evidence, caveat, cause, advice }),
     seed,
     dir: shortPath(folder.dir),
     command,

@@ -77,12 +77,14 @@ class TargetResolver {
       file?.system === undefined
         ? await this.#findDatabase(cluster, deployment, options)
         : { layout: await this.#propose(cluster, forClientFile(deployment), options), database: undefined };
+    const { unstartedUsers = [] } = layout;
     const found: StoredDeployed = {
       name:
         folderName(cluster === 'at' ? (database?.name ?? parse(options.client ?? '').name) : layout.name) || cluster,
       deployment,
       instances: layout.instances.map(({ service, label, hasClients }) => ({ service, label, hasClients })),
       ...defined({ startMs: layout.startMs, caveat: layout.caveat, database }),
+      ...(unstartedUsers.length > 0 && { unstartedUsers }),
       spared: sparedFaults(cluster, options.nemesis),
       ...(asksForRaces(options) && file?.status === undefined && { steered: true }),
     };

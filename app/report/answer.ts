@@ -5,6 +5,7 @@ import { resultAnswer } from '../shared/result-answer.js';
 import { plural, showCount, showMs } from '../shared/text.js';
 import type { StoredFault, StoredResults } from '../store/schema.js';
 import { unreachedText } from './rounds.js';
+import { unstartedText } from './verdict.js';
 
 const AFTER_VALID = 'To try other sequences of faults, add --runs 10.';
 
@@ -71,8 +72,10 @@ function writesOf({ acknowledgedWrites }: StoredResults): readonly string[] {
   return acknowledgedWrites === undefined ? [] : [`${plural(acknowledgedWrites, 'write')} acknowledged`];
 }
 
-function remarksOf({ checkers }: StoredResults): readonly string[] {
-  return checkers.flatMap(({ extent }) => extent?.remarks ?? []);
+function remarksOf(results: StoredResults): readonly string[] {
+  const remarks = results.checkers.flatMap(({ extent }) => extent?.remarks ?? []);
+  const unstarted = unstartedText(results);
+  return unstarted === undefined ? remarks : [unstarted, ...remarks];
 }
 
 function damageOf(results: StoredResults): readonly string[] {

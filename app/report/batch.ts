@@ -33,6 +33,8 @@ export interface ReportedRun {
   readonly logsOnly?: boolean;
   /** For a valid run, how failover was tested. */
   readonly evidence?: string;
+  /** For a valid run, the services that its verdict does not cover. */
+  readonly caveat?: string;
   /** When the verdict of its entry last changed: "valid until REVISION, invalid since REVISION". */
   readonly since?: string;
   /** For a search: its totals and its groups of failures. */

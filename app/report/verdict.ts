@@ -1,4 +1,7 @@
+import { andList } from '../shared/text.js';
 import type { StoredResults } from '../store/schema.js';
+
+const MAX_SERVICES = 4;
 
 /** The verdict in a few words, distinguishable without color. */
 export function verdictWords({ verdict, kind }: Pick<StoredResults, 'verdict' | 'kind'>): string {
@@ -6,6 +9,11 @@ export function verdictWords({ verdict, kind }: Pick<StoredResults, 'verdict' | 
   if (verdict === 'unknown')
     return kind === 'coverage' ? 'UNKNOWN: the test showed too little' : 'UNKNOWN: not decided';
   return kind === 'liveness' ? 'INVALID: safe but stuck' : 'INVALID: a promise was broken';
+}
+
+/** Says that a verdict does not cover a project's application, if that was not started. */
+export function unstartedText({ unstartedUsers }: Pick<StoredResults, 'unstartedUsers'>): string | undefined {
+  return unstartedUsers && `application not started or tested: ${andList(unstartedUsers, MAX_SERVICES)}`;
 }
 
 /** The warnings about a run, apart from its findings. */

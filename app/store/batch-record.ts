@@ -18,6 +18,7 @@ const recordedRunSchema = z.object({
   headline: z.string(),
   found: z.string().exactOptional(),
   proof: z.string().exactOptional(),
+  caveat: z.string().exactOptional(),
   cause: z.string().exactOptional(),
   advice: z.string().exactOptional(),
   seed: z.number(),

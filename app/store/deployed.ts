@@ -22,6 +22,8 @@ export const deployedSchema = z.object({
   }),
   /** What n1, n2 and so on stand for. */
   instances: z.array(z.object({ service: z.string(), label: z.string(), hasClients: z.boolean() })).readonly(),
+  /** The services that use the nodes and are not started, such as the application of a database. */
+  unstartedUsers: names.exactOptional(),
   /** The time that the health checks allow for a start, in milliseconds. */
   startMs: z.number().exactOptional(),
   /** What may be wrong with the project, such as an unset password. */

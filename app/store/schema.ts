@@ -247,6 +247,8 @@ export const resultsSchema = z.object({
   /** How failover was tested, such as "9 failovers". */
   failoverEvidence: z.string().exactOptional(),
   rounds: playedRoundsSchema.exactOptional(),
+  /** The services of a compose project that use the nodes, but were not started. */
+  unstartedUsers: z.array(z.string()).readonly().exactOptional(),
   nodes: z.array(
     z.object({
       name: z.string(),

@@ -125,6 +125,8 @@ export interface Layout {
   readonly lines: readonly string[];
   /** One line for each service, with its kind and the reason. `--verbose` prints them. */
   readonly details?: readonly string[] | undefined;
+  /** The services that use the nodes and are not started, such as the application of a database. */
+  readonly unstartedUsers?: readonly string[] | undefined;
   /** Present if the servers may still correct the choice of nodes. */
   readonly guess?: Guess | undefined;
   /** What may be wrong with the project, such as an unset password. The error of a failed start repeats it. */

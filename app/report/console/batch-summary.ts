@@ -80,8 +80,8 @@ export function notPassed(runs: readonly ReportedRun[]): readonly ReportedRun[] 
 }
 
 /**
- * "registers: invalid until A, valid since B", once for each entry whose history no finding shows. Then the notes on
- * searches that passed.
+ * "registers: invalid until A, valid since B", once for each entry whose history no finding shows. Then what valid
+ * runs did not cover, and the notes on searches that passed.
  */
 export function historyLines({ name, runs, revision }: ReportedBatch): readonly string[] {
   const failed = new Set(notPassed(runs).map(({ entry }) => entry));
@@ -91,7 +91,8 @@ export function historyLines({ name, runs, revision }: ReportedBatch): readonly 
     const notes = search && outcome === 'passed' ? [fixedText(search, revision), cutShortText(search)] : [];
     return notes.flatMap((note) => (note === undefined ? [] : `${run}: ${note}`));
   });
-  return [...new Set(turns), ...searches];
+  const caveats = runs.flatMap(({ entry = name, caveat }) => (caveat === undefined ? [] : `${entry}: ${caveat}`));
+  return [...new Set([...turns, ...caveats]), ...searches];
 }
 
 function findingLines(run: ReportedRun, finding: CiFinding, width: number, paint: Paint): readonly string[] {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { EXIT } from '../../../src/errors.js';
 import type { Op } from '../../../src/history/op.js';
+import { answerOf } from '../../report/answer.js';
 import { earlyEndNote } from '../record/fail-fast.js';
 import type { StoredPlan, StoredResults } from '../../store/schema.js';
 import { exitCodeOf, judgeRun } from './judge.js';
@@ -70,6 +71,16 @@ describe('the headline of a valid run', () => {
       'No stale or lost data in 2 operations without faults.',
     );
     expect((await judged(1, { progress: false }, pause)).headline).toMatch(/ 2 operations under 1 fault\.$/);
+  });
+
+  it('comes with the number of acknowledged writes, and the application that was not started', async () => {
+    const deployed = { name: 'shop', deployment: {}, instances: [], spared: [], unstartedUsers: ['api', 'worker'] };
+    const results = await judged(1, { progress: false, deployed });
+    expect(answerOf(results).extent).toEqual([
+      'application not started or tested: api and worker',
+      '2 operations ok',
+      '1 write acknowledged',
+    ]);
   });
 
   it('does not deny stale data where the promise allows it', async () => {

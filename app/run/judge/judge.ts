@@ -159,7 +159,7 @@ function resultsOf(
     leaderChanges: coverage.leaderChanges,
     ...defined({ failoverEvidence: coverage.failoverEvidence }),
     nodes: facts.nodes.map((node, i) => ({ ...node, ...defined({ label: plan.deployed?.instances[i]?.label }) })),
-    ...defined({ exercised: facts.exercised, rounds }),
+    ...defined({ exercised: facts.exercised, rounds, unstartedUsers: plan.deployed?.unstartedUsers }),
     troubles: [...facts.troubles, ...checkWarnings(judgement, ops, endedEarly, isShortInVain)],
     interrupted: facts.interrupted,
     ...defined({ zeroWallMs: facts.zeroWallMs, endedEarly, shortenedToMs }),

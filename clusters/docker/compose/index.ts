@@ -24,12 +24,13 @@ const provider = defineCluster({
   description: 'A private copy of a compose project, with empty volumes and internal networks (--compose).',
   layout: async (deployment, signal, onProgress) => {
     const source = await loadProject(deployment, signal, onProgress);
-    const { name, instances, lines, details, guess, startMs = 0 } = source.layout;
+    const { name, instances, lines, details, guess, unstartedUsers, startMs = 0 } = source.layout;
     const caveat = describeBlanks(source.project.blanks, (service) => source.needs.has(service));
     const copy = draftOf(source);
     const [fixedNetwork] = Object.entries(copy.file.networks ?? {}).find(([, network]) => 'ipam' in network) ?? [];
     const notes = [...copy.notes, ...(caveat === undefined ? [] : [`warning: ${caveat}`])];
-    return { name, instances, guess, startMs, caveat, fixedNetwork, details, lines: [...lines, ...notes] };
+    const allLines = [...lines, ...notes];
+    return { name, instances, guess, startMs, caveat, fixedNetwork, details, unstartedUsers, lines: allLines };
   },
   examine: async (options): Promise<HostReport> => {
     const report = { ...(await examineDocker({ ...options, packages: [] })), provider: 'compose' };

@@ -209,3 +209,30 @@ it.each([
 ])('refuses to test without %s', (service, message) =>
   expect(selected(projectOf(`{ ${DB}, ${service} }`))).rejects.toThrow(message),
 );
+
+describe('the users of the nodes that are not started', () => {
+  const USES_DB = 'environment: { DATABASE_URL: "postgres://db/shop" }';
+
+  it.each<[string, string, ServiceChoice, string[]]>([
+    ['depend on a node', `shop: { image: shop, ${WEB}, ${on('db')} }`, {}, ['shop']],
+    [
+      'name it',
+      `shop: { image: shop, ${WEB}, ${USES_DB} }\nworker: { image: shop, ${USES_DB} }`,
+      {},
+      ['shop', 'worker'],
+    ],
+    [
+      'reach it through a proxy',
+      `pool: { image: pgbouncer, ${on('db')} }\nshop: { image: shop, ${WEB}, ${on('pool')} }`,
+      {},
+      ['pool', 'shop'],
+    ],
+    ['are named like an application', `api: { image: shop, ${WEB} }`, {}, ['api']],
+    ['are left out', `shop: { image: shop, ${WEB}, ${on('db')} }`, { leaveOut: ['shop'] }, ['shop']],
+    ['exclude one that is started', `shop: { image: shop, ${WEB}, ${on('db')} }`, { alsoStart: ['shop'] }, []],
+    ['exclude an unrelated service', `mail: { image: mailhog, ${WEB} }`, {}, []],
+  ])('%s', async (_, services, choice, expected) => {
+    const { layout } = await selected(projectOf(`${DB}\n${services}`), { nodes: ['db'], ...choice });
+    expect(layout.unstartedUsers).toEqual(expected);
+  });
+});

@@ -7,11 +7,12 @@ import { findCompose, resolveProject, type Compose } from '../read/resolve.js';
 import { withHints, wordsOf, type Candidate, type Hints } from './candidate.js';
 import { explainServices } from './explain.js';
 import { factsOf } from './facts.js';
-import { classifyProject, CLIENT, PROXY, type Group } from './kinds.js';
+import { classifyProject, CLIENT, isApplication, PROXY, type Classified, type Group } from './kinds.js';
 import { layoutOf, type CopyLayout } from './layout.js';
 import { needsOf, type Need } from './needs.js';
 import { requireServices } from './nodes.js';
 import { omittedServices, selectServices, sharedPart } from './omitted.js';
+import { Relations } from './relations.js';
 
 const SHOWN_NAMES = 6;
 /** All of a message after its first sentence. */
@@ -132,7 +133,19 @@ function selectWith(images: Images, omitted: ReadonlyMap<string, string>, deploy
     if (omitted.has(name) || allNeeds.has(name)) return `left out, because it ${omitted.get(name) ?? absent.get(name)}`;
     return 'not started, because no node needs it';
   });
-  return { project, deployment: { ...deployment, leaveOut }, layout: { ...layout, lines, details }, needs, unneeded };
+  const relations = new Relations(project, services, nodes, deployment.databases ?? []);
+  const unstartedUsers = services
+    .filter((service) => !needs.has(service.name) && service.replicas > 0 && mayUseNodes(service, relations))
+    .map(({ name }) => name);
+  const described = { ...layout, lines, details, unstartedUsers };
+  return { project, deployment: { ...deployment, leaveOut }, layout: described, needs, unneeded };
+}
+
+/** Whether a service that keeps running may use the nodes. An application may have their address in its image. */
+function mayUseNodes(service: Classified, relations: Relations): boolean {
+  const { name, kind } = service;
+  if (service.isJob || kind === 'idle') return false;
+  return relations.refersToNode(name) || relations.proxiesBetween(name).length > 0 || isApplication(service);
 }
 
 /** The services that a copy cannot have and can do without, each with the reason. */
