@@ -4,7 +4,7 @@ import { realClock } from '../time/clock.js';
 import { setUpClient, tearDownClient } from './client-hooks.js';
 import type { Run } from './system.js';
 
-beforeEach(() => void vi.useFakeTimers());
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
 afterEach(() => void vi.useRealTimers());
 
 const never = (): Promise<void> => new Promise(() => undefined);

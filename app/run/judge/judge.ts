@@ -117,7 +117,7 @@ function checkersOfRun(plan: StoredPlan, workload: Workload, ops: readonly Op[],
     .flatMap((checker) => {
       if (checker.judges !== 'liveness') return checker;
       if (plan.progress === false) return [];
-      return plan.deployed ? unlessNeverServed(checker, workload) : checker;
+      return unlessNeverServed(checker, workload, plan.deployed !== undefined);
     });
   return [
     ...terms.filter(({ judges }) => judges === 'safety'),

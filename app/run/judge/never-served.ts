@@ -14,15 +14,29 @@ const MAX_NAME = 28;
  * Keeps a liveness checker from calling a deployment stuck that did not work in the first place. That is a problem of
  * its setup, and says nothing about how it recovers. Nor is a service stuck whose client takes its answers for errors.
  */
-export function unlessNeverServed(checker: Checker, workload: Pick<Workload, 'forms'>): Checker {
+export function unlessNeverServed(checker: Checker, workload: Pick<Workload, 'forms'>, isDeployed = true): Checker {
   return {
     ...checker,
     async check(history, context) {
       const result = await checker.check(history, context);
-      const reason =
-        result.valid === false ? (neverServed(history, workload) ?? rejected(history, workload)) : undefined;
+      if (result.valid !== false) return result;
+      const ofSetup = isDeployed ? neverServed(history, workload) : neverOpened(history);
+      const reason = ofSetup ?? rejected(history, workload);
       return reason === undefined ? result : { ...result, valid: 'unknown', anomalies: [], reason };
     },
+  };
+}
+
+/** An adapter whose clients never connected has sent nothing to the system. */
+function neverOpened(history: History): UnknownReason | undefined {
+  const completions = history.clientOperations().map(({ completion }) => completion);
+  const error = commonestError(completions);
+  if (error === undefined || completions.some((end) => end?.error?.code !== 'open-failed')) return undefined;
+  return {
+    kind: 'too-little-evidence',
+    brief: 'No client ever connected, so nothing was tested.',
+    message: `Connecting mostly ended with "${error.text}"`,
+    advice: "Check that the client's connect returns, and raise --call-timeout if it is slow.",
   };
 }
 
