@@ -153,7 +153,7 @@ it.each([
   ['once', 1],
   ['until the load is over', Infinity],
 ])('ends a steered election whose links fail to clear %s', async (_, failures) => {
-  const plan = planRun({ cluster: 'sim', nodes: 3, time: 8000, rate: 10, schedule: ['stale-votes'] }, 1, 0);
+  const plan = planRun({ cluster: 'sim', nodes: 5, time: 7700, rate: 10, schedule: ['races'] }, 14, 0);
   const parts = partsOf(plan);
   const seen: Op[] = [];
   let failed = 0;

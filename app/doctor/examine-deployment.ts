@@ -1,11 +1,11 @@
 import { messageOf, hintOf } from '../../src/errors.js';
-import { tearDownClient } from '../../src/plugin/client-hooks.js';
 import type { Run } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { partsOf } from '../run/plan/target.js';
 import { buildRun, provision } from '../run/record/provision.js';
 import { setUp, startNodes } from '../run/record/run-nodes.js';
 import type { StoredPlan } from '../store/schema.js';
+import { tearDownClient } from '../shared/client-hooks.js';
 import { checkClosing, checkLeader, checkOperations } from './checks.js';
 import { examinationOf, hasLeader } from './examine-system.js';
 import { failure, isFailure, ok, type DoctorFinding } from './finding.js';

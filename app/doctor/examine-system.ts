@@ -2,7 +2,6 @@ import { chmodSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { messageOf, hintOf } from '../../src/errors.js';
-import { tearDownClient } from '../../src/plugin/client-hooks.js';
 import type { System } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { realClock } from '../../src/time/clock.js';
@@ -11,6 +10,7 @@ import { partsOf } from '../run/plan/target.js';
 import { provision } from '../run/record/provision.js';
 import { setUp, startNodes } from '../run/record/run-nodes.js';
 import type { StoredPlan } from '../store/schema.js';
+import { tearDownClient } from '../shared/client-hooks.js';
 import {
   checkAnswers,
   checkClosing,

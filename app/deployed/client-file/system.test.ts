@@ -441,7 +441,7 @@ describe("an HTTP status after a plug-in's operation", () => {
   });
 
   it('stays an error for the name of a built-in operation, or if the workload says so', async () => {
-    expect(await outcomeAfter(409, 'returns a word', 'append')).toBe('info http-409');
+    expect(await outcomeAfter(409, 'returns a word', 'drain')).toBe('info http-409');
     const forms = { book: { mayBeRejected: false } };
     expect(await outcomeAfter(409, 'returns a word', 'book', { forms })).toBe('info http-409');
   });

@@ -5,7 +5,6 @@ import { Schedule } from '../../../src/generator/schedule.js';
 import { changesData } from '../../../src/history/changes.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { DeployedSystem } from '../../../src/plugin/known-database.js';
-import { setUpClient } from '../../../src/plugin/client-hooks.js';
 import { recoveryLimitMs } from '../../../src/plugin/limits.js';
 import type { Run } from '../../../src/plugin/system.js';
 import type { TrialStep } from '../../../src/plugin/workload.js';
@@ -13,6 +12,7 @@ import { NS_PER_MS, realClock, type Clock } from '../../../src/time/clock.js';
 import { retry } from '../../../src/time/retry.js';
 import { heeding } from '../../../src/time/within.js';
 import { workloads } from '../../registry/built-ins.js';
+import { setUpClient } from '../../shared/client-hooks.js';
 import { formatDuration } from '../../shared/text.js';
 import { secretHider } from '../secrets.js';
 

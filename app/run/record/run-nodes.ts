@@ -1,10 +1,10 @@
 import { FaultlineError, isUsageError, messageOf } from '../../../src/errors.js';
 import { labelOf, type Node } from '../../../src/control/cluster.js';
-import { setUpClient } from '../../../src/plugin/client-hooks.js';
 import { startLimitMs, whySilent } from '../../../src/plugin/limits.js';
 import { whyUnreachable } from '../../../src/plugin/reach.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { callOff } from '../../../src/time/within.js';
+import { setUpClient } from '../../shared/client-hooks.js';
 import { blameJob } from '../../shared/jobs.js';
 import { explained, listensOnLoopback, ONLY_LOOPBACK } from './isolation.js';
 

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { EXIT } from '../errors.js';
-import { realClock } from '../time/clock.js';
+import { EXIT } from '../../src/errors.js';
+import { realClock } from '../../src/time/clock.js';
 import { setUpClient, tearDownClient } from './client-hooks.js';
-import type { Run } from './system.js';
+import type { Run } from '../../src/plugin/system.js';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
 afterEach(() => void vi.useRealTimers());

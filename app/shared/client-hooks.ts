@@ -1,9 +1,9 @@
 /** Calls a client's `setup` and `teardown` with a time limit, whether or not they heed their signal. */
-import { FaultlineError } from '../errors.js';
-import { formatDuration } from '../text.js';
-import { heeding } from '../time/within.js';
-import { slowStartMs } from './limits.js';
-import type { ClientAdapter, Run } from './system.js';
+import { FaultlineError } from '../../src/errors.js';
+import { formatDuration } from '../../src/text.js';
+import { heeding } from '../../src/time/within.js';
+import { slowStartMs } from '../../src/plugin/limits.js';
+import type { ClientAdapter, Run } from '../../src/plugin/system.js';
 
 /** The defaults of `setupMs`. The built-in clients give up on a setup sooner, with a more precise error. */
 const LIMITS_MS = { setup: 120_000, teardown: 30_000 };
