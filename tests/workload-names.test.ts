@@ -11,11 +11,13 @@ NAMES.delete('transfer');
 // And this is what a node or the runner writes.
 NAMES.delete('log');
 
-/** These readers know the format of Jepsen's tests of brokers, and the operations of Porcupine's. */
+/** These readers know the format of Jepsen's tests of brokers, and the operations of Porcupine and dbcop. */
 const FORMATS = [
   'formats/broker-fields.ts',
   'formats/import/assemble.ts',
+  'formats/import/dbcop.ts',
   'formats/import/operations.ts',
+  'formats/outcome.ts',
   'formats/scan/log-scanner.ts',
 ];
 
@@ -30,6 +32,7 @@ const HOMONYMS = [
   "cli/test.ts: queue in flags['queue']",
   "cli/test.ts: queue in name === 'queue'",
   'deployed/client-file/advice.ts: read in /read.?only|not.{0,9}(leader|primary|mas',
+  'formats/formats.ts: read in read: async (...input) => (await import(',
   "report/console/parallel-progress.ts: write in 'write'",
   'run/report.ts: write in write: (text) => context.err(text)',
   "store/older-results.ts: write in unit: 'write'",

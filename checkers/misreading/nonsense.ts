@@ -26,8 +26,8 @@ export function readsOnlyUnwritten(operations: readonly Operation[], model: stri
   if (readName === undefined || stores === undefined || hasAppends) return false;
   const results = resultsOf(operations, readName).filter((value) => canonical(value) !== canonical(initial));
   const seen = isList ? results.flat() : results;
-  const given = operations.filter(({ invoke }) => stores.includes(invoke.f)).flatMap(valuesGivenTo);
-  const written = new Set([...given, ...(Array.isArray(initial) ? initial : [])].map(canonical));
+  const stored = operations.filter(({ invoke }) => stores.includes(invoke.f)).flatMap(valuesGivenTo);
+  const written = new Set([...stored, ...[initial].flat()].map(canonical));
   return seen.length > 0 && !seen.some((value) => written.has(canonical(value)));
 }
 
