@@ -22,8 +22,8 @@ export interface Failover {
 }
 
 /**
- * A nemesis that also kills or pauses shows by its `grudge` which of its faults cut links. A steered election is no cut:
- * its links keep changing, and it may kill the leader.
+ * A nemesis that also kills or pauses shows by its `grudge` which of its faults cut links. A steered election is no
+ * cut: its links keep changing, and it may kill the leader.
  */
 export function isCut(fault: RecordedFault): boolean {
   return (fault.harm.state === 'partly cut' || fault.grudge !== undefined) && !isRace(fault);

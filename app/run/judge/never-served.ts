@@ -81,7 +81,7 @@ function rejected(history: History, { forms }: Pick<Workload, 'forms'>): Unknown
     kind: 'too-little-evidence',
     brief: `The service answered ${f} with status ${status}, but the client did not say what that means.`,
     message: `After that status, ${f} threw an error or returned no result, so its outcome was unknown`,
-    advice: `If ${status} is a correct answer, return a result for it, as in: if (response.status === ${status}) return false;`,
+    advice: `If that answer is correct, return a result: if (response.status === ${status}) return false;`,
   };
 }
 

@@ -110,7 +110,7 @@ function remedyForShortFaults(gap: string, plan: StoredPlan): string {
   const selfPaced = plan.nemeses.filter((name) => !isBuiltInNemesis(name) && nemeses[name]?.drawFault === undefined);
   const haveAllOwnPace = selfPaced.length > 0 && selfPaced.length === plan.nemeses.length;
   if (declared !== undefined && needsLeaderCut !== true && haveAllOwnPace)
-    return `Let the faults of ${andList(selfPaced)} last at least ${formatDuration(declared.ms)} between start and stop.`;
+    return `Leave at least ${formatDuration(declared.ms)} between start and stop in ${andList(selfPaced)}.`;
   if (declared?.by === 'electionTimeoutMs')
     return `Repeat it with longer faults: --fault-length ${Math.ceil(declared.ms / 1000)}s, and without --time.`;
   const isNamedCutWithoutLength = declared?.by !== '--fault-length' && faultNames(plan).some(namesNodes);
