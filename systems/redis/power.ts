@@ -15,7 +15,7 @@ export const CLUSTER_POWER_RISK =
 export const ZERO_TAIL_ADVICE = {
   'zero-tail':
     'Redis does not load an append-only file that ends in zeros. With Redis 8.4 or later, set ' +
-    'aof-load-corrupt-tail-max-size, for example to 1mb. Otherwise, repair the file with redis-check-aof --fix.',
+    'aof-load-corrupt-tail-max-size, for example to 1000000. Otherwise, repair the file with redis-check-aof --fix.',
 };
 
 /** Explains what an `appendfsync` other than `always` may lose. */

@@ -1,3 +1,4 @@
 services:
   redis:
-    command: redis-server --protected-mode no --appendonly yes --appendfsync always --aof-load-corrupt-tail-max-size 1mb
+    command: >
+      redis-server --protected-mode no --appendonly yes --appendfsync always --aof-load-corrupt-tail-max-size 1000000
