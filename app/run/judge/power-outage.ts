@@ -8,7 +8,7 @@ import type { StoredPlan } from '../../store/schema.js';
 import type { Diagnosis, Evidence } from './evidence.js';
 import { CURES, kindToCure, knownRisk, ZERO_TAIL } from './power-advice.js';
 import { damageOf, damageText, mainDamage, zerosWords, type Damage } from './power-damage.js';
-import { crashOf, nodesNotUp } from './stuck-cause.js';
+import { crashOf } from './stuck-cause.js';
 
 const CUT_OFF_ZEROS = 'Let recovery treat zeros at the end of a file as an incomplete write, and cut them off.';
 const COPE = 'Sync a file before relying on it, and let recovery cope with an update that is incomplete.';
@@ -73,12 +73,13 @@ function adviceFor(plan: StoredPlan, { files, after }: NodeCut, damage: readonly
   return kind === 'unsynced' ? COPE : capitalized(CURES[kind]);
 }
 
-/** Whether this was a node's last cut, after which it crashed at once, and was still down at the end of the run. */
+/** Whether this was a node's last cut, after which it crashed at once, and never answered a client again. */
 function preventedStart(cut: NodeCut, { history, results }: Evidence): boolean {
   const { node, fault } = cut;
   if (fault.healed?.observed !== false || crashOf(results.nodes, node) === undefined) return false;
   const isLast = history.powerCuts.findLast((one) => one.node === node) === cut;
-  return isLast && nodesNotUp(results).includes(node) && !wasDamagedAfter(fault.from, node, history);
+  const served = lastServedByNode(history.clientOperations, undefined).get(node) ?? -Infinity;
+  return isLast && served < fault.from && !wasDamagedAfter(fault.from, node, history);
 }
 
 /** When the last successful operation at each node began. Those at an unknown node are listed under undefined. */

@@ -364,7 +364,6 @@ describe('a node that never serves again', () => {
   });
 
   describe('after a cut that left zeros', () => {
-    const down = { ...facts, troubles: ['not up after healing: n1: it exited after its restart'] };
     const zeroed = (path: string): Event[] =>
       cut(3.4, { files: [file(path, 5, { zeros: 31 })] }, ['n1'], 'zero-tail').map((event) =>
         event.f === 'stop' && event.type === 'info'
@@ -377,14 +376,20 @@ describe('a node that never serves again', () => {
       'in place of unsynced data.';
 
     it("names the file, quotes the log and gives the system's cure", async () => {
-      expect(await judged([write(1, 1), zeroed('x.aof'), ...refused], plan, down)).toMatchObject({
+      expect(await judged([write(1, 1), zeroed('x.aof'), ...refused], plan, facts)).toMatchObject({
         cause: `${ZEROS} It crashed (exit code 1): "SyntaxError: no JSON".`,
         advice: 'Set repair=yes.',
       });
     });
 
+    it('does not say so of a node that answered again', async () => {
+      expect((await judged([write(1, 1), zeroed('x.aof'), write(6, 2), ...refused], plan, facts)).cause).toMatch(
+        /^n1 crashed/,
+      );
+    });
+
     it('does not give that cure for zeros outside the log', async () => {
-      const { advice } = await judged([write(1, 1), zeroed('nodes.conf'), ...refused], plan, down);
+      const { advice } = await judged([write(1, 1), zeroed('nodes.conf'), ...refused], plan, facts);
       expect(advice).toMatch(/^Let recovery treat zeros/);
     });
 
@@ -395,7 +400,7 @@ describe('a node that never serves again', () => {
     ])('explains only a later line of its own log (%s, %d)', async (node, time, cause) => {
       const events = [write(1, 1), zeroed('x.aof'), ...refused];
       const evidence = {
-        results: await judged(events, plan, down),
+        results: await judged(events, plan, facts),
         history: new AnalyzedHistory(History.from(opsOf(events)), undefined),
       };
       expect(failedStartStory(PLAN, evidence, { node, time })?.cause).toBe(cause);

@@ -103,13 +103,8 @@ function standstillOf(evidence: Evidence): Standstill {
   };
 }
 
-/** The nodes that were still down after all faults had been healed. */
-export function nodesNotUp({ troubles }: Evidence['results']): readonly string[] {
-  return troubles.flatMap((trouble) => NOT_UP.exec(trouble)?.[1] ?? []);
-}
-
 function nodesDown({ results }: Standstill): Diagnosis | undefined {
-  const down = nodesNotUp(results);
+  const down = results.troubles.flatMap((trouble) => NOT_UP.exec(trouble)?.[1] ?? []);
   if (down.length === 0) return undefined;
   return {
     cause: `${clip(down.join(', '), MAX_QUOTE)} did not come back after the faults.`,
