@@ -9,6 +9,7 @@ export { isReadStep, stepsOf } from './history/changes.js';
 export type { SetUse } from './history/unordered.js';
 export { keyedPair } from './history/keyed-pair.js';
 export * from './history/notes.js';
+export { orderOf } from './history/order-of.js';
 export { RACE_KINDS, raceIn, STEERED, type RaceRecord, type RaceScene } from './history/race.js';
 export { isRace, scenesOf, type FaultScene } from './history/race-scenes.js';
 export * from './history/step-words.js';

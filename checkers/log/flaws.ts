@@ -1,7 +1,8 @@
 /** Finds the anomalies of a log in its ledger. Takes the time to sort the offsets, and linear time otherwise. */
+import { orderOf } from '../../src/internal.js';
 import type { Order } from '../delivery/promises.js';
 import type { Finding } from '../shared/brief.js';
-import { countBelow, orderOf } from '../shared/sorted.js';
+import { countBelow } from '../shared/sorted.js';
 import { Commits } from './commits.js';
 import { DirtyReads } from './dirty-reads.js';
 import { GroupSearch, type GroupSkip } from './groups.js';

@@ -1,7 +1,7 @@
 /** Finds the records that two committed transactions of one consumer group consumed. */
 import { OUTCOME } from '../../src/index.js';
-import { Pairs } from '../../src/internal.js';
-import { countBelow, orderOf } from '../shared/sorted.js';
+import { orderOf, Pairs } from '../../src/internal.js';
+import { countBelow } from '../shared/sorted.js';
 import type { Commits } from './commits.js';
 import type { Group } from './groups.js';
 import { NEVER, NONE, type Ledger, type Partition } from './ledger.js';

@@ -1,6 +1,3 @@
-/** Beyond this average, an insertion sort is slower than a general one. */
-const MOVES_PER_KEY = 32;
-
 /** Counts the numbers below `limit` in an ascending list, which is the index of the first one that is not. */
 export function countBelow(sorted: ArrayLike<number>, limit: number): number {
   let low = 0;
@@ -43,20 +40,4 @@ export function countRankedBelow(ids: readonly number[], rank: ArrayLike<number>
     else high = middle;
   }
   return low;
-}
-
-/** The indices of `keys`, sorted by their keys. It is stable, and takes linear time if each is near its place. */
-export function orderOf(keys: Float64Array): Int32Array {
-  const order = new Int32Array(keys.length);
-  let moves = 0;
-  for (let n = 0; n < keys.length; n++) {
-    let at = n;
-    for (; at > 0 && (keys[order[at - 1] as number] as number) > (keys[n] as number); at--)
-      order[at] = order[at - 1] as number;
-    order[at] = n;
-    moves += n - at;
-    if (moves > MOVES_PER_KEY * keys.length)
-      return order.map((_, index) => index).sort((a, b) => (keys[a] as number) - (keys[b] as number));
-  }
-  return order;
 }
