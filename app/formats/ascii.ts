@@ -3,8 +3,10 @@ export const NEWLINE = 0x0a;
 export const RETURN = 0x0d;
 export const SPACE = 0x20;
 export const QUOTE = 0x22;
+export const HASH = 0x23;
 export const COMMA = 0x2c;
 export const MINUS = 0x2d;
+export const DOT = 0x2e;
 export const ZERO = 0x30;
 export const COLON = 0x3a;
 export const SEMICOLON = 0x3b;
@@ -19,3 +21,5 @@ export const LIST_END = 0x5d;
 /** `{` and `}` */
 export const MAP = 0x7b;
 export const MAP_END = 0x7d;
+
+export const isDigit = (code: number): boolean => code >= ZERO && code < COLON;

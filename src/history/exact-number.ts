@@ -1,6 +1,8 @@
 /** The sign, whole part, fraction and exponent of `-12.5e3`. */
 const DECIMAL = /^([+-]?)(\d+)\.?(\d*)(?:[eE]([+-]?\d+))?$/;
 const EXPONENT_MARK = /[eE]/;
+/** A double is printed without an exponent up to this length. */
+const LONG_INTEGER = /^[1-9]\d{15,19}$/;
 const INTEGER = /^-?\d+$/;
 /** A number is written without an exponent if its point is at most this many places from its digits. */
 const MAX_PLACES = 400;
@@ -39,6 +41,9 @@ export function exactNumber(text: string): number {
   const number = Number(text);
   // Fifteen digits are always exact.
   if (text.length <= 15 && !EXPONENT_MARK.test(text)) return number;
+  if (String(number) === text) return number;
+  // Nanoseconds since 1970, say. What is printed for their double has the same form, so the digits differ.
+  if (LONG_INTEGER.test(text)) return new ExactNumber(text) as unknown as number;
   const read = decimalOf(text);
   if (Number.isFinite(number)) {
     const held = decimalOf(String(number));

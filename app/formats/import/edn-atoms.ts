@@ -12,6 +12,7 @@ const CHARACTERS: Readonly<Record<string, string>> = {
   backspace: '\b',
 };
 
+const SMALL_INTEGER = /^[1-9]\d{0,14}$/;
 /** 12, 12N, 1.5e3 and 1.5M */
 const DECIMAL = /^[+-]?\d+(N|(\.\d*)?([eE][+-]?\d{1,1000})?M?)$/;
 const INTEGER_WITH_LEADING_ZERO = /^[+-]?0\d+N?$/;
@@ -74,6 +75,7 @@ export function limitExceededBy(token: string): string | undefined {
 }
 
 function numberOf(token: string): number | undefined {
+  if (SMALL_INTEGER.test(token)) return Number(token);
   const isDecimal = DECIMAL.test(token) && !INTEGER_WITH_LEADING_ZERO.test(token);
   if (isDecimal) return exactNumber(token.replace(PRECISION_SUFFIX, ''));
   if (token.length > MAX_CONVERTED) return undefined;
@@ -130,7 +132,15 @@ export function plain(value: EdnValue): unknown {
     const list = (value as readonly EdnValue[]).map(plain);
     return isUnordered(value) ? asUnordered(list) : list;
   }
-  return Object.fromEntries(Array.from((value as EdnMap).entries, ([name, item]) => [name, plain(item)]));
+  return plainMap(value as EdnMap);
+}
+
+function plainMap({ entries }: EdnMap): unknown {
+  // To assign is several times faster, but would not make a field of __proto__.
+  if (entries.has('__proto__')) return Object.fromEntries(Array.from(entries, ([name, item]) => [name, plain(item)]));
+  const fields: Record<string, unknown> = {};
+  for (const [name, item] of entries) fields[name] = plain(item);
+  return fields;
 }
 
 export function isMap(form: EdnValue): form is EdnMap {

@@ -1,6 +1,6 @@
 import type { FaultlineError } from '../../../src/errors.js';
 import { canonical } from '../../../src/history/canonical.js';
-import { BACKSLASH, QUOTE, SEMICOLON } from '../ascii.js';
+import { BACKSLASH, HASH, QUOTE, SEMICOLON } from '../ascii.js';
 import {
   atomOf,
   characterOf,
@@ -39,7 +39,6 @@ const JAVA_ARRAY: Omission = {
 };
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f', '"': '"', '\\': '\\' };
 const SYMBOLIC: readonly string[] = ['Inf', '-Inf', 'NaN'];
-const HASH = 0x23;
 const UNDERSCORE = 0x5f;
 
 /** Its group matches the quote that ends `#"..."`. The rest passes over escapes. */
@@ -237,7 +236,7 @@ export class EdnReader {
     return OMITTED;
   }
 
-  #sequence(close: string): readonly EdnValue[] {
+  #sequence(close: string): EdnValue[] {
     const start = this.at++;
     this.#descend();
     const items: EdnValue[] = [];
@@ -255,7 +254,7 @@ export class EdnReader {
 
   #map(namespace?: string): EdnMap {
     const start = this.at;
-    const items = [...this.#sequence('}')];
+    const items = this.#sequence('}');
     if (items.length % 2 === 1) {
       // A print limit leaves a single "..." in place of the last entries.
       if (items.at(-1) !== OMITTED) throw this.error('a map with a key but no value', start);
@@ -263,7 +262,9 @@ export class EdnReader {
     }
     const keys = items.filter((_, i) => i % 2 === 0);
     const entries = new Map<string, EdnValue>();
-    for (const [i, name] of this.#fieldNames(keys, namespace, start).entries()) {
+    const names = this.#fieldNames(keys, namespace, start);
+    for (let i = 0; i < names.length; i++) {
+      const name = names[i] as string;
       const value = items[2 * i + 1] ?? null;
       if (contradicts(entries.get(name), value))
         throw this.error(`a map has two values for the key ${name}`, start, 'Remove one of them.');
@@ -276,6 +277,7 @@ export class EdnReader {
   /** The names of the JSON fields for the keys of the map at `start`. */
   #fieldNames(keys: readonly EdnValue[], namespace: string | undefined, start: number): readonly string[] {
     const names = keys.map((key) => fieldName(key, namespace));
+    if (keys.every((key) => key instanceof EdnName && key.text.length <= MAX_KEY)) return names;
     const ofOtherKeys = new Set(names.filter((_, i) => typeof keys[i] !== 'string'));
     for (const name of ofOtherKeys) if (name.length > MAX_KEY) throw this.error('the key of a map is too large', start);
     // Beside :a or 1, the key "a" or "1" keeps its quotes.
