@@ -5,6 +5,7 @@ import { ORDER_HINT, OutOfOrder, type Order } from '../formats/event-order.js';
 import { notice, type CliContext } from '../shared/context.js';
 import type { CheckedFile } from './answer.js';
 import { inputName, type FormatFlags } from './history-input.js';
+import { Replayable } from './replayable.js';
 
 /** Sorting holds a history in memory, so a larger one is only sorted on request. */
 const MAX_BYTES = 128 * 2 ** 20;
@@ -23,11 +24,15 @@ export async function judgeInAnyOrder<T extends CheckedFile>(
   judge: Judge<T>,
 ): Promise<T & { readonly order?: Order }> {
   const history = new Rereading(source, context, judge);
-  const asWritten = await history.judgeAsWritten();
-  if (asWritten instanceof OutOfOrder) return judgeInEachOrder(history, asWritten, context);
-  const { valid } = asWritten.result;
-  if (history.hasDoubtfulTimes && valid !== 'unknown') await assertSameByTime(history, valid, context);
-  return asWritten;
+  try {
+    const asWritten = await history.judgeAsWritten();
+    if (asWritten instanceof OutOfOrder) return await judgeInEachOrder(history, asWritten, context);
+    const { valid } = asWritten.result;
+    if (history.hasDoubtfulTimes && valid !== 'unknown') await assertSameByTime(history, valid, context);
+    return asWritten;
+  } finally {
+    history.close();
+  }
 }
 
 /** For times that go back so little that the reader tolerated it. The verdict must not depend on that. */
@@ -110,7 +115,7 @@ class Rereading<T extends CheckedFile> {
     this.#source = source;
     this.#context = context;
     this.#judge = judge;
-    this.#stdin = source === '-' ? new Replayable(context.stdin as AsyncIterable<Uint8Array>) : undefined;
+    this.#stdin = source === '-' ? new Replayable(context.stdin as AsyncIterable<Uint8Array>, MAX_BYTES) : undefined;
   }
 
   async judgeAsWritten(): Promise<T | OutOfOrder> {
@@ -123,6 +128,10 @@ class Rereading<T extends CheckedFile> {
       if (error instanceof OutOfOrder) return error;
       throw error;
     }
+  }
+
+  close(): void {
+    this.#stdin?.close();
   }
 
   canRepeat(): boolean {
@@ -138,31 +147,6 @@ class Rereading<T extends CheckedFile> {
     } catch (error) {
       if (error instanceof FaultlineError && error.code === 'history-unsortable') return error;
       throw error;
-    }
-  }
-}
-
-/** A stream that can be read again from its beginning, as long as it is short. */
-class Replayable implements AsyncIterable<Uint8Array> {
-  isWhole = true;
-  readonly #rest: AsyncIterator<Uint8Array>;
-  #kept: Uint8Array[] = [];
-  #bytes = 0;
-
-  constructor(stream: AsyncIterable<Uint8Array>) {
-    this.#rest = stream[Symbol.asyncIterator]();
-  }
-
-  async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array> {
-    if (!this.isWhole)
-      throw new FaultlineError('history-order', 'standard input is out of order', { kind: 'usage', hint: ORDER_HINT });
-    yield* [...this.#kept];
-    for (let next = await this.#rest.next(); next.done !== true; next = await this.#rest.next()) {
-      this.#bytes += next.value.length;
-      this.isWhole = this.#bytes <= MAX_BYTES;
-      if (this.isWhole) this.#kept.push(Buffer.from(next.value));
-      else this.#kept = [];
-      yield next.value;
     }
   }
 }
