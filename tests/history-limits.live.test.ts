@@ -51,7 +51,8 @@ describe('a long event', () => {
     let parsed = 0;
     const reader = {
       held: '',
-      begins: { line: 1 },
+      begins: { line: 1, column: 1 },
+      isClosed: false,
       feed(piece: string) {
         parsed += (this.held += piece).length;
         return [];

@@ -2,7 +2,7 @@ import { flag, text, usageError, type OptionSpec } from '../../src/options/optio
 import type { CheckResult } from '../../src/plugin/checker.js';
 import { ORDERS, type Order, type OrderWatch } from '../formats/event-order.js';
 import { FORMATS, FORMAT_NAMES, type HistoryFormat } from '../formats/formats.js';
-import { openHistory, type OpenOptions } from '../formats/import/open-history.js';
+import { openHistory, type OpenedHistory, type OpenOptions } from '../formats/import/open-history.js';
 import { models } from '../registry/models.js';
 import type { ReadResult } from '../formats/read-history.js';
 import type { ReadTimer } from '../formats/read-timer.js';
@@ -65,19 +65,25 @@ export function inputName(source: string): string {
   return source === '-' ? 'standard input' : source;
 }
 
-/** Opens a history file, or standard input for `-`, and shows the progress of reading it. */
-export function openInput(source: string, flags: FormatFlags, context: CliContext, isClientCall = isOperation) {
+/** The bytes that the command line names, and how to open them and show the progress of reading. */
+export function inputOf(source: string, flags: FormatFlags, context: CliContext, isClientCall = isOperation) {
   const name = inputName(source);
   const input = source === '-' ? (flags.stdin ?? (context.stdin as AsyncIterable<Uint8Array>)) : source;
-  const progress = defined({ onProgress: readProgress(name, context) });
-  return openHistory(input, {
+  const options: OpenOptions = {
     name,
     isOperation: isClientCall,
     onDoubt: flags.onDoubt,
     timer: flags.timer,
     ...formatOf(flags),
-    ...progress,
-  });
+    ...defined({ onProgress: readProgress(name, context) }),
+  };
+  return { input, options };
+}
+
+/** Opens a history file, or standard input for `-`. */
+export function openInput(source: string, flags: FormatFlags, context: CliContext): Promise<OpenedHistory> {
+  const { input, options } = inputOf(source, flags, context);
+  return openHistory(input, options);
 }
 
 /** Rejects a format without real time, because the order of its events would be taken for one. */
@@ -134,7 +140,7 @@ const PROGRESS_FROM = 2 ** 25;
 const MEBIBYTE = 2 ** 20;
 
 /** Returns a callback that shows the progress of reading a large file, or undefined if there is no terminal. */
-export function readProgress(
+function readProgress(
   name: string,
   context: CliContext,
 ): ((bytes: number, total: number | undefined) => void) | undefined {

@@ -1,16 +1,15 @@
-import { statSync } from 'node:fs';
 import type { Op } from '../../src/history/op.js';
 import { Circumstances } from '../../src/history/table/circumstances.js';
 import type { IsOperation, OpTable, TableBuilder } from '../../src/history/table/index.js';
-import { FORMATS, type HistoryFormat } from '../formats/formats.js';
-import { scannableAs } from '../formats/import/open-history.js';
+import { FORMATS } from '../formats/formats.js';
+import { eventsIn, openText, type OpenedHistory } from '../formats/import/open-history.js';
 import type { ReadResult } from '../formats/read-history.js';
 import { step, type ReadTimer } from '../formats/read-timer.js';
-import { scanHistory } from '../formats/scan/scan-history.js';
+import { canScan, scanTable } from '../formats/scan/scan-table.js';
 import { builderOf, type Stepped } from '../formats/scan/stepped.js';
 import type { ModelRow } from '../registry/models.js';
 import type { CliContext } from '../shared/context.js';
-import { assertTimed, formatOf, isOperation, openInput, readProgress, type FormatFlags } from './history-input.js';
+import { assertTimed, inputOf, isOperation, type FormatFlags } from './history-input.js';
 
 /** The options of `check` that control how a file is read. */
 export interface ReadOptions extends FormatFlags {
@@ -46,10 +45,20 @@ export async function readTable(
   context: CliContext,
   events?: Op[],
 ): Promise<ReadTable> {
-  const { format } = formatOf(options);
-  const mayScan = events === undefined && source !== '-' && options.order === undefined;
-  const scanned = mayScan ? await scanTable(source, scannableAs(source, format), options, row, context) : undefined;
-  return scanned ?? parseTable(source, options, row, context, events);
+  const isKnown = knownOperations(row);
+  const { input, options: opening } = inputOf(source, options, context, isKnown);
+  const mayScan = events === undefined && options.order === undefined;
+  const text = await openText(input, { ...opening, mayBlock: mayScan });
+  const { format } = text;
+  const needsParser = !mayScan || (format === 'ndjson' && options.keyed === true);
+  if (needsParser || !canScan(format)) return parseTable(await eventsIn(text, opening), source, options, row, events);
+  return scanTable(text, format, {
+    ...opening,
+    source: opening.name,
+    isOperation: isKnown,
+    steps: stepsOf(row, options.init?.value),
+    circumstances: row.inFull && new Circumstances(),
+  });
 }
 
 /** What a model takes the values of a history apart into, if anything. */
@@ -58,50 +67,18 @@ export function stepsOf({ isLog, transactions }: ModelRow, initial: unknown): St
   return transactions && { ...transactions, initial };
 }
 
-/** Returns undefined if the file needs the full parser. */
-async function scanTable(
-  path: string,
-  format: HistoryFormat | undefined,
-  options: ReadOptions,
-  row: ModelRow,
-  context: CliContext,
-): Promise<ReadTable | undefined> {
-  const { timer } = options;
-  const isKnown = knownOperations(row);
-  const steps = stepsOf(row, options.init?.value);
-  const circumstances = row.inFull && new Circumstances();
-  const showProgress = readProgress(path, context);
-  const onProgress = (bytes: number, total: number): void => {
-    showProgress?.(bytes, total);
-    timer.reached(bytes, total);
-  };
-  const inTime = <T>(scan: () => T): T => {
-    timer.total = statSync(path).size;
-    return step(timer, timer.total, 'bytes', scan);
-  };
-  if (format === 'ndjson' && options.keyed !== true)
-    return inTime(() => scanHistory(path, onProgress, isKnown, steps, circumstances, options));
-  if (format !== 'json' && format !== 'edn') return undefined;
-  const { scanMaps } = await import('../formats/scan/scan-maps.js');
-  const table = inTime(() => scanMaps(path, format, steps, onProgress, isKnown, circumstances, options));
-  return table && { table, torn: undefined };
-}
-
 async function parseTable(
+  history: OpenedHistory,
   source: string,
-  options: ReadOptions,
+  { timer, init }: ReadOptions,
   row: ModelRow,
-  context: CliContext,
   events: Op[] | undefined,
 ): Promise<ReadTable> {
-  const { timer, init } = options;
-  const isKnown = knownOperations(row);
-  const history = await openInput(source, options, context, isKnown);
   const acceptsSessions = row === ANY_ROW || row.transactions?.hasLists === false;
   if (!acceptsSessions) assertTimed(history.format, source);
   const { sessions } = FORMATS[history.format];
   const initial = init === undefined ? sessions?.initial : init.value;
-  const builder = builderOf(stepsOf(row, initial), undefined, isKnown);
+  const builder = builderOf(stepsOf(row, initial), undefined, knownOperations(row));
   builder.circumstances = row.inFull && new Circumstances();
   await addBatches(history.batches, builder, events, timer);
   const table = step(timer, timer.bytes, 'bytes', () => builder.build());

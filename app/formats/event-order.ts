@@ -65,6 +65,9 @@ export class EventOrder {
   #end = -Infinity;
   #endBegan = -Infinity;
   #begin = -Infinity;
+  /** See `restate`. */
+  #beginOffset = 0;
+  #endOffset = 0;
   /** When the open operation of each process began, or NaN. */
   readonly #began: number[] = [];
   readonly #beganOf = new Map<ProcessId, number>();
@@ -84,8 +87,11 @@ export class EventOrder {
     return !goesBack;
   }
 
-  /** Does what `add` and `timeFor` do for such an event, without their checks. */
-  addNext(numbers: Float64Array, process: ProcessId, isInvoke: boolean, isOk: boolean): number {
+  /**
+   * Does what `add` and `timeFor` do for such an event, without their checks. `offset` is where its time is written if
+   * that may have been rounded, and otherwise 0.
+   */
+  addNext(numbers: Float64Array, process: ProcessId, isInvoke: boolean, isOk: boolean, offset = 0): number {
     const index = numbers[0] as number;
     const time = numbers[1] as number;
     if (index >= 0) this.#index = index;
@@ -99,13 +105,25 @@ export class EventOrder {
     if (!hasTime) return ++this.#time;
     // An operation whose start is unknown counts as beginning at its end.
     const lacksStart = isOk && Number.isNaN(began);
-    if (isInvoke || lacksStart) this.#begin = time;
+    if ((isInvoke || lacksStart) && time > this.#begin) {
+      this.#begin = time;
+      this.#beginOffset = offset;
+    }
     if (isOk && time > this.#end) {
       this.#end = time;
+      this.#endOffset = offset;
       this.#endBegan = lacksStart ? time : began;
     }
     this.#time = time;
     return time;
+  }
+
+  /** A message may quote the latest times. This replaces those that `addNext` got rounded by the exact ones. */
+  restate(timeAt: (offset: number) => number): void {
+    if (this.#beginOffset > 0) this.#begin = timeAt(this.#beginOffset);
+    if (this.#endOffset > 0) this.#end = timeAt(this.#endOffset);
+    this.#beginOffset = 0;
+    this.#endOffset = 0;
   }
 
   /** Adds the next event. `index` and `time` are undefined if the event omits them. */

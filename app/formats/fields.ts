@@ -3,12 +3,12 @@ import { exactNumber, isNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
 import type { OpType } from '../../src/history/op.js';
 import { errorOf, MAY_FIND_NOTHING, READS, REFUSED_IF_FALSE } from './broker-fields.js';
-import { OUTCOME_NAMES, outcomeOf, splitFlags, typeCalled, type Claim } from './outcome.js';
+import { outcomeOf, splitFlags, typeCalled, type Claim } from './outcome.js';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** The fields that are read, but that a table has no column for. */
-export const MARKS: readonly string[] = ['final', 'final?', 'routed', 'readOnly'];
+const MARKS: readonly string[] = ['final', 'final?', 'routed', 'readOnly'];
 const KAFKA_FIELDS: readonly string[] = ['seek-to-beginning?', 'rebalance-log'];
 const READ = new Set([
   'index',
@@ -46,11 +46,6 @@ export const TIME_NAMES = {
   start: withUnits('start', 'started', 'call', 'begin', 'invoked', 'invoke'),
   end: withUnits('end', 'ended', 'return', 'returned', 'finish', 'finished', 'completed', 'complete'),
 } as const;
-const ALL_NAMES = new Set<string>([
-  ...Object.values({ ...NAMES, ...FOUND, ...OUTCOME_NAMES }).flat(),
-  ...ARGUMENT_NAMES,
-  ...RESULT_NAMES,
-]);
 
 const SEPARATORS = /[-_ :?]/g;
 const CAPITALIZED = /^[A-Z]/;
@@ -63,10 +58,7 @@ export const isOpType = (type: unknown): type is OpType =>
   type === 'invoke' || type === 'ok' || type === 'fail' || type === 'info';
 
 /** `ClientId`, `client_id` and `:client-id` are all `clientid`. */
-const bareName = (name: string): string => name.toLowerCase().replace(SEPARATORS, '');
-
-/** Whether a field that is not one of the usual may change what an event says. */
-export const mayMatter = (name: string): boolean => KAFKA_FIELDS.includes(name) || ALL_NAMES.has(bareName(name));
+export const bareName = (name: string): string => name.toLowerCase().replace(SEPARATORS, '');
 
 /** The names of the fields that say something and that no checker will see, if there are any. */
 export function ignoredIn(fields: Fields): readonly string[] | undefined {
@@ -159,33 +151,37 @@ export function wrapperProblem(fields: Fields): readonly [message: string, hint:
 
 type Names = Readonly<Record<string, readonly string[]>>;
 
-/** For each table of names, the last fields that it was used for. The records of a file mostly have the same. */
-const LAST = new WeakMap<Names, { readonly written: readonly string[]; readonly usual: readonly string[] }>();
+/** For each table of names, the fields that it was last used for. The records of a file have few kinds of them. */
+const RECENT = new WeakMap<Names, { readonly written: readonly string[]; readonly usual: readonly string[] }[]>();
+const MAX_RECENT = 32;
 
 /** Gives each missing name in `names` to the first field that has one of its spellings, whatever the case. */
 export function renamed(fields: Fields, names: Names): Fields {
-  const written = Object.keys(fields).filter((name) => fields[name] !== undefined);
+  const all = Object.keys(fields);
+  const written = Object.values(fields).includes(undefined) ? all.filter((name) => fields[name] !== undefined) : all;
   const usual = cachedUsualNames(written, names);
+  if (areSame(usual, all)) return fields;
   const result: Record<string, unknown> = {};
-  for (let n = 0; n < usual.length; n++) {
-    const name = usual[n] as string;
-    // To assign to __proto__ would not make a field.
-    result[name === '__proto__' ? 'proto' : name] = fields[written[n] as string];
-  }
+  for (let n = 0; n < usual.length; n++) result[usual[n] as string] = fields[written[n] as string];
   return result;
 }
 
 function cachedUsualNames(written: readonly string[], names: Names): readonly string[] {
-  const last = LAST.get(names);
-  const isSame = last?.written.length === written.length && last.written.every((name, n) => name === written[n]);
-  if (isSame) return last.usual;
+  if (!RECENT.has(names)) RECENT.set(names, []);
+  const recent = RECENT.get(names) ?? [];
+  const known = recent.find((entry) => areSame(entry.written, written));
+  if (known !== undefined) return known.usual;
   const usual = usualNames(written, names);
-  LAST.set(names, { written, usual });
+  if (recent.unshift({ written, usual }) > MAX_RECENT) recent.pop();
   return usual;
 }
 
+const areSame = (a: readonly string[], b: readonly string[]): boolean =>
+  a.length === b.length && a.every((name, n) => name === b[n]);
+
 function usualNames(written: readonly string[], names: Names): readonly string[] {
-  const usual = [...written];
+  // To assign to __proto__ would not make a field.
+  const usual = written.map((name) => (name === '__proto__' ? 'proto' : name));
   const bare = written.map((name) => (Object.hasOwn(names, name) ? '' : bareName(name)));
   for (const [name, others] of Object.entries(names)) {
     if (written.includes(name)) continue;

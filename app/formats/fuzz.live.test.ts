@@ -1,10 +1,8 @@
 import { it } from 'vitest';
-import { scratchFolder } from '../../tests/command.js';
 import { longerRuns } from '../../tests/long-runs.js';
 import { FORMAT_NAMES } from './formats.js';
 import { fuzz } from './testing/fuzz.js';
 
 longerRuns(undefined, () => {
-  const path = scratchFolder().file('history', '');
-  it.each(FORMAT_NAMES)('damaged %s is read alike in every way, or refused', (format) => fuzz(format, 10_000, path));
+  it.each(FORMAT_NAMES)('damaged %s is read alike in every way, or refused', (format) => fuzz(format, 10_000));
 });

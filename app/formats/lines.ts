@@ -55,6 +55,13 @@ export function eachLine<T>(
   return step(timer, lines[0]?.text.length ?? 0, 'bytes', () => lines.flatMap((line) => read(line) ?? []));
 }
 
+export function newlinesIn(bytes: Buffer): number {
+  let count = 0;
+  for (let at = bytes.indexOf(NEWLINE); at >= 0; at = bytes.indexOf(NEWLINE, at))
+    for (; bytes[at] === NEWLINE; at++) count++;
+  return count;
+}
+
 /** Drops a carriage return at the end of a line, and the byte order mark of a file that began there. */
 export function bareLine(text: string): string {
   return text.slice(text.startsWith(BYTE_ORDER_MARK) ? 1 : 0, text.endsWith('\r') ? -1 : text.length);

@@ -8,8 +8,7 @@ import { Circumstances } from '../../src/history/table/circumstances.js';
 import { TableBuilder, type OpTable } from '../../src/history/table/index.js';
 import { Random } from '../../src/random/random.js';
 import { openHistory } from './import/open-history.js';
-import { scanHistory } from './scan/scan-history.js';
-import { scanMaps } from './scan/scan-maps.js';
+import { scannedTable } from './testing/tables.js';
 import { ednOf } from './write-edn.js';
 
 const dir = mkdtempSync(join(tmpdir(), 'faultline-one-field-'));
@@ -85,8 +84,7 @@ async function parsed(keyed = false): Promise<OpTable> {
     for (const op of batch) builder.add(op);
   return builder.build();
 }
-const scanned = (syntax: 'json' | 'edn') => async () =>
-  scanMaps(file, syntax, undefined, undefined, undefined, new Circumstances()) ?? parsed();
+const scanned = async (): Promise<OpTable> => (await scannedTable(readFileSync(file), { inFull: true })).table;
 
 const ALL = ['index', 'time', 'process', 'type', 'f', 'value', 'key', 'node', 'error', 'extra'];
 const COLUMNS = ['process', 'type', 'f', 'value', 'key', 'error'];
@@ -96,14 +94,9 @@ it.each<[string, (items: Item[]) => string, () => Promise<OpTable>, string[]]>([
   ['ndjson', ndjson, parsed, ALL],
   ['json', json, parsed, ALL],
   ['edn', edn, parsed, ALL],
-  [
-    'scanned ndjson',
-    ndjson,
-    async () => scanHistory(file, undefined, undefined, undefined, new Circumstances()).table,
-    ALL,
-  ],
-  ['scanned json', json, scanned('json'), ALL],
-  ['scanned edn', edn, scanned('edn'), ALL],
+  ['scanned ndjson', ndjson, scanned, ALL],
+  ['scanned json', json, scanned, ALL],
+  ['scanned edn', edn, scanned, ALL],
   ['keyed edn', (items) => edn(items.map(paired)), () => parsed(true), ALL],
   ['edn tuples', (items) => items.map((item) => `[${columns(item)}]\n`).join(''), () => parsed(true), COLUMNS],
   ['jepsen-txt', (items) => items.map((item) => `${columns(item)}\n`).join(''), () => parsed(true), COLUMNS],

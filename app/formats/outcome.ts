@@ -66,12 +66,27 @@ function claimOfWord(word: string): Claim | undefined {
 
 const bare = (text: string): string => text.toLowerCase().replace(PUNCTUATION, '');
 
+/** The same few names of fields come in every record. */
+const BARE_FIELDS = new Map<string, string>();
+const MAX_BARE_FIELDS = 1000;
+
+function bareField(name: string): string {
+  const known = BARE_FIELDS.get(name);
+  if (known !== undefined) return known;
+  if (BARE_FIELDS.size < MAX_BARE_FIELDS) BARE_FIELDS.set(name, bare(name));
+  return bare(name);
+}
+
+/** Whether the value of a field with this name may say how an operation ended. */
+export const isFlagName = (name: string): boolean => FLAG_OF_NAME.has(bareField(name));
+
 /** What a record's flags say together, and its other fields. */
 export function splitFlags(fields: Fields): { readonly claim: Claim | undefined; readonly others: Fields } {
+  if (!Object.keys(fields).some(isFlagName)) return { claim: undefined, others: fields };
   const claims: Claim[] = [];
   const others: [string, unknown][] = [];
   for (const [name, value] of Object.entries(fields)) {
-    const claim = claimOf(bare(name), value);
+    const claim = claimOf(bareField(name), value);
     if (claim === undefined) others.push([name, value]);
     else claims.push(claim);
   }

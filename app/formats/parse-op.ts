@@ -80,6 +80,12 @@ export function parseOpLine(line: string, place: LinePlace, isOwn = false): OpLi
   return result;
 }
 
+/** What `parseOpLine` makes of the fields of a line, or undefined if it refuses them. */
+export function opLineOf(fields: Fields): OpLine | undefined {
+  const line = lineOrWrongField(withUsualNames(fields), false);
+  return typeof line === 'string' ? undefined : line;
+}
+
 function parseLineAsJson(line: string, place: LinePlace): unknown {
   try {
     return parseJson(line);

@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { FaultlineError } from '../../src/errors.js';
 import { encodingOf } from '../../src/text-file.js';
 import { NEWLINE, RETURN } from './ascii.js';
-import { encodingError, wholeCharacters } from './lines.js';
+import { encodingError, newlinesIn, wholeCharacters } from './lines.js';
 import type { ReadTimer } from './read-timer.js';
 
 type Chunks = AsyncIterable<Uint8Array>;
@@ -11,7 +11,6 @@ type Chunks = AsyncIterable<Uint8Array>;
 /** Enough for every signature below. */
 const HEAD_BYTES = 512;
 const GZIP = '\x1f\x8b';
-const LONE_RETURN = /\r[^\n]/;
 const FRESSIAN_FILE = /\.fressian(\.gz)?$/;
 const UNPACK = 'Unpack it, and pass the history in it, such as history.ndjson or history.edn.';
 const JEPSEN = 'Pass history.edn or history.txt from the same folder.';
@@ -37,30 +36,49 @@ const OTHER_TEXTS: typeof OTHER_FILES = [
   [/^\{\\rtf/, 'rich text (RTF)', 'Save it as plain text.'],
 ];
 
+/** Knows the line in which the next chunk of a text begins, for the message about bytes that are not UTF-8. */
+export class LineCount {
+  #counted = 1;
+  #ofReader: (() => number) | undefined;
+
+  get next(): number {
+    return this.#ofReader?.() ?? this.#counted;
+  }
+
+  add(chunk: Buffer): void {
+    if (this.#ofReader === undefined) this.#counted += newlinesIn(chunk);
+  }
+
+  /** Leaves the counting to a reader that does it anyway. It would add a tenth to the time of a check. */
+  follow(lineOfReader: () => number): void {
+    this.#ofReader = lineOfReader;
+  }
+}
+
 /**
  * Unpacks gzip, decodes UTF-16, drops a byte order mark and turns a lone CR into LF. Each chunk of the result is valid
- * UTF-8 by itself. Throws FaultlineError `history-format` or `history-encoding` (usage) for anything but text.
+ * UTF-8 by itself, and may be overwritten by the next. Throws FaultlineError `history-format` or `history-encoding`
+ * (usage) for anything but text.
  */
-export async function* plainText(source: Chunks, name: string, timer?: ReadTimer): AsyncGenerator<Buffer> {
+export async function* plainText(
+  source: Chunks,
+  name: string,
+  timer?: ReadTimer,
+  lines = new LineCount(),
+): AsyncGenerator<Buffer> {
   const file = await peeked(source, HEAD_BYTES);
   const isPacked = file.head.toString('latin1', 0, 2) === GZIP;
   const { head, all } = isPacked ? await peeked(await gunzipped(file.all, name, timer), HEAD_BYTES) : file;
   const other = otherFile(head, name);
   if (other !== undefined) throw other;
   const encoding = encodingOf(head);
-  yield* lineFed(encoding === 'utf-8' ? all : decoded(all, encoding, name), name);
+  yield* lineFed(encoding === 'utf-8' ? all : decoded(all, encoding, name), name, lines);
 }
 
 /** Loads zlib only for a file that needs it. */
 async function gunzipped(source: Chunks, name: string, timer: ReadTimer | undefined): Promise<Chunks> {
   const { unpacked } = await import('./gzip.js');
   return unpacked(source, name, timer);
-}
-
-/** Whether a file with this beginning can be scanned as it is. */
-export function isPlain(head: Buffer, name: string): boolean {
-  const hasLoneReturn = LONE_RETURN.test(head.toString('latin1'));
-  return isUtf8(wholeCharacters(head)) && !hasLoneReturn && encodingOf(head) === 'utf-8' && !otherFile(head, name);
 }
 
 /** Returns at least `bytes` first bytes unless the stream is shorter, and a stream that still includes them. */
@@ -118,32 +136,33 @@ async function* decoded(chunks: Chunks, encoding: string, name: string): AsyncGe
 }
 
 /** Turns lone CRs into LFs, drops a byte order mark, and cuts the chunks between characters. */
-async function* lineFed(chunks: Chunks, name: string): AsyncGenerator<Buffer> {
+async function* lineFed(chunks: Chunks, name: string, lines: LineCount): AsyncGenerator<Buffer> {
   let rest: Buffer = Buffer.alloc(0);
-  let line = 1;
   let isFirst = true;
   for await (const chunk of chunks) {
-    const bytes = Buffer.concat([rest, chunk]);
+    const added = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
+    const bytes = rest.length === 0 ? added : Buffer.concat([rest, added]);
     // A line feed may follow in the next chunk.
-    const whole = bytes.at(-1) === RETURN ? bytes.subarray(0, -1) : wholeCharacters(bytes);
-    rest = bytes.subarray(whole.length);
-    const lines = endLines(bytes, whole.length);
-    if (!isUtf8(whole)) throw encodingError(whole, line, name);
+    const cut = bytes.at(-1) === RETURN ? bytes.subarray(0, -1) : wholeCharacters(bytes);
+    rest = Buffer.from(bytes.subarray(cut.length));
+    const whole = withoutLoneReturns(cut);
+    if (!isUtf8(whole)) throw encodingError(whole, lines.next, name);
+    lines.add(whole);
     const hasByteOrderMark = isFirst && whole.toString('hex', 0, 3) === 'efbbbf';
-    yield hasByteOrderMark ? whole.subarray(3) : whole;
     isFirst &&= whole.length === 0;
-    line += lines;
+    yield hasByteOrderMark ? whole.subarray(3) : whole;
   }
   // A torn last line may end inside a character.
   if (rest.length > 0) yield Buffer.from(rest[0] === RETURN ? '\n' : rest.toString());
 }
 
-/** Replaces each lone CR before `end` by LF, and counts the lines. */
-function endLines(bytes: Buffer, end: number): number {
-  for (let at = bytes.indexOf(RETURN); at >= 0 && at < end; at = bytes.indexOf(RETURN, at + 1))
-    if (bytes[at + 1] !== NEWLINE) bytes[at] = NEWLINE;
-  let lines = 0;
-  for (let at = bytes.indexOf(NEWLINE); at >= 0; at = bytes.indexOf(NEWLINE, at))
-    for (; bytes[at] === NEWLINE; at++) lines++;
-  return lines;
+/** Replaces each lone CR by LF, in a copy. */
+function withoutLoneReturns(bytes: Buffer): Buffer {
+  let result = bytes;
+  for (let at = bytes.indexOf(RETURN); at >= 0; at = bytes.indexOf(RETURN, at + 1)) {
+    if (bytes[at + 1] === NEWLINE) continue;
+    if (result === bytes) result = Buffer.from(bytes);
+    result[at] = NEWLINE;
+  }
+  return result;
 }

@@ -1,4 +1,4 @@
-import { constants, createReadStream, openSync, statSync } from 'node:fs';
+import { closeSync, constants, createReadStream, openSync, readSync, statSync } from 'node:fs';
 import { Socket } from 'node:net';
 import type { Key, Op, ProcessId } from '../../src/history/op.js';
 import { eachLine, readLines, unreadableError, type Line } from './lines.js';
@@ -51,6 +51,7 @@ export async function* readBatches(
   onTorn(reader.torn);
 }
 
+/** A chunk of this size is still in the processor's cache when it is scanned. */
 const CHUNK_BYTES = 256 * 1024;
 
 /** The size of a file, or undefined for a pipe. Throws FaultlineError `history-file` (usage). */
@@ -75,6 +76,23 @@ export async function* chunksOf(
     for await (const chunk of chunks) yield typeof chunk === 'string' ? Buffer.from(chunk) : (chunk as Uint8Array);
   } catch (error) {
     throw unreadableError(name, error);
+  }
+}
+
+/**
+ * Like `chunksOf`, for a regular file. It is faster, but never lets other work run, and each chunk overwrites the one
+ * before.
+ */
+export async function* blockingChunksOf(path: string, name: string): AsyncGenerator<Uint8Array> {
+  const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
+  let file: number | undefined;
+  try {
+    file = openSync(path, 'r');
+    for (let got = readSync(file, buffer); got > 0; got = readSync(file, buffer)) yield buffer.subarray(0, got);
+  } catch (error) {
+    throw unreadableError(name, error);
+  } finally {
+    if (file !== undefined) closeSync(file);
   }
 }
 

@@ -2,7 +2,7 @@ import { contradictionOf, type Invoked } from '../../../src/history/completions.
 import { isOperationRecord, type Fields } from '../fields.js';
 import { EventOrder, OutOfOrder, type OrderWatch } from '../event-order.js';
 import type { Key, Op, ProcessId } from '../../../src/history/op.js';
-import { isNamedClient, type IsOperation, type ReadOp } from '../../../src/history/table/index.js';
+import { isNamedClient, type IsOperation, type ReadOp, type TableBuilder } from '../../../src/history/table/index.js';
 import type { ReadTimer } from '../read-timer.js';
 import { eventOf } from './event-of.js';
 import type { ForeignEvent } from './foreign-event.js';
@@ -36,6 +36,18 @@ export interface ImportOptions extends OrderWatch {
   readonly timer?: ReadTimer | undefined;
 }
 
+/** How far a history has been read. */
+interface Progress {
+  events: number;
+  readonly order: EventOrder;
+}
+
+/** A table that also gets events from a scanner. The caller must add each event to it before it assembles the next. */
+interface SharedTable {
+  readonly progress: Progress;
+  readonly builder: TableBuilder;
+}
+
 /**
  * Builds a history from a stream of imported events. Events are numbered consecutively in file order, and `fail` and
  * `info` events get their invocation's argument as their value, unless they say what a log answered before the failure.
@@ -45,44 +57,51 @@ export interface ImportOptions extends OrderWatch {
  * is not a pair.
  */
 export class Assembler {
+  /** Set once the first record has turned out to be a whole operation. */
+  operations: Operations | undefined;
   readonly #options: ImportOptions;
+  readonly #progress: Progress;
+  /** A shared table knows the open invocations. Without one, they are kept here. */
+  readonly #builder: TableBuilder | undefined;
   readonly #open = new Map<ProcessId, Invoked>();
   readonly #nameless: Nameless;
-  #operations: Operations | undefined;
-  #count = 0;
   #hasInvoked = false;
-  readonly #order: EventOrder;
 
-  constructor(options: ImportOptions) {
+  constructor(options: ImportOptions, table?: SharedTable) {
     this.#options = options;
-    this.#order = new EventOrder(options);
+    this.#progress = table?.progress ?? { events: 0, order: new EventOrder(options) };
+    this.#builder = table?.builder;
     this.#nameless = new Nameless(options.source);
   }
 
   /** Reads the fields of a map. Whole operations may come in any order, so their events follow at the `end`. */
   read(fields: Fields, place: Place): Op | undefined {
     const { source, isOperation } = this.#options;
-    const isFirst = this.#count === 0 && this.#operations === undefined;
-    if (isFirst && isOperationRecord(fields)) this.#operations = new Operations(source, isOperation);
-    if (this.#operations === undefined) return this.add(eventOf(fields, source, place));
-    this.#operations.add(fields, place);
+    const isFirst = this.#progress.events === 0 && this.operations === undefined;
+    if (isFirst && isOperationRecord(fields)) this.operations = new Operations(source, isOperation);
+    if (this.operations === undefined) return this.add(eventOf(fields, source, place));
+    this.operations.add(fields, place);
     return undefined;
   }
 
   *end(): Generator<Op> {
-    for (const event of this.#operations?.events() ?? []) yield this.add(event);
+    for (const event of this.operations?.events() ?? []) yield this.add(event);
   }
 
   add(event: ForeignEvent): Op {
     const process = this.#processOf(event);
     const { source, keyed, isOperation = isNoOperation } = this.#options;
-    const disorder = this.#order.add(process, event.type, event.index, event.time);
+    const disorder = this.#progress.order.add(process, event.type, event.index, event.time);
     if (disorder !== undefined) throw new OutOfOrder('history-format', positionText(source, event.place), disorder);
-    const invoked = this.#open.get(process);
+    const invoked = this.#invocationOf(process);
     const isClient = typeof process === 'number' || isNamedClient(process, event, invoked !== undefined, isOperation);
     if (!isClient) return this.#op(event, process, event.key, event.value);
     const split = keyed ? keyedEvent(event, source, invoked, this.#hasInvoked) : event;
     return event.type === 'invoke' ? this.#invoke(split, process, invoked) : this.#complete(split, process, invoked);
+  }
+
+  #invocationOf(process: ProcessId): Invoked | undefined {
+    return this.#builder?.invocationOf(process) ?? this.#open.get(process);
   }
 
   #invoke(event: ForeignEvent, process: ProcessId, stillOpen: Invoked | undefined): Op {
@@ -91,7 +110,7 @@ export class Assembler {
       const message = `process ${process} invokes ${f} while its ${stillOpen.f} is still open`;
       throw formatError(this.#options.source, place, message, 'A process can have only one open operation at a time.');
     }
-    this.#open.set(process, { value, key, f });
+    if (this.#builder === undefined) this.#open.set(process, { value, key, f });
     this.#hasInvoked = true;
     return this.#op(event, process, key, value);
   }
@@ -113,13 +132,13 @@ export class Assembler {
   /** Jepsen's older tests of queues record the dequeues of a drain while the drain is open, under the same process. */
   #processOf(event: ForeignEvent): ProcessId {
     const process = event.process ?? this.#nameless.processOf(event);
-    return event.f === 'dequeue' && this.#open.get(process)?.f === 'drain' ? `drain-of-${process}` : process;
+    return event.f === 'dequeue' && this.#invocationOf(process)?.f === 'drain' ? `drain-of-${process}` : process;
   }
 
   #op(event: ForeignEvent, process: ProcessId, key: Key | undefined, value: unknown): ReadOp {
     return {
-      index: this.#count++,
-      time: this.#order.timeFor(event.time),
+      index: this.#progress.events++,
+      time: this.#progress.order.timeFor(event.time),
       process,
       type: event.type,
       f: event.f,

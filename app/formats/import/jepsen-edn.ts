@@ -3,7 +3,6 @@ import type { Fields } from '../fields.js';
 import type { ForeignEvent } from './foreign-event.js';
 import { Assembler, type ImportOptions } from './assemble.js';
 import { EdnIncomplete, EdnName, EdnReader, plain } from './edn.js';
-import { OrdinaryForms } from './edn-ordinary.js';
 import { eventOf } from './event-of.js';
 import { afterBlanks, endOfBrackets, type PieceEvents } from './pieces.js';
 import { formatError, type Place } from './text-error.js';
@@ -28,16 +27,15 @@ type ListEnd = ']' | ')' | 'none';
 export class EdnEvents implements PieceEvents {
   held = '';
   begins: Required<Place> = { line: 1, column: 1 };
+  isClosed = false;
   readonly #source: string;
   readonly #assembler: Assembler;
-  readonly #ordinary = new OrdinaryForms();
   /** Undefined until enough of the text has come to tell. */
   #listEnd: ListEnd | undefined;
-  #isClosed = false;
 
-  constructor(options: ImportOptions) {
+  constructor(options: ImportOptions, assembler = new Assembler(options)) {
     this.#source = options.source;
-    this.#assembler = new Assembler(options);
+    this.#assembler = assembler;
   }
 
   *feed(piece: string, last: boolean): Generator<Op> {
@@ -56,7 +54,7 @@ export class EdnEvents implements PieceEvents {
         const character = reader.peek();
         done = reader.at;
         if (character === undefined) break;
-        const op = this.#readNext(reader, text, character);
+        const op = this.#readNext(reader, character);
         done = reader.at;
         if (op !== undefined) yield op;
       }
@@ -75,31 +73,26 @@ export class EdnEvents implements PieceEvents {
   }
 
   /** Reads what begins with `character`: an event, the end of the list, or a byte order mark. */
-  #readNext(reader: EdnReader, text: string, character: string): Op | undefined {
+  #readNext(reader: EdnReader, character: string): Op | undefined {
     // `cat` leaves a byte order mark between two files.
     if (character === '\uFEFF') {
       reader.at++;
       return undefined;
     }
-    if (this.#isClosed) throw reader.error('unexpected text after the list of events');
+    if (this.isClosed) throw reader.error('unexpected text after the list of events');
     if (character === this.#listEnd) {
-      this.#isClosed = true;
+      this.isClosed = true;
       reader.at++;
       return undefined;
     }
     const place = reader.placeAt(reader.at);
-    const data = this.#readCollection(reader, text, place);
+    const data = this.#readCollection(reader, place);
     if (Array.isArray(data)) return this.#assembler.add(tupleEvent(data, this.#source, place));
     return this.#assembler.read(data as Fields, place);
   }
 
-  /** Reads the map or tuple of an event as JSON data, by the fast path if possible. */
-  #readCollection(reader: EdnReader, text: string, place: Place): object {
-    const ordinary = this.#ordinary.event(text, reader.at);
-    if (ordinary !== undefined) {
-      reader.at = this.#ordinary.end;
-      return ordinary;
-    }
+  /** Reads the map or tuple of an event as JSON data. */
+  #readCollection(reader: EdnReader, place: Place): object {
     const form = reader.next();
     if (form === null || typeof form !== 'object' || form instanceof EdnName)
       throw formatError(this.#source, place, `expected an event, found ${JSON.stringify(plain(form))}`, HINT);
@@ -107,7 +100,7 @@ export class EdnEvents implements PieceEvents {
   }
 
   #assertClosed(reader: EdnReader): void {
-    if (this.#listEnd === 'none' || this.#isClosed) return;
+    if (this.#listEnd === 'none' || this.isClosed) return;
     throw reader.error(`the list of events is not closed by "${this.#listEnd}"`);
   }
 }

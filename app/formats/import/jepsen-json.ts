@@ -18,9 +18,13 @@ export class JsonEvents implements PieceEvents {
   readonly #assembler: Assembler;
   #state: 'start' | 'list' | 'closed' | 'no list' = 'start';
 
-  constructor(options: ImportOptions) {
+  constructor(options: ImportOptions, assembler = new Assembler(options)) {
     this.#source = options.source;
-    this.#assembler = new Assembler(options);
+    this.#assembler = assembler;
+  }
+
+  get isClosed(): boolean {
+    return this.#state === 'closed';
   }
 
   *feed(piece: string, last: boolean): Generator<Op> {
@@ -79,7 +83,7 @@ export class JsonEvents implements PieceEvents {
 }
 
 /** Parses an object, or returns undefined. */
-export function jsonFields(text: string): Fields | undefined {
+function jsonFields(text: string): Fields | undefined {
   try {
     return withoutColons(parseJson(text) as Fields);
   } catch {

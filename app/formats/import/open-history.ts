@@ -1,9 +1,7 @@
-import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import type { Op } from '../../../src/history/op.js';
 import type { Order, OrderWatch, Stamp } from '../event-order.js';
-import { unreadableError } from '../lines.js';
-import { isPlain, peeked, plainText } from '../plain-text.js';
-import { chunksOf, sizeOf, type ReadResult } from '../read-history.js';
+import { LineCount, peeked, plainText } from '../plain-text.js';
+import { blockingChunksOf, chunksOf, sizeOf, type ReadResult } from '../read-history.js';
 import type { ReadTimer } from '../read-timer.js';
 import type { IsOperation } from '../../../src/history/table/index.js';
 import { detectFormat, formatIn, FORMATS, SAMPLE_BYTES, type HistoryFormat } from '../formats.js';
@@ -22,8 +20,19 @@ export interface OpenOptions extends Pick<OrderWatch, 'onDoubt'> {
   readonly isOperation?: IsOperation;
   /** Makes reading throw OutOfTime at its deadline. */
   readonly timer?: ReadTimer | undefined;
+  /** Whether nothing else has to run while a file is read. */
+  readonly mayBlock?: boolean;
   /** Called after each chunk with the number of bytes read and the total, if known. */
   readonly onProgress?: (bytes: number, total: number | undefined) => void;
+}
+
+/** The plain text of a history whose format is known. */
+export interface OpenedText {
+  readonly format: HistoryFormat;
+  readonly chunks: AsyncIterable<Uint8Array>;
+  /** The number of bytes in all chunks, roughly, if that is known. */
+  readonly size: number | undefined;
+  readonly lines: LineCount;
 }
 
 /** A history that is being read. */
@@ -46,16 +55,32 @@ export async function openHistory(
   source: string | AsyncIterable<Uint8Array | string>,
   options: OpenOptions,
 ): Promise<OpenedHistory> {
+  return eventsIn(await openText(source, options), options);
+}
+
+/** The first half of `openHistory`. */
+export async function openText(
+  source: string | AsyncIterable<Uint8Array | string>,
+  options: OpenOptions,
+): Promise<OpenedText> {
+  const { name, timer } = options;
   const total = sizeOf(source);
-  const { timer } = options;
-  const raw = chunksOf(source, options.name, timer?.excusesWaiting === false);
-  const chunks = plainText(counted(timer?.timed(raw, total) ?? raw, options, total), options.name, timer);
+  const blocks = options.mayBlock === true && typeof source === 'string' && total !== undefined;
+  const raw = blocks ? blockingChunksOf(source, name) : chunksOf(source, name, timer?.excusesWaiting === false);
+  const lines = new LineCount();
+  const chunks = plainText(counted(timer?.timed(raw, total) ?? raw, options, total), name, timer, lines);
   const { format, all } = await detected(chunks, options);
+  // By now, the timer knows the size of a short pipe, and that of an unpacked file.
+  return { format, chunks: all, size: timer?.total ?? total, lines };
+}
+
+/** The second half of `openHistory`. */
+export async function eventsIn({ format, chunks }: OpenedText, options: OpenOptions): Promise<OpenedHistory> {
   let torn: ReadResult['torn'];
-  const { name, order } = options;
+  const { name, order, timer } = options;
   const stamps: Stamp[] = [];
   const importOptions = { ...options, source: name, ...(order && { onStamp: (stamp: Stamp) => stamps.push(stamp) }) };
-  let batches = await FORMATS[format].open(all, importOptions, (line) => (torn = line));
+  let batches = await FORMATS[format].open(chunks, importOptions, (line) => (torn = line));
   if (order !== undefined) {
     const { reordered } = await import('../reorder.js');
     batches = reordered(batches, stamps, order, name, timer);
@@ -87,20 +112,4 @@ async function detected(
   const isAll = head.length < bytes || bytes >= MAX_SAMPLE_BYTES;
   const format = options.format ?? (isAll ? detectFormat(sample, options.name) : formatIn(sample, options.name, false));
   return format === undefined ? detected(all, options, 16 * bytes) : { format, all };
-}
-
-/** The format of a file whose bytes can be scanned as they are, or undefined if only `openHistory` can read it. */
-export function scannableAs(path: string, format: HistoryFormat | undefined): HistoryFormat | undefined {
-  const buffer = Buffer.alloc(SAMPLE_BYTES);
-  let sample: Buffer;
-  try {
-    // A pipe cannot be read a second time.
-    if (!statSync(path).isFile()) return undefined;
-    const file = openSync(path, 'r');
-    sample = buffer.subarray(0, readSync(file, buffer));
-    closeSync(file);
-  } catch (error) {
-    throw unreadableError(path, error);
-  }
-  return isPlain(sample, path) ? (format ?? formatIn(sample, path, sample.length < SAMPLE_BYTES)) : undefined;
 }

@@ -1,22 +1,24 @@
 /** Reads histories that have one record for each operation, with the times of its call and return. */
-import { isNumber, wholeNumber } from '../../../src/history/exact-number.js';
+import { FaultlineError } from '../../../src/errors.js';
+import { isNumber } from '../../../src/history/exact-number.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import { jsonOf } from '../../../src/history/json.js';
 import { shorten } from '../../../src/history/call-text.js';
-import type { ProcessId } from '../../../src/history/op.js';
 import type { IsOperation } from '../../../src/history/table/index.js';
 import { errorOf, READS, REFUSED_IF_FALSE } from '../broker-fields.js';
 import { ARGUMENT_NAMES, FOUND, NAMES, renamed, RESULT_NAMES, TIME_NAMES, type Fields } from '../fields.js';
 import { OUTCOME_NAMES, outcomeOf, splitFlags, typeCalled, type Claim } from '../outcome.js';
+import { Calls, Origin, type Moment } from './calls.js';
 import { eventOf, numberInText } from './event-of.js';
 import type { ForeignEvent } from './foreign-event.js';
 import { formatError, type Place } from './text-error.js';
 
+export const NAMES_OF_F = [...NAMES.f, 'optype', 'kind', 'action'];
 /** The fields of an operation, each with the names that it may have in a file. */
 const FIELDS = {
   type: NAMES.type,
   process: NAMES.process,
-  f: [...NAMES.f, 'optype', 'kind', 'action'],
+  f: NAMES_OF_F,
   key: NAMES.key,
   node: NAMES.node,
   error: NAMES.error,
@@ -42,35 +44,41 @@ const OUTPUT = {
 /** How Porcupine's own tests, and the courses that use them, number the operations of a key-value store. */
 const NUMBERED = ['get', 'put', 'append'];
 /** Programs write such an end, or a negative one, for a call that never returned. */
-const NEVER = 2 ** 62;
+export const NEVER = 2 ** 62;
 const HINT =
   'An operation is {"f":"write","key":"x","value":3,"result":null,"start":10,"end":12,"process":0}, with no end if ' +
   'its outcome is unknown. Only f and start are needed.';
 const UNCLEAR_HINT =
   'Add an error such as "key not found", or a type: "fail" if it had no effect, "info" if that is unknown.';
 
+/** The events of a record, and its times as it gives them. */
 interface Call {
   readonly invoke: ForeignEvent;
   readonly start: number;
   /** Undefined if the call never returned. */
   readonly completion: ForeignEvent | undefined;
-  readonly end: number;
-  process?: ProcessId | undefined;
+  readonly end: number | undefined;
 }
 
 /** Collects operations, which may come in any order, and turns them into events. Throws FaultlineError (usage). */
 export class Operations {
+  /** A scanner adds to these too. The content of its calls is not negative, and that of the nth parsed one is `~n`. */
+  readonly calls = new Calls();
+  /** Takes an event of a scanned call, or returns it. */
+  scanned: ((moment: Moment) => ForeignEvent | undefined) | undefined;
+  /** The start of the first record. */
+  origin: Origin | undefined;
+  /** Whether any read has a field for its answer. */
+  hasAnswers = false;
+  /** Whether any record has the input of Porcupine. */
+  isNested = false;
   readonly #source: string;
   readonly #isOperation: IsOperation;
-  readonly #calls: Call[] = [];
-  /** The first start, from which the times count so that they stay exact. */
-  #origin: number | undefined;
+  readonly #parsed: Call[] = [];
   /** Porcupine's events of calls that have not returned, by their ID. */
   readonly #called = new Map<string, { readonly fields: Fields; readonly place: Place }>();
   /** Counts Porcupine's events, which have an order but no times. */
   #logicalTime = 0;
-  /** Whether any read has a field for its answer. */
-  #hasAnswers = false;
 
   constructor(source: string, isOperation: IsOperation = () => false) {
     this.#source = source;
@@ -79,31 +87,37 @@ export class Operations {
 
   add(record: Fields, place: Place): void {
     const fields = renamed(record, HALF);
-    const isHalf = typeof fields.kind === 'boolean' && 'id' in fields;
-    if (isHalf) this.#addHalf(renamed(fields, HALF_VALUE), place);
-    else this.#addWhole(renamed(record, FIELDS), place);
+    if (isHalf(fields)) this.#addHalf(renamed(fields, HALF_VALUE), place);
+    else this.#addWhole(record, place);
   }
 
-  /** The events in the order of their times. Equal times prove no order, so such operations overlap. */
+  /** What a record means, without adding it. Undefined if it is refused, or only half of an operation. */
+  sampleCall(record: Fields): Call | undefined {
+    try {
+      return isHalf(renamed(record, HALF)) ? undefined : this.#callOf(record, { line: 1 });
+    } catch (error) {
+      if (error instanceof FaultlineError) return undefined;
+      throw error;
+    }
+  }
+
+  /** The events in the order of their times. */
   *events(): Generator<ForeignEvent> {
     for (const { fields, place } of this.#called.values()) this.add(fields, place);
     this.#assertAnswers();
-    const byStart = this.#calls.sort((a, b) => a.start - b.start);
-    const byEnd = byStart.filter(({ completion }) => completion !== undefined).sort((a, b) => a.end - b.end);
-    const clients = new Clients(byStart);
-    const firstStart = byStart[0]?.start ?? 0;
-    let begun = 0;
-    let ended = 0;
-    while (begun < byStart.length || ended < byEnd.length) {
-      const starting = byStart[begun];
-      if (starting !== undefined && starting.start <= (byEnd[ended]?.end ?? Infinity)) {
-        begun++;
-        yield { ...starting.invoke, ...clients.assign(starting), time: starting.start - firstStart };
-      } else {
-        const ending = byEnd[ended++] as Call;
-        yield { ...(ending.completion as ForeignEvent), process: ending.process, time: ending.end - firstStart };
-      }
+    for (const moment of this.calls.moments()) {
+      const { content, process, isStray, time } = moment;
+      const event = content < 0 ? this.#parsedEvent(moment) : this.scanned?.(moment);
+      if (event === undefined) continue;
+      // An index numbers the records, and says nothing about the order of their events.
+      const { index: _index, ...unnumbered } = event;
+      yield { ...unnumbered, process, time, ...(isStray && { isStray }) };
     }
+  }
+
+  #parsedEvent({ content, isInvoke }: Moment): ForeignEvent | undefined {
+    const call = this.#parsed[~content];
+    return isInvoke ? call?.invoke : call?.completion;
   }
 
   /** Porcupine can record a call and its return as two events with the same ID, in the order of real time. */
@@ -121,20 +135,28 @@ export class Operations {
   }
 
   #addWhole(record: Fields, place: Place): void {
-    const fields = this.#withUsualSpelling(record, place);
+    const call = this.#callOf(record, place);
+    const origin = (this.origin ??= new Origin(call.start));
+    const end = call.end === undefined ? Infinity : origin.sinceExact(call.end);
+    this.calls.add(origin.sinceExact(call.start), end, call.invoke.process, ~this.#parsed.length);
+    this.#parsed.push(call);
+  }
+
+  #callOf(record: Fields, place: Place): Call {
+    const fields = this.#withUsualSpelling(renamed(record, FIELDS), place);
     this.#assertFlags(fields, place);
     const start = this.#time(fields.start, 'start', place);
     const end = hasReturned(fields) ? this.#time(fields.end, 'end', place) : undefined;
     if (end === undefined) this.#assertPending(fields, place);
-    else if (end < start) throw this.#error(place, 'the operation ends before it starts');
+    else this.#assertInOrder(start, end, place);
     this.#assertOperation(fields, place);
 
     const { claim, others: callFields } = splitFlags(callFieldsOf(fields));
     const invoke = eventOf({ ...callFields, type: 'invoke' }, this.#source, place);
     const completion = end === undefined ? undefined : this.#completionOf(fields, claim, callFields, invoke);
     const hasAnswer = fields.result !== undefined || fields.value !== undefined;
-    if (hasAnswer && READS.includes(invoke.f)) this.#hasAnswers = true;
-    this.#calls.push({ invoke, start, completion, end: end ?? Infinity });
+    if (hasAnswer && READS.includes(invoke.f)) this.hasAnswers = true;
+    return { invoke, start, completion, end };
   }
 
   /** Gives an operation the name and type that the models know, where it has another spelling. */
@@ -142,6 +164,7 @@ export class Operations {
     const hasNameAsType = isMissing(record.f) && typeof record.type === 'string' && !typeCalled(record.type);
     const named = hasNameAsType ? { ...record, f: record.type, type: null } : record;
     const isOfPorcupine = isMissing(named.f) && isMap(named.value);
+    this.isNested ||= isOfPorcupine;
     const fields = isOfPorcupine ? this.#unwrapped(named, place) : named;
     return { ...fields, f: this.#usualName(fields.f), type: typeCalled(fields.type) ?? fields.type };
   }
@@ -187,18 +210,19 @@ export class Operations {
     }
   }
 
-  /** The time in a field, counted from the start of the first record. */
   #time(field: unknown, name: string, place: Place): number {
     const time = typeof field === 'string' ? numberInText(field, 'time') : field;
     if (!isNumber(time) || !Number.isFinite(Number(time))) {
       const shown = field === undefined ? 'nothing' : shorten(jsonOf(field), 60);
       throw this.#error(place, `${name}: expected a number or a date, found ${shown}`);
     }
-    this.#origin ??= time;
-    const wholeTime = wholeNumber(time);
-    const wholeOrigin = wholeNumber(this.#origin);
-    if (wholeTime === undefined || wholeOrigin === undefined) return time - this.#origin;
-    return Number(BigInt(wholeTime) - BigInt(wholeOrigin));
+    return time;
+  }
+
+  #assertInOrder(start: number, end: number, place: Place): void {
+    const origin = this.origin ?? new Origin(start);
+    if (origin.sinceExact(end) < origin.sinceExact(start))
+      throw this.#error(place, 'the operation ends before it starts');
   }
 
   /** An operation without an end can have no result, and no outcome but `info`. */
@@ -227,8 +251,8 @@ export class Operations {
 
   /** Reads whose answers are in an unknown field would all seem to have found nothing. */
   #assertAnswers(): void {
-    if (this.#hasAnswers) return;
-    for (const { completion } of this.#calls) {
+    if (this.hasAnswers) return;
+    for (const { completion } of this.#parsed) {
       const isRead = completion?.type === 'ok' && READS.includes(completion.f);
       if (!isRead || completion.ignored === undefined) continue;
       const others = shorten(completion.ignored.join(', '), 60);
@@ -279,34 +303,7 @@ function answerOf({ result, value }: Fields, f: string): unknown {
   return result === undefined || f === 'txn' ? (result ?? value) : result;
 }
 
-/** Gives each call a process, which can have only one open operation. */
-class Clients {
-  /** The last call of each client. */
-  readonly #last = new Map<ProcessId, Call>();
-  #next: number;
-
-  constructor(calls: readonly Call[]) {
-    this.#next = 1 + calls.reduce((most, { invoke }) => Math.max(most, Number(invoke.process) || 0), 0);
-  }
-
-  /** Calls must come in the order of their starts. */
-  assign(call: Call): Pick<ForeignEvent, 'process' | 'isStray'> {
-    const client = call.invoke.process;
-    const last = client === undefined ? undefined : this.#last.get(client);
-    const overlapsLast = last?.completion !== undefined && last.end >= call.start;
-    if (client === undefined || overlapsLast) {
-      call.process = this.#next++;
-      return { process: call.process, isStray: true };
-    }
-    if (last === undefined) call.process = client;
-    // As in Jepsen, a client goes on as a new process after a call that never returned.
-    else if (last.completion === undefined) call.process = this.#next++;
-    else call.process = last.process;
-    this.#last.set(client, call);
-    return { process: call.process };
-  }
-}
-
+const isHalf = (fields: Fields): boolean => typeof fields.kind === 'boolean' && 'id' in fields;
 const isMissing = (value: unknown): boolean => value === undefined || value === null;
 const isMap = (value: unknown): value is Fields => isRecord(value) && !isNumber(value);
 /** Whether a value is one of Go's zero values, or holds only such values. */

@@ -24,39 +24,94 @@ const BYTE_ORDER_MARK = 0xfeff;
 /** A reader that takes a text in pieces. */
 export interface PieceEvents {
   /** The text that is not yet a whole event. The next `feed` reads it again. */
-  readonly held: string;
+  held: string;
   /** The position of that text. */
-  readonly begins: Place;
+  begins: Required<Place>;
+  /** Whether the list of events has ended. */
+  readonly isClosed: boolean;
   /** Yields the events that this piece completes. */
   feed(piece: string, last: boolean): Iterable<Op>;
 }
 
-/** Feeds chunks of plain text to a reader. Throws FaultlineError `history-format` (usage) if an event is too long. */
+/** Feeds plain text to a reader. Its methods throw FaultlineError `history-format` (usage) if an event is too long. */
+export class Pieces {
+  readonly #events: PieceEvents;
+  readonly #name: string;
+  readonly #timer: ReadTimer | undefined;
+  readonly #onEvent: (op: Op) => void;
+  /** The text that the reader has not yet got. */
+  #piece = '';
+  #pieceBytes = 0;
+  #heldBytes = 0;
+
+  constructor(events: PieceEvents, name: string, timer: ReadTimer | undefined, onEvent: (op: Op) => void) {
+    this.#events = events;
+    this.#name = name;
+    this.#timer = timer;
+    this.#onEvent = onEvent;
+  }
+
+  /** The text since the last whole event. */
+  get unread(): string {
+    return this.#events.held + this.#piece;
+  }
+
+  add(chunk: Uint8Array): void {
+    this.#append(chunk);
+    const bytes = this.#heldBytes + this.#pieceBytes;
+    // An unfinished event is tried again only when it has doubled, which keeps the time linear.
+    if (this.#pieceBytes < this.#heldBytes && bytes <= MAX_EVENT_BYTES) return;
+    step(this.#timer, bytes, 'bytes', () => this.#feed(false));
+    if (this.#heldBytes <= MAX_EVENT_BYTES) return;
+    const hint = 'Shorten its value, or look for a bracket or quote that is not closed.';
+    throw formatError(this.#name, this.#events.begins, `an event is longer than ${MAX_EVENT_TEXT}`, hint);
+  }
+
+  /** Forgets the unread text if it has at most this many bytes. Returns how many the caller must add again. */
+  takeBack(maxBytes: number): number {
+    const bytes = this.#heldBytes + this.#pieceBytes;
+    if (bytes > maxBytes) return 0;
+    this.#events.held = '';
+    this.#piece = '';
+    this.#heldBytes = 0;
+    this.#pieceBytes = 0;
+    return bytes;
+  }
+
+  finish(rest: Uint8Array = Buffer.alloc(0)): void {
+    this.#append(rest);
+    // The end of a file of whole operations releases all its events.
+    step(this.#timer, Infinity, 'bytes', () => this.#feed(true));
+  }
+
+  #append(chunk: Uint8Array): void {
+    this.#piece += Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length).toString();
+    this.#pieceBytes += chunk.length;
+  }
+
+  #feed(last: boolean): void {
+    for (const op of this.#events.feed(this.#piece, last)) this.#onEvent(op);
+    this.#piece = '';
+    this.#pieceBytes = 0;
+    this.#heldBytes = Buffer.byteLength(this.#events.held);
+  }
+}
+
+/** Feeds chunks of plain text to a reader, and yields the events of each. */
 export async function* piecewise(
   chunks: AsyncIterable<Uint8Array>,
   events: PieceEvents,
   name: string,
   timer?: ReadTimer,
 ): AsyncGenerator<readonly Op[]> {
-  let piece = '';
-  let pieceBytes = 0;
-  let heldBytes = 0;
+  const batch: Op[] = [];
+  const pieces = new Pieces(events, name, timer, (op) => batch.push(op));
   for await (const chunk of chunks) {
-    piece += Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length).toString();
-    pieceBytes += chunk.length;
-    // An unfinished event is tried again only when it has doubled, which keeps the time linear.
-    if (pieceBytes < heldBytes && heldBytes + pieceBytes <= MAX_EVENT_BYTES) continue;
-    yield step(timer, heldBytes + pieceBytes, 'bytes', () => [...events.feed(piece, false)]);
-    piece = '';
-    pieceBytes = 0;
-    heldBytes = Buffer.byteLength(events.held);
-    if (heldBytes > MAX_EVENT_BYTES) {
-      const hint = 'Shorten its value, or look for a bracket or quote that is not closed.';
-      throw formatError(name, events.begins, `an event is longer than ${MAX_EVENT_TEXT}`, hint);
-    }
+    pieces.add(chunk);
+    yield batch.splice(0);
   }
-  // The end of a file of whole operations releases all its events.
-  yield step(timer, Infinity, 'bytes', () => [...events.feed(piece, true)]);
+  pieces.finish();
+  yield batch;
 }
 
 /** Returns the offset after the first bracket that closes all those opened since `start`, or -1. It builds nothing. */

@@ -2,7 +2,7 @@ import type { LogBuilder } from '../../../src/history/log/builder.js';
 import { SEND, STEPPED, type LogSteps, type Tape } from '../../../src/history/log/steps.js';
 import { COLON, COMMA, LIST, LIST_END, MAP, MAP_END, QUOTE, SPACE, ZERO } from '../ascii.js';
 import { EventScanner, type Scan } from './event-scanner.js';
-import { TextIds } from './text-ids.js';
+import { TextCache } from './text-cache.js';
 import { fourDigits, NARROW_DIGITS } from './tokens.js';
 
 /** The four letters of each step's name, as one number. */
@@ -43,24 +43,21 @@ export class LogScanner extends EventScanner {
   /** The last list of partitions, and the ID of each list by its bytes. */
   readonly #codes = new Float64Array(MAX_NAMES);
   #count = 0;
-  readonly #lists = new TextIds(() =>
+  readonly #lists = new TextCache(() =>
     this.#builder.values.id(Array.from(this.#codes.subarray(0, this.#count), (code) => this.#steps.decode(code))),
   );
 
   constructor(builder: LogBuilder, scan: Scan) {
-    super(builder, builder.steps, scan);
+    super(builder, builder.steps, scan, true);
     this.#builder = builder;
     this.#steps = builder.steps;
   }
 
-  protected override steps(): number {
+  override steps(): number {
     const { tokens } = this;
     const { bytes, at } = tokens;
+    if (bytes[at] !== LIST) return this.asSteps(tokens.scalar());
     this.#isBare = false;
-    if (bytes[at] !== LIST) {
-      this.#form = SCALAR;
-      return tokens.scalar();
-    }
     const firstItem = at + 1;
     if (bytes[firstItem] === LIST_END) return this.#readOwnRecords(firstItem);
     if (bytes[firstItem] !== LIST) return this.#readNames(firstItem);
@@ -68,11 +65,16 @@ export class LogScanner extends EventScanner {
     return beginsWithName ? this.#readSteps(firstItem) : this.#readOwnRecords(firstItem);
   }
 
+  protected override asSteps(code: number): number {
+    this.#isBare = false;
+    this.#form = SCALAR;
+    return code;
+  }
+
   protected override ask(value: number, key: number, f: number): boolean {
     const builder = this.#builder;
     const steps = this.#steps;
     const name = builder.names[f] as string;
-    if (Number.isNaN(value)) return false;
     if (this.#form === STEPS) return this.#hasSteps(f) && steps.keep(2 * builder.size, this.#end);
     if (this.#form === NAMES) return name === 'assign' || name === 'subscribe';
     if (this.#form !== SCALAR) return false;
@@ -123,7 +125,7 @@ export class LogScanner extends EventScanner {
     // The table keeps a pair as two values.
     if (count < 0 || count === 2 || count > codes.length) return NaN;
     this.#count = count;
-    this.first = this.#lists.of(tokens.bytes, from, tokens.at);
+    this.first = this.#lists.of(tokens, from, tokens.at);
     return 0;
   }
 

@@ -1,33 +1,23 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { Readable } from 'node:stream';
-import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { storeHistory } from '../../../checkers/isolation/testing/store.js';
 import { canonical } from '../../../src/history/canonical.js';
-import { TableBuilder, valueOf, type OpTable } from '../../../src/history/table/index.js';
+import { valueOf, type OpTable } from '../../../src/history/table/index.js';
 import { TransactionBuilder, transactionsOf } from '../../../src/history/transactions/builder.js';
 import type { TransactionOptions } from '../../../src/history/transactions/steps.js';
 import { ndjsonLine } from '../formats.js';
-import { openHistory } from '../import/open-history.js';
+import { parsedTable, scannedTable } from '../testing/tables.js';
 import { ednLine } from '../write-edn.js';
-import { scanHistory } from './scan-history.js';
-import { scanMaps } from './scan-maps.js';
 import type { Syntax } from './tokens.js';
 
-const dir = mkdtempSync(join(tmpdir(), 'faultline-scan-'));
-const file = join(dir, 'history');
-afterAll(() => rmSync(dir, { recursive: true }));
 afterEach(() => vi.restoreAllMocks());
 
 const LISTS = { hasLists: true };
 const SYNTAXES = ['ndjson', 'json', 'edn'] as const;
 
 /** All that a checker can learn from a table, or the error. */
-async function contentOf(read: () => Promise<OpTable | undefined>, options: TransactionOptions): Promise<unknown> {
+async function contentOf(reading: Promise<{ table: OpTable }>, options: TransactionOptions): Promise<unknown> {
   try {
-    const table = await read();
-    if (table === undefined) return undefined;
+    const { table } = await reading;
     const found = transactionsOf(table, options);
     const columns = Object.entries(found).filter(([, field]) => typeof field !== 'function');
     return JSON.stringify({
@@ -41,24 +31,11 @@ async function contentOf(read: () => Promise<OpTable | undefined>, options: Tran
   }
 }
 
-async function plain(format: Syntax): Promise<OpTable> {
-  const builder = new TableBuilder();
-  for await (const batch of (await openHistory(Readable.from([readFileSync(file)]), { name: file, format })).batches)
-    for (const op of batch) builder.add(op);
-  return builder.build();
-}
-
-async function fast(syntax: Syntax, options: TransactionOptions): Promise<OpTable | undefined> {
-  if (syntax === 'ndjson') return scanHistory(file, undefined, undefined, options).table;
-  return scanMaps(file, syntax, options);
-}
-
-/** Returns whether the fast path took the text. If it did, it must agree with the plain one. */
-async function agrees(text: string, syntax: Syntax, options: TransactionOptions = LISTS): Promise<boolean> {
-  writeFileSync(file, text);
-  const found = await contentOf(() => fast(syntax, options), options);
-  if (found !== undefined) expect(found, text.slice(0, 1000)).toBe(await contentOf(() => plain(syntax), options));
-  return found !== undefined;
+/** Expects the same from the scanner as from the parser, and returns whether the text was accepted. */
+async function agrees(text: string, format: Syntax, steps: TransactionOptions = LISTS): Promise<boolean> {
+  const found = await contentOf(scannedTable(text, { format, steps, chunkBytes: 50_000 }), steps);
+  expect(found, text.slice(0, 1000)).toBe(await contentOf(parsedTable(text, { format }), steps));
+  return String(found).startsWith('{');
 }
 
 function textOf(syntax: Syntax, lines: readonly string[]): string {
@@ -74,8 +51,7 @@ describe.each(SYNTAXES)('scanning transactions in %s', (syntax) => {
     const ops = storeHistory({ ...store, failed: 0.1, unknown: 0.1 });
     const lines = ops.map((op) => (syntax === 'edn' ? ednLine(op).replace(/\["(\w+)"/g, '[:$1') : ndjsonLine(op)));
     const parsed = vi.spyOn(TransactionBuilder.prototype, 'add');
-    // The padding puts the end of a chunk into an event.
-    const text = ' '.repeat(4 * 2 ** 20 - 5000) + textOf(syntax, lines);
+    const text = textOf(syntax, lines);
     expect(await agrees(text, syntax, { hasLists: store.hasLists, initial })).toBe(true);
     expect(parsed.mock.calls.length).toBeLessThan(5);
   });
@@ -118,14 +94,14 @@ describe.each(SYNTAXES)('scanning transactions in %s', (syntax) => {
 
 describe('a table of transactions', () => {
   it.each([true, false])('gives back its operations and their values (lists: %s)', async (hasLists) => {
-    writeFileSync(file, textOf('ndjson', storeHistory({ hasLists, transactions: 200, failed: 0.1 }).map(ndjsonLine)));
-    const rowsOf = (table: OpTable): readonly string[] =>
+    const text = textOf('ndjson', storeHistory({ hasLists, transactions: 200, failed: 0.1 }).map(ndjsonLine));
+    const rowsOf = ({ table }: { table: OpTable }): readonly string[] =>
       Array.from(table.f, (_, row) => {
         const { values, argument, argument2, result, result2 } = table;
         const asked = valueOf(values, argument[row] as number, argument2[row] as number);
         const answered = valueOf(values, result[row] as number, result2[row] as number);
         return canonical([table.operation(row), asked, answered]).replaceAll('[]', 'null');
       });
-    expect(rowsOf(scanHistory(file, undefined, undefined, { hasLists }).table)).toEqual(rowsOf(await plain('ndjson')));
+    expect(rowsOf(await scannedTable(text, { steps: { hasLists } }))).toEqual(rowsOf(await parsedTable(text)));
   });
 });

@@ -1,9 +1,5 @@
 // @module-tag long
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { Readable } from 'node:stream';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { logSample, queueSample } from '../../../checkers/delivery/testing/samples.js';
 import { exactNumber } from '../../../src/history/exact-number.js';
 import { logStepsOf } from '../../../src/history/log/builder.js';
@@ -11,22 +7,15 @@ import type { Op } from '../../../src/history/op.js';
 import type { OpTable } from '../../../src/history/table/index.js';
 import { Random } from '../../../src/random/random.js';
 import { ndjsonLine } from '../formats.js';
-import { openHistory } from '../import/open-history.js';
+import { parsedTable, scannedTable } from '../testing/tables.js';
 import { ednLine, ednOf } from '../write-edn.js';
-import { scanHistory } from './scan-history.js';
-import { scanMaps } from './scan-maps.js';
-import { builderOf } from './stepped.js';
-
-const dir = mkdtempSync(join(tmpdir(), 'faultline-scan-'));
-const file = join(dir, 'history');
-afterAll(() => rmSync(dir, { recursive: true }));
 
 /** The operations of a table, or that it was refused. */
-async function contentOf(read: () => Promise<OpTable | undefined>): Promise<unknown> {
+async function contentOf(reading: Promise<{ table: OpTable }>): Promise<unknown> {
   try {
-    const table = await read();
-    if (table !== undefined && !table.names.includes('enqueue')) logStepsOf(table);
-    return table && Array.from(table.f, (_, row) => table.operation(row));
+    const { table } = await reading;
+    if (!table.names.includes('enqueue')) logStepsOf(table);
+    return Array.from(table.f, (_, row) => table.operation(row));
   } catch {
     return 'refused';
   }
@@ -88,18 +77,8 @@ it.each([
     const at = random.int(whole.length - 2);
     const slip = random.pick(['', ' ', '0', ',', '[', ']', 'x', '-', '"', ':', '{', '}']);
     const text = n % 3 === 0 ? whole : whole.slice(0, at) + slip + whole.slice(at + random.int(2));
-    writeFileSync(file, text);
-    const scanned = await contentOf(async () =>
-      format === 'edn' ? scanMaps(file, format, steps) : scanHistory(file, undefined, undefined, steps).table,
-    );
-    if (scanned === undefined) continue;
-    const parsed = await contentOf(async () => {
-      const builder = builderOf(steps);
-      const { batches } = await openHistory(Readable.from([Buffer.from(text)]), { name: file, format });
-      for await (const batch of batches) for (const op of batch) builder.add(op);
-      return builder.build();
-    });
-    expect(scanned, text).toEqual(parsed);
+    const scanned = await contentOf(scannedTable(text, { format, steps }));
+    expect(scanned, text).toEqual(await contentOf(parsedTable(text, { format, steps })));
     if (scanned !== 'refused') accepted++;
   }
   expect(accepted).toBeGreaterThanOrEqual(100);

@@ -7,14 +7,6 @@ import { EventScanner, type Scan } from './event-scanner.js';
 import { LogScanner } from './log-scanner.js';
 import { TransactionScanner } from './transaction-scanner.js';
 
-/** A chunk of this size is still in the processor's cache when it is scanned. */
-export const CHUNK_BYTES = 256 * 1024;
-/** The two lines of an operation are seldom shorter. Unused rows cost nothing, whereas growing copies every column. */
-const OPERATION_BYTES = 96;
-
-/** Estimates the number of operations in a file. */
-export const expectedIn = (bytes: number): number => Math.min(2 ** 24, Math.ceil(bytes / OPERATION_BYTES) + 16);
-
 /** What the values of a history are taken apart into: the steps of transactions, or the sends and polls of a log. */
 export type Stepped = TransactionOptions | 'log';
 

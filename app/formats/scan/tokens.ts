@@ -1,15 +1,33 @@
-import { exactNumber } from '../../../src/history/exact-number.js';
 import type { Codes } from '../../../src/history/transactions/codes.js';
-import { BACKSLASH, COLON, COMMA, DELETE, LIST_END, MAP_END, MINUS, QUOTE, SPACE, ZERO } from '../ascii.js';
+import {
+  BACKSLASH,
+  COLON,
+  COMMA,
+  DELETE,
+  HASH,
+  isDigit,
+  LIST,
+  LIST_END,
+  MAP,
+  MAP_END,
+  MINUS,
+  QUOTE,
+  ROUND,
+  ROUND_END,
+  SEMICOLON,
+  SPACE,
+  ZERO,
+} from '../ascii.js';
 import { LONGEST_SEGMENT } from './segments.js';
-import { TextIds } from './text-ids.js';
+import { TextCache } from './text-cache.js';
 
 /** Integers of up to this many digits are exact as doubles. */
 export const EXACT_DIGITS = 15;
 /** And these fit into 32 bits. */
 export const NARROW_DIGITS = 9;
-/** The length of the longest word, `false`. */
-const LONGEST_WORD = 5;
+/** A deeper value is left to the full parser, which counts the levels of the whole event. */
+const MAX_DEPTH = 100;
+const NONE = -1;
 
 // The classes of bytes, as bits.
 const BLANK = 1;
@@ -25,9 +43,13 @@ export const PADDING = LONGEST_SEGMENT + 16;
 export type Syntax = 'ndjson' | 'json' | 'edn';
 const BLANKS: Readonly<Record<Syntax, string>> = { ndjson: ' \t', json: ' \t\r\n', edn: ' \t\r\n,' };
 
+/** Parses one value by itself. Returns undefined if it is malformed, or if only its whole event can be parsed. */
+export type ParseValue = (text: string) => unknown;
+
 /**
- * Reads the common scalars of JSON and EDN from bytes, as their `Codes`: integers, plain ASCII strings,
- * keywords, null and booleans. Anything else yields NaN.
+ * Reads the values of JSON and EDN from bytes, as their `Codes`. It knows integers, plain ASCII strings, keywords, null
+ * and booleans. Of any other value it finds the end, and has it parsed unless it has met the same bytes recently. NaN
+ * means that the event needs the full parser.
  */
 export class Tokens {
   bytes: Buffer = Buffer.alloc(0);
@@ -38,13 +60,18 @@ export class Tokens {
   readonly isEdn: boolean;
   readonly #classes = new Uint8Array(256);
   readonly #separator: number;
-  readonly #codes: Codes;
-  readonly #texts: TextIds;
-  readonly #words: TextIds;
+  readonly #parse: ParseValue;
+  readonly #texts: TextCache;
+  readonly #words: TextCache;
+  /** The codes of parsed values: of those that are not lists, and of any. */
+  readonly #scalars: TextCache;
+  readonly #items: TextCache;
+  /** Has 0 for a value that is well-formed. */
+  readonly #unread: TextCache;
   readonly #recent = new Phrases();
 
-  constructor(syntax: Syntax, codes: Codes) {
-    this.#codes = codes;
+  constructor(syntax: Syntax, codes: Codes, parse: ParseValue) {
+    this.#parse = parse;
     this.isEdn = syntax === 'edn';
     this.#separator = this.isEdn ? SPACE : COMMA;
     for (let byte = 0; byte < DELETE; byte++) {
@@ -54,8 +81,20 @@ export class Tokens {
       else if (WORD_CHARACTER.test(character)) this.#classes[byte] = LETTER;
     }
     const words = new Map([[this.isEdn ? 'nil' : 'null', null], ['true', true] as const, ['false', false]]);
-    this.#texts = new TextIds((text) => codes.codeOf(text));
-    this.#words = new TextIds((text) => (words.has(text) ? codes.codeOf(words.get(text)) : 0));
+    this.#texts = new TextCache((text) => codes.codeOf(text));
+    this.#words = new TextCache((text) => (words.has(text) ? codes.codeOf(words.get(text)) : NaN));
+    this.#scalars = this.cacheOf((value) => (Array.isArray(value) ? NaN : codes.codeOf(value)));
+    this.#items = this.cacheOf((value) => codes.codeOf(value));
+    this.#unread = this.cacheOf(() => 0);
+  }
+
+  /** A cache for `parsed`, of what `numberOf` makes of a value. */
+  cacheOf(numberOf: (value: unknown) => number): TextCache {
+    return new TextCache((text) => {
+      const value = this.#parse(text) ?? false;
+      // Null and booleans are part of a layout, so they must not hide behind a tag of EDN.
+      return typeof value === 'boolean' ? NaN : numberOf(value);
+    });
   }
 
   /** Reads from these bytes from now on. They must end with PADDING. */
@@ -95,22 +134,58 @@ export class Tokens {
     return this.isEdn ? next !== LIST_END && next !== MAP_END : this.take(COMMA);
   }
 
-  /** Reads the name of a field. */
-  name(): number {
-    if (this.peek() !== (this.isEdn ? COLON : QUOTE)) return NaN;
-    const name = this.scalar();
-    return this.isEdn || this.take(COLON) ? name : NaN;
+  /** Reads the name of a field. Returns undefined if it needs the full parser. */
+  name(): string | undefined {
+    if (this.peek() !== (this.isEdn ? COLON : QUOTE)) return undefined;
+    const name = this.data() as string | undefined;
+    return this.isEdn || this.take(COLON) ? name : undefined;
   }
 
-  /** Reads a scalar, and returns its code or NaN. */
+  /** Reads any value but a list, and returns its code or NaN. */
   scalar(): number {
     const head = this.peek();
-    if (head >= ZERO && head < COLON) return this.#natural();
     const { at } = this;
+    if (isDigit(head)) {
+      const natural = this.#natural();
+      return natural >= 0 ? natural : this.#parsedScalar(at);
+    }
     const { known } = this.#recent;
     const slot = slotOf(this.view, at);
     const isKnown = this.#recent.has(slot, this.view, at) && this.#endsAt(at + (known[slot] as number), head);
     return isKnown ? (known[slot + 1] as number) : this.#unknownScalar(at, slot);
+  }
+
+  /** Reads any value, and returns its code or NaN. */
+  item(): number {
+    return this.peek() === LIST ? this.parsed(this.#items) : this.scalar();
+  }
+
+  /** Passes over a value that nobody needs. Returns 0, or NaN if it is malformed. */
+  ignore(): number {
+    const { at } = this;
+    const end = this.bytes[at] === QUOTE ? this.#endOfPlainString(at + 1) : NONE;
+    if (end === NONE) return this.parsed(this.#unread);
+    this.at = end + 1;
+    return 0;
+  }
+
+  /** Reads the value at `at` through a cache from `cacheOf`. */
+  parsed(cache: TextCache): number {
+    const { at: from } = this;
+    const to = this.#endOfValue(from);
+    if (to === NONE) return NaN;
+    this.at = to;
+    return cache.of(this, from, to);
+  }
+
+  /** Reads a value as data. Returns undefined if it needs the full parser. */
+  data(): unknown {
+    this.peek();
+    const { at: from } = this;
+    const to = this.#endOfValue(from);
+    if (to === NONE) return undefined;
+    this.at = to;
+    return this.#parse(this.bytes.toString('utf8', from, to));
   }
 
   /** Reads a scalar that is neither a natural number nor a recent phrase. */
@@ -119,13 +194,22 @@ export class Tokens {
     if (head === MINUS) {
       this.at = from + 1;
       const magnitude = this.#natural();
-      return magnitude >= 0 ? 0 - 2 * magnitude : NaN;
+      return magnitude >= 0 ? 0 - 2 * magnitude : this.#parsedScalar(from);
     }
     const code = head === QUOTE ? this.#string(from + 1) : this.#word(from);
-    if (!Number.isNaN(code)) this.#recent.learn(slot, this.view, from, this.at, code);
+    if (Number.isNaN(code)) return this.#parsedScalar(from);
+    this.#recent.learn(slot, this.view, from, this.at, code);
     return code;
   }
 
+  #parsedScalar(from: number): number {
+    this.at = from;
+    const code = this.parsed(this.#scalars);
+    if (Math.abs(code) >= 2 ** 31) this.hasWide = true;
+    return code;
+  }
+
+  /** Reads a natural number that is exact as a double, or returns NaN. */
   #natural(): number {
     const { bytes, at: from } = this;
     let at = from;
@@ -134,19 +218,17 @@ export class Tokens {
       value = value * 10 + digit;
     const digits = at - from;
     const hasLeadingZero = digits > 1 && bytes[from] === ZERO;
-    if (digits === 0 || hasLeadingZero || !this.#endsAt(at, ZERO)) return NaN;
-    if (digits <= NARROW_DIGITS) return value;
-    this.hasWide = true;
-    return digits > EXACT_DIGITS ? this.#codes.codeOf(exactNumber(bytes.toString('latin1', from, at))) : value;
+    if (digits === 0 || digits > EXACT_DIGITS || hasLeadingZero || !this.#endsAt(at, ZERO)) return NaN;
+    if (digits > NARROW_DIGITS) this.hasWide = true;
+    return value;
   }
 
-  /** Reads a natural number of any length. Returns NaN if a double does not hold it, unless it `mayRound`. */
-  longNumber(mayRound: boolean): number {
+  /** Reads a natural number of any length. Returns NaN if a double does not hold it. */
+  longNumber(): number {
     const { bytes, at: from } = this;
-    while (((bytes[this.at] as number) - ZERO) >>> 0 <= 9) this.at++;
+    while (isDigit(bytes[this.at] as number)) this.at++;
     const value = bytes[from] === ZERO ? NaN : Number(bytes.toString('latin1', from, this.at));
-    if (value <= Number.MAX_SAFE_INTEGER) return value;
-    return mayRound && value < Infinity ? value : NaN;
+    return value <= Number.MAX_SAFE_INTEGER ? value : NaN;
   }
 
   /**
@@ -185,12 +267,19 @@ export class Tokens {
   }
 
   #string(from: number): number {
+    const to = this.#endOfPlainString(from);
+    if (to === NONE) return NaN;
+    this.at = to + 1;
+    return this.#texts.of(this, from, to);
+  }
+
+  /** The offset of the next quote, or NONE unless all before it is plain ASCII. */
+  #endOfPlainString(from: number): number {
     const { bytes } = this;
     let at = from;
     for (let byte = bytes[at] as number; byte !== QUOTE; byte = bytes[++at] as number)
-      if (!(byte >= SPACE && byte < DELETE) || byte === BACKSLASH) return NaN;
-    this.at = at + 1;
-    return this.#texts.of(bytes, from, at);
+      if (!(byte >= SPACE && byte < DELETE) || byte === BACKSLASH) return NONE;
+    return at;
   }
 
   /** Reads a keyword, null or a boolean. */
@@ -201,11 +290,59 @@ export class Tokens {
     while (this.#classes[bytes[at] as number] === LETTER) at++;
     if (at === from || !this.#endsAt(at, COLON)) return NaN;
     const isKeyword = from > start;
-    if (isKeyword) return this.#texts.of(bytes, from, at);
-    if (at - from > LONGEST_WORD) return NaN;
-    // Any other word has the ID 0.
-    return this.#words.of(bytes, from, at) || NaN;
+    return (isKeyword ? this.#texts : this.#words).of(this, from, at);
   }
+
+  /** The offset after the value at `from`, or NONE. Whether it is well-formed is for the parser to say. */
+  #endOfValue(from: number): number {
+    const { bytes } = this;
+    const start = bytes[from] === HASH ? this.#afterTag(from) : from;
+    const head = bytes[start] as number;
+    if (head === QUOTE) return endOfString(bytes, start);
+    if (opens(head)) return this.#endOfCollection(start);
+    let at = start;
+    for (; ((this.#classes[bytes[at] as number] as number) & ENDS) === 0; at++)
+      if (!isOrdinary(bytes[at] as number)) return NONE;
+    return at > start ? at : NONE;
+  }
+
+  /** Passes over a tag such as `#uuid`, and the space after it. */
+  #afterTag(from: number): number {
+    const { bytes } = this;
+    let at = from + 1;
+    while (this.#classes[bytes[at] as number] === LETTER) at++;
+    return bytes[at] === SPACE ? at + 1 : at;
+  }
+
+  #endOfCollection(from: number): number {
+    const { bytes } = this;
+    let depth = 0;
+    let at = from;
+    do {
+      const byte = bytes[at] as number;
+      if (opens(byte)) depth++;
+      else if (closes(byte)) depth--;
+      else if (!isOrdinary(byte) && ((this.#classes[byte] as number) & BLANK) === 0) return NONE;
+      at = byte === QUOTE ? endOfString(bytes, at) : at + 1;
+      if (at === NONE || depth > MAX_DEPTH) return NONE;
+    } while (depth > 0);
+    return at;
+  }
+}
+
+const opens = (byte: number): boolean => byte === MAP || byte === LIST || byte === ROUND;
+const closes = (byte: number): boolean => byte === MAP_END || byte === LIST_END || byte === ROUND_END;
+/** A control character may be the end of the input, and brackets do not count in the comments and characters of EDN. */
+const isOrdinary = (byte: number): boolean => byte >= SPACE && byte !== SEMICOLON && byte !== BACKSLASH;
+
+/** The offset after the string that opens at `from`, or NONE if it has a control character. */
+function endOfString(bytes: Buffer, from: number): number {
+  let at = from + 1;
+  for (; bytes[at] !== QUOTE; at++) {
+    if (bytes[at] === BACKSLASH) at++;
+    if ((bytes[at] as number) < SPACE) return NONE;
+  }
+  return at + 1;
 }
 
 /** The number that the four bytes at `at` spell, or -1 if they are not all digits. */

@@ -23,13 +23,13 @@ export class TransactionScanner extends EventScanner {
   constructor(builder: TransactionBuilder, scan: Scan) {
     const { steps } = builder;
     const writes = steps.hasLists ? STEP_NAMES.ofLists : STEP_NAMES.ofRegisters;
-    super(builder, steps, scan);
+    super(builder, steps, scan, true);
     this.#names = [...STEP_NAMES.reads, ...writes].map((name) => steps.codeOf(name));
     this.#steps = steps;
     this.#null = steps.codeOf(null);
   }
 
-  protected override steps(): number {
+  override steps(): number {
     const tokens = this.tokens;
     const tape = this.#tape;
     let length = 0;
@@ -81,8 +81,7 @@ export class TransactionScanner extends EventScanner {
     return place + 1;
   }
 
-  protected override ask(count: number, group: number): boolean {
-    if (Number.isNaN(count)) return false;
+  protected override ask(_count: number, group: number): boolean {
     const steps = this.#steps;
     const tape = this.#tape;
     for (let at = 0; at < this.#length;) {

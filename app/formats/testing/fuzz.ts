@@ -1,16 +1,11 @@
 /** Damages small histories at random, and compares what the ways of reading them make of the result. */
-import { writeFileSync } from 'node:fs';
-import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { expect } from 'vitest';
 import { FaultlineError } from '../../../src/errors.js';
-import type { OpTable } from '../../../src/history/table/index.js';
 import { Random } from '../../../src/random/random.js';
 import type { HistoryFormat } from '../formats.js';
-import { openHistory, scannableAs } from '../import/open-history.js';
-import { scanHistory } from '../scan/scan-history.js';
-import { scanMaps } from '../scan/scan-maps.js';
-import { builderOf } from '../scan/stepped.js';
+import type { ScannedHistory } from '../scan/scan-table.js';
+import { parsedTable, scannedTable } from './tables.js';
 
 const OBJECTS = [
   '{"index":0,"time":10,"process":0,"type":"invoke","f":"write","value":3,"key":"a"}',
@@ -72,40 +67,18 @@ function damaged(whole: Buffer, random: Random): Buffer {
 }
 
 /** Any error but a usage error is passed on. */
-async function outcomeOf(read: () => Promise<{ table: OpTable | undefined; torn?: unknown }>): Promise<unknown> {
+async function outcomeOf(reading: Promise<ScannedHistory>): Promise<unknown> {
   try {
-    const { table, torn } = await read();
-    return table && { isTorn: torn !== undefined, rows: Array.from(table.f, (_, row) => table.operation(row)) };
+    const { table, torn } = await reading;
+    return { isTorn: torn !== undefined, rows: Array.from(table.f, (_, row) => table.operation(row)) };
   } catch (error) {
     if (error instanceof FaultlineError && error.exitCode === 254) return 'refused';
     throw error;
   }
 }
 
-function parsed(bytes: Buffer, chunkBytes: number, name: string): Promise<unknown> {
-  const chunks = Array.from({ length: Math.ceil(bytes.length / chunkBytes) }, (_, i) =>
-    bytes.subarray(i * chunkBytes, (i + 1) * chunkBytes),
-  );
-  return outcomeOf(async () => {
-    const builder = builderOf(undefined, 16);
-    const history = await openHistory(Readable.from(chunks), { name });
-    for await (const batch of history.batches) for (const op of batch) builder.add(op);
-    return { table: builder.build(), torn: history.torn() };
-  });
-}
-
-/** Undefined if the scanner leaves the file to the parser. */
-function scanned(bytes: Buffer, path: string): Promise<unknown> {
-  writeFileSync(path, bytes);
-  return outcomeOf(async () => {
-    const format = scannableAs(path, undefined);
-    if (format === 'ndjson') return scanHistory(path);
-    return { table: format === 'json' || format === 'edn' ? scanMaps(path, format, undefined) : undefined };
-  });
-}
-
-/** Expects no crash, and the same outcome from the parser in chunks of any size and from the scanner. */
-export async function fuzz(format: HistoryFormat, runs: number, path: string): Promise<void> {
+/** Expects no crash, and the same outcome from the parser and the scanner, in chunks of any size. */
+export async function fuzz(format: HistoryFormat, runs: number): Promise<void> {
   const random = Random.fromSeed(format);
   let accepted = 0;
   for (let n = 0; n < runs; n++) {
@@ -113,9 +86,10 @@ export async function fuzz(format: HistoryFormat, runs: number, path: string): P
     const whole = n % 20 === 0 ? gzipSync(sample) : Buffer.from(sample, n % 20 === 1 ? 'utf16le' : 'utf8');
     const bytes = damaged(whole, random);
     const shown = JSON.stringify(bytes.toString('latin1'));
-    const outcome = await parsed(bytes, bytes.length + 1, path);
-    expect(await parsed(bytes, 1 + random.int(60), path), shown).toEqual(outcome);
-    expect((await scanned(bytes, path)) ?? outcome, shown).toEqual(outcome);
+    const outcome = await outcomeOf(parsedTable(bytes));
+    const chunkBytes = 1 + random.int(60);
+    expect(await outcomeOf(parsedTable(bytes, { chunkBytes })), shown).toEqual(outcome);
+    expect(await outcomeOf(scannedTable(bytes, n % 2 === 0 ? { chunkBytes } : {})), shown).toEqual(outcome);
     if (outcome !== 'refused') accepted++;
   }
   expect(accepted).toBeGreaterThan(runs / 50);

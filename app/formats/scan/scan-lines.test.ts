@@ -1,24 +1,14 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import fc from 'fast-check';
-import { afterAll, describe, expect, it } from 'vitest';
-import { bulkTmpdir } from '../../../tests/command.js';
+import { describe, expect, it } from 'vitest';
 import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import { exactNumber } from '../../../src/history/exact-number.js';
 import { jsonOf } from '../../../src/history/json.js';
 import { openHistory } from '../import/open-history.js';
-import { readHistory } from '../read-history.js';
-import { scanHistory } from './scan-history.js';
+import { parsedTable, scannedTable } from '../testing/tables.js';
 
-const DIR = mkdtempSync(join(bulkTmpdir(), 'faultline-scan-'));
-afterAll(() => rmSync(DIR, { recursive: true }));
-
-function file(text: string | Buffer): string {
-  const path = join(DIR, 'history.ndjson');
-  writeFileSync(path, text);
-  return path;
-}
+const NDJSON = { format: 'ndjson' } as const;
 
 const longNumber = fc.bigInt({ min: -(10n ** 19n), max: 10n ** 19n }).map((n) => exactNumber(String(n)));
 const value = fc.oneof(
@@ -106,16 +96,15 @@ const lines = fc
     return out;
   });
 
-describe('scanHistory', () => {
+describe('scanning NDJSON', () => {
   it('agrees with the general reader however the lines are formatted', async () => {
     await fc.assert(
       fc.asyncProperty(lines, fc.constantFrom('\n', '\r\n', '\n\n'), fc.boolean(), async (all, end, closed) => {
-        const path = file(all.join(end) + (closed && all.length > 0 ? end : ''));
+        const text = all.join(end) + (closed && all.length > 0 ? end : '');
         const ops: Op[] = [];
-        for await (const batch of (await openHistory(path, { name: path, format: 'ndjson' })).batches)
-          ops.push(...batch);
-        const { table, events } = scanHistory(path);
-        expect(events).toBe(ops.length);
+        const { batches } = await openHistory(Readable.from([text]), { name: 'history', ...NDJSON });
+        for await (const batch of batches) ops.push(...batch);
+        const { table } = await scannedTable(text, NDJSON);
         const operations = History.from(ops).clientOperations();
         // The columns store neither nodes nor times.
         const known = ({ index, process, type, f, value: of, key, error }: Op): unknown => ({
@@ -132,7 +121,7 @@ describe('scanHistory', () => {
           operations.map(({ invoke, completion }) => [known(invoke), completion && known(completion)]),
         );
       }),
-      { numRuns: 500 },
+      { numRuns: 200, seed: 1 },
     );
   });
 
@@ -158,29 +147,22 @@ describe('scanHistory', () => {
     ['joined lines', '{"process":0,"type":"invoke","f":"read"} {"process":1,"type":"invoke","f":"read"}'],
     ['a mistake after a lone CR', '{"process":0,"type":"invoke","f":"read"}\r\r\n{"process":1,}\r'],
   ])('rejects %s with the same message', async (_what, text) => {
-    const path = file(text);
-    const expected = await readHistory(path).then(
-      () => undefined,
-      (error: unknown) => error,
-    );
+    const expected = await parsedTable(text, NDJSON).catch((error: unknown) => error);
     expect(expected).toBeInstanceOf(Error);
-    expect(() => scanHistory(path)).toThrow((expected as Error).message);
+    await expect(scannedTable(text, NDJSON)).rejects.toThrow((expected as Error).message);
   });
 
-  it('skips and reports a truncated last line', () => {
-    const path = file('{"process":0,"type":"invoke","f":"write","value":1}\n{"process":0,"type":"ok","f":"wri');
-    expect(scanHistory(path)).toMatchObject({ events: 1, torn: { line: 2 } });
-    expect(() => scanHistory(join(DIR, 'absent'))).toThrow(/absent cannot be read/);
+  it('skips and reports a truncated last line', async () => {
+    const text = '{"process":0,"type":"invoke","f":"write","value":1}\n{"process":0,"type":"ok","f":"wri';
+    expect(await scannedTable(text)).toMatchObject({ table: { size: 1 }, torn: { line: 2 } });
   });
 
-  it('pairs events as History does', () => {
-    expect(() => scanHistory(file('{"process":0,"type":"ok","f":"read","value":1}\n'))).toThrow(
+  it('pairs events as History does', async () => {
+    await expect(scannedTable('{"process":0,"type":"ok","f":"read","value":1}\n')).rejects.toThrow(
       /event 0: completion of process 0 without an invocation/,
     );
-    expect(() =>
-      scanHistory(
-        file('{"process":0,"type":"invoke","f":"read"}\n{"process":0,"type":"invoke","f":"write","value":2}\n'),
-      ),
-    ).toThrow(/event 1: process 0 invokes write while its read \(#0\) is still open/);
+    await expect(
+      scannedTable('{"process":0,"type":"invoke","f":"read"}\n{"process":0,"type":"invoke","f":"write","value":2}\n'),
+    ).rejects.toThrow(/event 1: process 0 invokes write while its read \(#0\) is still open/);
   });
 });

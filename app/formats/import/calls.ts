@@ -1,0 +1,169 @@
+import { wholeNumber } from '../../../src/history/exact-number.js';
+import type { ProcessId } from '../../../src/history/op.js';
+import { orderOf } from '../../../src/history/order-of.js';
+
+const NONE = -1;
+/** New processes are numbered after the others, except for those too large to count on from, like the name `3e81`. */
+const MAX_COUNTED = 2 ** 52;
+
+/** The start or the end of a call. */
+export interface Moment {
+  /** The number that was added with the call. */
+  readonly content: number;
+  readonly isInvoke: boolean;
+  readonly process: ProcessId;
+  /** Set on a start if the process is made up, because the client is unknown or has another call open. */
+  readonly isStray: boolean;
+  /** Since the first start. */
+  readonly time: number;
+}
+
+/** The times and clients of whole operations, in columns. It puts their starts and ends in order. */
+export class Calls {
+  #size = 0;
+  #start = new Float64Array(16);
+  /** Infinity for a call that never returned. */
+  #end = new Float64Array(16);
+  /** The ID of the client, or NONE. Once a call has started, its process: such an ID, or `~n` for the nth new one. */
+  #client = new Int32Array(16);
+  #content = new Int32Array(16);
+  readonly #clients: ProcessId[] = [];
+  readonly #clientIds = new Map<ProcessId, number>();
+
+  /** Makes room for this many more calls. Memory that is never touched costs nothing. */
+  expect(calls: number): void {
+    const length = this.#size + calls;
+    const resized = <T extends Float64Array | Int32Array>(column: T, wider: T): T => {
+      wider.set(column.subarray(0, this.#size));
+      return wider;
+    };
+    this.#start = resized(this.#start, new Float64Array(length));
+    this.#end = resized(this.#end, new Float64Array(length));
+    this.#client = resized(this.#client, new Int32Array(length));
+    this.#content = resized(this.#content, new Int32Array(length));
+  }
+
+  /** `content` is an integer by which the caller finds the rest of the call. */
+  add(start: number, end: number, client: ProcessId | undefined, content: number): void {
+    if (this.#size === this.#start.length) this.expect(this.#size);
+    const row = this.#size++;
+    this.#start[row] = start;
+    this.#end[row] = end;
+    this.#client[row] = client === undefined ? NONE : this.#idOf(client);
+    this.#content[row] = content;
+  }
+
+  /** Call it once, after the last `add`. Equal times prove no order, so such calls overlap. */
+  *moments(): Generator<Moment> {
+    const start = this.#start.subarray(0, this.#size);
+    const end = this.#end.subarray(0, this.#size);
+    const byStart = orderOf(start);
+    const byEnd = orderOf(end, byStart.slice());
+    const processes = new Processes(this.#clients, this.#client, end);
+    const firstStart = start[byStart[0] ?? 0] ?? 0;
+    let begun = 0;
+    for (let ended = 0; ended < byEnd.length; ended++) {
+      const ending = byEnd[ended] as number;
+      const until = end[ending] as number;
+      for (; begun < byStart.length && (start[byStart[begun] as number] as number) <= until; begun++) {
+        const row = byStart[begun] as number;
+        const isStray = processes.assign(row, start[row] as number);
+        yield this.#moment(row, true, processes.of(row), isStray, (start[row] as number) - firstStart);
+      }
+      if (until === Infinity) return;
+      yield this.#moment(ending, false, processes.of(ending), false, until - firstStart);
+    }
+  }
+
+  #moment(row: number, isInvoke: boolean, process: ProcessId, isStray: boolean, time: number): Moment {
+    return { content: this.#content[row] as number, isInvoke, process, isStray, time };
+  }
+
+  #idOf(client: ProcessId): number {
+    const known = this.#clientIds.get(client);
+    if (known !== undefined) return known;
+    this.#clientIds.set(client, this.#clients.length);
+    return this.#clients.push(client) - 1;
+  }
+}
+
+/** Gives each call a process, which can have only one open operation. */
+class Processes {
+  readonly #clients: readonly ProcessId[];
+  /** By row, the ID of the client, which `assign` replaces. */
+  readonly #column: Int32Array;
+  readonly #end: Float64Array;
+  /** The row of each client's last call. */
+  readonly #last: Int32Array;
+  /** The number of the first new process, and how many there are. */
+  readonly #firstNew: number;
+  #added = 0;
+
+  constructor(clients: readonly ProcessId[], column: Int32Array, end: Float64Array) {
+    this.#clients = clients;
+    this.#column = column;
+    this.#end = end;
+    this.#last = new Int32Array(clients.length).fill(NONE);
+    const numbers = clients.map(Number).filter((number) => number < MAX_COUNTED);
+    this.#firstNew = 1 + numbers.reduce((most, number) => Math.max(most, number), 0);
+  }
+
+  /** Calls must come in the order of their starts. Returns whether this one is outside its client's sequence. */
+  assign(row: number, start: number): boolean {
+    const column = this.#column;
+    const client = column[row] as number;
+    const last = client === NONE ? NONE : (this.#last[client] as number);
+    const lastEnd = last === NONE ? -Infinity : (this.#end[last] as number);
+    const overlapsLast = lastEnd !== Infinity && lastEnd >= start;
+    if (client === NONE || overlapsLast) {
+      column[row] = ~this.#added++;
+      return true;
+    }
+    // As in Jepsen, a client goes on as a new process after a call that never returned.
+    if (lastEnd === Infinity) column[row] = ~this.#added++;
+    else if (last !== NONE) column[row] = column[last] as number;
+    this.#last[client] = row;
+    return false;
+  }
+
+  of(row: number): ProcessId {
+    const id = this.#column[row] as number;
+    return id < 0 ? this.#firstNew + ~id : (this.#clients[id] as ProcessId);
+  }
+}
+
+/** The time from which the others count, so that nanoseconds since 1970 stay exact. */
+export class Origin {
+  readonly #time: number;
+  readonly #whole: number | bigint | undefined;
+  /** What the double lacks of a whole number above 2^53. */
+  readonly #rest: number = 0;
+
+  /** `time` may be an ExactNumber. */
+  constructor(time: number) {
+    this.#time = Number(time);
+    this.#whole = wholeNumber(time);
+    if (typeof this.#whole === 'bigint') this.#rest = Number(this.#whole - BigInt(this.#time));
+  }
+
+  /** The same as `since`, for any finite number. */
+  sinceExact(time: number): number {
+    const whole = wholeNumber(time);
+    if (whole === undefined || this.#whole === undefined) return time - this.#time;
+    if (typeof whole === 'number' && typeof this.#whole === 'number') return whole - this.#whole;
+    return Number(BigInt(whole) - BigInt(this.#whole));
+  }
+
+  /**
+   * How long after the origin a time is, which is given as a double and, above 2^53, what that lacks of a whole number.
+   * Returns NaN if it takes `sinceExact` to tell.
+   */
+  since(time: number, rest: number): number {
+    const origin = this.#time;
+    const isLarge = time > Number.MAX_SAFE_INTEGER;
+    if (!isLarge) return Math.abs(origin) <= Number.MAX_SAFE_INTEGER ? time - origin : NaN;
+    // The difference of two doubles is exact if neither is more than twice the other.
+    const isExact = typeof this.#whole === 'bigint' && time <= 2 * origin && origin <= 2 * time;
+    return isExact ? time - origin + (rest - this.#rest) : NaN;
+  }
+}

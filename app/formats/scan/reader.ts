@@ -1,0 +1,13 @@
+import type { Codes } from '../../../src/history/transactions/codes.js';
+import type { Errors } from './errors.js';
+import type { Syntax, Tokens } from './tokens.js';
+
+/** What the scanners of one file share. */
+export interface Reader {
+  readonly syntax: Syntax;
+  readonly tokens: Tokens;
+  readonly codes: Codes;
+  readonly errors: Errors;
+  /** The variable values of the last record, by FIELD. Times are numbers, and values are their codes. */
+  readonly fields: Float64Array;
+}

@@ -1,0 +1,111 @@
+import { parseJson } from '../../../src/history/json.js';
+import type { TableBuilder } from '../../../src/history/table/index.js';
+import { NEWLINE } from '../ascii.js';
+import { EventOrder } from '../event-order.js';
+import type { Fields } from '../fields.js';
+import { tornLine } from '../json-error.js';
+import { bareLine, longLineError, MAX_EVENT_BYTES } from '../lines.js';
+import { assertCompletes, assertInOrder, opLineOf, parseOpLine, type OpLine } from '../parse-op.js';
+import type { ReadResult } from '../read-history.js';
+import { step, type ReadTimer } from '../read-timer.js';
+import type { EventScanner } from './event-scanner.js';
+import type { ScanOptions, TableReader } from './scan-table.js';
+import { scannerOf } from './stepped.js';
+
+/** Reads the lines of NDJSON. */
+export class LineReader implements TableReader {
+  line = 1;
+  torn: ReadResult['torn'];
+  readonly #file: string;
+  readonly #timer: ReadTimer | undefined;
+  readonly #builder: TableBuilder;
+  readonly #scanner: EventScanner;
+  /** How many of the bytes that have not been used are known to have no newline. */
+  #searched = 0;
+
+  constructor(builder: TableBuilder, options: ScanOptions) {
+    this.#file = options.source;
+    this.#timer = options.timer;
+    this.#builder = builder;
+    this.#scanner = scannerOf(builder, {
+      order: new EventOrder(options),
+      syntax: 'ndjson',
+      isKeyed: false,
+      parseValue: jsonValue,
+      eventOf: (fields) => this.#sampleLine(fields),
+    });
+  }
+
+  read(bytes: Buffer, end: number): number {
+    const added = bytes.subarray(this.#searched, end);
+    const firstEnd = added.indexOf(NEWLINE);
+    const firstLineBytes = firstEnd < 0 ? end : this.#searched + firstEnd;
+    if (firstLineBytes >= MAX_EVENT_BYTES) throw longLineError(this.#file, this.line);
+    const used = firstEnd < 0 ? 0 : this.#searched + added.lastIndexOf(NEWLINE) + 1;
+    this.#searched = end - used;
+    step(this.#timer, used, 'bytes', () => this.#readLines(bytes, used));
+    return used;
+  }
+
+  /** The text after the last newline may be truncated. */
+  finish(rest: Buffer): void {
+    step(this.#timer, rest.length, 'bytes', () => this.#parseLine(rest.toString(), false));
+  }
+
+  /** Reads the lines in bytes[0, end), which must end with a newline. */
+  #readLines(bytes: Buffer, end: number): void {
+    const scanner = this.#scanner;
+    for (let from = 0; from < end; this.line++) {
+      const before = scanner.events;
+      from = scanner.scan(bytes, from, end);
+      this.line += scanner.events - before;
+      if (from === end) return;
+      const to = bytes.indexOf(NEWLINE, from);
+      if (to > from) this.#parseLine(bytes.toString('utf8', from, to), true);
+      from = to + 1;
+    }
+  }
+
+  /** The scanner has no field for the mark of a client that picks its nodes. */
+  #sampleLine(fields: Fields): OpLine | undefined {
+    const line = opLineOf(fields);
+    const needsMark = line?.routed === true && this.#builder.circumstances !== undefined;
+    return needsMark ? undefined : line;
+  }
+
+  #parseLine(written: string, terminated: boolean): void {
+    const text = bareLine(written);
+    if (text.trim() === '') return;
+    this.torn = tornLine({ text, number: this.line, terminated });
+    if (this.torn !== undefined) return;
+    const place = { file: this.#file, line: this.line };
+    const line = parseOpLine(text, place);
+    const { order } = this.#scanner;
+    assertInOrder(line, order, place, text);
+    const { process, type, f, value, key, node, routed, error, ignored } = line;
+    if (type !== 'invoke') assertCompletes(line, this.#builder.invocationOf(process), place, text);
+    const index = this.#scanner.events++;
+    this.#builder.add({
+      index,
+      time: order.timeFor(line.time),
+      process,
+      type,
+      f,
+      value,
+      ...(key === undefined ? {} : { key }),
+      ...(node === undefined ? {} : { node }),
+      ...(routed === undefined ? {} : { routed }),
+      ...(error === undefined ? {} : { error }),
+      ...(ignored === undefined ? {} : { ignored }),
+    });
+  }
+}
+
+/** A `ParseValue` for JSON. */
+export function jsonValue(text: string): unknown {
+  try {
+    return parseJson(text);
+  } catch {
+    return undefined;
+  }
+}

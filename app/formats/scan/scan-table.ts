@@ -1,0 +1,86 @@
+import type { Circumstances } from '../../../src/history/table/circumstances.js';
+import type { IsOperation, OpTable, TableBuilder } from '../../../src/history/table/index.js';
+import type { HistoryFormat } from '../formats.js';
+import type { ImportOptions } from '../import/assemble.js';
+import type { OpenedText } from '../import/open-history.js';
+import { newlinesIn } from '../lines.js';
+import type { ReadResult } from '../read-history.js';
+import { step } from '../read-timer.js';
+import { LineReader } from './scan-lines.js';
+import { builderOf, type Stepped } from './stepped.js';
+import { PADDING, type Syntax } from './tokens.js';
+
+/** The two lines of an operation are seldom shorter. Unused rows cost nothing, whereas growing copies every column. */
+const OPERATION_BYTES = 64;
+const MAX_EXPECTED_ROWS = 2 ** 24;
+/** The size that is assumed for a pipe. */
+const PIPE_BYTES = 2 ** 27;
+
+/** What a table is read for. */
+export interface ScanOptions extends ImportOptions {
+  readonly isOperation: IsOperation;
+  /** What the table takes its values apart into. */
+  readonly steps?: Stepped | undefined;
+  readonly circumstances?: Circumstances | undefined;
+}
+
+/** The result of scanning a history. */
+export interface ScannedHistory {
+  readonly table: OpTable;
+  readonly torn: ReadResult['torn'];
+}
+
+/** Reads a format into a table with the scanner, and gives the full parser what the scanner leaves. */
+export interface TableReader {
+  /** The number of the line in which the bytes begin that have not been used. */
+  readonly line: number;
+  readonly torn?: ReadResult['torn'];
+  /** Reads what is whole in bytes[0, end), which PADDING follows. Returns how many bytes it has used. */
+  read(bytes: Buffer, end: number): number;
+  /** Reads the bytes that are left at the end of the text. */
+  finish(rest: Buffer): void;
+}
+
+export function canScan(format: HistoryFormat): format is Syntax {
+  return format === 'ndjson' || format === 'json' || format === 'edn';
+}
+
+/**
+ * Reads NDJSON, JSON or EDN into columns, without allocating objects for common operations. It has the same rules and
+ * errors as `openHistory`.
+ */
+export async function scanTable(text: OpenedText, syntax: Syntax, options: ScanOptions): Promise<ScannedHistory> {
+  const { steps, isOperation, circumstances, timer } = options;
+  const rows = Math.min(MAX_EXPECTED_ROWS, Math.ceil((text.size ?? PIPE_BYTES) / OPERATION_BYTES) + 16);
+  const builder = builderOf(steps, rows, isOperation);
+  builder.circumstances = circumstances;
+  circumstances?.expect(2 * rows);
+  const reader = await readerOf(syntax, builder, rows, options);
+
+  // What a chunk cuts off is held at the start of the buffer.
+  let buffer = Buffer.alloc(PADDING);
+  let held = 0;
+  text.lines.follow(() => reader.line + newlinesIn(buffer.subarray(0, held)));
+  for await (const chunk of text.chunks) {
+    const end = held + chunk.length;
+    if (end + PADDING > buffer.length) buffer = Buffer.concat([buffer.subarray(0, held)], 2 * end + PADDING);
+    buffer.set(chunk, held);
+    buffer[end] = 0;
+    const used = reader.read(buffer, end);
+    if (used > 0) buffer.copyWithin(0, used, end);
+    held = end - used;
+  }
+  reader.finish(buffer.subarray(0, held));
+  return { table: step(timer, timer?.bytes ?? 0, 'bytes', () => builder.build()), torn: reader.torn };
+}
+
+async function readerOf(
+  syntax: Syntax,
+  builder: TableBuilder,
+  rows: number,
+  options: ScanOptions,
+): Promise<TableReader> {
+  if (syntax === 'ndjson') return new LineReader(builder, options);
+  const { MapReader } = await import('./scan-maps.js');
+  return new MapReader(builder, syntax, rows, options);
+}
