@@ -9,6 +9,7 @@ import { benchInterpreter } from './interpreter.js';
 import { benchLinks } from './links.js';
 import { benchPaxos } from './paxos.js';
 import { benchPower } from './power.js';
+import { benchReading } from './reading.js';
 import { benchServe } from './serve.js';
 import { benchSimulation } from './simulation.js';
 import { benchStartUp } from './start-up.js';
@@ -20,6 +21,7 @@ const BENCHES: Readonly<Record<string, () => Promise<unknown>>> = {
   'start-up': async () => benchStartUp(),
   interpreter: () => benchInterpreter(),
   checkers: () => benchCheckers(),
+  reading: () => benchReading(),
   growth: async () => benchGrowth(),
   transactions: () => benchTransactions(),
   streams: () => benchStreams(),

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
-import { createWriteStream } from 'node:fs';
+import { createReadStream, createWriteStream } from 'node:fs';
+import { pipeline } from 'node:stream';
 import { fileURLToPath } from 'node:url';
-import type { Op } from '../src/index.js';
 
 /** The cost of one command, including startup, reading and checking. */
 export interface WholeProcess {
@@ -17,19 +17,21 @@ export interface WholeProcess {
 const REPORTER = fileURLToPath(new URL('./report-usage.cjs', import.meta.url));
 export const COMMAND = fileURLToPath(new URL('../../bin/faultline.js', import.meta.url));
 
-/** Runs `faultline` in a child process. */
-export function runCommand(args: readonly string[]): Promise<WholeProcess> {
-  return runNode([COMMAND, ...args]);
+/** Runs `faultline` in a child process. The file `input` is piped to it. */
+export function runCommand(args: readonly string[], input?: string): Promise<WholeProcess> {
+  return runNode([COMMAND, ...args], input);
 }
 
 /** Runs Node.js in a child process. */
-export function runNode(args: readonly string[]): Promise<WholeProcess> {
+export function runNode(args: readonly string[], input?: string): Promise<WholeProcess> {
   const begun = performance.now();
   const child = spawn(process.execPath, ['--require', REPORTER, ...args], {
-    stdio: ['ignore', 'pipe', 'inherit', 'pipe'],
+    stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'inherit', 'pipe'],
     // With this variable, Node.js reads certificates for longer than it otherwise takes to start.
     env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined },
   });
+  // The command may end before its input does.
+  if (input !== undefined && child.stdin !== null) pipeline(createReadStream(input), child.stdin, () => undefined);
   let [output, usage] = ['', ''];
   child.stdout?.on('data', (chunk: Buffer) => (output += chunk.toString()));
   (child.stdio[3] as NodeJS.ReadableStream).on('data', (chunk: Buffer) => (usage += chunk.toString()));
@@ -50,10 +52,10 @@ export function runNode(args: readonly string[]): Promise<WholeProcess> {
 }
 
 /** Writes a history with one event per line. */
-export async function writeHistory(
-  ops: Iterable<Op>,
+export async function writeHistory<Event>(
+  ops: Iterable<Event>,
   file: string,
-  lineOf: (op: Op) => string = JSON.stringify,
+  lineOf: (op: Event) => string = JSON.stringify,
 ): Promise<void> {
   const out = createWriteStream(file);
   let lines: string[] = [];
