@@ -13,11 +13,17 @@ export const BUNDLED = [knownRedis, knownEtcd, knownNats, knownRabbitmq, knownPo
 /** The databases that need no client file, in the order in which their handshakes are tried. */
 export const DATABASES = [...BUNDLED, knownMongodb];
 
+interface DatabaseWithoutClient extends DatabaseHints {
+  /** The known database whose protocol it speaks. */
+  readonly speaks?: string;
+}
+
 /** Databases that are spotted in a compose project, but need a client file. */
-export const WITHOUT_CLIENT: readonly DatabaseHints[] = [
+export const WITHOUT_CLIENT: readonly DatabaseWithoutClient[] = [
   {
     name: 'cockroach',
     port: 26_257,
+    speaks: 'postgres',
     portVariables: ['--sql-addr', '--listen-addr'],
     toolCommand: /^cockroach (init|sql) /,
     rank: 40,

@@ -38,6 +38,11 @@ export function databaseHints(): readonly DatabaseHints[] {
   return Object.values({ ...byName(WITHOUT_CLIENT), ...databases }).sort((a, b) => (a.rank ?? 0) - (b.rank ?? 0));
 }
 
+/** The known database whose protocol a database without a client speaks, if any. */
+export function protocolOf(name: string | undefined): string | undefined {
+  return WITHOUT_CLIENT.find((database) => database.name === name)?.speaks;
+}
+
 export { PROMISES } from './models.js';
 export { checkerOf, judge, standardCheckers, type CheckerOutcome, type Judgement } from '../../checkers/index.js';
 export {

@@ -72,8 +72,11 @@ export interface KnownDatabase extends LogPatterns {
   usuallySurvivesPower?(nodes: readonly Instance[], options: Readonly<Record<string, unknown>>): boolean;
   /** Sends at most a handshake, and returns whether this database answers it. Rejects if it cannot connect. */
   recognizes(endpoint: Endpoint, signal: AbortSignal): Promise<boolean>;
-  /** Reads the settings without writing anything. It is tried again after any error except a usage error. */
-  inspect(nodes: readonly Node[], signal: AbortSignal): Promise<DatabaseFacts>;
+  /**
+   * Reads the settings without writing anything. It is tried again after any error except a usage error. `isNamed` is
+   * true if `--client` names this database, so that the user vouches for nodes that only speak its protocol.
+   */
+  inspect(nodes: readonly Node[], signal: AbortSignal, isNamed?: boolean): Promise<DatabaseFacts>;
   /**
    * Its client keeps the data of a run apart from all other data, and removes it in `teardown`. `isSteered` is true if
    * the user asked for steered elections, which justifies a `status` that is too intrusive for other runs.

@@ -28,10 +28,16 @@ export const mysqlDialect: Dialect = {
   operations: ['read', 'write', 'cas', 'add', 'generate', ...TRANSACTION_OPERATIONS],
   refusals: new RegExp(`^(${REFUSALS.join('|')})$`),
   denials: /^ER_(DB|TABLE)ACCESS_DENIED_ERROR$/,
-  // A replica need not be read-only, and a write there could break its replication.
-  isPrimary: async (sql) =>
-    (await show(sql, 'VARIABLES', ['read_only']))['read_only'] === 'OFF' && !(await sourcesOf(sql))?.length,
+  isPrimary,
 };
+
+async function isPrimary(sql: Sql): Promise<boolean> {
+  // A reader of Aurora has only the second setting.
+  const settings = await show(sql, 'VARIABLES', ['read_only', 'innodb_read_only']);
+  const isWritable = [settings.read_only, settings.innodb_read_only].every((value = 'OFF') => /^(OFF|0)$/.test(value));
+  // A replica need not be read-only, and a write there could break its replication.
+  return isWritable && !(await sourcesOf(sql))?.length;
+}
 
 async function driver(): Promise<Driver> {
   const { createConnection } = await import('mysql2');

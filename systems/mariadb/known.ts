@@ -3,13 +3,15 @@ import { SeparateServers } from '../../src/internal.js';
 import { builtIn, CHOOSE_NODES, firstBytes, isContainer, refusal, variable } from '../deployed.js';
 import { isolationOption } from '../sql/isolation.js';
 import { knownSqlDatabase, labelsOf, replicated } from '../sql/known.js';
-import type { Labeled, Server, SqlDatabase, Topology } from '../sql/known.js';
+import type { SqlDatabase } from '../sql/known.js';
+import type { Labeled, Server, Topology } from '../sql/server.js';
 import type { Account, Sql } from '../sql/session.js';
 import { readsWait, updatesLag, weakestWaiting, type Waiting } from '../sql/waiting.js';
 import { defaultLevel, mysqlDialect, mysqlTable, mysqlTransactions, show, sourcesOf, WORKLOADS } from './dialect.js';
 import { leadsGroup, membershipOf, viewOf, whyIncomplete, type Membership } from './group.js';
 import { mariadbSystem } from './index.js';
 import { DURABILITY, risksOf } from './power.js';
+import { MYSQL_PROTOCOL } from './protocol.js';
 
 export interface MysqlServer extends Server {
   readonly id: number;
@@ -36,6 +38,7 @@ export const MYSQL: SqlDatabase<MysqlServer> = {
     return ['\0\0\n', '\0\0\xff'].includes(greeting.slice(2, 5));
   },
   dialect: mysqlDialect,
+  protocol: MYSQL_PROTOCOL,
   leadsGroup,
   termOf: viewOf,
   workloads: WORKLOADS,

@@ -1,6 +1,7 @@
 import {
   changesData,
   defineClient,
+  labelOf,
   messageOf,
   type Call,
   type Client,
@@ -41,6 +42,16 @@ class Collection {
     const documents = new Documents(namespaceOf(this.run), this.#atMajority(signal));
     for (const id of this.run.workload === 'bank' ? ACCOUNTS : ['setup'])
       await documents.update(id, '$set', BANK.balance);
+    if (this.settings.compatible !== undefined) await this.#requireShared(signal);
+  }
+
+  /** Nothing else shows that the nodes of another product are one database. Separate ones would seem to lose writes. */
+  async #requireShared(signal: AbortSignal): Promise<void> {
+    const collection = namespaceOf(this.run);
+    for (const node of withClients(this.run.cluster.nodes)) {
+      const value = await new Documents(collection, this.connections.at(node, signal)).read('setup');
+      if (value === undefined) throw new Error(`the collection ${collection} did not reach ${labelOf(node)}`);
+    }
   }
 
   async drop(signal: AbortSignal): Promise<void> {

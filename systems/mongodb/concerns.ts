@@ -32,6 +32,7 @@ export function concernsOf(settings: Settings, workload: string, options: unknow
   const chosen = OPTIONS.parse(options ?? {});
   const inTransactions = TRANSACTION_WORKLOADS.includes(workload);
   const readPreference = chosen.readPreference ?? usualPreference(chosen, judged);
+  if (settings.compatible !== undefined) return compatibleConcerns(settings, chosen, readPreference);
   const readConcern = chosen.readConcern ?? strongestConcern(inTransactions, readPreference);
   refuseImpossible(settings, workload, chosen, { readConcern, readPreference });
   const isCausal = settings.isReplicaSet && workload === 'register' && readConcern === 'majority';
@@ -42,6 +43,14 @@ export function concernsOf(settings: Settings, workload: string, options: unknow
     isCausal,
     promise: promiseOf(readConcern, inTransactions, isCausal),
   };
+}
+
+/** Another product may reject or ignore a concern, so no promise follows from one. Plain reads work on all of them. */
+function compatibleConcerns(settings: Settings, chosen: Options, readPreference: ReadPreference): Concerns {
+  const { w = settings.w, journal, readConcern = 'local' } = chosen;
+  const write = { w, ...(journal !== undefined && { j: journal }) };
+  const promise = readPreference === 'primary' ? 'linearizable' : EVENTUAL;
+  return { write, readConcern, readPreference, isCausal: false, promise };
 }
 
 function usualPreference(chosen: Options, judged: string | undefined): ReadPreference {

@@ -48,6 +48,8 @@ const helloSchema = z.object({
   electionId: z.coerce.string().default(''),
   msg: z.string().optional(),
   configsvr: z.number().optional(),
+  /** Only DocumentDB has this field. */
+  internal: z.unknown().optional(),
 });
 export type Hello = z.infer<typeof helloSchema>;
 
@@ -87,6 +89,15 @@ export class Connections implements AsyncDisposable {
   async hello(node: Node, signal: AbortSignal): Promise<Hello> {
     const client = await this.#clientAt(node, undefined);
     return helloSchema.parse(await heeding(signal, client.db('admin').command({ isMaster: 1 }, { signal })));
+  }
+
+  /** Returns undefined if the server demands a login for that, as MongoDB does since 8.1. */
+  async buildInfo(node: Node, signal: AbortSignal): Promise<Document | undefined> {
+    const client = await this.#clientAt(node, undefined);
+    return heeding(signal, client.db('admin').command({ buildInfo: 1 }, { signal })).catch((error: unknown) => {
+      if (isRecord(error) && error['name'] === 'MongoServerError') return undefined;
+      throw error;
+    });
   }
 
   /** Runs commands in one session. A `position` is passed on to the node, and then advanced. */

@@ -1,7 +1,9 @@
 import { z } from 'zod';
 import { FaultlineError, labelOf, messageOf, type DatabaseFacts, type Node } from '../../src/index.js';
-import { formatDuration, plural } from '../../src/internal.js';
+import { andList, formatDuration, plural } from '../../src/internal.js';
 import { loginRefused, refusal, unrelated, withClients } from '../deployed.js';
+import { compatibleSchema, compatibleSummary, severalWriters, type Compatible } from '../shared/compatible.js';
+import { compatibleOf } from './compatible.js';
 import { accountsOf, Connections, type Hello, type Send } from './connections.js';
 
 export const LOGIN = 'MONGODB_USERNAME, MONGODB_PASSWORD and MONGODB_DATABASE';
@@ -17,6 +19,8 @@ export const settingsSchema = z.object({
   failover: z.boolean(),
   /** The default write concern. */
   w: writeConcern,
+  /** Set if the servers only speak the protocol. */
+  compatible: compatibleSchema.optional(),
   /** The last two are absent if the account may not read the set's configuration. */
   electionTimeoutMillis: z.number().optional(),
   writeConcernMajorityJournalDefault: z.boolean().optional(),
@@ -84,9 +88,8 @@ function requireOneSet(members: readonly Member[]): void {
 
 /** Two primaries of the same set pass here: one of them is deposed, and `primaryOf` then finds it astray. */
 function firstPrimary(members: readonly Member[]): Member {
-  const [primary, rival] = members.filter(({ ismaster }) => ismaster);
-  if (primary === undefined)
-    throw new FaultlineError('no-primary', 'none of the nodes is the primary', { hint: 'Include every member.' });
+  const primary = firstWriter(members);
+  const rival = members.find((member) => member.ismaster && member !== primary);
   if (rival === undefined) return primary;
   const isSameSet = rival.me !== primary.me && primary.hosts.includes(rival.me ?? '');
   if (!isSameSet) throw unrelated(nodesOf(members), 'two are primaries of sets of their own');
@@ -107,7 +110,25 @@ function nodesOf(members: readonly Member[]): readonly Node[] {
   return members.map(({ node }) => node);
 }
 
-export async function findPrimary(all: readonly Node[], signal: AbortSignal): Promise<Member> {
+/** Rejects until the nodes can serve clients. */
+export async function requireComplete(
+  { compatible }: Settings,
+  all: readonly Node[],
+  signal: AbortSignal,
+): Promise<void> {
+  const members = await membersOf(all, signal);
+  if (compatible === undefined) primaryOf(members);
+  else firstWriter(members);
+}
+
+/** The role is all that another product is sure to report as MongoDB does. */
+function firstWriter(members: readonly Member[]): Member {
+  const writer = members.find(({ ismaster }) => ismaster);
+  if (writer !== undefined) return writer;
+  throw new FaultlineError('no-primary', 'none of the nodes is the primary', { hint: 'Include every member.' });
+}
+
+async function membersOf(all: readonly Node[], signal: AbortSignal): Promise<readonly Member[]> {
   await using connections = new Connections();
   const members = withClients(all).map((node) =>
     connections.hello(node, signal).then(
@@ -115,15 +136,32 @@ export async function findPrimary(all: readonly Node[], signal: AbortSignal): Pr
       (cause: unknown) => Promise.reject(new Error(`${labelOf(node)}: ${messageOf(cause)}`, { cause })),
     ),
   );
-  return primaryOf(await Promise.all(members));
+  return await Promise.all(members);
+}
+
+async function productAt({ node, ...hello }: Member, signal: AbortSignal): Promise<Compatible | undefined> {
+  await using connections = new Connections();
+  return compatibleOf([node.endpoint('client').host, hello, await connections.buildInfo(node, signal)]);
+}
+
+/** The product that the members run, unless it is MongoDB. */
+async function compatibleAmong(members: readonly Member[], signal: AbortSignal): Promise<Compatible | undefined> {
+  const products = await Promise.all(members.map((member) => productAt(member, signal)));
+  const names = new Set(products.map((product) => product?.name ?? 'MongoDB'));
+  if (names.size > 1) throw unrelated(nodesOf(members), `they run ${andList([...names])}`);
+  return products[0];
 }
 
 export function isDenied(error: unknown): boolean {
   return /authentication|not authorized/i.test(messageOf(error));
 }
 
-export async function inspect(all: readonly Node[], signal: AbortSignal): Promise<DatabaseFacts> {
-  const primary = await findPrimary(all, signal);
+export async function inspect(all: readonly Node[], signal: AbortSignal, isNamed = false): Promise<DatabaseFacts> {
+  const members = await membersOf(all, signal);
+  const compatible = await compatibleAmong(members, signal);
+  const writers = members.filter(({ ismaster }) => ismaster).length;
+  if (compatible !== undefined && writers > 1 && !isNamed) throw severalWriters(compatible, writers, 'mongodb');
+  const primary = compatible === undefined ? primaryOf(members) : firstWriter(members);
   const accounts = await accountsOf(withClients(all));
   for (const [index, account] of accounts.entries()) {
     await using connections = new Connections(account);
@@ -134,9 +172,18 @@ export async function inspect(all: readonly Node[], signal: AbortSignal): Promis
       if (isDenied(error)) continue;
       throw error;
     }
-    return await describe(primary, send, { account: index, database: account.database });
+    const login = { account: index, database: account.database };
+    return compatible === undefined
+      ? await describe(primary, send, login)
+      : describeCompatible(compatible, members, login);
   }
   throw loginRefused(primary.node, accounts.length > 1, LOGIN);
+}
+
+function describeCompatible(compatible: Compatible, members: readonly Member[], login: Login): DatabaseFacts {
+  const copies = members.length;
+  const settings: Settings = { ...login, compatible, isReplicaSet: false, copies, failover: false, w: 'majority' };
+  return { summary: compatibleSummary(compatible, plural(copies, 'node'), 'MongoDB'), settings };
 }
 
 async function describe(primary: Member, send: Send, login: Login): Promise<DatabaseFacts> {

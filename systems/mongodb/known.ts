@@ -1,10 +1,11 @@
 import { defineDatabase, type DeployedSystem } from '../../src/index.js';
 import { firstBytes, namespaceOf } from '../deployed.js';
+import { unknownSurvival, untestedAdvice, type Compatible } from '../shared/compatible.js';
 import { MONGODB_LOGS } from '../shared/log-patterns.js';
 import { DAMAGE, TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import { clientsOf } from './client.js';
 import { adviceOf, concernsOf, conditionsOf, lossOf, OPTIONS } from './concerns.js';
-import { checkCommand, findPrimary, inspect, settingsSchema, type Settings } from './inspect.js';
+import { checkCommand, inspect, requireComplete, settingsSchema, type Settings } from './inspect.js';
 
 /** An OP_MSG with `{ isMaster: 1, $db: 'admin' }`, so that the driver is loaded only for MongoDB. */
 const HELLO = Buffer.from(
@@ -12,6 +13,7 @@ const HELLO = Buffer.from(
   'latin1',
 );
 const WORKLOADS = ['set', 'register', 'append', 'counter'];
+const NO_CANDIDATES = 'the members do not report that they are candidates';
 const HEARTBEAT_MS = 2000;
 /** A transaction whose client was cut off holds its documents for up to 90 seconds. */
 const RECOVERY_MS = 120_000;
@@ -32,19 +34,40 @@ export const knownMongodb = defineDatabase({
   checkCommand,
   usuallySurvivesPower: (_, { w = 'majority' }) => w === 'majority',
   inspect,
-  system: ({ settings }) => deployed(settingsSchema.parse(settings)),
+  system: ({ settings }) => systemOf(settingsSchema.parse(settings)),
 });
 
-function deployed(settings: Settings): DeployedSystem {
+function systemOf(settings: Settings): DeployedSystem {
+  const { client, primaries } = clientsOf(settings);
+  const { compatible } = settings;
+  return {
+    client,
+    workloads: WORKLOADS,
+    options: OPTIONS,
+    promise: (workload, options) => concernsOf(settings, workload, options).promise,
+    recoveryMs: RECOVERY_MS + 2 * (settings.electionTimeoutMillis ?? 0),
+    unbearable: DAMAGE,
+    footprint: (id) => `to a new collection, ${settings.database}.${namespaceOf({ id })}, and drops it afterward`,
+    complete: (nodes, signal) => requireComplete(settings, nodes, signal),
+    ...(compatible === undefined ? { primaries, ...originalTraits(settings) } : compatibleTraits(compatible)),
+  };
+}
+
+/** Every node may claim to be the primary, so none counts as the leader. */
+function compatibleTraits(compatible: Compatible): Partial<DeployedSystem> {
+  return {
+    optionWorkloads: WORKLOADS,
+    advice: () => untestedAdvice(compatible),
+    onlyIfNamed: { race: NO_CANDIDATES, ...unknownSurvival(compatible, ['power']) },
+  };
+}
+
+function originalTraits(settings: Settings): Partial<DeployedSystem> {
   const { failover, electionTimeoutMillis, writeConcernMajorityJournalDefault: journals } = settings;
   const transactions = settings.isReplicaSet ? TRANSACTION_WORKLOADS : [];
   return {
-    ...clientsOf(settings),
-    workloads: WORKLOADS,
     workloadsIfNamed: transactions,
-    options: OPTIONS,
     optionWorkloads: [...WORKLOADS, ...transactions],
-    promise: (workload, options) => concernsOf(settings, workload, options).promise,
     advice: (workload, options) => adviceOf(settings, concernsOf(settings, workload, options)),
     conditions: (run) => conditionsOf(settings, concernsOf(settings, run.workload, run.systemOptions, run.promise)),
     survivesPower: (options) => {
@@ -56,10 +79,6 @@ function deployed(settings: Settings): DeployedSystem {
     // A member adds up to 15 % to its timeout.
     ...(failover &&
       electionTimeoutMillis !== undefined && { detectionMs: Math.round(1.15 * electionTimeoutMillis) + HEARTBEAT_MS }),
-    recoveryMs: RECOVERY_MS + 2 * (electionTimeoutMillis ?? 0),
-    unbearable: DAMAGE,
-    onlyIfNamed: { race: 'the members do not report that they are candidates' },
-    footprint: (id) => `to a new collection, ${settings.database}.${namespaceOf({ id })}, and drops it afterward`,
-    complete: async (nodes, signal) => void (await findPrimary(nodes, signal)),
+    onlyIfNamed: { race: NO_CANDIDATES },
   };
 }

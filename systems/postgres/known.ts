@@ -4,12 +4,14 @@ import { andList } from '../../src/internal.js';
 import { builtIn, CHOOSE_NODES, firstBytes, isContainer, refusal, variable } from '../deployed.js';
 import type { Table } from '../sql/client.js';
 import { knownSqlDatabase, labelsOf, replicated } from '../sql/known.js';
-import type { Labeled, Server, SqlDatabase, TableOptions, Topology } from '../sql/known.js';
+import type { SqlDatabase, TableOptions } from '../sql/known.js';
+import type { Labeled, Server, Topology } from '../sql/server.js';
 import { codeOf, type Account, type Sql } from '../sql/session.js';
 import { postgresDialect, postgresSequence, postgresTable, postgresTransactions, WORKLOADS } from './dialect.js';
 import { postgresSystem } from './index.js';
 import { configuredAccounts, defaultAccounts, patroniAt, underPatroni, type Patroni } from './patroni.js';
 import { risksOf, type Durability } from './power.js';
+import { POSTGRES_PROTOCOL } from './protocol.js';
 
 const SSL_REQUEST = Buffer.from('0000000804d2162f', 'hex');
 
@@ -60,6 +62,7 @@ const IN_OUR_SCHEMA = `oid IN (SELECT pnpubid FROM pg_publication_namespace
 export const POSTGRES: SqlDatabase<PostgresServer> = {
   recognizes: async (endpoint, signal) => /^[SN]$/.test(await firstBytes(endpoint, SSL_REQUEST, signal)),
   dialect: postgresDialect,
+  protocol: POSTGRES_PROTOCOL,
   workloads: WORKLOADS,
   // The last is PgBouncer's code for a wrong password.
   badLogins: /^(28...|3D000|42501|08P01)$/,
@@ -71,9 +74,9 @@ export const POSTGRES: SqlDatabase<PostgresServer> = {
   describe,
   topology,
   termOf: async (sql) => Number.parseInt(String((await sql(TIMELINE)).rows[0]?.['timeline']), 16),
-  table: (name, options, { cluster, workload }) => ({
+  table: (name, options, { cluster, workload }, { compatible }) => ({
     ...tableFor(name, workload, options),
-    check: (sql) => refusePublished(sql, cluster.provider === 'compose'),
+    ...(compatible === undefined && { check: (sql) => refusePublished(sql, cluster.provider === 'compose') }),
   }),
 };
 
@@ -155,8 +158,6 @@ async function transportsOf(env: NodeJS.ProcessEnv): Promise<readonly Pick<Accou
 }
 
 async function describe(sql: Sql): Promise<PostgresServer> {
-  // Log in first, so that a rejected account is not mistaken for a rejected query.
-  await sql('SELECT 1');
   const { rows } = await sql(DESCRIBE).catch((error: unknown) => {
     if (!/^(42|0A)/.test(codeOf(error))) throw error;
     throw refusal(

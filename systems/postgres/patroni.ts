@@ -1,5 +1,5 @@
 import { isRecord, type Node } from '../../src/index.js';
-import type { Topology } from '../sql/known.js';
+import type { Topology } from '../sql/server.js';
 import { codeOf, type Account, type Sql } from '../sql/session.js';
 
 /** The settings that Patroni shares among its members. */

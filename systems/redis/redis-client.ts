@@ -14,8 +14,8 @@ import { EVENTUAL } from '../../src/internal.js';
 import { RedisConnection, type Exchange } from './connection.js';
 import { needsOlder, operationOf, OPERATIONS, outcomeOf, type RedisOperation } from './operations.js';
 import { redisOptions, type RedisOptions } from './redis-options.js';
-import { listIn, ReplyError, type Reply } from './resp.js';
-import { ASK_MASTER, beliefIn, viewOf, type Belief } from './status.js';
+import { ReplyError, type Reply } from './resp.js';
+import { acceptsWrites, ASK_MASTER, beliefIn, viewOf, type Belief } from './status.js';
 
 /** Timeout for asking a sentinel for the master, in milliseconds. */
 const SENTINEL_MS = 500;
@@ -158,8 +158,7 @@ export class RedisClient implements Client {
     const outcome = outcomeOf(operation, exchange.replies, this.#options);
     const mustBeMaster = outcome.type === 'ok' && operation.readOnly && !readsAtHome;
     if (!mustBeMaster) return outcome;
-    const [role] = listIn(exchange.replies[1]);
-    if (role === 'master') return outcome;
+    if (acceptsWrites(exchange.replies[1])) return outcome;
     return { type: 'fail', error: { code: 'not-master', message: `${server.name} is a replica, not the master` } };
   }
 

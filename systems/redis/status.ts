@@ -108,3 +108,10 @@ export function infoIn(text: string): ReadonlyMap<string, string> {
     }),
   );
 }
+
+/** Reads a reply to ROLE. An active replica of KeyDB that follows several servers has a list for each. */
+export function acceptsWrites(reply: Reply | undefined): boolean {
+  const [first] = listIn(reply);
+  const [role = first] = listIn(first);
+  return role === 'master' || role === 'active-replica';
+}

@@ -12,6 +12,8 @@ const WITHOUT_SNAPSHOT = [
 const BANK_FINDINGS = ['wrong-total', 'negative-balance'];
 /** Those that only serializability rules out. */
 const UNSERIALIZABLE = ['write-skew', 'dependency-cycle'];
+/** All that some level of isolation allows. */
+export const ISOLATION_FINDINGS = [...WITHOUT_SNAPSHOT, 'long-fork', ...BANK_FINDINGS, ...UNSERIALIZABLE];
 
 const READ_AT_PRIMARY = 'Replicas lag behind. Read only at the primary (-o reads=primary).';
 const STANDBY_FORKS =

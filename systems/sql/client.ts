@@ -59,6 +59,8 @@ export interface Servers {
   readonly onPrimary?: ((claim: Claim) => void) | undefined;
   /** Called if a client has asked these nodes since `sinceNs`, and none has answered as the primary. */
   readonly onNoPrimary?: ((nodes: readonly Node[], sinceNs: number) => void) | undefined;
+  /** Whether only the first node has the table, so that all clients use that one. */
+  readonly usesFirstNode?: boolean;
   /** Asks a primary for a number that grows with each failover. */
   readonly termOf?: ((sql: Sql) => Promise<number>) | undefined;
   /** Whether each node answers reads from its own copy, which may lag behind. Under `eventual` it always does. */
@@ -84,7 +86,8 @@ export function sqlClients(servers: Servers): ClientAdapter {
       if (started.delete(run.id)) await dropTable(servers, run);
     },
     open: async (context, run, opening): Promise<Client> => {
-      const router = new Router(servers, run, context.node);
+      const [first = context.node] = nodesWithTable(servers, run);
+      const router = new Router(servers, run, servers.usesFirstNode === true ? first : context.node);
       const client = await defineClient({
         routes: false,
         connect: () => router,
@@ -102,6 +105,10 @@ export function sqlClients(servers: Servers): ClientAdapter {
       };
     },
   };
+}
+
+function nodesWithTable({ usesFirstNode }: Servers, { cluster }: Run): readonly Node[] {
+  return withClients(cluster.nodes).slice(0, usesFirstNode === true ? 1 : undefined);
 }
 
 /** Sends the statements of one client to its own node or to the primary. */
@@ -129,7 +136,7 @@ class Router implements Disposable {
     this.asked = node;
     this.#lags = run.promise === EVENTUAL || servers.lags?.(run) === true;
     this.#readsAtOwn = this.#lags || servers.readsEverywhere?.(run) === true;
-    this.#candidates = nodes.map((each) => ({ node: each, session: sessionAt(each) }));
+    this.#candidates = nodesWithTable(servers, run).map((each) => ({ node: each, session: sessionAt(each) }));
   }
 
   get hasLostSession(): boolean {
@@ -200,7 +207,7 @@ interface Candidate {
 
 /** Creates the table and waits until it has reached every node. */
 async function createTable(servers: Servers, run: Run, signal: AbortSignal, onSent: () => void): Promise<void> {
-  for (const [i, node] of withClients(run.cluster.nodes).entries()) {
+  for (const [i, node] of nodesWithTable(servers, run).entries()) {
     using router = new Router(servers, run, node);
     const { name, create, hasRows = false } = router.table;
     for (const statement of i === 0 ? create : [])

@@ -33,7 +33,8 @@ export function inSql(isolation: Isolation): string {
 
 /** The settings that decide what transactions promise. */
 export interface Setup extends Waiting {
-  readonly product: 'PostgreSQL' | 'MariaDB' | 'MySQL';
+  /** PostgreSQL, MariaDB, MySQL, or a product that speaks the protocol of one. */
+  readonly product: string;
   readonly isolation: Isolation;
   readonly reads: z.infer<typeof readsOption>;
   /** One server, a primary with replicas, or several nodes that accept writes. */

@@ -11,56 +11,26 @@ import {
 } from '../../src/index.js';
 import { andList, EVENTUAL } from '../../src/internal.js';
 import { CHOOSE_NODES, isContainer, refusal, withClients } from '../deployed.js';
+import type { Advice } from '../shared/advice.js';
+import {
+  compatibleSummary,
+  severalWriters,
+  unknownSurvival,
+  untestedAdvice,
+  type Compatible,
+} from '../shared/compatible.js';
 import { DAMAGE, TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import { GALERA_LOGS } from '../shared/log-patterns.js';
 import { ClaimedPrimary } from './claimed-primary.js';
 import { sqlClients, tableName, type Dialect, type Servers, type Table } from './client.js';
+import { compatibleAdvice, compatibleAmong, compatibleTopology, describeAny, type Protocol } from './compatible.js';
 import { promiseOf, readsAtReplicas, type Isolation, type Setup } from './isolation.js';
-import { hasAsyncCommits, setupOf, transactionParts, usualSetup, type TransactionFacts } from './known-transactions.js';
-import { whyUnsafe, whyAsynchronous, type Risk } from './power.js';
+import { hasAsyncCommits, setupOf, transactionParts, usualSetup } from './known-transactions.js';
+import { whyUnsafe, whyAsynchronous } from './power.js';
+import type { Labeled, Server, Topology } from './server.js';
 import { codeOf, SqlSession, type Account, type Login, type Sql } from './session.js';
 import type { TransactionSettings } from './transactions.js';
 import { readsWait } from './waiting.js';
-
-/** What one server says about itself. */
-export interface Server extends TransactionFacts {
-  /** The product and its version. */
-  readonly version: string;
-  readonly isPrimary: boolean;
-  /** For a replica, whether it is receiving changes, as far as the account can tell. */
-  readonly follows: boolean;
-  /** The setting, if any, with which the server may lose data when it is killed. */
-  readonly volatile: string | undefined;
-  /** The settings with which a power failure can do harm. */
-  readonly risks: readonly Risk[];
-}
-
-export type Labeled<S> = S & { readonly label: string };
-
-/** How the servers work together. */
-export interface Topology {
-  readonly summary: string;
-  /** Whether only one of several nodes accepts writes. */
-  readonly hasPrimary: boolean;
-  /** The nodes at which reads may lag behind. */
-  readonly lagging: 'none' | 'replicas' | 'all';
-  /** Whether the cluster needs an operator once all of its nodes have stopped. */
-  readonly needsBootstrap?: boolean;
-  /** Whether a read can see a commit that is not yet durable. */
-  readonly showsEarly?: boolean;
-  /** Whether something promotes a replica, if the servers can tell. */
-  readonly failover?: boolean;
-  /** How long a failover takes at most, if the servers can tell. */
-  readonly detectionMs?: number;
-  /** False if a node that was stopped does not come back by itself. */
-  readonly durable?: boolean;
-  /** Whether a member that is cut off leaves the group, and is slow to return. */
-  readonly expels?: boolean;
-  /** If a failover can lose acknowledged writes, the setting that prevents it, as a sentence. */
-  readonly lossCure?: string;
-  /** Why a power failure can harm a cluster that fails over, even if each server is durable. */
-  readonly clusterRisk?: string;
-}
 
 export interface Settings extends Omit<Topology, 'summary' | 'clusterRisk'> {
   /** The position of the account that works among those that the environment suggests. */
@@ -75,6 +45,10 @@ export interface Settings extends Omit<Topology, 'summary' | 'clusterRisk'> {
   readonly survivesPower?: true | string;
   /** If even a kill loses commits, the setting that prevents it, as a sentence. */
   readonly crashCure?: string;
+  /** Set if nothing that faultline knows about the original applies. */
+  readonly compatible?: Compatible;
+  /** Set if the original's settings apply, but only because faultline's table is not distributed. */
+  readonly extension?: Compatible;
 }
 
 export interface TableOptions extends Required<Pick<TransactionSettings, 'flushesReads' | 'asyncCommits'>> {
@@ -83,6 +57,7 @@ export interface TableOptions extends Required<Pick<TransactionSettings, 'flushe
 
 export interface SqlDatabase<S extends Server> extends Pick<KnownDatabase, 'recognizes'>, Pick<Servers, 'termOf'> {
   readonly dialect: Dialect;
+  readonly protocol: Protocol;
   /** Replaces the dialect's `isPrimary` if the servers elect their primary. */
   readonly leadsGroup?: Dialect['isPrimary'];
   readonly workloads: readonly string[];
@@ -102,6 +77,8 @@ export interface SqlDatabase<S extends Server> extends Pick<KnownDatabase, 'reco
 const LAGGING = 'monotonic-reads';
 const FAILOVER_MANAGER = /patroni|spilo|repmgr|pg_autoctl|stolon/i;
 const TLS_PROBLEM = /SSL|secure conn|certificate/;
+/** Another product may reject an account with a code of its own, as CockroachDB 19 does. */
+const LOGIN_FAILED = /authentication failed for user/;
 const STOPPED = 'an operator may have to bootstrap the cluster after it has lost its quorum this way';
 /** Galera and Group Replication suspect a member after five seconds by default. */
 const GROUP = {
@@ -160,7 +137,7 @@ export function replicated(servers: readonly Labeled<Server>[], replica: string)
 export function knownSqlDatabase(database: SqlDatabase<Server>): Omit<KnownDatabase, 'names'> {
   return {
     recognizes: database.recognizes,
-    inspect: (nodes, signal) => inspect(database, nodes, signal),
+    inspect: (nodes, signal, isNamed = false) => inspect(database, nodes, signal, isNamed),
     system: ({ settings }, canPromise) => systemOf(database, settings as unknown as Settings, canPromise),
   };
 }
@@ -170,8 +147,45 @@ async function inspect(
   database: SqlDatabase<Server>,
   nodes: readonly Node[],
   signal: AbortSignal,
+  isNamed: boolean,
 ): Promise<DatabaseFacts> {
-  const { servers, ...login } = await logIn(database, withClients(nodes), signal);
+  const { servers, ...login } = await logIn(database, withClients(nodes), signal, isNamed);
+  const compatible = compatibleAmong(servers);
+  if (compatible === undefined) return originalFacts(database, nodes, servers, login);
+  const writers = servers.filter(({ isPrimary }) => isPrimary).length;
+  if (writers > 1 && !isNamed) throw severalWriters(compatible, writers, database.protocol.client);
+  return compatibleFacts(database, compatible, servers, login);
+}
+
+type WorkingAccount = Pick<Settings, 'account' | 'hasDatabase'>;
+
+function compatibleFacts(
+  { protocol }: SqlDatabase<Server>,
+  compatible: Compatible,
+  servers: readonly Labeled<Server>[],
+  login: WorkingAccount,
+): DatabaseFacts {
+  const { summary, ...topology } = compatibleTopology(servers);
+  const { isolation, volatile } = servers.find(({ isPrimary }) => isPrimary) as Server;
+  const settings = {
+    ...topology,
+    ...login,
+    compatible,
+    failover: false,
+    durable: volatile === undefined,
+    // The nodes are said to be one database, so a level must hold across all of them.
+    transactions: { product: compatible.name, isolation, reads: 'primary', layout: 'single' },
+  } satisfies Settings;
+  return { summary: compatibleSummary(compatible, summary, protocol.original), settings };
+}
+
+function originalFacts(
+  database: SqlDatabase<Server>,
+  nodes: readonly Node[],
+  servers: readonly Labeled<Server>[],
+  login: WorkingAccount,
+): DatabaseFacts {
+  const { version, extension } = servers[0] as Server;
   const { summary, durable: comesBack = true, clusterRisk, ...topology } = database.topology(servers);
   const failover = topology.failover ?? (topology.needsBootstrap === true || nodes.some(isManaged));
   const failoverRisk = failover && servers.length > 1 ? clusterRisk : undefined;
@@ -186,13 +200,15 @@ async function inspect(
     transactions: usualSetup(servers, topology.showsEarly),
     durable: comesBack && volatile === undefined,
     ...(comesBack && { survivesPower }),
+    ...(extension && { extension }),
     ...(crashRisk && {
       crashCure: `With ${crashRisk.setting}, a crash loses the latest commits. Set ${crashRisk.cure}.`,
     }),
   } satisfies Settings;
   const stops = crashRisk ? 'nodes are stopped only if --nemesis says so' : 'only --nemesis power stops nodes';
   const caveat = volatile === undefined ? '' : ` With ${volatile}, a crash may lose data, so ${stops}.`;
-  return { summary: `${servers[0]?.version}, ${summary}${caveat}`, settings };
+  const sentences = [`${version}, ${summary}${caveat}`, extension?.untested];
+  return { summary: sentences.filter(Boolean).join(' '), settings };
 }
 
 function isManaged({ instance }: Node): boolean {
@@ -206,27 +222,37 @@ function systemOf(database: SqlDatabase<Server>, settings: Settings, canPromise:
   const reads = new Reads(settings, canPromise);
   const logins = new Logins(database, settings.account);
   const primary = new ClaimedPrimary();
+  const parts = transactions && transactionParts(transactions, settings, (workload) => reads.mayBeStaleIn(workload));
   return {
     workloads: mayLoseWrites(settings) ? reads.showingLossesFirst(database.workloads) : database.workloads,
     ...faultTraits(settings),
     ...(hasPrimary && { failover, primaries: async () => primary.names() }),
-    ...(transactions && transactionParts(transactions, settings, (workload) => reads.mayBeStaleIn(workload))),
+    ...parts,
+    advice: (workload, options) => adviceFor(settings, workload, parts?.advice?.(workload, options)),
     ...(survivesPower && { survivesPower: (options) => whyAsynchronous(options) ?? survivesPower }),
     promise: (workload, options) => reads.promiseFor(workload, options),
     footprint: (runId) =>
       `to a new ${settings.hasDatabase ? 'table' : 'database'}, ${tableName(runId)}, and drops it afterward`,
-    complete: (nodes, signal) => requireOneCluster(database, logins, withClients(nodes), signal),
+    complete: (nodes, signal) => requireOneCluster(database, settings, logins, withClients(nodes), signal),
     client: sqlClients({
       dialect: dialectOf(database, settings),
       lags: (run) => reads.mayLagInRun(run),
       readsEverywhere: ({ workload }) => reads.areCurrentEverywhere(workload),
+      usesFirstNode: settings.usesFirstNode === true,
       loginAt: (node, nodes) => logins.at(node, nodes),
       table: (name, run) => database.table(name, tableOptions(settings, reads, run), run, settings),
       termOf: failover ? database.termOf : undefined,
       onPrimary: hasPrimary ? (claim) => primary.hear(claim) : undefined,
-      onNoPrimary: (nodes, sinceNs) => primary.miss(nodes, sinceNs),
+      // A primary that nothing can replace stays the target of faults while it is down.
+      onNoPrimary: failover ? (nodes, sinceNs) => primary.miss(nodes, sinceNs) : undefined,
     }),
   };
+}
+
+/** `usual` is the advice for the original. */
+function adviceFor({ compatible, extension }: Settings, workload: string, usual: Advice | undefined) {
+  if (compatible !== undefined) return compatibleAdvice(compatible, workload);
+  return extension === undefined ? usual : { ...usual, ...untestedAdvice(extension) };
 }
 
 /** Decides whether reads go to nodes that may lag behind, and what they promise. */
@@ -313,6 +339,7 @@ function faultTraits(settings: Settings) {
       ...(losesCommits && { kill: VOLATILE, terminate: VOLATILE, memory: VOLATILE, disk: VOLATILE }),
       ...(dependsOnManager && { power: MANAGED }),
       ...(failover && { race: NO_TERMS }),
+      ...(settings.compatible && { ...unknownSurvival(settings.compatible, ['power']), race: NO_TERMS }),
     },
     ...(settings.needsBootstrap === true && GROUP),
     ...(isGalera && GALERA_LOGS),
@@ -323,12 +350,15 @@ function faultTraits(settings: Settings) {
 
 async function requireOneCluster(
   database: SqlDatabase<Server>,
+  { compatible }: Settings,
   logins: Logins,
   nodes: readonly Node[],
   signal: AbortSignal,
 ): Promise<void> {
-  const servers = nodes.map(async (node) => describeAt(database, node, await logins.at(node, nodes), signal));
-  database.topology(await Promise.all(servers));
+  const describe = async (node: Node) => describeAt(database, node, await logins.at(node, nodes), signal);
+  const servers = await Promise.all(nodes.map(describe));
+  if (compatible === undefined) database.topology(servers);
+  else compatibleTopology(servers);
 }
 
 function dialectOf({ dialect, leadsGroup }: SqlDatabase<Server>, { needsBootstrap }: Settings): Dialect {
@@ -354,23 +384,29 @@ async function describeAt(database: SqlDatabase<Server>, node: Node, login: Logi
   const label = labelOf(node);
   using session = new SqlSession(database.dialect.driver, () => login);
   try {
-    return { ...(await database.describe(session.until(signal))), label };
+    return { ...(await describeAny(database, session.until(signal))), label };
   } catch (cause) {
     throw cause instanceof FaultlineError ? cause : new Error(`${label}: ${messageOf(cause)}`, { cause });
   }
 }
 
-async function accountsOf(database: SqlDatabase<Server>, nodes: readonly Node[]): Promise<readonly Account[]> {
-  const suggested = await database.accounts(nodes);
+/** The accounts of other products come last, so that they do not change the position of any other. */
+async function accountsOf(
+  database: SqlDatabase<Server>,
+  nodes: readonly Node[],
+  includesOtherProducts = true,
+): Promise<readonly Account[]> {
+  const others = includesOtherProducts && nodes.every(isContainer) ? database.protocol.accounts : [];
+  const suggested = [...(await database.accounts(nodes)), ...others];
   const distinct = new Map(suggested.map((account) => [JSON.stringify(account), account]));
   return [...distinct.values()];
 }
 
 /** Finds an account that every server accepts. A replica has its primary's accounts, whatever its own variables say. */
-async function logIn(database: SqlDatabase<Server>, nodes: readonly Node[], signal: AbortSignal) {
+async function logIn(database: SqlDatabase<Server>, nodes: readonly Node[], signal: AbortSignal, isNamed: boolean) {
   // The rejection to report is that of the account that most servers accept.
   let closest: { readonly score: number; readonly message: string } | undefined;
-  for (const [index, account] of (await accountsOf(database, nodes)).entries()) {
+  for (const [index, account] of (await accountsOf(database, nodes, isNamed)).entries()) {
     const { servers, rejection } = await tryAccount(database, nodes, account, signal);
     if (rejection === undefined) return { servers, account: index, hasDatabase: account.database !== undefined };
     const score = rejection.lacksTls ? -1 : servers.length;
@@ -397,7 +433,7 @@ async function tryAccount(
       servers.push(await describeAt(database, node, { ...node.endpoint('client'), ...account }, signal));
     } catch (error) {
       const isTlsProblem = account.tls !== undefined && TLS_PROBLEM.test(messageOf(error));
-      const isBadLogin = database.badLogins.test(codeOf(error));
+      const isBadLogin = database.badLogins.test(codeOf(error)) || LOGIN_FAILED.test(messageOf(error));
       if (!isTlsProblem && !isBadLogin) throw error;
       rejection = { message: `cannot log in as ${account.user} to ${messageOf(error)}`, lacksTls: !isBadLogin };
     }

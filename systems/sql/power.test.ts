@@ -4,7 +4,8 @@ import { mariadbSystem } from '../mariadb/index.js';
 import { MYSQL } from '../mariadb/known.js';
 import { postgresSystem } from '../postgres/index.js';
 import { POSTGRES } from '../postgres/known.js';
-import { knownSqlDatabase, type Server, type SqlDatabase } from './known.js';
+import { knownSqlDatabase, type SqlDatabase } from './known.js';
+import type { Server } from './server.js';
 
 type Row = Readonly<Record<string, unknown>>;
 

@@ -1,5 +1,6 @@
 import { clientNodes, labelOf, type Endpoint, type Node } from '../../../src/control/cluster.js';
 import type { Guess } from '../../../src/control/deployment.js';
+import { NeedsClient } from '../../../src/control/needs-client.js';
 import { WrongGuess } from '../../../src/control/wrong-guess.js';
 import { hintOf, isUsageError, messageOf } from '../../../src/errors.js';
 import { usageError } from '../../../src/options/option-spec.js';
@@ -8,7 +9,7 @@ import { whyUnreachable } from '../../../src/plugin/reach.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { realClock } from '../../../src/time/clock.js';
 import { heeding, within } from '../../../src/time/within.js';
-import { isBuiltInDatabase, knownDatabases } from '../../registry/built-ins.js';
+import { isBuiltInDatabase, knownDatabases, protocolOf } from '../../registry/built-ins.js';
 import { andList, orList } from '../../shared/text.js';
 import type { StoredDeployed } from '../../store/deployed.js';
 import { keepTrying, refuseExited, waitFor, whileForming } from './complete.js';
@@ -33,22 +34,39 @@ export interface Inspection extends Pick<Run, 'cluster' | 'waiting'> {
 type Answer = KnownDatabase | string;
 
 const HELP = 'Check the port, or write a client file (docs/use/client-file.md) and add --client client.mjs.';
+const WRITE_CLIENT = 'Run faultline init compose, and add --client client.mjs.';
 const SUBSET_MS = 20_000;
 
 const serviceOf = (node: Node): string => node.instance?.service ?? node.name;
 
 /** Asks the nodes which database they run, and reads its settings. Throws WrongGuess if they correct the guess. */
 export async function askNodes(inspection: Inspection): Promise<Database> {
-  const { cluster } = inspection;
+  const { cluster, named } = inspection;
   const database = await databaseOf(inspection);
   const [name] = database.names;
-  const inspect = whileForming(cluster, (signal) => database.inspect(cluster.nodes, signal));
+  const inspect = whileForming(cluster, (signal) => database.inspect(cluster.nodes, signal, named !== undefined));
   try {
     const facts = await ask(inspection, `the settings of ${name}`, `cannot read the settings of ${name}`, inspect);
     return { name, ...facts };
   } catch (error) {
-    throw (await splitOf(database, inspection)) ?? error;
+    // Each node would pass for a database of its own.
+    if (error instanceof NeedsClient) throw error;
+    throw asOtherProduct(error, name, inspection) ?? (await splitOf(database, inspection)) ?? error;
   }
+}
+
+/** If the project suggests a product that only speaks this database's protocol, the database's own hint misleads. */
+function asOtherProduct(error: unknown, database: string, inspection: Inspection): Error | undefined {
+  const name = withoutClient(inspection);
+  if (name === undefined || protocolOf(name) !== database) return undefined;
+  return usageError(messageOf(error), needsClientFile(name));
+}
+
+function needsClientFile(name: string): string {
+  const help = `It looks like ${name}, which needs a client file. ${WRITE_CLIENT}`;
+  const protocol = protocolOf(name);
+  if (protocol === undefined) return help;
+  return `${help}\n  To use the built-in client for its protocol instead, add --client ${protocol}.`;
 }
 
 /** The first of the likely servers speaks for all of them. Each doubtful one must answer like it. */
@@ -96,7 +114,7 @@ async function ask<T>(
 }
 
 function answerOf(node: Node, inspection: Inspection): Promise<Answer> {
-  const { cluster, named } = inspection;
+  const { named } = inspection;
   const candidates = named === undefined ? knownDatabases() : [named];
   const endpoint = node.endpoint('client');
   return ask(inspection, `${labelOf(node)} to answer`, `cannot recognize ${labelOf(node)}`, async (signal) => {
@@ -104,15 +122,23 @@ function answerOf(node: Node, inspection: Inspection): Promise<Answer> {
     if (why !== undefined) throw new Error(why);
     const expected = await expectedAt(endpoint, inspection, signal);
     if (expected !== undefined) return expected;
-    // Only a new copy may still be starting. The handshakes must come after the sign that it no longer is.
-    const isUp =
-      cluster.provider !== 'compose' || withoutClient(inspection) !== undefined || (await isServing(endpoint, signal));
+    // The handshakes must come after the sign that the server has started.
+    const isUp = await hasStarted(endpoint, inspection, signal);
     const found = await identify(endpoint, candidates, signal);
     if (found === 'tls') return 'accepts only TLS on this port, which needs a client file';
     const unknown = `does not answer like ${orList(candidates.map(({ names }) => names[0]))}`;
     if (found === undefined && !isUp) throw new Error(`it ${unknown}`);
     return found ?? unknown;
   });
+}
+
+/** Whether a failed handshake is final. Only a new copy may still be starting. */
+async function hasStarted(endpoint: Endpoint, inspection: Inspection, signal: AbortSignal): Promise<boolean> {
+  const { cluster, guess, named } = inspection;
+  if (cluster.provider !== 'compose' || withoutClient(inspection) !== undefined) return true;
+  // CockroachDB serves other protocols on the same port well before that of PostgreSQL.
+  const isSureToAnswer = named !== undefined && protocolOf(guess?.database) === named.names[0];
+  return !isSureToAnswer && isServing(endpoint, signal);
 }
 
 /**
@@ -135,17 +161,14 @@ function withoutClient({ guess, named }: Inspection): string | undefined {
 
 function refusalOf(node: Node, answer: string, inspection: Inspection): Error {
   const name = withoutClient(inspection);
-  const help =
-    name === undefined
-      ? HELP
-      : `It looks like ${name}, which needs a client file. Run faultline init compose, and add --client client.mjs.`;
+  const help = name === undefined ? HELP : needsClientFile(name);
   const other = inspection.guess === undefined ? '' : '\n  To test another service, name it with --service.';
   return usageError(`${labelOf(node)} ${answer}`, help + other);
 }
 
 /** Finds out whether the settings could not be read because the guessed nodes are several clusters. */
 async function splitOf(database: KnownDatabase, inspection: Inspection): Promise<WrongGuess | undefined> {
-  const { cluster, guess, signal } = inspection;
+  const { cluster, guess, named, signal } = inspection;
   if (guess === undefined || guess.parts.length < 2 || signal.aborted) return undefined;
   // That job may have been meant to join them.
   if ((await cluster.jobs?.())?.failure !== undefined) return undefined;
@@ -153,7 +176,7 @@ async function splitOf(database: KnownDatabase, inspection: Inspection): Promise
   const clusters = await splitIntoClusters(guess.parts, (services) => {
     const nodes = cluster.nodes.filter((node) => services.includes(serviceOf(node)));
     const inTime = within(SUBSET_MS, signal);
-    return heeding(inTime, database.inspect(nodes, inTime)).then(
+    return heeding(inTime, database.inspect(nodes, inTime, named !== undefined)).then(
       () => true,
       () => false,
     );

@@ -2,9 +2,10 @@ import { labelOf, type DatabaseFacts, type Node } from '../../../src/index.js';
 import { plural, SeparateServers } from '../../../src/internal.js';
 import { isContainer, refusal, unrelated } from '../../deployed.js';
 import { CLUSTER_POWER_RISK, powerRisk } from '../power.js';
+import { introduction } from './compatible.js';
 import { requireRoom } from './eviction.js';
 import { ask, configOf, look, modeOf, type Seen } from './servers.js';
-import { persistenceOf, portsOf, productOf, risksOf, syncsWrites, type Settings } from './settings.js';
+import { persistenceOf, portsOf, productSetting, risksOf, syncsWrites, type Settings } from './settings.js';
 import { hasSlots, replaceable, SLOTS, viewsAt, type Member, type View } from './slots.js';
 
 const DEFAULT_TIMEOUT_MS = 15_000;
@@ -32,7 +33,9 @@ export async function inspectCluster(seen: readonly Seen[], signal: AbortSignal)
   const [risk] = configs.flatMap((config) => powerRisk(config) ?? []);
   const timeouts = await Promise.all(nodes.map((node) => timeoutAt(node, signal)));
   const timeoutMs = Math.max(...timeouts.map((ms) => ms ?? DEFAULT_TIMEOUT_MS));
+  const { info } = seen[0] as Seen;
   const settings: Settings = {
+    ...productSetting(info),
     ports: portsOf(seen),
     sentinels: [],
     cluster: { timeoutMs, replicas: replicasAmong(members) },
@@ -42,11 +45,10 @@ export async function inspectCluster(seen: readonly Seen[], signal: AbortSignal)
     survivesPower: risk ?? CLUSTER_POWER_RISK,
   };
 
-  const { info } = seen[0] as Seen;
   const failoverText = `a failover (${timeouts.includes(undefined) ? 'presumably ' : ''}after ${timeoutMs / 1000} s)`;
   const risks = risksOf(info, configs, failover ? failoverText : undefined);
-  const shape = `${productOf(info)}, ${shapeOf(members, failover)}`;
-  return { summary: `${shape}: ${risks}. A run tests one shard, which its seed picks.`, settings };
+  const intro = introduction(info, shapeOf(members, failover), risks);
+  return { summary: `${intro} A run tests one shard, which its seed picks.`, settings };
 }
 
 function hasNoRole(member: Member): boolean {

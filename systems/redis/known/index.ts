@@ -2,6 +2,8 @@ import type { DeployedSystem } from '../../../src/index.js';
 import { EVENTUAL } from '../../../src/internal.js';
 import { builtIn, firstBytes, namespaceOf, PINGS, storedSurvival } from '../../deployed.js';
 import type { Advice } from '../../shared/advice.js';
+import { unknownSurvival, untestedAdvice } from '../../shared/compatible.js';
+import { DAMAGE } from '../../shared/databases.js';
 import { redisSystem } from '../index.js';
 import { ZERO_TAIL_ADVICE } from '../power.js';
 import { clusterAdvice, diskAdvice, failoverAdvice, promiseFor } from '../promises.js';
@@ -17,6 +19,8 @@ const SENTINEL_RECOVERY_MS = 60_000;
 const ELECTION_MS = 2000;
 /** The time in which a member of a cluster rejoins it and copies its primary's data. */
 const REJOIN_MS = 30_000;
+/** The faults that stop a server. Several compatible products keep their data only in memory. */
+const STOPPING = ['kill', 'terminate', 'memory', 'disk', 'power'];
 const NO_REPLICA = 'reads: all at the primary, because no replica is among the nodes. Add the replicas to test them.';
 
 export const knownRedis = builtIn(redisSystem, {
@@ -39,8 +43,21 @@ export const knownRedis = builtIn(redisSystem, {
       await firstBytes(endpoint, PINGS, signal),
     ),
   inspect,
-  system: ({ settings }) => deployed(settingsSchema.parse(settings)),
+  system: ({ settings }) => systemOf(settingsSchema.parse(settings)),
 });
+
+function systemOf(settings: Settings): DeployedSystem {
+  const { compatible } = settings;
+  if (compatible === undefined) return deployed(settings);
+  const system = deployed({ ...settings, survivesPower: undefined });
+  return {
+    ...system,
+    advice: () => untestedAdvice(compatible),
+    durable: true,
+    unbearable: DAMAGE,
+    onlyIfNamed: { ...system.onlyIfNamed, ...unknownSurvival(compatible, STOPPING) },
+  };
+}
 
 function deployed(settings: Settings): DeployedSystem {
   const { ports, group, cluster, failover, appendOnly } = settings;

@@ -4,15 +4,18 @@ import { CHOOSE_NODES, isContainer, refusal, unrelated, variable } from '../../d
 import { FAILOVER_LOSS, powerRisk, type Persistence } from '../power.js';
 import { listIn } from '../resp.js';
 import { pairsIn } from '../status.js';
+import { inspectActiveReplicas, isActiveReplica } from './active-replicas.js';
 import { inspectCluster } from './cluster.js';
+import { introduction } from './compatible.js';
 import { requireRoom } from './eviction.js';
 import { addressIn, ask, behind, look, modeOf, type Fields, type Seen } from './servers.js';
-import { persistenceOf, portsOf, productOf, risksOf, syncsWrites, type Settings } from './settings.js';
+import { persistenceOf, portsOf, productSetting, risksOf, syncsWrites, type Settings } from './settings.js';
 
-export async function inspect(nodes: readonly Node[], signal: AbortSignal): Promise<DatabaseFacts> {
+export async function inspect(nodes: readonly Node[], signal: AbortSignal, isNamed = false): Promise<DatabaseFacts> {
   const seen = await look(nodes, signal);
   const distinct = new Set(seen.map(({ node, info }) => info.get('run_id') ?? node));
   if (distinct.size < seen.length) throw unrelated(nodes, 'two addresses lead to the same server');
+  if (seen.some(isActiveReplica)) return inspectActiveReplicas(seen, isNamed);
   const isCluster = seen.some((server) => modeOf(server) === 'cluster');
   return isCluster ? inspectCluster(seen, signal) : inspectReplicated(seen, signal);
 }
@@ -33,6 +36,7 @@ async function inspectReplicated(seen: readonly Seen[], signal: AbortSignal): Pr
   const [risk] = configs.flatMap((config) => powerRisk(config) ?? []);
   const failoverRisk = `${FAILOVER_LOSS}; only a primary without Sentinel keeps them all`;
   const settings: Settings = {
+    ...productSetting(primary.info),
     ports: portsOf(listed),
     sentinels: sentinels.map(({ name }) => name),
     failover: sentinelCount > 0,
@@ -126,12 +130,12 @@ function summaryOf(
 ): string {
   const replicas = Math.max(servers - 1, Number(info.get('connected_slaves') ?? 0));
   const shape = [
-    productOf(info),
     replicas === 0 ? '1 server' : `1 primary, ${plural(replicas, 'asynchronous replica')}`,
     ...(sentinels === 0 ? [] : [`${plural(sentinels, 'sentinel')}${group === undefined ? ' (not under test)' : ''}`]),
   ];
   const failover = `a failover${group === undefined ? '' : ` (after ${group.downAfterMs / 1000} s)`}`;
   const promise = risksOf(info, configs, sentinels === 0 ? undefined : failover);
   const others = servers > 1 ? ', except with --promise eventual' : '';
-  return `${shape.join(', ')}: ${promise}.${replicas === 0 ? '' : ` Clients use only the primary${others}.`}`;
+  const intro = introduction(info, shape.join(', '), promise);
+  return replicas === 0 ? intro : `${intro} Clients use only the primary${others}.`;
 }

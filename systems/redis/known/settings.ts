@@ -1,5 +1,7 @@
 import { z } from 'zod';
+import { compatibleSchema } from '../../shared/compatible.js';
 import { PERSISTENCE_SETTINGS, unsyncedBy, type Persistence } from '../power.js';
+import { compatibleOf } from './compatible.js';
 import { evictedBy } from './eviction.js';
 import { configOf, type Fields, type Seen } from './servers.js';
 
@@ -17,6 +19,10 @@ export const settingsSchema = z.object({
   /** Whether every write is synced before it is acknowledged. */
   syncsWrites: z.boolean().optional(),
   survivesPower: z.unknown().optional(),
+  /** Set if the servers only speak the protocol. The three fields above then mean nothing. */
+  compatible: compatibleSchema.optional(),
+  /** The node that gets all writes, if several would accept them. */
+  writer: z.string().optional(),
 });
 
 export type Settings = z.infer<typeof settingsSchema>;
@@ -34,9 +40,10 @@ export function syncsWrites(configs: readonly Persistence[]): boolean {
   return configs.every((config) => config.get('appendonly') === 'yes' && unsyncedBy(config) === undefined);
 }
 
-export function productOf(info: Fields): string {
-  const valkey = info.get('valkey_version');
-  return valkey === undefined ? `Redis ${info.get('redis_version')}` : `Valkey ${valkey}`;
+/** The setting for a server that only speaks the protocol. */
+export function productSetting(info: Fields): Pick<Settings, 'compatible'> {
+  const compatible = compatibleOf(info);
+  return compatible === undefined ? {} : { compatible };
 }
 
 /** Says what can lose writes. `failover` describes the failover, if there can be one. */

@@ -1,6 +1,7 @@
 import { labelOf, type Node } from '../../../src/index.js';
 import { listIn, type Reply } from '../resp.js';
-import { pairsIn, type Belief } from '../status.js';
+import { acceptsWrites, pairsIn, type Belief } from '../status.js';
+import { requireLinked } from './active-replicas.js';
 import { primaryOf } from './inspect.js';
 import { addressIn, ask, behind, look, type Fields } from './servers.js';
 import type { Settings } from './settings.js';
@@ -42,7 +43,7 @@ export class Topology {
   /** Returns the first server that claims to be the primary. */
   claimant(signal: AbortSignal): Promise<Node | undefined> {
     const claims = this.servers.map(async (node) => {
-      if (await isPrimary(node, signal)) return node;
+      if (await this.#isPrimary(node, signal)) return node;
       throw new Error('not the primary');
     });
     return Promise.any(claims).catch(() => undefined);
@@ -53,7 +54,7 @@ export class Topology {
     const beliefOf = async (node: Node): Promise<Belief | undefined> =>
       this.beliefIn(await ask(node, this.askMaster, signal).catch(() => undefined), node);
     const [claims, beliefs] = await Promise.all([
-      Promise.all(this.servers.map((node) => isPrimary(node, signal))),
+      Promise.all(this.servers.map((node) => this.#isPrimary(node, signal))),
       Promise.all(this.sentinels.map(beliefOf)),
     ]);
     const chosen = beliefs.flatMap((belief) => belief ?? []).sort((a, b) => b.epoch - a.epoch)[0]?.master;
@@ -64,6 +65,7 @@ export class Topology {
   /** Rejects until all replicas follow one primary, and every sentinel knows them and the other sentinels. */
   async complete(signal: AbortSignal): Promise<void> {
     const servers = await look(this.servers.length > 0 ? this.servers : await this.primaries(signal), signal);
+    if (this.#settings.writer !== undefined) return requireLinked(servers);
     const { node, info } = primaryOf(servers);
     const expected = { replicas: Number(info.get('connected_slaves')), sentinels: this.sentinels.length - 1 };
     for (const sentinel of this.sentinels) {
@@ -78,10 +80,11 @@ export class Topology {
       }
     }
   }
-}
 
-async function isPrimary(node: Node, signal: AbortSignal): Promise<boolean> {
-  return listIn(await ask(node, ['ROLE'], signal).catch(() => null))[0] === 'master';
+  async #isPrimary(node: Node, signal: AbortSignal): Promise<boolean> {
+    const { writer = node.name } = this.#settings;
+    return node.name === writer && acceptsWrites(await ask(node, ['ROLE'], signal).catch(() => null));
+  }
 }
 
 /** Whether a sentinel reaches this replica or peer. Valkey keeps `master_down` on its peers after a failover. */
