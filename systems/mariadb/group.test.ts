@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { isUsageError } from '../../src/index.js';
+import { Failed } from '../../src/internal.js';
 import type { Sql } from '../sql/session.js';
-import { leadsGroup, membershipOf, viewOf } from './group.js';
+import { leadsGroup, membershipOf, viewOf, withOnlineReads } from './group.js';
 import { topology, type MysqlServer } from './known.js';
 
 /** The rows of replication_group_members as `a:ONLINE b:ERROR`, or the code of an error. */
@@ -94,4 +95,17 @@ describe('a replication group', () => {
   ])('is led by a writable server that sees %s: %s', async (view, leads) => {
     expect(await leadsGroup(serverWith('a', view))).toBe(leads);
   });
+});
+
+it.each([
+  [true, ['ONLINE', 'ONLINE'], 7],
+  [true, ['OFFLINE', 'ONLINE'], 'not-online'],
+  [true, ['ONLINE', 'ERROR'], 'not-online'],
+  [false, ['OFFLINE', 'OFFLINE'], 7],
+])('an operation that only reads (%s), between the states %j, ends with %s', async (onlyReads, states, expected) => {
+  const { perform } = withOnlineReads({ name: 't', create: [], drop: '', perform: async () => 7 });
+  const remaining = [...states];
+  const sql = async () => ({ rows: [{ state: remaining.shift() }], matched: 0 });
+  const result = perform(sql, { f: 'read', value: null }, () => expect.fail(), onlyReads);
+  expect(await result.catch((error: unknown) => error instanceof Failed && error.error.code)).toBe(expected);
 });

@@ -1,3 +1,5 @@
+import { failed } from '../../src/index.js';
+import type { Table } from '../sql/client.js';
 import { codeOf, type Sql } from '../sql/session.js';
 import { mysqlDialect, show } from './dialect.js';
 
@@ -13,6 +15,7 @@ export interface Membership {
 }
 
 const MEMBERS = 'SELECT MEMBER_ID AS id, MEMBER_STATE AS state FROM performance_schema.replication_group_members';
+const OWN_STATE = `${MEMBERS} WHERE MEMBER_ID = @@server_uuid`;
 const VIEW =
   'SELECT VIEW_ID AS id FROM performance_schema.replication_group_member_stats WHERE MEMBER_ID = @@server_uuid';
 
@@ -45,6 +48,27 @@ export async function leadsGroup(sql: Sql): Promise<boolean> {
   if (state === undefined) return true;
   const states = Object.values(members);
   return state === 'ONLINE' && 2 * states.filter((each) => each !== 'UNREACHABLE').length > states.length;
+}
+
+/**
+ * Lets a read count only if its node is online before and after it, as a router would. A member that is starting or
+ * rejoining ignores group_replication_consistency, and answers from old data.
+ */
+export function withOnlineReads(table: Table): Table {
+  return {
+    ...table,
+    perform: async (sql, call, transaction, onlyReads) => {
+      if (onlyReads) await requireOnline(sql);
+      const result = await table.perform(sql, call, transaction, onlyReads);
+      if (onlyReads) await requireOnline(sql);
+      return result;
+    },
+  };
+}
+
+async function requireOnline(sql: Sql): Promise<void> {
+  const state = (await sql(OWN_STATE)).rows[0]?.['state'];
+  if (state !== 'ONLINE') throw failed('not-online', 'the server is not an online member of its group');
 }
 
 /** Counts the changes of the group that a server knows. An expelled primary may not learn of its own for some time. */

@@ -8,7 +8,7 @@ import type { Labeled, Server, Topology } from '../sql/server.js';
 import type { Account, Sql } from '../sql/session.js';
 import { readsWait, updatesLag, weakestWaiting, type Waiting } from '../sql/waiting.js';
 import { defaultLevel, mysqlDialect, mysqlTable, mysqlTransactions, show, sourcesOf, WORKLOADS } from './dialect.js';
-import { leadsGroup, membershipOf, viewOf, whyIncomplete, type Membership } from './group.js';
+import { leadsGroup, membershipOf, viewOf, whyIncomplete, withOnlineReads, type Membership } from './group.js';
 import { mariadbSystem } from './index.js';
 import { DURABILITY, risksOf } from './power.js';
 import { MYSQL_PROTOCOL } from './protocol.js';
@@ -50,10 +50,14 @@ export const MYSQL: SqlDatabase<MysqlServer> = {
   accounts,
   describe,
   topology,
-  table: (name, { isolation, flushesReads }, { workload }, { hasDatabase }) =>
-    isolation === undefined
-      ? mysqlTable(name, workload, { hasDatabase, flushesReads })
-      : mysqlTransactions(name, { workload, isolation, flushesReads }, hasDatabase),
+  table: (name, { isolation, flushesReads }, { workload }, { hasDatabase, transactions }) => {
+    const table =
+      isolation === undefined
+        ? mysqlTable(name, workload, { hasDatabase, flushesReads })
+        : mysqlTransactions(name, { workload, isolation, flushesReads }, hasDatabase);
+    const isWaitingGroup = transactions?.groupConsistency !== undefined && readsWait(transactions);
+    return isWaitingGroup ? withOnlineReads(table) : table;
+  },
 };
 
 export const knownMariadb = builtIn(mariadbSystem, {
@@ -117,7 +121,6 @@ async function describe(sql: Sql): Promise<MysqlServer> {
   const replicationGroup = settings.group_replication_group_name || undefined;
   const group = usesGalera ? status.wsrep_cluster_state_uuid : replicationGroup;
   const membership = await membershipOf(sql);
-  const isInGroup = membership !== undefined && membership.state !== 'OFFLINE';
   return {
     product,
     isolation: isolationOption.parse(await defaultLevel(sql)),
@@ -134,7 +137,8 @@ async function describe(sql: Sql): Promise<MysqlServer> {
     membership,
     syncWait: usesGalera ? Number(settings.wsrep_sync_wait) : undefined,
     dirtyReads: usesGalera && settings.wsrep_dirty_reads === 'ON',
-    groupConsistency: isInGroup ? settings.group_replication_consistency : undefined,
+    // The setting binds only members that are online, so it promises nothing if the account cannot tell.
+    groupConsistency: membership?.state === 'ONLINE' ? settings.group_replication_consistency : undefined,
   };
 }
 
