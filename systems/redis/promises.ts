@@ -28,7 +28,8 @@ export function clusterAdvice(appendOnly: boolean, syncsWrites: boolean): Advice
   return forKinds(
     TAKEN_BACK,
     'Redis Cluster acknowledges a write before a replica has it, so a failover can lose it. A shorter ' +
-      `cluster-node-timeout makes the loss smaller. To prevent it, give up automatic failover: set ${andList(missing)}.`,
+      'cluster-node-timeout makes the loss smaller. To prevent it, give up automatic failover: ' +
+      `set ${andList(missing)}.`,
   );
 }
 

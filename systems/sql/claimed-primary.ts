@@ -19,7 +19,7 @@ export class ClaimedPrimary {
     this.#isMissing = false;
   }
 
-  /** A client has asked these nodes in vain since `sinceNs`. That says nothing if another has been answered meanwhile. */
+  /** A client has asked these nodes in vain since `sinceNs`. It does not count if another client got through. */
   miss(nodes: readonly Node[], sinceNs: number): void {
     const leading = this.#leading;
     if (leading !== undefined && nodes.includes(leading.node) && leading.timeNs <= sinceNs) this.#isMissing = true;
