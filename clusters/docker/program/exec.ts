@@ -1,4 +1,4 @@
-import { PassThrough, type Readable } from 'node:stream';
+import { PassThrough, type Duplex, type Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { FaultlineError, type ExecResult } from '../../../src/index.js';
 import { orTimeout } from '../../shared/async.js';
@@ -56,14 +56,11 @@ export async function runOnce(
         AttachStderr: true,
       }),
     );
-    const stream = await withDeadline(
-      'attaching to the container',
-      container.attach({ stream: true, stdin: input !== undefined, stdout: true, stderr: true, hijack: true }),
-    );
+    const stream = await withDeadline('attaching to the container', attach(container, input !== undefined));
     const output = gather(docker.modem, stream);
     await withDeadline('starting the container', container.start());
     if (input !== undefined) stream.end(input);
-    const { stdout, stderr } = await until(output, timeoutMs, argv, () => (stream as unknown as Readable).destroy());
+    const { stdout, stderr } = await until(output, timeoutMs, argv, () => stream.destroy());
     const { StatusCode } = (await withDeadline('waiting for the container', container.wait())) as {
       readonly StatusCode: number;
     };
@@ -74,6 +71,27 @@ export async function runOnce(
   } finally {
     if (container !== undefined) await removeContainer(container);
   }
+}
+
+/**
+ * Attaches to a container's output, and to its input if `stdin` is set. The request must have no body: the engine does
+ * not read it, so it can end up in the container's input. dockerode's own `attach` sends its options as a body.
+ */
+export function attach(container: Docker.Container, stdin: boolean): Promise<Duplex> {
+  const request = {
+    method: 'POST',
+    path: `/containers/${container.id}/attach?`,
+    options: { stream: true, stdin, stdout: true, stderr: true },
+    file: Buffer.alloc(0),
+    hijack: true,
+    isStream: true,
+    openStdin: stdin,
+    statusCodes: { 200: true, 404: 'no such container', 500: 'server error' },
+  };
+  const modem = container.modem as Docker['modem'];
+  return new Promise((resolve, reject) => {
+    modem.dial(request, (error, stream) => (error === null ? resolve(stream as Duplex) : reject(error)));
+  });
 }
 
 function execFailure(program: string, cause: unknown): FaultlineError {
@@ -136,10 +154,7 @@ export async function startAttached(
   what: string,
   onError: (said: string) => void,
 ): Promise<{ readonly input: NodeJS.ReadWriteStream; readonly output: Readable }> {
-  const input = await withDeadline(
-    `${what}: attaching`,
-    container.attach({ stream: true, hijack: true, stdin: true, stdout: true, stderr: true }),
-  );
+  const input = await withDeadline(`${what}: attaching`, attach(container, true));
   const output = new PassThrough();
   const errors = new PassThrough();
   docker.modem.demuxStream(input, output, errors);

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { remoteFiles } from '../disks/remote-files.js';
 import { AGENT_REQUESTS, type AgentClient } from './agent-requests.js';
 import { connectHelper } from './helper-client.js';
-import { dispatcher, Intake } from './requests.js';
+import { dispatcher } from './requests.js';
 
 describe('the helper client', () => {
   let [input, output, events]: [PassThrough, PassThrough, unknown[]] = [new PassThrough(), new PassThrough(), []];
@@ -22,7 +22,6 @@ describe('the helper client', () => {
     });
   });
   afterEach(() => client[Symbol.asyncDispose]());
-  beforeEach(() => expect(String(input.read())).toBe('\n'));
 
   const request = (): Promise<Record<string, unknown>> =>
     new Promise((resolve) =>
@@ -91,27 +90,6 @@ describe('the helper client', () => {
     output.end();
     await expect(client.stats()).rejects.toMatchObject({ code: 'agent-gone' });
     expect(gone).toEqual([]);
-  });
-});
-
-describe("the agent's intake", () => {
-  const taken = (...lines: readonly string[]): readonly string[] => {
-    const intake = new Intake();
-    return lines.filter((line) => intake.takes(line));
-  };
-
-  test('skips input before the first request', () => {
-    const body = '{"stream":true,"hijack":true,"stdin":true,"stdout":true,"stderr":true}';
-    expect(taken(body, '', '{"id":1,"op":"ping"}')).toEqual(['{"id":1,"op":"ping"}']);
-    expect(taken('null', '{"stream":tr', '{"id":1,"op":"ping"}')).toEqual(['{"id":1,"op":"ping"}']);
-  });
-
-  test('accepts every later line, so that errors are reported', () => {
-    expect(taken('{"id":1,"op":"ping"}', '', 'nonsense', '{"op":"ping"}')).toEqual([
-      '{"id":1,"op":"ping"}',
-      'nonsense',
-      '{"op":"ping"}',
-    ]);
   });
 });
 

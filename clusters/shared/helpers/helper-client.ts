@@ -72,8 +72,6 @@ class Connection {
     lines.on('line', (line) => this.#hear(line));
     lines.on('close', () => this.#end('its connection was closed'));
     options.input.on('error', (error: Error) => this.#end(error.message));
-    // Separates the first request from anything that a proxy put before it; see Intake.
-    options.input.write('\n');
     const ping = (): void => void this.ask('ping', {}, PING.ping.timeoutMs).catch(() => undefined);
     this.#heartbeat = setInterval(ping, HEARTBEAT_MS).unref();
   }

@@ -76,10 +76,9 @@ export function dispatcher<Table extends RequestTable>(table: Table, handlers: H
 
 /** Answers the requests that arrive on standard input. Returns its lines, for the caller to notice their end. */
 export function serveStandardInput(perform: Dispatcher, describe: (error: unknown) => Failure): Interface {
-  const intake = new Intake();
   process.stdout.on('error', () => undefined);
   return createInterface({ input: process.stdin }).on('line', (line) => {
-    if (intake.takes(line)) void replyTo(line, perform, describe).then((reply) => process.stdout.write(`${reply}\n`));
+    void replyTo(line, perform, describe).then((reply) => process.stdout.write(`${reply}\n`));
   });
 }
 
@@ -102,20 +101,4 @@ export async function replyTo(
 /** The JSON object on a line, or undefined if the line holds anything else. */
 export function parseMessage(line: string): Message | undefined {
   return line.trimStart().startsWith('{') ? tryOr(() => JSON.parse(line) as Message, undefined) : undefined;
-}
-
-/**
- * Skips an agent's input until the first request. If a proxy forwards the headers of the attach call before its body,
- * that body (an options object) ends up in the input. The client sends an empty line first to separate it. After the
- * first request every line counts, and malformed ones get an error reply.
- */
-export class Intake {
-  #begun = false;
-
-  /** Whether a line needs a reply. */
-  takes(line: string): boolean {
-    if (line.trim() === '') return false;
-    this.#begun ||= typeof parseMessage(line)?.id === 'number';
-    return this.#begun;
-  }
 }
