@@ -2,6 +2,8 @@ import type Docker from 'dockerode';
 import type { Peer } from '../shared/helpers/agent-requests.js';
 import { statusOf, withDeadline } from './deadline.js';
 
+const TCP_PORTS = /^(\d{1,5})(?:-(\d{1,5}))?(?:\/tcp)?$/i;
+
 /** The output of `docker inspect`. It contains passwords, so it is never stored. */
 export type Inspected = Docker.ContainerInspectInfo;
 
@@ -39,9 +41,13 @@ export function refersTo(mode: string | undefined, owner: Inspected): boolean {
   return target !== undefined && (target === nameOf(owner) || (target.length >= 12 && owner.Id.startsWith(target)));
 }
 
-/** The TCP ports among the keys of an object such as `{ '80/tcp': {} }`. */
-export function tcpPorts(ports: unknown): number[] {
-  return Object.keys(ports ?? {}).flatMap((key) => (key.endsWith('/tcp') ? [Number.parseInt(key, 10)] : []));
+/** The TCP ports among entries such as `80`, `80/tcp`, `53/udp` and `7000-7002`. An engine stores them as given. */
+export function tcpPorts(entries: readonly string[]): number[] {
+  return entries.flatMap((entry) => {
+    const [, first, last = first] = TCP_PORTS.exec(entry) ?? [];
+    if (first === undefined) return [];
+    return Array.from({ length: Number(last) - Number(first) + 1 }, (_, i) => Number(first) + i);
+  });
 }
 
 /** The time that the health check of a container or image allows for a start. A setting of 0 means the default. */

@@ -105,7 +105,7 @@ function isEndedJob({ Config, HostConfig, State }: Inspected, project: readonly 
   const program = Config.Cmd?.[0] ?? 'sh';
   const isTwin = (other: Inspected): boolean =>
     other.State.Running && other.Config.Image === Config.Image && other.Config.Cmd?.[0] === program;
-  const publishesPort = tcpPorts(HostConfig.PortBindings).length > 0;
+  const publishesPort = portsIn(HostConfig.PortBindings).length > 0;
   const alwaysRestarts = ['always', 'unless-stopped'].includes(HostConfig.RestartPolicy?.Name ?? '');
   const hasRunningTwin = !SHELL_OR_SCRIPT.test(program) && project.some(isTwin);
   const isServer = publishesPort || alwaysRestarts || hasRunningTwin || State.Health !== undefined;
@@ -126,10 +126,15 @@ function factsOf(info: Inspected, replicas: readonly Inspected[], project: reado
     argv: argvOf(info),
     env: environmentOf(info),
     hasVolume: Mounts.some(({ RW, Type }) => RW && Type !== 'tmpfs'),
-    published: tcpPorts(HostConfig.PortBindings),
-    exposed: tcpPorts(Config.ExposedPorts),
+    published: portsIn(HostConfig.PortBindings),
+    exposed: portsIn(Config.ExposedPorts),
     hasHealthCheck: State.Health !== undefined,
     isJob: replicas.every((replica) => isEndedJob(replica, project)),
     sharesNetwork: HostConfig.NetworkMode?.startsWith('container:') === true,
   };
+}
+
+/** The TCP ports among the keys of an object such as `{ '80/tcp': {} }`. */
+function portsIn(ports: unknown): number[] {
+  return tcpPorts(Object.keys(ports ?? {}));
 }

@@ -46,6 +46,23 @@ const sidecar = (more = {}) =>
   });
 const publishing = (HostIp: string) => ({ NetworkSettings: { Ports: { '6379/tcp': [{ HostIp, HostPort: '7000' }] } } });
 
+test.each([
+  [['8333'], 8333, []],
+  [['8333/tcp', '8333'], 8333, []],
+  [['53/udp', '132/sctp', '8333/TCP'], 8333, []],
+  [['7000-7002'], 7000, [7001, 7002]],
+  [['7000-7001/tcp', '6000-6009/udp'], 7000, [7001]],
+])('a container that exposes %j serves on port %i', (entries, port, peerPorts) => {
+  const ExposedPorts = Object.fromEntries(entries.map((entry) => [entry, {}]));
+  const { targets } = shop(container('store-1', { Config: { Image: 'store', ExposedPorts } }));
+  expect(targets).toMatchObject([{ port, peerPorts }]);
+});
+
+test('a container that exposes only UDP has no port for clients', () => {
+  const store = container('store-1', { Config: { Image: 'store', ExposedPorts: { '8333/udp': {} } } });
+  expect(() => shop(store)).toThrow('store neither publishes nor exposes a port');
+});
+
 test('the nodes are the replicas, without jobs, proxies, one-off containers or other projects', () => {
   const { targets } = shop(
     container('db-10'),

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join, posix } from 'node:path';
+import { tcpPorts } from '../../inspect.js';
 import { hasOwnNetwork, replicasOf, unescaped, type Mount, type Project, type Service } from '../read/project.js';
 
 /** A service, as a compose file or its running containers describe it. */
@@ -54,10 +55,8 @@ export function factsOf(project: Project, name: string): ServiceFacts {
     argv,
     env: Object.fromEntries(Object.entries(environment).map(([key, value]) => [key, unescaped(value ?? '')])),
     hasVolume: image.volumes.length > 0 || volumes.some((mount) => mayHoldData(project, mount)),
-    published: ports.filter(({ protocol }) => protocol !== 'udp').map(({ target }) => target),
-    exposed: [...expose, ...image.exposed]
-      .filter((port) => !port.endsWith('/udp'))
-      .map((port) => Number.parseInt(port, 10)),
+    published: ports.filter(({ protocol = 'tcp' }) => protocol === 'tcp').map(({ target }) => target),
+    exposed: tcpPorts([...expose, ...image.exposed]),
     hasHealthCheck: healthMs(service) > 0,
     isJob: Object.values(project.file.services).some(
       ({ depends_on }) => depends_on?.[name]?.condition === 'service_completed_successfully',
