@@ -2,6 +2,7 @@ import { createReadStream } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type Docker from 'dockerode';
 import { FaultlineError, messageOf, within } from '../../../src/index.js';
 import { reasonOf, withDeadline } from '../deadline.js';
 import { buildImage, followTransfer } from './build.js';
@@ -18,7 +19,15 @@ import {
   PLAIN_LABEL,
   type BaseRecipe,
 } from './recipe.js';
-import { imageId, mayPull, tagImage, throwIfInterrupted, type ImageMode, type ImageRequest } from './request.js';
+import {
+  imageId,
+  mayPull,
+  tagImage,
+  tagsOf,
+  throwIfInterrupted,
+  type ImageMode,
+  type ImageRequest,
+} from './request.js';
 
 const PULL_MS = 10 * 60_000;
 const IMPORT_MS = 5 * 60_000;
@@ -56,13 +65,20 @@ export async function richerBases(
   recipes: readonly BaseRecipe[],
 ): Promise<readonly string[]> {
   const images = await withDeadline('looking for images', docker.listImages({ filters: { label: [PLAIN_LABEL] } }));
-  const found = images.flatMap(({ RepoTags, Labels: labels }) => {
-    const tag = RepoTags?.find((name) => name.startsWith(`${BASE_REPOSITORY}:`));
-    return tag !== undefined && recipes.some((recipe) => recipe.tag !== tag && isAsGood(labels, recipe))
-      ? [{ tag, extra: packagesIn(labels).length }]
-      : [];
+  const found = images.flatMap((image) => {
+    const tag = baseTagOf(image);
+    if (tag === undefined) return [];
+    const isRicher = recipes.some((recipe) => recipe.tag !== tag && isAsGood(image.Labels, recipe));
+    return isRicher ? [{ tag, extra: packagesIn(image.Labels).length }] : [];
   });
   return found.sort((a, b) => a.extra - b.extra || (a.tag < b.tag ? -1 : 1)).map(({ tag }) => tag);
+}
+
+/** The tag under which a base was built, or else the tag of its copy from a registry. */
+function baseTagOf(image: Docker.ImageInfo): string | undefined {
+  const tags = tagsOf(image);
+  const built = tags.find((tag) => tag.startsWith(`${BASE_REPOSITORY}:`));
+  return built ?? tags.find((tag) => tag.includes(`/${BASE_REPOSITORY}:`));
 }
 
 /**

@@ -7,6 +7,9 @@ import { StringDecoder } from 'node:string_decoder';
 const BUILD_MS = 15 * 60_000;
 
 const ESCAPE = String.fromCharCode(27);
+/** Docker prints `Step 1/5 : FROM x` and ` ---> ID`. Podman prints `STEP 1/5: FROM x` and `--> ID`. */
+const STEP = /^(step \d+\/\d+) ?: ([^\n]*)/i;
+const LAYER = /^ ?-?--> ([0-9a-f]{12,})\s*$/;
 
 /** One progress message of a build, pull or import. */
 export interface EngineItem {
@@ -100,9 +103,9 @@ export async function followBuild(
       );
     }
     id = item.aux?.ID ?? id;
-    const made = /^ ---> ([0-9a-f]{12,})\s*$/.exec(item.stream ?? '')?.[1];
+    const made = LAYER.exec(item.stream ?? '')?.[1];
     if (made !== undefined) layer(made);
-    const started = item.stream === undefined ? null : /^(Step \d+\/\d+) : ([^\n]*)/.exec(item.stream);
+    const started = STEP.exec(item.stream ?? '');
     if (started !== null) {
       step = `"${started[1]} : ${started[2]}"`;
       output = '';

@@ -149,6 +149,16 @@ describe('engine output', () => {
       message: 'The build of t failed at "Step 2/2 : RUN y": code: 1\n\none\ntwo',
     });
     expect([steps, layers]).toEqual([['step 1/2: FROM x', 'step 2/2: RUN y'], ['0123456789ab']]);
+    const ofPodman = [{ stream: 'STEP 1/2: FROM x\n' }, { stream: '--> ba9876543210\n' }, { error: 'no' }];
+    await expect(
+      followBuild(
+        't',
+        said(ofPodman),
+        () => undefined,
+        (id) => layers.push(id),
+      ),
+    ).rejects.toThrow('failed at "STEP 1/2 : FROM x"');
+    expect(layers.at(-1)).toBe('ba9876543210');
     await expect(followBuild('t', said([]), () => undefined)).rejects.toMatchObject({ code: 'image-build' });
     expect(await followBuild('t', said([{ aux: { ID: 'sha256:1' } }]), () => undefined)).toBe('sha256:1');
   });
@@ -167,6 +177,20 @@ describe('a base with the packages of other systems', () => {
     expect(await richerBases(docker, [offlineBase('amd64', 'x', ['a'])])).toEqual([images[1]?.tag, images[0]?.tag]);
     expect(await richerBases(docker, [offlineBase('amd64', 'x')])).toHaveLength(4);
     expect(await richerBases(docker, [onlineBase('amd64')])).toEqual([]);
+  });
+
+  const { tag, labels } = offlineBase('amd64', 'x', ['a']);
+
+  it.each([
+    [[`localhost/${tag}`], [tag]],
+    [[`docker.io/${tag}`], [tag]],
+    [[`registry.test:5000/team/${tag}`], [`registry.test:5000/team/${tag}`]],
+    [[`registry.test/${tag}`, `localhost/${tag}`], [tag]],
+    [[`my-${tag}`, 'localhost/shop:1'], []],
+  ])('with the tags %j is found as %j', async (RepoTags, found) => {
+    const docker = { listImages: async () => [{ RepoTags, Labels: labels }] };
+    const plain = offlineBase('amd64', 'x');
+    expect(await richerBases(docker as unknown as ImageRequest['engine']['docker'], [plain])).toEqual(found);
   });
 });
 

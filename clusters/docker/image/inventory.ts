@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { reasonOf, statusOf } from '../deadline.js';
 import { BASE_REPOSITORY, IMAGE_LABEL, NODE_REPOSITORY } from './recipe.js';
-import { imageId } from './request.js';
+import { imageId, tagsOf } from './request.js';
 
 const OUR_TAG = new RegExp(`^(${BASE_REPOSITORY}|${NODE_REPOSITORY}):[0-9a-f]{16}$`);
 
@@ -39,10 +39,6 @@ export async function listImages(docker: Docker): Promise<readonly OwnImage[]> {
       if (a.kind === b.kind) return b.createdMs - a.createdMs;
       return a.kind === 'node' ? -1 : 1;
     });
-}
-
-function tagsOf({ RepoTags }: Docker.ImageInfo): readonly string[] {
-  return (RepoTags ?? []).filter((tag) => tag !== '<none>:<none>');
 }
 
 /**

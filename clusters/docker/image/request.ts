@@ -4,6 +4,7 @@ import type { Engine } from '../engine/connect.js';
 
 /** Removing a gigabyte-sized image is slow. */
 const REMOVE_MS = 120_000;
+const IMPLIED_REGISTRY = /^(localhost|docker\.io)\//;
 
 /** `auto` uses the registry if it responds, and otherwise bootstraps Debian locally. */
 export type ImageMode = 'auto' | 'online' | 'offline';
@@ -47,6 +48,12 @@ export async function imageId(docker: Engine['docker'], name: string): Promise<s
   }
 }
 
+/** An image's tags as Docker lists them. Podman also writes out the registry that a name implies. */
+export function tagsOf({ RepoTags }: { readonly RepoTags?: readonly string[] | null | undefined }): string[] {
+  const tags = (RepoTags ?? []).filter((tag) => tag !== '<none>:<none>');
+  return [...new Set(tags.map((tag) => tag.replace(IMPLIED_REGISTRY, '')))];
+}
+
 /**
  * Tags a new image and returns the ID that the tag now refers to. If the tag exists, the new image is removed instead.
  * With `forced`, the new image wins, and the old one is removed unless a container uses it.
@@ -77,8 +84,8 @@ async function removeUnused(docker: Engine['docker'], id: string): Promise<void>
 /** Removes a leftover layer and its parents, unless it is tagged or another image builds on it. */
 export async function removeUntagged(docker: Engine['docker'], id: string): Promise<void> {
   try {
-    if ((await withDeadline('looking for an image', docker.getImage(id).inspect())).RepoTags.length === 0)
-      await removeUnused(docker, id);
+    const image = await withDeadline('looking for an image', docker.getImage(id).inspect());
+    if (tagsOf(image).length === 0) await removeUnused(docker, id);
   } catch (error) {
     if (statusOf(error) !== 404) throw error;
   }
