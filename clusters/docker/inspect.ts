@@ -7,6 +7,8 @@ const TCP_PORTS = /^(\d{1,5})(?:-(\d{1,5}))?(?:\/tcp)?$/i;
 /** The output of `docker inspect`. It contains passwords, so it is never stored. */
 export type Inspected = Docker.ContainerInspectInfo;
 
+type HealthCheck = NonNullable<Inspected['State']['Health']>['Log'][number];
+
 /** Returns undefined if the container does not exist. */
 export async function inspect(docker: Docker, id: string): Promise<Inspected | undefined> {
   return withDeadline('inspecting a container', docker.getContainer(id).inspect()).catch((error: unknown) => {
@@ -27,6 +29,12 @@ export function serviceOf(info: Inspected): string {
 /** The start time of a running or paused container, which tells one start from the next. Undefined if it is down. */
 export function upSince(info: Inspected | undefined): string | undefined {
   return info?.State.Running === true && !info.State.Restarting ? info.State.StartedAt : undefined;
+}
+
+/** The latest run of a container's health check. Podman has no log before the first one. */
+export function lastCheckOf({ State }: Inspected): HealthCheck | undefined {
+  const log: readonly HealthCheck[] | null | undefined = State.Health?.Log;
+  return log?.at(-1);
 }
 
 export function networksOf({ NetworkSettings }: Inspected): NonNullable<Peer['interfaces']> {

@@ -44,6 +44,14 @@ it('counts a pass until the container restarts or the engine has checked it', as
   expect(statusOf({ Health: { Status: 'starting', Log: [{ End: 'later' }] } })).toBe('starting');
 });
 
+it('counts a pass on Podman, which has no log before its first check', async () => {
+  const checks = checksAt();
+  const starting = container({ Health: { Status: 'starting', Log: null } });
+  exitsWith(0);
+  await checks.run(starting, open);
+  expect(checks.amend(starting).State.Health?.Status).toBe('healthy');
+});
+
 it('runs no check before the port is open, or after the verdict of the engine', async () => {
   exitsWith(0);
   await checksAt().run(container(), async () => false);

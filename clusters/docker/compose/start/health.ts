@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { NS_PER_MS, type Clock } from '../../../../src/index.js';
-import type { Inspected } from '../../inspect.js';
+import { lastCheckOf, type Inspected } from '../../inspect.js';
 import { execIn, type ExecRequest } from '../../program/exec.js';
 
 /** The pause between two looks at a node. It doubles whenever the check has failed, because some are expensive. */
@@ -55,8 +55,8 @@ function awaitsCheck({ State }: Inspected): boolean {
 }
 
 /** Changes when the container restarts, or the engine checks it. */
-function stateOf({ Id, State }: Inspected): string {
-  return [Id, State.StartedAt, State.Health?.Log.at(-1)?.End].join(' ');
+function stateOf(info: Inspected): string {
+  return [info.Id, info.State.StartedAt, lastCheckOf(info)?.End].join(' ');
 }
 
 function commandOf({ Config }: Inspected): ExecRequest['argv'] | undefined {

@@ -1,4 +1,4 @@
-import type { Inspected } from '../../inspect.js';
+import { lastCheckOf, type Inspected } from '../../inspect.js';
 
 export const NO_MEMORY = 'ran out of memory, and the kernel killed it';
 const READ_ONLY = /read-only file system|EROFS/i;
@@ -6,11 +6,12 @@ const OFFLINE =
   /unreachable|resol(ve|ution)|no such host|EAI_AGAIN|ENOTFOUND|ENETUNREACH|UnknownHost|bad address|download/i;
 
 /** Why a container is not ready, if it is not. The text completes "it". */
-export function problemOf({ State }: Inspected): string | undefined {
+export function problemOf(info: Inspected): string | undefined {
+  const { State } = info;
   if (State.Error !== '') return `cannot be run (${State.Error})`;
   if (!State.Running || State.Restarting) return State.OOMKilled ? NO_MEMORY : `exited with code ${State.ExitCode}`;
   if (State.Health === undefined || State.Health.Status === 'healthy') return undefined;
-  const said = State.Health.Log.at(-1)?.Output.trim().split('\n').at(-1) ?? '';
+  const said = lastCheckOf(info)?.Output.trim().split('\n').at(-1) ?? '';
   return `fails its health check${said && ` (${said})`}`;
 }
 
