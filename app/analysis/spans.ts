@@ -84,7 +84,7 @@ function untilDown(leader: LeaderSpan, faults: readonly FaultSpan[]): LeaderSpan
 }
 
 /** Whether a fault took a node's program down. */
-function isDown({ harm, note }: FaultSpan, node: string): boolean {
+export function isDown({ harm, note }: FaultSpan, node: string): boolean {
   return note.down?.includes(node) ?? (harm.state === 'killed' && note.targets.includes(node));
 }
 

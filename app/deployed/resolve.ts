@@ -82,7 +82,12 @@ class TargetResolver {
       name:
         folderName(cluster === 'at' ? (database?.name ?? parse(options.client ?? '').name) : layout.name) || cluster,
       deployment,
-      instances: layout.instances.map(({ service, label, hasClients }) => ({ service, label, hasClients })),
+      instances: layout.instances.map(({ service, label, hasClients, tmpfs }) => ({
+        service,
+        label,
+        hasClients,
+        ...defined({ tmpfs }),
+      })),
       ...defined({ startMs: layout.startMs, caveat: layout.caveat, database }),
       ...(unstartedUsers.length > 0 && { unstartedUsers }),
       spared: sparedFaults(cluster, options.nemesis),

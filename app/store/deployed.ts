@@ -21,7 +21,9 @@ export const deployedSchema = z.object({
     internet: z.boolean().exactOptional(),
   }),
   /** What n1, n2 and so on stand for. */
-  instances: z.array(z.object({ service: z.string(), label: z.string(), hasClients: z.boolean() })).readonly(),
+  instances: z
+    .array(z.object({ service: z.string(), label: z.string(), hasClients: z.boolean(), tmpfs: names.exactOptional() }))
+    .readonly(),
   /** The services that use the nodes and are not started, such as the application of a database. */
   unstartedUsers: names.exactOptional(),
   /** The time that the health checks allow for a start, in milliseconds. */

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import type { Peer } from '../shared/helpers/agent-requests.js';
 import { statusOf, withDeadline } from './deadline.js';
@@ -56,6 +57,16 @@ export function tcpPorts(entries: readonly string[]): number[] {
     if (first === undefined) return [];
     return Array.from({ length: Number(last) - Number(first) + 1 }, (_, i) => Number(first) + i);
   });
+}
+
+/** Whether the options of the local driver put a volume in memory. */
+export function isInMemory(options: Readonly<Record<string, string>> | null | undefined): boolean {
+  return ['tmpfs', 'ramfs'].includes(options?.['type'] ?? '');
+}
+
+/** The path of a mount as the engine understands it: absolute, and without a slash at the end. */
+export function plainPath(path: string): string {
+  return posix.resolve('/', path);
 }
 
 /** The time that the health check of a container or image allows for a start. A setting of 0 means the default. */

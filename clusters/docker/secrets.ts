@@ -6,7 +6,11 @@ import { readText } from './program/files.js';
 
 type Container = Pick<Docker.ContainerInspectInfo, 'Config'>;
 
-export function environmentOf({ Config }: Container): Record<string, string> {
+export function environmentOf({
+  Config,
+}: {
+  readonly Config: Pick<Container['Config'], 'Env'>;
+}): Record<string, string> {
   return Object.fromEntries((Config.Env ?? []).map((entry) => entry.split(/=(.*)/s, 2) as [string, string]));
 }
 

@@ -54,6 +54,10 @@ export interface DatabaseHints {
   readonly imageWords?: readonly string[];
   /** The variables, `--options` and keys of a configuration file that replace the default port. */
   readonly portVariables?: readonly string[];
+  /** The `--options`, keys of a configuration file and variables that set its data folder. The first one wins. */
+  readonly dataVariables?: readonly string[];
+  /** Where its images keep the data otherwise. A node whose data is on a tmpfs is never stopped. */
+  readonly dataFolders?: readonly string[];
   /** Ports that are often published, but are not for clients. */
   readonly otherPorts?: readonly number[];
   /** Matches a command line that starts a server. Words that end in `-server` count anyway. */
@@ -96,6 +100,8 @@ export interface Instance {
   /** A unique name for reports, such as `etcd2`, `replica-1` or `db1:5432`. */
   readonly label: string;
   readonly hasClients: boolean;
+  /** Its tmpfs mounts, if it is not known whether they hold data. */
+  readonly tmpfs?: readonly string[];
 }
 
 /** An instance during a run. It is never stored, because its environment contains passwords. */

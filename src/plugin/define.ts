@@ -142,6 +142,8 @@ const SHAPES = {
     driver: z.string().optional(),
     imageWords: WORDS,
     portVariables: TEXTS.optional(),
+    dataVariables: TEXTS.optional(),
+    dataFolders: TEXTS.optional(),
     otherPorts: z.array(PORT).optional(),
     serverCommand: z.instanceof(RegExp).optional(),
     toolCommand: z.instanceof(RegExp).optional(),

@@ -55,6 +55,8 @@ export const knownEtcd = builtIn(etcdSystem, {
   name: 'etcd',
   port: 2379,
   portVariables: ['--listen-client-urls', 'ETCD_LISTEN_CLIENT_URLS', 'listen-client-urls'],
+  dataVariables: ['--data-dir', 'ETCD_DATA_DIR', 'data-dir'],
+  dataFolders: ['default.etcd', '/bitnami/etcd/data'],
   otherPorts: [2380],
   serverCommand: /(^|[;&\n/]|\.sh)\s*etcd( -|$)/,
   toolCommand: /\betcdctl\b/,

@@ -67,6 +67,8 @@ export const knownMariadb = builtIn(mariadbSystem, {
   driver: 'mysql2',
   imageWords: ['mysql', 'mysqld', 'mariadb', 'mariadbd', 'percona-xtradb'],
   portVariables: ['MYSQL_TCP_PORT', 'MYSQL_PORT_NUMBER', 'MARIADB_PORT_NUMBER'],
+  dataVariables: ['--datadir', 'datadir', 'MARIADB_DATA_DIR', 'MYSQL_DATA_DIR'],
+  dataFolders: ['/var/lib/mysql', '/bitnami/mariadb/data', '/bitnami/mysql/data'],
   otherPorts: [4444, 4567, 4568, 33060, 33061],
   serverCommand: /\b(mysqld|mariadbd)\b/,
   toolCommand: /\bmysqldump\b|^(mysql|mysqlsh|mysqladmin|mariadb) /,

@@ -25,6 +25,8 @@ export const knownMongodb = defineDatabase({
   driver: 'mongodb',
   imageWords: ['mongo', 'mongod', 'mongodb'],
   portVariables: ['MONGODB_PORT_NUMBER'],
+  dataVariables: ['--dbpath', 'dbPath', 'MONGODB_DATA_DIR'],
+  dataFolders: ['/data/db', '/bitnami/mongodb/data'],
   serverCommand: /\bmongod\b/,
   toolCommand: /\bmongosh\b|^mongo(import|restore)? /,
   rank: 30,

@@ -50,6 +50,8 @@ export const knownNats = builtIn(natsSystem, {
   name: 'nats',
   port: 4222,
   portVariables: ['NATS_CLIENT_PORT_NUMBER', 'listen'],
+  dataVariables: ['--store_dir', '-sd', 'store_dir'],
+  dataFolders: ['/tmp/nats/jetstream', '/bitnami/nats/data'],
   otherPorts: [6222, MONITORING_PORT],
   rank: 90,
   recognizes: async (endpoint, signal) => (await firstBytes(endpoint, PINGS, signal)).startsWith('INFO {'),

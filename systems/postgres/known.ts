@@ -87,6 +87,8 @@ export const knownPostgres = builtIn(postgresSystem, {
   driver: 'pg',
   imageWords: ['postgres', 'postgresql', 'postgis', 'timescaledb', 'pgvector', 'citus', 'patroni', 'spilo'],
   portVariables: ['PGPORT', 'POSTGRESQL_PORT_NUMBER', 'PATRONI_POSTGRESQL_LISTEN'],
+  dataVariables: ['data_directory', '-D', 'PATRONI_POSTGRESQL_DATA_DIR', 'data_dir', 'POSTGRESQL_DATA_DIR', 'PGDATA'],
+  dataFolders: ['/var/lib/postgresql/data', '/bitnami/postgresql/data', '/home/postgres/pgdata'],
   otherPorts: [8008],
   serverCommand: /\bpg_basebackup\b|(^|[;&\n/]|\.sh)\s*postgres( -|$)/,
   toolCommand: /\b(psql|pg_dump\w*)\b/,

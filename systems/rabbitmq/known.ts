@@ -43,6 +43,8 @@ export const knownRabbitmq = builtIn(rabbitmqSystem, {
   driver: 'amqplib',
   schemes: ['amqp'],
   portVariables: ['RABBITMQ_NODE_PORT', 'RABBITMQ_NODE_PORT_NUMBER', 'listeners.tcp.default'],
+  dataVariables: ['RABBITMQ_MNESIA_DIR', 'RABBITMQ_MNESIA_BASE'],
+  dataFolders: ['/var/lib/rabbitmq/mnesia', '/bitnami/rabbitmq/mnesia'],
   otherPorts: [MANAGEMENT_PORT, 15_692],
   toolCommand: /^rabbitmqadmin /,
   rank: 80,

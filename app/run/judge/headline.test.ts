@@ -192,3 +192,38 @@ it("does not take a plug-in's checker named logs for the search of the nodes' lo
     advice: 'Look at it.',
   });
 });
+
+describe('a tmpfs that may hold data', () => {
+  const instance = { service: 'db', label: 'db', hasClients: true };
+  const planWith = (more: object): Partial<StoredPlan> => ({
+    deployed: { name: 'shop', deployment: {}, spared: [], instances: [{ ...instance, ...more }] },
+  });
+  const WITH_TMPFS = planWith({ tmpfs: ['/tmp', '/run'] });
+  const fault = (s: number, nemesis: string, node = 'n1'): Event[] =>
+    ['start', 'stop'].flatMap((f, i) => {
+      const event = note(s + i, `nemesis/${nemesis}`, f, { kind: 'one', targets: [node] });
+      return [{ ...event, type: 'invoke' }, event];
+    });
+  const LOST = [...call(1, 'write'), ...call(5, 'read')];
+
+  it.each([
+    ['is stuck', STUCK],
+    ['loses a write', LOST],
+  ])('is named if the system %s after a kill', async (_, events) => {
+    const { cause, advice } = await judged([...events, ...fault(2, 'kill')], {}, WITH_TMPFS);
+    expect(cause).toContain('db was stopped before that, which emptied its tmpfs at /tmp and /run.');
+    expect(advice).toContain('If db keeps data on that tmpfs');
+  });
+
+  it.each([
+    ['after a pause', [...STUCK, ...fault(2, 'pause')], WITH_TMPFS],
+    ['after the kill of another node', [...STUCK, ...fault(2, 'kill', 'n2')], WITH_TMPFS],
+    ['if the kill came later', [...LOST, ...fault(7, 'kill')], WITH_TMPFS],
+    ['if there is none', [...STUCK, ...fault(2, 'kill')], planWith({})],
+  ])('is not named %s', async (_, events, plan) => {
+    const ops = events.toSorted((a, b) => a.time - b.time).map((event, index) => ({ ...event, index }));
+    const { verdict, cause = '' } = await judgeRun({ ...PLAN, ...plan }, ops, FACTS);
+    expect(verdict).toBe('invalid');
+    expect(cause).not.toContain('tmpfs');
+  });
+});

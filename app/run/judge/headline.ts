@@ -11,6 +11,7 @@ import { plural } from '../../shared/text.js';
 import { isInUse } from '../../store/deployed.js';
 import type { StoredAnomaly, StoredChecker, StoredPlan } from '../../store/schema.js';
 import { goneIn } from '../record/gone-servers.js';
+import { withEmptiedTmpfs } from './emptied-tmpfs.js';
 import { LAG_ADVICE } from './lag-advice.js';
 import { LOGGED } from './log-findings.js';
 import { powerAdvice } from './power-advice.js';
@@ -48,7 +49,8 @@ export async function headlineOf(plan: StoredPlan, evidence: Evidence, deadline?
   const { results, history } = evidence;
   if (results.verdict === 'valid') return validHeadline(plan, evidence);
   const gone = goneIn(history.ops);
-  if (results.verdict === 'invalid') return invalidHeadline(plan, evidence, gone, deadline);
+  if (results.verdict === 'invalid')
+    return withEmptiedTmpfs(await invalidHeadline(plan, evidence, gone, deadline), plan, evidence);
   if (gone !== undefined) return { headline: briefOf({ message: `${gone}.` }), ...GONE };
   const wasCutShortInVain = results.shortenedToMs !== undefined && results.kind !== 'safety';
   return wasCutShortInVain ? CUT_SHORT : unknownHeadline(plan, evidence);

@@ -1,12 +1,12 @@
 import type Docker from 'dockerode';
 import type { Deployment } from '../../../src/index.js';
 import { explainServices } from '../compose/choose/explain.js';
-import type { ServiceFacts } from '../compose/choose/facts.js';
+import type { ServiceFacts, StorageFacts } from '../compose/choose/facts.js';
 import { classifyServices } from '../compose/choose/kinds.js';
 import { chooseNodes, type NodeService } from '../compose/choose/nodes.js';
 import { withDeadline } from '../deadline.js';
 import { argvOf, environmentOf } from '../secrets.js';
-import { inspect, nameOf, refersTo, serviceOf, tcpPorts, upSince, type Inspected } from '../inspect.js';
+import { inspect, nameOf, plainPath, refersTo, serviceOf, tcpPorts, upSince, type Inspected } from '../inspect.js';
 import { refuseLocked, type Lock } from './lock.js';
 import type { Project, Target } from './project.js';
 import { refusal, refuseManaged, refuseUnwell } from './refusals.js';
@@ -131,6 +131,19 @@ function factsOf(info: Inspected, replicas: readonly Inspected[], project: reado
     hasHealthCheck: State.Health !== undefined,
     isJob: replicas.every((replica) => isEndedJob(replica, project)),
     sharesNetwork: HostConfig.NetworkMode?.startsWith('container:') === true,
+    storage: storageOf(info),
+  };
+}
+
+function storageOf({ Config, HostConfig, Mounts }: Inspected): StorageFacts {
+  const tmpfs = Object.keys(HostConfig.Tmpfs ?? {}).map((path) => ({ target: plainPath(path), isTmpfs: true }));
+  const writable = Mounts.filter(({ RW }) => RW);
+  const others = writable.map(({ Destination, Type }) => ({ target: Destination, isTmpfs: Type === 'tmpfs' }));
+  const volumes: unknown = Config.Volumes;
+  return {
+    mounts: [...tmpfs, ...others],
+    imageVolumes: Object.keys(volumes ?? {}).map(plainPath),
+    workingDir: Config.WorkingDir,
   };
 }
 

@@ -1,4 +1,5 @@
 import { defineCluster, realClock } from '../../../src/index.js';
+import { instanceOf } from '../compose/choose/nodes.js';
 import { examineDocker } from '../examine.js';
 import { dockerProvider } from '../index.js';
 import { startMsOf } from '../inspect.js';
@@ -22,7 +23,7 @@ export const attachProvider = defineCluster({
     const { project, all } = await findProject(deployment);
     return {
       name: project.name,
-      instances: project.targets.map(({ service, label, hasClients }) => ({ service, label, hasClients })),
+      instances: project.targets.map(instanceOf),
       lines: [...project.lines, ...watcherWarnings(all)],
       details: project.details,
       atRisk: risksOf(project, realClock().wallMs()),

@@ -19,7 +19,7 @@ import { ensureImage } from '../image/ensure.js';
 import { openTunnel } from '../network/tunnel.js';
 import { redactorOf, secretsInFiles } from '../secrets.js';
 import { closedEndpoint, movedWarnings, NodeAddress } from './addresses.js';
-import { networksOf, type Inspected } from '../inspect.js';
+import { isInMemory, networksOf, type Inspected } from '../inspect.js';
 import type { Project } from './project.js';
 import { inspectAll, projectOf } from './discover.js';
 import { locksOn } from './lock.js';
@@ -58,7 +58,7 @@ export async function refusedIn({
   project,
 }: Found): Promise<ReadonlyMap<Capability, Support>> {
   const { Volumes } = await withDeadline('listing volumes', docker.listVolumes());
-  const inMemory = (Volumes ?? []).filter(({ Options }) => /^(tmp|ram)fs$/.test(Options?.['type'] ?? ''));
+  const inMemory = (Volumes ?? []).filter(({ Options }) => isInMemory(Options));
   const clocks = projectClocks(facts);
   const refused = refusedFaults(
     project.targets,

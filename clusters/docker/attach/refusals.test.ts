@@ -162,6 +162,12 @@ describe('leaves out', () => {
     ['keeps /tmp on tmpfs', { HostConfig: { Tmpfs: { '/tmp': '' } }, Mounts: [] }, ENDING],
     ['keeps /data on tmpfs', { Mounts: [{ ...DATA, Type: 'tmpfs' }] }, ENDING],
     ['keeps /data on tmpfs', { Mounts: [{ ...DATA, Name: 'in-memory' }] }, ENDING],
+    ['keeps its data on a tmpfs (/dev/shm)', { Config: { Cmd: ['redis-server', '--dir', '/dev/shm'] } }, ENDING],
+    [
+      'keeps its data on a tmpfs (/run)',
+      { Config: { Image: 'postgres', Env: ['PGDATA=/run/pg'] }, HostConfig: { Tmpfs: { '/run': '' } } },
+      ENDING,
+    ],
     ['no process namespace', { HostConfig: { PidMode: 'host' } }, ['clock', 'slow-disk']],
     ['restart policy', { HostConfig: { RestartPolicy: { Name: 'always' } } }, ['out-of-memory']],
     ['no memory limit', { HostConfig: { Memory: 0 } }, ['out-of-memory']],

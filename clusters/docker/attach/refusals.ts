@@ -7,6 +7,7 @@ import {
   type Support,
 } from '../../../src/index.js';
 import { needsLinks } from '../../shared/links/means.js';
+import { ENDING, whyNotStopped } from '../compose/choose/tmpfs.js';
 import { describeAddress, hostOf, type EngineAddress } from '../engine/address.js';
 import { LABEL } from '../labels.js';
 import { nameOf, networksOf, type Inspected } from '../inspect.js';
@@ -22,8 +23,6 @@ const MANAGED = [
 ] as const;
 
 const LINKS = (Object.keys(CAPABILITIES) as Capability[]).filter((capability) => needsLinks([capability]));
-/** The faults that can end a program. Many databases exit when fsync fails. */
-const ENDING: readonly Capability[] = ['kill', 'terminate', 'out-of-memory', 'slow-disk'];
 /** Folders whose contents no program expects to find again after a restart. */
 const SCRATCH = /^(\/var)?\/(tmp$|(run|log|cache|dev\/shm)(\/|$))/;
 
@@ -75,9 +74,11 @@ export function refusedFaults(
   };
   refuse(['full-disk'], "filling the volume of an attached container would fill the host's disk");
   refuse(['disk-damage'], 'damage to the files of an attached container cannot be undone');
-  for (const { label, info, sidecars } of targets) {
+  for (const target of targets) {
+    const { label, info, sidecars } = target;
     refuse(LINKS, whyNoRules(label, info));
     for (const container of [info, ...sidecars]) refuse(ENDING, whatAnEndDestroys(container, inMemory));
+    refuse(ENDING, whyNotStopped(target));
     const guest = targets.find((other) => sidecars.includes(other.info));
     if (guest !== undefined) refuse(ENDING, `${guest.label} shares a namespace of ${label}, and would go down with it`);
     if (info.HostConfig.PidMode) refuse(['clock', 'slow-disk'], `${label} has no process namespace of its own`);

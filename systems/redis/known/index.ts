@@ -29,6 +29,8 @@ export const knownRedis = builtIn(redisSystem, {
   port: 6379,
   imageWords: ['redis', 'valkey', 'keydb'],
   portVariables: ['REDIS_PORT_NUMBER', 'VALKEY_PORT_NUMBER'],
+  dataVariables: ['--dir', 'dir', 'REDIS_DATA_DIR', 'VALKEY_DATA_DIR'],
+  dataFolders: ['.', '/data', '/bitnami/redis/data', '/bitnami/valkey/data'],
   otherPorts: [8001],
   toolCommand: /\b(redis|valkey)-cli\b/,
   watcher: {

@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join, posix } from 'node:path';
-import { tcpPorts } from '../../inspect.js';
-import { hasOwnNetwork, replicasOf, unescaped, type Mount, type Project, type Service } from '../read/project.js';
+import { isInMemory, plainPath, tcpPorts } from '../../inspect.js';
+import { hasOwnNetwork, replicasOf, tmpfsOf, unescaped } from '../read/project.js';
+import type { ImageFacts, Mount, Project, Service } from '../read/project.js';
 
 /** A service, as a compose file or its running containers describe it. */
 export interface ServiceFacts {
@@ -26,6 +27,21 @@ export interface ServiceFacts {
   readonly isJob: boolean;
   /** Whether it lives in another container's network. */
   readonly sharesNetwork?: boolean;
+  readonly storage?: StorageFacts;
+}
+
+/** What tells where a service keeps its files. Paths are those in the container, without a slash at the end. */
+export interface StorageFacts {
+  /** The writable ones, including the volumes that the engine creates for the image. */
+  readonly mounts: readonly MountFacts[];
+  readonly imageVolumes: readonly string[];
+  readonly imageEnv?: Readonly<Record<string, string | undefined>> | undefined;
+  readonly workingDir?: string | undefined;
+}
+
+export interface MountFacts {
+  readonly target: string;
+  readonly isTmpfs: boolean;
 }
 
 const ABSOLUTE_PATH = /(?<![\w:/])\/[\w./-]+/g;
@@ -62,6 +78,25 @@ export function factsOf(project: Project, name: string): ServiceFacts {
       ({ depends_on }) => depends_on?.[name]?.condition === 'service_completed_successfully',
     ),
     sharesNetwork: !hasOwnNetwork(service),
+    storage: storageOf(project, service, image),
+  };
+}
+
+function storageOf(project: Project, service: Service, image: ImageFacts): StorageFacts {
+  const isTmpfs = ({ type, source = '' }: Mount): boolean =>
+    type === 'tmpfs' || isInMemory(project.file.volumes?.[source]?.driver_opts);
+  const writable = (service.volumes ?? []).filter((mount) => isTmpfs(mount) || mayHoldData(project, mount));
+  const mounts = [
+    ...writable.map((mount) => ({ target: plainPath(mount.target), isTmpfs: isTmpfs(mount) })),
+    ...tmpfsOf(service).map((target) => ({ target: plainPath(target), isTmpfs: true })),
+  ];
+  const imageVolumes = image.volumes.map(plainPath);
+  const implied = imageVolumes.filter((path) => !mounts.some(({ target }) => target === path));
+  return {
+    mounts: [...mounts, ...implied.map((target) => ({ target, isTmpfs: false }))],
+    imageVolumes,
+    imageEnv: image.env,
+    workingDir: service.working_dir ?? image.workingDir,
   };
 }
 

@@ -3,8 +3,9 @@ import { freeName, hasOwnNetwork, refusal, replicasOf, type Project, type Servic
 import { withHints } from './candidate.js';
 import { factsOf, healthMs } from './facts.js';
 import { classifyProject, type Group } from './kinds.js';
-import { chooseNodes, type NodeService } from './nodes.js';
+import { chooseNodes, instanceOf, type NodeService } from './nodes.js';
 import { omittedServices, refuseShared } from './omitted.js';
+import { whyNotStopped } from './tmpfs.js';
 
 /** One container of a node service. `name` is `n1`, `n2` and so on. */
 export interface CopiedNode extends NodeService, Instance {
@@ -41,10 +42,12 @@ export function layoutOf(
   const testsDatabase = candidates.some(({ name, database }) => database && name === nodes[0]?.service);
   if (dormant !== undefined && !testsDatabase) lines.push(`warning: ${dormant}`);
   for (const { service } of chosen.nodes) lines.push(...missingDependencies(project, service, omitted, choice));
+  const volatile = nodes.map(whyNotStopped).find(Boolean);
+  if (volatile !== undefined) lines.push(`Faults that stop a node are skipped: ${volatile}`);
   return {
     name: project.name,
     nodes,
-    instances: nodes.map(({ service, label, hasClients }) => ({ service, label, hasClients })),
+    instances: nodes.map(instanceOf),
     guess: chosen.guess,
     lines,
     startMs: Math.max(...nodes.map(({ service }) => healthMs(kept[service] ?? {}, project.images[service]?.startMs))),

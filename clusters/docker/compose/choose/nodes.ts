@@ -1,4 +1,4 @@
-import type { Deployment, Guess } from '../../../../src/index.js';
+import type { Deployment, Guess, Instance } from '../../../../src/index.js';
 import { refusal } from '../read/project.js';
 import { startsAsUsual } from './candidate.js';
 import { clustersOf, mayBeNode } from './clusters.js';
@@ -6,8 +6,9 @@ import { explainNodes, type Roles } from './explain.js';
 import type { Classified, Group } from './kinds.js';
 import { portOf } from './ports.js';
 import { areTwins, belongTogether, connected, isFollower, votersFor } from './ties.js';
+import { tmpfsUseOf, type TmpfsUse } from './tmpfs.js';
 
-export interface NodeService {
+export interface NodeService extends TmpfsUse {
   readonly service: string;
   readonly hasClients: boolean;
   readonly port: number;
@@ -32,6 +33,11 @@ interface Wishes {
   /** The nodes with clients in the plan. */
   readonly planned: Group | undefined;
   readonly withoutClients: Group | undefined;
+}
+
+/** The part of a node that a plan stores. */
+export function instanceOf({ service, label, hasClients, tmpfs }: NodeService & Instance): Instance {
+  return { service, label, hasClients, ...(tmpfs && { tmpfs }) };
 }
 
 /** Chooses the nodes and their ports, and explains the choice. */
@@ -125,9 +131,10 @@ function isWatcher({ watches }: Classified): boolean {
   return watches !== undefined;
 }
 
-function nodeOf({ name, published, exposed }: Classified, hasClients: boolean, port: number): NodeService {
+function nodeOf(service: Classified, hasClients: boolean, port: number): NodeService {
+  const { name, published, exposed } = service;
   const peerPorts = [...new Set([...exposed, ...published])].filter((other) => other !== port);
-  return { service: name, hasClients, port, peerPorts };
+  return { service: name, hasClients, port, peerPorts, ...tmpfsUseOf(service) };
 }
 
 function noPort({ name }: Classified): never {

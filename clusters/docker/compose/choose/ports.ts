@@ -1,7 +1,7 @@
 import type { DatabaseHints } from '../../../../src/index.js';
 import type { Candidate, Hints } from './candidate.js';
-import { callsIn, lastPart } from './command.js';
 import type { Group } from './kinds.js';
+import { settingOf } from './settings.js';
 
 type Usual = Pick<DatabaseHints, 'port' | 'portVariables'>;
 
@@ -9,15 +9,10 @@ type Usual = Pick<DatabaseHints, 'port' | 'portVariables'>;
 const ADMIN_PORT = 8080;
 /** The options and variables that commonly set the port of an unknown program. */
 const ANY_SERVER = ['--port', 'PORT', '--listen', '--listen-addr', '--http-addr'];
-/** `$NAME` or `${NAME}`. */
-const VARIABLE = /\$\{?(\w+)\}?/g;
 /** The listener that Kafka's controllers use among themselves. */
 const CONTROLLER_LISTENER = /^\s*controller/i;
 /** A bare number, or the end of an address such as `http://0.0.0.0:2379/`. */
 const FINAL_PORT = /(?:^|:)(\d+)\W*$/;
-const SERVER_PROGRAM = /-server$|^(mysqld|mariadbd|mongod)$/;
-/** The files that a server reads although its command does not name them. */
-const DEFAULT_CONFIG = /\.cnf$|\/rabbitmq.*\.conf$/;
 
 const lowest = (ports: readonly number[]): number | undefined => (ports.length > 0 ? Math.min(...ports) : undefined);
 
@@ -69,37 +64,10 @@ function publishedPorts(service: Candidate, members: Group): readonly number[] {
  */
 function configuredPorts(service: Candidate, settings: readonly string[]): number[] {
   for (const setting of settings) {
-    const value = (valueOf(service, setting) ?? '').replaceAll(VARIABLE, (_, name: string) => service.env[name] ?? '');
+    const value = settingOf(service, setting);
     const addresses = value.split(',').filter((address) => !CONTROLLER_LISTENER.test(address));
     const ports = addresses.map((address) => Number(FINAL_PORT.exec(address.trim())?.[1])).filter((port) => port > 0);
     if (ports.length > 0) return ports;
   }
   return [];
-}
-
-/** Reads an option of the server's command, a variable, or a line of its configuration file. */
-function valueOf(service: Candidate, setting: string): string | undefined {
-  const line = serverWordsOf(service).join(' ');
-  if (setting.startsWith('-')) return RegExp(`(?:^| )${setting}[ =](\\S+)`).exec(line)?.[1];
-  // PostgreSQL takes a line of its configuration after each -c.
-  const configuration = [line.replaceAll(' -c ', '\n'), ...configFilesOf(service)].join('\n');
-  return service.env[setting] ?? RegExp(`^${setting}[ \\t=:]+(\\S+)`, 'm').exec(configuration)?.[1];
-}
-
-/** In a script, only the server's own options count. Others may belong to a tool that connects to another node. */
-function serverWordsOf({ argv, database }: Candidate): readonly string[] {
-  const calls = callsIn(argv);
-  if (calls.length <= 1) return argv;
-  const server = calls.findLast(({ program, isExec }) => isExec || SERVER_PROGRAM.test(program));
-  if (server !== undefined) return server.args;
-  const last = calls.at(-1);
-  return last !== undefined && database?.imageWords?.includes(last.program) === true ? last.args : [];
-}
-
-function configFilesOf({ argv, files }: Candidate): string[] {
-  const command = argv.join(' ');
-  const isRead = (path: string): boolean => command.includes(lastPart(path)) || DEFAULT_CONFIG.test(path);
-  return Object.entries(files)
-    .filter(([path]) => !path.endsWith('.sh') && isRead(path))
-    .map(([, text]) => text);
 }

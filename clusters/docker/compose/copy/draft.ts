@@ -9,9 +9,12 @@ import { copyOf, type Copy, type PlacedNode } from './copy.js';
 import { diskObstacle, mountDisks, shrinkDisks } from './disks.js';
 import type { Service } from '../read/project.js';
 import type { Source } from '../choose/source.js';
+import { ENDING, whyNotStopped } from '../choose/tmpfs.js';
 
 /** The host's address on the engine's default bridge, which is not listed while that bridge is unused. */
 const DEFAULT_GATEWAY = '172.17.0.1';
+const ON_DISKS: readonly ClusterCapability[] = ['disk-damage', 'full-disk', 'power-loss'];
+const USE_A_VOLUME = 'Put the data on a volume, for example in a second file (--compose FILE,OVERRIDE).';
 
 interface Purpose extends Pick<ProvisionRequest, 'runId' | 'needs'> {
   /** faultline's node image. */
@@ -77,7 +80,7 @@ function holderOf(self: string, { runId, needs, image }: Purpose): Service {
 
 /** Where the faults of a copy differ from those of the Docker cluster. */
 export function limitsOf(
-  nodes: readonly Pick<PlacedNode, 'label' | 'volumes'>[],
+  nodes: readonly Pick<PlacedNode, 'label' | 'volumes' | 'dataOnTmpfs'>[],
   facts: Pick<EngineFacts, 'architecture' | 'hasCgroups'>,
 ): ReadonlyMap<ClusterCapability, Support> {
   const limits = new Map<ClusterCapability, Support>([
@@ -85,7 +88,9 @@ export function limitsOf(
     ['clock', projectClocks(facts)],
   ]);
   const obstacle = diskObstacle(nodes);
-  return obstacle === undefined
-    ? limits
-    : limits.set('disk-damage', obstacle).set('full-disk', obstacle).set('power-loss', obstacle);
+  if (obstacle !== undefined) for (const capability of ON_DISKS) limits.set(capability, obstacle);
+  const why = nodes.map(whyNotStopped).find(Boolean);
+  if (why !== undefined)
+    for (const capability of [...ENDING, ...ON_DISKS]) limits.set(capability, { ok: false, why, remedy: USE_A_VOLUME });
+  return limits;
 }

@@ -1,5 +1,5 @@
 import { posix, relative } from 'node:path';
-import { freeName, unescaped, type Mount, type Project, type Service } from '../read/project.js';
+import { freeName, tmpfsOf, unescaped, type Mount, type Project, type Service } from '../read/project.js';
 
 /** Where servers write, for images that declare no VOLUME. */
 const DATA_PATH = /^\/var\/(lib|log)\/|^\/bitnami(\/|$)|(data|datadir|\blogs?|storage|store)\d*(\/db)?$/;
@@ -113,4 +113,3 @@ export class Mounts {
 }
 
 const keyOf = (owner: string, target: string): string => `${owner}${target.replace(/\W/g, '-')}`;
-const tmpfsOf = ({ tmpfs = [] }: Service): string[] => tmpfs.map((entry) => entry.replace(/:.*/, ''));

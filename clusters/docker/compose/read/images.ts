@@ -3,6 +3,7 @@ import { messageOf, type FaultlineError, type Pull } from '../../../../src/index
 import { statusOf, withDeadline } from '../../deadline.js';
 import { mayPull } from '../../image/request.js';
 import { startMsOf, type Inspected } from '../../inspect.js';
+import { environmentOf } from '../../secrets.js';
 import { imageOf, refusal, type ImageFacts, type Project } from './project.js';
 import type { Compose } from './resolve.js';
 
@@ -102,5 +103,7 @@ export async function inspectImage(docker: Docker, image: string): Promise<Image
     volumes: Object.keys(config.Volumes ?? {}),
     exposed: Object.keys(config.ExposedPorts ?? {}),
     startMs: startMsOf({ Config: config }),
+    env: environmentOf(info),
+    workingDir: config.WorkingDir,
   };
 }

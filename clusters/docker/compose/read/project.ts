@@ -14,6 +14,7 @@ export interface Resource {
   [key: string]: unknown;
   name?: string;
   driver?: string;
+  driver_opts?: Record<string, string>;
 }
 
 export interface Service {
@@ -36,6 +37,7 @@ export interface Service {
   volumes?: Mount[];
   volumes_from?: string[];
   tmpfs?: string[];
+  working_dir?: string;
   configs?: { source: string; target?: string; mode?: number }[];
   secrets?: { source: string; target?: string }[];
   read_only?: boolean;
@@ -78,6 +80,8 @@ export interface ImageFacts {
   readonly exposed: readonly string[];
   /** The time that its HEALTHCHECK allows for a start. */
   readonly startMs?: number;
+  readonly env?: Readonly<Record<string, string | undefined>>;
+  readonly workingDir?: string | undefined;
 }
 
 /** The source of a bind mount. `empty` includes missing and unreadable folders; `special` is a socket or device. */
@@ -122,6 +126,9 @@ export interface Project {
 export const escaped = (text: string): string => text.replaceAll('$', () => '$$');
 export const unescaped = (text: string): string => text.replaceAll('$$', '$');
 export const replicasOf = (service: Service): number => service.deploy?.replicas ?? service.scale ?? 1;
+
+/** The paths under `tmpfs`, without their options. */
+export const tmpfsOf = ({ tmpfs = [] }: Service): string[] => tmpfs.map((entry) => entry.replace(/:.*/, ''));
 
 /** The `db` of `service:db`. */
 export const serviceIn = (mode: string | undefined): string | undefined => /^service:(.+)/.exec(mode ?? '')?.[1];

@@ -1,0 +1,29 @@
+import { isDown } from '../../analysis/spans.js';
+import { decisiveFindings } from '../../analysis/results.js';
+import { andList } from '../../shared/text.js';
+import type { StoredPlan } from '../../store/schema.js';
+import type { Evidence, Headline } from './evidence.js';
+
+/**
+ * Adds a tmpfs to the causes of a violation, if it may hold data and a fault emptied it before the violation. The run
+ * does not show what was in it, so the other causes stay.
+ */
+export function withEmptiedTmpfs(headline: Headline, plan: StoredPlan, evidence: Evidence): Headline {
+  const stopped = stoppedBeforeFinding(evidence);
+  const node = plan.deployed?.instances.find(({ tmpfs }, i) => tmpfs !== undefined && stopped(`n${i + 1}`));
+  if (node?.tmpfs === undefined) return headline;
+  const cause = `${node.label} was stopped before that, which emptied its tmpfs at ${andList(node.tmpfs)}.`;
+  const advice = `If ${node.label} keeps data on that tmpfs, mount a volume there instead.`;
+  return {
+    ...headline,
+    cause: [headline.cause ?? [], cause].flat().join(' '),
+    advice: [headline.advice ?? [], advice].flat().join(' '),
+  };
+}
+
+function stoppedBeforeFinding({ results, history }: Evidence): (node: string) => boolean {
+  const indexes = new Set(decisiveFindings(results)[0]?.ops);
+  const time = history.ops.findLast(({ index }) => indexes.has(index))?.time ?? Infinity;
+  const earlier = history.spans.faults.filter(({ from }) => from <= time);
+  return (node) => earlier.some((fault) => isDown(fault, node));
+}

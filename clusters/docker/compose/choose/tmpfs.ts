@@ -1,0 +1,97 @@
+/** Finds out whether a service keeps its data on a tmpfs, which the engine empties whenever the container stops. */
+import { posix } from 'node:path';
+import type { Capability } from '../../../../src/index.js';
+import type { Candidate } from './candidate.js';
+import type { MountFacts } from './facts.js';
+import { settingOf } from './settings.js';
+
+/** How a service uses its tmpfs mounts. */
+export interface TmpfsUse {
+  /** A mount that holds data. */
+  readonly dataOnTmpfs?: string;
+  /** Mounts that may hold data, because the data folder is not known for certain. */
+  readonly tmpfs?: readonly string[];
+}
+
+/** The faults that can end a program. Many databases exit when fsync fails. */
+export const ENDING: readonly Capability[] = ['kill', 'terminate', 'out-of-memory', 'slow-disk'];
+
+/** Every container has this tmpfs. */
+const SHARED_MEMORY: MountFacts = { target: '/dev/shm', isTmpfs: true };
+/** The options and variables that commonly set the data folder of an unknown program. */
+const ANY_SERVER = ['--data-dir', '--datadir', '--data-path', '--data', 'DATA_DIR', 'DATA_PATH'];
+/** A path with a part such as `tmp` or `pg_stat_tmp`, whose contents no program expects after a restart. */
+const SCRATCH = /(?<![a-z])(te?mp|run|cache|logs?|shm|sockets?|secrets?|conf(ig)?)(?![a-z])/;
+const DATA_NAME = /^\/var\/lib\/|(data|datadir|storage|store|\bdb)\d*$/;
+const LOG_OF_WRITES = /(?<![a-z])(wal|journal|commitlog)$/;
+/** The path in a value such as `"/data",` or `path=/data,size=1G`. */
+const PATH_IN_VALUE = /^(?:path=)?["']?([^"',;}]+)/;
+
+export function tmpfsUseOf(service: Candidate): TmpfsUse {
+  const mounts = service.storage?.mounts ?? [];
+  const configured = configuredFolder(service);
+  const folders = configured === undefined ? likelyFolders(service, mounts) : [configured];
+  const covering = folders.map((folder) => mountOf(folder, [...mounts, SHARED_MEMORY]));
+  const parts = mounts.filter(({ target }) => isPartOfData(target, folders));
+  const withData = [...covering, ...parts].find((mount) => mount?.isTmpfs);
+  if (withData !== undefined) return { dataOnTmpfs: withData.target };
+
+  const isInUsualVolume = !service.hasUnreadFiles && usualOnDisk(service, mounts).length > 0;
+  if (configured !== undefined || isInUsualVolume) return {};
+  const tmpfs = mounts.filter(({ isTmpfs }) => isTmpfs).map(({ target }) => target);
+  return tmpfs.length === 0 ? {} : { tmpfs };
+}
+
+/** Why a node must not be stopped, if it must not. */
+export function whyNotStopped({ label, dataOnTmpfs }: TmpfsUse & { readonly label: string }): string | undefined {
+  return dataOnTmpfs && `${label} keeps its data on a tmpfs (${dataOnTmpfs}), which is emptied when it stops`;
+}
+
+/** The data folder that the service's settings or its image's variables name. */
+function configuredFolder(service: Candidate): string | undefined {
+  const { imageEnv, workingDir = '/' } = service.storage ?? {};
+  const withImage = { ...service, env: { ...imageEnv, ...service.env } };
+  for (const setting of service.database?.dataVariables ?? ANY_SERVER) {
+    const path = PATH_IN_VALUE.exec(settingOf(withImage, setting, 'any level'))?.[1];
+    if (path !== undefined) return posix.resolve('/', workingDir, path);
+  }
+  return undefined;
+}
+
+/** The usual folders of a known database. For other programs, the image's volumes and the mounts named like data. */
+function likelyFolders(service: Candidate, mounts: readonly MountFacts[]): readonly string[] {
+  if (service.watches !== undefined) return [];
+  const onDisk = usualOnDisk(service, mounts);
+  if (onDisk.length > 0) return onDisk;
+  const imageVolumes = service.storage?.imageVolumes ?? [];
+  const named = mounts.map(({ target }) => target).filter((target) => DATA_NAME.test(target));
+  const guessed = [...imageVolumes, ...named].filter((folder) => !SCRATCH.test(folder));
+  // The data is in the inner one of two such folders.
+  const innermost = guessed.filter((folder) => !guessed.some((other) => isBelow(other, folder)));
+  return [...usualFolders(service), ...innermost];
+}
+
+function usualFolders({ database, storage }: Candidate): readonly string[] {
+  return database?.dataFolders?.map((folder) => posix.resolve('/', storage?.workingDir ?? '', folder)) ?? [];
+}
+
+/** A volume at one of the usual folders shows that the image uses that one. */
+function usualOnDisk(service: Candidate, mounts: readonly MountFacts[]): readonly string[] {
+  return usualFolders(service).filter((folder) => mountOf(folder, mounts)?.isTmpfs === false);
+}
+
+/** Whether a mount takes a part of the data elsewhere, such as the write-ahead log. */
+function isPartOfData(target: string, folders: readonly string[]): boolean {
+  if (LOG_OF_WRITES.test(target)) return true;
+  return folders.some((folder) => isBelow(target, folder) && !SCRATCH.test(posix.relative(folder, target)));
+}
+
+/** The innermost mount that contains a folder. */
+function mountOf(folder: string, mounts: readonly MountFacts[]): MountFacts | undefined {
+  const around = mounts.filter(({ target }) => target === folder || isBelow(folder, target));
+  return around.toSorted((a, b) => b.target.length - a.target.length)[0];
+}
+
+function isBelow(path: string, folder: string): boolean {
+  return path.startsWith(`${folder}/`);
+}
