@@ -119,7 +119,8 @@ function refuseNemesis(name: string, table: FaultTable): void {
     throw usageError(`--nemesis ${name}: ${tooFew.why}`, `${tooFew.remedy}, or remove this fault from --nemesis.`);
   const obstacles = table.obstacles(name);
   if (obstacles.length === 0) return;
-  const reasons = obstacles.map(obstacleText).join('; ');
+  const distinct = obstacles.filter((obstacle) => obstacle === obstacles.find(({ why }) => why === obstacle.why));
+  const reasons = distinct.map(obstacleText).join('; ');
   const remedies = new Set(obstacles.flatMap(({ remedy }) => remedy ?? []));
   throw usageError(
     `--nemesis ${name} is not available on the ${table.host?.provider} cluster: ${reasons}`,
