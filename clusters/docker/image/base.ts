@@ -161,7 +161,9 @@ async function makeOffline(request: ImageRequest, base: BaseRecipe): Promise<str
     });
     request.log('importing it into the engine');
     const abortSignal = within(IMPORT_MS, request.signal);
-    const output = await docker.importImage(createReadStream(tar), { changes: [labelLine(base.labels)], abortSignal });
+    // Podman reads only one label from each instruction.
+    const changes = Object.entries(base.labels).map(([name, value]) => labelLine({ [name]: value }));
+    const output = await docker.importImage(createReadStream(tar), { changes, abortSignal });
     const id = await followTransfer('import-failed', 'The engine rejected the base image', output);
     await tagImage(docker, id, base.tag, request.force === true);
     return base.tag;
