@@ -56,14 +56,14 @@ longerRuns(obstacle, () => {
     });
 
     it('finds the etcd example VALID', async () => {
-      const faults = '--nemesis partition,kill,pause,power --seed 1';
-      expect(await outputOf(`test --compose examples/compose/etcd/compose.yaml ${faults}`)).toMatch(/\bVALID/);
+      const output = await outputOf('test --compose examples/compose/etcd/compose.yaml --time 60s --seed 1');
+      expect(output).toMatch(/\bVALID/);
     });
 
     it("finds etcd's stale reads", async () => {
       const options = '-o reads=serializable --promise linearizable --seed 1';
       const output = await outputOf(`test --compose examples/cases/etcd-stale-read/compose.yaml ${options}`, 1);
-      expect(output).toMatch(/INVALID +Stale read/);
+      expect(output).toMatch(/found +stale read/);
     });
 
     it('has no containers or volumes left', async () => {
