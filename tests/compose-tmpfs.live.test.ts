@@ -7,15 +7,15 @@ import { longerRuns } from './long-runs.js';
 
 const { folder, file } = scratchFolder();
 
-/** The stand-in does not start as root, so it needs a tmpfs in which anyone may create its folder. */
+/** The stand-in does not start as root, so it could not take over a tmpfs on its usual folder. */
 const PROJECT = `
 services:
   db:
     image: \${POSTGRES_IMAGE}
-    environment: { POSTGRES_PASSWORD: secret, PGDATA: /var/lib/postgresql/data/15 }
-    tmpfs: /var/lib/postgresql/data:mode=1777
+    environment: { POSTGRES_PASSWORD: secret, PGDATA: /memory/data }
+    tmpfs: /memory:size=512m
 `;
-const REASON = 'db keeps its data on a tmpfs (/var/lib/postgresql/data)';
+const REASON = 'db keeps its data on a tmpfs (/memory)';
 
 async function testWith(options: string) {
   const args = ['test', '--compose', file('compose.yaml', PROJECT), ...options.split(' ')];
