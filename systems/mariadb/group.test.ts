@@ -103,9 +103,9 @@ it.each([
   [true, ['ONLINE', 'ERROR'], 'not-online'],
   [false, ['OFFLINE', 'OFFLINE'], 7],
 ])('an operation that only reads (%s), between the states %j, ends with %s', async (onlyReads, states, expected) => {
-  const { perform } = withOnlineReads({ name: 't', create: [], drop: '', perform: async () => 7 });
+  const table = withOnlineReads({ name: 't', create: [], drop: '', perform: async () => 7 });
   const remaining = [...states];
   const sql = async () => ({ rows: [{ state: remaining.shift() }], matched: 0 });
-  const result = perform(sql, { f: 'read', value: null }, () => expect.fail(), onlyReads);
+  const result = table.perform(sql, { f: 'read', value: null }, () => expect.fail(), onlyReads);
   expect(await result.catch((error: unknown) => error instanceof Failed && error.error.code)).toBe(expected);
 });
