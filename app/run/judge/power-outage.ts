@@ -73,13 +73,16 @@ function adviceFor(plan: StoredPlan, { files, after }: NodeCut, damage: readonly
   return kind === 'unsynced' ? COPE : capitalized(CURES[kind]);
 }
 
-/** Whether this was a node's last cut, after which it crashed at once, and never answered a client again. */
+/** Whether this was a node's last cut, after which it crashed without having served a client. */
 function preventedStart(cut: NodeCut, { history, results }: Evidence): boolean {
   const { node, fault } = cut;
-  if (fault.healed?.observed !== false || crashOf(results.nodes, node) === undefined) return false;
   const isLast = history.powerCuts.findLast((one) => one.node === node) === cut;
-  const served = lastServedByNode(history.clientOperations, undefined).get(node) ?? -Infinity;
-  return isLast && served < fault.from && !wasDamagedAfter(fault.from, node, history);
+  if (!isLast || crashOf(results.nodes, node) === undefined || wasDamagedAfter(fault.from, node, history)) return false;
+  const lastServed = lastServedByNode(history.clientOperations, undefined);
+  // A node may pass for healed while it is still loading its data, so what the clients saw counts first.
+  const served = lastServed.get(node);
+  if (served !== undefined) return served < fault.from;
+  return fault.healed?.observed === false || (lastServed.get(undefined) ?? Infinity) < fault.from;
 }
 
 /** When the last successful operation at each node began. Those at an unknown node are listed under undefined. */

@@ -356,7 +356,7 @@ describe('a node that never serves again', () => {
     expect(await judged([write(1, 1), emptied, ...refused], {}, facts)).toMatchObject({
       verdict: 'invalid',
       cause:
-        'n1 never served again after it lost power at 3.4 s, right after the truncation of state.json. The disk ' +
+        'n1 did not start again after it lost power at 3.4 s, right after the truncation of state.json. The disk ' +
         'kept the truncation of state.json, but not the new contents. It crashed (exit code 1): ' +
         '"SyntaxError: no JSON".',
       advice: expect.stringMatching(/^Replace a file/) as string,
@@ -364,12 +364,7 @@ describe('a node that never serves again', () => {
   });
 
   describe('after a cut that left zeros', () => {
-    const zeroed = (path: string): Event[] =>
-      cut(3.4, { files: [file(path, 5, { zeros: 31 })] }, ['n1'], 'zero-tail').map((event) =>
-        event.f === 'stop' && event.type === 'info'
-          ? { ...event, value: { kind: 'zero-tail', effect: SEEN, healed: { ...SEEN, observed: false } } }
-          : event,
-      );
+    const zeroed = (path: string): Event[] => cut(3.4, { files: [file(path, 5, { zeros: 31 })] }, ['n1'], 'zero-tail');
     const plan = { survivesPower: 'set sync=always', advice: { 'zero-tail': 'Set repair=yes.' } };
     const ZEROS =
       'n1 did not start again after it lost power at 3.4 s. The cut left 31 zero bytes at the end of x.aof, ' +
