@@ -3,7 +3,7 @@ import { plural } from '../../src/internal.js';
 import { brief, type Finding } from '../shared/brief.js';
 import { eventsOf, listOf, showOperation, showRefusal, showSpan, showValue } from '../shared/words.js';
 import { endOf, isDone, readerOf, who, whoElse, type Done } from './final-reads.js';
-import { lagOf, type Lag, type LostWrite, type Outcome, type Subject } from './subject.js';
+import { lagOf, type Absence, type Lag, type LostWrite, type Outcome, type Subject } from './subject.js';
 
 /** A member of a set. In a list, the first, second or later occurrence of a value, so that values may repeat. */
 class Element {
@@ -30,16 +30,18 @@ class Element {
  * What became of an element in the end:
  * - `fine`: every final read has it, or none has to.
  * - `partial`: some nodes have it, and others lack it although they must have it.
- * - `late`: some nodes have it, but its write is in doubt and may have taken effect between their reads.
+ * - `late`: some reads have it, but its write is in doubt and may have taken effect after the others.
+ * - `vanished`: no node has it, although its write in doubt took effect, because a read showed it.
  * - `lost`, `lost-initial`: no node has it, although it was acknowledged or in the initial state.
  */
-type Fate = 'fine' | 'partial' | 'late' | 'lost' | 'lost-initial';
+type Fate = 'fine' | 'partial' | 'late' | 'vanished' | 'lost' | 'lost-initial';
 
 /** A grow-only set or list. Takes time linear in the number of writes and the size of the reads. */
 export class Elements implements Subject {
   readonly impossible: Finding[] = [];
   readonly lags: Lag[] = [];
   readonly #isList: boolean;
+  readonly #reads: readonly Done[];
   readonly #elements: Element[] = [];
   /** The first occurrence of each value. Most values are small integers, which an array finds many times faster. */
   readonly #byNumber: (Element | undefined)[];
@@ -50,6 +52,7 @@ export class Elements implements Subject {
 
   constructor(isList: boolean, writes: readonly Operation[], reads: readonly Done[], initial: unknown) {
     this.#isList = isList;
+    this.#reads = reads;
     this.#byNumber = new Array<undefined>(4 * writes.length).fill(undefined);
     for (const value of itemsOf(initial)) this.#add(value, undefined);
     for (const write of writes) this.#add(write.invoke.value, write);
@@ -63,13 +66,20 @@ export class Elements implements Subject {
     if (last === undefined) return { findings: [] };
     const elsewhere = new Set(others.flatMap((read) => this.#contentOf(read)));
     this.#tally(final);
-    const byFate: Record<Exclude<Fate, 'fine'>, Element[]> = { partial: [], late: [], lost: [], 'lost-initial': [] };
+    const byFate: Record<Exclude<Fate, 'fine'>, Element[]> = {
+      partial: [],
+      late: [],
+      vanished: [],
+      lost: [],
+      'lost-initial': [],
+    };
     for (const element of this.#elements) {
       const fate = fateOf(element, final, elsewhere, cutoff);
       if (fate !== 'fine') byFate[fate].push(element);
     }
     const findings = [
       ...this.#disagreement(byFate.partial, final, others),
+      ...vanished(byFate.vanished, last),
       ...byFate['lost-initial'].slice(0, 1).map((element) => lostInitial(element, last)),
       ...this.#disorder(final, cutoff),
     ];
@@ -80,6 +90,18 @@ export class Elements implements Subject {
     }));
     const partial = byFate.partial.filter(({ acknowledged }) => acknowledged !== undefined).length;
     return { findings, lost, partial, doubt: doubtAbout(byFate.late) };
+  }
+
+  absentFrom(reads: readonly Done[]): readonly Absence[] {
+    const contents = reads.map((read) => this.#contentOf(read));
+    const present = new Set(contents.flat());
+    const newestWrite = contents.reduce((oldest, content) => Math.min(oldest, newestWriteIn(content)), Infinity);
+    this.#tally(this.#reads);
+    return this.#elements.flatMap((element) => {
+      const { value, write, acknowledged, seen, from, until } = element;
+      if (write === undefined || present.has(element) || (acknowledged ?? seen) === undefined) return [];
+      return { value, write: acknowledged ?? write, acknowledged, shown: this.#reads.slice(from, until), newestWrite };
+    });
   }
 
   /** Of the occurrences of a value, the first are the initial ones, and the next belong to the acknowledged writes. */
@@ -240,14 +262,13 @@ function itemsOf(value: unknown): readonly unknown[] {
 
 /** Needs a tally of the `final` reads. `elsewhere` has the elements of the other last reads. */
 function fateOf(element: Element, final: readonly Done[], elsewhere: ReadonlySet<Element>, cutoff: number): Fate {
-  const { acknowledged, write, count } = element;
+  const { acknowledged, write, seen, count } = element;
   if (count === final.length || !isDue(element, cutoff)) return 'fine';
   const isInDoubt = acknowledged === undefined && write !== undefined;
-  if (isInDoubt) {
-    if (count === 0) return 'fine';
-    return isMissedAfterSighting(element, final, cutoff) ? 'partial' : 'late';
-  }
+  if (isInDoubt && seen === undefined) return 'fine';
+  if (isInDoubt && !isMissedAfterSighting(element, final, cutoff)) return 'late';
   if (count > 0 || elsewhere.has(element)) return 'partial';
+  if (isInDoubt) return 'vanished';
   return acknowledged === undefined ? 'lost-initial' : 'lost';
 }
 
@@ -264,6 +285,29 @@ function isMissedAfterSighting({ seen, from, until }: Element, final: readonly D
   return lastLacking !== undefined && seen.completion.index < lastLacking.invoke.index;
 }
 
+/** The index of the event at which the latest of the elements' writes began. */
+function newestWriteIn(elements: readonly Element[]): number {
+  return elements.reduce((newest, { write }) => Math.max(newest, write?.invoke.index ?? -1), -1);
+}
+
+function vanished(elements: readonly Element[], read: Done): readonly Finding[] {
+  const [{ value, write, seen } = {}] = elements;
+  if (write === undefined || seen === undefined) return [];
+  const more = elements.length === 1 ? '' : ` The same goes for ${plural(elements.length - 1, 'more element')}.`;
+  return [
+    {
+      kind: 'vanished',
+      message:
+        `${showValue(value)}, from ${showOperation(write)}, was never acknowledged, but it took effect: ` +
+        `${readerOf(seen)} read it (${showSpan(seen)}). No final read has it, such as ${showSpan(read)}.${more}`,
+      ...brief(seen, '{node} showed {0} {for key}, but it is missing from the final reads.', value),
+      culprit: read.invoke.index,
+      ops: eventsOf([write, seen, read]),
+      tally: plural(elements.length, 'element'),
+    },
+  ];
+}
+
 function lostInitial({ value }: Element, read: Done): Finding {
   return {
     kind: 'lost-initial',
@@ -276,8 +320,8 @@ function lostInitial({ value }: Element, read: Done): Finding {
 function doubtAbout(late: readonly Element[]): string | undefined {
   if (late.length === 0) return undefined;
   return (
-    `only some final reads have ${listOf(late.map(({ value }) => showValue(value)))}, ` +
-    'whose write got no answer and may have taken effect between those reads'
+    `only some reads have ${listOf(late.map(({ value }) => showValue(value)))}, ` +
+    'whose write got no answer and may have taken effect after the others'
   );
 }
 

@@ -73,7 +73,13 @@ describe('a set', () => {
     ['shows a write that failed once', '0 add 1 fail; 0 add 1; 1 read [1]', 'true'],
     ['shows the future', '1 read [1]; 0 add 1; 1 read [1]', 'unexpected-element'],
     ['has an element twice', '0 add 1; 0 add 1; 1 read [1,1]', 'duplicate'],
-    ['drops a write in doubt', '0 add 1; 2 add 2 info; 0 read [2]; 0 final [1]; 1 final [1]', 'true'],
+    ['drops a write in doubt', '0 add 1; 2 add 2 info; 0 final [1]; 1 final [1]', 'true'],
+    ['drops it after it was read', '0 add 1; 2 add 2 info; 0 read [2]; 0 final [1]; 1 final [1]', 'vanished'],
+    ['drops an open write after it was read', '0 add 1; 2 add 2 ...; 0 read [1,2]; 0 read [1]', 'vanished'],
+    ['hides it for a while', '0 add 1; 2 add 2 info; 0 read [2]; 0 read [1]; 0 final [1,2]', 'true'],
+    ['drops it between final reads', '0 add 1; 2 add 2 info; 0 final [1,2]; 0 final [1]', 'vanished'],
+    ['keeps it in an unmarked read', '1 add 1; 2 add 2 info; 0 read [1,2]; 1 final [1]', 'replicas-disagree'],
+    ['drops it under a fault', '0 add 1; 2 add 2 info; 0 read [1,2]; ! kill; 0 final [1]', 'unknown'],
     ['may apply a write in doubt late', '0 add 1; 2 add 2 info; 0 final [1]; 1 final [1,2]', 'unknown'],
     ['applied it at one node', '0 add 1; 2 add 2 info; 1 final [1,2]; 0 final [1]', 'replicas-disagree'],
     [
@@ -111,6 +117,44 @@ describe('a set', () => {
   });
 });
 
+describe('a set without final reads', () => {
+  const SPREAD = '0 add 1; 1 read [1]; 2 read [1]';
+  const WITHOUT = '0 add 2; 1 read [2]; 2 read [2]; 1 read [2]; 2 read [2]';
+  const LAG = '0 add 7; wait; 1 read []; 1 read [7]';
+
+  it.each([
+    ['loses what all readers had', `${SPREAD}; ${WITHOUT}`, 'vanished'],
+    ['loses a write in doubt', `3 add 1 info; 1 read [1]; 2 read [1]; ${WITHOUT}`, 'vanished'],
+    ['loses it at its only reader', '0 add 1; 1 read [1]; 0 add 2; 1 read [2]; 1 read [2]', 'vanished'],
+    ['loses it in a fault', `${SPREAD}; ! kill; ! start; ${WITHOUT}`, 'vanished'],
+    ['loses it before the last fault', `${SPREAD}; ! start; ! stop; ${WITHOUT}; ! start`, 'vanished'],
+    ['loses it and a reader', `3 read []; ${SPREAD}; 3 read [1]; 3 read null info; ${WITHOUT}`, 'vanished'],
+    ['lacks it only during a fault', `${SPREAD}; ! kill; ${WITHOUT}; ! start`, 'unknown'],
+    ['lacks it during a fault of another name', `${SPREAD}; ! split; ${WITHOUT}; ! join`, 'unknown'],
+    ['gets it back', `${SPREAD}; ${WITHOUT}; 1 read [1,2]`, 'unknown'],
+    ['keeps it at one reader', `${SPREAD}; 3 read [1]; ${WITHOUT}; 3 read [1,2]`, 'unknown'],
+    ['goes back to an earlier state', `${SPREAD}; 0 add 2; 1 read []; 2 read []; 1 read []; 2 read []`, 'unknown'],
+    ['misses it once', `${SPREAD}; 0 add 2; 1 read [2]; 2 read [2]`, 'unknown'],
+    ['had it at one of two readers', `0 add 1; 1 read [1]; ${WITHOUT}`, 'unknown'],
+    ['never shows it', `0 add 1; ${WITHOUT}`, 'unknown'],
+    ['has lagged for longer', `${LAG}; ${SPREAD}; ${WITHOUT.replaceAll('[2]', '[2,7]')}`, 'unknown'],
+  ])('that %s', async (_, text, expected) => expect(await outcome('set', `${text}; 0 add 9`)).toBe(expected));
+
+  it('is judged like a list', async () => {
+    const text = `${SPREAD}; ${WITHOUT}; 0 add 9`.replaceAll('add', 'append');
+    expect(await outcome('append-list', text)).toBe('vanished');
+  });
+
+  it.each([
+    [`0 add 1; 1 read [1]; ${WITHOUT}`, '1 was read and then never again'],
+    [`${SPREAD}; 3 read [1]; ${WITHOUT}`, '1 was read and then never again'],
+    [`0 add 1; 0 add 3; ${WITHOUT}`, '1 and 3 were acknowledged but never read'],
+    [`${SPREAD}; 0 add 2; 1 read [1]`, 'no read came after the last write'],
+  ])('names what may be lost in %s', async (text, words) => {
+    expect((await check('set', `${text}; 0 add 9`)).reason?.message).toMatch(new RegExp(`^${words}`));
+  });
+});
+
 describe('a run', () => {
   const context = { ...CONTEXT, nodes: ['a', 'b'], livenessBoundMs: 500 };
   const judge = (model: EventualModel, text: string) =>
@@ -126,6 +170,8 @@ describe('a run', () => {
     ['set', 'does not wait, and need not', '~ final; 0@a read [1]; 1@b read [1]', true],
     ['set', 'ends in its load', 'wait; 0@a read [1]; 1@b read []', 'unknown'],
     ['set', 'cannot read a node any more', `~ final; ${BEHIND}; wait; 0@a final [1]; 1@b final null fail`, 'unknown'],
+    ['set', 'drops what it showed', '2@a add 2 info; 1@b read [2]; ~ final; wait; 0@a final [1]; 1@b final [1]', false],
+    ['set', 'may show it again', '2@a add 2 info; 1@b read [2]; ~ final; 0@a final [1]; 1@b final [1]', 'unknown'],
     ['set', 'never reads a node', '~ final; wait; 0@a final [1]', 'unknown'],
     ['counter', 'may have applied a write in doubt late', DOUBT, 'unknown'],
     ['counter', 'keeps a write in doubt at one node', `${DOUBT}; wait; 0@a final 1; 1@b final 3`, false],
@@ -144,6 +190,7 @@ describe('a list', () => {
     ['ends in two orders', '0 append 1; 1 append 2; 0 read [1,2]; 1 read [2,1]', 'orders-disagree'],
     ['repeats a value', '0 append 1; 0 append 1; 0 read [1,1]', 'true'],
     ['loses a repeated value', '0 append 1; 0 append 1; 0 read [1]', 'lost-acknowledged'],
+    ['drops a write in doubt that was read', '0 append 1; 2 append 1 info; 0 read [1,1]; 0 final [1]', 'vanished'],
     ['applies a write twice', '0 append 1; 0 read [1,1]', 'duplicate'],
   ])('that %s', async (_, text, expected) => expect(await outcome('append-list', text)).toBe(expected));
 });
@@ -159,6 +206,12 @@ describe('a counter', () => {
     ['has a total between those sums', `${DOUBT}; 0 final 11`, 'wrong-total'],
     ['may apply a write in doubt late', '0 add 1; 2 add 2 info; 0 final 1; 1 final 3', 'unknown'],
     ['applied it at one node', '0 add 1; 2 add 2 info; 1 final 3; 0 final 1', 'replicas-disagree'],
+    ['drops a write in doubt', '0 add 1; 2 add 2 info; 0 read 1; 0 final 1', 'true'],
+    ['drops it after it was read', '0 add 1; 2 add 2 info; 0 read 3; 0 final 1; 1 final 1', 'vanished'],
+    ['hides that behind later writes', '2 add 2 info; 0 read 2; 0 add 5; 0 final 5', 'vanished'],
+    ['drops a subtraction that was read', '0 add 1; 2 add -2 info; 0 read -1; 0 final 1', 'vanished'],
+    ['may have applied a subtraction too', '0 add 1; 2 add 2 info; 3 add -2 info; 0 read 3; 0 final 1', 'true'],
+    ['may have lacked a subtraction', '0 add 2; 0 add -2; 2 add 2 info; 0 read 2; 0 final 0', 'true'],
     ['is right only before its writes', '1 read 0; 0 add 1; 0 add -1', 'unknown'],
     ['rounds', '0 add 0.1; 0 add 0.2; 0 read 0.30000000000000004; 1 read 0.3', 'true'],
     ['loses a fraction', '0 add 0.1; 0 add 0.2; 0 read 0.2', 'lost-acknowledged'],

@@ -69,6 +69,12 @@ function nodesOfFile(operations: readonly Operation[], known: readonly string[])
   return [...known, ...operations.map(answeredBy).filter((node) => node !== undefined)];
 }
 
+/** Whether a read is by a process that stands for a node, and whose client has gone on under another number. */
+export function isRetired(read: Operation, { byProcess }: Setting): boolean {
+  const { node, process } = read.invoke;
+  return (answeredBy(read) ?? node) === undefined && endsInDoubt(byProcess.get(process));
+}
+
 function endsInDoubt(ofProcess: readonly Operation[] = []): boolean {
   return ofProcess.at(-1)?.completion?.type === 'info';
 }

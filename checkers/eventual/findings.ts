@@ -9,6 +9,7 @@ import { listOf } from '../shared/words.js';
 import { readerOf, type Done } from './final-reads.js';
 import { isWrong } from './keys.js';
 import { visibleMsOf, visibleWords, type Quantiles } from './lags.js';
+import { suspicionWords } from './open-end.js';
 import type { JudgedPart, Review } from './review.js';
 
 /** The findings of at most this many keys are listed. */
@@ -118,12 +119,18 @@ function unseenNodes({ parts, setting }: Review, unread: readonly string[]): rea
 }
 
 /** Why a history without a violation does not show that the promise was kept. Undefined if it does. */
-export function doubtOf({ acknowledged, undecided, setting }: Review): StatedReason | undefined {
+export function doubtOf({ acknowledged, parts, undecided, setting }: Review): StatedReason | undefined {
   if (acknowledged === 0) {
     const advice = 'Record a history in which writes succeed.';
     return tooLittleEvidence('Nothing was tested.', 'no write was acknowledged', advice);
   }
   if (undecided === undefined) return undefined;
+  const { suspected, key, doubt } = parts.find((part) => part.suspected !== undefined) ?? undecided;
+  if (suspected !== undefined) {
+    const suspicion = suspicionWords(suspected, key);
+    const headline = 'Writes may have been lost, but only final reads could prove it.';
+    return tooLittleEvidence(headline, `${suspicion}; ${doubt}`, READ_AGAIN);
+  }
   const where = undecided.key === undefined ? '' : `key ${undecided.key}: `;
   return tooLittleEvidence(
     'The history does not show whether the nodes agree in the end.',

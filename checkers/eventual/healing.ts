@@ -8,6 +8,14 @@ export interface Healing {
   readonly last: Op | undefined;
   /** The start of a fault that was never healed. */
   readonly unhealed: Op | undefined;
+  /** The times in which no fault is known to be in force. */
+  readonly calms: readonly Calm[];
+}
+
+/** In nanoseconds. */
+interface Calm {
+  readonly from: number;
+  readonly to: number;
 }
 
 /** Jepsen's customary names for the events of a nemesis: a verb, and perhaps its object, as in `start-partition`. */
@@ -20,15 +28,22 @@ export function healingOf(history: History, traits: CheckContext['nemesisTraits'
   const { faults } = faultsOf(history, traits);
   const open = faults.find(({ endIndex, healed }) => endIndex === undefined || healed?.observed === false);
   const foreign = events.filter(({ process }) => !String(process).startsWith('nemesis/'));
-  const unhealed = open === undefined ? unhealedIn(foreign) : history.ops[open.startIndex];
-  return { faults, first: events[0], last: events.at(-1), unhealed };
+  const { start, ends } = pairedByName(foreign);
+  const unhealed = open === undefined ? start : history.ops[open.startIndex];
+  const last = events.at(-1);
+  const isHealedBy = (event: Op): boolean => (event === last ? unhealed === undefined : ends.has(event));
+  const calmBefore = (i: number, from: number): Calm => ({ from, to: events[i]?.time ?? Infinity });
+  const later = events.flatMap((event, i) => (isHealedBy(event) ? calmBefore(i + 1, event.time) : []));
+  return { faults, first: events[0], last, unhealed, calms: [calmBefore(0, -Infinity), ...later] };
 }
 
 /**
  * Pairs the events of Jepsen's nemeses by their customary names. A fault of another name counts as over with its last
- * event, because nothing says what would end it.
+ * event, because nothing says what would end it. Returns the start of a fault that never ends, and the events that end
+ * all faults.
  */
-function unhealedIn(events: readonly Op[]): Op | undefined {
+function pairedByName(events: readonly Op[]): { start: Op | undefined; ends: ReadonlySet<Op> } {
+  const ends = new Set<Op>();
   const open = new Map<string, Op>();
   // A plain `start` begins a fault, except beside `kill`, where it starts the nodes again.
   const hasKills = events.some(({ f }) => f === 'kill');
@@ -55,6 +70,7 @@ function unhealedIn(events: readonly Op[]): Op | undefined {
         else if (verb === 'heal' || object === '') open.clear();
         break;
     }
+    if (open.size === 0) ends.add(event);
   }
-  return [...open.values()][0];
+  return { start: [...open.values()][0], ends };
 }

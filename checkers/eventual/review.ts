@@ -2,8 +2,9 @@
 import type { History } from '../../src/index.js';
 import type { LostElement } from '../lost/losses.js';
 import { settingOf, type Context, type Setting } from './final-reads.js';
-import { judgePart, partsOf, type Part } from './keys.js';
+import { isWrong, judgePart, partsOf, type Part } from './keys.js';
 import { lagsOf, usualLag } from './lags.js';
+import { longestLag, withAbsences } from './open-end.js';
 import type { EventualModel } from './promise.js';
 import type { Lag, Outcome } from './subject.js';
 
@@ -35,7 +36,12 @@ export function reviewOf(history: History, model: EventualModel, context: Contex
   const canMeasureLags = hasTimes && unjudged.every(({ subject }) => subject.lags !== undefined);
   const lags = canMeasureLags ? unjudged.flatMap(lagsOf) : [];
   const patience = patienceOf(setting, lags);
-  const parts = unjudged.map((part) => ({ ...part, ...judgePart(part, setting, patience) }));
+  const lag = longestLag(unjudged);
+  const parts = unjudged.map((part): JudgedPart => {
+    const outcome = judgePart(part, setting, patience);
+    const isOpenEnded = outcome.doubt !== undefined && !isWrong(outcome) && setting.run === undefined;
+    return { ...part, ...(isOpenEnded ? withAbsences(outcome, part, setting, lag) : outcome) };
+  });
   return {
     setting,
     parts,

@@ -1,3 +1,4 @@
+import type { Operation } from '../../src/index.js';
 import type { Finding } from '../shared/brief.js';
 import type { Done } from './final-reads.js';
 
@@ -21,6 +22,17 @@ export interface LostWrite {
   readonly wasRead: boolean;
 }
 
+/** An element that was acknowledged or read, but is in none of some reads. */
+export interface Absence {
+  readonly value: unknown;
+  readonly write: Operation;
+  readonly acknowledged: Done | undefined;
+  /** The last unbroken series of reads that have it. */
+  readonly shown: readonly Done[];
+  /** Each of the reads that lack it has a write that began at this event or later. */
+  readonly newestWrite: number;
+}
+
 /** What is wrong with the final reads of one key. */
 export interface Outcome {
   readonly findings: readonly Finding[];
@@ -29,6 +41,8 @@ export interface Outcome {
   readonly partial?: number;
   /** Why reads without a finding still cannot be called right. */
   readonly doubt?: string | undefined;
+  /** The elements that may be lost, although no read proves it. */
+  readonly suspected?: readonly Absence[];
 }
 
 /** One set, list or counter. */
@@ -42,4 +56,6 @@ export interface Subject {
    * on their way. What one of the `others` shows is not lost.
    */
   judge(final: readonly Done[], others: readonly Done[], cutoff: number): Outcome;
+  /** Not defined if reads do not tell which writes they contain. */
+  absentFrom?(reads: readonly Done[]): readonly Absence[];
 }

@@ -58,6 +58,9 @@ export class Totals implements Subject {
     const wrong = final.findLast((read) => this.#meets(read, expected) === false);
     if (wrong !== undefined) return { findings: [this.#explain(wrong, expected, final, others)] };
 
+    const undone = this.#undone(final, others, expected, cutoff);
+    if (undone !== undefined) return { findings: [undone] };
+
     const isQuiet = this.#adds.every((add) => endOf(add) < cutoff);
     if (isQuiet) {
       const conflict = this.#takenBack(final, expected) ?? this.#neverSpread(final, cutoff);
@@ -105,6 +108,40 @@ export class Totals implements Subject {
     const range = `${this.#show(least)} to ${this.#show(most)}`;
     const gap = least < wrongTotal && wrongTotal < most ? `, but not ${this.#show(wrongTotal)}` : '';
     return `${certain}, and ${plural(open.length, 'addition')} in doubt can make that ${range}${gap}.`;
+  }
+
+  /** An addition in doubt that a read has shown did take effect, so the last final read must still have it. */
+  #undone(final: readonly Done[], others: readonly Done[], expected: Expectation, cutoff: number): Finding | undefined {
+    if (this.impossible.length > 0) return undefined;
+    const last = final.at(-1) as Done;
+    const earlier = this.#reads.filter((read) => endOf(read) < cutoff && read.completion.index < last.invoke.index);
+    const sighting = this.#beyond(earlier, last, expected, 1n) ?? this.#beyond(earlier, last, expected, -1n);
+    if (sighting === undefined) return undefined;
+    const why =
+      `An earlier read (${showSpan(sighting)}) returned ${this.#show(this.#total(sighting))}, ` +
+      'which needs an addition in doubt. That addition took effect, and must not be undone.';
+    const lastReads = [...final, ...others];
+    const other = lastReads.find((read) => this.#differ(read, last));
+    if (other !== undefined) return this.#disagreement({ read: last, other, why }, lastReads);
+    const template = '{node} ended with {result} {for key}, without an addition that an earlier read of {0} had shown.';
+    return {
+      kind: 'vanished',
+      message: `Every final read returned ${this.#show(this.#total(last))}, such as ${showSpan(last)}. ${why}`,
+      ...brief(last, template, sighting.completion.value),
+      ops: eventsOf([sighting, last]),
+    };
+  }
+
+  /** The first of the `reads` that needs more of the open additions with this sign than the read `last` can have. */
+  #beyond(reads: readonly Done[], last: Done, { due, owed, sums }: Expectation, sign: bigint): Done | undefined {
+    const opposite = sign > 0n ? sums.least : sums.most;
+    const kept = sign * (this.#total(last) - owed - opposite);
+    const begins = due.map(({ invoke }) => invoke.index);
+    const utmost = this.#running(due, (amount) => sign * amount > 0n);
+    return reads.find((read) => {
+      const withoutOpen = utmost[countBelow(begins, read.completion.index)] ?? 0n;
+      return sign * (this.#total(read) - withoutOpen) > kept + 2n * this.#slack;
+    });
   }
 
   /** An addition in doubt may take effect between two reads, but cannot be taken back. */
