@@ -161,7 +161,7 @@ function withDrain(row: ModelRow): ModelRow {
 
 function bankRow(name: string, rule: string): ModelRow {
   const guarantee = {
-    sentence: `Every read showed the same accounts with the same total${rule}.`,
+    sentence: `Every read showed the same total${rule}.`,
     checkers: [{ checker: 'bank', options: { model: name } }],
   };
   return {

@@ -8,6 +8,7 @@ const check = (lines: readonly string[], options: BankOptions = { init: [10, 10,
 const transfer = (process: number, from: unknown, to: unknown, amount: number): string =>
   `${process} transfer ${JSON.stringify({ from, to, amount })}`;
 const read = (balances: unknown, f = 'balances'): string[] => [`9 ${f}`, `9 ok ${JSON.stringify(balances)}`];
+const thrice = (balances: unknown): string[] => [1, 2, 3].flatMap(() => read(balances));
 const PAID = [transfer(0, 0, 1, 3), '0 ok'];
 
 describe('the bank checker', () => {
@@ -15,6 +16,10 @@ describe('the bank checker', () => {
     ['balances as a list', [...PAID, ...read([7, 13, 10])]],
     ['a stale read', [...PAID, ...read([7, 13, 10]), ...read([10, 10, 10])]],
     ["Jepsen's spelling", [...read({ 0: 30, 1: 0 }, 'read'), ...PAID, ...read({ 0: 27, 1: 3 }, 'read')], {}],
+    ['an account that a transfer creates', [...read({ 0: 9 }), ...PAID, ...read({ 0: 6, 1: 3 })], { init: 9 }],
+    ['an account that is deleted when empty', [...read({ 0: 3, 1: 0 }), ...PAID, ...read({ 1: 3 })], {}],
+    ['both, with the first balances', [...PAID, ...read({ 1: 3 })], { init: { 0: 3, 2: 0 } }],
+    ['an empty account that shows late', [...read({ 0: 9 }), ...PAID, ...read({ 0: 6, 1: 3, 2: 0 })], {}],
     ['numbers as text', [...PAID, ...read(['7', '13', '10'])]],
     ['fractions', [...read([0.3, 0]), transfer(0, 0, 1, 0.2), '0 ok', ...read([0.1, 0.2])], {}],
     ['an overdraft that is allowed', [...read([1, 1]), ...PAID, ...read([-2, 4])], { model: 'bank-with-overdraft' }],
@@ -44,7 +49,54 @@ describe('the bank checker', () => {
     [
       'wrong-total',
       [...read([7, 10]), ...read([7, 13]), ...read([10, 10])],
-      'The accounts added up to 17 instead of 20.',
+      'The total of the accounts changed from 17 to 20.',
+      {},
+    ],
+    // Most reads are wrong, because a lost update is for good.
+    ['wrong-total', [...read([5, 5]), ...PAID, ...thrice([2, 9])], 'The accounts added up to 11 instead of 10.', {}],
+    ['wrong-total', [...PAID, ...thrice([2, 8]), ...read([2, 9])], 'The accounts added up to 11 instead of 10.', {}],
+    [
+      'wrong-total',
+      [...PAID, ...read([2, 8]), ...thrice([2, 9])],
+      'The total of the accounts changed from 10 to 11.',
+      {},
+    ],
+    [
+      'wrong-total',
+      [transfer(0, 0, 1, 3), ...read([2, 5]), '0 ok', ...thrice([2, 8])],
+      'The total of the accounts changed from 7 to 10.',
+      {},
+    ],
+    [
+      'wrong-total',
+      [...read({ 0: 9 }), ...PAID, ...read({ 0: 6 })],
+      'The accounts added up to 6 instead of 9: 3 left account 0, but did not arrive in account 1.',
+      { init: 9 },
+    ],
+    // Accounts come and go here, so the one that is left out is not the news.
+    [
+      'wrong-total',
+      [...read({ 0: 3 }), ...PAID, ...read({ 1: 3 }), ...read({ 1: 4 })],
+      'The accounts added up to 4 instead of 3.',
+      {},
+    ],
+    [
+      'wrong-total',
+      [...read({ 0: 5 }), ...read({ 0: 5, 1: 4 })],
+      'The accounts added up to 5 instead of 20.',
+      { init: 20 },
+    ],
+    ['missing-account', [...PAID, ...read({ 0: 7, 2: 10 })], 'The system showed no balance for account 1.'],
+    [
+      'missing-account',
+      [...read([3, 0]), ...PAID, ...read([null, 3])],
+      'The system showed no balance for account 0.',
+      {},
+    ],
+    [
+      'unexpected-account',
+      [...read({ 0: 9 }), ...PAID, ...read({ 0: 6, 7: 3 })],
+      'The system showed an account 7 that was never opened.',
       {},
     ],
     ['wrong-total', read([10, 10, 10]), 'The accounts added up to 30 instead of 100.', { init: 100 }],
@@ -59,6 +111,12 @@ describe('the bank checker', () => {
     ['unexpected-account', read([10, 10, 10, 0]), 'The system showed an account 3 that was never opened.'],
   ])('finds a %s in %j', async (kind, lines, brief, options) => {
     expect(await check(lines, options)).toMatchObject({ valid: false, anomalies: [{ kind, brief }] });
+  });
+
+  it('counts the wrong reads only if it knows the total', async () => {
+    const later = [...PAID, ...read([2, 8]), ...thrice([2, 9])];
+    expect((await check([...read([5, 5]), ...later], {})).summary).toMatch(/^3 of 5 reads/);
+    expect((await check(later, {})).summary).toMatch(/^at least 1 of 4 reads/);
   });
 
   it.each([

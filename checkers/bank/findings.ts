@@ -2,12 +2,18 @@
 import type { Anomaly, Operation } from '../../src/index.js';
 import { plural, showCount } from '../../src/internal.js';
 import { brief } from '../shared/brief.js';
-import type { FinalPhase } from '../shared/final-phase.js';
 import { eventsOf, listOf, showSpan, showValue } from '../shared/words.js';
-import { simplestOf, type Half } from './halves.js';
-import { rounded, type Ledger, type Opening, type Reading, type Transfer } from './ledger.js';
+import type { Accounts } from './accounts.js';
+import type { Half, HalfFinder } from './halves.js';
+import type { Ledger, Reading, Transfer } from './ledger.js';
 
 export type Flaw = 'missing-account' | 'unexpected-account' | 'wrong-total' | 'negative-balance';
+
+/** One bank, and what it takes to explain its reads. */
+export interface Bank extends Ledger {
+  readonly accounts: Accounts;
+  readonly halves: HalfFinder;
+}
 
 /** The words of a finding about one read. */
 interface Wording {
@@ -17,51 +23,72 @@ interface Wording {
   readonly values: readonly unknown[];
   /** Follows the sentence that says what the read returned. */
   readonly why: string;
-  /** The transfers that it names. */
-  readonly transfers?: readonly Operation[];
+  /** The other operations that it names. */
+  readonly others?: readonly Operation[];
+  readonly advice?: string;
 }
 
 /** What is wrong with a read. A total says nothing if it is taken over the wrong accounts. */
-export function flawsOf(reading: Reading, opening: Opening): readonly Flaw[] {
+export function flawsOf(reading: Reading, { opening, accounts }: Bank): readonly Flaw[] {
   const flaws: Flaw[] = [];
-  if (lacking(reading, opening).length > 0) flaws.push('missing-account');
-  if (lacking(opening, reading).length > 0) flaws.push('unexpected-account');
+  if (accounts.missingIn(reading).length > 0) flaws.push('missing-account');
+  if (accounts.unexpectedIn(reading).length > 0) flaws.push('unexpected-account');
   if (flaws.length === 0 && reading.total !== opening.total) flaws.push('wrong-total');
   if (overdrawn(reading) !== undefined) flaws.push('negative-balance');
   return flaws;
 }
 
 /** `readings` are all those with this flaw, at least one. */
-export function findingOf(flaw: Flaw, readings: readonly Reading[], ledger: Ledger): Anomaly {
-  const { reading, template, values, why, transfers = [] } = wordingOf(flaw, readings, ledger);
+export function findingOf(flaw: Flaw, readings: readonly Reading[], bank: Bank): Anomaly {
+  const { reading, template, values, why, others = [], advice } = wordingOf(flaw, readings, bank);
   const { operation } = reading;
   return {
     kind: flaw,
     ...brief(operation, template, ...values),
     message: `A read (${showSpan(operation)}) returned ${showValue(operation.completion?.value)}. ${why}`,
-    ops: eventsOf([...transfers, operation]),
+    ops: eventsOf([...others, operation]),
     tally: plural(readings.length, 'read'),
+    ...(advice !== undefined && { advice }),
     ...(operation.invoke.key !== undefined && { key: operation.invoke.key }),
   };
 }
 
-function wordingOf(flaw: Flaw, readings: readonly Reading[], ledger: Ledger): Wording {
+function wordingOf(flaw: Flaw, readings: readonly Reading[], bank: Bank): Wording {
   const first = readings[0] as Reading;
-  if (flaw === 'wrong-total') return wrongTotal(readings, ledger);
   if (flaw === 'negative-balance') return negativeBalance(first);
-  return wrongAccounts(first, ledger.opening, flaw === 'missing-account');
+  if (flaw === 'missing-account') return missingAccount(first, bank);
+  if (flaw === 'unexpected-account') return unexpectedAccount(first, bank);
+  return bank.opening.source === 'guess' ? changedTotal(readings, bank) : wrongTotal(readings, bank);
 }
 
-function wrongTotal(readings: readonly Reading[], ledger: Ledger): Wording {
-  const { reading, halves } = simplestOf(readings, ledger);
+/** Shows the first change of the total, without blaming either read. */
+function changedTotal(wrong: readonly Reading[], { opening, readings }: Ledger): Wording {
+  const isWrong = new Set(wrong);
+  const compared = readings.filter((reading) => reading.total === opening.total || isWrong.has(reading));
+  const at = compared.findIndex(({ total }) => total !== compared[0]?.total);
+  const [before, reading] = compared.slice(at - 1) as [Reading, Reading];
+  return {
+    reading,
+    template: 'The total of the accounts {of key} changed from {0} to {1}.',
+    values: [before.total, reading.total],
+    why:
+      `That adds up to ${reading.total}, but an earlier read (${showSpan(before.operation)}) to ${before.total}, ` +
+      'although transfers only move money. The history does not show which total the bank began with.',
+    others: [before.operation],
+    advice: 'To see which reads are wrong, give the first total with --init.',
+  };
+}
+
+function wrongTotal(readings: readonly Reading[], bank: Bank): Wording {
+  const { reading, halves } = bank.halves.simplestOf(readings, bank);
   const transfer = halves[0]?.transfer;
   const moved = transfer === undefined ? [] : [transfer.amount, nameOf(transfer.from), nameOf(transfer.to)];
   return {
     reading,
     template: `The accounts {of key} added up to {0} instead of {1}${halvesClause(halves)}.`,
-    values: [reading.total, ledger.opening.total, ...moved],
-    why: totalWords(reading, readings, halves, ledger),
-    transfers: halves.map((half) => half.transfer.operation),
+    values: [reading.total, bank.opening.total, ...moved],
+    why: totalWords(reading, readings, halves, bank),
+    others: halves.map((half) => half.transfer.operation),
   };
 }
 
@@ -112,64 +139,33 @@ function negativeBalance(reading: Reading): Wording {
   };
 }
 
-function wrongAccounts(reading: Reading, opening: Opening, isMissing: boolean): Wording {
-  const accounts = isMissing ? lacking(reading, opening) : lacking(opening, reading);
-  const verb = isMissing ? 'lacks' : 'adds';
-  const noun = accounts.length === 1 ? 'account' : 'the accounts';
+function missingAccount(reading: Reading, { accounts, opening }: Bank): Wording {
+  const missing = accounts.missingIn(reading);
+  const isTotalRight = reading.total === opening.total;
+  const isBlank = missing.every((account) => reading.blank.includes(account));
+  const total = isTotalRight ? '' : ` The rest adds up to ${reading.total} instead of ${opening.total}.`;
   return {
     reading,
-    template: isMissing
-      ? '{node} showed no balance for account {0} {of key}.'
-      : '{node} showed an account {0} {of key} that was never opened.',
-    values: [nameOf(accounts[0] ?? '')],
-    why:
-      `It ${verb} ${noun} ${listOf(accounts)}. ` +
-      `The bank has the accounts ${listOf([...opening.balances.keys()], 10)}, and no transfer changes that.`,
+    template: '{node} showed no balance for account {0} {of key}.',
+    values: [nameOf(missing[0] ?? '')],
+    why: `It has no balance for ${showAccounts(missing)}.${total}`,
+    ...(isTotalRight &&
+      isBlank && { advice: 'If null stands for an empty account, record 0 or leave the account out.' }),
   };
 }
 
-/** A transfer that is lost or repeated as a whole keeps the total. It shows only in the final reads of a run. */
-export function wrongBalance(finals: readonly Reading[], final: FinalPhase, ledger: Ledger): Anomaly | undefined {
-  const [first] = finals;
-  const isEveryNodeRead = final.isEveryNode(finals.map(({ operation }) => operation));
-  const isOpeningKnown = ledger.opening.operation === undefined;
-  if (first === undefined || !isEveryNodeRead || !isOpeningKnown) return undefined;
-  for (const [account, opened] of ledger.opening.balances) {
-    const { least, most, acknowledged } = possibleBalances(account, opened, ledger.transfers, final);
-    const shown = finals.map(({ balances }) => balances.get(account) ?? 0);
-    if (shown.some((balance) => least <= balance && balance <= most)) continue;
-    const due = least === most ? `${least}` : `${least} to ${most}`;
-    const transfers = plural(acknowledged, 'acknowledged transfer');
-    const template = `Account {0} {of key} ended with {1}, but its acknowledged transfers leave it with ${due}.`;
-    const message =
-      `Account ${account} began with ${opened}. After its ${transfers} it must hold ` +
-      `${due}, but the final read (${showSpan(first.operation)}) shows ${shown[0]}, and no node shows a possible ` +
-      'balance. The total is right, so whole transfers were lost, applied twice, or applied although they failed.';
-    const ops = eventsOf([first.operation]);
-    return { kind: 'wrong-balance', ...brief(first.operation, template, nameOf(account), shown[0]), message, ops };
-  }
-  return undefined;
+function unexpectedAccount(reading: Reading, { accounts, opening }: Bank): Wording {
+  const added = accounts.unexpectedIn(reading);
+  return {
+    reading,
+    template: '{node} showed an account {0} {of key} that was never opened.',
+    values: [nameOf(added[0] ?? '')],
+    why: `The bank began with ${showAccounts([...opening.balances.keys()])}, and no transfer names ${showAccounts(added)}.`,
+  };
 }
 
-/** The range of an account's final balance. Transfers not acknowledged before the final phase may or may not count. */
-function possibleBalances(
-  account: string,
-  opened: number,
-  transfers: readonly Transfer[],
-  final: FinalPhase,
-): Record<'least' | 'most' | 'acknowledged', number> {
-  let least = opened;
-  let most = opened;
-  let acknowledged = 0;
-  for (const { operation, from, to, amount } of transfers) {
-    const change = amount * (Number(to === account) - Number(from === account));
-    if (change === 0 || operation.completion?.type === 'fail') continue;
-    const isCertain = final.follows(operation);
-    if (isCertain) acknowledged++;
-    if (isCertain || change < 0) least = rounded(least + change);
-    if (isCertain || change > 0) most = rounded(most + change);
-  }
-  return { least, most, acknowledged };
+function showAccounts(accounts: readonly string[]): string {
+  return `${accounts.length === 1 ? 'account' : 'the accounts'} ${listOf(accounts, 10)}`;
 }
 
 function showTransfer({ amount, from, to, operation }: Transfer): string {
@@ -177,13 +173,8 @@ function showTransfer({ amount, from, to, operation }: Transfer): string {
 }
 
 /** Keeps the quotes off an account's number. */
-function nameOf(account: string): number | string {
+export function nameOf(account: string): number | string {
   return String(Number(account)) === account ? Number(account) : account;
-}
-
-/** The accounts of `other` that `one` does not have. */
-function lacking(one: Opening, other: Opening): readonly string[] {
-  return [...other.balances.keys()].filter((account) => !one.balances.has(account));
 }
 
 function overdrawn({ balances }: Reading): readonly [account: string, balance: number] | undefined {

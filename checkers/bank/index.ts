@@ -1,16 +1,32 @@
-import type { Anomaly, Checker, CheckResult, History, Operation } from '../../src/index.js';
+import {
+  isUsageError,
+  type Anomaly,
+  type Call,
+  type CheckContext,
+  type Checker,
+  type CheckResult,
+  type History,
+  type Operation,
+} from '../../src/index.js';
 import { ifTimeAllows, OutOfTime, plural, showCount } from '../../src/internal.js';
 import { fewCommits } from '../shared/aborts.js';
 import { unexplained } from '../shared/budget.js';
-import { finalPhaseOf, type FinalPhase } from '../shared/final-phase.js';
-import { findingOf, flawsOf, wrongBalance, type Flaw } from './findings.js';
+import { afterWaiting, finalPhaseOf, stillBehind, type FinalPhase } from '../shared/final-phase.js';
+import { Accounts } from './accounts.js';
+import { wrongEndOf } from './final-balances.js';
+import { findingOf, flawsOf, type Bank, type Flaw } from './findings.js';
+import { HalfFinder } from './halves.js';
 import { ledgerOf, type Ledger, type Reading } from './ledger.js';
 
 export interface BankOptions {
   /** Whether a transfer must refuse to overdraw an account, which is the default. */
   readonly model?: 'bank' | 'bank-with-overdraft';
-  /** The first balances as a list or an object, or their total. Default: the total that most reads show. */
+  /** The first balances as a list or an object, or their total. Default: the total of the first reads. */
   readonly init?: unknown;
+}
+
+interface Rules extends Pick<CheckContext, 'initial' | 'livenessBoundMs'> {
+  readonly mayOverdraw: boolean;
 }
 
 /** What the check has found so far. It keeps its worth if the time limit interrupts the check. */
@@ -18,6 +34,8 @@ interface Progress {
   readonly ledgers: Ledger[];
   readonly anomalies: Anomaly[];
   readonly wrong: Set<Reading>;
+  /** Whether the run ended while the nodes may only have been behind. */
+  isBehind: boolean;
 }
 
 /** Checks transfers between accounts. Each key is a bank of its own. Snapshot isolation suffices to pass. */
@@ -25,29 +43,58 @@ export function bank({ model, init }: BankOptions = {}): Checker {
   return {
     name: 'bank',
     description:
-      'Every read shows the same accounts with the same total, and no negative balance. After a run, the balances ' +
-      'fit the acknowledged transfers.',
+      'Every read shows the same total, and no negative balance. It may leave out empty accounts. After a run, the ' +
+      'balances fit the acknowledged transfers.',
     judges: 'safety',
     // Without `init`, later reads may change which total counts as the right one, but not that two reads differ.
     stands: ({ kind }) => kind !== 'wrong-balance',
     needsFinal: true,
-    check: async (history, { initial }) => check(history, init ?? initial, model === 'bank-with-overdraft'),
+    check: async (history, { initial, livenessBoundMs }) =>
+      check(history, { initial: init ?? initial, livenessBoundMs, mayOverdraw: model === 'bank-with-overdraft' }),
+    awaits: (history) => awaitedReads(history, init),
   };
 }
 
-function check(history: History, init: unknown, mayOverdraw: boolean): CheckResult {
-  const { ledgers, anomalies, wrong } = judgeInTime(history, init, mayOverdraw);
+/** A read of each bank whose last balances are those of an earlier time. */
+function awaitedReads(history: History, init: unknown): readonly Call[] {
+  const final = finalPhaseOf(history);
+  return [...history.byKey()].flatMap(([key, operations]) => {
+    const end = unlessMalformed(() => wrongEndOf(ledgerOf(operations, init), final));
+    if (end?.mayLag !== true) return [];
+    return { f: end.readings[0].operation.invoke.f, value: null, ...(key !== undefined && { key }) };
+  });
+}
+
+/** A malformed result must not end the run. The check reports it. */
+function unlessMalformed<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (isUsageError(error)) return undefined;
+    throw error;
+  }
+}
+
+function check(history: History, rules: Rules): CheckResult {
+  const { ledgers, anomalies, wrong, isBehind } = judgeInTime(history, rules);
   const reads = ledgers.reduce((sum, { readings }) => sum + readings.length, 0);
   const transfers = ledgers.flatMap((ledger) => ledger.transfers.map(({ operation }) => operation));
   const moved = transfers.filter(succeeded).length;
+  // If the right total is unknown, more reads may be wrong.
+  const isLowerBound = wrong.size > 0 && ledgers.some(({ opening }) => opening.source === 'guess');
   const facts = {
     anomalies,
-    extent: { unit: 'read', total: reads, affected: wrong.size, state: 'wrong' },
+    extent: { unit: 'read', ...(!isLowerBound && { total: reads }), affected: wrong.size, state: 'wrong' },
     details: { reads, wrong: wrong.size, transfers: moved },
   };
   if (anomalies.length > 0) {
-    const summary = `${showCount(wrong.size)} of ${plural(reads, 'read')} showed impossible balances`;
+    const count = `${isLowerBound ? 'at least ' : ''}${showCount(wrong.size)}`;
+    const summary = `${count} of ${plural(reads, 'read')} showed impossible balances`;
     return { ...facts, valid: false, summary };
+  }
+  if (isBehind) {
+    const reason = stillBehind('the last balances are those of an earlier time', rules.livenessBoundMs);
+    return { ...facts, valid: 'unknown', summary: reason.message, reason };
   }
   const lack = lackOfEvidence(ledgers, transfers, history);
   if (lack !== undefined) {
@@ -60,15 +107,16 @@ function check(history: History, init: unknown, mayOverdraw: boolean): CheckResu
 }
 
 /** Judges the bank of each key. Throws OutOfTime if the time limit comes before any wrong read. */
-function judgeInTime(history: History, init: unknown, mayOverdraw: boolean): Progress {
-  const progress: Progress = { ledgers: [], anomalies: [], wrong: new Set() };
+function judgeInTime(history: History, rules: Rules): Progress {
+  const progress: Progress = { ledgers: [], anomalies: [], wrong: new Set(), isBehind: false };
+  const halves = new HalfFinder();
   const final = finalPhaseOf(history);
   const isComplete = ifTimeAllows(() => {
     for (const operations of history.byKey().values()) {
-      const ledger = ledgerOf(operations, init);
+      const ledger = ledgerOf(operations, rules.initial);
       progress.ledgers.push(ledger);
-      const areReadsRight = judgeReads(ledger, mayOverdraw, progress);
-      if (areReadsRight) judgeFinalBalances(ledger, final, progress);
+      const areReadsRight = judgeReads({ ...ledger, accounts: new Accounts(ledger), halves }, rules, progress);
+      if (areReadsRight) judgeFinalBalances(ledger, final, rules, progress);
     }
     return true;
   });
@@ -79,26 +127,31 @@ function judgeInTime(history: History, init: unknown, mayOverdraw: boolean): Pro
 }
 
 /** Reports each flaw that any read has. Returns whether there is none. */
-function judgeReads(ledger: Ledger, mayOverdraw: boolean, { anomalies, wrong }: Progress): boolean {
+function judgeReads(bank: Bank, { mayOverdraw }: Rules, { anomalies, wrong }: Progress): boolean {
   const readingsByFlaw = new Map<Flaw, Reading[]>();
-  for (const reading of ledger.readings) {
-    for (const flaw of flawsOf(reading, ledger.opening)) {
+  for (const reading of bank.readings) {
+    for (const flaw of flawsOf(reading, bank)) {
       if (mayOverdraw && flaw === 'negative-balance') continue;
       if (!readingsByFlaw.has(flaw)) readingsByFlaw.set(flaw, []);
       readingsByFlaw.get(flaw)?.push(reading);
       wrong.add(reading);
     }
   }
-  for (const [flaw, readings] of readingsByFlaw) anomalies.push(findingOf(flaw, readings, ledger));
+  for (const [flaw, readings] of readingsByFlaw) anomalies.push(findingOf(flaw, readings, bank));
   return readingsByFlaw.size === 0;
 }
 
-function judgeFinalBalances(ledger: Ledger, final: FinalPhase, { anomalies, wrong }: Progress): void {
-  const finals = ledger.readings.filter(({ operation }) => final.includes(operation));
-  const finding = wrongBalance(finals, final, ledger);
-  if (finding === undefined) return;
-  anomalies.push(finding);
-  for (const reading of finals) wrong.add(reading);
+function judgeFinalBalances(ledger: Ledger, final: FinalPhase, { livenessBoundMs }: Rules, progress: Progress): void {
+  const end = wrongEndOf(ledger, final);
+  if (end === undefined) return;
+  const { finding, readings, mayLag } = end;
+  const hasWaited = readings.some(({ operation }) => final.beginsAfter(operation, livenessBoundMs));
+  if (mayLag && !hasWaited) {
+    progress.isBehind = true;
+    return;
+  }
+  progress.anomalies.push(mayLag ? afterWaiting(finding, livenessBoundMs) : finding);
+  for (const reading of readings) progress.wrong.add(reading);
 }
 
 /** Why a history without a wrong read proves little. Undefined if it proves enough. */
@@ -119,5 +172,7 @@ function succeeded({ completion }: Operation): boolean {
 }
 
 function hasChanged({ readings, opening }: Ledger): boolean {
-  return readings.some(({ balances }) => [...balances].some(([name, now]) => now !== opening.balances.get(name)));
+  return readings.some(({ balances }) =>
+    [...balances].some(([name, now]) => now !== (opening.balances.get(name) ?? 0)),
+  );
 }

@@ -6,10 +6,18 @@ import { showValue } from '../shared/words.js';
 /** Balances by account. An account without a balance is left out. */
 export type Balances = ReadonlyMap<string, number>;
 
-export interface Reading {
-  readonly operation: Operation;
+/** The accounts at one time. */
+export interface State {
   readonly balances: Balances;
   readonly total: number;
+  /** The read that shows them, if they were not given. */
+  readonly operation?: Operation;
+}
+
+export interface Reading extends State {
+  readonly operation: Operation;
+  /** The accounts that it lists with null for a balance. */
+  readonly blank: readonly string[];
 }
 
 export interface Transfer {
@@ -19,12 +27,10 @@ export interface Transfer {
   readonly amount: number;
 }
 
-/** What every read must agree with. */
-export interface Opening {
-  readonly total: number;
-  readonly balances: Balances;
-  /** The read that the balances come from, if they were not given. */
-  readonly operation?: Operation;
+/** What every read must agree with. There are no balances if no read shows the total. */
+export interface Opening extends State {
+  /** Where the balances come from. With `guess`, the total is only that of most reads, which may all be wrong. */
+  readonly source: 'init' | 'read' | 'guess';
 }
 
 export interface Ledger {
@@ -42,18 +48,40 @@ export function ledgerOf(operations: readonly Operation[], init: unknown): Ledge
     if (invoke.f === 'transfer') transfers.push(...transferOf(operation));
     else if (completion?.type === 'ok' && (invoke.f === 'balances' || invoke.f === 'read')) {
       const balances = balancesOf(completion.value, `event ${completion.index}`);
-      readings.push({ operation, balances, total: totalOf(balances) });
+      readings.push({ operation, balances, total: totalOf(balances), blank: blankIn(completion.value) });
     }
   }
+  return { readings, transfers, opening: openingOf(readings, transfers, init) };
+}
+
+function openingOf(readings: readonly Reading[], transfers: readonly Transfer[], init: unknown): Opening {
   if (init !== undefined && init !== null && typeof init !== 'number') {
     const balances = balancesOf(init, '--init');
-    return { readings, transfers, opening: { balances, total: totalOf(balances) } };
+    return { balances, total: totalOf(balances), source: 'init' };
   }
   const filled = readings.filter(({ balances }) => balances.size > 0);
-  // The first read may itself be wrong, and would then put the blame on all the others.
-  const total = init ?? commonestTotal(filled);
-  const first = filled.find((reading) => reading.total === total) ?? filled[0] ?? { balances: new Map() };
-  return { readings, transfers, opening: { ...first, total } };
+  const known = init ?? totalBeforeTransfers(filled, transfers) ?? confirmedFirstTotal(filled);
+  const total = known ?? commonestTotal(filled);
+  const first = filled.find((reading) => reading.total === total) ?? { balances: new Map() };
+  return { ...first, total, source: known === undefined ? 'guess' : 'read' };
+}
+
+/** The total of the reads that ended before any transfer began, if there are some and they agree. */
+function totalBeforeTransfers(readings: readonly Reading[], transfers: readonly Transfer[]): number | undefined {
+  const firstTransfer = transfers[0]?.operation.invoke.index ?? Infinity;
+  const early = readings.filter(({ operation }) => (operation.completion?.index ?? Infinity) < firstTransfer);
+  const total = early[0]?.total;
+  return early.every((reading) => reading.total === total) ? total : undefined;
+}
+
+/**
+ * The total of the first read, if more than half of the reads have it. Neither is enough alone: the first read may show
+ * half a transfer, and a lost update changes the total for good.
+ */
+function confirmedFirstTotal(readings: readonly Reading[]): number | undefined {
+  const total = readings[0]?.total;
+  const agreeing = readings.filter((reading) => reading.total === total);
+  return 2 * agreeing.length > readings.length ? total : undefined;
 }
 
 /** The earliest of the totals that most reads show. */
@@ -89,6 +117,10 @@ function balancesOf(value: unknown, where: string): Balances {
     });
   if (typeof (value ?? {}) === 'object' && !Number.isNaN(size) && !isNumber(value)) return balances;
   throw misfit(`${where}: ${showValue(value)} is not a set of balances`, '[100, 100] or {"x": 100, "y": 100}');
+}
+
+function blankIn(value: unknown): readonly string[] {
+  return Object.entries(value ?? {}).flatMap(([account, balance]) => (balance === null ? account : []));
 }
 
 function transferOf(operation: Operation): readonly Transfer[] {

@@ -1,9 +1,13 @@
-import type { History, Operation } from '../../src/index.js';
-import { phaseStart } from '../../src/internal.js';
+import { NS_PER_MS, type Anomaly, type History, type Operation } from '../../src/index.js';
+import { phaseStart, showMs } from '../../src/internal.js';
+import { tooLittleEvidence, type StatedReason } from './reasons.js';
 
 /** The phase of a run that follows the healing. In a history file, it is empty. */
 export interface FinalPhase {
+  readonly hasBegun: boolean;
   readonly includes: (operation: Operation) => boolean;
+  /** Whether the operation began more than this long after the phase. */
+  readonly beginsAfter: (operation: Operation, ms: number) => boolean;
   /** Whether the operation had succeeded when the phase began. */
   readonly follows: (operation: Operation) => boolean;
   /** Whether the operations cover every node that the phase asked. A silent one may be the only one up to date. */
@@ -11,13 +15,30 @@ export interface FinalPhase {
 }
 
 export function finalPhaseOf(history: History): FinalPhase {
-  const start = phaseStart(history.ops, 'final')?.index ?? Infinity;
+  const { index: start = Infinity, time: startNs = Infinity } = phaseStart(history.ops, 'final') ?? {};
   const includes = ({ invoke }: Operation): boolean => invoke.index > start;
   const nodesOf = (operations: readonly Operation[]) => new Set(operations.map(({ invoke }) => invoke.node));
   const asked = nodesOf(history.clientOperations().filter(includes));
   return {
+    hasBegun: start < Infinity,
     includes,
+    beginsAfter: ({ invoke }, ms) => invoke.time > startNs + ms * NS_PER_MS,
     follows: ({ completion }) => completion?.type === 'ok' && completion.index < start,
     isEveryNode: (operations) => nodesOf(operations).size >= asked.size,
   };
+}
+
+/** The reason for no verdict if a run ended while its nodes may still have been catching up. */
+export function stillBehind(sign: string, boundMs: number): StatedReason {
+  return tooLittleEvidence(
+    'The run ended before it could show whether missing writes are lost or only late.',
+    `${sign}, but the nodes had less than ${showMs(boundMs)} (--liveness-bound) to catch up`,
+    'Run the test again, and let it finish.',
+  );
+}
+
+/** Adds to a finding that nodes which lag for longer than the bound would cause too. */
+export function afterWaiting<T extends Anomaly>(finding: T, boundMs: number): T {
+  const wait = `The nodes had at least ${showMs(boundMs)} to catch up. If they may take longer, raise --liveness-bound.`;
+  return { ...finding, message: `${finding.message} ${wait}` };
 }

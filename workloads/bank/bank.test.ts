@@ -37,7 +37,7 @@ async function findingsWith(flaw: Flaw): Promise<readonly string[]> {
   const note = { process: 'runner', type: 'info', f: 'phase', value: 'final' };
   const ops = events.toSpliced(2 * LOAD, 0, note).map((op, index) => ({ ...op, index, time: index }) as Op);
   const results = await Promise.all(
-    bankWorkload.checkers.map((ref) => checkerOf(ref).check(History.from(ops), CONTEXT)),
+    bankWorkload.checkers.map((ref) => checkerOf(ref).check(History.from(ops), { ...CONTEXT, livenessBoundMs: 0 })),
   );
   return results.flatMap(({ valid, anomalies }) =>
     valid === false ? anomalies.map(({ kind }) => kind) : String(valid),
