@@ -12,7 +12,7 @@ export interface WrongEnd {
   readonly finding: Anomaly;
   /** The last read of each node. */
   readonly readings: readonly [Reading, ...Reading[]];
-  /** Whether every node shows the balances of an earlier time, so that it may only be behind. */
+  /** Whether every node may only be behind: it lacks even the final transfers, and shows earlier balances. */
   readonly mayLag: boolean;
 }
 
@@ -32,7 +32,10 @@ export function wrongEndOf(ledger: Ledger, final: FinalPhase): WrongEnd | undefi
   const readings = [first, ...others] as const;
   const account = possible.accounts.find((name) => !readings.some((reading) => possible.fits(name, reading)));
   if (account === undefined || finals.some((reading) => possible.fitsAll(reading))) return undefined;
-  const mayLag = readings.every((reading) => isEarlierState(reading, ledger));
+  const isProbed = ledger.transfers.some(
+    ({ operation }) => final.includes(operation) && operation.completion?.type === 'ok',
+  );
+  const mayLag = isProbed && readings.every((reading) => isEarlierState(reading, ledger));
   return { finding: wrongBalance(account, first, possible, ledger), readings, mayLag };
 }
 

@@ -7,7 +7,7 @@ const MAX_STEPS_PER_SEARCH = 20_000;
 const MAX_STEPS_PER_HISTORY = 300_000;
 const MAX_READS = 20;
 const MAX_TRANSFERS = 200;
-/** If more transfers than this may or may not show in a read, some selection of them fits by coincidence. */
+/** Among more transfers than this, some selection of those that may show, or some pair of halves, fits by chance. */
 const MAX_OPTIONAL = 12;
 
 /** A transfer of which only the withdrawal or only the deposit shows. */
@@ -50,6 +50,7 @@ export class HalfFinder {
     if (this.#stepsLeft <= 0) return undefined;
     for (const start of startsOf(wrong, ledger)) {
       for (const candidates of candidatesBetween(start, wrong, ledger.transfers)) {
+        if (count > 1 && candidates.length > MAX_OPTIONAL) continue;
         const search = new HalfSearch(candidates, start, wrong);
         const halves = search.find(count);
         this.#stepsLeft -= search.steps;
