@@ -32,9 +32,9 @@ const lagOf = ({ checkers }: StoredResults) => checkers[0]?.details?.['visibleMs
 describe('a simulated store without a leader', () => {
   it.each([
     ['set', {}, 'valid'],
-    ['append', { lagMs: 14_000 }, 'valid'],
     ['counter', { lagMs: 3000, routes: true }, 'valid'],
-    ['set', { lagMs: 30_000 }, 'replicas-disagree'],
+    ['append', { lagMs: 20_000 }, 'valid'],
+    ['set', { lagMs: 60_000 }, 'replicas-disagree'],
     ['set', { flaw: 'overwrites' }, 'lost-acknowledged'],
     ['counter', { flaw: 'overwrites' }, 'lost-acknowledged'],
     ['set', { flaw: 'never-repairs' }, 'replicas-disagree'],

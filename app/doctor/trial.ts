@@ -89,7 +89,8 @@ export class DoctorTrial {
   async #catchUp(): Promise<void> {
     const awaiting = this.#checkers().filter((checker) => 'awaits' in checker);
     if (awaiting.length === 0) return;
-    await this.#interpret(catchUp(this.run, awaiting, this.#ops, recoveryLimitMs(this.run.system)), { final: true });
+    const boundMs = recoveryLimitMs(this.run.system);
+    await this.#interpret(catchUp(this.run, awaiting, this.#ops, { boundMs }), { final: true });
   }
 
   async #throwIfNodeExited(): Promise<void> {

@@ -103,6 +103,8 @@ export const planSchema = z.object({
    * the first one takes up most of that.
    */
   leastTimeMs: z.number().exactOptional(),
+  /** Set if --liveness-bound gave `livenessBoundMs`, so that nodes which lag get no more time than that. */
+  isBoundFixed: z.literal(true).exactOptional(),
   /** Whether the history is checked during the load, which a violation then ends. */
   stopsEarly: z.literal(true).exactOptional(),
   /** The kind of violation that a suite expects. No other kind ends the load. */

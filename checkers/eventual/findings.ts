@@ -3,6 +3,7 @@ import { answeredBy, NS_PER_MS, tableOf, type CheckResult, type History } from '
 import { plural, showMs } from '../../src/internal.js';
 import { lossBrief, lossesOf, tellLoss, type Loss } from '../lost/losses.js';
 import type { Finding } from '../shared/brief.js';
+import { WAIT_LONGER } from '../shared/final-phase.js';
 import { tooLittleEvidence, type StatedReason } from '../shared/reasons.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { listOf } from '../shared/words.js';
@@ -25,7 +26,6 @@ const SETTLE_AND_READ =
 const READ_AGAIN = `Stop ${SETTLE_AND_READ}`;
 const IF_TOO_SOON = `If the last reads only came too soon: stop ${SETTLE_AND_READ}`;
 const RUN_AGAIN = 'Run the test with --promise eventual and at least one client for each node, and let it finish.';
-const WAIT_LONGER = 'If the nodes may take longer to catch up, raise --liveness-bound.';
 
 /** The findings of each broken key, followed by the losses. */
 export function findingsOf(review: Review, history: History, initial: unknown): readonly Finding[] {

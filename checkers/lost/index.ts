@@ -7,15 +7,17 @@ import {
   type History,
   faultsOf,
 } from '../../src/index.js';
-import { phaseStart, plural, until } from '../../src/internal.js';
+import { phaseStart, plural, showCount, until } from '../../src/internal.js';
 import { explainedOperation, type Explained } from '../linearizable/explanation.js';
 import type { Finding } from '../shared/brief.js';
 import { explainedInTime } from '../shared/budget.js';
+import { afterWaiting, stillBehind } from '../shared/final-phase.js';
+import { tooLittleEvidence, type StatedReason } from '../shared/reasons.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { isAddition, lostElements } from './elements.js';
 import { lossBrief, lossesOf, tellLoss, type Loss, type LostElement } from './losses.js';
 import { lostInRegisters } from './registers.js';
-import { lostInTransactions } from './transactions.js';
+import { awaitedInTransactions, lostInTransactions, type Survival } from './transactions.js';
 
 const LOST = 'lost-acknowledged';
 /** The ranks of a loss. Only one that is no mere lag comes before the stale reads that it causes. */
@@ -38,6 +40,7 @@ export const lost: Checker = {
   stands: () => false,
   needsFinal: true,
   check: async (history, context) => check(history, context),
+  awaits: awaitedInTransactions,
 };
 
 /** Adds the lost elements to the violations of a checker of lists. */
@@ -73,11 +76,12 @@ function withLosses(checker: Checker, find: (history: History, context: CheckCon
 }
 
 function check(history: History, context: CheckContext): CheckResult {
+  const { livenessBoundMs } = context;
   const additions = history
     .clientOperations()
     .filter(isAddition)
     .filter(({ completion }) => completion?.type === 'ok');
-  const transactions = lostInTransactions(history);
+  const transactions = lostInTransactions(history, livenessBoundMs);
   const total = additions.length + transactions.acknowledged;
   const noun = transactions.acknowledged > 0 ? 'write' : 'element';
   const elements = [...(additions.length > 0 ? lostElements(history) : []), ...transactions.elements];
@@ -85,16 +89,36 @@ function check(history: History, context: CheckContext): CheckResult {
   const describe = (): readonly Anomaly[] => {
     const { findings, largest } = explain(elements, history, context);
     explained = largest && explanationOf(largest, findings[0]?.message ?? '', history);
-    return findings;
+    return transactions.isOverdue ? findings.map((finding) => afterWaiting(finding, livenessBoundMs)) : findings;
   };
   const anomalies = elements.length === 0 ? [] : explainedInTime(`An acknowledged ${noun} was lost.`, describe);
-  return {
-    valid: elements.length === 0,
-    summary: summaryOf(elements.length, total, noun),
+  const remarks = transactions.unread.size > 0 ? [`${unreadShare(transactions)} not read in the end`] : [];
+  const facts = {
     anomalies,
-    extent: { unit: 'write', total, affected: elements.length, state: 'lost' },
+    extent: { unit: 'write', total, affected: elements.length, state: 'lost', ...(remarks.length > 0 && { remarks }) },
     details: { acknowledged: total, lost: elements.length, ...(explained && { explained }) },
   };
+  const reason = elements.length === 0 ? doubtOf(transactions, livenessBoundMs) : undefined;
+  if (reason !== undefined) return { valid: 'unknown', summary: reason.message, reason, ...facts };
+  return { valid: elements.length === 0, summary: summaryOf(elements.length, total, noun), ...facts };
+}
+
+/** Why transactions without a lost write do not show that all writes survived. Undefined if they do. */
+function doubtOf(survival: Survival, boundMs: number): StatedReason | undefined {
+  const { unread, behind } = survival;
+  if (unread.size > 0) {
+    return tooLittleEvidence(
+      'Not every key was read in the end, so a lost write may have gone unnoticed.',
+      `the final phase ended with ${unreadShare(survival)} still unread at one node or more`,
+      'Raise --liveness-bound, which gives the final reads more time, or lower --time or --rate.',
+    );
+  }
+  if (behind.size === 0) return undefined;
+  return stillBehind(`the final reads of ${plural(behind.size, 'key')} lack writes`, boundMs);
+}
+
+function unreadShare({ unread, keys }: Survival): string {
+  return `${showCount(unread.size)} of ${plural(keys, 'key')}`;
 }
 
 /** Returns a finding for each loss. The first is about the largest. */

@@ -195,3 +195,45 @@ describe('a write to a register', () => {
     expect(await lostAfter(CHAIN, 'null', false)).toBe(0);
   });
 });
+
+describe('the final reads of transactions', () => {
+  /** Steps such as `n1 x + 1` (an append), `n2 x [1]` (a read), `final` and `wait`, which lets 0.6 s pass. */
+  function judge(text: string, livenessBoundMs = 60_000) {
+    const ops: Omit<Op, 'index'>[] = [];
+    let time = 0;
+    for (const step of text.split('; ')) {
+      time += step === 'wait' ? 600e6 : 1000;
+      const [node = '', key, word = '', appended] = step.split(' ');
+      if (step === 'final') ops.push({ process: 'runner', type: 'info', f: 'phase', value: 'final', time });
+      if (key === undefined) continue;
+      const done = appended === undefined ? ['r', 'a', JSON.parse(word)] : ['append', 'a', Number(appended)];
+      const asked = appended === undefined ? ['r', 'a', null] : done;
+      const op = { process: 0, f: 'txn', node, key, time };
+      ops.push({ ...op, type: 'invoke', value: [asked] }, { ...op, type: 'ok', value: [done] });
+    }
+    return lost.check(history(...ops), { ...CONTEXT, livenessBoundMs });
+  }
+  const START = 'n1 x + 1; n1 y + 2; final; n1 y + -1';
+
+  it.each([
+    ['have everything', 'n1 y [2]; n1 x [1]', true],
+    ['have everything at one node', 'n1 y [2]; n1 x [1]; n2 y []', true],
+    ['lack a write after the probe', 'n1 y [2,-1]; n1 x []', false],
+    ['lack it also at a node that is stuck', 'n1 y [2,-1]; n1 x []; n2 y []; n2 x []', false],
+    ['lack it before the probe', 'n1 x []; n1 y [2,-1]', 'unknown'],
+    ['lack it soon after a late probe', 'wait; n1 y []; n1 y [2,-1]; n1 x []', 'unknown'],
+    ['lack it long after a late probe', 'wait; n1 y []; n1 y [2,-1]; wait; wait; wait; wait; n1 x []', false],
+    ['lack it at the one node that read it', 'n1 y [2,-1]; n1 x []; n2 y [2,-1]', 'unknown'],
+    ['leave out a key', 'n1 y [2,-1]', 'unknown'],
+  ])('that %s', async (_, reads, valid) => expect((await judge(`${START}; ${reads}`)).valid).toBe(valid));
+
+  it('prove a loss without a probe once the bound is over', async () => {
+    const { anomalies } = await judge(`${START}; wait; n1 y []; n1 x []`, 500);
+    expect(anomalies[0]?.message).toContain('The nodes had at least 500 ms to catch up.');
+  });
+
+  it('say how many keys they left out, whatever the verdict', async () => {
+    for (const read of ['n1 y [2,-1]', 'n1 y [-1]'])
+      expect((await judge(`${START}; ${read}`)).extent?.remarks).toEqual(['1 of 2 keys not read in the end']);
+  });
+});

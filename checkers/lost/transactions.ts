@@ -1,62 +1,92 @@
 /** Finds the acknowledged writes of transactions that the final reads of a run lack. */
-import { canonical, type History, type Key, type Operation } from '../../src/index.js';
-import { groupBy, isReadStep, stepsOf } from '../../src/internal.js';
+import { canonical, type Call, type History, type Key, type Operation } from '../../src/index.js';
+import { groupBy } from '../../src/internal.js';
 import { finalPhaseOf, type FinalPhase } from '../shared/final-phase.js';
+import { itemsOf, valuesIn, type Item, type Read, type Write } from './items.js';
 import type { LostElement } from './losses.js';
+import { caughtUp, isProbed, onlyReads } from './probes.js';
 
-interface Write {
-  readonly operation: Operation;
-  readonly value: unknown;
-  /** For a register, the value that it replaced, in canonical form, if its transaction knew that. */
-  readonly replaced: string | undefined;
-}
-
-/** What happened to one list or register. */
-interface Item {
-  readonly name: unknown;
-  isList: boolean;
-  readonly writes: Write[];
-  /** The successful reads, except those that follow a write of their own transaction. */
-  readonly reads: { readonly operation: Operation; readonly value: unknown }[];
+/** What became of the writes that were acknowledged before the final phase. */
+export interface Survival {
+  readonly acknowledged: number;
+  /** The number of keys that have such writes. */
+  readonly keys: number;
+  readonly elements: LostElement[];
+  /** Whether some of these count as lost only because the time to catch up is over. */
+  readonly isOverdue: boolean;
+  /** The keys whose writes may be at a node that was not read. */
+  readonly unread: ReadonlySet<Key | undefined>;
+  /** The keys with missing writes that may only be late. */
+  readonly behind: ReadonlySet<Key | undefined>;
+  /** The keys that the final phase wrote to. */
+  readonly probed: ReadonlySet<Key | undefined>;
 }
 
 /**
- * Returns the number of writes that were acknowledged before the final phase, and those of them that are lost. Any
- * level below the strong ones lets a node lag, so a write is lost only if every node was heard and none shows it.
+ * Any level below the strong ones lets a node lag. A write is therefore lost only if every node was heard and none
+ * shows it, although one has caught up or has had `boundMs` to do so.
  */
-export function lostInTransactions(history: History): { acknowledged: number; elements: readonly LostElement[] } {
+export function lostInTransactions(history: History, boundMs = Infinity): Survival {
   const final = finalPhaseOf(history);
+  const items = [...history.byKey()].flatMap(([key, ofKey]) => itemsOf(ofKey).map((item) => ({ key, item })));
+  const probed = items.filter(({ item }) => isProbed(item, final));
+  const isCaughtUp = caughtUp(
+    probed.map(({ item }) => item),
+    final,
+  );
+  const written = new Set<Key | undefined>();
+  const unread = new Set<Key | undefined>();
+  const behind = new Set<Key | undefined>();
   const elements: LostElement[] = [];
   let acknowledged = 0;
-  for (const [key, operations] of history.byKey()) {
-    for (const item of itemsOf(operations)) {
-      const due = item.writes.filter(({ operation }) => final.follows(operation));
-      acknowledged += due.length;
-      for (const element of lostOf(item, due, key, final)) elements.push(element);
+  let isOverdue = false;
+  for (const { key, item } of items) {
+    const due = item.writes.filter(({ operation }) => final.follows(operation));
+    acknowledged += due.length;
+    if (due.length === 0 || !final.hasBegun) continue;
+    written.add(key);
+    const finals = item.reads.filter(({ operation }) => final.includes(operation));
+    const missing = finals.length === 0 ? due : missingIn(finals, item, due, final);
+    if (missing.length === 0) continue;
+    const reads = finals.map(({ operation }) => operation);
+    const read = reads.at(-1);
+    const isProven = reads.some(isCaughtUp);
+    if (read === undefined || !final.isEveryNode(reads)) unread.add(key);
+    else if (!isProven && !final.beginsAfter(read, boundMs)) behind.add(key);
+    else {
+      isOverdue ||= !isProven;
+      for (const element of lostElements(missing, item, key, read)) elements.push(element);
     }
   }
-  return { acknowledged, elements };
+  const probedKeys = new Set(probed.map(({ key }) => key));
+  return { acknowledged, keys: written.size, elements, isOverdue, unread, behind, probed: probedKeys };
+}
+
+/** Repeats the final read of each key whose missing writes may only be late, and of the keys with the probes. */
+export function awaitedInTransactions(history: History): readonly Call[] {
+  const { behind, probed } = lostInTransactions(history);
+  if (behind.size === 0) return [];
+  const reads = history.clientOperations().filter(finalPhaseOf(history).includes).filter(onlyReads);
+  const byKey = new Map(reads.map(({ invoke }) => [invoke.key, invoke]));
+  // The last keys are read most often.
+  return [...[...behind].filter((key) => !probed.has(key)), ...probed]
+    .flatMap((key) => byKey.get(key) ?? [])
+    .map(({ f, value, key }) => ({ f, value, ...(key !== undefined && { key }) }));
 }
 
 /** Those of the `due` writes to an item that its final reads lack. */
-function lostOf(item: Item, due: readonly Write[], key: Key | undefined, final: FinalPhase): readonly LostElement[] {
-  const finals = item.reads.filter(({ operation }) => final.includes(operation));
-  const read = finals.at(-1)?.operation;
-  if (read === undefined || !final.isEveryNode(finals.map(({ operation }) => operation))) return [];
+function missingIn(finals: readonly Read[], item: Item, due: readonly Write[], final: FinalPhase): readonly Write[] {
   const shown = valuesIn(finals, item);
   const isLost = item.isList ? (value: string) => !shown.has(value) : undone(item, shown, final.includes);
-  const lost = due.filter(({ value }) => isLost(canonical(value)));
-  if (lost.length === 0) return [];
+  return due.filter(({ value }) => isLost(canonical(value)));
+}
+
+function lostElements(lost: readonly Write[], item: Item, key: Key | undefined, read: Operation): LostElement[] {
   const everRead = valuesIn(item.reads, item);
   return lost.map(({ operation, value }) => {
     const step = { name: item.name, value, isList: item.isList };
     return { add: operation, key, read, wasRead: everRead.has(canonical(value)), step };
   });
-}
-
-/** The values of a register or the elements of a list that some reads show, in canonical form. */
-function valuesIn(reads: Item['reads'], { isList }: Item): ReadonlySet<string> {
-  return new Set(reads.flatMap(({ value }) => (isList ? value : [value])).map((value) => canonical(value)));
 }
 
 /**
@@ -83,32 +113,4 @@ function undone({ writes }: Item, shown: ReadonlySet<string>, isFinal: (operatio
     })
     .map(laterThan);
   return (value: string) => later.length > 0 && later.every((values) => values.has(value));
-}
-
-function itemsOf(operations: readonly Operation[]): Iterable<Item> {
-  const items = new Map<string, Item>();
-  for (const operation of operations) {
-    const { invoke, completion } = operation;
-    if (completion?.type === 'fail') continue;
-    const isOk = completion?.type === 'ok';
-    const known = new Map<Item, unknown>();
-    const written = new Set<Item>();
-    for (const step of (isOk ? stepsOf(completion) : undefined) ?? stepsOf(invoke) ?? []) {
-      const [f, name, value = null] = step;
-      const id = typeof name === 'string' ? `"${name}` : canonical(name);
-      const item: Item = items.get(id) ?? { name, isList: false, writes: [], reads: [] };
-      items.set(id, item);
-      if (isReadStep(step)) {
-        if (!isOk) continue;
-        if (!written.has(item)) item.reads.push({ operation, value });
-      } else {
-        item.isList ||= f === 'append';
-        const replaced = item.isList || !known.has(item) ? undefined : canonical(known.get(item));
-        item.writes.push({ operation, value, replaced });
-        written.add(item);
-      }
-      known.set(item, value);
-    }
-  }
-  return items.values();
 }

@@ -2,6 +2,8 @@ import { NS_PER_MS, type Anomaly, type History, type Operation } from '../../src
 import { phaseStart, showMs } from '../../src/internal.js';
 import { tooLittleEvidence, type StatedReason } from './reasons.js';
 
+export const WAIT_LONGER = 'If the nodes may take longer to catch up, raise --liveness-bound.';
+
 /** The phase of a run that follows the healing. In a history file, it is empty. */
 export interface FinalPhase {
   readonly hasBegun: boolean;
@@ -39,6 +41,6 @@ export function stillBehind(sign: string, boundMs: number): StatedReason {
 
 /** Adds to a finding that nodes which lag for longer than the bound would cause too. */
 export function afterWaiting<T extends Anomaly>(finding: T, boundMs: number): T {
-  const wait = `The nodes had at least ${showMs(boundMs)} to catch up. If they may take longer, raise --liveness-bound.`;
-  return { ...finding, message: `${finding.message} ${wait}` };
+  const message = `${finding.message} The nodes had at least ${showMs(boundMs)} to catch up.`;
+  return { ...finding, message, advice: WAIT_LONGER };
 }

@@ -51,6 +51,13 @@ export interface OverloadNote {
   readonly parallel: number;
 }
 
+/** The final phase ran out of time before it had read `count` of its `total` keys. */
+export interface UnreadNote {
+  readonly count: number;
+  readonly total: number;
+  readonly example: string;
+}
+
 /** Whether an event is a note of the runner: any, or one named `f`. */
 export function isRunnerNote(op: Op, f = op.f): boolean {
   return op.process === 'runner' && op.f === f;
@@ -72,6 +79,9 @@ export const AUDIT_END = 'audit-end';
 
 /** The runner's note that the load ends because the history already shows a violation. */
 export const VIOLATED = 'violated';
+
+/** The name of an `UnreadNote`. */
+export const UNREAD = 'unread';
 
 /**
  * The event that starts a phase, if the run got that far. An audit that finds a violation has no end, and takes the
@@ -149,6 +159,13 @@ export function overloadNote(op: Op): OverloadNote | undefined {
   if (!isMonitorNote(op, 'overload')) return undefined;
   const { ms, parallel } = fieldsOf(op.value);
   return typeof ms === 'number' && typeof parallel === 'number' ? { ms, parallel } : undefined;
+}
+
+export function unreadNote(op: Op): UnreadNote | undefined {
+  if (!isRunnerNote(op, UNREAD)) return undefined;
+  const { count, total, example } = fieldsOf(op.value);
+  const hasNumbers = typeof count === 'number' && typeof total === 'number';
+  return hasNumbers ? { count, total, example: String(example) } : undefined;
 }
 
 function leaderIn(value: unknown): LeaderNote | undefined {

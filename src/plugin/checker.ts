@@ -213,7 +213,7 @@ export interface Checker {
   /**
    * For a guarantee that lets nodes lag: returns a read for each key on which they have not caught up yet. After the
    * workload's final phase, the runner makes these reads at every node, marked as final, and asks again with the events
-   * of those keys. It stops when none is left or the liveness bound is over.
+   * of those keys and the runner's notes. It stops when none is left or the liveness bound is over.
    */
   awaits?(history: History, context: Pick<CheckContext, 'nodes'>): readonly Pick<Op, 'f' | 'key' | 'value'>[];
 }

@@ -65,9 +65,13 @@ describe.each([listAppendWorkload, multiRegisterWorkload])('$name', (workload) =
     ['a correct store', {}],
     ['a replica that never catches up', { lagMs: [0, 1e6] }],
     ['reads that lag at every node', { lagMs: [2000, 2000] }],
-    ['a silent primary and a replica that lags', { lagMs: [0, 1e6], silent: 0 }],
   ])('finds no lost write with %s', async (_, trouble) => {
     expect(await judged('lost', runOf(workload, trouble))).toMatchObject({ valid: true });
+  });
+
+  it('cannot tell whether writes are lost with a silent primary and a replica that lags', async () => {
+    const history = runOf(workload, { lagMs: [0, 1e6], silent: 0 });
+    expect(await judged('lost', history)).toMatchObject({ valid: 'unknown', anomalies: [] });
   });
 
   it.each<[string, Trouble]>([

@@ -34,6 +34,7 @@ import { latestRound, optionalNemeses, playedRounds } from './rounds.js';
 import { overloadWarnings, unlessStarved } from './starvation.js';
 import type { Evidence } from './evidence.js';
 import { termCheckers } from './term-findings.js';
+import { unreadCheckers } from './unread-keys.js';
 
 const SHORTENED_IN_VAIN =
   'the load ended early for a violation that this check does not confirm; set --time to run the whole load';
@@ -123,6 +124,7 @@ function checkersOfRun(plan: StoredPlan, workload: Workload, ops: readonly Op[],
     ...terms.filter(({ judges }) => judges === 'safety'),
     ...logCheckers(plan, facts),
     ...standard,
+    ...unreadCheckers(ops),
     // A run without a leader has other gaps, which explain more.
     ...terms.filter(({ judges }) => judges === 'coverage'),
   ];

@@ -128,6 +128,7 @@ function derivedFields({ livenessBound, bug, deployed }: Options, choices: Choic
     concurrency: load.concurrency,
     // The default is not settled as an option: a bound in the repeat command would not grow with slow elections.
     livenessBoundMs: livenessBound ?? recoveryLimitMs(system),
+    ...(livenessBound !== undefined && { isBoundFixed: true as const }),
     ...choices.faults,
     ...load.startAndEnd,
     ...defined({

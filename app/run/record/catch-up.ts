@@ -1,12 +1,13 @@
 import { clientNodes } from '../../../src/control/cluster.js';
 import * as gen from '../../../src/generator/index.js';
 import { History } from '../../../src/history/history.js';
-import { withoutAuditMarks } from '../../../src/history/notes.js';
+import { isRunnerNote, withoutAuditMarks } from '../../../src/history/notes.js';
 import { isClientOp, type Op } from '../../../src/history/op.js';
 import type { Checker } from '../../../src/plugin/checker.js';
 import type { Call } from '../../../src/plugin/client.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
+import { CatchUpProgress } from './catch-up-progress.js';
 
 /** The pause between two passes is this share of the wait so far, which is also how exactly a long lag is measured. */
 const PAUSE = { share: 0.05, leastMs: 50 };
@@ -14,49 +15,80 @@ const PAUSE = { share: 0.05, leastMs: 50 };
 const ATTEMPTS = 3;
 /** The passes between the first and the last read at most this many keys, so that a long wait stays cheap. */
 const WATCHED_KEYS = 20;
+/** A wait is extended by this share of its bound at a time, up to a multiple of the bound. */
+const EXTENSION = { share: 1 / 3, mostBounds: 4 };
 
 type Place = Pick<Run, 'clock' | 'cluster' | 'concurrency'>;
-type GivesUp = (awaited: readonly Call[]) => boolean;
+
+/** How long to wait for nodes that lag. */
+export interface Patience {
+  readonly boundMs: number;
+  /** Asked before each further pass. */
+  readonly givesUp?: (awaited: readonly Call[]) => boolean;
+  /**
+   * If set, the bound is only a default. The wait is extended while the results of the reads still change, or while
+   * this finds the nodes merely slow.
+   */
+  readonly isSlow?: (awaited: readonly Call[], waitedMs: number) => boolean;
+}
 
 /**
  * Returns the reads that wait for nodes that lag: see `Checker.awaits`. `events` is the history, which must grow as
- * they are recorded. Unless the nodes catch up, the last pass begins `boundMs` after the end of the first, so that
- * whatever any node showed in the first has had that long to spread. `givesUp` is asked before each further pass.
+ * they are recorded. Unless the nodes catch up, the last pass begins at least the bound after the end of the first, so
+ * that whatever any node showed in the first has had that long to spread.
  */
 export function catchUp(
   run: Place,
   checkers: readonly Checker[],
   events: readonly Op[],
-  boundMs: number,
-  givesUp: GivesUp = () => false,
+  patience: Patience,
 ): gen.Generator {
-  return gen.fromIterable(passes(run, checkers, events, boundMs, givesUp));
+  return gen.fromIterable(passes(run, checkers, events, patience));
 }
 
 /** Yields passes lazily, because each depends on the results of the one before. */
-function* passes(run: Place, checkers: readonly Checker[], events: readonly Op[], boundMs: number, givesUp: GivesUp) {
+function* passes(run: Place, checkers: readonly Checker[], events: readonly Op[], patience: Patience) {
+  const { boundMs, givesUp, isSlow } = patience;
   const nodes = clientNodes(run.cluster)
     .slice(0, run.concurrency)
     .map(({ name }) => name);
-  const nowMs = (): number => run.clock.now() / NS_PER_MS;
-  let relevant: readonly Op[] = withoutAuditMarks(events).filter(isClientOp);
+  const awaited = awaitedReads(checkers, events, nodes);
+  const progress = new CatchUpProgress(events);
+  let reads = awaited();
+  if (reads.length === 0) return;
+  yield* pass(run, nodes.length, reads);
+  const fromNs = run.clock.now();
+  const waitedMs = (): number => (run.clock.now() - fromNs) / NS_PER_MS;
+  const isWorthExtending = (): boolean => {
+    if (isSlow === undefined || waitedMs() > EXTENSION.mostBounds * boundMs) return false;
+    return progress.hasAdvanced() || isSlow(reads, waitedMs());
+  };
+
+  let limitMs = boundMs;
+  reads = awaited();
+  while (reads.length > 0 && givesUp?.(reads) !== true) {
+    yield gen.sleep(Math.max(PAUSE.leastMs, Math.min(PAUSE.share * waitedMs(), limitMs - waitedMs())));
+    const isLast = waitedMs() > limitMs;
+    yield* pass(run, nodes.length, isLast ? reads : reads.slice(-WATCHED_KEYS));
+    reads = awaited();
+    if (!isLast) continue;
+    if (!isWorthExtending()) return;
+    limitMs = waitedMs() + EXTENSION.share * boundMs;
+  }
+}
+
+/** Returns a function that asks the checkers. Each time, it keeps only the events of the keys that they await. */
+function awaitedReads(checkers: readonly Checker[], events: readonly Op[], nodes: readonly string[]) {
+  let relevant = withoutAuditMarks(events).filter((op) => isClientOp(op) || isRunnerNote(op));
   let seen = events.length;
-  const awaited = (): readonly Call[] => {
+  return (): readonly Call[] => {
     const history = History.from([...relevant, ...events.slice(seen).filter(isClientOp)]);
     const reads = checkers.flatMap((checker) => checker.awaits?.(history, { nodes }) ?? []);
     const keys = new Set(reads.map(({ key }) => key));
-    [relevant, seen] = [history.ops.filter(({ key }) => keys.has(key)), events.length];
+    relevant = history.ops.filter((op) => keys.has(op.key) || isRunnerNote(op));
+    seen = events.length;
     return reads;
   };
-  yield* pass(run, nodes.length, awaited());
-  const fromMs = nowMs();
-  for (let isLast = false, reads = awaited(); reads.length > 0 && !isLast; reads = awaited()) {
-    if (givesUp(reads)) return;
-    const waitedMs = nowMs() - fromMs;
-    yield gen.sleep(Math.max(PAUSE.leastMs, Math.min(PAUSE.share * waitedMs, boundMs - waitedMs)));
-    isLast = nowMs() - fromMs > boundMs;
-    yield* pass(run, nodes.length, isLast ? reads : reads.slice(-WATCHED_KEYS));
-  }
 }
 
 /** Makes each read at every node, whose clients share them, and waits for the results. */

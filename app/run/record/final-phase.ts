@@ -1,10 +1,12 @@
-import { clients, delay, timeLimit, type Generator } from '../../../src/generator/index.js';
+import { clients, delay, type Generator } from '../../../src/generator/index.js';
 import { changesData } from '../../../src/history/changes.js';
-import { isClientOp } from '../../../src/history/op.js';
+import { UNREAD, type UnreadNote } from '../../../src/history/notes.js';
+import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
 import type { Call } from '../../../src/plugin/client.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { isInUse } from '../../store/deployed.js';
-import { catchUp } from './catch-up.js';
+import { catchUp, type Patience } from './catch-up.js';
+import { FinalProgress, type FinalLimits } from './final-progress.js';
 import { endingWhen } from './gates.js';
 import type { Recording } from './recording.js';
 import { timedOps } from './script.js';
@@ -17,20 +19,58 @@ const AUDIT_PATIENCE_MS = 3000;
 const AUDIT_MS = 5000;
 /** After a violation, --fail-fast reads only this many of the latest keys. */
 const FEW_KEYS = 200;
+/** While the final phase reaches new keys, it may take this many times its usual limit. */
+const MAX_STRETCH = 10;
+/** By default, nodes that do not even show the writes of the final phase get at least this long. */
+const SLOW_NODES_MS = 30_000;
 
 /** Runs the workload's final operations, which show which data survived and whether every client is served again. */
 export async function finalPhase(recording: Recording): Promise<void> {
   const { plan, parts, run, events, hasProof } = recording;
   const awaiting = hasProof ? undefined : parts.awaiting;
   recording.begin('final', (awaiting === undefined ? 1 : 2) * recording.recoveryMs);
+  const firstEvent = events.length;
   const keys = recording.failFast.found === undefined ? [...recording.keys] : [...recording.keys].slice(-FEW_KEYS);
   const scripted = plan.script?.final;
   const work = scripted === undefined ? parts.workload.final(run, keys) : timedOps(scripted, run.clock.now());
-  const limited = timeLimit(recording.recoveryMs, paced(recording, work));
+  const progress = new FinalProgress(keys);
+  const limited = progress.limit(paced(recording, work), limitsOf(recording));
   await recording.interpret(clients(hasProof ? endingWhen(unservedFor(PATIENCE_MS, recording), limited) : limited));
-  if (awaiting === undefined || !recording.goesOn) return;
-  const reads = catchUp(run, awaiting, events, recording.livenessBoundMs);
-  await recording.interpret(clients(paced(recording, reads)), { final: true });
+  if (awaiting !== undefined && recording.goesOn) {
+    const reads = catchUp(run, awaiting, events, patienceOf(recording, events.slice(firstEvent)));
+    await recording.interpret(clients(progress.follow(paced(recording, reads))), { final: true });
+  }
+  // The checkers of a queue or a log know for themselves how far it was read.
+  if (progress.isCutShort && parts.workload.fixedKeys === undefined) noteUnread(recording, progress.unread, keys);
+}
+
+function limitsOf({ plan, hasProof, recoveryMs }: Recording): FinalLimits {
+  return {
+    leastMs: recoveryMs,
+    // An attempt may time out, and the next one take as long to succeed.
+    stallMs: 2 * plan.callTimeoutMs,
+    mostMs: hasProof ? recoveryMs : MAX_STRETCH * recoveryMs,
+  };
+}
+
+function noteUnread({ recorder }: Recording, unread: readonly Key[], keys: readonly Key[]): void {
+  // If no key was read, the system is stuck, which says more.
+  if (unread.length === 0 || unread.length === keys.length) return;
+  const note: UnreadNote = { count: unread.length, total: keys.length, example: String(unread[0]) };
+  recorder.note('runner', UNREAD, note);
+}
+
+/** A bound that the user or the system has set is kept. `events` are those of the final phase so far. */
+function patienceOf({ plan, parts, livenessBoundMs: boundMs }: Recording, events: readonly Op[]): Patience {
+  if (plan.isBoundFixed === true || parts.system.recoveryMs !== undefined) return { boundMs };
+  const awaitsOwnWrites = awaitsWritesOf(events);
+  return { boundMs, isSlow: (awaited, waitedMs) => waitedMs < SLOW_NODES_MS && awaitsOwnWrites(awaited) };
+}
+
+/** Returns a test of whether some awaited read is of a key that these events wrote to. */
+function awaitsWritesOf(events: readonly Op[]): (awaited: readonly Call[]) => boolean {
+  const written = new Set(events.filter((op) => isClientOp(op) && changesData(op)).map(({ key }) => key));
+  return (awaited) => awaited.some(({ key }) => written.has(key));
 }
 
 /** Runs the same operations in the middle of the load. Returns whether they got to their end. */
@@ -49,12 +89,12 @@ export async function auditReads(recording: Recording, round: number): Promise<b
   if (parts.awaiting === undefined || !isWhole) return isWhole && recording.goesOn;
 
   // If the audit's own writes have not spread either, the nodes are only slow. Otherwise an older write may be lost.
-  const writes = events.slice(firstEvent).filter((op) => isClientOp(op) && changesData(op));
-  const written = new Set(writes.map(({ key }) => key));
+  const awaitsOwnWrites = awaitsWritesOf(events.slice(firstEvent));
   const slowNs = run.clock.now() + AUDIT_PATIENCE_MS * NS_PER_MS;
   const givesUp = (awaited: readonly Call[]): boolean =>
-    givesUpIf(run.clock.now() > slowNs && awaited.some(({ key }) => written.has(key)));
-  await recording.interpret(clients(catchUp(run, parts.awaiting, events, livenessBoundMs, givesUp)), { final: true });
+    givesUpIf(run.clock.now() > slowNs && awaitsOwnWrites(awaited));
+  const reads = catchUp(run, parts.awaiting, events, { boundMs: livenessBoundMs, givesUp });
+  await recording.interpret(clients(reads), { final: true });
   return isWhole && recording.goesOn;
 }
 

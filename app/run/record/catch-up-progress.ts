@@ -1,0 +1,33 @@
+import { canonical } from '../../../src/history/canonical.js';
+import type { Op } from '../../../src/history/op.js';
+
+/** Tells whether the nodes are still catching up, from the results of reads that no write can change any more. */
+export class CatchUpProgress {
+  /** By node and key, the latest result. */
+  readonly #results = new Map<string, string>();
+  #seen: number;
+
+  /** `events` is the history, which must grow as the reads are recorded. */
+  constructor(private readonly events: readonly Op[]) {
+    this.#seen = events.length;
+  }
+
+  /** Whether the result of any read has changed since the last call. */
+  hasAdvanced(): boolean {
+    let hasChanged = false;
+    for (const { type, final, node, key, value } of this.events.slice(this.#seen)) {
+      if (type !== 'ok' || final !== true) continue;
+      const place = `${node} ${key}`;
+      const result = unordered(value);
+      hasChanged ||= (this.#results.get(place) ?? result) !== result;
+      this.#results.set(place, result);
+    }
+    this.#seen = this.events.length;
+    return hasChanged;
+  }
+}
+
+/** A set may come in another order each time. */
+function unordered(value: unknown): string {
+  return canonical(Array.isArray(value) ? value.map((element) => canonical(element)).sort() : value);
+}

@@ -1,0 +1,36 @@
+import { describe, expect, it } from 'vitest';
+import * as gen from '../../../src/generator/index.js';
+import { FinalProgress } from './final-progress.js';
+
+const KEYS = Array.from({ length: 10 }, (_, i) => `k${i}`);
+
+/** Reads each key until that succeeds, 100 ms for an attempt. Returns what was left, and when the reads ended. */
+function play(mostMs: number, failing?: string) {
+  const progress = new FinalProgress(KEYS);
+  const reads = gen.concat(...KEYS.map((key) => gen.untilOk(gen.repeat({ f: 'read', key, value: null }))));
+  const limited = progress.limit(reads, { leastMs: 350, stallMs: 150, mostMs });
+  const model = ({ key }: gen.SimulatedCall): gen.SimulatedOutcome => ({
+    type: key === failing ? 'fail' : 'ok',
+    latencyMs: 100,
+  });
+  const { ops } = gen.simulate(gen.clients(limited), { threads: 1, seed: 1, model });
+  return { unread: progress.unread.length, isCutShort: progress.isCutShort, endMs: (ops.at(-1)?.time ?? 0) / 1e6 };
+}
+
+describe('a final phase', () => {
+  it('goes on while it reaches new keys', () => {
+    expect(play(5000)).toEqual({ unread: 0, isCutShort: false, endMs: 1000 });
+  });
+
+  it('ends at its upper limit', () => {
+    expect(play(550)).toEqual({ unread: 4, isCutShort: true, endMs: 600 });
+  });
+
+  it('ends soon after it stalls', () => {
+    expect(play(5000, 'k5')).toEqual({ unread: 5, isCutShort: true, endMs: 700 });
+  });
+
+  it('has its usual time even if nothing succeeds', () => {
+    expect(play(5000, 'k0')).toEqual({ unread: 10, isCutShort: true, endMs: 400 });
+  });
+});
