@@ -156,11 +156,12 @@ function missingAccount(reading: Reading, { accounts, opening }: Bank): Wording 
 
 function unexpectedAccount(reading: Reading, { accounts, opening }: Bank): Wording {
   const added = accounts.unexpectedIn(reading);
+  const opened = [...opening.balances.keys()];
   return {
     reading,
     template: '{node} showed an account {0} {of key} that was never opened.',
     values: [nameOf(added[0] ?? '')],
-    why: `The bank began with ${showAccounts([...opening.balances.keys()])}, and no transfer names ${showAccounts(added)}.`,
+    why: `The bank began with ${showAccounts(opened)}, and no transfer names ${showAccounts(added)}.`,
   };
 }
 

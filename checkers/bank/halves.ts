@@ -73,7 +73,7 @@ function startsOf(wrong: Reading, { readings, opening }: Ledger): ReadonlySet<St
   return new Set([earlier.at(-1), here, first].filter((start) => start !== undefined));
 }
 
-/** The transfers between two reads, in up to two versions: for a second read that is up to date, and for a stale one. */
+/** The transfers between two reads, in up to two versions: for a read that is up to date, and for a stale one. */
 function candidatesBetween(
   start: State,
   { operation: read }: Reading,

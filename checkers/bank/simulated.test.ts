@@ -55,7 +55,8 @@ it('a lost withdrawal is measured against the first total, and nearly always tra
   for (let seed = 0; seed < HISTORIES; seed++) {
     const { history, victim } = simulate(seed, true);
     const { anomalies } = await bank().check(history, CONTEXT);
-    expect(anomalies, `seed ${seed}`).toMatchObject([{ brief: expect.stringMatching(/ 10[1-5] instead of 100/) }]);
+    expect(anomalies, `seed ${seed}`).toHaveLength(1);
+    expect(anomalies[0]?.brief, `seed ${seed}`).toMatch(/ 10[1-5] instead of 100/);
     if (anomalies[0]?.brief?.endsWith(`did not leave account ${victim}.`)) traced++;
   }
   expect(traced).toBeGreaterThan(0.9 * HISTORIES);
