@@ -23,7 +23,7 @@ import { promisedCheckers } from '../../registry/promised.js';
 import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import { goneIn } from '../record/gone-servers.js';
 import type { RunOutcome } from '../record/record.js';
-import { planContext } from './check-context.js';
+import { isUsersSystem, planContext } from './check-context.js';
 import { preferFaultFree } from './fault-free.js';
 import { acknowledgedWrites, coverageOf, faultsIn, figuresOf, operationCounts, shortenedLoadMs } from './figures.js';
 import { headlineOf } from './headline.js';
@@ -118,7 +118,9 @@ function checkersOfRun(plan: StoredPlan, workload: Workload, ops: readonly Op[],
     .flatMap((checker) => {
       if (checker.judges !== 'liveness') return checker;
       if (plan.progress === false) return [];
-      return unlessNeverServed(checker, workload, plan.deployed !== undefined);
+      // A simulation may start its first fault before any client has been served.
+      const mayBeSetUpWrong = isUsersSystem(plan) && plan.world === undefined;
+      return unlessNeverServed(checker, workload, mayBeSetUpWrong);
     });
   return [
     ...terms.filter(({ judges }) => judges === 'safety'),

@@ -10,7 +10,7 @@ const stuck: Checker = {
 };
 
 /** Each step is `fault`, or an operation with `ok` or the code of its failure. */
-function judged(steps: string, isDeployed = true) {
+function judged(steps: string, mayBeSetUpWrong = true) {
   const events = steps.split(', ').flatMap((step): Omit<Op, 'index' | 'time'>[] => {
     const [f = '', code = ''] = step.split(' ');
     const call = { process: f === 'fault' ? 'nemesis/kill' : 0, f, value: null } as const;
@@ -21,7 +21,7 @@ function judged(steps: string, isDeployed = true) {
     ];
   });
   const history = History.from(events.map((event, index) => ({ ...event, index, time: index })));
-  return unlessNeverServed(stuck, { forms: { cas: { refusal: 'mismatch' } } }, isDeployed).check(
+  return unlessNeverServed(stuck, { forms: { cas: { refusal: 'mismatch' } } }, mayBeSetUpWrong).check(
     history,
     {} as CheckContext,
   );
@@ -41,7 +41,9 @@ it.each([
   ['write open-failed, fault, read open-failed', 'unknown'],
   ['write ok, fault, write open-failed', false],
   ['write denied, read denied', false],
-])('judges a stuck adapter with %s', async (steps, valid) => expect((await judged(steps, false)).valid).toBe(valid));
+])('judges a stuck bundled system with %s', async (steps, valid) =>
+  expect((await judged(steps, false)).valid).toBe(valid),
+);
 
 it('quotes the error from before the faults', async () => {
   const { reason } = await judged('write denied, fault, write timeout, write timeout');

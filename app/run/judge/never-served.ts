@@ -11,16 +11,20 @@ import { clip } from '../../shared/text.js';
 const MAX_NAME = 28;
 
 /**
- * Keeps a liveness checker from calling a deployment stuck that did not work in the first place. That is a problem of
+ * Keeps a liveness checker from calling a system stuck that did not work in the first place. That is a problem of
  * its setup, and says nothing about how it recovers. Nor is a service stuck whose client takes its answers for errors.
  */
-export function unlessNeverServed(checker: Checker, workload: Pick<Workload, 'forms'>, isDeployed = true): Checker {
+export function unlessNeverServed(
+  checker: Checker,
+  workload: Pick<Workload, 'forms'>,
+  mayBeSetUpWrong = true,
+): Checker {
   return {
     ...checker,
     async check(history, context) {
       const result = await checker.check(history, context);
       if (result.valid !== false) return result;
-      const ofSetup = isDeployed ? neverServed(history, workload) : neverOpened(history);
+      const ofSetup = mayBeSetUpWrong ? neverServed(history, workload) : neverOpened(history);
       const reason = ofSetup ?? rejected(history, workload);
       return reason === undefined ? result : { ...result, valid: 'unknown', anomalies: [], reason };
     },
