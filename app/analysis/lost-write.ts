@@ -1,5 +1,5 @@
 import { canonical } from '../../src/history/canonical.js';
-import { changesData, stepsOf } from '../../src/history/changes.js';
+import { changesData, stepsOf, writtenValue } from '../../src/history/changes.js';
 import { answeredBy, type Key, type Operation } from '../../src/history/op.js';
 import type { StoredAnomaly } from '../store/schema.js';
 import { returnedBy, type ShownWrites } from './shown-writes.js';
@@ -46,6 +46,20 @@ export function missingWrite(
 ): Operation | undefined {
   if (changesData(evidence.invoke)) return evidence;
   return candidates.findLast((write) => shownByEvidence.includes(write) && !shownAfterward.includes(write));
+}
+
+/** If a node found a key empty that it had shown with a value, the last such read. Lag never empties a key. */
+export function readBeforeVanishing(wrong: Operation, ofKey: readonly Operation[]): Operation | undefined {
+  const node = answeredBy(wrong);
+  const isEmptyRead = !changesData(wrong.invoke) && wrong.completion?.value === null;
+  const mayBeDeleted = ofKey.some(({ invoke }) => changesData(invoke) && (writtenValue(invoke) ?? null) === null);
+  if (node === undefined || !isEmptyRead || mayBeDeleted) return undefined;
+  return ofKey.findLast((read) => {
+    const isEarlierThere = endOf(read) < wrong.invoke.index && answeredBy(read) === node;
+    // An empty list or a total of 0 may stand for a key that was never written.
+    const elements = [read.completion?.value ?? []].flat();
+    return isEarlierThere && !changesData(read.invoke) && elements.some((element) => element !== 0);
+  });
 }
 
 /** The write of a single value that was acknowledged before the wrong answer began, and that this answer lacks. */

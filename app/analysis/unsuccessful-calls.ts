@@ -1,10 +1,10 @@
 /** The calls around a finding that did not succeed. A proof rarely needs them, but they often lead to the cause. */
-import { callText, shorten, stepKey } from '../../src/history/call-text.js';
+import { callText, stepKey } from '../../src/history/call-text.js';
 import { changesData } from '../../src/history/changes.js';
 import type { Operation } from '../../src/history/op.js';
 import { OUTCOME, type OpTable } from '../../src/history/table/index.js';
 import { eventsNamed, isInWords, type Anomaly } from '../shared/findings.js';
-import { andList, plural } from '../shared/text.js';
+import { andList, clip, plural } from '../shared/text.js';
 
 /** How many calls of each sort are named, and the room for a call and for an error. */
 const MAX_NAMED = 2;
@@ -63,10 +63,8 @@ export function callsText(finding: Anomaly, operations: readonly Operation[]): s
 }
 
 function failureSentence(operation: Operation): string {
-  const { code = '', message = code } = operation.completion?.error ?? {};
-  const error = message.includes(code) ? message : `${code}: ${message}`;
-  const [firstLine = ''] = error.split('\n');
-  return `The ${named(operation)} (#${operation.invoke.index}) failed with "${shorten(firstLine, ERROR_LENGTH)}".`;
+  const error = errorText(operation, ERROR_LENGTH);
+  return `The ${named(operation)} (#${operation.invoke.index}) failed with "${error}".`;
 }
 
 /** Names the latest ones, which are nearest to the wrong answer. */
@@ -75,12 +73,20 @@ function unknownSentence(unknown: readonly Operation[]): string {
   const writes = plural(unknown.length, 'write') + (key === undefined ? '' : ` to ${stepKey(key)}`);
   const examples = unknown.slice(-MAX_NAMED).map((operation) => {
     const { invoke, completion } = operation;
-    const end = completion === undefined ? 'never ended' : completion.error?.code;
-    const facts = end === undefined ? `#${invoke.index}` : `#${invoke.index}, ${shorten(end, CALL_LENGTH)}`;
+    const end = completion === undefined ? 'never ended' : errorText(operation, CALL_LENGTH);
+    const facts = end === '' ? `#${invoke.index}` : `#${invoke.index}, ${end}`;
     return `${named(operation)} (${facts})`;
   });
   const link = unknown.length > MAX_NAMED ? ', the last being' : ':';
   return `Meanwhile, ${writes} had an unknown outcome${link} ${andList(examples)}.`;
+}
+
+/** The first line of an operation's error, with its code if that adds something. Empty if it has none. */
+function errorText({ completion }: Operation, room: number): string {
+  const { code = '', message = code } = completion?.error ?? {};
+  const [line = ''] = message.split('\n');
+  const isCodeUseless = code === 'exception' || line.includes(code);
+  return clip(isCodeUseless ? line : `${code}: ${line}`, room);
 }
 
 /** "write 7 at n2". */

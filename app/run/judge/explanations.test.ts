@@ -93,7 +93,9 @@ describe('a lost write', () => {
     const writes = { 11: 'n1 write 1 k', 12: 'n1 write 2 k', 13: 'n2 write 3 k info timeout' };
     const { headline, calls, checkers } = await judged({ ...writes, ...FINAL, ...SIMPLER_UNDER_FAULT });
     expect(headline).toBe('n1 acknowledged the write of 2 to k, but it is lost: the final reads returned 1.');
-    expect(calls).toMatch(/^Meanwhile, 1 write to k had an unknown outcome: write 3 at n2 \(#\d+, timeout\)\.$/);
+    expect(calls).toMatch(
+      /^Meanwhile, 1 write to k had an unknown outcome: write 3 at n2 \(#\d+, timeout: try again\)\.$/,
+    );
     expect(checkers[0]?.summary).toBe('not linearizable: 1 acknowledged write lost');
   });
 
@@ -121,6 +123,25 @@ describe('a lost write', () => {
   });
 });
 
+describe('a key that a node finds empty', () => {
+  const EMPTY = { 11: 'n1 write 1 k', 13: 'n2 read null k' };
+
+  it('is called more than lag if that node had shown a value', async () => {
+    const { cause } = await judged({ ...EMPTY, 12: 'n2 read 1 k' });
+    expect(cause).toMatch(/^The key had lost its value, which is more than lag: n2 had returned 1 before/);
+  });
+
+  it('is not if only another node had', async () => {
+    expect((await judged({ ...EMPTY, 12: 'n1 read 1 k' })).cause).toBeUndefined();
+  });
+});
+
+it('an adapter that never got an answer makes the run UNKNOWN, not stuck', async () => {
+  const calls = Object.fromEntries([1, 2, 30, 61, 69].map((second) => [second, 'n1 write 1 k info bad-url']));
+  const { verdict, headline } = await judged(calls, { plugins: ['store.mjs'], progress: true, livenessBoundMs: 5000 });
+  expect([verdict, headline]).toEqual(['unknown', expect.stringContaining('not even without a fault')]);
+});
+
 it('a failed write that was read comes with its error', async () => {
   const { calls } = await judged({ 11: 'n1 write 7 k fail busy', 12: 'n2 read 7 k' });
   expect(calls).toMatch(
@@ -144,7 +165,7 @@ describe('eventual consistency', () => {
   ])('is not offered for %s', async (_, final) => {
     const { verdict, advice } = await judged({ ...LAGS, ...final }, own);
     expect(verdict).toBe('invalid');
-    expect(advice).toBeUndefined();
+    expect(advice).toMatch(/^The run does not show that this needs a fault/);
   });
 });
 

@@ -1,17 +1,20 @@
+import { answeredBy } from '../../../src/history/op.js';
 import { until, type Deadline } from '../../../src/time/deadline.js';
 import { systems, workloads } from '../../registry/built-ins.js';
 import { modelFor } from '../../registry/models.js';
 import { promiseInWords } from '../../registry/promises.js';
+import { readBeforeVanishing } from '../../analysis/lost-write.js';
 import { counts, decisiveChecker, decisiveFindings, operationCount, UNDER_FAULTS } from '../../analysis/results.js';
 import { callsText } from '../../analysis/unsuccessful-calls.js';
 import { defined } from '../../shared/defined.js';
-import { briefOf, titleOf } from '../../shared/findings.js';
+import { briefOf, operationAt, titleOf } from '../../shared/findings.js';
 import { resultAnswer } from '../../shared/result-answer.js';
-import { plural } from '../../shared/text.js';
+import { plural, showValue } from '../../shared/text.js';
 import { isInUse } from '../../store/deployed.js';
 import type { StoredAnomaly, StoredChecker, StoredPlan } from '../../store/schema.js';
 import { goneIn } from '../record/gone-servers.js';
 import { withEmptiedTmpfs } from './emptied-tmpfs.js';
+import { isUsersSystem } from './check-context.js';
 import { LAG_ADVICE } from './lag-advice.js';
 import { LOGGED } from './log-findings.js';
 import { powerAdvice } from './power-advice.js';
@@ -42,7 +45,7 @@ const CUT_SHORT = {
 const BEFORE_FAULTS = 'This needs no fault: it happened before the first one.';
 const BETWEEN_FAULTS =
   'This may need no fault: none was active while its key was in use. An earlier one may have left damage, though.';
-const TRY_WITHOUT = 'To see whether this needs a fault, run it again with --nemesis none.';
+const TRY_WITHOUT = 'The run does not show that this needs a fault. To find out, run it again with --nemesis none.';
 
 /** The sentence of a verdict. Where they are known, it comes with the likely cause and the next step. */
 export async function headlineOf(plan: StoredPlan, evidence: Evidence, deadline?: Deadline): Promise<Headline> {
@@ -139,16 +142,19 @@ function violationDiagnosis(
   const mayBePower = !isHeadlineAboutTerms && faultFree?.when !== 'before';
   const powerLoss = mayBePower ? until(deadline, () => lossStory(plan, evidence)) : undefined;
   const logged = findings.find(isLogged);
+  const vanishing = findings[0] && vanishingCause(findings[0], evidence);
 
   const causes: string[] = [];
   if (faultFree !== undefined) causes.push(faultFreeCause(faultFree));
+  if (vanishing !== undefined && powerLoss === undefined) causes.push(vanishing);
   if (powerLoss !== undefined) causes.push(powerLoss.cause);
   if (ofTerms !== undefined && !isHeadlineAboutTerms)
     causes.push(`${powerLoss === undefined ? 'The likely cause is that' : 'Also,'} ${ofTerms.message}`);
   if (logged !== undefined) causes.push(`Also, ${logged.message}`);
 
   const wrongAnswers = findings.filter((finding) => !isLogged(finding));
-  const advice = findingAdvice(plan, wrongAnswers) ?? promiseAdvice(plan, evidence, findings) ?? faultAdvice(faultFree);
+  const advice =
+    findingAdvice(plan, wrongAnswers) ?? promiseAdvice(plan, evidence, findings) ?? faultAdvice(plan, evidence);
   const cause = causes.length === 0 ? undefined : causes.join(' ');
   return { ...defined({ advice }), ...powerLoss, ...defined({ cause }) };
 }
@@ -159,8 +165,20 @@ function faultFreeCause(faultFree: FaultFree): string {
   return `This may need no fault: before the first one, the run already had another finding (${other}).`;
 }
 
-function faultAdvice(faultFree: FaultFree | undefined): string | undefined {
-  return faultFree === undefined || faultFree.when === 'before' ? undefined : TRY_WITHOUT;
+/** A key that was gone gives the same finding as a node that lags, but has another cause. */
+function vanishingCause({ kind, key, culprit }: StoredAnomaly, { history }: Evidence): string | undefined {
+  const ofKey = history.byKey.get(key) ?? [];
+  const wrong = kind === 'stale-read' ? operationAt(ofKey, culprit) : undefined;
+  const read = wrong && readBeforeVanishing(wrong, ofKey);
+  if (read === undefined) return undefined;
+  const before = `${answeredBy(read)} had returned ${showValue(read.completion?.value, 40)} before`;
+  return `The key had lost its value, which is more than lag: ${before} (#${read.invoke.index}).`;
+}
+
+/** The bugs that can be switched on in the bundled systems are known already. */
+function faultAdvice(plan: StoredPlan, { faultFree, results }: Evidence): string | undefined {
+  if (faultFree !== undefined) return faultFree.when === 'before' ? undefined : TRY_WITHOUT;
+  return isUsersSystem(plan) && results.faults.length > 0 ? TRY_WITHOUT : undefined;
 }
 
 /** Suspects a client file first, then asks the checker, then the system about each finding in turn. */
