@@ -24,8 +24,8 @@ export function unlessNeverServed(
     async check(history, context) {
       const result = await checker.check(history, context);
       if (result.valid !== false) return result;
-      const ofSetup = mayBeSetUpWrong ? neverServed(history, workload) : neverOpened(history);
-      const reason = ofSetup ?? rejected(history, workload);
+      const ofSetup = mayBeSetUpWrong ? neverServed(history, workload) : undefined;
+      const reason = neverOpened(history) ?? ofSetup ?? rejected(history, workload);
       return reason === undefined ? result : { ...result, valid: 'unknown', anomalies: [], reason };
     },
   };
