@@ -21,8 +21,8 @@ interface Placed {
 }
 
 /**
- * If the leading kind of violation also occurs without faults, makes such an example lead. `checkers` are the workload's,
- * and `judgement` begins with their outcomes.
+ * If the leading kind of violation also occurs without faults, makes such an example lead. `checkers` are the
+ * workload's, and `judgement` begins with their outcomes.
  */
 export async function preferFaultFree(
   judgement: Judgement,

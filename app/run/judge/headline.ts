@@ -154,7 +154,9 @@ function violationDiagnosis(
 
   const wrongAnswers = findings.filter((finding) => !isLogged(finding));
   const advice =
-    findingAdvice(plan, wrongAnswers) ?? promiseAdvice(plan, evidence, findings) ?? faultAdvice(plan, evidence);
+    findingAdvice(plan, evidence, wrongAnswers) ??
+    promiseAdvice(plan, evidence, findings) ??
+    faultAdvice(plan, evidence);
   const cause = causes.length === 0 ? undefined : causes.join(' ');
   return { ...defined({ advice }), ...powerLoss, ...defined({ cause }) };
 }
@@ -182,14 +184,19 @@ function faultAdvice(plan: StoredPlan, { faultFree, results }: Evidence): string
 }
 
 /** Suspects a client file first, then asks the checker, then the system about each finding in turn. */
-function findingAdvice(plan: StoredPlan, findings: readonly StoredAnomaly[]): string | undefined {
-  const { advice = {}, client, deployed } = plan;
+function findingAdvice(
+  plan: StoredPlan,
+  { results }: Evidence,
+  findings: readonly StoredAnomaly[],
+): string | undefined {
+  const { advice = {} } = plan;
   const [lead] = findings;
-  const hasOwnClient = client !== undefined && deployed?.database === undefined;
   const isTornTransaction = lead?.cast !== undefined && NOT_ATOMIC.includes(lead.kind);
-  if (hasOwnClient && isTornTransaction) return CHECK_THE_CLIENT;
+  if (hasClientFile(plan) && isTornTransaction) return CHECK_THE_CLIENT;
   if (lead?.advice !== undefined) return lead.advice;
-  const advised = findings.find(({ kind }) => Object.hasOwn(advice, kind));
+  // A system's cure for a loss is about failovers and crashes.
+  const isCurable = ({ kind }: StoredAnomaly): boolean => kind !== 'lost-acknowledged' || results.faults.length > 0;
+  const advised = findings.filter(isCurable).find(({ kind }) => Object.hasOwn(advice, kind));
   if (advised === undefined) return advice['invalid'];
   const cure = advice[advised.kind];
   // The cure for one kind of finding must not look like that for the headline.
@@ -204,11 +211,17 @@ function promiseAdvice(plan: StoredPlan, evidence: Evidence, [lead]: readonly St
 }
 
 /** A system may be judged at an isolation level that it never promised, or that its client does not ask for. */
-function levelAdvice({ promise, client }: StoredPlan, checker: StoredChecker | undefined): string | undefined {
+function levelAdvice(plan: StoredPlan, checker: StoredChecker | undefined): string | undefined {
   const strongest: unknown = checker?.details?.['strongest'];
   if (!Array.isArray(strongest) || strongest.length === 0) return undefined;
-  const option = client === undefined ? '--promise' : '--promise, or export it as `promise` in the client file';
-  if (promise === undefined)
+  const option = hasClientFile(plan) ? '--promise, or export it as `promise` in the client file' : '--promise';
+  if (plan.promise === undefined)
     return `Strict serializability is the default. If the system promises less, name its level with ${option}.`;
-  return client && `Check that the client file begins its transactions at a level that promises ${promise}.`;
+  if (!hasClientFile(plan)) return undefined;
+  return `Check that the client file begins its transactions at a level that promises ${plan.promise}.`;
+}
+
+/** Whether the user wrote the client, instead of naming that of a known database. */
+function hasClientFile({ client, deployed }: StoredPlan): boolean {
+  return client !== undefined && deployed?.database === undefined;
 }
