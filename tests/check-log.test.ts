@@ -75,6 +75,19 @@ describe('check --model log', () => {
     expect(await check([...START, ...rest])).toEqual({ code, text: expect.stringMatching(text) as string });
   });
 
+  it.each(['events', 'operations'])('reads what an aborted poll got from the field result of %s', async (form) => {
+    const rows = [0, 1, 2].map((n) => {
+      const [f, value, result] = ['poll', [['poll']], [['poll', { p: [[n, 7]] }]]];
+      return { process: n, f, value, result, type: n === 2 ? 'fail' : 'ok', start: 2 * n + 1, end: 2 * n + 2 };
+    });
+    const events = rows.flatMap(({ process, f, value, result, type }) => [
+      { process, f, type: 'invoke', value },
+      { process, f, type, result },
+    ]);
+    const { text } = await check((form === 'events' ? events : rows).map((one) => JSON.stringify(one)));
+    expect(text).toContain('2 records duplicated');
+  });
+
   it('refuses a result that does not fit its invocation', async () => {
     const { text } = await check([...START, ...done(0, 'send', '[[:send 7 4]]', '[[:send 7 [5 9]]]')]);
     expect(text).toContain('event 22: malformed send: its result has other steps than its invocation');

@@ -16,6 +16,11 @@ export function withKafkaFields(fields: Readonly<Record<string, unknown>>): unkn
   return value.map((step) => (isList(step) && step[0] === 'poll' ? ['poll', step[1] ?? null, { rebalanced }] : step));
 }
 
+/** Whether a result has sends or polls. Those of a log's transaction count even if it did not succeed. */
+export function hasSendsOrPolls(result: unknown): boolean {
+  return isList(result) && result.some((step) => isList(step) && (step[0] === 'send' || step[0] === 'poll'));
+}
+
 export const READS: readonly unknown[] = ['read', 'get'];
 /** The operations that were refused if their result is `false`. */
 export const REFUSED_IF_FALSE: readonly unknown[] = [

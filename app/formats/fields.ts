@@ -2,7 +2,7 @@
 import { exactNumber, isNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
 import type { OpType } from '../../src/history/op.js';
-import { errorOf, MAY_FIND_NOTHING, READS, REFUSED_IF_FALSE } from './broker-fields.js';
+import { errorOf, hasSendsOrPolls, MAY_FIND_NOTHING, READS, REFUSED_IF_FALSE } from './broker-fields.js';
 import { outcomeOf, splitFlags, typeCalled, type Claim } from './outcome.js';
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -81,7 +81,10 @@ export function withUsualNames(fields: Fields): Fields {
   if (ignoredIn(fields) === undefined && isOpType(fields.type)) return fields;
   const hasTime = fields.time !== undefined || hasOtherTime(fields);
   const usual = withUsualType(renamed(fields, hasTime ? NAMES : TIMELESS));
-  if (usual.type !== 'ok') return withoutFlags(renamed(usual, ARGUMENT));
+  if (usual.type !== 'ok') {
+    const hasResult = usual.type !== 'invoke' && RESULT_NAMES.some((name) => hasSendsOrPolls(usual[name]));
+    return withoutFlags(renamed(usual, hasResult ? RESULT : ARGUMENT));
+  }
   return withFlagsApplied(renamed(usual, RESULT));
 }
 

@@ -5,7 +5,7 @@ import { isRecord } from '../../../src/history/is-record.js';
 import { jsonOf } from '../../../src/history/json.js';
 import { shorten } from '../../../src/history/call-text.js';
 import type { IsOperation } from '../../../src/history/table/index.js';
-import { errorOf, READS, REFUSED_IF_FALSE } from '../broker-fields.js';
+import { errorOf, hasSendsOrPolls, READS, REFUSED_IF_FALSE } from '../broker-fields.js';
 import { ARGUMENT_NAMES, FOUND, NAMES, renamed, RESULT_NAMES, TIME_NAMES, type Fields } from '../fields.js';
 import { OUTCOME_NAMES, outcomeOf, splitFlags, typeCalled, type Claim } from '../outcome.js';
 import { Calls, Origin, type Moment } from './calls.js';
@@ -242,7 +242,8 @@ export class Operations {
     const error = fields.error ?? null;
     const hasError = errorOf(error) !== undefined;
     const type = fields.type ?? (hasError ? outcomeOf(f, claim, error) : 'ok');
-    if (type !== 'ok') return eventOf({ ...call, type, error, value: null }, this.#source, place);
+    const partialResult = hasSendsOrPolls(fields.result) ? fields.result : null;
+    if (type !== 'ok') return eventOf({ ...call, type, error, value: partialResult }, this.#source, place);
     if (isMissing(fields.type) && claim === 'unsuccessful' && !explainsFailure(fields, f))
       throw formatError(this.#source, place, `this ${f} did not succeed, but nothing says why`, UNCLEAR_HINT);
     const completion = { ...call, ...(claim && { status: claim }), type, error, found: fields.found };
