@@ -88,6 +88,12 @@ describe('check --model log', () => {
     expect(text).toContain('2 records duplicated');
   });
 
+  it.each(['log', 'queue'])('refuses an operation that the model %s lacks, under any promise', async (model) => {
+    const input = lines(...done(0, 'produce', '7'));
+    const { err } = await run(['check', '-', '--model', model, '--promise', 'exactly-once'], input);
+    expect(err).toContain('the model has no operation "produce"');
+  });
+
   it('refuses a result that does not fit its invocation', async () => {
     const { text } = await check([...START, ...done(0, 'send', '[[:send 7 4]]', '[[:send 7 [5 9]]]')]);
     expect(text).toContain('event 22: malformed send: its result has other steps than its invocation');

@@ -96,7 +96,8 @@ function assertFits({ name, table }: ReadHistory, reading: Reading, models: read
   if (isRegister || (isBuiltIn && !hasSteps)) assertShapes(table, isRegister, `${name}: `);
   const { level } = guaranteeOf(reading);
   if (isBuiltIn) assertOrdered(table, row.name, level, name);
-  if (level === undefined && row.transactions === undefined) assertOperations(table, row);
+  const usesOwnOperations = level === undefined || isDelivery(level);
+  if (usesOwnOperations && row.transactions === undefined) assertOperations(table, row);
   if (init !== undefined) for (const model of models) assertBegins(init.value, model, row);
 }
 
