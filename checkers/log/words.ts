@@ -347,8 +347,8 @@ export class Words {
   /** Tells which transaction read from which. */
   #chain(chain: Chain): string {
     const tell = ({ row, record }: Read): string =>
-      `The transaction ${this.#span(row)} read ${this.#named(record)}, ` +
-      `sent by ${this.#span(this.#ledger.send[record] as number)}.`;
+      `A transaction (${this.#span(row)}) read ${this.#named(record)}, ` +
+      `which another (${this.#span(this.#ledger.send[record] as number)}) had sent.`;
     return chain.map(tell).join(' ');
   }
 
