@@ -6,6 +6,7 @@ import { corporaPresent, DATA, overCorpora, recorded } from '../testing/corpora.
 import { judged, kindsOf } from './testing/samples.js';
 
 const [CASES, FOUND] = ['../design/poc/streams/cases.jsonl', '../found/'];
+const KAFKA = 'jepsen-kafka-tests/';
 const VERDICTS = { valid: true, invalid: false, unknown: 'unknown' } as const;
 const KINDS: Readonly<Record<string, string>> = {
   unexpected: 'unexpected-element',
@@ -79,9 +80,32 @@ describe.skipIf(!existsSync(DATA + CASES))(overCorpora('the cases of the specifi
   });
 });
 
+describe.skipIf(!existsSync(DATA + KAFKA))(overCorpora("the histories of Jepsen's Kafka checker"), () => {
+  it('get the verdicts that are stored with them', async () => {
+    const expected = JSON.parse(recorded(`${KAFKA}expected.json`)) as Readonly<Record<string, string>>;
+    const readable = Object.entries(expected).filter(([, stated]) => stated !== 'refused');
+    expect(readable.length).toBeGreaterThan(40);
+    for (const [name, stated] of readable) {
+      const [verdict, ...kinds] = stated.toLowerCase().split(/,? /) as [keyof typeof VERDICTS, ...string[]];
+      const result = await check(`${KAFKA}${name}.edn`, '--model=log', '--promise=exactly-once+fifo-per-producer');
+      expect([result.valid, ...kindsOf(result)], name).toEqual([VERDICTS[verdict], ...kinds.sort()]);
+    }
+  });
+});
+
 describe.skipIf(!existsSync(DATA + FOUND))(overCorpora('the histories of users'), () => {
   it.each(['queue', 'unordered-queue'])('show a loss by a final drain, as a %s', async (model) => {
     expect((await check(`${FOUND}08-queue-that-is-drained/drained.edn`, '--model', model)).valid).toBe(false);
+  });
+
+  it.each([
+    ['51-send-that-repeats-its-record/repeated.ndjson', true],
+    ['53-polls-of-aborted-transactions/second-copy.edn', false],
+    ['54-broker-transactions-pass-unchecked/torn.edn', false],
+    ['54-broker-transactions-pass-unchecked/processed-twice.edn', false],
+    ['55-assigned-reader-commits-for-the-group/mixed.edn', true],
+  ])('of logs: %s is %s', async (file, valid) => {
+    expect((await check(FOUND + file, '--model', 'log', '--promise', 'exactly-once')).valid).toBe(valid);
   });
 
   it('may deliver again as a queue, which the exact model points to', async () => {
