@@ -36,7 +36,9 @@ const FIRST_SHARE = 0.02;
 const SHORT = 10_000;
 /** In a longer history they share this work, which includes building their graphs, and the minor ones get none. */
 const SHARED_WORK = 2_000_000;
-const SHARED_WORK_PER_STEP = 8;
+const SHARED_WORK_PER_STEP = 6;
+/** Roughly the work of building one graph. With less left, no further level is begun. */
+const GRAPH_WORK_PER_STEP = 3;
 /** The share of the remaining time that a brief search gets, and that the other levels get together. */
 const TIME_SHARE = 0.25;
 /** The work between two looks at the clock. */
@@ -166,7 +168,7 @@ class Judge {
     const isShort = size <= SHORT;
     const end = this.#work + (isShort ? Infinity : SHARED_WORK + SHARED_WORK_PER_STEP * steps);
     for (const level of levels.filter((other) => isShort || !isMinor(other))) {
-      if (this.#work >= end || expired(budget)) return;
+      if (this.#work + GRAPH_WORK_PER_STEP * steps > end || expired(budget)) return;
       // A level that is hard to decide must leave some work for the rest.
       const maxWork = Math.min(this.#maxWork, (end - this.#work) / 2);
       if (this.#isOpen(level)) this.#settle(level, { budget, maxWork });
