@@ -50,6 +50,12 @@ export async function readTable(
   const mayScan = events === undefined && options.order === undefined;
   const text = await openText(input, { ...opening, mayBlock: mayScan });
   const { format } = text;
+  const { sessions } = FORMATS[format];
+  if (mayScan && sessions !== undefined && row.transactions?.hasLists === false) {
+    const initial = options.init === undefined ? sessions.initial : options.init.value;
+    const list = await sessions.read(text.chunks, { ...opening, source: opening.name });
+    return { table: step(options.timer, Infinity, 'events', () => list.table(initial)), torn: undefined, initial };
+  }
   const needsParser = !mayScan || (format === 'ndjson' && options.keyed === true);
   if (needsParser || !canScan(format)) return parseTable(await eventsIn(text, opening), source, options, row, events);
   return scanTable(text, format, {

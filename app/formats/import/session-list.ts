@@ -3,6 +3,8 @@ import { TRANSACTION } from '../../../src/history/changes.js';
 import type { Op } from '../../../src/history/op.js';
 import { OUTCOME, type OpTable } from '../../../src/history/table/index.js';
 import { TransactionBuilder } from '../../../src/history/transactions/builder.js';
+import { Codes } from '../../../src/history/transactions/codes.js';
+import { doubled } from '../../../src/history/transactions/pairs.js';
 import { UNKNOWN_READ } from '../../../src/history/transactions/transactions.js';
 import { step, type ReadTimer } from '../read-timer.js';
 
@@ -17,11 +19,13 @@ export class SessionList {
   readonly #isCommitted: boolean[] = [];
   readonly #firstStep: number[] = [];
   readonly #lastStep: number[] = [];
-  // By step:
-  readonly #isWrite: boolean[] = [];
-  readonly #key: number[] = [];
-  readonly #value: (number | null)[] = [];
-  readonly #nextStep: number[] = [];
+  // By step. Keys and values are kept as their codes.
+  #isWrite = new Uint8Array(BATCH);
+  #key = new Float64Array(BATCH);
+  #value = new Float64Array(BATCH);
+  #nextStep = new Int32Array(BATCH);
+  #steps = 0;
+  readonly #codes = new Codes();
 
   /** Appends an empty transaction to a session, and returns its number. */
   begin(process: number, isCommitted: boolean): number {
@@ -36,14 +40,31 @@ export class SessionList {
   }
 
   add(transaction: number, isWrite: boolean, key: number, value: number | null): void {
-    const added = this.#isWrite.push(isWrite) - 1;
-    this.#key.push(key);
-    this.#value.push(value);
-    this.#nextStep.push(NONE);
+    const added = this.#steps++;
+    if (added === this.#key.length) this.#grow();
+    this.#isWrite[added] = Number(isWrite);
+    this.#key[added] = this.#codes.codeOf(key);
+    this.#value[added] = this.#codes.codeOf(value);
+    this.#nextStep[added] = NONE;
     const last = this.#lastStep[transaction] as number;
     if (last === NONE) this.#firstStep[transaction] = added;
     else this.#nextStep[last] = added;
     this.#lastStep[transaction] = added;
+  }
+
+  #grow(): void {
+    this.#isWrite = doubled(this.#isWrite);
+    this.#key = doubled(this.#key);
+    this.#value = doubled(this.#value);
+    this.#nextStep = doubled(this.#nextStep);
+  }
+
+  #keyAt(at: number): unknown {
+    return this.#codes.decode(this.#key[at] as number);
+  }
+
+  #valueAt(at: number): unknown {
+    return this.#codes.decode(this.#value[at] as number);
   }
 
   *events(timer: ReadTimer | undefined): Generator<readonly Op[]> {
@@ -64,9 +85,9 @@ export class SessionList {
       const isCommitted = this.#isCommitted[transaction] === true;
       builder.invoke(index++, process, f, group, noValue, NONE);
       for (let at = this.#firstStep[transaction] as number; at !== NONE; at = this.#nextStep[at] as number) {
-        const isWrite = this.#isWrite[at] === true;
-        const key = steps.keyOf(group, steps.codeOf(this.#key[at]));
-        const version = isWrite || isCommitted ? steps.versionOf(key, steps.codeOf(this.#value[at])) : UNKNOWN_READ;
+        const isWrite = this.#isWrite[at] === 1;
+        const key = steps.keyOf(group, steps.codeOf(this.#keyAt(at)));
+        const version = isWrite || isCommitted ? steps.versionOf(key, steps.codeOf(this.#valueAt(at))) : UNKNOWN_READ;
         steps.add(key, isWrite ? version : UNKNOWN_READ);
         // A read has its result at once.
         steps.value[steps.size - 1] = version;
@@ -93,7 +114,7 @@ export class SessionList {
   #eventsOf(transaction: number, index: number): readonly Op[] {
     const steps: (readonly unknown[])[] = [];
     for (let at = this.#firstStep[transaction] as number; at !== NONE; at = this.#nextStep[at] as number)
-      steps.push([this.#isWrite[at] === true ? 'w' : 'r', this.#key[at], this.#value[at]]);
+      steps.push([this.#isWrite[at] === 1 ? 'w' : 'r', this.#keyAt(at), this.#valueAt(at)]);
     const asked = steps.map((access) => (access[0] === 'r' ? ['r', access[1], null] : access));
     const process = this.#process[transaction] as number;
     const type = this.#isCommitted[transaction] === true ? 'ok' : 'fail';

@@ -36,10 +36,19 @@ export async function readPlume(chunks: AsyncIterable<Uint8Array>, { source }: I
   const list = new SessionList();
   /** For each session, its committed transactions by their IDs in the file. */
   const committed = new Map<number, Map<unknown, number>>();
+  const transactionOf = (process: number, id: number): number => {
+    const session = committed.get(process) ?? new Map<unknown, number>();
+    if (session.size === 0) committed.set(process, session);
+    const transaction = session.get(identity(id)) ?? list.begin(process, true);
+    session.set(identity(id), transaction);
+    return transaction;
+  };
+  /** The steps of a transaction usually follow each other. */
+  let last = { process: -1, id: ABORTED, transaction: -1 };
   await eachLine(chunks, source, (text, line) => {
     const integers = integersIn(text, PLUME);
     if (integers === undefined) throw formatError(source, { line }, unexpected('r(…) or w(…)', text), PLUME_HINT);
-    const { 0: key = 0, 1: value = 0, 2: process = 0, 3: id } = integers;
+    const { 0: key = 0, 1: value = 0, 2: process = 0, 3: id = 0 } = integers;
     const isWrite = text[0] === 'w';
     if (id === ABORTED) {
       // Aborted steps do not say which of them belong together.
@@ -52,14 +61,8 @@ export async function readPlume(chunks: AsyncIterable<Uint8Array>, { source }: I
       const hint = 'Write only other values, each once per key. Only the first steps of a session may write 0.';
       throw formatError(source, { line }, `${text} writes 0, which stands for the initial value`, hint);
     }
-    if (!committed.has(process)) committed.set(process, new Map());
-    const session = committed.get(process) as Map<unknown, number>;
-    let transaction = session.get(identity(id));
-    if (transaction === undefined) {
-      transaction = list.begin(process, true);
-      session.set(identity(id), transaction);
-    }
-    list.add(transaction, isWrite, key, value);
+    if (process !== last.process || id !== last.id) last = { process, id, transaction: transactionOf(process, id) };
+    list.add(last.transaction, isWrite, key, value);
   });
   return list;
 }
@@ -118,7 +121,8 @@ function usualIntegersIn(text: string, { punctuation, integers }: StepSyntax): r
     if (at === from || at - from > EXACT_DIGITS) return undefined;
     numbers[n] = number;
   }
-  return text.slice(at) === punctuation.slice(integers) ? numbers : undefined;
+  const isWhole = text.length - at === punctuation.length - integers && (at === text.length || text[at] === ')');
+  return isWhole ? numbers : undefined;
 }
 
 function unexpected(expected: string, text: string): string {
