@@ -86,7 +86,7 @@ const CHUNKS = [
     name: 'models',
     test: /\/checkers\/(check-history|stats\/evidence|linearizable\/mistyped|isolation\/words|\w+\/promises?)\.js$/,
   },
-  { name: 'formats', test: /\/dist\/app\/formats\/(import\/open-history|read-history|scan\/scan-history)\.js$/ },
+  { name: 'formats', test: /\/dist\/app\/formats\/(import\/open-history|read-history|scan\/scan-table)\.js$/ },
   { name: 'input', test: /\/dist\/app\/check\/history-(input|path)\.js$/ },
   { name: 'maps', test: /\/dist\/app\/formats\/scan\/scan-maps\.js$/ },
 ];
