@@ -39,3 +39,10 @@ it('gives two collections the same ID if and only if they have the same canonica
   }
   expect(ids.size).toBeGreaterThan(200);
 });
+
+it.each([1, 15, 16, 256, 257])('tells texts of %i characters apart, also from a list of them', (length) => {
+  const table = new ValueTable();
+  const [a, b] = ['a'.padStart(length), 'b'.padStart(length)];
+  expect([a, b, [a], a, b].map((value) => table.id(value))).toEqual([0, 1, 2, 0, 1]);
+  expect([b, 'c'.padStart(length)].map((value) => table.find(value))).toEqual([1, -1]);
+});

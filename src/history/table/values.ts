@@ -1,5 +1,5 @@
 import { canonical } from '../canonical.js';
-import { CollectionIds, isCollection } from './collection-ids.js';
+import { HashedIds, isHashed } from './hashed-ids.js';
 
 /** Integers below this limit are looked up in an array, provided that the array stays reasonably dense. */
 const DENSE_LIMIT = 1 << 26;
@@ -8,7 +8,7 @@ const DENSE_LIMIT = 1 << 26;
 export class ValueTable {
   readonly #values: unknown[] = [];
   readonly #ids = new Map<unknown, number>();
-  readonly #collections = new CollectionIds(this.#values);
+  readonly #hashed = new HashedIds(this.#values);
   /** For each small non-negative integer, its ID plus one. */
   #dense = new Int32Array(1024);
 
@@ -19,7 +19,7 @@ export class ValueTable {
 
   id(value: unknown): number {
     if (typeof value === 'number') return this.ofNumber(value);
-    if (isCollection(value)) return this.#ofCollection(value);
+    if (isHashed(value)) return this.#ofHashed(value);
     const key = identity(value);
     return this.#ids.get(key) ?? this.#add(key, value);
   }
@@ -43,7 +43,7 @@ export class ValueTable {
 
   /** Returns the ID of a known value, or -1. */
   find(value: unknown): number {
-    if (isCollection(value)) return this.#collections.find(value);
+    if (isHashed(value)) return this.#hashed.find(value);
     const dense = typeof value === 'number' && value >= 0 && value < this.#dense.length ? (this.#dense[value] ?? 0) : 0;
     return dense > 0 ? dense - 1 : (this.#ids.get(identity(value)) ?? -1);
   }
@@ -52,8 +52,8 @@ export class ValueTable {
     return this.#values[id];
   }
 
-  #ofCollection(value: object): number {
-    const id = this.#collections.id(value, this.#values.length);
+  #ofHashed(value: unknown): number {
+    const id = this.#hashed.id(value, this.#values.length);
     if (id === this.#values.length) this.#values.push(value);
     return id;
   }

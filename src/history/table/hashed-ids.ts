@@ -2,12 +2,14 @@ import { canonical } from '../canonical.js';
 import { exactNumber, ExactNumber } from '../exact-number.js';
 
 const NONE = -1;
+/** A Map is faster for other texts: short ones tend to recur, and it hashes a long one only once. */
+const HASHED_TEXTS = { shortest: 16, longest: 256 };
 
 /**
- * Finds equal lists and objects by a hash of their contents. A Map with the canonical text of each as its key takes
- * several times as long, and twice the memory.
+ * Finds equal values by a hash of their contents. A Map takes longer and needs more memory, above all with the
+ * canonical texts of collections as its keys.
  */
-export class CollectionIds {
+export class HashedIds {
   readonly #values: readonly unknown[];
   #size = 0;
   /** Two numbers for each bucket: an ID plus one, and the hash of its value. They are found by linear probing. */
@@ -19,12 +21,12 @@ export class CollectionIds {
   }
 
   /** Returns the ID of an equal value, or -1. */
-  find(value: object): number {
+  find(value: unknown): number {
     return (this.#buckets[this.#bucketOf(value, hashOf(value))] as number) - 1;
   }
 
   /** Returns the ID of an equal value. If there is none, the value gets `newId`. */
-  id(value: object, newId: number): number {
+  id(value: unknown, newId: number): number {
     const buckets = this.#buckets;
     const hash = hashOf(value);
     const at = this.#bucketOf(value, hash);
@@ -37,7 +39,7 @@ export class CollectionIds {
   }
 
   /** The offset of the bucket that has this value, or else of an empty one. */
-  #bucketOf(value: object, hash: number): number {
+  #bucketOf(value: unknown, hash: number): number {
     const buckets = this.#buckets;
     for (let at = hash << 1; ; at += 2) {
       at &= buckets.length - 1;
@@ -78,7 +80,13 @@ function haveSameItems(a: readonly unknown[], b: readonly unknown[]): boolean {
   return a.length === b.length && a.every((item, n) => haveSameForm(item, b[n]));
 }
 
-export function isCollection(value: unknown): value is object {
+/** Whether a value is best kept in `HashedIds`: a list, an object, or a text such as a UUID. */
+export function isHashed(value: unknown): boolean {
+  if (typeof value !== 'string') return isCollection(value);
+  return value.length >= HASHED_TEXTS.shortest && value.length <= HASHED_TEXTS.longest;
+}
+
+function isCollection(value: unknown): value is object {
   return typeof value === 'object' && value !== null && !(value instanceof ExactNumber);
 }
 
