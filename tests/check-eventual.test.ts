@@ -32,6 +32,13 @@ describe('check --promise eventual', () => {
     expect((await check([out], 'counter', ...EVENTUAL)).code).toBe(2);
   });
 
+  it('is not named for a lost element, which leads before the stale read', async () => {
+    const events = [...done(0, 'add', '7'), ...done(1, 'read', '#{}'), ...final(0, '#{}'), ...final(1, '#{}')];
+    const { out } = await check(events, 'set');
+    expect(out).toMatch(/INVALID +The system acknowledged 7, but it is missing from the final reads/);
+    expect(out).not.toContain('eventual');
+  });
+
   it('is named for a history that only lags', async () => {
     expect((await check([...LAGS, ...final(1, '3')], 'counter')).out).toMatch(/INVALID[^]*--promise\s+eventual/);
     expect((await check([...LAGS, ...final(1, '4')], 'counter')).out).not.toContain('eventual');

@@ -15,14 +15,11 @@ import { afterWaiting, stillBehind } from '../shared/final-phase.js';
 import { tooLittleEvidence, type StatedReason } from '../shared/reasons.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { isAddition, lostElements } from './elements.js';
-import { lossBrief, lossesOf, tellLoss, type Loss, type LostElement } from './losses.js';
+import { FOR_GOOD, lossBrief, lossesOf, MAYBE_LATE, tellLoss, type Loss, type LostElement } from './losses.js';
 import { lostInRegisters } from './registers.js';
 import { awaitedInTransactions, lostInTransactions, type Survival } from './transactions.js';
 
 const LOST = 'lost-acknowledged';
-/** The ranks of a loss. Only one that is no mere lag comes before the stale reads that it causes. */
-const FOR_GOOD = -1;
-const MAYBE_LATE = 1;
 
 /**
  * Reports acknowledged additions that are permanently lost, across all keys, along with the node that acknowledged

@@ -9,6 +9,10 @@ const NEAR_NS = NS_PER_S;
 /** A write that no node shows this long after its acknowledgment counts as lost, not as late. */
 const OVERDUE_NS = 5 * NS_PER_S;
 
+/** The ranks of a loss. Only one that is no mere lag comes before the stale reads that it causes. */
+export const FOR_GOOD = -1;
+export const MAYBE_LATE = 1;
+
 /** A name of a list or register that needs no quotes. */
 const SHORT_WORD = /^\w{1,12}$/;
 
