@@ -126,12 +126,12 @@ describe('a lost write', () => {
 describe('a key that a node finds empty', () => {
   const EMPTY = { 11: 'n1 write 1 k', 13: 'n2 read null k' };
 
-  it('is called more than lag if that node had shown a value', async () => {
+  it('is not put down to lag if that node had shown a value', async () => {
     const { cause } = await judged({ ...EMPTY, 12: 'n2 read 1 k' });
-    expect(cause).toMatch(/^The key had lost its value, which is more than lag: n2 had returned 1 before/);
+    expect(cause).toMatch(/^Lag does not explain it: n2 had returned 1 before/);
   });
 
-  it('is not if only another node had', async () => {
+  it('may be lag if only another node had', async () => {
     expect((await judged({ ...EMPTY, 12: 'n1 read 1 k' })).cause).toBeUndefined();
   });
 });

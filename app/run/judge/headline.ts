@@ -174,7 +174,7 @@ function vanishingCause({ kind, key, culprit }: StoredAnomaly, { history }: Evid
   const read = wrong && readBeforeVanishing(wrong, ofKey);
   if (read === undefined) return undefined;
   const before = `${answeredBy(read)} had returned ${showValue(read.completion?.value, 40)} before`;
-  return `The key had lost its value, which is more than lag: ${before} (#${read.invoke.index}).`;
+  return `Lag does not explain it: ${before} (#${read.invoke.index}).`;
 }
 
 /** The bugs that can be switched on in the bundled systems are known already. */
