@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { lagCheckers } from '../app/run/judge/lag-advice.js';
 import { planRun } from '../app/run/plan/plan.js';
 import { CALM_MS } from '../app/store/timing.js';
 import { NS_PER_MS, type Client, type Op, type Run, type System } from '../src/index.js';
@@ -77,7 +78,7 @@ describe.each(SCHEDULES)('a load with %s', (_, options) => {
   it('finds a bug that needs no fault before the first one, and says so', async () => {
     const run = await earlyRun(earlyPlan(options), ({ system }) => ({ system: forgetful(system, 2500) }));
     expect(run).toMatchObject({ verdict: 'invalid', faults: [] });
-    expect(run.cause).toBe('This needs no fault: it happened before the first one.');
+    expect(run.cause).toMatch(/^This needs no fault: it happened before the first one\./);
   });
 
   it.each(['register', 'append'])('of %s is no longer or shorter for a correct system', async (name) => {
@@ -135,4 +136,16 @@ it('runs its whole load with a warning if the check during the load fails', asyn
   const run = await earlyRun(earlyPlan(INDEPENDENT), () => ({ interim }));
   expect(run.verdict).toBe('valid');
   expect(run.troubles).toEqual(['the check during the load failed, so the load ran its full length: out of memory']);
+});
+
+it.each([
+  ['lags', { bug: ['local-read'] }, Infinity, true],
+  ['forgets', {}, 2500, false],
+])('a violation by a store that %s is followed by a wait for its nodes', async (_, options, fromMs, isOffered) => {
+  const plan = { ...earlyPlan({ ...options, workload: ['counter'], nemesis: ['partition'] }), plugins: ['own.mjs'] };
+  const suspectedLag = { checkers: lagCheckers(plan), isViolated: async () => false };
+  const run = await earlyRun(plan, ({ system }) => ({ system: forgetful(system, fromMs), suspectedLag }));
+  expect(run.verdict).toBe('invalid');
+  expect(run.ops.some(({ final }) => final === true)).toBe(true);
+  expect(String(run.advice).includes('--promise eventual')).toBe(isOffered);
 });

@@ -23,6 +23,8 @@ const FEW_KEYS = 200;
 const MAX_STRETCH = 10;
 /** By default, nodes that do not even show the writes of the final phase get at least this long. */
 const SLOW_NODES_MS = 30_000;
+/** How long nodes get to catch up if they were not meant to lag at all. */
+const SUSPECTED_LAG_MS = 5000;
 
 /** Runs the workload's final operations, which show which data survived and whether every client is served again. */
 export async function finalPhase(recording: Recording): Promise<void> {
@@ -40,8 +42,17 @@ export async function finalPhase(recording: Recording): Promise<void> {
     const reads = catchUp(run, awaiting, events, patienceOf(recording, events.slice(firstEvent)));
     await recording.interpret(clients(progress.follow(paced(recording, reads))), { final: true });
   }
+  if (recording.goesOn && !progress.isCutShort) await ruleOutLag(recording);
   // The checkers of a queue or a log know for themselves how far it was read.
   if (progress.isCutShort && parts.workload.fixedKeys === undefined) noteUnread(recording, progress.unread, keys);
+}
+
+async function ruleOutLag(recording: Recording): Promise<void> {
+  const { parts, run, events, isViolated } = recording;
+  const lag = parts.suspectedLag;
+  if (lag === undefined || !(isViolated || (await lag.isViolated(events)))) return;
+  const reads = catchUp(run, lag.checkers, events, { boundMs: SUSPECTED_LAG_MS });
+  await recording.interpret(clients(paced(recording, reads)), { final: true });
 }
 
 function limitsOf({ plan, hasProof, recoveryMs }: Recording): FinalLimits {

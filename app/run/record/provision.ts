@@ -36,11 +36,20 @@ export interface RunParts {
   readonly monitors?: readonly HistoryMonitor[];
   /** The checkers that wait for nodes that lag, if there are any. */
   readonly awaiting?: readonly Checker[];
+  /** Set if the system may be one whose reads lag, although it is not judged as one. */
+  readonly suspectedLag?: SuspectedLag;
   /** Checks the history during the load: see `InterimCheck`. */
   readonly interim?: InterimJudge;
   /** Whether the workload and its checkers allow audits, and whether some violations show only in one. */
   readonly mayAudit?: boolean;
   readonly needsAudits?: boolean;
+}
+
+/** After a violation, a short wait for the nodes to catch up tells a late write from a lost one. */
+export interface SuspectedLag {
+  readonly checkers: readonly Checker[];
+  /** Checks a whole history. It is needed if none was checked during the load. */
+  isViolated(events: readonly Op[]): Promise<boolean>;
 }
 
 /** Checks the history of a run that is still going on. */

@@ -35,7 +35,7 @@ export class Recording {
   readonly troubles: string[] = [];
   /** By nemesis, the result of a stop that the end of the run interrupted, if its fault had shown an effect. */
   readonly lateEnds = new Map<string, Partial<FaultEnd>>();
-  /** The history so far, if the run has `awaiting` checkers. */
+  /** The history so far, if the run may wait for nodes that lag. */
   readonly events: Op[] = [];
   /** Aborts when the run is interrupted or halted, or the cluster is lost. */
   readonly halted: AbortSignal;
@@ -185,7 +185,7 @@ export class Recording {
       if (op.key !== undefined) this.keys.add(op.key);
     } else if (isRunnerNote(op, 'round-end')) this.#latestRound = op.value as RoundEnd;
     this.activity.observe(op);
-    if (this.parts.awaiting !== undefined) this.events.push(op);
+    if ((this.parts.awaiting ?? this.parts.suspectedLag) !== undefined) this.events.push(op);
     this.parts.interim?.observe(op);
     this.sinks.event?.(op);
     this.observer?.(op);
