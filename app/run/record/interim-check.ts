@@ -49,6 +49,9 @@ export class InterimCheck implements AsyncDisposable {
 
   async #watch(): Promise<void> {
     const { clock } = this.recording.run;
+    await clock.sleep(LEAST_PAUSE_MS, this.#signal);
+    // The first check also waits for its thread to start, so its length says nothing about the next.
+    await this.check();
     let tookMs = 0;
     for (;;) {
       await clock.sleep(Math.max(LEAST_PAUSE_MS, PAUSE_FACTOR * tookMs), this.#signal);
