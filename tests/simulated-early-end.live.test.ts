@@ -149,3 +149,13 @@ it.each([
   expect(run.ops.some(({ final }) => final === true)).toBe(true);
   expect(String(run.advice).includes('--promise eventual')).toBe(isOffered);
 });
+
+it('a calm with a burst goes on while the system has served little', async () => {
+  const firstFaultMs = async (rate: number): Promise<number> => {
+    const plan = { ...earlyPlan({ nemesis: ['partition'], time: 12_000 }), burst: { rate, ms: CALM_MS } };
+    const run = await earlyRun(plan);
+    return run.msOf(isFault) - run.msOf(isPhase('load'));
+  };
+  expect(await firstFaultMs(10)).toBeGreaterThan(7000);
+  expect(await firstFaultMs(500)).toBeLessThan(6000);
+});

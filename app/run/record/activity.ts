@@ -7,6 +7,7 @@ const NEMESIS = 'nemesis/';
 export class Activity {
   /** When a client last succeeded. */
   servedNs = 0;
+  successes = 0;
   /** The nemeses whose fault has started and is not known to be healed. */
   readonly #inForce = new Set<string>();
   /** The nemeses that are starting or stopping a fault. */
@@ -15,7 +16,9 @@ export class Activity {
 
   observe(op: Op): void {
     if (isClientOp(op)) {
-      if (op.type === 'ok') this.servedNs = op.time;
+      if (op.type !== 'ok') return;
+      this.servedNs = op.time;
+      this.successes++;
       return;
     }
     if (typeof op.process !== 'string' || !op.process.startsWith(NEMESIS)) return;

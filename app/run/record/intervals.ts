@@ -8,6 +8,8 @@ import type { Recording } from './recording.js';
 /** The longest that the first fault waits for the check of the time before it. */
 const CHECK_MS = 2000;
 const POLL_MS = 50;
+/** Nodes that have just started may be slow, so a calm with a burst lasts for this many successes, within a limit. */
+const BUSY_CALM = { successes: 300, mostMs: 8000 };
 
 /** The times of a load without faults: the calm at its start, and the audits. It also owns the interim check. */
 export class Intervals implements AsyncDisposable {
@@ -37,6 +39,7 @@ export class Intervals implements AsyncDisposable {
     const { run } = this.recording;
     if (this.#calmMs === undefined) return;
     await run.clock.sleep(Math.max(0, this.#calmMs - this.#elapsedMs), signal);
+    while (this.#needsMoreCalm) await run.clock.sleep(POLL_MS, signal);
     if (this.#interim !== undefined)
       await heeding(run.clock.within(CHECK_MS, signal), this.#interim.check()).catch(() => undefined);
     signal.throwIfAborted();
@@ -65,6 +68,12 @@ export class Intervals implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#interim?.[Symbol.asyncDispose]();
+  }
+
+  get #needsMoreCalm(): boolean {
+    const { plan, activity } = this.recording;
+    if (plan.burst === undefined) return false;
+    return activity.successes < BUSY_CALM.successes && this.#elapsedMs < BUSY_CALM.mostMs;
   }
 
   get #elapsedMs(): number {
