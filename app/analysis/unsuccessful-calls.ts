@@ -10,6 +10,7 @@ import { andList, clip, plural } from '../shared/text.js';
 const MAX_NAMED = 2;
 const CALL_LENGTH = 40;
 const ERROR_LENGTH = 100;
+const SHORT_ERROR_LENGTH = 50;
 
 const WHO_IS_WRONG =
   'If that error rules out an effect, the system is wrong. If not, the client must report the outcome as unknown.';
@@ -73,7 +74,7 @@ function unknownSentence(unknown: readonly Operation[]): string {
   const writes = plural(unknown.length, 'write') + (key === undefined ? '' : ` to ${stepKey(key)}`);
   const examples = unknown.slice(-MAX_NAMED).map((operation) => {
     const { invoke, completion } = operation;
-    const end = completion === undefined ? 'never ended' : errorText(operation, CALL_LENGTH);
+    const end = completion === undefined ? 'never ended' : errorText(operation, SHORT_ERROR_LENGTH);
     const facts = end === '' ? `#${invoke.index}` : `#${invoke.index}, ${end}`;
     return `${named(operation)} (${facts})`;
   });
