@@ -9,7 +9,7 @@ import { assertCompletes, assertInOrder, opLineOf, parseOpLine, type OpLine } fr
 import type { ReadResult } from '../read-history.js';
 import { step, type ReadTimer } from '../read-timer.js';
 import type { EventScanner } from './event-scanner.js';
-import type { ScanOptions, TableReader } from './scan-table.js';
+import type { ScanOptions, TableReader } from './table-reader.js';
 import { scannerOf } from './stepped.js';
 
 /** Reads the lines of NDJSON. */

@@ -16,7 +16,7 @@ import { newlinesIn } from '../lines.js';
 import type { EventScanner } from './event-scanner.js';
 import { OperationScanner } from './operation-scanner.js';
 import { jsonValue } from './scan-lines.js';
-import type { ScanOptions, TableReader } from './scan-table.js';
+import type { ScanOptions, TableReader } from './table-reader.js';
 import { scannerOf } from './stepped.js';
 
 /** A longer map is parsed in pieces, instead of waiting for its end. */

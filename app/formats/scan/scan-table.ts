@@ -1,13 +1,12 @@
-import type { Circumstances } from '../../../src/history/table/circumstances.js';
-import type { IsOperation, OpTable, TableBuilder } from '../../../src/history/table/index.js';
+import type { OpTable, TableBuilder } from '../../../src/history/table/index.js';
 import type { HistoryFormat } from '../formats.js';
-import type { ImportOptions } from '../import/assemble.js';
 import type { OpenedText } from '../import/open-history.js';
 import { newlinesIn } from '../lines.js';
 import type { ReadResult } from '../read-history.js';
 import { step } from '../read-timer.js';
 import { LineReader } from './scan-lines.js';
-import { builderOf, type Stepped } from './stepped.js';
+import { builderOf } from './stepped.js';
+import type { ScanOptions, TableReader } from './table-reader.js';
 import { PADDING, type Syntax } from './tokens.js';
 
 /** The two lines of an operation are seldom shorter. Unused rows cost nothing, whereas growing copies every column. */
@@ -16,29 +15,10 @@ const MAX_EXPECTED_ROWS = 2 ** 24;
 /** The size that is assumed for a pipe. */
 const PIPE_BYTES = 2 ** 27;
 
-/** What a table is read for. */
-export interface ScanOptions extends ImportOptions {
-  readonly isOperation: IsOperation;
-  /** What the table takes its values apart into. */
-  readonly steps?: Stepped | undefined;
-  readonly circumstances?: Circumstances | undefined;
-}
-
 /** The result of scanning a history. */
 export interface ScannedHistory {
   readonly table: OpTable;
   readonly torn: ReadResult['torn'];
-}
-
-/** Reads a format into a table with the scanner, and gives the full parser what the scanner leaves. */
-export interface TableReader {
-  /** The number of the line in which the bytes begin that have not been used. */
-  readonly line: number;
-  readonly torn?: ReadResult['torn'];
-  /** Reads what is whole in bytes[0, end), which PADDING follows. Returns how many bytes it has used. */
-  read(bytes: Buffer, end: number): number;
-  /** Reads the bytes that are left at the end of the text. */
-  finish(rest: Buffer): void;
 }
 
 export function canScan(format: HistoryFormat): format is Syntax {
