@@ -76,7 +76,7 @@ export class Replayable implements AsyncIterable<Uint8Array> {
 
 /** Opens a new file that disappears when it is closed, even if the process is killed. */
 function namelessFile(): number {
-  const path = join(tmpdir(), `faultline-stdin-${process.pid}-${process.hrtime.bigint()}`);
+  const path = join(tmpdir(), `faultline-stdin-${crypto.randomUUID()}`);
   const file = openSync(path, 'wx+', 0o600);
   unlinkSync(path);
   return file;

@@ -39,7 +39,7 @@ export class DirtyReads {
   readonly #ledger: Ledger;
   readonly #maxCycles: number;
   readonly #state: Uint8Array;
-  /** For each transaction, the latest start of one that must have committed before it, and the record that leads there. */
+  /** By transaction: the latest start of one that must have committed before it, and the record that shows that. */
   readonly #notBefore: Int32Array;
   readonly #via: Int32Array;
 

@@ -27,7 +27,7 @@ export interface Stretch {
   readonly row: number;
 }
 
-/** A reader went on to the offset `next` with the poll `row`, although the transaction that got `aborted` had failed. */
+/** The poll `row` went on to the offset `next`, although the transaction that got `aborted` had failed. */
 export interface MissedRewind {
   readonly partition: Partition;
   readonly aborted: Stretch;
