@@ -78,7 +78,7 @@ describe.each(SCHEDULES)('a load with %s', (_, options) => {
   it('finds a bug that needs no fault before the first one, and says so', async () => {
     const run = await earlyRun(earlyPlan(options), ({ system }) => ({ system: forgetful(system, 2500) }));
     expect(run).toMatchObject({ verdict: 'invalid', faults: [] });
-    expect(run.cause).toMatch(/^This needs no fault: it happened before the first one\./);
+    expect(run.cause).toMatch(/^This needs no fault: it happened before any was injected\./);
   });
 
   it.each(['register', 'append'])('of %s is no longer or shorter for a correct system', async (name) => {

@@ -200,7 +200,7 @@ describe('counter', () => {
     expect(result.anomalies[0]?.message).toBe(
       'read 9 (#3–#4, process 2) is too high by 2. ' +
         '1 addition had been acknowledged before it began, for a total of 2, ' +
-        'or 7 with every addition that may have happened. The excess was either never added or added twice.',
+        'or 7 with every addition that may have happened. An addition was counted twice, or one that no client made.',
     );
   });
 

@@ -51,7 +51,7 @@ describe('a finding that needs no fault', () => {
   it('leads if it came before the first fault', async () => {
     const { lead, cause } = await judged({ ...staleAt(1, 'early'), ...SIMPLER_UNDER_FAULT });
     expect(lead?.key).toBe('early');
-    expect(cause).toBe('This needs no fault: it happened before the first one.');
+    expect(cause).toBe('This needs no fault: it happened before any was injected.');
   });
 
   it('leads even if its key has a simpler proof later', async () => {
@@ -165,7 +165,7 @@ describe('eventual consistency', () => {
   ])('is not offered for %s', async (_, final) => {
     const { verdict, advice } = await judged({ ...LAGS, ...final }, own);
     expect(verdict).toBe('invalid');
-    expect(advice).toMatch(/^The run does not show that this needs a fault/);
+    expect(advice).toMatch(/^It is not known whether this needs a fault/);
   });
 });
 

@@ -42,10 +42,10 @@ const CUT_SHORT = {
   advice: 'Repeat the run with the promise that you want to check, or with --time to run the whole load.',
 };
 
-const BEFORE_FAULTS = 'This needs no fault: it happened before the first one.';
+const BEFORE_FAULTS = 'This needs no fault: it happened before any was injected.';
 const BETWEEN_FAULTS =
   'This may need no fault: none was active while its key was in use. An earlier one may have left damage, though.';
-const TRY_WITHOUT = 'The run does not show that this needs a fault. To find out, run it again with --nemesis none.';
+const TRY_WITHOUT = 'It is not known whether this needs a fault. To find out, run it again with --nemesis none.';
 
 /** The sentence of a verdict. Where they are known, it comes with the likely cause and the next step. */
 export async function headlineOf(plan: StoredPlan, evidence: Evidence, deadline?: Deadline): Promise<Headline> {
@@ -164,7 +164,7 @@ function violationDiagnosis(
 function faultFreeCause(faultFree: FaultFree): string {
   if (faultFree.when !== 'other-before') return faultFree.when === 'before' ? BEFORE_FAULTS : BETWEEN_FAULTS;
   const other = titleOf(faultFree.other);
-  return `This may need no fault: before the first one, the run already had another finding (${other}).`;
+  return `This may need no fault: before any was injected, the run already had another finding (${other}).`;
 }
 
 /** A key that was gone gives the same finding as a node that lags, but has another cause. */

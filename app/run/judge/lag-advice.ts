@@ -8,8 +8,8 @@ import { EVENTUAL } from '../../registry/promises.js';
 import type { StoredPlan } from '../../store/schema.js';
 
 export const LAG_ADVICE =
-  'Linearizability is the default, but all nodes caught up in the end. If the system lets reads lag, use ' +
-  `--promise ${EVENTUAL}.`;
+  'faultline checks for linearizability by default. All nodes caught up later, so if the system allows stale reads, ' +
+  `use --promise ${EVENTUAL}.`;
 
 /** The checkers of eventual consistency, if that may be what the system of a plan really promises. */
 export function lagCheckers({ promise, client, plugins = [], workload: name }: StoredPlan): readonly Checker[] {

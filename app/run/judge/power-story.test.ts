@@ -274,8 +274,8 @@ describe('a loss in a program that does sync', () => {
   /** Its last sync and its next write came while the client waited for the acknowledgment. */
   const wal = (...numbers: number[]): LostFile => file('wal', 300.5, { writes: 1, numbers });
   const KEPT = [synced('wal', 300.5, 101, 102, 103)];
-  const RECOVERY = /still on disk, in the file wal, which points to recovery\.\nLook at how a node recovers/;
-  const OPEN = /\nTry --nemesis kill.* Otherwise, sync each of those files/;
+  const RECOVERY = /still on disk, in the file wal, so suspect recovery\.\nLook at how a node recovers/;
+  const OPEN = /\nTry --nemesis kill.* Otherwise, sync every file/;
 
   it.each<[string, Partial<PowerRecord>, RegExp]>([
     ['the cut took nothing', { durable: KEPT }, RECOVERY],

@@ -28,8 +28,8 @@ const ADVICE = {
   zeros: 'Look at how a node recovers its data after a restart, and whether it cuts off zeros at the end of a file.',
   memory: 'Write and sync the data before acknowledging a write. --nemesis kill may show the same loss.',
   either: 'Check that a restart recovers all synced data, and that a write reaches the file before it is acknowledged.',
-  syncNamed: 'sync each of those files that a write needs (fsync or fdatasync) before acknowledging it.',
-  tryKill: 'Try --nemesis kill, which takes nothing back. If that loses writes too, syncing is not the problem.',
+  syncNamed: 'sync every file that is needed to read a write back (fsync or fdatasync) before acknowledging it.',
+  tryKill: 'Try --nemesis kill, which keeps unsynced data. If that loses writes too, syncing alone will not help.',
 };
 
 /**
@@ -152,7 +152,7 @@ function programSentences(blame: Blame, plan: StoredPlan, wording: Wording): rea
   const { suspicion, damage, saved, keptIn } = blame;
   const nothingLost =
     damage.length === 0
-      ? 'The cut took back nothing that had been written by then.'
+      ? 'All that had been written before the acknowledgment survived the cut.'
       : `The cut took back earlier writes only to ${namesOnly(damage, wording)}, which the write is unlikely to need.`;
   if (saved.length === 0) {
     const wasInMemory = suspicion.isNamed && wasNeverSaved(blame, plan.nodes);
@@ -167,7 +167,7 @@ function programSentences(blame: Blame, plan: StoredPlan, wording: Wording): rea
   const suspect = plan.nodes === 1 ? 'recovery' : 'recovery or a failover';
   if (keptIn.length === 0)
     return [nothingLost, syncedText(saved, wording), `So ${suspect} lost the write, unless it was only in memory.`];
-  return [nothingLost, `The value was still on disk, in ${savedFiles(keptIn, wording)}, which points to ${suspect}.`];
+  return [nothingLost, `The value was still on disk, in ${savedFiles(keptIn, wording)}, so suspect ${suspect}.`];
 }
 
 function wasNeverSaved({ suspicion: { cuts }, saved }: Blame, nodeCount: number): boolean {

@@ -130,7 +130,7 @@ function boundViolation(
   }
   const open =
     high === certain ? ', and no other was pending' : `, or ${high} with every addition that may have happened`;
-  const excess = 'The excess was either never added or added twice';
+  const excess = 'An addition was counted twice, or one that no client made';
   const brief = about(
     history,
     op,
