@@ -3,12 +3,12 @@ import type { Op } from '../../../src/history/op.js';
 import { defined } from '../../shared/defined.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { InterimThread } from '../judge/interim-thread.js';
-import { judgeInterim, safetyCheckers, takesPartialHistories } from '../judge/interim.js';
+import { safetyCheckers, takesPartialHistories } from '../judge/interim.js';
 import { lagCheckers } from '../judge/lag-advice.js';
 import { termCheckers } from '../judge/term-findings.js';
 import { partsOf } from '../plan/target.js';
 import { promisedCheckers } from '../../registry/promised.js';
-import type { RunParts, SuspectedLag } from '../record/provision.js';
+import type { InterimViolation, RunParts, SuspectedLag } from '../record/provision.js';
 import { recordRun, type KeptRun, type RecordSinks, type RunOutcome } from '../record/record.js';
 import { runTask } from './outside.js';
 import type { ControllerTask, TaskInput } from './protocol.js';
@@ -57,15 +57,23 @@ async function recordHere(plan: StoredPlan, sinks: RecordSinks, signal: AbortSig
   const parts = checkedParts(plan);
   const isChecked = plan.stopsEarly === true && safetyCheckers(plan).some(takesPartialHistories);
   await using interim = isChecked ? new InterimThread(plan) : undefined;
-  const suspectedLag = suspectedLagOf(plan);
+  const suspectedLag = suspectedLagOf(plan, interim);
   return await recordRun(plan, { ...parts, ...defined({ interim, suspectedLag }) }, sinks, signal);
 }
 
 /** A simulation keeps the history of its seed, and --fail-fast does not wait. */
-function suspectedLagOf(plan: StoredPlan): SuspectedLag | undefined {
+function suspectedLagOf(plan: StoredPlan, interim: InterimThread | undefined): SuspectedLag | undefined {
   const checkers = lagCheckers(plan);
   if (checkers.length === 0 || plan.world !== undefined || plan.failFast === true) return undefined;
-  return { checkers, isViolated: async (events) => (await judgeInterim(plan, events, true)) !== undefined };
+  const check = (events: readonly Op[]) => interim?.check(true) ?? checkOnThread(plan, events);
+  // The final check reports whatever keeps this one from working.
+  return { checkers, isViolated: async (events) => (await check(events).catch(() => undefined)) !== undefined };
+}
+
+async function checkOnThread(plan: StoredPlan, events: readonly Op[]): Promise<InterimViolation | undefined> {
+  await using thread = new InterimThread(plan);
+  for (const event of events) thread.observe(event);
+  return await thread.check(true);
 }
 
 /** The parts of a plan, with what its checkers do while it runs. */

@@ -48,7 +48,7 @@ export interface RunParts {
 /** After a violation, a short wait for the nodes to catch up tells a late write from a lost one. */
 export interface SuspectedLag {
   readonly checkers: readonly Checker[];
-  /** Checks a whole history. It is needed if none was checked during the load. */
+  /** Checks the history with its final reads. */
   isViolated(events: readonly Op[]): Promise<boolean>;
 }
 
