@@ -48,7 +48,7 @@ export function missingWrite(
   return candidates.findLast((write) => shownByEvidence.includes(write) && !shownAfterward.includes(write));
 }
 
-/** If a node found a key empty that it had shown with a value, the last such read. Lag never empties a key. */
+/** If a node found a key empty that it had shown with a value, the last such read. Lag does not empty a key. */
 export function readBeforeVanishing(wrong: Operation, ofKey: readonly Operation[]): Operation | undefined {
   const node = answeredBy(wrong);
   const isEmptyRead = !changesData(wrong.invoke) && wrong.completion?.value === null;

@@ -128,7 +128,7 @@ describe('a key that a node finds empty', () => {
 
   it('is not put down to lag if that node had shown a value', async () => {
     const { cause } = await judged({ ...EMPTY, 12: 'n2 read 1 k' });
-    expect(cause).toMatch(/^Lag does not explain it: n2 had returned 1 before/);
+    expect(cause).toMatch(/^n2 itself had returned 1 before .* a loss rather than lag/);
   });
 
   it('may be lag if only another node had', async () => {

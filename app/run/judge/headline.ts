@@ -173,8 +173,8 @@ function vanishingCause({ kind, key, culprit }: StoredAnomaly, { history }: Evid
   const wrong = kind === 'stale-read' ? operationAt(ofKey, culprit) : undefined;
   const read = wrong && readBeforeVanishing(wrong, ofKey);
   if (read === undefined) return undefined;
-  const before = `${answeredBy(read)} had returned ${showValue(read.completion?.value, 40)} before`;
-  return `Lag does not explain it: ${before} (#${read.invoke.index}).`;
+  const before = `${answeredBy(read)} itself had returned ${showValue(read.completion?.value, 40)} before`;
+  return `${before} (#${read.invoke.index}). If it is a single server, that suggests a loss rather than lag.`;
 }
 
 /** The bugs that can be switched on in the bundled systems are known already. */
