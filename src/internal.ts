@@ -6,7 +6,7 @@ export { holdsData, isJournal } from './history/data-files.js';
 export { withKey, withThread } from './generator/ask.js';
 export * from './history/group-by.js';
 export * from './history/call-text.js';
-export { isReadStep, stepsOf } from './history/changes.js';
+export { isReadStep, stepsOf, writtenValue } from './history/changes.js';
 export type { SetUse } from './history/unordered.js';
 export { keyedPair } from './history/keyed-pair.js';
 export * from './history/notes.js';

@@ -1,6 +1,6 @@
 /** Finds the registers of a run that end with an older value than their last acknowledged write. */
 import { canonical, type History, type Key, type Operation } from '../../src/index.js';
-import { groupBy } from '../../src/internal.js';
+import { groupBy, writtenValue } from '../../src/internal.js';
 import { finalPhaseOf, type FinalPhase } from '../shared/final-phase.js';
 import { isLongAfter, type LostElement } from './losses.js';
 
@@ -27,7 +27,7 @@ function lostOf(
   const write = writes.findLast(final.follows);
   if (read === undefined || write === undefined || !final.isEveryNode(finalReads)) return undefined;
 
-  const writersOf = groupBy(writes, (one) => canonical(writtenBy(one)));
+  const writersOf = groupBy(writes, (one) => canonical(writtenValue(one.invoke)));
   const returnsOlderValue = ({ completion }: Operation): boolean => {
     const value = canonical(completion?.value ?? null);
     const writers = writersOf.get(value);
@@ -37,12 +37,8 @@ function lostOf(
   };
   if (!finalReads.every(returnsOlderValue)) return undefined;
 
-  const value = writtenBy(write);
+  const value = writtenValue(write.invoke);
   const wasRead = reads.some(({ completion }) => canonical(completion?.value ?? null) === canonical(value));
   const isForGood = wasRead || finalReads.every((one) => isLongAfter(one, write));
   return isForGood ? { add: write, key, read, wasRead, register: { value } } : undefined;
-}
-
-function writtenBy({ invoke: { f, value } }: Operation): unknown {
-  return f === 'cas' && Array.isArray(value) ? (value as readonly unknown[])[1] : value;
 }

@@ -55,7 +55,7 @@ export function lostInTransactions(history: History, boundMs = Infinity): Surviv
     else if (!isProven && !final.beginsAfter(read, boundMs)) behind.add(key);
     else {
       isOverdue ||= !isProven;
-      for (const element of lostElements(missing, item, key, read)) elements.push(element);
+      for (const element of asElements(missing, item, key, read)) elements.push(element);
     }
   }
   const probedKeys = new Set(probed.map(({ key }) => key));
@@ -81,7 +81,7 @@ function missingIn(finals: readonly Read[], item: Item, due: readonly Write[], f
   return due.filter(({ value }) => isLost(canonical(value)));
 }
 
-function lostElements(lost: readonly Write[], item: Item, key: Key | undefined, read: Operation): LostElement[] {
+function asElements(lost: readonly Write[], item: Item, key: Key | undefined, read: Operation): LostElement[] {
   const everRead = valuesIn(item.reads, item);
   return lost.map(({ operation, value }) => {
     const step = { name: item.name, value, isList: item.isList };
