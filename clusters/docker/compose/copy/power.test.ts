@@ -1,5 +1,6 @@
-import { expect, it } from 'vitest';
-import { foldersOf } from './power.js';
+import type Docker from 'dockerode';
+import { expect, it, vi } from 'vitest';
+import { foldersOf, withSidecars } from './power.js';
 
 it.each([
   [{ '/data': 'a' }, ['']],
@@ -10,4 +11,10 @@ it.each([
 ])('the volumes %j lie in the folders %j of their layer', (mounts, expected) => {
   const disks = Object.entries(mounts).map(([target, source]) => ({ source, target }));
   expect([...foldersOf(disks).values()]).toEqual(expected);
+});
+
+it('a node with sidecars can wait for a write to a data file', async () => {
+  const cache = { flush: vi.fn(), cut: vi.fn(), freezeAfter: vi.fn() };
+  await withSidecars(cache, {} as Docker, []).freezeAfter(['write'], 500, true);
+  expect(cache.freezeAfter).toHaveBeenCalledWith(['write'], 500, true);
 });

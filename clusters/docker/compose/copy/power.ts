@@ -62,7 +62,7 @@ export async function mountLayers(
 }
 
 /** A service that keeps a file open for writing on a node's disk runs on the same machine, and loses its power too. */
-function withSidecars(cache: WriteCache, docker: Docker, volumes: readonly string[]): WriteCache {
+export function withSidecars(cache: WriteCache, docker: Docker, volumes: readonly string[]): WriteCache {
   let sidecars: Docker.Container[] = [];
   const cutAll: WriteCache['cut'] = async (request) => {
     // One that has ended by itself stays down.
@@ -82,7 +82,7 @@ function withSidecars(cache: WriteCache, docker: Docker, volumes: readonly strin
   };
   return {
     flush: () => cache.flush(),
-    freezeAfter: (steps, patienceMs) => cache.freezeAfter(steps, patienceMs),
+    freezeAfter: (...args) => cache.freezeAfter(...args),
     cut: (request) =>
       cutAll(request).catch(async (error: unknown) => {
         if (!(error instanceof FaultlineError && error.code === 'still-open')) throw error;
