@@ -10,6 +10,7 @@ import { tmpfsUseOf, type TmpfsUse } from './tmpfs.js';
 const PG = '/var/lib/postgresql/data';
 const volumes = { memory: { driver_opts: { type: 'tmpfs', device: 'tmpfs' } }, disk: {} };
 const volume = (source: string, target: string): string => `{ type: volume, source: ${source}, target: ${target} }`;
+const onDisk = (target: string): string => `volumes: [${volume('disk', target)}]`;
 
 function useOf(settings: string, image: Partial<ImageFacts> = {}, paths: Project['paths'] = {}): TmpfsUse {
   const project = projectOf(`db: { ${settings} }`, { volumes }, paths);
@@ -47,7 +48,12 @@ describe('data on a tmpfs', () => {
     ['image: nats, tmpfs: [/js], command: [-js, -sd, /js]', '/js'],
     ['image: etcd, tmpfs: [/etcd], environment: { ETCD_DATA_DIR: /etcd }', '/etcd'],
     ['image: etcd, tmpfs: [/wal], command: [etcd, --data-dir=/data, --wal-dir=/wal]', '/wal'],
+    [`image: etcd, tmpfs: [/wal], command: [etcd, --wal-dir=/wal], ${onDisk('/data')}`, '/wal'],
     ['image: private/db, tmpfs: [/db]', '/db'],
+    ['image: store, tmpfs: [/journal]', '/journal'],
+    [`image: store, tmpfs: [/srv/kv], ${onDisk('/backup')}`, '/srv/kv', { volumes: ['/srv/kv'] }],
+    [`image: store, tmpfs: [/data], environment: { DATA_DIR: /data }, ${onDisk('/backup')}`, '/data'],
+    [`image: mariadb, tmpfs: [/var/lib/mysql], ${onDisk('/backup')}`, '/var/lib/mysql'],
     ['image: store, tmpfs: [/tmp, /srv/data]', '/srv/data'],
     ['image: store, tmpfs: [/tmp], command: [store, --data-dir, /tmp/store]', '/tmp'],
   ])('is found in { %s }', (settings, folder, image) => {
@@ -78,15 +84,25 @@ describe('data on a tmpfs', () => {
     'image: mariadb, tmpfs: [/var/lib/mysql-files]',
     'image: nats, tmpfs: [/tmp], command: [-js, -sd, /data]',
     'image: store, tmpfs: [/tmp], environment: { DATA_DIR: /store }',
+    `image: store, tmpfs: [/tmp, /run], ${onDisk('/data')}`,
+    `image: store, tmpfs: [/tmp, /var/log/journal], ${onDisk('/app/state')}`,
+    'image: postgres, build: { context: . }, tmpfs: [/tmp]',
+    'image: redis, command: [redis-sentinel, /etc/sentinel.conf, --dir, /tmp], tmpfs: [/tmp]',
+    'image: redis, command: [redis-server, /etc/sentinel.conf, --sentinel, --dir, /dev/shm]',
   ])('is ruled out in { %s }', (settings) => {
     expect(useOf(settings)).toEqual({});
   });
 
   it.each([
     ['image: store, tmpfs: [/tmp, /run]', ['/tmp', '/run']],
-    ['image: private/db, tmpfs: [/var/lib/store/cache]', ['/var/lib/store/cache']],
+    ['image: store, tmpfs: [/var/lib/store/cache]', ['/var/lib/store/cache']],
     [`image: store, tmpfs: [/var/lib/store], volumes: [${volume('disk', '/var/lib/store/data')}]`, ['/var/lib/store']],
-    ['image: postgres, build: { context: . }, tmpfs: [/tmp]', ['/tmp']],
+    [`image: store, tmpfs: [/tmp, /var/lib/nginx], ${onDisk('/app/state')}`, ['/var/lib/nginx']],
+    [`image: store, tmpfs: [/data/index], ${onDisk('/data')}`, ['/data/index']],
+    [`image: store, tmpfs: [/journal], ${onDisk('/data')}`, ['/journal']],
+    [`image: store, tmpfs: [/tmp], ${onDisk('/var/log')}`, ['/tmp']],
+    ['image: postgres, tmpfs: [/tmp, /wal]', ['/wal']],
+    ['image: postgres, build: { context: . }, tmpfs: [/tmp, /pg]', ['/pg']],
     ['image: redis, command: [redis-sentinel, /tmp/sentinel.conf], tmpfs: [/data]', ['/data']],
   ])('is only possible in { %s }', (settings, tmpfs) => {
     expect(useOf(settings)).toEqual({ tmpfs });
@@ -112,8 +128,8 @@ describe('a copy', () => {
   });
 
   it('keeps them if a tmpfs only may hold data, and notes that tmpfs for the verdict', () => {
-    const { instances, refused } = refusedIn('db: { image: private/db, tmpfs: [/tmp] }');
+    const { instances, refused } = refusedIn('db: { image: private/db, tmpfs: [/tmp, /var/lib/nginx] }');
     expect(refused).toEqual([]);
-    expect(instances).toEqual([{ service: 'db', label: 'db', hasClients: true, tmpfs: ['/tmp'] }]);
+    expect(instances).toEqual([{ service: 'db', label: 'db', hasClients: true, tmpfs: ['/var/lib/nginx'] }]);
   });
 });

@@ -29,16 +29,26 @@ const PATH_IN_VALUE = /^(?:path=)?["']?([^"',;}]+)/;
 
 export function tmpfsUseOf(service: Candidate): TmpfsUse {
   const mounts = service.storage?.mounts ?? [];
+  const tmpfs = mounts.filter(({ isTmpfs }) => isTmpfs).map(({ target }) => target);
+  const withoutScratch = tmpfs.filter((target) => !SCRATCH.test(target));
+  // A watcher, such as a sentinel, holds none of the clients' data.
+  if (service.watches !== undefined) return possibly(withoutScratch);
+
   const configured = configuredFolder(service);
   const folders = configured === undefined ? likelyFolders(service, mounts) : [configured];
   const covering = folders.map((folder) => mountOf(folder, [...mounts, SHARED_MEMORY]));
-  const parts = mounts.filter(({ target }) => isPartOfData(target, folders));
+  const parts = mounts.filter(({ target }) => isPartOfData(target, folders) || isLogOfWrites(target, service));
   const withData = [...covering, ...parts].find((mount) => mount?.isTmpfs);
   if (withData !== undefined) return { dataOnTmpfs: withData.target };
 
   const isInUsualVolume = !service.hasUnreadFiles && usualOnDisk(service, mounts).length > 0;
-  if (configured !== undefined || isInUsualVolume) return {};
-  const tmpfs = mounts.filter(({ isTmpfs }) => isTmpfs).map(({ target }) => target);
+  const isFolderKnown = configured !== undefined || isInUsualVolume;
+  if (isFolderKnown) return possibly(withoutScratch.filter((target) => LOG_OF_WRITES.test(target)));
+  const hasDataVolume = mounts.some(({ target, isTmpfs }) => !isTmpfs && !SCRATCH.test(target));
+  return possibly(hasDataVolume ? withoutScratch : tmpfs);
+}
+
+function possibly(tmpfs: readonly string[]): TmpfsUse {
   return tmpfs.length === 0 ? {} : { tmpfs };
 }
 
@@ -60,7 +70,6 @@ function configuredFolder(service: Candidate): string | undefined {
 
 /** The usual folders of a known database. For other programs, the image's volumes and the mounts named like data. */
 function likelyFolders(service: Candidate, mounts: readonly MountFacts[]): readonly string[] {
-  if (service.watches !== undefined) return [];
   const onDisk = usualOnDisk(service, mounts);
   if (onDisk.length > 0) return onDisk;
   const imageVolumes = service.storage?.imageVolumes ?? [];
@@ -68,7 +77,13 @@ function likelyFolders(service: Candidate, mounts: readonly MountFacts[]): reado
   const guessed = [...imageVolumes, ...named].filter((folder) => !SCRATCH.test(folder));
   // The data is in the inner one of two such folders.
   const innermost = guessed.filter((folder) => !guessed.some((other) => isBelow(other, folder)));
-  return [...usualFolders(service), ...innermost];
+  const trusted = innermost.filter((folder) => imageVolumes.includes(folder) || trustsNames(service));
+  return [...usualFolders(service), ...trusted];
+}
+
+/** A mount's name alone counts only if the service has no volume that could hold the data instead. */
+function trustsNames({ storage }: Candidate): boolean {
+  return storage?.mounts.every(({ isTmpfs }) => isTmpfs) ?? true;
 }
 
 function usualFolders({ database, storage }: Candidate): readonly string[] {
@@ -80,10 +95,16 @@ function usualOnDisk(service: Candidate, mounts: readonly MountFacts[]): readonl
   return usualFolders(service).filter((folder) => mountOf(folder, mounts)?.isTmpfs === false);
 }
 
-/** Whether a mount takes a part of the data elsewhere, such as the write-ahead log. */
+/** Whether a mount is inside a data folder, and takes a part of the data elsewhere. */
 function isPartOfData(target: string, folders: readonly string[]): boolean {
-  if (LOG_OF_WRITES.test(target)) return true;
   return folders.some((folder) => isBelow(target, folder) && !SCRATCH.test(posix.relative(folder, target)));
+}
+
+/** Whether a mount holds the write-ahead log, which may be outside the data folder. */
+function isLogOfWrites(target: string, service: Candidate): boolean {
+  if (!LOG_OF_WRITES.test(target)) return false;
+  const settings = [...service.argv, ...Object.values(service.env), ...Object.values(service.files)];
+  return trustsNames(service) || settings.some((text) => text?.includes(target));
 }
 
 /** The innermost mount that contains a folder. */
