@@ -6,7 +6,7 @@ import type { Evidence } from './evidence.js';
 import type { Damage } from './power-damage.js';
 
 /** A kind of power fault, and the key of a system's own advice about it. */
-export const ZERO_TAIL = 'zero-tail';
+export const ZERO_TAIL_KIND = 'zero-tail';
 
 const REPLACE = 'write a new file, sync it, rename it over the old one, and sync the folder.';
 /** What prevents each kind of damage, as the end of a sentence. */
@@ -46,7 +46,7 @@ export function powerAdvice({ history }: Evidence): string | undefined {
       `The program renames a file to ${showPath(renamed)} without syncing the folder, so a real power failure may ` +
         'undo the rename. To test that, use --nemesis power/unsynced-rename.',
     );
-  if (!wasTried(ZERO_TAIL))
+  if (!wasTried(ZERO_TAIL_KIND))
     sentences.push('No power cut left zeros at the end of a file; to test that, use --nemesis power/zero-tail.');
   return sentences.join(' ') || undefined;
 }

@@ -6,7 +6,7 @@ import { decisiveFindings } from '../../analysis/results.js';
 import { capitalized, clip, showTime } from '../../shared/text.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { Diagnosis, Evidence } from './evidence.js';
-import { CURES, kindToCure, knownRisk, ZERO_TAIL } from './power-advice.js';
+import { CURES, kindToCure, knownRisk, ZERO_TAIL_KIND } from './power-advice.js';
 import { damageOf, damageText, mainDamage, zerosWords, type Damage } from './power-damage.js';
 import { crashOf } from './stuck-cause.js';
 
@@ -65,7 +65,7 @@ function adviceFor(plan: StoredPlan, { files, after }: NodeCut, damage: readonly
   const zeroed = files.filter(({ zeros = 0 }) => zeros > 0);
   if (kind === 'unsynced' && zeroed.length > 0) {
     const isInJournal = zeroed.some(({ path }) => isJournal(path));
-    return (isInJournal ? plan.advice?.[ZERO_TAIL] : undefined) ?? CUT_OFF_ZEROS;
+    return (isInJournal ? plan.advice?.[ZERO_TAIL_KIND] : undefined) ?? CUT_OFF_ZEROS;
   }
   const known = knownRisk(plan);
   if (known !== undefined) return known;
