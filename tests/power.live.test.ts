@@ -104,7 +104,7 @@ describe.skipIf(obstacle).concurrent(titled('power failures of a small server', 
   it('do not ask for syncs of one that syncs, and drops a write in recovery', { tags: 'long' }, async () => {
     const { code, text } = await shortTest('forgets');
     expect(code, text).toBe(EXIT.invalid);
-    expect(text).toMatch(/so suspect recovery|recovery lost the write/);
+    expect(text).toMatch(/likely cause is recovery|recovery lost the write/);
   });
 
   it('do not accuse one that writes a new file, syncs and renames it', async () => {

@@ -22,7 +22,7 @@ const file = z.object({
   renamedFrom: z.string().optional(),
   size: z.number().optional(),
 });
-const durableFile = z.object({ path: z.string(), agoMs: z.number(), numbers });
+const durableFile = z.object({ path: z.string(), agoMs: z.number(), numbers, wasSynced: z.boolean().optional() });
 
 /** Reads a `PowerRecord`. A part of the wrong form counts as missing. */
 const record = z.object({
@@ -54,6 +54,8 @@ export interface DurableCutFile {
   /** When it became durable, at the latest. */
   readonly time: number;
   readonly numbers: readonly number[];
+  /** False if it was only written back. */
+  readonly wasSynced?: boolean | undefined;
 }
 
 /** What a power failure did to one node. Times are in nanoseconds on the run's clock. */

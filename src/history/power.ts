@@ -43,6 +43,8 @@ export interface DurableFile {
   readonly agoMs: number;
   /** The last decimal numbers of three to nine digits that were written to it, and that survived. */
   readonly numbers: readonly number[];
+  /** False if the program has not synced it since the load began, so that it was only written back. */
+  readonly wasSynced?: boolean | undefined;
 }
 
 /** What a power failure took back on one node. Each list has at most 8 entries. */

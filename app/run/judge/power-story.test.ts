@@ -157,7 +157,9 @@ describe('a loss after a power failure', () => {
       { files: [file('wal', 320)] },
       'Sync each',
     ],
-    ['The report lists 2 more files', { files: [file('wal'), file('server.log')], fileCount: 3 }, 'Sync each'],
+    ['. 2 more files lost writes.', { files: [file('wal'), file('server.log')], fileCount: 3 }, 'Sync each'],
+    ['. 1 more file lost writes.', { files: [file('wal'), file('a.pid')], fileCount: 2, names: [RENAME] }, 'Sync each'],
+    ['. 1 more file lost writes.', { files: [file('a.pid')], fileCount: 1, truncated: [TRUNCATE] }, 'Replace a file'],
     ['to app.log (never', { files: [file('app.log')] }, 'Sync each'],
     [
       'The disk kept the truncation of state.json, but not the new contents. The cut took back unsynced writes to the',
@@ -188,7 +190,7 @@ describe('a loss after a power failure', () => {
     ["so it was only in the program's memory", { names: [RENAME], namesAgoMs: 5 }, 'Write and sync'],
     ['So recovery lost the write, unless', { files: [file('wal', 100)] }, 'Check that a restart'],
     ['only to base/5/16384, which', { files: [file('base/5/16384'), file('wal', 100)] }, 'Check that a restart'],
-    ['the program synced the file wal.', { files: [file('table'), file('wal', 100)] }, 'Try --nemesis kill'],
+    ['began, the file wal reached the disk.', { files: [file('table'), file('wal', 100)] }, 'Try --nemesis kill'],
     [
       'to the file wal (last synced at 2.9 s).',
       { files: [file('wal', 500)], durable: undefined },
@@ -197,6 +199,15 @@ describe('a loss after a power failure', () => {
   ])('says "%s"', async (words, record, cure) => {
     const { cause, advice } = await judged([...STALE, cut(3.4, record)]);
     expect(cause).toContain(words);
+    expect(advice).toContain(cure);
+  });
+
+  it.each([
+    [true, 'Otherwise, sync the new file'],
+    [false, 'Otherwise, sync every file'],
+  ])('takes an unsynced log for harmless only if the program syncs (%s)', async (wasSynced, cure) => {
+    const durable = [{ ...synced('table', 100), wasSynced }];
+    const { advice } = await judged([...STALE, cut(3.4, { files: [file('wal')], names: [RENAME], durable })]);
     expect(advice).toContain(cure);
   });
 
@@ -274,7 +285,8 @@ describe('a loss in a program that does sync', () => {
   /** Its last sync and its next write came while the client waited for the acknowledgment. */
   const wal = (...numbers: number[]): LostFile => file('wal', 300.5, { writes: 1, numbers });
   const KEPT = [synced('wal', 300.5, 101, 102, 103)];
-  const RECOVERY = /still on disk, in the file wal, so suspect recovery\.\nLook at how a node recovers/;
+  const RECOVERY =
+    /wal still contained the number 103, so .* probably .* likely cause is recovery\.\nLook at how a node recovers/;
   const OPEN = /\nTry --nemesis kill.* Otherwise, sync every file/;
 
   it.each<[string, Partial<PowerRecord>, RegExp]>([
@@ -292,14 +304,14 @@ describe('a loss in a program that does sync', () => {
     ['the value is both in the lost and in the synced bytes', { files: [wal(103)], durable: KEPT }, OPEN],
     ['the log is binary', { files: [wal()] }, OPEN],
     ['the times are too vague', { files: [file('wal', 290)], errorMs: 20 }, OPEN],
-    ['the value was written after the sync', { files: [wal(103)] }, /contained the written value\.\nSync each write/],
+    ['the value was written after the sync', { files: [wal(103)] }, /number 103, so they probably .*\nSync each/],
   ])('is told as far as the run shows it if %s', async (_, record, expected) => {
     expect(await story(cut(3.4, record))).toMatch(expected);
   });
 
   it('does not blame recovery in a system that is known to acknowledge early', async () => {
     const text = await story(cut(3.4, { durable: KEPT }), { survivesPower: 'set sync=always' });
-    expect(text).toMatch(/written by then\.\nThis is a known risk/);
+    expect(text).toMatch(/before the acknowledgment survived the cut\.\nThis is a known risk/);
   });
 
   it('does not blame recovery if a later lost write was never synced', async () => {
@@ -330,7 +342,9 @@ describe('a loss in a program that does sync', () => {
 
     it('does not blame recovery at the one that kept the value', async () => {
       const text = await story(both({ durable: KEPT }, { files: [file('names.db', 500)] }), { nodes: 2 });
-      expect(text).toMatch(/unsynced writes to names.db on n2 .* still on disk, in the file wal on n1\.\nTry/);
+      expect(text).toMatch(
+        /unsynced writes to names.db on n2 .* the file wal on n1 still contained the number 103.*\nTry/,
+      );
     });
 
     it('prefers a cut of the other node that took the value', async () => {

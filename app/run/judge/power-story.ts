@@ -20,6 +20,9 @@ import {
 } from './power-damage.js';
 import { PowerLosses, type Suspicion } from './power-loss.js';
 
+/** Anything but a string is left out. */
+type Sentence = string | false | undefined;
+
 const MAX_FINDINGS = 30;
 
 const ADVICE = {
@@ -132,23 +135,48 @@ function victimsWords(cuts: readonly NodeCut[], nodeCount: number): string {
   return down.length === nodeCount ? ' on all nodes' : ` on ${andList(down.toSorted())}`;
 }
 
-function damageSentences(blame: Blame, wording: Wording): readonly (string | false)[] {
-  const { suspicion, culprit, damage, droppedFrom, saved, keptIn } = blame;
-  const fileCount = suspicion.cuts.reduce((sum, cut) => sum + cut.fileCount, 0);
-  const unnamed = fileCount - damage.length;
+function damageSentences(blame: Blame, wording: Wording): readonly Sentence[] {
+  const { suspicion, culprit, damage, saved, keptIn } = blame;
+  const unnamed = suspicion.cuts.reduce((sum, cut) => sum + unnamedFileCount(cut, damage), 0);
   const isOpen = culprit === 'open';
-  const where = droppedFrom.length === damage.length ? '' : ` of ${namesOnly(droppedFrom, wording)}`;
   return [
     damageText(damage, wording),
-    droppedFrom.length > 0 && `The lost bytes${where} contained the written value.`,
+    droppedText(blame, wording),
     !isOpen && saved.length === 0 && 'Nothing was synced after the write began.',
-    isOpen && keptIn.length > 0 && `The value was still on disk, in ${savedFiles(keptIn, wording)}.`,
-    isOpen && keptIn.length === 0 && saved.length > 0 && syncedText(saved, wording),
-    unnamed > 0 && `The report lists ${plural(unnamed, 'more file')} that lost writes.`,
+    isOpen && keptText(blame, wording),
+    isOpen && keptIn.length === 0 && saved.length > 0 && savedText(saved, wording),
+    unnamed > 0 && `${plural(unnamed, 'more file')} lost writes.`,
   ];
 }
 
-function programSentences(blame: Blame, plan: StoredPlan, wording: Wording): readonly (string | false)[] {
+/** How many files lost writes in a cut, besides those that the damage names. */
+function unnamedFileCount(cut: NodeCut, damage: readonly Damage[]): number {
+  const ofCut = damage.filter((one) => one.cut === cut);
+  const named = ofCut.map((one) => ('file' in one ? one.file.path : one.step.path));
+  return cut.fileCount - cut.files.filter(({ path }) => named.includes(path)).length;
+}
+
+/** A file may contain the written number by chance, such as in a length or an index. So this only says "probably". */
+function droppedText({ suspicion, damage, droppedFrom }: Blame, wording: Wording): Sentence {
+  const having = (number: number): readonly Damage[] =>
+    droppedFrom.filter((one) => 'file' in one && one.file.numbers.includes(number));
+  const number = suspicion.numbers.find((one) => having(one).length > 0);
+  if (number === undefined) return undefined;
+  const files = having(number);
+  const where = files.length === damage.length ? '' : ` of ${namesOnly(files, wording)}`;
+  return `The lost bytes${where} contained the number ${number}, so they probably held the write.`;
+}
+
+/** Like `droppedText`, for the bytes that survived. */
+function keptText({ suspicion, keptIn }: Blame, wording: Wording): Sentence {
+  const having = (number: number): readonly SavedFile[] => keptIn.filter(({ numbers }) => numbers.includes(number));
+  const number = suspicion.numbers.find((one) => having(one).length > 0);
+  if (number === undefined) return undefined;
+  const files = savedFiles(having(number), wording);
+  return `After the cut, ${files} still contained the number ${number}, so the write probably reached the disk.`;
+}
+
+function programSentences(blame: Blame, plan: StoredPlan, wording: Wording): readonly Sentence[] {
   const { suspicion, damage, saved, keptIn } = blame;
   const nothingLost =
     damage.length === 0
@@ -166,16 +194,16 @@ function programSentences(blame: Blame, plan: StoredPlan, wording: Wording): rea
   // A node that comes back with the write may still follow one that lacks it.
   const suspect = plan.nodes === 1 ? 'recovery' : 'recovery or a failover';
   if (keptIn.length === 0)
-    return [nothingLost, syncedText(saved, wording), `So ${suspect} lost the write, unless it was only in memory.`];
-  return [nothingLost, `The value was still on disk, in ${savedFiles(keptIn, wording)}, so suspect ${suspect}.`];
+    return [nothingLost, savedText(saved, wording), `So ${suspect} lost the write, unless it was only in memory.`];
+  return [nothingLost, keptText(blame, wording), `The likely cause is ${suspect}.`];
 }
 
 function wasNeverSaved({ suspicion: { cuts }, saved }: Blame, nodeCount: number): boolean {
   return saved.length === 0 && cuts.length === nodeCount && cuts.every(({ durable }) => durable !== undefined);
 }
 
-function syncedText(saved: readonly SavedFile[], wording: Wording): string {
-  return `After the write began, the program synced ${savedFiles(saved, wording)}.`;
+function savedText(saved: readonly SavedFile[], wording: Wording): string {
+  return `After the write began, ${savedFiles(saved, wording)} reached the disk.`;
 }
 
 function savedFiles(files: readonly SavedFile[], wording: Wording): string {
@@ -209,7 +237,8 @@ function lossAdvice(plan: StoredPlan, blame: Blame, hadZeros: boolean): string {
     if (hadZeros) return ADVICE.zeros;
     return keptIn.length > 0 ? ADVICE.recovery : ADVICE.either;
   }
-  const kind = kindToCure(damage, saved.length > 0);
+  const doesSync = saved.some(({ wasSynced }) => wasSynced !== false);
+  const kind = kindToCure(damage, doesSync);
   if (culprit === 'cut') return capitalized(CURES[kind]);
   return `${ADVICE.tryKill} Otherwise, ${kind === 'unsynced' ? ADVICE.syncNamed : CURES[kind]}`;
 }

@@ -187,8 +187,16 @@ describe.runIf(process.platform === 'linux')('the folder with a write cache, aga
     subject.perform({ is: 'wait', ms: 2 });
     expect(folder.cut({}).loss).toMatchObject({
       files: [{ numbers: [102], changedAgoMs: 2, syncedAgoMs: 7, isTorn: false, zeros: 0 }],
-      durable: [{ path: 'log', numbers: [101], agoMs: 7 }],
+      durable: [{ path: 'log', numbers: [101], agoMs: 7, wasSynced: true }],
     });
+  });
+
+  it('does not take a write-back for a sync', () => {
+    const { folder, append } = withLog('k1=101\n');
+    folder.flush();
+    append('k1=102\n');
+    folder.writeBack(0);
+    expect(folder.cut({}).loss.durable).toMatchObject([{ path: 'log', wasSynced: false }]);
   });
 
   it.each([

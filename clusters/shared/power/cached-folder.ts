@@ -171,8 +171,8 @@ export class CachedFolder {
     const dirty = this.#dirty.get(file);
     const hasGrown = (): boolean => dirty?.size !== fs.fstatSync(this.tree.open(file)).size;
     if (this.#journaled.has(file) || (dirty !== undefined && (!isDataOnly || hasGrown()))) this.#commit();
-    this.#makeDurable(file);
     this.#syncedMs.set(file, this.#nowMs());
+    this.#makeDurable(file);
     const place = this.tree.placeOf(file);
     if (place === undefined) return;
     this.#pathSyncedMs.set(shown(place), this.#nowMs());
@@ -331,7 +331,7 @@ export class CachedFolder {
   }
 
   #makeDurable(file: Entry): void {
-    this.#durable.note(file, this.#nowMs(), this.#dirty.get(file)?.lastEnd);
+    this.#durable.note(file, this.#nowMs(), this.#syncedMs.has(file), this.#dirty.get(file)?.lastEnd);
     this.#clean(file);
   }
 

@@ -7,6 +7,7 @@ const MAX_FILES = 8;
 interface Note {
   readonly file: Entry;
   readonly atMs: number;
+  readonly wasSynced: boolean;
   /** Where the last write to the file ended. */
   readonly end: number;
 }
@@ -22,11 +23,11 @@ export class DurableLog {
   }
 
   /** Without `end`, nothing was written since the last note. */
-  note(file: Entry, atMs: number, end?: number): void {
+  note(file: Entry, atMs: number, wasSynced: boolean, end?: number): void {
     const place = this.#tree.placeOf(file);
     if (place === undefined) return;
     const path = shown(place);
-    const note = { file, atMs, end: end ?? this.#notes.get(path)?.end ?? 0 };
+    const note = { file, atMs, wasSynced, end: end ?? this.#notes.get(path)?.end ?? 0 };
     this.#notes.delete(path);
     this.#notes.set(path, note);
     const [oldest = path] = this.#notes.keys();
@@ -39,13 +40,13 @@ export class DurableLog {
 
   /** Describes the files as they are now, the latest first. */
   list(nowMs: number): readonly DurableFile[] {
-    return [...this.#notes].reverse().map(([formerPath, { file, atMs, end }]) => {
+    return [...this.#notes].reverse().map(([formerPath, { file, atMs, wasSynced, end }]) => {
       const agoMs = nowMs - atMs;
       const place = this.#tree.placeOf(file);
-      if (place === undefined) return { path: formerPath, agoMs, numbers: [] };
+      if (place === undefined) return { path: formerPath, agoMs, wasSynced, numbers: [] };
       const text = textBetween(this.#tree.open(file), 0, end);
       this.#tree.close(file);
-      return { path: shown(place), agoMs, numbers: latestNumbers(numbersIn(text)) };
+      return { path: shown(place), agoMs, wasSynced, numbers: latestNumbers(numbersIn(text)) };
     });
   }
 }

@@ -17,7 +17,7 @@ const file = z.object({
   renamedFrom: z.string().optional(),
   size: z.int().optional(),
 });
-const durableFile = z.object({ path: z.string(), agoMs: z.number(), numbers });
+const durableFile = z.object({ path: z.string(), agoMs: z.number(), numbers, wasSynced: z.boolean().optional() });
 const loss = z.object({
   files: z.array(file).readonly(),
   fileCount: z.int(),
