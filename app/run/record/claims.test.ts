@@ -16,6 +16,7 @@ function watched(traits: Partial<System> = {}) {
   const node = { name: 'n1', state: async () => state, restart: async () => void starts++ } as unknown as Node;
   const watch = new ClaimWatch({ ...traits, status: () => next } as unknown as System);
   return {
+    node,
     notes,
     watch,
     starts: () => starts,
@@ -88,6 +89,18 @@ it('notes every restart of a system that is not durable', async () => {
   await n1.ask({ life: 'a' });
   await n1.restart();
   expect(n1.notes).toEqual([RESTART]);
+});
+
+it.each([
+  [true, [claim({ restarts: 0 })]],
+  [false, []],
+])('cannot see the restarts of a frozen node, so it notes claims only if durable (%s)', async (durable, expected) => {
+  const n1 = watched({ durable });
+  Object.freeze(n1.node);
+  n1.start();
+  await n1.restart();
+  await n1.ask(LEADS);
+  expect([n1.starts(), n1.notes]).toEqual([1, expected]);
 });
 
 it('notes nothing before the cluster has formed, after the run, or for an error', async () => {

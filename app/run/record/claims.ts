@@ -3,6 +3,7 @@ import type { ClaimNote } from '../../../src/history/notes.js';
 import { claimsToLead } from '../../../src/plugin/leaders.js';
 import type { NodeStatus, System } from '../../../src/plugin/system.js';
 import { defined } from '../../shared/defined.js';
+import { interceptRestarts } from './intercept-restarts.js';
 import type { Recorder } from './recorder.js';
 
 /**
@@ -34,8 +35,9 @@ export class ClaimWatch {
 
   /** Begins to take notes. Call it once the cluster has formed: until then, a node may lead a cluster of its own. */
   start(nodes: readonly Node[], recorder: Recorder): void {
-    this.#recorder = recorder;
-    for (const node of nodes) this.#countRestarts(node);
+    const seesRestarts = nodes.map((node) => this.#countRestarts(node)).every(Boolean);
+    // A system that is not durable may reuse a term after a restart, so its claims mean nothing without the restarts.
+    if (seesRestarts || this.system.durable !== false) this.#recorder = recorder;
   }
 
   /** Ignores the answers that are still on their way. */
@@ -43,18 +45,18 @@ export class ClaimWatch {
     this.#recorder = undefined;
   }
 
-  /** Changes the node in place, because clusters and adapters recognize nodes by identity. */
-  #countRestarts(node: Node): void {
-    const restart = node.restart.bind(node);
-    const counted: Node['restart'] = async (options) => {
+  /** Returns false if the node's restarts cannot be observed. */
+  #countRestarts(node: Node): boolean {
+    const counted = async (restart: () => Promise<void>): Promise<void> => {
       if ((await node.state()) === 'stopped') {
         this.#restarts.set(node.name, this.#restartsOf(node) + 1);
         this.#recorder?.note('monitor', 'restart', { node: node.name });
       }
-      return restart(options);
+      return restart();
     };
-    node.restart = (options) =>
-      this.#withLife.has(node.name) && this.system.durable !== false ? restart(options) : counted(options);
+    return interceptRestarts(node, (restart) =>
+      this.#withLife.has(node.name) && this.system.durable !== false ? restart() : counted(restart),
+    );
   }
 
   #restartsOf({ name }: Node): number {

@@ -102,6 +102,16 @@ describe('the monitor', () => {
     });
   });
 
+  it('finds the leader among frozen nodes', async () => {
+    const nodes = [Object.freeze({ name: 'n1', restart: async () => undefined })];
+    const run = { cluster: { nodes }, clock: realClock(), system: { primaries: async () => ['n1'] } } as unknown as Run;
+    const leaders: string[] = [];
+    const monitor = new Monitor(run, { leader: ({ node }) => leaders.push(node) });
+    monitor.watchRestarts();
+    await monitor.poll();
+    expect(leaders).toEqual(['n1']);
+  });
+
   it('reads the clock through the node if the status has none', async () => {
     const notes: ClocksNote[] = [];
     const run = runOf(

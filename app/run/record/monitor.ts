@@ -8,6 +8,7 @@ import { heeding } from '../../../src/time/within.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import { hashString } from '../../../src/random/random.js';
 import { defined } from '../../shared/defined.js';
+import { interceptRestarts } from './intercept-restarts.js';
 
 /** The polling interval and the default status timeout, in milliseconds. */
 const INTERVAL_MS = 200;
@@ -151,15 +152,13 @@ export class Monitor implements AsyncDisposable {
     return this.#run.system.statusMs ?? ANSWER_MS;
   }
 
-  /** Changes the node in place, because clusters and adapters recognize nodes by identity. */
   #watchRestartsOf(node: Node): void {
-    const restart = node.restart.bind(node);
-    node.restart = async (options) => {
+    interceptRestarts(node, async (restart) => {
       const leader = this.#leader;
       const isLeaderDown = leader?.note.node === node.name && (await node.state()) === 'stopped';
-      await restart(options);
+      await restart();
       if (isLeaderDown) leader.wasRestarted = true;
-    };
+    });
   }
 
   /** A node that is down or paused is not slow. */
