@@ -153,7 +153,7 @@ it('does not blame the node that a stuck client was only given', async () => {
 });
 
 describe('a final phase with nothing but failures', () => {
-  const SOLD = asRefusal('book', 'sold');
+  const SOLD = asRefusal('book', { code: 'sold', message: 'seat 4 is taken' });
 
   /** One client books `soldKey` during the load, and tries the key `seat` for two seconds after it. */
   function judged(error: OpError, soldKey: string, sale: 'ok' | 'info' | 'fail' = 'ok', f = 'book') {
@@ -173,7 +173,7 @@ describe('a final phase with nothing but failures', () => {
     ['only another key was written', [SOLD, 'other']],
     ['the write to the key had failed', [SOLD, 'seat', 'fail']],
     ['they are no refusals', [{ code: 'no-leader' }, 'seat']],
-    ['a lock is never granted', [asRefusal('acquire', 'held'), 'seat', 'ok', 'acquire']],
+    ['a lock is never granted', [asRefusal('acquire', { code: 'held' }), 'seat', 'ok', 'acquire']],
   ])('is stuck if %s', async (_, args) => {
     expect((await judged(...args)).valid).toBe(false);
   });

@@ -32,7 +32,7 @@ const FAILURE =
 /** Generic error codes, for which the message is examined instead. */
 const VAGUE_CODE = /^(err(or)?|exception|fail(ed|ure)?)$/i;
 
-/** The message of a refusal whose code does not show that it is one. */
+/** Starts the message of a refusal whose code does not show that it is one. */
 const REFUSED = 'the operation was refused';
 
 /** Whether an operation was answered: it succeeded, or the rules of its object forbade it. */
@@ -40,21 +40,34 @@ export function isAnswered({ invoke, completion }: Operation): boolean {
   return completion?.type === 'ok' || (completion?.type === 'fail' && isRefusal(invoke.f, completion.error));
 }
 
+/** Whether an operation succeeded and did not answer `false`, which is how a booking says that it was refused. */
+export function isAcknowledged({ invoke, completion }: Operation): boolean {
+  // The completion of a write repeats its argument.
+  return completion?.type === 'ok' && (completion.value !== false || invoke.value === false);
+}
+
 /** Whether an operation failed because the rules of its object forbade it. */
-export function isRefusal(f: string, { code, message }: OpError = { code: '' }): boolean {
-  if (message === REFUSED) return true;
+export function isRefusal(f: string, error: OpError = { code: '' }): boolean {
+  if (isDeclaredRefusal(error)) return true;
+  const { code, message } = error;
   const reason = VAGUE_CODE.test(code) ? message || code : code;
   return Object.hasOwn(REFUSALS, f) && REFUSALS[f]?.test(reason) === true && !FAILURE.test(reason);
 }
 
 /** Whether an error is the refusal of an operation that no built-in rule knows. See `asRefusal`. */
 export function isDeclaredRefusal(error: OpError | undefined): boolean {
-  return error?.message === REFUSED;
+  return error?.message?.startsWith(REFUSED) === true;
 }
 
-/** Returns an error with this code that counts as a refusal, also in a stored history. */
-export function asRefusal(f: string, code: string): OpError {
-  return isRefusal(f, { code }) ? { code } : { code, message: REFUSED };
+/** Marks an error so that it counts as a refusal, also in a stored history. */
+export function asRefusal(f: string, error: OpError): OpError {
+  if (isRefusal(f, error)) return error;
+  return { code: error.code, message: error.message === undefined ? REFUSED : `${REFUSED}: ${error.message}` };
+}
+
+/** Whether the code or the message of an error blames the transport or the server. */
+export function looksLikeFailure({ code, message = '' }: OpError): boolean {
+  return FAILURE.test(code) || FAILURE.test(message);
 }
 
 /** Matches what any of the patterns matches, ignoring case. */

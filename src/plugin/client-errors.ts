@@ -29,7 +29,7 @@ export function failed(code: string, message?: string): Error {
 /** The error to record. It is a refusal if it has the code that a plug-in's workload gives to one. */
 export function failureOf(f: string, form: KnownForm | undefined, { error }: Failed): OpError {
   const isRefused = form?.mayBeRejected === true && error.code === form.refusal;
-  return isRefused ? asRefusal(f, error.code) : error;
+  return isRefused ? asRefusal(f, error) : error;
 }
 
 /** The result of calling `failed` with an argument that is not a string. */

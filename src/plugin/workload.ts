@@ -98,8 +98,8 @@ export interface OperationForm {
   /** Set if the function may return while a request is under way: always, or only if the request has no answer. */
   readonly mayNotWait?: boolean | 'if-unanswered';
   /**
-   * Whether the service may turn the operation down with an HTTP status such as 409, so that what the function then
-   * returns is its result. That is the default, unless the operation has the name of a built-in one such as `write`.
+   * Whether the service may turn the operation down with HTTP status 409, 410, 412 or 422, so that a `false` from the
+   * function is its result. That is the default, unless the operation has the name of a built-in one such as `write`.
    */
   readonly mayBeRejected?: boolean;
   /** The HTTP error statuses that mean `nothing` was found, or that come with a `result`. A read's 404 is `nothing`. */

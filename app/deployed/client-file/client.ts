@@ -6,8 +6,8 @@ import type { Call, Client, Outcome } from '../../../src/plugin/client.js';
 import type { OperationForm } from '../../../src/plugin/workload.js';
 import { EVENTUAL, isDelivery, isLevel, letsReadsLag } from '../../registry/promises.js';
 import { defined } from '../../shared/defined.js';
-import type { ClientFileSession } from './session.js';
-import { argumentsOf, errorIn, outcomeOf, throwIfError } from './values.js';
+import type { Answer, ClientFileSession } from './session.js';
+import { argumentsOf, outcomeOf, throwIfError } from './values.js';
 import { isRejection, statusError } from './watch.js';
 
 interface Attempt {
@@ -150,31 +150,24 @@ async function callProgram(
  * Reads a function's result in the light of the HTTP status that it got. Returns null for missing data and false for a
  * refusal, and throws if the status or the result is an error.
  */
-function resultOf(
-  session: ClientFileSession,
-  call: Call,
-  { result, status }: { readonly result: unknown; readonly status: number },
-): unknown {
+function resultOf(session: ClientFileSession, call: Call, answer: Answer): unknown {
+  const { result, status } = answer;
   const form = session.formOf(call.f);
-  const isTransaction = call.f === TRANSACTION;
-  const isMissing = status === 404 && !isTransaction && !session.isWrite(call);
-  // After a read's 404, only `false` is sure to be a result, and not the text of an error page.
-  const isAnswer = isAnswerToRejection(form, status, result) && (!isMissing || result === false);
-  if (isAnswer && form.statuses?.[status] === undefined) return result;
+  const isMissing = status === 404 && call.f !== TRANSACTION && !session.isWrite(call);
   const meaning = form.statuses?.[status] ?? (isMissing ? 'nothing' : undefined);
   if (meaning === 'nothing') return null;
-  const canBeRefused = form.refusal !== undefined || isTransaction;
-  const isClientError = status >= 400 && status !== 429;
-  const reportsRejection = result === false || result instanceof Response;
-  if (canBeRefused && isClientError && reportsRejection) return false;
+  if (reportsRefusal(form, call, answer)) return false;
   if (status >= 300 && meaning !== 'result') throw statusError(status);
   throwIfError(result);
   return result;
 }
 
-/** A function that returns nothing, the response or an error has not said what the status means. */
-function isAnswerToRejection(form: OperationForm, status: number, result: unknown): boolean {
-  const isRecordedAsIs = form.result === undefined && form.refusal === undefined;
-  if (form.mayBeRejected !== true || !isRecordedAsIs || !isRejection(status)) return false;
-  return result !== undefined && !(result instanceof Response) && errorIn(result) === undefined;
+/**
+ * A refusal that is recorded as a failure only claims that nothing happened, which nearly any 4xx shows. One that is
+ * recorded as the result `false` makes a claim about the data, so both the status and the function must be explicit.
+ */
+function reportsRefusal(form: OperationForm, { f }: Call, { result, status }: Answer): boolean {
+  const isRecordedAsFailure = form.refusal !== undefined || f === TRANSACTION;
+  if (isRecordedAsFailure) return status >= 400 && status !== 429 && (result === false || result instanceof Response);
+  return form.result === undefined && isRejection(form, status) && result === false;
 }

@@ -1,6 +1,6 @@
 import { clientNodes, labelOf, type Cluster, type Endpoint, type Node } from '../../../src/control/cluster.js';
 import { FaultlineError, isUsageError } from '../../../src/errors.js';
-import { asRefusal } from '../../../src/history/answered.js';
+import { asRefusal, looksLikeFailure } from '../../../src/history/answered.js';
 import { changesData } from '../../../src/history/changes.js';
 import type { OpError } from '../../../src/history/op.js';
 import { Failed, looksLikeTypo, messageWithPlace, opErrorOf } from '../../../src/plugin/client-errors.js';
@@ -37,6 +37,12 @@ export interface Connection extends AsyncDisposable {
   readonly db: unknown;
   /** The error that the driver has emitted, if any. */
   error?: unknown;
+}
+
+/** What a function of the file returned, and the last HTTP status that it got, which is below 500. */
+export interface Answer {
+  readonly result: unknown;
+  readonly status: number;
 }
 
 /** A client file during one run. All calls into the file go through it. */
@@ -146,13 +152,8 @@ export class ClientFileSession {
     }
   }
 
-  /** Calls an operation or hook on a connection. Returns its result with the last HTTP status, which is below 500. */
-  async call(
-    f: string,
-    connection: Connection,
-    args: readonly unknown[],
-    signal: AbortSignal,
-  ): Promise<{ result: unknown; status: number }> {
+  /** Calls an operation or hook on a connection. */
+  async call(f: string, connection: Connection, args: readonly unknown[], signal: AbortSignal): Promise<Answer> {
     const perform = this.functions[f];
     if (perform === undefined) throw mistake(`the workload ${this.run.workload} calls ${f}`, `Export ${f}.`);
     signal.throwIfAborted();
@@ -273,10 +274,15 @@ export class ClientFileSession {
     }
   }
 
-  /** After a status such as 409, `failed` reports a refusal. Any other error leaves the outcome unknown. */
+  /**
+   * After a status such as 409, `failed` reports a refusal, and any other error leaves the outcome unknown. An error
+   * that names a failure of the service, such as a missing leader, stays as it is.
+   */
   #withStatus(f: string, error: unknown, status: number): unknown {
-    if (this.formOf(f).mayBeRejected !== true || !isRejection(status) || isUsageError(error)) return error;
-    return error instanceof Failed ? new Failed(asRefusal(f, error.error.code)) : statusError(status, error);
+    if (!isRejection(this.formOf(f), status) || isUsageError(error)) return error;
+    if (error instanceof Failed) return looksLikeFailure(error.error) ? error : new Failed(asRefusal(f, error.error));
+    const message = this.describe(error);
+    return looksLikeFailure({ code: opErrorOf(error).code, message }) ? error : statusError(status, new Error(message));
   }
 
   /** A client with a fixed address would test some other server, which no fault reaches. */

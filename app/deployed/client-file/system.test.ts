@@ -401,23 +401,34 @@ it('gives the copy of a cluster time to serve its first operation', async () => 
 
 describe("an HTTP status after a plug-in's operation", () => {
   const post = (node: Endpoint, key: string) => send('POST')(node, key);
+  const failingWith = (code: string, message?: string) => async (node: Endpoint, key: string) =>
+    post(node, key).then(() => Promise.reject(failed(code, message)));
   const CLIENTS = {
     'returns response.ok': async (node: Endpoint, key: string) => (await post(node, key)).ok,
     'returns a word': async (node: Endpoint, key: string) => ((await post(node, key)).ok ? 'booked' : 'sold'),
     'returns nothing': async (node: Endpoint, key: string) => void (await post(node, key)),
     'returns an error': async (node: Endpoint, key: string) => post(node, key).then(() => ({ error: 'sold' })),
+    'returns the body': async (node: Endpoint, key: string) => post(node, key).then(() => ({ message: 'retry' })),
+    'throws "no leader"': async (node: Endpoint, key: string) => post(node, key).then(fail('no leader')),
+    'fails with no-leader': failingWith('no-leader'),
+    'fails with a message about the leader': failingWith('rejected', 'not the leader'),
+    'fails with a message': failingWith('sold', 'seat 4 is taken'),
     'hides errors': async (node: Endpoint, key: string) => post(node, key).then(Boolean, () => false),
     throws: async (node: Endpoint, key: string) => post(node, key).then(fail('sold')),
-    fails: async (node: Endpoint, key: string) => post(node, key).then(() => Promise.reject(failed('sold'))),
+    fails: failingWith('sold'),
   };
 
-  async function outcomeAfter(status: number | 'reset', client: keyof typeof CLIENTS, f = 'book', more = {}) {
+  async function callAfter(status: number | 'reset', client: keyof typeof CLIENTS, f = 'book', more = {}) {
     const seats: Workload = { ...(workloads['lock'] as Workload), name: 'seats', operations: { [f]: '' }, forms: {} };
     Object.assign(workloads, { seats: withDefaults({ ...seats, trial: [], ...more }) });
     onTestFinished(() => void Reflect.deleteProperty(workloads, 'seats'));
     const { first, call } = await runOf({ seats: { [f]: CLIENTS[client] } });
     first.refuse = () => status;
-    const outcome = await call(f);
+    return await call(f);
+  }
+
+  async function outcomeAfter(status: number | 'reset', client: keyof typeof CLIENTS, f = 'book', more = {}) {
+    const outcome = await callAfter(status, client, f, more);
     if (outcome.type === 'ok') return outcome.value;
     return isRefusal(f, outcome.error) ? 'refused' : `${outcome.type} ${outcome.error.code}`;
   }
@@ -425,7 +436,18 @@ describe("an HTTP status after a plug-in's operation", () => {
   it.each<[number | 'reset', keyof typeof CLIENTS, unknown]>([
     [409, 'returns response.ok', false],
     [422, 'returns response.ok', false],
-    [410, 'returns a word', 'sold'],
+    [410, 'returns response.ok', false],
+    [412, 'returns response.ok', false],
+    [400, 'returns response.ok', 'info http-400'],
+    [403, 'returns response.ok', 'info http-403'],
+    [404, 'returns response.ok', 'info http-404'],
+    [410, 'returns a word', 'info http-410'],
+    [409, 'returns the body', 'info http-409'],
+    [403, 'fails', 'fail sold'],
+    [409, 'fails with no-leader', 'fail no-leader'],
+    [409, 'fails with a message about the leader', 'fail rejected'],
+    [409, 'fails with a message', 'refused'],
+    [409, 'throws "no leader"', 'info exception'],
     [409, 'fails', 'refused'],
     [409, 'throws', 'info http-409'],
     [409, 'returns nothing', 'info http-409'],
@@ -441,13 +463,24 @@ describe("an HTTP status after a plug-in's operation", () => {
   });
 
   it('stays an error for the name of a built-in operation, or if the workload says so', async () => {
-    expect(await outcomeAfter(409, 'returns a word', 'drain')).toBe('info http-409');
+    expect(await outcomeAfter(409, 'returns response.ok', 'drain')).toBe('info http-409');
     const forms = { book: { mayBeRejected: false } };
-    expect(await outcomeAfter(409, 'returns a word', 'book', { forms })).toBe('info http-409');
+    expect(await outcomeAfter(409, 'returns response.ok', 'book', { forms })).toBe('info http-409');
   });
 
-  it('keeps the false of a read after a 404, but no text', async () => {
-    expect(await outcomeAfter(404, 'returns response.ok', 'isSold', { readOnly: ['isSold'] })).toBe(false);
+  it('comes with a result if the workload lists it', async () => {
+    const forms = { book: { statuses: { 400: 'result' } } };
+    expect(await outcomeAfter(400, 'returns a word', 'book', { forms })).toBe('sold');
+  });
+
+  it.each<[keyof typeof CLIENTS, string]>([
+    ['fails with a message', 'the operation was refused: seat 4 is taken'],
+    ['throws', 'the server answered with HTTP status 409: sold'],
+  ])('keeps the words of a function that %s', async (client, message) => {
+    expect(await callAfter(409, client)).toMatchObject({ error: { message } });
+  });
+
+  it('means that a read found nothing if it is 404', async () => {
     expect(await outcomeAfter(404, 'returns a word', 'isSold', { readOnly: ['isSold'] })).toBeNull();
   });
 });

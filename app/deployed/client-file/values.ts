@@ -46,7 +46,7 @@ export function outcomeOf(form: OperationForm, call: Call, result: unknown): Out
   }
   if (form.refusal !== undefined) {
     if (wasApplied(f, result)) return { type: 'ok', value: call.value };
-    return { type: 'fail', error: asRefusal(f, form.refusal) };
+    return { type: 'fail', error: asRefusal(f, { code: form.refusal }) };
   }
   // Data without a key always exists, so an empty result means that the read was aborted or went wrong.
   const mustExist = form.keyless === true && isStoredData(form);
@@ -194,13 +194,8 @@ function wasApplied(f: string, result: unknown): boolean {
 
 /** Throws the error that a function returned instead of throwing it. */
 export function throwIfError(result: unknown): void {
-  const error = errorIn(result);
-  if (error !== undefined) throw error;
-}
-
-export function errorIn(result: unknown): Error | undefined {
-  if (result instanceof Error) return result;
+  if (result instanceof Error) throw result;
   const error = isRecord(result) ? result['error'] : undefined;
   const message = isRecord(error) ? error['message'] : error;
-  return typeof message === 'string' && message !== '' ? new Error(message) : undefined;
+  if (typeof message === 'string' && message !== '') throw new Error(message);
 }

@@ -5,6 +5,7 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import { promiseHooks } from 'node:v8';
 import type { Endpoint } from '../../../src/control/cluster.js';
 import { onSocketWrite, whenConnected } from '../../../src/plugin/socket-writes.js';
+import type { OperationForm } from '../../../src/plugin/workload.js';
 import { heeding } from '../../../src/time/within.js';
 import { strayErrors } from '../../shared/stray-errors.js';
 
@@ -100,12 +101,12 @@ export class Watch {
   }
 }
 
-/** These are about the login, the route or the load, and say nothing about the data. */
-const NOT_ABOUT_DATA: readonly number[] = [401, 405, 407, 408, 421, 425, 429];
+/** The statuses that are about the state of the data. A 400, 403 or 404 may as well come from a proxy or a follower. */
+const REJECTIONS: readonly number[] = [409, 410, 412, 422];
 
-/** Whether a status may be a service's considered no, such as 409 for a seat that is sold. */
-export function isRejection(status: number): boolean {
-  return status >= 400 && status < 500 && !NOT_ABOUT_DATA.includes(status);
+/** Whether the service turned down an operation of a plug-in, as with 409 for a seat that is sold. */
+export function isRejection({ mayBeRejected }: OperationForm, status: number): boolean {
+  return mayBeRejected === true && REJECTIONS.includes(status);
 }
 
 export function statusError(status: number, cause?: unknown): Error {

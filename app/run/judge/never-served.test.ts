@@ -52,6 +52,8 @@ it('quotes the error from before the faults', async () => {
 
 it.each([
   ['book', 'http-409', 'unknown'],
+  ['book', 'http-400', 'unknown'],
+  ['book', 'no-leader', false],
   ['book', 'http-429', false],
   ['book', 'http-503', false],
   ['write', 'http-409', false],
@@ -66,5 +68,7 @@ it.each([
   ];
   const history = History.from(events.map((event, index) => ({ ...event, index, time: index })));
   const checker = unlessNeverServed(stuck, { forms: { book: { mayBeRejected: true } } });
-  expect((await checker.check(history, {} as CheckContext)).valid).toBe(valid);
+  const result = await checker.check(history, {} as CheckContext);
+  const namesForm = result.reason?.advice?.includes(`statuses: { ${code.slice(-3)}: 'result' }`) === true;
+  expect([result.valid, namesForm]).toEqual([valid, valid === 'unknown']);
 });

@@ -5,10 +5,11 @@ import type { History } from '../../../src/history/history.js';
 import type { OpError } from '../../../src/history/op.js';
 import type { Checker, UnknownReason } from '../../../src/plugin/checker.js';
 import type { Workload } from '../../../src/plugin/workload.js';
-import { isRejection } from '../../deployed/client-file/watch.js';
 import { clip } from '../../shared/text.js';
 
 const MAX_NAME = 28;
+/** These HTTP statuses are about the login, the route or the load, so they are never an operation's result. */
+const NOT_ABOUT_DATA: readonly number[] = [401, 405, 407, 408, 421, 425, 429];
 
 /**
  * Keeps a liveness checker from calling a system stuck that did not work in the first place. That is a problem of
@@ -75,7 +76,7 @@ function rejected(history: History, { forms }: Pick<Workload, 'forms'>): Unknown
     ({ invoke, completion }) =>
       forms?.[invoke.f]?.mayBeRejected === true &&
       completion?.type === 'info' &&
-      isRejection(statusIn(completion.error)),
+      mayBeResult(statusIn(completion.error)),
   );
   const [example] = inDoubt;
   if (example === undefined || 2 * inDoubt.length <= unserved.length) return undefined;
@@ -84,9 +85,15 @@ function rejected(history: History, { forms }: Pick<Workload, 'forms'>): Unknown
   return {
     kind: 'too-little-evidence',
     brief: `The service answered ${f} with status ${status}, but the client did not say what that means.`,
-    message: `After that status, ${f} threw an error or returned no result, so its outcome was unknown`,
-    advice: `If that answer is correct, return a result: if (response.status === ${status}) return false;`,
+    message: 'By default, only false after status 409, 410, 412 or 422 counts as a result',
+    advice:
+      `If that answer is correct, let ${f} return a result instead of throwing, and give the workload ` +
+      `forms: { ${f}: { statuses: { ${status}: 'result' } } }. Otherwise the service is stuck.`,
   };
+}
+
+function mayBeResult(status: number): boolean {
+  return status >= 400 && status < 500 && !NOT_ABOUT_DATA.includes(status);
 }
 
 /** The HTTP status that an error stands for, or NaN. */
