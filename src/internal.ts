@@ -48,4 +48,4 @@ export {
   untilAsync,
   type Deadline,
 } from './time/deadline.js';
-export { isDeclaredRefusal } from './history/answered.js';
+export { isAcknowledged, isDeclaredRefusal } from './history/answered.js';

@@ -249,6 +249,17 @@ describe('the writes that the faults met', () => {
     expect((await gapIn([kill, calls(13, write), calls(10, refusal, 10)]))?.kind).toBe('few-writes');
   });
 
+  it('do not include those that returned false, unless false is what they wrote', async () => {
+    const answeredFalse = (argument: unknown) => (second: number) =>
+      write(second).map((event, i) => ({ ...event, value: i === 0 ? argument : false }));
+    expect(await gapIn([kill, calls(100, answeredFalse(null))])).toMatchObject({
+      kind: 'writes-refused',
+      message: 'the system refused 100 writes and accepted none',
+    });
+    expect(await gapIn([kill, calls(1, write), calls(100, answeredFalse(null), 10)])).toBeUndefined();
+    expect(await gapIn([kill, calls(100, answeredFalse(false))])).toBeUndefined();
+  });
+
   it('may be few in a shrunk run, and in a run of an older version', async () => {
     expect(await gapIn([kill, calls(2, write)], { hasFixedLoad: true })).toBeUndefined();
     expect(await gapIn([kill, calls(2, write)], { timing: undefined })).toBeUndefined();

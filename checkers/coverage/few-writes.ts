@@ -7,7 +7,7 @@ import {
   type Operation,
   type RecordedFault,
 } from '../../src/index.js';
-import { phaseStart, plural } from '../../src/internal.js';
+import { isAcknowledged, phaseStart, plural } from '../../src/internal.js';
 import { reasonOf } from '../shared/figures.js';
 
 /** The writes that must be acknowledged before the last fault ends. A shorter run needs one for each second. */
@@ -26,12 +26,13 @@ export function fewWrites(history: History, faults: readonly RecordedFault[]): A
   const needed = Math.min(ENOUGH_WRITES, seconds);
 
   const completed = writes.filter(({ completion }) => completion !== undefined && completion.time <= endNs);
-  const acknowledged = completed.filter(({ completion }) => completion?.type === 'ok').length;
+  const acknowledged = completed.filter(isAcknowledged).length;
   const unanswered = completed.filter((write) => !isAnswered(write));
   const refused = completed.length - acknowledged - unanswered.length;
   // A lock that is held or a show that is sold out takes no more writes, and each refusal tests an earlier one.
   const isSaturated = acknowledged > 0 && refused >= needed;
   if (acknowledged >= needed || isSaturated) return undefined;
+  if (refused >= needed) return allRefused(refused);
 
   const haveMostFailed = 2 * unanswered.length > completed.length;
   const tried = writes.filter(({ invoke }) => invoke.time <= endNs).length;
@@ -40,6 +41,16 @@ export function fewWrites(history: History, faults: readonly RecordedFault[]): A
     kind: haveMostFailed ? 'writes-failed' : 'few-writes',
     brief: `${showAcknowledged(acknowledged)} before the last fault ended, so the run tested too little.`,
     message: `too few writes were acknowledged: ${shortfall}${haveMostFailed ? showErrors(unanswered) : ''}`,
+    ops: [],
+  };
+}
+
+/** More load would not help such a run. */
+function allRefused(refused: number): Anomaly {
+  return {
+    kind: 'writes-refused',
+    brief: `${showAcknowledged(0)} before the last fault ended, so the run tested too little.`,
+    message: `the system refused ${plural(refused, 'write')} and accepted none`,
     ops: [],
   };
 }

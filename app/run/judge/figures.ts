@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isAcknowledged } from '../../../src/history/answered.js';
 import { changesData } from '../../../src/history/changes.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { isRunnerNote, phaseStart, VIOLATED } from '../../../src/history/notes.js';
@@ -111,7 +112,7 @@ export function operationCounts(operations: readonly Operation[]): StoredResults
 }
 
 export function acknowledgedWrites(operations: readonly Operation[]): number {
-  return operations.filter(({ invoke, completion }) => completion?.type === 'ok' && changesData(invoke)).length;
+  return operations.filter((operation) => isAcknowledged(operation) && changesData(operation.invoke)).length;
 }
 
 function percentiles(sorted: Float64Array): Record<'p50Ms' | 'p99Ms', number | null> {

@@ -23,6 +23,9 @@ const INTERRUPTED = {
 
 const CHECK_THE_WRITES = 'If writes also fail with --nemesis none, fix their error or raise --call-timeout.';
 
+const CHECK_THE_REFUSALS =
+  'Find out why the system refuses them, and let the client return false only if a write was refused.';
+
 const RETURN_A_GRUDGE =
   'Return grudge beside stop: for each node, the nodes that it cannot hear, as in { n1: ["n2"], n2: ["n1"] }.';
 
@@ -84,6 +87,7 @@ function remedyFor(gap: string | undefined, plan: StoredPlan, faultCount: number
   if (gap === 'never-ended') return 'Find out from runner.log why the fault could not be healed, and repeat the run.';
   if (gap === 'no-grudge') return RETURN_A_GRUDGE;
   if (gap === 'few-writes') return remedyForFewWrites(plan);
+  if (gap === 'writes-refused') return CHECK_THE_REFUSALS;
   if (gap === 'writes-failed') return `${runLonger(plan)} ${CHECK_THE_WRITES}`;
   if (gap === 'failover-untested' || gap === 'nothing-counts') return remedyForShortFaults(gap, plan);
   return runLonger(plan);
