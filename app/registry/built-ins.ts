@@ -78,6 +78,10 @@ export function isBuiltInNemesis(name: string): boolean {
   return NEMESES.some((nemesis) => nemesis === nemeses[name]);
 }
 
+export function isBuiltInWorkload(name: string): boolean {
+  return WORKLOADS.some((workload) => workload === workloads[name]);
+}
+
 export function isBuiltInCluster(provider: ClusterProvider): boolean {
   return CLUSTERS.includes(provider);
 }

@@ -1,5 +1,6 @@
+import { isDeclaredRefusal } from '../../../src/history/answered.js';
 import { unreadNote } from '../../../src/history/notes.js';
-import type { Op } from '../../../src/history/op.js';
+import { isClientOp, type Op } from '../../../src/history/op.js';
 import type { Checker, CheckResult } from '../../../src/plugin/checker.js';
 import { plural, showCount } from '../../shared/text.js';
 
@@ -15,7 +16,7 @@ export function unreadCheckers(ops: readonly Op[]): readonly Checker[] {
     reason: {
       kind: 'too-little-evidence',
       brief: `${share} were not read in the end, so a lost write may have gone unnoticed.`,
-      advice: 'Raise --liveness-bound, which gives the final reads more time, or lower --time or --rate.',
+      advice: adviceFor(ops),
     },
   };
   return [
@@ -26,4 +27,15 @@ export function unreadCheckers(ops: readonly Op[]): readonly Checker[] {
       check: async () => result,
     },
   ];
+}
+
+/** More time does not help a final phase that was retrying a refused operation. */
+function adviceFor(ops: readonly Op[]): string {
+  const last = ops.findLast((op) => isClientOp(op) && op.type !== 'invoke');
+  if (last === undefined || !isDeclaredRefusal(last.error))
+    return 'Raise --liveness-bound, which gives the final reads more time, or lower --time or --rate.';
+  return (
+    `The final phase kept retrying a refused ${last.f}. Let the client return false instead of throwing, ` +
+    'and give the operation no refusal in forms.'
+  );
 }

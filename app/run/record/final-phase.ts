@@ -4,6 +4,7 @@ import { UNREAD, type UnreadNote } from '../../../src/history/notes.js';
 import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
 import type { Call } from '../../../src/plugin/client.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
+import { isBuiltInWorkload } from '../../registry/built-ins.js';
 import { isInUse } from '../../store/deployed.js';
 import { catchUp, type Patience } from './catch-up.js';
 import { FinalProgress, type FinalLimits } from './final-progress.js';
@@ -44,7 +45,7 @@ export async function finalPhase(recording: Recording): Promise<void> {
   }
   if (recording.goesOn && !progress.isCutShort) await ruleOutLag(recording);
   // The checkers of a queue or a log know for themselves how far it was read.
-  if (progress.isCutShort && parts.workload.fixedKeys === undefined) noteUnread(recording, progress.unread, keys);
+  if (progress.isCutShort && parts.workload.fixedKeys === undefined) noteUnread(recording, progress, keys);
 }
 
 async function ruleOutLag(recording: Recording): Promise<void> {
@@ -64,9 +65,11 @@ function limitsOf({ plan, hasProof, recoveryMs }: Recording): FinalLimits {
   };
 }
 
-function noteUnread({ recorder }: Recording, unread: readonly Key[], keys: readonly Key[]): void {
-  // If no key was read, the system is stuck, which says more.
-  if (unread.length === 0 || unread.length === keys.length) return;
+function noteUnread({ plan, recorder }: Recording, progress: FinalProgress, keys: readonly Key[]): void {
+  const { unread } = progress;
+  // A plug-in may repeat a few operations until the time is over. A built-in workload repeats only to wait for a node.
+  const isEndless = progress.isRepeating && !isBuiltInWorkload(plan.workload);
+  if (unread.length === 0 || isEndless) return;
   const note: UnreadNote = { count: unread.length, total: keys.length, example: String(unread[0]) };
   recorder.note('runner', UNREAD, note);
 }

@@ -34,3 +34,24 @@ describe('a final phase', () => {
     expect(play(5000, 'k0')).toEqual({ unread: 10, isCutShort: true, endMs: 400 });
   });
 });
+
+describe('a final phase that is cut short', () => {
+  const read = (key: string) => ({ f: 'read', key, value: null });
+  const untilOk = (key: string) => gen.untilOk(gen.repeat(read(key)));
+
+  it.each<[string, boolean, gen.Generator]>([
+    ['reads one key for ever', true, gen.repeat(read('k0'))],
+    ['reads a key of its own for ever', true, gen.repeat(read('probe'))],
+    ['retries a refused key', false, gen.concat(untilOk('k0'), untilOk('probe'), untilOk('refused'))],
+    ['still reaches new keys', false, gen.concat(...KEYS.flatMap((key) => [untilOk(key), untilOk(key)]))],
+  ])('and %s is repeating: %s', (_, isRepeating, reads) => {
+    const progress = new FinalProgress(KEYS);
+    const limited = progress.limit(reads, { leastMs: 350, stallMs: 250, mostMs: 750 });
+    const model = ({ key }: gen.SimulatedCall): gen.SimulatedOutcome => ({
+      type: key === 'refused' ? 'fail' : 'ok',
+      latencyMs: 40,
+    });
+    gen.simulate(gen.clients(limited), { threads: 1, seed: 1, model });
+    expect(progress).toMatchObject({ isCutShort: true, isRepeating });
+  });
+});

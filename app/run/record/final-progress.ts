@@ -17,9 +17,12 @@ export interface FinalLimits {
 export class FinalProgress {
   /** Whether the time ran out before the operations did. */
   isCutShort = false;
+  /** Whether the operations still succeeded by then, but had long reached no new key, as in an endless `gen.repeat`. */
+  isRepeating = false;
   /** By key, the processes that have succeeded on it. */
   readonly #processes: ReadonlyMap<Key | undefined, Set<Op['process']>>;
   #advancedNs = -Infinity;
+  #succeededNs = -Infinity;
 
   constructor(private readonly keys: readonly Key[]) {
     this.#processes = new Map(keys.map((key) => [key, new Set()]));
@@ -28,8 +31,10 @@ export class FinalProgress {
   /** Counts the successes of these operations. */
   follow(operations: Generator): Generator {
     return onUpdate(operations, (rest, { type, key, process, time }) => {
+      if (type !== 'ok') return rest;
+      this.#succeededNs = time;
       const processes = this.#processes.get(key);
-      if (type !== 'ok' || processes === undefined || processes.has(process)) return rest;
+      if (processes === undefined || processes.has(process)) return rest;
       processes.add(process);
       this.#advancedNs = time;
       return rest;
@@ -51,7 +56,9 @@ export class FinalProgress {
       const next = ask(inner, context);
       if (next.kind === 'done') return next;
       if (context.time >= endNs) {
+        const latelyNs = context.time - stallMs * NS_PER_MS;
         this.isCutShort = true;
+        this.isRepeating = this.#advancedNs <= latelyNs && this.#succeededNs > latelyNs;
         return DONE;
       }
       return next.kind === 'op' ? next : pending(next.rest, Math.min(next.until ?? Infinity, endNs));
