@@ -256,6 +256,8 @@ describe('the writes that the faults met', () => {
       kind: 'writes-refused',
       message: 'the system refused 100 writes and accepted none',
     });
+    expect((await gapIn([calls(100, answeredFalse(null))], { nemeses: [] }))?.kind).toBe('writes-refused');
+    expect((await gapIn([kill, calls(20, answeredFalse(null)), calls(1, write, 31)]))?.kind).toBe('writes-refused');
     expect(await gapIn([kill, calls(1, write), calls(100, answeredFalse(null), 10)])).toBeUndefined();
     expect(await gapIn([kill, calls(100, answeredFalse(false))])).toBeUndefined();
   });

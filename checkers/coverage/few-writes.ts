@@ -32,7 +32,7 @@ export function fewWrites(history: History, faults: readonly RecordedFault[]): A
   // A lock that is held or a show that is sold out takes no more writes, and each refusal tests an earlier one.
   const isSaturated = acknowledged > 0 && refused >= needed;
   if (acknowledged >= needed || isSaturated) return undefined;
-  if (refused >= needed) return allRefused(refused);
+  if (refused >= needed) return allRefused(refused, ' before the last fault ended');
 
   const haveMostFailed = 2 * unanswered.length > completed.length;
   const tried = writes.filter(({ invoke }) => invoke.time <= endNs).length;
@@ -45,11 +45,18 @@ export function fewWrites(history: History, faults: readonly RecordedFault[]): A
   };
 }
 
+/** Reports a run in which writes returned false and none was acknowledged. Even without faults, it tested nothing. */
+export function neverAcknowledged(history: History): readonly Anomaly[] {
+  const writes = history.clientOperations().filter(({ invoke }) => changesData(invoke));
+  const refused = writes.filter(({ completion }) => completion?.type === 'ok').length;
+  return refused < ENOUGH_WRITES || writes.some(isAcknowledged) ? [] : [allRefused(refused)];
+}
+
 /** More load would not help such a run. */
-function allRefused(refused: number): Anomaly {
+function allRefused(refused: number, when = ''): Anomaly {
   return {
     kind: 'writes-refused',
-    brief: `${showAcknowledged(0)} before the last fault ended, so the run tested too little.`,
+    brief: `No write was acknowledged${when}, so the run tested too little.`,
     message: `the system refused ${plural(refused, 'write')} and accepted none`,
     ops: [],
   };

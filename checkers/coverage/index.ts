@@ -14,6 +14,7 @@ import { shorten } from '../shared/brief.js';
 import { listOf } from '../shared/words.js';
 import { earned, type Earned } from './earned.js';
 import { events, name, tookEffect } from './fault-words.js';
+import { neverAcknowledged } from './few-writes.js';
 import { noFailover, reviewRounds, type RoundsReview } from './rounds.js';
 import { idle, servedAmid, unserved } from './service.js';
 import { missedLeader, unplayed, untestedNemeses, type UntestedNemeses } from './untested.js';
@@ -132,6 +133,7 @@ function gapsOf({ history, context, faults, rounds, evidence, untested, bypasses
     ...(servedBetweenRounds ? [] : idle(faults, history, context)),
     ...unplayed(faults, context),
     ...unserved(history, context),
+    ...neverAcknowledged(history),
     ...unended(faults, history),
   ];
   return gaps.length > 0 ? gaps : evidenceGaps;

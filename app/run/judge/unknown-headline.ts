@@ -77,6 +77,7 @@ function asSentence(text: string): string {
 
 /** How to close a gap in what a run tested. That depends on the plan, which checkers do not know. */
 function remedyFor(gap: string | undefined, plan: StoredPlan, faultCount: number): string {
+  if (gap === 'writes-refused') return CHECK_THE_REFUSALS;
   const isWithoutFaults = faultCount === 0 && plan.nemeses.length === 0;
   const pointsToAdapter = isWithoutFaults || ADAPTER_FINDINGS.includes(gap ?? '');
   if (pointsToAdapter && plan.cluster !== 'attach')
@@ -87,7 +88,6 @@ function remedyFor(gap: string | undefined, plan: StoredPlan, faultCount: number
   if (gap === 'never-ended') return 'Find out from runner.log why the fault could not be healed, and repeat the run.';
   if (gap === 'no-grudge') return RETURN_A_GRUDGE;
   if (gap === 'few-writes') return remedyForFewWrites(plan);
-  if (gap === 'writes-refused') return CHECK_THE_REFUSALS;
   if (gap === 'writes-failed') return `${runLonger(plan)} ${CHECK_THE_WRITES}`;
   if (gap === 'failover-untested' || gap === 'nothing-counts') return remedyForShortFaults(gap, plan);
   return runLonger(plan);
