@@ -60,6 +60,8 @@ export const isOpType = (type: unknown): type is OpType =>
 /** `ClientId`, `client_id` and `:client-id` are all `clientid`. */
 export const bareName = (name: string): string => name.toLowerCase().replace(SEPARATORS, '');
 
+export const isResultName = (name: string): boolean => (RESULT_NAMES as readonly string[]).includes(bareName(name));
+
 /** The names of the fields that say something and that no checker will see, if there are any. */
 export function ignoredIn(fields: Fields): readonly string[] | undefined {
   let names: string[] | undefined;

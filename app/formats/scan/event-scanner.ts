@@ -3,9 +3,8 @@ import type { Circumstances } from '../../../src/history/table/circumstances.js'
 import type { TableBuilder } from '../../../src/history/table/index.js';
 import { OUTCOME } from '../../../src/history/table/op-table.js';
 import type { Codes } from '../../../src/history/transactions/codes.js';
-import { LIST } from '../ascii.js';
 import type { EventOrder } from '../event-order.js';
-import { nanosecondsOf, NAMES, type Fields } from '../fields.js';
+import { isResultName, nanosecondsOf, NAMES, type Fields } from '../fields.js';
 import { Errors } from './errors.js';
 import { ABSENT, Layout, TYPE, type SampleEvent } from './layouts.js';
 import { NO_HALF, RecordScanner } from './record-scanner.js';
@@ -111,9 +110,10 @@ export class EventScanner extends RecordScanner<Layout> {
   }
 
   /** Whether a completion that did not succeed has a list as its result, which counts if it has the steps of a log. */
-  mayHavePartialResult({ type, value }: Layout, { variables }: Sample): boolean {
-    if (this.answerPartly === undefined || type < TYPE.fail || value === FIELD.resultSteps) return false;
-    return variables.some(({ field, head }) => field === FIELD.resultSteps && head === LIST);
+  mayHavePartialResult({ type, value }: Layout, { fields }: Sample): boolean {
+    const isUnsuccessful = type === TYPE.fail || type === TYPE.info;
+    if (this.answerPartly === undefined || !isUnsuccessful || value === FIELD.resultSteps) return false;
+    return Object.entries(fields).some(([name, marker]) => isResultName(name) && Array.isArray(marker));
   }
 
   protected interpret(fields: Fields, sample: Sample, error: OpError | undefined): Layout | undefined {

@@ -1,7 +1,7 @@
 import { isNumber } from '../../../src/history/exact-number.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import { isDigit, COLON, HASH, LIST, LIST_END, MAP, MAP_END, MINUS, QUOTE } from '../ascii.js';
-import { ARGUMENT_NAMES, bareName, NAMES, RESULT_NAMES, TIME_NAMES, type Fields } from '../fields.js';
+import { ARGUMENT_NAMES, bareName, isResultName, NAMES, RESULT_NAMES, TIME_NAMES, type Fields } from '../fields.js';
 import { isFlagName } from '../outcome.js';
 import type { Tokens } from './tokens.js';
 
@@ -162,7 +162,7 @@ export class Sample {
   #isConstant(name: string): boolean {
     const bare = bareName(name);
     if (isAmong(NAMES.type, bare) || this.#sampling.namesOfF.includes(bare)) return true;
-    return isFlagName(name) && !isAmong(RESULT_NAMES, bare);
+    return isFlagName(name) && !isResultName(name);
   }
 
   /** Values and errors have their fields by their names, because their use may depend on what follows them. */

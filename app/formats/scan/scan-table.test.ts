@@ -203,6 +203,13 @@ it('keeps what a failed poll returned, even in the first events', async () => {
   expect((await compared(text, { steps: 'log' })).content).toContain('"type":"fail","value":[["poll",{"p":[[0,7]]}]]');
 });
 
+it('keeps what a failed poll returned if another field could also be its result', async () => {
+  const poll = (n: number) =>
+    `{"f":"txn","type":"fail","value":[["poll"]],"response":"x","result":[["poll",{"p":[[${n},7]]}]],` +
+    `"start":${2 * n + 1},"end":${2 * n + 2}}`;
+  expect((await compared(many(4, poll), { steps: 'log' })).content).toContain('[["poll",{"p":[[3,7]]}]]');
+});
+
 it('reads a line end inside a string of EDN as the parser does', async () => {
   const { content } = await compared(many(6, (n) => ednWrite(n, ':value "a\rb\r\nc"')));
   expect(content).toContain('a\\nb\\r\\nc');
