@@ -135,6 +135,25 @@ describe('refusals', () => {
     expect(text).toContain('standard input:2:1:');
   });
 
+  it.each<[string, (string | number)[], number]>([
+    ['milliseconds after dates', ['2031-05-01T10:00:00Z', '2031-05-01T10:00:01Z', 1_935_396_002_000], 254],
+    ['a date after seconds', [1_935_396_000, 1_935_396_001, '2031-05-01T10:00:02Z'], 254],
+    ['nanoseconds after dates', ['2031-05-01T10:00:00Z', '2031-05-01T10:00:01Z', 1_935_396_002e9], 0],
+    ['dates after a start of 0', [0, '2031-05-01T10:00:01Z', '2031-05-01T10:00:02Z'], 0],
+  ])('accepts times only from one clock: %s', async (_, times, code) => {
+    const calls = [
+      { f: 'write', value: 1 },
+      { f: 'write', value: 2 },
+      { f: 'read', result: 2 },
+    ];
+    const records = calls.map((call, n) => ({ ...call, start: times[n], end: times[n] }));
+    const expected = code === 0 ? 'VALID' : 'standard input:3:1: start: some operations have a date';
+    expect(await check(lines(records), 'register')).toEqual({
+      code,
+      text: expect.stringContaining(expected) as string,
+    });
+  });
+
   it('suggests no --keyed if the keys have a field of their own', async () => {
     const records = [
       { f: 'put', key: 'k', value: 'a', start: 1, end: 2 },

@@ -6,7 +6,16 @@ import { jsonOf } from '../../../src/history/json.js';
 import { shorten } from '../../../src/history/call-text.js';
 import type { IsOperation } from '../../../src/history/table/index.js';
 import { errorOf, hasSendsOrPolls, READS, REFUSED_IF_FALSE } from '../broker-fields.js';
-import { ARGUMENT_NAMES, FOUND, NAMES, renamed, RESULT_NAMES, TIME_NAMES, type Fields } from '../fields.js';
+import {
+  ARGUMENT_NAMES,
+  FOUND,
+  NAMES,
+  nanosecondsOf,
+  renamed,
+  RESULT_NAMES,
+  TIME_NAMES,
+  type Fields,
+} from '../fields.js';
 import { OUTCOME_NAMES, outcomeOf, splitFlags, typeCalled, type Claim } from '../outcome.js';
 import { Calls, Origin, type Moment } from './calls.js';
 import { eventOf, numberInText } from './event-of.js';
@@ -55,6 +64,7 @@ const UNCLEAR_HINT =
 interface Call {
   readonly invoke: ForeignEvent;
   readonly start: number;
+  readonly startsAtDate: boolean;
   /** Undefined if the call never returned. */
   readonly completion: ForeignEvent | undefined;
   readonly end: number | undefined;
@@ -136,6 +146,7 @@ export class Operations {
 
   #addWhole(record: Fields, place: Place): void {
     const call = this.#callOf(record, place);
+    this.#assertSameClock(call, place);
     const origin = (this.origin ??= new Origin(call.start));
     const end = call.end === undefined ? Infinity : origin.sinceExact(call.end);
     this.calls.add(origin.sinceExact(call.start), end, call.invoke.process, ~this.#parsed.length);
@@ -156,7 +167,7 @@ export class Operations {
     const completion = end === undefined ? undefined : this.#completionOf(fields, claim, callFields, invoke);
     const hasAnswer = fields.result !== undefined || fields.value !== undefined;
     if (hasAnswer && READS.includes(invoke.f)) this.hasAnswers = true;
-    return { invoke, start, completion, end };
+    return { invoke, start, startsAtDate: isDate(fields.start), completion, end };
   }
 
   /** Gives an operation the name and type that the models know, where it has another spelling. */
@@ -223,6 +234,17 @@ export class Operations {
     const origin = this.origin ?? new Origin(start);
     if (origin.sinceExact(end) < origin.sinceExact(start))
       throw this.#error(place, 'the operation ends before it starts');
+  }
+
+  /** Dates are read as nanoseconds since 1970, so a time in another unit would move its operation decades back. */
+  #assertSameClock(call: Call, place: Place): void {
+    const [first = call] = this.#parsed;
+    if (call.startsAtDate === first.startsAtDate) return;
+    const [date, number] = call.startsAtDate ? [call.start, first.start] : [first.start, call.start];
+    // A start of 0 comes before all others on any clock.
+    if (number === 0 || isLarge(number) === isLarge(date)) return;
+    const message = `start: some operations have a date, and others a number such as ${number}`;
+    throw formatError(this.#source, place, message, 'Write all times as dates, or all as numbers in the same unit.');
   }
 
   /** An operation without an end can have no result, and no outcome but `info`. */
@@ -305,6 +327,9 @@ function answerOf({ result, value }: Fields, f: string): unknown {
 }
 
 const isHalf = (fields: Fields): boolean => typeof fields.kind === 'boolean' && 'id' in fields;
+const isDate = (time: unknown): boolean => typeof time === 'string' && nanosecondsOf(time) !== undefined;
+/** Nanoseconds since 1970 have exceeded this since April of that year. Microseconds will not until 2255. */
+const isLarge = (time: number): boolean => time > Number.MAX_SAFE_INTEGER;
 const isMissing = (value: unknown): boolean => value === undefined || value === null;
 const isMap = (value: unknown): value is Fields => isRecord(value) && !isNumber(value);
 /** Whether a value is one of Go's zero values, or holds only such values. */
