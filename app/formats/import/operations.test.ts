@@ -224,6 +224,17 @@ describe('operations as programs record them', () => {
     });
   });
 
+  it("takes Go's zero date for a call that never returned", async () => {
+    const at = (second: number) => `2031-05-01T10:00:0${second}Z`;
+    const records = [
+      { f: 'write', value: 1, start: at(0), end: at(1) },
+      { f: 'write', value: 2, start: at(2), end: '0001-01-01T00:00:00Z' },
+      { f: 'read', result: 1, start: at(3), end: at(4) },
+      { f: 'read', result: 2, start: at(5), end: at(6) },
+    ];
+    expect((await check(lines(records), 'register')).code).toBe(0);
+  });
+
   it("reads Redis's commands", async () => {
     const commands = [{ op: 'SET', value: 'a' }, { op: 'DEL' }, { op: 'GET', result: 'a' }];
     const text = lines(commands.map((command, n) => ({ ...command, key: 'x', start: 2 * n + 1, end: 2 * n + 2 })));

@@ -54,6 +54,8 @@ const OUTPUT = {
 const NUMBERED = ['get', 'put', 'append'];
 /** Programs write such an end, or a negative one, for a call that never returned. */
 export const NEVER = 2 ** 62;
+/** What Go writes for a `time.Time` that was never set. */
+const ZERO_DATE = '0001-01-01T00:00:00Z';
 const HINT =
   'An operation is {"f":"write","key":"x","value":3,"result":null,"start":10,"end":12,"process":0}, with no end if ' +
   'its outcome is unknown. Only f and start are needed.';
@@ -304,7 +306,7 @@ function porcupineName(f: unknown, key: unknown, value: unknown): string | undef
 }
 
 function hasReturned({ start, end }: Fields): boolean {
-  if (isMissing(end) || end === '') return false;
+  if (isMissing(end) || end === '' || end === ZERO_DATE) return false;
   if (Number(end) < 0 || Number(end) >= NEVER) return false;
   // Go writes 0 for an end that was never set.
   return end !== 0 || start === 0;
