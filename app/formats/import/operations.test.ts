@@ -204,6 +204,7 @@ describe('operations as programs record them', () => {
     ['a lost key as an error', [one, { op: 'read', ok: false, error: 'key not found' }], 1],
     ['a write that timed out', [{ op: 'write', value: 2, timeout: true }, one], 0],
     ['a write that did not time out', [{ op: 'write', value: 2, timeout: false }, one], 1],
+    ['a write whose error is false', [{ op: 'write', value: 2, error: false }, one], 1],
     ['a flag that is a number', [{ op: 'write', value: 2, ok: 0 }, one], 254],
     ['answers in an unknown field', [{ op: 'read', got: 1 }], 254],
     ['a timeout', [one, { op: 'read', ok: false, error: 'timeout' }], 0],

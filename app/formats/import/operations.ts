@@ -263,7 +263,8 @@ export class Operations {
   }
 
   #completionOf(fields: Fields, claim: Claim | undefined, call: Fields, { f, place }: ForeignEvent): ForeignEvent {
-    const error = fields.error ?? null;
+    // Some programs write `error: false` for a success.
+    const error = fields.error === false ? null : (fields.error ?? null);
     const hasError = errorOf(error) !== undefined;
     const type = fields.type ?? (hasError ? outcomeOf(f, claim, error) : 'ok');
     const partialResult = hasSendsOrPolls(fields.result) ? fields.result : null;
