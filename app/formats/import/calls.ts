@@ -136,14 +136,14 @@ class Processes {
 export class Origin {
   readonly #time: number;
   readonly #whole: number | bigint | undefined;
-  /** What the double lacks of a whole number above 2^53. */
-  readonly #rest: number = 0;
+  /** The exact time minus its double, for an integer above 2^53. */
+  readonly #roundingError: number = 0;
 
   /** `time` may be an ExactNumber. */
   constructor(time: number) {
     this.#time = Number(time);
     this.#whole = wholeNumber(time);
-    if (typeof this.#whole === 'bigint') this.#rest = Number(this.#whole - BigInt(this.#time));
+    if (typeof this.#whole === 'bigint') this.#roundingError = Number(this.#whole - BigInt(this.#time));
   }
 
   /** The same as `since`, for any finite number. */
@@ -155,15 +155,15 @@ export class Origin {
   }
 
   /**
-   * How long after the origin a time is, which is given as a double and, above 2^53, what that lacks of a whole number.
-   * Returns NaN if it takes `sinceExact` to tell.
+   * How long after the origin a time is. Above 2^53, the exact time is `time + roundingError`. Returns NaN if the
+   * answer needs `sinceExact`.
    */
-  since(time: number, rest: number): number {
+  since(time: number, roundingError: number): number {
     const origin = this.#time;
     const isLarge = time > Number.MAX_SAFE_INTEGER;
     if (!isLarge) return Math.abs(origin) <= Number.MAX_SAFE_INTEGER ? time - origin : NaN;
     // The difference of two doubles is exact if neither is more than twice the other.
     const isExact = typeof this.#whole === 'bigint' && time <= 2 * origin && origin <= 2 * time;
-    return isExact ? time - origin + (rest - this.#rest) : NaN;
+    return isExact ? time - origin + (roundingError - this.#roundingError) : NaN;
   }
 }

@@ -7,8 +7,8 @@ import type { EventOrder } from '../event-order.js';
 import { isResultName, nanosecondsOf, NAMES, type Fields } from '../fields.js';
 import { Errors } from './errors.js';
 import { ABSENT, Layout, TYPE, type SampleEvent } from './layouts.js';
-import { NO_HALF, RecordScanner } from './record-scanner.js';
-import { FIELD, SECOND, type Sample } from './sample.js';
+import { NOT_A_PAIR, RecordScanner } from './record-scanner.js';
+import { FIELD, SECOND_PART, type Sample } from './sample.js';
 import { Tokens, type ParseValue, type Syntax } from './tokens.js';
 
 const NONE = -1;
@@ -53,7 +53,7 @@ export class EventScanner extends RecordScanner<Layout> {
     const { syntax, isKeyed } = scan;
     const tokens = new Tokens(syntax, codes, scan.parseValue);
     const errors = new Errors(tokens, builder.values);
-    const fields = new Float64Array(2 * SECOND);
+    const fields = new Float64Array(2 * SECOND_PART);
     super({ syntax, tokens, codes, errors, fields }, { namesOfF: NAMES.f, isKeyed, hasSteps, isNested: false });
     this.order = scan.order;
     this.#builder = builder;
@@ -178,7 +178,7 @@ export class EventScanner extends RecordScanner<Layout> {
       return this.asSteps?.(code) ?? NaN;
     }
     this.first = this.#codes.idOf(code);
-    if (second !== ABSENT && fields[second] !== NO_HALF) this.#second = this.#codes.idOf(fields[second] as number);
+    if (second !== ABSENT && fields[second] !== NOT_A_PAIR) this.#second = this.#codes.idOf(fields[second] as number);
     return 0;
   }
 
@@ -209,7 +209,7 @@ export class EventScanner extends RecordScanner<Layout> {
     }
     const { errors } = this.reader;
     const error = layout.hasError ? (this.fields[FIELD.error] as number) : 0;
-    // After a key, the value may give the reason that an empty error does not.
+    // With --keyed, the full reader takes the reason from the value if the error is empty.
     if (this.#isKeyed && layout.hasError && error === 0) return false;
     if (layout.hasSteps && this.answerPartly?.(row) === false) return false;
     const code = layout.hasReason ? this.#reasonIn(layout) : errors.codeId(error);

@@ -1,10 +1,10 @@
 import type { Key, OpError, OpType, ProcessId } from '../../../src/history/op.js';
 import { COLON, HASH, isDigit, LIST, QUOTE } from '../ascii.js';
 import { isFlagName } from '../outcome.js';
-import { FIELD, SECOND, type Sample } from './sample.js';
+import { FIELD, SECOND_PART, type Sample } from './sample.js';
 
 export const TYPE = { invoke: 0, ok: 1, fail: 2, info: 3 } as const;
-/** In place of a field, if the layout has none. */
+/** Marks a field that the layout does not have. */
 export const ABSENT = -1;
 
 /** What the full reader makes of a sample. */
@@ -40,8 +40,9 @@ export class Layout<Event extends SampleEvent = SampleEvent> {
   readonly type: number;
   /** The ID of the operation's name, once the scanner has met such an event of a client. */
   f = -1;
-  /** The field that has the value. Without one, the value is that of the sample, whose code the scanner puts here. */
+  /** The field that has the value, or ABSENT if all events have the value of the sample. */
   readonly value: number;
+  /** In that case, the code of the value. The scanner sets it together with `f`. */
   constant = NaN;
   /** The field that has the second half, if the value may be a pair. */
   readonly second: number;
@@ -60,7 +61,7 @@ export class Layout<Event extends SampleEvent = SampleEvent> {
     this.type = TYPE[event.type];
     this.value = variable?.field ?? ABSENT;
     this.hasSteps = this.value >= FIELD.steps;
-    this.second = variable?.head === LIST && !this.hasSteps ? this.value + SECOND : ABSENT;
+    this.second = variable?.head === LIST && !this.hasSteps ? this.value + SECOND_PART : ABSENT;
     this.hasIndex = event.index !== undefined;
     this.hasTime = event.time !== undefined;
     this.hasKey = event.key !== undefined;
@@ -80,6 +81,7 @@ export class Layout<Event extends SampleEvent = SampleEvent> {
 
   #hasUsualValue(): boolean {
     const { value } = this.event;
+    // Any other value that is not a marker was built from markers, so it is not constant.
     if (this.value === ABSENT) return !value || value === true;
     return this.value !== FIELD.other && this.value !== FIELD.error;
   }

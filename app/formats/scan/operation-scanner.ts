@@ -10,8 +10,8 @@ import { NAMES_OF_F, NEVER, type Operations } from '../import/operations.js';
 import { isProcess } from '../parse-op.js';
 import type { EventScanner } from './event-scanner.js';
 import { ABSENT, isTime, Layout } from './layouts.js';
-import { NO_HALF, RecordScanner } from './record-scanner.js';
-import { FIELD, SECOND, type Sample } from './sample.js';
+import { NOT_A_PAIR, RecordScanner } from './record-scanner.js';
+import { FIELD, SECOND_PART, type Sample } from './sample.js';
 import { PADDING } from './tokens.js';
 
 /** Further steps are left to the full parser. */
@@ -114,6 +114,7 @@ export class OperationScanner extends RecordScanner<CallLayout> {
     const { id, invoke, completion, kept } = layout;
     const start = this.#sinceOrigin(FIELD.start);
     const end = completion === undefined ? Infinity : this.#sinceOrigin(FIELD.end);
+    // NaN fails this comparison too.
     if (!(start <= end)) return false;
     const process = invoke.event.process === undefined ? undefined : this.#decoded(FIELD.process);
     if (typeof process === 'string' && (!isProcess(process) || process.startsWith(':'))) return false;
@@ -133,7 +134,7 @@ export class OperationScanner extends RecordScanner<CallLayout> {
 
   #sinceOrigin(field: number): number {
     const { fields } = this;
-    return this.#operations.origin?.since(fields[field] as number, fields[field + SECOND] as number) ?? NaN;
+    return this.#operations.origin?.since(fields[field] as number, fields[field + SECOND_PART] as number) ?? NaN;
   }
 
   #keep(code: number): void {
@@ -187,7 +188,7 @@ export class OperationScanner extends RecordScanner<CallLayout> {
       this.tokens.at = stepsOffset;
       return this.tokens.data();
     }
-    const isPair = second !== ABSENT && this.fields[second] !== NO_HALF;
+    const isPair = second !== ABSENT && this.fields[second] !== NOT_A_PAIR;
     return isPair ? [this.#decoded(value), this.#decoded(second)] : this.#decoded(value);
   }
 

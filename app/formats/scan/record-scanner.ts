@@ -2,16 +2,16 @@ import type { OpError } from '../../../src/history/op.js';
 import { DOT, isDigit, LIST, LIST_END, ZERO } from '../ascii.js';
 import type { Fields } from '../fields.js';
 import type { Reader } from './reader.js';
-import { FIELD, SECOND, type Sample, type Sampling } from './sample.js';
+import { FIELD, SECOND_PART, type Sample, type Sampling } from './sample.js';
 import { HEAD_OF_NUMBER } from './segments.js';
 import { Shapes } from './shapes.js';
 import { Times } from './times.js';
 import { EXACT_DIGITS, fourDigits, type Tokens } from './tokens.js';
 
 const NONE = -1;
-/** In place of the second half of a list that is not a pair. No table has so many values. */
-export const NO_HALF = 1 - 2 ** 31;
-/** With longer calls of the hot loop, V8 would compile it twice: once for the running call, and once for the next. */
+/** Stored as the second item of a list that is not a pair. No table is large enough to use this code. */
+export const NOT_A_PAIR = 1 - 2 ** 31;
+/** The bytes per call of the hot loop. V8 would compile a longer call twice: while it runs, and for the next call. */
 const STRETCH_BYTES = 2048;
 /** Learning takes longer than parsing. After this many failures, it is tried only for one unknown record in fifty. */
 const FREE_FAILURES = 200;
@@ -29,7 +29,7 @@ export abstract class RecordScanner<Meaning> {
   readonly reader: Reader;
   protected readonly tokens: Tokens;
   protected readonly fields: Float64Array;
-  /** Where the last time is written that was not a plain number. */
+  /** The offset of the record's time if that may have been rounded, so that a message can quote it exactly. */
   protected timeOffset = 0;
   readonly #times: Times;
   readonly #shapes: Shapes<Meaning>;
@@ -160,7 +160,7 @@ export abstract class RecordScanner<Meaning> {
       case FIELD.start:
       case FIELD.end: {
         const time = this.#times.read(true);
-        fields[field + SECOND] = this.#times.rest;
+        fields[field + SECOND_PART] = this.#times.roundingError;
         return time;
       }
       case FIELD.error:
@@ -187,11 +187,11 @@ export abstract class RecordScanner<Meaning> {
     const from = tokens.at++;
     const first = tokens.item();
     const second = !Number.isNaN(first) && tokens.hasMore() ? tokens.item() : NaN;
-    fields[field + SECOND] = second;
+    fields[field + SECOND_PART] = second;
     if (!Number.isNaN(second) && tokens.take(LIST_END)) return first;
 
     tokens.at = from;
-    fields[field + SECOND] = NO_HALF;
+    fields[field + SECOND_PART] = NOT_A_PAIR;
     const code = tokens.item();
     const isPair = !Number.isNaN(code) && (this.reader.codes.decode(code) as readonly unknown[]).length === 2;
     return isPair ? NaN : code;

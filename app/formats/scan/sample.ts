@@ -5,7 +5,10 @@ import { ARGUMENT_NAMES, bareName, isResultName, NAMES, RESULT_NAMES, TIME_NAMES
 import { isFlagName } from '../outcome.js';
 import type { Tokens } from './tokens.js';
 
-/** Where the scanner puts the values that vary. Up to `other`, a natural number needs nothing but its digits read. */
+/**
+ * The slots in which the scanner puts the values that vary. The order matters: `EventOrder` reads the first two, and in
+ * the slots up to `other` a natural number is stored as it is.
+ */
 export const FIELD = {
   index: 0,
   time: 1,
@@ -17,13 +20,13 @@ export const FIELD = {
   value: 7,
   result: 8,
   other: 9,
-  /** In place of `value` and `result`, if the model takes them apart. */
+  /** Used instead of `value` and `result` if the model splits values into steps. */
   steps: 10,
   resultSteps: 11,
   error: 12,
 } as const;
-/** Added to a field, for its second part: the second half of a pair, or the `rest` of a start or an end. */
-export const SECOND = FIELD.error + 1;
+/** The offset from a slot to its second part: the second item of a pair, or the rounding error of a start or an end. */
+export const SECOND_PART = FIELD.error + 1;
 
 const TIMES: readonly string[] = [...NAMES.time, ...TIME_NAMES.start, ...TIME_NAMES.end];
 /** The first bytes of the values that can vary. Null and booleans cannot. */
@@ -72,7 +75,9 @@ export class Sample {
   static read(tokens: Tokens, sampling: Sampling): Sample | undefined {
     const sample = new Sample(tokens, sampling);
     const fields = sample.#readMap((name) => sample.#readField(name));
-    return fields && Object.assign(sample, { fields });
+    if (fields === undefined) return undefined;
+    sample.fields = fields;
+    return sample;
   }
 
   /** The fields, with other values in place of some markers. */
@@ -105,9 +110,10 @@ export class Sample {
     if (tokens.take(MAP_END)) return {};
     do {
       const name = tokens.name();
-      const value = name === undefined || fields.has(name) ? undefined : readField(name);
+      if (name === undefined || fields.has(name)) return undefined;
+      const value = readField(name);
       if (value === undefined) return undefined;
-      fields.set(name as string, value);
+      fields.set(name, value);
     } while (tokens.hasMore());
     return tokens.take(MAP_END) ? Object.fromEntries(fields) : undefined;
   }
@@ -150,22 +156,30 @@ export class Sample {
     const head = tokens.peek();
     const { at: from } = tokens;
     const value = tokens.data();
-    const varies = value !== undefined && (isDigit(head) || HEADS.includes(head));
+    if (value === undefined) return undefined;
+    const varies = isDigit(head) || HEADS.includes(head);
     if (!varies) return value === null || typeof value === 'boolean' ? value : undefined;
-    const field = this.variables.some((variable) => variable.field === askedField) ? FIELD.other : askedField;
+    const isTaken = this.variables.some((variable) => variable.field === askedField);
+    const field = isTaken ? FIELD.other : askedField;
     const marker = markerFor(bare, head, this.variables.length);
     this.variables.push({ marker, value, head, from, to: tokens.at, field });
     return marker;
   }
 
-  /** A value that decides what a record means is part of its shape. Results are too many for that. */
+  /**
+   * A value that decides what a record means is part of its shape. A result may decide it too, but has too many
+   * different values; see `mayHaveFlag`.
+   */
   #isConstant(name: string): boolean {
     const bare = bareName(name);
     if (isAmong(NAMES.type, bare) || this.#sampling.namesOfF.includes(bare)) return true;
     return isFlagName(name) && !isResultName(name);
   }
 
-  /** Values and errors have their fields by their names, because their use may depend on what follows them. */
+  /**
+   * Values and errors get their slots by name. Shapes that begin alike share their first segments, although a later
+   * field may decide whether such a value is used.
+   */
   #fieldFor(bare: string): number {
     const { hasSteps } = this.#sampling;
     if (isAmong(ARGUMENT_NAMES, bare)) return hasSteps ? FIELD.steps : FIELD.value;
@@ -176,7 +190,7 @@ export class Sample {
 
 const isAmong = (names: readonly string[], name: string): boolean => names.includes(name);
 
-/** A value of the same kind. Any time becomes a number, and an end comes after a start. */
+/** A unique value of the same type as the real one. Times become numbers, with any end after any start. */
 function markerFor(bare: string, head: number, count: number): unknown {
   const number = (TIME_NAMES.end.includes(bare) ? 2e6 : 1e6) + count;
   if (isDigit(head) || head === MINUS || TIMES.includes(bare)) return number;

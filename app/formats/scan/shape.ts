@@ -9,6 +9,7 @@ import { FIELD, type Sample, type Variable } from './sample.js';
 
 /** Records of further variants are left to the full parser. */
 const MAX_VARIANTS = 1024;
+/** Stands in for an error whose text cannot change what the record means. */
 const ANY_ERROR: OpError = { code: 'any error' };
 
 /** Says what the records mean that have these fields and this error. It may throw what the full reader does. */
@@ -27,7 +28,7 @@ export class Shape<Meaning> {
   readonly #interpret: Interpret<Meaning>;
   readonly #error: Variable | undefined;
   readonly #errorDecides: boolean;
-  /** The values of which it matters whether they are empty. */
+  /** The values that change the record's meaning if they are empty. */
   readonly #values: readonly Variable[];
   readonly #variants = new Map<number, Meaning | undefined>();
 
@@ -53,6 +54,7 @@ export class Shape<Meaning> {
   variantIn({ fields, errors, codes }: Reader): Meaning | undefined {
     const error = this.#errorDecides ? (fields[FIELD.error] as number) : 0;
     const valueOf = ({ field }: Variable): unknown => codes.decode(fields[field] as number);
+    // A variant is numbered by its error, followed by one bit for each value that is not empty.
     let variant = error;
     for (const variable of this.#values) variant = 2 * variant + (valueOf(variable) ? 1 : 0);
     const variants = this.#variants;
@@ -63,7 +65,8 @@ export class Shape<Meaning> {
   }
 
   #meaningWith(written: OpError | undefined, valueOf: (variable: Variable) => unknown): Meaning | undefined {
-    const error = this.#errorDecides ? written : this.#error && ANY_ERROR;
+    const standIn = this.#error === undefined ? undefined : ANY_ERROR;
+    const error = this.#errorDecides ? written : standIn;
     const empty = this.#values.filter((variable) => !valueOf(variable));
     const byMarker = new Map(empty.map((variable) => [variable.marker, valueOf(variable)]));
     if (this.#error !== undefined) byMarker.set(this.#error.marker, error ?? '');

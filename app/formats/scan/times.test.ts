@@ -28,7 +28,7 @@ it('loses no digit of a long integer', () => {
   const random = Random.fromSeed('integers');
   const texts = Array.from({ length: 2000 }, () => `${1 + random.int(3)}${digits(random, 16 + random.int(3))}`);
   const isExact = (text: string) =>
-    read(text) === Number(text) && BigInt(Number(text)) + BigInt(times.rest) === BigInt(text);
+    read(text) === Number(text) && BigInt(Number(text)) + BigInt(times.roundingError) === BigInt(text);
   expect(texts.filter((text) => !isExact(text))).toEqual([]);
 });
 

@@ -28,8 +28,8 @@ const LONGEST_ZONE = 6;
  * NaN if the time needs the full parser.
  */
 export class Times {
-  /** What the double lacks of the last time, if that is a whole number above 2^53. */
-  rest = 0;
+  /** The exact last time minus its double. It is meaningful only for an integer above 2^53. */
+  roundingError = 0;
   readonly #tokens: Tokens;
   /** The digits that were read last, as a number. */
   #number = 0;
@@ -137,7 +137,7 @@ export class Times {
   #sum(seconds: number, nanoseconds: number): number {
     if (!(seconds > 0 && seconds < MAX_SECONDS)) return NaN;
     const time = seconds * 1e9 + nanoseconds;
-    this.rest = nanoseconds - (time - seconds * 1e9);
+    this.roundingError = nanoseconds - (time - seconds * 1e9);
     return time;
   }
 

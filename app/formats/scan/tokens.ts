@@ -91,9 +91,10 @@ export class Tokens {
   /** A cache for `parsed`, of what `numberOf` makes of a value. */
   cacheOf(numberOf: (value: unknown) => number): TextCache {
     return new TextCache((text) => {
-      const value = this.#parse(text) ?? false;
-      // Null and booleans are part of a layout, so they must not hide behind a tag of EDN.
-      return typeof value === 'boolean' ? NaN : numberOf(value);
+      const value = this.#parse(text);
+      // Null and booleans are part of a record's shape. Here they come from a tagged form such as `#tag nil`.
+      const isConstant = value === null || typeof value === 'boolean';
+      return value === undefined || isConstant ? NaN : numberOf(value);
     });
   }
 

@@ -64,7 +64,7 @@ export class HashedIds {
   }
 }
 
-/** Whether two values have the same canonical text. Those of the same form are compared without it. */
+/** Whether two values have the same canonical text. Building it is needless if their members are in the same order. */
 function areEqual(a: unknown, b: unknown): boolean {
   return haveSameForm(a, b) || canonical(a) === canonical(b);
 }
