@@ -140,6 +140,21 @@ describe('a set without final reads', () => {
     ['has lagged for longer', `${LAG}; ${SPREAD}; ${WITHOUT.replaceAll('[2]', '[2,7]')}`, 'unknown'],
   ])('that %s', async (_, text, expected) => expect(await outcome('set', `${text}; 0 add 9`)).toBe(expected));
 
+  it.each([
+    ['may lag longer than before', `2 read []; 0 add 1; ${LAG}; wait; 0 add 2; 1 read [7]`, 'unknown'],
+    ['comes after a pause', `2 read []; ${LAG}; 0 add 1; wait; wait; wait; 1 read [7]`, 'lost-acknowledged'],
+    ['is marked', `2 read []; ${LAG}; 0 add 1; 1 final [7]`, 'lost-acknowledged'],
+    ['is the first to lack a write', '2 read []; 0 add 1; 1 read []', 'lost-acknowledged'],
+    ['follows a lag in a fault', `2 read []; ! start; ${LAG}; ! stop; 0 add 1; 1 read [7]`, 'lost-acknowledged'],
+  ])('that ends with one read, which %s', async (_, text, expected) => {
+    expect(await outcome('set', text)).toBe(expected);
+  });
+
+  it('that ends with one read may lag in a file without times', async () => {
+    const ops = events(`2 read []; ${LAG}; 0 add 1; 1 read [7]`).map((op) => ({ ...op, time: op.index }));
+    expect((await eventual({ model: 'set' }).check(History.from(ops), CONTEXT)).valid).toBe('unknown');
+  });
+
   it('is judged like a list', async () => {
     const text = `${SPREAD}; ${WITHOUT}; 0 add 9`.replaceAll('add', 'append');
     expect(await outcome('append-list', text)).toBe('vanished');

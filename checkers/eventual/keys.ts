@@ -2,7 +2,7 @@ import { NS_PER_MS, type History, type Key } from '../../src/index.js';
 import { showMs } from '../../src/internal.js';
 import { listOf } from '../shared/words.js';
 import { Elements } from './elements.js';
-import { endingOf, isDone, readerOf, type Done, type Ending, type Setting } from './final-reads.js';
+import { endingOf, endOf, isDone, readerOf, type Done, type Ending, type Setting } from './final-reads.js';
 import { EVENTUAL_WRITES, isCounter, type EventualModel } from './promise.js';
 import type { Outcome, Subject } from './subject.js';
 import { Totals } from './totals.js';
@@ -14,6 +14,8 @@ export interface Part {
   readonly subject: Subject;
   readonly ending: Ending;
   readonly acknowledged: number;
+  /** When the last acknowledged write ended. */
+  readonly lastWriteAt: number;
 }
 
 export function partsOf(history: History, model: EventualModel, initial: unknown, setting: Setting): readonly Part[] {
@@ -25,8 +27,10 @@ export function partsOf(history: History, model: EventualModel, initial: unknown
     const subject = isCounter(model)
       ? new Totals(writes, done, initial)
       : new Elements(model !== 'set', writes, done, initial);
-    const acknowledged = writes.filter(isDone).length;
-    return { key, reads: done, subject, ending: endingOf(writes, reads, setting), acknowledged };
+    const acknowledged = writes.filter(isDone);
+    const lastWriteAt = acknowledged.reduce((time, write) => Math.max(time, endOf(write)), -Infinity);
+    const ending = endingOf(writes, reads, setting);
+    return { key, reads: done, subject, ending, acknowledged: acknowledged.length, lastWriteAt };
   });
 }
 

@@ -24,6 +24,20 @@ export function longestLag(parts: readonly Part[]): number {
     .reduce((longest, { write, lacking }) => Math.max(longest, (lacking?.invoke.time ?? -Infinity) - endOf(write)), 0);
 }
 
+/**
+ * A load that simply stops may happen to end with a read. That is no final read if other readers made none, and if it
+ * follows the last write as closely as reads that lagged.
+ */
+export function withoutChanceEnding(part: Part, { run, hasMarks }: Setting, lag: number): Part {
+  const { final, early, unread } = part.ending;
+  const last = final.at(-1);
+  if (run !== undefined || hasMarks || last === undefined) return part;
+  const hasReaderStopped = part.reads.some((read) => unread.includes(readerOf(read)));
+  const mayLag = last.invoke.time - part.lastWriteAt < LAG_FACTOR * lag;
+  if (!hasReaderStopped || !mayLag) return part;
+  return { ...part, ending: { final: [], early: [...early, ...final], unread } };
+}
+
 /** Adds to the outcome of a key whose last reads prove nothing: a finding, or the elements that may be lost. */
 export function withAbsences(outcome: Outcome, part: Part, setting: Setting, lag: number): Outcome {
   const suspected = overtakenIn(part.reads.slice(-1), part, lag);

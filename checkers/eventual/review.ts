@@ -4,7 +4,7 @@ import type { LostElement } from '../lost/losses.js';
 import { settingOf, type Context, type Setting } from './final-reads.js';
 import { isWrong, judgePart, partsOf, type Part } from './keys.js';
 import { lagsOf, usualLag } from './lags.js';
-import { longestLag, withAbsences } from './open-end.js';
+import { longestLag, withAbsences, withoutChanceEnding } from './open-end.js';
 import type { EventualModel } from './promise.js';
 import type { Lag, Outcome } from './subject.js';
 
@@ -31,10 +31,13 @@ export interface Review {
 
 export function reviewOf(history: History, model: EventualModel, context: Context): Review {
   const setting = settingOf(history, context);
-  const unjudged = partsOf(history, model, context.initial, setting);
+  const recorded = partsOf(history, model, context.initial, setting);
+  const shownLags = recorded.flatMap(lagsOf);
+  const usual = usualLag(shownLags, setting.healing);
+  const unjudged = recorded.map((part) => withoutChanceEnding(part, setting, usual));
   const hasTimes = hasClockTimes(history);
   const canMeasureLags = hasTimes && unjudged.every(({ subject }) => subject.lags !== undefined);
-  const lags = canMeasureLags ? unjudged.flatMap(lagsOf) : [];
+  const lags = canMeasureLags ? shownLags : [];
   const patience = patienceOf(setting, lags);
   const lag = longestLag(unjudged);
   const parts = unjudged.map((part): JudgedPart => {
