@@ -23,6 +23,11 @@ describe('the bank checker', () => {
     ['numbers as text', [...PAID, ...read(['7', '13', '10'])]],
     ['fractions', [...read([0.3, 0]), transfer(0, 0, 1, 0.2), '0 ok', ...read([0.1, 0.2])], {}],
     ['an overdraft that is allowed', [...read([1, 1]), ...PAID, ...read([-2, 4])], { model: 'bank-with-overdraft' }],
+    [
+      'a bank that starts without accounts',
+      [...read({}), ...PAID, ...read({ 0: -3, 1: 3 })],
+      { model: 'bank-with-overdraft' },
+    ],
   ])('accepts %s', async (_, lines, options) => {
     expect(await check(lines, options)).toMatchObject({ valid: true, anomalies: [] });
   });

@@ -16,7 +16,7 @@ import { Accounts } from './accounts.js';
 import { wrongEndOf } from './final-balances.js';
 import { findingOf, flawsOf, type Bank, type Flaw } from './findings.js';
 import { HalfFinder } from './halves.js';
-import { ledgerOf, type Ledger, type Reading } from './ledger.js';
+import { ledgerOf, type Balances, type Ledger, type Reading } from './ledger.js';
 
 export interface BankOptions {
   /** Whether a transfer must refuse to overdraw an account, which is the default. */
@@ -172,7 +172,10 @@ function succeeded({ completion }: Operation): boolean {
 }
 
 function hasChanged({ readings, opening }: Ledger): boolean {
-  return readings.some(({ balances }) =>
-    [...balances].some(([name, now]) => now !== (opening.balances.get(name) ?? 0)),
-  );
+  return readings.some(({ balances }) => differs(balances, opening.balances) || differs(opening.balances, balances));
+}
+
+/** Whether an account of `one` has another balance in `other`. An account that is left out is empty. */
+function differs(one: Balances, other: Balances): boolean {
+  return [...one].some(([name, balance]) => balance !== (other.get(name) ?? 0));
 }
