@@ -40,6 +40,19 @@ describe('a collection whose operations have other names', () => {
   });
 });
 
+describe("Maelstrom's broadcast", () => {
+  const LOST = inserts('broadcast', 'read', '[1]');
+
+  it('needs no other name', async () => {
+    const { code, text } = await check(LOST, '--model set --promise eventual');
+    expect([code, text]).toEqual([1, expect.not.stringContaining('Rename')]);
+  });
+
+  it('is recognized as a set that may lag', async () => {
+    expect((await check(LOST, '--model counter')).text).toContain('Use --model set, and add --promise eventual.');
+  });
+});
+
 describe('advice to use a register', () => {
   it.each<[string, Call[]]>([
     ['a correct one', inserts('write', 'read', '2')],

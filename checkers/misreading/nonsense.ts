@@ -1,5 +1,6 @@
 /** Tells a broken system from a history that is about another kind of object. */
 import { canonical, type Operation } from '../../src/index.js';
+import { EVENTUAL_WRITES } from '../eventual/promise.js';
 import { TERMS } from '../meaning/terms.js';
 import { renamed, type Rewrite } from './rewrites.js';
 
@@ -26,7 +27,8 @@ export function readsOnlyUnwritten(operations: readonly Operation[], model: stri
   if (readName === undefined || stores === undefined || hasAppends) return false;
   const results = resultsOf(operations, readName).filter((value) => canonical(value) !== canonical(initial));
   const seen = isList ? results.flat() : results;
-  const stored = operations.filter(({ invoke }) => stores.includes(invoke.f)).flatMap(valuesGivenTo);
+  const writeNames: readonly string[] = model === 'set' ? EVENTUAL_WRITES.set : stores;
+  const stored = operations.filter(({ invoke }) => writeNames.includes(invoke.f)).flatMap(valuesGivenTo);
   const written = new Set([...stored, ...[initial].flat()].map(canonical));
   return seen.length > 0 && !seen.some((value) => written.has(canonical(value)));
 }
