@@ -5,7 +5,7 @@ import { jsonOf } from '../../src/history/json.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { CheckResult } from '../../src/plugin/checker.js';
 import {
-  asCollection,
+  asRenamed,
   FOREIGN_MODELS,
   guessesAbout,
   hasKey,
@@ -207,14 +207,29 @@ async function remedy(trials: Trials, stated: Stated, meant: Stated = stated): P
   }
   const [best] = chosen;
   if (best === undefined) return renamingRemedy(trials, stated, meant);
-  return { text: sentence(changes(stated, best, chosen)), row: best.row };
+  const renamed = await renamingInstead(best, trials, stated, meant);
+  return renamed ?? { text: sentence(changes(stated, best, chosen)), row: best.row };
 }
 
-/** Finds out whether the history is that of a set or list whose operations have other names. */
+/** A renaming that keeps the user's model is better than another model under which the history is invalid. */
+async function renamingInstead(
+  other: Reading,
+  trials: Trials,
+  stated: Stated,
+  meant: Stated,
+): Promise<Renamed | undefined> {
+  if (meant.row === undefined || other.row === meant.row) return undefined;
+  const renamed = await renamingRemedy(trials, stated, meant);
+  if (renamed?.row !== meant.row) return undefined;
+  const { valid } = await trials.onSample(other, rewriteFor(other, stated));
+  return valid === false ? renamed : undefined;
+}
+
+/** Finds out whether the history is that of a set, list or counter whose operations have other names. */
 async function renamingRemedy(trials: Trials, stated: Stated, meant: Stated): Promise<Renamed | undefined> {
   for (const keyed of mayBeKeyed(trials, stated) ? [true, false] : [false]) {
     const rekey = rewriteFor({ keyed }, stated) ?? unchanged;
-    const renaming = asCollection(rekey(trials.sample), meant.row?.name);
+    const renaming = asRenamed(rekey(trials.sample), meant.row?.name);
     const row = fileModels[renaming?.model ?? ''];
     if (renaming === undefined || row === undefined) continue;
     const { description, edit, rewrite } = renaming;

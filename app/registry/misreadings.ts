@@ -1,5 +1,5 @@
 /** What a history that is refused or invalid may have meant. Separate from models.ts, because few checks need it. */
 export { guessesAbout, nounOf, sampleOf, type Guess } from '../../checkers/misreading/guesses.js';
-export { asCollection, readsOnlyUnwritten } from '../../checkers/misreading/nonsense.js';
+export { asRenamed, readsOnlyUnwritten } from '../../checkers/misreading/nonsense.js';
 export { hasKey, withKeys, withoutKeys, type Rewrite } from '../../checkers/misreading/rewrites.js';
 export { FOREIGN_MODELS } from '../../checkers/misreading/foreign-models.js';

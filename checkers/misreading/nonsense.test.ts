@@ -20,6 +20,10 @@ const inserts = (insert: string, read: string, result: string): Call[] => [
 ];
 const COMMENTS = inserts('write', 'read', '#{1 2}');
 const KEYED = COMMENTS.map(([f, value, result = value]): Call => [f, `[7 ${value}]`, `[7 ${result}]`]);
+const SUMS: Call[] = [1, 2, 3].flatMap((total): Call[] => [
+  ['write', '1'],
+  ['read', 'nil', String(total)],
+]);
 const AS_SET = 'a set whose add is called write. Rename write to add';
 
 describe('a collection whose operations have other names', () => {
@@ -33,6 +37,9 @@ describe('a collection whose operations have other names', () => {
     ['--model set --keyed', KEYED, 254, `${AS_SET}.`],
     ['--model append-list', inserts('write', 'read', '[1 2]'), 254, 'a list whose append is called write'],
     ['--model set', inserts('put', 'get', '[1 2]'), 254, 'Rename put to add and get to read.'],
+    ['--model counter', SUMS, 254, 'a counter whose add is called write. Rename write to add.'],
+    ['--model counter', inserts('inc', 'read', '3'), 254, 'Rename inc to add.'],
+    ['--model counter', COMMENTS, 254, `${AS_SET}, and use --model set.`],
   ])('is recognized with "%s" (%#)', async (options, calls, code, advice) => {
     const checked = await check(calls, options);
     expect(checked).toEqual({ code, text: expect.stringContaining(advice) as string });
@@ -61,6 +68,11 @@ describe('advice to use a register', () => {
     ['one that holds lists', [...inserts('write', 'read', '2'), ['write', '[1 2 3]'], ['read', 'nil', '[1 2 3]']]],
   ])('is given for %s', async (_, calls) => {
     expect((await check(calls, '--model set')).text).toContain('Use --model register or cas-register.');
+  });
+
+  it('is given for a correct one that was called a counter', async () => {
+    const { text } = await check(inserts('write', 'read', '2'), '--model counter');
+    expect(text).toContain('Use --model register or cas-register.');
   });
 
   it.each<[string, Call[], string]>([

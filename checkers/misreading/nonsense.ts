@@ -1,5 +1,5 @@
 /** Tells a broken system from a history that is about another kind of object. */
-import { canonical, type Operation } from '../../src/index.js';
+import { canonical, isNumber, type Operation } from '../../src/index.js';
 import { EVENTUAL_WRITES } from '../eventual/promise.js';
 import { TERMS } from '../meaning/terms.js';
 import { renamed, type Rewrite } from './rewrites.js';
@@ -13,11 +13,21 @@ export interface Renaming {
   readonly rewrite: Rewrite;
 }
 
-/** The models whose reads return all that was inserted, each with its noun and the name of its insertion. */
-const COLLECTIONS = {
-  set: ['set', 'add'],
-  'append-list': ['list', 'append'],
-} as const;
+/** A model whose reads return all that was inserted, or its sum. */
+interface Accumulator {
+  readonly noun: string;
+  readonly insertion: string;
+  readonly isResult: (value: unknown) => boolean;
+}
+
+const SET: Accumulator = { noun: 'set', insertion: 'add', isResult: Array.isArray };
+const COUNTER: Accumulator = { noun: 'counter', insertion: 'add', isResult: isNumber };
+/** Unless the user chose one of these, only a set is suggested. */
+const ACCUMULATORS: Readonly<Record<string, Accumulator>> = {
+  'append-list': { noun: 'list', insertion: 'append', isResult: Array.isArray },
+  counter: COUNTER,
+  'grow-only-counter': COUNTER,
+};
 
 /** Whether reads returned values, but under this model none that was written or is the initial state. */
 export function readsOnlyUnwritten(operations: readonly Operation[], model: string, initial: unknown = null): boolean {
@@ -44,8 +54,8 @@ function resultsOf(operations: readonly Operation[], f: string): readonly unknow
   return results.map(({ completion }) => completion?.value ?? null).filter((value) => value !== null);
 }
 
-/** Recognizes two operations of which one returns lists of the other's arguments. `meant` is the user's model. */
-export function asCollection(operations: readonly Operation[], meant: string | undefined): Renaming | undefined {
+/** Recognizes two operations of which one lists or adds up the other's arguments. `meant` is the user's model. */
+export function asRenamed(operations: readonly Operation[], meant = 'set'): Renaming | undefined {
   const names = [...new Set(operations.map(({ invoke }) => invoke.f))];
   const takesNothing = (f: string): boolean =>
     operations.every(({ invoke }) => invoke.f !== f || invoke.value === null);
@@ -53,10 +63,10 @@ export function asCollection(operations: readonly Operation[], meant: string | u
   const insert = names.find((f) => f !== read);
   if (names.length !== 2 || read === undefined || insert === undefined) return undefined;
   const results = resultsOf(operations, read);
-  if (results.flat().length === 0 || !results.every(Array.isArray)) return undefined;
+  const model = ACCUMULATORS[meant]?.isResult(results[0]) === true ? meant : 'set';
+  const { noun, insertion, isResult } = ACCUMULATORS[model] ?? SET;
+  if (results.flat().length === 0 || !results.every(isResult)) return undefined;
 
-  const model = meant === 'append-list' ? meant : 'set';
-  const [noun, insertion] = COLLECTIONS[model];
   const pairs = [[insert, insertion] as const, [read, 'read'] as const].filter(([theirs, ours]) => theirs !== ours);
   const rewrite = renamed(Object.fromEntries(pairs));
   if (pairs.length === 0 || readsOnlyUnwritten(rewrite(operations), model)) return undefined;
