@@ -93,6 +93,7 @@ describe('--promise of a test', () => {
   it.each([
     [{ promise: 'cache', workload: 'append' }, /--promise cache: it does not apply to the workload append/],
     [{ promise: 'strict-serializable' }, /--promise strict-serializable: it does not apply to the workload /],
+    [{ promise: 'serializable,bogus' }, /unknown promise "bogus"/],
     [{ promise: 'cahce' }, /unknown promise "cahce". Did you mean cache\?/],
   ])('refuses %j', (flags, message) => {
     expect(() => plan(flags)).toThrow(message);

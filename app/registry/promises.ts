@@ -63,7 +63,9 @@ export function promiseName(text: string, fitting: Promises = {}): string {
   if (Object.hasOwn(PROMISES, name) || Object.hasOwn(fitting, name)) return name;
   if (name.split('+').every((part) => Object.hasOwn(DELIVERY_PARTS, part))) return parseDelivery(name).name;
   const names = Object.keys(Object.keys(fitting).length > 0 ? fitting : PROMISES);
-  throw new UnknownPromise(`unknown promise "${text}".${guess(name, names)}`, choicesAmong(names));
+  // In a list of levels, only one may be wrong.
+  const wrong = text.split(',').find((part) => !Object.hasOwn(PROMISES, spelledPromise(part))) ?? text;
+  throw new UnknownPromise(`unknown promise "${wrong}".${guess(spelledPromise(wrong), names)}`, choicesAmong(names));
 }
 
 /** A promise as it stands in a sentence. */
