@@ -16,7 +16,13 @@ import { transactionsIn } from '../src/internal.js';
 import { judgeLevel, PROMISES, type Level } from './consistency/index.js';
 import { decideIsolation } from './isolation/decide.js';
 import type { Coverage } from './isolation/decision.js';
-import { ISOLATION_LEVELS, strongestKept, type IsolationLevel } from './isolation/levels.js';
+import {
+  ISOLATION_LEVELS,
+  MAJOR_LEVELS,
+  strongestOf,
+  type IsolationLevel,
+  type MajorLevel,
+} from './isolation/levels.js';
 import { isLevel, spelledPromise, STRICT } from './isolation/names.js';
 import { repeatedError } from './isolation/repeated.js';
 import { isolationResult } from './isolation/result.js';
@@ -54,7 +60,8 @@ export {
   type Verdict,
 } from '../src/index.js';
 export { PROMISES, type Level } from './consistency/index.js';
-export { ISOLATION_LEVELS, type IsolationLevel } from './isolation/levels.js';
+// Programs may rely on this list being complete, so the minor levels can only be asked for by name.
+export { MAJOR_LEVELS as ISOLATION_LEVELS, type MajorLevel as IsolationLevel } from './isolation/levels.js';
 export type { Explained, ExplainedOperation, ExplainedStep } from './linearizable/explanation.js';
 export type { Model, ModelOp, AnyModel } from './linearizable/model.js';
 export { models } from './linearizable/models/index.js';
@@ -109,9 +116,9 @@ export interface IsolationOptions extends LibraryOptions {
 /** The result of a check of transactions. */
 export interface IsolationResult extends Result {
   /** The verdict for each level. */
-  readonly levels: Readonly<Record<IsolationLevel, Verdict>>;
+  readonly levels: Readonly<Record<MajorLevel, Verdict>>;
   /** The levels that hold and that no other level that holds implies. */
-  readonly strongest: readonly IsolationLevel[];
+  readonly strongest: readonly MajorLevel[];
   /** How much the history shows. If `readsOfOthers` is 0, it shows very little. */
   readonly coverage: Coverage;
 }
@@ -230,8 +237,9 @@ function levelsResult(
     const result = isolationResult(transactions, explained, level);
     return { ...withTypeSlips(result, transactions, limits.initial), ...decision };
   };
-  const { valid, summary, anomalies, levels, coverage } = judged();
-  const strongest = strongestKept(levels, level);
+  const { valid, summary, anomalies, levels: all, coverage } = judged();
+  const levels = Object.fromEntries(MAJOR_LEVELS.map((major) => [major, all[major]])) as IsolationResult['levels'];
+  const strongest = strongestOf(MAJOR_LEVELS.filter((major) => levels[major] === true));
   const whole = { valid, summary, anomalies: located(anomalies, input), levels, strongest, coverage };
   return withQuestion(whole, { operations: input.operations, model: name, limits }, (other, _, how) => {
     const steps = transactionsIn(other, { hasLists: name === 'list-append', initial: how.initial });

@@ -48,17 +48,22 @@ export function implies(strong: IsolationLevel, weak: IsolationLevel): boolean {
 }
 
 /** Those of the levels that no other one implies. */
-export function strongestOf(levels: readonly IsolationLevel[]): readonly IsolationLevel[] {
+export function strongestOf<L extends IsolationLevel>(levels: readonly L[]): readonly L[] {
   return levels.filter((level) => !levels.some((other) => other !== level && implies(other, level)));
 }
+
+type MinorLevel = `strong-${'' | 'session-'}read-${'committed' | 'uncommitted'}`;
+export type MajorLevel = Exclude<IsolationLevel, MinorLevel>;
 
 /**
  * Whether a level is one of Elle's variants of read committed and read uncommitted. No database promises them, and
  * nearly every history keeps them, so a verdict names them only if they were asked for.
  */
-export function isMinor(level: IsolationLevel): boolean {
+export function isMinor(level: IsolationLevel): level is MinorLevel {
   return level.startsWith('strong-') && implies('strong-read-committed', level);
 }
+
+export const MAJOR_LEVELS: readonly MajorLevel[] = ISOLATION_LEVELS.filter((level) => !isMinor(level));
 
 /** The strongest levels that hold, without the minor ones other than the promise. */
 export function strongestKept(

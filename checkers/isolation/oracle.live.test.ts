@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { longerRuns } from '../../tests/long-runs.js';
 import { checkIsolation } from '../library.js';
 import { corporaPresent, overCorpora } from '../testing/corpora.js';
+import { isMinor } from './levels.js';
 import { bruteForce } from './testing/brute-force.js';
 import { checked, promisesFor } from './testing/checked.js';
 import { ORACLE_FILES, oracleCases } from './testing/oracle-files.js';
@@ -17,7 +18,7 @@ describe.skipIf(!corporaPresent).each(ORACLE_FILES)(overCorpora('the verdicts in
 
   it('are those of checkIsolation, which can explain each violation', () => {
     oracleCases(file).forEach(({ events, hasLists, allowed }, i) => {
-      const [promise = 'strict-serializable'] = promisesFor(i);
+      const promise = promisesFor(i).find((level) => !isMinor(level)) ?? 'strict-serializable';
       const model = hasLists ? 'list-append' : 'multi-register';
       const { valid, levels, anomalies } = checkIsolation(events.map(opOf), { model, promise });
       expect(levels, textOf(events)).toMatchObject(allowed);
