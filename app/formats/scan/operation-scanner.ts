@@ -165,7 +165,7 @@ export class OperationScanner extends RecordScanner<CallLayout> {
     if (!this.#events.addToTable(layout, process)) return this.#eventOf(layout, offset);
 
     const builder = this.#builder;
-    if (isStray) builder.strays++;
+    if (isStray) builder.strays = (builder.strays ?? 0) + 1;
     if (builder.circumstances !== undefined) this.#events.addCircumstances(builder.circumstances, layout, time);
     return undefined;
   }

@@ -36,7 +36,7 @@ export class TableBuilder {
   /** Set it before the first event to keep times, nodes and the events of other processes. */
   circumstances: Circumstances | undefined;
   /** See `OpTable.strays`. */
-  strays = 0;
+  strays?: number;
   readonly #nameIds = new Map<string, number>();
   readonly #keyIds = new Map<unknown, number>();
   readonly #slots: ProcessSlots;
@@ -115,7 +115,7 @@ export class TableBuilder {
       this.#isOfRun ||= isRunnerNote(op, 'phase');
       return;
     }
-    if (op.isStray === true) this.strays++;
+    if (op.isStray === true) this.strays = (this.strays ?? 0) + 1;
     op.ignored?.forEach((name) => this.ignore(name));
     if (type === 'fail' || type === 'info') {
       const idOf = (text: string | undefined): number => (text === undefined ? -1 : this.values.id(text));
@@ -246,7 +246,7 @@ export class TableBuilder {
       keys,
       clients,
       passedOver: this.#named.passedOver,
-      strays: this.strays,
+      strays: this.strays ?? 0,
       isOfRun: this.#isOfRun,
       ignoredFields: [...this.#ignoredFields],
       sets: this.#sets,
