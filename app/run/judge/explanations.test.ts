@@ -150,12 +150,12 @@ it('a failed write that was read comes with its error', async () => {
 });
 
 describe('eventual consistency', () => {
-  const own = { workload: 'counter', plugins: ['store.mjs'] };
+  const usersCounter = { workload: 'counter', plugins: ['store.mjs'] };
   const LAGS = { 11: 'n1 add 2 k', 12: 'n2 read 0 k' };
   const ending = (first: number, second: number) => ({ 61: `n1 read ${first} k`, 62: `n2 read ${second} k` });
 
   it('is offered if the history keeps it', async () => {
-    expect((await judged({ ...LAGS, ...ending(2, 2) }, own)).advice).toContain('--promise eventual');
+    expect((await judged({ ...LAGS, ...ending(2, 2) }, usersCounter)).advice).toContain('--promise eventual');
   });
 
   it.each([
@@ -163,7 +163,7 @@ describe('eventual consistency', () => {
     ['a lost write', ending(0, 0)],
     ['nodes that never agree', ending(2, 0)],
   ])('is not offered for %s', async (_, final) => {
-    const { verdict, advice } = await judged({ ...LAGS, ...final }, own);
+    const { verdict, advice } = await judged({ ...LAGS, ...final }, usersCounter);
     expect(verdict).toBe('invalid');
     expect(advice).toMatch(/^It is not known whether this needs a fault/);
   });

@@ -164,8 +164,8 @@ describe('the kinds that need the layer', () => {
     const nemesis = ['power/zero-tail'];
     for (const cluster of ['sim', 'docker'])
       expect(planOf({ cluster, nemesis }).paces?.['power']?.kinds).toEqual(['zero-tail']);
-    const own = adapter({ powerLoss: () => 'lost nothing' });
-    expect(() => planOf({ ...own, nemesis })).toThrow('does not say which of its files are logs');
+    const withPowerLoss = adapter({ powerLoss: () => 'lost nothing' });
+    expect(() => planOf({ ...withPowerLoss, nemesis })).toThrow('does not say which of its files are logs');
   });
 
   it('share the rounds with cuts of all nodes if only power is named', () => {
