@@ -107,7 +107,9 @@ export class SessionList {
     const sessions = [...this.#sessions.values()];
     const at = new Float64Array(this.#process.length);
     for (const session of sessions) session.forEach((transaction, i) => (at[transaction] = i / session.length));
-    return sessions.flat().sort((a, b) => (at[a] as number) - (at[b] as number));
+    const all: number[] = [];
+    for (const session of sessions) for (const transaction of session) all.push(transaction);
+    return all.sort((a, b) => (at[a] as number) - (at[b] as number));
   }
 
   /** The invocation, with this index, and the completion of a transaction. */
