@@ -7,6 +7,7 @@ import { safetyCheckers, takesPartialHistories } from '../judge/interim.js';
 import { lagCheckers } from '../judge/lag-advice.js';
 import { termCheckers } from '../judge/term-findings.js';
 import { partsOf } from '../plan/target.js';
+import { isBuiltInWorkload } from '../../registry/built-ins.js';
 import { promisedCheckers } from '../../registry/promised.js';
 import type { InterimViolation, RunParts, SuspectedLag } from '../record/provision.js';
 import { recordRun, type KeptRun, type RecordSinks, type RunOutcome } from '../record/record.js';
@@ -88,6 +89,7 @@ export function checkedParts(plan: StoredPlan): RunParts {
     ...parts,
     monitors: isMonitored ? checkers.flatMap((checker) => checker.monitor?.({}) ?? []) : [],
     ...(awaiting.length > 0 && { awaiting }),
+    hasBuiltInWorkload: isBuiltInWorkload(plan.workload),
     mayAudit: parts.workload.audits === true && safety.every(takesPartialHistories),
     needsAudits: safety.some(({ needsFinal }) => needsFinal === true),
   };

@@ -4,7 +4,6 @@ import { UNREAD, type UnreadNote } from '../../../src/history/notes.js';
 import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
 import type { Call } from '../../../src/plugin/client.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { isBuiltInWorkload } from '../../registry/built-ins.js';
 import { isInUse } from '../../store/deployed.js';
 import { catchUp, type Patience } from './catch-up.js';
 import { FinalProgress, type FinalLimits } from './final-progress.js';
@@ -65,10 +64,10 @@ function limitsOf({ plan, hasProof, recoveryMs }: Recording): FinalLimits {
   };
 }
 
-function noteUnread({ plan, recorder }: Recording, progress: FinalProgress, keys: readonly Key[]): void {
+function noteUnread({ parts, recorder }: Recording, progress: FinalProgress, keys: readonly Key[]): void {
   const { unread } = progress;
   // A plug-in may repeat a few operations until the time is over. A built-in workload repeats only to wait for a node.
-  const isEndless = progress.isRepeating && !isBuiltInWorkload(plan.workload);
+  const isEndless = progress.isRepeating && parts.hasBuiltInWorkload !== true;
   if (unread.length === 0 || isEndless) return;
   const note: UnreadNote = { count: unread.length, total: keys.length, example: String(unread[0]) };
   recorder.note('runner', UNREAD, note);
