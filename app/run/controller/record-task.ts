@@ -89,7 +89,7 @@ export function checkedParts(plan: StoredPlan): RunParts {
     ...parts,
     monitors: isMonitored ? checkers.flatMap((checker) => checker.monitor?.({}) ?? []) : [],
     ...(awaiting.length > 0 && { awaiting }),
-    hasBuiltInWorkload: isBuiltInWorkload(plan.workload),
+    hasPluginWorkload: !isBuiltInWorkload(plan.workload),
     mayAudit: parts.workload.audits === true && safety.every(takesPartialHistories),
     needsAudits: safety.some(({ needsFinal }) => needsFinal === true),
   };

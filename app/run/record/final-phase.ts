@@ -67,7 +67,7 @@ function limitsOf({ plan, hasProof, recoveryMs }: Recording): FinalLimits {
 function noteUnread({ parts, recorder }: Recording, progress: FinalProgress, keys: readonly Key[]): void {
   const { unread } = progress;
   // A plug-in may repeat a few operations until the time is over. A built-in workload repeats only to wait for a node.
-  const isEndless = progress.isRepeating && parts.hasBuiltInWorkload !== true;
+  const isEndless = progress.isRepeating && parts.hasPluginWorkload === true;
   if (unread.length === 0 || isEndless) return;
   const note: UnreadNote = { count: unread.length, total: keys.length, example: String(unread[0]) };
   recorder.note('runner', UNREAD, note);

@@ -40,7 +40,7 @@ export interface RunParts {
   readonly suspectedLag?: SuspectedLag;
   /** Checks the history during the load: see `InterimCheck`. */
   readonly interim?: InterimJudge;
-  readonly hasBuiltInWorkload?: boolean;
+  readonly hasPluginWorkload?: boolean;
   /** Whether the workload and its checkers allow audits, and whether some violations show only in one. */
   readonly mayAudit?: boolean;
   readonly needsAudits?: boolean;
