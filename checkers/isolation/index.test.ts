@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { History, type Op } from '../../src/index.js';
 import { checkerOf } from '../index.js';
-import { checkIsolation, checkLinearizable, ISOLATION_LEVELS, listAppendModel } from '../library.js';
+import { checkIsolation, checkLinearizable, listAppendModel } from '../library.js';
 import { promisesOf } from '../model-table.js';
 import { CONTEXT, script } from '../testing/script.js';
-import type { IsolationLevel } from './levels.js';
+import { ISOLATION_LEVELS, type IsolationLevel } from './levels.js';
 import { storeHistory } from './testing/store.js';
 
 const checker = (level: IsolationLevel, model = 'list-append') =>
