@@ -213,7 +213,8 @@ export function somePorcupineOperations(random: Random): Item[] {
 export function textOf(records: readonly Item[], syntax: Syntax, isCompact: boolean): string {
   const present = records.map(withoutUndefined);
   if (syntax === 'json') return isCompact ? jsonOf(present) : `[\n  ${present.map(indented).join(',\n  ')}\n]\n`;
-  const lineOf = { ndjson: isCompact ? jsonOf : spaced, edn: isCompact ? ednMap : tagged }[syntax];
+  const writers = isCompact ? { ndjson: jsonOf, edn: ednMap } : { ndjson: spaced, edn: tagged };
+  const lineOf = writers[syntax];
   return present.map((record) => `${lineOf(record)}${isCompact ? '\n' : '\r\n'}`).join('');
 }
 
