@@ -118,7 +118,7 @@ describe('the bank checker', () => {
     expect(await check(lines, options)).toMatchObject({ valid: false, anomalies: [{ kind, brief }] });
   });
 
-  it('blames no pair of halves if so many transfers came between the reads that one always fits', async () => {
+  it('blames no pair of half transfers among many, where some pair fits by chance', async () => {
     const roundTrip = [transfer(0, 0, 1, 3), '0 ok', transfer(0, 1, 0, 2), '0 ok'];
     const lines = [...Array.from({ length: 10 }, () => roundTrip).flat(), ...read([0, 19, 10])];
     expect((await check(lines)).anomalies).toMatchObject([{ brief: 'The accounts added up to 29 instead of 30.' }]);

@@ -44,7 +44,7 @@ const ALIASES: ReadonlyMap<string, IsolationLevel> = new Map([
   ['strict', STRICT],
   ['pl-ss', STRICT],
   ['conflict-serializable', 'serializable'],
-  // A history shows only what reads returned, so these cannot be told from their conflict-based twins.
+  // A history shows only what reads returned, so each of these levels is checked as its conflict-based variant.
   ['view-serializable', 'serializable'],
   ['1sr', 'serializable'],
   ['session-serializable', 'strong-session-serializable'],

@@ -34,7 +34,7 @@ export interface LostElement {
   readonly mayBeLate?: boolean;
 }
 
-/** Whether a read began so long after a write was acknowledged that lag is no excuse for missing it. */
+/** Whether a read began at least `OVERDUE_NS` after a write was acknowledged. */
 export function isLongAfter(read: Operation, { invoke, completion = invoke }: Operation): boolean {
   return read.invoke.time - completion.time >= OVERDUE_NS;
 }

@@ -172,7 +172,7 @@ export abstract class RecordScanner<Meaning> {
     }
   }
 
-  /** Passes over a value that nobody needs. A number is often a time or a duration. */
+  /** Skips the value of an ignored field. A number is often a time or a duration. */
   #ignore(head: number): number {
     const { tokens } = this;
     const { at } = tokens;

@@ -161,7 +161,7 @@ export class Tokens {
     return this.peek() === LIST ? this.parsed(this.#items) : this.scalar();
   }
 
-  /** Passes over a value that nobody needs. Returns 0, or NaN if it is malformed. */
+  /** Skips a value without decoding it. Returns 0, or NaN if it is malformed. */
   ignore(): number {
     const { at } = this;
     const end = this.bytes[at] === QUOTE ? this.#endOfPlainString(at + 1) : NONE;

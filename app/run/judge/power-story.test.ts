@@ -305,7 +305,7 @@ describe('a loss in a program that does sync', () => {
     ['the log is binary', { files: [wal()] }, OPEN],
     ['the times are too vague', { files: [file('wal', 290)], errorMs: 20 }, OPEN],
     ['the value was written after the sync', { files: [wal(103)] }, /number 103, so they probably .*\nSync each/],
-  ])('is told as far as the run shows it if %s', async (_, record, expected) => {
+  ])('gets only the cause that the run shows if %s', async (_, record, expected) => {
     expect(await story(cut(3.4, record))).toMatch(expected);
   });
 
