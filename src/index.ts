@@ -29,6 +29,8 @@ export * from './control/disk.js';
 export * from './control/write-cache.js';
 export * from './history/power.js';
 export * from './control/file-system.js';
+export type { Tier } from './control/tiers.js';
+export type { Scope } from './history/scope.js';
 export * from './control/host-report.js';
 export * from './control/machine.js';
 export * from './control/links.js';

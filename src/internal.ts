@@ -1,6 +1,7 @@
 /** Tools that the built-in plug-ins share with the application. The package does not export them. */
 export * from './control/needs-client.js';
 export * from './control/separate-servers.js';
+export { isReplicated } from './control/tiers.js';
 export * from './control/wrong-guess.js';
 export { holdsData, isJournal } from './history/data-files.js';
 export { withKey, withThread } from './generator/ask.js';
@@ -13,11 +14,13 @@ export * from './history/notes.js';
 export { orderOf } from './history/order-of.js';
 export { RACE_KINDS, raceIn, STEERED, type RaceRecord, type RaceScene } from './history/race.js';
 export { isRace, scenesOf, type FaultScene } from './history/race-scenes.js';
+export { scopeIn } from './history/scope.js';
 export * from './history/step-words.js';
 export * from './log-tail.js';
 export { noteForwarder } from './control/forwarders.js';
 export * from './plugin/bank.js';
 export { Failed } from './plugin/client-errors.js';
+export { nodesInScope, viewOf, within } from './plugin/scoped-run.js';
 export { EVENTUAL } from './plugin/workload.js';
 export * from './text.js';
 export { MEBIBYTE, readTextFile } from './text-file.js';

@@ -2,6 +2,15 @@ import { z } from 'zod';
 
 const names = z.array(z.string()).readonly();
 
+const instanceSchema = z.object({
+  service: z.string(),
+  label: z.string(),
+  hasClients: z.boolean(),
+  tier: z.string().exactOptional(),
+  isStateless: z.literal(true).exactOptional(),
+  tmpfs: names.exactOptional(),
+});
+
 /** What faultline found out about the system of --compose, --attach or --at. It contains no password. */
 export const deployedSchema = z.object({
   /** The project, or else the database or the client file. */
@@ -21,9 +30,7 @@ export const deployedSchema = z.object({
     internet: z.boolean().exactOptional(),
   }),
   /** What n1, n2 and so on stand for. */
-  instances: z
-    .array(z.object({ service: z.string(), label: z.string(), hasClients: z.boolean(), tmpfs: names.exactOptional() }))
-    .readonly(),
+  instances: z.array(instanceSchema).readonly(),
   /** The services that use the nodes and are not started, such as the application of a database. */
   unstartedUsers: names.exactOptional(),
   /** The time that the health checks allow for a start, in milliseconds. */

@@ -4,6 +4,7 @@ import { checkResultSchema } from '../../src/plugin/check-result.js';
 import { deployedSchema } from './deployed.js';
 import { playedRoundsSchema, roundSchema } from './rounds.js';
 import { sourcesSchema } from './sources.js';
+import { tierSchema } from './tiers.js';
 import { timingSchema } from './timing.js';
 
 /**
@@ -68,6 +69,8 @@ export const planSchema = z.object({
   /** Why the rounds cannot steer elections, followed by what would help. */
   racesNote: z.string().exactOptional(),
   deployed: deployedSchema.exactOptional(),
+  /** The tiers that an adapter declares. Ask `tiersOf`, which also knows those of a deployment. */
+  tiers: z.array(tierSchema).readonly().exactOptional(),
   /** The deployment did not start, so nothing was planned: the nodes, workload and times are placeholders. */
   unstarted: z.boolean().exactOptional(),
   systemOptions: z.record(z.string(), z.unknown()),

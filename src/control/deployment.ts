@@ -100,6 +100,10 @@ export interface Instance {
   /** A unique name for reports, such as `etcd2`, `replica-1` or `db1:5432`. */
   readonly label: string;
   readonly hasClients: boolean;
+  /** The name of its tier. Without one, the instances with clients form a tier, and so do the others. */
+  readonly tier?: string;
+  /** Set if it keeps nothing that must outlast a restart, as with a gateway. */
+  readonly isStateless?: true;
   /** Its tmpfs mounts, if it is not known whether they hold data. */
   readonly tmpfs?: readonly string[];
 }

@@ -20,6 +20,8 @@ export interface CoreNote {
 export interface LeaderNote {
   readonly node: string;
   readonly term: string;
+  /** The group that it leads, if the system has groups. */
+  readonly group?: string;
   /** Set if the system reports no term, so that `term` is only the monitor's own count of leaders. */
   readonly counted?: true;
   /** Since when it has claimed to lead, in nanoseconds, if another node counted as the leader until now. */
@@ -40,6 +42,12 @@ export interface ClaimNote {
   /** Without one, how often the run had restarted the node. Absent if it did so while the answer was on its way. */
   readonly restarts?: number;
 }
+
+/** The members of each group, by name. The monitor notes them whenever it learns of a further one. */
+export type GroupsNote = Readonly<Record<string, readonly string[]>>;
+
+/** The pairs of tiers between which traffic has passed so far. The runner notes them whenever there are more. */
+export type TalksNote = readonly (readonly [string, string])[];
 
 /** How far each node's wall clock is ahead of the controller's, in milliseconds. Silent nodes are omitted. */
 export type ClocksNote = Readonly<Record<string, number>>;
@@ -138,6 +146,16 @@ export function leadingNote(op: Op): LeadingNote | undefined {
   return leader && { ...leader, leads: fieldsOf(op.value)['leads'] === true };
 }
 
+export function groupsNote(op: Op): GroupsNote | undefined {
+  if (!isMonitorNote(op, 'groups') || !isRecord(op.value)) return undefined;
+  return Object.values(op.value).every(Array.isArray) ? (op.value as GroupsNote) : undefined;
+}
+
+export function talksNote(op: Op): TalksNote | undefined {
+  if (!isRunnerNote(op, 'talks') || !Array.isArray(op.value)) return undefined;
+  return op.value.every(Array.isArray) ? (op.value as unknown as TalksNote) : undefined;
+}
+
 export function claimNote(op: Op): ClaimNote | undefined {
   if (!isMonitorNote(op, 'claim')) return undefined;
   const { node, term } = fieldsOf(op.value);
@@ -169,11 +187,12 @@ export function unreadNote(op: Op): UnreadNote | undefined {
 }
 
 function leaderIn(value: unknown): LeaderNote | undefined {
-  const { node, term, counted, since } = fieldsOf(value);
+  const { node, term, group, counted, since } = fieldsOf(value);
   if (typeof node !== 'string' || (typeof term !== 'string' && typeof term !== 'number')) return undefined;
   return {
     node,
     term: String(term),
+    ...(typeof group === 'string' && { group }),
     ...(counted === true && { counted }),
     ...(typeof since === 'number' && { since }),
   };

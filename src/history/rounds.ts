@@ -1,4 +1,5 @@
 /* The notes of the process `runner` about rounds of faults. The faults of a round start between its two notes. */
+import type { Scope } from './scope.js';
 
 /** The value of a `round` note. */
 export interface RoundStart {
@@ -7,6 +8,8 @@ export interface RoundStart {
   readonly sequence: string;
   /** Null if no leader is known. */
   readonly leader: string | null;
+  /** The tier or group in which the round plays, and whose leader `leader` is. */
+  readonly scope?: Scope;
 }
 
 /** One wait for a leader to be replaced. */

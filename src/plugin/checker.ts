@@ -1,3 +1,4 @@
+import type { Tier } from '../control/tiers.js';
 import type { Key, Op, Verdict } from '../history/op.js';
 import type { TraitsByNemesis } from '../history/harm.js';
 import type { History } from '../history/history.js';
@@ -148,6 +149,8 @@ export interface CheckContext {
   readonly memoryLimitBytes: number;
   /** The names of the nodes. Empty for a history without a plan. */
   readonly nodes: readonly string[];
+  /** The tiers of the system, if it has several. */
+  readonly tiers?: readonly Tier[] | undefined;
   /** The names of the requested nemeses. */
   readonly nemeses: readonly string[];
   /** Those of `nemeses` that nobody asked for by name, and that the rounds of one run need not reach. */

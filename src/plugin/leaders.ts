@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
-import type { NodeStatus, System, Run } from './system.js';
+import { isRecord } from '../history/is-record.js';
+import type { GroupStatus, NodeStatus, System, Run } from './system.js';
 import { heeding } from '../time/within.js';
 
 /** The roles that identify a leader. */
@@ -7,20 +8,34 @@ const LEADING = /^(leader|leading|primary|master)$/i;
 /** The roles of a node that does not lead, even if it still names itself as the last leader it knew. */
 const NOT_LEADING = /follow|candidate|learner|replica|secondary|standby|observer|no member/i;
 
-/** The result of an adapter's `status`. As in a server's JSON, fields may be null and the term may be a number. */
-export type RawStatus = { readonly [K in Exclude<keyof NodeStatus, 'term'>]?: NodeStatus[K] | null } & {
+/** As in a server's JSON, fields may be null and the term may be a number. */
+type Raw<Status> = { readonly [K in Exclude<keyof Status, 'term' | 'groups'>]?: Status[K] | null } & {
   readonly term?: string | number | bigint | null;
+};
+
+/** The result of an adapter's `status`. */
+export type RawStatus = Raw<NodeStatus> & {
+  readonly groups?: Readonly<Record<string, Raw<GroupStatus> | null | undefined>> | null;
 };
 
 /** Normalizes a node's status. A node with a leader's role does not have to name itself in `leader`. */
 export function statusOf(node: string, raw: RawStatus | null | undefined): NodeStatus | undefined {
   if (typeof raw !== 'object' || raw === null) return undefined;
-  const fields = Object.entries({ ...raw, leader: namedLeader(node, raw.leader) });
+  const fields = Object.entries({ ...raw, leader: namedLeader(node, raw.leader), groups: groupsOf(node, raw.groups) });
   const present = fields.filter(([, value]) => value !== null && value !== undefined);
   const known = Object.fromEntries(present) as Omit<NodeStatus, 'term'> & { readonly term?: string | number | bigint };
   const { leader = LEADING.test(known.role ?? '') ? node : undefined, term, ...rest } = known;
   const about = term === undefined ? {} : { term: String(term) };
   return leader === undefined ? { ...rest, ...about } : { ...rest, ...about, leader };
+}
+
+function groupsOf(node: string, groups: RawStatus['groups']): NodeStatus['groups'] {
+  if (!isRecord(groups)) return undefined;
+  const views = Object.entries(groups).flatMap(([name, raw]) => {
+    const view = statusOf(node, raw);
+    return view === undefined ? [] : [[name, view] as const];
+  });
+  return views.length === 0 ? undefined : Object.fromEntries(views);
 }
 
 /** Some servers report `leader: true` for themselves, and `false` or '' if they know of no leader. */

@@ -4,8 +4,10 @@ import type { Capability, ClusterCapability } from '../control/capability.js';
 import type { Cluster, Node } from '../control/cluster.js';
 import type { RunMatter, Simulation } from '../control/machine.js';
 import type { LinkMode } from '../control/namespaces.js';
+import type { Tier } from '../control/tiers.js';
 import type { ReadOnlyOperations } from '../history/changes.js';
 import type { TraitsByNemesis } from '../history/harm.js';
+import type { Scope } from '../history/scope.js';
 import type { Random } from '../random/random.js';
 import type { Clock } from '../time/clock.js';
 import type { Client, ClientContext } from './client.js';
@@ -72,7 +74,15 @@ export interface NodeStatus {
   readonly life?: string;
   /** Event counts since the node started, which never decrease. Their totals show what a run exercised. */
   readonly counters?: Readonly<Record<string, number>>;
+  /**
+   * The node's view of each group that it is in, by name. A group is a set of nodes that replicate the same data and
+   * elect a leader, such as a shard. Its members are the nodes that report it.
+   */
+  readonly groups?: Readonly<Record<string, GroupStatus>>;
 }
+
+/** A node's view of one group. The gauge `keys` or `commit` shows whether the group has received any data. */
+export type GroupStatus = Pick<NodeStatus, 'role' | 'leader' | 'term' | 'gauges'>;
 
 /** A system under test. Optional members enable additional features. */
 export interface System<Options = unknown> extends LogPatterns {
@@ -317,6 +327,10 @@ export interface Run<Options = unknown> {
   readonly clock: Clock;
   /** The run's nodes and the links between them. */
   readonly cluster: Cluster;
+  /** The tiers of the system, if it has several. Every node is in one. */
+  readonly tiers?: readonly Tier[];
+  /** Set in the run that a nemesis receives for a fault in one tier or group. */
+  readonly scope?: Scope;
   /** The system under test. */
   readonly system: System;
   /** The name of the workload. Use it, for example, to distinguish a counter's `add` from a set's. */

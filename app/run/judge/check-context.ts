@@ -2,6 +2,7 @@ import type { RoundEnd } from '../../../src/history/rounds.js';
 import type { CheckContext } from '../../../src/plugin/checker.js';
 import { askedKinds } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { tiersOf } from '../../store/tiers.js';
 import { livenessBoundOf } from '../../store/timing.js';
 
 /** What the checkers of a run are told about it. `round` is the latest that has ended. */
@@ -11,6 +12,7 @@ export function planContext(
 ): Omit<CheckContext, 'timeLimitMs' | 'memoryLimitBytes'> {
   return {
     nodes: Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`),
+    tiers: tiersOf(plan),
     nemeses: plan.nemeses,
     nemesisTraits: plan.nemesisTraits,
     kinds: askedKinds(plan),

@@ -16,6 +16,7 @@ import { defined } from '../../shared/defined.js';
 import { mentioningJobs } from '../../shared/jobs.js';
 import { FULL_DISK } from '../../store/deployed.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { tiersOf } from '../../store/tiers.js';
 
 /** The objects that the names in a plan refer to. */
 export interface RunParts {
@@ -171,6 +172,7 @@ export function buildRun(
     system,
     systemOptions,
     ...defined({ keys, rereads: plan.rereads, promise: plan.promise, paces, faultLengthMs, nemesisTraits }),
+    ...defined({ tiers: tiersOf(plan) }),
     random: Random.fromSeed(seed).fork('run'),
     workload: workload.name,
     readOnly: workload.readOnly,

@@ -1,0 +1,44 @@
+import { z } from 'zod';
+import type { Instance } from '../../src/control/deployment.js';
+import type { Tier } from '../../src/control/tiers.js';
+
+export const tierSchema = z.object({
+  name: z.string(),
+  nodes: z.array(z.string()).readonly(),
+  hasClients: z.boolean(),
+  keepsData: z.boolean(),
+}) satisfies z.ZodType<Tier>;
+
+interface Tiered {
+  readonly tiers?: readonly Tier[] | undefined;
+  readonly deployed?: { readonly instances: readonly Instance[] } | undefined;
+}
+
+/** Returns the tiers of a plan, or undefined if all its nodes do the same job. */
+export function tiersOf({ tiers, deployed }: Tiered): readonly Tier[] | undefined {
+  const all = tiers ?? tiersAmong(deployed?.instances ?? []);
+  return all.length > 1 ? all : undefined;
+}
+
+function tiersAmong(instances: readonly Instance[]): readonly Tier[] {
+  const tiers = new Map<string, Tier>();
+  instances.forEach((instance, i) => {
+    const name = instance.tier ?? nameOfPeers(instance, instances);
+    const known = tiers.get(name);
+    tiers.set(name, {
+      name,
+      nodes: [...(known?.nodes ?? []), `n${i + 1}`],
+      hasClients: known?.hasClients === true || instance.hasClients,
+      keepsData: known?.keepsData === true || instance.isStateless !== true,
+    });
+  });
+  return [...tiers.values()];
+}
+
+/** Names a tier after its first service, without a number at the end. */
+function nameOfPeers(instance: Instance, instances: readonly Instance[]): string {
+  const stemOf = (hasClients: boolean): string | undefined =>
+    instances.find((other) => other.hasClients === hasClients)?.service.replace(/(?<=\D)[-_]?\d+$/, '');
+  const name = stemOf(instance.hasClients) ?? instance.service;
+  return !instance.hasClients && name === stemOf(true) ? `${name}-without-clients` : name;
+}

@@ -1,0 +1,40 @@
+import type { Node } from '../control/cluster.js';
+import type { Scope } from '../history/scope.js';
+import { leadersByStatus } from './leaders.js';
+import type { NodeStatus, Run, System } from './system.js';
+
+/**
+ * Returns a run as a fault in a scope sees it: only the nodes of the scope can be targets or leaders. In a group,
+ * `status` returns a node's view of that group. Code that knows one leader therefore works for each group.
+ */
+export function within(run: Run, scope: Scope | undefined): Run {
+  if (scope === undefined) return run;
+  const parts = scope.sort === 'group' ? groupParts(run, scope) : tierParts(run, scope);
+  return { ...run, scope, system: { ...run.system, ...parts } };
+}
+
+/** The nodes from which a fault may take its targets. */
+export function nodesInScope({ cluster, scope }: Run): readonly Node[] {
+  return scope === undefined ? cluster.nodes : cluster.nodes.filter(({ name }) => scope.nodes.includes(name));
+}
+
+function groupParts(whole: Run, { name, nodes }: Scope): Partial<System> {
+  const status: NonNullable<System['status']> = async (node, _, signal) => {
+    if (!nodes.includes(node.name)) return undefined;
+    return viewOf(name, await whole.system.status?.(node, whole, signal));
+  };
+  return { status, primaries: (_, signal) => leadersByStatus(status, whole, signal) };
+}
+
+function tierParts(whole: Run, { nodes }: Scope): Partial<System> {
+  const primaries = whole.system.primaries?.bind(whole.system);
+  if (primaries === undefined) return {};
+  return { primaries: async (_, signal) => (await primaries(whole, signal)).filter((node) => nodes.includes(node)) };
+}
+
+/** Returns a node's status with the role, leader, term and gauges of one of its groups in place of its own. */
+export function viewOf(group: string, status: NodeStatus | undefined): NodeStatus | undefined {
+  if (status?.groups === undefined || !Object.hasOwn(status.groups, group)) return undefined;
+  const { role: _role, leader: _leader, term: _term, gauges: _gauges, groups, ...ofNode } = status;
+  return { ...ofNode, ...groups[group] };
+}
