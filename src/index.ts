@@ -29,7 +29,7 @@ export * from './control/disk.js';
 export * from './control/write-cache.js';
 export * from './history/power.js';
 export * from './control/file-system.js';
-export type { Tier } from './control/tiers.js';
+export type { Tier, TierDraft } from './control/tiers.js';
 export type { Scope } from './history/scope.js';
 export * from './control/host-report.js';
 export * from './control/machine.js';

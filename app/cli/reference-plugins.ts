@@ -26,6 +26,9 @@ export const SYSTEM_FIELDS: Readonly<Record<keyof SystemDraft, string>> = {
     'the allowed values, of which the first is the default. Set an option with ' +
     '`-o fsync=false`, and read it from `run.systemOptions`.',
   nodes: 'The number of nodes. Defaults to 5, and to 3 for `faultline doctor`.',
+  tier:
+    "`(node, nodes, options)` returns the name of a node's tier, if the nodes have different jobs. For a tier " +
+    'without clients or data, return `{ name, hasClients: false }` or `{ name, keepsData: false }`.',
   ports:
     "The ports that a node listens on. For names, as in the default `['client']`, faultline chooses the numbers. " +
     "Fixed numbers, as in `{ client: 5432 }`, imply `needs: ['addresses']`.",

@@ -1,4 +1,5 @@
 import type { Cluster } from '../../src/control/cluster.js';
+import { getsClients } from '../../src/control/tiers.js';
 import { FaultlineError } from '../../src/errors.js';
 import { clients, timeLimit, type Generator } from '../../src/generator/index.js';
 import { canonical } from '../../src/history/canonical.js';
@@ -106,6 +107,7 @@ export class DoctorTrial {
     const { valid, summary, outcomes } = await judge(this.#checkers(level), History.from(this.#ops), {
       ...LIMITS,
       nodes: this.nodes.map(({ name }) => name),
+      withoutData: this.nodes.filter((node) => !getsClients(node)).map(({ name }) => name),
       nemeses: [],
       livenessBoundMs: recoveryLimitMs(this.run.system),
       concurrency: this.run.concurrency,

@@ -16,6 +16,7 @@ import { nodesText } from '../store/deployed.js';
 import { faultNames } from '../store/fault-names.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
+import { clientNodesOf } from '../store/tiers.js';
 import { isOpenEnded } from '../store/timing.js';
 import { contendedLoad } from './plan/portfolio.js';
 import type { JudgedRun } from './report-pages.js';
@@ -77,6 +78,7 @@ export function headerText(plan: StoredPlan, folder: RunFolder, runId: string): 
   return [
     `seed ${plan.seed}: ${plan.workload} on ${where}, faults: ${faults}${bugsText(plan)}`,
     ...linksLines(plan),
+    ...(plan.tiersNote === undefined ? [] : [`tiers: none, because ${plan.tiersNote}`]),
     ...deploymentLines(plan, runId),
     ...(plan.schedule === undefined || plan.script !== undefined ? [] : [`schedule: ${plan.schedule.join(', ')}`]),
     ...fewerClientsLines(plan),
@@ -89,11 +91,10 @@ export function headerText(plan: StoredPlan, folder: RunFolder, runId: string): 
 
 /** Rounds need built-in faults, and have more clients. A user who swaps in a nemesis would not expect the change. */
 function fewerClientsLines(plan: StoredPlan): readonly string[] {
-  const { nemeses, rounds, schedule, world, nodes, deployed, concurrency } = plan;
+  const { nemeses, rounds, schedule, world, nodes, concurrency } = plan;
   const mayHaveLostRounds = rounds === undefined && schedule === undefined && world === undefined && nodes > 1;
   if (!mayHaveLostRounds || nemeses.length === 0 || nemeses.some(isBuiltInNemesis)) return [];
-  const served = deployed?.instances.filter(({ hasClients }) => hasClients).length ?? nodes;
-  const inRounds = contendedLoad(plan, served, false).concurrency;
+  const inRounds = contendedLoad(plan, clientNodesOf(plan).length, false).concurrency;
   if (inRounds === concurrency) return [];
   return [
     `schedule: independent, because rounds need built-in faults. It has ${plural(concurrency, 'client')}; ` +

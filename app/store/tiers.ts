@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Instance } from '../../src/control/deployment.js';
-import type { Tier } from '../../src/control/tiers.js';
+import { getsClients, tierOf, type Tier } from '../../src/control/tiers.js';
 
 export const tierSchema = z.object({
   name: z.string(),
@@ -18,6 +18,12 @@ interface Tiered {
 export function tiersOf({ tiers, deployed }: Tiered): readonly Tier[] | undefined {
   const all = tiers ?? tiersAmong(deployed?.instances ?? []);
   return all.length > 1 ? all : undefined;
+}
+
+/** Returns the names of a plan's nodes that clients connect to, in order. `clientNodes` does so for a cluster. */
+export function clientNodesOf({ nodes, tiers, deployed }: Tiered & { readonly nodes: number }): readonly string[] {
+  const names = Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
+  return names.filter((name, i) => getsClients({ instance: deployed?.instances[i], tier: tierOf(name, tiers) }));
 }
 
 function tiersAmong(instances: readonly Instance[]): readonly Tier[] {

@@ -4,6 +4,7 @@ import type { Disk } from './disk.js';
 import type { Detour, Net } from './links.js';
 import type { Exchange } from './machine.js';
 import type { LiveInstance } from './deployment.js';
+import { getsClients, type Tier } from './tiers.js';
 
 /** A TCP address. */
 export interface Endpoint {
@@ -67,6 +68,8 @@ export interface Node {
   readonly index: number;
   /** The container or address that the node stands for, with `--compose`, `--attach` and `--at`. */
   readonly instance?: LiveInstance;
+  /** The node's tier, if the system has several. The run sets it, so a provider does not have to. */
+  readonly tier?: Tier;
   /** The folder for the system's data, as a path on the node. */
   readonly dataDir: string;
   /** The folder for logs, as a path on the node. */
@@ -163,9 +166,9 @@ export function announcedBy(node: Node, port: string, nodes: readonly Node[]): E
   return node.announced?.(port) ?? (nodes.find((other) => other !== node) ?? node).peer(node.name, port);
 }
 
-/** Returns the nodes that clients connect to. A deployment may have others, such as sentinels, that only get faults. */
+/** Returns the nodes that clients connect to. A system may have others, such as sentinels, that only get faults. */
 export function clientNodes({ nodes }: Pick<Cluster, 'nodes'>): readonly Node[] {
-  return nodes.filter(({ instance }) => instance?.hasClients !== false);
+  return nodes.filter(getsClients);
 }
 
 /** Returns the service or address that a node stands for, or else its name. */

@@ -9,7 +9,27 @@ export interface Tier {
   readonly keepsData: boolean;
 }
 
+/** What an adapter's `tier` may return in place of a name. Both settings default to true. */
+export interface TierDraft {
+  readonly name: string;
+  readonly hasClients?: boolean | undefined;
+  readonly keepsData?: boolean | undefined;
+}
+
 /** Whether the nodes of a tier stand in for each other, so that it needs a quorum and may fail over. */
 export function isReplicated({ nodes, keepsData }: Tier): boolean {
   return keepsData && nodes.length > 1;
+}
+
+/** Whether clients connect to a node. A deployment decides that for each instance, and an adapter for each tier. */
+export function getsClients(node: {
+  readonly instance?: Pick<Tier, 'hasClients'> | undefined;
+  readonly tier?: Tier | undefined;
+}): boolean {
+  return (node.instance ?? node.tier)?.hasClients !== false;
+}
+
+/** Returns the tier of the node with this name, if the system has tiers. */
+export function tierOf(node: string, tiers: readonly Tier[] | undefined): Tier | undefined {
+  return tiers?.find(({ nodes }) => nodes.includes(node));
 }

@@ -1,7 +1,7 @@
 import type { ClientAdapter, Run } from './system.js';
 import type { Client } from './client.js';
 import type { CommandLine } from './define-system.js';
-import type { Node } from '../control/cluster.js';
+import { clientNodes, type Node } from '../control/cluster.js';
 import { EXIT, FaultlineError, messageOf } from '../errors.js';
 import { NS_PER_MS } from '../time/clock.js';
 import { ClientProgram } from './client-program.js';
@@ -78,9 +78,8 @@ export class ClientPrograms {
   async begin(signal: AbortSignal): Promise<void> {
     const { clock, concurrency, cluster } = this.#run;
     const deadline = clock.within(START_MS, signal);
-    const nodes = Array.from({ length: concurrency }, (_, i) => cluster.nodes[i % cluster.nodes.length]).filter(
-      (node) => node !== undefined,
-    );
+    const served = clientNodes(cluster);
+    const nodes = Array.from({ length: concurrency }, (_, i) => served[i % served.length] ?? []).flat();
     const starts = await Promise.allSettled(nodes.map((node) => this.#openAhead(node, deadline)));
     signal.throwIfAborted();
     const failures = starts.flatMap((start) => (start.status === 'rejected' ? [start.reason as unknown] : []));

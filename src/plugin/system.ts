@@ -4,7 +4,7 @@ import type { Capability, ClusterCapability } from '../control/capability.js';
 import type { Cluster, Node } from '../control/cluster.js';
 import type { RunMatter, Simulation } from '../control/machine.js';
 import type { LinkMode } from '../control/namespaces.js';
-import type { Tier } from '../control/tiers.js';
+import type { Tier, TierDraft } from '../control/tiers.js';
 import type { ReadOnlyOperations } from '../history/changes.js';
 import type { TraitsByNemesis } from '../history/harm.js';
 import type { Scope } from '../history/scope.js';
@@ -137,6 +137,12 @@ export interface System<Options = unknown> extends LogPatterns {
   quorum?(options: unknown, nodes: number): number;
   /** The default number of nodes, such as 1 for a standalone database. Defaults to 5. */
   readonly nodes?: number;
+  /**
+   * Returns the name of a node's tier, such as `gateway`, if the nodes have different jobs. For a tier that gets no
+   * clients or keeps no data, return `{ name, hasClients: false }` or `{ name, keepsData: false }`. It is called while
+   * planning, with the number of nodes and the parsed options.
+   */
+  tier?(node: Pick<Node, 'name' | 'index'>, nodes: number, options: Options): string | TierDraft;
   /**
    * The time after the last fault within which every client must succeed again, in milliseconds. A run can override it.
    * Defaults to 15 seconds, which is enough for elections that take a second or two.

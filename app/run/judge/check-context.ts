@@ -2,7 +2,7 @@ import type { RoundEnd } from '../../../src/history/rounds.js';
 import type { CheckContext } from '../../../src/plugin/checker.js';
 import { askedKinds } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { tiersOf } from '../../store/tiers.js';
+import { clientNodesOf, tiersOf } from '../../store/tiers.js';
 import { livenessBoundOf } from '../../store/timing.js';
 
 /** What the checkers of a run are told about it. `round` is the latest that has ended. */
@@ -10,15 +10,17 @@ export function planContext(
   plan: StoredPlan,
   round: RoundEnd | undefined,
 ): Omit<CheckContext, 'timeLimitMs' | 'memoryLimitBytes'> {
+  const nodes = Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`);
+  const served = clientNodesOf(plan);
   return {
-    nodes: Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`),
+    nodes,
     tiers: tiersOf(plan),
     nemeses: plan.nemeses,
     nemesisTraits: plan.nemesisTraits,
     kinds: askedKinds(plan),
     timing: plan.timing,
     hasFixedLoad: plan.script?.load !== undefined,
-    withoutData: plan.deployed?.instances.flatMap(({ hasClients }, i) => (hasClients ? [] : `n${i + 1}`)) ?? [],
+    withoutData: nodes.filter((node) => !served.includes(node)),
     livenessBoundMs: livenessBoundOf(plan, round),
     concurrency: plan.concurrency,
   };

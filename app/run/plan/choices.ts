@@ -48,9 +48,11 @@ export function makeChoices(options: TargetOptions, number: number, host: HostRe
   const workloadName = cycle[number % cycle.length] ?? '';
   const promise = configuration.promiseFor(workloadName);
 
+  const { tiers } = configuration.declaredTiers;
   const run = {
     cluster: provider.name,
-    nodes: settledNodes(options, provider, system),
+    nodes: tiers === undefined ? settledNodes(options, provider, system) : nodes,
+    tiers,
     links: links.links,
     promise,
     survivesPower: configuration.survivesPower,

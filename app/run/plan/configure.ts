@@ -11,6 +11,7 @@ import { askedPromise, judgedPromise } from '../../registry/promised.js';
 import { pluginFlags } from '../../shared/plugin-files.js';
 import { guess, lookUp } from '../../shared/suggest.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { declaredTiers, type DeclaredTiers } from './declared-tiers.js';
 
 /** A system's options, and what follows from them. */
 export interface Configuration {
@@ -19,6 +20,7 @@ export interface Configuration {
   /** The same with the list of bugs, as the system gets them. */
   readonly systemOptions: Record<string, unknown>;
   readonly survivesPower: StoredPlan['survivesPower'];
+  readonly declaredTiers: DeclaredTiers;
   /** Returns the promise by which a workload is judged, or undefined for its own guarantee. */
   readonly promiseFor: (workload: string) => string | undefined;
   readonly adviceFor: (workload: string) => StoredPlan['advice'];
@@ -38,6 +40,7 @@ export function configure(system: System, options: TargetOptions): Configuration
     option,
     systemOptions,
     survivesPower: powerAnswer(system, parsed.data, nodes),
+    declaredTiers: declaredTiers(system, nodes, parsed.data),
     promiseFor: (workload) =>
       judgedPromise(askedPromise(options.promise, workload) ?? promiseOf(system, parsed.data, workload, nodes)),
     adviceFor: (workload) => system.advice?.(parsed.data, workload, nodes),

@@ -53,6 +53,7 @@ export interface RunFacts {
   readonly cluster: string;
   /** Undefined while the number is open, as in a simulation that draws it. */
   readonly nodes?: number | undefined;
+  readonly tiers?: StoredPlan['tiers'] | undefined;
   readonly links?: StoredPlan['links'] | undefined;
   readonly promise?: string | undefined;
   readonly survivesPower?: StoredPlan['survivesPower'] | undefined;

@@ -1,4 +1,5 @@
 /** The load of a run whose faults are independent: its clients, its rate and its length. Rounds change some of it. */
+import type { Tier } from '../../../src/control/tiers.js';
 import type { System } from '../../../src/plugin/system.js';
 import { noticedFaultMs } from '../../../src/plugin/limits.js';
 import type { Workload } from '../../../src/plugin/workload.js';
@@ -6,6 +7,7 @@ import type { TargetOptions } from '../../deployed/resolve.js';
 import { defined } from '../../shared/defined.js';
 import { isInUse } from '../../store/deployed.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { clientNodesOf } from '../../store/tiers.js';
 import { BURST_RATE, CALM_MS } from '../../store/timing.js';
 import { asksForLoad, rateOf } from './workloads.js';
 
@@ -23,6 +25,8 @@ interface LoadSetting {
   readonly system: System;
   readonly isSimulated: boolean;
   readonly nodes: number;
+  /** The tiers that an adapter declares. */
+  readonly tiers: readonly Tier[] | undefined;
   readonly workload: Workload;
   readonly promise: string | undefined;
   readonly nemesisCount: number;
@@ -43,7 +47,7 @@ export interface Load {
 
 /** Settles what the options leave open about the load. */
 export function planLoad(options: TargetOptions, setting: LoadSetting): Load {
-  const served = options.deployed?.instances.filter(({ hasClients }) => hasClients).length ?? setting.nodes;
+  const served = clientNodesOf({ ...setting, deployed: options.deployed }).length;
   const preferred = preferredLoad(options, setting);
   return {
     served,

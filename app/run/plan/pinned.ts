@@ -22,8 +22,8 @@ export interface Pinned {
 
 export function pinnedBy(options: Partial<TestOptions>, plan: StoredPlan): Pinned {
   return {
-    // The sides of a named cut depend on the number of nodes.
-    nodes: options.nodes !== undefined || faultNames(plan).some(namesNodes),
+    // The tiers and the sides of a named cut depend on the number of nodes.
+    nodes: options.nodes !== undefined || plan.tiers !== undefined || faultNames(plan).some(namesNodes),
     nemeses: !meansAll(options.nemesis),
     // The length of the faults determines that of the load phase.
     time: options.time !== undefined || options.faultLength !== undefined,

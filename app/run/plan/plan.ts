@@ -76,6 +76,7 @@ function draftPlan(options: Options, choices: Choices, seed: number): Draft {
     system,
     isSimulated,
     nodes,
+    tiers: choices.configuration.declaredTiers.tiers,
     workload,
     promise,
     nemesisCount: faults.nemeses.length,
@@ -117,12 +118,13 @@ function settleOptions(options: Options, choices: Choices, load: Load, seed: num
 
 function derivedFields({ livenessBound, bug, deployed }: Options, choices: Choices, load: Load) {
   const { system, workload, access, promise } = choices;
-  const { systemOptions, survivesPower, adviceFor } = choices.configuration;
+  const { systemOptions, survivesPower, adviceFor, declaredTiers } = choices.configuration;
   // Servers that may have other users are not asked for their terms. A single node needs no votes, so it may lead
   // before its term is on disk.
   const checksTerms = !isInUse(deployed) && choices.nodes !== 1;
   return {
     ...choices.links,
+    ...declaredTiers,
     systemOptions,
     workload: workload.name,
     concurrency: load.concurrency,

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { CAPABILITIES, type Capability } from '../../../src/control/capability.js';
 import type { HostReport, Support } from '../../../src/control/host-report.js';
-import { defineSystem } from '../../../src/plugin/define-system.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
 import { useClient } from '../../deployed/clients.js';
@@ -14,6 +13,7 @@ import { leftOutNote } from './left-out.js';
 import { planRun } from './plan.js';
 import { partsOf } from './target.js';
 import { keepsPower } from './power.js';
+import { adapter } from './testing/adapter.js';
 
 const REASON = 'it syncs once a second; set sync=always';
 const YES: Support = { ok: true, by: 'a test' };
@@ -23,22 +23,6 @@ function hostWith(power: Support | undefined, provider = 'docker'): HostReport {
   const others = (Object.keys(CAPABILITIES) as Capability[]).filter((name) => name !== 'power-loss');
   const capabilities = new Map(others.map((name): [Capability, Support] => [name, YES]));
   return { provider, facts: [], capabilities: power ? capabilities.set('power-loss', power) : capabilities };
-}
-
-/** Registers an adapter for one test, and returns the options that choose it. */
-function adapter(parts: object = {}): TargetOptions {
-  const table = systems as Record<string, System>;
-  table['mydb'] = defineSystem({
-    name: 'mydb',
-    workloads: ['register'],
-    ports: ['client', 'peer'],
-    options: { fsync: true },
-    start: () => ['mydb'],
-    client: { connect: () => ({}), operations: { read: () => null, write: () => undefined } },
-    ...parts,
-  });
-  onTestFinished(() => void delete table['mydb']);
-  return { system: 'mydb', cluster: 'docker', schedule: ['independent'] };
 }
 
 const planOf = (options: TargetOptions, power: Support | undefined = YES, seed = 1) =>

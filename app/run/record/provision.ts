@@ -1,6 +1,7 @@
 import type { Capability } from '../../../src/control/capability.js';
 import type { Deployment } from '../../../src/control/deployment.js';
 import type { ClusterProvider, SimulationRequest } from '../../../src/control/provider.js';
+import { tierOf } from '../../../src/control/tiers.js';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
 import type { Phase } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
@@ -162,6 +163,9 @@ export function buildRun(
 ): Run {
   const { seed, concurrency, timeMs, rate, damage = 'minority', keys, paces, faultLengthMs, nemesisTraits } = plan;
   const { system, systemOptions, workload, nemeses } = parts;
+  const tiers = tiersOf(plan);
+  // The nodes are changed in place, because clusters and adapters recognize them by identity.
+  for (const node of place.cluster.nodes) Object.assign(node, defined({ tier: tierOf(node.name, tiers) }));
   return {
     seed,
     ...place,
@@ -172,7 +176,7 @@ export function buildRun(
     system,
     systemOptions,
     ...defined({ keys, rereads: plan.rereads, promise: plan.promise, paces, faultLengthMs, nemesisTraits }),
-    ...defined({ tiers: tiersOf(plan) }),
+    ...defined({ tiers }),
     random: Random.fromSeed(seed).fork('run'),
     workload: workload.name,
     readOnly: workload.readOnly,

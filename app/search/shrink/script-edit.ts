@@ -90,6 +90,8 @@ function nodesIn(plan: ScriptedPlan): readonly string[] {
 
 /** Moves the plan to fewer nodes and renumbers them. Returns undefined if the script needs more nodes. */
 export function onFewerNodes(plan: ScriptedPlan, nodes: number): ScriptedPlan | undefined {
+  // A node's number decides its tier.
+  if (plan.tiers !== undefined) return undefined;
   const used = nodesIn(plan);
   // A cut that the user has named must keep its nodes and their names.
   const isNamed = plan.script.faults?.some(({ value }) => namesNodes(faultNote(value)?.kind ?? '')) === true;
