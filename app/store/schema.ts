@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { PLAN_FIELDS } from '../../src/options/test-options.js';
 import { checkResultSchema } from '../../src/plugin/check-result.js';
 import { deployedSchema } from './deployed.js';
+import { reachSchema } from './reach.js';
 import { playedRoundsSchema, roundSchema } from './rounds.js';
 import { sourcesSchema } from './sources.js';
 import { tierSchema } from './tiers.js';
@@ -253,6 +254,8 @@ export const resultsSchema = z.object({
   leaderChanges: z.int(),
   /** How failover was tested, such as "9 failovers". */
   failoverEvidence: z.string().exactOptional(),
+  /** What each tier, each pair of tiers that talk, and each group got. Absent if the system has none. */
+  reach: reachSchema.exactOptional(),
   rounds: playedRoundsSchema.exactOptional(),
   /** The services of a compose project that use the nodes, but were not started. */
   unstartedUsers: z.array(z.string()).readonly().exactOptional(),

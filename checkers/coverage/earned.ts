@@ -5,6 +5,7 @@ import { failoverEvidence } from './failover-evidence.js';
 import { failoversOf, reignsOf } from './failovers.js';
 import { events, name, tookEffect } from './fault-words.js';
 import { fewWrites } from './few-writes.js';
+import type { Layout } from './layout.js';
 import { uncountedFaults } from './uncounted.js';
 
 /** The evidence that the faults put the system to the test. */
@@ -22,11 +23,16 @@ export interface Earned {
 }
 
 /** Returns undefined if the plan does not say what to expect: older runs keep the verdict that they had. */
-export function earned(history: History, all: readonly RecordedFault[], context: CheckContext): Earned | undefined {
+export function earned(
+  history: History,
+  all: readonly RecordedFault[],
+  layout: Layout,
+  context: CheckContext,
+): Earned | undefined {
   const { timing, optionalNemeses = [] } = context;
   if (timing === undefined) return undefined;
   const faults = all.filter(tookEffect);
-  const course = { faults, reigns: reignsOf(history, all), failovers: failoversOf(history, all, context.nodes.length) };
+  const course = { faults, reigns: reignsOf(history, all, layout), failovers: failoversOf(history, all, layout) };
   const { words, gap } = failoverEvidence(course, timing, context);
   const uncounted = uncountedFaults(history, course, timing, context);
   const notes = [...uncounted].map(([fault, why]): Anomaly => ({

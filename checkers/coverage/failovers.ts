@@ -1,6 +1,7 @@
 import { NS_PER_MS, type History, type RecordedFault } from '../../src/index.js';
-import { isRace, isRunnerNote, leaderNote, roundEndNote, roundStartNote } from '../../src/internal.js';
+import { groupBy, isRace, leaderNote, roundEndNote, roundStartNote, scopeIn } from '../../src/internal.js';
 import { tookEffect } from './fault-words.js';
+import { peersOf, type Layout } from './layout.js';
 
 /** How long after a fault the monitor may note the leader that was elected during it. */
 const NOTED_NS = 500 * NS_PER_MS;
@@ -8,12 +9,15 @@ const NOTED_NS = 500 * NS_PER_MS;
 /** A node that is known to lead from this time on. */
 export interface Reign {
   readonly node: string;
+  /** The group that it leads, if the system has groups. */
+  readonly group?: string | undefined;
   readonly time: number;
   /** Since when it has claimed to lead, if that began earlier. */
   readonly since?: number;
 }
 
 export interface Failover {
+  readonly group?: string | undefined;
   readonly time: number;
   /** Whether it shows only in a pause of the writes, because the system names no leader. */
   readonly isInferred: boolean;
@@ -32,30 +36,59 @@ export function isCut(fault: RecordedFault): boolean {
 export const isPause = ({ harm }: RecordedFault): boolean => harm.state === 'paused';
 
 /** Who led when, according to the monitor and the rounds. Empty if the system names no leader. */
-export function reignsOf({ ops }: History, faults: readonly RecordedFault[]): readonly Reign[] {
-  const named = (node: string | null | undefined, time: number): Reign[] =>
-    typeof node === 'string' ? [{ node, time }] : [];
-  const seen = ops.flatMap((op): readonly Reign[] => {
-    const { time } = op;
+export function reignsOf(history: History, faults: readonly RecordedFault[], layout: Layout): readonly Reign[] {
+  const monitored = history.ops.flatMap((op): readonly Reign[] => {
     const note = leaderNote(op);
-    if (note !== undefined) return [{ time, ...note }];
-    if (isRunnerNote(op, 'round')) return named(roundStartNote(op)?.leader, time);
-    return (roundEndNote(op)?.elections ?? []).flatMap(({ fault, to, ms }) =>
-      named(to, (faults.find(({ startIndex }) => startIndex === fault)?.from ?? time) + ms * NS_PER_MS),
-    );
+    return note === undefined ? [] : [{ time: op.time, ...note }];
   });
-  return seen.sort((a, b) => a.time - b.time);
+  // If the system has groups, a round that plays in none of them may have found the leader of any.
+  const ofRounds = reignsInRounds(history, faults).filter(
+    ({ group }) => group !== undefined || layout.groups.size === 0,
+  );
+  return [...monitored, ...ofRounds].sort((a, b) => a.time - b.time);
 }
 
-/** The times at which another node took over from a leader that a fault had hit. */
-export function failoversOf(history: History, faults: readonly RecordedFault[], nodes: number): readonly Failover[] {
-  const reigns = reignsOf(history, faults);
+/** The leaders that the rounds found at their start, and the successors that they waited for. */
+function reignsInRounds({ ops }: History, faults: readonly RecordedFault[]): readonly Reign[] {
+  const reigns: Reign[] = [];
+  let groupOfRound: string | undefined;
+  for (const op of ops) {
+    const start = roundStartNote(op);
+    if (start !== undefined) groupOfRound = groupIn(start);
+    if (typeof start?.leader === 'string') reigns.push({ node: start.leader, group: groupOfRound, time: op.time });
+    for (const { fault: index, to, ms } of roundEndNote(op)?.elections ?? []) {
+      const fault = faults.find(({ startIndex }) => startIndex === index);
+      const time = (fault?.from ?? op.time) + ms * NS_PER_MS;
+      if (typeof to === 'string') reigns.push({ node: to, group: groupIn(fault?.details) ?? groupOfRound, time });
+    }
+  }
+  return reigns;
+}
+
+function groupIn(value: unknown): string | undefined {
+  const scope = scopeIn(value);
+  return scope?.sort === 'group' ? scope.name : undefined;
+}
+
+/** The reigns of each group in order. Those of a system without groups form one succession. */
+export function successionsOf(reigns: readonly Reign[]): readonly (readonly Reign[])[] {
+  return [...groupBy(reigns, ({ group }) => group).values()];
+}
+
+/** The times at which another node took over from a leader that a fault had hit, in any group. */
+export function failoversOf(history: History, faults: readonly RecordedFault[], layout: Layout): readonly Failover[] {
+  const reigns = reignsOf(history, faults, layout);
   if (reigns.length === 0) return inferred(history, faults);
+  const failovers = successionsOf(reigns).flatMap((succession) => failoversIn(succession, faults, layout));
+  return failovers.sort((a, b) => a.time - b.time);
+}
+
+function failoversIn(reigns: readonly Reign[], faults: readonly RecordedFault[], layout: Layout): readonly Failover[] {
   return reigns.flatMap((reign, i) => {
     const before = reigns[i - 1];
     if (before === undefined || before.node === reign.node) return [];
     const hits = faults.filter(
-      (fault) => fault.from <= reign.time && fault.to > before.time && affects(fault, before.node, nodes),
+      (fault) => fault.from <= reign.time && fault.to > before.time && affects(fault, before, layout),
     );
     return failoverBetween(before, reign, hits) ?? [];
   });
@@ -64,14 +97,14 @@ export function failoversOf(history: History, faults: readonly RecordedFault[], 
 /** Decides whether a change of leader is a failover. `hits` are the faults that affected the old leader. */
 function failoverBetween(before: Reign, after: Reign, hits: readonly RecordedFault[]): Failover | undefined {
   if (hits.length === 0) return undefined;
-  const { time, since = time } = after;
+  const { group, time, since = time } = after;
   const lastHitNs = Math.max(...hits.map(({ from }) => from));
   const race = hits.findLast((fault) => isRace(fault) && fault.from === lastHitNs);
-  if (race !== undefined) return tookEffect(race) ? { time, isInferred: false, forcedBy: undefined } : undefined;
+  if (race !== undefined) return tookEffect(race) ? { group, time, isInferred: false, forcedBy: undefined } : undefined;
   // A node that led all along, for example another shard, has not taken over.
   const ledAllAlong = since < time && since < Math.max(before.time, lastHitNs);
   if (ledAllAlong) return undefined;
-  return { time, isInferred: false, forcedBy: forcingFault(hits, time) };
+  return { group, time, isInferred: false, forcedBy: forcingFault(hits, time) };
 }
 
 function forcingFault(hits: readonly RecordedFault[], time: number): RecordedFault | undefined {
@@ -83,10 +116,18 @@ function forcingFault(hits: readonly RecordedFault[], time: number): RecordedFau
   return active.find(isCut) ?? active.find(isPause);
 }
 
-/** Whether a fault aims at a node, or keeps it from hearing or reaching at least half of the nodes. */
-function affects({ targets, grudge = {} }: RecordedFault, node: string, nodes: number): boolean {
-  const deaf = Object.values(grudge).filter((unheard) => unheard.includes(node));
-  return targets.includes(node) || 2 * Math.max(deaf.length, grudge[node]?.length ?? 0) >= nodes;
+/**
+ * Whether a fault aims at a leader, or keeps it from hearing or reaching at least half of its peers. Half of another
+ * tier will do too, because that tier may be the one that appoints leaders.
+ */
+function affects({ targets, grudge = {} }: RecordedFault, { node, group }: Reign, layout: Layout): boolean {
+  const losesHalfOf = (nodes: readonly string[]): boolean => {
+    const deaf = nodes.filter((other) => grudge[other]?.includes(node));
+    const unheard = nodes.filter((other) => grudge[node]?.includes(other));
+    return 2 * Math.max(deaf.length, unheard.length) >= nodes.length;
+  };
+  const otherTiers = layout.tiers.map(({ nodes }) => nodes).filter((nodes) => !nodes.includes(node));
+  return targets.includes(node) || [peersOf(layout, node, group), ...otherTiers].some(losesHalfOf);
 }
 
 function inferred({ ops }: History, faults: readonly RecordedFault[]): readonly Failover[] {

@@ -9,12 +9,14 @@ import {
   type History,
   type RecordedFault,
 } from '../../src/index.js';
-import { isRace, isRunnerNote, leaderNote, plural } from '../../src/internal.js';
+import { groupBy, isRace, isRunnerNote, leaderNote, plural, type Reach } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { listOf } from '../shared/words.js';
 import { earned, type Earned } from './earned.js';
 import { events, name, tookEffect } from './fault-words.js';
 import { neverAcknowledged } from './few-writes.js';
+import { layoutOf } from './layout.js';
+import { reachOf } from './reach.js';
 import { noFailover, reviewRounds, type RoundsReview } from './rounds.js';
 import { idle, servedAmid, unserved } from './service.js';
 import { missedLeader, unplayed, untestedNemeses, type UntestedNemeses } from './untested.js';
@@ -67,6 +69,8 @@ interface Review {
   readonly rounds: RoundsReview | undefined;
   /** Undefined if the plan does not say what to expect of a failover. */
   readonly evidence: Earned | undefined;
+  /** Undefined if the system has neither tiers nor groups. */
+  readonly reach: Reach | undefined;
   readonly untested: UntestedNemeses;
   readonly bypasses: readonly Anomaly[];
   /** The optional nemeses that this run did not test. */
@@ -78,7 +82,7 @@ function check(history: History, context: CheckContext): CheckResult {
   const review = reviewOf(history, faults, context);
   const gaps = gapsOf(review);
   const warnings = warningsOf(review);
-  const { evidence, rounds, bypasses, unreached } = review;
+  const { evidence, rounds, reach, bypasses, unreached } = review;
   return {
     valid: gaps.length > 0 ? 'unknown' : true,
     summary: gaps.length > 0 ? gaps.map(({ message }) => message).join('; ') : validSummary(review, warnings),
@@ -99,20 +103,23 @@ function check(history: History, context: CheckContext): CheckResult {
       leaderChanges: leaderChanges(history),
       ...(rounds !== undefined && { failovers: rounds.withFailover ?? null, unreached }),
       ...evidence?.details,
+      ...(reach !== undefined && { reach }),
       failed,
     },
   };
 }
 
 function reviewOf(history: History, faults: readonly RecordedFault[], context: CheckContext): Review {
-  const evidence = earned(history, faults, context);
+  const layout = layoutOf(history, context);
+  const evidence = earned(history, faults, layout, context);
   const untested = untestedNemeses(faults, history, context);
   return {
     history,
     context,
     faults,
-    rounds: reviewRounds(history, faults, context.nodes.length),
+    rounds: reviewRounds(history, faults, layout),
     evidence,
+    reach: reachOf(history, faults, layout),
     untested,
     bypasses: pastLinks(history),
     unreached: [...untested.excused, ...(evidence?.unreached ?? [])],
@@ -257,8 +264,12 @@ function countByKind(faults: readonly RecordedFault[]): ReadonlyMap<string, Kind
   return counts;
 }
 
-/** Counts the leader changes that the monitor saw. The first leader is not a change. */
+/** Counts the leader changes that the monitor saw. The first leader of a group is not a change. */
 function leaderChanges(history: History): number {
-  const terms = history.ops.flatMap((op) => leaderNote(op) ?? []).map(({ term, node }) => `${term} ${node}`);
-  return terms.filter((term, i) => i > 0 && term !== terms[i - 1]).length;
+  const notes = history.ops.flatMap((op) => leaderNote(op) ?? []);
+  const changes = [...groupBy(notes, ({ group }) => group).values()].flatMap((ofGroup) => {
+    const terms = ofGroup.map(({ term, node }) => `${term} ${node}`);
+    return terms.filter((term, i) => i > 0 && term !== terms[i - 1]);
+  });
+  return changes.length;
 }

@@ -1,6 +1,7 @@
 import type { Anomaly, History, RecordedFault } from '../../src/index.js';
 import { isRunnerNote, roundEndNote } from '../../src/internal.js';
 import { failoversOf, reignsOf } from './failovers.js';
+import type { Layout } from './layout.js';
 
 /** What the rounds of a run did to its leader. */
 export interface RoundsReview {
@@ -14,13 +15,13 @@ export interface RoundsReview {
 export function reviewRounds(
   history: History,
   faults: readonly RecordedFault[],
-  nodes: number,
+  layout: Layout,
 ): RoundsReview | undefined {
   const starts = history.ops.filter((op) => isRunnerNote(op, 'round'));
   if (starts.length === 0) return undefined;
   const waited = history.ops.some((op) => (roundEndNote(op)?.elections.length ?? 0) > 0);
-  if (reignsOf(history, faults).length === 0) return { withFailover: undefined, waited };
-  const rounds = failoversOf(history, faults, nodes).flatMap(
+  if (reignsOf(history, faults, layout).length === 0) return { withFailover: undefined, waited };
+  const rounds = failoversOf(history, faults, layout).flatMap(
     (failover) => starts.findLast(({ time }) => time < failover.time) ?? [],
   );
   return { withFailover: new Set(rounds).size, waited };

@@ -9,6 +9,7 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import type { Judgement } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
+import { reachSchema } from '../../store/reach.js';
 import type { StoredFault, StoredResults } from '../../store/schema.js';
 
 /** The measurements of the liveness checker. */
@@ -22,6 +23,7 @@ const covered = z.object({
   failovers: z.int().optional().catch(undefined),
   unreached: z.array(z.string()).catch([]),
   failoverEvidence: z.string().optional().catch(undefined),
+  reach: reachSchema.optional().catch(undefined),
   uncounted: z.record(z.string(), z.string()).catch({}),
 });
 export type Coverage = z.infer<typeof covered>;

@@ -161,7 +161,7 @@ function resultsOf(
     events: ops.length,
     faults: [...faultsIn(history, coverage)],
     leaderChanges: coverage.leaderChanges,
-    ...defined({ failoverEvidence: coverage.failoverEvidence }),
+    ...defined({ failoverEvidence: coverage.failoverEvidence, reach: coverage.reach }),
     nodes: facts.nodes.map((node, i) => ({ ...node, ...defined({ label: plan.deployed?.instances[i]?.label }) })),
     ...defined({ exercised: facts.exercised, rounds, unstartedUsers: plan.deployed?.unstartedUsers }),
     troubles: [...facts.troubles, ...checkWarnings(judgement, ops, endedEarly, isShortInVain)],

@@ -1,0 +1,63 @@
+import type { History, RecordedFault, Tier } from '../../src/index.js';
+import { groupBy, talksNote, type FaultCounts, type PairReach, type Reach } from '../../src/internal.js';
+import { failoversOf, isCut } from './failovers.js';
+import { tookEffect } from './fault-words.js';
+import type { Layout } from './layout.js';
+
+/** The partitions that cut only the links between named nodes. Neither side is more of a target than the other. */
+const BETWEEN_NAMED = /^(between|from-to):/;
+
+/** Derives what each tier, each pair of tiers that talk, and each group got. Undefined if the system has none. */
+export function reachOf(history: History, all: readonly RecordedFault[], layout: Layout): Reach | undefined {
+  const { tiers, groups } = layout;
+  if (tiers.length === 0 && groups.size === 0) return undefined;
+  const faults = all.filter(tookEffect);
+  const faultsAt = (nodes: readonly string[]): FaultCounts => countsOf(faults.filter((fault) => hits(fault, nodes)));
+  const failovers = groupBy(failoversOf(history, all, layout), ({ group }) => group);
+  return {
+    tiers: tiers.map(({ name, nodes }) => ({ name, faults: faultsAt(nodes) })),
+    pairs: talkingPairs(history, tiers).map(([a, b]) => pairReach(a, b, faults)),
+    groups: [...groups].map(([name, nodes]) => ({
+      name,
+      nodes,
+      faults: faultsAt(nodes),
+      failovers: failovers.get(name)?.length ?? 0,
+    })),
+  };
+}
+
+/** Whether a fault was aimed at one of these nodes. */
+export function hits(fault: RecordedFault, nodes: readonly string[]): boolean {
+  return struckBy(fault).some((node) => nodes.includes(node));
+}
+
+function struckBy({ kind, targets, down, grudge }: RecordedFault): readonly string[] {
+  if (grudge === undefined || !BETWEEN_NAMED.test(kind)) return down ?? targets;
+  return Object.entries(grudge).flatMap(([node, unheard]) => (unheard.length === 0 ? [] : [node, ...unheard]));
+}
+
+function countsOf(faults: readonly RecordedFault[]): FaultCounts {
+  const byNemesis = groupBy(faults, ({ nemesis }) => nemesis);
+  return Object.fromEntries([...byNemesis].map(([nemesis, { length }]) => [nemesis, length]));
+}
+
+function talkingPairs({ ops }: History, tiers: readonly Tier[]): readonly (readonly [Tier, Tier])[] {
+  const latest = ops.map(talksNote).findLast((note) => note !== undefined) ?? [];
+  return latest.flatMap((names) => {
+    const [a, b] = names.map((name) => tiers.find((tier) => tier.name === name));
+    return a === undefined || b === undefined || a === b ? [] : [[a, b] as const];
+  });
+}
+
+function pairReach(a: Tier, b: Tier, faults: readonly RecordedFault[]): PairReach {
+  const between = faults.filter((fault) => separates(fault, a, b) || separates(fault, b, a));
+  return { tiers: [a.name, b.name], faults: countsOf(between), cuts: between.filter(isCut).length };
+}
+
+/** Whether a fault cuts or disturbs the links from a node of one tier to every node of another. */
+function separates(fault: RecordedFault, from: Tier, to: Tier): boolean {
+  const { grudge, harm, details } = fault;
+  if (grudge === undefined) return harm.part === 'links' && details['inside'] !== true && hits(fault, from.nodes);
+  const isBlocked = (a: string, b: string): boolean => [grudge[a]?.includes(b), grudge[b]?.includes(a)].includes(true);
+  return from.nodes.some((node) => to.nodes.every((other) => isBlocked(node, other)));
+}
