@@ -6,7 +6,7 @@ import { onThreads, timeLimit, type ThreadId } from '../../../src/generator/inde
 import type { Run } from '../../../src/plugin/system.js';
 import type { Random } from '../../../src/random/random.js';
 import type { StoredPlan } from '../../store/schema.js';
-import type { Monitor } from './monitor.js';
+import type { Monitor } from './monitor/monitor.js';
 import { nodeOfThread, type Recording } from './recording.js';
 import { reviveNodes } from './run-nodes.js';
 import { timedOps } from './script.js';

@@ -13,7 +13,7 @@ import { finalPhase } from './final-phase.js';
 import { healPhase } from './heal-phase.js';
 import { noteLinks, unhealthyLinks, watchLinks } from './links.js';
 import { loadPhase } from './load-phase.js';
-import { Monitor } from './monitor.js';
+import { Monitor } from './monitor/monitor.js';
 import { OverloadWatch } from './overload-watch.js';
 import { GoneWatch } from './gone-servers.js';
 import { provision, tearDown, type RunParts, type RunSinks } from './provision.js';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { ClocksNote, LeaderNote } from '../../../src/history/notes.js';
-import { realClock } from '../../../src/time/clock.js';
-import { ClockNotes, offsetMs, Monitor, CounterTotals, fingerprintOf } from './monitor.js';
-import type { NodeStatus, Run } from '../../../src/plugin/system.js';
+import type { ClocksNote, LeaderNote } from '../../../../src/history/notes.js';
+import { realClock } from '../../../../src/time/clock.js';
+import { Monitor } from './monitor.js';
+import type { NodeStatus, Run } from '../../../../src/plugin/system.js';
 
 const WALL_MS = Date.UTC(2020, 0);
 
@@ -190,131 +190,5 @@ describe('the monitor', () => {
     );
     await monitor.poll();
     expect(notes).toEqual([]);
-  });
-});
-
-describe('ClockNotes', () => {
-  it('ignores changes that slow responses explain', () => {
-    const notes = new ClockNotes();
-    expect(notes.due({ n1: 0 }, 0)).toBe(true);
-    expect(notes.due({ n1: 4 }, 1e8)).toBe(false);
-    expect(notes.due({ n1: 5.1 }, 2e8)).toBe(true);
-    expect(notes.due({ n1: 5.1 }, 11e8)).toBe(false);
-    expect(notes.due({ n1: 5.1 }, 12e8)).toBe(true);
-  });
-
-  it('records nothing until a node has responded', () => {
-    const notes = new ClockNotes();
-    expect(notes.due({}, 0)).toBe(false);
-    expect(notes.due({ n1: 0 }, 1)).toBe(true);
-    expect(notes.due({}, 2)).toBe(true);
-  });
-});
-
-describe('offsetMs', () => {
-  it('uses the midpoint of the round trip and rounds to a tenth', () => {
-    expect(offsetMs(1500, 1000, 1001)).toBe(499.5);
-    expect(offsetMs(1000, 1000, 1010)).toBe(-5);
-  });
-});
-
-describe('totals of counters', () => {
-  it('add up over nodes', () => {
-    const totals = new CounterTotals();
-    totals.note('n1', { elections: 2, reads: 5 });
-    totals.note('n2', { elections: 1 });
-    totals.note('n1', { elections: 3, reads: 5 });
-    expect(totals.totals()).toEqual({ elections: 4, reads: 5 });
-  });
-
-  it('add up across incarnations, detected by ID or by a decreasing counter', () => {
-    const totals = new CounterTotals();
-    totals.note('n1', { reads: 5, writes: 1 }, '1');
-    totals.note('n1', { reads: 7, writes: 2 }, '2');
-    totals.note('n2', { reads: 4, writes: 4 });
-    totals.note('n2', { reads: 1, writes: 9 });
-    expect(totals.totals()).toEqual({ reads: 17, writes: 16 });
-  });
-
-  it('include counters that stayed at zero', () => {
-    const totals = new CounterTotals();
-    totals.note('n1', { snapshots: 0 });
-    expect(totals.totals()).toEqual({ snapshots: 0 });
-  });
-});
-
-import fc from 'fast-check';
-
-const status = fc
-  .record({
-    role: fc.constantFrom('leader', 'follower', 'candidate'),
-    leader: fc.option(fc.constantFrom('n1', 'n2'), { nil: undefined }),
-    term: fc.constantFrom('1.1', '2.1', '3.2'),
-    gauges: fc.record({ committed: fc.nat(5), applied: fc.nat(5) }),
-  })
-  .map(({ leader, ...rest }): NodeStatus => ({ ...rest, ...(leader === undefined ? {} : { leader }) }));
-const statuses = fc.array(fc.option(status, { nil: undefined }), { minLength: 1, maxLength: 5 });
-
-function node(role: string, committed: number, more: Partial<NodeStatus> = {}): NodeStatus {
-  return { role, term: '1.1', gauges: { committed }, ...more };
-}
-
-describe('the fingerprint of a cluster', () => {
-  it('does not depend on the order of nodes', () => {
-    fc.assert(
-      fc.property(
-        statuses.chain((all) => fc.tuple(fc.constant(all), fc.shuffledSubarray(all, { minLength: all.length }))),
-        ([all, others]) => {
-          expect(fingerprintOf(others)).toBe(fingerprintOf(all));
-        },
-      ),
-    );
-  });
-
-  it('depends on relative progress, not on absolute values', () => {
-    fc.assert(
-      fc.property(statuses, fc.nat(100), fc.integer({ min: 1, max: 4 }), (all, more, times) => {
-        const later = all.map(
-          (each) =>
-            each && {
-              ...each,
-              gauges: Object.fromEntries(
-                Object.entries(each.gauges ?? {}).map(([name, value]) => [name, value * times + more]),
-              ),
-            },
-        );
-        expect(fingerprintOf(later)).toBe(fingerprintOf(all));
-      }),
-    );
-  });
-
-  it('ranks terms by their numbers', () => {
-    const cluster = (older: string, newer: string) =>
-      fingerprintOf([node('leader', 5, { term: newer }), node('follower', 5, { term: older })]);
-    expect(cluster('9.1', '10.1')).toBe(cluster('1.1', '2.1'));
-    expect(cluster('9.2', '9.10')).toBe(cluster('1.1', '2.1'));
-    expect(cluster('2.1', '1.1')).not.toBe(cluster('1.1', '2.1'));
-  });
-
-  it('distinguishes roles, ranks, silent nodes, knowledge of a leader and cluster sizes', () => {
-    const all = [
-      [node('follower', 5), node('follower', 5)],
-      [node('leader', 5), node('follower', 5)],
-      [node('leader', 5), node('follower', 4)],
-      [node('leader', 4), node('follower', 5)],
-      [node('leader', 5, { term: '2.1' }), node('follower', 5)],
-      [node('leader', 5, { leader: 'n1' }), node('follower', 5)],
-      [node('leader', 5), undefined],
-      [undefined, undefined],
-      [node('leader', 5)],
-      [node('leader', 5), node('follower', 5), node('follower', 5)],
-      [],
-    ];
-    expect(new Set(all.map(fingerprintOf)).size).toBe(all.length);
-  });
-
-  it('works for systems with a minimal status', () => {
-    expect(fingerprintOf([{}, {}])).toBe(fingerprintOf([{}, {}]));
-    expect(fingerprintOf([{}, {}])).not.toBe(fingerprintOf([{}, { role: 'leader' }]));
   });
 });

@@ -1,14 +1,15 @@
-import { FaultlineError } from '../../../src/errors.js';
-import type { ClocksNote, LeaderNote, LeadingNote } from '../../../src/history/notes.js';
-import { leaderLimitMs } from '../../../src/plugin/limits.js';
-import { compareTerms } from '../../../src/plugin/leaders.js';
-import type { Node } from '../../../src/control/cluster.js';
-import type { NodeStatus, System, Run } from '../../../src/plugin/system.js';
-import { heeding } from '../../../src/time/within.js';
-import { NS_PER_S } from '../../../src/time/clock.js';
-import { hashString } from '../../../src/random/random.js';
-import { defined } from '../../shared/defined.js';
-import { interceptRestarts } from './intercept-restarts.js';
+import { FaultlineError } from '../../../../src/errors.js';
+import type { ClocksNote, LeaderNote, LeadingNote } from '../../../../src/history/notes.js';
+import { leaderLimitMs } from '../../../../src/plugin/limits.js';
+import { compareTerms } from '../../../../src/plugin/leaders.js';
+import type { Node } from '../../../../src/control/cluster.js';
+import type { NodeStatus, System, Run } from '../../../../src/plugin/system.js';
+import { heeding } from '../../../../src/time/within.js';
+import { defined } from '../../../shared/defined.js';
+import { ClockNotes, offsetMs } from './clock-notes.js';
+import { CounterTotals } from './counter-totals.js';
+import { fingerprintOf } from './fingerprint.js';
+import { interceptRestarts } from '../intercept-restarts.js';
 
 /** The polling interval and the default status timeout, in milliseconds. */
 const INTERVAL_MS = 200;
@@ -258,110 +259,4 @@ export class Monitor implements AsyncDisposable {
     });
     if (this.#clockNotes.due(offsets, this.#run.clock.now())) this.#notes.clocks(offsets);
   }
-}
-
-/** A smaller change may come from a slow response instead of the clock. In milliseconds. */
-const CHANGE_MS = 5;
-const SILENCE_NS = NS_PER_S;
-
-/**
- * Estimates a clock offset in milliseconds, rounded to a tenth. It assumes that the clock was read halfway through the
- * round trip, so the error is at most half of that trip.
- */
-export function offsetMs(wallMs: number, askedMs: number, answeredMs: number): number {
-  return Math.round((wallMs - (askedMs + answeredMs) / 2) * 10) / 10;
-}
-
-/** Limits clock notes to one per second, unless a clock moves, disappears or returns. */
-export class ClockNotes {
-  #noted: ClocksNote | undefined;
-  #notedNs = 0;
-
-  /** Whether to record these offsets at `nowNs` on the run's clock. If so, they become the new baseline. */
-  due(offsets: ClocksNote, nowNs: number): boolean {
-    if (
-      this.#noted === undefined
-        ? Object.keys(offsets).length === 0
-        : nowNs - this.#notedNs < SILENCE_NS && !hasChanged(this.#noted, offsets)
-    )
-      return false;
-    this.#noted = offsets;
-    this.#notedNs = nowNs;
-    return true;
-  }
-}
-
-function hasChanged(before: ClocksNote, after: ClocksNote): boolean {
-  return [...Object.keys(before), ...Object.keys(after)].some(
-    (node) => !(Math.abs((before[node] ?? NaN) - (after[node] ?? NaN)) <= CHANGE_MS),
-  );
-}
-
-type Counters = Readonly<Record<string, number>>;
-
-/** Sums the observed counters over all nodes and incarnations. */
-export class CounterTotals {
-  /** The latest counters of each node's current incarnation. */
-  readonly #latest = new Map<string, { readonly life: string | undefined; readonly counters: Counters }>();
-  /** The last counters of earlier incarnations. */
-  readonly #past: Counters[] = [];
-
-  /**
-   * Records a node's counters, which start at 0 in each incarnation. If the node does not identify its incarnation in
-   * `life`, a decreasing counter indicates a restart.
-   */
-  note(node: string, counters: Counters, life?: string): void {
-    const last = this.#latest.get(node);
-    if (last !== undefined && (last.life !== life || (life === undefined && hasSunk(counters, last.counters))))
-      this.#past.push(last.counters);
-    this.#latest.set(node, { life, counters });
-  }
-
-  /** Returns the totals sorted by name. They are lower bounds, because counts after a node's last poll are lost. */
-  totals(): Counters {
-    const totals = new Map<string, number>();
-    for (const counters of [...this.#past, ...[...this.#latest.values()].map((last) => last.counters)]) {
-      for (const [name, value] of Object.entries(counters)) totals.set(name, (totals.get(name) ?? 0) + value);
-    }
-    return Object.fromEntries([...totals].sort(([a], [b]) => (a < b ? -1 : 1)));
-  }
-}
-
-function hasSunk(now: Counters, before: Counters): boolean {
-  return Object.entries(now).some(([name, value]) => value < (before[name] ?? 0));
-}
-
-/**
- * Hashes the cluster's abstract state: each node's role, whether it knows a leader, and the ranks of its term and
- * gauges among all nodes. Node identities are ignored, and an undefined status means that the node did not respond. A
- * search continues from states it has not seen before (after Mallory, CCS 2023, and ModelFuzz, OOPSLA 2025).
- */
-export function fingerprintOf(statuses: readonly (NodeStatus | undefined)[]): number {
-  const present = statuses.filter((status) => status !== undefined);
-  const names: string[] = [];
-  for (const { gauges = {} } of present)
-    for (const name of Object.keys(gauges)) if (!names.includes(name)) names.push(name);
-  const terms = ranks(
-    present.map(({ term = '' }) => term),
-    (a, b) => compareTerms(a, b) || (a < b ? -1 : 1),
-  );
-  const gauged = names.sort().map((name) =>
-    ranks(
-      present.map(({ gauges }) => gauges?.[name] ?? -1),
-      (a, b) => a - b,
-    ),
-  );
-  const words = present.map(
-    ({ role = '', leader }, i) =>
-      `${role} ${leader === undefined ? 'none' : 'some'} ${[terms, ...gauged].map((each) => each[i]).join(' ')}`,
-  );
-  for (let silent = present.length; silent < statuses.length; silent++) words.push('silent');
-  return hashString(words.sort().join('|'));
-}
-
-/** Returns the rank of each value among the distinct values. */
-function ranks<T>(values: readonly T[], compare: (a: T, b: T) => number): readonly number[] {
-  if (values.every((value) => value === values[0])) return values.map(() => 0);
-  const order = [...new Set(values)].sort(compare);
-  return values.map((value) => order.indexOf(value));
 }
