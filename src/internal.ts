@@ -21,6 +21,7 @@ export * from './log-tail.js';
 export { noteForwarder } from './control/forwarders.js';
 export * from './plugin/bank.js';
 export { Failed } from './plugin/client-errors.js';
+export { groupsOf } from './plugin/groups.js';
 export { nodesInScope, viewOf, within } from './plugin/scoped-run.js';
 export { EVENTUAL } from './plugin/workload.js';
 export * from './text.js';

@@ -2,6 +2,8 @@ import { expect, it } from 'vitest';
 import {
   clocksNote,
   corePhaseOf,
+  groupDataNote,
+  groupsNote,
   leaderNote,
   leadingNote,
   phaseOf,
@@ -23,6 +25,8 @@ const NOTES = [
   ['runner', 'round-end', END, roundEndNote],
   ['monitor', 'leader', LEADER, leaderNote],
   ['monitor', 'leading', { ...LEADER, leads: false }, leadingNote],
+  ['monitor', 'groups', { a: ['n1', 'n2'] }, groupsNote],
+  ['monitor', 'group-data', { a: true, b: false }, groupDataNote],
   ['monitor', 'clocks', { n1: -20, n2: 0 }, clocksNote],
 ] as const;
 

@@ -37,14 +37,19 @@ export interface LeadingNote extends LeaderNote {
 export interface ClaimNote {
   readonly node: string;
   readonly term: string;
+  /** The group that it claims to lead, unless that is the whole system. */
+  readonly group?: string;
   /** The `life` in its status. */
   readonly life?: string;
   /** Without one, how often the run had restarted the node. Absent if it did so while the answer was on its way. */
   readonly restarts?: number;
 }
 
-/** The members of each group, by name. The monitor notes them whenever it learns of a further one. */
+/** The members of each group, by name. The monitor notes them all whenever it learns of a change. */
 export type GroupsNote = Readonly<Record<string, readonly string[]>>;
+
+/** Whether each group has received data, noted at the end of a run. Groups whose gauges do not tell are omitted. */
+export type GroupDataNote = Readonly<Record<string, boolean>>;
 
 /** The pairs of tiers between which traffic has passed so far. The runner notes them whenever there are more. */
 export type TalksNote = readonly (readonly [string, string])[];
@@ -149,6 +154,11 @@ export function leadingNote(op: Op): LeadingNote | undefined {
 export function groupsNote(op: Op): GroupsNote | undefined {
   if (!isMonitorNote(op, 'groups') || !isRecord(op.value)) return undefined;
   return Object.values(op.value).every(Array.isArray) ? (op.value as GroupsNote) : undefined;
+}
+
+export function groupDataNote(op: Op): GroupDataNote | undefined {
+  if (!isMonitorNote(op, 'group-data') || !isRecord(op.value)) return undefined;
+  return Object.values(op.value).every((has) => typeof has === 'boolean') ? (op.value as GroupDataNote) : undefined;
 }
 
 export function talksNote(op: Op): TalksNote | undefined {

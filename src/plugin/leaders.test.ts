@@ -9,6 +9,7 @@ const NODES = ['n1', 'n2', 'n3'].map((name) => ({ name })) as unknown as readonl
 const RUN = { clock: realClock(), cluster: { nodes: NODES } } as unknown as Run;
 const CLIENT = { connect: () => null, operations: { read: () => null } };
 const MYDB: SystemDraft = { name: 'mydb', workloads: ['register'], start: () => ['mydb'], client: CLIENT };
+const LEADS = { role: 'leader', term: 1 };
 const soon = (): AbortSignal => RUN.clock.within(50);
 
 function leaders(statuses: Readonly<Record<string, RawStatus | null>>): Promise<readonly string[]> | undefined {
@@ -26,6 +27,11 @@ describe('the leader according to node status', () => {
     ['it answers with a boolean', { n1: { leader: false as never }, n2: { leader: true as never } }, ['n2']],
     ['it denies that', { n1: { leader: 'n2' }, n2: { role: 'follower' }, n3: {} }, []],
     ['there is none', { n1: { role: 'candidate' }, n2: {}, n3: null }, []],
+    ['only groups have one', { n1: { groups: { a: LEADS, b: {} } }, n3: { groups: { b: LEADS } } }, ['n1', 'n3']],
+    ['one leads two groups', { n1: { role: 'gateway' }, n2: { groups: { a: LEADS, b: LEADS } } }, ['n2']],
+    ['a group has an old one', { n1: { groups: { a: LEADS } }, n2: { groups: { a: { ...LEADS, term: 2 } } } }, ['n2']],
+    ['it leads the whole system', { n1: { groups: { a: LEADS } }, n2: LEADS }, ['n2']],
+    ['the whole system is electing one', { n1: { groups: { a: LEADS } }, n2: { role: 'candidate' } }, []],
   ])('is found if %s', async (_when, statuses, found) => {
     expect(await leaders(statuses)).toEqual(found);
   });

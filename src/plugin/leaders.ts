@@ -1,7 +1,6 @@
-import { setMaxListeners } from 'node:events';
 import { isRecord } from '../history/is-record.js';
+import { compareNames, readStatuses, viewsByGroup, type AskStatus, type Statuses } from './statuses.js';
 import type { GroupStatus, NodeStatus, System, Run } from './system.js';
-import { heeding } from '../time/within.js';
 
 /** The roles that identify a leader. */
 const LEADING = /^(leader|leading|primary|master)$/i;
@@ -21,7 +20,7 @@ export type RawStatus = Raw<NodeStatus> & {
 /** Normalizes a node's status. A node with a leader's role does not have to name itself in `leader`. */
 export function statusOf(node: string, raw: RawStatus | null | undefined): NodeStatus | undefined {
   if (typeof raw !== 'object' || raw === null) return undefined;
-  const fields = Object.entries({ ...raw, leader: namedLeader(node, raw.leader), groups: groupsOf(node, raw.groups) });
+  const fields = Object.entries({ ...raw, leader: namedLeader(node, raw.leader), groups: viewsIn(node, raw.groups) });
   const present = fields.filter(([, value]) => value !== null && value !== undefined);
   const known = Object.fromEntries(present) as Omit<NodeStatus, 'term'> & { readonly term?: string | number | bigint };
   const { leader = LEADING.test(known.role ?? '') ? node : undefined, term, ...rest } = known;
@@ -29,7 +28,7 @@ export function statusOf(node: string, raw: RawStatus | null | undefined): NodeS
   return leader === undefined ? { ...rest, ...about } : { ...rest, ...about, leader };
 }
 
-function groupsOf(node: string, groups: RawStatus['groups']): NodeStatus['groups'] {
+function viewsIn(node: string, groups: RawStatus['groups']): NodeStatus['groups'] {
   if (!isRecord(groups)) return undefined;
   const views = Object.entries(groups).flatMap(([name, raw]) => {
     const view = statusOf(node, raw);
@@ -54,8 +53,6 @@ export function hasOneLeaderPerTerm({ oneLeaderPerTerm }: System, options: unkno
   return (typeof oneLeaderPerTerm === 'function' ? oneLeaderPerTerm(options) : oneLeaderPerTerm) === true;
 }
 
-type Ask = NonNullable<System['status']>;
-
 interface Claim {
   readonly leader: string;
   readonly term: string;
@@ -65,22 +62,25 @@ interface Claim {
 
 /**
  * Asks all nodes for their status and returns the leaders, newest term first. One report is enough, from the leader or
- * from a follower. Rejects with the first error if no node responds in time.
+ * from a follower. If only groups have leaders, it returns the newest of each. Rejects with the first error if no node
+ * responds in time.
  */
-export async function leadersByStatus(status: Ask, run: Run, signal: AbortSignal): Promise<readonly string[]> {
-  // Every node's request listens to this signal.
-  setMaxListeners(0, signal);
-  const errors: unknown[] = [];
-  const statuses = new Map<string, NodeStatus>();
-  await Promise.all(
-    run.cluster.nodes.map(async (node) => {
-      const answer = await heeding(signal, status(node, run, signal)).catch(
-        (error: unknown) => void errors.push(error),
-      );
-      if (answer !== undefined) statuses.set(node.name, answer);
-    }),
-  );
-  if (statuses.size === 0 && errors.length > 0) throw errors[0];
+export function leadersByStatus(status: AskStatus, run: Run, signal: AbortSignal): Promise<readonly string[]> {
+  return readStatuses(status, run, signal, (statuses) => {
+    const leaders = leadersIn(statuses);
+    if (leaders.length > 0 || [...statuses.values()].some(isInElection)) return leaders;
+    const ofGroups = [...viewsByGroup(statuses).values()].flatMap((views) => leadersIn(views).slice(0, 1));
+    return [...new Set(ofGroups)].sort(compareNames);
+  });
+}
+
+/** Whether a node has a part in electing a leader of the whole system, whom the leader of a group cannot replace. */
+function isInElection({ leader, term, role = '' }: NodeStatus): boolean {
+  return leader !== undefined || term !== undefined || NOT_LEADING.test(role);
+}
+
+/** Returns the leaders that the nodes of a system or the members of a group name, newest term first. */
+export function leadersIn(statuses: Statuses): readonly string[] {
   const claims = [...statuses].flatMap(([node, { leader, term = '0' }]): readonly Claim[] => {
     return leader === undefined || isDenied(leader, statuses) ? [] : [{ leader, term, byLeader: leader === node }];
   });
@@ -91,7 +91,7 @@ export async function leadersByStatus(status: Ask, run: Run, signal: AbortSignal
 }
 
 /** Returns whether a supposed leader denies it, by naming another leader or by reporting another role. */
-function isDenied(node: string, statuses: ReadonlyMap<string, NodeStatus>): boolean {
+function isDenied(node: string, statuses: Statuses): boolean {
   const { leader, role } = statuses.get(node) ?? {};
   return leader === undefined ? role !== undefined : leader !== node;
 }

@@ -123,12 +123,13 @@ async function recordPhases(recording: Recording, claims: ClaimWatch | undefined
   using _overload = watchOverload(recording);
   try {
     await loadPhase(recording);
+    monitor.endLoad();
     if (!recording.hasFinalReads) await recover(recording, monitor);
     if (links !== undefined && !signal.aborted) await noteLinks(recording, links);
     // Their lengths at this event show which lines were written only while the nodes were removed.
     if (plan.logPatterns !== undefined && !signal.aborted) await fetchLogs(run);
     recording.begin('done');
-    await monitor.poll();
+    await monitor.finish();
   } finally {
     claims?.stop();
     await links?.[Symbol.asyncDispose]();
@@ -143,6 +144,8 @@ function startMonitor({ plan, run, parts, sinks, recorder }: Recording): Monitor
   const monitor = new Monitor(run, {
     leader: note('leader'),
     leading: note('leading'),
+    groups: note('groups'),
+    groupData: note('group-data'),
     ...defined({ clocks, state: sinks.state }),
   });
   monitor.watchRestarts();
@@ -165,8 +168,7 @@ async function recover(recording: Recording, monitor: Monitor): Promise<void> {
 
 function collectOutcome(recording: Recording, monitor: Monitor): RunOutcome {
   const { run, signal, failFast } = recording;
-  const slow = monitor.slow();
-  if (slow !== undefined) recording.trouble(slow);
+  for (const warning of monitor.warnings()) recording.trouble(warning);
   if (failFast.found === undefined)
     for (const words of failFast.unfollowed)
       recording.trouble(

@@ -174,9 +174,9 @@ describe('the monitor', () => {
     Object.assign(run.system, { name: 'mydb', statusMs: 20, status: () => new Promise(() => undefined) });
     const monitor = new Monitor(run, { leader: () => undefined });
     await monitor.poll();
-    expect(monitor.slow()).toBeUndefined();
+    expect(monitor.warnings()).toEqual([]);
     await monitor.poll();
-    expect(monitor.slow()).toBe('n1 returned no status within 20 ms; raise statusMs in the adapter of mydb');
+    expect(monitor.warnings()).toEqual(['n1 returned no status within 20 ms; raise statusMs in the adapter of mydb']);
   });
 
   it('works with systems whose status has no clock', async () => {

@@ -1,23 +1,21 @@
 import { FaultlineError } from '../../../../src/errors.js';
-import type { ClocksNote, LeaderNote, LeadingNote } from '../../../../src/history/notes.js';
+import type { ClocksNote, GroupDataNote } from '../../../../src/history/notes.js';
 import { leaderLimitMs } from '../../../../src/plugin/limits.js';
-import { compareTerms } from '../../../../src/plugin/leaders.js';
 import type { Node } from '../../../../src/control/cluster.js';
 import type { NodeStatus, System, Run } from '../../../../src/plugin/system.js';
 import { heeding } from '../../../../src/time/within.js';
-import { defined } from '../../../shared/defined.js';
+import { interceptRestarts } from '../intercept-restarts.js';
 import { ClockNotes, offsetMs } from './clock-notes.js';
 import { CounterTotals } from './counter-totals.js';
 import { fingerprintOf } from './fingerprint.js';
-import { interceptRestarts } from '../intercept-restarts.js';
+import { GroupWatch, type GroupNotes } from './group-watch.js';
+import { Leadership } from './leadership.js';
 
 /** The polling interval and the default status timeout, in milliseconds. */
 const INTERVAL_MS = 200;
 const ANSWER_MS = 150;
 /** A node is slow if it is late at least this many times, and more often than not. */
 const SLOW = 2;
-/** A leader that misses this many polls in a row no longer counts as leading. */
-const MAX_MISSED_POLLS = 3;
 
 /** How often a running node has responded on time and too late. */
 interface Punctuality {
@@ -25,45 +23,26 @@ interface Punctuality {
   late: number;
 }
 
-/** The latest leader, and what was last noted about it. */
-interface Leader {
-  readonly note: LeaderNote;
-  leads: boolean;
-  /** The number of polls in a row that it has missed. */
-  missed: number;
-  /** Whether it was restarted since it last answered. */
-  wasRestarted: boolean;
-}
-
 /** Callbacks for the monitor's observations. */
-export interface MonitorNotes {
-  leader(note: LeaderNote): void;
-  /** The latest leader has stopped leading without a successor, or leads again in the same term. */
-  leading?(note: LeadingNote): void;
+export interface MonitorNotes extends GroupNotes {
+  groupData?(note: GroupDataNote): void;
   /** If omitted, clocks are not monitored. */
   clocks?(note: ClocksNote): void;
   /** An abstract state of the cluster, as a hash. */
   state?(fingerprint: number): void;
 }
 
-/** Polls the nodes for their leader, clocks and counters. Only `ClaimWatch` turns the answers into evidence. */
+/** Polls the nodes for their leaders, clocks and counters. Only `ClaimWatch` turns the answers into evidence. */
 export class Monitor implements AsyncDisposable {
   readonly #run: Run;
   readonly #notes: MonitorNotes;
   readonly #clockNotes = new ClockNotes();
   readonly #stop = new AbortController();
   readonly #latest = new Map<string, NodeStatus>();
-  /** Sequence numbers for nodes that claim to lead without reporting a term. The latest claim counts as newest. */
-  readonly #claims = new Map<string, string>();
-  #claimed = 0;
-  /** Since when the nodes that were passed over have claimed to lead. They may lead other shards. */
-  #passedOver = new Map<string, number>();
+  readonly #whole: Leadership;
+  readonly #groups: GroupWatch;
   readonly #totals = new CounterTotals();
   readonly #punctuality = new Map<string, Punctuality>();
-  /** The last leader returned by `primaries`. Used until a status reports one. */
-  #primary: string | undefined;
-  #term: string | undefined;
-  #leader: Leader | undefined;
   #loop: Promise<void> | undefined;
   /** Shared by all polls, because a stack trace is expensive. */
   #late: FaultlineError | undefined;
@@ -71,6 +50,8 @@ export class Monitor implements AsyncDisposable {
   constructor(run: Run, notes: MonitorNotes) {
     this.#run = run;
     this.#notes = notes;
+    this.#whole = new Leadership(run.clock, notes);
+    this.#groups = new GroupWatch(run.clock, notes);
   }
 
   /**
@@ -99,8 +80,21 @@ export class Monitor implements AsyncDisposable {
     const ask = system.status?.bind(system);
     if (ask !== undefined) await this.#askAll(ask);
     // In simulation, every extra request changes the run, and the status is sufficient.
-    const isKnownFromStatus = this.#term !== undefined && this.#primary === undefined;
-    if (cluster.exchange === undefined && !isKnownFromStatus) await this.#notePrimary();
+    if (cluster.exchange !== undefined || this.#whole.isKnownFromStatus) return;
+    // With groups, `primaries` names their leaders, and none of those leads the whole system.
+    if (this.#groups.hasSeenGroups) this.#whole.observePrimaries([], undefined);
+    else await this.#askPrimaries();
+  }
+
+  endLoad(): void {
+    this.#groups.endLoad();
+  }
+
+  /** Polls once more, and notes which groups have received data. */
+  async finish(): Promise<void> {
+    await this.poll();
+    const data = this.#groups.data();
+    if (data !== undefined) this.#notes.groupData?.(data);
   }
 
   async #askAll(ask: NonNullable<System['status']>): Promise<void> {
@@ -124,9 +118,8 @@ export class Monitor implements AsyncDisposable {
     );
     inTime();
     this.#notes.state?.(fingerprintOf(cluster.nodes.map(({ name }) => answers.get(name))));
-    this.#noteLeader();
-    if (this.#primary === undefined)
-      this.#noteLeading((node) => (answers.has(node) ? answers.get(node)?.leader === node : undefined));
+    this.#whole.observe(answers);
+    this.#groups.observe(answers);
     this.#noteClocks(offsets);
   }
 
@@ -135,8 +128,13 @@ export class Monitor implements AsyncDisposable {
     return this.#totals.totals();
   }
 
-  /** Returns a warning with a remedy if some nodes usually return their status too late. */
-  slow(): string | undefined {
+  /** Returns what has limited the monitor's view, each with a remedy. */
+  warnings(): readonly string[] {
+    return [this.#slow(), this.#groups.excess()].filter((warning) => warning !== undefined);
+  }
+
+  /** Returns a warning if some nodes usually return their status too late. */
+  #slow(): string | undefined {
     const slow = [...this.#punctuality].filter(([, { inTime, late }]) => late >= SLOW && late > inTime);
     if (slow.length === 0) return undefined;
     const names = slow.map(([name]) => name).join(', ');
@@ -155,10 +153,10 @@ export class Monitor implements AsyncDisposable {
 
   #watchRestartsOf(node: Node): void {
     interceptRestarts(node, async (restart) => {
-      const leader = this.#leader;
-      const isLeaderDown = leader?.note.node === node.name && (await node.state()) === 'stopped';
+      const marks = [this.#whole, ...this.#groups.leaderships].flatMap((each) => each.beforeRestart(node.name) ?? []);
+      const isLeaderDown = marks.length > 0 && (await node.state()) === 'stopped';
       await restart();
-      if (isLeaderDown) leader.wasRestarted = true;
+      if (isLeaderDown) for (const mark of marks) mark();
     });
   }
 
@@ -172,8 +170,6 @@ export class Monitor implements AsyncDisposable {
 
   #note(node: string, status: NodeStatus): void {
     this.#latest.set(node, status);
-    if (status.leader !== node || status.term !== undefined) this.#claims.delete(node);
-    else if (!this.#claims.has(node)) this.#claims.set(node, String(++this.#claimed));
     this.#totals.note(node, status.counters ?? {}, status.life);
   }
 
@@ -194,61 +190,14 @@ export class Monitor implements AsyncDisposable {
     }
   }
 
-  /** Records a new leader. If several nodes claim to lead, as during a partition, the newest term wins. */
-  #noteLeader(): void {
-    const leaders = [...this.#latest].flatMap(([node, { leader, term }]): readonly LeaderNote[] => {
-      const claim = this.#claims.get(node);
-      if (claim !== undefined) return [{ node, term: claim, counted: true }];
-      return leader === node && term !== undefined ? [{ node, term }] : [];
-    });
-    const newest = leaders.sort((a, b) => compareTerms(b.term, a.term))[0];
-    const since = this.#primary === undefined ? this.#passOver(leaders.map(({ node, term }) => `${node} ${term}`)) : {};
-    if (newest === undefined || newest.term === this.#term) return;
-    const isKnown = newest.node === this.#primary;
-    if (this.#primary === undefined && this.#term !== undefined && compareTerms(newest.term, this.#term) < 0) return;
-    this.#primary = undefined;
-    this.#term = newest.term;
-    if (!isKnown) this.#noteNewLeader({ ...newest, ...since });
-  }
-
-  /** Remembers all claims but the first. Returns since when the first has been passed over, if it has. */
-  #passOver([first = '', ...others]: readonly string[]): Pick<LeaderNote, 'since'> {
-    const before = this.#passedOver;
-    const nowNs = this.#run.clock.now();
-    this.#passedOver = new Map(others.map((claim) => [claim, before.get(claim) ?? nowNs]));
-    return defined({ since: before.get(first) });
-  }
-
-  #noteNewLeader(note: LeaderNote): void {
-    this.#leader = { note, leads: true, missed: 0, wasRestarted: false };
-    this.#notes.leader(note);
-  }
-
-  /** `isLeading` returns undefined if there was no answer. */
-  #noteLeading(isLeading: (node: string) => boolean | undefined): void {
-    const leader = this.#leader;
-    if (leader === undefined) return;
-    const answer = isLeading(leader.note.node);
-    leader.missed = answer === undefined ? leader.missed + 1 : 0;
-    const leads = answer ?? (leader.leads && leader.missed < MAX_MISSED_POLLS);
-    const isBack = leader.wasRestarted && answer === true;
-    if (leads !== leader.leads || isBack) this.#notes.leading?.({ ...leader.note, leads });
-    leader.leads = leads;
-    if (answer !== undefined) leader.wasRestarted = false;
-  }
-
-  /** Finds the leader through `primaries` while no status reports one. Such leaders get consecutive numbers. */
-  async #notePrimary(): Promise<void> {
+  /** Finds the leader through `primaries` while no status reports one. */
+  async #askPrimaries(): Promise<void> {
     const { system, clock, cluster } = this.#run;
     if (system.primaries === undefined) return;
     const inTime = clock.within(leaderLimitMs(system), this.#stop.signal);
     const leading = await heeding(inTime, system.primaries(this.#run, inTime)).catch(() => undefined);
     const node = leading?.find((name) => cluster.nodes.some((known) => known.name === name));
-    const since = leading === undefined ? {} : this.#passOver(leading);
-    if (node === undefined || node === this.#primary) return this.#noteLeading((name) => leading?.includes(name));
-    this.#primary = node;
-    this.#term = String(++this.#claimed);
-    this.#noteNewLeader({ node, term: this.#term, counted: true, ...since });
+    this.#whole.observePrimaries(leading, node);
   }
 
   #noteClocks(inNodeOrder: readonly (number | undefined)[]): void {

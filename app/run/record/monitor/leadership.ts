@@ -1,0 +1,124 @@
+import type { LeaderNote, LeadingNote } from '../../../../src/history/notes.js';
+import { compareTerms } from '../../../../src/plugin/leaders.js';
+import type { GroupStatus } from '../../../../src/plugin/system.js';
+import type { Clock } from '../../../../src/time/clock.js';
+import { defined } from '../../../shared/defined.js';
+
+/** A leader that misses this many polls in a row no longer counts as leading. */
+const MAX_MISSED_POLLS = 3;
+
+export interface LeaderNotes {
+  leader(note: LeaderNote): void;
+  /** The latest leader has stopped leading without a successor, or leads again in the same term. */
+  leading?(note: LeadingNote): void;
+}
+
+/** The latest leader, and what was last noted about it. */
+interface Leader {
+  readonly note: LeaderNote;
+  leads: boolean;
+  /** The number of polls in a row that it has missed. */
+  missed: number;
+  /** Whether it was restarted since it last answered. */
+  wasRestarted: boolean;
+}
+
+/** Follows who leads one group, or the whole system, and notes each change. */
+export class Leadership {
+  readonly #latest = new Map<string, GroupStatus>();
+  /** Sequence numbers for nodes that claim to lead without reporting a term. The latest claim counts as newest. */
+  readonly #claims = new Map<string, string>();
+  #claimed = 0;
+  /** Since when the nodes that were passed over have claimed to lead. They may lead shards that are not reported. */
+  #passedOver = new Map<string, number>();
+  /** The last leader returned by `primaries`. Used until a status reports one. */
+  #primary: string | undefined;
+  #term: string | undefined;
+  #leader: Leader | undefined;
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly notes: LeaderNotes,
+    private readonly group?: string,
+  ) {}
+
+  get isKnownFromStatus(): boolean {
+    return this.#term !== undefined && this.#primary === undefined;
+  }
+
+  /** Takes the answers to one poll, by node. */
+  observe(answers: ReadonlyMap<string, GroupStatus>): void {
+    for (const [node, status] of answers) this.#remember(node, status);
+    this.#noteLeader();
+    if (this.#primary === undefined)
+      this.#noteLeading((node) => (answers.has(node) ? answers.get(node)?.leader === node : undefined));
+  }
+
+  /** Takes the answer of `primaries`, if there was one, and the first node in it. Such leaders are numbered in order. */
+  observePrimaries(leading: readonly string[] | undefined, node: string | undefined): void {
+    const since = leading === undefined ? {} : this.#passOver(leading);
+    if (node === undefined || node === this.#primary) return this.#noteLeading((name) => leading?.includes(name));
+    this.#primary = node;
+    this.#term = String(++this.#claimed);
+    this.#noteNewLeader({ node, term: this.#term, counted: true, ...since });
+  }
+
+  /** If the node is the latest leader, returns a function to call once it has been restarted. */
+  beforeRestart(node: string): (() => void) | undefined {
+    const leader = this.#leader;
+    if (leader?.note.node !== node) return undefined;
+    return () => {
+      leader.wasRestarted = true;
+    };
+  }
+
+  #remember(node: string, status: GroupStatus): void {
+    this.#latest.set(node, status);
+    if (status.leader !== node || status.term !== undefined) this.#claims.delete(node);
+    else if (!this.#claims.has(node)) this.#claims.set(node, String(++this.#claimed));
+  }
+
+  /** Records a new leader. If several nodes claim to lead, as during a partition, the newest term wins. */
+  #noteLeader(): void {
+    const leaders = [...this.#latest].flatMap(([node, { leader, term }]): readonly LeaderNote[] => {
+      const claim = this.#claims.get(node);
+      if (claim !== undefined) return [{ node, term: claim, counted: true }];
+      return leader === node && term !== undefined ? [{ node, term }] : [];
+    });
+    const newest = leaders.sort((a, b) => compareTerms(b.term, a.term))[0];
+    const since = this.#primary === undefined ? this.#passOver(leaders.map(({ node, term }) => `${node} ${term}`)) : {};
+    if (newest === undefined || newest.term === this.#term) return;
+    const isKnown = newest.node === this.#primary;
+    if (this.#primary === undefined && this.#term !== undefined && compareTerms(newest.term, this.#term) < 0) return;
+    this.#primary = undefined;
+    this.#term = newest.term;
+    if (!isKnown) this.#noteNewLeader({ ...newest, ...since });
+  }
+
+  /** Remembers all claims but the first. Returns since when the first has been passed over, if it has. */
+  #passOver([first = '', ...others]: readonly string[]): Pick<LeaderNote, 'since'> {
+    const before = this.#passedOver;
+    const nowNs = this.clock.now();
+    this.#passedOver = new Map(others.map((claim) => [claim, before.get(claim) ?? nowNs]));
+    return defined({ since: before.get(first) });
+  }
+
+  #noteNewLeader(leader: LeaderNote): void {
+    const note = { ...leader, ...defined({ group: this.group }) };
+    this.#leader = { note, leads: true, missed: 0, wasRestarted: false };
+    this.notes.leader(note);
+  }
+
+  /** `isLeading` returns undefined if there was no answer. */
+  #noteLeading(isLeading: (node: string) => boolean | undefined): void {
+    const leader = this.#leader;
+    if (leader === undefined) return;
+    const answer = isLeading(leader.note.node);
+    leader.missed = answer === undefined ? leader.missed + 1 : 0;
+    const leads = answer ?? (leader.leads && leader.missed < MAX_MISSED_POLLS);
+    const isBack = leader.wasRestarted && answer === true;
+    if (leads !== leader.leads || isBack) this.notes.leading?.({ ...leader.note, leads });
+    leader.leads = leads;
+    if (answer !== undefined) leader.wasRestarted = false;
+  }
+}

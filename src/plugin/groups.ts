@@ -1,0 +1,24 @@
+import type { Scope } from '../history/scope.js';
+import { leaderLimitMs } from './limits.js';
+import { compareNames, firstGroups, readStatuses, viewsByGroup, type Statuses } from './statuses.js';
+import type { Run } from './system.js';
+
+/**
+ * Asks all nodes, and returns the current groups sorted by name: at most `MAX_GROUPS`, and none if the system reports
+ * none. A node that does not respond is missing from its groups, so ask while no fault is in force.
+ */
+export async function groupsOf(run: Run, signal: AbortSignal): Promise<readonly Scope[]> {
+  const status = run.system.status?.bind(run.system);
+  if (status === undefined) return [];
+  const inTime = run.clock.within(leaderLimitMs(run.system), signal);
+  return readStatuses(status, run, inTime, groupsIn).catch(() => []);
+}
+
+/** Returns the groups that some answers show, sorted by name. */
+export function groupsIn(statuses: Statuses): readonly Scope[] {
+  const views = viewsByGroup(statuses);
+  return firstGroups(views.keys()).map((name) => {
+    const nodes = [...(views.get(name)?.keys() ?? [])].sort(compareNames);
+    return { sort: 'group', name, nodes };
+  });
+}
