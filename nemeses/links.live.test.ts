@@ -258,7 +258,9 @@ describe('partition', () => {
   });
 
   it('implements every static kind as described', async () => {
-    for (const [kind] of Object.entries(PARTITION_KINDS).filter(([, kind]) => 'shape' in kind && !('groups' in kind))) {
+    for (const [kind] of Object.entries(PARTITION_KINDS).filter(
+      ([, kind]) => !('course' in kind) && !('groups' in kind),
+    )) {
       const value = await partition.start({ kind, order: ORDER, drop: 'stall' });
       const grudge = Object.entries(value.grudge ?? {}).flatMap(([to, senders]) =>
         senders.map((from) => `${from}${to}`),

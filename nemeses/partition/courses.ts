@@ -19,6 +19,8 @@ import {
 /** The parameters of a partition, in addition to its kind and node order. */
 export const cutSchema = z.object({
   drop: z.enum(['stall', 'reset']),
+  /** Whether a cut in a tier or group leaves the links to all other nodes intact. */
+  inside: z.literal(true).optional(),
   downMs: z.number().min(10).optional(),
   upMs: z.number().min(10).optional(),
   stepMs: z.number().min(10).optional(),

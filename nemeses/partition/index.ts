@@ -12,7 +12,7 @@ import {
   type LinkName,
   type Run,
 } from '../../src/index.js';
-import { joinKind } from '../../src/internal.js';
+import { joinKind, nodesInScope } from '../../src/internal.js';
 import {
   changes,
   onceMet,
@@ -25,7 +25,7 @@ import {
 } from '../shared/link-evidence.js';
 import { ChangingPartition, OWNER } from './changing.js';
 import { cutSchema, noticeable, type CutStart } from './courses.js';
-import { PARTITION_KINDS, type FixedKind } from './kinds.js';
+import { cutOf, PARTITION_KINDS, type FixedKind } from './kinds.js';
 
 /** How many partitions out of ten stall their links instead of resetting them. A silent cut is the harder test. */
 const STALLS_OF_TEN = 6;
@@ -42,7 +42,7 @@ export const partitionNemesis = defineNemesis({
     schema: cutSchema,
     draw: (name, random, run) => {
       const kind = PARTITION_KINDS[name];
-      const nodes = run.cluster.nodes.map((node) => node.name);
+      const nodes = nodesInScope(run).map((node) => node.name);
       const drop = random.int(10) < STALLS_OF_TEN ? 'stall' : 'reset';
       return { drop, ...('course' in kind ? noticeable(kind.draw(nodes, random), run) : {}) };
     },
@@ -74,14 +74,15 @@ class Partition implements Fault {
     const { run, start, kind } = this;
     const { order, ...leader } =
       kind.atLeader === true ? await aimAtLeader(run, start.order, signal) : { order: start.order };
-    const { drop, groups = [] } = start;
-    const grudge = kind.shape(order, groups);
+    const { drop, inside } = start;
+    const { targets, grudge } = cutOf(kind, { ...start, order }, run);
     const faults = grudgeFaults(grudge, drop);
     this.#value = {
       kind: this.#value.kind,
-      targets: kind.targets(order, groups),
+      targets,
       grudge: grudgeRecord(grudge),
       drop,
+      ...(inside && { inside }),
       ...leader,
     };
     this.#links = faults.map(({ from, to }) => ({ from, to }));

@@ -3,26 +3,31 @@ import {
   completeGrudge,
   deafenFirst,
   halves,
-  isolateFirst,
   majoritiesRing,
   minoritySize,
   muteFirst,
   oneWay,
-  splitMinority,
   type FaultKind,
   type Grudge,
+  type Run,
 } from '../../src/index.js';
-import type { NodeGroups } from '../../src/internal.js';
-import { chases, flaps, moves, swizzles, type CourseKind } from './courses.js';
+import { shareOfEachTier, type NodeGroups } from '../../src/internal.js';
+import { chases, flaps, moves, swizzles, type CourseKind, type CutStart } from './courses.js';
 
 /** A kind of partition. It either has a fixed `shape` or follows a changing `course`. */
 export type PartitionKind = FixedKind | ChangingKind;
-export type FixedKind = CutKind & { readonly shape: (order: readonly string[], groups: NodeGroups) => Grudge };
-export type ChangingKind = CutKind & CourseKind;
+export type FixedKind = ShapedKind | IsolatingKind;
+export type ChangingKind = CutKind & CourseKind & Targeted;
+type ShapedKind = CutKind & Targeted & { readonly shape: (order: readonly string[], groups: NodeGroups) => Grudge };
+/** Separates its targets from all other nodes. */
+type IsolatingKind = CutKind & { readonly isolates: 'one' | 'minority' };
 
 interface CutKind extends FaultKind {
   /** With fewer nodes, it would cut nothing or be identical to another kind. */
   readonly minNodes: number;
+}
+
+interface Targeted {
   /** Returns the nodes to record as targets. */
   readonly targets: (order: readonly string[], groups: NodeGroups) => readonly string[];
 }
@@ -56,12 +61,11 @@ export const PARTITION_KINDS = {
     ...changing(flaps),
     targets: first,
   },
-  'one-node': { description: 'Isolates one node from all others.', minNodes: 2, shape: isolateFirst, targets: first },
+  'one-node': { description: 'Isolates one node from all others.', minNodes: 2, isolates: 'one' },
   'majority-minority': {
     description: 'Separates a minority of the nodes from the majority.',
     minNodes: 5,
-    shape: splitMinority,
-    targets: minority,
+    isolates: 'minority',
   },
   halves: { description: 'Splits the nodes into two random halves.', minNodes: 4, shape: halves, targets: half },
   'majorities-ring': {
@@ -86,15 +90,13 @@ export const PARTITION_KINDS = {
     description: 'Isolates the leader from all others.',
     minNodes: 2,
     atLeader: true,
-    shape: isolateFirst,
-    targets: first,
+    isolates: 'one',
   },
   'leader-minority': {
     description: 'Separates a minority that includes the leader from the majority.',
     minNodes: 5,
     atLeader: true,
-    shape: splitMinority,
-    targets: minority,
+    isolates: 'minority',
   },
   'leader-deaf': {
     description: 'Blocks all messages to the leader, which can still send.',
@@ -148,3 +150,17 @@ export const PARTITION_KINDS = {
     shape: (_, [senders = [], receivers = []]) => oneWay(receivers, senders),
   },
 } satisfies Record<string, PartitionKind>;
+
+/** Returns the targets of a partition that does not change, and the links that it cuts. */
+export function cutOf(
+  kind: FixedKind,
+  { order, groups = [], inside }: CutStart,
+  run: Run,
+): { readonly targets: readonly string[]; readonly grudge: Grudge } {
+  if ('shape' in kind) return { targets: kind.targets(order, groups), grudge: kind.shape(order, groups) };
+  const tiers = run.scope === undefined ? run.tiers : undefined;
+  const targets = kind.isolates === 'one' ? first(order) : shareOfEachTier(order, minoritySize, tiers);
+  const outside = run.scope === undefined || inside === true ? [] : run.cluster.nodes.map(({ name }) => name);
+  const rest = [...new Set([...order, ...outside])].filter((node) => !targets.includes(node));
+  return { targets, grudge: completeGrudge([targets, rest]) };
+}

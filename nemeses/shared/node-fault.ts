@@ -25,8 +25,8 @@ import { callOff } from '../../src/internal.js';
 /** The target sets for process faults. Faults that break the quorum are shorter, or the run would show very little. */
 const TARGET_KINDS = {
   one: { whom: 'one node', lengthFactor: ({ cluster }: Run) => (cluster.nodes.length === 1 ? 0.5 : 1) },
-  minority: { whom: 'the largest possible minority of the nodes', minNodes: 5, count: minoritySize },
-  majority: { whom: 'a majority of the nodes', minNodes: 3, lengthFactor: 0.6, count: majoritySize },
+  minority: { whom: 'the largest possible minority of the nodes', minNodes: 5, count: minoritySize, perTier: true },
+  majority: { whom: 'a majority of the nodes', minNodes: 3, lengthFactor: 0.6, count: majoritySize, perTier: true },
   all: { whom: 'all nodes', minNodes: 2, lengthFactor: 0.5, count: (n: number) => n },
   leader: { whom: 'the leader', minNodes: 2, atLeader: true },
 };

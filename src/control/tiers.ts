@@ -33,3 +33,19 @@ export function getsClients(node: {
 export function tierOf(node: string, tiers: readonly Tier[] | undefined): Tier | undefined {
   return tiers?.find(({ nodes }) => nodes.includes(node));
 }
+
+/**
+ * Takes the first `count(size)` nodes of each tier that keeps data, such as a minority of each. The first node of the
+ * order is always among them. Without tiers, the whole order counts as one.
+ */
+export function shareOfEachTier(
+  order: readonly string[],
+  count: (size: number) => number,
+  tiers: readonly Tier[] | undefined,
+): readonly string[] {
+  if (tiers === undefined) return order.slice(0, count(order.length));
+  const shares = tiers
+    .filter(({ keepsData }) => keepsData)
+    .flatMap(({ nodes }) => order.filter((node) => nodes.includes(node)).slice(0, count(nodes.length)));
+  return order.filter((node, i) => i === 0 || shares.includes(node));
+}

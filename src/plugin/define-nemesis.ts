@@ -4,6 +4,7 @@ import type { Node } from '../control/cluster.js';
 import { FaultlineError } from '../errors.js';
 import type { Generator } from '../generator/types.js';
 import { harmOf } from '../history/harm.js';
+import { scopeSchema, type Scope } from '../history/scope.js';
 import type { Random } from '../random/random.js';
 import { assertShape, checked, METHOD } from './define.js';
 import { FaultLifecycle, NO_FAULT, type Fault } from './fault-lifecycle.js';
@@ -11,10 +12,11 @@ import { faultSchedule, paceFor, type ScheduledKind } from './fault-schedule.js'
 import { chooseTargets, releaseNode, reserveNode, type FaultStart, type TargetRule } from './fault-targets.js';
 import type { FaultEnd, FaultValue, GroupRule, Nemesis } from './nemesis.js';
 import { joinKind, splitKind } from '../history/node-groups.js';
+import { nodesInScope, within } from './scoped-run.js';
 import type { Run } from './system.js';
 
 /** One kind of fault that a nemesis injects. Runs that do not meet its conditions skip it. */
-export interface FaultKind extends Pick<TargetRule, 'count' | 'atLeader'> {
+export interface FaultKind extends Pick<TargetRule, 'count' | 'perTier' | 'atLeader'> {
   readonly description: string;
   /** The minimum number of nodes. Defaults to 1. */
   readonly minNodes?: number;
@@ -91,7 +93,7 @@ const DRAFT = z.looseObject({
   start: METHOD.optional(),
   prepare: METHOD.optional(),
 });
-const START = z.object({ kind: z.string(), order: z.array(z.string()).min(1) });
+const START = z.object({ kind: z.string(), order: z.array(z.string()).min(1), scope: scopeSchema.exactOptional() });
 
 /**
  * Defines a nemesis, the component that injects faults. Use the short form (see docs/use/your-own-nemesis.md), or
@@ -117,7 +119,7 @@ export function defineNemesis(draft: Nemesis | NemesisDraft): Nemesis {
 
 /** Returns undefined if the run cannot have a fault of this kind. */
 function drawParameters(draft: NemesisDraft, kind: string, random: Random, run: Run): object | undefined {
-  const isPossible = possibleKinds(draft, run).some(({ name }) => name === kind);
+  const isPossible = possibleKinds(draft, run, [kind]).some(({ name }) => name === kind);
   if (!isPossible) return undefined;
   return draft.parameters?.draw(parseKind(draft, kind).kind, random, run) ?? {};
 }
@@ -144,9 +146,24 @@ function lifecycleOf(draft: NemesisDraft, run: Run): FaultLifecycle {
     generator: (random) => draft.schedule?.(run, random) ?? usualSchedule(draft, run, random),
     prepare: async (value) => {
       const start = parseStart(draft, run, value);
-      return 'prepare' in draft ? draft.prepare(start, run) : new PlainFault(draft, run, start);
+      const view = within(run, start.scope);
+      const fault = 'prepare' in draft ? draft.prepare(start, view) : new PlainFault(draft, view, start);
+      return start.scope === undefined ? fault : recordingScope(fault, start.scope);
     },
   });
+}
+
+function recordingScope(fault: Fault, scope: Scope): Fault {
+  return {
+    begin: async (signal) => ({ ...(await fault.begin(signal)), scope }),
+    end: async (signal) => ({ ...(await fault.end(signal)), scope }),
+    get inForce() {
+      return fault.inForce;
+    },
+    get course() {
+      return fault.course;
+    },
+  };
 }
 
 function spelledOut(kind: string | FaultKind): FaultKind {
@@ -163,7 +180,7 @@ function usualSchedule(draft: NemesisDraft, run: Run, random: Random): Generator
   return faultSchedule({
     random,
     pace: paceFor(run, draft.name),
-    kinds: possibleKinds(draft, run),
+    kinds: possibleKinds(draft, run, run.paces?.[draft.name]?.kinds ?? []),
     choose: (kind, chance) => ({
       kind,
       order: chance.shuffle(nodes),
@@ -172,16 +189,17 @@ function usualSchedule(draft: NemesisDraft, run: Run, random: Random): Generator
   });
 }
 
-/** The kinds whose conditions the run meets, and that its system promises to survive. */
-function possibleKinds(draft: NemesisDraft, run: Run): readonly ScheduledKind[] {
+/** The kinds whose conditions the run meets, and that its system promises to survive. `asked` has the named kinds. */
+function possibleKinds(draft: NemesisDraft, run: Run, asked: readonly string[]): readonly ScheduledKind[] {
   const { cluster, system } = run;
+  // The only node of a tier still has other nodes to be cut off from.
+  const size = Math.max(nodesInScope(run).length, Math.min(2, cluster.nodes.length));
   const isSupported = (need: Capability): boolean =>
     cluster.supports(need) || system.capabilities?.includes(need) === true;
   return Object.entries(draft.kinds).flatMap(([name, kind]) => {
     const { minNodes = 1, needs = [], when, onlyIfNamed, favored, lengthFactor = 1 } = spelledOut(kind);
-    if (minNodes > cluster.nodes.length || system.unbearable?.[`${draft.name} ${name}`] !== undefined) return [];
+    if (minNodes > size || system.unbearable?.[`${draft.name} ${name}`] !== undefined) return [];
     if (!needs.every(isSupported) || when?.(run) === false) return [];
-    const asked = run.paces?.[draft.name]?.kinds ?? [];
     const names = onlyIfNamed === true ? asked.filter((text) => parseKind(draft, text).kind === name) : [name];
     if (names.length === 0) return [];
     const factor = typeof lengthFactor === 'number' ? lengthFactor : lengthFactor(run);

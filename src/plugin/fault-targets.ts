@@ -1,6 +1,9 @@
 import type { Node, ProgramState } from '../control/cluster.js';
+import { shareOfEachTier } from '../control/tiers.js';
+import type { Scope } from '../history/scope.js';
 import { waitUntil } from '../time/wait.js';
 import type { FaultValue } from './nemesis.js';
+import { nodesInScope } from './scoped-run.js';
 import type { Run } from './system.js';
 import { whoLeads } from './who-leads.js';
 
@@ -10,12 +13,16 @@ export interface FaultStart<Kind extends string = string> {
   readonly order: readonly string[];
   /** The nodes that the user has named, if the kind takes `groups`. */
   readonly groups?: readonly (readonly string[])[];
+  /** The tier or group that the fault is aimed at. `order` then has only its nodes. */
+  readonly scope?: Scope;
 }
 
 /** Which nodes a fault hits. */
 export interface TargetRule {
   /** Returns the number of targets for a cluster of the given size. Defaults to 1. */
   readonly count?: (nodes: number) => number;
+  /** If true, `count` applies to each tier that keeps data, as a minority does. */
+  readonly perTier?: boolean;
   /** If true, the current leader is the first target. */
   readonly atLeader?: boolean;
   /** Nodes in these states are preferred. Default: running. */
@@ -36,12 +43,14 @@ export async function chooseTargets(
 ): Promise<{ readonly nodes: readonly Node[]; readonly value: FaultValue }> {
   const { order, ...leader } =
     rule.atLeader === true ? await aimAtLeader(run, start.order, signal) : { order: start.order };
-  const targets = (await preferredFirst(run, order, rule, signal)).slice(
-    0,
-    rule.count?.(run.cluster.nodes.length) ?? 1,
-  );
+  const targets = firstOf(await preferredFirst(run, order, rule, signal), rule, run);
   const nodes = targets.flatMap((name) => run.cluster.nodes.find((node) => node.name === name) ?? []);
   return { nodes, value: { kind: start.kind, targets, ...leader } };
+}
+
+function firstOf(order: readonly string[], { count = () => 1, perTier }: TargetRule, run: Run): readonly string[] {
+  const spansTiers = perTier === true && run.tiers !== undefined && run.scope === undefined;
+  return spansTiers ? shareOfEachTier(order, count, run.tiers) : order.slice(0, count(nodesInScope(run).length));
 }
 
 /** Puts the current leader first. If none is known, the order stays as it is and `note` says why. */
@@ -65,7 +74,7 @@ async function preferredFirst(
   const isFree = (node: Node): boolean => !unreserved || !reservations.has(node);
   const look = async (): Promise<ReadonlySet<string>> => {
     const found = await Promise.all(
-      run.cluster.nodes.map(async (node) =>
+      nodesInScope(run).map(async (node) =>
         isFree(node) && states.includes(await node.state()) && isFree(node) ? [node.name] : [],
       ),
     );
