@@ -1,7 +1,7 @@
 /** Tools that the built-in plug-ins share with the application. The package does not export them. */
 export * from './control/needs-client.js';
 export * from './control/separate-servers.js';
-export { isReplicated, shareOfEachTier } from './control/tiers.js';
+export { isReplicated, shareOfEachTier, tierOf } from './control/tiers.js';
 export * from './control/wrong-guess.js';
 export { holdsData, isJournal } from './history/data-files.js';
 export { withKey, withThread } from './generator/ask.js';
@@ -22,7 +22,8 @@ export { noteForwarder } from './control/forwarders.js';
 export * from './plugin/bank.js';
 export { Failed } from './plugin/client-errors.js';
 export { groupsOf } from './plugin/groups.js';
-export { nodesInScope, viewOf, within } from './plugin/scoped-run.js';
+export { knownGroups, rememberGroups } from './plugin/known-groups.js';
+export { nodesInScope, nodesOutOfScope, viewOf, within } from './plugin/scoped-run.js';
 export { EVENTUAL } from './plugin/workload.js';
 export * from './text.js';
 export { MEBIBYTE, readTextFile } from './text-file.js';

@@ -136,7 +136,11 @@ export class ClockFault implements Fault {
     const { kind } = this.#aim;
     // A single server without roles has no leader to look for.
     const isAlone = this.#run.cluster.nodes.length === 1 && this.#run.system.primaries === undefined;
-    const rule = { atLeader: kind.endsWith('-leader') && !isAlone, count: (n: number) => this.#count(n) };
+    const rule = {
+      atLeader: kind.endsWith('-leader') && !isAlone,
+      count: (n: number) => this.#count(n),
+      perTier: kind === 'bump-minority',
+    };
     const { nodes, value } = await chooseTargets(this.#run, this.#aim, rule, signal);
     const { targets = [] } = value;
     // A replay compares bytes, so the order of fields matters: the leader comes last.

@@ -5,10 +5,10 @@ import { ClockFault } from './fault.js';
 const KINDS = {
   bump: 'Shifts the clock of one node forward or back by 50 ms to 5 minutes.',
   'bump-minority': 'Shifts the clocks of a minority, each by its own offset.',
-  'bump-leader': 'Shifts the clock of the leader.',
+  'bump-leader': { description: 'Shifts the clock of the leader.', atLeader: true },
   strobe: 'Switches the clock of one node back and forth between two offsets.',
   drift: 'Makes the clock of one node run at half to double speed.',
-  'drift-leader': 'Makes the clock of the leader run at half to double speed.',
+  'drift-leader': { description: 'Makes the clock of the leader run at half to double speed.', atLeader: true },
   scramble: 'Shifts the clocks of all nodes, each by its own offset.',
 } as const;
 

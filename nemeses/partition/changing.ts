@@ -12,6 +12,7 @@ import {
 import { changes, seenPassing, snapshot, sumOf, type Snapshot } from '../shared/link-evidence.js';
 import type { Course, CutStart } from './courses.js';
 import type { ChangingKind } from './kinds.js';
+import { sidesOf } from './shapes.js';
 
 /** The owner of every cut that this nemesis makes. */
 export const OWNER = 'nemesis/partition';
@@ -41,7 +42,7 @@ export class ChangingPartition implements Fault {
     const { first, steps } = kind.course(start, order, drop, run);
     this.#value = {
       kind: start.kind,
-      targets: kind.targets(order, []),
+      targets: kind.targets(sidesOf(order, run), []),
       drop,
       ...(downMs === undefined ? {} : { downMs }),
       ...(upMs === undefined ? {} : { upMs }),

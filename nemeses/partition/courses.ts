@@ -1,20 +1,6 @@
 import { z } from 'zod';
-import {
-  aimAtLeader,
-  bridge,
-  completeGrudge,
-  deafenFirst,
-  grudgeFaults,
-  halves,
-  isolateFirst,
-  muteFirst,
-  splitMinority,
-  type FaultStart,
-  type Grudge,
-  type LinkFault,
-  type Run,
-  type Random,
-} from '../../src/index.js';
+import { aimAtLeader, grudgeFaults, type FaultStart, type LinkFault, type Run, type Random } from '../../src/index.js';
+import { SHAPES, sidesOf } from './shapes.js';
 
 /** The parameters of a partition, in addition to its kind and node order. */
 export const cutSchema = z.object({
@@ -69,14 +55,11 @@ const MOVES = 8;
 
 type Shape = NonNullable<CourseStart['moves']>[number]['shape'];
 
-const SHAPES: Readonly<Record<Shape, (order: readonly string[]) => Grudge>> = {
-  alone: isolateFirst,
-  deaf: deafenFirst,
-  mute: muteFirst,
-  minority: splitMinority,
-  halves,
-  bridge: (order) => (order.length < 3 ? completeGrudge([order]) : bridge(order)),
-};
+/** Returns a function that makes the cuts of one course. */
+function cutter({ inside }: CourseStart, drop: Drop, run: Run) {
+  return (shape: Shape, order: readonly string[]): readonly LinkFault[] =>
+    grudgeFaults(SHAPES[shape](sidesOf(order, run, inside)), drop);
+}
 
 function drawMoves(
   nodes: readonly string[],
@@ -96,8 +79,9 @@ export function noticeable(start: CourseStart, { system: { detectionMs = 0 }, fa
 /** Repeatedly isolates and reconnects one node. */
 export const flaps: CourseKind = {
   draw: (_, random) => ({ downMs: random.pick(STEPS_MS), upMs: random.pick(STEPS_MS) }),
-  course: ({ downMs = STEPS_MS[0], upMs = STEPS_MS[0] }, nodes, drop) => {
-    const first = grudgeFaults(isolateFirst(nodes), drop);
+  course: (start, nodes, drop, run) => {
+    const { downMs = STEPS_MS[0], upMs = STEPS_MS[0] } = start;
+    const first = cutter(start, drop, run)('alone', nodes);
     return {
       first,
       steps: [
@@ -114,8 +98,10 @@ export const moves: CourseKind = {
     stepMs: random.pick(LONG_STEPS_MS),
     moves: drawMoves(nodes, random, ['alone', 'alone', 'minority', 'deaf', 'mute', 'halves', 'bridge']),
   }),
-  course: ({ stepMs = STEPS_MS[0], moves: all = [] }, _, drop) => {
-    const [first = [], ...later] = all.map(({ order, shape }) => grudgeFaults(SHAPES[shape](order), drop));
+  course: (start, _, drop, run) => {
+    const { stepMs = STEPS_MS[0], moves: all = [] } = start;
+    const cutFor = cutter(start, drop, run);
+    const [first = [], ...later] = all.map(({ order, shape }) => cutFor(shape, order));
     return { first, steps: [...later, first].map((faults) => ({ afterMs: stepMs, cut: async () => faults })) };
   },
 };
@@ -126,16 +112,18 @@ export const chases: CourseKind = {
     stepMs: random.pick(STEPS_MS),
     moves: drawMoves(nodes, random, ['alone', 'alone', 'alone', 'minority', 'deaf', 'mute']),
   }),
-  course: ({ stepMs = STEPS_MS[0], moves: all = [] }, nodes, drop, run) => {
+  course: (start, nodes, drop, run) => {
+    const { stepMs = STEPS_MS[0], moves: all = [] } = start;
+    const cutFor = cutter(start, drop, run);
     const [first = 'alone', ...later] = all.map(({ shape }) => shape);
     const cut =
       (shape: Shape) =>
       async (signal: AbortSignal): Promise<readonly LinkFault[] | undefined> => {
         const { order, leader } = await aimAtLeader(run, nodes, signal);
-        return leader === null ? undefined : grudgeFaults(SHAPES[shape](order), drop);
+        return leader === null ? undefined : cutFor(shape, order);
       };
     return {
-      first: grudgeFaults(SHAPES[first](nodes), drop),
+      first: cutFor(first, nodes),
       steps: [...later, first].map((shape) => ({ afterMs: stepMs, cut: cut(shape) })),
     };
   },

@@ -74,7 +74,7 @@ class Partition implements Fault {
     const { run, start, kind } = this;
     const { order, ...leader } =
       kind.atLeader === true ? await aimAtLeader(run, start.order, signal) : { order: start.order };
-    const { drop, inside } = start;
+    const { drop, inside = kind.inside } = start;
     const { targets, grudge } = cutOf(kind, { ...start, order }, run);
     const faults = grudgeFaults(grudge, drop);
     this.#value = {

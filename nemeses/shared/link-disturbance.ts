@@ -10,6 +10,7 @@ import {
   type LinkName,
   type Run,
 } from '../../src/index.js';
+import { nodesOutOfScope } from '../../src/internal.js';
 import {
   changes,
   onceMet,
@@ -89,7 +90,9 @@ export class LinkDisturbance implements Fault {
     const { owner, aim, on, fault } = this.#options;
     const { order, ...leader } =
       on.atLeader === true ? await aimAtLeader(this.#run, aim.order, signal) : { order: aim.order };
-    this.#links = on.links(order);
+    // A fault in a tier or group also affects its links to the other nodes.
+    const outside = nodesOutOfScope(this.#run);
+    this.#links = on.links([...order, ...outside]).filter(({ from, to }) => order.includes(from) || order.includes(to));
     const links = this.#links.map(({ from, to }) => [from, to]);
     this.#value = { kind: aim.kind, targets: on.targets(order), links, ...fault, ...leader };
     this.#before = await snapshot(this.#run);

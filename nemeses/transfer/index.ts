@@ -14,7 +14,7 @@ import {
 const LEADS_MS = 3000;
 
 /** These faults are short, because there is nothing to wait for once the transfer has been requested. */
-const BRIEF = { minNodes: 2, lengthFactor: 0.3 };
+const BRIEF = { minNodes: 2, lengthFactor: 0.3, atLeader: true };
 
 /** Transfers leadership with the system's own command, as an operator or a load balancer would. */
 export const transferNemesis = defineNemesis({

@@ -10,6 +10,7 @@ import { assertShape, checked, METHOD } from './define.js';
 import { FaultLifecycle, NO_FAULT, type Fault } from './fault-lifecycle.js';
 import { faultSchedule, paceFor, type ScheduledKind } from './fault-schedule.js';
 import { chooseTargets, releaseNode, reserveNode, type FaultStart, type TargetRule } from './fault-targets.js';
+import { GroupTurns } from './known-groups.js';
 import type { FaultEnd, FaultValue, GroupRule, Nemesis } from './nemesis.js';
 import { joinKind, splitKind } from '../history/node-groups.js';
 import { nodesInScope, within } from './scoped-run.js';
@@ -24,8 +25,11 @@ export interface FaultKind extends Pick<TargetRule, 'count' | 'perTier' | 'atLea
   readonly needs?: readonly Capability[];
   /** An additional condition that the run must meet. */
   readonly when?: (run: Run) => boolean;
-  /** If set, a run uses this kind only if `--nemesis` names it, as `nemesis/kind`. It is then favored by default. */
-  readonly onlyIfNamed?: boolean;
+  /**
+   * If set, a run uses this kind only if `--nemesis` names it, as `nemesis/kind`. It is then favored by default. Where
+   * a function returns false, independent faults include the kind anyway.
+   */
+  readonly onlyIfNamed?: boolean | ((run: Run) => boolean);
   /** If set with `onlyIfNamed`, `--nemesis` must name nodes, as `nemesis/kind:n1+n2/n3`. `start` gets `groups`. */
   readonly groups?: GroupRule;
   /** Whether it comes early and often: the usual schedule plays all favored kinds before each of the others. */
@@ -78,7 +82,7 @@ const KIND = z.looseObject({
   minNodes: z.int().positive().optional(),
   needs: NEEDS.optional(),
   when: METHOD.optional(),
-  onlyIfNamed: z.boolean().optional(),
+  onlyIfNamed: z.boolean().or(METHOD).optional(),
   favored: METHOD.optional(),
   count: METHOD.optional(),
   lengthFactor: z.number().positive().or(METHOD).optional(),
@@ -141,16 +145,25 @@ function kindFields(draft: NemesisDraft) {
 }
 
 function lifecycleOf(draft: NemesisDraft, run: Run): FaultLifecycle {
+  const turns = new GroupTurns(run, draft.name);
   return new FaultLifecycle({
     oneAtATime: draft.oneAtATime,
     generator: (random) => draft.schedule?.(run, random) ?? usualSchedule(draft, run, random),
     prepare: async (value) => {
-      const start = parseStart(draft, run, value);
+      const parsed = parseStart(draft, run, value);
+      const { atLeader = false } = spelledOut(draft.kinds[parsed.kind] ?? '');
+      const start = confined(parsed, atLeader ? turns.next(parsed.scope) : parsed.scope);
       const view = within(run, start.scope);
       const fault = 'prepare' in draft ? draft.prepare(start, view) : new PlainFault(draft, view, start);
       return start.scope === undefined ? fault : recordingScope(fault, start.scope);
     },
   });
+}
+
+function confined(start: FaultStart, scope: Scope | undefined): FaultStart {
+  if (scope === undefined) return start;
+  const order = new Set([...start.order.filter((node) => scope.nodes.includes(node)), ...scope.nodes]);
+  return { ...start, scope, order: [...order] };
 }
 
 function recordingScope(fault: Fault, scope: Scope): Fault {
@@ -197,13 +210,14 @@ function possibleKinds(draft: NemesisDraft, run: Run, asked: readonly string[]):
   const isSupported = (need: Capability): boolean =>
     cluster.supports(need) || system.capabilities?.includes(need) === true;
   return Object.entries(draft.kinds).flatMap(([name, kind]) => {
-    const { minNodes = 1, needs = [], when, onlyIfNamed, favored, lengthFactor = 1 } = spelledOut(kind);
+    const { minNodes = 1, needs = [], when, onlyIfNamed = false, favored, lengthFactor = 1 } = spelledOut(kind);
     if (minNodes > size || system.unbearable?.[`${draft.name} ${name}`] !== undefined) return [];
     if (!needs.every(isSupported) || when?.(run) === false) return [];
-    const names = onlyIfNamed === true ? asked.filter((text) => parseKind(draft, text).kind === name) : [name];
+    const mustBeNamed = typeof onlyIfNamed === 'function' ? onlyIfNamed(run) : onlyIfNamed;
+    const names = mustBeNamed ? asked.filter((text) => parseKind(draft, text).kind === name) : [name];
     if (names.length === 0) return [];
     const factor = typeof lengthFactor === 'number' ? lengthFactor : lengthFactor(run);
-    return names.map((name) => ({ name, lengthFactor: factor, isFavored: favored?.(run) ?? onlyIfNamed === true }));
+    return names.map((name) => ({ name, lengthFactor: factor, isFavored: favored?.(run) ?? onlyIfNamed !== false }));
   });
 }
 

@@ -18,6 +18,12 @@ export function nodesInScope({ cluster, scope }: Run): readonly Node[] {
   return scope === undefined ? cluster.nodes : cluster.nodes.filter(({ name }) => scope.nodes.includes(name));
 }
 
+/** The names of the other nodes. */
+export function nodesOutOfScope({ cluster, scope }: Run): readonly string[] {
+  if (scope === undefined) return [];
+  return cluster.nodes.map(({ name }) => name).filter((name) => !scope.nodes.includes(name));
+}
+
 function groupParts(whole: Run, { name, nodes }: Scope): Partial<System> {
   const status: NonNullable<System['status']> = async (node, _, signal) => {
     if (!nodes.includes(node.name)) return undefined;

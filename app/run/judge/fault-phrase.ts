@@ -16,6 +16,8 @@ const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/^partition\/leader-after/, 'One leader after another cut off'],
   [/^partition\/node-after/, 'One node after another cut off'],
   [/^partition\/swizzle/, 'Links cut and restored one by one'],
+  [/^partition\/.*-from-group/, '@ cut off from the rest of its group'],
+  [/^partition\/one-from-two/, '@ cut off from two other nodes'],
   [/^partition\//, '@ cut off'],
   [/^slow\/to-/, 'Messages to @ delayed'],
   [/^slow\/one-way/, 'One direction of every link delayed'],

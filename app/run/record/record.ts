@@ -1,5 +1,7 @@
 import type { Endpoint, ProgramState } from '../../../src/control/cluster.js';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
+import { groupsOf } from '../../../src/plugin/groups.js';
+import { rememberGroups } from '../../../src/plugin/known-groups.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { withCaveat } from '../../shared/caveat.js';
@@ -119,6 +121,7 @@ async function recordPhases(recording: Recording, claims: ClaimWatch | undefined
   if (bad !== undefined && !signal.aborted) recording.trouble(`before any fault: ${bad}`);
   const links = await watchLinks(recording);
   claims?.start(run.cluster.nodes, recording.recorder);
+  await learnGroups(recording);
   const monitor = startMonitor(recording);
   using _overload = watchOverload(recording);
   try {
@@ -138,13 +141,26 @@ async function recordPhases(recording: Recording, claims: ClaimWatch | undefined
   return monitor;
 }
 
+/**
+ * The kinds of independent faults depend on the groups, and are chosen before the monitor's first poll has ended. In a
+ * simulation, a further request would change the run of every seed.
+ */
+async function learnGroups({ plan, parts, run, nemeses, signal }: Recording): Promise<void> {
+  if (nemeses.size === 0 || plan.rounds !== undefined || parts.provider.virtual !== undefined) return;
+  const groups = await groupsOf(run, signal);
+  rememberGroups(run, Object.fromEntries(groups.map(({ name, nodes }) => [name, nodes])));
+}
+
 function startMonitor({ plan, run, parts, sinks, recorder }: Recording): Monitor {
   const note = (f: string) => (value: unknown) => void recorder.note('monitor', f, value);
   const clocks = parts.nemeses.some(({ needs }) => needs.includes('clock')) ? note('clocks') : undefined;
   const monitor = new Monitor(run, {
     leader: note('leader'),
     leading: note('leading'),
-    groups: note('groups'),
+    groups: (members) => {
+      rememberGroups(run, members);
+      note('groups')(members);
+    },
     groupData: note('group-data'),
     ...defined({ clocks, state: sinks.state }),
   });

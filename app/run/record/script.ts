@@ -4,7 +4,9 @@ import { defined } from '../../shared/defined.js';
 import type { StoredTimedFault, StoredTimedOp, StoredPlan, StoredScript } from '../../store/schema.js';
 import { nemesisOf, pairFaults } from '../../../src/history/faults.js';
 import { History } from '../../../src/history/history.js';
+import { isRecord } from '../../../src/history/is-record.js';
 import type { Op, Operation } from '../../../src/history/op.js';
+import { scopeIn } from '../../../src/history/scope.js';
 import { momentOf, withFirst } from './moments.js';
 
 /** Schedules client operations on their threads, at times relative to `startNs` on the run's clock. */
@@ -102,7 +104,7 @@ export function faultsOf(ops: readonly Op[], history = History.from(ops)): reado
   return begun
     .map(({ nemesis, start, endNs }) => {
       const moment = momentOf(start.completion?.value);
-      const { value } = start.invoke;
+      const value = withRecordedScope(start);
       return {
         nemesis,
         atMs: (start.invoke.time - load.time) / 1e6 + (moment?.waitedMs ?? 0),
@@ -111,4 +113,10 @@ export function faultsOf(ops: readonly Op[], history = History.from(ops)): reado
       };
     })
     .sort((a, b) => a.atMs - b.atMs);
+}
+
+/** A fault at the leader gets its group when it begins. It must keep that group if other faults are removed. */
+function withRecordedScope({ invoke, completion }: Operation): unknown {
+  const scope = scopeIn(completion?.value);
+  return scope !== undefined && isRecord(invoke.value) ? { ...invoke.value, scope } : invoke.value;
 }
