@@ -1,7 +1,8 @@
 import type { Scope } from '../history/scope.js';
+import { claimsToLead } from './leaders.js';
 import { leaderLimitMs } from './limits.js';
 import { compareNames, firstGroups, readStatuses, viewsByGroup, type Statuses } from './statuses.js';
-import type { Run } from './system.js';
+import type { NodeStatus, Run } from './system.js';
 
 /**
  * Asks all nodes, and returns the current groups sorted by name: at most `MAX_GROUPS`, and none if the system reports
@@ -20,5 +21,25 @@ export function groupsIn(statuses: Statuses): readonly Scope[] {
   return firstGroups(views.keys()).map((name) => {
     const nodes = [...(views.get(name)?.keys() ?? [])].sort(compareNames);
     return { sort: 'group', name, nodes };
+  });
+}
+
+/** A node's statement that it leads a group or, without `group`, the whole system. */
+export interface LeadClaim {
+  readonly node: string;
+  readonly group?: string;
+  readonly term: string | undefined;
+}
+
+/**
+ * Returns what a node claims to lead. If it reports groups, only those count, because its own role and term may repeat
+ * those of one of them.
+ */
+export function claimsIn(node: string, status: NodeStatus): readonly LeadClaim[] {
+  const { groups, term } = status;
+  if (groups === undefined) return claimsToLead(node, status) ? [{ node, term }] : [];
+  return firstGroups(Object.keys(groups)).flatMap((group) => {
+    const view = groups[group] ?? {};
+    return claimsToLead(node, view) ? [{ node, group, term: view.term }] : [];
   });
 }

@@ -2,17 +2,25 @@
 import { faultNote, nemesisIn } from '../../../src/history/faults.js';
 import { harmByName } from '../../../src/history/harm.js';
 import { isRecord } from '../../../src/history/is-record.js';
-import { restartNote } from '../../../src/history/notes.js';
+import { groupsNote, restartNote } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { ranOnDamage } from './log-excuses.js';
 
 const NOT_DURABLE = 'a node was restarted, and the system is not durable';
 
+interface Excuse {
+  readonly why: string;
+  /** The nodes that may have forgotten something. Empty if any may have. */
+  readonly nodes: readonly string[];
+}
+
 /** Follows a history. It looks only at the past, so that --fail-fast and the final check agree. */
 export class TermExcuses {
-  /** One forgotten vote can elect a second leader at any later time, so this excuse does not expire. */
-  #lasting: string | undefined;
+  /** One forgotten vote can elect a second leader at any later time, so these excuses do not expire. */
+  readonly #lasting: Excuse[] = [];
+  /** By group, the nodes that have ever been its members. */
+  readonly #members = new Map<string, ReadonlySet<string>>();
   /** By nemesis, the excuse of a fault whose start has not yet said what it did. */
   readonly #starting = new Map<string, string>();
   /** By nemesis, the nodes that it has taken out of the cluster. Undefined until its start names them. */
@@ -20,9 +28,14 @@ export class TermExcuses {
 
   constructor(private readonly plan: Pick<StoredPlan, 'oneLeaderPerTerm' | 'nemesisTraits'>) {}
 
-  /** Why a node may have forgotten a term or a vote by now. It completes "It does not count, because …". */
-  get current(): string | undefined {
-    return this.#lasting ?? [...this.#starting.values()][0];
+  /**
+   * Why a voter of a group, or of the whole system, may have forgotten a term or a vote by now. It completes "It does
+   * not count, because …".
+   */
+  current(group: string | undefined): string | undefined {
+    const applies = ({ nodes }: Excuse): boolean =>
+      nodes.length === 0 || nodes.some((node) => this.#mayVote(node, group));
+    return this.#lasting.find(applies)?.why ?? [...this.#starting.values()][0];
   }
 
   /** Whether a node may be outside the cluster, where it can lead a cluster of its own. */
@@ -31,7 +44,11 @@ export class TermExcuses {
   }
 
   observe(op: Op): void {
-    if (restartNote(op) !== undefined && this.plan.oneLeaderPerTerm?.durable === false) this.#lasting ??= NOT_DURABLE;
+    for (const [group, nodes] of Object.entries(groupsNote(op) ?? {}))
+      this.#members.set(group, new Set([...(this.#members.get(group) ?? []), ...nodes]));
+    const restarted = restartNote(op);
+    if (restarted !== undefined && this.plan.oneLeaderPerTerm?.durable === false)
+      this.#lasting.push({ why: NOT_DURABLE, nodes: [restarted] });
     const nemesis = nemesisIn(op);
     if (nemesis === undefined) return;
     const needs = this.plan.nemesisTraits?.[nemesis]?.needs ?? [];
@@ -43,10 +60,22 @@ export class TermExcuses {
       return;
     }
     this.#starting.delete(nemesis);
-    // Only the built-in nemesis records what it has damaged. A start that threw may have done anything.
-    const fault = nemesis === 'disk' && op.error === undefined ? faultNote(op.value) : undefined;
-    const isHarmless = fault !== undefined && !fault.targets.some((node) => ranOnDamage(fault, node));
-    if (!isHarmless) this.#lasting ??= excuse;
+    // A start that threw may have done anything.
+    const fault = op.error === undefined ? faultNote(op.value) : undefined;
+    if (nemesis !== 'disk' || fault === undefined) {
+      this.#lasting.push({ why: excuse, nodes: fault?.targets ?? [] });
+      return;
+    }
+    // Only the built-in nemesis records what it has damaged.
+    const nodes = fault.targets.filter((node) => ranOnDamage(fault, node));
+    if (nodes.length > 0) this.#lasting.push({ why: excuse, nodes });
+  }
+
+  /** A node that is in no group may be an arbiter, or a service that hands out the terms. */
+  #mayVote(node: string, group: string | undefined): boolean {
+    const members = group === undefined ? undefined : this.#members.get(group);
+    if (members === undefined || members.has(node)) return true;
+    return ![...this.#members.values()].some((others) => others.has(node));
   }
 
   #excuseFor(nemesis: string, needs: readonly string[]): string | undefined {

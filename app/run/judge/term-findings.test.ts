@@ -104,6 +104,46 @@ describe('a fault that lets a correct node forget its vote', () => {
   });
 });
 
+describe('with groups', () => {
+  const inGroup = (group: string, node: string, more: object = {}) => claim(node, '7', { group, ...more });
+
+  it('accepts the same term in two groups and in the whole system', async () => {
+    const events = [
+      inGroup('a', 'n1', { life: '1' }),
+      inGroup('b', 'n2'),
+      inGroup('c', 'n1', { life: '2' }),
+      claim('n3'),
+    ];
+    expect(await check(events)).toMatchObject({ valid: true, summary: '4 terms seen with one leader' });
+  });
+
+  it('reports each group with two leaders, by name', async () => {
+    const { anomalies } = await check([inGroup('a', 'n1'), inGroup('b', 'n2'), inGroup('a', 'n2'), inGroup('b', 'n3')]);
+    expect(anomalies.map(({ brief }) => brief)).toEqual([
+      'n1 and n2 both led term 7 of group a.',
+      'n2 and n3 both led term 7 of group b.',
+    ]);
+  });
+
+  describe.each<[string, readonly Event[], Promises]>([
+    ['damaged files', fault('disk', { damage: { n3: {} } }), {}],
+    ['a power failure', fault('power'), { survivesPower: false }],
+    ['a restart', [note('restart', { node: 'n3' })], { durable: false }],
+  ])('%s', (_, events, promises) => {
+    it.each<[string, readonly object[], boolean]>([
+      ['a member', [{ a: ['n1', 'n2', 'n3'] }], true],
+      ['a former member', [{ a: ['n1', 'n3'] }, { a: ['n1', 'n2'], b: ['n3'] }], true],
+      ['a node in no group', [{ a: ['n1', 'n2'] }], true],
+      ['any node, if the members are unknown', [{ b: ['n3'] }], true],
+      ['a member of another group', [{ a: ['n1', 'n2'], b: ['n2', 'n3'] }], false],
+    ])('at %s', async (_where, groups, excuses) => {
+      const members = groups.map((value) => note('groups', value));
+      const { valid } = await check([...members, inGroup('a', 'n1'), ...events, inGroup('a', 'n2')], promises);
+      expect(valid).toBe(excuses);
+    });
+  });
+});
+
 it('ignores what a node claims while it is out of the cluster', async () => {
   const [invoked, out, ...back] = fault('members');
   const validWith = async (...events: Event[]) => (await check([claim('n1'), invoked, ...events])).valid;

@@ -12,7 +12,8 @@ const REUSED_TERM = 'reused-term';
 /** A wrong answer to a client gets the headline. A crash, which ranks lower still, may be a consequence. */
 const RANK = 900;
 const MAX_FINDINGS = 100;
-const MAX_TERM = 40;
+/** The most characters shown of a term or of a group's name. */
+const MAX_NAME = 40;
 
 type Plan = Pick<StoredPlan, 'oneLeaderPerTerm' | 'nemesisTraits'>;
 type Claim = ClaimNote & Pick<Op, 'index' | 'time'>;
@@ -72,6 +73,7 @@ const UNTESTED: Checker = {
 
 /** Collects the claims of a history, event by event. */
 class Terms {
+  /** By `keyOf`. */
   readonly claims = new Map<string, Claim[]>();
   readonly #excuses: TermExcuses;
 
@@ -86,11 +88,16 @@ class Terms {
     const note = claimNote(op);
     if (note === undefined || this.#excuses.isOutside(note.node)) return undefined;
     const second = { ...note, index: op.index, time: op.time };
-    const earlier = this.claims.get(note.term) ?? [];
-    this.claims.set(note.term, [...earlier, second]);
+    const earlier = this.claims.get(keyOf(note)) ?? [];
+    this.claims.set(keyOf(note), [...earlier, second]);
     const first = earlier.find((claim) => claim.node !== second.node || isAnotherLife(claim, second));
-    return first && { first, second, excuse: this.#excuses.current };
+    return first && { first, second, excuse: this.#excuses.current(note.group) };
   }
+}
+
+/** Each group counts its own terms. */
+function keyOf({ group, term }: ClaimNote): string {
+  return JSON.stringify([group, term]);
 }
 
 function hasClaims(plan: Plan, ops: readonly Op[]): boolean {
@@ -112,9 +119,9 @@ function checkTerms(plan: Plan, ops: readonly Op[]): CheckResult {
   for (const op of ops) {
     const conflict = terms.observe(op);
     if (conflict === undefined) continue;
-    const known = byTerm.get(conflict.first.term);
+    const known = byTerm.get(keyOf(conflict.first));
     if (known === undefined || (known.excuse !== undefined && conflict.excuse === undefined))
-      byTerm.set(conflict.first.term, conflict);
+      byTerm.set(keyOf(conflict.first), conflict);
   }
   const total = terms.claims.size;
   const conflicts = [...byTerm.values()];
@@ -132,12 +139,18 @@ function checkTerms(plan: Plan, ops: readonly Op[]): CheckResult {
   };
 }
 
+/** "term 7", or "term 7 of group shard2" */
+function termOf({ term, group }: Claim): string {
+  const where = group === undefined ? '' : ` of group ${clip(group, MAX_NAME)}`;
+  return `term ${clip(term, MAX_NAME)}${where}`;
+}
+
 /** "n1 and n2 both led term 7" */
 function clauseOf({ first, second }: Conflict): string {
-  const term = clip(first.term, MAX_TERM);
+  const term = termOf(first);
   return first.node === second.node
-    ? `${first.node} led term ${term} both before and after a restart`
-    : `${first.node} and ${second.node} both led term ${term}`;
+    ? `${first.node} led ${term} both before and after a restart`
+    : `${first.node} and ${second.node} both led ${term}`;
 }
 
 function messageOf(conflict: Conflict): string {
@@ -148,7 +161,7 @@ function findingOf(conflict: Conflict): Anomaly {
   const { first, second } = conflict;
   const isReused = first.node === second.node;
   const moment = ({ node, time, index }: Claim, text: string) => ({ time, event: index, text: `${node} ${text}.` });
-  const claimed = `reported that it leads term ${clip(first.term, MAX_TERM)}`;
+  const claimed = `reported that it leads ${termOf(first)}`;
   return {
     kind: isReused ? REUSED_TERM : TWO_LEADERS,
     title: isReused ? 'term reused after a restart' : 'two leaders in one term',

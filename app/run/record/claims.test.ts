@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Node, ProgramState } from '../../../src/control/cluster.js';
+import { MAX_GROUPS } from '../../../src/plugin/statuses.js';
 import type { NodeStatus, Run, System } from '../../../src/plugin/system.js';
 import { realClock } from '../../../src/time/clock.js';
 import { ClaimWatch } from './claims.js';
@@ -52,6 +53,19 @@ it.each<[NodeStatus, boolean]>([
   const n1 = started();
   expect(await n1.ask(status)).toBe(status);
   expect(n1.notes).toEqual(isClaim ? [claim({ restarts: 0 })] : []);
+});
+
+it('notes a claim for each group that a node leads, and none for its own role beside them', async () => {
+  const n1 = started();
+  const status = { ...LEADS, groups: { a: LEADS, b: { role: 'follower', term: '3' }, c: LEADS } };
+  for (const answer of [status, status, LEADS]) await n1.ask(answer);
+  expect(n1.notes).toEqual([claim({ group: 'a', restarts: 0 }), claim({ group: 'c', restarts: 0 })]);
+});
+
+it('notes claims to a limited number of groups', async () => {
+  const n1 = started();
+  await n1.ask({ groups: Object.fromEntries(Array.from({ length: 1000 }, (_, i) => [`r${i}`, LEADS])) });
+  expect(n1.notes).toHaveLength(MAX_GROUPS);
 });
 
 it('notes a claim once in each life', async () => {

@@ -1,6 +1,6 @@
 import type { Node } from '../../../src/control/cluster.js';
 import type { ClaimNote } from '../../../src/history/notes.js';
-import { claimsToLead } from '../../../src/plugin/leaders.js';
+import { claimsIn } from '../../../src/plugin/groups.js';
 import type { NodeStatus, System } from '../../../src/plugin/system.js';
 import { defined } from '../../shared/defined.js';
 import { interceptRestarts } from './intercept-restarts.js';
@@ -19,6 +19,8 @@ export class ClaimWatch {
   readonly #restarts = new Map<string, number>();
   /** The nodes whose status has a `life`. */
   readonly #withLife = new Set<string>();
+  /** The nodes that have reported groups. While one restarts, it may report its role before its groups. */
+  readonly #withGroups = new Set<string>();
 
   constructor(system: System) {
     const ask = system.status?.bind(system);
@@ -64,16 +66,23 @@ export class ClaimWatch {
   }
 
   #observe(node: Node, status: NodeStatus, restartsWhenAsked: number): void {
-    const { term, life } = status;
+    const { life, groups } = status;
     if (life !== undefined) this.#withLife.add(node.name);
-    if (this.#recorder === undefined || term === undefined || term === '' || !claimsToLead(node.name, status)) return;
+    if (groups !== undefined) this.#withGroups.add(node.name);
+    else if (this.#withGroups.has(node.name)) return;
     // An answer that straddles a restart may come from either life.
     const isPlaced = life === undefined && restartsWhenAsked === this.#restartsOf(node);
     const restarts = isPlaced ? restartsWhenAsked : undefined;
-    const key = `${node.name} ${term} ${life} ${restarts}`;
-    if (this.#noted.has(key)) return;
+    for (const { group, term } of claimsIn(node.name, status)) {
+      if (term === undefined || term === '') continue;
+      this.#note({ node: node.name, term: String(term), ...defined({ group, life, restarts }) });
+    }
+  }
+
+  #note(claim: ClaimNote): void {
+    const key = JSON.stringify(claim);
+    if (this.#recorder === undefined || this.#noted.has(key)) return;
     this.#noted.add(key);
-    const note: ClaimNote = { node: node.name, term: String(term), ...defined({ life, restarts }) };
-    this.#recorder.note('monitor', 'claim', note);
+    this.#recorder.note('monitor', 'claim', claim);
   }
 }
