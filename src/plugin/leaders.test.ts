@@ -49,6 +49,13 @@ describe('the leader according to node status', () => {
     await expect(defineSystem({ ...MYDB, status }).primaries?.(RUN, soon())).rejects.toThrow('no route');
   });
 
+  it.each([
+    [[LEADS], 'groups must be a plain object'],
+    [{ a: 'leader' }, 'groups.a must be an object'],
+  ])('is not found, with the reason, if groups is %j', async (groups, reason) => {
+    await expect(leaders({ n1: { groups: groups as never } })).rejects.toThrow(reason);
+  });
+
   it('comes from primaries, if that is defined', async () => {
     const system = defineSystem({ ...MYDB, status: () => ({ leader: 'n1' }), primaries: () => ['n3'] });
     expect(await system.primaries?.(RUN, soon())).toEqual(['n3']);

@@ -1,4 +1,4 @@
-import { isRecord } from '../history/is-record.js';
+import { reportedGroups } from './reported-groups.js';
 import { compareNames, readStatuses, viewsByGroup, type AskStatus, type Statuses } from './statuses.js';
 import type { GroupStatus, NodeStatus, System, Run } from './system.js';
 
@@ -20,7 +20,7 @@ export type RawStatus = Raw<NodeStatus> & {
 /** Normalizes a node's status. A node with a leader's role does not have to name itself in `leader`. */
 export function statusOf(node: string, raw: RawStatus | null | undefined): NodeStatus | undefined {
   if (typeof raw !== 'object' || raw === null) return undefined;
-  const fields = Object.entries({ ...raw, leader: namedLeader(node, raw.leader), groups: viewsIn(node, raw.groups) });
+  const fields = Object.entries({ ...raw, leader: namedLeader(node, raw.leader), groups: viewsIn(node, raw) });
   const present = fields.filter(([, value]) => value !== null && value !== undefined);
   const known = Object.fromEntries(present) as Omit<NodeStatus, 'term'> & { readonly term?: string | number | bigint };
   const { leader = LEADING.test(known.role ?? '') ? node : undefined, term, ...rest } = known;
@@ -28,12 +28,8 @@ export function statusOf(node: string, raw: RawStatus | null | undefined): NodeS
   return leader === undefined ? { ...rest, ...about } : { ...rest, ...about, leader };
 }
 
-function viewsIn(node: string, groups: RawStatus['groups']): NodeStatus['groups'] {
-  if (!isRecord(groups)) return undefined;
-  const views = Object.entries(groups).flatMap(([name, raw]) => {
-    const view = statusOf(node, raw);
-    return view === undefined ? [] : [[name, view] as const];
-  });
+function viewsIn(node: string, raw: RawStatus): NodeStatus['groups'] {
+  const views = (reportedGroups(raw) ?? []).map(([name, view]) => [name, statusOf(node, view) ?? {}] as const);
   return views.length === 0 ? undefined : Object.fromEntries(views);
 }
 

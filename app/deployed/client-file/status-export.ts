@@ -1,3 +1,4 @@
+import { isRecord } from '../../../src/history/is-record.js';
 import type { CommandLine } from '../../../src/plugin/define-system.js';
 import { workloads } from '../../registry/built-ins.js';
 import { editDistance } from '../../shared/suggest.js';
@@ -16,6 +17,8 @@ export interface StatusSource {
   readonly oneLeaderPerTerm: boolean;
   /** False if the function may be a helper that happens to have this name. It is then ignored if it does not work. */
   readonly isCertain: boolean;
+  /** What the lists in the file's `tiers` contain. That export means something else unless they name services. */
+  readonly tiered: readonly unknown[];
 }
 
 /** What a file says about the status of its nodes. */
@@ -33,10 +36,11 @@ export function statusExport(
   command: CommandLine | undefined,
   isAlone: boolean,
 ): StatusExport {
-  const { status, operations, oneLeaderPerTerm } = exports;
+  const { status, operations, oneLeaderPerTerm, tiers } = exports;
   const isOperation = Object.values(workloads).some((workload) => 'status' in workload.operations);
   if (isOperation && oneLeaderPerTerm === undefined) return {};
-  const declared = { oneLeaderPerTerm: oneLeaderPerTerm === true };
+  const tiered = isRecord(tiers) ? Object.values(tiers).filter(Array.isArray).flat() : [];
+  const declared = { oneLeaderPerTerm: oneLeaderPerTerm === true, tiered };
   const isListed = Array.isArray(operations) && operations.includes('status');
   if (command !== undefined && isListed) return { source: { ask: command, isCertain: true, ...declared } };
   if (typeof status !== 'function') return withoutStatus(exports);
