@@ -8,7 +8,7 @@ import {
   type NodeStatus,
   type Run,
 } from '../../src/index.js';
-import { heeding, type RaceRecord, type RaceScene } from '../../src/internal.js';
+import { heeding, nodesInScope, type RaceRecord, type RaceScene } from '../../src/internal.js';
 import type { Links, Nodes } from './links.js';
 
 export const OWNER = 'nemesis/race';
@@ -23,7 +23,10 @@ const START_POLL_MS = 10;
 /** Ends a sequence that cannot reach its decisive moment. The message is a clause for the report. */
 export class Unsteered extends Error {}
 
-/** The cluster during a steered round. Every link holds its messages back unless the current scene opens it. */
+/**
+ * The nodes that vote in a steered round. Every link between them holds its messages back unless the current scene
+ * opens it. Their links to nodes outside the scope of the round stay open.
+ */
 export class Stage {
   readonly nodes: Nodes;
   /** How many other nodes a candidate needs. */
@@ -47,7 +50,7 @@ export class Stage {
     readonly electionMs: number,
     private readonly signal: AbortSignal,
   ) {
-    this.nodes = run.cluster.nodes.map(({ name }) => name);
+    this.nodes = nodesInScope(run).map(({ name }) => name);
     this.votes = Math.floor(this.nodes.length / 2);
   }
 

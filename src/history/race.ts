@@ -21,7 +21,7 @@ export interface RaceScene {
   readonly timeNs: number;
   /** What happened, as a clause: "n2 won term 7 with the votes of n3 and n4". */
   readonly text: string;
-  /** The directed links that carried messages, as `n1>n2`. All others held theirs back. */
+  /** The directed links that carried messages, as `n1>n2`. All others between the targets held theirs back. */
   readonly open: readonly string[];
   /** The number of round trips, if the links were opened in one direction at a time. */
   readonly trips?: number;

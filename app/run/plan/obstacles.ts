@@ -6,6 +6,7 @@ import { clusters } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
 import { systemNeeds } from '../../shared/system-needs.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { tiersOf } from '../../store/tiers.js';
 import { mayFailOver } from './timing.js';
 
 /** Why something is unavailable, and what would help. */
@@ -73,9 +74,13 @@ export function isDeployment(host: HostReport | undefined): boolean {
   return clusters[host?.provider ?? '']?.layout !== undefined;
 }
 
+/** A steered election needs a leader, a rival and a voter. */
+export const LEAST_STEERED_NODES = 3;
+
 /** What steering depends on. `nodes` is undefined if the number is still open. */
 interface SteeredRun {
   readonly nodes?: number | undefined;
+  readonly tiers?: StoredPlan['tiers'] | undefined;
   readonly promise?: string | undefined;
   readonly deployed?: StoredPlan['deployed'] | undefined;
 }
@@ -83,13 +88,20 @@ interface SteeredRun {
 /** Explains why the elections of a run cannot be steered, if they cannot. */
 export function whyNotSteered(run: SteeredRun, system: System, host: HostReport | undefined): Reason | undefined {
   if (!mayFailOver(system, run.promise)) return { why: `${system.name} has no elections` };
-  if (run.nodes !== undefined && run.nodes < 3)
+  if (run.nodes !== undefined && run.nodes < LEAST_STEERED_NODES)
     return { why: 'steering needs three nodes', remedy: 'Test five nodes to get all sequences.' };
+  if (!hasEnoughVoters(run)) return { why: 'steering needs three nodes that keep data' };
   if (system.status === undefined) {
     const where = run.deployed === undefined ? 'Add status to the adapter' : 'Export status from a client file';
     return { why: `${system.name} does not report the roles of its nodes`, remedy: `${where}, with role and term.` };
   }
   return host && whyLinksCannotHold(host, system);
+}
+
+/** The groups are not known yet, and one may span tiers, as with an arbiter. */
+function hasEnoughVoters(run: SteeredRun): boolean {
+  const keepers = tiersOf(run)?.flatMap(({ nodes, keepsData }) => (keepsData ? nodes : []));
+  return keepers === undefined || keepers.length >= LEAST_STEERED_NODES;
 }
 
 /** Steering needs links that hold messages back and deliver them later. */
