@@ -5,6 +5,7 @@ import { targetResolver, type TargetOptions } from '../deployed/resolve.js';
 import { examineDeployment } from '../doctor/examine-deployment.js';
 import { newFolder } from '../doctor/examine-system.js';
 import { isFailure, ok, type DoctorFinding } from '../doctor/finding.js';
+import { groupsRemark } from '../doctor/groups.js';
 import { racesFinding } from '../doctor/races.js';
 import { runCommand } from '../run/plan/from-options.js';
 import { configure } from '../run/plan/configure.js';
@@ -78,6 +79,7 @@ export async function checkDeployment(
   if (races !== undefined) output.json(races);
   const workloads = plans.map(({ workload }) => workload).join(', ');
   output.text(
+    ...hang('Groups: ', groupsRemark(findings), width),
     ...hang('Races:  ', races?.detail ?? '', width),
     ...hang('Ready:  ', `the client passed ${plural(findings.length, 'check')} for ${workloads}.`, width),
     ...hangCommand('Next:   ', runCommand({ ...asked, plugin: pluginsInUse() }), width),

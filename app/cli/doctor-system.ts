@@ -6,6 +6,7 @@ import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import { targetResolver, type TargetOptions } from '../deployed/resolve.js';
 import { examinationOf, examineTask, newFolder } from '../doctor/examine-system.js';
 import { isFailure, type DoctorFinding } from '../doctor/finding.js';
+import { groupsRemark } from '../doctor/groups.js';
 import { racesFinding } from '../doctor/races.js';
 import { tryNamespaces, type FirstTry } from '../doctor/try-namespaces.js';
 import { clusters } from '../registry/built-ins.js';
@@ -211,6 +212,7 @@ function conclusion(
   return [
     ...hang('Ready: ', `the adapter of ${asked.system} passed ${passed}.${more}`, width),
     ...new Set(unshown.map((finding) => findingText(finding, width))),
+    ...hang('Groups: ', groupsRemark(findings), width),
     ...hang('Races: ', races?.detail ?? '', width),
     ...linksLines,
     ...hangCommand('Next:  ', testCommand(asked), width),

@@ -5,16 +5,12 @@ import { changesData } from '../../src/history/changes.js';
 import type { Op } from '../../src/history/op.js';
 import { whyUnreachable } from '../../src/plugin/reach.js';
 import type { Run } from '../../src/plugin/system.js';
-import { whoLeads } from '../../src/plugin/who-leads.js';
 import type { Workload } from '../../src/plugin/workload.js';
-import { waitUntil } from '../../src/time/wait.js';
 import { heeding } from '../../src/time/within.js';
 import { isolationHint } from '../run/record/isolation.js';
 import { nodeOfThread } from '../run/record/recording.js';
 import { reviveNodes } from '../run/record/run-nodes.js';
-import { defined } from '../shared/defined.js';
 import { failure, notChecked, ok, type DoctorFinding } from './finding.js';
-import { termFailure } from './terms.js';
 import type { DoctorTrial } from './trial.js';
 
 const OPERATIONS = 80;
@@ -281,32 +277,6 @@ export async function checkRestart(
     'Check that the system writes to node.dataDir and syncs to disk. If it keeps its data only in memory, set ' +
       'durable: false.',
   );
-}
-
-/** Time to wait for a leader. If operations succeed, at most one election is needed. */
-const ELECTION_MS = 5000;
-
-/** Checks that the adapter reports the leader, so that faults can target it. */
-export async function checkLeader(run: Run, signal: AbortSignal): Promise<DoctorFinding> {
-  let why = '';
-  const find = async (): Promise<string | undefined> => {
-    const answer = await whoLeads(run, signal);
-    why = answer.why ?? '';
-    return answer.leader ?? undefined;
-  };
-  const wait = { clock: run.clock, timeoutMs: ELECTION_MS, intervalMs: 100, signal };
-  const leader = await waitUntil('a leader', find, wait).catch(() => signal.throwIfAborted());
-  const node = run.cluster.nodes.find(({ name }) => name === leader);
-  if (node === undefined) {
-    const remedy =
-      'Fix status or primaries in the adapter, or remove them. Until then, faults aimed at the leader hit an ' +
-      'arbitrary node.';
-    return failure('leader', why, remedy);
-  }
-  const status = await run.system.status?.(node, run, run.clock.within(ELECTION_MS, signal)).catch(() => undefined);
-  const wrongTerms = await termFailure(run, signal);
-  if (wrongTerms !== undefined) return wrongTerms;
-  return { ...ok('leader', `the system reports ${node.name} as the leader`), ...defined({ term: status?.term }) };
 }
 
 const SHAPES = "compare the operations' return values with the formats in faultline reference";

@@ -6,9 +6,10 @@ import { buildRun, provision } from '../run/record/provision.js';
 import { setUp, startNodes } from '../run/record/run-nodes.js';
 import type { StoredPlan } from '../store/schema.js';
 import { tearDownClient } from '../shared/client-hooks.js';
-import { checkClosing, checkLeader, checkOperations } from './checks.js';
+import { checkClosing, checkOperations } from './checks.js';
 import { examinationOf, hasLeader } from './examine-system.js';
 import { failure, isFailure, ok, type DoctorFinding } from './finding.js';
+import { checkLeader } from './leaders.js';
 import { DoctorTrial } from './trial.js';
 
 /**

@@ -14,7 +14,6 @@ import { tearDownClient } from '../shared/client-hooks.js';
 import {
   checkAnswers,
   checkClosing,
-  checkLeader,
   checkOperations,
   checkRestart,
   checkTimeouts,
@@ -22,6 +21,7 @@ import {
   WRONG,
 } from './checks.js';
 import { failure, isFailure, notChecked, ok, type DoctorFinding } from './finding.js';
+import { checkLeader } from './leaders.js';
 import { checkLinks, watchLinks } from './links.js';
 import { DoctorTrial } from './trial.js';
 

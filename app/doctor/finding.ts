@@ -11,6 +11,18 @@ export interface DoctorFinding {
   readonly remedy?: string;
   /** For the check `leader`: the term in the leader's own status. */
   readonly term?: string;
+  /** For the check `leader`: the groups that a run would follow. */
+  readonly groups?: readonly FoundGroup[];
+  /** For the check `leader`: the nodes that lead at the same time, although the system reports no groups. */
+  readonly rivals?: readonly string[];
+}
+
+export interface FoundGroup {
+  readonly name: string;
+  readonly nodes: readonly string[];
+  readonly leader?: string;
+  /** The term in the leader's own status. */
+  readonly term?: string;
 }
 
 export function ok(check: string, detail: string): DoctorFinding {

@@ -1,13 +1,14 @@
 import type { HostReport } from '../../src/control/host-report.js';
 import type { System } from '../../src/plugin/system.js';
 import { FaultTable } from '../run/plan/fault-table.js';
+import { LEAST_STEERED_NODES } from '../run/plan/obstacles.js';
 import { defaultRaces } from '../run/plan/races.js';
 import type { StoredPlan } from '../store/schema.js';
 import { notChecked, ok, type DoctorFinding } from './finding.js';
 
 /** Whether a default run would steer elections. Undefined for a system that has none. `findings` tell about terms. */
 export function racesFinding(
-  plan: Pick<StoredPlan, 'nodes' | 'promise' | 'deployed'>,
+  plan: Pick<StoredPlan, 'nodes' | 'promise' | 'deployed' | 'tiers'>,
   system: System,
   host: HostReport,
   findings: readonly DoctorFinding[],
@@ -20,7 +21,18 @@ export function racesFinding(
   const leaders = findings.filter(({ check, status }) => check === 'leader' && status === 'ok');
   if (leaders.length === 0)
     return notChecked('races', 'Elections cannot be steered until a node reports that it leads.');
+  if (leaders.some(({ rivals }) => rivals !== undefined))
+    return notChecked('races', 'Elections will not be steered while several nodes lead and status returns no groups.');
+  const groups = leaders.flatMap((finding) => finding.groups ?? []);
+  if (groups.length === 0) return steerable('Elections can be steered', leaders);
+  const large = groups.filter(({ nodes }) => nodes.length >= LEAST_STEERED_NODES);
+  if (large.length === 0) return notChecked('races', 'Elections will not be steered: no group has three members.');
+  const where = large.length === groups.length ? 'each group' : 'each group of three or more members';
+  return steerable(`Elections can be steered within ${where}`, large);
+}
+
+function steerable(clause: string, leaders: readonly Pick<DoctorFinding, 'term'>[]): DoctorFinding {
   return leaders.some(({ term }) => term !== undefined)
-    ? ok('races', 'Elections can be steered.')
-    : ok('races', 'Elections can be steered, but some sequences need a term, which status does not return.');
+    ? ok('races', `${clause}.`)
+    : ok('races', `${clause}, but some sequences need a term, which status does not return.`);
 }

@@ -1,8 +1,7 @@
-import { claimsToLead, hasOneLeaderPerTerm } from '../../src/plugin/leaders.js';
-import { leaderLimitMs } from '../../src/plugin/limits.js';
+import { claimsIn, currentStatuses, type LeadClaim } from '../../src/plugin/groups.js';
+import { hasOneLeaderPerTerm } from '../../src/plugin/leaders.js';
 import type { Run } from '../../src/plugin/system.js';
 import { waitUntil } from '../../src/time/wait.js';
-import { heeding } from '../../src/time/within.js';
 import { failure, type DoctorFinding } from './finding.js';
 
 /** The leader is already known, so this only allows for another election. */
@@ -24,25 +23,29 @@ export async function termFailure(run: Run, signal: AbortSignal): Promise<Doctor
       "Make the leader's status return its role and term, or remove oneLeaderPerTerm.",
     );
   }
-  for (const { node, term } of claims) {
-    const other = claims.find((claim) => claim.term === term && claim.node !== node);
-    if (other !== undefined) {
-      return failure(
-        'leader',
-        `the system declares oneLeaderPerTerm, but ${node} and ${other.node} both lead term ${term} without any fault`,
-        'If they lead different shards, make status report on only one. Otherwise check that they form one cluster.',
-      );
-    }
+  for (const claim of claims) {
+    const other = claims.find(
+      ({ node, group, term }) => group === claim.group && term === claim.term && node !== claim.node,
+    );
+    if (other !== undefined) return twoLeaders(claim, other.node);
   }
   return undefined;
 }
 
-async function claimsOf(run: Run, signal: AbortSignal) {
-  const { system, cluster, clock } = run;
-  const claims = cluster.nodes.map(async (node) => {
-    const inTime = clock.within(leaderLimitMs(system), signal);
-    const status = await heeding(inTime, Promise.resolve(system.status?.(node, run, inTime))).catch(() => undefined);
-    return status?.term && claimsToLead(node.name, status) ? [{ node: node.name, term: status.term }] : [];
-  });
-  return (await Promise.all(claims)).flat();
+function twoLeaders({ node, group, term }: LeadClaim, other: string): DoctorFinding {
+  const both = `the system declares oneLeaderPerTerm, but ${node} and ${other} both lead term ${term}`;
+  if (group !== undefined) {
+    const remedy = 'Check that status asks the node that it is given, and that each group has a name of its own.';
+    return failure('leader', `${both} of group ${group} without any fault`, remedy);
+  }
+  const remedy =
+    'If they lead different shards, make status return groups. Otherwise check that they form one cluster.';
+  return failure('leader', `${both} without any fault`, remedy);
+}
+
+/** The claims that have a term, in the order of the nodes. */
+async function claimsOf(run: Run, signal: AbortSignal): Promise<readonly LeadClaim[]> {
+  const statuses = await currentStatuses(run, signal);
+  const claims = run.cluster.nodes.flatMap(({ name }) => claimsIn(name, statuses.get(name) ?? {}));
+  return claims.filter(({ term = '' }) => term !== '');
 }

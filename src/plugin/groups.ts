@@ -9,10 +9,15 @@ import type { NodeStatus, Run } from './system.js';
  * none. A node that does not respond is missing from its groups, so ask while no fault is in force.
  */
 export async function groupsOf(run: Run, signal: AbortSignal): Promise<readonly Scope[]> {
+  return groupsIn(await currentStatuses(run, signal));
+}
+
+/** Asks all nodes, and returns the statuses of those that respond in time. */
+export async function currentStatuses(run: Run, signal: AbortSignal): Promise<Statuses> {
   const status = run.system.status?.bind(run.system);
-  if (status === undefined) return [];
+  if (status === undefined) return new Map();
   const inTime = run.clock.within(leaderLimitMs(run.system), signal);
-  return readStatuses(status, run, inTime, groupsIn).catch(() => []);
+  return readStatuses(status, run, inTime, (statuses) => statuses).catch(() => new Map());
 }
 
 /** Returns the groups that some answers show, sorted by name. */
