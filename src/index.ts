@@ -39,6 +39,7 @@ export * from './control/grudges.js';
 export * from './generator/types.js';
 /** Generator combinators, such as `gen.mix` and `gen.stagger`. See the introduction in generator/index.ts. */
 export * as gen from './generator/index.js';
+export { defineAdmin, type Admin, type AdminCall } from './plugin/admin.js';
 export * from './plugin/client.js';
 export * from './plugin/limits.js';
 export * from './plugin/who-leads.js';

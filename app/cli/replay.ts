@@ -19,6 +19,7 @@ import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { parseFlags } from '../shared/load-options.js';
 import { version } from '../shared/version.js';
+import { adminNames } from '../store/fault-names.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { hasEndedEarly } from '../store/run-row.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
@@ -58,8 +59,9 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
       await useStoredPlugins(plan, context);
       const layout = await reopenTarget(plan, context);
       const attach = plan.deployed?.deployment.attach;
-      if (layout !== undefined && plan.nemeses.length > 0)
-        requireConsent({ attach, nemesis: plan.nemeses, time: plan.timeMs }, layout, { ...flags, attach });
+      const nemesis = [...plan.nemeses, ...adminNames(plan)];
+      if (layout !== undefined && nemesis.length > 0)
+        requireConsent({ attach, nemesis, time: plan.timeMs }, layout, { ...flags, attach });
       noteUnkept([plan], context);
       const replay = clusters[plan.cluster]?.virtual === undefined ? replayLive : replayVirtual;
       done(await replay(folder, withStoredLinks(plan), options, context));

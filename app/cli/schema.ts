@@ -1,8 +1,9 @@
 import type { Command } from 'commander';
 import { z } from 'zod';
 import { EXIT } from '../../src/errors.js';
+import { nemesisNames } from '../run/plan/nemeses.js';
 import { lookUp } from '../shared/suggest.js';
-import { clusters, nemeses, systems, workloads } from '../registry/built-ins.js';
+import { clusters, systems, workloads } from '../registry/built-ins.js';
 import { planSchema, resultsSchema, runSchema } from '../store/schema.js';
 import { suiteSchema } from '../../src/options/suite-schema.js';
 import type { CliContext } from '../shared/context.js';
@@ -48,7 +49,7 @@ const NAMES: Readonly<Record<string, readonly string[]>> = {
   system: Object.keys(systems),
   cluster: Object.keys(clusters).filter((name) => clusters[name]?.layout === undefined),
   workload: [...Object.keys(workloads), 'all'],
-  nemesis: [...Object.keys(nemeses), 'all', 'none'],
+  nemesis: [...nemesisNames(), 'all', 'none'],
   bug: [...new Set(Object.values(systems).flatMap(({ bugs = [] }) => bugs.map((bug) => bug.name)))],
 };
 

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { Deployment } from '../../src/control/deployment.js';
 import { usageError } from '../../src/options/option-spec.js';
+import type { Admin } from '../../src/plugin/admin.js';
 import type { DeployedSystem, KnownDatabase } from '../../src/plugin/known-database.js';
 import { databaseHints, knownDatabases, workloads } from '../registry/built-ins.js';
 import { guess } from '../shared/suggest.js';
@@ -71,6 +72,11 @@ export function loadedTraits(client: string | undefined): LoadedFile['traits'] {
 /** Gives a system the `status` of a loaded file, if that has one. */
 export function withLoadedStatus<T extends Pick<DeployedSystem, 'client'>>(system: T, client: string | undefined): T {
   return files.get(client ?? '')?.status?.addTo(system) ?? system;
+}
+
+/** The administrative calls of a loaded file. `port` names the port that its clients use. */
+export function loadedAdminCalls(client: string | undefined, port: string): Admin['calls'] {
+  return files.get(client ?? '')?.adminCalls?.(port) ?? {};
 }
 
 /** Whether a loaded file names one service as the primary, and leaves open whether another can replace it. */

@@ -1,7 +1,7 @@
 import { DEPLOYMENT_KEYS } from '../../src/options/deployment-options.js';
 import { longFlag, usageError } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
-import { clusters, systems } from '../registry/built-ins.js';
+import { clusters, namesAdmin, systems } from '../registry/built-ins.js';
 import { knownDatabase } from './clients.js';
 
 type Options = Partial<TestOptions>;
@@ -74,6 +74,8 @@ function refuseOwnNodes(options: Options, key: DeploymentKey): void {
 function refuseFaults(options: Options): void {
   const fault = FAULT_OPTIONS.find((name) => options[name] !== undefined);
   if (fault === undefined || options.nemesis?.join() === 'none') return;
+  // Administrative calls need only addresses.
+  if (options.nemesis?.every(namesAdmin) === true) return;
   throw usageError(
     `${longFlag(TEST_OPTIONS[fault])}: --at injects no faults, because it has only addresses`,
     'Remove the option, or use --compose or --attach to test with faults.',

@@ -94,7 +94,7 @@ class TargetResolver {
       ...(asksForRaces(options) && file?.status === undefined && { steered: true }),
     };
     const deployed = checkedAgainstDatabase(found, options);
-    const addresses = deployment.at === undefined ? {} : { at: deployment.at, nemesis: ['none'] };
+    const addresses = deployment.at === undefined ? {} : { at: deployment.at, nemesis: options.nemesis ?? ['none'] };
     return { ...options, ...addresses, cluster, nodes: layout.instances.length, deployed };
   }
 

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { Node } from '../../src/control/cluster.js';
 import { usageError } from '../../src/options/option-spec.js';
+import { adminCallsOf } from '../../src/plugin/admin.js';
 import type { DeployedSystem } from '../../src/plugin/known-database.js';
 import { leadersByStatus } from '../../src/plugin/leaders.js';
 import { startLimitMs } from '../../src/plugin/limits.js';
@@ -11,9 +12,20 @@ import { canPromise } from '../registry/built-ins.js';
 import { tearDownClient } from '../shared/client-hooks.js';
 import { defined } from '../shared/defined.js';
 import type { StoredDeployed } from '../store/deployed.js';
-import { hinted, knownDatabase, loadedSystem, loadedTraits, planned, withLoadedStatus } from './clients.js';
+import { hidingSecrets, withAdminCalls } from './admin.js';
+import { clientPortOf } from './client-file/nodes.js';
+import {
+  hinted,
+  knownDatabase,
+  loadedAdminCalls,
+  loadedSystem,
+  loadedTraits,
+  planned,
+  withLoadedStatus,
+} from './clients.js';
 import { keepTrying, setUpWhenComplete, untilComplete, untilRejoined } from './recognize/complete.js';
 import { resolveHosts } from './resolve-hosts.js';
+import { secretHider } from './secrets.js';
 import { requireData, sparedKinds, unsparedFaults, withSmallDisk } from './spared.js';
 
 export const PORTS = { ports: ['client', 'peer'], peerPorts: ['peer'] } as const;
@@ -48,7 +60,7 @@ export function withClientFile(system: System, path: string): System {
       file.promise?.(workload) ?? speakerFor(workload).promise?.(options, workload, nodes),
     advice: (options, workload, nodes) => speakerFor(workload).advice?.(options, workload, nodes),
   };
-  return withLoadedStatus(combined, path);
+  return withAdminCalls(withLoadedStatus(combined, path), loadedAdminCalls(path, clientPortOf(system)));
 }
 
 /** The known database or the client file of a deployment. */
@@ -65,8 +77,10 @@ export function describedSystem({ database, steered }: StoredDeployed, client: s
 /** Builds the parts of a run whose nodes the provider has already started. */
 export function deployedParts(deployed: StoredDeployed, client: string | undefined, systemOptions: unknown = {}) {
   const described = withLoadedStatus(describedSystem(deployed, client), client);
+  const system = systemOf(described, deployed, detectionWith(systemOptions, described, client));
+  const adminCalls = { ...hidingSecrets(adminCallsOf(described), secretHider), ...loadedAdminCalls(client, 'client') };
   return {
-    system: systemOf(described, deployed, detectionWith(systemOptions, described, client)),
+    system: withAdminCalls(system, adminCalls),
     spared: sparedKinds(deployed, described),
     deployment: hinted(planned(deployed)),
     complete: (run: Run, limit: AbortSignal) => untilComplete(described, run, limit),

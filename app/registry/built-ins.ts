@@ -2,6 +2,7 @@ import { checkers as checkerFactories, type CheckerFactory } from '../../checker
 import { promisesOf } from '../../checkers/model-table.js';
 import { CLUSTERS } from '../../clusters/index.js';
 import { NEMESES } from '../../nemeses/index.js';
+import { ADMIN } from '../../src/history/admin.js';
 import { DATABASES, WITHOUT_CLIENT } from '../../systems/databases.js';
 import { SYSTEMS, replicaExploration, synodExploration } from '../../systems/index.js';
 import { WORKLOADS } from '../../workloads/index.js';
@@ -77,6 +78,18 @@ export function canPromise(name: string, promise: string): boolean {
 export function isBuiltInNemesis(name: string): boolean {
   return NEMESES.some((nemesis) => nemesis === nemeses[name]);
 }
+
+/** False if a plug-in has a nemesis called `admin`, which takes the place of the administrative calls. */
+export function hasBuiltInAdmin(): boolean {
+  return !(ADMIN in nemeses);
+}
+
+/** Whether a word of `--nemesis` asks for administrative calls. */
+export function namesAdmin(word: string): boolean {
+  return hasBuiltInAdmin() && (word === ADMIN || word.startsWith(`${ADMIN}/`));
+}
+
+export { adminNemesis } from '../../nemeses/admin/index.js';
 
 export function isBuiltInWorkload(name: string): boolean {
   return WORKLOADS.some((workload) => workload === workloads[name]);

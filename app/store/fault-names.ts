@@ -1,3 +1,4 @@
+import { ADMIN } from '../../src/history/admin.js';
 import { faultNote } from '../../src/history/faults.js';
 import { namesNodes } from '../../src/history/node-groups.js';
 import type { StoredPlan } from './schema.js';
@@ -15,10 +16,20 @@ export function askedKinds({
 }
 
 /** The faults of a plan in `--nemesis` syntax: `kill`, or `partition/leader` if only some kinds were requested. */
-export function faultNames(plan: Pick<StoredPlan, 'nemeses' | 'paces' | 'world' | 'script'>): readonly string[] {
+export function faultNames(
+  plan: Pick<StoredPlan, 'nemeses' | 'paces' | 'world' | 'script' | 'admin'>,
+): readonly string[] {
   const asked = askedKinds(plan);
   const kindsOf = (name: string) => scriptedCuts(plan, name) ?? asked[name];
-  return plan.nemeses.flatMap((name) => kindsOf(name)?.map((kind) => `${name}/${kind}`) ?? [name]);
+  const faults = plan.nemeses.flatMap((name) => kindsOf(name)?.map((kind) => `${name}/${kind}`) ?? [name]);
+  return [...faults, ...adminNames(plan)];
+}
+
+/** The administrative calls of a plan in `--nemesis` syntax. Shrinking may have removed them all from its script. */
+export function adminNames({ admin, script }: Pick<StoredPlan, 'admin' | 'script'>): readonly string[] {
+  const isRemoved = script?.faults?.every(({ nemesis }) => nemesis !== ADMIN) === true;
+  if (admin === undefined || isRemoved) return [];
+  return admin.named === 'each' ? admin.calls.map((name) => `${ADMIN}/${name}`) : [ADMIN];
 }
 
 /** The kinds of a nemesis that are left in a shrunk run, if any of them names nodes. */

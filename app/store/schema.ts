@@ -81,6 +81,14 @@ export const planSchema = z.object({
   nemeses: z.array(z.string()),
   /** The capabilities that each nemesis needs, and how reports name its faults. Absent in runs of older versions. */
   nemesisTraits: z.record(z.string(), traitsSchema).exactOptional(),
+  /** The administrative calls of the run. They are no faults, so `nemeses` does not list them. */
+  admin: z
+    .object({
+      calls: z.array(z.string()),
+      /** Set if `--nemesis` names `each` of them, or `all` together as `admin`. What it names must succeed once. */
+      named: z.enum(['each', 'all']).exactOptional(),
+    })
+    .exactOptional(),
   concurrency: z.int().min(1),
   /** The number of operations that start simultaneously, to create contention. Defaults to 1. */
   together: z.int().min(1).exactOptional(),

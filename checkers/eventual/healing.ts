@@ -1,4 +1,5 @@
 import { faultsOf, type CheckContext, type History, type Op, type RecordedFault } from '../../src/index.js';
+import { isAdminEvent } from '../../src/internal.js';
 
 /** When the faults of a history began and ended. */
 export interface Healing {
@@ -24,7 +25,8 @@ const VERB_AND_OBJECT = /^(start|stop|kill|pause|resume|heal)(?:-(.+))?$/;
 const PROGRAM = /^(node|db|process)/;
 
 export function healingOf(history: History, traits: CheckContext['nemesisTraits']): Healing {
-  const events = history.ops.filter(({ process }) => typeof process === 'string' && process.startsWith('nemesis'));
+  const ofNemeses = history.ops.filter(({ process }) => typeof process === 'string' && process.startsWith('nemesis'));
+  const events = ofNemeses.filter((op) => !isAdminEvent(op));
   const { faults } = faultsOf(history, traits);
   const open = faults.find(({ endIndex, healed }) => endIndex === undefined || healed?.observed === false);
   const foreign = events.filter(({ process }) => !String(process).startsWith('nemesis/'));

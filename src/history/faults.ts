@@ -1,3 +1,4 @@
+import { isAdminEvent } from './admin.js';
 import { harmByName, type Harm, type TraitsByNemesis } from './harm.js';
 import type { History } from './history.js';
 import { isRecord } from './is-record.js';
@@ -154,7 +155,7 @@ function trackFaults(operations: readonly Operation[]): { faults: TrackedFault[]
   const failed: Operation[] = [];
   for (const operation of operations) {
     const nemesis = nemesisOf(operation);
-    if (nemesis === undefined) continue;
+    if (nemesis === undefined || isAdminEvent(operation.invoke)) continue;
     const { invoke, completion } = operation;
     if (completion?.error !== undefined) failed.push(operation);
     if (startsFault(operation)) {

@@ -16,6 +16,7 @@ export interface DatabaseFacts {
 export interface DeployedSystem extends Pick<
   System,
   | 'client'
+  | 'admin'
   | 'workloads'
   | 'workloadsIfNamed'
   | 'optionWorkloads'

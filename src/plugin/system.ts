@@ -10,6 +10,7 @@ import type { TraitsByNemesis } from '../history/harm.js';
 import type { Scope } from '../history/scope.js';
 import type { Random } from '../random/random.js';
 import type { Clock } from '../time/clock.js';
+import type { Admin } from './admin.js';
 import type { Client, ClientContext } from './client.js';
 import type { LogPatterns } from './log-patterns.js';
 
@@ -251,6 +252,8 @@ export interface System<Options = unknown> extends LogPatterns {
    * capability with it.
    */
   transfer?(leader: string, to: Node | undefined, run: Run<Options>, signal: AbortSignal): Promise<string>;
+  /** The administrative calls that run during the load, such as moving a shard. Create them with `defineAdmin`. */
+  readonly admin?: Admin;
   /** Runs the system in a simulation. If absent, the system cannot be simulated. */
   readonly simulate?: Simulation;
   /** How clients talk to the system. */

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, extname, resolve } from 'node:path';
 import type { ServiceChoice } from '../../../src/control/deployment.js';
+import type { Admin } from '../../../src/plugin/admin.js';
 import type { CommandLine } from '../../../src/plugin/define-system.js';
 import { kindOf } from '../../../src/plugin/kinds.js';
 import type { LogPatterns } from '../../../src/plugin/log-patterns.js';
@@ -9,8 +10,10 @@ import { canPromise, workloads } from '../../registry/built-ins.js';
 import { isDelivery, isLevel, LINEARIZABLE, promiseName, STRICT } from '../../registry/promises.js';
 import { defined } from '../../shared/defined.js';
 import { lookUp } from '../../shared/suggest.js';
+import { adminExport } from './admin.js';
 import { hasAny, membersOf, withGroupNames, type Exports, type Functions, type UserFunction } from './members.js';
 import { mistake } from './mistake.js';
+import type { FileNode } from './nodes.js';
 import { EXAMPLES, readSettings, type Settings } from './settings.js';
 import { statusExport, type StatusExport } from './status-export.js';
 import { listedOperations, refuseMisspelled, workloadsOf } from './workloads.js';
@@ -27,6 +30,7 @@ export interface ClientFile {
   readonly primary: string | UserFunction | undefined;
   readonly ready: UserFunction | undefined;
   readonly status: StatusExport;
+  readonly admin: Admin<FileNode> | undefined;
   /** What the file says about the system. It overrules a known database, but adds to its patterns. */
   readonly traits: Pick<System, 'detectionMs' | 'failover' | 'oneLeaderPerTerm' | 'survivesPower' | keyof LogPatterns>;
   /** The exported numbers and booleans that mean nothing to faultline. */
@@ -59,6 +63,7 @@ export function readExports(path: string, module: Exports): ClientFile {
     primary: settings.primary,
     ready: settings.ready,
     status: statusExport(exports, command, isOnlySettings),
+    admin: adminExport(exports),
     traits: traitsOf(settings),
     unused: Object.keys(exports).filter((key) => !(key in EXAMPLES) && /number|boolean/.test(typeof exports[key])),
     promise: (workload) => promises[workload],
@@ -81,7 +86,8 @@ function traitsOf(settings: Settings): ClientFile['traits'] {
 function clientlessExports(exports: Exports, settings: Settings): Exports {
   const services = Object.entries(settings).filter(([name]) => SERVICE_SETTINGS.includes(name));
   const status = typeof exports['status'] === 'function' ? exports['status'] : undefined;
-  return { ...Object.fromEntries(services), ...defined({ port: settings.port, status }), ...traitsOf(settings) };
+  const admin = adminExport(exports);
+  return { ...Object.fromEntries(services), ...defined({ port: settings.port, status, admin }), ...traitsOf(settings) };
 }
 
 function choiceOf({ nodes, withoutClients, leaveOut, alsoStart, internet, port }: Settings): ServiceChoice {

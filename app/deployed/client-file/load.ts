@@ -1,12 +1,14 @@
 import { statSync } from 'node:fs';
 import { dirname, extname, resolve } from 'node:path';
 import { isUsageError, messageOf } from '../../../src/errors.js';
+import type { Admin } from '../../../src/plugin/admin.js';
 import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import type { DeployedSystem } from '../../../src/plugin/known-database.js';
 import { heeding } from '../../../src/time/within.js';
 import { importScript } from '../../registry/import-module.js';
 import { defined } from '../../shared/defined.js';
 import { clientHider } from '../secrets.js';
+import { fileCalls } from './admin.js';
 import { readExports, type ClientFile } from './exports.js';
 import { mistake } from './mistake.js';
 import { FileStatus } from './status.js';
@@ -17,6 +19,8 @@ const LOAD_S = 60;
 export interface LoadedFile extends Pick<ClientFile, 'choice' | 'traits' | 'unused'> {
   readonly system?: DeployedSystem;
   readonly status?: FileStatus;
+  /** Returns its administrative calls, given the name of the port that its clients use. */
+  readonly adminCalls?: (port: string) => Admin['calls'];
   readonly warning?: string;
 }
 
@@ -28,11 +32,12 @@ export async function loadClientFile(path: string): Promise<LoadedFile> {
   const hide = clientHider(path);
   try {
     const file = readExports(path, await imported(path));
-    const { choice, traits, unused, primary } = file;
+    const { choice, traits, unused, primary, admin } = file;
     const { source, warning } = file.status;
     const system = Object.keys(file.workloads).length === 0 ? undefined : systemOf(file);
     const status = source && new FileStatus(path, source, primary !== undefined);
-    return { choice, traits, unused, ...defined({ system, status, warning }) };
+    const adminCalls = admin && ((port: string) => fileCalls(path, admin, port));
+    return { choice, traits, unused, ...defined({ system, status, adminCalls, warning }) };
   } catch (error) {
     if (!isUsageError(error)) throw error;
     throw mistake(`${path}: ${hide(error.message)}`, error.hint ?? 'Correct the name.');

@@ -7,6 +7,8 @@ import type { System } from '../../../src/plugin/system.js';
 export interface FileNode extends Endpoint {
   readonly name: string;
   readonly service: string;
+  /** The name of its tier, if the system has several. */
+  readonly tier: string | undefined;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The container's command line. */
   readonly argv: readonly string[];
@@ -34,6 +36,7 @@ export function fileNode(node: Node, port: string, onUse = (): void => undefined
     get service() {
       return used(node.instance?.service ?? node.name);
     },
+    tier: node.tier?.name,
     env: node.instance?.env ?? process.env,
     argv: node.instance?.argv ?? [],
   };

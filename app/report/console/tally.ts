@@ -1,3 +1,4 @@
+import { adminWords, isAdminEvent } from '../../../src/history/admin.js';
 import {
   leaderNote,
   leadingNote,
@@ -84,7 +85,9 @@ export class Tally {
       this.#remember(op, `${leading.node} ${leading.leads ? 'leads again' : 'no longer leads'}`);
     }
     const nemesis = nemesisIn(op);
-    if (nemesis !== undefined && op.type !== 'invoke') this.#fault(nemesis, op);
+    if (nemesis === undefined || op.type === 'invoke') return;
+    if (isAdminEvent(op)) this.#remember(op, adminWords(op));
+    else this.#fault(nemesis, op);
   }
 
   #fault(nemesis: string, op: Op): void {

@@ -23,6 +23,7 @@ import { promisedCheckers } from '../../registry/promised.js';
 import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import { goneIn } from '../record/gone-servers.js';
 import type { RunOutcome } from '../record/record.js';
+import { adminChecker } from './admin-calls.js';
 import { isUsersSystem, planContext } from './check-context.js';
 import { preferFaultFree } from './fault-free.js';
 import { acknowledgedWrites, coverageOf, faultsIn, figuresOf, operationCounts, shortenedLoadMs } from './figures.js';
@@ -126,6 +127,7 @@ function checkersOfRun(plan: StoredPlan, workload: Workload, ops: readonly Op[],
     ...terms.filter(({ judges }) => judges === 'safety'),
     ...logCheckers(plan, facts),
     ...standard,
+    ...(plan.admin === undefined ? [] : [adminChecker(plan.admin)]),
     ...unreadCheckers(ops),
     // A run without a leader has other gaps, which explain more.
     ...terms.filter(({ judges }) => judges === 'coverage'),

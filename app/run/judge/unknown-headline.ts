@@ -10,6 +10,7 @@ import { resultAnswer } from '../../shared/result-answer.js';
 import { andList, capitalized, formatDuration, shellWord } from '../../shared/text.js';
 import { faultNames } from '../../store/fault-names.js';
 import type { StoredChecker, StoredPlan } from '../../store/schema.js';
+import { ADMIN_UNTESTED } from './admin-calls.js';
 import type { Evidence, Headline } from './evidence.js';
 import { crashCause } from './stuck-cause.js';
 
@@ -77,6 +78,7 @@ function asSentence(text: string): string {
 
 /** How to close a gap in what a run tested. That depends on the plan, which checkers do not know. */
 function remedyFor(gap: string | undefined, plan: StoredPlan, faultCount: number): string {
+  if (gap === ADMIN_UNTESTED) return 'Fix the call if it failed, or give it more time with --time.';
   if (gap === 'writes-refused') return CHECK_THE_REFUSALS;
   const isWithoutFaults = faultCount === 0 && plan.nemeses.length === 0;
   const pointsToAdapter = isWithoutFaults || ADAPTER_FINDINGS.includes(gap ?? '');

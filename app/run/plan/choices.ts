@@ -8,8 +8,10 @@ import type { System } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
 import type { TargetOptions } from '../../deployed/resolve.js';
 import { cycleForPromise } from '../../registry/promised.js';
+import { defined } from '../../shared/defined.js';
 import { faultNames } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { chooseAdmin, withoutAdmin } from './admin.js';
 import { configure, type Configuration } from './configure.js';
 import { FaultTable } from './fault-table.js';
 import { chooseLinks, refuseUnmetNeeds } from './links.js';
@@ -59,7 +61,7 @@ export function makeChoices(options: TargetOptions, number: number, host: HostRe
     deployed: options.deployed,
   };
   const table = new FaultTable(target, run, host);
-  const { faults, nemesisWords } = chooseFaults(options, nodes, table);
+  const { faults, nemesisWords } = chooseFaults(options, nodes, table, provider);
 
   const workload = checkedWorkload(workloadName, options, system, promise);
   refuseUnsimulated(options, provider, system);
@@ -102,11 +104,13 @@ function chooseFaults(
   { nemesis, hosts, deployed }: TargetOptions,
   nodes: number,
   table: FaultTable,
+  provider: ClusterProvider,
 ): Pick<Choices, 'faults' | 'nemesisWords'> {
   const sources = { count: nodes, hosts, instances: deployed?.instances };
   const asWritten = new Map(nemesis?.map((word) => [withNumberedNodes(word, sources), word]));
-  const faults = chooseNemeses(nemesis && [...asWritten.keys()], table);
-  if (faults.nemeses.length === 0) return { faults, nemesisWords: ['none'] };
+  const admin = chooseAdmin(nemesis, table.system, provider);
+  const faults = { ...chooseNemeses(nemesis && withoutAdmin([...asWritten.keys()]), table), ...defined({ admin }) };
+  if (faults.nemeses.length === 0 && admin === undefined) return { faults, nemesisWords: ['none'] };
   const words = faultNames(faults).map((name) => asWritten.get(name) ?? name);
   return { faults, nemesisWords: [...new Set([...words, ...(deployed?.unspared ?? [])])] };
 }

@@ -1,6 +1,7 @@
 /** Reads `--nemesis`, and checks it against the fault table. */
 import type { ClusterProvider } from '../../../src/control/provider.js';
 import type { HostReport } from '../../../src/control/host-report.js';
+import { ADMIN } from '../../../src/history/admin.js';
 import { traitsOf } from '../../../src/history/harm.js';
 import { nodeCountOf } from '../../../src/options/host-options.js';
 import { usageError } from '../../../src/options/option-spec.js';
@@ -17,7 +18,7 @@ import { chooseNames, nemesisOfFault } from './names.js';
 import { isDeployment, type Obstacle, type Reason } from './obstacles.js';
 
 /** The part of a plan that `--nemesis` controls. */
-export type ChosenFaults = Pick<StoredPlan, 'nemeses' | 'nemesisTraits' | 'paces'>;
+export type ChosenFaults = Pick<StoredPlan, 'nemeses' | 'nemesisTraits' | 'paces' | 'admin'>;
 
 /** The fault kinds that each nemesis is restricted to. An unlisted nemesis uses all its usual kinds. */
 export type AskedKinds = Readonly<Record<string, readonly string[]>>;
@@ -32,7 +33,7 @@ const LOOKS_LIKE_NODES = /[:+|=]|^n\d/;
 export function chooseNemeses(words: TestOptions['nemesis'] = ['all'], table: FaultTable): ChosenFaults {
   const asked = askedFaults(words, nemeses);
   const isNone = asked.names.join() === 'none';
-  const names = isNone ? [] : chooseNames('nemesis', asked.names, Object.keys(nemeses), defaultNemeses(table));
+  const names = isNone ? [] : chooseNames('nemesis', asked.names, nemesisNames(), defaultNemeses(table));
   for (const name of names) refuseNemesis(name, table);
   refuseKinds(asked.kinds, table);
   const paces = pacesOf(asked.kinds, words, table);
@@ -41,6 +42,11 @@ export function chooseNemeses(words: TestOptions['nemesis'] = ['all'], table: Fa
     nemesisTraits: traitsOfNamed(names),
     ...(Object.keys(paces).length > 0 ? { paces } : {}),
   };
+}
+
+/** The names that `--nemesis` knows. */
+export function nemesisNames(): readonly string[] {
+  return [...new Set([...Object.keys(nemeses), ADMIN])];
 }
 
 /** The nemeses from which `--nemesis all` selects. One that steers elections joins a run through its schedule. */

@@ -11,13 +11,14 @@ import { defined } from '../../shared/defined.js';
 import { lookUp } from '../../shared/suggest.js';
 import { isInUse } from '../../store/deployed.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { withoutAdmin } from './admin.js';
 import { withPowerAdvice, withSuggestion } from './advice.js';
 import { makeChoices, type Choices } from './choices.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
 import { finalReadsMs, planLoad, type Load } from './load.js';
 import { withNumberedNodes, type NodeSources } from './named-nodes.js';
 import { chooseNames } from './names.js';
-import { askedFaults } from './nemeses.js';
+import { askedFaults, nemesisNames } from './nemeses.js';
 import { plannedPatterns, plannedTerms } from './node-checks.js';
 import { pinnedBy } from './pinned.js';
 import { contendedLoad } from './portfolio.js';
@@ -62,7 +63,8 @@ export function refuseUnknownNames(
   if (instances !== undefined) {
     for (const word of nemesis) withNumberedNodes(word, { count: instances.length, instances });
   }
-  if (nemesis.join() !== 'none') chooseNames('nemesis', askedFaults(nemesis, nemeses).names, Object.keys(nemeses));
+  const faults = withoutAdmin(nemesis);
+  if (faults.join() !== 'none') chooseNames('nemesis', askedFaults(faults, nemeses).names, nemesisNames());
   const workloadNames = workload.map((name) => ownName(name, workloads));
   chooseNames('workload', workloadNames, Object.keys(workloads));
   if (promise !== undefined) promiseName(promise);

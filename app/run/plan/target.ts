@@ -6,7 +6,7 @@ import type { System } from '../../../src/plugin/system.js';
 import type { TargetOptions as Options } from '../../deployed/resolve.js';
 import type { SparedKind } from '../../deployed/spared.js';
 import { deployedParts, withClientFile } from '../../deployed/system.js';
-import { clusters, nemeses, systems, workloads } from '../../registry/built-ins.js';
+import { adminNemesis, clusters, nemeses, systems, workloads } from '../../registry/built-ins.js';
 import { lookUp } from '../../shared/suggest.js';
 import { systemNeeds } from '../../shared/system-needs.js';
 import type { StoredPlan } from '../../store/schema.js';
@@ -51,7 +51,10 @@ export function partsOf(plan: StoredPlan): RunParts {
     systemOptions: parsed.data,
     skipsLayer: skipsLayer(plan, target.system, target.provider),
     workload: lookUp('workload', plan.workload, workloads),
-    nemeses: plan.nemeses.map((name) => lookUp<Nemesis>('nemesis', name, nemeses)),
+    nemeses: [
+      ...plan.nemeses.map((name) => lookUp<Nemesis>('nemesis', name, nemeses)),
+      ...(plan.admin === undefined ? [] : [adminNemesis(plan.admin.calls)]),
+    ],
   };
 }
 

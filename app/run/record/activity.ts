@@ -1,3 +1,4 @@
+import { isAdminEvent } from '../../../src/history/admin.js';
 import { isClientOp, type Op } from '../../../src/history/op.js';
 import type { FaultEnd } from '../../../src/plugin/nemesis.js';
 
@@ -22,6 +23,7 @@ export class Activity {
       return;
     }
     if (typeof op.process !== 'string' || !op.process.startsWith(NEMESIS)) return;
+    if (isAdminEvent(op)) return;
     const name = op.process.slice(NEMESIS.length);
     if (op.type === 'invoke') {
       this.#busy.add(name);

@@ -1,4 +1,5 @@
 import { any, concat, onNemesis, onThreads, op, type Generator } from '../../../src/generator/index.js';
+import { ADMIN, isAdminValue, recordedCalls } from '../../../src/history/admin.js';
 import { corePhaseOf, phaseStart } from '../../../src/history/notes.js';
 import { defined } from '../../shared/defined.js';
 import type { StoredTimedFault, StoredTimedOp, StoredPlan, StoredScript } from '../../store/schema.js';
@@ -32,7 +33,7 @@ export function timedFaults(nemesis: string, faults: readonly StoredTimedFault[]
     concat(
       ...ofNemesis.flatMap(({ atMs, untilMs, value }) => [
         op({ f: 'start', value, time: at(atMs) }),
-        op({ f: 'stop', value: null, time: at(untilMs) }),
+        ...(isAdminValue(value) ? [] : [op({ f: 'stop', value: null, time: at(untilMs) })]),
       ]),
     ),
   );
@@ -77,7 +78,7 @@ function timedOp(
 
 /**
  * Extracts each fault's start and requested end. A fault that the heal phase ended lasts to the end of the load. A
- * replay on real nodes repeats only these, because client behavior is not reproducible there.
+ * replay on real nodes repeats only these and the administrative calls, because clients are not reproducible there.
  */
 export function faultsOf(ops: readonly Op[], history = History.from(ops)): readonly StoredTimedFault[] {
   const load = phaseStart(ops, 'load');
@@ -101,7 +102,12 @@ export function faultsOf(ops: readonly Op[], history = History.from(ops)): reado
         endNs: start.completion?.time ?? end,
       })),
   ];
-  return begun
+  const calls = recordedCalls(ops).map(({ invoke, completion }) => ({
+    nemesis: ADMIN,
+    start: { invoke, completion },
+    endNs: completion?.time ?? end,
+  }));
+  return [...begun, ...calls]
     .map(({ nemesis, start, endNs }) => {
       const moment = momentOf(start.completion?.value);
       const value = withRecordedScope(start);

@@ -1,0 +1,36 @@
+/** The administrative calls of known databases and client files, as a run makes them. */
+import type { Node } from '../../src/control/cluster.js';
+import { messageOf } from '../../src/errors.js';
+import { adminCallsOf, defineAdmin, type Admin, type AdminCall } from '../../src/plugin/admin.js';
+import { looksLikeTypo, messageWithPlace } from '../../src/plugin/client-errors.js';
+
+type Hider = (text: string) => string;
+type Calls = Admin['calls'];
+
+/** Adds calls to those of a system. They replace any of the same name. */
+export function withAdminCalls<T extends { readonly admin?: Admin }>(system: T, calls: Calls): T {
+  if (Object.keys(calls).length === 0) return system;
+  return { ...system, admin: defineAdmin({ ...adminCallsOf(system), ...calls }) };
+}
+
+/** Wraps calls so that their descriptions and errors have no passwords. */
+export function hidingSecrets(calls: Calls, hiderFor: (nodes: readonly Node[]) => Hider): Calls {
+  const wrapped =
+    (call: AdminCall): AdminCall =>
+    async (nodes, random, signal) => {
+      const hide = hiderFor(nodes);
+      const outcome = await attempt(() => call(nodes, random, signal));
+      if ('failure' in outcome) throw new Error(hide(outcome.failure));
+      return typeof outcome.answer === 'string' ? hide(outcome.answer) : '';
+    };
+  return Object.fromEntries(Object.entries(calls).map(([name, call]) => [name, wrapped(call)]));
+}
+
+/** Keeps only the text of an error, because its other fields may have passwords too. */
+async function attempt(work: () => unknown): Promise<{ readonly answer: unknown } | { readonly failure: string }> {
+  try {
+    return { answer: await work() };
+  } catch (error) {
+    return { failure: looksLikeTypo(error) ? messageWithPlace(error) : messageOf(error) };
+  }
+}
