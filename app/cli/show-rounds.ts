@@ -3,15 +3,21 @@ import type { Step, When } from '../store/rounds.js';
 import type { StoredPlan } from '../store/schema.js';
 
 /** Describes the rounds of a plan in words. */
-export function roundsLines({ rounds = [], playsOnce }: StoredPlan, width: number): readonly string[] {
+export function roundsLines(
+  { rounds = [], shardRounds = [], playsOnce }: StoredPlan,
+  width: number,
+): readonly string[] {
   return [
     `Rounds (played ${playsOnce ? 'once' : 'until the load ends'}; the first measures how long an election takes):`,
-    ...rounds.flatMap(({ sequence, steps, patient, optional }, i) => [
+    ...rounds.flatMap(({ sequence, steps, between, patient, optional }, i) => [
       `  round ${i + 1}: ${sequence}`,
       ...steps.flatMap((step, k) => hang(`    ${k + 1}. `, stepText(step), width)),
+      ...(between === undefined ? [] : [`    It is skipped unless ${between.join(' and ')} talk to each other.`]),
       ...(optional === true ? ['    It is skipped if steered rounds have used up their share of the time.'] : []),
       ...(patient === true ? ['    The next round waits until every node serves again.'] : []),
     ]),
+    ...(shardRounds.length === 0 ? [] : ['  If the system has shards, each of them also gets these faults:']),
+    ...shardRounds.flatMap(({ steps }) => steps.flatMap((step) => hang('    - ', stepText(step), width))),
   ];
 }
 
@@ -19,7 +25,9 @@ export function roundsLines({ rounds = [], playsOnce }: StoredPlan, width: numbe
 function stepText(step: Step): string {
   const start = startText(step.from ?? {});
   const targets = targetsText(step);
-  const fault = targets === '' ? step.fault : `${step.fault} at ${targets}`;
+  const scoped = step.tier === undefined ? step.fault : `${step.fault}:${step.tier}`;
+  const named = step.with?.['inside'] === true ? `${scoped}, within its group,` : scoped;
+  const fault = targets === '' ? named : `${named} at ${targets}`;
   const course = `${fault}, ${endText(step.to)}`;
   return start === '' ? course : `${start}: ${course}`;
 }
@@ -61,7 +69,9 @@ function conditionText(when: When): string {
   return words[when.after ?? 'started'] + lengthText(', plus ', when);
 }
 
-function lengthText(prefix: string, { plus = 0, ms }: When): string {
+function lengthText(prefix: string, { plus = 0, ms, leastMs, mostMs }: When): string {
   if (ms !== undefined) return prefix + showMs(ms);
+  if (leastMs !== undefined && mostMs !== undefined)
+    return leastMs === mostMs ? prefix + showMs(leastMs) : `${prefix}${showMs(leastMs)} to ${showMs(mostMs)}`;
   return plus === 0 ? '' : `${prefix}${plural(plus, 'election')}`;
 }

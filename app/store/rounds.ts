@@ -1,5 +1,10 @@
 import { z } from 'zod';
 
+/** The rounds that measure a failover, that take the first faults to every tier, and that take them to every shard. */
+export const PROBE = 'probe';
+export const TOUR = 'tour';
+export const SHARDS = 'shards';
+
 /** A point in a round. Lengths are in elections: the time that the system takes to replace a leader. */
 const whenSchema = z.object({
   /**
@@ -18,11 +23,15 @@ const whenSchema = z.object({
   plus: z.number().min(0).exactOptional(),
   /** Replaces `plus` with a length in milliseconds. */
   ms: z.number().min(0).exactOptional(),
+  /** Bounds for `plus`, in milliseconds. */
+  leastMs: z.number().min(0).exactOptional(),
+  mostMs: z.number().min(0).exactOptional(),
 });
 
 /**
  * `follower`: neither the leader nor a target of an earlier step. `same` and `others`: the targets of another step, or
- * all other nodes. `rest`: nodes that no step has hit. `arbiter`: nodes without clients.
+ * all other nodes. `rest`: nodes that no step has hit. `arbiter`: only in older plans, and the same as `any`,
+ * because a minority takes nodes of each tier anyway.
  */
 const aimSchema = z.enum(['leader', 'follower', 'same', 'others', 'rest', 'arbiter', 'any']);
 
@@ -30,6 +39,8 @@ const aimSchema = z.enum(['leader', 'follower', 'same', 'others', 'rest', 'arbit
 const stepSchema = z.object({
   /** `nemesis/kind` */
   fault: z.string(),
+  /** The tier from which the fault takes its targets. */
+  tier: z.string().exactOptional(),
   /** The nodes that the fault takes first, and those that it takes next. */
   at: aimSchema,
   beside: aimSchema.exactOptional(),
@@ -50,6 +61,8 @@ const stepSchema = z.object({
 export const roundSchema = z.object({
   sequence: z.string(),
   steps: z.array(stepSchema),
+  /** The two tiers that the round cuts apart. It is skipped while they have not talked to each other. */
+  between: z.array(z.string()).length(2).exactOptional(),
   /** Whether every node gets the liveness bound to serve again. If one does not, the load ends. */
   patient: z.boolean().exactOptional(),
   /** Marks a steered round that is skipped if steering has used up its share of the load. */
@@ -81,6 +94,11 @@ export const playedRoundsSchema = z.object({
   summary: z.string(),
   list: z.array(z.object({ sequence: z.string(), fromMs: z.number(), text: z.string() })),
 });
+
+/** Returns the kind of fault that stands in for one that takes a minority, if there are fewer than five nodes. */
+export function forFewerNodes(fault: string): string {
+  return fault.replace(/majority-minority$/, 'one-node').replace(/minority$/, 'one');
+}
 
 /** Whether a round steers an election. */
 export function isRace({ steps }: Pick<Round, 'steps'>): boolean {

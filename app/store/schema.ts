@@ -67,6 +67,8 @@ export const planSchema = z.object({
   linksNote: z.string().exactOptional(),
   /** Whether the load ends as soon as each round has been played once. */
   playsOnce: z.literal(true).exactOptional(),
+  /** The rounds that each shard gets in turn, if the system turns out to have shards or may have some. */
+  shardRounds: z.array(roundSchema).exactOptional(),
   /** Why the rounds cannot steer elections, followed by what would help. */
   racesNote: z.string().exactOptional(),
   deployed: deployedSchema.exactOptional(),
@@ -303,3 +305,8 @@ export type StoredResults = z.infer<typeof resultsSchema>;
 export type StoredChecker = z.infer<typeof checkerSchema>;
 export type StoredAnomaly = StoredChecker['anomalies'][number];
 export type StoredFault = StoredResults['faults'][number];
+
+/** Whether a plan tests a system that does not come with faultline. */
+export function isUsersSystem({ deployed, client, plugins = [] }: StoredPlan): boolean {
+  return deployed !== undefined || client !== undefined || plugins.length > 0;
+}

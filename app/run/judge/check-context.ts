@@ -25,8 +25,3 @@ export function planContext(
     concurrency: plan.concurrency,
   };
 }
-
-/** Whether a plan tests a system that does not come with faultline. */
-export function isUsersSystem({ deployed, client, plugins = [] }: StoredPlan): boolean {
-  return deployed !== undefined || client !== undefined || plugins.length > 0;
-}

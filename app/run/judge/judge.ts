@@ -18,13 +18,13 @@ import { DEFAULT_LIMITS, outOfTime, type JudgeLimits } from '../../registry/mode
 import { defined } from '../../shared/defined.js';
 import { resultAnswer } from '../../shared/result-answer.js';
 import { lookUp } from '../../shared/suggest.js';
-import type { StoredChecker, StoredPlan, StoredResults } from '../../store/schema.js';
+import { isUsersSystem, type StoredChecker, type StoredPlan, type StoredResults } from '../../store/schema.js';
 import { promisedCheckers } from '../../registry/promised.js';
 import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import { goneIn } from '../record/gone-servers.js';
 import type { RunOutcome } from '../record/record.js';
 import { adminChecker } from './admin-calls.js';
-import { isUsersSystem, planContext } from './check-context.js';
+import { planContext } from './check-context.js';
 import { preferFaultFree } from './fault-free.js';
 import { acknowledgedWrites, coverageOf, faultsIn, figuresOf, operationCounts, shortenedLoadMs } from './figures.js';
 import { headlineOf } from './headline.js';

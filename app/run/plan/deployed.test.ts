@@ -63,7 +63,7 @@ describe('a default run of two servers in a compose project', () => {
     [0, { workload: ['list-append'] }, 'slow-commits'],
     [0, { workload: ['list-append'], time: 30_000 }, 'depose'],
     [3, {}, 'stale-arbiter'],
-    [1, {}, 'depose'],
+    [1, {}, 'tour'],
   ])('with %i arbiters and %j plays %s after the probe', (arbiters, more, sequence) => {
     expect(planWith(arbiters, more).rounds?.[1]?.sequence).toBe(sequence);
   });

@@ -1,7 +1,9 @@
+import { isReplicated } from '../../../src/control/tiers.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { Random } from '../../../src/random/random.js';
 import { workloads } from '../../registry/built-ins.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { tiersOf } from '../../store/tiers.js';
 
 interface Blend {
   readonly description: string;
@@ -42,14 +44,14 @@ export const BLENDS: Readonly<Record<string, Blend>> = {
 };
 
 /** The sequences that `mixed` plays first. A slow system has time for only a few rounds. */
-export function openingsOf({ workload, deployed }: Pick<StoredPlan, 'workload' | 'deployed'>): readonly string[] {
-  if (deployed === undefined) return [];
-  const hasTransactions = workloads[workload]?.clientsPerGroup !== undefined;
-  // Nodes without clients usually choose the leader, as etcd does for Patroni. Three of them can spare one.
-  const canSpareArbiter = deployed.instances.filter(({ hasClients }) => !hasClients).length >= 3;
+export function openingsOf(plan: Pick<StoredPlan, 'workload' | 'deployed' | 'tiers'>): readonly string[] {
+  const hasTransactions = workloads[plan.workload]?.clientsPerGroup !== undefined;
+  const replicated = tiersOf(plan)?.filter(isReplicated) ?? [];
+  // A tier behind the servers usually elects their leader, as etcd does for Patroni. Three nodes can spare one.
+  const hasArbiters = replicated.some(({ hasClients, nodes }) => !hasClients && nodes.length >= 3);
   const openings: string[] = [];
-  if (hasTransactions) openings.push('slow-commits');
-  if (canSpareArbiter) openings.push('stale-arbiter');
+  if (hasTransactions && plan.deployed !== undefined) openings.push('slow-commits');
+  if (hasArbiters && replicated.some(({ hasClients }) => hasClients)) openings.push('stale-arbiter');
   return openings;
 }
 

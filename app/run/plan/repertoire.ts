@@ -6,8 +6,8 @@ import type { FaultTable } from './fault-table.js';
 import { RACE } from './names.js';
 import { BLENDS, INDEPENDENT } from './portfolio.js';
 import { namesRaces } from './races.js';
-import { isPossible, type Faults } from './rounds.js';
-import { RACES, SEQUENCES } from './sequences.js';
+import { isPossible } from './rounds.js';
+import { RACES, SEQUENCES, type Faults } from './sequences.js';
 
 /** The faults and sequences from which a run can fill its rounds. */
 export class Repertoire {

@@ -2,19 +2,10 @@ import { namesNodes } from '../../../src/history/node-groups.js';
 import type { Random } from '../../../src/random/random.js';
 import { isBuiltInNemesis } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
-import type { Round, Step } from '../../store/rounds.js';
+import { forFewerNodes, PROBE, TOUR, type Round, type Step } from '../../store/rounds.js';
 import { nemesisOfFault, RACE } from './names.js';
-import { CUT, replaced, SEQUENCES, type Dice } from './sequences.js';
-
-/** The faults that a run allows, as `nemesis/kind`. */
-export type Faults = readonly string[];
-
-/** What replaces a fault that needs five nodes or a power failure. Several may apply, one after the other. */
-const STAND_INS = [
-  { pattern: /majority-minority$/, replacement: 'one-node' },
-  { pattern: /minority$/, replacement: 'one' },
-  { pattern: /^power\//, replacement: 'kill/' },
-] as const;
+import { CUT, replaced, SEQUENCES, type Dice, type Faults } from './sequences.js';
+import { tourRounds, visit, type Tour } from './tours.js';
 
 /** From this round on, every third is a single fault of the least used nemesis. */
 const SINGLES_FROM = 12;
@@ -32,6 +23,8 @@ interface RoundsRequest {
   /** Nemeses that must appear even if the sequences do not use them. */
   readonly singles: readonly string[];
   readonly faults: Faults;
+  /** Set if the rounds must reach each of several tiers. */
+  readonly tour?: Tour | undefined;
   /** The least number of rounds. */
   readonly count: number;
 }
@@ -57,21 +50,34 @@ export function withPowerCuts(sequences: readonly string[], faults: Faults): rea
   return blend.flatMap((name, i) => (i % MID_UPDATE_EVERY === firstCutAfter ? [name, MID_UPDATE] : name));
 }
 
-/** Draws the rounds of a run. The first measures an election, then the sequences follow in order, and then shuffled. */
+/**
+ * Draws the rounds of a run. The first measures an election, a tour reaches every tier, and the sequences follow in
+ * order and then shuffled.
+ */
 export function drawRounds(request: RoundsRequest, random: Random): Round[] {
-  const { openings = [], sequences, singles, faults, count } = request;
-  const list = new RoundList(faults, random.shuffle(singles), diceOf(faults, random));
-  const probe = probeFault(sequences, faults);
+  const { openings = [], sequences, singles, faults, tour, count } = request;
+  const list = new RoundList(faults, random.shuffle(singles), diceOf(faults, random), tour);
+  const probe = sequences.length === 0 ? undefined : probeFault(sequences, faults);
   if (probe !== undefined) list.addProbe(probe);
 
   // The user has named these nodes or loaded a plug-in's nemesis on purpose, so even a short run must reach them.
   const requested = [...faults.filter(namesNodes), ...singles.filter((name) => !isBuiltInNemesis(name))];
   for (const name of requested) list.addSingle(name);
 
-  const deck = [...openings, ...sequences];
-  while (list.rounds.length < count) {
-    const isTurnOfSingle = list.rounds.length >= SINGLES_FROM && list.rounds.length % SINGLE_EVERY === 0;
-    if (isTurnOfSingle) list.addRarestSingle();
+  if (tour !== undefined) {
+    for (const name of openings) list.addSequence(name);
+    list.rounds.push(...tourRounds(tour, faults));
+  }
+  if (sequences.length === 0) {
+    for (let i = 0; i < count; i++) list.addRarestSingle();
+    return list.rounds;
+  }
+
+  const deck = tour === undefined ? [...openings, ...sequences] : [...sequences];
+  const total = count + list.rounds.filter(({ sequence }) => sequence === TOUR).length;
+  while (list.rounds.length < total) {
+    const hasSingles = tour !== undefined || list.rounds.length >= SINGLES_FROM;
+    if (hasSingles && list.rounds.length % SINGLE_EVERY === 0) list.addRarestSingle();
     if (deck.length === 0) deck.push(...random.shuffle(sequences));
     const sequence = deck.shift() ?? '';
     if (sequence === MID_UPDATE) list.addMidUpdate();
@@ -96,8 +102,11 @@ class RoundList {
   readonly #dice: Dice;
   /** The number of steps of each nemesis that gets single faults. Of two equally rare ones, the earlier goes first. */
   readonly #uses: Map<string, number>;
+  readonly #tour: Tour | undefined;
+  #visits = 0;
 
-  constructor(faults: Faults, singles: readonly string[], dice: Dice) {
+  constructor(faults: Faults, singles: readonly string[], dice: Dice, tour: Tour | undefined) {
+    this.#tour = tour;
     this.#faults = faults;
     this.#dice = dice;
     this.#uses = new Map(singles.map((name) => [name, 0]));
@@ -105,7 +114,7 @@ class RoundList {
 
   addProbe(fault: string): void {
     const step: Step = { fault, at: 'leader', to: replaced(0.3), standby: true };
-    this.#add('probe', [fault === CUT ? { ...step, with: { drop: 'stall' } } : step]);
+    this.#add(PROBE, [fault === CUT ? { ...step, with: { drop: 'stall' } } : step]);
   }
 
   addSequence(name: string): void {
@@ -115,7 +124,11 @@ class RoundList {
   /** Adds a round with one fault. `name` is that fault, or a nemesis of which any kind will do. */
   addSingle(name: string): void {
     const dice = this.#dice;
-    const fault = dice.fault(...this.#faults.filter((allowed) => allowed === name || nemesisOfFault(allowed) === name));
+    const candidates = this.#faults.filter((allowed) => allowed === name || nemesisOfFault(allowed) === name);
+    const unaimed = candidates.filter((fault) => !namesNodes(fault));
+    const inTier = this.#tour && visit(this.#tour, this.#visits++, unaimed, dice);
+    if (inTier !== undefined) return this.#add('single', inTier.steps, inTier);
+    const fault = dice.fault(...candidates);
     this.#add('single', [{ fault, at: dice.pick('leader', 'any'), to: { plus: dice.between(1, 2) } }]);
   }
 
@@ -129,9 +142,10 @@ class RoundList {
     this.#add('single', [{ fault: MID_UPDATE, at: this.#dice.pick('leader', 'any'), to: {} }]);
   }
 
-  #add(sequence: string, steps: readonly Step[]): void {
+  #add(sequence: string, steps: readonly Step[], { between }: Pick<Round, 'between'> = {}): void {
     const calm = this.#dice.between(0.1, 0.3);
-    this.rounds.push({ sequence, steps: [...steps], calm, ...defined({ patient: SEQUENCES[sequence]?.patient }) });
+    const { patient } = SEQUENCES[sequence] ?? {};
+    this.rounds.push({ sequence, steps: [...steps], calm, ...defined({ patient, between }) });
     for (const { fault } of steps) {
       const name = nemesisOfFault(fault);
       const uses = this.#uses.get(name);
@@ -154,8 +168,7 @@ function diceOf(faults: Faults, random: Random): Dice {
 
 /** Returns a fault if the run allows it, and otherwise the closest stand-in that it allows. */
 function allowedForm(fault: string, faults: Faults): string | undefined {
-  const forms = [fault];
-  for (const { pattern, replacement } of STAND_INS)
-    forms.push(...forms.map((form) => form.replace(pattern, replacement)));
+  const sizes = [fault, forFewerNodes(fault)];
+  const forms = [...sizes, ...sizes.map((form) => form.replace(/^power\//, 'kill/'))];
   return forms.find((form) => faults.includes(form));
 }

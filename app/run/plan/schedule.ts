@@ -14,8 +14,9 @@ import { Random } from '../../../src/random/random.js';
 import { nemeses } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
 import { lookUp } from '../../shared/suggest.js';
-import { isRace, type Round } from '../../store/rounds.js';
-import type { StoredPlan } from '../../store/schema.js';
+import { isRace, TOUR, type Round } from '../../store/rounds.js';
+import { isUsersSystem, type StoredPlan } from '../../store/schema.js';
+import { tiersOf } from '../../store/tiers.js';
 import { USUAL_LOAD_MS } from '../../store/timing.js';
 import type { FaultTable } from './fault-table.js';
 import { meansAll, nemesisOfFault, RACE } from './names.js';
@@ -25,7 +26,8 @@ import { namesRaces, planRaces } from './races.js';
 import { Repertoire } from './repertoire.js';
 import { drawRounds, nemesesIn, withPowerCuts } from './rounds.js';
 import { RACES, SEQUENCES, SLOW_COMMITS_MS } from './sequences.js';
-import { suitsIndependent, timingOf } from './timing.js';
+import { hasElections, suitsIndependent, timingOf } from './timing.js';
+import { shardRounds, tourMs, tourOf, type Tour } from './tours.js';
 
 /** Every name that `--schedule` takes. */
 export const SCHEDULES: Readonly<Record<string, { readonly description: string }>> = {
@@ -65,13 +67,14 @@ interface Choice {
   /** The sequences that are played once, before all others. */
   readonly openings: readonly string[];
   readonly repertoire: Repertoire;
+  readonly tour: Tour | undefined;
   readonly racesNote: string | undefined;
 }
 
 type Length = Pick<StoredPlan, 'timeMs' | 'leastTimeMs'>;
 
 export type PlannedSchedule = Length &
-  Pick<StoredPlan, 'schedule' | 'rounds' | 'nemeses' | 'nemesisTraits' | 'namesNemeses' | 'racesNote'>;
+  Pick<StoredPlan, 'schedule' | 'rounds' | 'shardRounds' | 'nemeses' | 'nemesisTraits' | 'namesNemeses' | 'racesNote'>;
 
 /**
  * Chooses the schedule of a plan and the length of its load, and draws its rounds. Throws a usage error if the run does
@@ -87,12 +90,15 @@ export function planSchedule(plan: StoredPlan, options: Options, setting: Settin
   if (schedule[0] === INDEPENDENT) return { schedule, ...unchanged };
 
   const length = chooseLength(plan, options, choice, setting.table.system);
-  const rounds = roundsFor(plan, options, choice, length, random);
+  const sequences = sequencesToPlay(plan, choice, setting.table.system);
+  const rounds = roundsFor(sequences, options, choice, length, random);
+  const forShards = mayHaveShards(plan, choice, setting) ? shardRounds(choice.repertoire.faults) : undefined;
   const hasBlend = schedule.some((name) => name in BLENDS);
   return {
     schedule,
     rounds,
-    ...nemesesOf(rounds, plan, usesEveryNemesis(schedule, options)),
+    ...defined({ shardRounds: forShards }),
+    ...nemesesOf([...rounds, ...(forShards ?? [])], plan, usesEveryNemesis(schedule, options)),
     ...(meansAll(options.nemesis) ? {} : { namesNemeses: true }),
     ...defined({ racesNote: hasBlend ? choice.racesNote : undefined }),
     ...length,
@@ -121,7 +127,13 @@ function chooseSchedule(plan: StoredPlan, options: Options, setting: Setting, ra
   refuseImpossible(schedule, repertoire, plan);
   const hasOpenings = schedule[0] === 'mixed' && (options.time ?? Infinity) > USUAL_LOAD_MS;
   const openings = hasOpenings ? repertoire.sequencesOf(openingsOf(plan)) : [];
-  return { schedule, openings, repertoire, racesNote };
+  const tiers = schedule.some(isFaultBlend) ? tiersOf(plan) : undefined;
+  return { schedule, openings, repertoire, tour: tiers && tourOf(tiers, options.time), racesNote };
+}
+
+/** Whether a schedule is a general one, as opposed to named sequences or races. */
+function isFaultBlend(name: string): boolean {
+  return name in BLENDS && name !== 'races';
 }
 
 /** Returns the names in `--schedule`, or its default. Throws a usage error for a wrong name or combination. */
@@ -169,30 +181,44 @@ function refuseImpossible(schedule: readonly string[], repertoire: Repertoire, {
 // Step 2: the length of the load.
 
 /** Without --time, this sets only the bounds. The run chooses between them once it has measured an election. */
-function chooseLength(plan: StoredPlan, options: Options, { openings }: Choice, system: System): Length {
+function chooseLength(plan: StoredPlan, options: Options, { openings, tour }: Choice, system: System): Length {
   if (options.time !== undefined) return { timeMs: plan.timeMs };
   // With rounds, --fault-length is the length of an election.
   const detectionMs = options.faultLength ?? system.detectionMs ?? 0;
   const slowMs = Math.min(MAX_SLOW_LOAD_MS, DETECTIONS * detectionMs);
-  const extraMs = openings.includes('slow-commits') ? SLOW_COMMITS_MS : 0;
+  const commitsMs = openings.includes('slow-commits') ? SLOW_COMMITS_MS : 0;
+  // With a failover, the load waits for the end of the tour anyway.
+  const waitsForTour = tour === undefined || timingOf(plan, options, system).failover;
+  const extraMs = commitsMs + (waitsForTour ? 0 : tourMs(tour.tiers));
   return { timeMs: Math.max(USUAL_LOAD_MS + extraMs, slowMs, plan.timeMs), leastTimeMs: LEAST_LOAD_MS + extraMs };
 }
 
 // Step 3: the rounds.
 
-function roundsFor(plan: StoredPlan, options: Options, choice: Choice, { timeMs }: Length, random: Random): Round[] {
-  const { schedule, openings } = choice;
+function roundsFor(
+  sequences: readonly string[],
+  options: Options,
+  choice: Choice,
+  { timeMs }: Length,
+  random: Random,
+): Round[] {
+  const { schedule, openings, tour } = choice;
   const { faults } = choice.repertoire;
-  const sequences = sequencesToPlay(plan, choice);
   const unsteered = [...new Set(faults.map(nemesisOfFault))].filter((name) => nemeses[name]?.steers !== true);
-  const singles = usesEveryNemesis(schedule, options) ? unsteered : [];
+  const singles = usesEveryNemesis(schedule, options) || tour !== undefined ? unsteered : [];
   // The run repeats its rounds if they end before the load does.
   const count = Math.min(MAX_ROUNDS, 4 + Math.ceil(timeMs / 2000));
   const draw = (length: number): Round[] =>
-    withOptionalRaces(drawRounds({ openings, sequences, singles, faults, count: length }, random), choice, timeMs);
+    withOptionalRaces(
+      drawRounds({ openings, sequences, singles, faults, tour, count: length }, random),
+      choice,
+      timeMs,
+    );
   if (meansAll(options.nemesis)) return draw(count);
   // Each named nemesis must act, and a long list of rounds has one for each.
-  return newNemesesFirst(draw(MAX_ROUNDS)).slice(0, Math.max(count, singles.length));
+  const rounds = newNemesesFirst(draw(MAX_ROUNDS));
+  const toured = rounds.findLastIndex(({ sequence }) => sequence === TOUR) + 1;
+  return rounds.slice(0, toured + Math.max(count, singles.length));
 }
 
 /** Whether single faults are added for the nemeses that the sequences do not use. */
@@ -200,12 +226,18 @@ function usesEveryNemesis(schedule: readonly string[], options: Options): boolea
   return schedule.includes('mixed') || !meansAll(options.nemesis);
 }
 
-function sequencesToPlay(plan: StoredPlan, { schedule, repertoire }: Choice): readonly string[] {
+/** The bundled systems have one group. Whether another has several shows only when it runs. */
+function mayHaveShards(plan: StoredPlan, { schedule }: Choice, { provider, table }: Setting): boolean {
+  const canFailOver = provider.virtual === undefined && hasElections(plan, table.system);
+  return canFailOver && isUsersSystem(plan) && schedule.some(isFaultBlend);
+}
+
+function sequencesToPlay(plan: StoredPlan, { schedule, repertoire, tour }: Choice, system: System): readonly string[] {
+  if (tour !== undefined && !hasElections(plan, system)) return [];
   const scheduled = repertoire.sequencesOf(schedule);
   const missing = repertoire.sequencesOf(requiredRaces(plan, scheduled)).filter((name) => !scheduled.includes(name));
   const sequences = [...scheduled, ...missing];
-  const hasFaultBlend = schedule.some((name) => name in BLENDS && name !== 'races');
-  return hasFaultBlend ? withPowerCuts(sequences, repertoire.faults) : sequences;
+  return schedule.some(isFaultBlend) ? withPowerCuts(sequences, repertoire.faults) : sequences;
 }
 
 /** The races that --nemesis names must be played, whatever the schedule. If it names no kind, any race will do. */

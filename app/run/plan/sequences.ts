@@ -3,6 +3,9 @@ import type { Step, When } from '../../store/rounds.js';
 import type { FaultTable } from './fault-table.js';
 import { RACE } from './names.js';
 
+/** The faults that a run allows, as `nemesis/kind`. */
+export type Faults = readonly string[];
+
 /** The random choices of a sequence. */
 export interface Dice {
   /** Picks one of these faults that the run allows. Returns '' if there is none, which rules the sequence out. */
@@ -333,7 +336,8 @@ const OPENINGS: Readonly<Record<string, Sequence>> = {
     description:
       'Cuts the leader off together with an arbiter, and sets its clock back as it tries to renew its lease.',
     steps: ({ fault, maybe }) => [
-      { fault: fault(CUT_MINORITY), at: 'leader', beside: 'arbiter', to: replaced(0.2), with: { drop: 'stall' } },
+      // A minority has nodes of each tier, including the one that elects the leader.
+      { fault: fault(CUT_MINORITY), at: 'leader', to: replaced(0.2), with: { drop: 'stall' } },
       // The clock jumps while the leader tries to renew its lease, so that the attempt outlasts the cut.
       ...clockBack({ fault, maybe }, started(0, 0.15), ended(0, 0.5)),
     ],

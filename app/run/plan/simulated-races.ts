@@ -9,7 +9,8 @@ import { concurrencyOn, withDrawnOptions, type Pinned } from './pinned.js';
 import { loadOf } from './portfolio.js';
 import { defaultRaces } from './races.js';
 import { allowedFaults, suitable } from './repertoire.js';
-import { drawRounds, isPossible, nemesesIn, type Faults } from './rounds.js';
+import { drawRounds, isPossible, nemesesIn } from './rounds.js';
+import type { Faults } from './sequences.js';
 
 /**
  * Every sixth seed steers elections, which costs about five times as much as another run. A random share would leave

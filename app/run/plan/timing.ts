@@ -1,3 +1,4 @@
+import { isReplicated } from '../../../src/control/tiers.js';
 import type { Timing } from '../../../src/history/rounds.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
@@ -5,6 +6,7 @@ import { hasFixedPrimary, loadedTraits } from '../../deployed/clients.js';
 import { EVENTUAL } from '../../registry/promises.js';
 import { defined } from '../../shared/defined.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { tiersOf } from '../../store/tiers.js';
 import { QUIET_MS } from '../../store/timing.js';
 
 /**
@@ -17,6 +19,13 @@ export function mayFailOver(system: System, promise: string | undefined): boolea
   return promise !== EVENTUAL || signsOfLeader.some((sign) => system[sign] !== undefined);
 }
 
+/** Whether some nodes of a system may elect a leader. Gateways in front of single servers do not. */
+export function hasElections(plan: StoredPlan, system: System): boolean {
+  const tiers = tiersOf(plan);
+  if (tiers === undefined) return plan.nodes > 1;
+  return system.primaries !== undefined || tiers.some(isReplicated);
+}
+
 /** Collects what the user and the system say about its failover. */
 export function timingOf(plan: StoredPlan, options: Partial<TestOptions>, system: System): Timing {
   const declared = declaredTime(plan, options, system);
@@ -27,7 +36,7 @@ export function timingOf(plan: StoredPlan, options: Partial<TestOptions>, system
     plan.deployed?.database !== undefined &&
     loadedTraits(plan.client).detectionMs === undefined;
   return {
-    failover: hasPeers && mayFailOver(system, plan.promise),
+    failover: hasElections(plan, system) && mayFailOver(system, plan.promise),
     ...(hasPeers && hasFixedPrimary(plan.client) ? { isPrimaryFixed: true } : {}),
     namesLeader,
     quietMs: QUIET_MS,

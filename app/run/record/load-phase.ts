@@ -36,9 +36,9 @@ export async function loadPhase(recording: Recording): Promise<void> {
     load.start(limited);
     await finish(intervals.betweenIndependentFaults(), recording, load);
   } else {
-    const conductor = new Conductor(recording, intervals);
+    const conductor = new Conductor(recording, intervals, rounds);
     load.start(conductor.steer(limited));
-    await finish(conductor.conduct(rounds), recording, load);
+    await finish(conductor.conduct(), recording, load);
   }
 }
 

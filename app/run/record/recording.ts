@@ -1,7 +1,7 @@
 import { clientNodes, type Node } from '../../../src/control/cluster.js';
 import { FaultlineError } from '../../../src/errors.js';
 import type { Generator } from '../../../src/generator/index.js';
-import { isRunnerNote, type Phase } from '../../../src/history/notes.js';
+import { groupsNote, isRunnerNote, type GroupsNote, type Phase } from '../../../src/history/notes.js';
 import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
 import type { RoundEnd } from '../../../src/history/rounds.js';
 import { slowStartMs } from '../../../src/plugin/limits.js';
@@ -43,6 +43,8 @@ export class Recording {
   readonly loadOver: AbortSignal;
   /** Receives every event after it has been recorded. */
   observer: ((op: Op) => void) | undefined;
+  /** The groups that the nodes have reported so far. */
+  groups: GroupsNote = {};
   /** Whether the history already proves a violation, even if it is not the one that a suite expects. */
   isViolated = false;
   /** Whether an audit has found a violation, and so has taken the place of the final phase. */
@@ -184,6 +186,7 @@ export class Recording {
     if (isClientOp(op)) {
       if (op.key !== undefined) this.keys.add(op.key);
     } else if (isRunnerNote(op, 'round-end')) this.#latestRound = op.value as RoundEnd;
+    else this.groups = groupsNote(op) ?? this.groups;
     this.activity.observe(op);
     if ((this.parts.awaiting ?? this.parts.suspectedLag) !== undefined) this.events.push(op);
     this.parts.interim?.observe(op);

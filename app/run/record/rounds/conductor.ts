@@ -1,58 +1,57 @@
 import { DONE } from '../../../../src/generator/ask.js';
 import { clientNodes } from '../../../../src/control/cluster.js';
-import { minoritySize } from '../../../../src/control/grudges.js';
 import type { Generator } from '../../../../src/generator/types.js';
 import { changesData } from '../../../../src/history/changes.js';
 import type { RoundEnd, RoundStart } from '../../../../src/history/rounds.js';
-import { isRace, type Round } from '../../../store/rounds.js';
-import { isOpenEnded, loadMsOf, RACES_MS } from '../../../store/timing.js';
+import { defined } from '../../../shared/defined.js';
+import { isRace, PROBE, type Round } from '../../../store/rounds.js';
+import { isOpenEnded } from '../../../store/timing.js';
 import { gated } from '../gates.js';
 import type { Intervals } from '../intervals.js';
 import type { Recording } from '../recording.js';
 import { reviveNodes } from '../run-nodes.js';
-import { LeaderWatch } from './leader-watch.js';
+import { AdminWatch } from './admin-watch.js';
+import { drawIn } from './aim.js';
+import { LoadLength } from './load-length.js';
+import { Places, type Place } from './places.js';
+import { Playlist, type Turn } from './playlist.js';
+import { Prober } from './prober.js';
 import { RunningRound, type Probe, type RoundContext } from './round.js';
 import { ClientProgress } from './client-progress.js';
 import { Standby } from './standby.js';
 import { RoundTimer } from './round-timer.js';
+import { Talks } from './talks.js';
 
-const CUT_GROUP = 'partition/majority-minority';
 const WARM_UP_MS = 300;
 /** The longest wait between rounds for nodes that lag behind and for the share of successes, in elections. */
 const RECOVERY = 3;
 /** Rounds pause while a smaller share of all operations has succeeded, relative to the time without faults. */
 const MIN_SHARE = 0.85;
 const MAX_CRASHES_PER_NODE = 2;
-/** A probe misses the leader if there is none at that moment. */
-const LEADER_PROBES = 3;
 /** The writes that show how the service works without faults, if nothing else can show a failover. */
 const USUAL_WRITES = 60;
 const USUAL_MS = 3000;
-/** A steered round needs at least this many elections. */
-const LEAST_RACE = 4;
-/** Most take about this many. */
-const USUAL_RACE = 10;
-/** Optional rounds are skipped once steering has taken this share of the load, beyond its extra time. */
-const RACES_SHARE = 0.25;
 
 /** The service before the first fault: how many nodes answered at all and to reads, and the share of successes. */
 type Usual = Readonly<Record<'serving' | 'reading' | 'share', number>>;
 
 /** Plays the rounds of a plan one after the other, and lets the service recover between them. */
 export class Conductor {
-  readonly #context: RoundContext;
+  readonly #context: RoundContext & { readonly recording: Recording };
   readonly #end = new AbortController();
-  readonly #startNs: number;
+  readonly #places: Places;
+  readonly #length: LoadLength;
+  readonly #playlist: Playlist;
+  readonly #talks: Talks;
+  #usual: Usual = { serving: 0, reading: 0, share: 0 };
   #number = 0;
   #crashes = 0;
-  /** The time that steered rounds have taken. */
-  #racesMs = 0;
-  /** How far into the load the probe ended. */
-  #probedMs: number | undefined;
+  #isProbing = false;
 
   constructor(
     private readonly recording: Recording,
     private readonly intervals: Intervals,
+    rounds: readonly Round[],
   ) {
     const { run, plan, loadOver } = recording;
     const timer = new RoundTimer(run, plan, AbortSignal.any([this.#end.signal, loadOver]));
@@ -63,8 +62,11 @@ export class Conductor {
       clientNodes(run.cluster).map(({ name }) => name),
       finishing,
     );
-    this.#context = { recording, timer, standby, leaders: new LeaderWatch(run), progress: new ClientProgress() };
-    this.#startNs = run.clock.now();
+    this.#context = { recording, timer, standby, admin: new AdminWatch(timer), progress: new ClientProgress() };
+    this.#places = new Places(recording);
+    this.#length = new LoadLength(plan, timer, run.clock.now());
+    this.#playlist = new Playlist(rounds, recording, this.#places, this.#length);
+    this.#talks = new Talks(recording);
   }
 
   /** Whether the load phase is over. */
@@ -82,22 +84,23 @@ export class Conductor {
   }
 
   /** Resolves when the load phase is over and no nemesis call is in progress. */
-  async conduct(rounds: readonly Round[]): Promise<void> {
-    const { timer, progress, leaders } = this.#context;
+  async conduct(): Promise<void> {
+    const { timer, progress, admin } = this.#context;
     const { plan, run } = this.recording;
     const endInTime = (): void => {
-      const leftMs = isOpenEnded(plan) ? this.#leftMs : 0;
+      const leftMs = isOpenEnded(plan) ? this.#length.leftMs : 0;
       if (leftMs > 0) cancel = run.clock.after(leftMs, endInTime);
       else this.stop();
     };
     let cancel = run.clock.after(plan.timeMs, endInTime);
     this.recording.observer = (op) => {
       progress.observe(op);
-      leaders.observe(op);
+      admin.observe(op);
+      this.#places.observe(op);
     };
     try {
-      await this.#playAll(rounds);
-      await timer.sleep(plan.playsOnce === true ? 1 : this.#leftMs / timer.unitMs);
+      await this.#playAll();
+      await timer.sleep(plan.playsOnce === true ? 1 : this.#length.leftMs / timer.unitMs);
     } catch (error) {
       if (!this.isOver) throw error;
     } finally {
@@ -107,62 +110,70 @@ export class Conductor {
     }
   }
 
-  get #leftMs(): number {
+  async #playAll(): Promise<void> {
     const { timer } = this.#context;
-    const elapsedMs = timer.msSince(this.#startNs);
-    const probedMs = this.#probedMs ?? elapsedMs;
-    return loadMsOf(this.recording.plan, { unitMs: timer.unitMs, probedMs }) + this.#extraMs - elapsedMs;
+    this.#usual = await this.#warmUp();
+    await this.intervals.calm(timer.signal);
+    let goesOn = await this.#playNext();
+    // A round that starts later could not have an effect.
+    while (goesOn && this.#length.leftMs > timer.unitMs) goesOn = await this.#playNext();
   }
 
-  /** Without --time, steered rounds extend the load, so that the other rounds keep most of their time. */
-  get #extraMs(): number {
-    return isOpenEnded(this.recording.plan) ? Math.min(RACES_MS, this.#racesMs) : 0;
+  /** Plays or skips the next round. Returns false if no further one can be played. */
+  async #playNext(): Promise<boolean> {
+    const { timer } = this.#context;
+    const length = this.#length;
+    const turn = this.#playlist.next();
+    if (turn === undefined) return false;
+    const { round } = turn;
+    if (this.recording.run.tiers !== undefined) await this.#talks.update();
+    if (this.#skips(turn)) return true;
+    if (isRace(round) && length.isTooLateForRace) return false;
+    const startNs = this.recording.run.clock.now();
+    const isProbe = this.#number === 0 && round.sequence === PROBE && !this.#isProbing;
+    if (isProbe && this.recording.run.system.failover !== false) await this.#probe(round);
+    else await this.#playOrRetry(turn);
+    length.count(round, timer.msSince(startNs));
+    if (!this.#isProbing && !this.#playlist.isTouring) length.endOpening();
+    await timer.sleep(round.calm);
+    await this.intervals.auditIfDue(length.leftMs);
+    timer.signal.throwIfAborted();
+    return true;
   }
 
-  /** Whether the steered rounds have used up their share of the load. */
-  get #hasRacedEnough(): boolean {
-    const { timer } = this.#context;
-    const shareMs = RACES_SHARE * (this.#leftMs + timer.msSince(this.#startNs));
-    // In a short load of a fixed length, even the first one would crowd out the other rounds.
-    const isTooShort = !isOpenEnded(this.recording.plan) && shareMs < USUAL_RACE * timer.unitMs;
-    return isTooShort || this.#racesMs - this.#extraMs >= shareMs;
+  #skips({ round, place }: Turn): boolean {
+    const [a, b] = round.between ?? [];
+    if (a !== undefined && b !== undefined) return !this.#talks.has(a, b);
+    if (round.optional !== true) return false;
+    const { random } = this.recording.run;
+    const fits = round.steps.every((step) => drawIn(place, step, random.fork('trial'), this.recording) !== undefined);
+    const canSteer = place.scope === undefined || (fits && place.leaders.hasSeen);
+    return !canSteer || this.#length.isTooLateForRace || this.#length.hasRacedEnough;
+  }
+
+  async #probe(round: Round): Promise<void> {
+    const prober = new Prober(this.#context, this.#places, this.#length, {
+      play: (cut, place, probe) => this.#play(cut, place, probe),
+      playNext: () => this.#playNext(),
+      allServeSince: (timeNs) => this.#context.progress.servedSince(timeNs).length >= this.#usual.serving,
+      isTouring: () => this.#playlist.isTouring,
+      recoveryMs: () => this.#recoveryMs,
+    });
+    this.#isProbing = true;
+    await prober.probe(round);
+    this.#isProbing = false;
   }
 
   /** A default run plays each sequence only once, and one late message can spoil a steered round. */
-  #mayRetry({ optional }: Round): boolean {
-    return optional === true && isOpenEnded(this.recording.plan) && !this.#hasRacedEnough;
-  }
-
-  async #playAll(rounds: readonly Round[]): Promise<void> {
-    const { timer } = this.#context;
-    const usual = await this.#warmUp();
-    await this.intervals.calm(timer.signal);
-    // A round that starts later could not have an effect.
-    for (let i = 0; i === 0 || this.#leftMs > timer.unitMs; i++) {
-      const round = rounds[this.recording.plan.playsOnce === true ? i : i % rounds.length];
-      if (round === undefined) return;
-      const isTooLate = isRace(round) && this.#racesMs > 0 && this.#leftMs < LEAST_RACE * timer.unitMs;
-      if (round.optional === true && (isTooLate || this.#hasRacedEnough)) continue;
-      if (isTooLate) return;
-      const startNs = this.recording.run.clock.now();
-      const isProbe = i === 0 && round.sequence === 'probe' && this.recording.run.system.failover !== false;
-      if (isProbe) await this.#probe(round, usual);
-      else await this.#playOrRetry(round, usual);
-      if (isRace(round)) this.#racesMs += timer.msSince(startNs);
-      this.#probedMs ??= timer.msSince(this.#startNs);
-      await timer.sleep(round.calm);
-      await this.intervals.auditIfDue(this.#leftMs);
-      timer.signal.throwIfAborted();
-    }
-  }
-
-  async #playOrRetry(round: Round, usual: Usual): Promise<void> {
-    const { isUnsteered } = await this.#play(round, usual);
-    if (isUnsteered && this.#mayRetry(round)) await this.#play(round, usual);
+  async #playOrRetry({ round, place }: Turn): Promise<void> {
+    const { isUnsteered } = await this.#play(round, place);
+    const mayRetry = round.optional === true && isOpenEnded(this.recording.plan) && !this.#length.hasRacedEnough;
+    if (isUnsteered && mayRetry) await this.#play(round, place);
   }
 
   async #warmUp(): Promise<Usual> {
-    const { timer, progress, leaders } = this.#context;
+    const { timer, progress } = this.#context;
+    const { leaders } = this.#places.whole;
     const { clock, system } = this.recording.run;
     await this.#served();
     // Some systems answer reads before their first election.
@@ -177,72 +188,19 @@ export class Conductor {
     return { serving: progress.servedSince(0).length, reading: progress.readSince(0).length, share: progress.share };
   }
 
-  /** Finds out how long a failover takes. */
-  async #probe(round: Round, usual: Usual): Promise<void> {
-    const { timer, leaders } = this.#context;
-    const { plan, run } = this.recording;
-    const nodes = run.cluster.nodes.map(({ name }) => name);
-    const isLed = async (): Promise<boolean> => {
-      if (!leaders.hasSeen && (await leaders.current(timer.signal)) !== undefined)
-        await leaders.detectShards(timer.signal);
-      return leaders.hasSeen;
-    };
-    await this.#tryAll(nodes, round, usual, isLed);
-    for (let i = 0; leaders.hasSeen && i < LEADER_PROBES; i++) {
-      const running = await this.#play(round, usual, timer.leaderPatience);
-      const isKnown = await timer.until(() => running.learnLate(), this.#recoveryMs);
-      const leader = running.elections[0]?.from;
-      if (leader === undefined) continue;
-      // Without an election, the other rounds stay short. The followers may still react to a long cut.
-      const followers = isKnown || !isOpenEnded(plan) ? [] : nodes.filter((node) => node !== leader);
-      return this.#tryAll(followers, round, usual);
-    }
-  }
-
-  /** Takes each of the nodes away once, a minority at a time, and watches the clients' writes. */
-  async #tryAll(all: readonly string[], round: Round, usual: Usual, isOver?: () => Promise<boolean>): Promise<void> {
-    const { timer, progress } = this.#context;
-    const { run } = this.recording;
-    const groups = this.#groups(all, round);
-    const { quietMs, mostMs, isShortened } = timer.groupPatience(groups.length);
-    for (let nodes = groups.shift(); nodes !== undefined && (await isOver?.()) !== true; nodes = groups.shift()) {
-      const isGroup = nodes.length > 1;
-      // The clients of an old primary must keep writing, so none waits.
-      const steps = round.steps.map((step) => ({ ...step, standby: false, ...(isGroup ? { fault: CUT_GROUP } : {}) }));
-      const probe = { nodes, quietMs, mostMs: isGroup ? quietMs : mostMs };
-      const { reactions } = await this.#play({ ...round, steps }, usual, probe);
-      // Shortened cuts cannot earn a verdict. They only measure an election for the other rounds.
-      if (isShortened && timer.hasMeasured) return;
-      // The group may contain a primary together with its only replica.
-      if (isGroup && reactions[0]?.writes === 'stopped') groups.unshift(...nodes.map((node) => [node]));
-      // The nodes that come back must be ready to take over.
-      const healedNs = run.clock.now();
-      await run.clock.sleep(quietMs / 10, timer.signal);
-      await timer.until(() => progress.servedSince(healedNs).length >= usual.serving, quietMs);
-    }
-  }
-
-  /** Divides the nodes into minorities. Neighbors in a list often have the same role or shard, so they stay apart. */
-  #groups(nodes: readonly string[], { steps }: Round): (readonly string[])[] {
-    const { cluster, system, paces } = this.recording.run;
-    const isAllowed =
-      paces?.['partition'] === undefined && system.unbearable?.[CUT_GROUP.replace('/', ' ')] === undefined;
-    const size = isAllowed && steps[0]?.fault.startsWith('partition/') ? minoritySize(cluster.nodes.length) : 1;
-    const length = Math.ceil(nodes.length / Math.max(1, size));
-    return Array.from({ length }, (_, i) => nodes.filter((_, n) => n % length === i));
-  }
-
   /** Plays a round, and lets the service recover from it. */
-  async #play(round: Round, usual: Usual, probe?: Probe): Promise<RunningRound> {
-    const { timer, leaders } = this.#context;
+  async #play(round: Round, place: Place, probe?: Probe): Promise<RunningRound> {
+    const { timer } = this.#context;
+    const { leaders, scope } = place;
     const { recorder, run } = this.recording;
     leaders.reset();
     let leader: string | undefined;
     const isLed = async (): Promise<boolean> => (leader = await leaders.current(timer.signal)) !== undefined;
     await timer.until(isLed, leaders.hasSeen ? RECOVERY * timer.unitMs : 0);
-    const start: RoundStart = { number: ++this.#number, sequence: round.sequence, leader: leader ?? null };
+    const number = ++this.#number;
+    const start: RoundStart = { number, sequence: round.sequence, leader: leader ?? null, ...defined({ scope }) };
     recorder.note('runner', 'round', start);
-    const running = new RunningRound(this.#context, round, run.random.fork(`round ${start.number}`), probe);
+    const running = new RunningRound(this.#context, round, place, run.random.fork(`round ${number}`), probe);
     await running.play().finally(() => {
       running.learnLate();
       const { elections, reactions } = running;
@@ -256,13 +214,14 @@ export class Conductor {
       };
       recorder.note('runner', 'round-end', end);
     });
-    await this.#recover(round, usual);
+    await this.#recover(round);
     if (running.elections.some(({ to }) => to !== null)) await this.#awaitReplicas();
     return running;
   }
 
   /** Waits until the service is about as good as before the first fault. */
-  async #recover({ patient }: Round, { serving, reading, share }: Usual): Promise<void> {
+  async #recover({ patient }: Round): Promise<void> {
+    const { serving, reading, share } = this.#usual;
     const { timer, progress } = this.#context;
     const { cluster, clock } = this.recording.run;
     await this.#reviveCrashed();

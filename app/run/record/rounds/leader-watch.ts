@@ -12,7 +12,9 @@ const SETTLE_MS = 1000;
 /** Follows the leader through a round, in which deposed leaders may still claim the role. */
 export class LeaderWatch {
   /** Whether the system has ever named a leader, as its only one. */
-  hasSeen = false;
+  hasSeen: boolean;
+  /** The node that `current` last found, even if it is gone by now. */
+  latest: string | undefined;
   /** The nodes that claimed to lead besides the one that `current` last returned. */
   rivals: readonly string[] = [];
   #isSharded = false;
@@ -24,11 +26,15 @@ export class LeaderWatch {
   /** The leaders that the monitor has noted. It keeps looking when no step waits for an election. */
   readonly noted: { readonly node: string; readonly timeNs: number }[] = [];
 
-  constructor(private readonly run: Run) {}
+  /** With the run of a group's scope, it follows the leader of that group. */
+  constructor(private readonly run: Run) {
+    this.hasSeen = run.scope !== undefined;
+  }
 
   observe(op: Op): void {
     const note = leaderNote(op);
-    if (note !== undefined) this.noted.push({ node: note.node, timeNs: note.since ?? op.time });
+    if (note === undefined || note.group !== this.run.scope?.name) return;
+    this.noted.push({ node: note.node, timeNs: note.since ?? op.time });
   }
 
   /** Forgets the newest term, which a faulty system may have lost too. */
@@ -41,7 +47,8 @@ export class LeaderWatch {
     if (this.rivals.length === 0) return;
     await this.run.clock.sleep(SETTLE_MS, signal);
     await this.current(signal);
-    if (this.rivals.length > 0) [this.#isSharded, this.hasSeen, this.rivals] = [true, false, []];
+    if (this.rivals.length === 0) return;
+    [this.#isSharded, this.hasSeen, this.rivals, this.latest] = [true, false, [], undefined];
   }
 
   /** Returns the node that leads now. Among several, the one that began to claim it last counts. */
@@ -52,6 +59,7 @@ export class LeaderWatch {
       const { leader, others = [] } = await whoLeads(this.run, signal);
       this.rivals = others;
       this.hasSeen ||= leader !== null;
+      this.latest = leader ?? this.latest;
       this.#trustsStatus = leader === claims[0];
       if (!this.#trustsStatus) return leader ?? undefined;
     }
@@ -59,6 +67,7 @@ export class LeaderWatch {
       claims.find((name) => !this.#claims.includes(name)) ?? claims.find((name) => name === this.#leader) ?? claims[0];
     this.#claims = [...claims, ...this.#claims.filter((name) => absent.has(name))];
     this.#leader = leader;
+    this.latest = leader ?? this.latest;
     this.rivals = claims.filter((name) => name !== leader);
     this.#term = statuses.get(leader ?? '')?.term ?? this.#term;
     return leader;

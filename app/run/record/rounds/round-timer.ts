@@ -3,6 +3,7 @@ import { noticedFaultMs } from '../../../../src/plugin/limits.js';
 import type { Run } from '../../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { defined } from '../../../shared/defined.js';
+import type { When } from '../../../store/rounds.js';
 import type { StoredPlan } from '../../../store/schema.js';
 import { isOpenEnded, QUIET_MS } from '../../../store/timing.js';
 
@@ -62,7 +63,8 @@ export class RoundTimer {
       declared?.by === '--fault-length' ? declared.ms : noticedFaultMs(defined({ detectionMs: declared?.ms }));
     const fullMs = noticedMs ?? this.#quietMs;
     const isShortened = declared === undefined && !isOpenEnded(this.plan) && groups * fullMs > CUTS_SHARE * timeMs;
-    return { quietMs: isShortened ? this.#probeMs / groups : fullMs, mostMs: 2 * fullMs, isShortened };
+    const quietMs = isShortened ? Math.min(this.#probeMs, timeMs / 2) / groups : fullMs;
+    return { quietMs, mostMs: 2 * fullMs, isShortened };
   }
 
   get #quietMs(): number {
@@ -89,6 +91,12 @@ export class RoundTimer {
 
   msSince(timeNs: number): number {
     return Math.round((this.run.clock.now() - timeNs) / NS_PER_MS);
+  }
+
+  /** The delay of a point in a round, in elections. */
+  unitsOf({ plus = 0, ms, leastMs = 0, mostMs = Infinity }: When): number {
+    if (ms !== undefined) return ms / this.unitMs;
+    return Math.min(Math.max(plus, leastMs / this.unitMs), mostMs / this.unitMs);
   }
 
   async sleep(units: number): Promise<void> {

@@ -8,7 +8,9 @@ import { heeding } from '../../../../src/time/within.js';
 import { defined } from '../../../shared/defined.js';
 import type { Round, Step, When } from '../../../store/rounds.js';
 import type { Recording } from '../recording.js';
-import type { LeaderWatch } from './leader-watch.js';
+import type { AdminWatch } from './admin-watch.js';
+import { drawIn, orderFor } from './aim.js';
+import type { Place } from './places.js';
 import type { ClientProgress } from './client-progress.js';
 import type { Standby } from './standby.js';
 import type { Patience, RoundTimer } from './round-timer.js';
@@ -37,7 +39,7 @@ const STOP_PAUSE_MS = 500;
 export interface RoundContext {
   readonly recording: Pick<Recording, 'run' | 'parts' | 'recorder' | 'nemeses' | 'callNemesis'>;
   readonly timer: RoundTimer;
-  readonly leaders: LeaderWatch;
+  readonly admin: AdminWatch;
   readonly progress: ClientProgress;
   readonly standby: Standby;
 }
@@ -77,6 +79,7 @@ export class RunningRound {
   constructor(
     private readonly context: RoundContext,
     private readonly round: Round,
+    private readonly place: Place,
     private readonly random: Random,
     private readonly probe?: Probe,
   ) {}
@@ -90,7 +93,8 @@ export class RunningRound {
 
   /** Learns from a successor that came after the wait for it had ended. Returns false if one is still missing. */
   learnLate(): boolean {
-    const { timer, leaders } = this.context;
+    const { timer } = this.context;
+    const { leaders } = this.place;
     const missed = this.elections.find(({ to }) => to === null);
     const hit = [...this.#hits.values()].find(({ event }) => event === missed?.fault);
     if (hit === undefined || timer.hasMeasured) return true;
@@ -103,10 +107,10 @@ export class RunningRound {
   }
 
   async #step(step: Step, index: number): Promise<void> {
-    const [nemesis = '', kind = ''] = step.fault.split(/\/(.*)/s);
+    const [nemesis = ''] = step.fault.split('/');
     try {
       await this.#wait(step.from ?? {}, index);
-      const turn = Promise.resolve(this.#queues.get(nemesis)).then(() => this.#inject(nemesis, kind, step, index));
+      const turn = Promise.resolve(this.#queues.get(nemesis)).then(() => this.#inject(nemesis, step, index));
       this.#queues.set(nemesis, turn);
       await turn;
     } finally {
@@ -116,15 +120,18 @@ export class RunningRound {
     }
   }
 
-  async #inject(nemesis: string, kind: string, step: Step, index: number): Promise<void> {
-    const { recording, leaders, timer, standby } = this.context;
-    const { run, parts, recorder } = recording;
+  async #inject(nemesis: string, step: Step, index: number): Promise<void> {
+    const { recording, timer, standby, admin } = this.context;
+    const { run, recorder } = recording;
+    const { leaders } = this.place;
     const random = this.random.fork(index);
-    const drawn = parts.nemeses.find(({ name }) => name === nemesis)?.drawFault?.(kind, random, run);
-    if (drawn === undefined) return;
+    const fault = drawIn(this.place, step, random, recording);
+    if (fault === undefined) return;
     const leader = await leaders.current(timer.signal);
     const { rivals } = leaders;
-    const order = this.#aim(step, leader, random);
+    const order = this.#aim(step, leader, random).filter((node) => fault.scope?.nodes.includes(node) ?? true);
+    // Every second round begins in the middle of a call of administration.
+    if (index === 0 && admin.hasCalls && random.float() < 0.5) await admin.meetCall(random);
     const awaited = this.#awaitedOf(index);
     const awaitsElection = [step.to.after, awaited?.after].includes('replaced');
     if (step.standby === true) standby.hold(awaitsElection && leader !== undefined ? undefined : order.slice(0, 1));
@@ -134,7 +141,8 @@ export class RunningRound {
       ...(delayMs > 0 ? { delayMs, jitterMs: 0 } : {}),
       ...(step.to.after === 'played' ? { electionMs: timer.unitMs } : {}),
     };
-    const start = { kind, order, ...drawn, ...lengths, ...step.with };
+    const { kind, scope, drawn } = fault;
+    const start = { kind, order, ...defined({ scope }), ...drawn, ...lengths, ...step.with };
     const value = await recording.callNemesis(nemesis, { f: 'start', value: start });
     const { targets = [] } = (value ?? {}) as Partial<FaultValue>;
     const hit: Hit = { event, timeNs: run.clock.now(), targets, leader, rivals, endingNs: Infinity };
@@ -185,23 +193,20 @@ export class RunningRound {
   }
 
   /** Orders the nodes so that the step's targets come first. */
-  #aim({ at, beside = 'any', of = 0 }: Step, leader: string | undefined, random: Random): readonly string[] {
+  #aim(step: Step, leader: string | undefined, random: Random): readonly string[] {
     const { cluster } = this.context.recording.run;
+    const { node, scope } = this.place;
     const nodes = random.shuffle(cluster.nodes.map(({ name }) => name));
-    const same = this.#hits.get(of)?.targets ?? [];
-    // A fault that affects every node singles none out.
-    const hit = [...this.#hits.values()].flatMap(({ targets }) => (targets.length < nodes.length ? targets : []));
-    const prefers: Record<Step['at'], (node: string) => boolean> = {
-      leader: (node) => this.probe?.nodes?.includes(node) ?? node === leader,
-      follower: (node) => node !== leader && !hit.includes(node),
-      same: (node) => same.includes(node),
-      others: (node) => !same.includes(node),
-      rest: (node) => !hit.includes(node),
-      arbiter: (node) => clientNodes(cluster).every(({ name }) => name !== node),
-      any: () => true,
-    };
-    const rank = (node: string): number => 2 * Number(prefers[at](node)) + Number(prefers[beside](node));
-    return nodes.sort((a, b) => rank(b) - rank(a));
+    const known = node ?? leader;
+    const size = scope?.sort === 'group' ? scope.nodes.length : nodes.length;
+    return orderFor(step, nodes, {
+      leaders: this.probe?.nodes ?? (known === undefined ? [] : [known]),
+      leader,
+      same: this.#hits.get(step.of ?? 0)?.targets ?? [],
+      // A fault that affects every node singles none out.
+      hit: [...this.#hits.values()].flatMap(({ targets }) => (targets.length < size ? targets : [])),
+      local: scope?.nodes ?? [],
+    });
   }
 
   /** The condition of a step on which another step starts, if any. */
@@ -213,10 +218,11 @@ export class RunningRound {
   }
 
   /** Waits until `when` holds for the step at `index`: for its condition, if it has one, and then for its delay. */
-  async #wait({ after, step, most, ms, plus = 0 }: When, index: number): Promise<void> {
+  async #wait(when: When, index: number): Promise<void> {
+    const { after, step, most } = when;
     const { timer } = this.context;
     const hit = this.#hits.get(index);
-    const delay = ms === undefined ? plus : ms / timer.unitMs;
+    const delay = timer.unitsOf(when);
     if (after === undefined) await timer.sleep(delay);
     else if (step === undefined) await this.#awaitOwnCondition(after, most, hit);
     else await this.#awaitOtherStep(after, step);
@@ -256,16 +262,18 @@ export class RunningRound {
 
   /** Waits until a node that the fault spared leads. */
   async #election(hit: Hit, limitMs: number): Promise<void> {
-    const { timer, leaders, recording } = this.context;
+    const { timer, recording } = this.context;
+    const { leaders, node, scope } = this.place;
     const { event, timeNs, targets, leader } = hit;
-    if (recording.run.system.failover === false) return timer.sleep(1);
+    if (recording.run.system.failover === false || scope?.nodes.length === 1) return timer.sleep(1);
+    if (node !== undefined) return timer.sleep(UNNOTICED);
     if (!leaders.hasSeen || this.probe?.nodes !== undefined) return this.#reaction(hit, limitMs);
     let successor: string | undefined;
     let { rivals } = hit;
     const isOver = async (): Promise<boolean> => {
       successor = await leaders.current(timer.signal);
       // A deposed leader that has not noticed it yet is no successor.
-      rivals = rivals.filter((node) => node === successor || leaders.rivals.includes(node));
+      rivals = rivals.filter((rival) => rival === successor || leaders.rivals.includes(rival));
       return successor !== undefined && !targets.includes(successor) && !rivals.includes(successor);
     };
     const isReplaced = await timer.until(isOver, limitMs);

@@ -23,9 +23,10 @@ export class Standby {
     this.#waits = (node, place) => place > 0 && nodes.includes(node);
   }
 
-  /** Only the clients of these nodes work. */
+  /** Only the clients of these nodes work. If they are in a tier without clients, any client may reach them. */
   favor(nodes: readonly string[]): void {
-    this.#waits = (node) => !nodes.includes(node);
+    const areBehindOthers = nodes.length > 0 && !nodes.some((node) => this.nodes.includes(node));
+    this.#waits = areBehindOthers ? undefined : (node) => !nodes.includes(node);
   }
 
   /**

@@ -1,0 +1,125 @@
+import { namesNodes } from '../../../../src/history/node-groups.js';
+import { isRace, TOUR, type Round } from '../../../store/rounds.js';
+import { SHARDS_MS } from '../../../store/timing.js';
+import type { Recording } from '../recording.js';
+import type { LoadLength } from './load-length.js';
+import type { Place, Places } from './places.js';
+
+/** These sequences are about the whole system. */
+const EVERYWHERE = new Set(['blackout', 'stale-arbiter']);
+/** After this long, the groups get no further way of losing their leader before the other rounds begin. */
+const GROUPS_MS = 120_000;
+/** A system that names one leader probably has no shards, so it first gets this many of the usual rounds. */
+const BEFORE_HIDDEN_SHARDS = 12;
+/** Every node of a smaller system is in every shard's group, or nearly so. */
+const LEAST_NODES_FOR_SHARDS = 5;
+/** Stands in for a cut from the group. It rarely picks the right two nodes, so it is tried more often. */
+const STAND_IN = { fault: 'partition/one-from-two', times: 3 };
+
+/** A round, and where it plays. */
+export interface Turn {
+  readonly round: Round;
+  readonly place: Place;
+  /** Set for the first faults of each tier and each group. A load without --time does not end before them. */
+  readonly isTour?: boolean;
+}
+
+/** Decides which round comes next, and in which tier or group. */
+export class Playlist {
+  readonly #turns: Iterator<Turn, undefined>;
+  #upcoming: Turn | undefined;
+  /** The number of rounds that have been given a place with elections. */
+  #placed = 0;
+
+  constructor(
+    private readonly rounds: readonly Round[],
+    private readonly recording: Pick<Recording, 'run' | 'plan'>,
+    private readonly places: Places,
+    private readonly length: LoadLength,
+  ) {
+    this.#turns = this.#all();
+  }
+
+  /** Returns undefined once there is nothing more to play. */
+  next(): Turn | undefined {
+    const turn = this.#upcoming ?? this.#turns.next().value;
+    this.#upcoming = undefined;
+    return turn;
+  }
+
+  /** Whether some tier or group is still waiting for its first faults. */
+  get isTouring(): boolean {
+    this.#upcoming ??= this.#turns.next().value;
+    return this.#upcoming?.isTour === true;
+  }
+
+  *#all(): Generator<Turn, undefined> {
+    const { rounds } = this;
+    const toured = rounds.findLastIndex(({ sequence }) => sequence === TOUR) + 1;
+    const count = this.recording.plan.playsOnce === true ? rounds.length : Infinity;
+    for (let i = 0; i < count; i++) {
+      const round = rounds[i % rounds.length];
+      if (round === undefined) return;
+      if (i === 1) yield* this.#inEachGroup();
+      if (i === this.#hiddenShardsAt(toured)) yield* this.#atEachNode();
+      yield { round, place: this.#placeFor(round), isTour: i < toured };
+    }
+  }
+
+  #placeFor(round: Round): Place {
+    const { whole, withElections } = this.places;
+    const hasTargets = round.steps.some(({ fault, tier }) => tier !== undefined || namesNodes(fault));
+    if (hasTargets || EVERYWHERE.has(round.sequence)) return whole;
+    const roomy = withElections.filter(({ scope }) => scope === undefined || scope.nodes.length > 2);
+    const choices = isRace(round) && roomy.length > 0 ? roomy : withElections;
+    return choices[this.#placed++ % choices.length] ?? whole;
+  }
+
+  *#inEachGroup(): Generator<Turn> {
+    const { groups } = this.places;
+    const isOneWhole = groups.length === 1 && groups[0]?.scope?.nodes.length === this.recording.plan.nodes;
+    if (isOneWhole) return;
+    for (const round of this.recording.plan.shardRounds ?? []) {
+      if (this.length.shardsMs > GROUPS_MS) return;
+      for (const place of isInside(round) ? this.places.replicatedGroups : groups) {
+        if (this.length.shardsMs > 2 * GROUPS_MS) return;
+        yield { round, place, isTour: true };
+      }
+    }
+  }
+
+  /** The position in the list at which shards that nobody reports get their rounds, if there may be such shards. */
+  #hiddenShardsAt(toured: number): number | undefined {
+    const { plan } = this.recording;
+    const { groups, whole } = this.places;
+    if (groups.length > 0 || plan.deployed?.database !== undefined) return undefined;
+    return Math.max(1, toured) + (whole.leaders.hasSeen ? BEFORE_HIDDEN_SHARDS : 0);
+  }
+
+  /** Treats each node in turn as the leader of a shard. */
+  *#atEachNode(): Generator<Turn> {
+    const { plan, run } = this.recording;
+    const all = run.cluster.nodes.map(({ name }) => name);
+    const places = this.places.withElections.flatMap((place) => {
+      const nodes = place.scope?.nodes ?? all;
+      return nodes.length < LEAST_NODES_FOR_SHARDS ? [] : nodes.map((node) => ({ ...place, node }));
+    });
+    const rounds = plan.shardRounds ?? [];
+    const standIns = rounds.filter(isInside).map(withStandIn);
+    const repeated = Array.from({ length: STAND_IN.times }, () => standIns).flat();
+    for (const round of [...rounds.filter((one) => !isInside(one)), ...repeated]) {
+      for (const place of places) {
+        if (this.length.shardsMs > SHARDS_MS) return;
+        yield { round, place };
+      }
+    }
+  }
+}
+
+function isInside({ steps }: Round): boolean {
+  return steps.some((step) => step.with?.['inside'] === true);
+}
+
+function withStandIn(round: Round): Round {
+  return { ...round, steps: round.steps.map((step) => ({ ...step, fault: STAND_IN.fault, with: { drop: 'stall' } })) };
+}

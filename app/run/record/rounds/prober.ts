@@ -1,0 +1,133 @@
+import { minoritySize } from '../../../../src/control/grudges.js';
+import { isReplicated } from '../../../../src/control/tiers.js';
+import type { Round } from '../../../store/rounds.js';
+import { isOpenEnded } from '../../../store/timing.js';
+import type { Recording } from '../recording.js';
+import type { LoadLength } from './load-length.js';
+import type { Place, Places } from './places.js';
+import type { Probe, RoundContext, RunningRound } from './round.js';
+
+const CUT_MINORITY = 'partition/majority-minority';
+/** A probe misses the leader if there is none at that moment. */
+const LEADER_PROBES = 3;
+/** Without a known leader, the other rounds get this much time before the first long cut. */
+const HEAD_START_MS = 15_000;
+/** With --time, the long cuts and their recoveries keep this multiple of their length for themselves. */
+const CUTS_RESERVE = 1.25;
+
+/** What the probe needs from the conductor. */
+export interface Player {
+  /** Plays a round, and lets the service recover from it. */
+  play(round: Round, place: Place, probe: Probe): Promise<RunningRound>;
+  /** Plays the next of the other rounds. Returns false if there is none. */
+  playNext(): Promise<boolean>;
+  /** Whether as many nodes serve as before the first fault. */
+  allServeSince(timeNs: number): boolean;
+  /** Whether some tier or group has not had its first faults yet. */
+  isTouring(): boolean;
+  recoveryMs(): number;
+}
+
+/** Finds out how long a failover takes. */
+export class Prober {
+  constructor(
+    private readonly context: RoundContext & { readonly recording: Recording },
+    private readonly places: Places,
+    private readonly length: LoadLength,
+    private readonly player: Player,
+  ) {}
+
+  async probe(round: Round): Promise<void> {
+    const { timer, recording } = this.context;
+    const candidates = this.#candidates;
+    await this.#tryAll(candidates, round, () => this.#isLed());
+    const place = this.places.replicatedGroups[0] ?? this.places.whole;
+    for (let i = 0; place.leaders.hasSeen && i < LEADER_PROBES; i++) {
+      const running = await this.player.play(round, place, timer.leaderPatience);
+      const isKnown = await timer.until(() => running.learnLate(), this.player.recoveryMs());
+      const leader = running.elections[0]?.from;
+      if (leader === undefined) continue;
+      if (isKnown || !isOpenEnded(recording.plan)) return;
+      // Without an election, the other rounds stay short. The followers may still react to a long cut.
+      const sets = place.scope === undefined ? candidates : [place.scope.nodes];
+      const followers = sets.map((nodes) => nodes.filter((node) => node !== leader));
+      return this.#tryAll(followers, round);
+    }
+  }
+
+  /** The sets of nodes that may have a leader among them. */
+  get #candidates(): readonly (readonly string[])[] {
+    const { tiers, cluster } = this.context.recording.run;
+    return tiers?.filter(isReplicated).map(({ nodes }) => nodes) ?? [cluster.nodes.map(({ name }) => name)];
+  }
+
+  async #isLed(): Promise<boolean> {
+    const { signal } = this.context.timer;
+    const { leaders } = this.places.whole;
+    if (this.places.replicatedGroups.length > 0) return true;
+    if (!leaders.hasSeen && (await leaders.current(signal)) !== undefined) await leaders.detectShards(signal);
+    return leaders.hasSeen;
+  }
+
+  /** Takes each of the nodes away once, a minority at a time, and watches the clients' writes. */
+  async #tryAll(sets: readonly (readonly string[])[], round: Round, isLed?: () => Promise<boolean>): Promise<void> {
+    const { timer, recording } = this.context;
+    const { clock } = recording.run;
+    const cuts = this.#minorities(sets, round);
+    const { quietMs, mostMs, isShortened } = timer.groupPatience(cuts.length);
+    let outageMs = mostMs;
+    for (let nodes = cuts.shift(); nodes !== undefined && (await isLed?.()) !== true; nodes = cuts.shift()) {
+      if (isLed !== undefined && !isShortened) await this.#playOthers((cuts.length + 1) * quietMs);
+      const isSeveral = nodes.length > 1;
+      const fault = isSeveral ? { fault: CUT_MINORITY } : {};
+      // The clients of an old primary must keep writing, so none waits.
+      const steps = round.steps.map((step) => ({ ...step, standby: false, ...fault }));
+      const probe = { nodes, quietMs, mostMs: isSeveral ? quietMs : outageMs };
+      const startNs = clock.now();
+      const { reactions } = await this.player.play({ ...round, steps }, this.places.whole, probe);
+      if (isLed !== undefined) this.length.longCutsMs += timer.msSince(startNs);
+      // Shortened cuts cannot earn a verdict. They only measure an election for the other rounds.
+      if (isShortened && timer.hasMeasured) return;
+      const hasStopped = reactions[0]?.writes === 'stopped';
+      // A minority may contain a primary together with its only replica.
+      if (hasStopped && isSeveral) cuts.unshift(...nodes.map((node) => [node]));
+      // If the longest wait has not ended one outage, it will not end the next.
+      if (hasStopped && !isSeveral) outageMs = quietMs;
+      // The nodes that come back must be ready to take over.
+      const healedNs = clock.now();
+      await clock.sleep(quietMs / 10, timer.signal);
+      await timer.until(() => this.player.allServeSince(healedNs), quietMs);
+    }
+  }
+
+  /** Lets the other rounds stay ahead of the long cuts, of which `remainingMs` are still to come. */
+  async #playOthers(remainingMs: number): Promise<void> {
+    const { length, player } = this;
+    const { plan } = this.context.recording;
+    const isBehind = (): boolean => player.isTouring() || length.elapsedMs < 2 * length.longCutsMs + HEAD_START_MS;
+    const hasTime = (): boolean => isOpenEnded(plan) || length.leftMs > CUTS_RESERVE * remainingMs + HEAD_START_MS;
+    let goesOn = true;
+    while (goesOn && isBehind() && hasTime()) goesOn = await player.playNext();
+  }
+
+  /** Divides each set of nodes into minorities. One cut takes a minority of each set. */
+  #minorities(sets: readonly (readonly string[])[], { steps }: Round): (readonly string[])[] {
+    const { cluster, system, paces, tiers } = this.context.recording.run;
+    const isAllowed =
+      paces?.['partition'] === undefined && system.unbearable?.[CUT_MINORITY.replace('/', ' ')] === undefined;
+    const cutsSeveral = isAllowed && steps[0]?.fault.startsWith('partition/') === true && cluster.nodes.length >= 5;
+    if (!cutsSeveral) return divided(sets.flat(), 1);
+    if (tiers === undefined) return divided(sets.flat(), minoritySize(cluster.nodes.length));
+    const large = sets.filter(({ length }) => length > 2).map((nodes) => divided(nodes, minoritySize(nodes.length)));
+    const length = Math.max(0, ...large.map((minorities) => minorities.length));
+    const joined = Array.from({ length }, (_, i) => large.flatMap((minorities) => minorities[i] ?? []));
+    // Two nodes have no minority.
+    return [...joined, ...sets.filter((nodes) => nodes.length <= 2).flatMap((nodes) => divided(nodes, 1))];
+  }
+}
+
+/** Divides nodes into parts of at most this size. Neighbors often have the same role or shard, so they stay apart. */
+function divided(nodes: readonly string[], size: number): (readonly string[])[] {
+  const length = Math.ceil(nodes.length / size);
+  return Array.from({ length }, (_, i) => nodes.filter((_node, n) => n % length === i));
+}
