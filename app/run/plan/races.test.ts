@@ -3,6 +3,7 @@ import type { HostReport, Support } from '../../../src/control/host-report.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { isRace } from '../../store/rounds.js';
 import { FaultTable } from './fault-table.js';
+import { whyNotSteered } from './obstacles.js';
 import { planRun } from './plan.js';
 import { targetOf } from './target.js';
 import { BLENDS } from './portfolio.js';
@@ -95,6 +96,18 @@ describe('steered rounds on real nodes', () => {
   ])('are missed with a reason and a remedy: %j, %j', (adapter, links, note) => {
     const planned = scheduleOf(adapter, links);
     expect([racesOf(planned), planned.racesNote]).toEqual([[], expect.stringContaining(note)]);
+  });
+
+  it.each([
+    [3, undefined],
+    [2, 'steering needs three nodes that keep data'],
+  ])('count only the %i of five nodes that keep data', (count, why) => {
+    const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
+    const tiers = [
+      { name: 'store', nodes: nodes.slice(0, count), hasClients: false, keepsData: true },
+      { name: 'gateway', nodes: nodes.slice(count), hasClients: true, keepsData: false },
+    ];
+    expect(whyNotSteered({ nodes: 5, tiers }, targetOf({}).system, undefined)?.why).toBe(why);
   });
 
   it('are refused if they are named in vain', () => {
