@@ -1,12 +1,10 @@
 import { z } from 'zod';
-import type { Node } from '../../src/control/cluster.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { adminCallsOf } from '../../src/plugin/admin.js';
 import type { DeployedSystem } from '../../src/plugin/known-database.js';
 import { leadersByStatus } from '../../src/plugin/leaders.js';
 import { startLimitMs } from '../../src/plugin/limits.js';
 import { joinedPatterns } from '../../src/plugin/log-patterns.js';
-import { whyUnreachable } from '../../src/plugin/reach.js';
 import type { System, ClientAdapter, Run } from '../../src/plugin/system.js';
 import { canPromise } from '../registry/built-ins.js';
 import { tearDownClient } from '../shared/client-hooks.js';
@@ -23,7 +21,8 @@ import {
   planned,
   withLoadedStatus,
 } from './clients.js';
-import { keepTrying, setUpWhenComplete, untilComplete, untilRejoined } from './recognize/complete.js';
+import { notePorts, untilListening } from './listening.js';
+import { setUpWhenComplete, untilComplete, untilRejoined } from './recognize/complete.js';
 import { resolveHosts } from './resolve-hosts.js';
 import { secretHider } from './secrets.js';
 import { requireData, sparedKinds, unsparedFaults, withSmallDisk } from './spared.js';
@@ -113,16 +112,9 @@ function systemOf(described: DeployedSystem, deployed: StoredDeployed, detection
     promise: (options, workload = '') => described.promise?.(workload, options),
     advice: (options, workload) => described.advice?.(workload, options),
     start: async () => undefined,
-    ready: (node, run, signal) => keepTrying(() => assertListening(node), run.clock, signal),
+    ready: untilListening,
     client: clientOf(described, deployed),
   };
-}
-
-/** A health check may need a quorum, so it cannot tell whether a single node has come back. */
-async function assertListening(node: Node): Promise<void> {
-  if (node.instance?.hasClients === false) return;
-  const why = await whyUnreachable(node.endpoint('client'));
-  if (why !== undefined) throw new Error(why);
 }
 
 function clientOf(described: DeployedSystem, { database, unspared }: StoredDeployed): ClientAdapter {
@@ -138,6 +130,7 @@ function clientOf(described: DeployedSystem, { database, unspared }: StoredDeplo
       await setUpWhenComplete(described, run, signal).catch((error: unknown) => {
         throw signal.aborted ? error : withSmallDisk(error, run.cluster);
       });
+      await notePorts(run.cluster);
       // A client file may not have written anything yet.
       if (database !== undefined) await requireData(run.cluster, unsparedFaults(unspared));
     },

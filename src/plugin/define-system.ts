@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import type { ExecResult, Node, StopSignal } from '../control/cluster.js';
+import { getsClients } from '../control/tiers.js';
 import { FaultlineError, messageOf } from '../errors.js';
 import { lastOutput } from '../log-tail.js';
 import { retry } from '../time/retry.js';
@@ -36,6 +37,7 @@ type OwnPart =
   | 'survivesPower'
   | AwaitedPart;
 type Shared<Options> = Omit<System<NoInfer<Options>>, OwnPart | 'optionWorkloads'>;
+type Ports = System['ports'];
 type Maybe<T> = T | null | undefined;
 
 /**
@@ -74,7 +76,7 @@ export type SystemDraft<Options = unknown, C = unknown, F extends string = strin
   readonly stopSignal?: StopSignal;
   /**
    * Throws or rejects if the node is not ready yet, and is then called again. Each attempt may take two seconds. By
-   * default, a node is ready once its first port accepts connections.
+   * default, a node is ready once its first port accepts connections. For a node without clients, any port will do.
    */
   ready?(node: Node, run: Run<NoInfer<Options>>, signal: AbortSignal): unknown;
   /** Returns the node's own view, such as `leader` (the name of the node it considers leader), `term` and `role`. */
@@ -131,12 +133,12 @@ export function defineSystem<Options = unknown, C = unknown, F extends string = 
       draft.options ?? {},
       Array.isArray(draft.bugs) ? draft.bugs.map(({ name }: BugInfo) => name) : [],
     ),
-    ...methodsOf(draft as SystemDraft, network.ports[0]),
+    ...methodsOf(draft as SystemDraft, network.ports),
   } as System);
 }
 
 /** Wraps the methods so that their errors name the plug-in. Missing methods are left for validation to report. */
-function methodsOf(draft: SystemDraft, firstPort = 'client'): Partial<System> {
+function methodsOf(draft: SystemDraft, ports: Ports): Partial<System> {
   const { name, client, survivesPower } = draft;
   const status: System['status'] = async (node, run, signal) => {
     return statusOf(node.name, await draft.status?.(node, run, signal));
@@ -157,7 +159,7 @@ function methodsOf(draft: SystemDraft, firstPort = 'client'): Partial<System> {
     ...(typeof draft.install === 'function'
       ? { install: (node, run) => runPart(name, 'install', () => installed(draft, node, run)) }
       : {}),
-    ready: (node, run, signal) => answered(draft, firstPort, node, run, signal),
+    ready: (node, run, signal) => answered(draft, ports, node, run, signal),
     ...(typeof client === 'object' && 'operations' in client && !('open' in client)
       ? { client: defineClient(client, name) }
       : {}),
@@ -215,10 +217,10 @@ async function started(draft: SystemDraft, node: Node, run: Run): Promise<void> 
     });
 }
 
-async function answered(draft: SystemDraft, port: string, node: Node, run: Run, signal: AbortSignal): Promise<void> {
+async function answered(draft: SystemDraft, ports: Ports, node: Node, run: Run, signal: AbortSignal): Promise<void> {
   signal.throwIfAborted();
   const attempt = (): Promise<void> =>
-    asked(draft, port, node, run, run.clock.within(ATTEMPT_MS, signal)).catch((cause: unknown) => {
+    asked(draft, ports, node, run, run.clock.within(ATTEMPT_MS, signal)).catch((cause: unknown) => {
       if (!looksLikeTypo(cause)) throw new Error(messageOf(cause), { cause });
       const message = `system "${draft.name}": ready: ${messageWithPlace(cause)}`;
       throw new FaultlineError('bad-plugin', message, { kind: 'usage', hint: 'Fix this error in the adapter.', cause });
@@ -226,11 +228,21 @@ async function answered(draft: SystemDraft, port: string, node: Node, run: Run, 
   await retry(attempt, { clock: run.clock, signal, pauseMs: PAUSE_MS });
 }
 
-async function asked(draft: SystemDraft, port: string, node: Node, run: Run, signal: AbortSignal): Promise<void> {
+async function asked(draft: SystemDraft, ports: Ports, node: Node, run: Run, signal: AbortSignal): Promise<void> {
   if (draft.ready !== undefined) {
     await draft.ready(node, run, signal);
     return;
   }
-  const why = await whyUnreachable(node.endpoint(port));
-  if (why !== undefined) throw new Error(why);
+  const candidates = getsClients(node) ? ports.slice(0, 1) : ports;
+  const reasons = await Promise.all(candidates.map((port) => whyNotListening(node, port)));
+  if (!reasons.includes(undefined)) throw new Error(reasons[0]);
+}
+
+/** A remote Docker engine does not publish peer ports, so asking for their addresses may throw. */
+async function whyNotListening(node: Node, port: string): Promise<string | undefined> {
+  try {
+    return await whyUnreachable(node.endpoint(port));
+  } catch (error) {
+    return messageOf(error);
+  }
 }
