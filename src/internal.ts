@@ -23,6 +23,7 @@ export { noteForwarder } from './control/forwarders.js';
 export { adminCallsOf } from './plugin/admin.js';
 export * from './plugin/bank.js';
 export { Failed } from './plugin/client-errors.js';
+export { bearable } from './plugin/fault-limits.js';
 export { groupsOf } from './plugin/groups.js';
 export { knownGroups, rememberGroups } from './plugin/known-groups.js';
 export { nodesInScope, nodesOutOfScope, viewOf, within } from './plugin/scoped-run.js';

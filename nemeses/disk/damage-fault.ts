@@ -10,6 +10,7 @@ import {
   type Node,
   type Run,
 } from '../../src/index.js';
+import { bearable } from '../../src/internal.js';
 import {
   ALIVE,
   comebackOf,
@@ -34,6 +35,7 @@ const WATCH_MS = 1000;
 const tainted = new WeakSet<Node>();
 
 const NO_DATA = 'had nothing to damage, because the disk that faults affect holds none of its data';
+const NO_REPLICA = 'no node could lose its data and leave a majority of each of its groups intact';
 
 export interface DamageAim extends FaultStart {
   readonly kind: keyof typeof DAMAGES;
@@ -44,12 +46,9 @@ export interface DamageAim extends FaultStart {
 
 /** Drops nodes from a fault's order, so that no more of them than `--damage` allows hold damage at once. */
 export function damageable(run: Run, { kind, order, count }: Omit<DamageAim, 'luck'>): readonly string[] {
-  const { nodes } = run.cluster;
-  const known = nodes.filter((node) => tainted.has(node)).map(({ name }) => name);
-  const room = (run.damage === 'majority' ? majoritySize : minoritySize)(nodes.length) - known.length;
-  if (!DAMAGES[kind].destroys || known.length === 0 || count <= room) return order;
-  const fresh = order.filter((name) => !known.includes(name)).slice(0, Math.max(0, room));
-  return order.filter((name) => known.includes(name) || fresh.includes(name));
+  if (!DAMAGES[kind].destroys) return order;
+  const lost = run.cluster.nodes.filter((node) => tainted.has(node)).map(({ name }) => name);
+  return bearable(run, order, { count, lost, limit: run.damage === 'majority' ? majoritySize : minoritySize });
 }
 
 /**
@@ -78,6 +77,7 @@ export class DamageFault extends NodeFault<DamageAim, Damage | undefined> {
 
   override async end(signal: AbortSignal): Promise<FaultEnd> {
     const end = await super.end(signal);
+    if (this.start.order.length === 0) return { ...end, effect: { observed: false, evidence: NO_REPLICA } };
     const isFutile = this.findings.size > 0 && [...this.findings.values()].every((words) => words === NO_DATA);
     return isFutile ? { ...end, obstacle: end.effect.evidence } : end;
   }

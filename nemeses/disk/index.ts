@@ -1,38 +1,42 @@
 import { z } from 'zod';
 import { type Random, defineNemesis, majoritySize, minoritySize, type FaultKind, type Run } from '../../src/index.js';
+import { nodesInScope } from '../../src/internal.js';
 import { damageable, DamageFault } from './damage-fault.js';
 import { drawLuck, isDamage } from './damage-kinds.js';
 import { luckSchema } from './damage.js';
 import { StrainFault } from './strain-fault.js';
 
-/** With this many nodes, destroying the data of one leaves a majority intact. */
-const LEAVES_MAJORITY = 3;
+const ON_DATA = { hits: 'data' } as const;
+/** With three nodes, destroying the data of one leaves a majority intact. */
+const DESTRUCTIVE = { hits: 'replicas', minNodes: 3 } as const;
 
 const KINDS = {
   'bit-flip': {
     description:
       'Flips one bit in a file of a stopped node, which should then refuse to start rather than serve wrong data. ' +
       'The bit is restored before the node must serve again.',
-    minNodes: LEAVES_MAJORITY,
+    ...DESTRUCTIVE,
   },
   truncate: {
     description: 'Truncates a file of a stopped node and restarts the node. The file is restored afterward.',
-    minNodes: LEAVES_MAJORITY,
+    ...DESTRUCTIVE,
   },
   'lost-directory': {
     description:
       'Removes all files of a stopped node and restarts it. The node should not act as if it were new. ' +
       'The files are restored afterward.',
-    minNodes: LEAVES_MAJORITY,
+    ...DESTRUCTIVE,
   },
   'torn-tail': {
     description: 'Appends a torn write to a log of a stopped node and restarts it. The node must recover by itself.',
+    ...ON_DATA,
     when: ({ system }) => system.appendOnlyFiles !== undefined,
   },
-  'full-disk': { description: 'Fills the disk of one node.', needs: ['full-disk'] },
-  'slow-fsync': { description: 'Delays every fsync on one node by 20 to 500 ms.', needs: ['slow-disk'] },
+  'full-disk': { description: 'Fills the disk of one node.', ...ON_DATA, needs: ['full-disk'] },
+  'slow-fsync': { description: 'Delays every fsync on one node by 20 to 500 ms.', ...ON_DATA, needs: ['slow-disk'] },
   'fsync-error': {
     description: 'Makes every fsync on one node fail with EIO. The node should exit rather than continue.',
+    ...ON_DATA,
     needs: ['slow-disk'],
     // A database takes seconds to recover from the first error, and that recovery should fail too.
     // With other nemeses, the outage would cost them their turns.
@@ -43,14 +47,14 @@ const KINDS = {
     description:
       'Copies one chunk of a file over another, with its checksums, and restarts the node. ' +
       'The node should repair the chunk or exit rather than serve wrong data.',
-    minNodes: LEAVES_MAJORITY,
+    ...DESTRUCTIVE,
     onlyIfNamed: true,
   },
   'lost-write': {
     description:
       'Puts back what a chunk of a file held a second earlier, with its checksums, and restarts the node. ' +
       'The node should repair the chunk or exit rather than serve old data.',
-    minNodes: LEAVES_MAJORITY,
+    ...DESTRUCTIVE,
     onlyIfNamed: true,
   },
 } satisfies Record<string, FaultKind>;
@@ -93,6 +97,6 @@ function draw(kind: string, random: Random, run: Run): object {
 }
 
 function sizes(run: Run): { readonly one: number; readonly minority: number; readonly majority: number } {
-  const n = run.cluster.nodes.length;
+  const n = nodesInScope(run).length;
   return { one: 1, minority: minoritySize(n), majority: majoritySize(n) };
 }

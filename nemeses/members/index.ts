@@ -15,6 +15,7 @@ import {
   type Node,
   type Run,
 } from '../../src/index.js';
+import { bearable, nodesInScope } from '../../src/internal.js';
 import { comebackOf, comebackWords, evidenceOf, killForSure, NodeFault, type Findings } from '../shared/node-fault.js';
 
 /** The timeout for one membership change under other faults. Systems that start slowly get more time. */
@@ -27,17 +28,20 @@ interface ChangeKind extends FaultKind {
   readonly replaces?: true;
 }
 
+const OF_REPLICAS = { minNodes: 3, hits: 'replicas' } as const;
+
 const CHANGES: Readonly<Record<string, ChangeKind>> = {
-  'remove-one': { description: 'Removes one node and later adds it back with a new identity.', minNodes: 3 },
+  'remove-one': { description: 'Removes one node and later adds it back with a new identity.', ...OF_REPLICAS },
   'remove-minority': {
     description: 'Removes the largest possible minority at once, then adds the nodes back one at a time.',
+    ...OF_REPLICAS,
     minNodes: 5,
     count: minoritySize,
   },
-  'remove-leader': { description: 'Removes the leader and later adds it back.', minNodes: 3, atLeader: true },
+  'remove-leader': { description: 'Removes the leader and later adds it back.', ...OF_REPLICAS, atLeader: true },
   replace: {
     description: 'Kills a node, wipes its disk, and replaces it in a single membership change.',
-    minNodes: 3,
+    ...OF_REPLICAS,
     replaces: true,
     // The cluster must be able to survive the loss of a disk until the node is replaced.
     when: (run) => (run.system.members?.bearableLosses?.(run) ?? 1) > 0,
@@ -74,7 +78,10 @@ class MembersFault extends NodeFault<FaultStart, Stage> {
   }
 
   async begin(signal: AbortSignal): Promise<FaultValue> {
-    const { nodes, value } = await chooseTargets(this.run, this.start, { ...this.#kind, unreserved: true }, signal);
+    const { run, start } = this;
+    const count = this.#kind.count?.(nodesInScope(run).length) ?? 1;
+    const aim = { ...start, order: bearable(run, start.order, { count }) };
+    const { nodes, value } = await chooseTargets(run, aim, { ...this.#kind, unreserved: true }, signal);
     this.value = value;
     for (const node of nodes) {
       const holder = reserveNode(node, 'members', this);

@@ -6,16 +6,18 @@ import { PowerFault } from './power-fault.js';
 const hasCaches = ({ cluster }: Run): boolean => cluster.nodes.some(({ disk }) => disk.cache !== undefined);
 
 const KINDS: Readonly<Record<string, FaultKind>> = {
-  // Only a cut of all nodes loses what was replicated but not synced.
+  // Only a cut of all nodes loses what was replicated but not synced. It also stops those without data, whose caches
+  // could hide the loss.
   ...Object.fromEntries(
     Object.entries(targetKinds('Cuts the power to')).map(([name, kind]) => [
       name,
-      name === 'all' ? { ...kind, favored: hasCaches } : kind,
+      name === 'all' ? { ...kind, favored: hasCaches } : { ...kind, hits: 'data' },
     ]),
   ),
   'mid-update': {
     description:
       'Cuts the power to one node right after it truncates, renames, removes, creates, writes or syncs a file.',
+    hits: 'data',
     lengthFactor: 0.5,
     when: hasCaches,
     favored: () => true,
@@ -32,6 +34,7 @@ const KINDS: Readonly<Record<string, FaultKind>> = {
     description:
       'Cuts the power to one node, and leaves zeros in place of the unsynced data at the end of its files. ' +
       'If the system or the cluster simulates power failures itself, this needs `appendOnlyFiles`.',
+    hits: 'data',
     lengthFactor: 0.5,
     when: (run) => hasCaches(run) || run.system.appendOnlyFiles !== undefined,
     onlyIfNamed: true,

@@ -54,6 +54,10 @@ export class PowerFault extends Downing<PowerStart> {
   protected async down(node: Node): Promise<string> {
     const { cluster, system } = this.run;
     if (node.disk.cache !== undefined) return this.#cut(node, node.disk.cache);
+    if (node.tier?.keepsData === false) {
+      await killForSure(node);
+      return this.#onlyKilled(node, 'keeps no data');
+    }
     if (cluster.nodes.some(({ disk }) => disk.cache !== undefined)) {
       await killForSure(node);
       return this.#onlyKilled(node, 'has no volume for its data');

@@ -1,11 +1,15 @@
 import { z } from 'zod';
 import { defineNemesis, type FaultKind, type Nemesis } from '../../src/index.js';
-import { STEERED, type RACE_KINDS } from '../../src/internal.js';
+import { nodesInScope, STEERED, type RACE_KINDS } from '../../src/internal.js';
 import { halfCaughtUp, halfRepaired, seesaw, staleAcks } from './logs.js';
 import { RaceFault, type Race } from './race.js';
 import { comeback, secondWinner, staleVotes, unheardWinner } from './votes.js';
 
-const KILLING = { needs: ['kill'] } as const;
+const KILLING: Partial<FaultKind> = {
+  needs: ['kill'],
+  // A race may restart any of its nodes.
+  when: (run) => nodesInScope(run).every(({ tier }) => tier?.whyNotStopped === undefined),
+};
 
 function kind(play: Race, description: string, more: Partial<FaultKind> = {}): FaultKind & { readonly play: Race } {
   return { play, description, minNodes: 3, ...more };

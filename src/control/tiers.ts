@@ -7,6 +7,8 @@ export interface Tier {
   readonly hasClients: boolean;
   /** False if its nodes keep nothing that must outlast a restart, so that all of them may go down at once. */
   readonly keepsData: boolean;
+  /** Set if a stop would destroy its data. Faults that can end a program then spare it. */
+  readonly whyNotStopped?: string;
 }
 
 /** What an adapter's `tier` may return in place of a name. Both settings default to true. */

@@ -8,10 +8,11 @@ import { scopeSchema, type Scope } from '../history/scope.js';
 import type { Random } from '../random/random.js';
 import { assertShape, checked, METHOD } from './define.js';
 import { FaultLifecycle, NO_FAULT, type Fault } from './fault-lifecycle.js';
+import { whySpared } from './fault-limits.js';
 import { faultSchedule, paceFor, type ScheduledKind } from './fault-schedule.js';
 import { chooseTargets, releaseNode, reserveNode, type FaultStart, type TargetRule } from './fault-targets.js';
 import { GroupTurns } from './known-groups.js';
-import type { FaultEnd, FaultValue, GroupRule, Nemesis } from './nemesis.js';
+import type { FaultEnd, FaultValue, GroupRule, Hits, Nemesis } from './nemesis.js';
 import { joinKind, splitKind } from '../history/node-groups.js';
 import { nodesInScope, within } from './scoped-run.js';
 import type { Run } from './system.js';
@@ -23,6 +24,8 @@ export interface FaultKind extends Pick<TargetRule, 'count' | 'perTier' | 'atLea
   readonly minNodes?: number;
   /** The capabilities that this kind requires in addition to the `needs` of its nemesis. */
   readonly needs?: readonly Capability[];
+  /** In a system with tiers, restricts the targets. By default, any node can be one. */
+  readonly hits?: Hits;
   /** An additional condition that the run must meet. */
   readonly when?: (run: Run) => boolean;
   /**
@@ -81,6 +84,7 @@ const KIND = z.looseObject({
   description: z.string(),
   minNodes: z.int().positive().optional(),
   needs: NEEDS.optional(),
+  hits: z.enum(['data', 'replicas']).optional(),
   when: METHOD.optional(),
   onlyIfNamed: z.boolean().or(METHOD).optional(),
   favored: METHOD.optional(),
@@ -135,10 +139,12 @@ function kindFields(draft: NemesisDraft) {
     Object.fromEntries(kinds.map(([name, kind]) => [name, pick(kind)]));
   const kindsIfNamed = kinds.filter(([, kind]) => kind.onlyIfNamed).map(([name]) => name);
   const groupRules = kinds.flatMap(([name, { groups }]) => (groups ? [[name, groups] as const] : []));
+  const hitRules = kinds.flatMap(([name, { hits }]) => (hits ? [[name, hits] as const] : []));
   return {
     kinds: byKind((kind) => kind.description),
     kindNeeds: byKind((kind) => kind.needs ?? []),
     kindNodes: byKind((kind) => kind.minNodes ?? 1),
+    ...(hitRules.length > 0 && { kindHits: Object.fromEntries(hitRules) }),
     ...(kindsIfNamed.length > 0 && { kindsIfNamed }),
     ...(groupRules.length > 0 && { kindGroups: Object.fromEntries(groupRules) }),
   };
@@ -151,8 +157,10 @@ function lifecycleOf(draft: NemesisDraft, run: Run): FaultLifecycle {
     generator: (random) => draft.schedule?.(run, random) ?? usualSchedule(draft, run, random),
     prepare: async (value) => {
       const parsed = parseStart(draft, run, value);
-      const { atLeader = false } = spelledOut(draft.kinds[parsed.kind] ?? '');
-      const start = confined(parsed, atLeader ? turns.next(parsed.scope) : parsed.scope);
+      const kind = spelledOut(draft.kinds[parsed.kind] ?? '');
+      const spared = sparedNodes(draft, kind, run);
+      const scope = kind.atLeader === true ? turns.next(parsed.scope, spared) : parsed.scope;
+      const start = { ...parsed, ...(scope && { scope }), order: orderWithin(parsed.order, scope, spared) };
       const view = within(run, start.scope);
       const fault = 'prepare' in draft ? draft.prepare(start, view) : new PlainFault(draft, view, start);
       return start.scope === undefined ? fault : recordingScope(fault, start.scope);
@@ -160,10 +168,16 @@ function lifecycleOf(draft: NemesisDraft, run: Run): FaultLifecycle {
   });
 }
 
-function confined(start: FaultStart, scope: Scope | undefined): FaultStart {
-  if (scope === undefined) return start;
-  const order = new Set([...start.order.filter((node) => scope.nodes.includes(node)), ...scope.nodes]);
-  return { ...start, scope, order: [...order] };
+/** The nodes of the tiers that a kind of fault must not hit. */
+function sparedNodes(draft: NemesisDraft, { needs = [], hits }: FaultKind, run: Run): readonly string[] {
+  const demands = { needs: [...draft.needs, ...needs], hits };
+  return (run.tiers ?? []).flatMap((tier) => (whySpared(tier, demands, run.damage) === undefined ? [] : tier.nodes));
+}
+
+function orderWithin(order: readonly string[], scope: Scope | undefined, spared: readonly string[]): readonly string[] {
+  const nodes = scope?.nodes ?? order;
+  const inScope = new Set([...order.filter((node) => nodes.includes(node)), ...nodes]);
+  return [...inScope].filter((node) => !spared.includes(node));
 }
 
 function recordingScope(fault: Fault, scope: Scope): Fault {
@@ -213,6 +227,8 @@ function possibleKinds(draft: NemesisDraft, run: Run, asked: readonly string[]):
     const { minNodes = 1, needs = [], when, onlyIfNamed = false, favored, lengthFactor = 1 } = spelledOut(kind);
     if (minNodes > size || system.unbearable?.[`${draft.name} ${name}`] !== undefined) return [];
     if (!needs.every(isSupported) || when?.(run) === false) return [];
+    const spared = sparedNodes(draft, spelledOut(kind), run);
+    if (nodesInScope(run).every((node) => spared.includes(node.name))) return [];
     const mustBeNamed = typeof onlyIfNamed === 'function' ? onlyIfNamed(run) : onlyIfNamed;
     const names = mustBeNamed ? asked.filter((text) => parseKind(draft, text).kind === name) : [name];
     if (names.length === 0) return [];

@@ -43,7 +43,9 @@ export async function chooseTargets(
 ): Promise<{ readonly nodes: readonly Node[]; readonly value: FaultValue }> {
   const { order, ...leader } =
     rule.atLeader === true ? await aimAtLeader(run, start.order, signal) : { order: start.order };
-  const targets = firstOf(await preferredFirst(run, order, rule, signal), rule, run);
+  // The leader may be in a tier that this fault spares.
+  const allowed = run.tiers === undefined ? order : order.filter((node) => start.order.includes(node));
+  const targets = firstOf(await preferredFirst(run, allowed, rule, signal), rule, run);
   const nodes = targets.flatMap((name) => run.cluster.nodes.find((node) => node.name === name) ?? []);
   return { nodes, value: { kind: start.kind, targets, ...leader } };
 }

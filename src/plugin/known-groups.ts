@@ -28,12 +28,13 @@ export class GroupTurns {
   ) {}
 
   /** Returns the next group within the scope of a fault, or that scope if it is a group or contains none. */
-  next(scope: Scope | undefined): Scope | undefined {
+  next(scope: Scope | undefined, spared: readonly string[]): Scope | undefined {
     if (scope?.sort === 'group') return scope;
     const isInScope = (node: string): boolean => scope?.nodes.includes(node) ?? true;
     const groups = knownGroups(this.run).filter(({ nodes }) => nodes.every(isInScope));
-    if (groups.length === 0) return scope;
-    const turns = scope === undefined ? [...groups, ...this.#tiersBeside(groups)] : groups;
+    const tiers = scope === undefined && groups.length > 0 ? this.#tiersBeside(groups) : [];
+    const turns = [...groups, ...tiers].filter(({ nodes }) => !nodes.every((node) => spared.includes(node)));
+    if (turns.length === 0) return scope;
     // Each nemesis begins with a different group, so that a short run reaches many.
     const first = Math.max(0, this.run.nemeses.indexOf(this.nemesis));
     return turns[(first + this.#taken++) % turns.length];

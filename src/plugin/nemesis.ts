@@ -33,6 +33,12 @@ export interface GroupRule {
   readonly coversAll?: boolean;
 }
 
+/**
+ * The tiers from which a fault takes its targets: any that keep `data`, or only those with enough `replicas` to keep a
+ * majority without one.
+ */
+export type Hits = 'data' | 'replicas';
+
 export interface NemesisCall {
   /** `start` injects a fault, and `stop` heals it. */
   readonly f: 'start' | 'stop';
@@ -60,6 +66,8 @@ export interface Nemesis {
   readonly kindNeeds?: Readonly<Record<string, readonly Capability[]>>;
   /** The minimum number of nodes for each kind, 1 by default. A kind is skipped on smaller clusters. */
   readonly kindNodes?: Readonly<Record<string, number>>;
+  /** The kinds that hit only some tiers. */
+  readonly kindHits?: Readonly<Record<string, Hits>>;
   /** The kinds that a run uses only if `--nemesis` names them. */
   readonly kindsIfNamed?: readonly string[];
   /** The kinds for which `--nemesis` names groups of nodes, as in `partition/split:n1+n2/n3`. */

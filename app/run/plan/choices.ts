@@ -55,6 +55,7 @@ export function makeChoices(options: TargetOptions, number: number, host: HostRe
     cluster: provider.name,
     nodes: tiers === undefined ? settledNodes(options, provider, system) : nodes,
     tiers,
+    damage: options.damage,
     links: links.links,
     promise,
     survivesPower: configuration.survivesPower,

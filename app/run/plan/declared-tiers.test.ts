@@ -64,3 +64,23 @@ describe("an adapter's tiers", () => {
     expect(() => planRun(options, 1, 0)).toThrow(/the nodes of db differ in keepsData/);
   });
 });
+
+describe('the faults of a system with tiers', () => {
+  const SHOP = [{ name: 'api', keepsData: false }, { name: 'api', keepsData: false }, 'db', 'cache'];
+
+  it('destroy no files if no tier is replicated', () => {
+    const options = { ...tieredAdapter(SHOP), nemesis: ['disk/bit-flip'] };
+    expect(() => planRun(options, 1, 0)).toThrow(/api keeps no data, and db has too few nodes to keep a majority/);
+    expect(planRun({ ...options, damage: 'majority' }, 1, 0).nemeses).toEqual(['disk']);
+    const { rounds = [] } = planRun({ ...options, nemesis: ['disk', 'kill'], schedule: ['mixed'] }, 1, 0);
+    const faults = rounds.flatMap(({ steps }) => steps.map(({ fault }) => fault));
+    expect(faults.filter((fault) => /bit-flip|truncate|lost-directory/.test(fault))).toEqual([]);
+    expect(faults.join()).toContain('disk/');
+  });
+
+  it('leave out a nemesis that has no tier to hit', () => {
+    const options = tieredAdapter(SHOP);
+    expect(planRun(options, 1, 0).nemeses).not.toContain('members');
+    expect(() => planRun({ ...options, nemesis: ['members'] }, 1, 0)).toThrow(/--nemesis members: api keeps no data/);
+  });
+});

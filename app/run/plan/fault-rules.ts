@@ -1,6 +1,8 @@
 /** Everything that can keep a fault out of a run, as rules for the fault table. Each source has one function. */
 import type { Capability } from '../../../src/control/capability.js';
 import type { HostReport } from '../../../src/control/host-report.js';
+import type { Tier } from '../../../src/control/tiers.js';
+import { whySpared } from '../../../src/plugin/fault-limits.js';
 import { leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
 import type { SparedKind } from '../../deployed/spared.js';
@@ -9,6 +11,7 @@ import { EVENTUAL } from '../../registry/promises.js';
 import { defined } from '../../shared/defined.js';
 import { FULL_DISK } from '../../store/deployed.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { tiersOf } from '../../store/tiers.js';
 import { clusterNeeds } from '../record/provision.js';
 import { nemesisOfFault } from './names.js';
 import { isDeployment, obstaclesTo, whyNotSteered, type Obstacle, type Reason } from './obstacles.js';
@@ -24,6 +27,8 @@ export type Cause =
   | 'nemesis'
   /** The run has too few nodes. */
   | 'nodes'
+  /** The fault must spare every tier. */
+  | 'tiers'
   /** A needed capability is unavailable. The rule lists the obstacles. */
   | 'capability'
   /** The elections cannot be steered. */
@@ -54,6 +59,7 @@ export interface RunFacts {
   /** Undefined while the number is open, as in a simulation that draws it. */
   readonly nodes?: number | undefined;
   readonly tiers?: StoredPlan['tiers'] | undefined;
+  readonly damage?: StoredPlan['damage'] | undefined;
   readonly links?: StoredPlan['links'] | undefined;
   readonly promise?: string | undefined;
   readonly survivesPower?: StoredPlan['survivesPower'] | undefined;
@@ -74,6 +80,7 @@ export function nemesisRules(nemesis: Nemesis, circumstances: Circumstances): re
   return [
     capabilityRule(nemesis.name, nemesis.needs, circumstances),
     nodesRule(nemesis.name, leastNodes(nemesis), circumstances),
+    tiersRule(nemesis.name, nemesis, Object.keys(nemesis.kinds), circumstances),
     steeringRule(nemesis, circumstances),
     onlyIfNamedRule(nemesis, circumstances),
     powerRule(nemesis, circumstances),
@@ -89,6 +96,7 @@ export function kindRules(nemesis: Nemesis, circumstances: Circumstances): reado
   return [
     ...declaredRules(name, circumstances),
     ...Object.entries(kindNodes).map(([kind, least]) => nodesRule(`${name}/${kind}`, least, circumstances)),
+    ...Object.keys(nemesis.kinds).map((kind) => tiersRule(`${name}/${kind}`, nemesis, [kind], circumstances)),
     ...LAYER_KINDS.filter((fault) => nemesisOfFault(fault) === name).map((fault) => layerRule(fault, circumstances)),
     zeroTailRule(name, circumstances),
     ...needsByKind.map(([kind, needs]) => capabilityRule(`${name}/${kind}`, needs, circumstances)),
@@ -113,6 +121,31 @@ function nodesRule(fault: string, least: number, { run, host }: Circumstances): 
     why: `it needs ${least} nodes, but the run has ${run.nodes}`,
     remedy: isDeployment(host) ? `Test a project with ${least} nodes or more` : `Use --nodes ${least} or more`,
   });
+}
+
+function tiersRule(
+  fault: string,
+  nemesis: Nemesis,
+  kinds: readonly string[],
+  { run }: Circumstances,
+): Rule | undefined {
+  const why = whyAllSpared(tiersOf(run) ?? [], nemesis, kinds, run);
+  return why === undefined ? undefined : never(fault, 'tiers', { why });
+}
+
+/** Explains why none of these kinds of a nemesis can hit any of these tiers, if that is so. */
+export function whyAllSpared(
+  tiers: readonly Tier[],
+  { needs, kindNeeds = {}, kindHits = {} }: Nemesis,
+  kinds: readonly string[],
+  { damage }: RunFacts,
+): string | undefined {
+  const reasons = tiers.flatMap((tier) =>
+    kinds.map((kind) =>
+      whySpared(tier, { needs: [...needs, ...(kindNeeds[kind] ?? [])], hits: kindHits[kind] }, damage),
+    ),
+  );
+  return reasons.length === 0 || reasons.includes(undefined) ? undefined : [...new Set(reasons)].join(', and ');
 }
 
 function steeringRule({ name, steers }: Nemesis, { system, run, host }: Circumstances): Rule | undefined {

@@ -3,6 +3,7 @@ import type { HostReport } from '../../../src/control/host-report.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import type { TargetOptions } from '../../deployed/resolve.js';
 import { FULL_DISK_SPARED } from '../../deployed/spared.js';
+import { tiersOf } from '../../store/tiers.js';
 import { configure } from './configure.js';
 import type { Cause, Rule } from './fault-rules.js';
 import { FaultTable } from './fault-table.js';
@@ -15,7 +16,7 @@ import { workloadsOf } from './workloads.js';
 type LeftOut = Pick<Rule, 'fault' | 'why'>;
 
 /** The causes for which a single kind is mentioned. The others hold for most runs, and would only be noise. */
-const NOTEWORTHY: readonly Cause[] = ['system', 'deployment', 'capability'];
+const NOTEWORTHY: readonly Cause[] = ['system', 'deployment', 'tiers', 'capability'];
 
 /** Returns the note for these options, if they leave the choice of faults open. A dry run lists the faults instead. */
 export function leftOutNote(options: TargetOptions, host: HostReport): string | undefined {
@@ -27,10 +28,12 @@ export function leftOutNote(options: TargetOptions, host: HostReport): string | 
 function firstTable(options: TargetOptions, host: HostReport): FaultTable {
   const target = targetOf(options);
   const { system, provider } = target;
-  const { promiseFor, survivesPower } = configure(system, options);
+  const { promiseFor, survivesPower, declaredTiers } = configure(system, options);
   const promise = promiseFor(workloadsOf(options)[0] ?? '');
   const nodes = settledNodes(options, provider, system);
-  return new FaultTable(target, { cluster: provider.name, nodes, promise, survivesPower }, host);
+  const tiers = tiersOf({ ...declaredTiers, deployed: options.deployed });
+  const { damage } = options;
+  return new FaultTable(target, { cluster: provider.name, nodes, tiers, damage, promise, survivesPower }, host);
 }
 
 /**

@@ -123,6 +123,8 @@ function refuseNemesis(name: string, table: FaultTable): void {
   const tooFew = table.rule(name, 'nodes');
   if (tooFew !== undefined)
     throw usageError(`--nemesis ${name}: ${tooFew.why}`, `${tooFew.remedy}, or remove this fault from --nemesis.`);
+  const spared = table.rule(name, 'tiers');
+  if (spared !== undefined) throw usageError(`--nemesis ${name}: ${spared.why}`, 'Remove this fault from --nemesis.');
   const obstacles = table.obstacles(name);
   if (obstacles.length === 0) return;
   const distinct = obstacles.filter((obstacle) => obstacle === obstacles.find(({ why }) => why === obstacle.why));
@@ -156,6 +158,8 @@ function refusalOf(fault: string, table: FaultTable): Required<Reason> | undefin
     const remedy = `${tooFew.remedy}, or choose another kind of fault (faultline reference lists them).`;
     return { why: tooFew.why, remedy };
   }
+  const spared = table.rule(fault, 'tiers');
+  if (spared !== undefined) return { why: spared.why, remedy: 'Choose another kind of fault.' };
   // What the cluster lacks is reported only once it has been examined, and thus after all mistakes in the options.
   if (table.host === undefined) return undefined;
   const noLayer = table.rule(fault, 'layer');

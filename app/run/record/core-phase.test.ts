@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { LinkFault } from '../../../src/control/links.js';
+import { rememberGroups } from '../../../src/plugin/known-groups.js';
 import { Random } from '../../../src/random/random.js';
 import { AILMENTS, Ailments, drawCore, type Ailment } from './core-phase.js';
 import type { Run } from '../../../src/plugin/system.js';
@@ -63,6 +64,23 @@ describe('the quorum of the core phase', () => {
   it('is not drawn if it would include every node', () => {
     expect(drawCore(runOf(5, { quorum: 5 }).run, Random.fromSeed(1), 'n1')).toBeUndefined();
     expect(drawCore(runOf(2).run, Random.fromSeed(1), 'n1')).toBeUndefined();
+  });
+
+  it('keeps a majority of each tier, and all nodes of a tier that is not replicated', () => {
+    const tier = (name: string, nodes: string[], keepsData = true) => ({ name, nodes, hasClients: true, keepsData });
+    const tiers = [tier('web', ['n1', 'n2', 'n3'], false), tier('db', ['n4', 'n5', 'n6']), tier('queue', ['n7'])];
+    const run = { ...runOf(7).run, tiers };
+    const drawn = Array.from({ length: 30 }, (_, seed) => drawCore(run, Random.fromSeed(seed), 'n7'));
+    const outsiders = drawn.map((plan) => Object.keys(plan?.ailments ?? {}).join());
+    expect(new Set(outsiders)).toEqual(new Set(['n4', 'n5', 'n6']));
+  });
+
+  it('keeps a majority of each group', () => {
+    const { run } = runOf(5);
+    rememberGroups(run, { a: ['n1', 'n2', 'n3'], b: ['n3', 'n4', 'n5'] });
+    const drawn = Array.from({ length: 60 }, (_, seed) => drawCore(run, Random.fromSeed(seed), undefined));
+    const outsiders = drawn.map((plan) => Object.keys(plan?.ailments ?? {}).join());
+    expect(new Set(outsiders)).toEqual(new Set(['n3', 'n1,n4', 'n1,n5', 'n2,n4', 'n2,n5']));
   });
 
   it('can be any set of nodes, with any supported fault on the others', () => {

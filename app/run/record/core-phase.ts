@@ -1,8 +1,11 @@
 import type { Node } from '../../../src/control/cluster.js';
 import type { DiskFault } from '../../../src/control/disk.js';
+import { majoritySize } from '../../../src/control/grudges.js';
 import type { LinkFault } from '../../../src/control/links.js';
+import { isReplicated } from '../../../src/control/tiers.js';
 import { messageOf } from '../../../src/errors.js';
 import { onThreads, timeLimit, type ThreadId } from '../../../src/generator/index.js';
+import { bearable } from '../../../src/plugin/fault-limits.js';
 import type { Run } from '../../../src/plugin/system.js';
 import type { Random } from '../../../src/random/random.js';
 import type { StoredPlan } from '../../store/schema.js';
@@ -77,22 +80,27 @@ async function membersSettled({ run, signal }: Recording): Promise<boolean> {
 }
 
 /**
- * Draws a quorum and a fault for each remaining node. The current leader is usually excluded, to test that it is
- * replaced in time. Returns undefined if a quorum needs every node.
+ * Draws a quorum of each tier and group, and a fault for each remaining node. The current leader is usually excluded,
+ * to test that it is replaced in time. Returns undefined if a quorum needs every node.
  */
 export function drawCore(run: Run, random: Random, leader: string | undefined): CorePlan | undefined {
   const { nodes } = run.cluster;
-  const needed = run.system.quorum?.(run.systemOptions, nodes.length) ?? Math.floor(nodes.length / 2) + 1;
-  if (needed >= nodes.length) return undefined;
+  const limit = (size: number): number => size - (run.system.quorum?.(run.systemOptions, size) ?? majoritySize(size));
   const names = random.shuffle(nodes.map(({ name }) => name));
   const out =
     leader !== undefined && random.float() < 0.7 ? [leader, ...names.filter((name) => name !== leader)] : names;
-  const outsiders = out.slice(0, nodes.length - needed);
+  // Nothing promises a replacement for a node of any other tier.
+  const replicas = out.filter(
+    (name) => run.tiers?.some((tier) => isReplicated(tier) && tier.nodes.includes(name)) ?? true,
+  );
+  const count = Math.max(0, limit(nodes.length));
+  const outsiders = bearable(run, replicas, { count, limit }).slice(0, count);
+  if (outsiders.length === 0) return undefined;
   const able = AILMENTS.filter((ailment) =>
     ailment === 'disk' ? run.cluster.supports('slow-disk') : ailment !== 'killed' || run.system.durable !== false,
   );
   return {
-    core: out.slice(nodes.length - needed).sort(),
+    core: out.filter((name) => !outsiders.includes(name)).sort(),
     ailments: Object.fromEntries(outsiders.sort().map((name) => [name, random.pick(able)])),
   };
 }

@@ -1,0 +1,47 @@
+/** Which tiers a fault must spare, and how many replicas it may take at once. */
+import type { Capability } from '../control/capability.js';
+import { minoritySize } from '../control/grudges.js';
+import type { Tier } from '../control/tiers.js';
+import { knownGroups } from './known-groups.js';
+import type { Hits } from './nemesis.js';
+import type { Run } from './system.js';
+
+/** The capabilities of the faults that can end a program. Many databases exit after a disk error. */
+const ENDING: readonly Capability[] = ['kill', 'terminate', 'out-of-memory', 'power-loss', 'full-disk', 'slow-disk'];
+
+/** What a kind of fault does to its targets. `needs` includes those of its nemesis. */
+export interface Demands {
+  readonly needs: readonly Capability[];
+  readonly hits?: Hits | undefined;
+}
+
+/** Explains why a kind of fault does not hit the nodes of a tier, if it does not. */
+export function whySpared(tier: Tier, { needs, hits }: Demands, damage: Run['damage'] | undefined): string | undefined {
+  if (hits !== undefined && !tier.keepsData) return `${tier.name} keeps no data`;
+  if (tier.whyNotStopped !== undefined && needs.some((need) => ENDING.includes(need))) return tier.whyNotStopped;
+  const mayHitMajority = damage === 'majority' && needs.includes('disk-damage');
+  if (hits !== 'replicas' || mayHitMajority || minoritySize(tier.nodes.length) > 0) return undefined;
+  return `${tier.name} has too few nodes to keep a majority without one`;
+}
+
+/** How many nodes a fault wants, and how many the system can do without. */
+export interface Losses {
+  readonly count: number;
+  /** Returns how many nodes a set of this size can lose. Defaults to a minority. */
+  readonly limit?: (size: number) => number;
+  /** The nodes that count as lost already. */
+  readonly lost?: readonly string[];
+}
+
+/** Drops nodes from an order, so that any `count` of the rest keep the cluster, each tier and each group in the limit. */
+export function bearable(run: Run, order: readonly string[], losses: Losses): readonly string[] {
+  const { count, limit = minoritySize } = losses;
+  const lost = new Set(losses.lost);
+  const whole = run.cluster.nodes.map(({ name }) => name);
+  const parts = [...(run.tiers ?? []), ...knownGroups(run)].map(({ nodes }) => nodes);
+  const setsOf = (node: string) => [whole, ...parts.filter((nodes) => nodes.includes(node))];
+  const roomIn = (nodes: readonly string[]): number => limit(nodes.length) - nodes.filter((n) => lost.has(n)).length;
+  if (order.flatMap(setsOf).every((nodes) => roomIn(nodes) >= count)) return order;
+  for (const node of order) if (setsOf(node).every((nodes) => roomIn(nodes) > 0)) lost.add(node);
+  return order.filter((node) => lost.has(node));
+}
