@@ -1,9 +1,9 @@
+import { isAdminEvent } from '../../../../src/history/admin.js';
 import type { Op } from '../../../../src/history/op.js';
 import type { Random } from '../../../../src/random/random.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import type { RoundTimer } from './round-timer.js';
 
-const ADMIN = 'nemesis/admin';
 /** The longest wait for a call, and for a moment within it. */
 const PATIENCE_MS = 3000;
 const POLL_MS = 2;
@@ -20,8 +20,9 @@ export class AdminWatch {
     return this.#lengthsMs.length > 0 || this.#sinceNs !== undefined;
   }
 
-  observe({ process, f, type, time }: Op): void {
-    if (process !== ADMIN || f !== 'start') return;
+  observe(op: Op): void {
+    if (!isAdminEvent(op)) return;
+    const { type, time } = op;
     if (this.#sinceNs !== undefined && type !== 'invoke') this.#lengthsMs.push((time - this.#sinceNs) / NS_PER_MS);
     this.#sinceNs = type === 'invoke' ? time : undefined;
   }
