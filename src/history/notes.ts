@@ -51,6 +51,9 @@ export type GroupsNote = Readonly<Record<string, readonly string[]>>;
 /** Whether each group has received data, noted at the end of a run. Groups whose gauges do not tell are omitted. */
 export type GroupDataNote = Readonly<Record<string, boolean>>;
 
+/** The nodes that led at once when the run began. Noted only if there were several, and the system has no groups. */
+export type SeveralLeadersNote = readonly string[];
+
 /** The pairs of tiers between which traffic has passed so far. The runner notes them whenever there are more. */
 export type TalksNote = readonly (readonly [string, string])[];
 
@@ -159,6 +162,10 @@ export function groupsNote(op: Op): GroupsNote | undefined {
 export function groupDataNote(op: Op): GroupDataNote | undefined {
   if (!isMonitorNote(op, 'group-data') || !isRecord(op.value)) return undefined;
   return Object.values(op.value).every((has) => typeof has === 'boolean') ? (op.value as GroupDataNote) : undefined;
+}
+
+export function severalLeadersNote(op: Op): SeveralLeadersNote | undefined {
+  return isMonitorNote(op, 'several-leaders') && Array.isArray(op.value) ? op.value.map(String) : undefined;
 }
 
 export function talksNote(op: Op): TalksNote | undefined {

@@ -162,6 +162,7 @@ function startMonitor({ plan, run, parts, sinks, recorder }: Recording): Monitor
       note('groups')(members);
     },
     groupData: note('group-data'),
+    severalLeaders: note('several-leaders'),
     ...defined({ clocks, state: sinks.state }),
   });
   monitor.watchRestarts();

@@ -1,5 +1,5 @@
 import { FaultlineError } from '../../../../src/errors.js';
-import type { ClocksNote, GroupDataNote } from '../../../../src/history/notes.js';
+import type { ClocksNote, GroupDataNote, SeveralLeadersNote } from '../../../../src/history/notes.js';
 import { leaderLimitMs } from '../../../../src/plugin/limits.js';
 import type { Node } from '../../../../src/control/cluster.js';
 import type { NodeStatus, System, Run } from '../../../../src/plugin/system.js';
@@ -10,6 +10,7 @@ import { CounterTotals } from './counter-totals.js';
 import { fingerprintOf } from './fingerprint.js';
 import { GroupWatch, type GroupNotes } from './group-watch.js';
 import { Leadership } from './leadership.js';
+import { SeveralLeaders } from './several-leaders.js';
 
 /** The polling interval and the default status timeout, in milliseconds. */
 const INTERVAL_MS = 200;
@@ -26,6 +27,7 @@ interface Punctuality {
 /** Callbacks for the monitor's observations. */
 export interface MonitorNotes extends GroupNotes {
   groupData?(note: GroupDataNote): void;
+  severalLeaders?(note: SeveralLeadersNote): void;
   /** If omitted, clocks are not monitored. */
   clocks?(note: ClocksNote): void;
   /** An abstract state of the cluster, as a hash. */
@@ -41,6 +43,7 @@ export class Monitor implements AsyncDisposable {
   readonly #latest = new Map<string, NodeStatus>();
   readonly #whole: Leadership;
   readonly #groups: GroupWatch;
+  readonly #several = new SeveralLeaders((leaders) => this.#noteSeveralLeaders(leaders));
   readonly #totals = new CounterTotals();
   readonly #punctuality = new Map<string, Punctuality>();
   #loop: Promise<void> | undefined;
@@ -120,6 +123,7 @@ export class Monitor implements AsyncDisposable {
     this.#notes.state?.(fingerprintOf(cluster.nodes.map(({ name }) => answers.get(name))));
     this.#whole.observe(answers);
     this.#groups.observe(answers);
+    this.#several.observe([...answers.keys()].filter((node) => answers.get(node)?.leader === node));
     this.#noteClocks(offsets);
   }
 
@@ -198,6 +202,13 @@ export class Monitor implements AsyncDisposable {
     const leading = await heeding(inTime, system.primaries(this.#run, inTime)).catch(() => undefined);
     const node = leading?.find((name) => cluster.nodes.some((known) => known.name === name));
     this.#whole.observePrimaries(leading, node);
+    this.#several.observe([...new Set(leading)]);
+  }
+
+  #noteSeveralLeaders(leaders: SeveralLeadersNote): void {
+    // A simulation may start its faults at once.
+    const isSimulated = this.#run.cluster.exchange !== undefined;
+    if (!isSimulated && !this.#groups.hasSeenGroups) this.#notes.severalLeaders?.(leaders);
   }
 
   #noteClocks(inNodeOrder: readonly (number | undefined)[]): void {
