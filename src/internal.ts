@@ -1,7 +1,7 @@
 /** Tools that the built-in plug-ins share with the application. The package does not export them. */
 export * from './control/needs-client.js';
 export * from './control/separate-servers.js';
-export { isReplicated, shareOfEachTier, tierOf } from './control/tiers.js';
+export { isReplicated, shareOfEachTier, storingTiers, tierOf } from './control/tiers.js';
 export * from './control/wrong-guess.js';
 export { ADMIN, isAdminEvent, isAdminValue, type AdminValue } from './history/admin.js';
 export { holdsData, isJournal } from './history/data-files.js';

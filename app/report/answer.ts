@@ -62,6 +62,7 @@ function validExtent(results: StoredResults): readonly string[] {
   return [
     ...remarksOf(results),
     ...(failover === undefined ? [] : [failover]),
+    ...(results.reachEvidence ?? []),
     `${showCount(operations.reduce((sum, { ok }) => sum + ok, 0))} operations ok`,
     ...writesOf(results),
     ...(recoveryMs === null ? [] : [`recovered in ${showMs(recoveryMs)}`]),

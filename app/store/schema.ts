@@ -266,6 +266,8 @@ export const resultsSchema = z.object({
   failoverEvidence: z.string().exactOptional(),
   /** What each tier, each pair of tiers that talk, and each group got. Absent if the system has none. */
   reach: reachSchema.exactOptional(),
+  /** What the run did and did not reach, such as "filer got no pause". */
+  reachEvidence: z.array(z.string()).exactOptional(),
   rounds: playedRoundsSchema.exactOptional(),
   /** The services of a compose project that use the nodes, but were not started. */
   unstartedUsers: z.array(z.string()).readonly().exactOptional(),

@@ -156,13 +156,9 @@ describe("a plug-in's cut", () => {
 describe('a fault that could not have exposed a bug', () => {
   const kill = fault('kill', 'n1', 20, 21);
 
-  it('is a kill before the first write, or of a node without data', async () => {
-    const { valid, uncounted } = await judge(
-      [fault('kill', 'n1', 0.5, 1), fault('kill', 'n3', 5, 6), kill],
-      {},
-      { withoutData: ['n3'] },
-    );
-    expect([valid, uncounted]).toEqual([true, ['no write had been acknowledged yet', 'n3 holds no data']]);
+  it('is a kill before the first write', async () => {
+    const { valid, uncounted } = await judge([fault('kill', 'n1', 0.5, 1), kill]);
+    expect([valid, uncounted]).toEqual([true, ['no write had been acknowledged yet']]);
   });
 
   it('is a pause that is shorter than any timeout', async () => {
@@ -232,9 +228,9 @@ describe('the writes that the faults met', () => {
   });
 
   it('do not include those that only met a fault which does not count', async () => {
-    const events = [fault('kill', 'n1', 4.5, 5), fault('kill', 'n3', 29, 30), calls(2, write), calls(50, write, 10)];
-    expect(await gapIn(events)).toBeUndefined();
-    expect((await gapIn(events, { withoutData: ['n3'] }))?.kind).toBe('few-writes');
+    const events = [fault('kill', 'n1', 4.5, 5), calls(2, write), calls(50, write, 10)];
+    expect(await gapIn([...events, kill])).toBeUndefined();
+    expect((await gapIn([...events, fault('pause', 'n3', 29, 30)]))?.kind).toBe('few-writes');
   });
 
   it('are blamed on their error if most went unanswered', async () => {

@@ -1,11 +1,12 @@
 import type { Anomaly, CheckContext, History, RecordedFault } from '../../src/index.js';
 import { plural } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
+import type { Layout } from '../shared/layout.js';
 import { failoverEvidence } from './failover-evidence.js';
 import { failoversOf, reignsOf } from './failovers.js';
 import { events, name, tookEffect } from './fault-words.js';
 import { fewWrites } from './few-writes.js';
-import type { Layout } from './layout.js';
+import { oneShard, sparedData } from './spared-data.js';
 import { uncountedFaults } from './uncounted.js';
 
 /** The evidence that the faults put the system to the test. */
@@ -32,9 +33,14 @@ export function earned(
   const { timing, optionalNemeses = [] } = context;
   if (timing === undefined) return undefined;
   const faults = all.filter(tookEffect);
-  const course = { faults, reigns: reignsOf(history, all, layout), failovers: failoversOf(history, all, layout) };
+  const course = {
+    faults,
+    reigns: reignsOf(history, all, layout),
+    failovers: failoversOf(history, all, layout),
+    layout,
+  };
   const { words, gap } = failoverEvidence(course, timing, context);
-  const uncounted = uncountedFaults(history, course, timing, context);
+  const uncounted = uncountedFaults(history, course, timing);
   const notes = [...uncounted].map(([fault, why]): Anomaly => ({
     kind: 'uncounted',
     message: `${name(fault)} does not count: ${why}`,
@@ -52,8 +58,10 @@ export function earned(
   const nothingCounts = example !== undefined && uncounted.size === faults.length;
   if (nothingCounts) gaps.push(noFaultCounts(example));
   const counted = faults.filter((fault) => !uncounted.has(fault));
-  const shortage = context.hasFixedLoad === true ? undefined : fewWrites(history, counted);
-  if (shortage !== undefined) gaps.push(shortage);
+  if (context.hasFixedLoad !== true) {
+    const shortages = [fewWrites(history, counted), oneShard(history, layout), sparedData(counted, layout, context)];
+    gaps.push(...shortages.filter((shortage) => shortage !== undefined));
+  }
   const reasons = Object.fromEntries([...uncounted].map(([{ startIndex }, why]) => [startIndex, why]));
   return {
     gaps,
@@ -72,7 +80,7 @@ function noFaultCounts(example: Anomaly): Anomaly {
   return {
     ...example,
     kind: 'nothing-counts',
-    brief: 'The faults were too short or too early to expose a bug, or hit no data.',
+    brief: 'The faults were too short or too early to expose a bug.',
     message: `no fault counts. For example, ${example.message}`,
   };
 }

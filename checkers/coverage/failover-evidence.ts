@@ -8,15 +8,25 @@ import {
 } from '../../src/index.js';
 import { namesNodes, plural, STEERED } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
+import { emptyGroups, isDivided, type Layout } from '../shared/layout.js';
 import { listOf } from '../shared/words.js';
+import { electoratesOf, isolates, leaderCuts, replicasOf } from './cut-off.js';
+import { isAimed, maySplit } from './fault-aim.js';
 import { lengthMs, showSeconds } from './fault-words.js';
-import { isCut, type Failover, type Reign } from './failovers.js';
+import { isCut, successionsOf, type Failover, type Reign } from './failovers.js';
 
 /** What a run did, as far as it bears on failover. `faults` are those that took effect. */
 export interface Course {
   readonly faults: readonly RecordedFault[];
   readonly reigns: readonly Reign[];
   readonly failovers: readonly Failover[];
+  readonly layout: Layout;
+}
+
+/** The cuts that might have caused a failover, and the nodes that might have needed one. */
+interface Trial extends Pick<Course, 'reigns' | 'layout'> {
+  readonly cuts: readonly RecordedFault[];
+  readonly nodes: readonly string[];
 }
 
 /** The phrase that says how failover was tested, and a finding if it had to be tested and was not. */
@@ -34,21 +44,46 @@ export function lasted(fault: RecordedFault, ms: number): boolean {
 
 /** A system that was to be partitioned must have failed over during a cut, or have had the time to. */
 export function failoverEvidence(course: Course, timing: Timing, context: CheckContext): FailoverEvidence {
-  const { failovers } = course;
+  const { failovers, layout } = course;
   if (timing.isPrimaryFixed === true)
     return { words: 'failover was not tested, because the client has a fixed primary' };
-  if (!timing.failover && failovers.length === 0)
+  const canFailOver = timing.failover && replicasOf(layout).length > 0;
+  if (!canFailOver && failovers.length === 0)
     return { words: context.nodes.length === 1 ? 'a single node has no failover' : 'this system has no failover' };
   const seen = showFailovers(failovers);
-  const needsLongCuts = timing.failover && wasToBePartitioned(context) && !failovers.some(isForcedByCut);
-  if (!needsLongCuts) return { words: seen };
+  const withData = withoutEmptyGroups(course);
+  const needsLongCuts = canFailOver && cutters(context).length > 0 && !withData.failovers.some(isForcedByCut);
+  const trial = needsLongCuts ? trialOf(withData, context) : undefined;
+  if (trial === undefined) return { words: seen };
 
-  const cuts = course.faults.filter(isCut).map(firstStep);
-  const long = longCuts(cuts, course.reigns, timing, context.nodes);
-  if (long === undefined)
-    return { words: seen, gap: lacksGrudge(course, timing, context) ?? tooShort(cuts, course, timing, context) };
-  const caveat = sparesLeader(cuts, course.reigns, context.nodes) ? 'the leader was never fully cut off; ' : '';
-  return { words: `${long}; ${caveat}${seen}` };
+  const long = longCuts(trial, timing);
+  if (long !== undefined) {
+    const caveat = sparesLeader(trial) ? 'the leader was never fully cut off; ' : '';
+    return { words: `${long}; ${caveat}${seen}` };
+  }
+  const gap = onlyEmptyGroups(course) ?? lacksGrudge(course, timing, context) ?? tooShort(trial, withData, timing);
+  return { words: seen, gap };
+}
+
+/** A failover of a shard without data can lose nothing. */
+function withoutEmptyGroups(course: Course): Course {
+  const empty = new Set<string | undefined>(emptyGroups(course.layout).map(({ name }) => name));
+  const reigns = course.reigns.filter(({ group }) => !empty.has(group));
+  return { ...course, reigns, failovers: course.failovers.filter(({ group }) => !empty.has(group)) };
+}
+
+/** Undefined if the user aimed all cuts at links that no election needs. */
+function trialOf({ faults, reigns, layout }: Course, context: CheckContext): Trial | undefined {
+  const allCuts = faults.filter(isCut).map(firstStep);
+  if (!isDivided(layout)) return { cuts: allCuts, reigns, layout, nodes: layout.nodes };
+  const areAllAimed = cutters(context).every((nemesis) => isAimed(nemesis, context));
+  const isDue = (electorate: readonly string[]): boolean =>
+    !areAllAimed || allCuts.some((cut) => maySplit(cut, electorate));
+  const electorates = electoratesOf(layout, reigns).filter(isDue);
+  if (electorates.length === 0) return undefined;
+  const cuts = allCuts.filter((cut) => electorates.some((electorate) => maySplit(cut, electorate)));
+  const nodes = layout.nodes.filter((node) => electorates.some((electorate) => electorate.includes(node)));
+  return { cuts, reigns, layout, nodes };
 }
 
 function showFailovers(failovers: readonly Failover[]): string {
@@ -57,8 +92,9 @@ function showFailovers(failovers: readonly Failover[]): string {
   return plural(failovers.length, first.isInferred ? 'apparent failover' : 'failover');
 }
 
-function wasToBePartitioned(context: CheckContext): boolean {
-  return context.nemeses.some((nemesis) => cutsLinks(nemesis, context));
+/** The requested nemeses that cut links. */
+function cutters(context: CheckContext): readonly string[] {
+  return context.nemeses.filter((nemesis) => cutsLinks(nemesis, context));
 }
 
 function cutsLinks(nemesis: string, { nemesisTraits }: CheckContext): boolean {
@@ -75,9 +111,9 @@ function isForcedByCut({ isInferred, forcedBy }: Failover): boolean {
 }
 
 /** Named nodes may never lead, and a reader must not take such a run for a test of the leader's loss. */
-function sparesLeader(cuts: readonly RecordedFault[], reigns: readonly Reign[], nodes: readonly string[]): boolean {
+function sparesLeader({ cuts, reigns, layout }: Trial): boolean {
   const areAllNamed = cuts.every(({ kind }) => namesNodes(kind));
-  return reigns.length > 0 && areAllNamed && leaderCuts(cuts, reigns, nodes).length === 0;
+  return reigns.length > 0 && areAllNamed && leaderCuts(cuts, reigns, layout).length === 0;
 }
 
 /** A partition that flaps or moves holds each cut for only one step, however long it goes on. */
@@ -87,51 +123,62 @@ function firstStep(cut: RecordedFault): RecordedFault {
 }
 
 /** Describes the cuts that were long enough for a failover, if there were enough of them. */
-function longCuts(cuts: readonly RecordedFault[], reigns: readonly Reign[], timing: Timing, nodes: readonly string[]) {
+function longCuts(trial: Trial, timing: Timing): string | undefined {
+  const { cuts, reigns, layout } = trial;
   const { declared, quietMs } = timing;
+  const allCutOff = `${everyNode(trial)} was cut off for`;
   if (declared !== undefined && !mustHitLeader(timing, reigns)) {
     const long = cuts.filter((cut) => lasted(cut, declared.ms));
     if (long.length === 0) return undefined;
-    const subject =
-      uncut(cuts, declared.ms, nodes).length === 0
-        ? 'every node was cut off for'
-        : `${plural(long.length, 'cut')} lasted`;
+    const subject = uncut(trial, declared.ms).length === 0 ? allCutOff : `${plural(long.length, 'cut')} lasted`;
     return `${subject} at least ${showSeconds(declared.ms)} (${declared.by})`;
   }
   const leaderMs = declared?.ms ?? 2 * quietMs;
-  if (leaderCuts(cuts, reigns, nodes).some((cut) => lasted(cut, leaderMs)))
-    return `the leader was cut off for ${showSeconds(leaderMs)}`;
-  return uncut(cuts, quietMs, nodes).length === 0 ? `every node was cut off for ${showSeconds(quietMs)}` : undefined;
+  if (leaderCuts(cuts, reigns, layout).some((cut) => lasted(cut, leaderMs)))
+    return `${theLeader(layout)} was cut off for ${showSeconds(leaderMs)}`;
+  return uncut(trial, quietMs).length === 0 ? `${allCutOff} ${showSeconds(quietMs)}` : undefined;
+}
+
+/** "every node", or "every node of master and volume" if the others need no cut. */
+function everyNode({ nodes, layout }: Trial): string {
+  if (nodes.length === layout.nodes.length) return 'every node';
+  const isCovered = (part: { readonly nodes: readonly string[] }): boolean =>
+    part.nodes.every((node) => nodes.includes(node));
+  const parts = layout.groups.length > 0 ? layout.groups : layout.tiers;
+  return `every node of ${listOf(parts.filter(isCovered).map(({ name }) => name))}`;
+}
+
+function theLeader({ groups }: Layout): string {
+  return groups.length > 1 ? "a shard's leader" : 'the leader';
 }
 
 const mustHitLeader = ({ needsLeaderCut }: Timing, reigns: readonly Reign[]): boolean =>
   needsLeaderCut === true && reigns.length > 0;
 
-/** Whether a cut leaves a node with at most half of all nodes. A plug-in's fault may name only its targets. */
-function isolates({ targets, grudge }: RecordedFault, node: string, nodes: readonly string[]): boolean {
-  const isCutFrom = (other: string): boolean =>
-    grudge === undefined
-      ? targets.includes(node) && !targets.includes(other)
-      : grudge[node]?.includes(other) === true && grudge[other]?.includes(node) === true;
-  return 2 * nodes.filter(isCutFrom).length >= nodes.length;
-}
-
 /** The nodes that were never cut off for this long. */
-function uncut(cuts: readonly RecordedFault[], ms: number, nodes: readonly string[]): readonly string[] {
-  return nodes.filter((node) => !cuts.some((cut) => lasted(cut, ms) && isolates(cut, node, nodes)));
+function uncut({ cuts, nodes, layout }: Trial, ms: number): readonly string[] {
+  return nodes.filter((node) => !cuts.some((cut) => lasted(cut, ms) && isolates(cut, { node }, layout)));
 }
 
-function leaderCuts(cuts: readonly RecordedFault[], reigns: readonly Reign[], nodes: readonly string[]) {
-  // The monitor may note the first leader only after the first fault has begun.
-  const leaderAt = (ns: number): string => (reigns.findLast(({ time }) => time <= ns) ?? reigns[0])?.node ?? '';
-  return cuts.filter((cut) => reigns.length > 0 && isolates(cut, leaderAt(cut.from), nodes));
+/** Reports the failovers that would have been the missing evidence, had their shards received any data. */
+function onlyEmptyGroups({ failovers }: Course): Anomaly | undefined {
+  const groups = new Set(failovers.filter(isForcedByCut).flatMap(({ group }) => group ?? []));
+  if (groups.size === 0) return undefined;
+  return {
+    kind: 'empty-shards',
+    brief: 'Only shards without data failed over during a cut, so the run tested too little.',
+    message: `no data reached ${listOf([...groups])}, and no other shard failed over during a cut`,
+    ops: [],
+  };
 }
 
 /** Reports a plug-in's fault that might have been the missing evidence, had it said which links it cut. */
 function lacksGrudge({ faults, reigns }: Course, timing: Timing, context: CheckContext): Anomaly | undefined {
   const isUndescribed = ({ nemesis, grudge, details }: RecordedFault): boolean =>
     cutsLinks(nemesis, context) && grudge === undefined && !('stepMs' in details || 'downMs' in details);
-  const changes = reigns.filter(({ node }, i) => i > 0 && node !== reigns[i - 1]?.node);
+  const changes = successionsOf(reigns).flatMap((succession) =>
+    succession.filter(({ node }, i) => i > 0 && node !== succession[i - 1]?.node),
+  );
   const neededMs = timing.declared?.ms ?? (reigns.length === 0 ? 1 : 2) * timing.quietMs;
   const mayBeEvidence = (fault: RecordedFault): boolean =>
     !isCut(fault) || lasted(fault, neededMs) || changes.some(({ time }) => anyInForce([fault], time));
@@ -146,38 +193,34 @@ function lacksGrudge({ faults, reigns }: Course, timing: Timing, context: CheckC
   };
 }
 
-function tooShort(cuts: readonly RecordedFault[], course: Course, timing: Timing, { nodes }: CheckContext): Anomaly {
+function tooShort(trial: Trial, course: Course, timing: Timing): Anomaly {
   const wasReplaced = course.failovers.some(({ isInferred }) => !isInferred);
   return {
     kind: 'failover-untested',
     brief: wasReplaced
       ? 'The leader was replaced only after a cut had healed, or by other faults. The cuts may have been too short.'
       : 'No failover was seen during a cut, and the cuts may have been too short to cause one.',
-    message: whyTooShort(cuts, course.reigns, timing, nodes),
-    ops: cuts.map(({ startIndex }) => startIndex),
+    message: whyTooShort(trial, timing),
+    ops: trial.cuts.map(({ startIndex }) => startIndex),
   };
 }
 
-function whyTooShort(
-  cuts: readonly RecordedFault[],
-  reigns: readonly Reign[],
-  timing: Timing,
-  nodes: readonly string[],
-): string {
-  if (cuts.length === 0) return 'no cut took effect';
+function whyTooShort(trial: Trial, timing: Timing): string {
+  const { cuts, reigns, nodes, layout } = trial;
+  if (cuts.length === 0) return isDivided(layout) ? 'no cut separated replicas from each other' : 'no cut took effect';
   const { declared, quietMs } = timing;
   const longest = `the longest cut lasted ${showLongest(cuts)}`;
   if (declared !== undefined && !mustHitLeader(timing, reigns))
     return `${longest}, but ${declared.by} asks for ${showSeconds(declared.ms)}`;
   if (reigns.length === 0) {
-    const spared = uncut(cuts, quietMs, nodes);
+    const spared = uncut(trial, quietMs);
     const lack = spared.length === nodes.length ? longest : `${listOf(spared)} had no long cut`;
-    return `${lack}, and with no leader known, every node must be cut off for ${showSeconds(quietMs)}`;
+    return `${lack}, and with no leader known, ${everyNode(trial)} must be cut off for ${showSeconds(quietMs)}`;
   }
-  const hits = leaderCuts(cuts, reigns, nodes);
+  const hits = leaderCuts(cuts, reigns, layout);
   if (hits.length === 0) return 'the leader was never cut off from the majority';
   const allowed = showSeconds(declared?.ms ?? 2 * quietMs);
-  return `the leader was cut off for at most ${showLongest(hits)}, and a failover gets ${allowed}`;
+  return `${theLeader(layout)} was cut off for at most ${showLongest(hits)}, and a failover gets ${allowed}`;
 }
 
 function showLongest(cuts: readonly RecordedFault[]): string {

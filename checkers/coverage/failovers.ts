@@ -1,7 +1,7 @@
 import { NS_PER_MS, type History, type RecordedFault } from '../../src/index.js';
 import { groupBy, isRace, leaderNote, roundEndNote, roundStartNote, scopeIn } from '../../src/internal.js';
 import { tookEffect } from './fault-words.js';
-import { peersOf, type Layout } from './layout.js';
+import { peersOf, type Layout } from '../shared/layout.js';
 
 /** How long after a fault the monitor may note the leader that was elected during it. */
 const NOTED_NS = 500 * NS_PER_MS;
@@ -43,7 +43,7 @@ export function reignsOf(history: History, faults: readonly RecordedFault[], lay
   });
   // If the system has groups, a round that plays in none of them may have found the leader of any.
   const ofRounds = reignsInRounds(history, faults).filter(
-    ({ group }) => group !== undefined || layout.groups.size === 0,
+    ({ group }) => group !== undefined || layout.groups.length === 0,
   );
   return [...monitored, ...ofRounds].sort((a, b) => a.time - b.time);
 }

@@ -11,11 +11,12 @@ import {
 } from '../../src/index.js';
 import { groupBy, isRace, isRunnerNote, leaderNote, plural, type Reach } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
+import { layoutOf, type Layout } from '../shared/layout.js';
 import { listOf } from '../shared/words.js';
 import { earned, type Earned } from './earned.js';
 import { events, name, tookEffect } from './fault-words.js';
 import { neverAcknowledged } from './few-writes.js';
-import { layoutOf } from './layout.js';
+import { reachPhrases, shardsNotToldApart } from './reach-words.js';
 import { reachOf } from './reach.js';
 import { noFailover, reviewRounds, type RoundsReview } from './rounds.js';
 import { idle, servedAmid, unserved } from './service.js';
@@ -55,6 +56,7 @@ export const coverage: Checker = {
     'unless it was requested by name. A partitioned system must have failed over during a cut, or have been cut for',
     'long enough. A fault that could not have exposed a bug does not count, and at least one must count.',
     'Before the last one ends, 20 writes must be acknowledged, or one for each second if it ends sooner.',
+    'With tiers or shards, the faults must reach the data unless they were aimed, and several shards must get data.',
   ].join(' '),
   judges: 'coverage',
   check: async (history, context) => check(history, context),
@@ -64,6 +66,7 @@ export const coverage: Checker = {
 interface Review {
   readonly history: History;
   readonly context: CheckContext;
+  readonly layout: Layout;
   readonly faults: readonly RecordedFault[];
   /** Undefined if the faults were independent. */
   readonly rounds: RoundsReview | undefined;
@@ -71,6 +74,7 @@ interface Review {
   readonly evidence: Earned | undefined;
   /** Undefined if the system has neither tiers nor groups. */
   readonly reach: Reach | undefined;
+  readonly unknownShards: readonly Anomaly[];
   readonly untested: UntestedNemeses;
   readonly bypasses: readonly Anomaly[];
   /** The optional nemeses that this run did not test. */
@@ -82,7 +86,11 @@ function check(history: History, context: CheckContext): CheckResult {
   const review = reviewOf(history, faults, context);
   const gaps = gapsOf(review);
   const warnings = warningsOf(review);
-  const { evidence, rounds, reach, bypasses, unreached } = review;
+  const { evidence, rounds, reach, bypasses, unreached, unknownShards } = review;
+  const reachEvidence = [
+    ...(reach ? reachPhrases(reach, context) : []),
+    ...unknownShards.map(({ message }) => message),
+  ];
   return {
     valid: gaps.length > 0 ? 'unknown' : true,
     summary: gaps.length > 0 ? gaps.map(({ message }) => message).join('; ') : validSummary(review, warnings),
@@ -104,6 +112,7 @@ function check(history: History, context: CheckContext): CheckResult {
       ...(rounds !== undefined && { failovers: rounds.withFailover ?? null, unreached }),
       ...evidence?.details,
       ...(reach !== undefined && { reach }),
+      ...(reachEvidence.length > 0 && { reachEvidence }),
       failed,
     },
   };
@@ -116,10 +125,12 @@ function reviewOf(history: History, faults: readonly RecordedFault[], context: C
   return {
     history,
     context,
+    layout,
     faults,
     rounds: reviewRounds(history, faults, layout),
     evidence,
     reach: reachOf(history, faults, layout),
+    unknownShards: shardsNotToldApart(history, faults, layout),
     untested,
     bypasses: pastLinks(history),
     unreached: [...untested.excused, ...(evidence?.unreached ?? [])],
@@ -127,7 +138,8 @@ function reviewOf(history: History, faults: readonly RecordedFault[], context: C
 }
 
 /** The findings that make the verdict unknown. */
-function gapsOf({ history, context, faults, rounds, evidence, untested, bypasses }: Review): readonly Anomaly[] {
+function gapsOf(review: Review): readonly Anomaly[] {
+  const { history, context, layout, faults, rounds, evidence, untested, bypasses } = review;
   const evidenceGaps = evidence?.gaps ?? [];
   // Cuts that were too short say more than the nemeses that had no turn because of them.
   const shortCuts = evidenceGaps.filter(({ kind, ops }) => kind === 'failover-untested' && ops.length > 0);
@@ -137,7 +149,7 @@ function gapsOf({ history, context, faults, rounds, evidence, untested, bypasses
     ...bypasses.slice(0, 1),
     ...shortCuts,
     ...nemesisGaps,
-    ...(servedBetweenRounds ? [] : idle(faults, history, context)),
+    ...(servedBetweenRounds ? [] : idle(faults, history, layout)),
     ...unplayed(faults, context),
     ...unserved(history, context),
     ...neverAcknowledged(history),
@@ -148,7 +160,8 @@ function gapsOf({ history, context, faults, rounds, evidence, untested, bypasses
 
 /** The findings that leave the verdict valid, but belong in its summary. */
 function warningsOf(review: Review): readonly Anomaly[] {
-  return [...review.untested.warnings, ...(review.evidence?.warnings ?? []), ...leaderWarnings(review)];
+  const { untested, evidence, unknownShards } = review;
+  return [...untested.warnings, ...(evidence?.warnings ?? []), ...leaderWarnings(review), ...unknownShards];
 }
 
 function leaderWarnings({

@@ -1,39 +1,26 @@
 import type { History, RecordedFault, Tier } from '../../src/index.js';
 import { groupBy, talksNote, type FaultCounts, type PairReach, type Reach } from '../../src/internal.js';
+import { isDivided, type Layout } from '../shared/layout.js';
 import { failoversOf, isCut } from './failovers.js';
+import { hits } from './fault-aim.js';
 import { tookEffect } from './fault-words.js';
-import type { Layout } from './layout.js';
-
-/** The partitions that cut only the links between named nodes. Neither side is more of a target than the other. */
-const BETWEEN_NAMED = /^(between|from-to):/;
 
 /** Derives what each tier, each pair of tiers that talk, and each group got. Undefined if the system has none. */
 export function reachOf(history: History, all: readonly RecordedFault[], layout: Layout): Reach | undefined {
   const { tiers, groups } = layout;
-  if (tiers.length === 0 && groups.size === 0) return undefined;
+  if (!isDivided(layout)) return undefined;
   const faults = all.filter(tookEffect);
   const faultsAt = (nodes: readonly string[]): FaultCounts => countsOf(faults.filter((fault) => hits(fault, nodes)));
   const failovers = groupBy(failoversOf(history, all, layout), ({ group }) => group);
   return {
     tiers: tiers.map(({ name, nodes }) => ({ name, faults: faultsAt(nodes) })),
     pairs: talkingPairs(history, tiers).map(([a, b]) => pairReach(a, b, faults)),
-    groups: [...groups].map(([name, nodes]) => ({
-      name,
-      nodes,
-      faults: faultsAt(nodes),
-      failovers: failovers.get(name)?.length ?? 0,
+    groups: groups.map((group) => ({
+      ...group,
+      faults: faultsAt(group.nodes),
+      failovers: failovers.get(group.name)?.length ?? 0,
     })),
   };
-}
-
-/** Whether a fault was aimed at one of these nodes. */
-export function hits(fault: RecordedFault, nodes: readonly string[]): boolean {
-  return struckBy(fault).some((node) => nodes.includes(node));
-}
-
-function struckBy({ kind, targets, down, grudge }: RecordedFault): readonly string[] {
-  if (grudge === undefined || !BETWEEN_NAMED.test(kind)) return down ?? targets;
-  return Object.entries(grudge).flatMap(([node, unheard]) => (unheard.length === 0 ? [] : [node, ...unheard]));
 }
 
 function countsOf(faults: readonly RecordedFault[]): FaultCounts {

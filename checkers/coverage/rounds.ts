@@ -1,7 +1,7 @@
 import type { Anomaly, History, RecordedFault } from '../../src/index.js';
 import { isRunnerNote, roundEndNote } from '../../src/internal.js';
 import { failoversOf, reignsOf } from './failovers.js';
-import type { Layout } from './layout.js';
+import type { Layout } from '../shared/layout.js';
 
 /** What the rounds of a run did to its leader. */
 export interface RoundsReview {

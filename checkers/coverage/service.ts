@@ -7,9 +7,12 @@ import {
   type CheckContext,
   type History,
   type RecordedFault,
+  type Tier,
 } from '../../src/index.js';
 import { phaseStart, plural } from '../../src/internal.js';
+import { isDivided, type Layout } from '../shared/layout.js';
 import { listOf } from '../shared/words.js';
+import { isBetweenNamed } from './fault-aim.js';
 import { name, tookEffect } from './fault-words.js';
 
 /** How long a service may take to recover from a fault, in nanoseconds. Shorter faults only test what follows them. */
@@ -21,11 +24,9 @@ const UNSERVED = 'No operation succeeded under the faults, so the run tested too
  * Reports a run in which nothing succeeded during any long fault that spared a majority. Such a run never tested the
  * service under faults.
  */
-export function idle(faults: readonly RecordedFault[], history: History, { nodes }: CheckContext): readonly Anomaly[] {
+export function idle(faults: readonly RecordedFault[], history: History, layout: Layout): readonly Anomaly[] {
   const isLong = ({ from, to }: RecordedFault): boolean => to - from >= RECOVERY_NS;
-  const sparesMajority = ({ targets }: RecordedFault): boolean =>
-    targets.length > 0 && targets.length * 2 < nodes.length;
-  const bearable = faults.filter((fault) => tookEffect(fault) && isLong(fault) && sparesMajority(fault));
+  const bearable = faults.filter((fault) => tookEffect(fault) && isLong(fault) && sparesMajority(fault, layout));
   const during = (time: number): boolean => anyInForce(bearable, time);
   const tried = history.clientOperations().filter(({ invoke }) => during(invoke.time));
   const wasServed = tried.some((call) => isAnswered(call) && during(call.completion?.time ?? Infinity));
@@ -34,6 +35,21 @@ export function idle(faults: readonly RecordedFault[], history: History, { nodes
     `none of ${plural(tried.length, 'operation')} succeeded during the faults that spared a majority ` +
     `and lasted at least a second (${listOf([...new Set(bearable.map(name))], 3)})`;
   return [{ kind: 'idle-under-faults', message, brief: UNSERVED, ops: bearable.map(({ startIndex }) => startIndex) }];
+}
+
+/** Whether a fault leaves a majority of each group and each tier with data, and one node of each other tier. */
+function sparesMajority(fault: RecordedFault, layout: Layout): boolean {
+  const { targets } = fault;
+  if (targets.length === 0) return false;
+  const lostOf = (nodes: readonly string[]): number => nodes.filter((node) => targets.includes(node)).length;
+  const keepsMajority = ({ nodes }: Pick<Layout, 'nodes'>): boolean => 2 * lostOf(nodes) < nodes.length;
+  if (!isDivided(layout)) return keepsMajority(layout);
+  // Its targets are only the smaller side, and the system may need every link between the two.
+  if (isBetweenNamed(fault)) return false;
+  const { tiers, groups } = layout;
+  const isServing = (tier: Tier): boolean =>
+    tier.keepsData ? keepsMajority(tier) : lostOf(tier.nodes) < tier.nodes.length;
+  return groups.every(keepsMajority) && tiers.every(isServing);
 }
 
 /** Many rounds stop the service on purpose. What they test is the answers between the first fault and the last. */

@@ -2,14 +2,15 @@ import {
   changesData,
   isAnswered,
   NS_PER_MS,
-  type CheckContext,
   type History,
   type Operation,
   type RecordedFault,
   type Timing,
 } from '../../src/index.js';
-import { listOf } from '../shared/words.js';
+import { isDivided } from '../shared/layout.js';
+import { electoratesOf, replicasOf } from './cut-off.js';
 import { lasted, type Course } from './failover-evidence.js';
+import { mayHit, maySplit } from './fault-aim.js';
 import { lengthMs, showSeconds } from './fault-words.js';
 import { isCut, isPause, type Failover } from './failovers.js';
 
@@ -23,22 +24,26 @@ interface Timeouts {
 }
 
 /** Returns the faults that took effect but could not have exposed a bug in this system, each with the reason. */
-export function uncountedFaults(
-  history: History,
-  course: Course,
-  timing: Timing,
-  { withoutData = [] }: CheckContext,
-): ReadonlyMap<RecordedFault, string> {
+export function uncountedFaults(history: History, course: Course, timing: Timing): ReadonlyMap<RecordedFault, string> {
   const calls = history.clientOperations();
   const firstWrite = calls.find(({ invoke, completion }) => changesData(invoke) && completion?.type === 'ok');
   const firstWriteNs = firstWrite?.completion?.time ?? Infinity;
   const timeouts = timeoutsOf(calls, course, timing);
+  const replicas = replicasOf(course.layout);
+  const electorates = electoratesOf(course.layout, course.reigns);
+  const whyUncounted = (fault: RecordedFault): string | undefined => {
+    if (fault.harm.state === 'killed')
+      return firstWriteNs > fault.from ? 'no write had been acknowledged yet' : undefined;
+    if (!isDivided(course.layout)) return whyTooShort(fault, timeouts, calls, timing);
+    // No timeout has to expire before the loss of a stateless or single node matters.
+    if (!mayHit(fault, replicas)) return undefined;
+    const mayCauseElection = electorates.some((electorate) => maySplit(fault, electorate));
+    const wasNoticed = !mayCauseElection && heldUpClient(fault, calls);
+    return wasNoticed ? undefined : whyTooShort(fault, timeouts, calls, timing);
+  };
   const reasons = new Map<RecordedFault, string>();
   for (const fault of course.faults) {
-    const reason =
-      fault.harm.state === 'killed'
-        ? whyNothingToLose(fault, firstWriteNs, withoutData)
-        : whyTooShort(fault, timeouts, calls, timing);
+    const reason = whyUncounted(fault);
     if (reason !== undefined) reasons.set(fault, reason);
   }
   return reasons;
@@ -61,19 +66,6 @@ function timeoutsOf(calls: readonly Operation[], { faults, failovers }: Course, 
 
 function errorCodeOf({ completion }: Operation): string | undefined {
   return completion?.error?.code;
-}
-
-/** A kill tests something only if the nodes had data. */
-function whyNothingToLose(
-  kill: RecordedFault,
-  firstWriteNs: number,
-  withoutData: readonly string[],
-): string | undefined {
-  if (firstWriteNs > kill.from) return 'no write had been acknowledged yet';
-  const stopped = kill.down ?? kill.targets;
-  const hitNoData = stopped.length > 0 && stopped.every((node) => withoutData.includes(node));
-  if (hitNoData) return `${listOf(stopped)} ${stopped.length === 1 ? 'holds' : 'hold'} no data`;
-  return undefined;
 }
 
 /** A pause, or a cut in a system with failover, tests something only if it lasts long enough to be noticed. */

@@ -51,3 +51,13 @@ export function shareOfEachTier(
     .flatMap(({ nodes }) => order.filter((node) => nodes.includes(node)).slice(0, count(nodes.length)));
   return order.filter((node, i) => i === 0 || shares.includes(node));
 }
+
+/**
+ * The tiers that keep the clients' data. If clients connect to a tier with data, the others are taken for its helpers,
+ * as sentinels are. Otherwise any tier with data may keep it.
+ */
+export function storingTiers(tiers: readonly Tier[]): readonly Tier[] {
+  const keepingData = tiers.filter(({ keepsData }) => keepsData);
+  const served = keepingData.filter(({ hasClients }) => hasClients);
+  return served.length > 0 ? served : keepingData;
+}

@@ -161,7 +161,7 @@ export interface CheckContext {
   readonly timing?: Timing | undefined;
   /** Whether a script dictates the operations, as in a shrunk run, which is meant to have few. */
   readonly hasFixedLoad?: boolean;
-  /** The nodes that hold none of the clients' data, such as sentinels. */
+  /** The nodes without clients, at which nothing can be read. Some may store data all the same: see `tiers`. */
   readonly withoutData?: readonly string[];
   /** The kinds of fault that each nemesis was restricted to, if any. */
   readonly kinds?: Readonly<Record<string, readonly string[]>>;

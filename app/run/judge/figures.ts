@@ -24,6 +24,7 @@ const covered = z.object({
   unreached: z.array(z.string()).catch([]),
   failoverEvidence: z.string().optional().catch(undefined),
   reach: reachSchema.optional().catch(undefined),
+  reachEvidence: z.array(z.string()).optional().catch(undefined),
   uncounted: z.record(z.string(), z.string()).catch({}),
 });
 export type Coverage = z.infer<typeof covered>;

@@ -145,6 +145,7 @@ function resultsOf(
   const shortenedToMs = shortenedLoadMs(ops);
   const isShortInVain = shortenedToMs !== undefined && judgement.valid !== false;
   const coverage = coverageOf(judgement);
+  const { failoverEvidence, reach, reachEvidence } = coverage;
   const { figures, rounds } =
     until(deadline, () => ({
       figures: figuresOf(history, judgement),
@@ -163,7 +164,7 @@ function resultsOf(
     events: ops.length,
     faults: [...faultsIn(history, coverage)],
     leaderChanges: coverage.leaderChanges,
-    ...defined({ failoverEvidence: coverage.failoverEvidence, reach: coverage.reach }),
+    ...defined({ failoverEvidence, reach, reachEvidence }),
     nodes: facts.nodes.map((node, i) => ({ ...node, ...defined({ label: plan.deployed?.instances[i]?.label }) })),
     ...defined({ exercised: facts.exercised, rounds, unstartedUsers: plan.deployed?.unstartedUsers }),
     troubles: [...facts.troubles, ...checkWarnings(judgement, ops, endedEarly, isShortInVain)],

@@ -9,7 +9,7 @@ import { pluginFlags } from '../../shared/plugin-files.js';
 import { resultAnswer } from '../../shared/result-answer.js';
 import { andList, capitalized, formatDuration, shellWord } from '../../shared/text.js';
 import { faultNames } from '../../store/fault-names.js';
-import type { StoredChecker, StoredPlan } from '../../store/schema.js';
+import type { StoredAnomaly, StoredChecker, StoredPlan } from '../../store/schema.js';
 import { ADMIN_UNTESTED } from './admin-calls.js';
 import type { Evidence, Headline } from './evidence.js';
 import { crashCause } from './stuck-cause.js';
@@ -26,6 +26,10 @@ const CHECK_THE_WRITES = 'If writes also fail with --nemesis none, fix their err
 
 const CHECK_THE_REFUSALS =
   'Find out why the system refuses them, and let the client return false only if a write was refused.';
+
+const SPREAD_THE_KEYS =
+  'Let the client spread its keys over the shards, or raise --time if the run used only a few. ' +
+  'If a group is not meant to get data, let status return no gauges for it.';
 
 const RETURN_A_GRUDGE =
   'Return grudge beside stop: for each node, the nodes that it cannot hear, as in { n1: ["n2"], n2: ["n1"] }.';
@@ -56,7 +60,7 @@ function untestedHeadline(checker: StoredChecker, plan: StoredPlan, results: Evi
   const { headline, cause, advice } = headlineOfChecker(checker, gap?.brief);
   const crash = crashCause(results.nodes);
   if (crash !== undefined) return { headline, cause: `${cause ?? ''} ${crash.cause}`.trim(), advice: crash.advice };
-  return { headline, ...defined({ cause }), advice: advice ?? remedyFor(gap?.kind, plan, results.faults.length) };
+  return { headline, ...defined({ cause }), advice: advice ?? remedyFor(gap, plan, results.faults.length) };
 }
 
 function undecidedHeadline(checker: StoredChecker): Headline {
@@ -77,7 +81,9 @@ function asSentence(text: string): string {
 }
 
 /** How to close a gap in what a run tested. That depends on the plan, which checkers do not know. */
-function remedyFor(gap: string | undefined, plan: StoredPlan, faultCount: number): string {
+function remedyFor(finding: StoredAnomaly | undefined, plan: StoredPlan, faultCount: number): string {
+  const gap = finding?.kind;
+  if (gap === 'one-shard') return SPREAD_THE_KEYS;
   if (gap === ADMIN_UNTESTED) return 'Fix the call if it failed, or give it more time with --time.';
   if (gap === 'writes-refused') return CHECK_THE_REFUSALS;
   const isWithoutFaults = faultCount === 0 && plan.nemeses.length === 0;
@@ -89,6 +95,8 @@ function remedyFor(gap: string | undefined, plan: StoredPlan, faultCount: number
     return 'If the rounds were cut short, raise --time. Otherwise check the role and term that status returns.';
   if (gap === 'never-ended') return 'Find out from runner.log why the fault could not be healed, and repeat the run.';
   if (gap === 'no-grudge') return RETURN_A_GRUDGE;
+  if (gap === 'data-spared') return `Run longer: repeat it with ${longerTime(plan)}. ${finding?.advice ?? ''}`;
+  if (gap === 'empty-shards') return `Run longer, so that more shards get their turn: ${longerTime(plan)}.`;
   if (gap === 'few-writes') return remedyForFewWrites(plan);
   if (gap === 'writes-failed') return `${runLonger(plan)} ${CHECK_THE_WRITES}`;
   if (gap === 'failover-untested' || gap === 'nothing-counts') return remedyForShortFaults(gap, plan);

@@ -1,0 +1,104 @@
+/** Says in a few phrases which tiers and shards a run did not reach, or that it reached them all. */
+import type { Anomaly, CheckContext, History, RecordedFault } from '../../src/index.js';
+import {
+  groupBy,
+  orList,
+  severalLeadersNote,
+  type GroupReach,
+  type Reach,
+  type TierReach,
+} from '../../src/internal.js';
+import type { Layout } from '../shared/layout.js';
+import { listOf } from '../shared/words.js';
+
+const MAX_NAMES = 4;
+
+/** The nemeses that every tier should get if the run has them. The report shows where the others struck. */
+const FOR_EVERY_TIER = ['kill', 'pause', 'partition'];
+const FOR_TIERS_WITH_DATA = [...FOR_EVERY_TIER, 'power'];
+
+export function reachPhrases(reach: Reach, context: CheckContext): readonly string[] {
+  return [...tierPhrases(reach, context), ...shardPhrases(reach.groups, context)];
+}
+
+function tierPhrases({ tiers, pairs }: Reach, context: CheckContext): readonly string[] {
+  const injected = new Set(tiers.flatMap(({ faults }) => Object.keys(faults)));
+  if (injected.size === 0) return [];
+  const phrases: string[] = [];
+  for (const [lack, lacking] of groupBy(tiers, (tier) => lackOf(tier, injected, context)))
+    if (lack !== undefined) phrases.push(`${namesOf(lacking)} got no ${lack}`);
+
+  const wereCutsMade = injected.has('partition');
+  const uncut = pairs.filter(({ cuts }) => wereCutsMade && cuts === 0).map((pair) => pair.tiers.join('–'));
+  if (uncut.length > 0) phrases.push(`links never cut: ${listOf(uncut, MAX_NAMES)}`);
+  if (phrases.length > 0) return phrases;
+  const andLinks = wereCutsMade && pairs.length > 0 ? ' and their links' : '';
+  return [`${allOf(tiers.length, 'tiers')}${andLinks} got faults`];
+}
+
+/** "faults", or the kinds that a tier lacks: "kill or pause". Undefined if it lacks none. */
+function lackOf(
+  { name, faults }: TierReach,
+  injected: ReadonlySet<string>,
+  { tiers }: CheckContext,
+): string | undefined {
+  if (Object.keys(faults).length === 0) return 'faults';
+  const keepsData = tiers?.find((tier) => tier.name === name)?.keepsData === true;
+  const due = keepsData ? FOR_TIERS_WITH_DATA : FOR_EVERY_TIER;
+  const lacking = due.filter((nemesis) => injected.has(nemesis) && faults[nemesis] === undefined);
+  const nouns = lacking.map((nemesis) => (nemesis === 'power' ? 'power failure' : nemesis));
+  return lacking.length === 0 ? undefined : orList(nouns);
+}
+
+function shardPhrases(groups: readonly GroupReach[], { nemeses, timing }: CheckContext): readonly string[] {
+  if (groups.length < 2) return [];
+  const expectsFailovers = nemeses.length > 0 && timing?.failover !== false;
+  const empty = groups.filter(({ hasData }) => hasData === false);
+  const replicated = groups.filter(({ nodes }) => expectsFailovers && nodes.length > 1);
+  const steady = replicated.filter((group) => group.failovers === 0 && !empty.includes(group));
+
+  const achieved: string[] = [];
+  if (groups.every(({ hasData }) => hasData === true)) achieved.push('got data');
+  if (groups.every(({ failovers }) => failovers > 0)) achieved.push('failed over');
+  const phrases: string[] = [];
+  if (achieved.length > 0) phrases.push(`${allOf(groups.length, 'shards')} ${achieved.join(' and ')}`);
+  if (empty.length > 0) phrases.push(lackOfShards(empty, groups, 'got', 'data'));
+  if (steady.length > 0) phrases.push(lackOfShards(steady, groups, 'had', 'failover'));
+  if (groups.every(({ hasData }) => hasData === undefined)) phrases.push('no gauge shows which shards got data');
+  return phrases;
+}
+
+/** "shards b and c got no data" */
+function lackOfShards(lacking: readonly GroupReach[], all: readonly GroupReach[], verb: string, what: string): string {
+  if (lacking.length === all.length) return `no shard ${verb} any ${what}`;
+  return `${lacking.length === 1 ? 'shard' : 'shards'} ${namesOf(lacking)} ${verb} no ${what}`;
+}
+
+function namesOf(parts: readonly { readonly name: string }[]): string {
+  const names = parts.map(({ name }) => name);
+  return listOf(names, MAX_NAMES);
+}
+
+function allOf(count: number, nouns: string): string {
+  return count === 2 ? `both ${nouns}` : `all ${count} ${nouns}`;
+}
+
+/** Warns if several nodes led at once before any fault, although the system reports no groups. */
+export function shardsNotToldApart(
+  { ops }: History,
+  faults: readonly RecordedFault[],
+  { groups }: Layout,
+): readonly Anomaly[] {
+  const op = ops.find((event) => severalLeadersNote(event) !== undefined);
+  const isAfterFault = op !== undefined && faults.some(({ startIndex }) => startIndex < op.index);
+  if (op === undefined || isAfterFault || groups.length > 0) return [];
+  const leaders = severalLeadersNote(op) ?? [];
+  return [
+    {
+      kind: 'shards-not-told-apart',
+      message: `${leaders.length} nodes led at once, and their shards were not told apart`,
+      brief: 'Several nodes lead at once. To test the failover of each shard, let status return groups.',
+      ops: [op.index],
+    },
+  ];
+}

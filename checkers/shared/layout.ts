@@ -1,0 +1,44 @@
+import type { CheckContext, History, Tier } from '../../src/index.js';
+import { groupDataNote, groupsNote, tierOf } from '../../src/internal.js';
+
+/** The nodes of a run, and how they are divided. */
+export interface Layout {
+  readonly nodes: readonly string[];
+  /** Empty if all nodes do the same job. */
+  readonly tiers: readonly Tier[];
+  readonly groups: readonly Group[];
+}
+
+export interface Group {
+  readonly name: string;
+  readonly nodes: readonly string[];
+  /** Whether it received data, if its gauges tell. */
+  readonly hasData?: boolean;
+}
+
+export function layoutOf({ ops }: History, { nodes, tiers = [] }: Pick<CheckContext, 'nodes' | 'tiers'>): Layout {
+  const members = ops.map(groupsNote).findLast((note) => note !== undefined) ?? {};
+  const data = new Map(Object.entries(ops.map(groupDataNote).findLast((note) => note !== undefined) ?? {}));
+  const groups = Object.entries(members).map(([name, ofGroup]): Group => {
+    const hasData = data.get(name);
+    return { name, nodes: ofGroup, ...(hasData !== undefined && { hasData }) };
+  });
+  return { nodes, tiers, groups };
+}
+
+/** Whether a system has tiers or groups. */
+export function isDivided({ tiers, groups }: Layout): boolean {
+  return tiers.length > 0 || groups.length > 0;
+}
+
+/** The nodes among which a node needs a majority, including itself: those of the group, or else of its tier. */
+export function peersOf({ nodes, tiers, groups }: Layout, node: string, group?: string): readonly string[] {
+  const members = groups.find(({ name }) => name === group)?.nodes;
+  const tier = tierOf(node, tiers)?.nodes ?? [];
+  return members ?? (tier.length > 1 ? tier : nodes);
+}
+
+/** The groups that are known to have received no data, while another one did. */
+export function emptyGroups({ groups }: Layout): readonly Group[] {
+  return groups.some(({ hasData }) => hasData === true) ? groups.filter(({ hasData }) => hasData === false) : [];
+}
