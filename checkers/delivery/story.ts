@@ -8,7 +8,8 @@ import {
   type OpTable,
 } from '../../src/index.js';
 import { capitalized, plural, shorten, showCount, showTime, type FaultScene } from '../../src/internal.js';
-import { cutOff, type Loss } from '../lost/losses.js';
+import { cutOff, lossesOf, type Loss, type LostElement } from '../lost/losses.js';
+import { successorWords } from '../lost/successor.js';
 import { brief } from '../shared/brief.js';
 import { listOf } from '../shared/words.js';
 import { clockOf, sceneOf } from './scene.js';
@@ -62,23 +63,31 @@ function beat(operation: Operation, sentence: Sentence): AnomalyMoment {
   return { text, event: operation.invoke.index, client, ...(node !== undefined && { node }) };
 }
 
+export type StoryContext = Pick<CheckContext, 'nemesisTraits' | 'tiers'>;
+
 /** Puts the moments of a finding in order, with the faults between them. */
 export class Narrator {
   readonly #table: OpTable;
-  readonly #traits: CheckContext['nemesisTraits'];
+  readonly #context: StoryContext;
   #scene: ReturnType<typeof sceneOf> | undefined;
 
-  constructor(table: OpTable, traits: CheckContext['nemesisTraits']) {
+  constructor(table: OpTable, context: StoryContext) {
     this.#table = table;
-    this.#traits = traits;
+    this.#context = context;
   }
 
   get scene(): ReturnType<typeof sceneOf> {
-    return (this.#scene ??= sceneOf(this.#table, this.#traits));
+    return (this.#scene ??= sceneOf(this.#table, this.#context.nemesisTraits));
   }
 
   get isTimed(): boolean {
     return clockOf(this.#table) !== undefined || this.scene.faults.length > 0;
+  }
+
+  /** Groups lost elements by the fault that is to blame. */
+  lossesOf(elements: readonly LostElement[]): readonly Loss[] {
+    const { faults, history } = this.scene;
+    return lossesOf(elements, faults, history, this.#context.tiers);
   }
 
   /** Adds the faults from `since`, when all looked well, to the last moment. If there are none, the earlier ones. */
@@ -103,7 +112,7 @@ export class Narrator {
     const isNear = successor !== undefined && successor.time > send.time && successor.time < (cause?.to ?? Infinity);
     const around = [
       ...(cause ? [faultBeat(cause, beats)] : []),
-      ...(isNear && cause ? [{ time: successor.time, text: `${successor.node} became the leader.` }] : []),
+      ...(isNear && cause ? [{ time: successor.time, text: `${successorWords(successor)}.` }] : []),
     ];
     const others = [
       ...(elements.length > 1 ? [`${showCount(elements.length - 1)} more${this.#span(loss)}`] : []),

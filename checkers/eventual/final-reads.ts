@@ -28,8 +28,9 @@ export const whoElse = (read: Operation): string => shorten(answeredBy(read) ?? 
 /** What the whole history says about its end. */
 export interface Setting {
   readonly healing: Healing;
-  /** The nodes that must be read. */
+  /** The nodes that must be read: those with clients, whether or not they keep the data themselves. */
   readonly nodes: readonly string[];
+  readonly tiers: CheckContext['tiers'];
   /** Whether the history marks its final reads. */
   readonly hasMarks: boolean;
   readonly byProcess: ReadonlyMap<Op['process'], readonly Operation[]>;
@@ -39,7 +40,10 @@ export interface Setting {
   readonly run: { readonly from: number; readonly bound: number } | undefined;
 }
 
-export type Context = Pick<CheckContext, 'initial' | 'nodes' | 'withoutData' | 'nemesisTraits' | 'livenessBoundMs'>;
+export type Context = Pick<
+  CheckContext,
+  'initial' | 'nodes' | 'tiers' | 'withoutData' | 'nemesisTraits' | 'livenessBoundMs'
+>;
 
 export function settingOf(history: History, context: Context): Setting {
   const operations = history.clientOperations();
@@ -50,6 +54,7 @@ export function settingOf(history: History, context: Context): Setting {
   return {
     healing: healingOf(history, context.nemesisTraits),
     nodes: [...new Set(nodes)].filter((node) => !withoutData.includes(node)),
+    tiers: context.tiers,
     hasMarks: operations.some((operation) => operation.invoke.f === 'read' && isMarked(operation)),
     byProcess,
     clients: [...byProcess.values()].filter((ofProcess) => !endsInDoubt(ofProcess)).length,

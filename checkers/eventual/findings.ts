@@ -30,7 +30,9 @@ const RUN_AGAIN = 'Run the test with --promise eventual and at least one client 
 /** The findings of each broken key, followed by the losses. */
 export function findingsOf(review: Review, history: History, initial: unknown): readonly Finding[] {
   const { setting, broken, lost, hasTimes } = review;
-  const losses = lossesOf(lost, setting.healing.faults, history).map((loss) => lossFinding(loss, hasTimes));
+  const losses = lossesOf(lost, setting.healing.faults, history, setting.tiers).map((loss) =>
+    lossFinding(loss, hasTimes),
+  );
   const hasImpossibleRead = broken.some(({ subject }) => subject.impossible.length > 0);
   const withTypeHint = hasImpossibleRead ? typeSlips(tableOf(history.clientOperations()), initial) : undefined;
   const findingsOfKey = ({ key, subject, findings }: JudgedPart): readonly Finding[] => {

@@ -22,7 +22,7 @@ import { Replay } from './replay.js';
 import { uncheckedIn } from './unchecked.js';
 import { Words, type Kind } from './words.js';
 
-type Context = Pick<CheckContext, 'initial' | 'nemesisTraits'>;
+type Context = Pick<CheckContext, 'initial' | 'nemesisTraits' | 'tiers'>;
 
 const ifLossless = ({ losesNothing }: Delivery): boolean => losesNothing;
 const ifAtMostOnce = ({ repeatsNothing }: Delivery): boolean => repeatsNothing;
@@ -97,10 +97,14 @@ export function log({ promise }: { readonly promise?: string | undefined } = {})
 }
 
 /** Throws FaultlineError (usage) for a malformed operation, and for a log that does not start empty. */
-export function checkLog(table: OpTable, promise: Delivery, { initial, nemesisTraits }: Context = {}): CheckResult {
+export function checkLog(
+  table: OpTable,
+  promise: Delivery,
+  { initial, nemesisTraits, tiers }: Context = {},
+): CheckResult {
   assertStartsEmpty(initial);
   const ledger = new Ledger(table, logStepsOf(table));
-  const words = new Words(ledger, promise.name, new Narrator(table, nemesisTraits));
+  const words = new Words(ledger, promise.name, new Narrator(table, { nemesisTraits, tiers }));
   const replay = new Replay(ledger);
   const flaws = new Flaws(ledger, replay, promise.order, words);
   const gone = [...flaws.gone].filter((record) => ledger.confirmed[record] !== NEVER).length;

@@ -1,7 +1,7 @@
 /** Turns the lost records of a log into findings, one for each fault that is to blame. */
 import { answeredBy, type Anomaly, type Key, type Operation } from '../../src/index.js';
 import { orderOf } from '../../src/internal.js';
-import { lossesOf, type LostElement } from '../lost/losses.js';
+import type { LostElement } from '../lost/losses.js';
 import type { Ledger } from './ledger.js';
 import type { Words } from './words.js';
 
@@ -13,8 +13,7 @@ export function lossesIn(ledger: Ledger, lost: ReadonlyMap<number, number>, word
   const elements: LostRecord[] = [];
   for (const n of orderOf(Float64Array.from(records).map((record) => confirmed[record] as number)))
     elements.push(new LostRecord(ledger, records[n] as number, polls[n] as number));
-  const { faults, history } = words.narrator.scene;
-  return lossesOf(elements, faults, history).map((loss) => {
+  return words.narrator.lossesOf(elements).map((loss) => {
     const { record, poll } = loss.example as LostRecord;
     return words.loss(loss, record, poll, lost.size, fate);
   });

@@ -122,10 +122,10 @@ function unreadShare({ unread, keys }: Survival): string {
 function explain(
   elements: readonly LostElement[],
   history: History,
-  { nemesisTraits }: CheckContext,
+  { nemesisTraits, tiers }: CheckContext,
 ): { readonly findings: readonly Finding[]; readonly largest: Loss | undefined } {
   const inOrder = elements.toSorted((a, b) => (a.add.completion?.index ?? 0) - (b.add.completion?.index ?? 0));
-  const losses = lossesOf(inOrder, faultsOf(history, nemesisTraits).faults, history);
+  const losses = lossesOf(inOrder, faultsOf(history, nemesisTraits).faults, history, tiers);
   const hasAdditions = elements.some(({ add }) => isAddition(add));
   const withTypeHint = typeSlips(tableOf(hasAdditions ? history.clientOperations() : []), undefined);
   const findings = losses.map((loss) => {

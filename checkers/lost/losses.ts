@@ -1,7 +1,16 @@
-import { answeredBy, NS_PER_S, type History, type Key, type Operation, type RecordedFault } from '../../src/index.js';
-import { groupBy, isRace, leaderNote, plural, scenesOf, showCount, showTime } from '../../src/internal.js';
+import {
+  answeredBy,
+  NS_PER_S,
+  type History,
+  type Key,
+  type Operation,
+  type RecordedFault,
+  type Tier,
+} from '../../src/index.js';
+import { groupBy, isRace, plural, scenesOf, showCount, showTime, storingTiers, tierOf } from '../../src/internal.js';
 import { brief, type Brief } from '../shared/brief.js';
 import { eventsOf, listOf, showValue } from '../shared/words.js';
+import { leaderChangesOf, successorOf, successorWords, type Successor } from './successor.js';
 
 /** Replication lags, and a cut takes hold before it is recorded, so a loss may reach this far beyond its fault. */
 const NEAR_NS = NS_PER_S;
@@ -48,8 +57,7 @@ export interface Loss {
   readonly node: string | undefined;
   /** The fault that was active when they were acknowledged, or else the nearest earlier or later one. */
   readonly fault: RecordedFault | undefined;
-  /** The next leader that the monitor saw, and when, in nanoseconds. */
-  readonly successor: { readonly node: string; readonly time: number } | undefined;
+  readonly successor: Successor | undefined;
   /** The events of the example's addition and of a final read that lacks it. */
   readonly ops: readonly number[];
 }
@@ -59,12 +67,13 @@ export function lossesOf(
   elements: readonly LostElement[],
   faults: readonly RecordedFault[],
   history: History,
+  tiers: readonly Tier[] = [],
 ): readonly Loss[] {
   const groups = new Map<number, { fault: RecordedFault | undefined; elements: [LostElement, ...LostElement[]] }>();
   const scenes = faults.flatMap(scenesOf);
   for (const element of elements) {
     const time = timeOf(element);
-    const fault = blamed(scenes, time, nodeOf(element));
+    const fault = blamed(scenes, time, holdersOf(nodeOf(element), tiers));
     // Each fault has two groups, with the IDs `id` and `id + 1`.
     const id = 2 * (fault?.startIndex ?? -1);
     const previous = groups.get(id)?.elements.at(-1);
@@ -75,18 +84,19 @@ export function lossesOf(
     if (group === undefined) groups.set(name, { fault, elements: [element] });
     else group.elements.push(element);
   }
-  const leaders = leadersOf(history);
+  const changes = leaderChangesOf(history);
   return [...groups.values()]
     .sort((a, b) => b.elements.length - a.elements.length)
     .map(({ fault, elements: lost }): Loss => {
       const example = lost.find((element) => isActive(fault, timeOf(element))) ?? lost[0];
       const node = answeredBy(example.add);
+      const write = { time: example.add.invoke.time, node, isPassedOn: isStateless(node, tiers) };
       return {
         elements: lost,
         example,
         node: lost.every((element) => nodeOf(element) === node) ? node : undefined,
         fault,
-        successor: leaders.find((leader) => leader.time > example.add.invoke.time && leader.node !== node),
+        successor: successorOf(write, fault, changes),
         ops: eventsOf([example.add, example.read]),
       };
     });
@@ -128,7 +138,7 @@ export function tellLoss(loss: Loss, proof = 'no final read contains', item?: 'm
       ? `The ${noun} ${showValue(value)} is gone: ${proof} it.`
       : `${plural(elements.length, noun)} are gone: ${proof} them.`;
   const sentences = [size, tellAcknowledgment(loss, verb)];
-  if (successor !== undefined) sentences.push(`${successor.node} became the leader at ${seconds(successor.time)}.`);
+  if (successor !== undefined) sentences.push(`${successorWords(successor)} at ${seconds(successor.time)}.`);
   if (elements.some(({ wasRead }) => wasRead)) sentences.push(tellEarlierReads(elements));
   return sentences.join(' ');
 }
@@ -174,32 +184,44 @@ function isActive(fault: RecordedFault | undefined, time: number): boolean {
   return fault !== undefined && fault.from <= time && time <= fault.ending;
 }
 
+function isStateless(node: string | undefined, tiers: readonly Tier[]): boolean {
+  return node !== undefined && tierOf(node, tiers)?.keepsData === false;
+}
+
+/** The nodes that may have held a write. A stateless node passes it on. Undefined if any node may have. */
+type Holders = readonly string[] | undefined;
+
+function holdersOf(node: string | undefined, tiers: readonly Tier[]): Holders {
+  if (node === undefined) return undefined;
+  return isStateless(node, tiers) ? [node, ...storingTiers(tiers).flatMap(({ nodes }) => nodes)] : [node];
+}
+
 /**
- * Picks the fault to blame. Prefers an active fault that cut off or targeted the node; any cut may have hit an unknown
- * node. Otherwise picks the nearer of the next fault that can lose the node's data and the last active one.
+ * Picks the fault to blame. Prefers an active fault that cut off or targeted a holder; any cut may have hit an unknown
+ * node. Otherwise picks the nearer of the next fault that can lose a holder's data and the last active one.
  */
-function blamed(faults: readonly RecordedFault[], time: number, node: string | undefined): RecordedFault | undefined {
+function blamed(faults: readonly RecordedFault[], time: number, holders: Holders): RecordedFault | undefined {
   if (faults.length === 0) return undefined;
   const active = faults.filter((fault) => isActive(fault, time));
-  const hit = active.findLast((fault) => hits(fault, node));
+  const hit = active.findLast((fault) => hits(fault, holders));
   if (hit !== undefined) return hit;
-  const next = faults.find((fault) => canUndo(fault, time, node));
+  const next = faults.find((fault) => canUndo(fault, time, holders));
   const last = active.at(-1) ?? faults.findLast(({ ending }) => ending < time);
   if (next === undefined || last === undefined) return next ?? last;
   const isNextNearer = next.from - time < time - last.ending;
   return active.length > 0 || isNextNearer ? next : last;
 }
 
-function hits(fault: RecordedFault, node: string | undefined): boolean {
-  if (node === undefined) return fault.grudge !== undefined || fault.harm.state === 'partly cut';
-  return cutOff(node, fault) !== undefined || fault.targets.includes(node);
+function hits(fault: RecordedFault, holders: Holders): boolean {
+  if (holders === undefined) return fault.grudge !== undefined || fault.harm.state === 'partly cut';
+  return holders.some((node) => cutOff(node, fault) !== undefined || fault.targets.includes(node));
 }
 
-/** Whether a later fault can lose what a node acknowledged at this time. */
-function canUndo(fault: RecordedFault, time: number, node: string | undefined): boolean {
+/** Whether a later fault can lose what the holders got at this time. */
+function canUndo(fault: RecordedFault, time: number, holders: Holders): boolean {
   if (fault.from <= time) return false;
-  if (fault.harm.losesData === true) return node === undefined || fault.targets.includes(node);
-  return fault.from < time + NEAR_NS && hits(fault, node);
+  if (fault.harm.losesData === true) return holders?.some((node) => fault.targets.includes(node)) ?? true;
+  return fault.from < time + NEAR_NS && hits(fault, holders);
 }
 
 function sufferedBy(node: string | undefined, fault: RecordedFault, time: number): string {
@@ -223,14 +245,6 @@ export function cutOff(node: string, { grudge = {} }: RecordedFault, it = 'it'):
   if (deaf.length === 0) return `${it} could not receive from ${listOf(unheard)}`;
   if (unheard.length === 0) return `${listOf(deaf)} could not receive from ${it}`;
   return `${it} was cut off from ${listOf([...new Set([...unheard, ...deaf])].sort())}`;
-}
-
-/** Every change of leader that the monitor noted. */
-function leadersOf(history: History): readonly { readonly node: string; readonly time: number }[] {
-  return history.ops.flatMap((op) => {
-    const node = leaderNote(op)?.node;
-    return node === undefined ? [] : { node, time: op.time };
-  });
 }
 
 const seconds = (ns: number): string => showTime(ns, 1);

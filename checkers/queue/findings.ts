@@ -1,16 +1,19 @@
 /** Puts what became of messages into words. */
-import {
-  answeredBy,
-  canonical,
-  type CheckContext,
-  type Operation,
-  type OpTable,
-  type RecordedFault,
-} from '../../src/index.js';
+import { answeredBy, canonical, type Operation, type OpTable, type RecordedFault } from '../../src/index.js';
 import { plural, showCount, showTime, stepKey } from '../../src/internal.js';
 import type { Overtaking } from '../delivery/order.js';
-import { answerTo, lossSentence, Narrator, received, sent, short, wrong, type Beat } from '../delivery/story.js';
-import { lossesOf, tellLoss, type Loss } from '../lost/losses.js';
+import {
+  answerTo,
+  lossSentence,
+  Narrator,
+  received,
+  sent,
+  short,
+  wrong,
+  type Beat,
+  type StoryContext,
+} from '../delivery/story.js';
+import { tellLoss, type Loss } from '../lost/losses.js';
 import { brief, type Finding } from '../shared/brief.js';
 import { otherTypesOf, typeQuestion } from '../shared/type-slips.js';
 import { eventsOf, listOf, showRefusal, showSpan, showValue } from '../shared/words.js';
@@ -42,9 +45,9 @@ export class Findings {
   readonly #promise: string;
   readonly #narrator: Narrator;
 
-  constructor(table: OpTable, messages: Messages, promise: string, traits?: CheckContext['nemesisTraits']) {
+  constructor(table: OpTable, messages: Messages, promise: string, context: StoryContext = {}) {
     this.#promise = promise;
-    this.#narrator = new Narrator(table, traits);
+    this.#narrator = new Narrator(table, context);
     this.#table = table;
     this.#messages = messages;
   }
@@ -59,12 +62,12 @@ export class Findings {
         return { add, key: add.invoke.key, read: reads.get(empty) as Operation, wasRead: false };
       })
       .sort((a, b) => (a.add.completion?.index ?? 0) - (b.add.completion?.index ?? 0));
-    const { faults, history } = this.#narrator.scene;
+    const { faults } = this.#narrator.scene;
     const didCome = lost.some(({ message }) => this.#messages.deliveries[message] !== 0);
     const fate = didCome ? 'delivered less often than confirmed' : 'never delivered';
     const doubt =
       excused === 0 ? '' : ` Dequeues that got no answer may have taken ${excused} of the missing messages, not all.`;
-    return lossesOf(elements, faults, history).map((loss) => ({
+    return this.#narrator.lossesOf(elements).map((loss) => ({
       kind: 'lost-acknowledged',
       title: 'lost messages',
       tally: showCount(lost.length),

@@ -19,7 +19,7 @@ import { doubtOf, factsOf, keptSummary, violationsOf } from './summary.js';
 /** These findings are about messages that came. One that is missing may still come. */
 const STANDING = ['unexpected-element', 'duplicate', 'reordered'];
 
-export interface QueueOptions extends Pick<CheckContext, 'initial' | 'nemesisTraits'> {
+export interface QueueOptions extends Pick<CheckContext, 'initial' | 'nemesisTraits' | 'tiers'> {
   /** Consumers acknowledge by an operation of its own, even if the history is too short to have one. */
   readonly acks?: boolean | undefined;
   /** The history is that of a run, whose drains take batches, even if it ended before the first. */
@@ -78,7 +78,7 @@ function assertStartsEmpty(initial: unknown): void {
 
 function findingsOf({ table, messages, promise, fates, reordered }: Review, options: QueueOptions): readonly Anomaly[] {
   const { name, losesNothing, repeatsNothing } = promise;
-  const findings = new Findings(table, messages, name, options.nemesisTraits);
+  const findings = new Findings(table, messages, name, options);
   return [
     ...(losesNothing ? findings.lost(fates) : []),
     ...findings.unexpected(fates.unexpected),

@@ -1,0 +1,54 @@
+/** Finds the change of leader that followed a lost write. */
+import type { History, RecordedFault } from '../../src/index.js';
+import { leaderNote } from '../../src/internal.js';
+
+/** A leader that the monitor saw, and when, in nanoseconds. */
+export interface Successor {
+  readonly node: string;
+  readonly group: string | undefined;
+  readonly time: number;
+  /** The leader of the same group before it. */
+  readonly previous: string | undefined;
+}
+
+interface Write {
+  readonly time: number;
+  /** The node that acknowledged it, if known. */
+  readonly node: string | undefined;
+  /** Whether that node keeps no data. */
+  readonly isPassedOn: boolean;
+}
+
+export function leaderChangesOf({ ops }: History): readonly Successor[] {
+  const latest = new Map<string | undefined, string>();
+  const changes: Successor[] = [];
+  for (const op of ops) {
+    const note = leaderNote(op);
+    if (note === undefined) continue;
+    const { node, group } = note;
+    changes.push({ node, group, time: op.time, previous: latest.get(group) });
+    latest.set(group, node);
+  }
+  return changes;
+}
+
+/**
+ * The next leader after a write. A history does not say which group or tier got it, so with groups or behind a
+ * stateless node, the old leader must have acknowledged the write or been hit by the fault that is blamed.
+ */
+export function successorOf(
+  write: Write,
+  fault: RecordedFault | undefined,
+  changes: readonly Successor[],
+): Successor | undefined {
+  const bearsOnWrite = ({ node, group, previous }: Successor): boolean => {
+    if (group === undefined && !write.isPassedOn) return node !== write.node;
+    if (previous === undefined || previous === node) return false;
+    return previous === write.node || fault?.targets.includes(previous) === true;
+  };
+  return changes.find((change) => change.time > write.time && bearsOnWrite(change));
+}
+
+export function successorWords({ node, group }: Successor): string {
+  return `${node} became the leader${group === undefined ? '' : ` of ${group}`}`;
+}

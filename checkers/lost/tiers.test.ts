@@ -1,0 +1,39 @@
+import { describe, expect, it } from 'vitest';
+import { faultsOf, type Tier } from '../../src/index.js';
+import { op, type Event } from '../testing/run-events.js';
+import { cut, fault, GATEWAY, historyOf, leads, tier } from '../testing/tiered-runs.js';
+import { lossesOf, tellLoss } from './losses.js';
+
+/** Tells the loss of an element that n1 acknowledged at 10 s. */
+function story(tiers: readonly Tier[], ...events: (readonly Event[])[]): string {
+  const history = historyOf([op(10_000, 0, 'add', 'ok'), op(60_000, 0, 'read', 'ok'), ...events]);
+  const [add, read] = history.clientOperations();
+  const lost = add && read ? [{ add, read, key: undefined, wasRead: false }] : [];
+  const losses = lossesOf(lost, faultsOf(history).faults, history, tiers);
+  return losses.map((loss) => tellLoss(loss)).join();
+}
+
+describe('a write that a gateway acknowledged', () => {
+  const TIERS = [tier('gateway', 'n1 n2', GATEWAY), tier('store', 'n3 n4 n5')];
+
+  it('can be lost to a crash of the store behind it, but not to that of another gateway', () => {
+    const kills = [fault('pause', 'n2', 8, 9), fault('kill', 'n2', 10.2, 10.4), fault('kill', 'n4', 10.5, 12)];
+    expect(story(TIERS, ...kills)).toContain('before a fault (kill one of n4, from 10.5 s)');
+  });
+
+  it('can be lost to a crash of that gateway, which may have buffered it', () => {
+    expect(story(TIERS, fault('kill', 'n1', 10.2, 11), fault('kill', 'n4', 15, 16))).toContain('kill one of n1');
+  });
+
+  it('is followed by a new leader only if the fault hit the old one', () => {
+    const told = (target: string) => story(TIERS, leads(0, 'n3'), fault('kill', target, 11, 14), leads(13, 'n5'));
+    expect(told('n3')).toContain('n5 became the leader at 13.0 s.');
+    expect(told('n4')).not.toContain('leader');
+  });
+});
+
+it('names the successor in the group that the acknowledging node led, not that of another group', () => {
+  const before = [leads(0, 'n1', 'a'), leads(0, 'n4', 'b')];
+  const after = [leads(11, 'n5', 'b'), leads(12, 'n2', 'a')];
+  expect(story([], ...before, cut('n1', 'n2 n3', 9, 14), ...after)).toContain('n2 became the leader of a at 12.0 s.');
+});
