@@ -2,10 +2,13 @@ import { SERVERS, type StandIn } from '../stand-in.js';
 
 const ENTRY = `#!/bin/bash
 if [[ $1 = -* ]]; then set -- mongod "$@"; fi
-if [[ $1 = mongod && $* != *--bind_ip* ]]; then set -- "$@" --bind_ip_all; fi
+if [[ $1 = mongo[ds] && $* != *--bind_ip* ]]; then set -- "$@" --bind_ip_all; fi
 exec "$@"`;
 
-/** conda-forge has no mongosh. This one takes `--host` and `--eval`, with one `rs.initiate` or `db.adminCommand`. */
+/**
+ * conda-forge has no mongosh. This one takes `--host`, `--port` and `--eval`, with one `rs.initiate`, `sh.addShard` or
+ * `db.adminCommand`.
+ */
 const MONGOSH = String.raw`#!/usr/local/bin/node
 const flag = (name) => process.argv.find((_, i, all) => all[i - 1] === name);
 const int = (n) => Buffer.from(Int32Array.of(n).buffer);
@@ -19,12 +22,13 @@ const typed = (value) =>
 const field = ([name, value]) => join([typed(value)[0]], name, [0], typed(value)[1]);
 const bson = (object) => sized(join(...Object.entries(object).map(field), [0]));
 const adminCommand = (command) =>
-  require('net').connect(27017, flag('--host') ?? '127.0.0.1')
+  require('net').connect(flag('--port') ?? 27017, flag('--host') ?? '127.0.0.1')
     .on('data', (reply) => process.exit(reply.readDoubleLE(reply.indexOf('\x01ok\0') + 4) === 1 ? 0 : 1))
     .on('error', ({ message }) => console.error(message))
     .on('close', () => process.exit(1))
     .write(sized(join(int(1), int(0), int(2013), int(0), [0], bson({ ...command, $db: 'admin' }))));
 const [db, rs] = [{ adminCommand }, { initiate: (config = {}) => adminCommand({ replSetInitiate: config }) }];
+const sh = { addShard: (addShard) => adminCommand({ addShard }) };
 eval(flag('--eval'));`;
 
 export const standIn: StandIn = {
