@@ -12,18 +12,10 @@ import { longerRuns } from './long-runs.js';
 
 const obstacle = (await composeObstacle()) ?? (await condaObstacle());
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
-const { folder, file } = scratchFolder();
+const { folder } = scratchFolder();
 const node = execa({ cwd: ROOT, env: { FAULTLINE_RESULTS: folder }, reject: false, all: true });
 
 describe.skipIf(obstacle !== undefined)(`the casebook${skipped}`, { timeout: 600_000 }, () => {
-  it('refuses a sharded MongoDB before it starts anything', async () => {
-    const compose = file('compose.yaml', "services: { one: { image: '${MONGO_IMAGE}', command: mongod --shardsvr } }");
-    const { exitCode, all } = await node({ env: await imageVariables(mongo) })`node ${BIN} test --compose ${compose}`;
-    expect(exitCode, all).toBe(254);
-    expect(all).toContain('one is part of a sharded MongoDB');
-    expect(all).not.toContain('Starting');
-  });
-
   it('finds that MongoDB loses writes at one cut with w=1, and none with w=majority', async () => {
     // A linearizable read blocks its client at a cut-off primary. With few clients, all may block before one writes.
     const cut = '--nemesis partition/leader --fault-length 8s --time 14s --concurrency 36 --seed 1'.split(' ');

@@ -1,109 +1,33 @@
-import {
-  changesData,
-  defineClient,
-  labelOf,
-  messageOf,
-  type Call,
-  type Client,
-  type ClientAdapter,
-  type Node,
-  type Run,
-} from '../../src/index.js';
-import { BANK, retry } from '../../src/internal.js';
+import { defineClient, type Call, type Client, type ClientAdapter, type Run } from '../../src/index.js';
+import { retry } from '../../src/internal.js';
 import { namespaceOf, refusal, removeData, withClients } from '../deployed.js';
-import { TRANSACTION_WORKLOADS } from '../shared/databases.js';
-import { concernsOf, type Concerns } from './concerns.js';
-import { accountsOf, Connections, type Position, type Send } from './connections.js';
-import { isDenied, LOGIN, type Settings } from './inspect.js';
-import { ACCOUNTS, Documents, OPERATIONS, readByWriting, transaction } from './operations.js';
-import { Roles } from './roles.js';
-
-const SETUP_MS = 60_000;
-/** How much longer than the client the server may work on a command. */
-const GRACE_MS = 5000;
-
-/** The collection of one run, and the connections that its clients share. */
-class Collection {
-  readonly roles: Roles;
-  /** The position of each thread. It outlives a client, because a session goes on over a new connection. */
-  readonly positions: Position[] = [];
-  readonly #concerns: Concerns;
-
-  constructor(
-    readonly connections: Connections,
-    private readonly settings: Settings,
-    private readonly run: Run,
-  ) {
-    this.roles = new Roles(withClients(run.cluster.nodes), connections, run.clock);
-    this.#concerns = concernsOf(settings, run.workload, run.systemOptions, run.promise);
-  }
-
-  async create(signal: AbortSignal): Promise<void> {
-    const documents = new Documents(namespaceOf(this.run), this.#atMajority(signal));
-    for (const id of this.run.workload === 'bank' ? ACCOUNTS : ['setup'])
-      await documents.update(id, '$set', BANK.balance);
-    if (this.settings.compatible !== undefined) await this.#requireShared(signal);
-  }
-
-  /** Nothing else shows that the nodes of another product are one database. Separate ones would seem to lose writes. */
-  async #requireShared(signal: AbortSignal): Promise<void> {
-    const collection = namespaceOf(this.run);
-    for (const node of withClients(this.run.cluster.nodes)) {
-      const value = await new Documents(collection, this.connections.at(node, signal)).read('setup');
-      if (value === undefined) throw new Error(`the collection ${collection} did not reach ${labelOf(node)}`);
-    }
-  }
-
-  async drop(signal: AbortSignal): Promise<void> {
-    await this.#atMajority(signal)({ drop: namespaceOf(this.run) }).catch((error: unknown) => {
-      if (!messageOf(error).includes('ns not found')) throw error;
-    });
-  }
-
-  nodeFor(call: Call, home: Node): Node {
-    return this.roles.select(changesData(call, this.run.readOnly) ? 'primary' : this.#concerns.readPreference, home);
-  }
-
-  perform(call: Call, node: Node, position: Position, signal: AbortSignal): Promise<unknown> {
-    const { workload, clock, callTimeoutMs = SETUP_MS } = this.run;
-    const { write: writeConcern, readConcern: level, isCausal } = this.#concerns;
-    const writesToRead = call.f === 'read' && level === 'linearizable' && !this.settings.isReplicaSet;
-    const operation = writesToRead ? readByWriting : OPERATIONS[call.f];
-    const work = async (send: Send): Promise<unknown> =>
-      operation?.(new Documents(namespaceOf(this.run), send), { ...call, key: String(call.key) }, workload);
-    if (TRANSACTION_WORKLOADS.includes(workload))
-      return this.connections.inSession(node, (session) =>
-        transaction(session, { signal, clock }, this.#concerns, work),
-      );
-    const { operationTime } = position;
-    const readConcern = { level, ...(isCausal && operationTime && { afterClusterTime: operationTime }) };
-    const maxTimeMS = Math.ceil(callTimeoutMs) + GRACE_MS;
-    const send = this.connections.at(node, signal, isCausal ? position : {});
-    return work((command) =>
-      send({ ...command, maxTimeMS, ...('find' in command ? { readConcern } : { writeConcern }) }),
-    );
-  }
-
-  #atMajority(signal: AbortSignal): Send {
-    const send = this.connections.at(this.roles.select('primary'), signal);
-    return (command) => send({ ...command, writeConcern: { w: 'majority' } });
-  }
-}
+import { Collection, SETUP_MS } from './collection.js';
+import { Connections, type Position } from './connections.js';
+import { isDenied, refusalByMember, refusalByRouter } from './errors.js';
+import { accountsOf } from './login.js';
+import { OPERATIONS } from './operations.js';
+import { LOGIN, type Settings } from './settings.js';
+import type { ShardedCluster } from './sharded/cluster.js';
+import { NEEDS_ROLES } from './sharded/inspect.js';
 
 export function clientsOf(settings: Settings) {
   const collections = new Map<string, Collection>();
+  const isSharded = settings.sharding !== undefined;
+  const refusalOf = isSharded ? refusalByRouter : refusalByMember;
   const client: ClientAdapter = {
     operations: Object.keys(OPERATIONS),
     setup: async (run, outer) => {
-      const account = (await accountsOf(withClients(run.cluster.nodes)))[settings.account];
+      const { nodes } = run.cluster;
+      const account = (await accountsOf(isSharded ? nodes : withClients(nodes)))[settings.account];
       if (account === undefined) throw refusal('the variables for the login have changed', `Set ${LOGIN} as before.`);
-      const collection = new Collection(new Connections(account), settings, run);
+      const collection = new Collection(new Connections(account, refusalOf), settings, run);
       collections.set(run.id, collection);
       const signal = run.clock.within(SETUP_MS, outer);
       const onError = async (error: unknown): Promise<void> => {
         if (!isDenied(error)) return;
         await using _connections = collection.connections;
         collections.delete(run.id);
+        if (isSharded) throw refusal(`the account may not shard a collection of ${account.database}`, NEEDS_ROLES);
         const hint = `Set ${LOGIN} for an account with the role readWrite.`;
         throw refusal(`the account may not write to the database ${account.database}`, hint);
       };
@@ -135,7 +59,11 @@ export function clientsOf(settings: Settings) {
       if (collection === undefined) return;
       await using _connections = collection.connections;
       collections.delete(run.id);
-      await removeData(run, (_, signal) => collection.drop(signal), `${settings.database}.${namespaceOf(run)}`);
+      await removeData(
+        run,
+        (node, signal) => collection.drop(node, signal),
+        `${settings.database}.${namespaceOf(run)}`,
+      );
     },
   };
   const primaries = async ({ id }: Run) =>
@@ -143,5 +71,7 @@ export function clientsOf(settings: Settings) {
       .get(id)
       ?.roles.claiming()
       .map(({ name }) => name) ?? [];
-  return { client, primaries };
+  /** The cluster of the run that is under way. */
+  const sharded = (): ShardedCluster | undefined => [...collections.values()].at(-1)?.sharded;
+  return { client, primaries, sharded };
 }

@@ -4,9 +4,16 @@ import { capitalized, EVENTUAL } from '../../src/internal.js';
 import { refusal } from '../deployed.js';
 import { forKinds, forLosses, type Advice } from '../shared/advice.js';
 import { TRANSACTION_WORKLOADS } from '../shared/databases.js';
-import type { Settings } from './inspect.js';
+import { spansShards, type Settings } from './settings.js';
 
 const SESSION_FINDINGS = ['read-your-writes', 'monotonic-writes'];
+/** What a transaction can cause by reading each shard at a different time. */
+const MIXED_SNAPSHOTS = [
+  ...['fractured-read', 'read-skew', 'non-monotonic-view', 'causality-violation'],
+  ...['long-fork', 'conflicting-snapshots', 'wrong-total'],
+];
+/** The promises under which a read may lag. */
+const LAGGING = [EVENTUAL, 'sequential', 'cache'];
 const W = 'expected majority, or a number of members that is at least 1';
 export const OPTIONS = z.strictObject({
   w: z.union([z.literal('majority'), z.int().min(1, W)], { error: W }).optional(),
@@ -41,7 +48,7 @@ export function concernsOf(settings: Settings, workload: string, options: unknow
     readConcern,
     readPreference,
     isCausal,
-    promise: promiseOf(readConcern, inTransactions, isCausal),
+    promise: promiseOf(settings, readConcern, inTransactions, isCausal),
   };
 }
 
@@ -64,16 +71,24 @@ function strongestConcern(inTransactions: boolean, readPreference: ReadPreferenc
 
 /** Throws a usage error for options that the servers or the workload cannot work with. */
 function refuseImpossible(
-  { copies }: Settings,
+  { sharding, ...settings }: Settings,
   workload: string,
   chosen: Options,
   { readConcern, readPreference }: Pick<Concerns, 'readConcern' | 'readPreference'>,
 ): void {
   const bad = (name: keyof Options, why: string): Error =>
     refusal(`-o ${name}=${chosen[name]}: ${why}`, 'Choose another value, or remove the option.');
-  if (typeof chosen.w === 'number' && chosen.w > copies) throw bad('w', `the number of members with data is ${copies}`);
-  if (readPreference === 'secondary' && copies === 1) throw bad('readPreference', 'there is no secondary');
+  const [smallest] = sharding?.shards.toSorted((a, b) => a.copies - b.copies) ?? [];
+  const { copies } = smallest ?? settings;
+  const where = smallest === undefined ? '' : ` in the shard ${smallest.name}`;
+  const hasTooFew = typeof chosen.w === 'number' && chosen.w > copies;
+  if (hasTooFew) throw bad('w', `the number of members with data${where} is ${copies}`);
+  if (readPreference === 'secondary' && copies === 1) throw bad('readPreference', `there is no secondary${where}`);
   const inTransactions = TRANSACTION_WORKLOADS.includes(workload);
+  if (inTransactions && sharding?.transactionObstacle !== undefined) {
+    const message = `MongoDB runs no transactions across shards, because ${sharding.transactionObstacle}`;
+    throw refusal(message, 'Change that, or choose a workload without transactions.');
+  }
   const inapplicable = inTransactions ? 'linearizable' : 'snapshot';
   if (readConcern === inapplicable) throw bad('readConcern', `it does not apply to the workload ${workload}`);
   if (readPreference === 'primary') return;
@@ -87,12 +102,13 @@ function writeConcernOf(settings: Settings, chosen: Options): Concerns['write'] 
   return settings.isReplicaSet ? { w } : { w, j: true };
 }
 
-function promiseOf(readConcern: ReadConcern, inTransactions: boolean, isCausal: boolean): string {
+function promiseOf(settings: Settings, readConcern: ReadConcern, inTransactions: boolean, isCausal: boolean): string {
   if (readConcern === 'linearizable') return 'linearizable';
   if (readConcern === 'snapshot') return 'snapshot-isolation';
   if (inTransactions) return 'read-committed';
-  // All writes are in one oplog, so causal sessions that read its committed part agree on one order.
-  return isCausal ? 'sequential' : EVENTUAL;
+  if (!isCausal) return EVENTUAL;
+  // Causal sessions that read the committed part of an oplog agree on its order. Each shard has its own oplog.
+  return spansShards(settings) ? 'cache' : 'sequential';
 }
 
 /** Returns why an acknowledged write can be lost and the cure, or undefined if it cannot. */
@@ -104,7 +120,8 @@ export function lossOf(settings: Settings, { w, j }: Concerns['write']): string 
   return 'a write is acknowledged before its journal is on disk. Use j=true (-o journal=true)';
 }
 
-export function adviceOf(settings: Settings, { write, readConcern, isCausal, promise }: Concerns): Advice {
+export function adviceOf(settings: Settings, concerns: Concerns): Advice {
+  const { write, readConcern, isCausal, promise } = concerns;
   const loss = lossOf(settings, write);
   const cure = loss && `${capitalized(loss)}.`;
   const hasCopies = settings.copies > 1;
@@ -117,11 +134,31 @@ export function adviceOf(settings: Settings, { write, readConcern, isCausal, pro
     ...forLosses(cure, readsMayLag),
     // A causal session waits for what it has seen, so it can miss only what was rolled back.
     ...forKinds(SESSION_FINDINGS, isCausal && cure),
-    ...([EVENTUAL, 'sequential'].includes(promise) && readsMayLag && { 'stale-read': stale }),
+    ...(LAGGING.includes(promise) && readsMayLag && { 'stale-read': stale }),
     ...(readConcern === 'linearizable' && hasCopies && { valid: plain }),
     'write-skew':
       'MongoDB offers at most snapshot isolation. Let a transaction also write the documents that it reads.',
+    ...(spansShards(settings) && shardAdvice(concerns)),
   };
+}
+
+function shardAdvice(concerns: Concerns): Advice {
+  const { readConcern } = concerns;
+  const cure =
+    `With readConcern=${readConcern}, a transaction reads each shard at a different time, so it can see a commit on ` +
+    'one shard and miss it on another. Use readConcern=snapshot (-o readConcern=snapshot).';
+  if (lacksSnapshot(concerns)) return forKinds(MIXED_SNAPSHOTS, cure);
+  const plain =
+    "MongoDB's own default is readConcern=local, which gives no snapshot across shards. To see the effect, add " +
+    '-o readConcern=local --promise snapshot-isolation.';
+  return {
+    valid: readConcern === 'snapshot' ? plain : 'To test transactions across shards, use --workload list-append.',
+  };
+}
+
+/** Whether these are transactions that do not ask for a snapshot. */
+function lacksSnapshot({ promise }: Pick<Concerns, 'promise'>): boolean {
+  return promise === 'read-committed';
 }
 
 export function conditionsOf(settings: Settings, { write: { w, j }, isCausal, ...rest }: Concerns): string {
@@ -132,7 +169,8 @@ export function conditionsOf(settings: Settings, { write: { w, j }, isCausal, ..
     `readPreference=${rest.readPreference}`,
     ...(isCausal ? ['causal sessions'] : []),
   ];
-  const level = [EVENTUAL, 'sequential'].includes(rest.promise) ? `${rest.promise} consistency` : rest.promise;
+  const level = LAGGING.includes(rest.promise) ? `${rest.promise} consistency` : rest.promise;
   const gives = level.replace('linearizable', 'linearizability');
-  return `clients: ${parts.join(', ')}, no retries. Unless writes are lost, that gives ${gives}.`;
+  const caveat = spansShards(settings) && lacksSnapshot(rest) ? ', but MongoDB promises no snapshot across shards' : '';
+  return `clients: ${parts.join(', ')}, no retries. Unless writes are lost, that gives ${gives}${caveat}.`;
 }

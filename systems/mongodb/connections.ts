@@ -1,8 +1,10 @@
+import { setMaxListeners } from 'node:events';
 import type { ClientSession, Document, MongoClient } from 'mongodb';
 import { z } from 'zod';
-import { failed, isRecord, messageOf, realClock, type Node } from '../../src/index.js';
+import { failed, isRecord, realClock, type Node } from '../../src/index.js';
 import { heeding } from '../../src/internal.js';
-import { distinct, httpUrlOf, variable } from '../deployed.js';
+import { httpUrlOf } from '../deployed.js';
+import { refusalByMember, rethrow, type Refusal } from './errors.js';
 
 const CONNECT_MS = 5000;
 const SELECT_MS = 3000;
@@ -15,6 +17,11 @@ export interface Account {
 
 /** Sends one command once. It goes to the account's database unless another is named. */
 export type Send = (command: Document, database?: string) => Promise<Document>;
+
+/** The documents in the reply to a query. */
+export function batchOf(reply: Document): readonly Document[] {
+  return (reply['cursor'] as { firstBatch: Document[] }).firstBatch;
+}
 
 export interface Session {
   until(signal: AbortSignal): Send;
@@ -53,28 +60,6 @@ const helloSchema = z.object({
 });
 export type Hello = z.infer<typeof helloSchema>;
 
-/** The accounts that the variables of the nodes and of faultline suggest. The last one has no login. */
-export async function accountsOf(nodes: readonly Node[]): Promise<readonly Account[]> {
-  const accounts: Account[] = [];
-  let database = 'faultline';
-  for (const node of nodes) {
-    database = (await variable(node, 'MONGODB_DATABASE')) ?? database;
-    const root = (...ends: string[]) =>
-      variable(
-        node,
-        ...['MONGO_INITDB', 'MONGODB_INITDB', 'MONGODB'].flatMap((start) => ends.map((end) => start + end)),
-      );
-    const user = [await variable(node, 'MONGODB_USERNAME'), await variable(node, 'MONGODB_PASSWORD')] as const;
-    for (const [username = 'root', password, authSource] of [
-      [await root('_ROOT_USERNAME', '_ROOT_USER'), await root('_ROOT_PASSWORD'), 'admin'],
-      [...user, 'admin'],
-      [...user, database],
-    ] as const)
-      if (password !== undefined) accounts.push({ database, login: { auth: { username, password }, authSource } });
-  }
-  return distinct([...accounts, { database }]);
-}
-
 /**
  * Direct connections to the nodes. The driver neither routes nor repeats a command, so each answer comes from a known
  * node, and the members' own names for each other need not resolve here.
@@ -83,10 +68,15 @@ export class Connections implements AsyncDisposable {
   readonly #clients = new Map<string, MongoClient>();
   #isClosed = false;
 
-  constructor(private readonly account: Account = { database: 'admin' }) {}
+  constructor(
+    private readonly account: Account = { database: 'admin' },
+    private readonly refusalOf: Refusal = refusalByMember,
+  ) {}
 
   /** Asks for a node's role without a login, because an arbiter has no accounts. */
   async hello(node: Node, signal: AbortSignal): Promise<Hello> {
+    // All nodes are asked at once, with the same signal.
+    setMaxListeners(0, signal);
     const client = await this.#clientAt(node, undefined);
     return helloSchema.parse(await heeding(signal, client.db('admin').command({ isMaster: 1 }, { signal })));
   }
@@ -108,9 +98,15 @@ export class Connections implements AsyncDisposable {
     const until: Session['until'] =
       (signal) =>
       async (command, database = this.account.database) => {
-        const reply = await heeding(signal, client.db(database).command(command, { session, signal })).catch(rethrow);
+        const fail = (error: unknown): never => {
+          // The server may still be working in this session, and would make its next user wait.
+          if (signal.aborted) session.serverSession.isDirty = true;
+          return rethrow(error, command, this.refusalOf);
+        };
+        const reply = await heeding(signal, client.db(database).command(command, { session, signal })).catch(fail);
         const [refused] = (reply['writeErrors'] ?? []) as { code: number; errmsg: string }[];
-        if (refused !== undefined) rethrow(Object.assign(new Error(refused.errmsg), { code: refused.code }));
+        if (refused !== undefined)
+          fail(Object.assign(new Error(refused.errmsg), { name: 'MongoServerError', code: refused.code }));
         const time = reply['operationTime'] as Position['operationTime'];
         if (time?.greaterThan(position.operationTime ?? 0) === true)
           Object.assign(position, { operationTime: time, clusterTime: reply['$clusterTime'] as unknown });
@@ -154,21 +150,4 @@ export class Connections implements AsyncDisposable {
     this.#clients.set(key, client);
     return client;
   }
-}
-
-/** The server's errors that prove that a command, sent once, had no effect. */
-const REFUSALS: Readonly<Record<number, string>> = {
-  13: 'unauthorized',
-  18: 'authentication-failed',
-  112: 'write-conflict',
-  251: 'transaction-aborted',
-  10_107: 'not-primary',
-  11_000: 'duplicate-key',
-};
-
-/** An error of the write concern comes after the write, so it proves nothing, whatever its code. */
-export function rethrow(error: unknown): never {
-  const { name, code } = isRecord(error) ? error : {};
-  const refusal = name === 'MongoServerSelectionError' ? 'not-connected' : REFUSALS[Number(code)];
-  throw refusal === undefined || name === 'MongoWriteConcernError' ? error : failed(refusal, messageOf(error));
 }

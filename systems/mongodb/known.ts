@@ -1,11 +1,13 @@
-import { defineDatabase, type DeployedSystem } from '../../src/index.js';
+import { defineAdmin, defineDatabase, type DeployedSystem } from '../../src/index.js';
 import { firstBytes, namespaceOf } from '../deployed.js';
 import { unknownSurvival, untestedAdvice, type Compatible } from '../shared/compatible.js';
 import { MONGODB_LOGS } from '../shared/log-patterns.js';
 import { DAMAGE, TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import { clientsOf } from './client.js';
 import { adviceOf, concernsOf, conditionsOf, lossOf, OPTIONS } from './concerns.js';
-import { checkCommand, inspect, requireComplete, settingsSchema, type Settings } from './inspect.js';
+import { inspect, requireComplete } from './inspect.js';
+import { settingsSchema, spansShards, type Settings } from './settings.js';
+import type { ShardedCluster } from './sharded/cluster.js';
 
 /** An OP_MSG with `{ isMaster: 1, $db: 'admin' }`, so that the driver is loaded only for MongoDB. */
 const HELLO = Buffer.from(
@@ -26,22 +28,23 @@ export const knownMongodb = defineDatabase({
   imageWords: ['mongo', 'mongod', 'mongodb'],
   portVariables: ['MONGODB_PORT_NUMBER'],
   dataVariables: ['--dbpath', 'dbPath', 'MONGODB_DATA_DIR'],
-  dataFolders: ['/data/db', '/bitnami/mongodb/data'],
+  dataFolders: ['/data/db', '/data/configdb', '/bitnami/mongodb/data'],
   serverCommand: /\bmongod\b/,
   toolCommand: /\bmongosh\b|^mongo(import|restore)? /,
   rank: 30,
   ...MONGODB_LOGS,
   recognizes: async (endpoint, signal) =>
     (await firstBytes(endpoint, HELLO, signal)).startsWith('\x01\0\0\0\xdd\x07', 8),
-  checkCommand,
   usuallySurvivesPower: (_, { w = 'majority' }) => w === 'majority',
   inspect,
   system: ({ settings }) => systemOf(settingsSchema.parse(settings)),
 });
 
 function systemOf(settings: Settings): DeployedSystem {
-  const { client, primaries } = clientsOf(settings);
-  const { compatible } = settings;
+  const { client, primaries, sharded } = clientsOf(settings);
+  const { compatible, sharding } = settings;
+  const kind = sharding === undefined ? 'collection' : 'sharded collection';
+  const leaders = sharding === undefined ? { primaries } : shardedTraits(settings, sharded);
   return {
     client,
     workloads: WORKLOADS,
@@ -49,9 +52,25 @@ function systemOf(settings: Settings): DeployedSystem {
     promise: (workload, options) => concernsOf(settings, workload, options).promise,
     recoveryMs: RECOVERY_MS + 2 * (settings.electionTimeoutMillis ?? 0),
     unbearable: DAMAGE,
-    footprint: (id) => `to a new collection, ${settings.database}.${namespaceOf({ id })}, and drops it afterward`,
+    footprint: (id) => `to a new ${kind}, ${settings.database}.${namespaceOf({ id })}, and drops it afterward`,
     complete: (nodes, signal) => requireComplete(settings, nodes, signal),
-    ...(compatible === undefined ? { primaries, ...originalTraits(settings) } : compatibleTraits(compatible)),
+    ...(compatible === undefined ? { ...leaders, ...originalTraits(settings) } : compatibleTraits(compatible)),
+  };
+}
+
+/** `current` returns undefined before the client's setup. */
+function shardedTraits(settings: Settings, current: () => ShardedCluster | undefined): Partial<DeployedSystem> {
+  const admin = defineAdmin({
+    'move-chunk': (_, random, signal) => {
+      const cluster = current();
+      if (cluster === undefined) throw new Error('the collection is not set up');
+      return cluster.moveChunk(random, signal);
+    },
+  });
+  return {
+    status: async (node, _, signal) => current()?.status(node, signal),
+    oneLeaderPerTerm: true,
+    ...(spansShards(settings) && { admin }),
   };
 }
 

@@ -2,14 +2,22 @@ import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { realClock, type Node } from '../../src/index.js';
 import { Failed } from '../../src/internal.js';
-import { adviceOf, concernsOf, lossOf } from './concerns.js';
-import { rethrow, type Send } from './connections.js';
-import { primaryOf, type Member, type Settings } from './inspect.js';
+import { adviceOf, concernsOf, conditionsOf, lossOf } from './concerns.js';
+import type { Send } from './connections.js';
+import { refusalByMember, refusalByRouter, rethrow } from './errors.js';
+import { primaryOf, type Member } from './members.js';
 import { transaction } from './operations.js';
 import { Roles } from './roles.js';
+import type { Settings } from './settings.js';
 
 const SET: Settings = { account: 0, database: 'd', isReplicaSet: true, copies: 3, failover: true, w: 'majority' };
 const ALONE: Settings = { ...SET, isReplicaSet: false, copies: 1, failover: false, w: 1 };
+const EAST = { name: 'east', set: 'east', copies: 3 };
+const ONE_SHARD: Settings = { ...SET, sharding: { routers: ['n1'], shards: [EAST] } };
+const SHARDED: Settings = {
+  ...SET,
+  sharding: { routers: ['n1'], shards: [EAST, { name: 'west', set: 'w', copies: 1 }] },
+};
 
 const member = (name: string, more: Partial<Member> = {}): Member => ({
   ...{ node: { name } as Node, me: name, setName: 'rs', primary: 'a', hosts: ['a', 'b'], passives: [], arbiters: [] },
@@ -36,6 +44,8 @@ describe('the concerns', () => {
     [SET, 'bank', { readPreference: 'nearest' }, 'only the primary serves transactions'],
     [SET, 'bank', { readConcern: 'linearizable' }, 'does not apply'],
     [ALONE, 'set', { readPreference: 'secondary' }, 'no secondary'],
+    [SHARDED, 'set', { w: 2 }, 'with data in the shard west is 1'],
+    [SHARDED, 'set', { readPreference: 'secondary' }, 'no secondary in the shard west'],
   ])('are refused if no operation could succeed (%#)', (settings, workload, options, why) => {
     expect(() => concernsOf(settings, workload, options)).toThrow(why);
   });
@@ -68,8 +78,31 @@ describe('the concerns', () => {
   });
 });
 
+describe('the concerns of a sharded cluster', () => {
+  it.each([
+    ['list-append', {}, 'snapshot-isolation'],
+    ['list-append', { readConcern: 'local' }, 'read-committed'],
+    ['list-append', { readConcern: 'majority' }, 'read-committed'],
+    ['register', {}, 'linearizable'],
+    ['register', { readConcern: 'majority' }, 'cache'],
+  ])('for %s with %j promise %s', (workload, options, promise) => {
+    expect(concernsOf(SHARDED, workload, options).promise).toBe(promise);
+  });
+
+  it.each([
+    [SHARDED, 'local', true],
+    [SHARDED, 'majority', true],
+    [SHARDED, 'snapshot', false],
+    [ONE_SHARD, 'local', false],
+    [SET, 'local', false],
+  ])('explain a fractured read only if no snapshot spans the shards (%#)', (settings, readConcern, explains) => {
+    const concerns = concernsOf(settings, 'list-append', { readConcern }, 'snapshot-isolation');
+    expect(adviceOf(settings, concerns)['fractured-read']?.includes('-o readConcern=snapshot') ?? false).toBe(explains);
+    expect(conditionsOf(settings, concerns).includes('no snapshot across shards')).toBe(explains);
+  });
+});
+
 it.each([
-  ['part of a sharded MongoDB', [member('a', { msg: 'isdbgrid' })]],
   ['a is part of a sharded MongoDB', [member('a', { configsvr: 2 })]],
   ['b has not joined', [member('a'), member('b', { isreplicaset: true })]],
   ['b is still starting', [member('a'), member('b', { secondary: false })]],
@@ -109,8 +142,32 @@ it.each([
   ['MongoServerError', 11_602, false],
   ['MongoNetworkError', undefined, false],
 ])('takes a %s with code %s for a definite failure: %s', async (name, code, isDefinite) => {
-  const failing = Promise.reject(Object.assign(new Error('no'), { name, code })).catch(rethrow);
+  const failing = Promise.reject(Object.assign(new Error('no'), { name, code })).catch((error: unknown) =>
+    rethrow(error, {}, refusalByMember),
+  );
   expect(await failing.catch((error: unknown) => error instanceof Failed)).toBe(isDefinite);
+});
+
+const UPDATE = { update: 'c' };
+const commit = (w: number | string) => ({ commitTransaction: 1, writeConcern: { w } });
+const NO_SUCH_TRANSACTION = { code: 251, errorLabels: ['TransientTransactionError'] };
+
+it.each([
+  ['a write conflict', UPDATE, { code: 112 }, true],
+  ['no connection', UPDATE, { name: 'MongoServerSelectionError' }, true],
+  ['NotWritablePrimary', UPDATE, { code: 10_107 }, false],
+  ['HostUnreachable', UPDATE, { code: 6 }, false],
+  ['StaleConfig', UPDATE, { code: 13_388 }, false],
+  ['NoSuchTransaction at a majority', commit('majority'), NO_SUCH_TRANSACTION, true],
+  ['NoSuchTransaction at one member', commit(1), NO_SUCH_TRANSACTION, false],
+  ['NoSuchTransaction without the label', commit('majority'), { code: 251 }, false],
+  ['an unmet write concern', commit('majority'), { ...NO_SUCH_TRANSACTION, name: 'MongoWriteConcernError' }, false],
+  ['a label of the driver', commit('majority'), { ...NO_SUCH_TRANSACTION, name: 'MongoNetworkError' }, false],
+  ['an unknown result', commit('majority'), { code: 50, errorLabels: ['UnknownTransactionCommitResult'] }, false],
+  ['a commit at a deposed primary', commit('majority'), { code: 10_107, errorLabels: ['RetryableWriteError'] }, false],
+])('knows whether %s at a router is a definite failure', (_, command, fields, isDefinite) => {
+  const error = Object.assign(new Error('no'), { name: 'MongoServerError' }, fields);
+  expect(() => rethrow(error, command, refusalByRouter)).toThrow(isDefinite ? Failed : error);
 });
 
 it.each([

@@ -2,7 +2,7 @@ import type { Document } from 'mongodb';
 import { failed, messageOf, type Call, type Clock } from '../../src/index.js';
 import { BANK, Failed } from '../../src/internal.js';
 import type { Concerns } from './concerns.js';
-import type { Send, Session } from './connections.js';
+import { batchOf, type Send, type Session } from './connections.js';
 
 const ABORT_MS = 1000;
 export const ACCOUNTS = Array.from({ length: BANK.accounts }, (_, account) => String(account));
@@ -12,14 +12,17 @@ export class Documents {
   constructor(
     private readonly collection: string,
     private readonly send: Send,
+    private readonly idOf: (key: string) => string = (key) => key,
   ) {}
 
-  async read(_id: string): Promise<unknown> {
+  async read(key: string): Promise<unknown> {
+    const _id = this.idOf(key);
     const reply = await this.send({ find: this.collection, filter: { _id }, limit: 1, singleBatch: true });
-    return (reply['cursor'] as { firstBatch: Document[] }).firstBatch[0]?.['value'];
+    return batchOf(reply)[0]?.['value'];
   }
 
-  async update(_id: string, operator: string, value: unknown): Promise<void> {
+  async update(key: string, operator: string, value: unknown): Promise<void> {
+    const _id = this.idOf(key);
     await this.send({ update: this.collection, updates: [{ q: { _id }, u: { [operator]: { value } }, upsert: true }] });
   }
 
@@ -27,7 +30,8 @@ export class Documents {
    * Sets the value to an expression and returns the old one. It always changes the document, because a deposed primary
    * can acknowledge a write that changes nothing, whatever its concern.
    */
-  async exchange(_id: string, value: unknown): Promise<unknown> {
+  async exchange(key: string, value: unknown): Promise<unknown> {
+    const _id = this.idOf(key);
     const update = [{ $set: { value, turns: { $add: [{ $ifNull: ['$turns', 0] }, 1] } } }];
     const reply = await this.send({ findAndModify: this.collection, query: { _id }, update, upsert: true });
     return (reply['value'] as Document | null)?.['value'];
