@@ -114,8 +114,8 @@ export function probeLines(plan: StoredPlan): readonly string[] {
     return [`length: a minute of load, or a few if the system fails over slowly. It gets ${most} for that.`];
   const remedy = (client ?? deployed) === undefined ? 'status in the adapter' : 'a client file that exports primary';
   return [
-    `length: a few minutes. No leader is known, so every node is taken away for ${quiet} to provoke a failover. ` +
-      `With ${remedy}, faults can aim at the leader instead.`,
+    `length: a few minutes. No leader is known, so every node is taken away for ${quiet} to provoke a failover, ` +
+      `or for up to ${most} if the writes stop. With ${remedy}, faults can aim at the leader instead.`,
   ];
 }
 

@@ -4,7 +4,7 @@ import type { Timing } from '../../../src/history/rounds.js';
 import { NS_PER_MS, NS_PER_S, realClock, type Clock } from '../../../src/time/clock.js';
 import { clip, clipWords, printableLines, showCount, showTime, wrap } from '../../shared/text.js';
 import { painter, type Paint } from '../../shared/style.js';
-import { loadMsOf, RACES_MS } from '../../store/timing.js';
+import { loadMsOf } from '../../store/timing.js';
 import { termWords } from '../../analysis/notes.js';
 import { Tally } from './tally.js';
 
@@ -150,8 +150,8 @@ export class Progress {
     const { totalMs, leastMs, timing, playsOnce } = this.#options;
     if (leastMs === undefined) return { ms: totalMs, words: `${playsOnce ? 'at most ' : ''}${seconds(totalMs)}` };
     const expectedMs = loadMsOf({ timeMs: totalMs, leastTimeMs: leastMs, timing }, this.#tally);
-    // Steered rounds extend the load.
-    const ms = Math.max(expectedMs, Math.min(totalMs + RACES_MS, this.#elapsedMs()));
+    // Steered rounds, the rounds for each shard and long cuts extend the load.
+    const ms = Math.max(expectedMs, this.#elapsedMs());
     return { ms, words: `${this.#tally.isProbing ? 'at least' : 'about'} ${seconds(ms)}` };
   }
 

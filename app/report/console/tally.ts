@@ -12,6 +12,7 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import { isRace } from '../../../src/history/race-scenes.js';
 import { faultWords, termWords } from '../../analysis/notes.js';
 import { faultNote, nemesisIn } from '../../../src/history/faults.js';
+import { PROBE, SHARDS, TOUR } from '../../store/rounds.js';
 
 /** A notable event in a run. `time` is in nanoseconds since the run started. */
 export interface Happening {
@@ -50,7 +51,7 @@ export class Tally {
     return this.#probedNs === undefined;
   }
 
-  /** How far into the load the probe has ended, or how long it has taken so far. */
+  /** How far into the load the probe and the tours have ended, or how long they have taken so far. */
   get probedMs(): number {
     return ((this.#probedNs ?? this.time) - this.#loadNs) / NS_PER_MS;
   }
@@ -70,7 +71,9 @@ export class Tally {
   #note(op: Op): void {
     if (phaseOf(op) === 'load') this.#loadNs = op.time;
     const round = roundStartNote(op);
-    if (round !== undefined && round.sequence !== 'probe') this.#probedNs ??= op.time;
+    if (round !== undefined && ![PROBE, TOUR, SHARDS].includes(round.sequence)) this.#probedNs ??= op.time;
+    // Without a leader, other rounds come between the long cuts of the probe.
+    if (round?.sequence === PROBE && round.leader === null) this.#probedNs = undefined;
     this.unitMs = roundEndNote(op)?.unitMs ?? this.unitMs;
     const leader = leaderNote(op);
     if (leader !== undefined) {
