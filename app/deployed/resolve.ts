@@ -9,6 +9,7 @@
  */
 import { parse } from 'node:path';
 import type { Answers, Deployment, Layout } from '../../src/control/deployment.js';
+import { instanceOf } from '../../src/control/instance-of.js';
 import { WrongGuess } from '../../src/control/wrong-guess.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { TestOptions } from '../../src/options/test-options.js';
@@ -82,12 +83,7 @@ class TargetResolver {
       name:
         folderName(cluster === 'at' ? (database?.name ?? parse(options.client ?? '').name) : layout.name) || cluster,
       deployment,
-      instances: layout.instances.map(({ service, label, hasClients, tmpfs }) => ({
-        service,
-        label,
-        hasClients,
-        ...defined({ tmpfs }),
-      })),
+      instances: layout.instances.map(instanceOf),
       ...defined({ startMs: layout.startMs, caveat: layout.caveat, database }),
       ...(unstartedUsers.length > 0 && { unstartedUsers }),
       spared: sparedFaults(cluster, options.nemesis),

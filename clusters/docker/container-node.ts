@@ -10,6 +10,7 @@ import {
   type LiveInstance,
   type Node,
 } from '../../src/index.js';
+import { instanceOf } from '../../src/internal.js';
 import { withDeadline } from './deadline.js';
 import { EngineNode, type EngineNodeSpec } from './engine-node.js';
 import { ProgramContainer } from './program/container.js';
@@ -49,7 +50,7 @@ export class ContainerNode extends EngineNode implements Node, AsyncDisposable {
 
   private constructor(name: string, index: number, spec: ContainerNodeSpec) {
     const { docker, info, hosts, clock, redact } = spec;
-    const { service, label, hasClients } = spec.instance;
+    const { label } = spec.instance;
     super(name, index, {
       ...spec,
       memoryBytes: info.HostConfig.Memory || undefined,
@@ -59,9 +60,7 @@ export class ContainerNode extends EngineNode implements Node, AsyncDisposable {
     this.#container = docker.getContainer(info.Id);
     this.dataDir = info.Mounts.find(({ RW }) => RW)?.Destination ?? '/';
     this.instance = {
-      service,
-      label,
-      hasClients,
+      ...instanceOf(spec.instance),
       hosts,
       env: environmentOf(info),
       argv: argvOf(info),

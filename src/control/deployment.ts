@@ -69,10 +69,28 @@ export interface DatabaseHints {
    * `name` the end of its service's name.
    */
   readonly watcher?: { name: string; command: RegExp; port: number; portVariables?: readonly string[] };
-  /** Matches a server whose manager of failovers, such as Patroni, keeps its lease in etcd, Consul or ZooKeeper. */
+  /** Its servers that have different jobs, such as routers and shards. The first entry that matches a server wins. */
+  readonly tiers?: readonly TierHints[];
+  /** Matches a server that relies on etcd, Consul or ZooKeeper, as PostgreSQL does under Patroni. */
   readonly coordinatedBy?: RegExp;
   /** Of several databases in a project, the lowest rank is tested. Defaults to 0, ahead of the built-in ones. */
   readonly rank?: number;
+}
+
+/** How to spot one tier among the servers of a database. */
+export interface TierHints {
+  /** The name of the tier, if the names of its services have nothing in common. */
+  readonly name: string;
+  /** Matches a line of: the image's name, each program with its arguments, `VARIABLE=value`, configuration files. */
+  readonly command: RegExp;
+  /** The default port of these servers. */
+  readonly port: number;
+  /** What replaces the default port, if it is not the `portVariables` of the database. */
+  readonly portVariables?: readonly string[];
+  /** Set for the tier that clients connect to. The others only get faults. */
+  readonly hasClients?: true;
+  /** Set if these servers keep no data. */
+  readonly isStateless?: true;
 }
 
 /** The settings of a client file that replace faultline's guesses about the services. */
@@ -81,6 +99,8 @@ export interface ServiceChoice {
   readonly nodes?: readonly string[];
   /** Services that get faults like the nodes, but no clients. */
   readonly withoutClients?: readonly string[];
+  /** The services of each tier. It is ignored unless it names only services, and each of them once. */
+  readonly tiers?: Readonly<Record<string, readonly string[]>>;
   /** The port for clients, inside the containers. */
   readonly port?: number;
   /** The same for single services, if `port` of the client file has a number for each. */

@@ -42,6 +42,12 @@ const OPTIONAL = z
   .partial().shape;
 const PORT = z.int('expected a port from 1 to 65535').min(1).max(65_535);
 const WORDS = z.array(z.string().regex(/^[a-z\d][a-z\d_-]*$/, 'expected one lowercase word')).optional();
+const TIER_HINTS = z.looseObject({
+  name: NAME,
+  command: z.instanceof(RegExp),
+  port: PORT,
+  portVariables: TEXTS.optional(),
+});
 const NAMED = z.record(z.string(), z.string());
 const FORM = z
   .strictObject({
@@ -147,9 +153,8 @@ const SHAPES = {
     otherPorts: z.array(PORT).optional(),
     serverCommand: z.instanceof(RegExp).optional(),
     toolCommand: z.instanceof(RegExp).optional(),
-    watcher: z
-      .looseObject({ name: NAME, command: z.instanceof(RegExp), port: PORT, portVariables: TEXTS.optional() })
-      .optional(),
+    watcher: TIER_HINTS.optional(),
+    tiers: z.array(TIER_HINTS).optional(),
     coordinatedBy: z.instanceof(RegExp).optional(),
     rank: z.number().optional(),
     ...LOG_PATTERN_FIELDS,

@@ -12,6 +12,8 @@ import type { Project, Target } from './project.js';
 import { refusal, refuseManaged, refuseUnwell } from './refusals.js';
 
 const PROJECT = 'com.docker.compose.project';
+/** Its value is a list such as `db:service_started:false,cache:service_healthy:false`. */
+const DEPENDS_ON = 'com.docker.compose.depends_on';
 const PROJECT_NAME = /^\w[\w.-]*$/;
 /** `label=KEY=VALUE`. */
 const LABEL_SELECTOR = /^label=([^=]+)=(.+)$/;
@@ -130,6 +132,7 @@ function factsOf(info: Inspected, replicas: readonly Inspected[], project: reado
     exposed: portsIn(Config.ExposedPorts),
     hasHealthCheck: State.Health !== undefined,
     isJob: replicas.every((replica) => isEndedJob(replica, project)),
+    dependsOn: Config.Labels[DEPENDS_ON]?.match(/(?<=^|,)[^:,]+/g) ?? [],
     sharesNetwork: HostConfig.NetworkMode?.startsWith('container:') === true,
     storage: storageOf(info),
   };

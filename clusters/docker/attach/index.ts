@@ -1,5 +1,5 @@
 import { defineCluster, realClock } from '../../../src/index.js';
-import { instanceOf } from '../compose/choose/nodes.js';
+import { instanceOf } from '../../../src/internal.js';
 import { examineDocker } from '../examine.js';
 import { dockerProvider } from '../index.js';
 import { startMsOf } from '../inspect.js';

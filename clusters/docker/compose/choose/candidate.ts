@@ -1,6 +1,7 @@
-import type { DatabaseHints } from '../../../../src/index.js';
+import type { DatabaseHints, TierHints } from '../../../../src/index.js';
 import { callsIn, lastPart, lineOf, type Call } from './command.js';
 import type { ServiceFacts } from './facts.js';
+import { configFilesOf } from './settings.js';
 
 export type Hints = readonly DatabaseHints[];
 
@@ -9,7 +10,11 @@ export interface Candidate extends ServiceFacts {
   readonly database: DatabaseHints | undefined;
   /** The database whose watcher it runs, such as Redis for a sentinel. */
   readonly watches: DatabaseHints | undefined;
-  /** Whether it runs under a manager of failovers that keeps its lease in a coordinator, such as Patroni. */
+  /** Its tier according to the hints, such as the routers or the watchers of its database. */
+  readonly tier: TierHints | undefined;
+  /** The program that keeps the container running. */
+  readonly main: Call | undefined;
+  /** Whether it relies on a coordinator, as PostgreSQL does under Patroni. */
   readonly usesCoordinator: boolean;
   /** Whether it is a proxy, a console or the like, although it may be named after a database. */
   readonly isAccessory: boolean;
@@ -56,16 +61,21 @@ export function withHints(service: ServiceFacts, databases: Hints = []): Candida
   const started = startedDatabase(command, databases);
   const runsServer = started !== undefined || startsServer(command, databases);
   const labels = labelsOf(service, command, runsServer);
-  const isAccessory = ACCESSORY.test(labels) || PROXY_SUBCOMMAND.test(command.main?.args[0] ?? '');
+  const looksLikeAccessory = ACCESSORY.test(labels) || PROXY_SUBCOMMAND.test(command.main?.args[0] ?? '');
+  // A database may have routers of its own.
+  const isAccessory = looksLikeAccessory && !hintedTier(service, command, databaseOfImage(service, databases));
   // Consul has no hints, and often runs in the image of the database that uses it.
   const mayBeDatabase = !isAccessory && !labels.includes('consul');
   const database = mayBeDatabase ? (started ?? suggestedDatabase(service, command, databases)) : undefined;
   const endsAsleep = isSleep(command.main);
   const script = service.argv.findLast((word) => /\s/.test(word)) ?? '';
+  const watches = databases.find((watched) => isWatcherOf(watched, service, database));
   return {
     ...service,
     database,
-    watches: databases.find((watched) => isWatcherOf(watched, service, database)),
+    watches,
+    tier: watches?.watcher ?? hintedTier(service, command, database),
+    main: command.main,
     usesCoordinator: usesCoordinator(service, database),
     isAccessory,
     runsDatabase: started !== undefined,
@@ -135,6 +145,14 @@ function isWatcherOf(watched: DatabaseHints, service: ServiceFacts, database: Da
   if (watcher === undefined) return false;
   if (matches(watcher.command, [service.image, ...service.argv].join(' '))) return true;
   return database === watched && service.name.replace(TRAILING_NUMBER, '').endsWith(watcher.name);
+}
+
+function hintedTier(service: ServiceFacts, { calls }: Command, database?: DatabaseHints): TierHints | undefined {
+  if (database?.tiers === undefined) return undefined;
+  const variables = Object.entries(service.env).map(([key, value]) => `${key}=${value}`);
+  const settings = configFilesOf(service).flatMap((text) => text.split('\n'));
+  const lines = [imageName(service), ...calls.map(lineOf), ...variables, ...settings];
+  return database.tiers.find(({ command }) => lines.some((line) => matches(command, line)));
 }
 
 function usesCoordinator(

@@ -1,7 +1,8 @@
 import type { Deployment } from '../../../../src/index.js';
+import { backingOf } from './backing.js';
 import { isPlainlyServer } from './candidate.js';
-import { isNoServer, type Classified, type Group } from './kinds.js';
-import { belongTogether, connected, mayBelongTogether, onlyConnects, votersFor } from './ties.js';
+import { instanceCount, isNoServer, type Classified, type Group } from './kinds.js';
+import { belongTogether, connected, mayBelongTogether, onlyConnects } from './ties.js';
 
 /** A database for an application's own tests, as in `db-test` or `shadow_db`. */
 const TEST_NAME = /(^|[-_])(test\w*|shadow)($|[-_])/;
@@ -24,8 +25,14 @@ export function clustersOf(services: Group, asked: Group, deployment: Deployment
 
 /** The services that may hold data and serve clients. */
 function membersAmong(services: Group, asked: Group): Group {
+  // Clients connect to a back end only if the user says so, or if its database has nothing else.
+  const isHidden = ({ kind, tier, database }: Classified): boolean => {
+    if (kind !== 'back end' || asked.some((other) => other.tier === tier)) return false;
+    return services.some((other) => other.database === database && other.kind === 'database');
+  };
   const candidates = services.filter((service) => {
     if (asked.includes(service)) return service.watches === undefined;
+    if (isHidden(service)) return false;
     return mayBeNode(service) && service.kind !== 'voter';
   });
   // Among the services of an unknown image, only those with data are nodes.
@@ -51,8 +58,9 @@ function groupsOf(members: Group, all: Group, answered: readonly (readonly strin
 function rankOf(group: Group, asked: Group, { databases = [], database: preferred }: Deployment): number[] {
   const position = databases.findIndex((known) => group.some(({ database }) => database === known));
   const isKnown = position >= 0;
-  const size = group.reduce((sum, { replicas }) => sum + replicas, 0);
-  const isAsked = group.some((service) => asked.includes(service)) || votersFor(group, asked).length > 0;
+  const size = instanceCount(group);
+  const isAsked =
+    group.some((service) => asked.includes(service)) || backingOf(group, asked).some(({ kind }) => kind !== 'back end');
   const isPreferred = preferred !== undefined && databases[position]?.name === preferred;
   // With --client, an unknown image is more likely to be that database than one with the name of another.
   const isPromising = preferred === undefined ? isKnown : !isKnown;

@@ -1,15 +1,12 @@
 import type { Deployment, Instance } from '../../../../src/index.js';
-import { andList } from '../../../../src/internal.js';
+import { andList, plural } from '../../../../src/internal.js';
 import { productOf } from './candidate.js';
 import { mayBeNode } from './clusters.js';
-import { isNoServer, type Classified, type Group } from './kinds.js';
+import { instanceCount, isNoServer, type Classified, type Group } from './kinds.js';
+import type { NamedTier, NodeServices } from './tiers.js';
 
 /** The services of a project, by their part in the test. */
-export interface Roles {
-  /** The nodes with clients. */
-  readonly serving: Group;
-  /** The nodes without clients. */
-  readonly voting: Group;
+export interface Roles extends NodeServices {
   readonly others: Group;
   /** The clusters of databases among `others`. */
   readonly rivals: readonly Group[];
@@ -19,12 +16,18 @@ export interface Roles {
 const SHOWN = 8;
 
 /** Tells the user which services are nodes and why, and how to choose others. `ports` are those for clients. */
-export function explainNodes(roles: Roles, ports: readonly number[], deployment: Deployment): string[] {
-  const { serving, voting, others } = roles;
+export function explainNodes(
+  roles: Roles,
+  tiers: readonly NamedTier[],
+  ports: readonly number[],
+  deployment: Deployment,
+): string[] {
+  const { serving, backing, others } = roles;
   const source = sourceOfChoice(deployment);
   const where = new Set(ports).size === 1 ? `port ${ports[0]}` : `the ports ${ports.join(', ')}`;
   const lines = [`Nodes: ${listOf(serving)} (${source ?? reasonForGuess(serving)}); clients connect to ${where}`];
-  if (voting.length > 0) lines.push(`Nodes without clients: ${listOf(voting)}`);
+  if (backing.length > 0) lines.push(`Nodes without clients: ${listOf(backing)}`);
+  if (tiers.length > 1) lines.push(`Tiers: ${tiers.map(describeTier).join(', ')}`);
 
   const isGuess = source === undefined && deployment.planned === undefined;
   const rivals = isGuess ? roles.rivals : [];
@@ -34,6 +37,11 @@ export function explainNodes(roles: Roles, ports: readonly number[], deployment:
   if (rivals.length > 0) lines.push(offerOf(rivals));
   else if (isGuess && others.some(mayBeNode)) lines.push('Wrong nodes? Name them with --service, separated by commas.');
   return lines;
+}
+
+function describeTier({ name, services, isStateless }: NamedTier): string {
+  const size = plural(instanceCount(services), 'node');
+  return `${name} (${size}${isStateless ? ', stateless' : ''})`;
 }
 
 function sourceOfChoice({ service = [], nodes }: Deployment): string | undefined {

@@ -25,6 +25,8 @@ export interface ServiceFacts {
   readonly hasHealthCheck: boolean;
   /** Whether it has ended, or another service waits for it to end. */
   readonly isJob: boolean;
+  /** The services in its `depends_on`. */
+  readonly dependsOn?: readonly string[];
   /** Whether it lives in another container's network. */
   readonly sharesNetwork?: boolean;
   readonly storage?: StorageFacts;
@@ -77,6 +79,7 @@ export function factsOf(project: Project, name: string): ServiceFacts {
     isJob: Object.values(project.file.services).some(
       ({ depends_on }) => depends_on?.[name]?.condition === 'service_completed_successfully',
     ),
+    dependsOn: Object.keys(service.depends_on ?? {}),
     sharesNetwork: !hasOwnNetwork(service),
     storage: storageOf(project, service, image),
   };

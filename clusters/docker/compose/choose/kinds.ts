@@ -18,6 +18,8 @@ export type Kind =
   | 'idle'
   /** Helps to choose the primary, but holds none of the data. It gets faults, but no clients. */
   | 'voter'
+  /** A server of a database that only its other servers talk to, such as a shard. It gets faults, but no clients. */
+  | 'back end'
   /** etcd, Consul or ZooKeeper. It may be the system under test, or hold the lease of that system's leader. */
   | 'coordinator'
   | 'database'
@@ -186,6 +188,7 @@ function asCoordinator(service: Candidate): Classification | undefined {
 
 function asServer(service: Evidence): Classification {
   const { declared, database, published, exposed } = service;
+  if (isBackEnd(service)) return { kind: 'back end', reason: `${database?.name}, in the tier ${service.tier?.name}` };
   if (database !== undefined) return { kind: 'database', reason: whyDatabase(service) };
   const byLabel = 'by its name, image or program';
   if (service.managesFailovers) return { kind: 'manager', reason: `of failovers, ${byLabel}` };
@@ -217,6 +220,7 @@ export function isLabeled(pattern: RegExp, { name, image, argv }: ServiceFacts):
   return [name, image.replace(IMAGE_TAG, ''), ...firstWords].some((word) => pattern.test(word));
 }
 
+export const isBackEnd = ({ tier }: Candidate): boolean => tier !== undefined && tier.hasClients !== true;
 export const isProxy = (service: ServiceFacts): boolean => isLabeled(PROXY, service);
 export const isClient = (service: ServiceFacts): boolean => isLabeled(CLIENT, service);
 export const isApplication = ({ name }: ServiceFacts): boolean => APPLICATION_NAME.test(name);
@@ -235,3 +239,6 @@ export function runsAnyTool({ image, argv, runsTool }: Candidate, databases: Hin
 /** Whether its kind rules out that it is a server. */
 export const isNoServer = ({ kind }: Classified): boolean =>
   kind === 'setup job' || kind === 'other job' || kind === 'idle';
+
+/** How many containers the services have together. */
+export const instanceCount = (group: Group): number => group.reduce((sum, { replicas }) => sum + replicas, 0);

@@ -1,9 +1,10 @@
 import type { Deployment, Instance, Layout } from '../../../../src/index.js';
+import { instanceOf } from '../../../../src/internal.js';
 import { freeName, hasOwnNetwork, refusal, replicasOf, type Project, type Service } from '../read/project.js';
 import { withHints } from './candidate.js';
 import { factsOf, healthMs } from './facts.js';
 import { classifyProject, type Group } from './kinds.js';
-import { chooseNodes, instanceOf, type NodeService } from './nodes.js';
+import { chooseNodes, type NodeService } from './nodes.js';
 import { omittedServices, refuseShared } from './omitted.js';
 import { whyNotStopped } from './tmpfs.js';
 

@@ -1,14 +1,16 @@
 import type { Deployment, Guess, Instance } from '../../../../src/index.js';
 import { refusal } from '../read/project.js';
+import { backingOf } from './backing.js';
 import { startsAsUsual } from './candidate.js';
 import { clustersOf, mayBeNode } from './clusters.js';
 import { explainNodes, type Roles } from './explain.js';
 import type { Classified, Group } from './kinds.js';
 import { portOf } from './ports.js';
-import { areTwins, belongTogether, connected, isFollower, votersFor } from './ties.js';
+import { areTwins, belongTogether, connected, isFollower } from './ties.js';
+import { nameTiers, type NamedTier } from './tiers.js';
 import { tmpfsUseOf, type TmpfsUse } from './tmpfs.js';
 
-export interface NodeService extends TmpfsUse {
+export interface NodeService extends TmpfsUse, Pick<Instance, 'tier' | 'isStateless'> {
   readonly service: string;
   readonly hasClients: boolean;
   readonly port: number;
@@ -35,23 +37,25 @@ interface Wishes {
   readonly withoutClients: Group | undefined;
 }
 
-/** The part of a node that a plan stores. */
-export function instanceOf({ service, label, hasClients, tmpfs }: NodeService & Instance): Instance {
-  return { service, label, hasClients, ...(tmpfs && { tmpfs }) };
-}
-
 /** Chooses the nodes and their ports, and explains the choice. */
 export function chooseNodes(services: Group, deployment: Deployment): Choice {
   const all = services.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   const wishes = wishesOf(all, deployment);
   const roles = assignRoles(all, wishes, deployment);
   const serving = servingNodes(roles.serving, wishes, deployment);
-  const voting = votingNodes(roles.voting, serving, deployment);
-  const nodes = [...serving, ...voting];
+  const backing = backingNodes(roles.backing, serving, deployment);
+  const tiers = nameTiers(roles, all, deployment);
+  const nodes = [...serving, ...backing].map((node) => ({ ...node, ...tierFields(node.service, tiers) }));
   const ports = serving.map(({ port }) => port);
-  const lines = explainNodes(roles, ports, deployment);
+  const lines = explainNodes(roles, tiers, ports, deployment);
   if (wishes.listed !== undefined) return { nodes, lines };
   return { nodes, lines, guess: guessOf(roles.serving, serving, all) };
+}
+
+function tierFields(service: string, tiers: readonly NamedTier[]): Pick<Instance, 'tier' | 'isStateless'> {
+  const tier = tiers.find(({ services }) => namesOf(services).includes(service));
+  if (tier === undefined) return {};
+  return { tier: tier.name, ...(tier.isStateless && { isStateless: true }) };
 }
 
 /** Throws a usage error if an option or the client file names a service that does not exist. */
@@ -101,11 +105,11 @@ function assignRoles(all: Group, { asked, listed, planned, withoutClients }: Wis
     );
   }
   const rest = all.filter((service) => !serving.includes(service));
-  const voting = withoutClients ?? votersFor(serving, rest.filter(mayBeNode));
-  const others = rest.filter((service) => !voting.includes(service));
+  const backing = withoutClients ?? backingOf(serving, rest.filter(mayBeNode));
+  const others = rest.filter((service) => !backing.includes(service));
   // The clusters of other databases, which the user may have meant instead.
   const rivals = clusters.filter((group) => group[0]?.database && group.every((member) => others.includes(member)));
-  return { serving, voting, others, rivals };
+  return { serving, backing, others, rivals };
 }
 
 function servingNodes(serving: Group, { asked, listed }: Wishes, deployment: Deployment): NodeService[] {
@@ -119,10 +123,10 @@ function servingNodes(serving: Group, { asked, listed }: Wishes, deployment: Dep
   });
 }
 
-function votingNodes(voting: Group, serving: readonly NodeService[], deployment: Deployment): NodeService[] {
+function backingNodes(backing: Group, serving: readonly NodeService[], deployment: Deployment): NodeService[] {
   const { databases = [], ports = {} } = deployment;
   const clientPort = Math.min(...serving.map(({ port }) => port));
-  return voting.map((service) =>
+  return backing.map((service) =>
     nodeOf(service, false, ports[service.name] ?? portOf(service, [service], databases) ?? clientPort),
   );
 }

@@ -18,8 +18,19 @@ const lowest = (ports: readonly number[]): number | undefined => (ports.length >
 
 /** The port on which a service takes clients. `group` holds the servers of its cluster. */
 export function portOf(service: Candidate, group: Group, databases: Hints): number | undefined {
-  const usual = service.watches?.watcher ?? service.database;
-  return usual === undefined ? portOfUnknown(service, group) : portOfKnown(service, usual, group, databases);
+  const { database, tier, watches } = service;
+  if (watches?.watcher !== undefined) return portOfKnown(service, watches.watcher, group, databases);
+  if (tier !== undefined) return portOfTier(service, tier);
+  return database === undefined ? portOfUnknown(service, group) : portOfKnown(service, database, group, databases);
+}
+
+/** What such a server publishes says nothing, because it is often a status page. */
+function portOfTier(service: Candidate, tier: Usual): number {
+  const variables = tier.portVariables ?? service.database?.portVariables ?? [];
+  const settings = ['--port', ...variables];
+  const configured = settings.flatMap((setting) => portsIn(settingOf(service, setting).split(',')));
+  const [inFile] = portsIn([settingOf(service, 'port', 'any level')]);
+  return configured[0] ?? inFile ?? tier.port;
 }
 
 /** What the compose file declares comes first, unless only the settings tell the members' ports apart. */
@@ -66,8 +77,12 @@ function configuredPorts(service: Candidate, settings: readonly string[]): numbe
   for (const setting of settings) {
     const value = settingOf(service, setting);
     const addresses = value.split(',').filter((address) => !CONTROLLER_LISTENER.test(address));
-    const ports = addresses.map((address) => Number(FINAL_PORT.exec(address.trim())?.[1])).filter((port) => port > 0);
+    const ports = portsIn(addresses);
     if (ports.length > 0) return ports;
   }
   return [];
+}
+
+function portsIn(addresses: readonly string[]): number[] {
+  return addresses.map((address) => Number(FINAL_PORT.exec(address.trim())?.[1])).filter((port) => port > 0);
 }

@@ -1,10 +1,13 @@
 /** Reads a server's settings from its command, its variables and its configuration files. */
-import type { Candidate } from './candidate.js';
+import type { DatabaseHints } from '../../../../src/index.js';
 import { callsIn, lastPart } from './command.js';
+import type { ServiceFacts } from './facts.js';
+
+type Server = ServiceFacts & { readonly database?: DatabaseHints | undefined };
 
 /** `$NAME` or `${NAME}`. */
 const VARIABLE = /\$\{?(\w+)\}?/g;
-const SERVER_PROGRAM = /-server$|^(mysqld|mariadbd|mongod)$/;
+const SERVER_PROGRAM = /-server$|^(mysqld|mariadbd|mongo[ds])$/;
 /** The files that a server reads although its command does not name them. */
 const DEFAULT_CONFIG = /\.cnf$|\/rabbitmq.*\.conf$/;
 /** What may precede a key in a line of a configuration file. */
@@ -13,12 +16,12 @@ const BEFORE_KEY = { 'top level': '', 'any level': '(?:[^#\\n]*[\\s{])?' };
 type Level = keyof typeof BEFORE_KEY;
 
 /** The value of an `--option`, a variable or a key, with the variables in it expanded. Empty if it is not set. */
-export function settingOf(service: Candidate, setting: string, level: Level = 'top level'): string {
+export function settingOf(service: Server, setting: string, level: Level = 'top level'): string {
   const value = valueOf(service, setting, level) ?? '';
   return value.replaceAll(VARIABLE, (_, name: string) => service.env[name] ?? '');
 }
 
-function valueOf(service: Candidate, setting: string, level: Level): string | undefined {
+function valueOf(service: Server, setting: string, level: Level): string | undefined {
   const line = serverWordsOf(service).join(' ');
   if (setting.startsWith('-')) return RegExp(`(?:^| )${setting}[ =](\\S+)`).exec(line)?.[1];
   // PostgreSQL takes a line of its configuration after each -c.
@@ -28,7 +31,7 @@ function valueOf(service: Candidate, setting: string, level: Level): string | un
 }
 
 /** In a script, only the server's own options count. Others may belong to a tool that connects to another node. */
-function serverWordsOf({ argv, database }: Candidate): readonly string[] {
+function serverWordsOf({ argv, database }: Server): readonly string[] {
   const calls = callsIn(argv);
   if (calls.length <= 1) return argv;
   const server = calls.findLast(({ program, isExec }) => isExec || SERVER_PROGRAM.test(program));
@@ -37,7 +40,8 @@ function serverWordsOf({ argv, database }: Candidate): readonly string[] {
   return last !== undefined && database?.imageWords?.includes(last.program) === true ? last.args : [];
 }
 
-function configFilesOf({ argv, files }: Candidate): string[] {
+/** The text of the mounted files that a server reads. */
+export function configFilesOf({ argv, files }: ServiceFacts): string[] {
   const command = argv.join(' ');
   const isRead = (path: string): boolean => command.includes(lastPart(path)) || DEFAULT_CONFIG.test(path);
   return Object.entries(files)

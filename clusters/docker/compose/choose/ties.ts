@@ -9,7 +9,7 @@ const MEMBERS =
 const NOT_MEMBERS = /USER|PASS|MODE|ROLE|_DB$/;
 /** Settings that have the same value on all members of a cluster, and only there. */
 const IDENTITY = /SCOPE$|CLUSTER.(NAME|ID|TOKEN)|ZOOKEEPER_CONNECT|VOTERS|REPLICA_SET_|GROUP.NAME|CTL_MONITOR/i;
-const IDENTITY_FLAG = /(?:replSet|cluster.name|group.name)[ =]+[^\s;]+/gi;
+const IDENTITY_FLAG = /(?:replSet|configdb|cluster.name|group.name)[ =]+[^\s;]+/gi;
 /** The commands with which a job joins servers. */
 const JOINS = /replicaof|slaveof|cluster|rs\.(initiate|add)|replSet|change (master|replication)|group_replication/i;
 /** Settings that a single server would not have. */
@@ -40,7 +40,7 @@ export function connected<T>(items: readonly T[], isTied: (a: T, b: T) => boolea
 
 /** Whether the project says that two servers are one cluster. If they then are not, it is broken. */
 export function belongTogether(a: Candidate, b: Candidate, all: Group): boolean {
-  if (a.database !== b.database) return false;
+  if (a.database !== b.database || areInOtherTiers(a, b)) return false;
   if (a.database === undefined && a.image !== b.image) return false;
   const isNamedAlike = stemOf(a) === stemOf(b);
   if (isNamedAlike && isFollower(a) && stemOf(a) !== '') return true;
@@ -53,10 +53,12 @@ export function belongTogether(a: Candidate, b: Candidate, all: Group): boolean 
 
 /** Whether two servers may be one cluster, although the project does not say so. `isAlone`: nothing ties `a` yet. */
 export function mayBelongTogether(a: Candidate, b: Candidate, all: Group, isAlone: boolean): boolean {
-  if (a.image !== b.image || a.database !== b.database) return false;
+  if (a.image !== b.image || a.database !== b.database || areInOtherTiers(a, b)) return false;
   if (a.database === undefined || stemOf(a) === stemOf(b)) return true;
   return isAlone && mayBeMember(a, all);
 }
+
+const areInOtherTiers = (a: Candidate, b: Candidate): boolean => a.tier !== b.tier;
 
 /** Whether anything suggests, or could hide, that a server is part of some cluster. */
 function mayBeMember(server: Candidate, all: Group): boolean {
@@ -80,39 +82,8 @@ export const areTwins = (a: Candidate, b: Candidate): boolean =>
 
 export const isFollower = ({ name }: Candidate): boolean => FOLLOWER.test(name);
 
-/** The services among `others` that decide which of the nodes is the primary. A partition must cut them off too. */
-export function votersFor(nodes: Group, others: Group): Group {
-  if (nodes.some(({ database }) => database?.watcher !== undefined)) return watchersOf(nodes, others);
-  const knows = (a: Candidate, b: Candidate): boolean =>
-    a.database === b.database && (names(a, b) || belongTogether(a, b, others));
-  const voters = others.filter(({ kind }) => kind === 'voter');
-  const ownVoters = voters.filter((voter) => nodes.some((node) => knows(node, voter) || knows(voter, node)));
-  return [...ownVoters, ...coordinatorsOf(nodes, others)];
-}
-
-/** A watcher is meant for the nodes, unless it names only other servers of their database. */
-function watchersOf(nodes: Group, others: Group): Group {
-  const isTested = (database: Candidate['database']): boolean =>
-    database !== undefined && nodes.some((node) => node.database === database);
-  const strangers = others.filter(({ database, watches }) => isTested(database) && watches === undefined);
-  const namesAny = (watcher: Candidate, servers: Group): boolean => servers.some((server) => names(watcher, server));
-  const watchers = others.filter(({ watches }) => isTested(watches));
-  return watchers.filter((watcher) => namesAny(watcher, nodes) || !namesAny(watcher, strangers));
-}
-
-/** The coordinators in which the nodes' manager of failovers keeps the leader's lease. */
-function coordinatorsOf(nodes: Group, others: Group): Group {
-  if (!nodes.some(({ usesCoordinator }) => usesCoordinator)) return [];
-  const coordinators = others.filter(({ kind }) => kind === 'coordinator');
-  const clusters = connected(coordinators, (a, b) => belongTogether(a, b, others));
-  // The nodes need not name the only one, because their image may know it.
-  if (clusters.length === 1) return coordinators;
-  const isNamed = (coordinator: Candidate): boolean => nodes.some((node) => names(node, coordinator));
-  return clusters.filter((cluster) => cluster.some(isNamed)).flat();
-}
-
 /** The name without its number and role: `db` for `db-2` and `db_replica`. */
-function stemOf({ name }: Candidate): string {
+export function stemOf({ name }: Candidate): string {
   return name
     .split(/[-_.\d]+/)
     .filter((word) => word !== '' && !ROLE.test(word) && !NUMBER.test(word))
@@ -141,7 +112,8 @@ function isOpaque({ argv, files, hasUnreadFiles }: Candidate): boolean {
   return hasUnreadFiles || paths.some((path) => !STOCK_SCRIPT.test(path) && !Object.hasOwn(files, path));
 }
 
-const names = (service: Candidate, other: Candidate): boolean => clearlyMentions(settingsOf(service), other);
+/** Whether the command, the variables or the files of a service have the host name of another. */
+export const names = (service: Candidate, other: Candidate): boolean => clearlyMentions(settingsOf(service), other);
 
 /** Like `names`, but not in the variables that a client would have. A shared `env_file` gives those to everyone. */
 function namesAsMember(service: Candidate, other: Candidate): boolean {

@@ -58,7 +58,7 @@ export function whyNotStopped({ label, dataOnTmpfs }: TmpfsUse & { readonly labe
 }
 
 /** The data folder that the service's settings or its image's variables name. */
-function configuredFolder(service: Candidate): string | undefined {
+export function configuredFolder(service: Candidate): string | undefined {
   const { imageEnv, workingDir = '/' } = service.storage ?? {};
   const withImage = { ...service, env: { ...imageEnv, ...service.env } };
   for (const setting of service.database?.dataVariables ?? ANY_SERVER) {

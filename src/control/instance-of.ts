@@ -1,0 +1,7 @@
+import type { Instance } from './deployment.js';
+
+/** Returns only the fields of an instance, which are those that a plan stores. */
+export function instanceOf({ service, label, hasClients, tier, isStateless, tmpfs }: Instance): Instance {
+  const place = { ...(tier !== undefined && { tier }), ...(isStateless && { isStateless }) };
+  return { service, label, hasClients, ...place, ...(tmpfs && { tmpfs }) };
+}
