@@ -29,7 +29,12 @@ export const knownMongodb = defineDatabase({
   portVariables: ['MONGODB_PORT_NUMBER'],
   dataVariables: ['--dbpath', 'dbPath', 'MONGODB_DATA_DIR'],
   dataFolders: ['/data/db', '/data/configdb', '/bitnami/mongodb/data'],
-  serverCommand: /\bmongod\b/,
+  serverCommand: /\bmongod\b|^mongos\b/,
+  tiers: [
+    { name: 'config', command: /(--|clusterRole:\W*|SHARDING_MODE=)configsvr\b/, port: 27_019 },
+    { name: 'shard', command: /(--|clusterRole:\W*|SHARDING_MODE=)shardsvr\b/, port: 27_018 },
+    { name: 'router', command: /^mongos\b|SHARDING_MODE=mongos/, port: 27_017, hasClients: true, isStateless: true },
+  ],
   toolCommand: /\bmongosh\b|^mongo(import|restore)? /,
   rank: 30,
   ...MONGODB_LOGS,
