@@ -25,12 +25,17 @@ export interface SparedKind {
 /** The faults that a deployment does not get, because `--nemesis` does not name their kind. A plan stores them. */
 export function sparedFaults(cluster: string, nemesis: readonly string[] = []): string[] {
   const ifNamed = cluster === 'compose' ? [...DESTRUCTIVE, FULL_DISK] : DESTRUCTIVE;
-  return ifNamed.filter((fault) => !nemesis.includes(fault));
+  return ifNamed.filter((fault) => !isNamed(fault, nemesis));
 }
 
 /** The kinds that a command must name again, because the name of their nemesis leaves them out. */
 export function unsparedFaults(nemesis: readonly string[] = [], { kindsIfNamed = {} }: Sparing = {}): string[] {
-  return [...ON_FILES, ...Object.keys(kindsIfNamed)].filter((fault) => nemesis.includes(fault));
+  return [...ON_FILES, ...Object.keys(kindsIfNamed)].filter((fault) => isNamed(fault, nemesis));
+}
+
+/** Whether a word of `--nemesis` names a kind, with or without a scope. */
+function isNamed(fault: string, words: readonly string[]): boolean {
+  return words.some((word) => word === fault || word.startsWith(`${fault}:`));
 }
 
 /** Everything that a deployment is spared, with the reasons: what all deployments are, then what its database adds. */

@@ -1,18 +1,33 @@
 import { ADMIN } from '../../src/history/admin.js';
 import { faultNote } from '../../src/history/faults.js';
 import { namesNodes } from '../../src/history/node-groups.js';
-import type { StoredPlan } from './schema.js';
+import { scopedWord, type ScopedFault } from '../../src/history/scope.js';
+import type { StoredPace, StoredPlan } from './schema.js';
 
 /** The kinds of fault that the user requested. A simulation draws its kinds from the seed, but never names nodes. */
 export function askedKinds({
   paces = {},
   world,
 }: Pick<StoredPlan, 'paces' | 'world'>): Readonly<Record<string, readonly string[]>> {
+  const isAsked = ({ kinds = [], scoped }: StoredPace): boolean =>
+    world === undefined || kinds.some(namesNodes) || scoped !== undefined;
   return Object.fromEntries(
-    Object.entries(paces).flatMap(([name, { kinds }]) =>
-      kinds !== undefined && (world === undefined || kinds.some(namesNodes)) ? [[name, kinds]] : [],
+    Object.entries(paces).flatMap(([name, pace]) =>
+      pace.kinds !== undefined && isAsked(pace) ? [[name, pace.kinds]] : [],
     ),
   );
+}
+
+/** The faults that the user aimed at a scope, by nemesis. */
+export function scopedFaults({
+  paces = {},
+}: Pick<StoredPlan, 'paces'>): Readonly<Record<string, readonly ScopedFault[]>> {
+  return Object.fromEntries(Object.entries(paces).flatMap(([name, { scoped }]) => (scoped ? [[name, scoped]] : [])));
+}
+
+/** The kinds that a pace lists, with or without a scope. Undefined if it has the usual ones. */
+export function listedKinds({ kinds, scoped = [] }: Partial<StoredPace> = {}): readonly string[] | undefined {
+  return kinds && [...kinds, ...scoped.flatMap((fault) => fault.kinds)];
 }
 
 /** The faults of a plan in `--nemesis` syntax: `kill`, or `partition/leader` if only some kinds were requested. */
@@ -21,7 +36,10 @@ export function faultNames(
 ): readonly string[] {
   const asked = askedKinds(plan);
   const kindsOf = (name: string) => scriptedCuts(plan, name) ?? asked[name];
-  const faults = plan.nemeses.flatMap((name) => kindsOf(name)?.map((kind) => `${name}/${kind}`) ?? [name]);
+  const faults = plan.nemeses.flatMap((name) => [
+    ...(kindsOf(name)?.map((kind) => `${name}/${kind}`) ?? [name]),
+    ...(plan.paces?.[name]?.scoped?.map((fault) => scopedWord(name, fault)) ?? []),
+  ]);
   return [...faults, ...adminNames(plan)];
 }
 

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { PLAN_FIELDS } from '../../src/options/test-options.js';
+import { scopedFaultSchema } from '../../src/history/scope.js';
 import { checkResultSchema } from '../../src/plugin/check-result.js';
 import { deployedSchema } from './deployed.js';
 import { reachSchema } from './reach.js';
@@ -17,6 +18,7 @@ const paceSchema = z.object({
   quiet: z.number().positive(),
   length: z.number().positive(),
   kinds: z.array(z.string()).exactOptional(),
+  scoped: z.array(scopedFaultSchema).readonly().exactOptional(),
   aimed: z.number().min(0).max(1).exactOptional(),
 });
 export type StoredPace = z.infer<typeof paceSchema>;

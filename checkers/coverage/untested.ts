@@ -1,8 +1,9 @@
 /** Finds the requested nemeses and kinds of fault that never took effect, or never hit the leader. */
 import { z } from 'zod';
 import { faultsOf, type Anomaly, type CheckContext, type History, type RecordedFault } from '../../src/index.js';
-import { namesNodes, plural } from '../../src/internal.js';
+import { namesNodes, plural, scopedWord, scopeIn, type ScopedFault } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
+import { listOf } from '../shared/words.js';
 import { tookEffect } from './fault-words.js';
 
 /**
@@ -117,23 +118,48 @@ function asWarning({ nemesis, finding }: Untested): Anomaly {
   return finding;
 }
 
-/** Reports each fault between named nodes that never took effect: no other fault can stand in for it. */
-export function unplayed(faults: readonly RecordedFault[], context: CheckContext): readonly Anomaly[] {
-  return context.nemeses.flatMap((nemesis) =>
-    (context.kinds?.[nemesis] ?? []).filter(namesNodes).flatMap((kind) => {
-      const started = faults.filter((fault) => fault.nemesis === nemesis && fault.kind === kind);
-      if (started.some(tookEffect)) return [];
-      const why =
-        started.length === 0 ? 'was never injected' : `had no observed effect: ${started[0]?.effect?.evidence ?? ''}`;
-      const brief = `The fault ${shorten(kind, 40)} did not take effect, so it was not tested.`;
-      return {
-        kind: 'no-effect',
-        message: `${nemesis}/${kind} ${why}`,
-        brief,
-        ops: started.map(({ startIndex }) => startIndex),
-      };
-    }),
+/** Reports each fault with named targets that never took effect: no other fault can stand in for it. */
+export function unplayed(
+  faults: readonly RecordedFault[],
+  { nemeses, kinds, scoped }: CheckContext,
+): readonly Anomaly[] {
+  return nemeses.flatMap((nemesis) => {
+    const own = faults.filter((fault) => fault.nemesis === nemesis);
+    const cuts = (kinds?.[nemesis] ?? []).filter(namesNodes).map((kind) => {
+      const started = own.filter((fault) => fault.kind === kind);
+      return started.some(tookEffect) ? [] : notPlayed(`${nemesis}/${kind}`, kind, started);
+    });
+    return [...cuts, ...(scoped?.[nemesis] ?? []).map((asked) => unplayedInScope(nemesis, asked, own))].flat();
+  });
+}
+
+function unplayedInScope(nemesis: string, asked: ScopedFault, faults: readonly RecordedFault[]): Anomaly | [] {
+  const isInScope = (node: string): boolean => asked.scope.nodes.includes(node);
+  // A fault at the leader may have been narrowed to a group.
+  const started = faults.filter(
+    ({ details }) => asked.kinds.includes(String(details['kind'])) && scopeIn(details)?.nodes.every(isInScope) === true,
   );
+  const whyMissed = ({ astray, targets }: RecordedFault): string | undefined => {
+    if (astray !== undefined && asked.kinds.length === 1) return astray.why;
+    return targets.length === 0 || targets.some(isInScope) ? undefined : `it hit ${listOf(targets)} instead`;
+  };
+  const effective = started.filter(tookEffect);
+  if (effective.some((fault) => whyMissed(fault) === undefined)) return [];
+  const word = scopedWord(nemesis, asked);
+  const finding = notPlayed(word, word, started);
+  const [missed] = effective.map(whyMissed);
+  return missed === undefined ? finding : { ...finding, message: `${word} missed its target: ${missed}` };
+}
+
+function notPlayed(word: string, shortWord: string, started: readonly RecordedFault[]): Anomaly {
+  const why =
+    started.length === 0 ? 'was never injected' : `had no observed effect: ${started[0]?.effect?.evidence ?? ''}`;
+  return {
+    kind: 'no-effect',
+    message: `${word} ${why}`,
+    brief: `The fault ${shorten(shortWord, 40)} did not take effect, so it was not tested.`,
+    ops: started.map(({ startIndex }) => startIndex),
+  };
 }
 
 /** Warns if no fault aimed at the leader ever hit it. */

@@ -10,6 +10,25 @@ export const scopeSchema = z.object({
 /** The part of a system from which a fault or a round takes its targets. */
 export type Scope = Readonly<z.infer<typeof scopeSchema>>;
 
+/** Stands for the kind in the label of a word that names only a nemesis, such as `pause:gateway`. */
+export const ANY_KIND = '*';
+
+export const scopedFaultSchema = z.object({
+  /** Takes the place of a kind in plans: `one:gateway`, or `*:gateway`. */
+  label: z.string(),
+  scope: scopeSchema,
+  /** The kinds from which each fault is drawn. */
+  kinds: z.array(z.string()).min(1).readonly(),
+});
+
+/** Faults that `--nemesis` aims at a scope. */
+export type ScopedFault = Readonly<z.infer<typeof scopedFaultSchema>>;
+
+/** Spells such faults as `--nemesis` does. */
+export function scopedWord(nemesis: string, { label }: Pick<ScopedFault, 'label'>): string {
+  return `${nemesis}/${label}`.replace(`/${ANY_KIND}:`, ':');
+}
+
 /** Returns the scope in the recorded value of a fault or a round, if it has one. */
 export function scopeIn(value: unknown): Scope | undefined {
   const { scope } = (value ?? {}) as { readonly scope?: unknown };

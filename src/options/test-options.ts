@@ -98,7 +98,7 @@ export const TEST_OPTIONS = {
     group: 'Faults',
     help:
       'faults to inject, separated by commas, or all or none; select a single kind as in partition/leader, ' +
-      'or cut off named nodes as in partition/split:n1+n2',
+      'aim at a tier or service as in pause/one:gateway, or cut off named nodes as in partition/split:n1+n2',
     defaultText: 'all',
     ...NAMES,
   },

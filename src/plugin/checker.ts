@@ -1,6 +1,7 @@
 import type { Tier } from '../control/tiers.js';
 import type { Key, Op, Verdict } from '../history/op.js';
 import type { TraitsByNemesis } from '../history/harm.js';
+import type { ScopedFault } from '../history/scope.js';
 import type { History } from '../history/history.js';
 import type { Timing } from '../history/rounds.js';
 import type { Deadline } from '../time/deadline-data.js';
@@ -165,6 +166,8 @@ export interface CheckContext {
   readonly withoutData?: readonly string[];
   /** The kinds of fault that each nemesis was restricted to, if any. */
   readonly kinds?: Readonly<Record<string, readonly string[]>>;
+  /** The faults of each nemesis that were aimed at a tier, a service or a node, if any. */
+  readonly scoped?: Readonly<Record<string, readonly ScopedFault[]>>;
   /**
    * The number of concurrent clients. When process p is retired, the same client continues as p + concurrency.
    * Undefined if unknown, as for a history without a plan.

@@ -1,83 +1,29 @@
 import { z } from 'zod';
-import { CAPABILITIES, type Capability } from '../control/capability.js';
+import { CAPABILITIES } from '../control/capability.js';
 import type { Node } from '../control/cluster.js';
 import { FaultlineError } from '../errors.js';
-import type { Generator } from '../generator/types.js';
 import { harmOf } from '../history/harm.js';
+import { joinKind } from '../history/node-groups.js';
 import { scopeSchema, type Scope } from '../history/scope.js';
-import type { Random } from '../random/random.js';
 import { assertShape, checked, METHOD } from './define.js';
+import { drawFault, leastInScope, sparedNodes, usualSchedule } from './fault-draws.js';
 import { FaultLifecycle, NO_FAULT, type Fault } from './fault-lifecycle.js';
-import { whySpared } from './fault-limits.js';
-import { faultSchedule, paceFor, type ScheduledKind } from './fault-schedule.js';
-import { chooseTargets, releaseNode, reserveNode, type FaultStart, type TargetRule } from './fault-targets.js';
+import { chooseTargets, releaseNode, reserveNode, type FaultStart } from './fault-targets.js';
 import { GroupTurns } from './known-groups.js';
-import type { FaultEnd, FaultValue, GroupRule, Hits, Nemesis } from './nemesis.js';
-import { joinKind, splitKind } from '../history/node-groups.js';
-import { nodesInScope, within } from './scoped-run.js';
+import {
+  parseKind,
+  spelledOut,
+  type ByStart,
+  type DraftBase,
+  type FaultKind,
+  type NemesisDraft,
+  type StartedFault,
+} from './nemesis-draft.js';
+import type { FaultEnd, FaultValue, Nemesis } from './nemesis.js';
+import { within } from './scoped-run.js';
 import type { Run } from './system.js';
 
-/** One kind of fault that a nemesis injects. Runs that do not meet its conditions skip it. */
-export interface FaultKind extends Pick<TargetRule, 'count' | 'perTier' | 'atLeader'> {
-  readonly description: string;
-  /** The minimum number of nodes. Defaults to 1. */
-  readonly minNodes?: number;
-  /** The capabilities that this kind requires in addition to the `needs` of its nemesis. */
-  readonly needs?: readonly Capability[];
-  /** In a system with tiers, restricts the targets. By default, any node can be one. */
-  readonly hits?: Hits;
-  /** An additional condition that the run must meet. */
-  readonly when?: (run: Run) => boolean;
-  /**
-   * If set, a run uses this kind only if `--nemesis` names it, as `nemesis/kind`. It is then favored by default. Where
-   * a function returns false, independent faults include the kind anyway.
-   */
-  readonly onlyIfNamed?: boolean | ((run: Run) => boolean);
-  /** If set with `onlyIfNamed`, `--nemesis` must name nodes, as `nemesis/kind:n1+n2/n3`. `start` gets `groups`. */
-  readonly groups?: GroupRule;
-  /** Whether it comes early and often: the usual schedule plays all favored kinds before each of the others. */
-  readonly favored?: (run: Run) => boolean;
-  /** Multiplies the usual length of a fault. */
-  readonly lengthFactor?: number | ((run: Run) => number);
-}
-
-/** The result of `start`. Everything except `stop` is recorded in the history. */
-export interface StartedFault extends Partial<FaultValue> {
-  /** Heals the fault, even if the signal is aborted, and reports the evidence. If it throws, it is retried later. */
-  readonly stop: (signal: AbortSignal) => Promise<Pick<FaultEnd, 'effect' | 'healed'>>;
-}
-
-/** The short form of a nemesis. faultline schedules its faults and makes sure that they are healed. */
-export type NemesisDraft<Kind extends string = string, Drawn = object> = DraftBase<Kind, Drawn> &
-  (ByStart<Kind, Drawn> | ByPrepare<Kind, Drawn>);
-
-interface DraftBase<Kind extends string, Drawn> extends Pick<Nemesis, 'name' | 'description' | 'needs' | 'stateLabel'> {
-  /** The kinds of fault, by name. A string is short for `{ description }`. */
-  readonly kinds: Readonly<Record<Kind, string | FaultKind>>;
-  /** Additional random parameters of a fault, such as a delay. The schema validates them when the fault starts. */
-  readonly parameters?: {
-    readonly schema: z.ZodType<Drawn>;
-    draw(kind: NoInfer<Kind>, random: Random, run: Run): object;
-  };
-  /** Replaces the usual schedule. A start whose value is null means the first kind, with the nodes in their order. */
-  schedule?(run: Run, random: Random): Generator;
-  /** If set, no fault starts until all earlier ones have been healed. */
-  readonly oneAtATime?: true;
-}
-
-interface ByStart<Kind extends string, Drawn> {
-  /** Injects one fault into the nodes that its kind selects, and returns `{ stop }` to heal it. */
-  start(
-    fault: NoInfer<FaultStart<Kind> & Drawn> & { readonly nodes: readonly [Node, ...Node[]] },
-    run: Run,
-    signal: AbortSignal,
-  ): Promise<StartedFault>;
-}
-
-interface ByPrepare<Kind extends string, Drawn> {
-  /** Replaces `start` for a fault that selects its own targets, or that must be healed even if only partly injected. */
-  prepare(fault: NoInfer<FaultStart<Kind> & Drawn>, run: Run): Fault;
-}
+export type { FaultKind, NemesisDraft, StartedFault } from './nemesis-draft.js';
 
 const NEEDS = z.array(z.enum(Object.keys(CAPABILITIES)));
 const KIND = z.looseObject({
@@ -113,9 +59,9 @@ export function defineNemesis(draft: Nemesis | NemesisDraft): Nemesis {
   if ('create' in draft || !('start' in draft || 'prepare' in draft)) return checked('nemesis', draft);
   assertShape('nemesis', DRAFT, draft);
   const { name, description, needs, stateLabel } = draft;
-  const drawFault: Nemesis['drawFault'] = (kind, random, run) => drawParameters(draft, kind, random, run);
+  const draw: Nemesis['drawFault'] = (kind, random, run) => drawFault(draft, kind, random, run);
   return checked('nemesis', {
-    ...(draft.schedule === undefined && { drawFault }),
+    ...(draft.schedule === undefined && { drawFault: draw }),
     name,
     description,
     needs,
@@ -123,13 +69,6 @@ export function defineNemesis(draft: Nemesis | NemesisDraft): Nemesis {
     ...kindFields(draft),
     create: (run) => lifecycleOf(draft, run),
   });
-}
-
-/** Returns undefined if the run cannot have a fault of this kind. */
-function drawParameters(draft: NemesisDraft, kind: string, random: Random, run: Run): object | undefined {
-  const isPossible = possibleKinds(draft, run, [kind]).some(({ name }) => name === kind);
-  if (!isPossible) return undefined;
-  return draft.parameters?.draw(parseKind(draft, kind).kind, random, run) ?? {};
 }
 
 /** A draft has one record for each kind, while a Nemesis has one field for each property of the kinds. */
@@ -144,6 +83,8 @@ function kindFields(draft: NemesisDraft) {
     kinds: byKind((kind) => kind.description),
     kindNeeds: byKind((kind) => kind.needs ?? []),
     kindNodes: byKind((kind) => kind.minNodes ?? 1),
+    ...(draft.schedule === undefined && { kindScopeNodes: byKind((kind) => leastInScope(draft, kind)) }),
+    kindsAtLeader: kinds.filter(([, kind]) => kind.atLeader).map(([name]) => name),
     ...(hitRules.length > 0 && { kindHits: Object.fromEntries(hitRules) }),
     ...(kindsIfNamed.length > 0 && { kindsIfNamed }),
     ...(groupRules.length > 0 && { kindGroups: Object.fromEntries(groupRules) }),
@@ -168,12 +109,6 @@ function lifecycleOf(draft: NemesisDraft, run: Run): FaultLifecycle {
   });
 }
 
-/** The nodes of the tiers that a kind of fault must not hit. */
-function sparedNodes(draft: NemesisDraft, { needs = [], hits }: FaultKind, run: Run): readonly string[] {
-  const demands = { needs: [...draft.needs, ...needs], hits };
-  return (run.tiers ?? []).flatMap((tier) => (whySpared(tier, demands, run.damage) === undefined ? [] : tier.nodes));
-}
-
 function orderWithin(order: readonly string[], scope: Scope | undefined, spared: readonly string[]): readonly string[] {
   const nodes = scope?.nodes ?? order;
   const inScope = new Set([...order.filter((node) => nodes.includes(node)), ...nodes]);
@@ -191,50 +126,6 @@ function recordingScope(fault: Fault, scope: Scope): Fault {
       return fault.course;
     },
   };
-}
-
-function spelledOut(kind: string | FaultKind): FaultKind {
-  return typeof kind === 'string' ? { description: kind } : kind;
-}
-
-/** A plug-in's own kind may have a colon in its name. */
-function parseKind({ kinds }: NemesisDraft, text: string): ReturnType<typeof splitKind> {
-  return text in kinds ? { kind: text } : splitKind(text);
-}
-
-function usualSchedule(draft: NemesisDraft, run: Run, random: Random): Generator {
-  const nodes = run.cluster.nodes.map(({ name }) => name);
-  return faultSchedule({
-    random,
-    pace: paceFor(run, draft.name),
-    kinds: possibleKinds(draft, run, run.paces?.[draft.name]?.kinds ?? []),
-    choose: (kind, chance) => ({
-      kind,
-      order: chance.shuffle(nodes),
-      ...draft.parameters?.draw(parseKind(draft, kind).kind, chance, run),
-    }),
-  });
-}
-
-/** The kinds whose conditions the run meets, and that its system promises to survive. `asked` has the named kinds. */
-function possibleKinds(draft: NemesisDraft, run: Run, asked: readonly string[]): readonly ScheduledKind[] {
-  const { cluster, system } = run;
-  // The only node of a tier still has other nodes to be cut off from.
-  const size = Math.max(nodesInScope(run).length, Math.min(2, cluster.nodes.length));
-  const isSupported = (need: Capability): boolean =>
-    cluster.supports(need) || system.capabilities?.includes(need) === true;
-  return Object.entries(draft.kinds).flatMap(([name, kind]) => {
-    const { minNodes = 1, needs = [], when, onlyIfNamed = false, favored, lengthFactor = 1 } = spelledOut(kind);
-    if (minNodes > size || system.unbearable?.[`${draft.name} ${name}`] !== undefined) return [];
-    if (!needs.every(isSupported) || when?.(run) === false) return [];
-    const spared = sparedNodes(draft, spelledOut(kind), run);
-    if (nodesInScope(run).every((node) => spared.includes(node.name))) return [];
-    const mustBeNamed = typeof onlyIfNamed === 'function' ? onlyIfNamed(run) : onlyIfNamed;
-    const names = mustBeNamed ? asked.filter((text) => parseKind(draft, text).kind === name) : [name];
-    if (names.length === 0) return [];
-    const factor = typeof lengthFactor === 'number' ? lengthFactor : lengthFactor(run);
-    return names.map((name) => ({ name, lengthFactor: factor, isFavored: favored?.(run) ?? onlyIfNamed !== false }));
-  });
 }
 
 /** Parses the value of a `start`. Throws FaultlineError `nemesis-value` if this nemesis cannot execute it. */

@@ -66,6 +66,13 @@ export interface Nemesis {
   readonly kindNeeds?: Readonly<Record<string, readonly Capability[]>>;
   /** The minimum number of nodes for each kind, 1 by default. A kind is skipped on smaller clusters. */
   readonly kindNodes?: Readonly<Record<string, number>>;
+  /**
+   * The minimum number of nodes in a scope for each kind. Without this field, `--nemesis` cannot aim the nemesis at a
+   * scope. With it, the generator and `drawFault` must honor `run.paces[name].scoped`.
+   */
+  readonly kindScopeNodes?: Readonly<Record<string, number>>;
+  /** The kinds that aim at the leader. */
+  readonly kindsAtLeader?: readonly string[];
   /** The kinds that hit only some tiers. */
   readonly kindHits?: Readonly<Record<string, Hits>>;
   /** The kinds that a run uses only if `--nemesis` names them. */

@@ -7,7 +7,7 @@ import type { LinkMode } from '../control/namespaces.js';
 import type { Tier, TierDraft } from '../control/tiers.js';
 import type { ReadOnlyOperations } from '../history/changes.js';
 import type { TraitsByNemesis } from '../history/harm.js';
-import type { Scope } from '../history/scope.js';
+import type { Scope, ScopedFault } from '../history/scope.js';
 import type { Random } from '../random/random.js';
 import type { Clock } from '../time/clock.js';
 import type { Admin } from './admin.js';
@@ -322,6 +322,8 @@ export interface Pacing {
   readonly quiet: number;
   readonly length: number;
   readonly kinds?: readonly string[];
+  /** Further faults, which are aimed at a tier, a service or a node. */
+  readonly scoped?: readonly ScopedFault[];
 }
 
 /** The current run, as passed to every plug-in. `Options` is the type of the system's parsed options. */

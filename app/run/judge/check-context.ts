@@ -1,6 +1,6 @@
 import type { RoundEnd } from '../../../src/history/rounds.js';
 import type { CheckContext } from '../../../src/plugin/checker.js';
-import { askedKinds } from '../../store/fault-names.js';
+import { askedKinds, scopedFaults } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { clientNodesOf, tiersOf } from '../../store/tiers.js';
 import { livenessBoundOf } from '../../store/timing.js';
@@ -18,6 +18,7 @@ export function planContext(
     nemeses: plan.nemeses,
     nemesisTraits: plan.nemesisTraits,
     kinds: askedKinds(plan),
+    scoped: scopedFaults(plan),
     timing: plan.timing,
     hasFixedLoad: plan.script?.load !== undefined,
     withoutData: nodes.filter((node) => !served.includes(node)),

@@ -11,6 +11,7 @@ import { cycleForPromise } from '../../registry/promised.js';
 import { defined } from '../../shared/defined.js';
 import { faultNames } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { tiersOf } from '../../store/tiers.js';
 import { chooseAdmin, withoutAdmin } from './admin.js';
 import { configure, type Configuration } from './configure.js';
 import { FaultTable } from './fault-table.js';
@@ -107,13 +108,19 @@ function chooseFaults(
   table: FaultTable,
   provider: ClusterProvider,
 ): Pick<Choices, 'faults' | 'nemesisWords'> {
-  const sources = { count: nodes, hosts, instances: deployed?.instances };
+  const sources = { count: nodes, hosts, instances: deployed?.instances, tiers: tiersOf(table.run) };
   const asWritten = new Map(nemesis?.map((word) => [withNumberedNodes(word, sources), word]));
   const admin = chooseAdmin(nemesis, table.system, provider);
-  const faults = { ...chooseNemeses(nemesis && withoutAdmin([...asWritten.keys()]), table), ...defined({ admin }) };
+  const faults = {
+    ...chooseNemeses(nemesis && withoutAdmin([...asWritten.keys()]), table, sources),
+    ...defined({ admin }),
+  };
   if (faults.nemeses.length === 0 && admin === undefined) return { faults, nemesisWords: ['none'] };
   const words = faultNames(faults).map((name) => asWritten.get(name) ?? name);
-  return { faults, nemesisWords: [...new Set([...words, ...(deployed?.unspared ?? [])])] };
+  // A kind that was named only in a scope must not come back without it.
+  const isOnlyScoped = (fault: string): boolean => nemesis?.includes(fault) === false;
+  const unspared = deployed?.unspared?.filter((fault) => !isOnlyScoped(fault)) ?? [];
+  return { faults, nemesisWords: [...new Set([...words, ...unspared])] };
 }
 
 /** Rejects a simulation or theme that the cluster or system does not support. */

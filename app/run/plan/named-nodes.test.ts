@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { withNumberedNodes, type NodeSources } from './named-nodes.js';
+import { withNumberedNodes } from './named-nodes.js';
 import { planRun, refuseUnknownNames } from './plan.js';
 
-const services = (...labels: string[]): NodeSources => ({
+const services = (...labels: string[]) => ({
   count: labels.length,
-  instances: labels.map((label) => ({ label, service: label.replace(/-\d$/, '') })),
+  instances: labels.map((label) => ({ label, service: label.replace(/-\d$/, ''), hasClients: true })),
 });
 const FIVE = { count: 5 };
 const PROJECT = services('primary', 'replica-1', 'replica-2');
@@ -43,8 +43,7 @@ describe('the nodes of a named cut', () => {
     ['partition/split', /the nodes are missing/],
     ['partition/from-to:n1/n2/n3', /takes 2 groups, but got 3/],
     ['partition/n1+n2', /the kinds that take nodes are split, between, from-to/],
-    ['partition/leader:n1', /the kinds that take nodes/],
-    ['kill/one:n1', /unknown kind of kill/],
+    ['partition/spilt:n1+n2', /Did you mean split\?/],
   ])('are refused in %s', (word, message) => {
     expect(() => planRun({ nemesis: [word] }, 1, 0)).toThrow(message);
   });

@@ -5,10 +5,10 @@ import { lookUp } from '../../shared/suggest.js';
 /** The nemesis that steers elections. */
 export const RACE = 'race';
 
-/** The nemesis in the name of a fault: `disk` for both `disk` and `disk/bit-flip`. */
+/** The nemesis in the name of a fault: `disk` for `disk`, `disk/bit-flip` and `disk:volume`. */
 export function nemesisOfFault(fault: string): string {
-  const slash = fault.indexOf('/');
-  return slash === -1 ? fault : fault.slice(0, slash);
+  const end = fault.search(/[/:]/);
+  return end === -1 ? fault : fault.slice(0, end);
 }
 
 /** Spells a kind as `System.unbearable` and the note about left-out faults do: `disk bit-flip`. */

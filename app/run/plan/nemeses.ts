@@ -3,6 +3,8 @@ import type { ClusterProvider } from '../../../src/control/provider.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { ADMIN } from '../../../src/history/admin.js';
 import { traitsOf } from '../../../src/history/harm.js';
+import { splitKind } from '../../../src/history/node-groups.js';
+import type { ScopedFault } from '../../../src/history/scope.js';
 import { nodeCountOf } from '../../../src/options/host-options.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
@@ -16,6 +18,8 @@ import type { FaultTable } from './fault-table.js';
 import { GROUPS_HINT, kindIn } from './named-nodes.js';
 import { chooseNames, nemesisOfFault } from './names.js';
 import { isDeployment, type Obstacle, type Reason } from './obstacles.js';
+import type { NodeSources } from './roster.js';
+import { parseScoped, SCOPE_HINT, scopedFault } from './scoped-faults.js';
 
 /** The part of a plan that `--nemesis` controls. */
 export type ChosenFaults = Pick<StoredPlan, 'nemeses' | 'nemesisTraits' | 'paces' | 'admin'>;
@@ -24,19 +28,23 @@ export type ChosenFaults = Pick<StoredPlan, 'nemeses' | 'nemesisTraits' | 'paces
 export type AskedKinds = Readonly<Record<string, readonly string[]>>;
 
 /** Matches a kind that seems meant to name nodes, such as `n1` or `a+b`. */
-const LOOKS_LIKE_NODES = /[:+|=]|^n\d/;
+const LOOKS_LIKE_NODES = /^[^:]*[+|=]|^n\d/;
 
 /**
  * Chooses the nemeses and kinds of a run. `all` selects the nemeses that the table uses by default. Throws a usage
  * error for a named fault that the run cannot use.
  */
-export function chooseNemeses(words: TestOptions['nemesis'] = ['all'], table: FaultTable): ChosenFaults {
+export function chooseNemeses(
+  words: TestOptions['nemesis'] = ['all'],
+  table: FaultTable,
+  sources: NodeSources = { count: table.run.nodes ?? 0 },
+): ChosenFaults {
   const asked = askedFaults(words, nemeses);
   const isNone = asked.names.join() === 'none';
   const names = isNone ? [] : chooseNames('nemesis', asked.names, nemesisNames(), defaultNemeses(table));
   for (const name of names) refuseNemesis(name, table);
   refuseKinds(asked.kinds, table);
-  const paces = pacesOf(asked.kinds, words, table);
+  const paces = pacesOf(asked.kinds, words, table, sources);
   return {
     nemeses: [...names],
     nemesisTraits: traitsOfNamed(names),
@@ -78,7 +86,8 @@ export function settledNodes(
 
 /**
  * Splits names such as `partition/leader` into nemesis and kind. A nemesis that is also listed alone needs no list
- * of kinds, except for those that run only if named. Throws a usage error for an unknown kind.
+ * of kinds, except for those that run only if named. A word with a scope adds no kind to the list. Throws a usage error
+ * for an unknown kind.
  */
 export function askedFaults(
   words: readonly string[],
@@ -87,8 +96,12 @@ export function askedFaults(
   const kinds: Record<string, readonly string[]> = {};
   for (const [i, word] of words.entries()) {
     const name = nemesisOfFault(word);
-    if (!(name in known)) refuseStrayNodes(name, words[i - 1] ?? '', known);
+    if (!(name in known)) refuseStrayNodes(word, words[i - 1] ?? '', known);
     if (word === name) continue;
+    if (parseScoped(word, known) !== undefined) {
+      kinds[name] ??= [];
+      continue;
+    }
     const nemesis = lookUp('nemesis', name, known);
     const kind = checkedKind(word, nemesis, known);
     const isImplied = words.includes(name) && nemesis.kindsIfNamed?.includes(kind) !== true;
@@ -98,11 +111,13 @@ export function askedFaults(
 }
 
 /** Explains how to name nodes if an unknown nemesis looks like an attempt to do so. */
-function refuseStrayNodes(name: string, previousWord: string, known: Readonly<Record<string, Nemesis>>): void {
+function refuseStrayNodes(word: string, previousWord: string, known: Readonly<Record<string, Nemesis>>): void {
+  const name = nemesisOfFault(word);
+  const unknown = `unknown nemesis "${name}".${guess(name, Object.keys(known))}`;
   // The user has probably separated nodes with a comma instead of +.
-  if (kindIn(previousWord, known).groups !== undefined)
-    throw usageError(`unknown nemesis "${name}".${guess(name, Object.keys(known))}`, GROUPS_HINT);
-  if (name.includes(':')) throw usageError(`unknown nemesis "${name}"`, GROUPS_HINT);
+  if (kindIn(previousWord, known).groups !== undefined) throw usageError(unknown, GROUPS_HINT);
+  if (parseScoped(previousWord, known) !== undefined) throw usageError(unknown, SCOPE_HINT);
+  if (word.startsWith(`${name}:`)) throw usageError(unknown, `${SCOPE_HINT} ${GROUPS_HINT}`);
 }
 
 /** Returns the kind in a word of `--nemesis`, without the nodes that it names. */
@@ -112,7 +127,7 @@ function checkedKind(word: string, { kinds, kindGroups }: Nemesis, known: Readon
     const takingNodes = Object.keys(kindGroups).join(', ');
     throw usageError(`--nemesis ${word}: the kinds that take nodes are ${takingNodes}`, GROUPS_HINT);
   }
-  lookUp(`kind of ${nemesisOfFault(word)}`, kind, kinds);
+  lookUp(`kind of ${nemesisOfFault(word)}`, kind in kinds ? kind : splitKind(kind).kind, kinds);
   if (kindGroups?.[kind] !== undefined && groups === undefined)
     throw usageError(`--nemesis ${word}: the nodes are missing`, GROUPS_HINT);
   return kind;
@@ -179,13 +194,35 @@ function doctorHint(host: HostReport | undefined): string {
 }
 
 /** Restricts each nemesis to its requested kinds. One that is also listed alone keeps its usual kinds beside them. */
-function pacesOf(asked: AskedKinds, words: readonly string[], table: FaultTable): Record<string, StoredPace> {
+function pacesOf(
+  asked: AskedKinds,
+  words: readonly string[],
+  table: FaultTable,
+  sources: NodeSources,
+): Record<string, StoredPace> {
   const paces: Record<string, StoredPace> = {};
   for (const [name, kinds] of Object.entries(asked)) {
     const usual = words.includes(name) ? usualKinds(name, words, table) : [];
-    paces[name] = { quiet: 1, length: 1, kinds: [...new Set([...usual, ...kinds])] };
+    const scoped = scopedFaultsOf(name, words, table, sources);
+    paces[name] = {
+      quiet: 1,
+      length: 1,
+      kinds: [...new Set([...usual, ...kinds])],
+      ...(scoped.length > 0 && { scoped }),
+    };
   }
   return paces;
+}
+
+function scopedFaultsOf(
+  name: string,
+  words: readonly string[],
+  table: FaultTable,
+  sources: NodeSources,
+): readonly ScopedFault[] {
+  const parsed = words.flatMap((word) => (nemesisOfFault(word) === name ? (parseScoped(word) ?? []) : []));
+  refuseKinds({ [name]: parsed.flatMap(({ kind }) => kind ?? []) }, table);
+  return parsed.map((word) => scopedFault(word, usualKinds(name, [], table), sources, table));
 }
 
 /** The kinds that the name of a nemesis stands for in this run. */
@@ -195,7 +232,9 @@ function usualKinds(name: string, words: readonly string[], table: FaultTable): 
     const fault = `${name}/${kind}`;
     // A kind in the list of a plan counts as named, which for this one would move the data into memory.
     const fillsDisk = kindNeeds?.[kind]?.includes('full-disk') === true;
-    if (fillsDisk && !words.includes(fault)) return false;
+    // A deployment gets some kinds only where they are named, which may be in a scope.
+    const isUnspared = table.run.deployed?.unspared?.includes(fault) === true;
+    if ((fillsDisk || isUnspared) && !words.includes(fault)) return false;
     return table.rule(fault, 'nemesis') === undefined && refusalOf(fault, table) === undefined;
   });
 }

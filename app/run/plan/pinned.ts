@@ -3,7 +3,7 @@ import type { RunMatter } from '../../../src/control/machine.js';
 import { namesNodes } from '../../../src/history/node-groups.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { defined } from '../../shared/defined.js';
-import { faultNames } from '../../store/fault-names.js';
+import { faultNames, scopedFaults } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { meansAll } from './names.js';
 
@@ -21,9 +21,10 @@ export interface Pinned {
 }
 
 export function pinnedBy(options: Partial<TestOptions>, plan: StoredPlan): Pinned {
+  const hasScope = Object.keys(scopedFaults(plan)).length > 0;
   return {
-    // The tiers and the sides of a named cut depend on the number of nodes.
-    nodes: options.nodes !== undefined || plan.tiers !== undefined || faultNames(plan).some(namesNodes),
+    // Tiers and named targets depend on the number of nodes.
+    nodes: options.nodes !== undefined || plan.tiers !== undefined || hasScope || faultNames(plan).some(namesNodes),
     nemeses: !meansAll(options.nemesis),
     // The length of the faults determines that of the load phase.
     time: options.time !== undefined || options.faultLength !== undefined,

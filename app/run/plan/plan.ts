@@ -1,3 +1,4 @@
+import type { Instance } from '../../../src/control/deployment.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import { recoveryLimitMs } from '../../../src/plugin/limits.js';
@@ -11,18 +12,20 @@ import { defined } from '../../shared/defined.js';
 import { lookUp } from '../../shared/suggest.js';
 import { isInUse } from '../../store/deployed.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { tiersOf } from '../../store/tiers.js';
 import { withoutAdmin } from './admin.js';
 import { withPowerAdvice, withSuggestion } from './advice.js';
 import { makeChoices, type Choices } from './choices.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
 import { finalReadsMs, planLoad, type Load } from './load.js';
-import { withNumberedNodes, type NodeSources } from './named-nodes.js';
+import { withNumberedNodes } from './named-nodes.js';
 import { chooseNames } from './names.js';
 import { askedFaults, nemesisNames } from './nemeses.js';
 import { plannedPatterns, plannedTerms } from './node-checks.js';
 import { pinnedBy } from './pinned.js';
 import { contendedLoad } from './portfolio.js';
 import { planSchedule, SCHEDULES, type PlannedSchedule } from './schedule.js';
+import { parseScoped, scopeOf } from './scoped-faults.js';
 import { swarm } from './swarm.js';
 import { partsOf } from './target.js';
 import { timingOf } from './timing.js';
@@ -58,10 +61,12 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
 /** Catches misspelled names before a deployment is started to find out what it supports. */
 export function refuseUnknownNames(
   { nemesis = ['all'], workload = ['all'], schedule = [], promise }: Options,
-  instances?: NodeSources['instances'],
+  instances?: readonly Instance[],
 ): void {
   if (instances !== undefined) {
-    for (const word of nemesis) withNumberedNodes(word, { count: instances.length, instances });
+    const sources = { count: instances.length, instances, tiers: tiersOf({ deployed: { instances } }) };
+    for (const word of nemesis) withNumberedNodes(word, sources);
+    for (const word of nemesis.flatMap((each) => parseScoped(each) ?? [])) scopeOf(word, sources);
   }
   const faults = withoutAdmin(nemesis);
   if (faults.join() !== 'none') chooseNames('nemesis', askedFaults(faults, nemeses).names, nemesisNames());

@@ -3,6 +3,7 @@ import type { ClusterProvider } from '../../../src/control/provider.js';
 import { needsOf, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
 import { isBuiltInCluster, nemeses } from '../../registry/built-ins.js';
+import { listedKinds } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { nemesisOfFault } from './names.js';
 
@@ -30,7 +31,7 @@ export function usesLayer(system: System, provider: ClusterProvider | undefined)
 /** Whether a run that could get the layer must not. */
 export function skipsLayer({ nemeses: names, paces }: StoredPlan, system: System, provider: ClusterProvider): boolean {
   if (!hasLayer(provider)) return false;
-  return losesPowerItself(system) || !names.some((name) => needsLayer(nemeses[name], paces?.[name]?.kinds));
+  return losesPowerItself(system) || !names.some((name) => needsLayer(nemeses[name], listedKinds(paces?.[name])));
 }
 
 /** If only single kinds of a nemesis cut the power, it gets the layer only if one of them is named. */

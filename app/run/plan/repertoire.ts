@@ -62,7 +62,8 @@ export function allowedFaults(names: readonly string[], table: FaultTable, paces
       return named === undefined ? use === 'default' : named.includes(kind) && use !== 'never';
     };
     const withNodes = named?.filter(namesNodes) ?? [];
-    const kinds = new Set([...Object.keys(nemesis.kinds).filter(isAllowed), ...withNodes]);
+    const withScope = paces?.[name]?.scoped?.map(({ label }) => label) ?? [];
+    const kinds = new Set([...Object.keys(nemesis.kinds).filter(isAllowed), ...withNodes, ...withScope]);
     return [...kinds].map((kind) => `${name}/${kind}`);
   });
 }

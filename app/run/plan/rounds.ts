@@ -1,8 +1,8 @@
-import { namesNodes } from '../../../src/history/node-groups.js';
 import type { Random } from '../../../src/random/random.js';
 import { isBuiltInNemesis } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
 import { forFewerNodes, PROBE, TOUR, type Round, type Step } from '../../store/rounds.js';
+import { namesTargets } from './named-nodes.js';
 import { nemesisOfFault, RACE } from './names.js';
 import { CUT, replaced, SEQUENCES, type Dice, type Faults } from './sequences.js';
 import { tourRounds, visit, type Tour } from './tours.js';
@@ -61,7 +61,7 @@ export function drawRounds(request: RoundsRequest, random: Random): Round[] {
   if (probe !== undefined) list.addProbe(probe);
 
   // The user has named these nodes or loaded a plug-in's nemesis on purpose, so even a short run must reach them.
-  const requested = [...faults.filter(namesNodes), ...singles.filter((name) => !isBuiltInNemesis(name))];
+  const requested = [...faults.filter(namesTargets), ...singles.filter((name) => !isBuiltInNemesis(name))];
   for (const name of requested) list.addSingle(name);
 
   if (tour !== undefined) {
@@ -125,7 +125,7 @@ class RoundList {
   addSingle(name: string): void {
     const dice = this.#dice;
     const candidates = this.#faults.filter((allowed) => allowed === name || nemesisOfFault(allowed) === name);
-    const unaimed = candidates.filter((fault) => !namesNodes(fault));
+    const unaimed = candidates.filter((fault) => !namesTargets(fault));
     const inTier = this.#tour && visit(this.#tour, this.#visits++, unaimed, dice);
     if (inTier !== undefined) return this.#add('single', inTier.steps, inTier);
     const fault = dice.fault(...candidates);

@@ -1,8 +1,10 @@
 /** Draws the nemeses of a simulated run with independent faults, and the pace and the kinds of each. */
 import { harmOf } from '../../../src/history/harm.js';
+import type { ScopedFault } from '../../../src/history/scope.js';
 import { kindsOn, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { Random } from '../../../src/random/random.js';
 import { nemeses } from '../../registry/built-ins.js';
+import { defined } from '../../shared/defined.js';
 import type { StoredPace } from '../../store/schema.js';
 import type { FaultTable } from './fault-table.js';
 import { matterOf, MATTERS, type MatterTraits, type Style } from './matters.js';
@@ -27,6 +29,7 @@ const KIND_WEIGHTS: Readonly<Record<string, number>> = { moving: 5, 'leader-afte
 /** What the paces of a run depend on. */
 interface PaceSetting {
   readonly asked: AskedKinds;
+  readonly scoped: Readonly<Record<string, readonly ScopedFault[]>>;
   readonly style: Style;
   readonly nodes: number;
   readonly table: FaultTable;
@@ -60,7 +63,7 @@ export function drawPaces(names: readonly string[], setting: PaceSetting, random
     const pace = drawPace(drawable, setting, random.fork(`pace ${name}`));
     const named = setting.asked[name];
     if (named === undefined) paces[name] = onNodes(setting.nodes, pace, drawable, random.fork(`instead ${name}`));
-    else paces[name] = { ...pace, kinds: [...named] };
+    else paces[name] = { ...pace, kinds: [...named], ...defined({ scoped: setting.scoped[name] }) };
   }
   return paces;
 }

@@ -2,7 +2,7 @@ import type { RunMatter } from '../../../src/control/machine.js';
 import { Random } from '../../../src/random/random.js';
 import { nemeses } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
-import { askedKinds } from '../../store/fault-names.js';
+import { askedKinds, scopedFaults } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
 import { FaultTable } from './fault-table.js';
@@ -95,7 +95,7 @@ function drawIndependent(plan: StoredPlan, draw: Draw): StoredPlan {
     ...(matter === 'duels' ? { progress: false } : {}),
     systemOptions: withDrawnOptions(plan, options, pinned),
     world: parts.provider.virtual?.draw(random.fork('world'), matter),
-    paces: drawPaces(names, { asked: askedKinds(plan), style, nodes, table }, random),
+    paces: drawPaces(names, { asked: askedKinds(plan), scoped: scopedFaults(plan), style, nodes, table }, random),
     core: mayHaveCore && random.fork('core').float() < CORE_SHARE,
   };
 }

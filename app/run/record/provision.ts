@@ -16,6 +16,7 @@ import { HOOK_TIMEOUT, tearDownClient } from '../../shared/client-hooks.js';
 import { defined } from '../../shared/defined.js';
 import { mentioningJobs } from '../../shared/jobs.js';
 import { FULL_DISK } from '../../store/deployed.js';
+import { listedKinds } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 
@@ -131,7 +132,7 @@ export function clusterNeeds(
 ): readonly Capability[] {
   const narrowed = (nemesis: Nemesis): Nemesis => {
     const used = Object.entries(nemesis.kindNeeds ?? {}).filter(
-      ([kind, needs]) => paces?.[nemesis.name]?.kinds?.includes(kind) ?? !needs.includes('full-disk'),
+      ([kind, needs]) => listedKinds(paces?.[nemesis.name])?.includes(kind) ?? !needs.includes('full-disk'),
     );
     return { ...nemesis, kindNeeds: Object.fromEntries(used) };
   };

@@ -110,7 +110,7 @@ export function faultsOf(ops: readonly Op[], history = History.from(ops)): reado
   return [...begun, ...calls]
     .map(({ nemesis, start, endNs }) => {
       const moment = momentOf(start.completion?.value);
-      const value = withRecordedScope(start);
+      const value = withRecordedScope(start.invoke, start.completion);
       return {
         nemesis,
         atMs: (start.invoke.time - load.time) / 1e6 + (moment?.waitedMs ?? 0),
@@ -122,7 +122,7 @@ export function faultsOf(ops: readonly Op[], history = History.from(ops)): reado
 }
 
 /** A fault at the leader gets its group when it begins. It must keep that group if other faults are removed. */
-function withRecordedScope({ invoke, completion }: Operation): unknown {
+function withRecordedScope(invoke: Op, completion: Op | undefined): unknown {
   const scope = scopeIn(completion?.value);
   return scope !== undefined && isRecord(invoke.value) ? { ...invoke.value, scope } : invoke.value;
 }

@@ -1,4 +1,5 @@
 import { namesNodes } from '../../../src/history/node-groups.js';
+import { scopeIn } from '../../../src/history/scope.js';
 import { faultNote } from '../../../src/history/faults.js';
 import type { StoredPlan, StoredScript, StoredTimedFault, StoredTimedOp } from '../../store/schema.js';
 
@@ -93,8 +94,10 @@ export function onFewerNodes(plan: ScriptedPlan, nodes: number): ScriptedPlan | 
   // A node's number decides its tier.
   if (plan.tiers !== undefined) return undefined;
   const used = nodesIn(plan);
-  // A cut that the user has named must keep its nodes and their names.
-  const isNamed = plan.script.faults?.some(({ value }) => namesNodes(faultNote(value)?.kind ?? '')) === true;
+  // A fault with named targets must keep its nodes and their names.
+  const hasNames = (value: unknown): boolean =>
+    namesNodes(faultNote(value)?.kind ?? '') || scopeIn(value) !== undefined;
+  const isNamed = plan.script.faults?.some(({ value }) => hasNames(value)) === true;
   if (isNamed || used.length > nodes || plan.nodes <= nodes) return undefined;
   const all = Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`);
   const kept = [...used, ...all.filter((name) => !used.includes(name))].slice(0, nodes).sort();
