@@ -1,16 +1,8 @@
 /** Decides who needs a majority, and which cuts took it away. */
 import type { RecordedFault } from '../../src/index.js';
-import { isReplicated } from '../../src/internal.js';
-import { peersOf, type Layout } from '../shared/layout.js';
+import { peersOf, replicasOf, type Layout } from '../shared/layout.js';
 import { successionsOf, type Reign } from './failovers.js';
 import { isBetweenNamed } from './fault-aim.js';
-
-/** The nodes that have others to stand in for them. Without tiers, those are all. */
-export function replicasOf({ nodes, tiers, groups }: Layout): readonly string[] {
-  if (tiers.length === 0) return nodes;
-  const sets = [...tiers.filter(isReplicated), ...groups.filter((group) => group.nodes.length > 1)];
-  return nodes.filter((node) => sets.some((set) => set.nodes.includes(node)));
-}
 
 /** The sets of nodes that elect a leader. If none is known, every replicated tier may do so. */
 export function electoratesOf(layout: Layout, reigns: readonly Reign[]): readonly (readonly string[])[] {

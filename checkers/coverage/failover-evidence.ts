@@ -8,9 +8,9 @@ import {
 } from '../../src/index.js';
 import { namesNodes, plural, STEERED } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
-import { emptyGroups, isDivided, type Layout } from '../shared/layout.js';
+import { emptyGroups, isDivided, replicasOf, type Layout } from '../shared/layout.js';
 import { listOf } from '../shared/words.js';
-import { electoratesOf, isolates, leaderCuts, replicasOf } from './cut-off.js';
+import { electoratesOf, isolates, leaderCuts } from './cut-off.js';
 import { isAimed, maySplit } from './fault-aim.js';
 import { lengthMs, showSeconds } from './fault-words.js';
 import { isCut, successionsOf, type Failover, type Reign } from './failovers.js';
@@ -44,10 +44,10 @@ export function lasted(fault: RecordedFault, ms: number): boolean {
 
 /** A system that was to be partitioned must have failed over during a cut, or have had the time to. */
 export function failoverEvidence(course: Course, timing: Timing, context: CheckContext): FailoverEvidence {
-  const { failovers, layout } = course;
+  const { failovers } = course;
   if (timing.isPrimaryFixed === true)
     return { words: 'failover was not tested, because the client has a fixed primary' };
-  const canFailOver = timing.failover && replicasOf(layout).length > 0;
+  const canFailOver = timing.failover && hasStandIns(course);
   if (!canFailOver && failovers.length === 0)
     return { words: context.nodes.length === 1 ? 'a single node has no failover' : 'this system has no failover' };
   const seen = showFailovers(failovers);
@@ -63,6 +63,12 @@ export function failoverEvidence(course: Course, timing: Timing, context: CheckC
   }
   const gap = onlyEmptyGroups(course) ?? lacksGrudge(course, timing, context) ?? tooShort(trial, withData, timing);
   return { words: seen, gap };
+}
+
+/** Gateways in front of single servers have no failover. A leader's standby may be in a tier of its own, though. */
+function hasStandIns({ layout, reigns }: Course): boolean {
+  const mayHaveStandby = reigns.length > 0 && layout.tiers.filter(({ keepsData }) => keepsData).length > 1;
+  return mayHaveStandby || replicasOf(layout).length > 0;
 }
 
 /** A failover of a shard without data can lose nothing. */

@@ -1,7 +1,8 @@
 import { NS_PER_MS, type History, type RecordedFault } from '../../src/index.js';
 import { groupBy, isRace, leaderNote, roundEndNote, roundStartNote, scopeIn } from '../../src/internal.js';
+import { mayHit } from './fault-aim.js';
 import { tookEffect } from './fault-words.js';
-import { peersOf, type Layout } from '../shared/layout.js';
+import { peersOf, replicasOf, type Layout } from '../shared/layout.js';
 
 /** How long after a fault the monitor may note the leader that was elected during it. */
 const NOTED_NS = 500 * NS_PER_MS;
@@ -78,7 +79,7 @@ export function successionsOf(reigns: readonly Reign[]): readonly (readonly Reig
 /** The times at which another node took over from a leader that a fault had hit, in any group. */
 export function failoversOf(history: History, faults: readonly RecordedFault[], layout: Layout): readonly Failover[] {
   const reigns = reignsOf(history, faults, layout);
-  if (reigns.length === 0) return inferred(history, faults);
+  if (reigns.length === 0) return inferred(history, faults, replicasOf(layout));
   const failovers = successionsOf(reigns).flatMap((succession) => failoversIn(succession, faults, layout));
   return failovers.sort((a, b) => a.time - b.time);
 }
@@ -130,12 +131,17 @@ function affects({ targets, grudge = {} }: RecordedFault, { node, group }: Reign
   return targets.includes(node) || [peersOf(layout, node, group), ...otherTiers].some(losesHalfOf);
 }
 
-function inferred({ ops }: History, faults: readonly RecordedFault[]): readonly Failover[] {
+/** If writes resume while a gateway is down, the clients have only turned to another one. */
+function inferred(
+  { ops }: History,
+  faults: readonly RecordedFault[],
+  replicas: readonly string[],
+): readonly Failover[] {
   return ops
     .flatMap((op) => roundEndNote(op)?.reactions ?? [])
     .flatMap(({ fault: index, writes, ms }) => {
       const fault = faults.find(({ startIndex }) => startIndex === index);
-      if (fault === undefined || writes !== 'resumed') return [];
+      if (fault === undefined || writes !== 'resumed' || !mayHit(fault, replicas)) return [];
       const forcedBy = isCut(fault) || isPause(fault) ? fault : undefined;
       return { time: fault.from + ms * NS_PER_MS, isInferred: true, forcedBy };
     });

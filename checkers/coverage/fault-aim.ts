@@ -1,5 +1,6 @@
 /** Says which part of a system a fault hit, and whether the user chose that part. */
 import type { CheckContext, RecordedFault } from '../../src/index.js';
+import { namesNodes } from '../../src/internal.js';
 
 /** The partitions that cut only the links between named nodes. Neither side is more of a target than the other. */
 const BETWEEN_NAMED = /^(between|from-to):/;
@@ -25,9 +26,9 @@ export function maySplit(fault: RecordedFault, nodes: readonly string[]): boolea
   return nodes.some((node) => nodes.some((other) => grudge[node]?.includes(other)));
 }
 
-/** Whether the user named the targets of all faults of a nemesis, as in `pause/one:gateway`. */
+/** Whether the user named the targets of all faults of a nemesis. Kinds with a scope are not listed in `kinds`. */
 export function isAimed(nemesis: string, { kinds }: CheckContext): boolean {
-  return kinds?.[nemesis]?.every((kind) => kind.includes(':')) === true;
+  return kinds?.[nemesis]?.every(namesNodes) === true;
 }
 
 function struckBy(fault: RecordedFault): readonly string[] {

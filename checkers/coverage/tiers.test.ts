@@ -92,7 +92,7 @@ describe('the faults of a system with tiers', () => {
   });
 
   it.each(['kill', 'pause'])('may spare the data if the user aimed a %s elsewhere', async (nemesis) => {
-    const aimed = await judge(STORE, [fault(nemesis, 'n8', 2, 3)], { kinds: { [nemesis]: ['one:s3'] } });
+    const aimed = await judge(STORE, [fault(nemesis, 'n8', 2, 3)], { kinds: { [nemesis]: [] } });
     expect(aimed).toMatchObject({ verdict: 'valid', reach: ['master, volume and filer got no faults'] });
     const single = await judge(STORE, [fault(nemesis, 'n8', 2, 3)], { kinds: { [nemesis]: ['one'] } });
     expect(single.verdict).toBe('data-spared');
@@ -157,6 +157,22 @@ describe('failover in a system with tiers', () => {
     expect(judged).toMatchObject({ verdict: 'valid', failover: 'this system has no failover' });
   });
 
+  it('is awaited if a leader may have a standby in another tier', async () => {
+    const pair = [tier('primary', 'n1', { hasClients: true }), tier('standby', 'n2', { hasClients: true })];
+    expect((await judge(pair, [leads(0, 'n1'), cut('n1', 'n2', 2, 3)])).verdict).toBe('failover-untested');
+    expect((await judge(pair, [leads(0, 'n1'), cut('n1', 'n2', 2, 5), leads(4, 'n2')])).failover).toBe('1 failover');
+  });
+
+  it('is not inferred from writes that resumed while a gateway was down', async () => {
+    const resumedAfterKillOf = async (node: string) => {
+      const start = note(0, 'runner', 'round', { leader: null });
+      const end = note(6, 'runner', 'round-end', { reactions: [{ fault: 1, writes: 'resumed', ms: 900 }] });
+      return (await judge(STORE, [start, fault('kill', node, 0.1, 5), end])).failover;
+    };
+    expect(await resumedAfterKillOf('n8')).toBe('no failover was seen');
+    expect(await resumedAfterKillOf('n1')).toBe('1 apparent failover');
+  });
+
   it('had its time if the leader lost the majority of its own tier', async () => {
     const inside = await judge(STORE, [leads(0, 'n1'), cut('n1', 'n2 n3', 1, 21, { inside: true })]);
     expect(inside.failover).toBe('the leader was cut off for 20 s; no failover was seen');
@@ -177,11 +193,11 @@ describe('failover in a system with tiers', () => {
   });
 
   it('is awaited after aimed cuts only where they split replicas', async () => {
-    const aimed = (kind: string, events: Events) => judge(STORE, events, { kinds: { partition: [kind] } });
-    expect((await aimed('between:n7/n8+n9', [between('n7', 'n8 n9', 1, 3)])).verdict).toBe('valid');
-    expect((await aimed('between:n1/n2+n3', [between('n1', 'n2 n3', 1, 3)])).verdict).toBe('failover-untested');
+    const aimed = (kinds: string[], events: Events) => judge(STORE, events, { kinds: { partition: kinds } });
+    expect((await aimed(['between:n7/n8+n9'], [between('n7', 'n8 n9', 1, 3)])).verdict).toBe('valid');
+    expect((await aimed(['between:n1/n2+n3'], [between('n1', 'n2 n3', 1, 3)])).verdict).toBe('failover-untested');
     const volumes = [isolate('n4', 1, 11), isolate('n5', 12, 22), isolate('n6', 23, 33)];
-    expect((await aimed('one-node:volume', volumes)).failover).toContain('every node of volume was cut off');
+    expect((await aimed([], volumes)).failover).toContain('every node of volume was cut off');
   });
 });
 

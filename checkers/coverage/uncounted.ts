@@ -7,8 +7,8 @@ import {
   type RecordedFault,
   type Timing,
 } from '../../src/index.js';
-import { isDivided } from '../shared/layout.js';
-import { electoratesOf, replicasOf } from './cut-off.js';
+import { isDivided, replicasOf } from '../shared/layout.js';
+import { electoratesOf } from './cut-off.js';
 import { lasted, type Course } from './failover-evidence.js';
 import { mayHit, maySplit } from './fault-aim.js';
 import { lengthMs, showSeconds } from './fault-words.js';
