@@ -32,7 +32,7 @@ describe('a partition between named nodes', () => {
         .map(([to, senders]) => `${to}<${senders.join('')}`.replaceAll('n', ''))
         .join(' '),
       fault.targets.length,
-      faultPhrase(fault, undefined, 5, ''),
+      faultPhrase(fault, { nodes: 5 }, ''),
     ]);
     expect([verdict, seen[0], new Set(seen.map(String)).size]).toEqual(['valid', [links, targets, phrase], 1]);
   });

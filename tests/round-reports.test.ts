@@ -73,7 +73,7 @@ describe('the report of a run with rounds', () => {
     for (const [nemesis, { kinds }] of Object.entries(nemeses))
       for (const kind of Object.keys(kinds)) {
         const fault: Partial<RecordedFault> = { nemesis, kind, targets: ['n1'], harm: harmByName(nemesis) };
-        expect(faultPhrase(fault as RecordedFault, 'n1', 5, '')).toMatch(/^[A-Z][^/@]+$/);
+        expect(faultPhrase(fault as RecordedFault, { leader: 'n1', nodes: 5 }, '')).toMatch(/^[A-Z][^/@]+$/);
       }
   });
 

@@ -2,6 +2,8 @@ import { faultsOf, type RecordedFault } from '../../src/history/faults.js';
 import type { TraitsByNemesis } from '../../src/history/harm.js';
 import { History } from '../../src/history/history.js';
 import type { Key, Op, Operation } from '../../src/history/op.js';
+import { NodeNames, PLAIN_NAMES } from '../store/node-names.js';
+import type { StoredPlan } from '../store/schema.js';
 import { powerCutsOf, type NodeCut } from './power-cuts.js';
 import { spansOf, type Spans } from './spans.js';
 
@@ -9,20 +11,27 @@ import { spansOf, type Spans } from './spans.js';
 export class AnalyzedHistory {
   readonly #history: History;
   readonly #traits: TraitsByNemesis | undefined;
+  readonly #names: NodeNames;
   #byKey: ReadonlyMap<Key | undefined, readonly Operation[]> | undefined;
   #faults: readonly RecordedFault[] | undefined;
   #spans: Spans | undefined;
   #powerCuts: readonly NodeCut[] | undefined;
 
-  /** `traits` comes from the run's plan. */
-  constructor(history: History, traits: TraitsByNemesis | undefined) {
+  /** `traits` comes from the run's plan. Reports pass `names` for the labels of the spans. */
+  constructor(history: History, traits: TraitsByNemesis | undefined, names = PLAIN_NAMES) {
     this.#history = history;
     this.#traits = traits;
+    this.#names = names;
   }
 
   /** Throws FaultlineError `history-pairing` for a malformed history. */
   static from(ops: readonly Op[], traits?: TraitsByNemesis): AnalyzedHistory {
     return new AnalyzedHistory(History.from(ops), traits);
+  }
+
+  /** The history of a run for a report, which calls the nodes by the user's names. */
+  static forReport(ops: readonly Op[], plan: StoredPlan): AnalyzedHistory {
+    return new AnalyzedHistory(History.from(ops), plan.nemesisTraits, NodeNames.ofPlan(plan));
   }
 
   get ops(): readonly Op[] {
@@ -52,7 +61,7 @@ export class AnalyzedHistory {
   }
 
   get spans(): Spans {
-    this.#spans ??= spansOf(this.ops, this.faults);
+    this.#spans ??= spansOf(this.ops, this.faults, this.#names);
     return this.#spans;
   }
 

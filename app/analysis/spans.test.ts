@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { Op } from '../../src/history/op.js';
 import { AnalyzedHistory } from './analyzed-history.js';
 import { Tally } from '../report/console/tally.js';
@@ -40,4 +40,40 @@ it("shows a term only if it is the system's own", () => {
   for (const note of notes) tally.add(note);
   expect(tally.recent(2).map(({ words }) => words)).toEqual(['n1 leads', 'n1 leads (term 7)']);
   expect(AnalyzedHistory.from(notes).spans.leaders.map(({ label }) => label)).toEqual(['n1 (term 7)', 'n1']);
+});
+
+describe('the leaders of several groups', () => {
+  const notes = [
+    { f: 'groups', value: { a: ['n1', 'n2'], rs1: ['n2', 'n3'] } },
+    { f: 'leader', value: { node: 'n1', term: '1', group: 'a' } },
+    { f: 'leader', value: { node: 'n2', term: '1', group: 'rs1' } },
+    { f: 'leader', value: { node: 'n3', term: '2', group: 'rs1' } },
+    { f: 'leading', value: { node: 'n3', term: '2', group: 'rs1', leads: false } },
+    { f: 'clocks', value: {} },
+  ].map((note, index): Op => ({ index, time: index, process: 'monitor', type: 'info', ...note }));
+
+  it('lead side by side', () => {
+    const { leaders, groups } = AnalyzedHistory.from(notes).spans;
+    const reigns = groups.map((group) => [
+      group.name,
+      ...group.leaders.map((one) => `${one.node} ${one.from}-${one.to}`),
+    ]);
+    expect(reigns).toEqual([
+      ['a', 'n1 1-5'],
+      ['rs1', 'n2 2-3', 'n3 3-4'],
+    ]);
+    expect(leaders).toEqual([]);
+  });
+
+  it('do so in the live view', () => {
+    const tally = new Tally();
+    for (const note of notes) tally.add(note);
+    expect([tally.leader, tally.ledGroups]).toEqual([undefined, 'leaders in 1 of 2 groups']);
+    expect(tally.recent(4).map(({ words }) => words)).toEqual([
+      'n3 no longer leads rs1',
+      'n3 leads rs1 (term 2)',
+      'n2 leads rs1 (term 1)',
+      'n1 leads group a (term 1)',
+    ]);
+  });
 });

@@ -3,6 +3,9 @@ import type { Harm } from '../../src/history/harm.js';
 import { leaderNote, leadingNote, phaseOf, phaseStart } from '../../src/history/notes.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
 import { scenesOf, type FaultScene } from '../../src/history/race-scenes.js';
+import { groupBy } from '../../src/history/group-by.js';
+import { scopeIn } from '../../src/history/scope.js';
+import type { NodeNames } from '../store/node-names.js';
 import { faultWords, termWords } from './notes.js';
 
 /** An interval, in nanoseconds since the run began. One that never ended lasts until the end of the history. */
@@ -29,40 +32,74 @@ export interface FaultSpan extends Span {
 export interface LeaderSpan extends Span {
   readonly node: string;
   readonly term: string;
+  readonly group?: string;
+}
+
+/** The leaders of one group, one after another. */
+export interface GroupSpans {
+  readonly name: string;
+  readonly leaders: readonly LeaderSpan[];
 }
 
 /** The faults, leaders and phases of a history. */
 export interface Spans {
   readonly faults: readonly FaultSpan[];
+  /** The leaders of the whole system. Those of its groups lead side by side, and are in `groups`. */
   readonly leaders: readonly LeaderSpan[];
+  /** The groups that ever had a leader, sorted by name. */
+  readonly groups: readonly GroupSpans[];
   readonly phases: readonly Span[];
   /** The time of the last event, in nanoseconds. */
   readonly end: number;
+  /** What the labels call the nodes. */
+  readonly names: NodeNames;
 }
 
 /** Extracts the faults, leaders and phases from a history. `AnalyzedHistory` calls it once and keeps the result. */
-export function spansOf(ops: readonly Op[], recordedFaults: readonly RecordedFault[]): Spans {
+export function spansOf(ops: readonly Op[], recordedFaults: readonly RecordedFault[], names: NodeNames): Spans {
   const end = ops.at(-1)?.time ?? 0;
   const notes = ops.filter((op) => !isClientOp(op));
-  const faults = faultSpans(recordedFaults, end);
+  const faults = faultSpans(recordedFaults, end, names);
+  const byGroup = groupBy(notes, (op) => (leadingNote(op) ?? leaderNote(op))?.group);
+  const ofGroup = (group?: string): readonly LeaderSpan[] =>
+    leaderSpans(byGroup.get(group) ?? [], end, names).map((leader) => untilDown(leader, faults));
+  const groups = [...byGroup.keys()]
+    .filter((name) => name !== undefined)
+    .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
+    .map((name) => ({ name, leaders: ofGroup(name) }));
+  return { faults, leaders: ofGroup(), groups, phases: phaseSpans(notes, end), end, names };
+}
+
+/** The leaders of a group, or of the whole system. */
+export function leadersOf({ leaders, groups }: Spans, group: string | undefined): readonly LeaderSpan[] {
+  return group === undefined ? leaders : (groups.find(({ name }) => name === group)?.leaders ?? []);
+}
+
+function leaderSpans(notes: readonly Op[], end: number, names: NodeNames): readonly LeaderSpan[] {
   const leaders: LeaderSpan[] = [];
-  const phases: Span[] = [];
-  const final = phaseStart(notes, 'final');
   for (const op of notes) {
     const leading = leadingNote(op);
     const leader = leading ?? leaderNote(op);
-    // An audit may have become the final phase.
-    const phase = op === final ? 'final' : phaseOf(op);
     if (leading?.leads === false) endLast(leaders, op.time);
     else if (leader !== undefined)
-      follow(leaders, { from: op.time, to: end, ...leader, label: leader.node + termWords(leader) });
-    else if (phase !== undefined) follow(phases, { from: op.time, to: end, label: phase });
+      follow(leaders, { from: op.time, to: end, ...leader, label: names.of(leader.node) + termWords(leader) });
   }
-  return { faults, leaders: leaders.map((leader) => untilDown(leader, faults)), phases, end };
+  return leaders;
+}
+
+function phaseSpans(notes: readonly Op[], end: number): readonly Span[] {
+  const phases: Span[] = [];
+  const final = phaseStart(notes, 'final');
+  for (const op of notes) {
+    // An audit may have become the final phase.
+    const phase = op === final ? 'final' : phaseOf(op);
+    if (phase !== undefined) follow(phases, { from: op.time, to: end, label: phase });
+  }
+  return phases;
 }
 
 /** A fault without a stop lasts until the next one of its nemesis, or to the end. */
-function faultSpans(faults: readonly RecordedFault[], end: number): readonly FaultSpan[] {
+function faultSpans(faults: readonly RecordedFault[], end: number, names: NodeNames): readonly FaultSpan[] {
   return faults
     .flatMap(scenesOf)
     .toSorted((a, b) => a.from - b.from || (a.endIndex ?? Infinity) - (b.endIndex ?? Infinity))
@@ -73,7 +110,7 @@ function faultSpans(faults: readonly RecordedFault[], end: number): readonly Fau
         ? note.to
         : faults.find((next) => next.nemesis === nemesis && next.startIndex > startIndex)?.from;
       const ending = Math.min(note.undoing, end);
-      return { nemesis, harm, note, from, to: to ?? end, ending, ended, label: faultWords(nemesis, note) };
+      return { nemesis, harm, note, from, to: to ?? end, ending, ended, label: faultWords(nemesis, note, names) };
     });
 }
 
@@ -107,7 +144,10 @@ export type NodeState = (typeof NODE_STATES)[number];
  * What a fault does to one of the cluster's nodes, if anything. A node that hears less than a majority (itself
  * included) is cut off, unless a steered election lets it hear a node that does.
  */
-export function stateUnder({ harm, note }: FaultSpan, node: string, nodes: readonly string[]): NodeState | undefined {
+export function stateUnder(fault: FaultSpan, node: string, all: readonly string[]): NodeState | undefined {
+  const { harm, note } = fault;
+  const nodes = votersIn(fault, all);
+  if (nodes !== all && !nodes.includes(node)) return undefined;
   if (note.down?.includes(node) === true) return 'killed';
   if (note.grudge !== undefined) {
     const { grudge, scene, down = [] } = note;
@@ -119,6 +159,11 @@ export function stateUnder({ harm, note }: FaultSpan, node: string, nodes: reado
   }
   if (note.down !== undefined) return undefined;
   return note.targets.includes(node) ? harm.state : undefined;
+}
+
+/** The nodes among which a steered election takes place. For any other fault, it returns all. */
+export function votersIn({ note }: FaultSpan, all: readonly string[]): readonly string[] {
+  return note.scene === undefined ? all : (scopeIn(note.details)?.nodes ?? all);
 }
 
 /** Whether a fault cuts different links from step to step, so that no single grudge describes it. */

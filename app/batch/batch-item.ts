@@ -20,6 +20,7 @@ import { defined } from '../shared/defined.js';
 import type { RunRow } from '../store/run-row.js';
 import type { StoredPlan } from '../store/schema.js';
 import type { Tally } from '../store/searches.js';
+import { namedResults } from '../report/named-results.js';
 
 /** One item of a batch: a single run, or a search over many simulated runs. */
 export interface BatchItem {
@@ -177,7 +178,8 @@ export function shardOf(items: readonly BatchItem[], shard: Shard | undefined): 
 }
 
 /** The result of a stored run. A folder inside the working directory is given as a relative path. */
-export function resultOf({ folder, plan: { seed, command }, results }: FinishedRun): ItemResult {
+export function resultOf({ folder, plan: { seed, command }, results: stored }: FinishedRun): ItemResult {
+  const results = namedResults(stored);
   const code = exitCodeOf(results);
   const verdict = code === EXIT.crash ? 'crashed' : verdictOf(results);
   const { headline, cause, advice } = results;

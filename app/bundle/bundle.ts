@@ -14,6 +14,7 @@ import { andList } from '../shared/text.js';
 import { readLogs } from '../store/node-logs.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
 import type { StoredSources } from '../store/sources.js';
+import { namedResults } from '../report/named-results.js';
 import { excerptOf } from './excerpt.js';
 import { issueText } from './issue.js';
 import { projectOf, type Entry } from './project.js';
@@ -36,7 +37,7 @@ export async function writeBundle(folder: RunFolder, out: string, asIs: boolean,
   using scratch = temporaryFolder('faultline-bundle-');
   const copy = await copyRun(folder, scratch.path, project, sources);
   const { ops } = await readHistory(copy.path(FILES.history));
-  const judged = { plan: copy.plan(), run: copy.run(), results: copy.results(), ops, trace: [] };
+  const judged = { plan: copy.plan(), run: copy.run(), results: namedResults(copy.results()), ops, trace: [] };
   // The stored report has the logs in compressed form, where nothing can be replaced.
   await writePages(copy, judged);
   const excerpt = await excerptOf(copy, judged);

@@ -13,6 +13,7 @@ import { storyTimes } from '../shared/findings.js';
 import { clip, printable } from '../shared/text.js';
 import { readLogs } from '../store/node-logs.js';
 import type { RunFolder } from '../store/run-folder.js';
+import type { NodeNames } from '../store/node-names.js';
 
 const MARGIN = 2000 * NS_PER_MS;
 /** A server discards its writes only once it has found the others again. */
@@ -38,8 +39,9 @@ export async function excerptOf(
   { plan, run, results, ops }: JudgedRun,
 ): Promise<Excerpt | undefined> {
   const [anomaly] = decisiveFindings(results);
-  const history = AnalyzedHistory.from(ops, plan.nemesisTraits);
+  const history = AnalyzedHistory.forReport(ops, plan);
   const { spans } = history;
+  const { names } = spans;
   const finding = anomaly && findingsOf(results, history, operationsOf(history)).get(anomaly);
   if (finding === undefined) return undefined;
   const windows = windowsOf(finding, spans);
@@ -56,21 +58,22 @@ export async function excerptOf(
     .filter(isNear);
   const { unknown } = unsuccessfulCalls(finding.anomaly, history.clientOperations);
   const proof = [...new Set([...finding.operations, ...(finding.lost ? [finding.lost] : [])])];
-  const calls = callLines(proof, finding);
+  const calls = callLines(proof, finding, names);
   const doubts = callLines(
     unknown.filter((operation) => !proof.includes(operation)),
     finding,
+    names,
   );
+  const dateOf = (time: number): string => new Date(zeroMs + time / NS_PER_MS).toISOString();
+  const width = Math.max('client'.length, ...names.nodes.map((node) => names.of(node).length));
   const show = (some: readonly LogLine[]): string[] =>
     some
       .toSorted((a, b) => a.time - b.time)
-      .map(
-        ({ time, source, text }) => `${new Date(zeroMs + time / NS_PER_MS).toISOString()} ${source.padEnd(6)} ${text}`,
-      );
+      .map(({ time, source, text }) => `${dateOf(time)} ${names.source(source).padEnd(width)} ${text}`);
   const notes = [
-    ...undated.map(({ source }) => `The log of ${source} has no timestamps. See run/nodes/.`),
+    ...undated.map(({ source }) => `The log of ${names.source(source)} has no timestamps. See run/nodes/.`),
     ...files.flatMap(({ source, omitted }) =>
-      omitted > 0 ? `Lines of ${source} may be missing. See run/nodes/.` : [],
+      omitted > 0 ? `Lines of ${names.source(source)} may be missing. See run/nodes/.` : [],
     ),
   ];
   const brief = show([
@@ -99,14 +102,19 @@ export function windowsOf({ anomaly, operations, lost }: ReportFinding, { faults
   return [[since(time), Math.max(time, ...causes.map(({ to }) => to)) + REJOIN], ...windows];
 }
 
-function callLines(operations: readonly Operation[], { anomaly, lost, culprit }: ReportFinding): LogLine[] {
+function callLines(
+  operations: readonly Operation[],
+  { anomaly, lost, culprit }: ReportFinding,
+  names: NodeNames,
+): LogLine[] {
   return operations.map((operation) => {
     let role = '';
     if (operation === lost) role = 'acknowledged, later lost: ';
     else if (operation === culprit) role = 'wrong answer: ';
     const { key } = operation.invoke;
     const node = answeredBy(operation);
-    const where = (key === undefined ? '' : ` on key ${stepKey(key)}`) + (node === undefined ? '' : ` at ${node}`);
+    const place = node === undefined ? '' : ` at ${names.of(node)}`;
+    const where = (key === undefined ? '' : ` on key ${stepKey(key)}`) + place;
     const text = role + callText(operation, 80, anomaly.message) + where + outcomeText(operation);
     return { time: endOf(operation), source: 'client', text };
   });

@@ -2,7 +2,7 @@ import { relative } from 'node:path';
 import { groupBy } from '../../src/history/group-by.js';
 import { STAND_IN } from '../registry/built-ins.js';
 import { decisiveFindings } from '../analysis/results.js';
-import { answerOf, nodeTitle } from '../report/answer.js';
+import { answerOf } from '../report/answer.js';
 import { code, fenced, inline } from '../report/markdown.js';
 import type { Fact } from '../report/setup.js';
 import type { JudgedRun } from '../run/report-pages.js';
@@ -70,7 +70,7 @@ function setupBlocks({ plan, run, results, facts }: IssueParts): string[] {
     ['Revision', run.revision ?? ''],
   ];
   const servers = [...groupBy(results.nodes, ({ command }) => command)].flatMap(([command, same]) =>
-    command ? `# ${same.map(nodeTitle).join(', ')}\n${clip(command, 600)}` : [],
+    command ? `# ${same.map(({ name, label = name }) => label).join(', ')}\n${clip(command, 600)}` : [],
   );
   if (deployed?.database)
     servers.push(

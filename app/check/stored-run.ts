@@ -29,6 +29,7 @@ import { earlierRun, type EarlierRun } from './earlier-run.js';
 import { unreadResult, warnOfTornLine, type FormatFlags } from './history-input.js';
 import { showCount } from '../shared/text.js';
 import { lookUp } from '../shared/suggest.js';
+import { namedResults } from '../report/named-results.js';
 
 /** The options of `check` that a stored run uses or rejects. */
 interface CheckOptions extends FormatFlags {
@@ -75,7 +76,14 @@ export async function checkRun(
 
   const { explain } = options;
   if (explain !== undefined)
-    await writeExplanation(explain, results, explainOptionsOf(plan), context, { file, format: {} }, limits.deadline);
+    await writeExplanation(
+      explain,
+      namedResults(results),
+      explainOptionsOf(plan, results),
+      context,
+      { file, format: {} },
+      limits.deadline,
+    );
   const steps = new Map(isOriginalVerdict ? nextSteps({ folder, plan, results }) : []);
   if (explain !== undefined && existsSync(explain)) steps.set('why', explain);
   printResults(results, [...steps], options, context);

@@ -1,11 +1,13 @@
 import { counts, decisiveChecker, decisiveFindings, operationCount, UNDER_FAULTS } from '../analysis/results.js';
 import type { Answer } from '../shared/answer.js';
-import { briefOf } from '../shared/findings.js';
+import { MAX_SENTENCE } from '../shared/findings.js';
 import { resultAnswer } from '../shared/result-answer.js';
-import { plural, showCount, showMs } from '../shared/text.js';
+import { clip, plural, showCount, showMs } from '../shared/text.js';
 import type { StoredFault, StoredResults } from '../store/schema.js';
+import { NodeNames } from '../store/node-names.js';
 import { unreachedText } from './rounds.js';
 import { unstartedText } from './verdict.js';
+import { namedResults } from './named-results.js';
 
 const AFTER_VALID = 'To try other sequences of faults, add --runs 10.';
 
@@ -18,20 +20,24 @@ export function faultTotals(faults: readonly StoredFault[]): readonly string[] {
   return [faults.length, seen('effect'), faults.filter(counts).length, seen('healed')].map((count) => showCount(count));
 }
 
-/** "n2 = etcd2" for each node that stands for a service or an address. */
-function legendOf(nodes: StoredResults['nodes']): readonly string[] {
-  return nodes.flatMap(({ name, label }) => (label === undefined ? [] : `${name} = ${label}`));
-}
-
-/** "n2 (etcd2)", or "n2" if the node has no label. */
-export function nodeTitle({ name, label }: StoredResults['nodes'][number]): string {
-  return label === undefined ? name : `${name} (${label})`;
+/** Says what the nodes in a text stand for: "n2 = etcd2" where a path needs it, or "n4 is in the tier gateway". */
+function legendOf(results: StoredResults, text: string): readonly string[] {
+  const names = new NodeNames(results);
+  const words = new Set(text.split(/\W/));
+  return results.nodes.flatMap(({ name, label }) => {
+    if (!words.has(name) || label === name) return [];
+    if (label !== undefined) return `${name} = ${label}`;
+    const tier = names.tierOf(name);
+    return tier === undefined || text.includes(names.title(name)) ? [] : `${name} is in the tier ${tier}`;
+  });
 }
 
 /** What the console and the pages say first about a run. */
-export function answerOf(results: StoredResults): Answer {
+export function answerOf(stored: StoredResults): Answer {
+  const results = namedResults(stored);
   const { headline, cause, calls, advice, faults } = results;
-  const sentence = briefOf({ message: headline });
+  // A headline is written to fit with names as short as n1.
+  const sentence = clip(headline, new NodeNames(results).hasLabels ? 2 * MAX_SENTENCE : MAX_SENTENCE);
   if (results.verdict === 'valid') {
     const next = advice ?? (faults.length === 0 ? UNDER_FAULTS : AFTER_VALID);
     const unreached = results.rounds && unreachedText(results.rounds);
@@ -42,14 +48,13 @@ export function answerOf(results: StoredResults): Answer {
   if (results.events === 0 && decisiveChecker(results)?.reason?.kind === 'time-limit')
     return { verdict: 'unknown', sentence, extent: [], cause, advice };
   const effective = faults.filter(({ effect }) => effect?.observed === true).length;
-  const words = new Set(`${sentence} ${cause} ${advice}`.split(/\W/));
   const extent = [
     ...damageOf(results),
     ...remarksOf(results),
     plural(operationCount(results), 'operation'),
     ...(results.verdict === 'unknown' ? writesOf(results) : []),
     faults.length === 0 ? 'no faults' : `${plural(effective, 'fault')} took effect`,
-    ...legendOf(results.nodes.filter(({ name }) => words.has(name))),
+    ...legendOf(results, `${sentence} ${cause} ${advice}`),
   ];
   const verdict = results.verdict === 'invalid' && results.kind === 'liveness' ? 'stuck' : results.verdict;
   return { verdict, sentence, extent, cause, calls, advice };

@@ -1,4 +1,5 @@
 import type { RaceScene } from '../../src/history/race.js';
+import { PLAIN_NAMES } from '../store/node-names.js';
 
 /** A description with more clauses than this is too long to be useful. */
 const MAX_ONE_WAY_CUTS = 2;
@@ -10,18 +11,19 @@ export type Grudge = Readonly<Record<string, readonly string[]>>;
  * Describes the cut links: `n1 | n2, n3` for a partition, or `n3 is not heard by n1, n2` for a one-way cut. Returns
  * undefined if there is no short description.
  */
-export function grudgeWords(grudge: Grudge, nodes: readonly string[]): string | undefined {
+export function grudgeWords(grudge: Grudge, nodes: readonly string[], names = PLAIN_NAMES): string | undefined {
   const hears = (to: string, from: string): boolean => grudge[to]?.includes(from) !== true;
   const parts = partsOf(nodes, (a, b) => hears(a, b) && hears(b, a));
   const apart = parts.every((part, i) =>
     parts.slice(i + 1).every((other) => part.every((a) => other.every((b) => !hears(a, b) && !hears(b, a)))),
   );
-  if (parts.length > 1 && apart) return parts.map((part) => part.join(', ')).join(' | ');
+  if (parts.length > 1 && apart) return parts.map((part) => names.list(part)).join(' | ');
   const listeners = nodes.flatMap((node) =>
     clause(
       node,
       'does not hear',
       nodes.filter((other) => !hears(node, other)),
+      names,
     ),
   );
   const speakers = nodes.flatMap((node) =>
@@ -29,6 +31,7 @@ export function grudgeWords(grudge: Grudge, nodes: readonly string[]): string | 
       node,
       'is not heard by',
       nodes.filter((other) => !hears(other, node)),
+      names,
     ),
   );
   const shorter = speakers.length < listeners.length ? speakers : listeners;
@@ -43,8 +46,8 @@ export function heardWords({ open, down = [] }: RaceScene, nodes: readonly strin
   return [links.join('; ') || 'no node hears another', ...down.map((node) => `${node} is down`)].join('; ');
 }
 
-function clause(node: string, verb: string, others: readonly string[]): readonly string[] {
-  return others.length === 0 ? [] : [`${node} ${verb} ${others.join(', ')}`];
+function clause(node: string, verb: string, others: readonly string[], names = PLAIN_NAMES): readonly string[] {
+  return others.length === 0 ? [] : [`${names.of(node)} ${verb} ${names.list(others)}`];
 }
 
 /** The connected components, with their nodes in the given order. */

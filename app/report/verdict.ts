@@ -1,5 +1,6 @@
 import { andList } from '../shared/text.js';
 import type { StoredResults } from '../store/schema.js';
+import { NodeNames } from '../store/node-names.js';
 
 const MAX_SERVICES = 4;
 
@@ -19,4 +20,12 @@ export function unstartedText({ unstartedUsers }: Pick<StoredResults, 'unstarted
 /** The warnings about a run, apart from its findings. */
 export function troublesOf({ troubles, interrupted }: StoredResults): readonly string[] {
   return interrupted ? ['The run was interrupted: it is shorter than planned.', ...troubles] : troubles;
+}
+
+/** The exits that no fault caused, each with its node and the end of its log. */
+export function unexpectedExitsOf(results: StoredResults): readonly string[] {
+  const names = new NodeNames(results);
+  return results.nodes.flatMap(({ name, unexpectedExits }) =>
+    unexpectedExits.map((exit) => `${names.title(name)}: ${exit}`),
+  );
 }

@@ -21,6 +21,7 @@ import { storyTimes } from '../shared/findings.js';
 import { readLogs, type LogFile } from '../store/node-logs.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
 import type { StoredResults } from '../store/schema.js';
+import { namedResults } from '../report/named-results.js';
 import { explainOptionsOf } from './explain-options.js';
 
 /** The input for a run's report pages. */
@@ -29,9 +30,10 @@ export interface JudgedRun extends Pick<ReportInput, 'plan' | 'run' | 'results' 
 }
 
 /** Writes the charts and the report, and for a violation its explanation and the messages that led to it. */
-export async function writePages(folder: RunFolder, judged: JudgedRun): Promise<void> {
+export async function writePages(folder: RunFolder, stored: JudgedRun): Promise<void> {
+  const judged = { ...stored, results: namedResults(stored.results) };
   const { plan, run, results, ops } = judged;
-  const history = AnalyzedHistory.from(ops, plan.nemesisTraits);
+  const history = AnalyzedHistory.forReport(ops, plan);
   writeCharts(folder, history);
   const findings = decisiveReportFindings(results, history);
   const messages = messagesLink(folder, judged);
@@ -78,7 +80,7 @@ function writeExplanation(
   messages: string | undefined,
 ): string | undefined {
   const operations = findings.length === 0 ? [] : history.clientOperations;
-  const options = { ...explainOptionsOf(plan), report: FILES.report, messages, operations };
+  const options = { ...explainOptionsOf(plan, results), report: FILES.report, messages, operations };
   const explained = parseExplained(results).map((one) => withLoss(one, findings));
   if (explained.length > 0) {
     writeIfMissing(folder, EXPLAIN_FILE, explainHtml(explained, options));

@@ -18,6 +18,7 @@ import { FILES, type RunFolder } from '../store/run-folder.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { clientNodesOf } from '../store/tiers.js';
 import { isOpenEnded } from '../store/timing.js';
+import { NodeNames } from '../store/node-names.js';
 import { contendedLoad } from './plan/portfolio.js';
 import type { JudgedRun } from './report-pages.js';
 
@@ -184,6 +185,7 @@ export function progressOf(plan: StoredPlan, context: CliContext): Progress {
     leastMs: plan.leastTimeMs,
     playsOnce: plan.playsOnce,
     timing: plan.timing,
+    names: NodeNames.ofPlan(plan),
   });
 }
 

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import type { Op } from '../../src/history/op.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { roundStep } from '../report/charts/round-step.js';
@@ -5,6 +6,7 @@ import type { Range } from './line-chart.js';
 import { RunTracker, parseEvent } from './live/run-tracker.js';
 import { Tail } from './live/tail.js';
 import { quantile } from './statistics.js';
+import { readRunFiles } from './run-files.js';
 
 /** The operations that completed in one interval. */
 export interface Interval {
@@ -31,7 +33,7 @@ const MIN_INTERVAL_S = 0.1;
 /** Reads a history block by block. Profiles with the same `lengthMs` have the same intervals. */
 export async function readLoadProfile(path: string, lengthMs: number, signal: AbortSignal): Promise<LoadProfile> {
   const step = roundStep(Math.max(MIN_INTERVAL_S, lengthMs / 1000 / INTERVALS));
-  const tracker = new RunTracker();
+  const tracker = new RunTracker(readRunFiles(dirname(path)).plan);
   const invoked = new Map<number, number>();
   const completed = new Map<number, { latencies: number[]; notOk: number }>();
   for await (const op of eventsOf(path, signal)) {

@@ -4,12 +4,14 @@ import { messageOf } from '../../src/errors.js';
 import { defined } from '../shared/defined.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../store/schema.js';
+import { namedResults } from '../report/named-results.js';
 import { filesBelow } from './stored-file.js';
 
 /** The parsed files of a run. Unreadable files are omitted, and `troubles` has the reasons. */
 export interface RunFiles {
   readonly plan?: StoredPlan;
   readonly run?: StoredRun;
+  /** With the user's names for the nodes. */
   readonly results?: StoredResults;
   readonly troubles: readonly string[];
 }
@@ -33,7 +35,7 @@ export function readRunFiles(path: string): RunFiles {
   };
   const plan = read((folder) => folder.plan());
   const run = read((folder) => (folder.has(FILES.run) ? folder.run() : undefined));
-  const results = read((folder) => (folder.has(FILES.results) ? folder.results() : undefined));
+  const results = read((folder) => (folder.has(FILES.results) ? namedResults(folder.results()) : undefined));
   return { ...defined({ plan, run, results }), troubles };
 }
 

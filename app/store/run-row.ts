@@ -4,6 +4,7 @@ import { defined } from '../shared/defined.js';
 import { FILES, type RunFolder } from './run-folder.js';
 import type { StoredPlan, StoredResults, StoredRun } from './schema.js';
 import { crashHeadline, readCrash } from './crash.js';
+import { NodeNames } from './node-names.js';
 
 /** A row of the index: the summary of a run that lists show. */
 export const runRowSchema = z.object({
@@ -108,7 +109,7 @@ export function runRow(
     verdict: results?.verdict ?? 'unfinished',
     ...defined({ kind: results?.kind }),
     ...(results?.interrupted === true ? { interrupted: true } : {}),
-    headline: results?.headline ?? '',
+    headline: results === undefined ? '' : new NodeNames(results).text(results.headline),
     seed,
     system,
     cluster,

@@ -287,6 +287,10 @@ export const resultsSchema = z.object({
       unexpectedExits: z.array(z.string()),
     }),
   ),
+  /** The tiers of the system, if it has several. */
+  tiers: z.array(tierSchema).readonly().exactOptional(),
+  /** The names of nodes that also occur in the clients' data. Reports do not replace them with labels. */
+  namesInData: z.array(z.string()).readonly().exactOptional(),
   /** The observed values of the nodes' counters, summed over all nodes and incarnations. */
   exercised: z.record(z.string(), z.number()).exactOptional(),
   /** Problems that did not end the run. */

@@ -37,7 +37,7 @@ const TAG_PX = 13;
  * answer.
  */
 export function clockChart({ ops, spans }: AnalyzedHistory): string | undefined {
-  const readings = clockReadings(ops);
+  const readings = new Map([...clockReadings(ops)].map(([node, ofNode]) => [spans.names.of(node), ofNode]));
   if (readings.size === 0) return undefined;
   const faults = spans.faults.filter(({ harm }) => harm.part === 'clocks');
   const chart = frame(

@@ -4,7 +4,7 @@ import { keyToName, proofLines, simplestFirst, titleOf } from '../../shared/find
 import type { StoredAnomaly, StoredChecker, StoredResults } from '../../store/schema.js';
 import { FAULT_TOTALS, faultTotals } from '../answer.js';
 import { earlyEndText } from '../rounds.js';
-import { troublesOf } from '../verdict.js';
+import { troublesOf, unexpectedExitsOf } from '../verdict.js';
 import { hang, plural, printable, showCount, showMs, wrap, wrapLines } from '../../shared/text.js';
 import { painter, type Paint, type Style } from '../../shared/style.js';
 import { table } from './table.js';
@@ -21,13 +21,12 @@ interface Page {
 /** The --verbose part of a run's summary: each checker's result, the tables and all warnings. */
 export function detailsText(results: StoredResults, { columns, color }: Layout): string {
   const page: Page = { width: textWidth(columns), paint: painter(color) };
-  const exits = results.nodes.flatMap(({ name, unexpectedExits }) => unexpectedExits.map((exit) => `${name}: ${exit}`));
   const sections = [
     results.checkers.flatMap((checker) => [...checkerLine(checker, page), ...anomaliesOf(checker, page)]),
     operations(results, page),
     faults(results, page),
     roundLines(results, page),
-    warnings('Unexpected process exits', exits, page),
+    warnings('Unexpected process exits', unexpectedExitsOf(results), page),
     exercised(results, page),
     warnings('Problems during the run', troublesOf(results), page),
     [earlyEndText(results) ?? []].flat(),

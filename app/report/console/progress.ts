@@ -6,6 +6,7 @@ import { clip, clipWords, printableLines, showCount, showTime, wrap } from '../.
 import { painter, type Paint } from '../../shared/style.js';
 import { loadMsOf } from '../../store/timing.js';
 import { termWords } from '../../analysis/notes.js';
+import type { NodeNames } from '../../store/node-names.js';
 import { Tally } from './tally.js';
 
 /** Where progress is written, and how. */
@@ -29,6 +30,8 @@ export interface ProgressOptions {
   readonly playsOnce?: boolean | undefined;
   /** With `leastMs`, a slow failover can make the load last longer than `totalMs`. */
   readonly timing?: Timing | undefined;
+  /** What the nodes are called. Defaults to n1, n2 and so on. */
+  readonly names?: NodeNames;
   /** Defaults to the real clock. */
   readonly clock?: Clock;
 }
@@ -58,7 +61,7 @@ export class Progress {
   readonly #options: ProgressOptions;
   readonly #clock: Clock;
   readonly #paint: Paint;
-  readonly #tally = new Tally();
+  readonly #tally: Tally;
   readonly #timer: NodeJS.Timeout;
   #phase: Phase | undefined;
   #phaseStarted = 0;
@@ -73,6 +76,7 @@ export class Progress {
 
   constructor(options: ProgressOptions) {
     this.#options = options;
+    this.#tally = new Tally(options.names);
     this.#clock = options.clock ?? realClock();
     this.#paint = painter(options.color);
     this.#started = this.#lastPrinted = this.#clock.now();
@@ -162,12 +166,13 @@ export class Progress {
 
   /** Formats the progress as a single line for logs. */
   #line(phase: Phase): string {
-    const { leader, faults } = this.#tally;
+    const { leader, ledGroups, faults, names } = this.#tally;
     const time =
       phase === 'load'
         ? ` ${seconds(Math.min(this.#elapsedMs(), this.#load().ms))} of ${this.#load().words}`
         : ` ${this.#timeInPhase()}`;
-    const leads = leader === undefined ? '' : ` · leader ${leader.node}`;
+    const ofSystem = leader === undefined ? '' : ` · leader ${names.of(leader.node)}`;
+    const leads = ledGroups === undefined ? ofSystem : `${ofSystem} · ${ledGroups}`;
     const inForce = [...faults.values()].map(({ words }) => words).join('; ') || 'none';
     const counts = phase === 'provision' ? '' : ` · ${this.#counts().join(', ')}${leads} · faults: ${inForce}`;
     return [printableLines(`${LABELS[phase]}${time}${counts}`).join(' '), ...(this.#wait?.lines ?? [])].join(' · ');
@@ -181,17 +186,26 @@ export class Progress {
     const faults = [...tally.faults.values()].map(
       ({ time, words }) => `${words}, for ${seconds((tally.time - time) / NS_PER_MS)}`,
     );
-    const leader =
-      tally.leader === undefined
-        ? 'none known'
-        : `${tally.leader.node}${termWords(tally.leader)}${tally.leaders > 1 ? `, change ${tally.leaders - 1}` : ''}`;
     return [
       ...this.#rows('phase', [this.#bar(phase)]),
       ...this.#rows('ops', [this.#counts().join('  ')]),
-      ...this.#rows('leader', [leader]),
+      ...this.#leaderRows(),
       ...this.#rows('faults', faults.length === 0 ? ['none active'] : faults),
       ...this.#rows('events', events.length === 0 ? ['none yet'] : events),
     ];
+  }
+
+  #leaderRows(): readonly string[] {
+    const { leader, leaders, groups, names } = this.#tally;
+    const changes = leaders > 1 ? `, change ${leaders - 1}` : '';
+    const words = leader === undefined ? 'none known' : names.of(leader.node) + termWords(leader) + changes;
+    const ofSystem = this.#rows('leader', [words]);
+    if (groups.size === 0) return ofSystem;
+    // The row may be too short for all groups, so those without a leader come first.
+    const ofGroups = [...groups]
+      .sort(([, a], [, b]) => Number(a !== undefined) - Number(b !== undefined))
+      .map(([group, node]) => `${group}: ${node === undefined ? 'none' : names.of(node)}`);
+    return [...(leaders === 0 ? [] : ofSystem), ...this.#rows('leaders', [ofGroups.join(' · ')])];
   }
 
   /** Formats labeled rows. The last column stays empty, because a terminal may wrap there. */

@@ -13,10 +13,12 @@ import { painter } from '../../shared/style.js';
 import { hang, inert, printable, printableLines } from '../../shared/text.js';
 import type { StoredResults } from '../../store/schema.js';
 import { decisiveFindings } from '../../analysis/results.js';
-import { answerOf, nodeTitle } from '../answer.js';
+import { answerOf } from '../answer.js';
+import { namedResults } from '../named-results.js';
 import { racesText } from '../../analysis/round-words.js';
 import { earlyEndText, roundsLine } from '../rounds.js';
 import { troublesOf } from '../verdict.js';
+import { NodeNames } from '../../store/node-names.js';
 import { detailsText } from './details.js';
 
 /** How the summary of a run is printed. */
@@ -32,7 +34,8 @@ const MAX_LINES_EACH = 3;
 const MAX_SHRUNK = 3;
 
 /** The end of a run's console output: warnings, then the answer. Ends in a newline. */
-export function summaryText(results: StoredResults, steps: readonly NextStep[], options: SummaryOptions): string {
+export function summaryText(stored: StoredResults, steps: readonly NextStep[], options: SummaryOptions): string {
+  const results = namedResults(stored);
   const figures = figuresText(results.checkers.flatMap((checker) => checker.figures ?? []));
   const allFigures = figures === '' ? [] : ['', ...hang('Figures: ', printable(figures), textWidth(options.columns))];
   const before =
@@ -95,7 +98,10 @@ function exampleLines(results: StoredResults, width: number): readonly string[] 
 
 /** Problems that the verdict does not mention. The latest comes first, because faultline's own are added last. */
 function warningsOf(results: StoredResults): readonly string[] {
-  const crashed = results.nodes.filter(({ unexpectedExits }) => unexpectedExits.length > 0).map(nodeTitle);
+  const names = new NodeNames(results);
+  const crashed = results.nodes
+    .filter(({ unexpectedExits }) => unexpectedExits.length > 0)
+    .map(({ name }) => names.title(name));
   const hint = results.verdict === 'invalid' ? '' : ' To fail such runs, list what it logs in logPatterns.';
   const alsoStuck = results.kind === 'safety' ? decisiveFindings({ ...results, kind: 'liveness' }).slice(0, 1) : [];
   // Only the notes that limit what a pass means have a short sentence.

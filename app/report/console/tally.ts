@@ -1,5 +1,6 @@
 import { adminWords, isAdminEvent } from '../../../src/history/admin.js';
 import {
+  groupsNote,
   leaderNote,
   leadingNote,
   phaseOf,
@@ -13,6 +14,9 @@ import { isRace } from '../../../src/history/race-scenes.js';
 import { faultWords, termWords } from '../../analysis/notes.js';
 import { faultNote, nemesisIn } from '../../../src/history/faults.js';
 import { PROBE, SHARDS, TOUR } from '../../store/rounds.js';
+import { groupWords } from '../../analysis/cut-words.js';
+import { plural } from '../../shared/text.js';
+import { PLAIN_NAMES } from '../../store/node-names.js';
 
 /** A notable event in a run. `time` is in nanoseconds since the run started. */
 export interface Happening {
@@ -31,9 +35,11 @@ export class Tally {
   info = 0;
   /** The time of the newest event, in nanoseconds since the run started. */
   time = 0;
-  /** Undefined while no node leads. */
+  /** The leader of the whole system. Undefined while no node leads. */
   leader: LeaderNote | undefined;
-  /** The number of leaders seen, including the first. */
+  /** The node that leads each group, or undefined while none does. */
+  readonly groups = new Map<string, string | undefined>();
+  /** The number of leaders of the whole system seen, including the first. */
   leaders = 0;
   /** The active faults, by nemesis. */
   readonly faults = new Map<string, Happening>();
@@ -42,6 +48,8 @@ export class Tally {
   #loadNs = 0;
   #probedNs: number | undefined;
   readonly #recent: Happening[] = [];
+
+  constructor(readonly names = PLAIN_NAMES) {}
 
   get open(): number {
     return this.invoked - this.ok - this.fail - this.info;
@@ -54,6 +62,12 @@ export class Tally {
   /** How far into the load the probe and the tours have ended, or how long they have taken so far. */
   get probedMs(): number {
     return ((this.#probedNs ?? this.time) - this.#loadNs) / NS_PER_MS;
+  }
+
+  /** "leaders in 2 of 3 groups". Undefined if the system has no groups. */
+  get ledGroups(): string | undefined {
+    const led = [...this.groups.values()].filter((node) => node !== undefined).length;
+    return this.groups.size === 0 ? undefined : `leaders in ${led} of ${plural(this.groups.size, 'group')}`;
   }
 
   /** Returns the most recent notable events, newest first. */
@@ -75,22 +89,40 @@ export class Tally {
     // Without a leader, other rounds come between the long cuts of the probe.
     if (round?.sequence === PROBE && round.leader === null) this.#probedNs = undefined;
     this.unitMs = roundEndNote(op)?.unitMs ?? this.unitMs;
+    const groups = groupsNote(op);
+    if (groups !== undefined) this.#keepGroups(Object.keys(groups));
     const leader = leaderNote(op);
     if (leader !== undefined) {
-      this.leader = leader;
-      this.leaders += 1;
-      this.#remember(op, `${leader.node} leads${termWords(leader)}`);
-      return;
+      if (leader.group === undefined) this.leaders += 1;
+      this.#lead(leader, true);
+      this.#remember(op, this.#leaderWords(leader, 'leads') + termWords(leader));
     }
     const leading = leadingNote(op);
     if (leading !== undefined) {
-      this.leader = leading.leads ? leading : undefined;
-      this.#remember(op, `${leading.node} ${leading.leads ? 'leads again' : 'no longer leads'}`);
+      this.#lead(leading, leading.leads);
+      const words = this.#leaderWords(leading, leading.leads ? 'leads' : 'no longer leads');
+      this.#remember(op, leading.leads ? `${words} again` : words);
     }
     const nemesis = nemesisIn(op);
     if (nemesis === undefined || op.type === 'invoke') return;
     if (isAdminEvent(op)) this.#remember(op, adminWords(op));
     else this.#fault(nemesis, op);
+  }
+
+  #keepGroups(current: readonly string[]): void {
+    const leaders = current.map((group) => [group, this.groups.get(group)] as const);
+    this.groups.clear();
+    for (const [group, node] of leaders) this.groups.set(group, node);
+  }
+
+  #lead(note: LeaderNote, leads: boolean): void {
+    if (note.group === undefined) this.leader = leads ? note : undefined;
+    else if (leads) this.groups.set(note.group, note.node);
+    else if (this.groups.has(note.group)) this.groups.set(note.group, undefined);
+  }
+
+  #leaderWords({ node, group }: LeaderNote, verb: string): string {
+    return `${this.names.of(node)} ${verb}${group === undefined ? '' : ` ${groupWords(group)}`}`;
   }
 
   #fault(nemesis: string, op: Op): void {
@@ -100,7 +132,7 @@ export class Tally {
       this.#remember(op, `${nemesis}: ${op.f} failed${reason}`);
       return;
     }
-    const words = faultWords(nemesis, note);
+    const words = faultWords(nemesis, note, this.names);
     if (op.f === 'start') {
       this.faults.set(nemesis, { time: op.time, words });
       this.#remember(op, `begins: ${words}`);

@@ -7,10 +7,11 @@ import { otherKinds } from '../html/story.js';
 import { namedBy } from '../messages/cast.js';
 import { html, type Markup, type Part, scriptJson } from '../html/escape.js';
 import { plural, printable } from '../../shared/text.js';
-import { MOST_KEYS, type Explained } from './explained.js';
+import { MOST_KEYS, withNames, type Explained } from './explained.js';
 import { explainData, type ExplainData } from './page-data.js';
 import { shorten } from '../../../src/history/call-text.js';
 import { standalonePage } from '../html/page.js';
+import type { NodeNames } from '../../store/node-names.js';
 
 /** Name of the page beside the report of a run. */
 export const EXPLAIN_FILE = 'explain.html';
@@ -30,6 +31,8 @@ export interface ExplainOptions {
   readonly remarks?: readonly string[];
   /** The faults of the run. */
   readonly circumstances?: Circumstances;
+  /** What the nodes are called. Defaults to their names in the history. */
+  readonly names?: NodeNames;
 }
 
 const TOOLBAR = html`<div class="toolbar"><h2 id="claim"></h2>
@@ -60,7 +63,7 @@ const DETAILS = html`<section class="details" aria-label="Details">
  */
 export function explainHtml(explained: readonly Explained[], options: ExplainOptions): string {
   const shown = explained.slice(0, MOST_KEYS);
-  const data = shown.map(explainData);
+  const data = shown.map((one) => explainData(withNames(one, options.names)));
   const items = data.map(
     ({ key, message }) => html`<li>${key !== '' && html`key <code>${key}</code>: `}${message}</li>`,
   );
@@ -137,9 +140,10 @@ function messageParagraph(anomaly: Anomaly): Markup {
   return html`<p>${key !== undefined && html`Key <code>${key}</code>: `}${anomaly.message}</p>`;
 }
 
-function picture(anomaly: Anomaly, { operations: all = [], circumstances }: ExplainOptions): Part {
+function picture(anomaly: Anomaly, { operations: all = [], circumstances, names }: ExplainOptions): Part {
   const operations = namedBy(anomaly, all);
-  return proofFigure({ anomaly, operations, culprit: culpritOf(anomaly, operations), lost: undefined }, circumstances);
+  const finding = { anomaly, operations, culprit: culpritOf(anomaly, operations), lost: undefined };
+  return proofFigure(finding, circumstances, names);
 }
 
 function head(headline: Part, menu: Part, { title, system, report, remarks = [] }: ExplainOptions): Markup {

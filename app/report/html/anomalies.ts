@@ -3,6 +3,7 @@ import type { Operation } from '../../../src/history/op.js';
 import { briefOf, groupFindings, keyToName, MAX_SENTENCE, operationAt, titleOf } from '../../shared/findings.js';
 import { clip, plural, showTime } from '../../shared/text.js';
 import type { StoredAnomaly, StoredChecker, StoredResults } from '../../store/schema.js';
+import type { NodeNames } from '../../store/node-names.js';
 import { html, type Markup, type Part } from './escape.js';
 import type { ReportFinding, Findings } from './finding.js';
 import { meanwhile, meanwhileWords, type Circumstances } from './meanwhile.js';
@@ -82,7 +83,8 @@ function evidence(finding: ReportFinding, circumstances: Circumstances): Part {
   const actors = new Map(anomaly.cast?.map(({ event, name }) => [operationAt(operations, event), name]));
   const last = lost ?? culprit ?? [...actors.keys()][0] ?? operations.at(-1);
   if (last === undefined) return undefined;
-  const rows = abridged(finding, MAX_TABLE_ROWS).map((one) => row(one, one === culprit, actors.get(one)));
+  const { names } = circumstances.spans;
+  const rows = abridged(finding, MAX_TABLE_ROWS).map((one) => row(one, one === culprit, names, actors.get(one)));
   const head = ['operation', 'key', 'result', 'node', 'outcome', 'began', 'ended', 'process', 'events'];
   const count = (rows.length < operations.length ? `${rows.length} of ` : '') + plural(operations.length, 'operation');
   return [
@@ -91,13 +93,13 @@ function evidence(finding: ReportFinding, circumstances: Circumstances): Part {
   ];
 }
 
-function row(operation: Operation, isWrong: boolean, name?: string): readonly Part[] {
+function row(operation: Operation, isWrong: boolean, names: NodeNames, name?: string): readonly Part[] {
   const { invoke, completion } = operation;
   return [
     html`${name !== undefined && html`<b>${name}</b> `}<code>${callText({ invoke }, 200)}</code>`,
     invoke.key,
     html`<code>${clip(resultOf(operation, 200), 200)}</code> ${isWrong && html`<b class="wrong-mark">✗ wrong</b>`}`,
-    nodeLabel(operation),
+    nodeLabel(operation, names),
     outcomeMark(outcomeOf(operation)),
     showTime(invoke.time, 4),
     completion ? showTime(completion.time, 4) : 'never',

@@ -3,6 +3,7 @@
 import type { Operation } from '../../../src/history/op.js';
 import { MAX_REASON, operationAt, titleOf, type Anomaly } from '../../shared/findings.js';
 import { clip, plural } from '../../shared/text.js';
+import type { NodeNames } from '../../store/node-names.js';
 import { areTimed, faultRows, foldAxis, foldBands, MAYBE_UNRELATED } from './backdrop.js';
 import { html, type Markup, type Part } from './escape.js';
 import { foldTime, type FoldedTime } from './folded-time.js';
@@ -56,7 +57,12 @@ const WHOLE: Stretch = { from: 0.01, to: 0.97 };
 const BEFORE_VALUE = /(?<= =) /;
 
 /** Each operation as a bar that holds its steps, each edge as an arrow through its reason, and then the conclusion. */
-export function castFigure(anomaly: Anomaly, operations: readonly Operation[], circumstances?: Circumstances): Markup {
+export function castFigure(
+  anomaly: Anomaly,
+  operations: readonly Operation[],
+  circumstances?: Circumstances,
+  names?: NodeNames,
+): Markup {
   const { tally, message } = anomaly;
   const picture = pictureOf(anomaly, operations);
   const { rows, links, shown, time } = picture;
@@ -66,7 +72,7 @@ export function castFigure(anomaly: Anomaly, operations: readonly Operation[], c
     <p class="kind-name"><b>${clip(titleOf(anomaly), 120)}</b>
       ${tally !== undefined && html` <span>${clip(tally, 160)}</span>`}</p><p class="story">${message}</p>
     <ol aria-label="What each operation did and why it must come before another, then faults">
-      ${drawRows(picture)}${faults.rows}</ol>
+      ${drawRows(picture, names)}${faults.rows}</ol>
     ${areTimed(shown) && foldAxis(time)}${conclusion(links, anomaly)}
     <figcaption>${causes?.length === 0 && 'No fault was active. '}${faults.rows.length > 0 && MAYBE_UNRELATED}
       ${readingHints(picture)}
@@ -139,7 +145,7 @@ function omissions({ cast = [], edges = [] }: Anomaly, { rows, links }: Picture,
 }
 
 /** Arrows lead down to the next row, and one leads back up along the right edge. Other edges only get their reasons. */
-function drawRows({ rows, links, time }: Picture): Part {
+function drawRows({ rows, links, time }: Picture, names?: NodeNames): Part {
   const at = (row: Row | undefined): number => (row === undefined ? NaN : rows.indexOf(row));
   const down = rows.map((_, i) => links.find(({ source, target }) => at(source) === i && at(target) === i + 1));
   const back = links.findLast(({ source, target }) => at(target) <= at(source) && down[at(source)] === undefined);
@@ -152,7 +158,7 @@ function drawRows({ rows, links, time }: Picture): Part {
     const passing = top <= i && i <= bottom && rail;
     return [
       back && i === top && html`<li class="lane turn" aria-hidden="true">${track([folds, arrow(back, arrival)])}</li>`,
-      actorRow(row, links, [folds, passing]),
+      actorRow(row, links, [folds, passing], names),
       link && reasonRow(link, [folds, arrow(link, descent), passing]),
       back && i === bottom && reasonRow(back, [folds, arrow(back, departure)], 1),
     ];
@@ -161,7 +167,7 @@ function drawRows({ rows, links, time }: Picture): Part {
   return [drawn, withoutArrow.map((link) => reasonRow(link, folds))];
 }
 
-function actorRow(row: Row, links: readonly Link[], backdrop: Part): Markup {
+function actorRow(row: Row, links: readonly Link[], backdrop: Part, names?: NodeNames): Markup {
   const { steps, operation, isWrong, bar, text } = row;
   const ending = operation && outcomeOf(operation);
   const shapes = [
@@ -170,7 +176,7 @@ function actorRow(row: Row, links: readonly Link[], backdrop: Part): Markup {
   ];
   const items = steps.map((step, i) => stepItem(step, linksAt(row, i, links)));
   const content = html`${spacer(text.from)}<ol>${items}</ol>${spacer(1 - text.to)}`;
-  return html`<li class="lane actor ${isWrong ? 'wrong' : ending}">${actorLabel(row)}
+  return html`<li class="lane actor ${isWrong ? 'wrong' : ending}">${actorLabel(row, names)}
     ${track([backdrop, html`<g class="span">${shapes}</g>`], content)}</li>`;
 }
 
@@ -191,17 +197,17 @@ function stepItem(step: string, links: readonly Link[]): Markup {
   return html`<li><code data-edges="${numbers}">${phrases}</code></li>`;
 }
 
-function actorLabel({ name, outcome = '', isWrong, operation, by, omitted = 0 }: Row): Markup {
+function actorLabel({ name, outcome = '', isWrong, operation, by, omitted = 0 }: Row, names?: NodeNames): Markup {
   return html`<div class="label">
     <b>${name}</b> ${clip(outcome, 60)}${isWrong && html`<small class="wrong-mark">✗ wrong answer</small>`}
-    <small>${operation ? nodeAndProcess(operation) : by}</small>
+    <small>${operation ? nodeAndProcess(operation, names) : by}</small>
     ${omitted > 0 && html`<small>${plural(omitted, 'step')} not shown</small>`}</div>`;
 }
 
-function nodeAndProcess(operation: Operation): string {
-  const node = nodeLabel(operation);
+function nodeAndProcess(operation: Operation, names?: NodeNames): string {
+  const node = nodeLabel(operation, names, 16);
   const process = `process\u00a0${operation.invoke.process}`;
-  return node === undefined ? process : `${clip(node, 16)} · ${process}`;
+  return node === undefined ? process : `${node} · ${process}`;
 }
 
 /** The reason covers the middle of its arrow: the spacers shrink in proportion, so that point stays within it. */

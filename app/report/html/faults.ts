@@ -3,24 +3,26 @@ import { plural, showMs, showTime } from '../../shared/text.js';
 import type { StoredFault, StoredResults } from '../../store/schema.js';
 import { FAULT_TOTALS, faultTotals } from '../answer.js';
 import { showPath, stepWords, type NodeCut } from '../../analysis/power-cuts.js';
+import type { NodeNames } from '../../store/node-names.js';
 import { html, type Markup, type Part } from './escape.js';
 import { folded, mark, section, tableOf } from './parts.js';
 
 const CUTS = 'What each power cut took back';
 
 /** The faults counted by kind, and each one with the evidence that it took effect and was healed. */
-export function faultsSection({ faults }: StoredResults, cuts: readonly NodeCut[]): Markup {
+export function faultsSection({ faults }: StoredResults, cuts: readonly NodeCut[], names: NodeNames): Markup {
   if (faults.length === 0) return section('faults', 'Faults', html`<p>No fault was injected.</p>`);
   const kinds = [...groupBy(faults, ({ nemesis, kind }) => `${nemesis} ${kind}`).values()];
   const byKind = kinds.map((group) => [nameOf(group[0]), ...faultTotals(group)]);
-  const rows = faults.toSorted((a, b) => a.fromMs - b.fromMs).map(row);
+  const rows = faults.toSorted((a, b) => a.fromMs - b.fromMs).map((fault) => row(fault, names));
+  const cutRows = cuts.map((cut) => cutRow({ ...cut, node: names.title(cut.node) }));
   const head = ['fault', 'nodes', 'active', 'took effect', 'healed', 'evidence'];
   return section(
     'faults',
     'Faults',
     tableOf('Faults by kind', ['fault', ...FAULT_TOTALS], [...byKind, ['all faults', ...faultTotals(faults)]], 1),
     folded('Each fault, with its time and evidence', tableOf('Faults', head, rows)),
-    cuts.length > 0 && folded(CUTS, tableOf(CUTS, ['power cut', 'node', 'taken back'], cuts.map(cutRow))),
+    cuts.length > 0 && folded(CUTS, tableOf(CUTS, ['power cut', 'node', 'taken back'], cutRows)),
   );
 }
 
@@ -45,7 +47,7 @@ function nameOf({ nemesis, kind }: StoredFault): Markup {
   return html`<strong>${nemesis}</strong> ${kind}`;
 }
 
-function row(fault: StoredFault): readonly Part[] {
+function row(fault: StoredFault, names: NodeNames): readonly Part[] {
   const { targets, fromMs, toMs, by, appliedMs, effect, uncounted, healed, story } = fault;
   const time = (ms: number | null): string => (ms === null ? 'never ended' : showTime(ms * 1e6, 2));
   const took = appliedMs && `in ${showMs(appliedMs[1] - appliedMs[0])}`;
@@ -59,7 +61,7 @@ function row(fault: StoredFault): readonly Part[] {
   }).flatMap(([name, text = '']) => (text === '' ? [] : html`<p><b>${name}:</b> ${text}</p>`));
   return [
     nameOf(fault),
-    targets.join(', '),
+    names.list(targets),
     html`<span class="n">${time(fromMs)} – ${time(toMs)}</span>`,
     uncounted === undefined ? observation(effect) : mark('unknown', 'not counted'),
     observation(healed),

@@ -1,5 +1,4 @@
 import { VERDICT_LOOKS, type Answer } from '../../shared/answer.js';
-import { MAX_SENTENCE } from '../../shared/findings.js';
 import { clip, plural } from '../../shared/text.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
 import { answerOf } from '../answer.js';
@@ -28,7 +27,7 @@ export function answerBlock(
   const { mark, word } = VERDICT_LOOKS[verdict];
   const badge = html`<span class="badge"><span aria-hidden="true">${mark} </span>${word}</span>`;
   const troubles = troublesOf(results).length;
-  return html`<div class="answer ${results.verdict}"><h1>${badge} ${clip(sentence, MAX_SENTENCE)}</h1>
+  return html`<div class="answer ${results.verdict}"><h1>${badge} ${sentence}</h1>
     <p class="extent">${extent.join(' · ')}${troubles > 0 && [' · ', link('#troubles', plural(troubles, 'warning'))]}
     </p>${cause !== undefined && html`<p id="cause"><b>Cause:</b> ${cause}</p>`}
     ${advice !== undefined && html`<p id="advice"><b>Next:</b> ${runnable(advice)}</p>`}

@@ -13,6 +13,9 @@ import {
   type LeaderSpan,
   type Spans,
 } from '../../analysis/spans.js';
+import { groupIn, groupWords } from '../../analysis/cut-words.js';
+import { cutWords, faultTitle } from '../../analysis/notes.js';
+import type { NodeNames } from '../../store/node-names.js';
 import { html, type Markup } from './escape.js';
 import { folded } from './parts.js';
 
@@ -50,6 +53,9 @@ export interface Meanwhile {
   readonly leader: LeaderSpan | undefined;
   /** Whether any leader was observed during the run. */
   readonly isLed: boolean;
+  /** The groups that matter most, each with its leader if it had one. */
+  readonly groups: readonly { readonly name: string; readonly leader: LeaderSpan | undefined }[];
+  readonly names: NodeNames;
   /** The node's most recent log lines. */
   readonly lastLines: readonly LogLine[];
 }
@@ -58,8 +64,9 @@ export interface Meanwhile {
 export function faultsDuring(
   operations: readonly Operation[],
   culprit: Operation | undefined,
-  { spans, nodes }: Circumstances,
+  circumstances: Circumstances,
 ): readonly FaultThen[] {
+  const { spans, nodes } = circumstances;
   const from = operations[0]?.invoke.time ?? 0;
   const to = operations.reduce((last, { invoke, completion = invoke }) => Math.max(last, completion.time), from);
   const node = culprit && answeredBy(culprit);
@@ -71,7 +78,7 @@ export function faultsDuring(
     .map((fault) => (fault.harm.state === 'killed' ? { ...fault, to: Math.min(fault.to, fault.ending) } : fault))
     .filter((fault) => fault.from <= to && fault.to >= from)
     .sort((a, b) => rank(a) - rank(b) || b.to - a.to)
-    .map((fault) => withWords(fault, nodes));
+    .map((fault) => withWords(fault, circumstances));
 }
 
 /** The faults that were active when a lost write was acknowledged. */
@@ -105,18 +112,33 @@ export function meanwhile(operation: Operation, circumstances: Circumstances, is
   const isLossExplained = isLost && isHurt;
   const lately = isInRace || isLossExplained ? undefined : recoveredFrom(node, from, circumstances);
   const next = isLost && !isHurt ? nextToHurt(node, to, circumstances) : undefined;
+  const leaderThen = (leaders: readonly LeaderSpan[]) => leaders.findLast((one) => one.from <= to && one.to >= from);
+  const groups = spans.groups.map(({ name, leaders }) => ({ name, leader: leaderThen(leaders) }));
   const recentLines = log.filter(({ source, time }) => source === node && time <= to && time > from - RECENT_LOG_NS);
   return {
     operation,
     isLost,
     node,
-    faults: active.map((fault) => withWords(fault, nodes)),
-    lately: lately && withWords(lately, nodes),
-    next: next && withWords(next, nodes),
-    leader: spans.leaders.findLast((leader) => leader.from <= to && leader.to >= from),
+    faults: active.map((fault) => withWords(fault, circumstances)),
+    lately: lately && withWords(lately, circumstances),
+    next: next && withWords(next, circumstances),
+    leader: leaderThen(spans.leaders),
+    groups: mainGroups(groups, node, active),
+    names: spans.names,
     isLed: spans.leaders.length > 0,
     lastLines: lastMessages(recentLines, LAST_MESSAGES),
   };
+}
+
+/** Of many groups, it keeps those that a fault was aimed at, that had no leader, or that the node led. */
+function mainGroups(groups: Meanwhile['groups'], node: string | undefined, faults: readonly FaultSpan[]) {
+  if (groups.length <= MAX_LISTED) return groups;
+  const aimed = faults.map(({ note }) => groupIn(note.details));
+  const main = new Set([
+    ...groups.filter(({ name }) => aimed.includes(name)),
+    ...groups.filter(({ leader }) => leader === undefined || leader.node === node),
+  ]);
+  return [...main].slice(0, MAX_LISTED);
 }
 
 /** When a fault was over for a node. A restarting node can answer before the nemesis has confirmed the restart. */
@@ -143,45 +165,56 @@ function nextToHurt(node: string | undefined, time: number, { spans, nodes }: Ci
   return spans.faults.find((fault) => fault.from > time && hurts(fault, node, nodes));
 }
 
-function withWords(fault: FaultSpan, nodes: readonly string[]): FaultThen {
-  return { ...fault, words: describeFault(fault, nodes) };
+function withWords(fault: FaultSpan, { nodes, spans }: Circumstances): FaultThen {
+  return { ...fault, words: describeFault(fault, nodes, spans.names) };
 }
 
-function describeFault(fault: FaultSpan, nodes: readonly string[]): string {
-  const { kind, grudge, targets } = fault.note;
-  if (isRace(fault.note)) return fault.label;
-  const name = `${fault.nemesis} ${kind}`;
-  const cuts = grudge === undefined ? undefined : grudgeWords(grudge, nodes);
+function describeFault(fault: FaultSpan, nodes: readonly string[], names: NodeNames): string {
+  const { nemesis, note, harm } = fault;
+  const { grudge, targets } = note;
+  if (isRace(note)) return fault.label;
+  const cut = cutWords(nemesis, note, names);
+  if (cut !== undefined) return cut;
+  const name = faultTitle(nemesis, note, names);
+  const cuts = grudge === undefined ? undefined : grudgeWords(grudge, nodes, names);
   if (cuts !== undefined) return `${name}: ${cuts}`;
   // Cuts that change during the fault are summarized.
   if (isChangingCut(fault))
-    return `${name}: changing cuts around ${targets.length === nodes.length ? 'all nodes' : targets.join(', ')}`;
+    return `${name}: changing cuts around ${targets.length === nodes.length ? 'all nodes' : names.list(targets)}`;
   const suffered = NODE_STATES.flatMap((state) => {
     const whom = nodes.filter((node) => stateUnder(fault, node, nodes) === state);
-    return whom.length === 0 ? [] : [`${whom.join(', ')} ${fault.harm.stateLabel ?? state}`];
+    return whom.length === 0 ? [] : [`${names.list(whom)} ${harm.stateLabel ?? state}`];
   });
   return suffered.length === 0 ? fault.label : `${name}: ${suffered.join('; ')}`;
 }
 
 /** Renders the "Meanwhile" paragraph and the node's last log lines. */
 export function meanwhileWords(then: Meanwhile, loss = 'the lost write was acknowledged'): Markup {
-  const { operation, isLost, node, faults, lately, next, leader, isLed, lastLines } = then;
+  const { operation, isLost, node, faults, lately, next, leader, isLed, groups, names, lastLines } = then;
+  const name = node === undefined ? 'the node' : names.of(node);
   const { invoke, completion } = operation;
   const began = showTime(invoke.time);
   const when = completion?.type === 'ok' ? `${began} – ${showTime(completion.time)}` : `from ${began}`;
   const led = leader && ` ${leader.label} had been the known leader since ${showTime(leader.from)}.`;
   const back =
-    lately && html` ${node} had recovered ${showLength(invoke.time - lately.to)} earlier from <b>${lately.words}</b>.`;
+    lately && html` ${name} had recovered ${showLength(invoke.time - lately.to)} earlier from <b>${lately.words}</b>.`;
   const later = next && html` ${showLength(next.from - (completion ?? invoke).time)} later came <b>${next.words}</b>.`;
   const unknown =
     node === undefined &&
     invoke.node !== undefined &&
-    ` It is not known which node answered: the client was given ${invoke.node}, but picks its nodes by itself.`;
+    ` It is not known which node answered: the client was given ${names.of(invoke.node)}, ` +
+      'but picks its nodes by itself.';
   const lines = lastLines.map(({ time, text }) => html`<li><code>${showTime(time)}  ${text}</code></li>`);
-  const log = folded(`Last log messages from ${node ?? 'the node'}`, html`<ul>${lines}</ul>`);
+  const log = folded(`Last log messages from ${name}`, html`<ul>${lines}</ul>`);
   return html`<p class="meanwhile"><b>Meanwhile</b> (${when}${isLost && `, when ${loss}`}):
-    ${faultsWords(faults)}.${back}${later}${led ?? (isLed && ' No leader was known.')}${unknown}</p>
+    ${faultsWords(faults)}.${back}${later}${led ?? (isLed && ' No leader was known.')}
+    ${groups.map(groupSentence)}${unknown}</p>
     ${lines.length > 0 && log}`;
+}
+
+function groupSentence({ name, leader }: Meanwhile['groups'][number]): string {
+  if (leader === undefined) return ` No leader of ${groupWords(name)} was known.`;
+  return ` ${leader.label} had led ${groupWords(name)} since ${showTime(leader.from)}.`;
 }
 
 function faultsWords(faults: readonly FaultThen[]): Markup {

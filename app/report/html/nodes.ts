@@ -1,19 +1,22 @@
 import { isRecord } from '../../../src/history/is-record.js';
 import { plural, showCount, showValue } from '../../shared/text.js';
 import type { StoredResults } from '../../store/schema.js';
-import { nodeTitle } from '../answer.js';
+import { NodeNames } from '../../store/node-names.js';
+import { unexpectedExitsOf } from '../verdict.js';
 import { html, type Markup } from './escape.js';
 import { folded, listItems, section, tableOf } from './parts.js';
 
 type Status = Readonly<Record<string, unknown>>;
 
 /** The last status of the nodes side by side, and the exits of their programs that no fault caused. */
-export function nodesSection({ nodes, leaderChanges }: StoredResults): Markup {
-  const exits = nodes.flatMap((node) => node.unexpectedExits.map((exit) => `${nodeTitle(node)}: ${exit}`));
+export function nodesSection(results: StoredResults): Markup {
+  const { nodes, leaderChanges } = results;
+  const names = new NodeNames(results);
+  const exits = unexpectedExitsOf(results);
   const silent = nodes.flatMap(({ name, status }) => (status === undefined ? name : []));
-  const statuses = nodes.map(({ status = {} }) => status);
+  const statuses = nodes.map(({ status = {} }) => shownStatus(status, names));
   const table = (title: string, rows: readonly string[][]): Markup | false =>
-    rows.length > 0 && tableOf(`Nodes: ${title}`, [title, ...nodes.map(nodeTitle)], rows, 1);
+    rows.length > 0 && tableOf(`Nodes: ${title}`, [title, ...nodes.map(({ name }) => names.title(name))], rows, 1);
   const groups = namesIn(statuses, isRecord).map((name) =>
     table(name, rowsOf(statuses.map(({ [name]: group }) => (isRecord(group) ? group : {})))),
   );
@@ -25,7 +28,7 @@ export function nodesSection({ nodes, leaderChanges }: StoredResults): Markup {
     'Nodes',
     html`<p>${leaderChanges > 0 && `${plural(leaderChanges, 'change')} of leader.`}
       ${exits.length === 0 && ' No unexpected exits.'}
-      ${silent.length > 0 && ` No status from ${silent.join(', ')}.`}</p>`,
+      ${silent.length > 0 && ` No status from ${names.list(silent)}.`}</p>`,
     exits.length > 0 && html`<h3>Unexpected exits</h3><ul>${listItems(exits)}</ul>`,
     html`<div class="tables">${table('last status', rowsOf(plain))}${groups}</div>`,
   );
@@ -41,6 +44,29 @@ export function exercisedSection({ exercised = {} }: StoredResults): Markup | un
     ${never.length > 0 && `Never exercised: ${never.join(', ')}.`}</p>`;
   const table = tableOf('What was exercised', ['event', 'times'], rows, 1);
   return section('exercised', 'What was exercised', intro, folded('Totals over all nodes and restarts', table));
+}
+
+/** Calls the leader by the user's name, and reduces a node's view of each group to its role there. */
+function shownStatus(status: Status, names: NodeNames): Status {
+  const { leader, groups } = status;
+  const roles = Object.entries(isRecord(groups) ? groups : {}).map(([name, view]) => [name, roleIn(view, names)]);
+  return {
+    ...status,
+    ...(typeof leader === 'string' && { leader: names.of(leader) }),
+    ...(roles.length > 0 && { groups: Object.fromEntries(roles) as Status }),
+  };
+}
+
+/** "follower, led by n2, term 7" */
+function roleIn(view: unknown, names: NodeNames): unknown {
+  if (!isRecord(view)) return view;
+  const { role, leader, term } = view;
+  const parts = [
+    ...(role === undefined ? [] : [show(role)]),
+    ...(typeof leader === 'string' && role !== 'leader' ? [`led by ${names.of(leader)}`] : []),
+    ...(term === undefined ? [] : [`term ${show(term)}`]),
+  ];
+  return parts.join(', ') || 'member';
 }
 
 /** A row for each figure that is not zero at every node. */

@@ -1,9 +1,11 @@
-import { callParts } from '../../../src/history/call-text.js';
+import { callParts, shorten } from '../../../src/history/call-text.js';
 import { answeredBy, type Operation, type ProcessId } from '../../../src/history/op.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { eventsNamed } from '../../shared/findings.js';
 import type { StoredAnomaly } from '../../store/schema.js';
 import type { OUTCOMES } from '../browser/viewer/format.js';
+import { clip } from '../../shared/text.js';
+import { PLAIN_NAMES } from '../../store/node-names.js';
 
 export type OutcomeName = (typeof OUTCOMES)[number];
 
@@ -13,10 +15,17 @@ export function outcomeOf({ completion }: Operation): OutcomeName {
   return completion.type === 'ok' || completion.type === 'fail' ? completion.type : 'unknown';
 }
 
-/** The node that answered an operation. If that is not known, `given n2` for the node that its client was given. */
-export function nodeLabel(operation: Operation): string | undefined {
-  const { node } = operation.invoke;
-  return answeredBy(operation) ?? (node === undefined ? undefined : `given ${node}`);
+/**
+ * The node that answered an operation. If that is not known, `given n2` for the node that its client was given. A long
+ * name is shortened to `room` characters.
+ */
+export function nodeLabel(operation: Operation, names = PLAIN_NAMES, room = Infinity): string | undefined {
+  const answered = answeredBy(operation);
+  const node = answered ?? operation.invoke.node;
+  if (node === undefined) return undefined;
+  const prefix = answered === undefined ? 'given ' : '';
+  // The labels of a system often differ only at their ends.
+  return names.hasLabels ? prefix + shorten(names.of(node), room) : clip(prefix + node, room);
 }
 
 /** The error of an operation, or else its result. Empty if it has neither, or only echoed its argument. */

@@ -1,16 +1,17 @@
 import { deflateSync } from 'node:zlib';
 import { callText, isOnlyRequest } from '../../../src/history/call-text.js';
 import type { Op, Operation } from '../../../src/history/op.js';
-import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { StoredResults } from '../../store/schema.js';
 import { briefOf, simplestFirst } from '../../shared/findings.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import type { LogLine } from '../../analysis/log-lines.js';
 import { culpritOf } from '../messages/cast.js';
 import { clockReadings } from '../../analysis/notes.js';
-import { NODE_STATES, stateUnder, type Spans } from '../../analysis/spans.js';
-import { OUTCOMES, type ClockLine, type LogColumns, type RunData, type Track } from '../browser/viewer/format.js';
+import type { Spans } from '../../analysis/spans.js';
+import { OUTCOMES, type ClockLine, type LogColumns, type RunData } from '../browser/viewer/format.js';
+import type { NodeNames } from '../../store/node-names.js';
 import { nodeLabel, operationsAt, outcomeOf, resultOf, type Operations } from './operations.js';
+import { micros, tracksOf } from './tracks.js';
 
 /** The maximum length of a call in the timeline's data. */
 const CALL_CHARS = 160;
@@ -33,7 +34,7 @@ export function pageData(
   const { list } = operations;
   const nodes = results.nodes.map(({ name }) => name);
   const start = list.map(({ invoke }) => micros(invoke.time));
-  const log = logColumns(logs, strings);
+  const log = logColumns(logs, strings, spans.names);
   const request = list.map(({ invoke }) => strings.id(callText({ invoke }, CALL_CHARS)));
   // Formatting and interning take most of the time, so a call that equals its request shares its text.
   const callId = (operation: Operation, i: number): number => {
@@ -53,12 +54,12 @@ export function pageData(
     f: list.map(({ invoke }) => strings.id(invoke.f)),
     outcome: list.map((operation) => OUTCOMES.indexOf(outcomeOf(operation))),
     key: list.map(({ invoke }) => strings.id(invoke.key === undefined ? '' : String(invoke.key))),
-    node: list.map((operation) => strings.id(nodeLabel(operation) ?? '')),
+    node: list.map((operation) => strings.id(nodeLabel(operation, spans.names) ?? '')),
     request,
     call: list.map(callId),
     tracks: tracksOf(spans, nodes),
     ...findingsOf(results, operations),
-    clocks: clockLines(ops),
+    clocks: clockLines(ops, spans.names),
     log,
     strings: strings.list,
   };
@@ -101,72 +102,17 @@ function findingsOf(results: StoredResults, operations: Operations): Pick<RunDat
   return { anomalies, findings };
 }
 
-function tracksOf(spans: Spans, nodes: readonly string[]): readonly Track[] {
-  const nemeses = [...new Set(spans.faults.map(({ nemesis }) => nemesis))].sort();
-  const tracks: Track[] = [
-    {
-      label: 'phase',
-      group: 'phase',
-      spans: spans.phases.map(({ from, to, label }) => [micros(from), micros(to), label, 'phase']),
-    },
-    {
-      label: 'leader',
-      group: 'leader',
-      spans: spans.leaders.map(({ from, to, label }) => [micros(from), micros(to), label, 'leader']),
-    },
-    ...nemeses.map((name): Track => ({
-      label: name,
-      group: 'fault',
-      spans: spans.faults
-        .filter(({ nemesis }) => nemesis === name)
-        .map(({ from, to, label, ended }) => [
-          micros(from),
-          micros(to),
-          ended ? label : `${label}, never ended`,
-          'fault',
-        ]),
-    })),
-    ...nodes.map((name): Track => ({ label: name, group: 'node', spans: nodeSpans(spans, name, nodes) })),
-  ];
-  return tracks.filter((track) => track.group === 'node' || track.spans.length > 0);
-}
-
-/** A node's leaderships and fault states. Milder states come first, so that more severe ones are drawn over them. */
-function nodeSpans({ faults, leaders }: Spans, node: string, nodes: readonly string[]): Track['spans'] {
-  const hits = faults.flatMap((fault) => {
-    const state = stateUnder(fault, node, nodes);
-    return state === undefined ? [] : [{ state, fault }];
-  });
-  const severity = (state: (typeof NODE_STATES)[number]): number => NODE_STATES.indexOf(state);
-  return [
-    ...leaders
-      .filter((leader) => leader.node === node)
-      .map(({ from, to, label }): Track['spans'][number] => [micros(from), micros(to), `leads, ${label}`, 'leading']),
-    ...hits
-      .sort((a, b) => severity(b.state) - severity(a.state))
-      .flatMap(({ state, fault }): Track['spans'] => {
-        const { from, to, ending, harm, label } = fault;
-        const words = harm.stateLabel ?? state;
-        if (state !== 'killed' || ending >= to) return [[micros(from), micros(to), `${words} (${label})`, state]];
-        return [
-          [micros(from), micros(ending), `${words} (${label})`, state],
-          [micros(ending), micros(to), `starting (${label})`, 'starting'],
-        ];
-      }),
-  ];
-}
-
-function clockLines(ops: readonly Op[]): readonly ClockLine[] {
+function clockLines(ops: readonly Op[], names: NodeNames): readonly ClockLine[] {
   return [...clockReadings(ops)].map(([node, readings]) => ({
-    node,
+    node: names.of(node),
     points: readings.map(({ time, offsetMs }) => [micros(time), offsetMs ?? null]),
   }));
 }
 
-function logColumns({ lines, omitted }: PlacedLogs, strings: Strings): LogColumns {
+function logColumns({ lines, omitted }: PlacedLogs, strings: Strings, names: NodeNames): LogColumns {
   return {
     time: differences(lines.map(({ time }) => micros(time))),
-    source: lines.map(({ source }) => strings.id(source)),
+    source: lines.map(({ source }) => strings.id(names.source(source))),
     text: lines.map(({ text }) => text),
     omitted,
   };
@@ -174,8 +120,4 @@ function logColumns({ lines, omitted }: PlacedLogs, strings: Strings): LogColumn
 
 function differences(column: readonly number[]): readonly number[] {
   return column.map((value, i) => value - (column[i - 1] ?? 0));
-}
-
-function micros(ns: number): number {
-  return Math.round((ns * 1000) / NS_PER_MS);
 }

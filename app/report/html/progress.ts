@@ -2,6 +2,7 @@ import { groupBy } from '../../../src/history/group-by.js';
 import { answeredBy, type Key, type Operation } from '../../../src/history/op.js';
 import { clip, showCount, showTime } from '../../shared/text.js';
 import type { Spans } from '../../analysis/spans.js';
+import type { NodeNames } from '../../store/node-names.js';
 import { html, type Markup } from './escape.js';
 import { axis, band, bar, caption, lane, type Stretch } from './lanes.js';
 
@@ -32,11 +33,11 @@ const MAX_ROWS = 5;
  */
 export function progressFigure(
   operations: readonly Operation[],
-  { faults, leaders, phases, end }: Spans,
+  { faults, leaders, phases, end, names }: Spans,
   stuck?: Stuck,
 ): Markup | undefined {
   if (operations.length === 0 || end === 0) return undefined;
-  const groups = groupsOf(operations, stuck, end);
+  const groups = groupsOf(operations, stuck, end, names);
   const shown = groups
     .toSorted((a, b) => latest(a.ok) - latest(b.ok))
     .slice(0, MAX_ROWS)
@@ -46,9 +47,12 @@ export function progressFigure(
   if (leaders.length > 0) rows.push(spansRow('leader', 'leader', leaders, stuck, end));
   rows.push(...shown.map((group) => groupRow(group, stuck, end)));
 
+  const room = names.hasLabels ? 32 : 16;
   const final = phases.find(({ label }) => label === 'final');
   const background = final && band('fold', { from: final.from / end, to: 1 });
-  const lanes = rows.map(({ name, fact, bars }) => lane('', html`<b>${clip(name, 16)}</b> ${fact}`, background, bars));
+  const lanes = rows.map(({ name, fact, bars }) =>
+    lane('', html`<b>${clip(name, room)}</b> ${fact}`, background, bars),
+  );
   const ticks = [0, 0.25, 0.5, 0.75, 1].map((at) => caption(at % 1 === 0 ? '' : 'minor', at, showTime(at * end, 1)));
   return html`<figure class="lanes progress"><ul aria-label="Progress of the run">${lanes}</ul>
     ${axis(ticks)}<figcaption>Green: some operations were ok. Gray: all failed. Amber: unknown. Blank: none tried.
@@ -57,11 +61,13 @@ export function progressFigure(
     </figcaption></figure>`;
 }
 
-function groupsOf(operations: readonly Operation[], stuck: Stuck, end: number): readonly Group[] {
+function groupsOf(operations: readonly Operation[], stuck: Stuck, end: number, names: NodeNames): readonly Group[] {
   // The failures of clients that pick their nodes have no node, so such clients are grouped by the one they were given.
   const isRouted = operations.some(({ invoke }) => invoke.routed === true);
-  const placeOf = (operation: Operation): string | undefined =>
-    isRouted ? `given ${operation.invoke.node}` : answeredBy(operation);
+  const placeOf = (operation: Operation): string | undefined => {
+    const node = isRouted ? String(operation.invoke.node) : answeredBy(operation);
+    return node && (isRouted ? 'given ' : '') + names.of(node);
+  };
   const byName = groupBy(operations, (operation) => (stuck && placeOf(operation)) ?? operation.invoke.f);
   const groups = [...byName].map(([name, members]) => groupOf(name, members, end));
   if (stuck?.key === undefined) return groups;

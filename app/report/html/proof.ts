@@ -3,6 +3,7 @@ import { changesData, stepsOf } from '../../../src/history/changes.js';
 import { answeredBy, type Operation } from '../../../src/history/op.js';
 import { briefOf, type Anomaly } from '../../shared/findings.js';
 import { clip, plural, showTime, showValue } from '../../shared/text.js';
+import type { NodeNames } from '../../store/node-names.js';
 import {
   areTimed,
   CAPTION_WIDTH,
@@ -61,15 +62,19 @@ const LOST_MARK = html`<b class="wrong-mark">lost</b>`;
  * The picture of a finding: a row for each of its operations, with a bar from invocation to completion, its edges as
  * arrows, and the faults of that time. Undefined for a finding with nothing to draw.
  */
-export function proofFigure(finding: Drawn, circumstances?: Circumstances): Markup | undefined {
+export function proofFigure(
+  finding: Drawn,
+  circumstances?: Circumstances,
+  names = circumstances?.spans.names,
+): Markup | undefined {
   const { anomaly, operations } = finding;
   const { edges = [] } = anomaly;
   if (anomaly.story?.[0] !== undefined) return storyFigure(anomaly);
-  if (anomaly.cast?.[0] !== undefined) return castFigure(anomaly, operations, circumstances);
+  if (anomaly.cast?.[0] !== undefined) return castFigure(anomaly, operations, circumstances, names);
   if (operations.length + edges.length === 0) return undefined;
   const picture = pictureOf(finding);
   const { layout, shown, arrows, time, isTimed } = picture;
-  const rows = withArrows(shown, arrows, (operation, lines) => operationRow(operation, lines, picture));
+  const rows = withArrows(shown, arrows, (operation, lines) => operationRow(operation, lines, picture, names));
   const faults = faultRows(causesOf(finding, circumstances), time, layout.faults);
   const order = layout === GRAPH ? 'and why each must come before another' : 'in the order in which they began';
   return html`<figure class="lanes proof ${layout.name}">
@@ -98,10 +103,10 @@ export function abridged({ operations, culprit, lost }: Drawn, limit: number): r
 }
 
 /** `lines` are the parts of arrows that cross this row. */
-function operationRow(operation: Operation, lines: Part, picture: Picture): Markup {
+function operationRow(operation: Operation, lines: Part, picture: Picture, names?: NodeNames): Markup {
   const { layout, time, isTimed, culprit } = picture;
   const { process, index } = operation.invoke;
-  const node = clip(nodeLabel(operation) ?? `p${process}`, layout === DENSE ? 8 : 16);
+  const node = nodeLabel(operation, names, layout === DENSE ? 8 : 16) ?? `p${process}`;
   const name = layout === GRAPH && html`<b class="name">#${index}</b> `;
   const call = callLabel(operation, node.length, picture);
   const label = html`${lines}${name}<span class="node">${node}</span> <code>${call}</code> ${markOf(operation, picture)}

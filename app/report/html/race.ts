@@ -2,12 +2,17 @@ import { groupBy } from '../../../src/history/group-by.js';
 import type { RaceScene } from '../../../src/history/race.js';
 import { plural, showTime } from '../../shared/text.js';
 import { heardWords } from '../grudge-words.js';
-import type { FaultSpan } from '../../analysis/spans.js';
+import { votersIn, type FaultSpan } from '../../analysis/spans.js';
+import { shorten } from '../../../src/history/call-text.js';
 import { html, type Markup } from './escape.js';
 import { axis, caption, percent, track } from './lanes.js';
+import type { Circumstances } from './meanwhile.js';
 
 /** Pixels from one line of open links to the next. */
 const LINE = 14;
+/** The characters that fit above all lanes together, and the least that one name gets. */
+const NAMES = 36;
+const MIN_NAME = 5;
 
 /** Something that happened during or after a steered election. */
 export interface Flag {
@@ -22,7 +27,10 @@ export function racesIn(faults: readonly FaultSpan[]): readonly (readonly FaultS
 }
 
 /** The picture of a steered election: a row for each scene, beside a lane for each node. */
-export function raceFigure(scenes: readonly FaultSpan[], nodes: readonly string[], flags: readonly Flag[]): Markup {
+export function raceFigure(scenes: readonly FaultSpan[], circumstances: Circumstances, flags: readonly Flag[]): Markup {
+  const { names } = circumstances.spans;
+  const nodes = scenes[0] === undefined ? [] : votersIn(scenes[0], circumstances.nodes);
+  const nameOf = (node: string): string => shorten(names.of(node), Math.max(MIN_NAME, NAMES / nodes.length));
   const place = (node: string): number => (nodes.indexOf(node) + 0.5) / nodes.length;
   const row = (time: number, words: Markup, shapes: Markup): Markup =>
     html`<li class="lane"><div class="label"><time>${showTime(time, 2)}</time> <div>${words}</div></div>${shapes}</li>`;
@@ -31,13 +39,17 @@ export function raceFigure(scenes: readonly FaultSpan[], nodes: readonly string[
   const rows = scenes.flatMap(({ note: { scene }, from, ending }) => {
     if (scene === undefined) return [];
     const trips = scene.trips !== undefined && html` <small>(${plural(scene.trips, 'round trip')})</small>`;
-    const spoken = html`<span class="spoken">. ${heardWords(scene, nodes)}</span>`;
-    return row(from, html`${scene.text}${trips}${marks(from, ending)}${spoken}`, sceneTrack(scene, nodes, place));
+    const spoken = html`<span class="spoken">. ${names.text(heardWords(scene, nodes))}</span>`;
+    return row(
+      from,
+      html`${names.text(scene.text)}${trips}${marks(from, ending)}${spoken}`,
+      sceneTrack(scene, nodes, place),
+    );
   });
   const end = scenes.at(-1)?.ending ?? 0;
   const isHealed = scenes.at(-1)?.ended === true;
   const last = row(end, html`${isHealed ? 'the round ended' : 'the run ended'}${marks(end, Infinity)}`, track([]));
-  return html`<figure class="lanes race">${axis(nodes.map((node) => caption('', place(node), node)))}
+  return html`<figure class="lanes race">${axis(nodes.map((node) => caption('', place(node), nameOf(node))))}
     <ol aria-label="Scenes of the steered election">${rows}${last}</ol>
     <figcaption>On each line, messages pass from the dots to the arrowheads; all others are held back.
       Dashed: one direction at a time. Thick gray: the node is down or starting.</figcaption></figure>`;

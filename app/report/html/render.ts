@@ -25,6 +25,7 @@ import { timelineSection } from './timeline.js';
 import { standalonePage } from './page.js';
 import { link, listItems, planSentence, section } from './parts.js';
 import { runnableCommand } from '../../shared/invocation.js';
+import { namedResults } from '../named-results.js';
 
 /** The parts of a stored run that a report needs. */
 export interface ReportInput {
@@ -48,15 +49,14 @@ export interface ReportInput {
  * styles and script, by their hashes. Throws FaultlineError `history-pairing` for a malformed history, and `no-viewer`
  * if the build is incomplete. A caller that has already analyzed the history passes it as `history`.
  */
-export function renderHtml(
-  input: ReportInput,
-  history = AnalyzedHistory.from(input.ops, input.plan.nemesisTraits),
-): string {
-  const { plan, run, results, ops, logs = [], explanation, messages } = input;
+export function renderHtml(input: ReportInput, history = AnalyzedHistory.forReport(input.ops, input.plan)): string {
+  const { plan, run, ops, logs = [], explanation, messages } = input;
+  const results = namedResults(input.results);
   const operations = operationsOf(history);
   const { spans } = history;
   const { lines, undated } = placeLines(logs, ops, results.zeroWallMs ?? Date.parse(run.started));
-  const omitted = Object.fromEntries(logs.flatMap((log) => (log.omitted === 0 ? [] : [[log.source, log.omitted]])));
+  const shortened = logs.filter((log) => log.omitted > 0);
+  const omitted = Object.fromEntries(shortened.map((log) => [spans.names.source(log.source), log.omitted]));
   const data = pageData(ops, operations, spans, results, { lines, omitted });
   const troubles = listItems(troublesOf(results));
   const circumstances = { spans, nodes: data.nodes, log: lines };
@@ -83,9 +83,9 @@ export function renderHtml(
     ${levels}
     ${results.rounds && roundsSection(results.rounds, symptom, circumstances)}
     ${checkersSection(results, findings)}${figuresSection(results)}
-    ${timelineSection(data, undated)}
+    ${timelineSection(data, undated, spans)}
     ${latenciesSection(operations, results)}
-    ${faultsSection(results, history.powerCuts)}
+    ${faultsSection(results, history.powerCuts, spans.names)}
     ${nodesSection(results)}
     ${exercisedSection(results)}
     ${planSection(plan, run, results)}

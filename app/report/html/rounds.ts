@@ -35,14 +35,14 @@ export function symptomOf(lead: ReportFinding | undefined, ops: readonly Op[], i
 export function roundsSection(
   rounds: PlayedRounds,
   symptom: Symptom | undefined,
-  { spans, nodes }: Circumstances,
+  circumstances: Circumstances,
 ): Markup {
   const flag = symptom && flagOf(symptom).mark;
-  const races = racesIn(spans.faults).slice(0, MAX_FIGURES);
+  const races = racesIn(circumstances.spans.faults).slice(0, MAX_FIGURES);
   const figures = new Map(races.map((scenes) => [positionOf(rounds, { time: scenes[0]?.to ?? 0 }), scenes]));
   const figure = (i: number): Markup | undefined => {
     const scenes = figures.get(i);
-    return scenes && folded('Scene by scene', raceFigure(scenes, nodes, []));
+    return scenes && folded('Scene by scene', raceFigure(scenes, circumstances, []));
   };
   const flagged = symptom && positionOf(rounds, symptom);
   const rows = rounds.list.map(({ fromMs, sequence, text }, i) => [
@@ -61,13 +61,13 @@ export function roundsSection(
 export function roundsPointer(
   rounds: PlayedRounds | undefined,
   symptom: Symptom | undefined,
-  { spans, nodes }: Circumstances,
+  circumstances: Circumstances,
 ): Markup | undefined {
   if (symptom === undefined) return rounds && html`<p class="meta">${link('#rounds', 'Rounds')}: ${rounds.summary}</p>`;
   const came = `The ${symptom.what} ${symptom.what === 'lost write' ? 'was acknowledged' : 'came'}`;
-  const scenes = racesIn(spans.faults).findLast(([first]) => (first?.from ?? 0) <= symptom.time) ?? [];
+  const scenes = racesIn(circumstances.spans.faults).findLast(([first]) => (first?.from ?? 0) <= symptom.time) ?? [];
   const [first] = scenes;
-  const figure = first && raceFigure(scenes, nodes, [flagOf(symptom)]);
+  const figure = first && raceFigure(scenes, circumstances, [flagOf(symptom)]);
   if (rounds === undefined)
     return first && html`<p class="meta">${came} in or after the steered election ${first.note.kind}:</p>${figure}`;
   const position = positionOf(rounds, symptom);

@@ -1,5 +1,6 @@
 // The picture of a finding that has a story: time runs down, and each operation is an arrow between a client and the
 // node in the middle, beside its sentence.
+import { shorten } from '../../../src/history/call-text.js';
 import {
   besidesStory,
   briefOf,
@@ -49,7 +50,7 @@ function classOf({ client, time, wrong = false }: AnomalyMoment): string {
 function exchange({ node = 'broker', sent, received = '' }: AnomalyMoment, client: string): Markup {
   const who = html`<span class="client">${clip(client, MAX_NAME)}</span>`;
   const arrow = html`<span class="carries"><code>${clip(sent ?? received, MAX_CARGO)}</code></span>`;
-  const broker = html`<span class="broker">${clip(node, MAX_NAME)}</span>`;
+  const broker = html`<span class="broker">${shorten(node, MAX_NAME)}</span>`;
   return html`<div class="exchange" aria-hidden="true">
     ${sent === undefined ? [broker, arrow, who] : [who, arrow, broker]}</div>`;
 }

@@ -2,8 +2,10 @@ import type { PlacedLines } from '../../analysis/log-lines.js';
 import { lastOutput } from '../../../src/log-tail.js';
 import { plural } from '../../shared/text.js';
 import { OUTCOME_LABELS, OUTCOMES, type RunData, type ClockLine } from '../browser/viewer/format.js';
+import type { Spans } from '../../analysis/spans.js';
 import { html, type Markup } from './escape.js';
 import type { OutcomeName } from './operations.js';
+import { MAX_GROUP_TRACKS } from './tracks.js';
 
 /** The maximum number of keys that the filter suggests. Others can be typed. */
 const MAX_SUGGESTED_KEYS = 500;
@@ -18,7 +20,7 @@ const THROUGHPUT_KEY = html`<span><i class="line ok"></i>ok</span><span><i class
   <span><i class="line unknown dotted"></i>unknown</span>`;
 
 /** The containers for the charts and the event list, which the viewer (app/report/browser) fills. */
-export function timelineSection(data: RunData, undated: PlacedLines['undated']): Markup {
+export function timelineSection(data: RunData, undated: PlacedLines['undated'], { names, groups }: Spans): Markup {
   return html`<section id="timeline"><h2>The run over time</h2>${controls(data)}
     <div class="stage" id="stage">
       <canvas id="overview" role="img" aria-label="The whole run, with a frame around the visible range"></canvas>
@@ -34,8 +36,10 @@ export function timelineSection(data: RunData, undated: PlacedLines['undated']):
       the frame in the overview. Ctrl + wheel or a pinch zooms. Keys in the timeline: ← → pan, + − zoom, 0 whole run,
       n / p next and previous operation, a / A next and previous finding, f fold or unfold its proof, Esc clear.
       The page's address keeps the view, so you can share it.
-      A + after a process means that later processes share its row.</p>
-    <p id="said" role="status"></p>${eventList(data)}${undated.map(undatedLog)}
+      A + after a process means that later processes share its row.
+      ${groups.length > MAX_GROUP_TRACKS && ` Of ${groups.length} groups, those with the most leaders have a row.`}</p>
+    <p id="said" role="status"></p>${eventList(data)}
+    ${undated.map(({ source, lines }) => undatedLog(names.source(source), lines))}
     <noscript><p>The charts and the list of events need JavaScript; the rest of the page works without it.</p>
     </noscript></section>`;
 }
@@ -90,7 +94,7 @@ function eventList({ log }: RunData): Markup {
     ${omitted.length > 0 && note}`;
 }
 
-function undatedLog({ source, lines }: PlacedLines['undated'][number]): Markup {
+function undatedLog(source: string, lines: readonly string[]): Markup {
   const which = `${lines.length > MAX_UNDATED_LINES ? 'the end of ' : ''}${plural(lines.length, 'line')}`;
   return html`<details class="note">
     <summary>The log of ${source} has no timestamps: ${which}, in file order</summary>

@@ -10,9 +10,10 @@ import type { Evidence, Headline } from './evidence.js';
  */
 export function withEmptiedTmpfs(headline: Headline, plan: StoredPlan, evidence: Evidence): Headline {
   const stopped = stoppedBeforeFinding(evidence);
-  const node = plan.deployed?.instances.find(({ tmpfs }, i) => tmpfs !== undefined && stopped(`n${i + 1}`));
+  const nodes = plan.deployed?.instances.map((instance, i) => ({ ...instance, name: `n${i + 1}` }));
+  const node = nodes?.find(({ name, tmpfs }) => tmpfs !== undefined && stopped(name));
   if (node?.tmpfs === undefined) return headline;
-  const cause = `${node.label} was stopped before that, which emptied its tmpfs at ${andList(node.tmpfs)}.`;
+  const cause = `${node.name} was stopped before that, which emptied its tmpfs at ${andList(node.tmpfs)}.`;
   const advice = `If ${node.label} keeps data on that tmpfs, mount a volume there instead.`;
   return {
     ...headline,

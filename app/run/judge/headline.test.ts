@@ -211,7 +211,7 @@ describe('a tmpfs that may hold data', () => {
     ['loses a write', LOST],
   ])('is named if the system %s after a kill', async (_, events) => {
     const { cause, advice } = await judged([...events, ...fault(2, 'kill')], {}, WITH_TMPFS);
-    expect(cause).toContain('db was stopped before that, which emptied its tmpfs at /tmp and /run.');
+    expect(cause).toContain('n1 was stopped before that, which emptied its tmpfs at /tmp and /run.');
     expect(advice).toContain('If db keeps data on that tmpfs');
   });
 

@@ -19,6 +19,7 @@ import { defined } from '../../shared/defined.js';
 import { resultAnswer } from '../../shared/result-answer.js';
 import { lookUp } from '../../shared/suggest.js';
 import { isUsersSystem, type StoredChecker, type StoredPlan, type StoredResults } from '../../store/schema.js';
+import { tiersOf } from '../../store/tiers.js';
 import { promisedCheckers } from '../../registry/promised.js';
 import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import { goneIn } from '../record/gone-servers.js';
@@ -36,6 +37,7 @@ import { overloadWarnings, unlessStarved } from './starvation.js';
 import type { Evidence } from './evidence.js';
 import { termCheckers } from './term-findings.js';
 import { unreadCheckers } from './unread-keys.js';
+import { namesInData } from './names-in-data.js';
 
 const SHORTENED_IN_VAIN =
   'the load ended early for a violation that this check does not confirm; set --time to run the whole load';
@@ -166,6 +168,7 @@ function resultsOf(
     leaderChanges: coverage.leaderChanges,
     ...defined({ failoverEvidence, reach, reachEvidence }),
     nodes: facts.nodes.map((node, i) => ({ ...node, ...defined({ label: plan.deployed?.instances[i]?.label }) })),
+    ...defined({ tiers: tiersOf(plan), namesInData: until(deadline, () => namesInData(plan, history)) }),
     ...defined({ exercised: facts.exercised, rounds, unstartedUsers: plan.deployed?.unstartedUsers }),
     troubles: [...facts.troubles, ...checkWarnings(judgement, ops, endedEarly, isShortInVain)],
     interrupted: facts.interrupted,

@@ -9,7 +9,10 @@ import { MAX_SENTENCE } from '../../shared/findings.js';
 import { clip, plural, printable, showMs } from '../../shared/text.js';
 import type { NodeLog } from '../../store/log-growth.js';
 import type { StoredLogPatterns, StoredPlan } from '../../store/schema.js';
-import { faultPhrase, uncapitalized } from './fault-phrase.js';
+import { groupIn } from '../../analysis/cut-words.js';
+import { leadersOf } from '../../analysis/spans.js';
+import { tiersOf } from '../../store/tiers.js';
+import { faultPhrase, groupLeadersAt, uncapitalized } from './fault-phrase.js';
 import { EXCUSES } from './log-excuses.js';
 import { logSearchOf, sightingsIn, type LogSearch, type Sighting } from './log-sightings.js';
 
@@ -153,10 +156,11 @@ function faultBefore({ node, event, time }: Sighting, plan: StoredPlan, history:
 /** "began about 4.00 s earlier: n1 killed and down for 1.00 s." */
 function beganWords(fault: RecordedFault, time: number, plan: StoredPlan, history: AnalyzedHistory): string {
   const start = history.ops[fault.startIndex]?.time ?? 0;
-  const leader = history.spans.leaders.findLast(({ from }) => from <= start)?.node;
+  const leader = leadersOf(history.spans, groupIn(fault.details)).findLast(({ from }) => from <= start)?.node;
   // A single node is called by its name, not "all nodes".
-  const nodeCount = plan.nodes > 1 ? plan.nodes : Infinity;
+  const nodes = plan.nodes > 1 ? plan.nodes : Infinity;
   const length = Number.isFinite(fault.undoing) ? ` for ${showMs((fault.undoing - fault.from) / NS_PER_MS)}` : '';
-  const phrase = uncapitalized(faultPhrase(fault, leader, nodeCount, length));
+  const setting = { nodes, tiers: tiersOf(plan), leader, groupLeaders: groupLeadersAt(fault, history) };
+  const phrase = uncapitalized(faultPhrase(fault, setting, length), setting.tiers);
   return `began about ${showMs(Math.max(0, time - start) / NS_PER_MS)} earlier: ${phrase}.`;
 }

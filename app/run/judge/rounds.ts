@@ -19,7 +19,9 @@ import { defined } from '../../shared/defined.js';
 import { andList, capitalized, plural } from '../../shared/text.js';
 import { isRace as steers, type PlayedRounds } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { faultPhrase, uncapitalized } from './fault-phrase.js';
+import { groupIn, groupWords, isAimedAtPart } from '../../analysis/cut-words.js';
+import { tiersOf } from '../../store/tiers.js';
+import { faultPhrase, groupLeadersAt, uncapitalized } from './fault-phrase.js';
 import type { Coverage } from './figures.js';
 
 /** A round with its faults, and the events until the next one began. */
@@ -76,7 +78,7 @@ export function playedRounds(plan: StoredPlan, history: AnalyzedHistory, coverag
   const list = played.map((round) => ({
     sequence: round.sequence,
     fromMs: Math.round(round.time / NS_PER_MS),
-    text: roundText(round, plan, writes),
+    text: roundText(round, plan, history, writes),
   }));
   const aimed = played.filter(({ elections }) => elections.length > 0);
   const replaced = aimed.filter(({ elections }) => elections.some(({ to }) => to !== null));
@@ -147,22 +149,29 @@ function withLateElections(round: Played): Played {
 }
 
 /** A sentence per fault: "Leader n3 cut off for 3.2 s; n5 led after 0.9 s; clients kept writing on both sides." */
-function roundText(round: Played, { nodes }: StoredPlan, writes: readonly Operation[]): string {
+function roundText(round: Played, plan: StoredPlan, history: AnalyzedHistory, writes: readonly Operation[]): string {
+  const tiers = tiersOf(plan);
+  const group = groupIn(round);
   const { faults, elections, cutShort = false } = round;
   const leaders = leadersIn(round);
   const leaderAt = (ns: number) => leaders.findLast(({ time }) => time <= ns)?.node ?? round.leader ?? undefined;
   const sentences = faults.map((fault, i) => {
-    if (isRace(fault)) return raceStory(fault.race);
+    if (isRace(fault)) return (group === undefined ? '' : `In ${groupWords(group)}: `) + raceStory(fault.race);
     const election = elections.find((one) => one.fault === fault.startIndex);
-    const phrase = faultPhrase(fault, election?.from ?? leaderAt(fault.from), nodes, lengthWords(fault));
+    const groupLeaders = groupLeadersAt(fault, history);
+    const ofFault = groupIn(fault.details);
+    const known = ofFault === group ? leaderAt(fault.from) : groupLeaders.find((one) => one.group === ofFault)?.node;
+    const setting = { nodes: plan.nodes, tiers, leader: election?.from ?? known, groupLeaders };
+    const phrase = faultPhrase(fault, setting, lengthWords(fault));
     const sentence = `${[phrase, ...consequencesOf(fault, round, writes)].join('; ')}.`;
     if (i === 0) return sentence;
     const overlaps = faults.slice(0, i).some((earlier) => earlier.undoing > fault.from);
-    return `${overlaps ? 'Meanwhile,' : 'Then'} ${uncapitalized(sentence)}`;
+    return `${overlaps ? 'Meanwhile,' : 'Then'} ${uncapitalized(sentence, tiers)}`;
   });
   const finalLeader = leaderAt(Infinity);
   const lastMentioned = elections.at(-1)?.to ?? round.leader;
-  if (finalLeader !== undefined && finalLeader !== lastMentioned) sentences.push(`Afterward, ${finalLeader} led.`);
+  const led = group === undefined ? 'led' : `led ${groupWords(group)}`;
+  if (finalLeader !== undefined && finalLeader !== lastMentioned) sentences.push(`Afterward, ${finalLeader} ${led}.`);
   if (cutShort) sentences.push('The load ended during this round.');
   return sentences.join(' ') || 'No fault could be injected.';
 }
@@ -181,15 +190,20 @@ function consequencesOf(fault: RecordedFault, round: Played, writes: readonly Op
   if (election?.to === null) clauses.push('no other node took over');
   else if (election !== undefined) clauses.push(`${election.to} led after ${showSpan(election.ms)}`);
   if (reaction?.writes === 'resumed') clauses.push(`writes paused, and resumed after ${showSpan(reaction.ms)}`);
-  if (SPLITS.test(`${nemesis}/${kind}`)) clauses.push(...sidesText(fault, writes));
+  // The node that a client talks to says little about the tier or group that serves its writes.
+  const isOfPart = round.sequence === 'tour' || (nemesis === 'partition' && isAimedAtPart(fault));
+  if (isOfPart) clauses.push(...writesText(fault, writes));
+  else if (SPLITS.test(`${nemesis}/${kind}`)) clauses.push(...sidesText(fault, writes));
   return clauses;
 }
 
-/** The new leaders in order. A round that waits for one sees it earlier than the monitor does. */
-function leadersIn({ events, elections, faults }: Played): readonly { time: number; node: string }[] {
+/** The new leaders of a round's group, in order. A round that waits for one sees it earlier than the monitor does. */
+function leadersIn(round: Played): readonly { time: number; node: string }[] {
+  const { events, elections, faults } = round;
+  const group = groupIn(round);
   const monitored = events.flatMap((op) => {
     const note = leaderNote(op);
-    return note === undefined ? [] : { time: op.time, node: note.node };
+    return note === undefined || note.group !== group ? [] : { time: op.time, node: note.node };
   });
   const awaited = elections.flatMap(({ fault, to, ms }) => {
     const from = faults.find(({ startIndex }) => startIndex === fault)?.from;
@@ -199,17 +213,34 @@ function leadersIn({ events, elections, faults }: Played): readonly { time: numb
   return [...monitored, ...awaited].sort((a, b) => a.time - b.time);
 }
 
-/** Counts the writes that began during a partition, and those of them that were acknowledged before it healed. */
-function sidesText({ targets, from, undoing }: RecordedFault, writes: readonly Operation[]): readonly string[] {
-  const during = writes.filter(({ invoke }) => invoke.time > from && invoke.time < undoing);
+/** Counts the writes that began during a fault, and those of them that were acknowledged before it healed. */
+function writesText(fault: RecordedFault, writes: readonly Operation[]): readonly string[] {
+  const during = writesDuring(fault, writes);
+  const acknowledged = during.filter((write) => isAcknowledgedDuring(fault, write)).length;
+  if (during.length === 0) return [];
+  if (acknowledged === 0) return [`none of ${plural(during.length, 'write')} was acknowledged`];
+  return [`${acknowledged} of ${during.length} writes were acknowledged`];
+}
+
+function writesDuring({ from, undoing }: RecordedFault, writes: readonly Operation[]): readonly Operation[] {
+  return writes.filter(({ invoke }) => invoke.time > from && invoke.time < undoing);
+}
+
+function isAcknowledgedDuring({ undoing }: RecordedFault, { completion }: Operation): boolean {
+  return completion?.type === 'ok' && completion.time < undoing;
+}
+
+/** Like `writesText`, for each side of a partition. */
+function sidesText(fault: RecordedFault, writes: readonly Operation[]): readonly string[] {
+  const { targets } = fault;
+  const during = writesDuring(fault, writes);
   const isInside = (write: Operation): boolean => targets.includes(answeredBy(write) ?? '');
   const inside = during.filter(isInside);
   const outside = during.filter((write) => !isInside(write));
-  const isAcknowledged = ({ completion }: Operation): boolean => completion?.type === 'ok' && completion.time < undoing;
+  const isAcknowledged = (write: Operation): boolean => isAcknowledgedDuring(fault, write);
   const share = (side: readonly Operation[]): string => `${side.filter(isAcknowledged).length} of ${side.length}`;
   const there = `at ${andList(targets.toSorted())}`;
-  if (during.length === 0) return [];
-  if (!during.some(isAcknowledged)) return [`none of ${plural(during.length, 'write')} was acknowledged`];
+  if (!during.some(isAcknowledged)) return writesText(fault, writes);
   // A driver that routes leaves open where its other writes went.
   if (during.some((write) => answeredBy(write) === undefined)) {
     const known = inside.filter(isAcknowledged).length;

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { changesData } from '../../../src/history/changes.js';
 import { commonestError } from '../../../src/history/commonest-error.js';
 import { groupBy } from '../../../src/history/group-by.js';
+import { groupsNote } from '../../../src/history/notes.js';
 import type { Operation } from '../../../src/history/op.js';
 import { isRace } from '../../../src/history/race-scenes.js';
 import { servedInPart } from '../../../src/history/served-in-part.js';
@@ -9,7 +10,8 @@ import { traceMessage } from '../../../src/log-tail.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { logText, placeLines } from '../../analysis/log-lines.js';
-import type { LeaderSpan } from '../../analysis/spans.js';
+import { groupWords } from '../../analysis/cut-words.js';
+import { leadersOf, type LeaderSpan } from '../../analysis/spans.js';
 import { clip, plural, showCount, showMs } from '../../shared/text.js';
 import type { StoredResults } from '../../store/schema.js';
 import type { Diagnosis, Evidence } from './evidence.js';
@@ -19,6 +21,8 @@ import { damageOf, damageText, mainDamage } from './power-damage.js';
 interface Standstill extends Evidence {
   readonly from: number;
   readonly to: number;
+  /** The group whose leaders these are. Undefined for those of the whole system. */
+  readonly group: string | undefined;
   /** The leaders of the whole run up to the end of the phase, and those within it. */
   readonly leadersSoFar: readonly LeaderSpan[];
   readonly leaders: readonly LeaderSpan[];
@@ -52,13 +56,15 @@ const corePhase = z.object({ ailments: z.record(z.string(), z.string()) });
 /** Diagnoses a stuck run with the first matching rule, and quotes the most common log warning or client error. */
 export async function stuckCause(evidence: Evidence): Promise<Diagnosis> {
   const standstill = standstillOf(evidence);
+  const all = [standstill, ...currentGroups(evidence).map((group) => standstillOf(evidence, group))];
+  const inAny = (rule: (one: Standstill) => Diagnosis | undefined) =>
+    all.map(rule).find((found) => found !== undefined);
   const crash = crashCause(evidence.results.nodes);
-  const specific =
-    nodesDown(standstill) ?? onlyPrimary(standstill) ?? sickLeader(standstill) ?? failedElections(standstill);
+  const specific = nodesDown(standstill) ?? onlyPrimary(standstill) ?? inAny(sickLeader) ?? failedElections(standstill);
   // Healing restarts crashed nodes, so a crash is the cause only if nothing more specific fits.
   if (specific === undefined && crash !== undefined) return crash;
   const diagnosis =
-    specific ?? lostFile(standstill) ?? unstableLeader(standstill) ?? noLeader(standstill) ?? idleLeader(standstill);
+    specific ?? lostFile(standstill) ?? inAny(unstableLeader) ?? inAny(noLeader) ?? idleLeader(standstill);
   const quote = crash?.cause ?? (await commonestWarning(standstill)) ?? commonestAnswer(standstill);
   if (diagnosis === undefined) return { cause: quote, advice: READ_THE_LOGS };
   return { cause: `${diagnosis.cause} ${quote}`, advice: diagnosis.advice };
@@ -85,16 +91,27 @@ export function crashOf(nodes: StoredResults['nodes'], name: string): string | u
   return line ? `(${how}): "${clip(logText(line), MAX_QUOTE)}"` : `(${how})`;
 }
 
-function standstillOf(evidence: Evidence): Standstill {
+/** A group that has lost all its members needs no leader. */
+function currentGroups({ history }: Evidence): readonly string[] {
+  return Object.keys(history.ops.map(groupsNote).findLast((note) => note !== undefined) ?? {});
+}
+
+/** ` rs0` or ` of rs0`, and nothing for the whole system. */
+function ledWords({ group }: Standstill, preposition = ''): string {
+  return group === undefined ? '' : `${preposition} ${groupWords(group)}`;
+}
+
+function standstillOf(evidence: Evidence, group?: string): Standstill {
   const { ops, spans } = evidence.history;
   const index = decisiveFindings(evidence.results)[0]?.ops[0];
   const start = ops.find((op) => op.index === index);
   const from = start?.time ?? 0;
   const to = spans.phases.find((phase) => phase.from > from)?.from ?? spans.end;
-  const leadersSoFar = spans.leaders.filter((leader) => leader.from < to);
+  const leadersSoFar = leadersOf(spans, group).filter((leader) => leader.from < to);
   const leaders = leadersSoFar.filter((leader) => leader.to > from);
   return {
     ...evidence,
+    group,
     from,
     to,
     leadersSoFar,
@@ -136,7 +153,7 @@ function sickLeader(standstill: Standstill): Diagnosis | undefined {
   const ailment = AILMENT_WORDS[standstill.ailments[node] ?? ''];
   if (ailment === undefined) return undefined;
   return {
-    cause: `${node} stayed leader although ${ailment}, and no other node took over.`,
+    cause: `${node} stayed leader${ledWords(standstill, ' of')} although ${ailment}, and no other node took over.`,
     advice: 'Check that a leader steps down when it cannot commit, and that the others can replace it.',
   };
 }
@@ -167,31 +184,33 @@ function lostFile({ history, results }: Standstill): Diagnosis | undefined {
   };
 }
 
-function unstableLeader({ leaders, from, to }: Standstill): Diagnosis | undefined {
+function unstableLeader(standstill: Standstill): Diagnosis | undefined {
+  const { leaders, from, to } = standstill;
   const count = new Set(leaders.map(({ node, term }) => `${node} ${term}`)).size;
   if (count < MANY_LEADERS) return undefined;
   return {
-    cause: `No leader lasts: there were ${count} in ${showMs((to - from) / NS_PER_MS)}.`,
+    cause: `No leader${ledWords(standstill, ' of')} lasts: there were ${count} in ${showMs((to - from) / NS_PER_MS)}.`,
     advice: "Find out from the nodes' logs in the report why each leader stepped down.",
   };
 }
 
 /** A system that never had a leader may not need one. */
-function noLeader({ history, leadersSoFar, from, to }: Standstill): Diagnosis | undefined {
+function noLeader(standstill: Standstill): Diagnosis | undefined {
+  const { history, group, leadersSoFar, from, to } = standstill;
   const last = leadersSoFar.at(-1);
   if (last === undefined || last.to > (from + to) / 2) return undefined;
-  // Writes that succeed show a leader that the monitor has missed.
+  // Writes that succeed show a leader that the monitor has missed, unless they may have gone to another group.
   const leaderless = history.ops.filter(({ time }) => time > Math.max(from, last.to) && time <= to);
-  if (leaderless.some((op) => op.type === 'ok' && changesData(op))) return undefined;
+  if (group === undefined && leaderless.some((op) => op.type === 'ok' && changesData(op))) return undefined;
   return {
-    cause: `No node led for ${showMs((to - last.to) / NS_PER_MS)} after ${last.node} stopped leading.`,
+    cause: `No node led${ledWords(standstill)} for ${showMs((to - last.to) / NS_PER_MS)} after ${last.node} stopped leading.`,
     advice: "Find out from the nodes' logs in the report why no election succeeds.",
   };
 }
 
 function idleLeader(standstill: Standstill): Diagnosis | undefined {
   const node = steadyLeader(standstill);
-  if (node === undefined) return undefined;
+  if (node === undefined || standstill.history.spans.groups.length > 0) return undefined;
   return {
     cause: `${node} was leader, so the problem is not a missing election.`,
     advice: `Read the log of ${node} in the report. If the system is only slow, raise --liveness-bound.`,

@@ -14,7 +14,7 @@ export const DRAWN_SECONDS = 120;
 
 /** Follows the history of a run in progress. */
 export class LiveRun {
-  readonly tracker = new RunTracker();
+  readonly tracker: RunTracker;
   /** Whether the history holds more than was read so far. */
   behind = true;
   readonly #plan: StoredPlan | undefined;
@@ -27,6 +27,7 @@ export class LiveRun {
   constructor(dir: string) {
     this.#tail = new Tail(join(dir, FILES.history));
     this.#plan = readRunFiles(dir).plan;
+    this.tracker = new RunTracker(this.#plan);
   }
 
   /** The expected length of the load phase, which each measured election corrects. Undefined without a plan. */

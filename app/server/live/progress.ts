@@ -5,6 +5,7 @@ import type { StoredResults } from '../../store/schema.js';
 import { wallClock } from '../../../src/time/clock.js';
 import { controllerOf, goesOn } from '../controller.js';
 import { readCrash } from '../../store/crash.js';
+import { namedResults } from '../../report/named-results.js';
 
 /** The state of a run that had no results when its page was opened. */
 export type Progress =
@@ -36,7 +37,7 @@ export function progressOf(dir: string): Progress {
 
 function resultsOf(dir: string): Pick<StoredResults, 'verdict' | 'kind' | 'headline'> {
   try {
-    return RunFolder.open(dir).results();
+    return namedResults(RunFolder.open(dir).results());
   } catch {
     return { verdict: 'unknown', headline: `${FILES.results} cannot be read` };
   }

@@ -6,14 +6,20 @@ import { parseOpLine } from '../../formats/parse-op.js';
 import { Tally, type Happening } from '../../report/console/tally.js';
 import { FILES } from '../../store/run-folder.js';
 import type { Range } from '../line-chart.js';
+import { NodeNames } from '../../store/node-names.js';
+import type { StoredPlan } from '../../store/schema.js';
 
 /** Follows the phases and faults of a run event by event. Times are seconds since the load began. */
 export class RunTracker {
-  readonly tally = new Tally();
+  readonly tally: Tally;
   /** Undefined before the first phase. */
   phase: string | undefined;
   #loadStart: number | undefined;
   readonly #endedFaults: Range[] = [];
+
+  constructor(plan?: StoredPlan) {
+    this.tally = new Tally(plan && NodeNames.ofPlan(plan));
+  }
 
   /** The time of the latest event. */
   get seconds(): number {

@@ -5,6 +5,8 @@ import { fileUrl } from '../urls.js';
 import { pageHtml } from './layout.js';
 import { paged } from './paged.js';
 import { link } from '../../report/html/parts.js';
+import { nodesText } from '../../store/deployed.js';
+import type { StoredPlan } from '../../store/schema.js';
 
 /** The maximum number of files per table. The zip has them all. */
 const MAX_LISTED = 100;
@@ -14,14 +16,15 @@ const PAGE_FOLDERS = 1000;
 const LOG_PATH = /^(nodes\/[^/]+\/log|services)\//;
 
 /** Lists the files of a run. The logs of nodes and services get their own table: they are needed most often. */
-export function filesSection(dir: string, entries: readonly FileEntry[]): Markup {
+export function filesSection(dir: string, entries: readonly FileEntry[], plan?: StoredPlan): Markup {
   const logs = entries.filter(({ name }) => LOG_PATH.test(name));
   const topLevel = entries.filter(({ name }) => !name.includes('/'));
   const others = entries.length - logs.length - topLevel.length;
   const more = link(`${fileUrl(`${dir}/nodes`)}/`, plural(others, 'more file'));
   return html`<section class="pair">
     <div><h2>Files</h2>${table(dir, topLevel)}${others > 0 && html`<p class="meta">${more} below nodes/.</p>`}</div>
-    <div><h2>Node logs</h2>${logs.length === 0 ? html`<p class="meta">None.</p>` : table(dir, logs)}</div>
+    <div><h2>Node logs</h2>${plan?.deployed && html`<p class="meta">${nodesText(plan.deployed)}</p>`}
+      ${logs.length === 0 ? html`<p class="meta">None.</p>` : table(dir, logs)}</div>
   </section>`;
 }
 

@@ -10,6 +10,7 @@ import { runUrl } from '../urls.js';
 import type { RunPlace } from '../inside.js';
 import { action, command } from './layout.js';
 import { factTiles, listItems } from '../../report/html/parts.js';
+import type { Tally } from '../../report/console/tally.js';
 
 /** The number of recent events shown. */
 const MAX_EVENTS = 8;
@@ -33,7 +34,7 @@ export function liveView(place: RunPlace, live: LiveRun, progress: Progress): Ma
     [showCount(tally.ok), 'ok'],
     [showCount(tally.fail), 'failed'],
     [showCount(tally.info), 'unknown'],
-    ...(running ? [[tally.leader?.node ?? 'none known', 'leader'] as const] : []),
+    ...(running ? [leaderFact(tally)] : []),
   ]);
   const faults = [...tally.faults.values()].map(({ words }) => words);
   const when = (seconds: number): string => (seconds > 0 ? `${seconds.toFixed(1)} s` : 'at the start');
@@ -41,6 +42,12 @@ export function liveView(place: RunPlace, live: LiveRun, progress: Progress): Ma
   return html`${headOf(place, live, progress)}${facts}${chartOf(live)}<div class="pair">
     <section><h2>Active faults${!running && ' at the end'}</h2>${listOf(faults, 'None.')}</section>
     <section><h2>Latest events</h2>${listOf(events, 'None yet.')}</section></div>`;
+}
+
+function leaderFact({ leader, groups, names }: Tally): readonly [figure: string, caption: string] {
+  if (groups.size === 0) return [leader === undefined ? 'none known' : names.of(leader.node), 'leader'];
+  const led = [...groups.values()].filter((node) => node !== undefined);
+  return [`${led.length} of ${groups.size}`, 'groups with a leader'];
 }
 
 function headOf({ dir, path }: RunPlace, live: LiveRun, progress: Progress): Markup {

@@ -32,7 +32,7 @@ export function runPage(page: RunPage, live?: Markup): string {
     ${results && answerCard(results)}
     ${plan && html`<section><h2>Run it again</h2>${command(plan.command)}</section>`}
     ${results && detailsOf(results)}
-    ${filesSection(place.dir, page.entries)}${zipLink(place)}`;
+    ${filesSection(place.dir, page.entries, plan)}${zipLink(place)}`;
   // Without scripts, the page reloads itself instead.
   const head = live && html`<noscript><meta http-equiv="refresh" content="3"></noscript>`;
   const title = `${results ? `${answerOf(results).verdict.toUpperCase()}: ` : ''}${runName(page)}`;
@@ -53,7 +53,7 @@ export function rememberedRunPage({ suite, entry, seed, started, revision, state
 /** The files and logs of a run. */
 export function runFilesPage(page: RunPage): string {
   const { place, context, entries } = page;
-  const body = html`${headOf(page)}${zipLink(place)}${filesSection(place.dir, entries)}`;
+  const body = html`${headOf(page)}${zipLink(place)}${filesSection(place.dir, entries, page.files.plan)}`;
   return pageHtml({ title: `Files of ${runName(page)}`, tab: 'Files', run: context, body });
 }
 

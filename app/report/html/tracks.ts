@@ -1,0 +1,76 @@
+/** The rows at the top of the timeline: phases, leaders, faults and the states of the nodes. */
+import { NS_PER_MS } from '../../../src/time/clock.js';
+import { groupWords } from '../../analysis/cut-words.js';
+import {
+  NODE_STATES,
+  stateUnder,
+  type GroupSpans,
+  type LeaderSpan,
+  type Span,
+  type Spans,
+} from '../../analysis/spans.js';
+import type { Track } from '../browser/viewer/format.js';
+
+/** The maximum number of groups whose leaders get a row. The rows of the nodes show all. */
+export const MAX_GROUP_TRACKS = 12;
+
+export function tracksOf(spans: Spans, nodes: readonly string[]): readonly Track[] {
+  const nemeses = [...new Set(spans.faults.map(({ nemesis }) => nemesis))].sort();
+  const tracks: Track[] = [
+    trackOf('phase', 'phase', spans.phases),
+    trackOf('leader', 'leader', spans.leaders),
+    ...busiest(spans.groups).map(({ name, leaders }) => trackOf(groupWords(name), 'leader', leaders)),
+    ...nemeses.map((name) => faultTrack(name, spans)),
+    ...nodes.map((name) => nodeTrack(name, nodes, spans)),
+  ];
+  return tracks.filter((track) => track.group === 'node' || track.spans.length > 0);
+}
+
+/** Converts nanoseconds to the unit of the page's data. */
+export function micros(ns: number): number {
+  return Math.round((ns * 1000) / NS_PER_MS);
+}
+
+function trackOf(label: string, group: Track['group'], spans: readonly Span[]): Track {
+  return { label, group, spans: spans.map((span) => [micros(span.from), micros(span.to), span.label, group]) };
+}
+
+/** The groups with the most leaders, in their original order. */
+function busiest(groups: readonly GroupSpans[]): readonly GroupSpans[] {
+  const shown = groups.toSorted((a, b) => b.leaders.length - a.leaders.length).slice(0, MAX_GROUP_TRACKS);
+  return groups.filter((group) => shown.includes(group));
+}
+
+function faultTrack(name: string, { faults }: Spans): Track {
+  const spans = faults
+    .filter(({ nemesis }) => nemesis === name)
+    .map((fault) => (fault.ended ? fault : { ...fault, label: `${fault.label}, never ended` }));
+  return trackOf(name, 'fault', spans);
+}
+
+/** A node's leaderships and fault states. Milder states come first, so that more severe ones are drawn over them. */
+function nodeTrack(node: string, nodes: readonly string[], { faults, leaders, groups, names }: Spans): Track {
+  const hits = faults.flatMap((fault) => {
+    const state = stateUnder(fault, node, nodes);
+    return state === undefined ? [] : [{ state, fault }];
+  });
+  const severity = (state: (typeof NODE_STATES)[number]): number => NODE_STATES.indexOf(state);
+  const states = hits
+    .sort((a, b) => severity(b.state) - severity(a.state))
+    .flatMap(({ state, fault }): Track['spans'] => {
+      const { from, to, ending, harm, label } = fault;
+      const words = harm.stateLabel ?? state;
+      if (state !== 'killed' || ending >= to) return [[micros(from), micros(to), `${words} (${label})`, state]];
+      return [
+        [micros(from), micros(ending), `${words} (${label})`, state],
+        [micros(ending), micros(to), `starting (${label})`, 'starting'],
+      ];
+    });
+  const reigns = [...leaders, ...groups.flatMap((group) => group.leaders)].filter((leader) => leader.node === node);
+  return { label: names.title(node), group: 'node', spans: [...reigns.map(leadingSpan), ...states] };
+}
+
+function leadingSpan({ from, to, label, group }: LeaderSpan): Track['spans'][number] {
+  const what = group === undefined ? '' : ` ${groupWords(group)}`;
+  return [micros(from), micros(to), `leads${what}, ${label}`, 'leading'];
+}
