@@ -16,9 +16,9 @@ export interface Cut {
   readonly others: readonly string[];
 }
 
-/** `rs0`, or `group b` if the name alone would not be recognized as one. */
+/** `rs0`, or `shard b` if the name alone would not be recognized as one. */
 export function groupWords(name: string): string {
-  return SPEAKING_NAME.test(name) ? name : `group ${name}`;
+  return SPEAKING_NAME.test(name) ? name : `shard ${name}`;
 }
 
 /** The group at which a fault or a round is aimed, given its recorded value. */

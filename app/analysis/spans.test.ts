@@ -73,7 +73,7 @@ describe('the leaders of several groups', () => {
       'n3 no longer leads rs1',
       'n3 leads rs1 (term 2)',
       'n2 leads rs1 (term 1)',
-      'n1 leads group a (term 1)',
+      'n1 leads shard a (term 1)',
     ]);
   });
 });

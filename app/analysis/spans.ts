@@ -1,3 +1,4 @@
+import { adminWords, recordedCalls } from '../../src/history/admin.js';
 import type { RecordedFault } from '../../src/history/faults.js';
 import type { Harm } from '../../src/history/harm.js';
 import { leaderNote, leadingNote, phaseOf, phaseStart } from '../../src/history/notes.js';
@@ -48,6 +49,8 @@ export interface Spans {
   readonly leaders: readonly LeaderSpan[];
   /** The groups that ever had a leader, sorted by name. */
   readonly groups: readonly GroupSpans[];
+  /** The administrative calls, with what they did. They are no faults. */
+  readonly calls: readonly Span[];
   readonly phases: readonly Span[];
   /** The time of the last event, in nanoseconds. */
   readonly end: number;
@@ -67,7 +70,12 @@ export function spansOf(ops: readonly Op[], recordedFaults: readonly RecordedFau
     .filter((name) => name !== undefined)
     .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
     .map((name) => ({ name, leaders: ofGroup(name) }));
-  return { faults, leaders: ofGroup(), groups, phases: phaseSpans(notes, end), end, names };
+  const calls = recordedCalls(notes).map(({ invoke, completion }) => ({
+    from: invoke.time,
+    to: completion?.time ?? end,
+    label: completion === undefined ? `${adminWords(invoke)}, never ended` : adminWords(completion),
+  }));
+  return { faults, leaders: ofGroup(), groups, calls, phases: phaseSpans(notes, end), end, names };
 }
 
 /** The leaders of a group, or of the whole system. */

@@ -56,6 +56,7 @@ export async function excerptOf(
       ...(ended ? [{ time: to, source: 'fault', text: `healed: ${label}` }] : []),
     ])
     .filter(isNear);
+  const admin = spans.calls.map(({ to, label }) => ({ time: to, source: 'admin', text: label })).filter(isNear);
   const { unknown } = unsuccessfulCalls(finding.anomaly, history.clientOperations);
   const proof = [...new Set([...finding.operations, ...(finding.lost ? [finding.lost] : [])])];
   const calls = callLines(proof, finding, names);
@@ -78,12 +79,13 @@ export async function excerptOf(
   ];
   const brief = show([
     ...faults.slice(0, MAX_QUOTED),
+    ...admin.slice(0, MAX_QUOTED),
     ...calls.slice(-MAX_QUOTED),
     ...doubts.slice(-MAX_QUOTED),
     ...tellingLines(logged),
   ]);
   return {
-    full: `${[...notes, ...show([...faults, ...calls, ...doubts, ...logged])].join('\n')}\n`,
+    full: `${[...notes, ...show([...faults, ...admin, ...calls, ...doubts, ...logged])].join('\n')}\n`,
     brief: brief.map((line) => clip(printable(line.slice('2000-01-01T'.length)), 200)).join('\n'),
   };
 }

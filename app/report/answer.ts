@@ -4,7 +4,7 @@ import { MAX_SENTENCE } from '../shared/findings.js';
 import { resultAnswer } from '../shared/result-answer.js';
 import { clip, plural, showCount, showMs } from '../shared/text.js';
 import type { StoredFault, StoredResults } from '../store/schema.js';
-import { NodeNames } from '../store/node-names.js';
+import { MARKED_LABEL, NodeNames } from '../store/node-names.js';
 import { unreachedText } from './rounds.js';
 import { unstartedText } from './verdict.js';
 import { namedResults } from './named-results.js';
@@ -23,7 +23,7 @@ export function faultTotals(faults: readonly StoredFault[]): readonly string[] {
 /** Says what the nodes in a text stand for: "n2 = etcd2" where a path needs it, or "n4 is in the tier gateway". */
 function legendOf(results: StoredResults, text: string): readonly string[] {
   const names = new NodeNames(results);
-  const words = new Set(text.split(/\W/));
+  const words = new Set(text.replace(MARKED_LABEL, '').split(/\W/));
   return results.nodes.flatMap(({ name, label }) => {
     if (!words.has(name) || label === name) return [];
     if (label !== undefined) return `${name} = ${label}`;

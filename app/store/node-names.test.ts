@@ -18,7 +18,7 @@ describe('a sentence', () => {
     ],
     ['n1 (term 7) led after n2 (volume) was killed.', 'volume1 (term 7) led after volume2 was killed.'],
     ['gateway (n5, n6) was paused', 'gateway (2 nodes) was paused'],
-    ['partition between:n5+n6/n2 had no effect', 'partition between:gateway/volume2 had no effect'],
+    ['1 × partition/between:n5+n6/n2', '1 × partition/between:gateway/volume2'],
     [
       'n1 returned "n2" and n3 returned ["n1","a n2 b"].',
       'volume1 returned "n2" and volume3 returned ["n1","a n2 b"].',

@@ -9,10 +9,11 @@ type Named = Pick<StoredResults, 'tiers' | 'namesInData'> & {
   readonly nodes: readonly { readonly name: string; readonly label?: string | undefined }[];
 };
 
-/** A kind of partition with its nodes. After a slash, it is part of an option and stays as it is. */
-const NAMED_CUT = /(?<![\w/-])(?:split|between|from-to):n\d+(?:[+/]n\d+)+/g;
+/** A kind of partition with its nodes. As the value of an option, it stays as it is. */
+const NAMED_CUT = /(?<![\w-]|--nemesis[ =]\S*)(?:split|between|from-to):n\d+(?:[+/]n\d+)+/g;
 /** Marks a label that could be taken for the name of another node. */
 const SERVICE = 'service ';
+export const MARKED_LABEL = new RegExp(`${SERVICE}n\\d+`, 'g');
 /** A mention of a node, and the word in parentheses after it, which may be its tier. */
 const MENTION_WITH_TIER = new RegExp(`(?<!${SERVICE})(${MENTION.source})( \\([^()]+\\))?`, 'g');
 

@@ -19,6 +19,7 @@ import { racesText } from '../../analysis/round-words.js';
 import { earlyEndText, roundsLine } from '../rounds.js';
 import { troublesOf } from '../verdict.js';
 import { NodeNames } from '../../store/node-names.js';
+import { groupsLine, tiersLine } from '../reach-words.js';
 import { detailsText } from './details.js';
 
 /** How the summary of a run is printed. */
@@ -63,7 +64,9 @@ function notesText(results: StoredResults, figures: string, { columns, color }: 
   const warnings = warningsOf(results);
   const more = warnings.length - MAX_WARNINGS;
   const found = foundText(results);
-  const { rounds } = results;
+  const { rounds, reach } = results;
+  const tiers = reach && tiersLine(reach);
+  const groups = reach && groupsLine(reach);
   const earlyEnd = earlyEndText(results);
   return [
     ...warnings.slice(0, MAX_WARNINGS).map((warning) => row('warning', warning)),
@@ -71,6 +74,8 @@ function notesText(results: StoredResults, figures: string, { columns, color }: 
     ...(earlyEnd === undefined ? [] : [row('note', earlyEnd)]),
     ...(rounds === undefined ? [] : [row('rounds', roundsLine(rounds))]),
     ...(rounds?.races === undefined ? [] : [row('races', racesText(rounds.races))]),
+    ...(tiers === undefined ? [] : [row('tiers', tiers)]),
+    ...(groups === undefined ? [] : [row('groups', groups)]),
     ...(figures === '' ? [] : [row('figures', figures)]),
     ...(found === undefined ? [] : [row('found', found)]),
     ...raceLines(results, textWidth(columns)),

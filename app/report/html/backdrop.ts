@@ -1,8 +1,9 @@
-// What the pictures of a proof show besides its operations: the faults of that time, and how much time is folded.
+// What the pictures of a proof show besides its operations: the faults and calls of that time, and the folded time.
 import { groupBy } from '../../../src/history/group-by.js';
 import type { Operation } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { clip, showMs } from '../../shared/text.js';
+import type { Span } from '../../analysis/spans.js';
 import type { Markup } from './escape.js';
 import type { FoldedTime } from './folded-time.js';
 import { axis, band, bar, caption, lane, middle } from './lanes.js';
@@ -34,18 +35,27 @@ export interface FaultRows {
 /** A row for each of the first `limit` different faults. */
 export function faultRows(causes: readonly FaultThen[], time: FoldedTime, limit: number): FaultRows {
   const faults = [...groupBy(causes, ({ words }) => words)];
-  const faultBar = ({ from, to }: FaultThen): Markup => {
-    const left = Math.min(1 - MIN_WIDTH, time.placeOf(from));
-    return bar('fault', { from: left, to: Math.max(left + MIN_WIDTH, time.placeOf(to)) });
-  };
   return {
-    rows: faults
-      .slice(0, limit)
-      .map(([words, repeats]) =>
-        lane('cause', `at the time: ${clip(words, 52)}`, foldBands(time), repeats.map(faultBar)),
+    rows: faults.slice(0, limit).map(([words, repeats]) =>
+      lane(
+        'cause',
+        `at the time: ${clip(words, 52)}`,
+        foldBands(time),
+        repeats.map((fault) => spanBar('fault', fault, time)),
       ),
+    ),
     more: faults.slice(limit).flatMap(([, repeats]) => repeats).length,
   };
+}
+
+/** A row for each administrative call. */
+export function callRows(calls: readonly Span[], time: FoldedTime): readonly Markup[] {
+  return calls.map((call) => lane('cause', clip(call.label, 64), foldBands(time), spanBar('admin', call, time)));
+}
+
+function spanBar(kind: string, { from, to }: Span, time: FoldedTime): Markup {
+  const left = Math.min(1 - MIN_WIDTH, time.placeOf(from));
+  return bar(kind, { from: left, to: Math.max(left + MIN_WIDTH, time.placeOf(to)) });
 }
 
 /** Says how long the folds are: the longest first, then those for which there is still room. */

@@ -4,11 +4,11 @@ import type { Operation } from '../../../src/history/op.js';
 import { MAX_REASON, operationAt, titleOf, type Anomaly } from '../../shared/findings.js';
 import { clip, plural } from '../../shared/text.js';
 import type { NodeNames } from '../../store/node-names.js';
-import { areTimed, faultRows, foldAxis, foldBands, MAYBE_UNRELATED } from './backdrop.js';
+import { areTimed, callRows, faultRows, foldAxis, foldBands, MAYBE_UNRELATED } from './backdrop.js';
 import { html, type Markup, type Part } from './escape.js';
 import { foldTime, type FoldedTime } from './folded-time.js';
 import { band, middle, percent, track, type Stretch } from './lanes.js';
-import { faultsDuring, type Circumstances } from './meanwhile.js';
+import { callsDuring, faultsDuring, type Circumstances } from './meanwhile.js';
 import { nodeLabel, outcomeOf } from './operations.js';
 
 type Actor = NonNullable<Anomaly['cast']>[number];
@@ -67,12 +67,13 @@ export function castFigure(
   const picture = pictureOf(anomaly, operations);
   const { rows, links, shown, time } = picture;
   const causes = circumstances && faultsDuring(involvedOperations(picture), undefined, circumstances);
+  const calls = circumstances && callsDuring(involvedOperations(picture), undefined, circumstances);
   const faults = faultRows(causes ?? [], time, 2);
   return html`<figure class="lanes proof cast ${rows.length > 3 && 'many'}">
     <p class="kind-name"><b>${clip(titleOf(anomaly), 120)}</b>
       ${tally !== undefined && html` <span>${clip(tally, 160)}</span>`}</p><p class="story">${message}</p>
     <ol aria-label="What each operation did and why it must come before another, then faults">
-      ${drawRows(picture, names)}${faults.rows}</ol>
+      ${drawRows(picture, names)}${faults.rows}${callRows(calls ?? [], time)}</ol>
     ${areTimed(shown) && foldAxis(time)}${conclusion(links, anomaly)}
     <figcaption>${causes?.length === 0 && 'No fault was active. '}${faults.rows.length > 0 && MAYBE_UNRELATED}
       ${readingHints(picture)}

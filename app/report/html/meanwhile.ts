@@ -11,6 +11,7 @@ import {
   isChangingCut,
   type FaultSpan,
   type LeaderSpan,
+  type Span,
   type Spans,
 } from '../../analysis/spans.js';
 import { groupIn, groupWords } from '../../analysis/cut-words.js';
@@ -21,6 +22,8 @@ import { folded } from './parts.js';
 
 /** The maximum number of faults listed. */
 const MAX_LISTED = 4;
+/** The maximum number of administrative calls beside a proof. */
+const MAX_CALLS = 2;
 const LAST_MESSAGES = 4;
 /** How far back to look for a fault that the node recovered from, and for its log lines. */
 const RECENT_FAULT_NS = 3 * NS_PER_S;
@@ -53,6 +56,8 @@ export interface Meanwhile {
   readonly leader: LeaderSpan | undefined;
   /** Whether any leader was observed during the run. */
   readonly isLed: boolean;
+  /** The administrative call that was running, or else the one that had ended shortly before. */
+  readonly call: Span | undefined;
   /** The groups that matter most, each with its leader if it had one. */
   readonly groups: readonly { readonly name: string; readonly leader: LeaderSpan | undefined }[];
   readonly names: NodeNames;
@@ -67,8 +72,7 @@ export function faultsDuring(
   circumstances: Circumstances,
 ): readonly FaultThen[] {
   const { spans, nodes } = circumstances;
-  const from = operations[0]?.invoke.time ?? 0;
-  const to = operations.reduce((last, { invoke, completion = invoke }) => Math.max(last, completion.time), from);
+  const { from, to } = timeOf(operations);
   const node = culprit && answeredBy(culprit);
   const answered = culprit?.completion?.time ?? -1;
   // Among the scenes of a steered election, that of the wrong answer matters most.
@@ -85,6 +89,29 @@ export function faultsDuring(
 export function faultsAt(lost: Operation, circumstances: Circumstances): readonly FaultThen[] {
   const { faults, next } = meanwhile(lost, circumstances, true);
   return next === undefined ? faults : [next, ...faults];
+}
+
+/** The administrative calls that ran at any time during the operations. Of many, those nearest to `main` are kept. */
+export function callsDuring(
+  operations: readonly Operation[],
+  main: Operation | undefined,
+  { spans }: Circumstances,
+): readonly Span[] {
+  const { from, to } = timeOf(operations);
+  const near = main === undefined ? { from: to, to } : timeOf([main]);
+  const distance = (call: Span): number => Math.max(0, call.from - near.to, near.from - call.to);
+  return spans.calls
+    .filter((call) => call.from <= to && call.to >= from)
+    .sort((a, b) => distance(a) - distance(b))
+    .slice(0, MAX_CALLS)
+    .sort((a, b) => a.from - b.from);
+}
+
+/** From the first invocation to the last completion. */
+function timeOf(operations: readonly Operation[]): Pick<Span, 'from' | 'to'> {
+  const from = operations[0]?.invoke.time ?? 0;
+  const to = operations.reduce((last, { invoke, completion = invoke }) => Math.max(last, completion.time), from);
+  return { from, to };
 }
 
 /** How badly a fault hits a node: 0 is worst. */
@@ -123,6 +150,7 @@ export function meanwhile(operation: Operation, circumstances: Circumstances, is
     lately: lately && withWords(lately, circumstances),
     next: next && withWords(next, circumstances),
     leader: leaderThen(spans.leaders),
+    call: spans.calls.findLast((call) => call.from <= to && call.to > from - RECENT_FAULT_NS),
     groups: mainGroups(groups, node, active),
     names: spans.names,
     isLed: spans.leaders.length > 0,
@@ -190,7 +218,7 @@ function describeFault(fault: FaultSpan, nodes: readonly string[], names: NodeNa
 
 /** Renders the "Meanwhile" paragraph and the node's last log lines. */
 export function meanwhileWords(then: Meanwhile, loss = 'the lost write was acknowledged'): Markup {
-  const { operation, isLost, node, faults, lately, next, leader, isLed, groups, names, lastLines } = then;
+  const { operation, isLost, node, faults, lately, next, leader, isLed, call, groups, names, lastLines } = then;
   const name = node === undefined ? 'the node' : names.of(node);
   const { invoke, completion } = operation;
   const began = showTime(invoke.time);
@@ -207,9 +235,15 @@ export function meanwhileWords(then: Meanwhile, loss = 'the lost write was ackno
   const lines = lastLines.map(({ time, text }) => html`<li><code>${showTime(time)}  ${text}</code></li>`);
   const log = folded(`Last log messages from ${name}`, html`<ul>${lines}</ul>`);
   return html`<p class="meanwhile"><b>Meanwhile</b> (${when}${isLost && `, when ${loss}`}):
-    ${faultsWords(faults)}.${back}${later}${led ?? (isLed && ' No leader was known.')}
+    ${faultsWords(faults)}.${back}${later}${call && callSentence(call, invoke.time)}
+    ${led ?? (isLed && ' No leader was known.')}
     ${groups.map(groupSentence)}${unknown}</p>
     ${lines.length > 0 && log}`;
+}
+
+function callSentence({ from, to, label }: Span, time: number): Markup {
+  const when = to < time ? `had ended ${showLength(time - to)} earlier` : `had been running since ${showTime(from)}`;
+  return html` An administrative call ${when} (<b>${label}</b>).`;
 }
 
 function groupSentence({ name, leader }: Meanwhile['groups'][number]): string {

@@ -33,7 +33,7 @@ const MAX_ROWS = 5;
  */
 export function progressFigure(
   operations: readonly Operation[],
-  { faults, leaders, phases, end, names }: Spans,
+  { faults, calls, leaders, phases, end, names }: Spans,
   stuck?: Stuck,
 ): Markup | undefined {
   if (operations.length === 0 || end === 0) return undefined;
@@ -44,6 +44,7 @@ export function progressFigure(
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   const rows: Row[] = [];
   if (faults.length > 0) rows.push(spansRow('faults', 'fault', faults, stuck, end));
+  if (calls.length > 0) rows.push(spansRow('admin', 'admin', calls, stuck, end));
   if (leaders.length > 0) rows.push(spansRow('leader', 'leader', leaders, stuck, end));
   rows.push(...shown.map((group) => groupRow(group, stuck, end)));
 

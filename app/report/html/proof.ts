@@ -6,6 +6,7 @@ import { clip, plural, showTime, showValue } from '../../shared/text.js';
 import type { NodeNames } from '../../store/node-names.js';
 import {
   areTimed,
+  callRows,
   CAPTION_WIDTH,
   faultRows,
   foldAxis,
@@ -19,7 +20,7 @@ import { html, type Markup, type Part } from './escape.js';
 import type { ReportFinding } from './finding.js';
 import { foldTime, type FoldedTime } from './folded-time.js';
 import { bar, caption, lane, middle } from './lanes.js';
-import { faultsAt, faultsDuring, type Circumstances, type FaultThen } from './meanwhile.js';
+import { callsDuring, faultsAt, faultsDuring, type Circumstances, type FaultThen } from './meanwhile.js';
 import { nodeLabel, outcomeOf } from './operations.js';
 import { outcomeMark } from './parts.js';
 import { storyFigure } from './story.js';
@@ -76,9 +77,10 @@ export function proofFigure(
   const { layout, shown, arrows, time, isTimed } = picture;
   const rows = withArrows(shown, arrows, (operation, lines) => operationRow(operation, lines, picture, names));
   const faults = faultRows(causesOf(finding, circumstances), time, layout.faults);
+  const calls = circumstances && callsDuring(operations, finding.lost ?? finding.culprit, circumstances);
   const order = layout === GRAPH ? 'and why each must come before another' : 'in the order in which they began';
   return html`<figure class="lanes proof ${layout.name}">
-    <ol aria-label="Operations ${order}, then faults">${rows}${faults.rows}</ol>
+    <ol aria-label="Operations ${order}, then faults">${rows}${faults.rows}${callRows(calls ?? [], time)}</ol>
     ${isTimed && foldAxis(time)}
     ${figureCaption(picture, faults, circumstances ? 'timeline' : 'proof')}</figure>`;
 }

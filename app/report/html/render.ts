@@ -26,6 +26,7 @@ import { standalonePage } from './page.js';
 import { link, listItems, planSentence, section } from './parts.js';
 import { runnableCommand } from '../../shared/invocation.js';
 import { namedResults } from '../named-results.js';
+import { groupsSection, tiersSection } from './tiers.js';
 
 /** The parts of a stored run that a report needs. */
 export interface ReportInput {
@@ -67,6 +68,8 @@ export function renderHtml(input: ReportInput, history = AnalyzedHistory.forRepo
   const proof = results.kind === 'safety' && lead !== undefined ? proofFigure(lead, circumstances) : undefined;
   const symptom = symptomOf(lead, ops, results.kind === 'safety');
   const levels = levelsSection(results);
+  const tiers = tiersSection(results, plan, spans);
+  const groups = groupsSection(results, spans);
   const setup = setupLine(setupFacts(plan, run, results, logs));
   const body = html`<header><a class="skip" href="#timeline">Skip to the timeline</a>
     ${originLine(plan, run)}${plan.deployed && setup}
@@ -77,10 +80,10 @@ export function renderHtml(input: ReportInput, history = AnalyzedHistory.forRepo
     ${otherKinds(decisive, (example) => `example-${findings.get(example)?.number}`)}
     ${roundsPointer(results.rounds, symptom, circumstances)}
     ${aboutRun(input)}${plan.deployed === undefined && setup}
-    ${contents(lead !== undefined, levels !== undefined, results)}</header><main>
+    ${contents({ lead, levels, tiers, groups }, results)}</header><main>
     ${troubles.length > 0 && section('troubles', 'Warnings', html`<ul>${troubles}</ul>`)}
     ${findingsSection(results, findings, lead, circumstances)}
-    ${levels}
+    ${levels}${tiers}${groups}
     ${results.rounds && roundsSection(results.rounds, symptom, circumstances)}
     ${checkersSection(results, findings)}${figuresSection(results)}
     ${timelineSection(data, undated, spans)}
@@ -103,10 +106,15 @@ function aboutRun({ results, plan, bugs = [] }: ReportInput): Markup {
     ${earlyEnd && html`<p class="meta" id="ended-early">${earlyEnd}</p>`}`;
 }
 
-function contents(hasFindings: boolean, hasLevels: boolean, { rounds }: StoredResults): Markup {
+function contents(
+  parts: Record<'lead' | 'levels' | 'tiers' | 'groups', object | undefined>,
+  { rounds }: StoredResults,
+): Markup {
   const links = [
-    ...(hasFindings ? [['findings', 'Findings'] as const] : []),
-    ...(hasLevels ? [['levels', 'Isolation levels'] as const] : []),
+    ...(parts.lead ? [['findings', 'Findings'] as const] : []),
+    ...(parts.levels ? [['levels', 'Isolation levels'] as const] : []),
+    ...(parts.tiers ? [['tiers', 'Tiers'] as const] : []),
+    ...(parts.groups ? [['groups', 'Groups'] as const] : []),
     ...(rounds === undefined ? [] : [['rounds', 'Rounds'] as const]),
     ['checkers', 'Checkers'],
     ['timeline', 'Timeline'],

@@ -1,4 +1,4 @@
-/** The rows at the top of the timeline: phases, leaders, faults and the states of the nodes. */
+/** The rows at the top of the timeline: phases, leaders, administrative calls, faults and the states of the nodes. */
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { groupWords } from '../../analysis/cut-words.js';
 import {
@@ -20,6 +20,7 @@ export function tracksOf(spans: Spans, nodes: readonly string[]): readonly Track
     trackOf('phase', 'phase', spans.phases),
     trackOf('leader', 'leader', spans.leaders),
     ...busiest(spans.groups).map(({ name, leaders }) => trackOf(groupWords(name), 'leader', leaders)),
+    trackOf('admin', 'admin', spans.calls),
     ...nemeses.map((name) => faultTrack(name, spans)),
     ...nodes.map((name) => nodeTrack(name, nodes, spans)),
   ];

@@ -94,7 +94,7 @@ describe('a fault in a system with groups', () => {
 
   it('says which groups its target led, if it is aimed at none', () => {
     expect(faultPhrase(fault('pause/one', 'n1'), { nodes: 5, groupLeaders }, ' for 2 s')).toBe(
-      'n1, the leader of group a and rs2, was paused for 2 s',
+      'n1, the leader of shard a and rs2, was paused for 2 s',
     );
   });
 });

@@ -17,7 +17,7 @@ import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { failoversText, racesText, showSpan } from '../../analysis/round-words.js';
 import { defined } from '../../shared/defined.js';
 import { andList, capitalized, plural } from '../../shared/text.js';
-import { isRace as steers, type PlayedRounds } from '../../store/rounds.js';
+import { isRace as steers, TOUR, type PlayedRounds } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { groupIn, groupWords, isAimedAtPart } from '../../analysis/cut-words.js';
 import { tiersOf } from '../../store/tiers.js';
@@ -191,7 +191,7 @@ function consequencesOf(fault: RecordedFault, round: Played, writes: readonly Op
   else if (election !== undefined) clauses.push(`${election.to} led after ${showSpan(election.ms)}`);
   if (reaction?.writes === 'resumed') clauses.push(`writes paused, and resumed after ${showSpan(reaction.ms)}`);
   // The node that a client talks to says little about the tier or group that serves its writes.
-  const isOfPart = round.sequence === 'tour' || (nemesis === 'partition' && isAimedAtPart(fault));
+  const isOfPart = round.sequence === TOUR || (nemesis === 'partition' && isAimedAtPart(fault));
   if (isOfPart) clauses.push(...writesText(fault, writes));
   else if (SPLITS.test(`${nemesis}/${kind}`)) clauses.push(...sidesText(fault, writes));
   return clauses;

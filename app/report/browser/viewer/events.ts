@@ -30,7 +30,7 @@ export interface Entry {
   readonly time: number;
   readonly source: string;
   readonly words: string;
-  /** The CSS class: an outcome, `fault`, `leader`, `phase` or `log`. */
+  /** The CSS class: an outcome, `fault`, `leader`, `admin`, `phase` or `log`. */
   readonly look: string;
   readonly operation?: number;
 }

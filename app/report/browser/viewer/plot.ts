@@ -25,6 +25,7 @@ const COLOR_NAMES = [
   'pale',
   'phase',
   'leader',
+  'admin',
   'fault',
   'killed',
   'on-killed',

@@ -11,6 +11,7 @@ const BAR = 16;
 const LOOKS: Readonly<Record<string, readonly [keyof Colors, keyof Colors]>> = {
   phase: ['phase', 'ink'],
   leader: ['leader', 'ink'],
+  admin: ['admin', 'ink'],
   killed: ['killed', 'on-killed'],
   paused: ['paused', 'paper'],
   'cut off': ['cutoff', 'ink'],
@@ -22,6 +23,7 @@ const LOOKS: Readonly<Record<string, readonly [keyof Colors, keyof Colors]>> = {
 const EMPTY: Readonly<Record<Track['group'], string>> = {
   phase: 'none',
   leader: 'none known',
+  admin: 'no call',
   fault: 'none',
   node: 'no fault aimed at it',
 };
@@ -91,9 +93,15 @@ function piecesOf({ view, x, left, right }: Plot, { spans }: Track): readonly Pi
 
 /** For example "bridge: n1, n2 (stall)", "bridge: n1, n2" and "bridge". */
 function wordingsOf({ label: name, group }: Track, label: string): readonly string[] {
-  const full = group === 'node' ? label.replace(/ \(.*/, '') : label.replace(`${name} `, '');
+  const full = group === 'node' ? label.replace(/ \(.*/, '') : withoutName(label, name);
   // A scene of a steered election says more than the name of its sequence.
   return [full, full.replace(name === 'race' ? /^.*?: / : / \(.*/, ''), full.replace(/(:| \().*/, '')];
+}
+
+/** The head of a row says "partition" already, so "partition: a cut off from b" needs only its second part. */
+function withoutName(label: string, name: string): string {
+  const prefix = [`${name}: `, `${name} `].find((text) => label.startsWith(text)) ?? '';
+  return label.slice(prefix.length);
 }
 
 /** What a track shows between two times, for its tooltip. */
