@@ -6,10 +6,9 @@ import { ORACLE, shardNames } from './layout.mjs';
 import { runNode } from './node.mjs';
 
 const SERVER = new URL('server.mjs', import.meta.url);
+/** Stands in for the cluster in administrative calls, which are never simulated. */
+const REAL_NODES = {};
 const DAMAGE = ['lost-directory', 'bit-flip', 'truncate', 'misdirected-write', 'lost-write'];
-
-/** The run of each node, which administrative calls need for its options and for simulated requests. */
-const runs = new WeakMap();
 
 /** If there are gateways, only they have clients. */
 function tier({ index }, nodes, { gateways }) {
@@ -17,9 +16,7 @@ function tier({ index }, nodes, { gateways }) {
   return { name: 'storage', hasClients: gateways === 0 };
 }
 
-function start(node, run) {
-  const { cluster, systemOptions: options } = run;
-  runs.set(node, run);
+function start(node, { cluster, systemOptions: options }) {
   const names = cluster.nodes.map(({ name }) => name);
   const others = names.filter((name) => name !== node.name);
   const settings = {
@@ -33,17 +30,14 @@ function start(node, run) {
   return [...node.javascript(SERVER), JSON.stringify(settings)];
 }
 
-async function status(node, run, signal) {
-  const groups = await postOnce(node, run, '/status', {}, signal);
-  if (run.systemOptions.groups) return { groups };
-  return run.systemOptions.naive === 'first-shard' ? (groups[ORACLE] ?? {}) : {};
+async function status(node, { cluster, systemOptions: options }, signal) {
+  const groups = await postOnce(node, cluster, '/status', {}, signal);
+  if (options.groups) return { groups };
+  return options.naive === 'first-shard' ? (groups[ORACLE] ?? {}) : {};
 }
 
 async function move(nodes, random, signal) {
-  const node = random.pick(nodes);
-  const run = runs.get(node);
-  const [from, to] = random.shuffle(shardNames(run.systemOptions.shards));
-  const { range } = await postOnce(node, run, '/move', { from, to, pick: random.int(2 ** 16) }, signal);
+  const { range, from, to } = await postOnce(random.pick(nodes), REAL_NODES, '/move', random.uint32(), signal);
   return `moved range ${range} from ${from} to ${to}`;
 }
 
@@ -69,10 +63,10 @@ export default defineSystem({
   unbearable: Object.fromEntries(DAMAGE.map((kind) => [`disk ${kind}`, 'the journal has no checksums or repair'])),
   appendOnlyFiles: (files) => files.filter((file) => file.endsWith('.jsonl')),
   tier,
-  // Any two nodes may be the majority of a shard.
-  quorum: (_, nodes) => nodes - 1,
+  // Without groups, faultline cannot know which two nodes are the majority of a shard.
+  quorum: ({ groups }, nodes) => (groups ? Math.floor(nodes / 2) + 1 : nodes - 1),
   start,
-  ready: (node, run, signal) => postOnce(node, run, '/status', {}, signal),
+  ready: (node, { cluster }, signal) => postOnce(node, cluster, '/status', {}, signal),
   status,
   admin: defineAdmin({ move }),
   simulate: {

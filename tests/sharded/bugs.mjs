@@ -6,7 +6,7 @@ const ALL = [...TRANSACTIONS, 'register'];
 const FAILOVER_BUGS = [
   {
     name: 'ack-before-replication',
-    meaning: 'A leader commits entries that no follower has, and rolls them back when it is deposed.',
+    meaning: 'A leader commits entries at once, and replicates them with its next heartbeat.',
     source: 'the write concerns below majority in "Jepsen: MongoDB" (2013)',
     symptom: 'Acknowledged writes are lost.',
     workloads: ALL,
@@ -71,8 +71,8 @@ const MOVE_BUGS = [
     symptom: 'A committed transaction is missing on one shard.',
   },
   {
-    name: 'old-snapshot-after-move',
-    meaning: 'The new owner of a range serves snapshots from before the move, for which it has no data.',
+    name: 'former-owner-reads',
+    meaning: 'A shard serves reads of a range that it has given away and deleted.',
     source: 'dgraph-io/dgraph#4496',
     symptom: 'A read finds nothing in a key that has a value.',
     workloads: ALL,

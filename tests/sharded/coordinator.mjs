@@ -32,11 +32,15 @@ export class Coordinator {
     }
   }
 
-  /** Moves a range between two shards. Resolves like `transact`, but to the `range`. */
-  async move({ from, to, pick }) {
+  /** Moves a range, which a random integer chooses. Resolves like `transact`, but to `{ range, from, to }`. */
+  async move(draw) {
+    const pairs = this.layout.shardPairs();
+    const [from, to] = pairs[draw % pairs.length];
+    const pick = Math.floor(draw / pairs.length);
     const id = await this.router.timestamp();
     if (id === undefined) return UNAVAILABLE;
-    return (await this.router.call(from, { type: 'freeze', id, to, pick })) ?? UNKNOWN;
+    const outcome = await this.router.call(from, { type: 'freeze', id, to, pick });
+    return { from, to, ...(outcome ?? UNKNOWN) };
   }
 
   /** Divides the steps by shard, in the order of each part's first key. `places` are the indices of its steps. */

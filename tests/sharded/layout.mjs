@@ -21,6 +21,11 @@ export class Layout {
     return Array.from({ length: REPLICAS }, (_, i) => nodes[(first + i) % nodes.length]);
   }
 
+  shardPairs() {
+    const { shards } = this;
+    return shards.flatMap((from) => shards.filter((to) => to !== from).map((to) => [from, to]));
+  }
+
   /** Returns the shard that has each range before any move. */
   firstOwners() {
     return Array.from({ length: RANGES_PER_SHARD }, () => this.shards).flat();

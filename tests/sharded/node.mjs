@@ -31,7 +31,7 @@ export function runNode(machine, { storageNodes, dataDir, options }) {
   const routes = {
     '/status': async () => Object.fromEntries(ownShards.map((shard) => [shard, replicas.get(shard).status()])),
     '/transact': (steps) => coordinator.transact(steps),
-    '/move': (move) => coordinator.move(move),
+    '/move': (draw) => coordinator.move(draw),
   };
   machine.receive(receive);
   machine.serve(({ path, body }, answer) => void routes[path](body).then((body) => answer({ status: 200, body })));

@@ -116,21 +116,23 @@ export class Raft {
     this.machine.after(BATCH_MS, () => {
       this.#isBatching = false;
       if (this.role !== 'leader') return;
-      this.#broadcast();
-      if (this.bugs.has('ack-before-replication')) this.#commitTo(this.journal.last);
+      const isAsynchronous = this.bugs.has('ack-before-replication');
+      // An asynchronous leader leaves the entries for the next heartbeat.
+      this.#broadcast(isAsynchronous ? 0 : MAX_BATCH);
+      if (isAsynchronous) this.#commitTo(this.journal.last);
     });
   }
 
-  #broadcast() {
-    for (const peer of this.peers) this.#replicate(peer);
+  #broadcast(maxEntries = MAX_BATCH) {
+    for (const peer of this.peers) this.#replicate(peer, maxEntries);
   }
 
   /** Sends the next entries, and assumes that they will arrive. */
-  #replicate(peer) {
+  #replicate(peer, maxEntries) {
     const { term, log } = this.journal;
     const follower = this.#followers.get(peer);
     const before = follower.next - 1;
-    const entries = log.slice(follower.next, follower.next + MAX_BATCH);
+    const entries = log.slice(follower.next, follower.next + maxEntries);
     const progress = { term, commit: this.commit, round: this.#round };
     this.send(peer, { type: 'append', ...progress, before, beforeTerm: log[before].term, entries });
     follower.next += entries.length;
@@ -171,7 +173,7 @@ export class Raft {
     follower.round = Math.max(follower.round, round);
     follower.match = Math.max(follower.match, match);
     follower.next = Math.max(follower.match + 1, Math.min(follower.next, retry));
-    if (follower.next < log.length) this.#broadcastSoon();
+    if (retry < log.length) this.#broadcastSoon();
     const stored = this.#reachedByMajority('match');
     if (log[stored].term === term) this.#commitTo(stored);
     const confirmed = this.#reachedByMajority('round');

@@ -105,9 +105,8 @@ export class ShardState {
   /** Returns the values of keys at a timestamp. */
   snapshot(keys, timestamp) {
     const misrouted = this.#misrouted(keys);
-    if (misrouted !== undefined) return misrouted;
+    if (misrouted !== undefined && !this.bugs.has('former-owner-reads')) return misrouted;
     const results = keys.map((key) => this.versions.at(key, timestamp));
-    if (this.bugs.has('old-snapshot-after-move')) return { results: results.map((value) => value ?? null) };
     return results.includes(undefined) ? { refused: 'snapshot-too-old' } : { results };
   }
 
