@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { Instance } from '../../src/control/deployment.js';
 import { getsClients, tierOf, type Tier } from '../../src/control/tiers.js';
+import { defined } from '../shared/defined.js';
 
 export const tierSchema = z.object({
   name: z.string(),
@@ -36,6 +37,7 @@ function tiersAmong(instances: readonly Instance[]): readonly Tier[] {
       nodes: [...(known?.nodes ?? []), `n${i + 1}`],
       hasClients: known?.hasClients === true || instance.hasClients,
       keepsData: known?.keepsData === true || instance.isStateless !== true,
+      ...defined({ whyNotStopped: known?.whyNotStopped ?? instance.whyNotStopped }),
     });
   });
   return [...tiers.values()];

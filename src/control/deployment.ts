@@ -124,6 +124,8 @@ export interface Instance {
   readonly tier?: string;
   /** Set if it keeps nothing that must outlast a restart, as with a gateway. */
   readonly isStateless?: true;
+  /** Set if a stop would destroy its data. Faults that can end a program then spare its whole tier. */
+  readonly whyNotStopped?: string;
   /** Its tmpfs mounts, if it is not known whether they hold data. */
   readonly tmpfs?: readonly string[];
 }

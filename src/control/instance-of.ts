@@ -1,7 +1,22 @@
 import type { Instance } from './deployment.js';
 
 /** Returns only the fields of an instance, which are those that a plan stores. */
-export function instanceOf({ service, label, hasClients, tier, isStateless, tmpfs }: Instance): Instance {
+export function instanceOf({
+  service,
+  label,
+  hasClients,
+  tier,
+  isStateless,
+  whyNotStopped,
+  tmpfs,
+}: Instance): Instance {
   const place = { ...(tier !== undefined && { tier }), ...(isStateless && { isStateless }) };
-  return { service, label, hasClients, ...place, ...(tmpfs && { tmpfs }) };
+  return {
+    service,
+    label,
+    hasClients,
+    ...place,
+    ...(whyNotStopped !== undefined && { whyNotStopped }),
+    ...(tmpfs && { tmpfs }),
+  };
 }

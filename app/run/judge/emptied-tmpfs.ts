@@ -11,7 +11,7 @@ import type { Evidence, Headline } from './evidence.js';
 export function withEmptiedTmpfs(headline: Headline, plan: StoredPlan, evidence: Evidence): Headline {
   const stopped = stoppedBeforeFinding(evidence);
   const nodes = plan.deployed?.instances.map((instance, i) => ({ ...instance, name: `n${i + 1}` }));
-  const node = nodes?.find(({ name, tmpfs }) => tmpfs !== undefined && stopped(name));
+  const node = nodes?.find(({ name, tmpfs, isStateless }) => tmpfs !== undefined && !isStateless && stopped(name));
   if (node?.tmpfs === undefined) return headline;
   const cause = `${node.name} was stopped before that, which emptied its tmpfs at ${andList(node.tmpfs)}.`;
   const advice = `If ${node.label} keeps data on that tmpfs, mount a volume there instead.`;

@@ -6,7 +6,7 @@ import { factsOf, healthMs } from './facts.js';
 import { classifyProject, type Group } from './kinds.js';
 import { chooseNodes, type NodeService } from './nodes.js';
 import { omittedServices, refuseShared } from './omitted.js';
-import { whyNotStopped } from './tmpfs.js';
+import { stoppable, whyNotStopped } from './tmpfs.js';
 
 /** One container of a node service. `name` is `n1`, `n2` and so on. */
 export interface CopiedNode extends NodeService, Instance {
@@ -44,15 +44,22 @@ export function layoutOf(
   if (dormant !== undefined && !testsDatabase) lines.push(`warning: ${dormant}`);
   for (const { service } of chosen.nodes) lines.push(...missingDependencies(project, service, omitted, choice));
   const volatile = nodes.map(whyNotStopped).find(Boolean);
-  if (volatile !== undefined) lines.push(`Faults that stop a node are skipped: ${volatile}`);
+  const sparesTiers = stoppable(nodes).length > 0;
+  if (volatile !== undefined)
+    lines.push(`Faults that stop a node ${sparesTiers ? 'spare a tier' : 'are skipped'}: ${volatile}`);
   return {
     name: project.name,
     nodes,
-    instances: nodes.map(instanceOf),
+    instances: nodes.map(sparesTiers ? sparedIfVolatile : instanceOf),
     guess: chosen.guess,
     lines,
     startMs: Math.max(...nodes.map(({ service }) => healthMs(kept[service] ?? {}, project.images[service]?.startMs))),
   };
+}
+
+function sparedIfVolatile(node: CopiedNode): Instance {
+  const why = whyNotStopped(node);
+  return instanceOf(why === undefined ? node : { ...node, whyNotStopped: why });
 }
 
 /** A database that cannot be copied stays a candidate. It is then refused, rather than replaced by the next best. */

@@ -127,6 +127,15 @@ describe('a copy', () => {
     expect(lines.at(-1)).toContain('replica keeps its data on a tmpfs (/data)');
   });
 
+  it('keeps them for the other tiers', () => {
+    const { lines, instances, refused } = refusedIn(`
+      primary: { image: redis, tmpfs: [/data] }
+      sentinel: { image: redis, command: [redis-sentinel, /etc/sentinel.conf] }`);
+    expect(refused).toEqual([]);
+    expect(lines.at(-1)).toMatch(/^Faults that stop a node spare a tier: primary keeps its data on a tmpfs/);
+    expect(instances.map(({ whyNotStopped }) => whyNotStopped !== undefined)).toEqual([true, false]);
+  });
+
   it('keeps them if a tmpfs only may hold data, and notes that tmpfs for the verdict', () => {
     const { instances, refused } = refusedIn('db: { image: private/db, tmpfs: [/tmp, /var/lib/nginx] }');
     expect(refused).toEqual([]);

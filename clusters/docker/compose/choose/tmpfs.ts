@@ -1,6 +1,6 @@
 /** Finds out whether a service keeps its data on a tmpfs, which the engine empties whenever the container stops. */
 import { posix } from 'node:path';
-import type { Capability } from '../../../../src/index.js';
+import type { Capability, Instance } from '../../../../src/index.js';
 import type { Candidate } from './candidate.js';
 import type { MountFacts } from './facts.js';
 import { settingOf } from './settings.js';
@@ -55,6 +55,15 @@ function possibly(tmpfs: readonly string[]): TmpfsUse {
 /** Why a node must not be stopped, if it must not. */
 export function whyNotStopped({ label, dataOnTmpfs }: TmpfsUse & { readonly label: string }): string | undefined {
   return dataOnTmpfs && `${label} keeps its data on a tmpfs (${dataOnTmpfs}), which is emptied when it stops`;
+}
+
+type TierMember = TmpfsUse & Pick<Instance, 'tier' | 'hasClients'>;
+
+/** Returns the nodes that faults may stop: those of the tiers in which no node has its data on a tmpfs. */
+export function stoppable<Node extends TierMember>(nodes: readonly Node[]): readonly Node[] {
+  const tierOf = ({ tier, hasClients }: TierMember): string | boolean => tier ?? hasClients;
+  const spared = nodes.filter(({ dataOnTmpfs }) => dataOnTmpfs !== undefined).map(tierOf);
+  return nodes.filter((node) => !spared.includes(tierOf(node)));
 }
 
 /** The data folder that the service's settings or its image's variables name. */

@@ -16,6 +16,7 @@ it.each([
 ])('nodes with the volumes %j on %s cannot have %j', (volumes, architecture, refused) => {
   const nodes = volumes.map((sources, i) => ({
     label: `db-${i}`,
+    hasClients: true,
     volumes: sources.map((source) => ({ source, target: `/${source}` })),
   }));
   expect(

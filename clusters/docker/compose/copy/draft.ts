@@ -9,7 +9,7 @@ import { copyOf, type Copy, type PlacedNode } from './copy.js';
 import { diskObstacle, mountDisks, shrinkDisks } from './disks.js';
 import type { Service } from '../read/project.js';
 import type { Source } from '../choose/source.js';
-import { ENDING, whyNotStopped } from '../choose/tmpfs.js';
+import { ENDING, stoppable, whyNotStopped } from '../choose/tmpfs.js';
 
 /** The host's address on the engine's default bridge, which is not listed while that bridge is unused. */
 const DEFAULT_GATEWAY = '172.17.0.1';
@@ -80,17 +80,18 @@ function holderOf(self: string, { runId, needs, image }: Purpose): Service {
 
 /** Where the faults of a copy differ from those of the Docker cluster. */
 export function limitsOf(
-  nodes: readonly Pick<PlacedNode, 'label' | 'volumes' | 'dataOnTmpfs'>[],
+  nodes: readonly Pick<PlacedNode, 'label' | 'volumes' | 'dataOnTmpfs' | 'tier' | 'hasClients'>[],
   facts: Pick<EngineFacts, 'architecture' | 'hasCgroups'>,
 ): ReadonlyMap<ClusterCapability, Support> {
   const limits = new Map<ClusterCapability, Support>([
     ['terminate', { ok: true, by: "the engine (the service's stop signal)" }],
     ['clock', projectClocks(facts)],
   ]);
-  const obstacle = diskObstacle(nodes);
+  const targets = stoppable(nodes);
+  const obstacle = diskObstacle(nodes) ?? diskObstacle(targets);
   if (obstacle !== undefined) for (const capability of ON_DISKS) limits.set(capability, obstacle);
   const why = nodes.map(whyNotStopped).find(Boolean);
-  if (why !== undefined)
+  if (why !== undefined && targets.length === 0)
     for (const capability of [...ENDING, ...ON_DISKS]) limits.set(capability, { ok: false, why, remedy: USE_A_VOLUME });
   return limits;
 }
