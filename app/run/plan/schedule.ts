@@ -92,7 +92,9 @@ export function planSchedule(plan: StoredPlan, options: Options, setting: Settin
   const length = chooseLength(plan, options, choice, setting.table.system);
   const sequences = sequencesToPlay(plan, choice, setting.table.system);
   const rounds = roundsFor(sequences, options, choice, length, random);
-  const forShards = mayHaveShards(plan, choice, setting) ? shardRounds(choice.repertoire.faults) : undefined;
+  const forShards = mayHaveShards(plan, choice, setting.table.system)
+    ? shardRounds(choice.repertoire.faults)
+    : undefined;
   const hasBlend = schedule.some((name) => name in BLENDS);
   return {
     schedule,
@@ -227,9 +229,8 @@ function usesEveryNemesis(schedule: readonly string[], options: Options): boolea
 }
 
 /** The bundled systems have one group. Whether another has several shows only when it runs. */
-function mayHaveShards(plan: StoredPlan, { schedule }: Choice, { provider, table }: Setting): boolean {
-  const canFailOver = provider.virtual === undefined && hasElections(plan, table.system);
-  return canFailOver && isUsersSystem(plan) && schedule.some(isFaultBlend);
+function mayHaveShards(plan: StoredPlan, { schedule }: Choice, system: System): boolean {
+  return isUsersSystem(plan) && hasElections(plan, system) && schedule.some(isFaultBlend);
 }
 
 function sequencesToPlay(plan: StoredPlan, { schedule, repertoire, tour }: Choice, system: System): readonly string[] {
