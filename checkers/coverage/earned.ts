@@ -17,6 +17,7 @@ export interface Earned {
   /** The optional nemeses none of whose faults counts. */
   readonly unreached: readonly string[];
   readonly notes: readonly Anomaly[];
+  readonly hasFailedOver: boolean;
   /** For the checker's summary. */
   readonly phrases: readonly string[];
   /** `uncounted` has the reasons by the event that started the fault. */
@@ -68,6 +69,7 @@ export function earned(
     warnings: nothingCounts ? [] : required.map(uncountedNemesis),
     unreached,
     notes,
+    hasFailedOver: course.failovers.length > 0,
     phrases: [
       ...(uncounted.size === 0 ? [] : [`${plural(uncounted.size, 'of them does', 'of them do')} not count`]),
       words,

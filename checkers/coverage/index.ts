@@ -86,11 +86,8 @@ function check(history: History, context: CheckContext): CheckResult {
   const review = reviewOf(history, faults, context);
   const gaps = gapsOf(review);
   const warnings = warningsOf(review);
-  const { evidence, rounds, reach, bypasses, unreached, unknownShards } = review;
-  const reachEvidence = [
-    ...(reach ? reachPhrases(reach, context) : []),
-    ...unknownShards.map(({ message }) => message),
-  ];
+  const { evidence, rounds, reach, bypasses, unreached } = review;
+  const reachEvidence = reachEvidenceOf(review);
   return {
     valid: gaps.length > 0 ? 'unknown' : true,
     summary: gaps.length > 0 ? gaps.map(({ message }) => message).join('; ') : validSummary(review, warnings),
@@ -177,6 +174,11 @@ function leaderWarnings({
   if (nodes.length === 1 || isLeaderless) return [];
   const mayBeReported = untested.gaps.length > 0 || untested.warnings.length > 0;
   return mayBeReported ? [] : missedLeader(faults);
+}
+
+function reachEvidenceOf({ reach, evidence, unknownShards, context }: Review): readonly string[] {
+  const phrases = reach === undefined ? [] : reachPhrases(reach, evidence?.hasFailedOver === true, context);
+  return [...phrases, ...unknownShards.map(({ message }) => message)];
 }
 
 function validSummary({ history, context, faults, evidence, unreached }: Review, warnings: readonly Anomaly[]): string {

@@ -17,8 +17,9 @@ const MAX_NAMES = 4;
 const FOR_EVERY_TIER = ['kill', 'pause', 'partition'];
 const FOR_TIERS_WITH_DATA = [...FOR_EVERY_TIER, 'power'];
 
-export function reachPhrases(reach: Reach, context: CheckContext): readonly string[] {
-  return [...tierPhrases(reach, context), ...shardPhrases(reach.groups, context)];
+/** If no failover was seen at all, the verdict says so already, and no shard is named for lacking one. */
+export function reachPhrases(reach: Reach, hasFailedOver: boolean, context: CheckContext): readonly string[] {
+  return [...tierPhrases(reach, context), ...shardPhrases(reach.groups, hasFailedOver)];
 }
 
 function tierPhrases({ tiers, pairs }: Reach, context: CheckContext): readonly string[] {
@@ -50,12 +51,12 @@ function lackOf(
   return lacking.length === 0 ? undefined : orList(nouns);
 }
 
-function shardPhrases(groups: readonly GroupReach[], { nemeses, timing }: CheckContext): readonly string[] {
+function shardPhrases(groups: readonly GroupReach[], hasFailedOver: boolean): readonly string[] {
   if (groups.length < 2) return [];
-  const expectsFailovers = nemeses.length > 0 && timing?.failover !== false;
   const empty = groups.filter(({ hasData }) => hasData === false);
-  const replicated = groups.filter(({ nodes }) => expectsFailovers && nodes.length > 1);
-  const steady = replicated.filter((group) => group.failovers === 0 && !empty.includes(group));
+  const isSteady = ({ nodes, failovers, hasData }: GroupReach): boolean =>
+    nodes.length > 1 && failovers === 0 && hasData !== false;
+  const steady = hasFailedOver ? groups.filter(isSteady) : [];
 
   const achieved: string[] = [];
   if (groups.every(({ hasData }) => hasData === true)) achieved.push('got data');
@@ -70,7 +71,7 @@ function shardPhrases(groups: readonly GroupReach[], { nemeses, timing }: CheckC
 
 /** "shards b and c got no data" */
 function lackOfShards(lacking: readonly GroupReach[], all: readonly GroupReach[], verb: string, what: string): string {
-  if (lacking.length === all.length) return `no shard ${verb} any ${what}`;
+  if (lacking.length === all.length) return `the shards ${verb} no ${what}`;
   return `${lacking.length === 1 ? 'shard' : 'shards'} ${namesOf(lacking)} ${verb} no ${what}`;
 }
 

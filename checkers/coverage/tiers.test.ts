@@ -212,6 +212,7 @@ describe('a system with shards', () => {
   const oneKey = STEADY_WRITES.map((events) => events.map((event) => ({ ...event, key: 'k' })));
 
   it.each<[Events, string[]]>([
+    [[fault('kill', 'n2', 2, 3), dataIn('abc')], ['all 3 shards got data']],
     [[...inA, ...inB, ...inC, dataIn('abc')], ['all 3 shards got data and failed over']],
     [
       [...inA, dataIn('abc')],
