@@ -85,6 +85,26 @@ describe('the cause of a stuck run', () => {
     expect(cause?.slice(0, start.length)).toBe(start);
   });
 
+  it('is no storm of elections if every group has a steady leader', async () => {
+    const groups = note(0, 'monitor', 'groups', { a: ['n1'], b: ['n1'] });
+    const leads = (group: string): Event => note(0, 'monitor', 'leader', { node: 'n1', term: '1', group });
+    const causeWith = async (...led: string[]) => (await judged([...STUCK, groups, ...led.map(leads)], storm)).cause;
+    expect(await causeWith('a')).toMatch(/^Elections keep failing/);
+    expect(await causeWith('a', 'b')).toMatch(/^The clients' most common error/);
+  });
+
+  it('may be a missing election in another tier than that of the leader', async () => {
+    const causeWith = async (hasClients: boolean) => {
+      const tiers = [
+        { name: 'first', nodes: ['n1'], hasClients: true, keepsData: true },
+        { name: 'second', nodes: ['n2'], hasClients, keepsData: true },
+      ];
+      return (await judged([...STUCK, leader(0)], {}, { nodes: 2, tiers })).cause;
+    };
+    expect(await causeWith(false)).toMatch(/^n1 was leader/);
+    expect(await causeWith(true)).toMatch(/^The clients' most common error/);
+  });
+
   it('does not blame a missing leader while writes succeed', async () => {
     const deposed = note(2, 'monitor', 'leading', { node: 'n1', term: '1', leads: false });
     const { cause } = await judged([...STUCK, leader(0), deposed, ...call(12, 'write', undefined, 'n2')]);

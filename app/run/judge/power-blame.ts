@@ -23,9 +23,11 @@ export interface Blame {
   readonly saved: readonly SavedFile[];
   /** The saved files that still contained the written value after the cut. */
   readonly keptIn: readonly SavedFile[];
+  /** Whether the run shows all that was synced. A node that kept its power may have synced the write. */
+  readonly isAllKnown: boolean;
 }
 
-export function blameFor(suspicion: Suspicion, nodeCount: number): Blame {
+export function blameFor(suspicion: Suspicion, nodesWithData: readonly string[]): Blame {
   const { cuts, lost, acknowledged, numbers } = suspicion;
   const saved = cuts.flatMap((cut) => savedSince(lost.invoke.time, cut));
   const keptIn = saved.filter((file) => hasAny(file, numbers));
@@ -35,12 +37,11 @@ export function blameFor(suspicion: Suspicion, nodeCount: number): Blame {
     .map((one) => ({ ...one, isMinor: one.isMinor || wasSurvived(one, suspicion) }));
   const damage = mainDamage(allDamage);
   const droppedFrom = damage.filter((one) => 'file' in one && hasAny(one.file, numbers));
-  const facts = { suspicion, damage, droppedFrom, saved, keptIn };
+  const isAllKnown = nodesWithData.every((node) => cuts.some((cut) => cut.node === node && cut.durable !== undefined));
+  const facts = { suspicion, damage, droppedFrom, saved, keptIn, isAllKnown };
 
   const isHarmless = saved.length > 0 && damage.every(({ isMinor }) => isMinor);
   if (damage.length === 0 || isHarmless) return { ...facts, culprit: 'program' };
-  // A node that kept its power may have synced the write.
-  const isAllKnown = cuts.length === nodeCount && cuts.every(({ durable }) => durable !== undefined);
   const wasSafeNowhere = saved.every((file) => lacksWrite(file, facts));
   return { ...facts, culprit: isAllKnown && wasSafeNowhere ? 'cut' : 'open' };
 }

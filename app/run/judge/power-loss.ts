@@ -20,6 +20,7 @@ import { decisiveFindings } from '../../analysis/results.js';
 import { shownBy, type ShownWrites } from '../../analysis/shown-writes.js';
 import { eventsNamed, operationAt } from '../../shared/findings.js';
 import type { StoredAnomaly, StoredPlan } from '../../store/schema.js';
+import { DataHolders, nodesWithData } from './data-holders.js';
 import type { Evidence } from './evidence.js';
 
 /** A write that was acknowledged before a power failure, and missed after it. */
@@ -80,7 +81,8 @@ const OF_SUMS = ['lost-add', 'wrong-balance', 'missing-account'];
 /** Traces the findings of a run back to its power failures. */
 export class PowerLosses {
   readonly #history: AnalyzedHistory;
-  readonly #nodeCount: number;
+  readonly #holders: DataHolders;
+  readonly #canFailOver: boolean;
   readonly #failures: readonly PowerFailure[];
   readonly #allWrites: readonly Operation[];
   /** The events that the decisive findings blame. */
@@ -88,7 +90,8 @@ export class PowerLosses {
 
   constructor(plan: StoredPlan, { history, results }: Evidence) {
     this.#history = history;
-    this.#nodeCount = plan.nodes;
+    this.#holders = new DataHolders(plan, history);
+    this.#canFailOver = nodesWithData(plan).length > 1;
     this.#failures = failuresOf(history.powerCuts);
     this.#allWrites = history.clientOperations.filter(isWrite);
     this.#culprits = new Set(decisiveFindings(results).map(({ culprit }) => culprit));
@@ -135,7 +138,7 @@ export class PowerLosses {
     return this.#history.faults.some(({ nemesis, harm, from, undoing, to }) => {
       if (nemesis === failure.fault.nemesis) return false;
       const stopsOrCutsOffNodes = harm.state !== 'disturbed';
-      const mayCauseFailover = this.#nodeCount > 1 && stopsOrCutsOffNodes;
+      const mayCauseFailover = this.#canFailOver && stopsOrCutsOffNodes;
       if (harm.losesData !== true && !mayCauseFailover) return false;
       // Damage to files can take a write at any later time.
       const damagesFiles = harm.losesData === true && !stopsOrCutsOffNodes;
@@ -147,30 +150,18 @@ export class PowerLosses {
 
   /** If a node that kept its power took over without the write, no sync would have saved it. */
   #failedOver(failure: PowerFailure, { acknowledged }: Loss): boolean {
-    const oldLeader = this.#leaderAt(acknowledged);
-    return this.#history.spans.leaders
-      .filter(({ from }) => from > acknowledged && from < failure.fault.to)
-      .some(({ node }) => node !== oldLeader && !lostPower(node, failure));
+    return this.#holders.successorsBetween(acknowledged, failure.fault.to).some((node) => !lostPower(node, failure));
   }
 
-  /** Whether the failure hit the node that held the write, or a majority. An unknown node may have been hit. */
-  #hitHolder(failure: PowerFailure, loss: Loss): boolean {
-    const holder = this.#holderOf(loss);
-    const hitMajority = 2 * failure.cuts.length > this.#nodeCount;
-    if (holder === undefined || lostPower(holder, failure) || hitMajority) return true;
+  /** Whether the failure hit a node that may have held the write, or a majority. */
+  #hitHolder(failure: PowerFailure, { lost, acknowledged, isNamed }: Loss): boolean {
+    const holders = this.#holders.holdersAt(acknowledged, answeredBy(lost));
+    const hit = failure.cuts.map(({ node }) => node);
+    if (holders.some((node) => hit.includes(node)) || this.#holders.includeMajority(hit)) return true;
     // Without a leader, the node that acknowledged the write may only have passed it on.
-    const numbers = loss.isNamed ? numbersOf(loss.lost) : [];
+    const numbers = isNamed ? numbersOf(lost) : [];
     const dropped = failure.cuts.flatMap(({ files }) => files.flatMap((file) => file.numbers));
-    return this.#leaderAt(loss.acknowledged) === undefined && numbers.some((number) => dropped.includes(number));
-  }
-
-  /** The node that was responsible for the write: the leader at that time, or else the node that acknowledged it. */
-  #holderOf({ lost, acknowledged }: Loss): string | undefined {
-    return this.#leaderAt(acknowledged) ?? answeredBy(lost);
-  }
-
-  #leaderAt(time: number): string | undefined {
-    return this.#history.spans.leaders.findLast(({ from }) => from <= time)?.node;
+    return this.#holders.leadersAt(acknowledged).length === 0 && numbers.some((number) => dropped.includes(number));
   }
 
   /** The first lost write may be too close to a sync to show which came first, so later lost writes follow it. */

@@ -272,6 +272,44 @@ describe('a loss after a power failure', () => {
   });
 });
 
+describe('a loss in a system with tiers or groups', () => {
+  const tier = (name: string, ...nodes: string[]) => ({ name, nodes, hasClients: false, keepsData: true });
+  const GATEWAY = { name: 'gateway', nodes: ['n1'], hasClients: true, keepsData: false };
+  const causeOf = async (plan: Partial<StoredPlan>, ...events: (Event | Event[])[]) =>
+    (await judged([...STALE, ...events], plan)).cause;
+
+  it('is explained by a cut of the only server behind a gateway, whatever else the gateway went through', async () => {
+    const plan = { nodes: 2, tiers: [GATEWAY, tier('db', 'n2')] };
+    const { cause, advice } = await judged([...STALE, fault(3, 'pause', {}), cut(3.4, AOF, ['n2'])], plan);
+    expect(cause).toContain('Nothing was synced after the write began.');
+    expect(advice).toMatch(/^Sync each write/);
+    expect(await causeOf(plan, cut(3.4, AOF, ['n1']))).toBeUndefined();
+  });
+
+  it('may be due to a tier without a leader, but not to a follower in the tier that has one', async () => {
+    const plan = { nodes: 7, tiers: [GATEWAY, tier('master', 'n2', 'n3', 'n4'), tier('volume', 'n5', 'n6', 'n7')] };
+    expect(await causeOf(plan, leader(0, 'n2'), cut(3.4, AOF, ['n6']))).toContain('power cut on n6');
+    expect(await causeOf(plan, leader(0, 'n2'), cut(3.4, AOF, ['n3']))).toBeUndefined();
+  });
+
+  it('is not blamed on the helpers of the tier that has clients and data', async () => {
+    const plan = { nodes: 3, tiers: [{ ...GATEWAY, keepsData: true }, tier('sentinel', 'n2', 'n3')] };
+    expect(await causeOf(plan, leader(0, 'n1'), cut(3.4, AOF, ['n2', 'n3']))).toBeUndefined();
+  });
+
+  it("may be due to any group's leader or majority, unless a node that kept its power took over", async () => {
+    const note = (s: number, f: string, value: object): Event => ({ ...leader(s, ''), f, value });
+    const leads = (s: number, node: string, group: string): Event => note(s, 'leader', { node, term: `${s}`, group });
+    const groups = note(0, 'groups', { a: ['n1', 'n2', 'n3'], b: ['n4', 'n5', 'n6'] });
+    const after = (targets: string[], ...more: Event[]) =>
+      causeOf({ nodes: 6 }, groups, leads(0, 'n1', 'a'), leads(0, 'n4', 'b'), cut(3.4, AOF, targets), more);
+    expect(await after(['n4'])).toContain('power cut on n4');
+    expect(await after(['n5', 'n6'])).toContain('power cut on n5 and n6');
+    expect(await after(['n2', 'n5'])).toBeUndefined();
+    expect(await after(['n4'], leads(3.6, 'n5', 'b'))).toBeUndefined();
+  });
+});
+
 describe('a loss in a program that does sync', () => {
   const adds = [call(1, 'add', 101), call(2, 'add', 102), call(3.1, 'add', 103)];
   const open = call(3.5, 'add', 104).map((event): Event => {

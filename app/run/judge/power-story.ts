@@ -5,6 +5,7 @@ import { decisiveFindings } from '../../analysis/results.js';
 import type { NodeCut } from '../../analysis/power-cuts.js';
 import { andList, capitalized, clip, plural, showTime } from '../../shared/text.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { nodesWithData } from './data-holders.js';
 import type { Diagnosis, Evidence } from './evidence.js';
 import { CURES, kindToCure, knownRisk } from './power-advice.js';
 import { blameFor, type Blame, type SavedFile } from './power-blame.js';
@@ -45,7 +46,7 @@ export function lossStory(plan: StoredPlan, evidence: Evidence): Diagnosis | und
   const [lead, ...others] = decisiveFindings(evidence.results).slice(0, MAX_FINDINGS);
   if (lead === undefined) return undefined;
   const losses = new PowerLosses(plan, evidence);
-  const blame = (suspicion: Suspicion): Blame => blameFor(suspicion, plan.nodes);
+  const blame = (suspicion: Suspicion): Blame => blameFor(suspicion, nodesWithData(plan));
   const ofLead = losses.suspicionsOf(lead).map(blame);
   const best = bestOf(ofLead, plan, cuts);
   if (best !== undefined && isConclusive(best)) return diagnosisOf(plan, best, cuts);
@@ -183,7 +184,7 @@ function programSentences(blame: Blame, plan: StoredPlan, wording: Wording): rea
       ? 'All that had been written before the acknowledgment survived the cut.'
       : `The cut took back earlier writes only to ${namesOnly(damage, wording)}, which the write is unlikely to need.`;
   if (saved.length === 0) {
-    const wasInMemory = suspicion.isNamed && wasNeverSaved(blame, plan.nodes);
+    const wasInMemory = suspicion.isNamed && wasNeverSaved(blame);
     return [
       nothingLost,
       wasInMemory && "Nothing was synced after the write began, so it was only in the program's memory.",
@@ -192,14 +193,14 @@ function programSentences(blame: Blame, plan: StoredPlan, wording: Wording): rea
   // A system that acknowledges early may have synced the value, but not its commit.
   if (knownRisk(plan) !== undefined) return [nothingLost];
   // A node that comes back with the write may still follow one that lacks it.
-  const suspect = plan.nodes === 1 ? 'recovery' : 'recovery or a failover';
+  const suspect = nodesWithData(plan).length === 1 ? 'recovery' : 'recovery or a failover';
   if (keptIn.length === 0)
     return [nothingLost, savedText(saved, wording), `So ${suspect} lost the write, unless it was only in memory.`];
   return [nothingLost, keptText(blame, wording), `The likely cause is ${suspect}.`];
 }
 
-function wasNeverSaved({ suspicion: { cuts }, saved }: Blame, nodeCount: number): boolean {
-  return saved.length === 0 && cuts.length === nodeCount && cuts.every(({ durable }) => durable !== undefined);
+function wasNeverSaved({ saved, isAllKnown }: Blame): boolean {
+  return saved.length === 0 && isAllKnown;
 }
 
 function savedText(saved: readonly SavedFile[], wording: Wording): string {
@@ -233,7 +234,7 @@ function lossAdvice(plan: StoredPlan, blame: Blame, hadZeros: boolean): string {
   const known = knownRisk(plan);
   if (known !== undefined) return known;
   if (culprit === 'program') {
-    if (wasNeverSaved(blame, plan.nodes)) return ADVICE.memory;
+    if (wasNeverSaved(blame)) return ADVICE.memory;
     if (hadZeros) return ADVICE.zeros;
     return keptIn.length > 0 ? ADVICE.recovery : ADVICE.either;
   }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { storingTiers } from '../../../src/control/tiers.js';
 import { changesData } from '../../../src/history/changes.js';
 import { commonestError } from '../../../src/history/commonest-error.js';
 import { groupBy } from '../../../src/history/group-by.js';
@@ -56,11 +57,13 @@ const corePhase = z.object({ ailments: z.record(z.string(), z.string()) });
 /** Diagnoses a stuck run with the first matching rule, and quotes the most common log warning or client error. */
 export async function stuckCause(evidence: Evidence): Promise<Diagnosis> {
   const standstill = standstillOf(evidence);
-  const all = [standstill, ...currentGroups(evidence).map((group) => standstillOf(evidence, group))];
+  const ofGroups = currentGroups(evidence).map((group) => standstillOf(evidence, group));
+  const all = [standstill, ...ofGroups];
   const inAny = (rule: (one: Standstill) => Diagnosis | undefined) =>
     all.map(rule).find((found) => found !== undefined);
   const crash = crashCause(evidence.results.nodes);
-  const specific = nodesDown(standstill) ?? onlyPrimary(standstill) ?? inAny(sickLeader) ?? failedElections(standstill);
+  const specific =
+    nodesDown(standstill) ?? onlyPrimary(standstill) ?? inAny(sickLeader) ?? failedElections(standstill, ofGroups);
   // Healing restarts crashed nodes, so a crash is the cause only if nothing more specific fits.
   if (specific === undefined && crash !== undefined) return crash;
   const diagnosis =
@@ -158,13 +161,14 @@ function sickLeader(standstill: Standstill): Diagnosis | undefined {
   };
 }
 
-function failedElections(standstill: Standstill): Diagnosis | undefined {
+function failedElections(standstill: Standstill, ofGroups: readonly Standstill[]): Diagnosis | undefined {
   const { exercised: { elections = 0, electionsWon: won } = {}, faults, nodes, rounds } = standstill.results;
   // While an election is steered, every node may stand in vain once per timeout.
   const steeredMs = faults.filter(isRace).reduce((sum, { fromMs, toMs }) => sum + (toMs ?? fromMs) - fromMs, 0);
   const unsteered = elections - (nodes.length * steeredMs) / (rounds?.unitMs ?? SHORT_ELECTION_MS);
   if (won === undefined || unsteered < MANY_ELECTIONS || won > unsteered * FEW_WON) return undefined;
-  if (steadyLeader(standstill) !== undefined) return undefined;
+  const electing = ofGroups.length > 0 ? ofGroups : [standstill];
+  if (electing.every((one) => steadyLeader(one) !== undefined)) return undefined;
   return {
     cause: `Elections keep failing: the nodes started ${showCount(elections)} and won ${showCount(won)}.`,
     advice: 'Check that candidates wait a random time before they retry, and do not disturb a working leader.',
@@ -211,6 +215,9 @@ function noLeader(standstill: Standstill): Diagnosis | undefined {
 function idleLeader(standstill: Standstill): Diagnosis | undefined {
   const node = steadyLeader(standstill);
   if (node === undefined || standstill.history.spans.groups.length > 0) return undefined;
+  // A leader of one tier says nothing about the other tiers that the clients need.
+  const stores = storingTiers(standstill.results.tiers ?? []);
+  if (stores.some(({ nodes }) => !nodes.includes(node))) return undefined;
   return {
     cause: `${node} was leader, so the problem is not a missing election.`,
     advice: `Read the log of ${node} in the report. If the system is only slow, raise --liveness-bound.`,
