@@ -17,7 +17,7 @@ export { orderOf } from './history/order-of.js';
 export { RACE_KINDS, raceIn, STEERED, type RaceRecord, type RaceScene } from './history/race.js';
 export { isRace, scenesOf, type FaultScene } from './history/race-scenes.js';
 export type * from './history/reach.js';
-export { scopedWord, scopeIn, type ScopedFault } from './history/scope.js';
+export { needsNoNoun, scopedWord, scopeIn, type ScopedFault } from './history/scope.js';
 export * from './history/step-words.js';
 export * from './log-tail.js';
 export { noteForwarder } from './control/forwarders.js';

@@ -1,12 +1,10 @@
 /** Describes partitions in a system with tiers or groups, where a list of all nodes on each side says little. */
 import type { FaultNote } from '../../src/history/faults.js';
 import { splitKind } from '../../src/history/node-groups.js';
-import { scopeIn, type Scope } from '../../src/history/scope.js';
+import { needsNoNoun, scopeIn, type Scope } from '../../src/history/scope.js';
 
 /** The kinds that leave most links intact. Every text must say from which nodes they cut their targets off. */
 const PARTIAL_KINDS: readonly string[] = ['leader-from-group', 'one-from-two'];
-/** A name that needs no noun before it, such as `rs0`, unlike `b` or `0-5460`. */
-const SPEAKING_NAME = /^\p{L}.{2}/u;
 
 type Note = Pick<FaultNote, 'kind'> & Partial<FaultNote>;
 
@@ -18,7 +16,7 @@ export interface Cut {
 
 /** `rs0`, or `shard b` if the name alone would not be recognized as one. */
 export function groupWords(name: string): string {
-  return SPEAKING_NAME.test(name) ? name : `shard ${name}`;
+  return needsNoNoun(name) ? name : `shard ${name}`;
 }
 
 /** The group at which a fault or a round is aimed, given its recorded value. */

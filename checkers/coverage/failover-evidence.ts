@@ -9,7 +9,7 @@ import {
 import { namesNodes, plural, STEERED } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { emptyGroups, isDivided, replicasOf, type Layout } from '../shared/layout.js';
-import { listOf } from '../shared/words.js';
+import { listOf, showShards } from '../shared/words.js';
 import { electoratesOf, isolates, leaderCuts } from './cut-off.js';
 import { isAimed, maySplit } from './fault-aim.js';
 import { lengthMs, showSeconds } from './fault-words.js';
@@ -173,7 +173,7 @@ function onlyEmptyGroups({ failovers }: Course): Anomaly | undefined {
   return {
     kind: 'empty-shards',
     brief: 'Only shards without data failed over during a cut, so the run tested too little.',
-    message: `no data reached ${listOf([...groups])}, and no other shard failed over during a cut`,
+    message: `no data reached ${showShards([...groups])}, and no other shard failed over during a cut`,
     ops: [],
   };
 }

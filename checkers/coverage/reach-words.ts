@@ -9,7 +9,7 @@ import {
   type TierReach,
 } from '../../src/internal.js';
 import type { Layout } from '../shared/layout.js';
-import { listOf } from '../shared/words.js';
+import { listOf, showShards } from '../shared/words.js';
 
 const MAX_NAMES = 4;
 
@@ -72,11 +72,12 @@ function shardPhrases(groups: readonly GroupReach[], hasFailedOver: boolean): re
 /** "shards b and c got no data" */
 function lackOfShards(lacking: readonly GroupReach[], all: readonly GroupReach[], verb: string, what: string): string {
   if (lacking.length === all.length) return `the shards ${verb} no ${what}`;
-  return `${lacking.length === 1 ? 'shard' : 'shards'} ${namesOf(lacking)} ${verb} no ${what}`;
+  const names = lacking.map(({ name }) => name);
+  return `${showShards(names, MAX_NAMES)} ${verb} no ${what}`;
 }
 
-function namesOf(parts: readonly { readonly name: string }[]): string {
-  const names = parts.map(({ name }) => name);
+function namesOf(tiers: readonly TierReach[]): string {
+  const names = tiers.map(({ name }) => name);
   return listOf(names, MAX_NAMES);
 }
 

@@ -2,8 +2,8 @@
 import type { Anomaly, CheckContext, History, RecordedFault, Tier } from '../../src/index.js';
 import { orList, storingTiers } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
-import { emptyGroups, type Layout } from '../shared/layout.js';
-import { listOf } from '../shared/words.js';
+import { emptyGroups, type Group, type Layout } from '../shared/layout.js';
+import { listOf, showShards } from '../shared/words.js';
 import { hits, isAimed, mayHit } from './fault-aim.js';
 
 /** Reports a run whose kills, or all of whose faults, missed the data. `counted` are the faults that count. */
@@ -53,7 +53,7 @@ function onlyEmptyShardsHit(faults: readonly RecordedFault[], layout: Layout): A
   return {
     kind: 'empty-shards',
     brief: 'The faults hit only shards without data, so the run tested too little.',
-    message: `no fault that counts hit ${listOf(others.map(({ name }) => name))}`,
+    message: `no fault that counts hit ${namesOfShards(others)}`,
     ops: startsOf(faults),
   };
 }
@@ -61,14 +61,14 @@ function onlyEmptyShardsHit(faults: readonly RecordedFault[], layout: Layout): A
 /** Reports a run whose data all went to one of several shards. With a single key, that cannot be helped. */
 export function oneShard(history: History, layout: Layout): Anomaly | undefined {
   const empty = emptyGroups(layout);
-  const [filled, ...others] = layout.groups.filter((group) => !empty.includes(group));
-  if (empty.length === 0 || others.length > 0) return undefined;
+  const filled = layout.groups.filter((group) => !empty.includes(group));
+  if (empty.length === 0 || filled.length > 1) return undefined;
   const keys = new Set(history.clientOperations().flatMap(({ invoke }) => invoke.key ?? []));
   if (keys.size === 1) return undefined;
   return {
     kind: 'one-shard',
     brief: `Only 1 of ${layout.groups.length} shards got data, so the others were not tested.`,
-    message: `the data went to ${filled?.name}, and none to ${listOf(empty.map(({ name }) => name))}`,
+    message: `the data went to ${namesOfShards(filled)}, and none to ${namesOfShards(empty)}`,
     ops: [],
   };
 }
@@ -79,6 +79,10 @@ function anyMayHit(faults: readonly RecordedFault[], parts: readonly Pick<Tier, 
 
 function namesOf(tiers: readonly Tier[]): string {
   return orList(tiers.map(({ name }) => name));
+}
+
+function namesOfShards(groups: readonly Group[]): string {
+  return showShards(groups.map(({ name }) => name));
 }
 
 function namesOfHit(faults: readonly RecordedFault[], tiers: readonly Tier[]): string {

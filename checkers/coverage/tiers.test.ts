@@ -241,7 +241,7 @@ describe('a system with shards', () => {
     ]);
     expect([verdict, reach]).toEqual([
       'valid',
-      ['shards s10, s11, s12, s13 and 36 more got no data', 'shards s1, s2, s3, s4 and 5 more had no failover'],
+      ['s10, s11, s12, s13 and 36 more got no data', 'shards s1, s2, s3, s4 and 5 more had no failover'],
     ]);
   });
 
@@ -249,7 +249,7 @@ describe('a system with shards', () => {
     const events = [...start, ...inA, dataIn('a')];
     expect((await judge(9, events)).gap).toMatchObject({
       brief: 'Only 1 of 3 shards got data, so the others were not tested.',
-      message: 'the data went to a, and none to b and c',
+      message: 'the data went to shard a, and none to shards b and c',
     });
     expect(await judge(9, events, {}, oneKey)).toMatchObject({
       verdict: 'valid',

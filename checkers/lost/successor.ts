@@ -1,6 +1,7 @@
 /** Finds the change of leader that followed a lost write. */
 import type { History, RecordedFault } from '../../src/index.js';
 import { leaderNote } from '../../src/internal.js';
+import { showShards } from '../shared/words.js';
 
 /** A leader that the monitor saw, and when, in nanoseconds. */
 export interface Successor {
@@ -50,5 +51,5 @@ export function successorOf(
 }
 
 export function successorWords({ node, group }: Successor): string {
-  return `${node} became the leader${group === undefined ? '' : ` of ${group}`}`;
+  return `${node} became the leader${group === undefined ? '' : ` of ${showShards([group])}`}`;
 }

@@ -35,5 +35,7 @@ describe('a write that a gateway acknowledged', () => {
 it('names the successor in the group that the acknowledging node led, not that of another group', () => {
   const before = [leads(0, 'n1', 'a'), leads(0, 'n4', 'b')];
   const after = [leads(11, 'n5', 'b'), leads(12, 'n2', 'a')];
-  expect(story([], ...before, cut('n1', 'n2 n3', 9, 14), ...after)).toContain('n2 became the leader of a at 12.0 s.');
+  expect(story([], ...before, cut('n1', 'n2 n3', 9, 14), ...after)).toContain(
+    'n2 became the leader of shard a at 12.0 s.',
+  );
 });

@@ -1,5 +1,5 @@
 import { answeredBy, canonical, type Operation } from '../../src/index.js';
-import { andList, asAnswered, callText } from '../../src/internal.js';
+import { andList, asAnswered, callText, needsNoNoun } from '../../src/internal.js';
 
 /** The maximum length of a value and of a call in a message, in characters. */
 const VALUE_LENGTH = 60;
@@ -65,3 +65,10 @@ export function eventsOf(operations: Iterable<Operation>): readonly number[] {
 
 /** A list that is short enough for a finding. */
 export const listOf = (items: readonly string[], limit = 8): string => andList(items, limit);
+
+/** `shards a and b`, or `rs0 and rs1` if the names speak for themselves. */
+export function showShards(names: readonly string[], limit?: number): string {
+  const list = listOf(names, limit);
+  if (names.every(needsNoNoun)) return list;
+  return `${names.length === 1 ? 'shard' : 'shards'} ${list}`;
+}

@@ -34,3 +34,8 @@ export function scopeIn(value: unknown): Scope | undefined {
   const { scope } = (value ?? {}) as { readonly scope?: unknown };
   return scope === undefined ? undefined : scopeSchema.safeParse(scope).data;
 }
+
+/** Whether the name of a group can stand alone in a sentence, as `rs0` can, unlike `b` or `0-5460`. */
+export function needsNoNoun(group: string): boolean {
+  return /^\p{L}.{2}/u.test(group);
+}
