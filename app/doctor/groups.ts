@@ -62,5 +62,5 @@ export function groupsRemark(findings: readonly DoctorFinding[]): string {
   const { groups, rivals, detail = '' } = findings.find(({ check }) => check === 'leader') ?? {};
   if (groups !== undefined) return `${detail}.`;
   if (rivals === undefined) return '';
-  return `${andList(rivals)} lead at the same time. If they lead different shards, make status return groups.`;
+  return `${andList(rivals)} lead at the same time. If they lead different shards or tiers, make status return groups.`;
 }

@@ -9,14 +9,13 @@ import { checkLeader } from './leaders.js';
 
 type Statuses = Readonly<Record<string, NodeStatus>>;
 
-function check(statuses: Statuses, oneLeaderPerTerm = true, more: Partial<Run> = {}): Promise<DoctorFinding> {
+function check(statuses: Statuses, oneLeaderPerTerm = true): Promise<DoctorFinding> {
   const status: AskStatus = async ({ name }) => statuses[name];
   const primaries = (run: Run, signal: AbortSignal) => leadersByStatus(status, run, signal);
   const run = {
     clock: simProvider.virtual?.clock(),
     cluster: { nodes: ['n1', 'n2'].map((name) => ({ name, state: async () => 'running' })) },
     system: { oneLeaderPerTerm, status, primaries },
-    ...more,
   } as unknown as Run;
   return checkLeader(run, new AbortController().signal);
 }
@@ -42,11 +41,10 @@ it('refuses shards whose leaders have the same term', async () => {
   expect(await examine({ n1: leading('n1'), n2: leading('n2') })).toMatch(/^failed.*n1 and n2 both lead term 1/);
 });
 
-it('suggests groups if several nodes of one tier keep leading', async () => {
+it('suggests groups if several nodes keep leading', async () => {
   const statuses = { n1: leading('n1'), n2: leading('n2') };
   expect(groupsRemark([await check(statuses, false)])).toMatch(/^n1 and n2 lead at the same time.*return groups/);
-  const tiers = ['n1', 'n2'].map((name) => ({ name, nodes: [name], hasClients: true, keepsData: true }));
-  expect(groupsRemark([await check(statuses, false, { tiers })])).toBe('');
+  expect(groupsRemark([await check({ n1: leading('n1') })])).toBe('');
 });
 
 describe('with groups', () => {

@@ -43,7 +43,7 @@ async function checkOnlyLeader(run: Run, signal: AbortSignal): Promise<DoctorFin
   return { ...ok('leader', `the system reports ${node.name} as the leader`), ...defined({ term: status?.term }) };
 }
 
-/** Returns the nodes that keep leading beside another node of their tier. */
+/** Returns the nodes that keep leading at the same time, if there are several. */
 async function lastingRivals(run: Run, signal: AbortSignal): Promise<readonly string[]> {
   if ((await rivalsNow(run, signal)).length === 0) return [];
   await run.clock.sleep(SETTLE_MS, signal);
@@ -52,7 +52,6 @@ async function lastingRivals(run: Run, signal: AbortSignal): Promise<readonly st
 
 async function rivalsNow(run: Run, signal: AbortSignal): Promise<readonly string[]> {
   const { leader, others = [] } = await whoLeads(run, signal);
-  const tiers = run.tiers?.map(({ nodes }) => nodes) ?? [run.cluster.nodes.map(({ name }) => name)];
-  const leaders = tiers.map((nodes) => nodes.filter((node) => node === leader || others.includes(node)));
-  return leaders.filter((ofTier) => ofTier.length > 1).flat();
+  if (others.length === 0) return [];
+  return run.cluster.nodes.map(({ name }) => name).filter((name) => name === leader || others.includes(name));
 }

@@ -145,6 +145,7 @@ export class Conductor {
     const [a, b] = round.between ?? [];
     if (a !== undefined && b !== undefined) return !this.#talks.has(a, b);
     if (round.optional !== true) return false;
+    if (place.leaders.isSharded) return true;
     const { random } = this.recording.run;
     const fits = round.steps.every((step) => drawIn(place, step, random.fork('trial'), this.recording) !== undefined);
     const canSteer = place.scope === undefined || (fits && place.leaders.hasSeen);

@@ -31,6 +31,11 @@ export class LeaderWatch {
     this.hasSeen = run.scope !== undefined;
   }
 
+  /** Whether several nodes led before any fault, so that there is no single election to steer. */
+  get isSharded(): boolean {
+    return this.#isSharded;
+  }
+
   observe(op: Op): void {
     const note = leaderNote(op);
     if (note === undefined || note.group !== this.run.scope?.name) return;
