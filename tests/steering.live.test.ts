@@ -84,6 +84,30 @@ it('says that the length of a simulated steered run is only a limit', () => {
   expect(text).toMatch(/until the last round is over, and at most 40 s\..*Rounds \(played once.*\(up to \d+ in/s);
 });
 
+describe('a service with shards', () => {
+  it('is steered within the group that has an election', async () => {
+    const { ops, results } = await play(planOf(['comeback']), (system) => ({
+      status: async (node, run, signal) => {
+        const status = await system.status?.(node, run, signal);
+        const alone = { [`only-${node.name}`]: { leader: node.name } };
+        return status && { groups: { log: status, ...alone } };
+      },
+    }));
+    expect(racesIn(ops)).toMatchObject([{ details: { scope: { name: 'log' } }, effect: { observed: true } }]);
+    expect(results.verdict).not.toBe('invalid');
+  });
+
+  it.each([
+    [['n1'], true],
+    [['n1', 'n2'], false],
+  ])('without groups, and with the leaders %j, plays an optional race: %s', async (leaders, isPlayed) => {
+    const plan = planOf(['comeback'], { time: 60_000, rate: 10 });
+    const rounds = plan.rounds?.map((round) => (isRace(round) ? { ...round, optional: true as const } : round)) ?? [];
+    const { ops } = await play({ ...plan, rounds }, () => ({ primaries: async () => leaders }));
+    expect(racesIn(ops).length > 0).toBe(isPlayed);
+  });
+});
+
 describe('a broken service', () => {
   it.each([
     ['forget-promise', 'unheard-winner'],

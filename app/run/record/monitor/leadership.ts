@@ -54,7 +54,7 @@ export class Leadership {
       this.#noteLeading((node) => (answers.has(node) ? answers.get(node)?.leader === node : undefined));
   }
 
-  /** Takes the answer of `primaries`, if there was one, and the first node in it. Such leaders are numbered in order. */
+  /** Takes the answer of `primaries`, if any, and the first node in it. Such leaders are numbered in order. */
   observePrimaries(leading: readonly string[] | undefined, node: string | undefined): void {
     const since = leading === undefined ? {} : this.#passOver(leading);
     if (node === undefined || node === this.#primary) return this.#noteLeading((name) => leading?.includes(name));
