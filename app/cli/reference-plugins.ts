@@ -92,6 +92,7 @@ export const SYSTEM_FIELDS: Readonly<Record<keyof SystemDraft, string>> = {
   members: 'Functions that remove and add members, for `--nemesis members`.',
   transfer: '`(leader, to, run, signal)` transfers leadership, for `--nemesis transfer`. Throws if that is refused.',
   admin: 'The result of `defineAdmin`: calls that run during the load, such as moving a shard.',
+  shardOf: '`(group, name)` returns the shard that now holds a key of a transaction, so that findings can name it.',
   powerLoss: '`(node, run)` discards the writes that were not synced, for `--nemesis power`.',
   survivesPower:
     '`true` if acknowledged writes survive a power failure, which adds `power` to default runs. Otherwise the ' +

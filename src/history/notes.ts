@@ -54,6 +54,9 @@ export type GroupDataNote = Readonly<Record<string, boolean>>;
 /** The nodes that led at once when the run began. Noted only if there were several, and the system has no groups. */
 export type SeveralLeadersNote = readonly string[];
 
+/** The shards that hold these keys of transactions from now on, by `stepKeyName`. Null stands for an unknown one. */
+export type ShardsNote = Readonly<Record<string, string | null>>;
+
 /** The pairs of tiers between which traffic has passed so far. The runner notes them whenever there are more. */
 export type TalksNote = readonly (readonly [string, string])[];
 
@@ -166,6 +169,15 @@ export function groupDataNote(op: Op): GroupDataNote | undefined {
 
 export function severalLeadersNote(op: Op): SeveralLeadersNote | undefined {
   return isMonitorNote(op, 'several-leaders') && Array.isArray(op.value) ? op.value.map(String) : undefined;
+}
+
+export function shardsNote(op: Op): ShardsNote | undefined {
+  return isMonitorNote(op, 'shards') && isRecord(op.value) ? (op.value as ShardsNote) : undefined;
+}
+
+/** The key of a step as findings call it, such as `k1/b`. `group` is the key of its transaction. */
+export function stepKeyName(group: Op['key'], name: string | number): string {
+  return group === undefined ? String(name) : `${group}/${name}`;
 }
 
 export function talksNote(op: Op): TalksNote | undefined {

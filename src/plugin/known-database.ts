@@ -17,6 +17,7 @@ export interface DeployedSystem extends Pick<
   System,
   | 'client'
   | 'admin'
+  | 'shardOf'
   | 'workloads'
   | 'workloadsIfNamed'
   | 'optionWorkloads'

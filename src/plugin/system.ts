@@ -7,6 +7,7 @@ import type { LinkMode } from '../control/namespaces.js';
 import type { Tier, TierDraft } from '../control/tiers.js';
 import type { ReadOnlyOperations } from '../history/changes.js';
 import type { TraitsByNemesis } from '../history/harm.js';
+import type { Key } from '../history/op.js';
 import type { Scope, ScopedFault } from '../history/scope.js';
 import type { Random } from '../random/random.js';
 import type { Clock } from '../time/clock.js';
@@ -254,6 +255,11 @@ export interface System<Options = unknown> extends LogPatterns {
   transfer?(leader: string, to: Node | undefined, run: Run<Options>, signal: AbortSignal): Promise<string>;
   /** The administrative calls that run during the load, such as moving a shard. Create them with `defineAdmin`. */
   readonly admin?: Admin;
+  /**
+   * Returns the shard that now holds a key of a transaction, or undefined if that is uncertain. `group` is the key of
+   * the transaction, and `name` that of the step. Findings then say which shards they involve.
+   */
+  shardOf?(group: Key | undefined, name: Key): string | undefined;
   /** Runs the system in a simulation. If absent, the system cannot be simulated. */
   readonly simulate?: Simulation;
   /** How clients talk to the system. */

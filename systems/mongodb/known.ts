@@ -1,4 +1,4 @@
-import { defineAdmin, defineDatabase, type DeployedSystem } from '../../src/index.js';
+import { defineAdmin, defineDatabase, type DeployedSystem, type Key } from '../../src/index.js';
 import { firstBytes, namespaceOf } from '../deployed.js';
 import { unknownSurvival, untestedAdvice, type Compatible } from '../shared/compatible.js';
 import { MONGODB_LOGS } from '../shared/log-patterns.js';
@@ -6,6 +6,7 @@ import { DAMAGE, TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import { clientsOf } from './client.js';
 import { adviceOf, concernsOf, conditionsOf, lossOf, OPTIONS } from './concerns.js';
 import { inspect, requireComplete } from './inspect.js';
+import { stepKey } from './operations.js';
 import { settingsSchema, spansShards, type Settings } from './settings.js';
 import type { ShardedCluster } from './sharded/cluster.js';
 
@@ -72,10 +73,11 @@ function shardedTraits(settings: Settings, current: () => ShardedCluster | undef
       return cluster.moveChunk(random, signal);
     },
   });
+  const shardOf = (group: Key | undefined, name: Key) => current()?.chunks.shardOf(stepKey(group, name));
   return {
     status: async (node, _, signal) => current()?.status(node, signal),
     oneLeaderPerTerm: true,
-    ...(spansShards(settings) && { admin }),
+    ...(spansShards(settings) && { admin, shardOf }),
   };
 }
 

@@ -1,5 +1,5 @@
 import type { Document } from 'mongodb';
-import { failed, messageOf, type Call, type Clock } from '../../src/index.js';
+import { failed, messageOf, type Call, type Clock, type Key } from '../../src/index.js';
 import { BANK, Failed } from '../../src/internal.js';
 import type { Concerns } from './concerns.js';
 import { batchOf, type Send, type Session } from './connections.js';
@@ -40,6 +40,11 @@ export class Documents {
 
 const EMPTY: Readonly<Record<string, unknown>> = { set: [], append: [], 'list-append': [], counter: 0 };
 
+/** The key of the document for a step of a transaction, whose own key names a group of documents. */
+export function stepKey(group: Key | undefined, name: Key): string {
+  return `${group} ${name}`;
+}
+
 type Operation = (documents: Documents, call: Call & { readonly key: string }, workload: string) => Promise<unknown>;
 
 /** A server without a replica set has no linearizable reads. A journaled write that returns the value is as good. */
@@ -59,7 +64,7 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
   txn: async (documents, call, workload) => {
     const done = [];
     for (const [f, name, value] of call.value as readonly (readonly [string, string, unknown])[]) {
-      const id = `${call.key} ${name}`;
+      const id = stepKey(call.key, name);
       if (f !== 'r') await documents.update(id, f === 'append' ? '$push' : '$set', value);
       done.push([f, name, f === 'r' ? ((await documents.read(id)) ?? EMPTY[workload] ?? null) : value]);
     }

@@ -20,6 +20,7 @@ import { powerAdvice } from './power-advice.js';
 import { failedStartStory, outageStory } from './power-outage.js';
 import { lossStory } from './power-story.js';
 import type { Diagnosis, Evidence, FaultFree, Headline } from './evidence.js';
+import { shardCause } from './shard-cause.js';
 import { stuckCause } from './stuck-cause.js';
 import { isAboutTerms } from './term-findings.js';
 import { unknownHeadline } from './unknown-headline.js';
@@ -142,8 +143,10 @@ function violationDiagnosis(
   const powerLoss = mayBePower ? until(deadline, () => lossStory(plan, evidence)) : undefined;
   const logged = findings.find(isLogged);
   const vanishing = findings[0] && vanishingCause(findings[0], evidence);
+  const shards = findings[0] && shardCause(findings[0], evidence.history);
 
   const causes: string[] = [];
+  if (shards !== undefined) causes.push(shards);
   if (faultFree !== undefined) causes.push(faultFreeCause(faultFree));
   if (vanishing !== undefined && powerLoss === undefined) causes.push(vanishing);
   if (powerLoss !== undefined) causes.push(powerLoss.cause);

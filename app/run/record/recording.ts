@@ -18,6 +18,7 @@ import { interpret, INTERRUPTED, type InterpreterOptions } from './interpreter.j
 import { aiming, atMoment } from './moments.js';
 import type { RunParts, RunSinks } from './provision.js';
 import { Recorder } from './recorder.js';
+import { ShardNotes } from './shard-notes.js';
 import type { NemesisInvoke } from './worker-nemesis.js';
 import { thrownError } from './worker.js';
 
@@ -51,6 +52,7 @@ export class Recording {
   hasFinalReads = false;
   readonly #halt = new AbortController();
   readonly #proven = new AbortController();
+  readonly #shardNotes: ShardNotes;
   #latestRound: RoundEnd | undefined;
   #processes: readonly number[] | undefined;
   /** The number of calls to each nemesis. */
@@ -67,6 +69,7 @@ export class Recording {
     this.loadOver = AbortSignal.any([this.halted, this.#proven.signal]);
     this.failFast = new FailFast(parts.monitors ?? [], (trouble) => this.trouble(trouble));
     this.recorder = new Recorder(run.clock, (op) => this.#record(op));
+    this.#shardNotes = new ShardNotes(run.system, this.recorder);
     this.nemeses = new Map(parts.nemeses.map((nemesis) => [nemesis.name, nemesis.create(run)]));
   }
 
@@ -128,7 +131,10 @@ export class Recording {
       ...clientSettings(this.run, this.plan.callTimeoutMs),
       ...defined({ processes: this.#processes }),
       nemeses: new Map([...this.nemeses].map(([name, nemesis]) => [name, this.#invoker(name, nemesis)])),
-      record: (event) => this.recorder.record(marks === undefined ? event : { ...event, ...marks }),
+      record: (event) => {
+        this.#shardNotes.observe(event);
+        return this.recorder.record(marks === undefined ? event : { ...event, ...marks });
+      },
       nemesisTimeoutMs: CALL_MS + this.slowStartsMs,
       signal: this.halted,
     });

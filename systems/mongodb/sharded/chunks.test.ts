@@ -94,4 +94,16 @@ describe.each([2, 3, 5])('with %i shards', (count) => {
     expect(router.shardOf(id)).not.toBe(from);
     expect(router.commands.at(-1)).toMatchObject({ moveChunk: 'd.c', _waitForDelete: true });
   });
+
+  it('the shard of a key is known, unless its move has an unknown outcome', async () => {
+    const router = new FakeRouter();
+    const chunks = new Chunks('d', 'c', shards);
+    await chunks.create(router.send);
+    const id = chunks.use('k3');
+    await chunks.moveOne(router.send, Random.fromSeed(1));
+    expect(chunks.shardOf('k3')).toBe(router.shardOf(id));
+    router.lostReply = router.commands.length + 3;
+    await expect(chunks.moveOne(router.send, Random.fromSeed(1))).rejects.toThrow('connection closed');
+    expect(chunks.shardOf('k3')).toBeUndefined();
+  });
 });

@@ -16,6 +16,8 @@ const countsSchema = z.array(z.object({ shard: z.string(), count: z.number() }))
 export class Chunks {
   readonly #namespace: string;
   readonly #firstOwners: readonly string[];
+  /** The shard of each chunk. It is unknown from the start of a move until a move of that chunk succeeds. */
+  readonly #certainOwners: (string | undefined)[];
   /** The chunks of the latest keys. */
   #inUse: readonly number[] = [];
 
@@ -26,6 +28,7 @@ export class Chunks {
   ) {
     this.#namespace = `${database}.${collection}`;
     this.#firstOwners = firstOwners(shards);
+    this.#certainOwners = [...this.#firstOwners];
   }
 
   /** Returns the `_id` of a key's document, and notes that the key is in use. */
@@ -33,6 +36,10 @@ export class Chunks {
     const chunk = chunkOf(key, this.#firstOwners.length);
     this.#inUse = [chunk, ...this.#inUse].slice(0, RECENT_KEYS);
     return `${prefixOf(chunk)} ${key}`;
+  }
+
+  shardOf(key: string): string | undefined {
+    return this.#certainOwners[chunkOf(key, this.#firstOwners.length)];
   }
 
   /** Shards the collection and spreads its chunks. After an error, it can be called again. */
@@ -53,7 +60,9 @@ export class Chunks {
   /** Moves a chunk with keys in use to another shard, and describes the move. */
   async moveOne(send: Send, random: Random): Promise<string> {
     const { chunk, from, to } = nextMove(await this.#owners(send), this.shards, this.#inUse, random);
+    this.#certainOwners[chunk] = undefined;
     await this.#move(send, chunk, to);
+    this.#certainOwners[chunk] = to;
     return `moved chunk ${chunk} from ${from} to ${to}`;
   }
 
