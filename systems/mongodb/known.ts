@@ -32,8 +32,11 @@ export const knownMongodb = defineDatabase({
   dataFolders: ['/data/db', '/data/configdb', '/bitnami/mongodb/data'],
   serverCommand: /\bmongod\b|^mongos\b/,
   tiers: [
-    { name: 'config', command: /(--|clusterRole:\W*|SHARDING_MODE=)configsvr\b/, port: 27_019 },
-    { name: 'shard', command: /(--|clusterRole:\W*|SHARDING_MODE=)shardsvr\b/, port: 27_018 },
+    // Bitnami's image has the same default port in every mode.
+    { name: 'config', command: /SHARDING_MODE=configsvr/, port: 27_017 },
+    { name: 'shard', command: /SHARDING_MODE=shardsvr/, port: 27_017 },
+    { name: 'config', command: /(--|clusterRole:\W*)configsvr\b/, port: 27_019 },
+    { name: 'shard', command: /(--|clusterRole:\W*)shardsvr\b/, port: 27_018 },
     { name: 'router', command: /^mongos\b|SHARDING_MODE=mongos/, port: 27_017, hasClients: true, isStateless: true },
   ],
   toolCommand: /\bmongosh\b|^mongo(import|restore)? /,

@@ -121,7 +121,7 @@ describe('a sharded MongoDB', () => {
 
   it("is found by Bitnami's variables", () => {
     const server = (mode: string): string =>
-      `{ image: bitnami/mongodb-sharded, environment: { MONGODB_SHARDING_MODE: ${mode}, MONGODB_PORT_NUMBER: '27017' } }`;
+      `{ image: bitnami/mongodb-sharded, environment: { MONGODB_SHARDING_MODE: ${mode} } }`;
     const project = `{ router: ${server('mongos')}, meta: ${server('configsvr')}, east: ${server('shardsvr')},
       west: ${server('shardsvr')} }`;
     expect(tiersOf(project)).toBe('router~: router; shard: (east) (west); meta: (meta)');
