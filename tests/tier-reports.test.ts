@@ -50,7 +50,7 @@ describe('a compose project with tiers', async () => {
 
   it('sums up the tiers in one line', () => {
     expect(summaryOf(run)).toContain(
-      'tiers    faults: api 1, worker 1, db 2, cache none · 1 of 4 links between them cut',
+      'tiers    faults: 1 in api, 1 in worker, 2 in db, none in cache · 1 of 4 links between them cut',
     );
   });
 
@@ -82,7 +82,7 @@ describe('a compose project with tiers', async () => {
       'class="tier gap"',
     ]);
     expect(picture.match(/class="link gap"/g)).toHaveLength(3);
-    expect(textOf(picture)).toMatch(/worker – db: partition 1.* api clients, stateless api-1, api-2 pause 1 no kill/);
+    expect(textOf(picture)).toMatch(/worker – db: partition 1.* api stateless api-1, api-2 pause 1 no kill/);
     expect(textOf(tables)).toContain('db db kill 1 partition 1 no pause cache cache no faults');
     expect(textOf(tables)).toContain('api – db no faults api – cache no faults worker – db partition 1');
   });
@@ -138,10 +138,10 @@ describe('a system with groups', () => {
     const run = await manyGroups(3);
     const page = renderHtml(run);
     expect(summaryOf(run)).toContain(
-      'groups   failovers: rs0 1, rs1 none, rs2 none · 1 of 3 got faults · 2 of 3 got data',
+      'groups   failovers: 1 in rs0, none in rs1, none in rs2 · 1 of 3 got faults · 2 of 3 got data',
     );
     expect(textOf(page, 'groups')).toContain(
-      'rs0 1 failover got data kill 1 n1, n2, n3 n1 → n2 rs1 no failover no data',
+      'rs0 1 failover got data kill 1 n1, n2, n3 led by n1 → n2 rs1 no failover no data',
     );
     const leaders = dataOf(page).tracks.filter(({ group }) => group === 'leader');
     expect(leaders.map(({ label, spans }) => `${label} ${spans.length}`)).toEqual(['rs0 2', 'rs1 1', 'rs2 1']);
@@ -158,7 +158,7 @@ describe('a system with groups', () => {
     const run = await manyGroups(40);
     const page = renderHtml(run);
     expect(summaryOf(run)).toMatch(/groups {3}8 of 40 failed over · \d+ of 40 got faults · 39 of 40 got data/);
-    expect(textOf(page, 'groups')).toMatch(/leaders rs1 no failover no data .* 28 more groups /);
+    expect(textOf(page, 'groups')).toMatch(/members rs1 no failover no data .* 28 more groups /);
     expect(dataOf(page).tracks.filter(({ group }) => group === 'leader')).toHaveLength(12);
   });
 

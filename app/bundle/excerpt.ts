@@ -1,4 +1,5 @@
 import { callText, stepKey } from '../../src/history/call-text.js';
+import { groupBy } from '../../src/history/group-by.js';
 import { answeredBy, type Operation } from '../../src/history/op.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { decisiveFindings } from '../analysis/results.js';
@@ -57,6 +58,7 @@ export async function excerptOf(
     ])
     .filter(isNear);
   const admin = spans.calls.map(({ to, label }) => ({ time: to, source: 'admin', text: label })).filter(isNear);
+  const differentCalls = [...groupBy(admin, ({ text }) => text).values()].map(([first]) => first);
   const { unknown } = unsuccessfulCalls(finding.anomaly, history.clientOperations);
   const proof = [...new Set([...finding.operations, ...(finding.lost ? [finding.lost] : [])])];
   const calls = callLines(proof, finding, names);
@@ -79,7 +81,7 @@ export async function excerptOf(
   ];
   const brief = show([
     ...faults.slice(0, MAX_QUOTED),
-    ...admin.slice(0, MAX_QUOTED),
+    ...differentCalls.slice(0, MAX_QUOTED),
     ...calls.slice(-MAX_QUOTED),
     ...doubts.slice(-MAX_QUOTED),
     ...tellingLines(logged),

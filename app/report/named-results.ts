@@ -1,3 +1,4 @@
+import { ADMIN } from '../../src/history/admin.js';
 import { NodeNames, PLAIN_NAMES } from '../store/node-names.js';
 import type { StoredAnomaly, StoredChecker, StoredFault, StoredResults } from '../store/schema.js';
 
@@ -10,7 +11,7 @@ const PLACE_OF_CALL = / at n\d+(?= \(#\d)/g;
  */
 export function namedResults(results: StoredResults): StoredResults {
   const names = new NodeNames(results);
-  if (!names.hasLabels && names.tiers.length === 0) return results;
+  if (names.isPlain) return results;
   const { calls, rounds, troubles } = results;
   // Warnings and advice may come from the system's adapter, which uses the labels already.
   const ofMixed = names.hasClash ? PLAIN_NAMES : names;
@@ -19,7 +20,8 @@ export function namedResults(results: StoredResults): StoredResults {
     troubles: troubles.map((text) => ofMixed.text(text)),
     ...(calls && { calls: calls.replace(PLACE_OF_CALL, (place) => names.text(place)) }),
     ...(rounds && { rounds: { ...rounds, list: rounds.list.map((round) => named(round, names, 'text')) } }),
-    checkers: results.checkers.map((checker) => namedChecker(checker, names)),
+    // The texts about administrative calls quote the user's descriptions and errors without quotation marks.
+    checkers: results.checkers.map((checker) => (checker.name === ADMIN ? checker : namedChecker(checker, names))),
     faults: results.faults.map((fault) => namedFault(fault, names)),
   };
 }

@@ -24,23 +24,23 @@ export function faultTags(faults: FaultCounts, nemeses: readonly string[] = []):
   ];
 }
 
-/** "faults: gateway 5, filer 4, volume none · 2 of 3 links cut". Undefined for a system of one tier. */
+/** "faults: 5 in gateway, none in volume · 2 of 3 links cut". Undefined for a system of one tier. */
 export function tiersLine({ tiers, pairs }: Reach): string | undefined {
   if (tiers.length === 0) return undefined;
-  const counts = tiers.map(({ name, faults }) => `${name} ${totalOf(faults) || 'none'}`);
+  const counts = tiers.map(({ name, faults }) => `${totalOf(faults) || 'none'} in ${name}`);
   const cut = pairs.filter(({ cuts }) => cuts > 0).length;
   const links = pairs.length === 0 ? '' : ` · ${cut} of ${plural(pairs.length, 'link')} between them cut`;
   return `faults: ${counts.join(', ')}${links}`;
 }
 
-/** "failovers: a 2, b none · 2 of 2 got faults · 1 of 2 got data". Undefined for a system without groups. */
+/** "failovers: 2 in rs0, none in rs1 · 2 of 2 got faults · 1 of 2 got data". Undefined for a system without groups. */
 export function groupsLine({ groups }: Reach): string | undefined {
   if (groups.length === 0) return undefined;
   const share = (has: (group: GroupReach) => boolean): string => `${groups.filter(has).length} of ${groups.length}`;
   const failovers =
     groups.length > MAX_LISTED
       ? `${share((group) => group.failovers > 0)} failed over`
-      : `failovers: ${groups.map(({ name, failovers }) => `${name} ${failovers || 'none'}`).join(', ')}`;
+      : `failovers: ${groups.map(({ name, failovers }) => `${failovers || 'none'} in ${name}`).join(', ')}`;
   return [failovers, `${share(({ faults }) => totalOf(faults) > 0)} got faults`, ...dataWords(groups)].join(' · ');
 }
 

@@ -49,6 +49,11 @@ export class NodeNames {
     return this.#labels.size > 0;
   }
 
+  /** Whether there are neither labels nor tiers. */
+  get isPlain(): boolean {
+    return !this.hasLabels && this.tiers.length === 0;
+  }
+
   /** The service or address that a node stands for, or else its name. */
   of(node: string): string {
     return this.#labels.get(node) ?? node;
@@ -88,7 +93,7 @@ export class NodeNames {
    * does a name that also occurs in the clients' data. Doing it twice changes nothing more.
    */
   text(sentence: string): string {
-    if (!this.hasLabels && this.tiers.length === 0) return sentence;
+    if (this.isPlain) return sentence;
     return outsideQuotes(sentence, (words) => this.#withLabels(this.kind(words)));
   }
 

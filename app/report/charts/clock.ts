@@ -3,7 +3,18 @@ import { groupBy } from '../../../src/history/group-by.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { clockReadings, type Reading } from '../../analysis/notes.js';
 import type { FaultSpan } from '../../analysis/spans.js';
-import { draw, drawPath, lineEntry, drawGrid, drawLegend, frame, seriesClass, SIZE, type Frame } from './frame.js';
+import {
+  draw,
+  drawPath,
+  lineEntry,
+  drawGrid,
+  drawLegend,
+  fittingInLegend,
+  frame,
+  seriesClass,
+  SIZE,
+  type Frame,
+} from './frame.js';
 
 const SECOND_MS = 1000;
 const MINUTE_MS = 60 * SECOND_MS;
@@ -57,7 +68,8 @@ export function clockChart({ ops, spans }: AnalyzedHistory): string | undefined 
     drawPath(chart.svg, `series ${seriesClass(i)}`, lineOf(chart, y, nodeReadings)),
   );
   drawTags(chart, y, readings, faults);
-  legend(chart, [...readings.keys()]);
+  const nodes = [...readings.keys()];
+  legend(chart, nodes, spans.names.hasLabels ? fittingInLegend(nodes) : MAX_IN_LEGEND);
   return chart.node.svgString();
 }
 
@@ -169,13 +181,11 @@ function furthestOf(readings: readonly Reading[]): Reading {
   return readings.find(({ offsetMs = 0 }) => Math.abs(offsetMs) >= most * 0.95) ?? { time: 0, offsetMs: 0 };
 }
 
-function legend({ svg }: Frame, nodes: readonly string[]): void {
-  const keyed = nodes.slice(0, MAX_IN_LEGEND).map((label, i) => lineEntry(svg, label, `series ${seriesClass(i)}`));
+function legend({ svg }: Frame, nodes: readonly string[], most: number): void {
+  const keyed = nodes.slice(0, most).map((label, i) => lineEntry(svg, label, `series ${seriesClass(i)}`));
   drawLegend(
     svg,
-    nodes.length <= MAX_IN_LEGEND
-      ? keyed
-      : [...keyed, { label: `and ${nodes.length - MAX_IN_LEGEND} more`, sample: () => undefined }],
+    nodes.length <= most ? keyed : [...keyed, { label: `and ${nodes.length - most} more`, sample: () => undefined }],
   );
 }
 

@@ -5,6 +5,8 @@ import type { Spans } from '../../analysis/spans.js';
 /** Size of a chart in pixels, and the room around its plot. */
 export const SIZE = { width: 960, height: 330, left: 64, right: 16, top: 40, bottom: 46 } as const;
 
+const LEGEND_LEFT = 250;
+
 /** Colors that tell lines apart, light and dark. Red and green are reserved for findings and for ok. */
 const SERIES = [
   ['#0072b2', '#56b4e9'],
@@ -136,12 +138,22 @@ export function drawGrid(svg: SvgSelection, ticks: readonly { readonly y: number
 
 /** Draws the legend to the right of the title. */
 export function drawLegend(svg: SvgSelection, entries: readonly LegendEntry[]): void {
-  let x = 250;
+  let x = LEGEND_LEFT;
   for (const { label, sample } of entries) {
     sample(x, 9);
     draw(svg, 'text', { x: x + 24, y: 18 }, label);
-    x += 40 + label.length * 6.6;
+    x += entryWidth(label);
   }
+}
+
+/** How many of these labels the legend can show, with room for "and 10 more". */
+export function fittingInLegend(labels: readonly string[]): number {
+  const room = SIZE.width - LEGEND_LEFT - entryWidth('and 10 more');
+  return Math.floor(room / Math.max(...labels.map(entryWidth)));
+}
+
+function entryWidth(label: string): number {
+  return 40 + label.length * 6.6;
 }
 
 function drawFaults(svg: SvgSelection, x: ContinuousScale, { faults }: Spans): void {

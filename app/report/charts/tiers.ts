@@ -13,6 +13,8 @@ const TAG = { height: 18, padding: 6, gap: 4 };
 /** The sizes of parts/tiers.css. */
 const FONT = { name: 14, text: 12, tag: 11 };
 const LANE = 20;
+/** With more lanes than this, only its dashes show that a link in a lane got no faults. Labels would hide lines. */
+const FEW_LANES = 3;
 const CORNER = 6;
 /** The links between neighbors run down this far from the left edge. */
 const SPINE = 24;
@@ -58,7 +60,10 @@ export function tiersChart(facts: TierFacts): string {
   });
   if (order[0]?.hasClients === true) drawClients(svg);
   for (const route of routes) drawLink(svg, route, boxes, routes);
-  for (const route of routes) labelLink(svg, route, boxes, routes);
+  const labeled = routes.filter(
+    ({ lane, pair }) => lane === undefined || lanes <= FEW_LANES || totalOf(pair.faults) > 0,
+  );
+  for (const route of labeled) labelLink(svg, route, boxes, routes);
   for (const box of boxes) drawBox(svg.append('g'), box, facts);
   return node.svgString();
 }
@@ -98,14 +103,20 @@ function drawBox(group: SvgSelection, { tier, top, bottom, tags }: Box, { faults
   const room = BOX.width - 2 * BOX.padding;
   const look = totalOf(faultsOf(tier)) === 0 ? 'tier gap' : 'tier';
   const nodes = printable(nodesOf(tier).join(', '));
-  const role = roleOf(tier);
+  // An arrow shows the clients of the first tier.
+  const role = roleOf({ ...tier, hasClients: tier.hasClients && top > CLIENTS_HEIGHT });
   const name = fit(printable(tier.name), room - widthOf(role, FONT.text) - TAG.gap, FONT.name * BOLD);
   const nodesText = widthOf(nodes, FONT.text) <= room ? nodes : `${plural(tier.nodes.length, 'node')}: ${nodes}`;
   draw(group, 'title', {}, `${printable(tier.name)}: ${nodes}`);
   draw(group, 'rect', { class: look, y: top, width: BOX.width, height: bottom - top, rx: CORNER });
   draw(group, 'text', { class: 'name', x: BOX.padding, y: top + 21 }, name);
   draw(group, 'text', { x: BOX.width - BOX.padding, y: top + 21, 'text-anchor': 'end' }, role);
-  draw(group, 'text', { x: BOX.padding, y: top + 38 }, fit(nodesText, room, FONT.text));
+  draw(
+    group,
+    'text',
+    { x: BOX.padding, y: top + 38 },
+    nodes === tier.name ? '1 node' : fit(nodesText, room, FONT.text),
+  );
   for (const { text, isGap, x, y, width } of tags) {
     const tag = group.append('g').attr('class', isGap ? 'tag gap' : 'tag');
     draw(tag, 'rect', { x, y, width, height: TAG.height, rx: TAG.height / 2 });
@@ -113,9 +124,9 @@ function drawBox(group: SvgSelection, { tier, top, bottom, tags }: Box, { faults
   }
 }
 
-/** "clients", "stateless", both or neither. */
+/** "has clients", "stateless", both or neither. */
 export function roleOf({ hasClients, keepsData }: Tier): string {
-  return [...(hasClients ? ['clients'] : []), ...(keepsData ? [] : ['stateless'])].join(', ');
+  return [...(hasClients ? ['has clients'] : []), ...(keepsData ? [] : ['stateless'])].join(', ');
 }
 
 /** Where a link runs down, and from where to where. */

@@ -4,6 +4,7 @@ import type { Operation } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { clip, showMs } from '../../shared/text.js';
 import type { Span } from '../../analysis/spans.js';
+import { PLAIN_NAMES } from '../../store/node-names.js';
 import type { Markup } from './escape.js';
 import type { FoldedTime } from './folded-time.js';
 import { axis, band, bar, caption, lane, middle } from './lanes.js';
@@ -12,6 +13,9 @@ import type { FaultThen } from './meanwhile.js';
 /** The part of a track that a caption needs on a wide screen, and the smallest bar that can be seen. */
 export const CAPTION_WIDTH = 0.18;
 const MIN_WIDTH = 0.006;
+
+/** The characters in the label of a fault or a call. The user's names and descriptions may take a second line. */
+const LABEL = { short: 52, long: 96 };
 
 /** The caption for the rows of faults. */
 export const MAYBE_UNRELATED = 'A fault that was active at the time need not be the cause. ';
@@ -33,13 +37,19 @@ export interface FaultRows {
 }
 
 /** A row for each of the first `limit` different faults. */
-export function faultRows(causes: readonly FaultThen[], time: FoldedTime, limit: number): FaultRows {
+export function faultRows(
+  causes: readonly FaultThen[],
+  time: FoldedTime,
+  limit: number,
+  names = PLAIN_NAMES,
+): FaultRows {
+  const room = names.isPlain ? LABEL.short : LABEL.long;
   const faults = [...groupBy(causes, ({ words }) => words)];
   return {
     rows: faults.slice(0, limit).map(([words, repeats]) =>
       lane(
         'cause',
-        `at the time: ${clip(words, 52)}`,
+        `at the time: ${clip(words, room)}`,
         foldBands(time),
         repeats.map((fault) => spanBar('fault', fault, time)),
       ),
@@ -48,9 +58,12 @@ export function faultRows(causes: readonly FaultThen[], time: FoldedTime, limit:
   };
 }
 
-/** A row for each administrative call. */
+/** A row for each different administrative call. */
 export function callRows(calls: readonly Span[], time: FoldedTime): readonly Markup[] {
-  return calls.map((call) => lane('cause', clip(call.label, 64), foldBands(time), spanBar('admin', call, time)));
+  return [...groupBy(calls, ({ label }) => label)].map(([label, repeats]) => {
+    const bars = repeats.map((call) => spanBar('admin', call, time));
+    return lane('cause', clip(label, LABEL.long), foldBands(time), bars);
+  });
 }
 
 function spanBar(kind: string, { from, to }: Span, time: FoldedTime): Markup {

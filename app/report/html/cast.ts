@@ -68,7 +68,7 @@ export function castFigure(
   const { rows, links, shown, time } = picture;
   const causes = circumstances && faultsDuring(involvedOperations(picture), undefined, circumstances);
   const calls = circumstances && callsDuring(involvedOperations(picture), undefined, circumstances);
-  const faults = faultRows(causes ?? [], time, 2);
+  const faults = faultRows(causes ?? [], time, 2, names);
   return html`<figure class="lanes proof cast ${rows.length > 3 && 'many'}">
     <p class="kind-name"><b>${clip(titleOf(anomaly), 120)}</b>
       ${tally !== undefined && html` <span>${clip(tally, 160)}</span>`}</p><p class="story">${message}</p>

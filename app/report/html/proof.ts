@@ -76,7 +76,7 @@ export function proofFigure(
   const picture = pictureOf(finding);
   const { layout, shown, arrows, time, isTimed } = picture;
   const rows = withArrows(shown, arrows, (operation, lines) => operationRow(operation, lines, picture, names));
-  const faults = faultRows(causesOf(finding, circumstances), time, layout.faults);
+  const faults = faultRows(causesOf(finding, circumstances), time, layout.faults, names);
   const calls = circumstances && callsDuring(operations, finding.lost ?? finding.culprit, circumstances);
   const order = layout === GRAPH ? 'and why each must come before another' : 'in the order in which they began';
   return html`<figure class="lanes proof ${layout.name}">

@@ -38,8 +38,9 @@ export function tiersSection(
   return section(
     'tiers',
     'Tiers',
-    html`<p class="meta">The faults that took effect, by tier and by link. Two tiers have a link if traffic passed
-      between them. A fault counts for a link if it came between a node of one tier and the whole other tier.</p>
+    html`<p class="meta">The faults that took effect, by tier and by link. Dashes mark what got none. Two tiers have a
+      link if traffic passed between them. A fault counts for a link if it separated a node from the whole other
+      tier.</p>
       <div class="tiers">${scrolling('Picture of the tiers', chart)}
         <div>${tableOf('Tiers', ['tier', 'nodes', 'faults'], tierRows)}${links}</div></div>`,
   );
@@ -53,7 +54,7 @@ export function groupsSection({ reach }: StoredResults, spans: Spans): Markup | 
   const table = (label: string, some: readonly GroupReach[]): Markup =>
     tableOf(
       label,
-      ['group', 'tested', 'faults', 'members', 'leaders'],
+      ['group', 'tested', 'faults', 'members'],
       some.map((group) => groupRow(group, spans)),
     );
   const others = sorted.slice(MAX_GROUPS);
@@ -61,8 +62,8 @@ export function groupsSection({ reach }: StoredResults, spans: Spans): Markup | 
   return section(
     'groups',
     'Groups',
-    html`<p class="meta">${plural(groups.length, 'group')} · ${groupsLine(reach)}.
-      ${others.length > 0 && ' Those with the most gaps come first.'}
+    html`<p class="meta">The faults that took effect at the members of each group.
+      ${others.length > 0 && ` ${groupsLine(reach)}. The groups that were tested least come first.`}
       ${hint && html` To show whether a group got data, report the gauge <code>keys</code> or <code>commit</code>.`}</p>`,
     table('Groups', sorted.slice(0, MAX_GROUPS)),
     others.length > 0 && folded(plural(others.length, 'more group'), table('More groups', others)),
@@ -72,7 +73,12 @@ export function groupsSection({ reach }: StoredResults, spans: Spans): Markup | 
 function groupRow(group: GroupReach, spans: Spans): readonly Part[] {
   const { name, nodes, faults } = group;
   const members = nodes.map((node) => spans.names.of(node)).join(', ');
-  return [html`<b>${name}</b>`, tagsOf(testedTags(group)), tagsOf(faultTags(faults)), members, succession(name, spans)];
+  return [
+    html`<b>${name}</b>`,
+    html`<span class="tested">${tagsOf(testedTags(group))}</span>`,
+    tagsOf(faultTags(faults)),
+    html`${members}<br><small>${succession(name, spans)}</small>`,
+  ];
 }
 
 function testedTags({ failovers, hasData }: GroupReach): readonly Tag[] {
@@ -84,12 +90,12 @@ function gapsOf(group: GroupReach): number {
   return testedTags(group).filter(({ isGap }) => isGap).length + Number(totalOf(group.faults) === 0);
 }
 
-/** "n1 → n3 → n1" */
+/** "led by n1 → n3 → n1" */
 function succession(group: string, spans: Spans): string {
   const all = leadersOf(spans, group).map(({ node }) => spans.names.of(node));
   const leaders = all.filter((node, i) => node !== all[i - 1]);
   const shown = leaders.length > MAX_LEADERS ? [...leaders.slice(0, MAX_LEADERS - 2), '…', leaders.at(-1)] : leaders;
-  return shown.join(' → ') || 'none seen';
+  return shown.length === 0 ? 'no leader seen' : `led by ${shown.join(' → ')}`;
 }
 
 function tagsOf(tags: readonly Tag[]): Part {

@@ -175,9 +175,8 @@ function subjectOf(targets: readonly string[], fault: RecordedFault, setting: Se
 function leaderAmong(targets: readonly string[], fault: RecordedFault, setting: Setting) {
   const { leader, tiers, groupLeaders = [] } = setting;
   const titled = (node: string, groups: readonly string[]) => {
-    const name = byTier([node], tiers).join();
-    const led = andList(groups.map(groupWords), MAX_GROUPS);
-    return { node, words: groups.length === 0 ? `leader ${name}` : `${name}, the leader of ${led},` };
+    if (groups.length === 0) return { node, words: `leader ${byTier([node], tiers).join()}` };
+    return { node, words: `${node}, the leader of ${andList(groups.map(groupWords), MAX_GROUPS)},` };
   };
   const group = groupIn(fault.details);
   if (leader !== undefined && targets.includes(leader)) return titled(leader, group === undefined ? [] : [group]);

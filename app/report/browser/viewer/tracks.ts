@@ -94,6 +94,8 @@ function piecesOf({ view, x, left, right }: Plot, { spans }: Track): readonly Pi
 /** For example "bridge: n1, n2 (stall)", "bridge: n1, n2" and "bridge". */
 function wordingsOf({ label: name, group }: Track, label: string): readonly string[] {
   const full = group === 'node' ? label.replace(/ \(.*/, '') : withoutName(label, name);
+  const [, side] = /^(.*) cut off from /.exec(full) ?? [];
+  if (side !== undefined) return [full, full.replaceAll(/ \(.*?\)/g, ''), side, side.replace(/ \(.*/, '')];
   // A scene of a steered election says more than the name of its sequence.
   return [full, full.replace(name === 'race' ? /^.*?: / : / \(.*/, ''), full.replace(/(:| \().*/, '')];
 }
