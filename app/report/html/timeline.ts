@@ -21,6 +21,8 @@ const THROUGHPUT_KEY = html`<span><i class="line ok"></i>ok</span><span><i class
 
 /** The containers for the charts and the event list, which the viewer (app/report/browser) fills. */
 export function timelineSection(data: RunData, undated: PlacedLines['undated'], { names, groups }: Spans): Markup {
+  const fewerGroups =
+    groups.length > MAX_GROUP_TRACKS && ` Of ${groups.length} groups, those with the most leaders have a row.`;
   return html`<section id="timeline"><h2>The run over time</h2>${controls(data)}
     <div class="stage" id="stage">
       <canvas id="overview" role="img" aria-label="The whole run, with a frame around the visible range"></canvas>
@@ -36,8 +38,7 @@ export function timelineSection(data: RunData, undated: PlacedLines['undated'], 
       the frame in the overview. Ctrl + wheel or a pinch zooms. Keys in the timeline: ← → pan, + − zoom, 0 whole run,
       n / p next and previous operation, a / A next and previous finding, f fold or unfold its proof, Esc clear.
       The page's address keeps the view, so you can share it.
-      A + after a process means that later processes share its row.
-      ${groups.length > MAX_GROUP_TRACKS && ` Of ${groups.length} groups, those with the most leaders have a row.`}</p>
+      A + after a process means that later processes share its row.${fewerGroups}</p>
     <p id="said" role="status"></p>${eventList(data)}
     ${undated.map(({ source, lines }) => undatedLog(names.source(source), lines))}
     <noscript><p>The charts and the list of events need JavaScript; the rest of the page works without it.</p>
