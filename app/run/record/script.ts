@@ -104,7 +104,7 @@ export function faultsOf(ops: readonly Op[], history = History.from(ops)): reado
   ];
   const calls = recordedCalls(ops).map(({ invoke, completion }) => ({
     nemesis: ADMIN,
-    start: { invoke, completion },
+    start: { invoke, ...defined({ completion }) },
     endNs: completion?.time ?? end,
   }));
   return [...begun, ...calls]
