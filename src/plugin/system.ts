@@ -185,6 +185,8 @@ export interface System<Options = unknown> extends LogPatterns {
    * defaults are 150 for `status` and 500 for `primaries`.
    */
   readonly statusMs?: number;
+  /** The least number of keys that a workload should use at a time, for example so that every shard has some. */
+  readonly minKeys?: number;
   /** The workloads that the system supports. The first is the default. */
   readonly workloads: readonly string[];
   /** Further workloads, which run only if `--workload` names them. They take no turns and are not part of `all`. */

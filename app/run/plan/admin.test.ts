@@ -11,7 +11,8 @@ import { partsOf } from './target.js';
 import { adapter } from './testing/adapter.js';
 
 const admin = defineAdmin({ reshard: () => 'moved', compact: () => 'compacted' });
-const planWith = (nemesis?: string[]) => planRun({ ...adapter({ admin }), schedule: ['mixed'], ...(nemesis && { nemesis }) }, 1, 0);
+const planWith = (nemesis?: string[]) =>
+  planRun({ ...adapter({ admin }), schedule: ['mixed'], ...(nemesis && { nemesis }) }, 1, 0);
 
 it('adds all calls to a default run, and changes nothing else', () => {
   const { admin: planned, ...rest } = planSchema.parse(JSON.parse(JSON.stringify(planWith())));

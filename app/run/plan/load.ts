@@ -109,6 +109,11 @@ function calmMsOf(options: TargetOptions, setting: LoadSetting): number | undefi
   return isTight ? undefined : Math.min(CALM_MS, Math.round(CALM_SHARE * timeMs));
 }
 
+/** Raises the number of keys in use to the system's `minKeys`. */
+export function withEnoughKeys(plan: StoredPlan, { minKeys }: System): StoredPlan {
+  return typeof minKeys === 'number' ? { ...plan, keys: Math.max(minKeys, plan.keys ?? 1) } : plan;
+}
+
 /** A generous estimate of the final phase at the plan's rate. Waiting for its turn must not make a client stuck. */
 export function finalReadsMs({ rate, timeMs, concurrency, nodes }: StoredPlan): number {
   if (rate === 0) return 0;

@@ -17,7 +17,7 @@ import { withoutAdmin } from './admin.js';
 import { withPowerAdvice, withSuggestion } from './advice.js';
 import { makeChoices, type Choices } from './choices.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
-import { finalReadsMs, planLoad, type Load } from './load.js';
+import { finalReadsMs, planLoad, withEnoughKeys, type Load } from './load.js';
 import { withNumberedNodes } from './named-nodes.js';
 import { chooseNames } from './names.js';
 import { askedFaults, nemesisNames } from './nemeses.js';
@@ -51,11 +51,12 @@ interface Draft {
  */
 export function planRun(options: Options, firstSeed: number, number: number, host?: HostReport): StoredPlan {
   const choices = makeChoices(options, number, host);
+  const { system, table, provider } = choices;
   const draft = draftPlan(options, choices, (firstSeed + number) % 2 ** 32);
-  const plan = withPowerAdvice(withSchedule(draft, number), choices.table, choices.provider);
+  const plan = withPowerAdvice(withEnoughKeys(withSchedule(draft, number), system), table, provider);
   if (plan.nemeses.length === 0) return plan;
   // This comes last, because a simulation draws the nodes and the options on which the timing depends.
-  return { ...plan, timing: timingOf(plan, options, choices.system) };
+  return { ...plan, timing: timingOf(plan, options, system) };
 }
 
 /** Catches misspelled names before a deployment is started to find out what it supports. */
