@@ -71,7 +71,7 @@ interface Routes {
   claimant?(signal: AbortSignal): Promise<Node | undefined>;
   /** Only in a cluster: finds the node to which a MOVED or ASK points. */
   readonly redirected?:
-    | ((from: Node, how: 'moved' | 'ask', signal: AbortSignal) => Promise<Node | undefined>)
+    | ((from: Node, how: 'moved' | 'ask', slot: number, signal: AbortSignal) => Promise<Node | undefined>)
     | undefined;
   reach(node: Node, port: string, signal: AbortSignal): Promise<Server>;
 }
@@ -85,6 +85,13 @@ function routesOf({ node, thread }: ClientContext, run: Run): Routes {
     beliefIn: (reply) => beliefIn(reply, run),
     reach: async (target, port) => ({ endpoint: target.endpoint(port) }),
   };
+}
+
+/** Reads an error such as `MOVED 3999 127.0.0.1:6381`. */
+function redirectionIn(reply: Reply | undefined): { how: 'moved' | 'ask'; slot: number } | undefined {
+  if (!(reply instanceof ReplyError)) return undefined;
+  const { code, message } = reply;
+  return code === 'moved' || code === 'ask' ? { how: code, slot: Number(message.split(' ')[1]) } : undefined;
 }
 
 export class RedisClient implements Client {
@@ -162,15 +169,12 @@ export class RedisClient implements Client {
     return { type: 'fail', error: { code: 'not-master', message: `${server.name} is a replica, not the master` } };
   }
 
-  /** Deletes keys, and rejects unless that is confirmed. In a cluster, they must share a slot. */
-  async remove(keys: readonly string[], signal: AbortSignal): Promise<void> {
-    const { exchange } = await this.#deliver((await this.#master(signal)) ?? this.#home, [['DEL', ...keys]], signal);
+  /** Deletes a key, and rejects unless that is confirmed. */
+  async remove(key: string, signal: AbortSignal): Promise<void> {
+    const { exchange } = await this.#deliver((await this.#master(signal)) ?? this.#home, [['DEL', key]], signal);
     if (exchange.kind !== 'answered') throw new Error(exchange.message);
     const [reply] = exchange.replies;
-    if (!(reply instanceof ReplyError)) return;
-    if (reply.code !== 'tryagain' || keys.length === 1) throw new Error(reply.message);
-    // The slot is migrating, so its keys are on two nodes.
-    for (const key of keys) await this.remove([key], signal);
+    if (reply instanceof ReplyError) throw new Error(reply.message);
   }
 
   /**
@@ -187,9 +191,12 @@ export class RedisClient implements Client {
     const exchange = await this.#exchange(server, 'redis', [...preface, ...commands], signal);
     if (exchange.kind !== 'answered') return { server, exchange };
     const replies = exchange.replies.slice(preface.length);
-    const how = replies[0] instanceof ReplyError && hops < MAX_REDIRECTIONS ? replies[0].code : undefined;
-    const next = how === 'moved' || how === 'ask' ? await this.#routes.redirected?.(server, how, signal) : undefined;
-    if (next === undefined) return { server, exchange: { kind: 'answered', replies } };
+    const answered = { server, exchange: { kind: 'answered' as const, replies } };
+    const redirection = hops < MAX_REDIRECTIONS ? redirectionIn(replies[0]) : undefined;
+    if (redirection === undefined) return answered;
+    const { how, slot } = redirection;
+    const next = await this.#routes.redirected?.(server, how, slot, signal);
+    if (next === undefined) return answered;
     if (how === 'moved') this.#claimant = next;
     return this.#deliver(next, commands, signal, how === 'ask' ? [['ASKING']] : [], hops + 1);
   }

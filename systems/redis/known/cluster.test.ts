@@ -9,7 +9,8 @@ import { slotOf } from './slots.js';
 vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
 
 const { signal } = new AbortController();
-const MOVED = '-MOVED 1 hidden.invalid:6379\r\n';
+/** Points to a slot of b. */
+const MOVED = '-MOVED 6000 hidden.invalid:6379\r\n';
 const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`;
 
 /** The lines of CLUSTER NODES by ID, from the flags on. */
@@ -37,6 +38,7 @@ async function memberOf(name: string, lines: Lines) {
   server.behaviour = (words) => {
     const [command = '', part, setting = ''] = words;
     if (command === 'PING') return '+PONG\r\n';
+    if (command === 'DBSIZE') return ':7\r\n';
     if (command === 'ROLE') return encodeCommand(['master']);
     if (command === 'INFO') return bulk(`redis_version:8.0.0\nredis_mode:cluster\naof_enabled:1\n${member.info}`);
     if (command === 'CONFIG')
@@ -65,7 +67,8 @@ async function clusterOf(lines: Lines = REPLICATED) {
     await system.client.setup?.(run, signal);
     const client = await system.client.open({ node: home.node, process: 0, thread: 0 }, run, signal);
     const call = (f = 'add', key = 'k') => client.invoke({ f, key, value: 1 }, signal);
-    return { ...facts, system, run, call, leaders: async () => system.primaries?.(run, signal) };
+    const groupsAt = async ({ node }: typeof a) => (await system.status?.(node, run, signal))?.groups;
+    return { ...facts, system, run, call, groupsAt };
   };
   return { a, b, c, d, nodes, start };
 }
@@ -120,20 +123,52 @@ describe('the settings', () => {
   });
 });
 
-describe('the leader', () => {
-  it('is the primary of a shard that can fail over, and then its successor', async () => {
-    const { d, start } = await clusterOf();
-    const { leaders } = await start();
-    expect(await leaders()).toEqual(['b']);
-    d.lines = { ...PRIMARIES, b: primary(''), d: primary('5461-10922', 2) };
-    expect(await leaders()).toEqual(['d', 'b']);
+describe('the status', () => {
+  it('has one group for each shard, in the order of their slots', async () => {
+    const { a, b, d, start } = await clusterOf({ ...REPLICATED, a: PRIMARIES.c, c: PRIMARIES.a });
+    const { groupsAt } = await start();
+    expect(await groupsAt(a)).toEqual({ shard3: { role: 'primary', leader: 'a', term: '1', gauges: { keys: 7 } } });
+    expect(await groupsAt(b)).toMatchObject({ shard2: { leader: 'b' } });
+    expect(await groupsAt(d)).toEqual({ shard2: { role: 'replica', leader: 'b' } });
   });
 
-  it('depends on the seed', async () => {
-    const { start } = await clusterOf(PRIMARIES);
-    const leaders = await Promise.all([3, 4, 5].map(async (seed) => (await start({ seed })).leaders()));
-    expect(leaders).toEqual([['a'], ['b'], ['c']]);
+  it('keeps the name of a shard through two failovers, each with a new term', async () => {
+    const { b, d, start } = await clusterOf();
+    const { groupsAt } = await start();
+    expect(await groupsAt(b)).toMatchObject({ shard2: { leader: 'b', term: '1' } });
+    b.lines = d.lines = { ...PRIMARIES, b: replica('d'), d: primary('5461-10922', 4) };
+    expect(await groupsAt(d)).toMatchObject({ shard2: { leader: 'd', term: '4' } });
+    expect(await groupsAt(b)).toEqual({ shard2: { role: 'replica', leader: 'd' } });
+    b.lines = { ...PRIMARIES, b: primary('5461-10922', 5), d: replica('b') };
+    expect(await groupsAt(b)).toMatchObject({ shard2: { leader: 'b', term: '5' } });
   });
+
+  it('keeps the name and the term if a primary imports a slot', async () => {
+    const { c, start } = await clusterOf();
+    const { groupsAt } = await start();
+    const before = await groupsAt(c);
+    c.lines = { ...REPLICATED, a: primary('1-5460'), c: primary('0 10923-16383', 9) };
+    expect(await groupsAt(c)).toEqual(before);
+  });
+
+  it('follows a replica that moves to another shard', async () => {
+    const { d, start } = await clusterOf();
+    const { groupsAt } = await start();
+    d.lines = { ...PRIMARIES, d: replica('c') };
+    expect(await groupsAt(d)).toEqual({ shard3: { role: 'replica', leader: 'c' } });
+  });
+
+  it('has no group for a member without slots', async () => {
+    const { d, start } = await clusterOf({ ...PRIMARIES, d: primary('') });
+    expect(await (await start()).groupsAt(d)).toBeUndefined();
+  });
+});
+
+it('offers resharding only if there are several shards', async () => {
+  const { system } = await (await clusterOf()).start();
+  expect([Object.keys(system.admin?.calls ?? {}), system.minKeys]).toEqual([['reshard'], 6]);
+  const single = await (await clusterOf({ a: primary('0-16383'), b: replica('a') })).start();
+  expect([single.system.admin, single.system.minKeys]).toEqual([undefined, undefined]);
 });
 
 describe('a client', () => {
@@ -145,9 +180,27 @@ describe('a client', () => {
     expect([a.got, b.got]).toEqual([['SADD'], ['SADD', 'SADD']]);
   });
 
+  it('spreads its keys over the shards, and remembers the primary of each', async () => {
+    const { a, b, c, start } = await clusterOf();
+    const { call } = await start();
+    const slotIn = ([, key = '']: readonly string[]): number => slotOf(/\{(.*)\}/.exec(key)?.[1] ?? '');
+    for (const [i, member] of [a, b, c].entries()) {
+      member.reply = (words) => {
+        const owner = [5460, 10_922, 16_383].findIndex((last) => slotIn(words) <= last);
+        return owner === i ? ':1\r\n' : `-MOVED ${slotIn(words)} hidden.invalid:6379\r\n`;
+      };
+    }
+    const nodes = [];
+    for (const key of ['k0', 'k1', 'k2', 'k3', 'k4', 'k5']) nodes.push((await call('add', key)).node);
+    expect(nodes).toEqual(['a', 'b', 'c', 'a', 'b', 'c']);
+    // Its own node has served two keys, and redirected the first one of each other shard.
+    expect(a.got).toHaveLength(4);
+  });
+
   it.each([
     ['break', 'info'],
     ['-CLUSTERDOWN The cluster is down\r\n', 'fail'],
+    ['-TRYAGAIN Multiple keys request during rehashing of slot\r\n', 'fail'],
   ])('does not resend after %j, and starts again at its own node', async (reply, type) => {
     const { a, b, start } = await clusterOf();
     const { call } = await start();
@@ -168,17 +221,16 @@ describe('a client', () => {
   it('follows ASK for one command, also to remove the keys of a migrating slot', async () => {
     const { b, c, start } = await clusterOf();
     const { call, system, run } = await start();
-    b.reply = ([command, key = '', ...more]) => {
+    b.reply = ([, key = '']) => {
       const slot = slotOf(/\{(.*)\}/.exec(key)?.[1] ?? '');
       b.lines = { ...REPLICATED, b: primary(`5461-10922 [${slot}->-c]`) };
-      if (command === 'DEL' && more.length > 0) return '-TRYAGAIN\r\n';
       return key.endsWith('old') ? ':1\r\n' : `-ASK ${slot} c.invalid:6379\r\n`;
     };
     c.reply = () => ':1\r\n';
     expect(await call('add', 'new')).toMatchObject({ type: 'ok', node: 'c' });
     expect(await call('add', 'old')).toMatchObject({ type: 'ok', node: 'b' });
     await system.client.teardown?.(run);
-    expect(b.got).toEqual(['SADD', 'SADD', 'DEL', 'DEL', 'DEL']);
+    expect(b.got).toEqual(['SADD', 'SADD', 'DEL', 'DEL']);
     expect(c.got).toEqual(['ASKING', 'SADD', 'ASKING', 'DEL']);
   });
 

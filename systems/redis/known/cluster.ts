@@ -6,7 +6,7 @@ import { introduction } from './compatible.js';
 import { requireRoom } from './eviction.js';
 import { ask, configOf, look, modeOf, type Seen } from './servers.js';
 import { persistenceOf, portsOf, productSetting, risksOf, syncsWrites, type Settings } from './settings.js';
-import { hasSlots, replaceable, SLOTS, viewsAt, type Member, type View } from './slots.js';
+import { hasSlots, isAbsent, replaceable, SLOTS, viewsAt, type Member, type View } from './slots.js';
 
 const DEFAULT_TIMEOUT_MS = 15_000;
 /** A member joins as a primary without slots. One that has just started is probably about to become a replica. */
@@ -38,7 +38,7 @@ export async function inspectCluster(seen: readonly Seen[], signal: AbortSignal)
     ...productSetting(info),
     ports: portsOf(seen),
     sentinels: [],
-    cluster: { timeoutMs, replicas: replicasAmong(members) },
+    cluster: { timeoutMs, replicas: replicasAmong(members), shards: members.filter(hasSlots).length },
     failover,
     appendOnly: keepers.every(({ info }) => info.get('aof_enabled') === '1'),
     syncsWrites: syncsWrites(configs),
@@ -47,8 +47,7 @@ export async function inspectCluster(seen: readonly Seen[], signal: AbortSignal)
 
   const failoverText = `a failover (${timeouts.includes(undefined) ? 'presumably ' : ''}after ${timeoutMs / 1000} s)`;
   const risks = risksOf(info, configs, failover ? failoverText : undefined);
-  const intro = introduction(info, shapeOf(members, failover), risks);
-  return { summary: `${intro} A run tests one shard, which its seed picks.`, settings };
+  return { summary: introduction(info, shapeOf(members, failover), risks), settings };
 }
 
 function hasNoRole(member: Member): boolean {
@@ -123,10 +122,6 @@ async function requireUp(node: Node, signal: AbortSignal): Promise<void> {
   if (typeof state !== 'string' || state.includes('cluster_state:ok')) return;
   const served = /cluster_slots_ok:(\d+)/.exec(state)?.[1] ?? 0;
   throw new Error(`${labelOf(node)} says that the cluster is down, with a primary for ${served} of ${SLOTS} slots`);
-}
-
-function isAbsent({ flags }: Member): boolean {
-  return flags.some((flag) => ['fail', 'fail?', 'noaddr', 'handshake'].includes(flag));
 }
 
 function replicasAmong(members: readonly Member[]): number {

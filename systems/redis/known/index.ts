@@ -1,4 +1,4 @@
-import type { DeployedSystem } from '../../../src/index.js';
+import { defineAdmin, type Admin, type DeployedSystem } from '../../../src/index.js';
 import { EVENTUAL } from '../../../src/internal.js';
 import { builtIn, firstBytes, namespaceOf, PINGS, storedSurvival } from '../../deployed.js';
 import type { Advice } from '../../shared/advice.js';
@@ -7,9 +7,9 @@ import { DAMAGE } from '../../shared/databases.js';
 import { redisSystem } from '../index.js';
 import { ZERO_TAIL_ADVICE } from '../power.js';
 import { clusterAdvice, diskAdvice, failoverAdvice, promiseFor } from '../promises.js';
-import { clientsOf } from './clients.js';
 import { requireWhole } from './cluster.js';
 import { inspect } from './inspect.js';
+import { Keyspaces } from './keyspaces.js';
 import { settingsSchema, type Settings } from './settings.js';
 import { Topology } from './topology.js';
 
@@ -19,6 +19,9 @@ const SENTINEL_RECOVERY_MS = 60_000;
 const ELECTION_MS = 2000;
 /** The time in which a member of a cluster rejoins it and copies its primary's data. */
 const REJOIN_MS = 30_000;
+/** Two keys in use for each shard, so that it is rarely without one. With too many, clients would hardly compete. */
+const KEYS_PER_SHARD = 2;
+const MAX_KEYS = 24;
 /** The faults that stop a server. Several compatible products keep their data only in memory. */
 const STOPPING = ['kill', 'terminate', 'memory', 'disk', 'power'];
 const NO_REPLICA = 'reads: all at the primary, because no replica is among the nodes. Add the replicas to test them.';
@@ -63,7 +66,8 @@ function systemOf(settings: Settings): DeployedSystem {
 
 function deployed(settings: Settings): DeployedSystem {
   const { ports, group, cluster, failover, appendOnly } = settings;
-  const { client, primaries } = clientsOf(settings);
+  const spaces = new Keyspaces(settings);
+  const hasOnePrimary = cluster === undefined && Object.keys(ports).length > 0;
   const replicas = cluster?.replicas ?? Object.keys(ports).length - 1;
   return {
     workloads: redisSystem.workloads,
@@ -89,11 +93,12 @@ function deployed(settings: Settings): DeployedSystem {
           detectionMs: group.downAfterMs + ELECTION_MS,
           recoveryMs: SENTINEL_RECOVERY_MS + group.downAfterMs + 2 * group.failoverMs,
         }),
-    ...(Object.keys(ports).length === 0 ? {} : { primaries }),
+    ...(hasOnePrimary && { primaries: (run, signal) => spaces.primaries(run, signal) }),
     footprint: (id) => `keys that start with ${namespaceOf({ id })}/, and removes them afterward`,
     complete: (nodes, signal) => new Topology(nodes, settings).complete(signal),
-    client,
-    ...(cluster === undefined ? {} : clusterTraits(cluster)),
+    client: spaces.client,
+    ...(cluster === undefined ? {} : clusterTraits(cluster, spaces)),
+    ...(mayReshard(settings) && { admin: reshardingOf(spaces) }),
   };
 }
 
@@ -104,13 +109,35 @@ function adviceOf({ cluster, failover, appendOnly, syncsWrites = false, survives
   return failoverAdvice(['WAIT after each write', 'min-replicas-to-write']);
 }
 
-function clusterTraits({ timeoutMs, replicas }: NonNullable<Settings['cluster']>): Partial<DeployedSystem> {
+function clusterTraits(cluster: NonNullable<Settings['cluster']>, spaces: Keyspaces): Partial<DeployedSystem> {
+  const { timeoutMs, replicas, shards = 1 } = cluster;
   return {
     onlyIfNamed: { race: 'the members of a Redis Cluster do not report their elections' },
     // The ping that goes unanswered may be sent only after half the timeout.
     detectionMs: Math.ceil(1.5 * timeoutMs) + ELECTION_MS,
     // A failed election is retried after four timeouts, and a failed primary is trusted again after two.
     recoveryMs: REJOIN_MS + 6 * timeoutMs,
-    complete: (nodes, signal) => requireWhole(nodes, replicas, signal),
+    ...(shards > 1 && { minKeys: Math.min(MAX_KEYS, KEYS_PER_SHARD * shards) }),
+    status: async (node, _run, signal) => spaces.clusterAt(node)?.shards.status(node, signal),
+    complete: async (nodes, signal) => {
+      // A move that is half done may have left a slot without an owner, and the cluster down.
+      await spaces.clusterAt(nodes[0])?.resharder.finish(signal);
+      await requireWhole(nodes, replicas, signal);
+    },
   };
+}
+
+/** Servers that only speak the protocol move their slots in ways of their own. */
+function mayReshard({ cluster, compatible }: Settings): boolean {
+  return compatible === undefined && (cluster?.shards ?? 1) > 1;
+}
+
+function reshardingOf(spaces: Keyspaces): Admin {
+  return defineAdmin({
+    reshard: (nodes, random, signal) => {
+      const cluster = spaces.clusterAt(nodes[0]);
+      if (cluster === undefined) throw new Error('the clients have not been set up');
+      return cluster.resharder.reshard(random, signal);
+    },
+  });
 }

@@ -60,15 +60,20 @@ export function behind(sentinel: Node, endpoint: Endpoint): Node {
   return Object.create(sentinel, { endpoint: { value: () => endpoint }, instance: { value: instance } }) as Node;
 }
 
-/** Sends one command on a new connection. Rejects if there is no reply, or an error reply. */
-export async function ask(node: Node, command: readonly string[], signal: AbortSignal): Promise<Reply> {
+/** Sends one command on a new connection, after those of `preface`. Rejects if it gets no reply, or an error reply. */
+export async function ask(
+  node: Node,
+  command: readonly string[],
+  signal: AbortSignal,
+  preface: readonly (readonly string[])[] = [],
+): Promise<Reply> {
   // The requests to all nodes share this signal.
   setMaxListeners(0, signal);
   const { endpoint, login } = await serverOf(node, signal);
   using connection = new RedisConnection(endpoint, login);
-  const exchange = await connection.exchange([command], signal);
+  const exchange = await connection.exchange([...preface, command], signal);
   if (exchange.kind !== 'answered') throw new Error(`${labelOf(node)}: ${exchange.message}`);
-  const [reply = null] = exchange.replies;
+  const reply = exchange.replies.at(-1) ?? null;
   if (!(reply instanceof ReplyError)) return reply;
   const message = `${labelOf(node)} rejects ${command[0]}: ${reply.message}`;
   if (!/^NOPERM|unknown command/.test(reply.message)) throw new Error(message);

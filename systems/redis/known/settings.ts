@@ -12,7 +12,7 @@ export const settingsSchema = z.object({
   sentinels: z.array(z.string()),
   group: z.object({ name: z.string(), downAfterMs: z.number(), failoverMs: z.number() }).optional(),
   /** Set for a Redis Cluster. `timeoutMs` is its cluster-node-timeout. */
-  cluster: z.object({ timeoutMs: z.number(), replicas: z.number() }).optional(),
+  cluster: z.object({ timeoutMs: z.number(), replicas: z.number(), shards: z.number().optional() }).optional(),
   /** Whether a cluster can replace a primary, or any sentinel watches it, even one that is not a node. */
   failover: z.boolean(),
   appendOnly: z.boolean(),

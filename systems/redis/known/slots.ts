@@ -8,6 +8,9 @@ export interface Member {
   readonly id: string;
   /** The address that it announces, which may work only inside the cluster's network. */
   readonly address: string;
+  /** Where the other members connect to it. */
+  readonly ip: string;
+  readonly port: string;
   readonly flags: readonly string[];
   /** The ID of its primary, if it is a replica. */
   readonly follows: string | undefined;
@@ -39,10 +42,13 @@ export function viewsAt(nodes: readonly Node[], signal: AbortSignal): Promise<re
 function memberIn(line: string): Member {
   const [id = '', place = '', flags = '', follows, , , epoch, , ...slots] = line.split(' ');
   const [address = '', hostname = ''] = place.replace(/@\d+/, '').split(',');
+  const colon = address.lastIndexOf(':');
   const migrations = [...line.matchAll(/\[(\d+)->-(\w+)\]/g)];
   return {
     id,
-    address: hostname === '' ? address : hostname + address.slice(address.lastIndexOf(':')),
+    address: hostname === '' ? address : hostname + address.slice(colon),
+    ip: address.slice(0, colon),
+    port: address.slice(colon + 1),
     flags: flags.split(','),
     follows: follows === '-' ? undefined : follows,
     epoch: Number(epoch),
@@ -56,6 +62,19 @@ function memberIn(line: string): Member {
 
 export function hasSlots({ ranges }: Member): boolean {
   return ranges.length > 0;
+}
+
+export function slotCount({ ranges }: Member): number {
+  return ranges.reduce((sum, [first, last]) => sum + last - first + 1, 0);
+}
+
+export function firstSlot({ ranges }: Member): number {
+  return Math.min(...ranges.map(([first]) => first));
+}
+
+/** Whether the node that lists a member cannot reach it. */
+export function isAbsent({ flags }: Member): boolean {
+  return flags.some((flag) => ['fail', 'fail?', 'noaddr', 'handshake'].includes(flag));
 }
 
 export function owns({ ranges }: Member, slot: number): boolean {

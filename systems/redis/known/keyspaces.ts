@@ -1,0 +1,173 @@
+import type { Client, ClientAdapter, ClientContext, Node, Run } from '../../../src/index.js';
+import { namespaceOf, removeData } from '../../deployed.js';
+import { operationOf, OPERATIONS } from '../operations.js';
+import { RedisClient } from '../redis-client.js';
+import { redisOptions } from '../redis-options.js';
+import { EvictionWatch } from './eviction.js';
+import { Placement } from './placement.js';
+import { Resharder } from './reshard.js';
+import { ask, serverOf } from './servers.js';
+import type { Settings } from './settings.js';
+import { Shards } from './shards.js';
+import { Topology } from './topology.js';
+
+const LOOKUP_MS = 1000;
+
+/** What a run knows about a Redis Cluster. */
+interface ClusterState {
+  readonly shards: Shards;
+  readonly placement: Placement;
+  readonly resharder: Resharder;
+}
+
+/** The keys of each run on a deployed Redis, and the clients that use them. */
+export class Keyspaces {
+  readonly client: ClientAdapter;
+  readonly #spaces = new Map<string, Keyspace>();
+
+  constructor(private readonly settings: Settings) {
+    this.client = {
+      operations: OPERATIONS,
+      routes: () => settings.cluster !== undefined,
+      setup: (run, signal) => this.#spaceOf(run).setUp(signal),
+      open: async (context, run) => this.#spaceOf(run).open(context, run),
+      teardown: async (run) => {
+        const space = this.#spaceOf(run);
+        this.#spaces.delete(run.id);
+        await space.remove();
+      },
+    };
+  }
+
+  /** The servers that act as primary outside a cluster. */
+  async primaries(run: Run, signal: AbortSignal): Promise<readonly string[]> {
+    const nodes = await this.#spaceOf(run).topology.primaries(signal);
+    return nodes.map(({ name }) => name);
+  }
+
+  /** The cluster of the run that has this node. Undefined before its clients are set up, and after their teardown. */
+  clusterAt(node: Node | undefined): ClusterState | undefined {
+    const clusters = [...this.#spaces.values()].flatMap(({ cluster }) => cluster ?? []);
+    return clusters.find(({ shards }) => node !== undefined && shards.nodes.includes(node));
+  }
+
+  #spaceOf(run: Run): Keyspace {
+    const space = this.#spaces.get(run.id) ?? new Keyspace(run, this.settings);
+    this.#spaces.set(run.id, space);
+    return space;
+  }
+}
+
+/** The keys of one run. */
+class Keyspace {
+  readonly topology: Topology;
+  cluster: ClusterState | undefined;
+  readonly #run: Run;
+  readonly #settings: Settings;
+  readonly #watch: EvictionWatch;
+  /** Finding the keys with SCAN would walk through all of the user's keys. */
+  readonly #written = new Set<string>();
+
+  constructor(run: Run, settings: Settings) {
+    this.#run = run;
+    this.#settings = settings;
+    this.topology = new Topology(run.cluster.nodes, settings);
+    this.#watch = new EvictionWatch(run);
+  }
+
+  async setUp(signal: AbortSignal): Promise<void> {
+    const { servers } = this.topology;
+    if (this.#settings.cluster !== undefined) this.cluster ??= await this.#readCluster(signal);
+    // A replica ignores maxmemory until a failover promotes it.
+    const mayLead = this.#settings.failover && servers.length > 0;
+    await this.#watch.start(mayLead ? servers : await this.topology.primaries(signal), signal);
+  }
+
+  open({ node, thread }: ClientContext, run: Run): Client {
+    let server = node;
+    const clients = new ShardClients(() => this.#connect({ node, thread }, run, (target) => (server = target)));
+    return {
+      invoke: async (call, signal) => {
+        // The workload counts `subscribe` as a read, but it creates the stream.
+        const isWrite = !operationOf(run.workload, call).readOnly;
+        const name = String(call.key ?? '');
+        const { key, shard } = this.#locate(name);
+        if (isWrite) this.cluster?.placement.noteWrite(name);
+        const outcome = await clients.for(shard).invoke({ ...call, key }, signal);
+        if (isWrite && outcome.type !== 'fail') this.#written.add(name);
+        if (outcome.type === 'ok' || outcome.error.code === 'cas-mismatch') await this.#watch.check(server, signal);
+        return outcome;
+      },
+      [Symbol.asyncDispose]: () => clients[Symbol.asyncDispose](),
+    };
+  }
+
+  async remove(): Promise<void> {
+    if (this.#written.size === 0) return;
+    await removeData(this.#run, async (node, signal) => {
+      if (this.cluster !== undefined) return this.#removeFromCluster(node, signal);
+      const primaries = await this.topology.primaries(this.#run.clock.within(LOOKUP_MS));
+      if (primaries.length === 0) throw new Error('there is no primary');
+      const keys = [...this.#written].map((name) => this.#locate(name).key);
+      await Promise.all(primaries.map((primary) => ask(primary, ['DEL', ...keys], signal)));
+    });
+  }
+
+  /** The keys are in different slots, so each needs a command of its own. */
+  async #removeFromCluster(node: Node, signal: AbortSignal): Promise<void> {
+    await this.cluster?.resharder.finish(signal);
+    await using clients = new ShardClients(() => this.#connect({ node, thread: 0 }, this.#run));
+    for (const name of this.#written) {
+      const { key, shard } = this.#locate(name);
+      await clients.for(shard).remove(key, signal);
+      this.#written.delete(name);
+    }
+  }
+
+  async #readCluster(signal: AbortSignal): Promise<ClusterState> {
+    const shards = await Shards.read(this.topology.servers, signal);
+    const placement = new Placement(shards);
+    return { shards, placement, resharder: new Resharder(shards, placement, this.#run.clock) };
+  }
+
+  /** Returns the name under which a key of the workload is stored, and in a cluster also its shard. */
+  #locate(name: string): { readonly key: string; readonly shard?: string | undefined } {
+    const namespace = namespaceOf(this.#run);
+    if (this.cluster === undefined) return { key: `${namespace}/${name}` };
+    const { tag, slot } = this.cluster.placement.placeOf(name);
+    return { key: `${namespace}/{${tag}}/${name}`, shard: this.cluster.shards.ownerOf(slot) };
+  }
+
+  #connect({ node, thread }: Omit<ClientContext, 'process'>, run: Run, onReach?: (target: Node) => void): RedisClient {
+    const { topology } = this;
+    const shards = this.cluster?.shards;
+    const { sentinels } = topology;
+    return new RedisClient(node, run, redisOptions.parse({}), {
+      advisers: sentinels.map((_, i) => sentinels[(thread + i) % sentinels.length] ?? node),
+      askMaster: topology.askMaster,
+      isAtSentinel: sentinels.some(({ name }) => name === node.name),
+      beliefIn: (reply, adviser) => topology.beliefIn(reply, adviser),
+      // After an error, a cluster's client starts at its own node again, so both sides of a cut have clients.
+      claimant: async (signal) => (shards === undefined ? topology.claimant(signal) : node),
+      redirected: shards?.redirected.bind(shards),
+      reach: (target, _, signal) => (onReach?.(target), serverOf(target, signal)),
+    });
+  }
+}
+
+/** One client for each shard, so that each remembers its own primary. Outside a cluster, there is only one. */
+class ShardClients implements AsyncDisposable {
+  readonly #clients = new Map<string | undefined, RedisClient>();
+
+  constructor(private readonly connect: () => RedisClient) {}
+
+  for(shard: string | undefined): RedisClient {
+    const client = this.#clients.get(shard) ?? this.connect();
+    this.#clients.set(shard, client);
+    return client;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const client of this.#clients.values()) await client[Symbol.asyncDispose]();
+  }
+}
