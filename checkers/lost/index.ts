@@ -12,10 +12,20 @@ import { explainedOperation, type Explained } from '../linearizable/explanation.
 import type { Finding } from '../shared/brief.js';
 import { explainedInTime } from '../shared/budget.js';
 import { afterWaiting, stillBehind } from '../shared/final-phase.js';
+import { layoutOf } from '../shared/layout.js';
 import { tooLittleEvidence, type StatedReason } from '../shared/reasons.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { isAddition, lostElements } from './elements.js';
-import { FOR_GOOD, lossBrief, lossesOf, MAYBE_LATE, tellLoss, type Loss, type LostElement } from './losses.js';
+import {
+  FOR_GOOD,
+  groupShares,
+  lossBrief,
+  lossesOf,
+  MAYBE_LATE,
+  tellLoss,
+  type Loss,
+  type LostElement,
+} from './losses.js';
 import { lostInRegisters } from './registers.js';
 import { awaitedInTransactions, lostInTransactions, type Survival } from './transactions.js';
 
@@ -60,16 +70,23 @@ function withLosses(checker: Checker, find: (history: History, context: CheckCon
       if (result.valid !== false || phaseStart(history.ops, 'final') === undefined) return result;
       const losses = until(context.deadline, () => {
         const elements = find(history, context);
-        return { count: elements.length, findings: explain(elements, history, context).findings };
+        const shares = groupShares(elements, layoutOf(history, context).groups);
+        return { count: elements.length, shares, findings: explain(elements, history, context).findings };
       });
       if (losses === undefined) return result;
       const anomalies = [...result.anomalies, ...losses.findings];
       if (!losses.findings.some(({ rank }) => rank === FOR_GOOD)) return { ...result, anomalies };
       // Promises that ignore real time survive a loss, and naming them would make it sound like lag.
       const summary = `not linearizable: ${plural(losses.count, 'acknowledged write')} lost`;
-      return { ...result, summary, anomalies };
+      return withRemarks({ ...result, summary, anomalies }, losses.shares);
     },
   } satisfies Checker;
+}
+
+function withRemarks(result: CheckResult, more: readonly string[]): CheckResult {
+  if (more.length === 0) return result;
+  const remarks = [...more, ...(result.extent?.remarks ?? [])];
+  return { ...result, extent: { unit: 'key', ...result.extent, remarks } };
 }
 
 function check(history: History, context: CheckContext): CheckResult {
@@ -89,7 +106,8 @@ function check(history: History, context: CheckContext): CheckResult {
     return transactions.isOverdue ? findings.map((finding) => afterWaiting(finding, livenessBoundMs)) : findings;
   };
   const anomalies = elements.length === 0 ? [] : explainedInTime(`An acknowledged ${noun} was lost.`, describe);
-  const remarks = transactions.unread.size > 0 ? [`${unreadShare(transactions)} not read in the end`] : [];
+  const unread = transactions.unread.size > 0 ? [`${unreadShare(transactions)} not read in the end`] : [];
+  const remarks = [...groupShares(elements, layoutOf(history, context).groups), ...unread];
   const facts = {
     anomalies,
     extent: { unit: 'write', total, affected: elements.length, state: 'lost', ...(remarks.length > 0 && { remarks }) },

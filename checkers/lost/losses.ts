@@ -9,7 +9,8 @@ import {
 } from '../../src/index.js';
 import { groupBy, isRace, plural, scenesOf, showCount, showTime, storingTiers, tierOf } from '../../src/internal.js';
 import { brief, type Brief } from '../shared/brief.js';
-import { eventsOf, listOf, showValue } from '../shared/words.js';
+import type { Group } from '../shared/layout.js';
+import { eventsOf, listOf, showShards, showValue } from '../shared/words.js';
 import { leaderChangesOf, successorOf, successorWords, type Successor } from './successor.js';
 
 /** Replication lags, and a cut takes hold before it is recorded, so a loss may reach this far beyond its fault. */
@@ -170,6 +171,21 @@ function sharesOf(elements: readonly LostElement[]): string {
     .sort(([, a], [, b]) => b.length - a.length)
     .map(([node, adds]) => `${showCount(adds.length)} by ${node}`);
   return shares.length === 0 ? '' : ` (${listOf(shares)})`;
+}
+
+/**
+ * `lost writes acknowledged in shard1 (20) and shard3 (4)`. Empty unless each of their nodes is in exactly one group.
+ * A node may pass a write on to another group, so this does not claim where the write was stored.
+ */
+export function groupShares(elements: readonly LostElement[], groups: readonly Group[]): readonly string[] {
+  const ofNode = groupBy(elements, nodeOf);
+  const isInOneGroup = (node = ''): boolean => groups.filter(({ nodes }) => nodes.includes(node)).length === 1;
+  if (elements.length === 0 || ![...ofNode.keys()].every(isInOneGroup)) return [];
+  const shares = groups.flatMap(({ name, nodes }) => {
+    const { length } = nodes.flatMap((node) => ofNode.get(node) ?? []);
+    return length === 0 ? [] : `${showShards([name])} (${showCount(length)})`;
+  });
+  return [`lost writes acknowledged in ${listOf(shares)}`];
 }
 
 function timeOf(element: LostElement): number {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { faultsOf, type Tier } from '../../src/index.js';
 import { op, type Event } from '../testing/run-events.js';
 import { cut, fault, GATEWAY, historyOf, leads, tier } from '../testing/tiered-runs.js';
-import { lossesOf, tellLoss } from './losses.js';
+import { groupShares, lossesOf, tellLoss, type LostElement } from './losses.js';
 
 /** Tells the loss of an element that n1 acknowledged at 10 s. */
 function story(tiers: readonly Tier[], ...events: (readonly Event[])[]): string {
@@ -38,4 +38,18 @@ it('names the successor in the group that the acknowledging node led, not that o
   expect(story([], ...before, cut('n1', 'n2 n3', 9, 14), ...after)).toContain(
     'n2 became the leader of shard a at 12.0 s.',
   );
+});
+
+it.each<[string, string, readonly string[]]>([
+  ['n3 n1 n2', 'n3 n4', ['lost writes acknowledged in east (2) and shard 2 (1)']],
+  ['n1', 'n3 n4', ['lost writes acknowledged in east (1)']],
+  ['n1 n2', 'n2 n3', []],
+  ['n1 n5', 'n3 n4', []],
+])('counts the losses at %s by group, if n1 and n2 are one group and %s another', (nodes, second, expected) => {
+  const elements = nodes.split(' ').map((node) => ({ acknowledgment: { node, time: 0 } }) as LostElement);
+  const groups = [
+    { name: 'east', nodes: ['n1', 'n2'] },
+    { name: '2', nodes: second.split(' ') },
+  ];
+  expect(groupShares(elements, groups)).toEqual(expected);
 });
