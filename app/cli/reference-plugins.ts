@@ -4,6 +4,7 @@ import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import type { ClientParts } from '../../src/plugin/define-client.js';
 import type { SystemDraft } from '../../src/plugin/define-system.js';
 import { leaderLimitMs, recoveryLimitMs, startLimitMs } from '../../src/plugin/limits.js';
+import { ADMIN_CALL_MS } from '../registry/built-ins.js';
 import { HEAL_MS } from '../run/record/heal-phase.js';
 import { CALL_MS } from '../run/record/recording.js';
 import { DEFAULT_LIMITS } from '../registry/models.js';
@@ -131,6 +132,7 @@ export const TIME_LIMITS: readonly (readonly string[])[] = [
   ['A fault lasts', TEST_OPTIONS.faultLength.defaultText, '`detectionMs`, `--fault-length`'],
   ['A nemesis starts or stops a fault', formatDuration(CALL_MS), 'grows with `startMs`'],
   ['A nemesis heals its faults at the end', formatDuration(HEAL_MS), 'grows with `startMs`'],
+  ['An administrative call returns', formatDuration(ADMIN_CALL_MS), 'fixed'],
   ['Every client succeeds after healing', formatDuration(recoveryLimitMs({})), '`recoveryMs`, `--liveness-bound`'],
   ['A checker decides', formatDuration(DEFAULT_LIMITS.timeLimitMs), '`faultline check --time-limit`'],
 ];

@@ -119,6 +119,9 @@ function faultsPage(): Blocks {
       `what a fault needs. The kinds ${TARGETS.map(code).join(', ')} are *targets*: they choose the nodes to hit. ` +
       'The minority is the largest possible one.',
     ...Object.values(nemeses).flatMap(nemesisBlocks),
+    '## `admin`',
+    'Makes the [administrative calls](../use/tiers.md) that the system offers, such as moving a shard. Its kinds are ' +
+      'their names. With `--at` and `--attach`, it runs only if named.',
   ];
 }
 

@@ -2,6 +2,7 @@ import type { Capability } from '../../src/control/capability.js';
 import type { Cluster } from '../../src/control/cluster.js';
 import type { HostReport } from '../../src/control/host-report.js';
 import { any, clients, simulate, timeLimit } from '../../src/generator/index.js';
+import { isAdminEvent } from '../../src/history/admin.js';
 import type { Op } from '../../src/history/op.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import { replacedParts } from '../registry/registered.js';
@@ -33,6 +34,7 @@ export function planText(plan: StoredPlan, host?: HostReport, width = Infinity):
     ...earlyEndLines(plan),
     ...(plan.rounds === undefined ? [] : [loadText(plan), ...probeLines(plan), '', ...roundsLines(plan, width)]),
     ...faultsLines(plan, ops, width),
+    ...adminLines(plan),
     '',
     ...callsLines(plan, ops, width),
     '',
@@ -65,12 +67,17 @@ function loadText({ leastTimeMs, timeMs, timing, playsOnce, rounds = [] }: Store
 
 /** Lists the independent faults. A run with rounds has some only if one of its nemeses cannot join the rounds. */
 function faultsLines(plan: StoredPlan, ops: readonly Op[], width: number): readonly string[] {
-  const faults = ops.filter((op) => typeof op.process === 'string' && op.type === 'invoke');
+  const faults = ops.filter((op) => typeof op.process === 'string' && op.type === 'invoke' && !isAdminEvent(op));
   const lines = faults.flatMap((op) => faultLines(op, width));
   const count = faults.filter(({ f }) => f === 'start').length;
   if (plan.rounds !== undefined && count === 0) return lines;
   const how = 'each lasts until its stop; the leader is looked up when a fault starts';
   return [`Faults (${count}${faultLengthText(plan)}; ${how}):`, ...lines];
+}
+
+function adminLines({ admin }: StoredPlan): readonly string[] {
+  if (admin === undefined) return [];
+  return ['', `Administrative calls (one at a time, less than a second apart): ${admin.calls.join(', ')}`];
 }
 
 function callsLines(plan: StoredPlan, ops: readonly Op[], width: number): readonly string[] {

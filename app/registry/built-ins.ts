@@ -89,7 +89,7 @@ export function namesAdmin(word: string): boolean {
   return hasBuiltInAdmin() && (word === ADMIN || word.startsWith(`${ADMIN}/`));
 }
 
-export { adminNemesis } from '../../nemeses/admin/index.js';
+export { ADMIN_CALL_MS, adminNemesis } from '../../nemeses/admin/index.js';
 
 export function isBuiltInWorkload(name: string): boolean {
   return WORKLOADS.some((workload) => workload === workloads[name]);

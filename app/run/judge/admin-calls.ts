@@ -22,11 +22,14 @@ export function adminChecker(admin: PlannedAdmin): Checker {
 function review(calls: readonly RecordedCall[], admin: PlannedAdmin): CheckResult {
   const gaps = gapsOf(calls, admin);
   const failed = calls.filter(({ hasSucceeded }) => !hasSucceeded);
+  const succeeded = calls.length - failed.length;
+  const remarks = calls.length === 0 ? [] : [`${succeeded} of ${plural(calls.length, 'admin call')} succeeded`];
   return {
     valid: gaps.length > 0 ? 'unknown' : true,
     summary: gaps.length > 0 ? gaps.map(({ message }) => message).join('; ') : summaryOf(calls, admin),
     anomalies: [...gaps, ...failed.map(failureNote)],
-    details: { calls: calls.length, succeeded: calls.length - failed.length },
+    extent: { unit: 'call', remarks },
+    details: { calls: calls.length, succeeded },
   };
 }
 

@@ -24,8 +24,9 @@ function call(second: number, text: string): Event[] {
 }
 
 /** Judges a run with a partition from 10 s to 20 s, whose final phase begins at 60 s. */
-async function judged(calls: Record<number, string>, plan: Partial<StoredPlan> = {}) {
+async function judged(calls: Record<number, string>, plan: Partial<StoredPlan> = {}, more: readonly Event[] = []) {
   const events = [
+    ...more,
     phase(0, 'load'),
     ...nemesis(10_000, 'start', CUT),
     ...nemesis(20_000, 'stop', CUT),
@@ -65,6 +66,14 @@ describe('a finding that needs no fault', () => {
     expect(lead?.key).toBe('late');
     expect(cause).toMatch(/^This may need no fault.*may have left damage/);
     expect(advice).toContain('--nemesis none');
+  });
+
+  it('may still need an administrative call, which the advice keeps', async () => {
+    const call = { process: 'nemesis/admin', f: 'start', value: { kind: 'reshard', isAdminCall: true, seed: 1 } };
+    const events = (['invoke', 'info'] as const).map((type, i) => ({ ...call, type, time: (2 + i) * 1e9 }));
+    const { cause, advice } = await judged(staleAt(2.5, 'k'), { admin: { calls: ['reshard'] } }, events);
+    expect(cause).toMatch(/^This may need no fault/);
+    expect(advice).toContain('--nemesis admin');
   });
 
   it.each([

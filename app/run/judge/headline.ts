@@ -1,3 +1,4 @@
+import { isAdminEvent } from '../../../src/history/admin.js';
 import { answeredBy } from '../../../src/history/op.js';
 import { until, type Deadline } from '../../../src/time/deadline.js';
 import { systems, workloads } from '../../registry/built-ins.js';
@@ -46,6 +47,11 @@ const BEFORE_FAULTS = 'This needs no fault: it happened before any was injected.
 const BETWEEN_FAULTS =
   'This may need no fault: none was active while its key was in use. An earlier one may have left damage, though.';
 const TRY_WITHOUT = 'It is not known whether this needs a fault. To find out, run it again with --nemesis none.';
+const TRY_ADMIN_ALONE =
+  'It is not known whether this needs a fault, or only the administrative calls. To find out, run it again with ' +
+  '--nemesis admin.';
+const TRY_WITHOUT_ADMIN =
+  'It is not known whether this needs the administrative calls. To find out, run it again with --nemesis none.';
 
 /** The sentence of a verdict. Where they are known, it comes with the likely cause and the next step. */
 export async function headlineOf(plan: StoredPlan, evidence: Evidence, deadline?: Deadline): Promise<Headline> {
@@ -180,9 +186,11 @@ function vanishingCause({ kind, key, culprit }: StoredAnomaly, { history }: Evid
 }
 
 /** The bugs that can be switched on in the bundled systems are known already. */
-function faultAdvice(plan: StoredPlan, { faultFree, results }: Evidence): string | undefined {
-  if (faultFree !== undefined) return faultFree.when === 'before' ? undefined : TRY_WITHOUT;
-  return isUsersSystem(plan) && results.faults.length > 0 ? TRY_WITHOUT : undefined;
+function faultAdvice(plan: StoredPlan, { faultFree, results, history }: Evidence): string | undefined {
+  if (faultFree?.when === 'before') return undefined;
+  const hasFaults = results.faults.length > 0;
+  if (history.ops.some(isAdminEvent)) return hasFaults ? TRY_ADMIN_ALONE : TRY_WITHOUT_ADMIN;
+  return faultFree !== undefined || (isUsersSystem(plan) && hasFaults) ? TRY_WITHOUT : undefined;
 }
 
 /** Suspects a client file first, then asks the checker, then the system about each finding in turn. */
