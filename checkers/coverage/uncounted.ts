@@ -32,8 +32,7 @@ export function uncountedFaults(history: History, course: Course, timing: Timing
   const replicas = replicasOf(course.layout);
   const electorates = electoratesOf(course.layout, course.reigns);
   const whyUncounted = (fault: RecordedFault): string | undefined => {
-    if (fault.harm.state === 'killed')
-      return firstWriteNs > fault.from ? 'no write had been acknowledged yet' : undefined;
+    if (fault.harm.state === 'killed') return whyNothingToLose(fault, firstWriteNs);
     if (!isDivided(course.layout)) return whyTooShort(fault, timeouts, calls, timing);
     // No timeout has to expire before the loss of a stateless or single node matters.
     if (!mayHit(fault, replicas)) return undefined;
@@ -66,6 +65,10 @@ function timeoutsOf(calls: readonly Operation[], { faults, failovers }: Course, 
 
 function errorCodeOf({ completion }: Operation): string | undefined {
   return completion?.error?.code;
+}
+
+function whyNothingToLose(kill: RecordedFault, firstWriteNs: number): string | undefined {
+  return firstWriteNs > kill.from ? 'no write had been acknowledged yet' : undefined;
 }
 
 /** A pause, or a cut in a system with failover, tests something only if it lasts long enough to be noticed. */

@@ -124,12 +124,12 @@ export function unplayed(
   { nemeses, kinds, scoped }: CheckContext,
 ): readonly Anomaly[] {
   return nemeses.flatMap((nemesis) => {
-    const own = faults.filter((fault) => fault.nemesis === nemesis);
+    const ofNemesis = faults.filter((fault) => fault.nemesis === nemesis);
     const cuts = (kinds?.[nemesis] ?? []).filter(namesNodes).map((kind) => {
-      const started = own.filter((fault) => fault.kind === kind);
+      const started = ofNemesis.filter((fault) => fault.kind === kind);
       return started.some(tookEffect) ? [] : notPlayed(`${nemesis}/${kind}`, kind, started);
     });
-    return [...cuts, ...(scoped?.[nemesis] ?? []).map((asked) => unplayedInScope(nemesis, asked, own))].flat();
+    return [...cuts, ...(scoped?.[nemesis] ?? []).map((asked) => unplayedInScope(nemesis, asked, ofNemesis))].flat();
   });
 }
 

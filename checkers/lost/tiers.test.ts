@@ -26,9 +26,10 @@ describe('a write that a gateway acknowledged', () => {
   });
 
   it('is followed by a new leader only if the fault hit the old one', () => {
-    const told = (target: string) => story(TIERS, leads(0, 'n3'), fault('kill', target, 11, 14), leads(13, 'n5'));
-    expect(told('n3')).toContain('n5 became the leader at 13.0 s.');
-    expect(told('n4')).not.toContain('leader');
+    const afterKillOf = (target: string) =>
+      story(TIERS, leads(0, 'n3'), fault('kill', target, 11, 14), leads(13, 'n5'));
+    expect(afterKillOf('n3')).toContain('n5 became the leader at 13.0 s.');
+    expect(afterKillOf('n4')).not.toContain('leader');
   });
 });
 

@@ -206,8 +206,9 @@ function noLeader(standstill: Standstill): Diagnosis | undefined {
   // Writes that succeed show a leader that the monitor has missed, unless they may have gone to another group.
   const leaderless = history.ops.filter(({ time }) => time > Math.max(from, last.to) && time <= to);
   if (group === undefined && leaderless.some((op) => op.type === 'ok' && changesData(op))) return undefined;
+  const length = showMs((to - last.to) / NS_PER_MS);
   return {
-    cause: `No node led${ledWords(standstill)} for ${showMs((to - last.to) / NS_PER_MS)} after ${last.node} stopped leading.`,
+    cause: `No node led${ledWords(standstill)} for ${length} after ${last.node} stopped leading.`,
     advice: "Find out from the nodes' logs in the report why no election succeeds.",
   };
 }
