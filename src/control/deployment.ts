@@ -16,6 +16,8 @@ export interface Deployment extends ServiceChoice {
   readonly database?: string;
   /** Whether the clients may rely on what the nodes' other users set up, such as an application's tables. */
   readonly needsUsers?: boolean;
+  /** Whether a client file has operations, which may be meant for any service. */
+  readonly hasOperations?: boolean;
   /** What earlier copies have shown. A plan stores the resulting nodes instead. */
   readonly answers?: Answers;
   /** The nodes of the plan, which replace any guess. */
@@ -30,6 +32,12 @@ export interface Answers {
   readonly dropped?: Readonly<Record<string, string>>;
   /** The services that form a cluster with each other, and with no others. */
   readonly clusters?: readonly (readonly string[])[];
+  /** The services of the tier that answers the client. */
+  readonly serving?: readonly string[];
+  /** The services that keep running, but never open the port for clients. */
+  readonly silent?: readonly string[];
+  /** The ports on which the services have answered a handshake. */
+  readonly ports?: Readonly<Record<string, number>>;
 }
 
 /** What is uncertain about nodes that the user has not named. */
@@ -42,6 +50,17 @@ export interface Guess {
   readonly doubtful: readonly string[];
   /** The command line of each service. It may contain passwords. */
   readonly commands?: Readonly<Record<string, string>>;
+  /** The port for clients of each service that has them. */
+  readonly ports?: Readonly<Record<string, number>>;
+  /** If no hints describe the system and it has several tiers, those that may serve the clients. The first has them. */
+  readonly fronts?: readonly FrontTier[];
+}
+
+/** A tier that may serve the clients. */
+export interface FrontTier {
+  readonly services: readonly string[];
+  /** The services of the other such tiers that depend on it. */
+  readonly above: readonly string[];
 }
 
 /** How to spot a database among the services of a project. Only a handshake decides which client is used. */
@@ -50,6 +69,8 @@ export interface DatabaseHints {
   readonly name: string;
   /** Required. The default port for clients. */
   readonly port: number;
+  /** Set if many other programs use that port too, so that it is no sign of this database. */
+  readonly hasCommonPort?: true;
   /** Whole words in the name of its image or program. Defaults to its names. */
   readonly imageWords?: readonly string[];
   /** The variables, `--options` and keys of a configuration file that replace the default port. */
@@ -87,6 +108,8 @@ export interface TierHints {
   readonly port: number;
   /** What replaces the default port, if it is not the `portVariables` of the database. */
   readonly portVariables?: readonly string[];
+  /** Where its images keep the data, if it is not in the `dataFolders` of the database. */
+  readonly dataFolders?: readonly string[];
   /** Set for the tier that clients connect to. The others only get faults. */
   readonly hasClients?: true;
   /** Set if these servers keep no data. */

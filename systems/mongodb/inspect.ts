@@ -1,7 +1,7 @@
 import type { DatabaseFacts, Node } from '../../src/index.js';
 import { andList, formatDuration, plural } from '../../src/internal.js';
 import { unrelated, withClients } from '../deployed.js';
-import { compatibleSummary, severalWriters, type Compatible } from '../shared/compatible.js';
+import { compatibleSummary, severalWriters, testedWith, type Compatible } from '../shared/compatible.js';
 import { compatibleOf } from './compatible.js';
 import { Connections, type Send } from './connections.js';
 import { logIn } from './login.js';
@@ -43,7 +43,7 @@ export async function inspect(all: readonly Node[], signal: AbortSignal, isNamed
   if (compatible !== undefined && writers > 1 && !isNamed) throw severalWriters(compatible, writers, 'mongodb');
   const primary = compatible === undefined ? primaryOf(members) : firstWriter(members);
   const { login, account } = await logIn(primary.node, withClients(all), signal);
-  if (compatible !== undefined) return describeCompatible(compatible, members, login);
+  if (compatible !== undefined) return describeCompatible(testedWith(all, compatible), members, login);
   await using connections = new Connections(account);
   return await describe(primary, connections.at(primary.node, signal), login);
 }

@@ -29,13 +29,13 @@ export const knownMongodb = defineDatabase({
   imageWords: ['mongo', 'mongod', 'mongodb'],
   portVariables: ['MONGODB_PORT_NUMBER'],
   dataVariables: ['--dbpath', 'dbPath', 'MONGODB_DATA_DIR'],
-  dataFolders: ['/data/db', '/data/configdb', '/bitnami/mongodb/data'],
+  dataFolders: ['/data/db', '/bitnami/mongodb/data'],
   serverCommand: /\bmongod\b|^mongos\b/,
   tiers: [
     // Bitnami's image has the same default port in every mode.
     { name: 'config', command: /SHARDING_MODE=configsvr/, port: 27_017 },
     { name: 'shard', command: /SHARDING_MODE=shardsvr/, port: 27_017 },
-    { name: 'config', command: /(--|clusterRole:\W*)configsvr\b/, port: 27_019 },
+    { name: 'config', command: /(--|clusterRole:\W*)configsvr\b/, port: 27_019, dataFolders: ['/data/configdb'] },
     { name: 'shard', command: /(--|clusterRole:\W*)shardsvr\b/, port: 27_018 },
     { name: 'router', command: /^mongos\b|SHARDING_MODE=mongos/, port: 27_017, hasClients: true, isStateless: true },
   ],

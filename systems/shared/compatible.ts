@@ -3,6 +3,7 @@
  * client works on them. Nothing that faultline knows about the original does.
  */
 import { z } from 'zod';
+import type { Node } from '../../src/index.js';
 import { NeedsClient } from '../../src/internal.js';
 
 /** A row in the table of a protocol. */
@@ -31,9 +32,18 @@ export function identify(products: readonly Product[], description: string): Com
   return { name, ...(version !== undefined && { version }), ...(untested !== undefined && { untested }) };
 }
 
+const STORED_IN = 'The data is in';
+
 /** The `untested` of a product whose clients connect to a stateless front end. */
 export function storedIn(storage: string): string {
-  return `The data is in ${storage}, which gets faults only if a client file lists it in withoutClients.`;
+  return `${STORED_IN} ${storage}, which gets faults only if a client file lists it in withoutClients.`;
+}
+
+/** The product without its `untested`, if that is about storage and the storage is among the nodes. */
+export function testedWith(nodes: readonly Node[], compatible: Compatible): Compatible {
+  const { untested, ...rest } = compatible;
+  const hasStorage = nodes.some(({ instance }) => instance?.hasClients === false && instance.isStateless !== true);
+  return hasStorage && untested?.startsWith(STORED_IN) === true ? rest : compatible;
 }
 
 export function titleOf({ name, version }: Compatible): string {

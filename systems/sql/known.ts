@@ -16,6 +16,7 @@ import {
   compatibleSummary,
   severalWriters,
   unknownSurvival,
+  testedWith,
   untestedAdvice,
   type Compatible,
 } from '../shared/compatible.js';
@@ -154,7 +155,7 @@ async function inspect(
   if (compatible === undefined) return originalFacts(database, nodes, servers, login);
   const writers = servers.filter(({ isPrimary }) => isPrimary).length;
   if (writers > 1 && !isNamed) throw severalWriters(compatible, writers, database.protocol.client);
-  return compatibleFacts(database, compatible, servers, login);
+  return compatibleFacts(database, testedWith(nodes, compatible), servers, login);
 }
 
 type WorkingAccount = Pick<Settings, 'account' | 'hasDatabase'>;

@@ -43,7 +43,7 @@ export function projectOf(
     .filter((info) => replicasOf(serviceOf(info))[0] === info)
     .map((info) => factsOf(info, replicasOf(serviceOf(info)), containers));
   const services = classifyServices(facts, choice.databases);
-  const { nodes, lines } = chooseNodes(services, choice);
+  const { nodes, lines } = chooseNodes(services, { ...choice, attach });
   const targets = nodes.flatMap((node) => targetsOf(node, replicasOf(node.service), all));
   targets.forEach(refuseUnwell);
   return { name, containers, targets, lines, details: explainServices(services, nodes, () => 'not a node') };

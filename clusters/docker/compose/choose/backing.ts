@@ -1,7 +1,7 @@
 /** Finds the servers behind the nodes of a database. They get faults too, but no clients. */
 import type { Candidate } from './candidate.js';
 import { isBackEnd, type Group } from './kinds.js';
-import { belongTogether, connected, names } from './ties.js';
+import { belongTogether, connected, names, uses } from './ties.js';
 
 /** The services among `others` that hold the nodes' data, or decide which of them is the primary. */
 export function backingOf(nodes: Group, others: Group): Group {
@@ -45,7 +45,7 @@ function coordinatorsOf(nodes: Group, others: Group): Group {
   const coordinators = others.filter(({ kind }) => kind === 'coordinator');
   const clusters = connected(coordinators, (a, b) => belongTogether(a, b, others));
   const isUsedBy = (users: Group, cluster: Group): boolean =>
-    users.some((user) => cluster.some((member) => names(user, member) || user.dependsOn?.includes(member.name)));
+    users.some((user) => cluster.some((member) => uses(user, member)));
   const used = clusters.filter((cluster) => isUsedBy(nodes, cluster));
   if (used.length > 0 || clusters.length > 1) return used.flat();
   // The nodes need not name the only one, because their image may know it.

@@ -8,6 +8,8 @@ export type Hints = readonly DatabaseHints[];
 /** A service, with what it appears to run according to the hints about databases. */
 export interface Candidate extends ServiceFacts {
   readonly database: DatabaseHints | undefined;
+  /** Whether only a port suggests its database. Other programs may have that database built in. */
+  readonly isKnownByPort: boolean;
   /** The database whose watcher it runs, such as Redis for a sentinel. */
   readonly watches: DatabaseHints | undefined;
   /** Its tier according to the hints, such as the routers or the watchers of its database. */
@@ -53,6 +55,7 @@ const SERVER_PROGRAM = /-server(-start(\.sh)?)?$/;
 const FILLER = /^(echo|printf|exit|true|wait)$/;
 /** Signs that a script has started a server before it goes to sleep. */
 const BACKGROUND = /[^&>]&(?![&>])|start|daemon|detach|ctl\w* -|\.sh\b/;
+export const COORDINATOR = /(?<![a-z])(etcd|consul|zookeeper)(?![a-z])/i;
 const TRAILING_NUMBER = /[-_]?\d+$/;
 
 /** Adds what a service appears to run, judging by its command, its name, its image and its ports. */
@@ -66,13 +69,15 @@ export function withHints(service: ServiceFacts, databases: Hints = []): Candida
   const isAccessory = looksLikeAccessory && !hintedTier(service, command, databaseOfImage(service, databases));
   // Consul has no hints, and often runs in the image of the database that uses it.
   const mayBeDatabase = !isAccessory && !labels.includes('consul');
-  const database = mayBeDatabase ? (started ?? suggestedDatabase(service, command, databases)) : undefined;
+  const named = started ?? namedDatabase(service, command, databases);
+  const database = mayBeDatabase ? (named ?? databaseOfPort(service, databases)) : undefined;
   const endsAsleep = isSleep(command.main);
   const script = service.argv.findLast((word) => /\s/.test(word)) ?? '';
   const watches = databases.find((watched) => isWatcherOf(watched, service, database));
   return {
     ...service,
     database,
+    isKnownByPort: database !== undefined && named === undefined,
     watches,
     tier: watches?.watcher ?? hintedTier(service, command, database),
     main: command.main,
@@ -118,11 +123,11 @@ function mainProgramOf({ main }: Command): string {
   return main === undefined || main.program.endsWith('.sh') ? '' : main.program;
 }
 
-/** The database that its program, else its image, else its ports point to. */
-function suggestedDatabase(service: ServiceFacts, command: Command, databases: Hints): DatabaseHints | undefined {
+/** The database that its program or else its image is named after. */
+function namedDatabase(service: ServiceFacts, command: Command, databases: Hints): DatabaseHints | undefined {
   const isMainCertain = command.calls.length === 1 || command.main?.isExec === true;
   const ofProgram = isMainCertain ? databaseNamedIn(mainProgramOf(command), databases) : undefined;
-  return ofProgram ?? databaseOfImage(service, databases) ?? databases.find((database) => listensAs(database, service));
+  return ofProgram ?? databaseOfImage(service, databases);
 }
 
 function databaseOfImage(service: ServiceFacts, databases: Hints): DatabaseHints | undefined {
@@ -132,6 +137,13 @@ function databaseOfImage(service: ServiceFacts, databases: Hints): DatabaseHints
   // One image may hold several servers, and a script may choose among them.
   const plainName = service.name.replace(TRAILING_NUMBER, '');
   return databases.find(({ name }) => name === plainName) ?? ofImage;
+}
+
+/** An image that exposes the ports of several databases holds some other product that imitates them. */
+function databaseOfPort(service: ServiceFacts, databases: Hints): DatabaseHints | undefined {
+  const possible = databases.filter((database) => database.hasCommonPort !== true && listensAs(database, service));
+  const stores = possible.filter(({ name }) => !COORDINATOR.test(name));
+  return stores.length > 1 ? stores.find(({ port }) => service.published.includes(port)) : possible[0];
 }
 
 /** A published port alone proves nothing, because a tunnel may publish it too. */

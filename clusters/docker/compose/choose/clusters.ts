@@ -1,8 +1,9 @@
 import type { Deployment } from '../../../../src/index.js';
 import { backingOf } from './backing.js';
 import { isPlainlyServer } from './candidate.js';
-import { instanceCount, isNoServer, type Classified, type Group } from './kinds.js';
-import { belongTogether, connected, mayBelongTogether, onlyConnects } from './ties.js';
+import { instanceCount, isApplication, isNoServer, type Classified, type Group } from './kinds.js';
+import { isOfSameSystem } from './stack.js';
+import { belongTogether, connected, mayBelongTogether, onlyConnects, uses } from './ties.js';
 
 /** A database for an application's own tests, as in `db-test` or `shadow_db`. */
 const TEST_NAME = /(^|[-_])(test\w*|shadow)($|[-_])/;
@@ -18,7 +19,7 @@ export function clustersOf(services: Group, asked: Group, deployment: Deployment
     group.some((member) => asked.includes(member) || !onlyConnects(member, members));
   return groupsOf(members, services, answered)
     .filter(hasServer)
-    .map((group) => ({ group, rank: rankOf(group, asked, deployment) }))
+    .map((group, _, groups) => ({ group, rank: rankOf(group, { asked, groups, services }, deployment) }))
     .sort((a, b) => compareRanks(a.rank, b.rank))
     .map(({ group }) => group);
 }
@@ -54,13 +55,39 @@ function groupsOf(members: Group, all: Group, answered: readonly (readonly strin
   });
 }
 
+/** What a cluster is compared with. */
+interface Field {
+  readonly asked: Group;
+  readonly groups: readonly Group[];
+  readonly services: Group;
+}
+
+/** Whether a group only coordinates another system, which is then the one to test. */
+function onlyCoordinates(group: Group, { groups, services }: Field, { hasOperations }: Deployment): boolean {
+  if (!group.every(({ kind }) => kind === 'coordinator')) return false;
+  if (groups.some((other) => other !== group && backingOf(other, services).includes(group[0] as Classified)))
+    return true;
+  const mayBeOtherProduct = group.every(({ isKnownByPort }) => isKnownByPort);
+  return (mayBeOtherProduct || hasOperations === true) && storesUsing(group, services).length > 0;
+}
+
+/** The servers of an unknown system that keep data and rely on a group. */
+export function storesUsing(group: Group, services: Group): Group {
+  const users = services.filter((service) => mayBeNode(service) && group.some((member) => uses(service, member)));
+  return users.filter((user) => user.hasVolume && !isApplication(user) && isOfSameSystem(user, group, services));
+}
+
 /** The criteria for the best group, most important first. Higher is better. */
-function rankOf(group: Group, asked: Group, { databases = [], database: preferred }: Deployment): number[] {
+function rankOf(group: Group, field: Field, deployment: Deployment): number[] {
+  const { asked, services } = field;
+  const { databases = [], database: preferred } = deployment;
   const position = databases.findIndex((known) => group.some(({ database }) => database === known));
   const isKnown = position >= 0;
-  const size = instanceCount(group);
-  const isAsked =
-    group.some((service) => asked.includes(service)) || backingOf(group, asked).some(({ kind }) => kind !== 'back end');
+  const backEnds = backingOf(group, services).filter(({ kind }) => kind === 'back end');
+  const size = instanceCount([...group, ...backEnds]);
+  // The name of a sentinel stands for its database. That of a shard or of Kafka's ZooKeeper means this very tier.
+  const hasAskedVoter = group[0]?.database?.tiers === undefined && backingOf(group, asked).length > 0;
+  const isAsked = hasAskedVoter || group.some((service) => asked.includes(service));
   const isPreferred = preferred !== undefined && databases[position]?.name === preferred;
   // With --client, an unknown image is more likely to be that database than one with the name of another.
   const isPromising = preferred === undefined ? isKnown : !isKnown;
@@ -68,9 +95,10 @@ function rankOf(group: Group, asked: Group, { databases = [], database: preferre
   const hasServer = group.some(isPlainlyServer);
   const isInUse = group.some(({ name }) => !TEST_NAME.test(name));
   const isPublished = group.some(({ published }) => published.length > 0);
-  return [isAsked, isPreferred, isPromising, isWorthTesting, -position, hasServer, size, isInUse, isPublished].map(
-    Number,
-  );
+  const standsAlone = !onlyCoordinates(group, field, deployment);
+  const byUser = [isAsked, isPreferred];
+  const byProject = [standsAlone, isPromising, isWorthTesting, -position, hasServer, size, isInUse, isPublished];
+  return [...byUser, ...byProject].map(Number);
 }
 
 /** Sorts the better rank first. */

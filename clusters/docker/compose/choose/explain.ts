@@ -1,16 +1,11 @@
 import type { Deployment, Instance } from '../../../../src/index.js';
 import { andList, plural } from '../../../../src/internal.js';
 import { productOf } from './candidate.js';
-import { mayBeNode } from './clusters.js';
-import { instanceCount, isNoServer, type Classified, type Group } from './kinds.js';
-import type { NamedTier, NodeServices } from './tiers.js';
-
-/** The services of a project, by their part in the test. */
-export interface Roles extends NodeServices {
-  readonly others: Group;
-  /** The clusters of databases among `others`. */
-  readonly rivals: readonly Group[];
-}
+import { mayBeNode, storesUsing } from './clusters.js';
+import { instanceCount, isNoServer, namesOf, type Classified, type Group } from './kinds.js';
+import type { Roles } from './roles.js';
+import type { NamedTier } from './tiers.js';
+import { uses } from './ties.js';
 
 /** How many of the other services are listed by name. */
 const SHOWN = 8;
@@ -25,7 +20,9 @@ export function explainNodes(
   const { serving, backing, others } = roles;
   const source = sourceOfChoice(deployment);
   const where = new Set(ports).size === 1 ? `port ${ports[0]}` : `the ports ${ports.join(', ')}`;
-  const lines = [`Nodes: ${listOf(serving)} (${source ?? reasonForGuess(serving)}); clients connect to ${where}`];
+  const lines = [
+    `Nodes: ${listOf(serving)} (${source ?? reasonForTier(roles, deployment) ?? reasonForGuess(serving)}); clients connect to ${where}`,
+  ];
   if (backing.length > 0) lines.push(`Nodes without clients: ${listOf(backing)}`);
   if (tiers.length > 1) lines.push(`Tiers: ${tiers.map(describeTier).join(', ')}`);
 
@@ -34,9 +31,40 @@ export function explainNodes(
   const rest = others.filter((service) => !rivals.flat().includes(service));
   const notes = rest.flatMap((service) => noteOn(service, serving, deployment) ?? []);
   if (notes.length > 0) lines.push(`Not nodes: ${notes.length > SHOWN ? andList(notes, SHOWN) : notes.join(', ')}`);
-  if (rivals.length > 0) lines.push(offerOf(rivals));
-  else if (isGuess && others.some(mayBeNode)) lines.push('Wrong nodes? Name them with --service, separated by commas.');
-  return lines;
+  if (isGuess) lines.push(...remedies(roles, deployment));
+  const warning = isGuess ? builtInWarning(roles) : undefined;
+  return warning === undefined ? lines : [...lines, warning];
+}
+
+/** Says how to correct a guess. */
+function remedies({ serving, others, rivals, fronts }: Roles, { hasOperations }: Deployment): string[] {
+  const isInFront = (service: Classified): boolean =>
+    service.kind === 'server' && serving.some((node) => uses(service, node));
+  const application = hasOperations === true ? others.find(isInFront)?.name : undefined;
+  const lines = rivals.length > 0 ? [offerOf(rivals)] : [];
+  if (application !== undefined)
+    lines.push(`If the client file is meant for ${application}, add --service ${application}.`);
+  if (lines.length > 0) return lines;
+  if (fronts !== undefined) return ['To send the clients to another tier, name one of its services with --service.'];
+  return others.some(mayBeNode) ? ['Wrong nodes? Name them with --service, separated by commas.'] : [];
+}
+
+/** Many systems have a coordinator built in. A test of that alone says little about them. */
+function builtInWarning({ serving, others }: Roles): string | undefined {
+  const isByPort = serving.every(({ kind, isKnownByPort }) => kind === 'coordinator' && isKnownByPort);
+  if (!isByPort || storesUsing(serving, others).length === 0) return undefined;
+  const users = others.filter((other) => mayBeNode(other) && serving.some((node) => uses(other, node)));
+  return (
+    `warning: only a port suggests that ${listOf(serving)} runs ${serving[0]?.database?.name}. ` +
+    `It may be part of a larger system, whose other services are not tested: ${andList(namesOf(users))}. ` +
+    'To test them, write a client file.'
+  );
+}
+
+function reasonForTier({ fronts = [] }: Roles, { answers }: Deployment): string | undefined {
+  if (answers?.serving !== undefined) return 'the tier that answers the client';
+  if (fronts.length <= 1) return undefined;
+  return fronts.filter(({ above }) => above.length === 0).length === 1 ? 'the tier in front' : 'a guess';
 }
 
 function describeTier({ name, services, isStateless }: NamedTier): string {

@@ -17,6 +17,8 @@ export interface ServiceFacts {
   readonly files: Readonly<Record<string, string>>;
   /** Whether it may have settings that are not among these facts, because it is built or mounts a folder. */
   readonly hasUnreadFiles: boolean;
+  /** Whether the project builds its image. */
+  readonly isBuilt?: boolean;
   /** Whether it has a writable volume, including one that its image declares. */
   readonly hasVolume: boolean;
   /** TCP ports inside the container. */
@@ -68,6 +70,7 @@ export function factsOf(project: Project, name: string): ServiceFacts {
     aliases: aliasesOf(project, name),
     files: filesOf(project, service, argv),
     hasUnreadFiles: build !== undefined || volumes.some((mount) => isFolder(project, mount)),
+    isBuilt: build !== undefined,
     image: service.image ?? firstBuilderOf(project, service) ?? name,
     replicas: replicasOf(service),
     argv,

@@ -3,7 +3,15 @@
  * (needs.ts) both read it. Add no more patterns here: when a guess is wrong, the user has `--service` and `alsoStart`.
  */
 import type { Project } from '../read/project.js';
-import { hasClientImage, imageName, namesTool, withHints, type Candidate, type Hints } from './candidate.js';
+import {
+  COORDINATOR,
+  hasClientImage,
+  imageName,
+  namesTool,
+  withHints,
+  type Candidate,
+  type Hints,
+} from './candidate.js';
 import { callsIn } from './command.js';
 import { factsOf, type ServiceFacts } from './facts.js';
 
@@ -69,7 +77,6 @@ const UNLISTED_TOOL =
 /** A command that consists of `sleep` or `tail -f`. */
 const ONLY_IDLES = /^((\S*sh -c )?(sleep \w+|tail -f \S+))$/;
 const VOTER_NAME = /(^|[-_])(monitor|arbiter|arbitrator|witness|garbd?)[-_]?\d*$/;
-const COORDINATOR = /(?<![a-z])(etcd|consul|zookeeper)(?![a-z])/i;
 /** These decide on failovers, or vote in them. The hints add the names of watchers. */
 const MANAGERS = String.raw`orchestrator pgpool repmgr maxscale garb arbiter arbitrator witness failover stolon
   keepalived pacemaker replication.manager ^mha`.split(/\s+/);
@@ -242,3 +249,5 @@ export const isNoServer = ({ kind }: Classified): boolean =>
 
 /** How many containers the services have together. */
 export const instanceCount = (group: Group): number => group.reduce((sum, { replicas }) => sum + replicas, 0);
+
+export const namesOf = (group: Group): string[] => group.map(({ name }) => name);

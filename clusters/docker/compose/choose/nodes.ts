@@ -1,13 +1,13 @@
 import type { Deployment, Guess, Instance } from '../../../../src/index.js';
 import { refusal } from '../read/project.js';
-import { backingOf } from './backing.js';
 import { startsAsUsual } from './candidate.js';
-import { clustersOf, mayBeNode } from './clusters.js';
-import { explainNodes, type Roles } from './explain.js';
-import type { Classified, Group } from './kinds.js';
+import { declaredTiers, tiersWarning } from './declared-tiers.js';
+import { explainNodes } from './explain.js';
+import { namesOf, type Classified, type Group } from './kinds.js';
 import { portOf } from './ports.js';
+import { assignRoles, type Roles, type Wishes } from './roles.js';
+import { nameTiers, plannedTiers, type NamedTier } from './tiers.js';
 import { areTwins, belongTogether, connected, isFollower } from './ties.js';
-import { nameTiers, type NamedTier } from './tiers.js';
 import { tmpfsUseOf, type TmpfsUse } from './tmpfs.js';
 
 export interface NodeService extends TmpfsUse, Pick<Instance, 'tier' | 'isStateless'> {
@@ -17,6 +17,8 @@ export interface NodeService extends TmpfsUse, Pick<Instance, 'tier' | 'isStatel
   readonly peerPorts: readonly number[];
   /** Set unless the user has named it. `doubtful`: nothing shows that it starts a server. */
   readonly guessed?: 'likely' | 'doubtful';
+  /** Set if it has no clients, but would get them if the tier that has them did not answer. */
+  readonly mayServe?: true;
 }
 
 interface Choice {
@@ -26,30 +28,19 @@ interface Choice {
   readonly guess?: Guess;
 }
 
-/** What the user or a stored plan has already decided. */
-interface Wishes {
-  /** The services of `--service`. A single one stands for its whole cluster. */
-  readonly asked: Group;
-  /** The complete list of the nodes with clients, if the user has given one. */
-  readonly listed: Group | undefined;
-  /** The nodes with clients in the plan. */
-  readonly planned: Group | undefined;
-  readonly withoutClients: Group | undefined;
-}
-
 /** Chooses the nodes and their ports, and explains the choice. */
 export function chooseNodes(services: Group, deployment: Deployment): Choice {
   const all = services.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   const wishes = wishesOf(all, deployment);
   const roles = assignRoles(all, wishes, deployment);
-  const serving = servingNodes(roles.serving, wishes, deployment);
-  const backing = backingNodes(roles.backing, serving, deployment);
-  const tiers = nameTiers(roles, all, deployment);
+  const tiers = deployment.planned ? plannedTiers(deployment.planned, all) : nameTiers(roles, all, wishes.tiers);
+  const serving = servingNodes(roles, wishes, deployment);
+  const backing = backingNodes(roles, serving, tiers, deployment);
   const nodes = [...serving, ...backing].map((node) => ({ ...node, ...tierFields(node.service, tiers) }));
   const ports = serving.map(({ port }) => port);
-  const lines = explainNodes(roles, tiers, ports, deployment);
+  const lines = [...explainNodes(roles, tiers, ports, deployment), tiersWarning(all, deployment) ?? []].flat();
   if (wishes.listed !== undefined) return { nodes, lines };
-  return { nodes, lines, guess: guessOf(roles.serving, serving, all) };
+  return { nodes, lines, guess: guessOf(roles, nodes, all) };
 }
 
 function tierFields(service: string, tiers: readonly NamedTier[]): Pick<Instance, 'tier' | 'isStateless'> {
@@ -78,7 +69,7 @@ function wishesOf(all: Group, deployment: Deployment): Wishes {
   // A watcher, such as a sentinel, has no clients even if --service lists it.
   if (askedNames.length > 1) listed = asked.filter((service) => !isWatcher(service));
   if (askedNames.length === 0 && nodes !== undefined) listed = existing('nodes', nodes);
-  return { asked, listed, planned: inPlan(true), withoutClients };
+  return { asked, listed, planned: inPlan(true), withoutClients, tiers: declaredTiers(all, deployment) };
 }
 
 export function requireServices(setting: string, names: readonly string[], services: readonly string[]): void {
@@ -93,29 +84,11 @@ export function requireServices(setting: string, names: readonly string[], servi
   );
 }
 
-/** The plan overrules the user's list, and that overrules the guess. */
-function assignRoles(all: Group, { asked, listed, planned, withoutClients }: Wishes, deployment: Deployment): Roles {
-  const mayServe = (service: Classified): boolean => withoutClients?.includes(service) !== true;
-  const clusters = clustersOf(all.filter(mayServe), asked, deployment);
-  const serving = (planned ?? listed ?? clusters[0] ?? []).filter(mayServe);
-  if (serving.length === 0) {
-    throw refusal(
-      `none of the services looks like a node (${namesOf(all).join(', ') || 'there are none'})`,
-      'Name the nodes with --service, separated by commas.',
-    );
-  }
-  const rest = all.filter((service) => !serving.includes(service));
-  const backing = withoutClients ?? backingOf(serving, rest.filter(mayBeNode));
-  const others = rest.filter((service) => !backing.includes(service));
-  // The clusters of other databases, which the user may have meant instead.
-  const rivals = clusters.filter((group) => group[0]?.database && group.every((member) => others.includes(member)));
-  return { serving, backing, others, rivals };
-}
-
-function servingNodes(serving: Group, { asked, listed }: Wishes, deployment: Deployment): NodeService[] {
+function servingNodes({ serving }: Roles, { asked, listed }: Wishes, deployment: Deployment): NodeService[] {
   const { databases = [], ports = {} } = deployment;
   return serving.map((service) => {
-    const port = ports[service.name] ?? deployment.port ?? portOf(service, serving, databases) ?? noPort(service);
+    const known = ports[service.name] ?? deployment.port ?? deployment.answers?.ports?.[service.name];
+    const port = known ?? portOf(service, serving, databases) ?? noPort(service);
     const node = nodeOf(service, true, port);
     const isNamed = listed !== undefined || (asked.includes(service) && !isWatcher(service));
     if (isNamed) return node;
@@ -123,12 +96,31 @@ function servingNodes(serving: Group, { asked, listed }: Wishes, deployment: Dep
   });
 }
 
-function backingNodes(backing: Group, serving: readonly NodeService[], deployment: Deployment): NodeService[] {
+function backingNodes(
+  { backing, fronts }: Roles,
+  serving: readonly NodeService[],
+  tiers: readonly NamedTier[],
+  deployment: Deployment,
+): NodeService[] {
   const { databases = [], ports = {} } = deployment;
   const clientPort = Math.min(...serving.map(({ port }) => port));
-  return backing.map((service) =>
-    nodeOf(service, false, ports[service.name] ?? portOf(service, [service], databases) ?? clientPort),
-  );
+  return backing.map((service) => {
+    const tier = tiers.find(({ services }) => services.includes(service))?.services ?? [];
+    const isUnknown = service.database === undefined && service.tier === undefined;
+    const ownPort = portOf(service, isUnknown ? tier : [service], databases) ?? clientPort;
+    const mayServe = fronts?.some(({ services }) => services.includes(service)) === true;
+    const port = ports[service.name] ?? (mayServe ? deployment.port : undefined) ?? ownPort;
+    const isDoubtful = fronts !== undefined && isUnknown && !isLikely(service, tier) && !isNamedIn(deployment, service);
+    return {
+      ...nodeOf(service, false, port),
+      ...(mayServe && { mayServe }),
+      ...(isDoubtful && { guessed: 'doubtful' }),
+    };
+  });
+}
+
+function isNamedIn({ withoutClients = [], tiers = {} }: Deployment, { name }: Classified): boolean {
+  return [withoutClients, ...Object.values(tiers)].flat().includes(name);
 }
 
 function isWatcher({ watches }: Classified): boolean {
@@ -154,13 +146,17 @@ function isLikely(service: Classified, nodes: Group): boolean {
   return service.runsDatabase || startsAsUsual(service) || service.replicas > 1 || isFollower(service) || hasTwin;
 }
 
-function guessOf(serving: Group, nodes: readonly NodeService[], all: Group): Guess {
+function guessOf({ serving, fronts }: Roles, nodes: readonly NodeService[], all: Group): Guess {
+  const frontTiers = fronts?.map(({ services, above }) => ({
+    services: namesOf(services),
+    above: namesOf(above.flat()),
+  }));
   return {
     database: serving[0]?.database?.name,
     parts: connected(serving, (a, b) => belongTogether(a, b, all)).map(namesOf),
     doubtful: nodes.filter(({ guessed }) => guessed === 'doubtful').map(({ service }) => service),
     commands: Object.fromEntries(serving.map(({ name, argv }) => [name, argv.join(' ')])),
+    ports: Object.fromEntries(nodes.flatMap(({ service, port, hasClients }) => (hasClients ? [[service, port]] : []))),
+    ...(frontTiers && { fronts: frontTiers }),
   };
 }
-
-const namesOf = (group: Group): string[] => group.map(({ name }) => name);

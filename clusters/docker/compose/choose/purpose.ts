@@ -43,7 +43,8 @@ export function byPurpose(services: Group): Group[] {
 function haveSameJobInDatabase(a: Classified, b: Classified): boolean {
   if (a.tier !== b.tier || isMonitor(a) !== isMonitor(b)) return false;
   // An image of the user's own may hide that it runs the same database.
-  if (a.database !== b.database) return a.tier !== undefined || areNamedAlike(a, b);
+  if (a.database === undefined || b.database === undefined) return a.tier !== undefined || areNamedAlike(a, b);
+  if (a.database !== b.database) return false;
   const [first, second] = [listedRoles(a), listedRoles(b)];
   return first.length === 0 || second.length === 0 || first.some((role) => second.includes(role));
 }

@@ -29,6 +29,8 @@ const EXPOSE_IN_DOCKERFILE = /^EXPOSE /m;
 export class Relations {
   readonly #mentions: Mentions;
   readonly #nodes: Group;
+  /** The first node, which has clients. */
+  readonly #front: Classified | undefined;
 
   constructor(
     private readonly project: Project,
@@ -38,6 +40,7 @@ export class Relations {
   ) {
     this.#mentions = new Mentions(project, services);
     this.#nodes = services.filter(({ name }) => nodes.includes(name));
+    this.#front = services.find(({ name }) => name === nodes[0]);
   }
 
   /** A setup job is awaited in any case. For other kinds, it depends on what their command has to do with the nodes. */
@@ -136,8 +139,9 @@ export class Relations {
     return this.#isNode(serviceIn(this.#definitionOf(name).network_mode) ?? '');
   }
 
+  /** Whether the clients connect to something other than a database, which may still be behind it. */
   isUnknownSystem(): boolean {
-    return this.#nodes.every(({ database }) => database === undefined);
+    return this.#front?.database === undefined;
   }
 
   /** Whether it has the image of a node, or another image of the same database. */

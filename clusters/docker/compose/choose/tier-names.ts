@@ -13,7 +13,15 @@ export function tierName(services: Group, all: Group, taken: readonly string[]):
   const names = services.map(({ name }) => name);
   const reserved = [...taken, ...all.filter((service) => !services.includes(service)).map(({ name }) => name)];
   const [first] = services;
-  const choices = [sharedStart(names), sharedWord(names), first?.tier?.name, first && productOf(first), ...names];
+  const published = services.find((service) => service.published.length > 0)?.name;
+  const choices = [
+    sharedStart(names),
+    sharedWord(names),
+    first?.tier?.name,
+    first && productOf(first),
+    published,
+    ...names,
+  ];
   return choices.find((name) => name && !reserved.includes(name)) ?? `${names[0]}-tier`;
 }
 

@@ -128,3 +128,267 @@ describe('a sharded MongoDB', () => {
     expect(new Set(Object.values(portsOf(project)))).toEqual(new Set([27_017]));
   });
 });
+
+const needs = (...services: string[]): string =>
+  `depends_on: { ${services.map((name) => `${name}: { condition: service_started }`).join(', ')} }`;
+const publish = (port: number): string => `ports: [{ target: ${port} }]`;
+const FILE = { hasOperations: true };
+const frontsOf = (yaml: string, choice?: Deployment): string[] | undefined =>
+  layoutOf(yaml, choice).guess?.fronts?.map(({ services }) => services.join(' '));
+
+const OBJECT_STORE = `
+  master1: &master { image: blob, ${DATA}, expose: ['9333'], command: [blob, master, '-peers=master1:9333,master2:9333'] }
+  master2: *master
+  volume1: &volume { image: blob, ${DATA}, expose: ['8080'], command: [blob, volume, '-master=master1:9333'] }
+  volume2: *volume
+  filer: { image: blob, ${DATA}, expose: ['8888'], command: [blob, filer, '-master=master1:9333'], ${needs('volume1')} }
+  s3a: &s3 { image: blob, expose: ['8333'], command: [blob, s3, '-filer=filer:8888'] }
+  s3b: *s3`;
+const OBJECT_TIERS = 's3~: s3a s3b; filer: (filer); master: (master1) (master2); volume: (volume1) (volume2)';
+
+describe('a system that no hints describe', () => {
+  it('gets its clients at the tier that no other depends on', () => {
+    expect(tiersOf(OBJECT_STORE, FILE)).toBe(OBJECT_TIERS);
+    expect(frontsOf(OBJECT_STORE, FILE)).toEqual(['s3a s3b', 'filer', 'volume1 volume2', 'master1 master2']);
+    expect(layoutOf(OBJECT_STORE, FILE).lines).toContain(
+      'Tiers: s3 (2 nodes, stateless), filer (1 node), master (2 nodes), volume (2 nodes)',
+    );
+  });
+
+  it.each<[string, Deployment]>([
+    ['--service', { service: ['filer'] }],
+    ['a trial', { answers: { serving: ['filer'] } }],
+    ['its port', { port: 8888 }],
+    ['a tier above it that never listens', { answers: { silent: ['s3a', 's3b'] } }],
+  ])('gets them at another tier because of %s, and keeps all nodes', (_, choice) => {
+    expect(tiersOf(OBJECT_STORE, { ...FILE, ...choice })).toBe(
+      'filer: filer; master: (master1) (master2); s3~: (s3a) (s3b); volume: (volume1) (volume2)',
+    );
+  });
+
+  it('keeps a list of nodes as it is', () => {
+    expect(tiersOf(OBJECT_STORE, { ...FILE, nodes: ['s3a', 's3b'] })).toBe('all: s3a s3b');
+    const withoutClients = ['filer', 'master1', 'master2', 'volume1', 'volume2'];
+    expect(tiersOf(OBJECT_STORE, { ...FILE, nodes: ['s3a', 's3b'], withoutClients })).toBe(OBJECT_TIERS);
+    expect(tiersOf(OBJECT_STORE, { ...FILE, withoutClients: [] })).toBe('all: s3a s3b');
+  });
+
+  it('does not count jobs, proxies and monitoring among its tiers', () => {
+    const project = `${OBJECT_STORE}
+  create-bucket: { image: blob, command: [blob, mkbucket], ${needs('s3a')} }
+  lb: { image: nginx, ${publish(80)}, ${needs('s3a', 's3b')} }
+  prometheus: { image: prom/prometheus, ${DATA}, ${publish(9090)}, ${needs('master1', 'volume1')} }
+  grafana: { image: grafana/grafana, ${publish(3000)}, ${needs('prometheus')} }`;
+    expect(tiersOf(project, FILE)).toBe(OBJECT_TIERS);
+  });
+
+  it.each([
+    ['images', 'image: acme/edge', 'image: acme/disk'],
+    ['programs', 'image: kv, command: [/bin/edged]', 'image: kv, command: [/bin/diskd]'],
+    ['scripts', 'image: kv, command: [node, --enable-source-maps, edge.js]', 'image: kv, command: [node, disk.js]'],
+    ['options', 'image: kv, command: [kv, --role=edge]', 'image: kv, command: [kv, --role, disk]'],
+    ['files', 'image: kv', 'image: kv'],
+  ])('has tiers that differ in their %s', (_, gateway, store) => {
+    const project = `
+      store1: &store { ${store}, ${DATA}, expose: ['7000'] }
+      store2: *store
+      eu-gateway: &gateway { ${gateway}, expose: ['80'], environment: { STORES: 'store1:7000,store2:7000' } }
+      us-gateway: *gateway`;
+    expect(tiersOf(project, FILE)).toBe('gateway~: eu-gateway us-gateway; store: (store1) (store2)');
+  });
+
+  it('has tiers that differ only in a variable, and takes none of them for stateless', () => {
+    const project = `
+      n1: &sequencer { image: kv, expose: ['80'], environment: { KV_ROLE: sequencer } }
+      n2: *sequencer
+      n3: { image: kv, expose: ['80'], environment: { KV_ROLE: log }, ${needs('n1')} }`;
+    expect(tiersOf(project, FILE)).toBe('n3: n3; n: (n1) (n2)');
+  });
+
+  it('trusts depends_on if all services name each other', () => {
+    const env = "environment: { FRONT: 'front:80', BACK: 'back:80' }";
+    const project = `
+      back: { image: kv, command: [kv, back], ${publish(81)}, ${env} }
+      front: { image: kv, command: [kv, front], expose: ['80'], ${env}, ${needs('back')} }`;
+    expect(frontsOf(project, FILE)).toEqual(['front', 'back']);
+  });
+
+  it('is asked about under --attach, where no trial can settle a doubt', () => {
+    const project = `${OBJECT_STORE}\n  dav: { image: blob, expose: ['7333'], command: [blob, webdav], ${needs('filer')} }`;
+    expect(tiersOf(OBJECT_STORE, { ...FILE, attach: 'shop' })).toBe(OBJECT_TIERS);
+    expect(() => layoutOf(project, { ...FILE, attach: 'shop' })).toThrow('could connect to s3a or dav');
+  });
+
+  it('leaves out the servers that have said that they are a cluster of their own', () => {
+    const project = stores({ a: 'kv', b: 'kv' });
+    expect(tiersOf(project, { answers: { clusters: [['a'], ['b']] } })).toBe('all: a');
+  });
+});
+
+describe('an application', () => {
+  const SHOP = `
+    api: { image: shop, scale: 2, ${publish(3000)}, command: [node, app.js, api], ${needs('db', 'cache', 'queue')} }
+    shipper: { image: shop, command: [node, app.js, ship], ${needs('db', 'queue')} }
+    migrate: { image: shop, command: [node, app.js, migrate], ${needs('db')} }
+    storefront: { image: shop-ui, ${publish(80)}, ${needs('api')} }
+    db: { image: postgres }
+    cache: { image: redis }
+    queue: { image: redis }`;
+
+  it('gets clients at the named service, and faults at its worker and its databases too', () => {
+    expect(tiersOf(SHOP, { ...FILE, service: ['api'] })).toBe(
+      'api~: api-1 api-2; cache: (cache); db: (db); queue: (queue); shipper~: (shipper)',
+    );
+  });
+
+  it('is no node when its database is tested', () => {
+    expect(tiersOf(SHOP)).toBe('all: db');
+    expect(tiersOf(SHOP, FILE)).toBe('all: db');
+    expect(layoutOf(SHOP, FILE).lines).toContain('If the client file is meant for api, add --service api.');
+  });
+
+  it('has the replicas and sentinels of its database behind it, but not the proxy in between', () => {
+    const project = `
+      api: { image: shop, ${publish(3000)}, environment: { REDIS_URL: 'redis://lb:6379' } }
+      lb: { image: haproxy, ${needs('redis-primary')} }
+      redis-primary: { image: redis }
+      redis-replica: { image: redis, command: [redis-server, --replicaof, redis-primary, '6379'] }
+      sentinel: { image: redis, command: [redis-sentinel, /s.conf] }`;
+    expect(tiersOf(project, { ...FILE, service: ['api'] })).toBe(
+      'api: api; redis: (redis-primary) (redis-replica); sentinel: (sentinel)',
+    );
+  });
+});
+
+describe('the export tiers', () => {
+  it('names tiers and corrects them', () => {
+    const tiers = { gateway: ['s3a', 's3b'], meta: ['filer', 'master1', 'master2'] };
+    expect(tiersOf(OBJECT_STORE, { ...FILE, tiers })).toBe(
+      'gateway~: s3a s3b; meta: (filer) (master1) (master2); volume: (volume1) (volume2)',
+    );
+  });
+
+  it('tells apart services that look alike', () => {
+    const project = `${stores({ a: 'kv', b: 'kv' })}\nc: { image: kv, expose: ['7000'], ${DATA}, ${needs('a')} }`;
+    expect(tiersOf(project, { ...FILE, tiers: { front: ['c'], back: ['a', 'b'] } })).toBe('front: c; back: (a) (b)');
+  });
+
+  it('adds nodes to a known database, whose cluster keeps its clients', () => {
+    const project = `
+      db: { image: postgres }
+      db-replica: { image: postgres }
+      pool: { image: pgbouncer }`;
+    const tiers = { standby: ['db-replica'], pooler: ['pool'] };
+    expect(tiersOf(project, { tiers })).toBe('db: db; standby: db-replica; pooler: (pool)');
+  });
+
+  it.each<[Record<string, string[]>, string | undefined]>([
+    [{ gold: ['support', 'backups'] }, undefined],
+    [{ gateway: ['s3a', 's3c'] }, 'the test has no service "s3c"'],
+    [{ basic: ['s3a'], pro: ['s3a', 'filer'] }, 'it names s3a twice'],
+    [{ filer: ['s3a'] }, 'the tier filer does not contain the service of that name'],
+  ])('is ignored as %j', (tiers, flaw) => {
+    expect(tiersOf(OBJECT_STORE, { ...FILE, tiers })).toBe(OBJECT_TIERS);
+    const warnings = layoutOf(OBJECT_STORE, { ...FILE, tiers }).lines.filter((line) => line.startsWith('warning'));
+    expect(warnings).toEqual(flaw === undefined ? [] : [`warning: ignoring tiers of the client file, because ${flaw}`]);
+  });
+});
+
+describe('a coordinator', () => {
+  const BUILT_IN = `
+    placement: { image: acme/placer, expose: ['2379'], ${DATA} }
+    storage: { image: acme/storer, expose: ['20160'], ${DATA}, environment: { PLACER: 'placement:2379' } }
+    sql: { image: acme/sql, ${publish(4000)}, environment: { PLACER: 'placement:2379' }, ${needs('storage')} }`;
+
+  it('that only a port suggests ranks below the system that uses it', () => {
+    expect(tiersOf(BUILT_IN)).toBe('sql~: sql; placement: (placement); storage: (storage)');
+  });
+
+  it('is tested with a warning if nothing else answers', () => {
+    const { instances, lines } = layoutOf(BUILT_IN, { answers: { serving: ['placement'] } });
+    expect(instances.map(({ label }) => label)).toEqual(['placement']);
+    expect(lines.at(-1)).toMatch(/only a port suggests that placement runs etcd.*not tested: sql and storage/);
+  });
+
+  it('stays the database of an application', () => {
+    const project = `
+      kv: { image: acme/kv, expose: ['2379'], ${DATA} }
+      app: { image: acme/app, ${DATA}, ${publish(80)}, ${needs('kv')} }`;
+    expect(tiersOf(project)).toBe('all: kv');
+  });
+
+  it('stays the database of a built-in client, but may be behind the servers of a client file', () => {
+    const project = `
+      etcd: { image: etcd }
+      store: { image: kv, scale: 3, ${DATA}, expose: ['7000'], ${needs('etcd')} }`;
+    expect(tiersOf(project)).toBe('all: etcd');
+    expect(frontsOf(project, FILE)).toEqual(['store', 'etcd']);
+  });
+});
+
+describe('a database with hints about its tiers', () => {
+  it('is TiDB with its SQL server in front', () => {
+    const project = `
+      pd0: &pd { image: pingcap/pd, expose: ['2379'], entrypoint: [/pd-server], command: ['--initial-cluster=pd0,pd1'] }
+      pd1: *pd
+      tikv0: &tikv { image: pingcap/tikv, entrypoint: [/tikv-server], command: ['--pd=pd0:2379', '--addr=0.0.0.0:20161'] }
+      tikv1: *tikv
+      tidb: { image: pingcap/tidb, entrypoint: [/tidb-server], command: ['--path=pd0:2379'], ${publish(10_080)} }
+      vision: { image: pingcap/tidb-vision, ${publish(8010)}, environment: { PD_ENDPOINT: 'pd0:2379' } }
+      cache: { image: redis }`;
+    expect(tiersOf(project)).toBe('tidb~: tidb; pd: (pd0) (pd1); tikv: (tikv0) (tikv1)');
+    expect(portsOf(project)).toMatchObject({ tidb: 4000, pd0: 2379, tikv1: 20_161 });
+  });
+
+  it.each([
+    ['keeper', 'image: clickhouse/clickhouse-keeper', 9181],
+    ['keeper', 'image: clickhouse/clickhouse-server, entrypoint: [clickhouse, keeper]', 9181],
+    ['zookeeper', 'image: zookeeper', 2181],
+  ])('is ClickHouse with %s (%s)', (name, settings, port) => {
+    const project = `
+      clickhouse-01: &server { image: clickhouse/clickhouse-server, ${publish(8123)}, ${needs(name)} }
+      clickhouse-02: *server
+      ${name}: { ${settings}, expose: ['2181'], scale: 3 }`;
+    expect(tiersOf(project)).toBe(
+      `clickhouse: clickhouse-01 clickhouse-02; ${name}: (${name}-1) (${name}-2) (${name}-3)`,
+    );
+    expect(portsOf(project)).toMatchObject({ 'clickhouse-01': 8123, [name]: port });
+  });
+
+  it('is Kafka with controllers, unless the brokers are controllers too', () => {
+    const server = (roles: string, listeners: string): string =>
+      `{ image: apache/kafka, environment: { KAFKA_PROCESS_ROLES: '${roles}', KAFKA_LISTENERS: '${listeners}' } }`;
+    const broker = server('broker', 'PLAINTEXT://:19092');
+    const isolated = `{ kafka-1: ${server('controller', 'CONTROLLER://:9094')}, kafka-2: ${broker}, kafka-3: ${broker} }`;
+    expect(tiersOf(isolated)).toBe('kafka: kafka-2 kafka-3; controller: (kafka-1)');
+    expect(portsOf(isolated)).toEqual({ 'kafka-1': 9094, 'kafka-2': 19_092, 'kafka-3': 19_092 });
+    const combined = `{ kafka-1: ${server('broker,controller', 'CONTROLLER://:9093,PLAINTEXT://:9092')}, kafka-2: ${broker} }`;
+    expect(tiersOf(combined)).toBe('all: kafka-1 kafka-2');
+  });
+
+  it('is Kafka with ZooKeeper, which ClickHouse beside it does not use', () => {
+    const project = `
+      zk: { image: confluentinc/cp-zookeeper, scale: 3 }
+      kafka: { image: confluentinc/cp-kafka, environment: { KAFKA_ZOOKEEPER_CONNECT: 'zk:2181' } }
+      events: { image: clickhouse/clickhouse-server }`;
+    expect(tiersOf(project)).toBe('kafka: kafka; zk: (zk-1) (zk-2) (zk-3)');
+    expect(tiersOf(project, { service: ['events'] })).toBe('all: events');
+    expect(tiersOf(project, { service: ['zk'] })).toBe('all: zk-1 zk-2 zk-3');
+  });
+
+  it('is YugabyteDB with clients at the port of its tablet servers', () => {
+    const image = "image: yugabytedb/yugabyte, expose: ['5433', '6379', '7000', '9042']";
+    const project = `
+      yb-master-0: { ${image}, command: [bash, -c, 'rm -rf /tmp/.yb*; yb-master --fs_data_dirs=/d'], ${publish(7000)} }
+      yb-tserver-0: &tablet { ${image}, command: [bin/yb-tserver, '--tserver_master_addrs=yb-master-0:7100'], ${publish(9000)} }
+      yb-tserver-1: *tablet
+      demo: { ${image}, scale: 3, command: [bash, client/demo.sh] }`;
+    expect(tiersOf(project)).toBe('yb-tserver: yb-tserver-0 yb-tserver-1; yb-master: (yb-master-0)');
+    expect(portsOf(project)).toMatchObject({ 'yb-tserver-0': 5433, 'yb-master-0': 7100 });
+  });
+
+  it('is not guessed from a common port, or from the ports of several databases', () => {
+    expect(layoutOf("app: { image: shop, expose: ['4000', '8123'] }").guess?.database).toBeUndefined();
+    expect(layoutOf("db: { image: multi, expose: ['6379', '9042'] }").guess?.database).toBeUndefined();
+  });
+});

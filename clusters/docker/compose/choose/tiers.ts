@@ -1,9 +1,10 @@
 /** Sorts the chosen nodes into tiers. */
-import type { Deployment, Instance } from '../../../../src/index.js';
+import type { Instance } from '../../../../src/index.js';
+import type { DeclaredTiers } from './declared-tiers.js';
 import type { Classified, Group } from './kinds.js';
 import { byPurpose } from './purpose.js';
 import { tierName } from './tier-names.js';
-import { names } from './ties.js';
+import { belongTogether, connected, mayBelongTogether, names, reachedFrom, uses } from './ties.js';
 import { configuredFolder } from './tmpfs.js';
 
 export interface NodeServices {
@@ -22,20 +23,32 @@ export interface NamedTier {
 /** The name of an option or a variable that points to files of the server's own, such as `-dir` or `DATA_PATH`. */
 const ABOUT_DATA = /((^|[-_.])(data|wal|journal)|dir|(data|db|store|storage)[-_.]?path)(=|$)/i;
 
+/** Splits services into the tiers that the user has declared, and the rest by their jobs. */
+export function splitIntoTiers(services: Group, declared: DeclaredTiers): Group[] {
+  const named = [...declared.values()].map((tier) => services.filter((service) => tier.includes(service)));
+  const rest = services.filter((service) => !named.flat().includes(service));
+  const position = ([first]: Group): number => services.findIndex((service) => service === first);
+  return [...named.filter((tier) => tier.length > 0), ...byPurpose(rest)].sort((a, b) => position(a) - position(b));
+}
+
 /** The tiers of the nodes, starting with that of the clients. There are none if all nodes are alike. */
-export function nameTiers(nodes: NodeServices, all: Group, { planned }: Deployment): NamedTier[] {
-  if (planned !== undefined) return plannedTiers(planned, all);
-  const groups = groupsOf(nodes);
+export function nameTiers(nodes: NodeServices, all: Group, declared: DeclaredTiers): NamedTier[] {
+  const groups = groupsOf(nodes, declared);
   if (groups.length === 1 && nodes.backing.length === 0) return [];
   const tiers: NamedTier[] = [];
   for (const services of groups) {
-    const taken = tiers.map(({ name }) => name);
-    tiers.push({ name: tierName(services, all, taken), services, isStateless: isStateless(services, groups) });
+    const taken = [...declared.keys(), ...tiers.map(({ name }) => name)];
+    const name = declaredName(services, declared) ?? tierName(services, all, taken);
+    tiers.push({ name, services, isStateless: isStateless(services, groups) });
   }
   return tiers;
 }
 
-function plannedTiers(planned: readonly Instance[], all: Group): NamedTier[] {
+function declaredName(services: Group, declared: DeclaredTiers): string | undefined {
+  return [...declared].find(([, tier]) => tier.some((service) => services.includes(service)))?.[0];
+}
+
+export function plannedTiers(planned: readonly Instance[], all: Group): NamedTier[] {
   const tierNames = new Set(planned.flatMap(({ tier }) => tier ?? []));
   return [...tierNames].map((name) => {
     const members = planned.filter(({ tier }) => tier === name);
@@ -44,12 +57,17 @@ function plannedTiers(planned: readonly Instance[], all: Group): NamedTier[] {
   });
 }
 
-/** If only some servers of an unknown program get clients, the others have a different job. */
-function groupsOf({ serving, backing }: NodeServices): Group[] {
-  return byPurpose([...serving, ...backing]).flatMap((group) => {
-    if (group.every(({ database }) => database !== undefined)) return [group];
-    const parts = [serving, backing].map((side) => group.filter((service) => side.includes(service)));
-    return parts.filter((part) => part.length > 0);
+function groupsOf({ serving, backing }: NodeServices, declared: DeclaredTiers): Group[] {
+  const all = [...serving, ...backing];
+  return splitIntoTiers(all, declared).flatMap((group): Group[] => {
+    if (declaredName(group, declared) !== undefined) return [group];
+    const withClients = group.filter((service) => serving.includes(service));
+    const without = group.filter((service) => !serving.includes(service));
+    // If only some servers of an unknown program get clients, the others have a different job.
+    if (group.some(({ database }) => !database)) return [withClients, without].filter((part) => part.length > 0);
+    if (withClients.length > 0 || group.some(({ tier }) => tier)) return [group];
+    // An application may use one Redis as its cache, and another as its queue.
+    return connected(group, (a, b) => belongTogether(a, b, all) || mayBelongTogether(a, b, all, true));
   });
 }
 
@@ -58,7 +76,7 @@ function isStateless(tier: Group, tiers: readonly Group[]): boolean {
   if (tier.every((service) => service.tier?.isStateless)) return true;
   if (tier.some(mayKeepData) || tier.some((a) => tier.some((b) => a !== b && names(a, b)))) return false;
   const stores = tiers.flat().filter((service) => service.kind !== 'coordinator' && mayKeepData(service));
-  return tier.every((service) => reachesAny(service, stores, tiers.flat()));
+  return tier.every((service) => reachedFrom([service], tiers.flat(), uses).some((used) => stores.includes(used)));
 }
 
 function mayKeepData(service: Classified): boolean {
@@ -69,14 +87,4 @@ function mayKeepData(service: Classified): boolean {
   return (
     configuredFolder(service) !== undefined || [...options, ...Object.keys(env)].some((key) => ABOUT_DATA.test(key))
   );
-}
-
-/** Whether a service uses one of the targets, directly or through others. */
-function reachesAny(service: Classified, targets: Group, all: Group): boolean {
-  const reached = new Set([service]);
-  // The loop also visits the services that it adds.
-  for (const user of reached) {
-    for (const other of all) if (names(user, other) || user.dependsOn?.includes(other.name)) reached.add(other);
-  }
-  return targets.some((target) => reached.has(target));
 }

@@ -27,15 +27,21 @@ export function connected<T>(items: readonly T[], isTied: (a: T, b: T) => boolea
   const left = new Set(items);
   const sets: T[][] = [];
   for (const first of left) {
-    const reached = new Set([first]);
-    // The loop also visits the items that it adds.
-    for (const a of reached) {
-      for (const b of left) if (!reached.has(b) && (isTied(a, b) || isTied(b, a))) reached.add(b);
-    }
+    const reached = reachedFrom([first], [...left], (a, b) => isTied(a, b) || isTied(b, a));
     for (const item of reached) left.delete(item);
-    sets.push(items.filter((item) => reached.has(item)));
+    sets.push(items.filter((item) => reached.includes(item)));
   }
   return sets;
+}
+
+/** The items that `leadsTo` reaches from `start`, directly or through others. They include `start`. */
+export function reachedFrom<T>(start: readonly T[], items: readonly T[], leadsTo: (a: T, b: T) => boolean): T[] {
+  const reached = new Set(start);
+  // The loop also visits the items that it adds.
+  for (const a of reached) {
+    for (const b of items) if (!reached.has(b) && leadsTo(a, b)) reached.add(b);
+  }
+  return [...reached];
 }
 
 /** Whether the project says that two servers are one cluster. If they then are not, it is broken. */
@@ -114,6 +120,11 @@ function isOpaque({ argv, files, hasUnreadFiles }: Candidate): boolean {
 
 /** Whether the command, the variables or the files of a service have the host name of another. */
 export const names = (service: Candidate, other: Candidate): boolean => clearlyMentions(settingsOf(service), other);
+
+/** Whether a service depends on another, or names it. */
+export function uses(service: Candidate, other: Candidate): boolean {
+  return service !== other && (service.dependsOn?.includes(other.name) === true || names(service, other));
+}
 
 /** Like `names`, but not in the variables that a client would have. A shared `env_file` gives those to everyone. */
 function namesAsMember(service: Candidate, other: Candidate): boolean {

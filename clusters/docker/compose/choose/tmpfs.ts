@@ -95,8 +95,9 @@ function trustsNames({ storage }: Candidate): boolean {
   return storage?.mounts.every(({ isTmpfs }) => isTmpfs) ?? true;
 }
 
-function usualFolders({ database, storage }: Candidate): readonly string[] {
-  return database?.dataFolders?.map((folder) => posix.resolve('/', storage?.workingDir ?? '', folder)) ?? [];
+function usualFolders({ database, tier, storage }: Candidate): readonly string[] {
+  const folders = tier?.dataFolders ?? database?.dataFolders;
+  return folders?.map((folder) => posix.resolve('/', storage?.workingDir ?? '', folder)) ?? [];
 }
 
 /** A volume at one of the usual folders shows that the image uses that one. */

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { WrongGuess } from '../../../../src/internal.js';
+import { andList, WrongGuess } from '../../../../src/internal.js';
 import type { Inspected } from '../../inspect.js';
 import { flattened, isIdle, mainProcessOf, type Process } from './activity.js';
 import type { NodeService } from '../choose/nodes.js';
@@ -30,6 +30,9 @@ interface Suspect {
   readonly isLeftBehind: boolean;
 }
 
+const isHealthy = ({ State: { Health } }: Suspect['info']): boolean =>
+  Health === undefined || Health.Status === 'healthy';
+
 /** Finds the guessed nodes that are no servers. One that fails is not among them: it may be a broken replica. */
 export class Bystanders {
   /** The processes of each container, if all were idle when it was last looked at. */
@@ -49,7 +52,8 @@ export class Bystanders {
   /** Throws WrongGuess if a doubtful node has shown that it is no server, and it is not the only one. */
   async refuse(suspect: Suspect): Promise<void> {
     const { service, guessed } = suspect.node;
-    if (guessed !== 'doubtful' || othersThan(service, this.#nodes).length === 0) return;
+    const hasOthers = this.#nodes.some((node) => (node.hasClients || node.mayServe) && node.service !== service);
+    if (guessed !== 'doubtful' || !hasOthers) return;
     const why = await this.#evidence(suspect);
     if (why === undefined) return;
     throw new WrongGuess(
@@ -59,13 +63,23 @@ export class Bystanders {
     );
   }
 
+  /**
+   * Throws WrongGuess if another tier may get the clients. `laggards` are the nodes that are not ready when the time is
+   * over, and no node with clients is. A worker may have the image of a server, and so seem to have its port.
+   */
+  refuseTier(laggards: readonly { readonly node: NodeService; readonly info: Suspect['info'] }[]): void {
+    const isSilent = laggards.every(({ node, info }) => node.hasClients && info.State.Running && isHealthy(info));
+    if (laggards.length === 0 || !isSilent || !this.#nodes.some(({ mayServe }) => mayServe)) return;
+    const silent = [...new Set(laggards.map(({ node }) => node.service))];
+    throw new WrongGuess(`the port for clients stays closed at ${andList(silent)}`, { silent });
+  }
+
   async #evidence({ node, info, isLeftBehind }: Suspect): Promise<string | undefined> {
-    const { Running, Restarting, ExitCode, Health } = info.State;
+    const { Running, Restarting, ExitCode } = info.State;
     if (Restarting) return undefined;
     if (!Running) return ExitCode === 0 ? 'ends like a job' : undefined;
     if (await this.#staysAsleep(info)) return 'only sleeps';
-    const isHealthy = Health === undefined || Health.Status === 'healthy';
-    return isLeftBehind && isHealthy ? `never listens on port ${node.port}` : undefined;
+    return isLeftBehind && isHealthy(info) ? `never listens on port ${node.port}` : undefined;
   }
 
   /** A busy script may look idle for a moment, but not twice with the same processes. */

@@ -297,7 +297,9 @@ export class CopyStarter {
     await this.#refuseMissing(laggards.map(({ info }) => info));
     progress.failedJob = (await this.#jobsIn(containers)).failure;
     const isAnotherServing = [...progress.ready].some(({ hasClients }) => hasClients);
-    const isLeftBehind = isOver && progress.failedJob === undefined && isAnotherServing;
+    const isLate = isOver && progress.failedJob === undefined;
+    if (isLate && !isAnotherServing) this.#bystanders.refuseTier(laggards);
+    const isLeftBehind = isLate && isAnotherServing;
     for (const laggard of laggards) await this.#bystanders.refuse({ ...laggard, isLeftBehind });
   }
 

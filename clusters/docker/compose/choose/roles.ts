@@ -1,0 +1,143 @@
+/** Decides which services get clients, and which get only faults. */
+import type { Deployment } from '../../../../src/index.js';
+import { orList } from '../../../../src/internal.js';
+import { refusal } from '../read/project.js';
+import { backingOf } from './backing.js';
+import { clustersOf, mayBeNode } from './clusters.js';
+import type { DeclaredTiers } from './declared-tiers.js';
+import { frontsAmong, hasPort, type Front } from './fronts.js';
+import { namesOf, type Classified, type Group } from './kinds.js';
+import { byPurpose } from './purpose.js';
+import { stackAround, type Pool } from './stack.js';
+import { splitIntoTiers, type NodeServices } from './tiers.js';
+
+/** What the user or a stored plan has already decided. */
+export interface Wishes {
+  /** The services of `--service`. A single one stands for its whole cluster. */
+  readonly asked: Group;
+  /** The complete list of the nodes with clients, if the user has given one. */
+  readonly listed: Group | undefined;
+  /** The nodes with clients in the plan. */
+  readonly planned: Group | undefined;
+  readonly withoutClients: Group | undefined;
+  readonly tiers: DeclaredTiers;
+}
+
+interface Chosen extends NodeServices {
+  /** In a system that no hints describe, the tiers that may serve the clients. The first is `serving`. */
+  readonly fronts?: readonly Front[];
+}
+
+/** The services of a project, by their part in the test. */
+export interface Roles extends Chosen {
+  readonly others: Group;
+  /** The clusters of databases among `others`. */
+  readonly rivals: readonly Group[];
+}
+
+/** The plan overrules the user's list, and that overrules the guess. */
+export function assignRoles(all: Group, wishes: Wishes, deployment: Deployment): Roles {
+  const { asked, listed, planned, withoutClients } = wishes;
+  const mayServe = (service: Classified): boolean => withoutClients?.includes(service) !== true;
+  const clusters = clustersOf(all.filter(mayServe), asked, deployment);
+  const core = (planned ?? listed ?? clusters[0] ?? []).filter(mayServe);
+  if (core.length === 0) {
+    throw refusal(
+      `none of the services looks like a node (${namesOf(all).join(', ') || 'there are none'})`,
+      'Name the nodes with --service, separated by commas.',
+    );
+  }
+  const chosen = mayHaveOtherTiers(core, wishes, deployment)
+    ? chooseInStack(core, poolOf(all, clusters, wishes, deployment), wishes, deployment)
+    : withBacking(core, all, wishes);
+  const others = all.filter((service) => !chosen.serving.includes(service) && !chosen.backing.includes(service));
+  // The clusters of other databases, which the user may have meant instead.
+  const rivals = clusters.filter((group) => group[0]?.database && group.every((member) => others.includes(member)));
+  return { ...chosen, others, rivals };
+}
+
+/** The hints say which servers belong to a database, and its application is never among them. */
+function mayHaveOtherTiers(core: Group, { listed, planned, tiers }: Wishes, { hasOperations }: Deployment): boolean {
+  if (listed !== undefined || planned !== undefined) return false;
+  if (hasOperations === true && tiers.size > 0) return true;
+  if (core.some(({ database }) => database !== undefined)) return false;
+  // A built-in client takes the proxy of a database for the server itself.
+  return hasOperations === true || !core.every(({ isAccessory }) => isAccessory);
+}
+
+/** Adds the nodes without clients to a cluster. */
+function withBacking(cluster: Group, all: Group, { listed, planned, withoutClients, tiers }: Wishes): NodeServices {
+  const declared = [...tiers.values()];
+  const isSettled = listed !== undefined || planned !== undefined;
+  const peers = isSettled ? [] : declared.filter((tier) => tier.some((service) => cluster.includes(service))).flat();
+  const serving = [...new Set([...cluster, ...peers])].filter((service) => withoutClients?.includes(service) !== true);
+  const rest = all.filter((service) => !serving.includes(service));
+  const behind = withoutClients ?? backingOf(serving, rest.filter(mayBeNode));
+  const backing = [...new Set([...behind, ...declared.flat()])].filter((service) => rest.includes(service));
+  return { serving, backing };
+}
+
+/** Leaves out what running servers have shown to be no node, or to be a cluster of its own. */
+function poolOf(all: Group, clusters: readonly Group[], wishes: Wishes, { answers = {} }: Deployment): Pool {
+  const { dropped = {}, clusters: answered = [] } = answers;
+  const [, ...unrelated] = clusters.filter((group) => answered.flat().includes(group[0]?.name ?? ''));
+  const named = [...wishes.asked, ...(wishes.withoutClients ?? []), ...[...wishes.tiers.values()].flat()];
+  const isPossible = (service: Classified): boolean =>
+    mayBeNode(service) && !Object.hasOwn(dropped, service.name) && !unrelated.flat().includes(service);
+  const possible = all.filter(isPossible);
+  const jobs = byPurpose(possible).filter((tier) => tier.every(looksLikeJob));
+  const servers = possible.filter((service) => !jobs.flat().includes(service));
+  return { services: all.filter((service) => named.includes(service) || servers.includes(service)), clusters };
+}
+
+function looksLikeJob({ kind, hasVolume, hasHealthCheck, published }: Classified): boolean {
+  return kind === 'setup job or server' && !hasVolume && !hasHealthCheck && published.length === 0;
+}
+
+function chooseInStack(core: Group, pool: Pool, wishes: Wishes, deployment: Deployment): Chosen {
+  const { withoutClients = [], tiers } = wishes;
+  const declared = [...tiers.values()].flat();
+  const servers = stackAround([...core, ...declared], pool).filter((service) => !withoutClients.includes(service));
+  const fronts = frontsOf(clientTiersAmong(servers, pool, tiers), core, wishes, deployment);
+  const serving = fronts[0]?.services ?? core;
+  const isDatabase = serving.some(({ database }) => database !== undefined);
+  if (isDatabase && fronts.length <= 1) return withBacking(serving, pool.services, wishes);
+  const alternatives = fronts.flatMap(({ services }) => services);
+  const peers = core.filter(({ database }) => database === undefined);
+  const nodes = stackAround([...serving, ...peers, ...alternatives, ...declared, ...withoutClients], pool, serving);
+  // An empty list says that there are no nodes without clients.
+  const backing = wishes.withoutClients?.length === 0 ? [] : nodes.filter((service) => !serving.includes(service));
+  return backing.length === 0 ? { serving, backing } : { serving, backing, fronts };
+}
+
+/** The clients of a database use its whole cluster, however the user has divided it. */
+function clientTiersAmong(servers: Group, { clusters }: Pool, declared: DeclaredTiers): Group[] {
+  const databases = clusters.filter((cluster) =>
+    cluster.every((member) => member.database && servers.includes(member)),
+  );
+  const unknown = servers.filter(({ database }) => database === undefined);
+  return [...splitIntoTiers(unknown, declared), ...databases];
+}
+
+/** Only one tier is left once the user or a copy has said where the clients go. */
+function frontsOf(tiers: readonly Group[], core: Group, { asked }: Wishes, deployment: Deployment): readonly Front[] {
+  const named = asked[0]?.name ?? deployment.answers?.serving?.[0];
+  const settled = tiers.find((tier) => namesOf(tier).includes(named ?? ''));
+  if (settled !== undefined && hasPort(settled, deployment)) return [{ services: settled, above: [] }];
+  const silent = deployment.answers?.silent ?? [];
+  const listening = tiers.filter((tier) => !tier.some(({ name }) => silent.includes(name)));
+  const fronts = frontsAmong(listening, core, deployment);
+  return deployment.attach === undefined ? fronts : withoutTrial(fronts, core);
+}
+
+/** The user's own containers must not get the requests of another protocol, so a doubt cannot be settled by a trial. */
+function withoutTrial(fronts: readonly Front[], core: Group): readonly Front[] {
+  const whole = fronts.filter(({ services }) => core.every((service) => services.includes(service)));
+  const best = whole.length > 0 ? whole : fronts.filter(({ above }) => above.length === 0);
+  if (best.length <= 1) return best;
+  const names = best.map(({ services }) => services[0]?.name ?? '');
+  throw refusal(
+    `the clients could connect to ${orList(names)}, which do different jobs`,
+    `Name one of them, as in --service ${names[0]}. The others then get only faults.`,
+  );
+}
