@@ -28,7 +28,7 @@ export function planned({ deployment, instances, database }: StoredDeployed): De
 
 /** Only `alsoStart` can tell which services the operations of a client file rely on. */
 export function forClientFile(deployment: Deployment): Deployment {
-  return { ...deployment, needsUsers: deployment.alsoStart === undefined };
+  return { ...deployment, hasOperations: true, needsUsers: deployment.alsoStart === undefined };
 }
 
 /** Loads the file that `--client` names, once. Returns undefined if it names none. */

@@ -4,11 +4,12 @@
  * 1. clients.ts loads the client file, if there is one.
  * 2. The cluster's `layout` chooses the nodes and starts nothing. For a compose file, see clusters/docker/compose/.
  * 3. Unless the client file has operations, recognize/ provisions the nodes without faults, and asks them for their
- *    database and its settings. If the answers refute the choice, step 2 is repeated with them.
+ *    database and its settings. If it has, and the tiers are in doubt, recognize/ tries the file at them instead. If the
+ *    answers refute the choice, step 2 is repeated with them.
  * 4. The findings become the option `deployed`. app/run/plan/ stores it, and system.ts makes a `System` from it.
  */
 import { parse } from 'node:path';
-import type { Answers, Deployment, Layout } from '../../src/control/deployment.js';
+import type { Answers, Deployment, Guess, Layout } from '../../src/control/deployment.js';
 import { instanceOf } from '../../src/control/instance-of.js';
 import { WrongGuess } from '../../src/control/wrong-guess.js';
 import { usageError } from '../../src/options/option-spec.js';
@@ -27,10 +28,10 @@ import { forClientFile, hinted, knownDatabase, planned, useClient, warningsAbout
 import { deploymentKey, type DeploymentKey } from './deployment-key.js';
 import type { Database } from './recognize/ask.js';
 import type { FirstCopy } from './recognize/first-copy.js';
-import { recognize } from './recognize/recognize.js';
+import { confirmTiers, recognize, type Target } from './recognize/recognize.js';
 import { refuseOptions } from './refuse-options.js';
 import { sparedFaults, unsparedFaults } from './spared.js';
-import { describedSystem } from './system.js';
+import { deployedParts, describedSystem } from './system.js';
 
 /** Options, with what `targetResolver` found out if they name a deployment. */
 export type TargetOptions = Partial<TestOptions> & { readonly deployed?: StoredDeployed | undefined };
@@ -41,8 +42,13 @@ type Approval = (options: TargetOptions, layout: Layout) => void;
 /** The nodes of a deployment, and their database unless a client file has the operations. */
 interface Findings {
   readonly layout: Layout;
-  readonly database?: Database;
+  readonly database?: Database | undefined;
+  /** The ports that have answered a handshake, if the first guess was wrong. */
+  readonly ports?: Answers['ports'];
 }
+
+/** Asks running nodes whether a layout is right. Throws WrongGuess if it is not. */
+type Check = (target: Target) => Promise<Database | undefined>;
 
 const MAX_NAME_LENGTH = 40;
 /** The nemesis `race`, alone or with a kind. */
@@ -74,16 +80,16 @@ class TargetResolver {
     if (cluster === undefined) return options;
     if (file?.system !== undefined) refuseOptions(options, file.system, 'a client file');
     const deployment = deploymentOf(options, file);
-    const { layout, database } =
+    const { layout, database, ports } =
       file?.system === undefined
         ? await this.#findDatabase(cluster, deployment, options)
-        : { layout: await this.#propose(cluster, forClientFile(deployment), options), database: undefined };
+        : await this.#findTiers(cluster, forClientFile(deployment), file, options);
     const { unstartedUsers = [] } = layout;
     const found: StoredDeployed = {
       name:
         folderName(cluster === 'at' ? (database?.name ?? parse(options.client ?? '').name) : layout.name) || cluster,
-      deployment,
-      instances: layout.instances.map(instanceOf),
+      deployment: storedDeployment(deployment, ports),
+      instances: layout.instances,
       ...defined({ startMs: layout.startMs, caveat: layout.caveat, database }),
       ...(unstartedUsers.length > 0 && { unstartedUsers }),
       spared: sparedFaults(cluster, options.nemesis),
@@ -106,7 +112,34 @@ class TargetResolver {
   async #findDatabase(cluster: DeploymentKey, deployment: Deployment, options: TargetOptions): Promise<Findings> {
     const preferred = { ...deployment, ...defined({ database: knownDatabase(options.client)?.names[0] }) };
     const proposed = await this.#propose(cluster, preferred, options);
-    return once(this.#findings, [preferred, options.client], () => this.#settle(cluster, preferred, proposed, options));
+    const { context, firstCopy } = this;
+    const check: Check = async (target) => {
+      const database = await recognize(target, knownDatabase(preferred.database), { options, firstCopy }, context);
+      notice(context, database.summary);
+      return database;
+    };
+    const settle = (): Promise<Findings> => this.#settle(cluster, preferred, proposed, check, options);
+    return once(this.#findings, [preferred, options.client], settle);
+  }
+
+  async #findTiers(
+    cluster: DeploymentKey,
+    deployment: Deployment,
+    { tryOut }: LoadedFile,
+    options: TargetOptions,
+  ): Promise<Findings> {
+    const proposed = await this.#propose(cluster, deployment, options);
+    const { context, firstCopy } = this;
+    const check: Check = async (target) => {
+      const { name, instances, startMs, guess } = target.layout;
+      if (guess === undefined || !hasDoubtfulTiers(guess)) return undefined;
+      const draft = { name, deployment: {}, instances, spared: [], ...defined({ startMs }) };
+      const file = { tryOut, system: deployedParts(draft, options.client).system, chosen: options.workload ?? [] };
+      await confirmTiers(target, guess, file, { options, firstCopy }, context);
+      return undefined;
+    };
+    const settle = (): Promise<Findings> => this.#settle(cluster, deployment, proposed, check, options);
+    return once(this.#findings, [deployment, options.client], settle);
   }
 
   /** Chooses the nodes without starting anything. */
@@ -117,21 +150,39 @@ class TargetResolver {
     return layout;
   }
 
-  /** Recognizes the database. Each time that a copy refutes the guessed nodes, it starts over with a better guess. */
-  async #settle(cluster: string, deployment: Deployment, layout: Layout, options: TargetOptions): Promise<Findings> {
-    const { context, firstCopy } = this;
+  /** Checks a layout. Each time that a copy refutes the guessed nodes, it starts over with a better guess. */
+  async #settle(
+    cluster: string,
+    deployment: Deployment,
+    layout: Layout,
+    check: Check,
+    options: TargetOptions,
+  ): Promise<Findings> {
+    const { context } = this;
     const target = { provider: lookUp('cluster', cluster, clusters), deployment: hinted(deployment), layout };
     try {
-      const database = await recognize(target, knownDatabase(deployment.database), { options, firstCopy }, context);
-      notice(context, database.summary);
-      return { layout, database };
+      return { layout, database: await check(target), ports: deployment.answers?.ports };
     } catch (error) {
       if (!(error instanceof WrongGuess)) throw withCaveat(error, layout.caveat);
       notice(context, `${error.message}. Choosing the nodes again.`);
       const better = { ...deployment, answers: mergeAnswers(deployment.answers, error.answers) };
-      return this.#settle(cluster, better, await showLayout(cluster, better, context, options.verbose), options);
+      return this.#settle(cluster, better, await showLayout(cluster, better, context, options.verbose), check, options);
     }
   }
+}
+
+function hasDoubtfulTiers({ fronts, doubtful }: Guess): boolean {
+  return fronts !== undefined && (fronts.length > 1 || doubtful.length > 0);
+}
+
+/** The instances of a plan have their tiers. The export `tiers` may also be private data of the client file. */
+function storedDeployment(deployment: ReturnType<typeof deploymentOf>, ports: Answers['ports']) {
+  const stored = {
+    ...deployment,
+    ...(ports && deployment.port === undefined && { ports: { ...ports, ...deployment.ports } }),
+  };
+  delete stored.tiers;
+  return stored;
 }
 
 /** The options overrule the settings of the client file. */
@@ -162,12 +213,15 @@ async function showLayout(
   const { lines, details = [] } = layout;
   if (lines.length > 0) notice(context, lines.join('\n'));
   if (verbose && details.length > 0) notice(context, ['Services:', ...details].join('\n  '));
-  return layout;
+  return { ...layout, instances: layout.instances.map(instanceOf) };
 }
 
 /** The later answers overrule the earlier ones. */
 function mergeAnswers(earlier: Answers | undefined, later: Answers): Answers {
   return {
+    ...earlier,
+    ...later,
+    silent: [...(earlier?.silent ?? []), ...(later.silent ?? [])],
     dropped: { ...earlier?.dropped, ...later.dropped },
     clusters: [...(later.clusters ?? []), ...(earlier?.clusters ?? [])],
   };

@@ -93,7 +93,7 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   // The run reports a broken project itself, and a bundle says that its files were not recorded.
   const sources = await sourcesOf(draft, context.signal).catch(() => undefined);
   const setup = defined({ sources, conditions: conditionsOf(draft) });
-  const started = await options.firstCopy?.offer(draft.deployed?.database, requestedNeeds(draft, parts));
+  const started = await options.firstCopy?.offer(draft.deployed?.instances, requestedNeeds(draft, parts));
   const clock = started?.clock ?? realClock();
   const { folder, plan, run, log, finish, crash } = createRun(draft, options, { id: started?.runId, ...setup });
   const runId = run.id;

@@ -16,6 +16,7 @@ import { mistake } from './mistake.js';
 import type { FileNode } from './nodes.js';
 import { EXAMPLES, readSettings, type Settings } from './settings.js';
 import { statusExport, type StatusExport } from './status-export.js';
+import { tiersExport } from './tiers-export.js';
 import { listedOperations, refuseMisspelled, workloadsOf } from './workloads.js';
 
 /** The validated exports of a client file. */
@@ -56,7 +57,7 @@ export function readExports(path: string, module: Exports): ClientFile {
   const command = settings.command && commandNextTo(path, settings.command);
   return {
     path,
-    choice: choiceOf(settings),
+    choice: { ...choiceOf(settings), ...defined({ tiers: tiersExport(exports) }) },
     workloads: available,
     command,
     operations: command && listedOperations(exports),
@@ -87,7 +88,8 @@ function clientlessExports(exports: Exports, settings: Settings): Exports {
   const services = Object.entries(settings).filter(([name]) => SERVICE_SETTINGS.includes(name));
   const status = typeof exports['status'] === 'function' ? exports['status'] : undefined;
   const admin = adminExport(exports);
-  return { ...Object.fromEntries(services), ...defined({ port: settings.port, status, admin }), ...traitsOf(settings) };
+  const others = defined({ port: settings.port, status, admin, tiers: tiersExport(exports) });
+  return { ...Object.fromEntries(services), ...others, ...traitsOf(settings) };
 }
 
 function choiceOf({ nodes, withoutClients, leaveOut, alsoStart, internet, port }: Settings): ServiceChoice {

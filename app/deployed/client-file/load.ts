@@ -4,6 +4,7 @@ import { isUsageError, messageOf } from '../../../src/errors.js';
 import type { Admin } from '../../../src/plugin/admin.js';
 import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import type { DeployedSystem } from '../../../src/plugin/known-database.js';
+import type { Run } from '../../../src/plugin/system.js';
 import { heeding } from '../../../src/time/within.js';
 import { importScript } from '../../registry/import-module.js';
 import { defined } from '../../shared/defined.js';
@@ -12,7 +13,7 @@ import { fileCalls } from './admin.js';
 import { readExports, type ClientFile } from './exports.js';
 import { mistake } from './mistake.js';
 import { FileStatus } from './status.js';
-import { systemOf } from './system.js';
+import { systemOf, tryFile } from './system.js';
 
 const LOAD_S = 60;
 
@@ -22,6 +23,8 @@ export interface LoadedFile extends Pick<ClientFile, 'choice' | 'traits' | 'unus
   /** Returns its administrative calls, given the name of the port that its clients use. */
   readonly adminCalls?: (port: string) => Admin['calls'];
   readonly warning?: string;
+  /** Resolves if the nodes with clients answer the file's operations. */
+  readonly tryOut: (run: Run, signal: AbortSignal) => Promise<void>;
 }
 
 /**
@@ -37,7 +40,13 @@ export async function loadClientFile(path: string): Promise<LoadedFile> {
     const system = Object.keys(file.workloads).length === 0 ? undefined : systemOf(file);
     const status = source && new FileStatus(path, source, primary !== undefined);
     const adminCalls = admin && ((port: string) => fileCalls(path, admin, port));
-    return { choice, traits, unused, ...defined({ system, status, adminCalls, warning }) };
+    return {
+      choice,
+      traits,
+      unused,
+      tryOut: (run, signal) => tryFile(file, run, signal),
+      ...defined({ system, status, adminCalls, warning }),
+    };
   } catch (error) {
     if (!isUsageError(error)) throw error;
     throw mistake(`${path}: ${hide(error.message)}`, error.hint ?? 'Correct the name.');

@@ -1,8 +1,8 @@
-import { isRecord } from '../../../src/history/is-record.js';
 import type { CommandLine } from '../../../src/plugin/define-system.js';
 import { workloads } from '../../registry/built-ins.js';
 import { editDistance } from '../../shared/suggest.js';
 import { mistake, show } from './mistake.js';
+import { tiersExport } from './tiers-export.js';
 
 const SIGNATURE = 'status({ host, port }) or status(node)';
 /** The start of a function whose first parameter is a node. */
@@ -36,10 +36,10 @@ export function statusExport(
   command: CommandLine | undefined,
   isAlone: boolean,
 ): StatusExport {
-  const { status, operations, oneLeaderPerTerm, tiers } = exports;
+  const { status, operations, oneLeaderPerTerm } = exports;
   const isOperation = Object.values(workloads).some((workload) => 'status' in workload.operations);
   if (isOperation && oneLeaderPerTerm === undefined) return {};
-  const tiered = isRecord(tiers) ? Object.values(tiers).filter(Array.isArray).flat() : [];
+  const tiered = Object.values(tiersExport(exports) ?? {}).flat();
   const declared = { oneLeaderPerTerm: oneLeaderPerTerm === true, tiered };
   const isListed = Array.isArray(operations) && operations.includes('status');
   if (command !== undefined && isListed) return { source: { ask: command, isCertain: true, ...declared } };

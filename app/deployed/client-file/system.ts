@@ -7,7 +7,7 @@ import { plural } from '../../shared/text.js';
 import { FileClient } from './client.js';
 import type { ClientFile } from './exports.js';
 import { ClientFileSession, type Connection } from './session.js';
-import { prepare, probe } from './trial.js';
+import { prepare, probe, tryOut } from './trial.js';
 
 const REMOVE_MS = 2000;
 
@@ -66,6 +66,12 @@ export function systemOf(file: ClientFile): DeployedSystem {
         }),
     },
   };
+}
+
+/** Finds out in a session of its own whether the nodes with clients answer the file. */
+export async function tryFile(file: ClientFile, run: Run, signal: AbortSignal): Promise<void> {
+  const session = new ClientFileSession(file, run);
+  await session.guarded(() => tryOut(session, signal)).finally(() => session.end());
 }
 
 /** Has its own time limits, because it also runs after an interrupt. Moves on to the next node after an error. */

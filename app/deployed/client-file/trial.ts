@@ -29,12 +29,8 @@ const CLOSED_MS = 200;
  * starting gets time. Throws a usage error that says what to change.
  */
 export async function prepare(session: ClientFileSession, signal: AbortSignal): Promise<void> {
-  const trial = new ClientFileTrial(session, signal);
-  const { nodes, run } = session;
-  const startMs = run.cluster.provider === 'compose' ? firstAnswerMs('compose', run.system.startMs) : undefined;
-  await trial.retry(() => trial.ready(), 'ready to return', startMs);
-  if (session.functions['setup'] !== undefined) await trial.retry((attempt) => trial.setup(attempt), 'setup');
-  await session.programs?.begin(signal);
+  const trial = await setUp(session, signal);
+  const { nodes } = session;
   await trial.retry(() => trial.examine());
   let key = '';
   for (const node of nodes) key = await trial.retry((attempt) => trial.runScript(node, attempt));
@@ -45,6 +41,23 @@ export async function prepare(session: ClientFileSession, signal: AbortSignal): 
   if (session.functions['remove'] !== undefined && session.keys.size > 0) await trial.retry(() => trial.remove(key));
   for (const each of session.workload.fixedKeys ?? []) await trial.retry(() => trial.create(each));
   session.isOnTrial = false;
+}
+
+/** Resolves once the operations have worked at any node. Whether they are sound is left to `prepare`. */
+export async function tryOut(session: ClientFileSession, signal: AbortSignal): Promise<void> {
+  const trial = await setUp(session, signal);
+  const { nodes } = session;
+  await trial.retry((attempt) => trial.runScript(nodes[attempt % nodes.length] as Node, attempt));
+}
+
+async function setUp(session: ClientFileSession, signal: AbortSignal): Promise<ClientFileTrial> {
+  const trial = new ClientFileTrial(session, signal);
+  const { cluster, system } = session.run;
+  const startMs = cluster.provider === 'compose' ? firstAnswerMs('compose', system.startMs) : undefined;
+  await trial.retry(() => trial.ready(), 'ready to return', startMs);
+  if (session.functions['setup'] !== undefined) await trial.retry((attempt) => trial.setup(attempt), 'setup');
+  await session.programs?.begin(signal);
+  return trial;
 }
 
 /** Makes one change and one read at every node. Their results are left to the checkers. */

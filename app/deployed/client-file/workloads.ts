@@ -194,7 +194,7 @@ function noOperations(exports: Exports): Error {
   return mistake(
     'it exports the operations of no workload',
     `Export at least ${signaturesOf(requiredBy(first), first)}. To keep the client of a known database, ` +
-      'export nothing but nodes, withoutClients, port, leaveOut, alsoStart, internet, detectionMs, failover, ' +
+      'export nothing but nodes, withoutClients, tiers, port, leaveOut, alsoStart, internet, detectionMs, failover, ' +
       'survivesPower, status, oneLeaderPerTerm, logPatterns or ignoredLogPatterns.',
   );
 }

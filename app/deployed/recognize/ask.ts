@@ -13,6 +13,7 @@ import { isBuiltInDatabase, knownDatabases, protocolOf } from '../../registry/bu
 import { andList, orList } from '../../shared/text.js';
 import type { StoredDeployed } from '../../store/deployed.js';
 import { keepTrying, refuseExited, waitFor, whileForming } from './complete.js';
+import { confirmFront } from './fronts.js';
 import { identify, isServing } from './handshakes.js';
 import { secretHider } from '../secrets.js';
 import { splitIntoClusters } from './split.js';
@@ -42,6 +43,7 @@ const serviceOf = (node: Node): string => node.instance?.service ?? node.name;
 /** Asks the nodes which database they run, and reads its settings. Throws WrongGuess if they correct the guess. */
 export async function askNodes(inspection: Inspection): Promise<Database> {
   const { cluster, named } = inspection;
+  await confirmTiers(inspection);
   const database = await databaseOf(inspection);
   const [name] = database.names;
   const inspect = whileForming(cluster, (signal) => database.inspect(cluster.nodes, signal, named !== undefined));
@@ -53,6 +55,17 @@ export async function askNodes(inspection: Inspection): Promise<Database> {
     if (error instanceof NeedsClient) throw error;
     throw asOtherProduct(error, name, inspection) ?? (await splitOf(database, inspection)) ?? error;
   }
+}
+
+/** Throws WrongGuess if the tier that answers a handshake is not the one with the clients. */
+async function confirmTiers(inspection: Inspection): Promise<void> {
+  const { cluster, guess, signal } = inspection;
+  if (guess?.fronts === undefined) return;
+  const attempt = async ([node]: readonly Node[], limit: AbortSignal): Promise<void> => {
+    const answer = await answerOf(node as Node, { ...inspection, signal: limit });
+    if (typeof answer === 'string') throw refusalOf(node as Node, answer, inspection);
+  };
+  await confirmFront(cluster, guess, attempt, { clock: realClock(), signal });
 }
 
 /** If the project suggests a product that only speaks this database's protocol, the database's own hint misleads. */
@@ -84,7 +97,8 @@ async function databaseOf(inspection: Inspection): Promise<KnownDatabase> {
   if (strangers.length === 0) return database;
   const why = `does not answer like ${database.names[0]}`;
   const dropped = Object.fromEntries(strangers.map((node) => [serviceOf(node), why]));
-  throw new WrongGuess(strangers.map((node) => `${labelOf(node)} ${why}`).join(', and '), { dropped });
+  const ports = Object.fromEntries(Object.entries(guess?.ports ?? {}).filter(([service]) => !(service in dropped)));
+  throw new WrongGuess(strangers.map((node) => `${labelOf(node)} ${why}`).join(', and '), { dropped, ports });
 }
 
 /** Among the answers of doubtful nodes, the guessed database comes first, and then any other. */
@@ -183,5 +197,5 @@ async function splitOf(database: KnownDatabase, inspection: Inspection): Promise
   });
   if (clusters === undefined) return undefined;
   const names = clusters.map((services) => (services.length === 1 ? services.join() : `(${services.join(', ')})`));
-  return new WrongGuess(`${andList(names)} do not form one cluster`, { clusters });
+  return new WrongGuess(`${andList(names)} do not form one cluster`, { clusters, ports: guess.ports ?? {} });
 }

@@ -26,7 +26,7 @@ export function possibleNeeds({ nemesis: words = ['all'] }: FaultOptions, nodeCo
 export function expectedNeeds(
   options: FaultOptions,
   nodes: readonly Instance[],
-  database: KnownDatabase | undefined,
+  database: Pick<KnownDatabase, 'usuallySurvivesPower'> | undefined,
 ): readonly Capability[] {
   const { nemesis = ['all'], schedule = ['portfolio'], option = {} } = options;
   const possible = possibleNeeds(options, nodes.length);

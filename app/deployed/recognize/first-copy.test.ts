@@ -6,7 +6,7 @@ import type { CliContext } from '../../shared/context.js';
 import { EarlyStart } from './early-start.js';
 import { FirstCopy } from './first-copy.js';
 
-const DATABASE = { name: 'kv', summary: 'kv', settings: {} };
+const INSTANCES = [{ service: 'kv', label: 'kv', hasClients: true }];
 const CRASH = { node: 'n1', code: 1, signal: null, tail: '' };
 
 /** A copy that was prepared for kills, and has logged a line. */
@@ -22,13 +22,13 @@ async function kept(state: Partial<Cluster> = {}) {
   request.log('the job has finished');
   const err = vi.fn<(text: string) => void>();
   const copy = new FirstCopy({ err, environment: {}, terminal: false } as unknown as CliContext);
-  copy.keep(start, DATABASE);
+  copy.keep(start, INSTANCES);
   return { copy, request, remove, handOver, said: () => err.mock.calls.join('') };
 }
 
 it('gives the copy to one run, with its ID, clock and log', async () => {
   const { copy, request, remove, handOver } = await kept();
-  const offered = await copy.offer(DATABASE, ['kill']);
+  const offered = await copy.offer(INSTANCES, ['kill']);
   expect(offered?.runId).toBe(request.runId);
   expect(offered?.clock).toBe(request.clock);
   const lines: string[] = [];
@@ -39,14 +39,14 @@ it('gives the copy to one run, with its ID, clock and log', async () => {
   expect(lines.join('\n')).toMatch(/^taking over .*\nthe job has finished .*\na later line$/);
   expect(existsSync(request.runDir)).toBe(false);
 
-  expect(await copy.offer(DATABASE, ['kill'])).toBeUndefined();
+  expect(await copy.offer(INSTANCES, ['kill'])).toBeUndefined();
   await copy[Symbol.asyncDispose]();
   expect(remove).not.toHaveBeenCalled();
 });
 
 it('removes a copy whose run has ended before it took it', async () => {
   const { copy, request, remove } = await kept();
-  await copy.offer(DATABASE, ['kill']);
+  await copy.offer(INSTANCES, ['kill']);
   await copy[Symbol.asyncDispose]();
   expect(remove).toHaveBeenCalledOnce();
   expect(existsSync(request.runDir)).toBe(false);
@@ -54,7 +54,7 @@ it('removes a copy whose run has ended before it took it', async () => {
 
 it('removes the copy before a run that was planned from another', async () => {
   const { copy, remove, said } = await kept();
-  expect(await copy.offer({ ...DATABASE }, ['kill'])).toBeUndefined();
+  expect(await copy.offer([...INSTANCES], ['kill'])).toBeUndefined();
   expect(remove).toHaveBeenCalledOnce();
   expect(said()).toBe('');
   expect(copy.isWanted).toBe(false);
@@ -66,7 +66,7 @@ it.each<[Partial<Cluster>, ProvisionRequest['needs'], string]>([
   [{ lost: AbortSignal.abort() }, ['kill'], 'has ended'],
 ])('replaces a copy that is not as good as a new one (%#)', async (state, needs, why) => {
   const { copy, remove, said } = await kept(state);
-  expect(await copy.offer(DATABASE, needs)).toBeUndefined();
+  expect(await copy.offer(INSTANCES, needs)).toBeUndefined();
   expect(remove).toHaveBeenCalledOnce();
   expect(said()).toContain(why);
 });

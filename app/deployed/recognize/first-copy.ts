@@ -1,10 +1,10 @@
 import type { Capability } from '../../../src/control/capability.js';
+import type { Instance } from '../../../src/control/deployment.js';
 import type { ClusterProvider } from '../../../src/control/provider.js';
 import { messageOf } from '../../../src/errors.js';
 import type { Clock } from '../../../src/time/clock.js';
 import { notice, type CliContext } from '../../shared/context.js';
 import { showWaits } from '../../shared/waiting.js';
-import type { Database } from './ask.js';
 import type { EarlyStart } from './early-start.js';
 
 /** A copy that a run may take. `provision` does that, and makes the run responsible for its removal. */
@@ -14,12 +14,12 @@ export interface OfferedCopy extends Pick<ClusterProvider, 'provision'> {
 }
 
 /**
- * Keeps the copy of a compose project that has shown its settings, so that the command's first run need not start
+ * Keeps the copy of a compose project that has shown its settings or its tiers, so that the command's first run need not start
  * another. It never runs beside another copy or run: whichever comes next takes it or removes it, as does disposal.
  */
 export class FirstCopy implements AsyncDisposable {
   readonly #context: CliContext;
-  #kept: { readonly start: EarlyStart; readonly database: Database } | undefined;
+  #kept: { readonly start: EarlyStart; readonly instances: readonly Instance[] } | undefined;
   #hasKept = false;
 
   constructor(context: CliContext) {
@@ -31,15 +31,18 @@ export class FirstCopy implements AsyncDisposable {
     return !this.#hasKept;
   }
 
-  /** `database` is what the copy has shown. */
-  keep(start: EarlyStart, database: Database): void {
-    this.#kept = { start, database };
+  /** `instances` are those of the copy's layout. A plan that is made for it has this very array. */
+  keep(start: EarlyStart, instances: readonly Instance[]): void {
+    this.#kept = { start, instances };
     this.#hasKept = true;
   }
 
   /** Returns the copy if the run was planned from its settings, and can use it. Otherwise removes it. */
-  async offer(database: Database | undefined, needs: readonly Capability[]): Promise<OfferedCopy | undefined> {
-    if (this.#kept !== undefined && this.#kept.database === database) {
+  async offer(
+    instances: readonly Instance[] | undefined,
+    needs: readonly Capability[],
+  ): Promise<OfferedCopy | undefined> {
+    if (this.#kept !== undefined && this.#kept.instances === instances) {
       const { start } = this.#kept;
       const obstacle = start.obstacleTo(needs);
       if (obstacle === undefined) return this.#offered(start);

@@ -1,6 +1,6 @@
 import type { Capability } from '../../../src/control/capability.js';
 import type { Cluster } from '../../../src/control/cluster.js';
-import type { Deployment, Layout } from '../../../src/control/deployment.js';
+import type { Deployment, Guess, Layout } from '../../../src/control/deployment.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { ClusterProvider } from '../../../src/control/provider.js';
 import { WrongGuess } from '../../../src/control/wrong-guess.js';
@@ -9,15 +9,17 @@ import { realClock } from '../../../src/time/clock.js';
 import { notice, type CliContext } from '../../shared/context.js';
 import { blameJob, mentioningJobs } from '../../shared/jobs.js';
 import { logWaits, showWaits } from '../../shared/waiting.js';
-import { askNodes, type Database } from './ask.js';
+import { askNodes, type Database, type Inspection } from './ask.js';
 import { knownDatabase } from '../clients.js';
 import { firstAnswerMs } from './complete.js';
 import { EarlyStart } from './early-start.js';
 import { DISK_NEEDS, expectedNeeds, possibleNeeds, type FaultOptions } from './expected-needs.js';
 import type { FirstCopy } from './first-copy.js';
+import { confirmFront } from './fronts.js';
+import { fileAttempt, type FileOnTrial } from './try-file.js';
 import { resolveHosts } from '../resolve-hosts.js';
 
-interface Target {
+export interface Target {
   readonly provider: ClusterProvider;
   readonly deployment: Deployment;
   readonly layout: Layout;
@@ -29,22 +31,59 @@ interface Purpose {
   readonly firstCopy: FirstCopy | undefined;
 }
 
+/** What the nodes are started for. */
+interface Question<T> {
+  /** Completes "Starting a private copy to". */
+  readonly goal: string;
+  readonly expected: Pick<KnownDatabase, 'usuallySurvivesPower'> | undefined;
+  readonly ask: (nodes: Omit<Inspection, 'named'>) => Promise<T>;
+}
+
 /** Finds out which known database the nodes run, and reads its settings. `named` is the one that `--client` names. */
-export async function recognize(
+export function recognize(
   target: Target,
   named: KnownDatabase | undefined,
   purpose: Purpose,
   context: CliContext,
 ): Promise<Database> {
+  const { guess } = target.layout;
+  const expected = named ?? knownDatabase(guess?.database);
+  for (const [service, command] of Object.entries(guess?.commands ?? {})) expected?.checkCommand?.(service, command);
+  const ask: Question<Database>['ask'] = (nodes) => askNodes({ ...nodes, named });
+  return startAndAsk(target, { goal: "read the database's settings", expected, ask }, purpose, context);
+}
+
+/** Tries a client file at the tiers of a copy. Throws WrongGuess unless the guessed tiers are right. */
+export function confirmTiers(
+  target: Target,
+  guess: Guess,
+  file: FileOnTrial,
+  purpose: Purpose,
+  context: CliContext,
+): Promise<void> {
+  const { system } = file;
+  const expected = { usuallySurvivesPower: () => system.survivesPower?.({}, target.layout.instances.length) === true };
+  const ask: Question<void>['ask'] = ({ cluster, waiting, signal }) =>
+    confirmFront(cluster, guess, fileAttempt(file, { cluster, ...(waiting && { waiting }) }), {
+      clock: realClock(),
+      signal,
+    });
+  return startAndAsk(target, { goal: 'try the client at its tiers', expected, ask }, purpose, context);
+}
+
+/** Provisions the nodes without faults for a question. A copy is then kept for the first run, or removed. */
+async function startAndAsk<T>(
+  target: Target,
+  question: Question<T>,
+  purpose: Purpose,
+  context: CliContext,
+): Promise<T> {
   const { provider, deployment, layout } = target;
   const { firstCopy } = purpose;
   const { signal } = context;
-  const expected = named ?? knownDatabase(layout.guess?.database);
-  for (const [service, command] of Object.entries(layout.guess?.commands ?? {}))
-    expected?.checkCommand?.(service, command);
   const isCopy = deployment.compose !== undefined;
   const keeper = isCopy && firstCopy?.isWanted === true ? firstCopy : undefined;
-  const laterNeeds = isCopy ? await prepareCopy(target, expected, purpose, keeper !== undefined, context) : [];
+  const laterNeeds = isCopy ? await prepareCopy(target, question, purpose, keeper !== undefined, context) : [];
 
   using display = showWaits(context);
   const start = new EarlyStart();
@@ -53,10 +92,10 @@ export async function recognize(
     logWait(what);
     display.waiting(what);
   };
-  let database: Database;
+  let answer: T;
   try {
     const request = { nodeCount: layout.instances.length, deployment, laterNeeds, waiting, signal };
-    database = await ask(await start.provision(provider, request), layout, named, waiting, signal);
+    answer = await askStarted(await start.provision(provider, request), layout, question, waiting, signal);
   } catch (error) {
     if (isCopy) display.waiting('the copy to be removed');
     throw await start.abandon(error);
@@ -64,18 +103,18 @@ export async function recognize(
     logWait();
   }
   if (keeper !== undefined) {
-    keeper.keep(start, database);
-    return database;
+    keeper.keep(start, layout.instances);
+    return answer;
   }
   if (isCopy) display.waiting('the copy to be removed');
   await start.remove();
-  return database;
+  return answer;
 }
 
 /** Makes room for a new copy. Returns what it must be prepared for, if it `isKept` for the first run. */
 async function prepareCopy(
   target: Target,
-  expected: KnownDatabase | undefined,
+  { goal, expected }: Question<unknown>,
   { options, firstCopy }: Purpose,
   isKept: boolean,
   context: CliContext,
@@ -83,7 +122,7 @@ async function prepareCopy(
   await firstCopy?.remove();
   const host = await examine(target, options, context);
   const needs = isKept ? withoutMissingDisks(expectedNeeds(options, target.layout.instances, expected), host) : [];
-  notice(context, "Starting a private copy to read the database's settings ...");
+  notice(context, `Starting a private copy to ${goal} ...`);
   return needs;
 }
 
@@ -104,18 +143,18 @@ function withoutMissingDisks(needs: readonly Capability[], { capabilities }: Hos
   return needs.filter((need) => !DISK_NEEDS.includes(need) || capabilities.get(need)?.ok === true);
 }
 
-async function ask(
+async function askStarted<T>(
   cluster: Cluster,
   { guess, startMs }: Layout,
-  named: KnownDatabase | undefined,
+  { ask }: Question<T>,
   showWait: (what: string) => void,
   signal: AbortSignal,
-): Promise<Database> {
+): Promise<T> {
   using _hosts = resolveHosts(cluster);
   const limitMs = firstAnswerMs(cluster.provider, startMs);
   const waiting = mentioningJobs(cluster, realClock(), showWait);
   try {
-    return await askNodes({ cluster, waiting, named, guess, signal, limitMs });
+    return await ask({ cluster, waiting, guess, signal, limitMs });
   } catch (error) {
     throw signal.aborted || error instanceof WrongGuess ? error : await blameJob(cluster, error);
   }

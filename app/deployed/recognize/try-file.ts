@@ -1,0 +1,58 @@
+/** Tries the operations of a client file at some nodes of a copy, before there is a run. */
+import type { Cluster, Node } from '../../../src/control/cluster.js';
+import type { Run, System } from '../../../src/plugin/system.js';
+import { Random } from '../../../src/random/random.js';
+import { realClock } from '../../../src/time/clock.js';
+import { workloads } from '../../registry/built-ins.js';
+import { defined } from '../../shared/defined.js';
+import type { LoadedFile } from '../client-file/load.js';
+import type { Attempt } from './fronts.js';
+
+/** A client file with operations, and the options that matter to its trial. */
+export interface FileOnTrial {
+  readonly tryOut: LoadedFile['tryOut'];
+  readonly system: System;
+  /** The workloads of `--workload`. */
+  readonly chosen: readonly string[];
+}
+
+export function fileAttempt(file: FileOnTrial, place: Pick<Run, 'cluster' | 'waiting'>): Attempt {
+  const { tryOut, system, chosen } = file;
+  const offered = [...system.workloads, ...(system.workloadsIfNamed ?? [])];
+  const workload = chosen.find((name) => offered.includes(name)) ?? offered[0] ?? '';
+  const { readOnly, forms } = workloads[workload] ?? {};
+  return (nodes, signal) => {
+    const run: Run = {
+      ...place,
+      id: `fl-trial-${nodes[0]?.name}`,
+      cluster: withClientsAt(nodes, place.cluster),
+      seed: 0,
+      random: Random.fromSeed(0),
+      clock: realClock(),
+      system,
+      systemOptions: {},
+      workload,
+      ...defined({ readOnly, forms }),
+      concurrency: 1,
+      timeMs: 0,
+      rate: 0,
+      nemeses: [],
+      needs: [],
+      damage: 'minority',
+      log: () => undefined,
+    };
+    return tryOut(run, signal);
+  };
+}
+
+/** The part of a cluster that a client file can see, as if only `serving` had clients. */
+function withClientsAt(serving: readonly Node[], cluster: Cluster): Cluster {
+  const viewOf = (node: Node): Pick<Node, 'name' | 'index' | 'endpoint' | 'instance'> => ({
+    name: node.name,
+    index: node.index,
+    endpoint: (port) => node.endpoint(port),
+    ...(node.instance && { instance: { ...node.instance, hasClients: serving.includes(node) } }),
+  });
+  const jobs = cluster.jobs?.bind(cluster);
+  return { provider: cluster.provider, nodes: cluster.nodes.map(viewOf), ...(jobs && { jobs }) } as unknown as Cluster;
+}
