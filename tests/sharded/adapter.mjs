@@ -58,7 +58,7 @@ export default defineSystem({
     gateways: 0,
   },
   bugs: BUGS,
-  oneLeaderPerTerm: true,
+  oneLeaderPerTerm: ({ groups, naive }) => groups || naive === 'first-shard',
   survivesPower: true,
   unbearable: Object.fromEntries(DAMAGE.map((kind) => [`disk ${kind}`, 'the journal has no checksums or repair'])),
   appendOnlyFiles: (files) => files.filter((file) => file.endsWith('.jsonl')),

@@ -24,12 +24,6 @@ const FAILOVER_BUGS = [
     symptom: 'A repeated commit is executed twice, or other shards abort a committed transaction.',
   },
   {
-    name: 'read-timestamps-lost-at-failover',
-    meaning: 'A new leader commits at timestamps at which its predecessor has already served reads.',
-    source: 'tikv/tikv#8468',
-    symptom: 'A read sees a transaction on one shard and not on another.',
-  },
-  {
     name: 'reads-before-catching-up',
     meaning: 'A new leader serves reads before it knows which entries are committed.',
     source: 'RedisLabs/redisraft#22',
@@ -87,8 +81,14 @@ const MOVE_BUGS = [
   },
 ];
 
-/** Bugs that need a fault in a narrow window inside one operation. A fault that is timed by the clock rarely hits it. */
+/** Bugs that need a fault in a narrow window inside one operation, which a fault timed by the clock rarely hits. */
 const WINDOW_BUGS = [
+  {
+    name: 'read-timestamps-lost-at-failover',
+    meaning: 'A new leader commits at timestamps at which its predecessor has already served reads.',
+    source: 'tikv/tikv#8468',
+    symptom: 'A read that begins between two prepares, just before a failover, sees only one of them.',
+  },
   {
     name: 'abort-not-recorded',
     meaning: 'The home shard reports an undecided transaction as aborted, but still accepts its commit.',

@@ -48,7 +48,7 @@ export class Router {
     return undefined;
   }
 
-  /** Asks the presumed leader. Without a result, the next request goes to the leader it names, or to the next member. */
+  /** Asks the presumed leader. Without a result, later requests go to the leader it names, or to the next member. */
   async callOnce(shard, request) {
     const members = this.layout.membersOf(shard);
     const node = this.#leaders.get(shard);

@@ -1,0 +1,89 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { StoredResults } from '../app/store/schema.js';
+import { checkIsolation } from '../checkers/library.js';
+import { EXIT, type BugInfo } from '../src/index.js';
+import { faultline, scratchFolder } from './command.js';
+import { longerRuns } from './long-runs.js';
+import { repeatIfUnknown } from './repeat.js';
+import { World } from './sharded-world.js';
+
+const { folder } = scratchFolder();
+const SHARDED = ['--plugin', join(import.meta.dirname, 'sharded/adapter.mjs'), '--system', 'sharded'];
+const BUGS_MODULE = './sharded/bugs.mjs';
+const { BUGS } = (await import(BUGS_MODULE)) as { readonly BUGS: readonly BugInfo[] };
+/** A run has only a few failovers of each shard, and most bugs need a transaction to be under way at one. */
+const SEEDS = [1, 2, 3, 4, 5];
+const VIRTUAL_SEEDS = Array.from({ length: 200 }, (_, i) => i + 1);
+let runs = 0;
+
+async function test(...argv: string[]) {
+  const results = join(folder, `${++runs}`);
+  const { command, exitCode, stdout, stderr } = await faultline('test', ...SHARDED, '--results', results, ...argv);
+  const all = `${stderr}\n${stdout}`;
+  expect([EXIT.valid, EXIT.invalid, EXIT.unknown], all).toContain(exitCode);
+  const { verdict, kind } = JSON.parse(readFileSync(join(results, 'latest/results.json'), 'utf8')) as StoredResults;
+  return { command, exitCode, verdict, kind, all };
+}
+
+const asArguments = (options: string): string[] => options.split(' ').flatMap((option) => ['-o', option]);
+
+/** Tries the seeds in turn, and returns whether one has found the bug. */
+async function isFoundByAny(seeds: readonly number[], finds: (seed: number) => Promise<boolean>): Promise<boolean> {
+  for (const seed of seeds) if (await finds(seed)) return true;
+  return false;
+}
+
+async function runVirtually(seed: number, bugs: readonly string[]) {
+  const world = new World(seed, bugs);
+  const finalReads = await world.run();
+  return { valid: checkIsolation(world.history).valid, recovered: finalReads.every(({ result }) => result) };
+}
+
+describe('a sharded store', { timeout: 300_000 }, () => {
+  it('loses writes in a default run if only its last shard replicates too late', async () => {
+    const ran = await test('--bug', 'ack-before-replication', '-o', 'buggy=s3', '--seed', '1');
+    expect(ran, ran.all).toMatchObject({ verdict: 'invalid', kind: 'safety' });
+  });
+
+  it('is valid if every shard replicates in time', async () => {
+    const ran = await repeatIfUnknown(20, (time) => test('--seed', '1', '--time', time));
+    expect(ran.verdict, ran.all).toBe('valid');
+  });
+
+  longerRuns(undefined, () => {
+    const bugs = BUGS.filter(({ part }) => part !== 'narrow window');
+    const cases = bugs.flatMap(({ name }) => [
+      [name, 'buggy=s3'],
+      [name, 'buggy=s2 groups=false'],
+    ]);
+
+    it.each(cases)('shows %s with %s in default runs', { timeout: 1_500_000 }, async (bug, options) => {
+      const finds = async (seed: number): Promise<boolean> =>
+        (await test('--bug', bug, '--seed', `${seed}`, ...asArguments(options))).kind === 'safety';
+      expect(await isFoundByAny(SEEDS, finds)).toBe(true);
+    });
+
+    it.each([
+      ['list-append', 'groups=true'],
+      ['list-append', 'groups=false'],
+      ['bank', 'groups=false naive=nothing'],
+      ['bank', 'gateways=2'],
+      ['register', 'shards=5'],
+    ])('is valid without bugs, for %s with %s', async (workload, options) => {
+      const ran = await test('--workload', workload, '--seed', '1', ...asArguments(options));
+      expect(ran.verdict, ran.all).toBe('valid');
+    });
+
+    it.each(BUGS)('shows $name in virtual time', async ({ name }) => {
+      const finds = async (seed: number): Promise<boolean> => (await runVirtually(seed, [name])).valid === false;
+      expect(await isFoundByAny(VIRTUAL_SEEDS, finds)).toBe(true);
+    });
+
+    it('is correct in virtual time with each of those seeds', async () => {
+      for (const seed of VIRTUAL_SEEDS)
+        expect(await runVirtually(seed, []), `seed ${seed}`).toEqual({ valid: true, recovered: true });
+    });
+  });
+});
