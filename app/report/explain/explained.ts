@@ -85,8 +85,8 @@ export function withNames(explained: Explained, names: NodeNames | undefined): E
   if (names === undefined) return explained;
   const { message, operations, loss } = explained;
   const named = (operation: ExplainedOperation): ExplainedOperation => {
-    const { node, given } = operation;
-    return { ...operation, ...(node && { node: names.of(node) }), ...(given && { given: names.of(given) }) };
+    const { node, given: home } = operation;
+    return { ...operation, ...(node && { node: names.of(node) }), ...(home && { given: names.of(home) }) };
   };
   return {
     ...explained,
