@@ -45,7 +45,11 @@ describe('a compose project with tiers', async () => {
     expect(text).toContain('tour: worker was cut off from db for 3.0 s');
     expect(text).toContain('partition between:worker/db');
     expect(text).not.toMatch(/\bn\d\b/);
-    expect(runRow('dir', run.plan, run.run, run.results).headline).toMatch(/^api-2 returned/);
+  });
+
+  it('has both headlines in the index, for scripts and for the results browser', () => {
+    const { headline, namedHeadline } = runRow('dir', run.plan, run.run, run.results);
+    expect([headline, namedHeadline]).toEqual([run.results.headline, run.results.headline.replace('n2', 'api-2')]);
   });
 
   it('sums up the tiers in one line', () => {

@@ -93,7 +93,7 @@ export class RunCatalog {
 
   #keep(row: RunRow, changes: Pick<ListedRun, 'state' | 'isGone' | 'loadMs'>): ListedRun {
     // Copies that are made with a spread are slow to read, and every page passes over all runs.
-    const run = Object.assign({}, row, changes);
+    const run = Object.assign({}, row, changes, { headline: row.namedHeadline ?? row.headline });
     this.#runs.set(run.dir, run);
     return run;
   }

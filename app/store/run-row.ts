@@ -21,6 +21,8 @@ export const runRowSchema = z.object({
   /** An error ended the run; the headline names it. The verdict is `unfinished`, which older versions can read. */
   crashed: z.boolean().exactOptional(),
   headline: z.string(),
+  /** The headline with the user's names for the nodes, if that differs. */
+  namedHeadline: z.string().exactOptional(),
   seed: z.number(),
   system: z.string(),
   cluster: z.string(),
@@ -109,7 +111,7 @@ export function runRow(
     verdict: results?.verdict ?? 'unfinished',
     ...defined({ kind: results?.kind }),
     ...(results?.interrupted === true ? { interrupted: true } : {}),
-    headline: results === undefined ? '' : new NodeNames(results).text(results.headline),
+    ...(results === undefined ? { headline: '' } : headlinesOf(results)),
     seed,
     system,
     cluster,
@@ -120,6 +122,12 @@ export function runRow(
     ...(results === undefined ? NO_MEASUREMENTS : measurementsOf(results, plan)),
     ...defined({ revision: run?.revision, entry: run?.entry, batch: run?.batch, expected: run?.expected }),
   };
+}
+
+function headlinesOf(results: StoredResults): Pick<RunRow, 'headline' | 'namedHeadline'> {
+  const { headline } = results;
+  const namedHeadline = new NodeNames(results).text(headline);
+  return namedHeadline === headline ? { headline } : { headline, namedHeadline };
 }
 
 function measurementsOf(results: StoredResults, plan: StoredPlan) {
