@@ -14,6 +14,7 @@ const SCRIPT_OPTION = /^-\w*c$/;
 const NOISE = /^\s*#.*|<<-? *['"]?(\w+)[^]*?\n\s*\1\b|\d?>&\d|&>/gm;
 /** A separator, or a word with its quoted parts. */
 const TOKEN = /[;&|\n()]|(?:"(?:\\.|[^"\\])*"|'[^']*'|[^\s;&|()"'])+/g;
+const ALL_ARGUMENTS = /^\$([@*]|\{[@*]\})$/;
 const SEPARATOR = /^[;&|\n()]/;
 /** What may stand before a program: a keyword, a launcher's option, or the setting of a variable. */
 const PREFIX = /^(if|then|else|elif|fi|while|until|do|done|[!{}]|-.*|\w+=.*)$/;
@@ -29,7 +30,10 @@ export const lineOf = ({ program, args }: Call): string => [program, ...args].jo
 export function callsIn(argv: readonly string[]): Call[] {
   const option = argv.findIndex((word, i) => SCRIPT_OPTION.test(word) && argv.slice(0, i).some(isShell));
   if (option < 0) return callOf(argv);
-  return commandsIn(argv[option + 1] ?? '').flatMap(callsIn);
+  // The word after the script is its name, and the others are its arguments.
+  const [script = '', , ...args] = argv.slice(option + 1);
+  const expand = (word: string): readonly string[] => (ALL_ARGUMENTS.test(word) && args.length > 0 ? args : [word]);
+  return commandsIn(script).flatMap((words) => callsIn(words.flatMap(expand)));
 }
 
 const isShell = (word: string): boolean => SHELL.test(lastPart(word));
