@@ -10,11 +10,17 @@ import { LOGIN, type Settings } from './settings.js';
 import type { ShardedCluster } from './sharded/cluster.js';
 import { NEEDS_ROLES } from './sharded/inspect.js';
 
+/** Each step of sharding or dropping a collection waits for a majority in several replica sets. */
+const SHARDED = { setupMs: 3 * SETUP_MS, removalMs: 45_000 };
+
 export function clientsOf(settings: Settings) {
   const collections = new Map<string, Collection>();
   const isSharded = settings.sharding !== undefined;
   const refusalOf = isSharded ? refusalByRouter : refusalByMember;
+  const limits = isSharded ? SHARDED : undefined;
   const client: ClientAdapter = {
+    // The outer limit must not hide the error of the last attempt.
+    ...(limits && { setupMs: limits.setupMs + SETUP_MS }),
     operations: Object.keys(OPERATIONS),
     setup: async (run, outer) => {
       const { nodes } = run.cluster;
@@ -22,7 +28,7 @@ export function clientsOf(settings: Settings) {
       if (account === undefined) throw refusal('the variables for the login have changed', `Set ${LOGIN} as before.`);
       const collection = new Collection(new Connections(account, refusalOf), settings, run);
       collections.set(run.id, collection);
-      const signal = run.clock.within(SETUP_MS, outer);
+      const signal = run.clock.within(limits?.setupMs ?? SETUP_MS, outer);
       const onError = async (error: unknown): Promise<void> => {
         if (!isDenied(error)) return;
         await using _connections = collection.connections;
@@ -59,11 +65,8 @@ export function clientsOf(settings: Settings) {
       if (collection === undefined) return;
       await using _connections = collection.connections;
       collections.delete(run.id);
-      await removeData(
-        run,
-        (node, signal) => collection.drop(node, signal),
-        `${settings.database}.${namespaceOf(run)}`,
-      );
+      const name = `${settings.database}.${namespaceOf(run)}`;
+      await removeData(run, (node, signal) => collection.drop(node, signal), name, limits?.removalMs);
     },
   };
   const primaries = async ({ id }: Run) =>
