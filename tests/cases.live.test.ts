@@ -26,6 +26,15 @@ describe.skipIf(obstacle !== undefined)(`the casebook${skipped}`, { timeout: 600
     expect(all).toMatch(/valid +safe.* failover/);
   });
 
+  it('finds half a transaction in a sharded MongoDB with readConcern=local, and names the shards', async () => {
+    const test = 'test --compose examples/cases/mongodb-sharded-local/compose.yaml --workload list-append';
+    const argv = `${test} -o readConcern=local --promise snapshot-isolation --nemesis none --seed 1`.split(' ');
+    const { exitCode, all } = await node({ env: await imageVariables(mongo) })`node ${BIN} ${argv}`;
+    expect(exitCode, all).toBe(1);
+    expect(all).toMatch(/These transactions span shards: (east|west) held/);
+    expect(all).toMatch(/Use\s+readConcern=snapshot/);
+  });
+
   it('finds that Redis Cluster loses writes at one cut, and none without failover', { tags: 'long' }, async () => {
     const argv = 'test --suite examples/cases/redis-cluster/suite.yaml --nemesis partition/leader'.split(' ');
     const env = await imageVariables(redis);
@@ -51,6 +60,31 @@ longerRuns(obstacle, () => {
     const argv = `test --compose examples/cases/mongodb-w1/compose.yaml ${flags}`.split(' ');
     const { exitCode, all } = await node({ env: await imageVariables(mongo) })`node ${BIN} ${argv}`;
     expect(exitCode, all).toBe(expected);
+    expect(all).toContain(said);
+  });
+
+  it.each([
+    '--workload set',
+    '--workload counter',
+    '--workload register',
+    '--workload register -o readConcern=majority',
+    '--workload multi-register',
+    '--workload bank',
+  ])('a sharded MongoDB is valid with %s while chunks move', async (flags) => {
+    const test = 'test --compose examples/cases/mongodb-sharded-local/compose.yaml --nemesis admin --time 20s';
+    const { exitCode, all } = await node({
+      env: await imageVariables(mongo),
+    })`node ${BIN} ${`${test} ${flags}`.split(' ')}`;
+    expect(exitCode, all).toBe(0);
+  });
+
+  it.each([
+    ['snapshot', 'snapshot isolation'],
+    ['local', 'no snapshot across shards'],
+  ])('a sharded MongoDB is valid under faults with readConcern=%s', { timeout: 1_800_000 }, async (concern, said) => {
+    const argv = `test --compose examples/compose/mongodb/compose.yaml --workload list-append -o readConcern=${concern}`;
+    const { exitCode, all } = await node({ env: await imageVariables(mongo) })`node ${BIN} ${argv.split(' ')}`;
+    expect(exitCode, all).toBe(0);
     expect(all).toContain(said);
   });
 });
