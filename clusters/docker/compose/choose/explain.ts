@@ -99,7 +99,8 @@ function whyNoNode(service: Classified): string | undefined {
   if (service.isJob) return 'a job';
   if (service.sharesNetwork === true) return 'no network of its own';
   if (!isNoServer(service)) return undefined;
-  return service.sleeps ? 'only sleeps' : 'a job';
+  // A loop that retries a tool also ends with a sleep.
+  return service.sleeps && !service.runsTool ? 'only sleeps' : 'a job';
 }
 
 function likenessTo(nodes: Group, service: Classified): string | undefined {
