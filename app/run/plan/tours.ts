@@ -97,6 +97,8 @@ function suits(fault: string, { nodes, keepsData }: Tier): boolean {
 export function shardRounds(faults: Faults): Round[] {
   const steps: readonly Step[] = [
     { fault: 'kill/one', at: 'leader', to: replaced(0.3) },
+    // A slow system has no time for all four, and only this one loses writes in Redis Cluster.
+    { fault: CUT, at: 'leader', to: replaced(0.5) },
     // In some systems, nodes outside the group decide on a failover, so there may be none.
     {
       fault: CUT,
@@ -106,7 +108,6 @@ export function shardRounds(faults: Faults): Round[] {
       with: { inside: true, drop: 'stall' },
     },
     { fault: 'pause/one', at: 'leader', to: replaced(0.3), standby: true },
-    { fault: CUT, at: 'leader', to: replaced(0.5) },
   ];
   return steps
     .filter(({ fault }) => faults.includes(fault))
