@@ -63,7 +63,7 @@ const CASE = 'examples/cases/redis-cluster';
 
 describe.skipIf(obstacle !== undefined)(`Redis Cluster in a copy${skipped}`, { timeout: 600_000, tags: 'long' }, () => {
   it('loses writes on more than one shard', async () => {
-    const { exitCode, checker } = await test(`--compose ${CASE}/compose.yaml --time 90s`, await imageVariables(redis));
+    const { exitCode, checker } = await test(`--compose ${CASE}/compose.yaml --time 120s`, await imageVariables(redis));
     expect(exitCode).toBe(1);
     expect(checker('lost')?.extent?.remarks?.join()).toMatch(/shard\d.*shard\d/);
   });

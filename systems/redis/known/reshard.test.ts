@@ -68,11 +68,12 @@ it("keeps the source's value of a key that a broken MIGRATE has copied", async (
 
 it('finishes a move that the source has forgotten in a failover', async () => {
   const { cluster, resharder, breakAt } = await start();
-  const { a, b, r } = cluster;
+  const { a, r } = cluster;
   await breakAt(3);
   Object.assign(r, { follows: undefined, epoch: 2, keys: a.keys });
   Object.assign(a, { follows: 'r', keys: new Map() });
-  for (const member of [a, b, r]) member.owner = 'r';
+  // The target misses the failover, because it is importing the slot.
+  a.owner = r.owner = 'r';
   await resharder.finish(signal);
   expectMoved(cluster);
 });

@@ -5,7 +5,7 @@ import { listIn, type Reply } from '../resp.js';
 import type { Place, Placement } from './placement.js';
 import { ask, serverOf } from './servers.js';
 import type { Shards } from './shards.js';
-import { isAbsent, owns, slotCount, viewAt, type View } from './slots.js';
+import { isAbsent, ownerIn, owns, slotCount, viewAt, type View } from './slots.js';
 
 interface Move extends Place {
   readonly from: string;
@@ -120,6 +120,9 @@ export class Resharder {
     }
     await this.#setSlot(target.node, slot, ['IMPORTING', source.self.id], signal);
     if (owns(source.self, slot)) {
+      // While it imports a slot, a member ignores news about it. After a failover of the source, it would go down.
+      if (ownerIn(target, slot) !== source.self.id)
+        await this.#setSlot(target.node, slot, ['NODE', source.self.id], signal);
       await this.#setSlot(source.node, slot, ['MIGRATING', target.self.id], signal);
       await pause();
       await this.#moveKeys(slot, parties, signal);
@@ -167,9 +170,8 @@ export class Resharder {
   async #untilAgreed(slot: number, target: View, signal: AbortSignal): Promise<void> {
     const limit = this.clock.within(AGREEMENT.withinMs, signal);
     const requireKnown = async (node: Node): Promise<void> => {
-      const { members } = await viewAt(node, this.clock.within(VIEW_MS, signal));
-      const owner = members.find((member) => owns(member, slot));
-      if (owner?.id !== target.self.id) throw new Error(`${labelOf(node)} has not learned of the move`);
+      const view = await viewAt(node, this.clock.within(VIEW_MS, signal));
+      if (ownerIn(view, slot) !== target.self.id) throw new Error(`${labelOf(node)} has not learned of the move`);
     };
     const attempt = () => Promise.all(this.shards.nodes.map(requireKnown));
     await retry(attempt, { clock: this.clock, signal: limit, pauseMs: AGREEMENT.pauseMs });

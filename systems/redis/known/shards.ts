@@ -1,6 +1,6 @@
 import type { Node, NodeStatus } from '../../../src/index.js';
 import { ask } from './servers.js';
-import { firstSlot, hasSlots, owns, viewAt, viewsAt, type Member, type View } from './slots.js';
+import { firstSlot, hasSlots, ownerIn, owns, viewAt, viewsAt, type Member, type View } from './slots.js';
 
 /**
  * The shards of a Redis Cluster. They are numbered in the order of their slots at the start of a run, and keep their
@@ -67,8 +67,9 @@ export class Shards {
   /** Asks a node that has redirected a command where its slot belongs. */
   async redirected(from: Node, how: 'moved' | 'ask', slot: number, signal: AbortSignal): Promise<Node | undefined> {
     const view = await viewAt(from, signal).catch(() => undefined);
-    const recipient = how === 'ask' ? view?.self.migrating.get(slot) : undefined;
-    return this.#nodeById.get(recipient ?? view?.members.find((member) => owns(member, slot))?.id);
+    if (view === undefined) return undefined;
+    const recipient = how === 'ask' ? view.self.migrating.get(slot) : undefined;
+    return this.#nodeById.get(recipient ?? ownerIn(view, slot));
   }
 
   /** Returns the shard of a member, from its own line. A replica may have moved to a shard that had lost its own. */

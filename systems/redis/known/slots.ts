@@ -81,6 +81,11 @@ export function owns({ ranges }: Member, slot: number): boolean {
   return ranges.some(([first, last]) => first <= slot && slot <= last);
 }
 
+/** The ID of the member that has a slot, as far as one node knows. */
+export function ownerIn({ members }: View, slot: number): string | undefined {
+  return members.find((member) => owns(member, slot))?.id;
+}
+
 /** The primaries that a replica can replace. That takes the votes of most primaries, so there must be three. */
 export function replaceable(members: readonly Member[]): readonly Member[] {
   const primaries = members.filter(hasSlots);

@@ -85,6 +85,7 @@ export class FakeCluster {
   #migrate(source: FakeMember, host: string, key: string): string {
     const target = this.#members.find(({ id }) => id === host);
     if (target?.importing !== true) return '-ERR Target instance replied with error: MOVED 0\r\n';
+    if (target.owner !== source.id) return '-ERR Target instance replied with error: CLUSTERDOWN\r\n';
     if (target.keys.has(key)) return '-ERR Target instance replied with error: BUSYKEY\r\n';
     target.keys.set(key, source.keys.get(key) ?? '');
     source.keys.delete(key);
@@ -92,9 +93,11 @@ export class FakeCluster {
   }
 
   #assign(member: FakeMember, owner: string): string {
-    if (owner !== member.id && member.keys.size > 0) return '-ERR I still hold keys for this hash slot\r\n';
-    Object.assign(member, { owner, importing: undefined, migrating: undefined });
-    if (owner === member.id && this.gossips) this.#spread();
+    if (member.owner === member.id && owner !== member.id && member.keys.size > 0) return '-ERR I hold keys\r\n';
+    Object.assign(member, { owner, migrating: undefined });
+    if (owner !== member.id) return OK;
+    member.importing = undefined;
+    if (this.gossips) this.#spread();
     return OK;
   }
 
