@@ -101,6 +101,7 @@ it.each<[string, readonly Gauges[], Gauges, boolean | undefined]>([
   ['committed but never had keys', [{ keys: 0, commit: 1 }, { commit: 9 }], { keys: 0 }, false],
   ['committed during the load', [{ commit: 3 }, { commit: 9 }, { commit: 0 }], {}, true],
   ['committed only after the load', [{ commit: 3 }, { commit: 3 }], { commit: 9 }, false],
+  ['committed only the entries of an election', [{ commit: 3 }, { commit: 5 }], {}, false],
   ['showed its commit index once', [{ commit: 3 }], { commit: 3 }, undefined],
   ['has neither gauge', [{ lag: 1 }, { lag: 2 }], {}, undefined],
 ])('knows whether a group that %s has data', async (_, duringLoad, afterLoad, expected) => {
