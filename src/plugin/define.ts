@@ -33,7 +33,6 @@ const OPTIONAL = z
     primaries: METHOD,
     settled: METHOD,
     transfer: METHOD,
-    shardOf: METHOD,
     powerLoss: METHOD,
     survivesPower: z.custom((value) => typeof value === 'function', {
       error: ({ input }) => `expected true, a reason or a function, but got ${JSON.stringify(input)}`,

@@ -259,7 +259,8 @@ export interface System<Options = unknown> extends LogPatterns {
   readonly admin?: Admin;
   /**
    * Returns the shard that now holds a key of a transaction, or undefined if that is uncertain. `group` is the key of
-   * the transaction, and `name` that of the step. Findings then say which shards they involve.
+   * the transaction, and `name` that of the step. Findings then say which shards they involve. Only known
+   * databases are asked.
    */
   shardOf?(group: Key | undefined, name: Key): string | undefined;
   /** Runs the system in a simulation. If absent, the system cannot be simulated. */
