@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Random, type Nemesis, type Run } from '../src/index.js';
-import { within } from '../src/internal.js';
+import { scopedRun } from '../src/internal.js';
 import { diskNemesis } from './disk/index.js';
 import { killNemesis } from './kill/index.js';
 import { membersNemesis } from './members/index.js';
@@ -19,7 +19,7 @@ async function targetsOf(nemesis: Nemesis, run: Run, start: object): Promise<rea
 
 function isPossible(nemesis: Nemesis, kind: string, run: Run, tierName?: string): boolean {
   const { name = '', nodes = [] } = run.tiers?.find(({ name }) => name === tierName) ?? {};
-  const view = tierName === undefined ? run : within(run, { sort: 'tier', name, nodes });
+  const view = tierName === undefined ? run : scopedRun(run, { sort: 'tier', name, nodes });
   return nemesis.drawFault?.(kind, Random.fromSeed(1), view) !== undefined;
 }
 

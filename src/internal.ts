@@ -2,7 +2,7 @@
 export * from './control/instance-of.js';
 export * from './control/needs-client.js';
 export * from './control/separate-servers.js';
-export { isReplicated, shareOfEachTier, storingTiers, tierOf } from './control/tiers.js';
+export { isReplicated, shareOfEachTier, tiersBeside, storingTiers, tierOf } from './control/tiers.js';
 export * from './control/wrong-guess.js';
 export { ADMIN, isAdminEvent, isAdminValue, type AdminValue } from './history/admin.js';
 export { holdsData, isJournal } from './history/data-files.js';
@@ -27,7 +27,7 @@ export { Failed } from './plugin/client-errors.js';
 export { bearable } from './plugin/fault-limits.js';
 export { groupsOf } from './plugin/groups.js';
 export { knownGroups, rememberGroups } from './plugin/known-groups.js';
-export { nodesInScope, nodesOutOfScope, viewOf, within } from './plugin/scoped-run.js';
+export { nodesInScope, nodesOutOfScope, viewOf, scopedRun } from './plugin/scoped-run.js';
 export { EVENTUAL } from './plugin/workload.js';
 export * from './text.js';
 export { MEBIBYTE, readTextFile } from './text-file.js';

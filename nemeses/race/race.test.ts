@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { simProvider } from '../../clusters/sim/index.js';
 import { Random, type LinkFault, type Run, type Scope } from '../../src/index.js';
-import { raceIn, within } from '../../src/internal.js';
+import { raceIn, scopedRun } from '../../src/internal.js';
 import { raceNemesis } from './index.js';
 import { RaceFault } from './race.js';
 import { secondWinner } from './votes.js';
@@ -38,7 +38,7 @@ function groupOfThree() {
     cluster: { nodes, net, supports: () => true },
     system: { status, ready: async () => undefined },
   } as unknown as Run;
-  return { whole, run: within(whole, SCOPE), killed, held };
+  return { whole, run: scopedRun(whole, SCOPE), killed, held };
 }
 
 it('steers a group of three on five nodes as if there were no others', async () => {

@@ -61,3 +61,9 @@ export function storingTiers(tiers: readonly Tier[]): readonly Tier[] {
   const served = keepingData.filter(({ hasClients }) => hasClients);
   return served.length > 0 ? served : keepingData;
 }
+
+/** The replicated tiers that have no node in a group. Each may have one leader, as the coordinators of a store do. */
+export function tiersBeside(groups: readonly Pick<Tier, 'nodes'>[], tiers: readonly Tier[] = []): readonly Tier[] {
+  const members = new Set(groups.flatMap(({ nodes }) => nodes));
+  return tiers.filter((tier) => isReplicated(tier) && !tier.nodes.some((node) => members.has(node)));
+}

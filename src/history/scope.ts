@@ -39,3 +39,7 @@ export function scopeIn(value: unknown): Scope | undefined {
 export function needsNoNoun(group: string): boolean {
   return /^\p{L}.{2}/u.test(group);
 }
+
+export function scopeOfTier({ name, nodes }: Pick<Scope, 'name' | 'nodes'>): Scope {
+  return { sort: 'tier', name, nodes };
+}

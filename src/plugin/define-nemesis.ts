@@ -20,7 +20,7 @@ import {
   type StartedFault,
 } from './nemesis-draft.js';
 import type { FaultEnd, FaultValue, Nemesis } from './nemesis.js';
-import { within } from './scoped-run.js';
+import { scopedRun } from './scoped-run.js';
 import type { Run } from './system.js';
 
 export type { FaultKind, NemesisDraft, StartedFault } from './nemesis-draft.js';
@@ -102,7 +102,7 @@ function lifecycleOf(draft: NemesisDraft, run: Run): FaultLifecycle {
       const spared = sparedNodes(draft, kind, run);
       const scope = kind.atLeader === true ? turns.next(parsed.scope, spared) : parsed.scope;
       const start = { ...parsed, ...(scope && { scope }), order: orderWithin(parsed.order, scope, spared) };
-      const view = within(run, start.scope);
+      const view = scopedRun(run, start.scope);
       const fault = 'prepare' in draft ? draft.prepare(start, view) : new PlainFault(draft, view, start);
       return start.scope === undefined ? fault : recordingScope(fault, start.scope);
     },

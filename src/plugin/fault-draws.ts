@@ -6,7 +6,7 @@ import type { Random } from '../random/random.js';
 import { whySpared } from './fault-limits.js';
 import { faultSchedule, paceFor, type ScheduledKind } from './fault-schedule.js';
 import { parseKind, spelledOut, type FaultKind, type NemesisDraft } from './nemesis-draft.js';
-import { nodesInScope, within } from './scoped-run.js';
+import { nodesInScope, scopedRun } from './scoped-run.js';
 import type { Run } from './system.js';
 
 /** Implements `Nemesis.drawFault`. */
@@ -53,7 +53,7 @@ function drawScoped(draft: NemesisDraft, fault: ScopedFault, random: Random, run
   if (kinds.length === 0) return undefined;
   const kind = random.pick(kinds).name;
   const order = random.shuffle(scope.nodes);
-  return { kind, order, scope, ...draft.parameters?.draw(kind, random, within(run, scope)) };
+  return { kind, order, scope, ...draft.parameters?.draw(kind, random, scopedRun(run, scope)) };
 }
 
 function kindsInScope(
@@ -61,7 +61,7 @@ function kindsInScope(
   { scope, kinds }: ScopedFault,
   run: Run,
 ): readonly Required<ScheduledKind>[] {
-  return possibleKinds(draft, within(run, scope), kinds).filter(({ name }) => kinds.includes(name));
+  return possibleKinds(draft, scopedRun(run, scope), kinds).filter(({ name }) => kinds.includes(name));
 }
 
 /** The kinds whose conditions the run meets, and that its system promises to survive. `asked` has the named kinds. */

@@ -1,8 +1,8 @@
 /** The groups of a run as faults know them. Asking the nodes during a fault would miss those that are down. */
 import type { Cluster } from '../control/cluster.js';
-import { isReplicated } from '../control/tiers.js';
+import { tiersBeside } from '../control/tiers.js';
 import type { GroupsNote } from '../history/notes.js';
-import type { Scope } from '../history/scope.js';
+import { scopeOfTier, type Scope } from '../history/scope.js';
 import type { Run } from './system.js';
 
 /** By cluster, because a fault in a scope gets a copy of the run. */
@@ -32,20 +32,11 @@ export class GroupTurns {
     if (scope?.sort === 'group') return scope;
     const isInScope = (node: string): boolean => scope?.nodes.includes(node) ?? true;
     const groups = knownGroups(this.run).filter(({ nodes }) => nodes.every(isInScope));
-    const tiers = scope === undefined && groups.length > 0 ? this.#tiersBeside(groups) : [];
+    const tiers = scope === undefined && groups.length > 0 ? tiersBeside(groups, this.run.tiers).map(scopeOfTier) : [];
     const turns = [...groups, ...tiers].filter(({ nodes }) => !nodes.every((node) => spared.includes(node)));
     if (turns.length === 0) return scope;
     // Each nemesis begins with a different group, so that a short run reaches many.
     const first = Math.max(0, this.run.nemeses.indexOf(this.nemesis));
     return turns[(first + this.#taken++) % turns.length];
-  }
-
-  /** A replicated tier without groups may have one leader, as the coordinators of a sharded store do. */
-  #tiersBeside(groups: readonly Scope[]): readonly Scope[] {
-    const members = new Set(groups.flatMap(({ nodes }) => nodes));
-    const replicated = this.run.tiers?.filter(isReplicated) ?? [];
-    return replicated
-      .filter(({ nodes }) => !nodes.some((node) => members.has(node)))
-      .map(({ name, nodes }) => ({ sort: 'tier', name, nodes }));
   }
 }

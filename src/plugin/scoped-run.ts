@@ -1,16 +1,41 @@
 import type { Node } from '../control/cluster.js';
 import type { Scope } from '../history/scope.js';
 import { leadersByStatus } from './leaders.js';
-import type { NodeStatus, Run, System } from './system.js';
+import type { Members, NodeStatus, Run, System } from './system.js';
 
 /**
  * Returns a run as a fault in a scope sees it: only the nodes of the scope can be targets or leaders. In a group,
  * `status` returns a node's view of that group. Code that knows one leader therefore works for each group.
  */
-export function within(run: Run, scope: Scope | undefined): Run {
+export function scopedRun(run: Run, scope: Scope | undefined): Run {
   if (scope === undefined) return run;
   const parts = scope.sort === 'group' ? groupParts(run, scope) : tierParts(run, scope);
-  return { ...run, scope, system: { ...run.system, ...parts } };
+  return { ...run, scope, system: { ...run.system, ...calledWith(run), ...parts } };
+}
+
+/** The system's own methods that faults call. They get the whole run, which they may use as the key of a map. */
+function calledWith(whole: Run): Partial<System> {
+  const { system } = whole;
+  const { members } = system;
+  const transfer = system.transfer?.bind(system);
+  const powerLoss = system.powerLoss?.bind(system);
+  return {
+    ready: (node, _, signal) => system.ready(node, whole, signal),
+    ...(transfer && { transfer: (leader, to, _, signal) => transfer(leader, to, whole, signal) }),
+    ...(powerLoss && { powerLoss: (node) => powerLoss(node, whole) }),
+    ...(members && { members: membersWith(whole, members) }),
+  };
+}
+
+function membersWith(whole: Run, members: Members): Members {
+  const bearableLosses = members.bearableLosses?.bind(members);
+  return {
+    remove: (nodes, _, signal) => members.remove(nodes, whole, signal),
+    add: (node, _, signal) => members.add(node, whole, signal),
+    settled: (_, signal) => members.settled(whole, signal),
+    list: (_, signal) => members.list(whole, signal),
+    ...(bearableLosses && { bearableLosses: () => bearableLosses(whole) }),
+  };
 }
 
 /** The nodes from which a fault may take its targets. */

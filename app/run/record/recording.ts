@@ -1,7 +1,7 @@
 import { clientNodes, type Node } from '../../../src/control/cluster.js';
 import { FaultlineError } from '../../../src/errors.js';
 import type { Generator } from '../../../src/generator/index.js';
-import { groupsNote, isRunnerNote, type GroupsNote, type Phase } from '../../../src/history/notes.js';
+import { isRunnerNote, type Phase } from '../../../src/history/notes.js';
 import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
 import type { RoundEnd } from '../../../src/history/rounds.js';
 import { slowStartMs } from '../../../src/plugin/limits.js';
@@ -44,8 +44,6 @@ export class Recording {
   readonly loadOver: AbortSignal;
   /** Receives every event after it has been recorded. */
   observer: ((op: Op) => void) | undefined;
-  /** The groups that the nodes have reported so far. */
-  groups: GroupsNote = {};
   /** Whether the history already proves a violation, even if it is not the one that a suite expects. */
   isViolated = false;
   /** Whether an audit has found a violation, and so has taken the place of the final phase. */
@@ -69,7 +67,8 @@ export class Recording {
     this.loadOver = AbortSignal.any([this.halted, this.#proven.signal]);
     this.failFast = new FailFast(parts.monitors ?? [], (trouble) => this.trouble(trouble));
     this.recorder = new Recorder(run.clock, (op) => this.#record(op));
-    this.#shardNotes = new ShardNotes(run.system, this.recorder);
+    // An adapter may have a member of its own that is called `shardOf`.
+    this.#shardNotes = new ShardNotes(plan.deployed?.database === undefined ? {} : run.system, this.recorder);
     this.nemeses = new Map(parts.nemeses.map((nemesis) => [nemesis.name, nemesis.create(run)]));
   }
 
@@ -192,7 +191,6 @@ export class Recording {
     if (isClientOp(op)) {
       if (op.key !== undefined) this.keys.add(op.key);
     } else if (isRunnerNote(op, 'round-end')) this.#latestRound = op.value as RoundEnd;
-    else this.groups = groupsNote(op) ?? this.groups;
     this.activity.observe(op);
     if ((this.parts.awaiting ?? this.parts.suspectedLag) !== undefined) this.events.push(op);
     this.parts.interim?.observe(op);

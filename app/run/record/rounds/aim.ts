@@ -1,10 +1,10 @@
 /** Decides which nodes a step of a round hits. */
-import type { Scope } from '../../../../src/history/scope.js';
-import { within } from '../../../../src/plugin/scoped-run.js';
+import { scopeOfTier, type Scope } from '../../../../src/history/scope.js';
+import { scopedRun } from '../../../../src/plugin/scoped-run.js';
 import type { Random } from '../../../../src/random/random.js';
 import { forFewerNodes, type Step } from '../../../store/rounds.js';
 import type { Recording } from '../recording.js';
-import { scopeOfTier, type Place } from './places.js';
+import type { Place } from './places.js';
 
 /** The fault of a step, with its random parameters. */
 export interface DrawnFault {
@@ -23,7 +23,7 @@ export function drawIn(
   const [name = '', kind = ''] = step.fault.split(/\/(.*)/s);
   const nemesis = parts.nemeses.find((one) => one.name === name);
   const draw = (form: string, scope: Scope | undefined): DrawnFault | undefined => {
-    const drawn = nemesis?.drawFault?.(form, random, within(run, scope));
+    const drawn = nemesis?.drawFault?.(form, random, scopedRun(run, scope));
     return drawn && { kind: form, scope, drawn };
   };
   const tier = run.tiers?.find((one) => one.name === step.tier);

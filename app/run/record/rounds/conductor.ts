@@ -4,7 +4,7 @@ import type { Generator } from '../../../../src/generator/types.js';
 import { changesData } from '../../../../src/history/changes.js';
 import type { RoundEnd, RoundStart } from '../../../../src/history/rounds.js';
 import { defined } from '../../../shared/defined.js';
-import { isRace, PROBE, type Round } from '../../../store/rounds.js';
+import { isRace, PROBE, type Round, type Step } from '../../../store/rounds.js';
 import { isOpenEnded } from '../../../store/timing.js';
 import { gated } from '../gates.js';
 import type { Intervals } from '../intervals.js';
@@ -63,7 +63,7 @@ export class Conductor {
       finishing,
     );
     this.#context = { recording, timer, standby, admin: new AdminWatch(timer), progress: new ClientProgress() };
-    this.#places = new Places(recording);
+    this.#places = new Places(run);
     this.#length = new LoadLength(plan, timer, run.clock.now());
     this.#playlist = new Playlist(rounds, recording, this.#places, this.#length);
     this.#talks = new Talks(recording);
@@ -126,7 +126,7 @@ export class Conductor {
     const turn = this.#playlist.next();
     if (turn === undefined) return false;
     const { round } = turn;
-    if (this.recording.run.tiers !== undefined) await this.#talks.update();
+    await this.#talks.update();
     if (this.#skips(turn)) return true;
     if (isRace(round) && length.isTooLateForRace) return false;
     const startNs = this.recording.run.clock.now();
@@ -144,12 +144,13 @@ export class Conductor {
   #skips({ round, place }: Turn): boolean {
     const [a, b] = round.between ?? [];
     if (a !== undefined && b !== undefined) return !this.#talks.has(a, b);
+    if (!isRace(round)) return false;
+    const trial = this.recording.run.random.fork('trial');
+    const fits = (step: Step): boolean => drawIn(place, step, trial, this.recording) !== undefined;
+    if (place.scope !== undefined && !round.steps.every(fits)) return true;
     if (round.optional !== true) return false;
-    if (place.leaders.isSharded) return true;
-    const { random } = this.recording.run;
-    const fits = round.steps.every((step) => drawIn(place, step, random.fork('trial'), this.recording) !== undefined);
-    const canSteer = place.scope === undefined || (fits && place.leaders.hasSeen);
-    return !canSteer || this.#length.isTooLateForRace || this.#length.hasRacedEnough;
+    const lacksLeader = place.leaders.isSharded || (place.scope !== undefined && !place.leaders.hasSeen);
+    return lacksLeader || this.#length.isTooLateForRace || this.#length.hasRacedEnough;
   }
 
   async #probe(round: Round): Promise<void> {

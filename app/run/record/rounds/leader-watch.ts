@@ -12,7 +12,7 @@ const SETTLE_MS = 1000;
 /** Follows the leader through a round, in which deposed leaders may still claim the role. */
 export class LeaderWatch {
   /** Whether the system has ever named a leader, as its only one. */
-  hasSeen: boolean;
+  hasSeen = false;
   /** The node that `current` last found, even if it is gone by now. */
   latest: string | undefined;
   /** The nodes that claimed to lead besides the one that `current` last returned. */
@@ -27,9 +27,7 @@ export class LeaderWatch {
   readonly noted: { readonly node: string; readonly timeNs: number }[] = [];
 
   /** With the run of a group's scope, it follows the leader of that group. */
-  constructor(private readonly run: Run) {
-    this.hasSeen = run.scope !== undefined;
-  }
+  constructor(private readonly run: Run) {}
 
   /** Whether several nodes led before any fault, so that there is no single election to steer. */
   get isSharded(): boolean {

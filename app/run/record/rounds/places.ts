@@ -1,8 +1,9 @@
-import { isReplicated, tierOf, type Tier } from '../../../../src/control/tiers.js';
+import { tierOf, tiersBeside } from '../../../../src/control/tiers.js';
 import type { Op } from '../../../../src/history/op.js';
-import type { Scope } from '../../../../src/history/scope.js';
-import { within } from '../../../../src/plugin/scoped-run.js';
-import type { Recording } from '../recording.js';
+import { scopeOfTier, type Scope } from '../../../../src/history/scope.js';
+import { knownGroups } from '../../../../src/plugin/known-groups.js';
+import { scopedRun } from '../../../../src/plugin/scoped-run.js';
+import type { Run } from '../../../../src/plugin/system.js';
 import { LeaderWatch } from './leader-watch.js';
 
 /** Where a round plays. Without a scope, that is the whole system. */
@@ -14,18 +15,14 @@ export interface Place {
   readonly node?: string;
 }
 
-export function scopeOfTier({ name, nodes }: Tier): Scope {
-  return { sort: 'tier', name, nodes };
-}
-
-/** The parts of a system in which rounds take turns: its groups, or else its tiers. */
+/** The parts of a system in which rounds take turns: its groups, and its tiers without groups. */
 export class Places {
   readonly whole: Place;
   /** By the name and the members of the group. */
   readonly #groups = new Map<string, Place>();
 
-  constructor(private readonly recording: Pick<Recording, 'run' | 'groups'>) {
-    this.whole = { leaders: new LeaderWatch(recording.run) };
+  constructor(private readonly run: Run) {
+    this.whole = { leaders: new LeaderWatch(run) };
   }
 
   observe(op: Op): void {
@@ -35,7 +32,7 @@ export class Places {
 
   /** The groups that the nodes have reported so far. */
   get groups(): readonly Place[] {
-    return Object.entries(this.recording.groups).map(([name, nodes]) => this.#group({ sort: 'group', name, nodes }));
+    return knownGroups(this.run).map((scope) => this.#group(scope));
   }
 
   /** The groups in which another node can take over. */
@@ -45,17 +42,17 @@ export class Places {
 
   /** The places that have an election, or may have one. There is always at least one. */
   get withElections(): readonly Place[] {
-    const { replicatedGroups, whole } = this;
-    if (replicatedGroups.length > 0) return replicatedGroups;
-    const { tiers = [] } = this.recording.run;
-    const led = tierOf(whole.leaders.latest ?? '', tiers);
-    const candidates = led === undefined ? tiers.filter(isReplicated) : [led];
-    return candidates.length === 0 ? [whole] : candidates.map((tier) => ({ ...whole, scope: scopeOfTier(tier) }));
+    const { replicatedGroups, whole, run } = this;
+    const groups = knownGroups(run);
+    const led = groups.length === 0 ? tierOf(whole.leaders.latest ?? '', run.tiers) : undefined;
+    const tiers = led === undefined ? tiersBeside(groups, run.tiers) : [led];
+    const places = [...replicatedGroups, ...tiers.map((tier) => ({ ...whole, scope: scopeOfTier(tier) }))];
+    return places.length === 0 ? [whole] : places;
   }
 
   #group(scope: Scope): Place {
     const key = JSON.stringify(scope);
-    const place = this.#groups.get(key) ?? { scope, leaders: new LeaderWatch(within(this.recording.run, scope)) };
+    const place = this.#groups.get(key) ?? { scope, leaders: new LeaderWatch(scopedRun(this.run, scope)) };
     this.#groups.set(key, place);
     return place;
   }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { rememberGroups } from '../../../../src/plugin/known-groups.js';
 import type { Round } from '../../../store/rounds.js';
 import type { Recording } from '../recording.js';
 import type { LoadLength } from './load-length.js';
@@ -18,11 +19,18 @@ function playlistOf({ groups = {}, tiers = undefined as unknown, rounds = ROUNDS
   const cluster = { nodes: Array.from({ length: nodes }, (_, i) => ({ name: `n${i + 1}` })) };
   const recording = {
     run: { cluster, tiers, system: {} },
-    plan: { nodes, shardRounds: SHARD_ROUNDS, ...plan },
-    groups,
+    plan: {
+      nodes,
+      shardRounds: SHARD_ROUNDS,
+      timeMs: 60_000,
+      leastTimeMs: 30_000,
+      timing: { failover: true },
+      ...plan,
+    },
   } as unknown as Recording;
+  rememberGroups(recording.run, groups);
   const length = { shardsMs: 0 } as LoadLength;
-  const places = new Places(recording);
+  const places = new Places(recording.run);
   const playlist = new Playlist(rounds, recording, places, length);
   const take = (count: number) => Array.from({ length: count }, () => words(playlist.next()));
   return { playlist, places, length, take };
@@ -64,11 +72,18 @@ describe('a system with groups', () => {
   });
 });
 
+it('gives the groups about a quarter of --time', () => {
+  const { take, length } = playlistOf({ groups: GROUPS, plan: { leastTimeMs: undefined } });
+  take(2);
+  length.shardsMs = 16_000;
+  expect(take(2)).toEqual(['kill/one b', 'depose b']);
+});
+
 describe('a system without groups', () => {
   it('treats each node as a leader if it names none', () => {
-    const turns = playlistOf({}).take(8);
-    expect(turns.slice(1, 6)).toEqual(['n1', 'n2', 'n3', 'n4', 'n5'].map((node) => `kill/one ${node}`));
-    expect(turns[6]).toBe('partition/one-from-two n1');
+    const turns = playlistOf({}).take(12);
+    expect(turns.slice(6, 11)).toEqual(['n1', 'n2', 'n3', 'n4', 'n5'].map((node) => `kill/one ${node}`));
+    expect(turns[11]).toBe('partition/one-from-two n1');
   });
 
   it('does that only after twelve other rounds if it names one leader', () => {
@@ -99,6 +114,11 @@ describe('a system with tiers', () => {
 
   it('plays elections in each tier that may have a leader', () => {
     expect(playlistOf({ tiers, rounds, nodes: 7 }).take(2)).toEqual(['depose master', 'freeze volume']);
+  });
+
+  it('plays them in the groups, and in a tier that reports none', () => {
+    const { take } = playlistOf({ tiers, rounds, groups: { a: ['n6', 'n7'] }, nodes: 7, plan: { shardRounds: [] } });
+    expect(take(2)).toEqual(['depose a', 'freeze master']);
   });
 
   it("plays them only in the leader's tier once that is known", () => {

@@ -1,6 +1,5 @@
-import { namesNodes } from '../../../../src/history/node-groups.js';
 import { isRace, TOUR, type Round } from '../../../store/rounds.js';
-import { SHARDS_MS } from '../../../store/timing.js';
+import { isOpenEnded, SHARDS_MS } from '../../../store/timing.js';
 import type { Recording } from '../recording.js';
 import type { LoadLength } from './load-length.js';
 import type { Place, Places } from './places.js';
@@ -9,12 +8,14 @@ import type { Place, Places } from './places.js';
 const EVERYWHERE = new Set(['blackout', 'stale-arbiter']);
 /** After this long, the groups get no further way of losing their leader before the other rounds begin. */
 const GROUPS_MS = 120_000;
-/** A system that names one leader probably has no shards, so it first gets this many of the usual rounds. */
-const BEFORE_HIDDEN_SHARDS = 12;
+/** The usual rounds that come before those for unreported shards. A system that names one leader probably has none. */
+const ROUNDS_BEFORE = { oneLeader: 12, otherwise: 5 };
+/** With --time, the rounds for shards begin no further kind of fault after this share of the load. */
+const SHARE_OF_TIME = 0.25;
 /** Every node of a smaller system is in every shard's group, or nearly so. */
 const LEAST_NODES_FOR_SHARDS = 5;
-/** Stands in for a cut from the group. It rarely picks the right two nodes, so it is tried more often. */
-const STAND_IN = { fault: 'partition/one-from-two', times: 3 };
+/** Stands in for a cut from the group. */
+const STAND_IN = 'partition/one-from-two';
 
 /** A round, and where it plays. */
 export interface Turn {
@@ -68,7 +69,7 @@ export class Playlist {
 
   #placeFor(round: Round): Place {
     const { whole, withElections } = this.places;
-    const hasTargets = round.steps.some(({ fault, tier }) => tier !== undefined || namesNodes(fault));
+    const hasTargets = round.steps.some(({ fault, tier }) => tier !== undefined || fault.includes(':'));
     if (hasTargets || EVERYWHERE.has(round.sequence)) return whole;
     const roomy = withElections.filter(({ scope }) => scope === undefined || scope.nodes.length > 2);
     const choices = isRace(round) && roomy.length > 0 ? roomy : withElections;
@@ -79,10 +80,11 @@ export class Playlist {
     const { groups } = this.places;
     const isOneWhole = groups.length === 1 && groups[0]?.scope?.nodes.length === this.recording.plan.nodes;
     if (isOneWhole) return;
+    const allowedMs = this.#allowed(GROUPS_MS);
     for (const round of this.recording.plan.shardRounds ?? []) {
-      if (this.length.shardsMs > GROUPS_MS) return;
+      if (this.length.shardsMs > allowedMs) return;
       for (const place of isInside(round) ? this.places.replicatedGroups : groups) {
-        if (this.length.shardsMs > 2 * GROUPS_MS) return;
+        if (this.length.shardsMs > 2 * allowedMs) return;
         yield { round, place, isTour: true };
       }
     }
@@ -93,7 +95,7 @@ export class Playlist {
     const { plan } = this.recording;
     const { groups, whole } = this.places;
     if (groups.length > 0 || plan.deployed?.database !== undefined) return undefined;
-    return Math.max(1, toured) + (whole.leaders.hasSeen ? BEFORE_HIDDEN_SHARDS : 0);
+    return Math.max(1, toured) + (whole.leaders.hasSeen ? ROUNDS_BEFORE.oneLeader : ROUNDS_BEFORE.otherwise);
   }
 
   /** Treats each node in turn as the leader of a shard. */
@@ -104,15 +106,20 @@ export class Playlist {
       const nodes = place.scope?.nodes ?? all;
       return nodes.length < LEAST_NODES_FOR_SHARDS ? [] : nodes.map((node) => ({ ...place, node }));
     });
-    const rounds = plan.shardRounds ?? [];
-    const standIns = rounds.filter(isInside).map(withStandIn);
-    const repeated = Array.from({ length: STAND_IN.times }, () => standIns).flat();
-    for (const round of [...rounds.filter((one) => !isInside(one)), ...repeated]) {
+    const rounds = (plan.shardRounds ?? []).map((round) => (isInside(round) ? withStandIn(round) : round));
+    // A stand-in rarely picks the right two nodes, so it gets the time that is left.
+    const standIns = rounds.filter(({ steps }) => steps[0]?.fault === STAND_IN);
+    for (const round of [...rounds, ...standIns, ...standIns]) {
       for (const place of places) {
-        if (this.length.shardsMs > SHARDS_MS) return;
+        if (this.length.shardsMs > this.#allowed(SHARDS_MS)) return;
         yield { round, place };
       }
     }
+  }
+
+  #allowed(mostMs: number): number {
+    const { plan } = this.recording;
+    return isOpenEnded(plan) ? mostMs : Math.min(mostMs, SHARE_OF_TIME * plan.timeMs);
   }
 }
 
@@ -121,5 +128,5 @@ function isInside({ steps }: Round): boolean {
 }
 
 function withStandIn(round: Round): Round {
-  return { ...round, steps: round.steps.map((step) => ({ ...step, fault: STAND_IN.fault, with: { drop: 'stall' } })) };
+  return { ...round, steps: round.steps.map((step) => ({ ...step, fault: STAND_IN, with: { drop: 'stall' } })) };
 }

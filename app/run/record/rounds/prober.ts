@@ -1,5 +1,6 @@
 import { minoritySize } from '../../../../src/control/grudges.js';
-import { isReplicated } from '../../../../src/control/tiers.js';
+import { tiersBeside } from '../../../../src/control/tiers.js';
+import { knownGroups } from '../../../../src/plugin/known-groups.js';
 import type { Round } from '../../../store/rounds.js';
 import { isOpenEnded } from '../../../store/timing.js';
 import type { Recording } from '../recording.js';
@@ -41,7 +42,7 @@ export class Prober {
     const { timer, recording } = this.context;
     const candidates = this.#candidates;
     await this.#tryAll(candidates, round, () => this.#isLed());
-    const place = this.places.replicatedGroups[0] ?? this.places.whole;
+    const place = this.places.replicatedGroups.find(({ leaders }) => leaders.hasSeen) ?? this.places.whole;
     for (let i = 0; place.leaders.hasSeen && i < LEADER_PROBES; i++) {
       const running = await this.player.play(round, place, timer.leaderPatience);
       const isKnown = await timer.until(() => running.learnLate(), this.player.recoveryMs());
@@ -57,14 +58,22 @@ export class Prober {
 
   /** The sets of nodes that may have a leader among them. */
   get #candidates(): readonly (readonly string[])[] {
-    const { tiers, cluster } = this.context.recording.run;
-    return tiers?.filter(isReplicated).map(({ nodes }) => nodes) ?? [cluster.nodes.map(({ name }) => name)];
+    const { run } = this.context.recording;
+    const groups = knownGroups(run);
+    const isReplica = (node: string): boolean =>
+      groups.length === 0 || groups.some(({ nodes }) => nodes.length > 1 && nodes.includes(node));
+    if (run.tiers === undefined) return [run.cluster.nodes.map(({ name }) => name).filter(isReplica)];
+    const ungrouped = tiersBeside(groups, run.tiers);
+    const grouped = groups.length === 0 ? [] : run.tiers.map(({ nodes }) => nodes.filter(isReplica));
+    return [...ungrouped.map(({ nodes }) => nodes), ...grouped];
   }
 
   async #isLed(): Promise<boolean> {
     const { signal } = this.context.timer;
     const { leaders } = this.places.whole;
-    if (this.places.replicatedGroups.length > 0) return true;
+    for (const group of this.places.replicatedGroups) {
+      if ((await group.leaders.current(signal)) !== undefined) return true;
+    }
     if (!leaders.hasSeen && (await leaders.current(signal)) !== undefined) await leaders.detectShards(signal);
     return leaders.hasSeen;
   }
