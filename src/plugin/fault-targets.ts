@@ -2,6 +2,8 @@ import type { Node, ProgramState } from '../control/cluster.js';
 import { shareOfEachTier } from '../control/tiers.js';
 import type { Scope } from '../history/scope.js';
 import { waitUntil } from '../time/wait.js';
+import { bearable } from './fault-limits.js';
+import { knownGroups } from './known-groups.js';
 import type { FaultValue } from './nemesis.js';
 import { nodesInScope } from './scoped-run.js';
 import type { Run } from './system.js';
@@ -44,15 +46,22 @@ export async function chooseTargets(
   const { order, ...leader } =
     rule.atLeader === true ? await aimAtLeader(run, start.order, signal) : { order: start.order };
   // The leader may be in a tier that this fault spares.
-  const allowed = run.tiers === undefined ? order : order.filter((node) => start.order.includes(node));
+  const allowed = order.filter((node) => !isDivided(run) || start.order.includes(node));
   const targets = firstOf(await preferredFirst(run, allowed, rule, signal), rule, run);
   const nodes = targets.flatMap((name) => run.cluster.nodes.find((node) => node.name === name) ?? []);
   return { nodes, value: { kind: start.kind, targets, ...leader } };
 }
 
 function firstOf(order: readonly string[], { count = () => 1, perTier }: TargetRule, run: Run): readonly string[] {
-  const spansTiers = perTier === true && run.tiers !== undefined && run.scope === undefined;
-  return spansTiers ? shareOfEachTier(order, count, run.tiers) : order.slice(0, count(nodesInScope(run).length));
+  if (perTier !== true || run.scope !== undefined || !isDivided(run))
+    return order.slice(0, count(nodesInScope(run).length));
+  const share = shareOfEachTier(order, count, run.tiers);
+  // A minority of a tier may be a whole group.
+  return bearable(run, share, { count: share.length, limit: count, lost: share.slice(0, 1) });
+}
+
+function isDivided(run: Run): boolean {
+  return run.tiers !== undefined || knownGroups(run).length > 0;
 }
 
 /** Puts the current leader first. If none is known, the order stays as it is and `note` says why. */
