@@ -127,7 +127,9 @@ function affects({ targets, grudge = {} }: RecordedFault, { node, group }: Reign
     const unheard = nodes.filter((other) => grudge[node]?.includes(other));
     return 2 * Math.max(deaf.length, unheard.length) >= nodes.length;
   };
-  const otherTiers = layout.tiers.map(({ nodes }) => nodes).filter((nodes) => !nodes.includes(node));
+  const otherTiers = layout.tiers.flatMap(({ nodes, keepsData }) =>
+    keepsData && !nodes.includes(node) ? [nodes] : [],
+  );
   return targets.includes(node) || [peersOf(layout, node, group), ...otherTiers].some(losesHalfOf);
 }
 

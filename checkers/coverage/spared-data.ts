@@ -58,13 +58,13 @@ function onlyEmptyShardsHit(faults: readonly RecordedFault[], layout: Layout): A
   };
 }
 
-/** Reports a run whose data all went to one of several shards. With a single key, that cannot be helped. */
+/** Reports a run whose data all went to one of several shards. With at most one key, that cannot be helped. */
 export function oneShard(history: History, layout: Layout): Anomaly | undefined {
   const empty = emptyGroups(layout);
   const filled = layout.groups.filter((group) => !empty.includes(group));
   if (empty.length === 0 || filled.length > 1) return undefined;
   const keys = new Set(history.clientOperations().flatMap(({ invoke }) => invoke.key ?? []));
-  if (keys.size === 1) return undefined;
+  if (keys.size <= 1) return undefined;
   return {
     kind: 'one-shard',
     brief: `Only 1 of ${layout.groups.length} shards got data, so the others were not tested.`,

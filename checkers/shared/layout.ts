@@ -1,5 +1,5 @@
 import type { CheckContext, History, Tier } from '../../src/index.js';
-import { groupDataNote, groupsNote, isReplicated, tierOf } from '../../src/internal.js';
+import { groupDataNote, groupsNote, tierOf, tiersBeside } from '../../src/internal.js';
 
 /** The nodes of a run, and how they are divided. */
 export interface Layout {
@@ -38,10 +38,11 @@ export function peersOf({ nodes, tiers, groups }: Layout, node: string, group?: 
   return members ?? (tier.length > 1 ? tier : nodes);
 }
 
-/** The nodes that have others to stand in for them. Without tiers, those are all. */
-export function replicasOf({ nodes, tiers, groups }: Layout): readonly string[] {
-  if (tiers.length === 0) return nodes;
-  const sets = [...tiers.filter(isReplicated), ...groups.filter((group) => group.nodes.length > 1)];
+/** The nodes that have others to stand in for them. Without tiers and groups, those are all. */
+export function replicasOf(layout: Layout): readonly string[] {
+  const { nodes, tiers, groups } = layout;
+  if (!isDivided(layout)) return nodes;
+  const sets = [...tiersBeside(groups, tiers), ...groups.filter((group) => group.nodes.length > 1)];
   return nodes.filter((node) => sets.some((set) => set.nodes.includes(node)));
 }
 
