@@ -45,9 +45,10 @@ function targetsText({ at, beside, of = 0 }: Step): string {
     same: `the targets of step ${of + 1}`,
     others: `nodes that step ${of + 1} spared`,
     rest: 'nodes that no step has hit',
-    arbiter: 'a node without clients',
   };
-  return [at, beside].flatMap((aim) => (aim === undefined || aim === 'any' ? [] : nodes[aim])).join(' and ');
+  return [at, beside]
+    .flatMap((aim) => (aim === undefined || aim === 'any' || aim === 'arbiter' ? [] : nodes[aim]))
+    .join(' and ');
 }
 
 function endText(to: When): string {

@@ -75,6 +75,10 @@ export function canPromise(name: string, promise: string): boolean {
   return workload !== undefined && promise in promisesOf(workload);
 }
 
+export function isBuiltInSystem(name: string): boolean {
+  return SYSTEMS.some((system) => system === systems[name]);
+}
+
 export function isBuiltInNemesis(name: string): boolean {
   return NEMESES.some((nemesis) => nemesis === nemeses[name]);
 }

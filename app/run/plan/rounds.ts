@@ -125,7 +125,8 @@ class RoundList {
   addSingle(name: string): void {
     const dice = this.#dice;
     const candidates = this.#faults.filter((allowed) => allowed === name || nemesisOfFault(allowed) === name);
-    const unaimed = candidates.filter((fault) => !namesTargets(fault));
+    // A plug-in's fault may need all nodes in its order.
+    const unaimed = candidates.filter((fault) => !namesTargets(fault) && isBuiltInNemesis(nemesisOfFault(fault)));
     const inTier = this.#tour && visit(this.#tour, this.#visits++, unaimed, dice);
     if (inTier !== undefined) return this.#add('single', inTier.steps, inTier);
     const fault = dice.fault(...candidates);

@@ -11,11 +11,11 @@ import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
 import { Random } from '../../../src/random/random.js';
-import { nemeses } from '../../registry/built-ins.js';
+import { isBuiltInSystem, nemeses } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
 import { lookUp } from '../../shared/suggest.js';
 import { isRace, TOUR, type Round } from '../../store/rounds.js';
-import { isUsersSystem, type StoredPlan } from '../../store/schema.js';
+import type { StoredPlan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import { USUAL_LOAD_MS } from '../../store/timing.js';
 import type { FaultTable } from './fault-table.js';
@@ -26,7 +26,7 @@ import { namesRaces, planRaces } from './races.js';
 import { Repertoire } from './repertoire.js';
 import { drawRounds, nemesesIn, withPowerCuts } from './rounds.js';
 import { RACES, SEQUENCES, SLOW_COMMITS_MS } from './sequences.js';
-import { hasElections, suitsIndependent, timingOf } from './timing.js';
+import { hasElections, mayFailOver, suitsIndependent, timingOf } from './timing.js';
 import { shardRounds, tourMs, tourOf, type Tour } from './tours.js';
 
 /** Every name that `--schedule` takes. */
@@ -130,7 +130,7 @@ function chooseSchedule(plan: StoredPlan, options: Options, setting: Setting, ra
   const hasOpenings = schedule[0] === 'mixed' && (options.time ?? Infinity) > USUAL_LOAD_MS;
   const openings = hasOpenings ? repertoire.sequencesOf(openingsOf(plan)) : [];
   const tiers = schedule.some(isFaultBlend) ? tiersOf(plan) : undefined;
-  return { schedule, openings, repertoire, tour: tiers && tourOf(tiers, options.time), racesNote };
+  return { schedule, openings, repertoire, tour: tiers && tourOf(tiers, table, options.time), racesNote };
 }
 
 /** Whether a schedule is a general one, as opposed to named sequences or races. */
@@ -230,7 +230,8 @@ function usesEveryNemesis(schedule: readonly string[], options: Options): boolea
 
 /** The bundled systems have one group. Whether another has several shows only when it runs. */
 function mayHaveShards(plan: StoredPlan, { schedule }: Choice, system: System): boolean {
-  return isUsersSystem(plan) && hasElections(plan, system) && schedule.some(isFaultBlend);
+  const isBundled = plan.deployed === undefined && isBuiltInSystem(plan.system);
+  return !isBundled && hasElections(plan, system) && mayFailOver(system, plan.promise) && schedule.some(isFaultBlend);
 }
 
 function sequencesToPlay(plan: StoredPlan, { schedule, repertoire, tour }: Choice, system: System): readonly string[] {

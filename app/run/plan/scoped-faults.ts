@@ -1,6 +1,6 @@
 /** The words of `--nemesis` that aim faults at a tier, a service or a node, such as `pause/one:gateway`. */
 import { isReplicated, type Tier } from '../../../src/control/tiers.js';
-import { ANY_KIND, type Scope, type ScopedFault } from '../../../src/history/scope.js';
+import { ANY_KIND, scopeOfTier, type Scope, type ScopedFault } from '../../../src/history/scope.js';
 import { plural } from '../../../src/text.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import { nemeses } from '../../registry/built-ins.js';
@@ -77,6 +77,16 @@ export function scopedFault(
   throw fitting.length === 0
     ? roster.error(why)
     : roster.error(why, `For ${scope.name}, choose from: ${fitting.join(', ')}.`);
+}
+
+/** Whether a fault, as `nemesis/kind`, can hit a tier and makes sense there. */
+export function suitsTier(fault: string, tier: Tier, table: FaultTable): boolean {
+  const nemesis = nemeses[nemesisOfFault(fault)];
+  if (nemesis === undefined) return false;
+  const kind = fault.slice(nemesis.name.length + 1);
+  const scope = scopeOfTier(tier);
+  if (nemesis.kindsAtLeader?.includes(kind) === true && !mayHaveLeader(scope, [tier], table)) return false;
+  return whyUnfit(nemesis, kind, scope, [tier], table) === undefined;
 }
 
 /** `tiers` are those that have a node in the scope. */

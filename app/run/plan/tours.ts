@@ -1,9 +1,9 @@
 /** The rounds that take faults through every tier and every shard. */
 import { joinKind } from '../../../src/history/node-groups.js';
 import type { Tier } from '../../../src/control/tiers.js';
-import { nemeses } from '../../registry/built-ins.js';
 import { SHARDS, TOUR, type Round, type Step, type When } from '../../store/rounds.js';
-import { nemesisOfFault } from './names.js';
+import type { FaultTable } from './fault-table.js';
+import { suitsTier } from './scoped-faults.js';
 import { CUT, replaced, type Dice, type Faults } from './sequences.js';
 
 /** A tier without a leader shows no reaction to wait for, so its faults must outlast the usual heartbeats. */
@@ -13,11 +13,14 @@ const ROUND_MS = 7000;
 /** With --time, the tour is meant to take at most this share of the load. */
 const TOUR_SHARE = 0.6;
 const CALM = 0.2;
+/** A run that allows this fault also allows other cuts after which some nodes still reach both sides. */
+const PARTIAL_CUT = 'partition/bridge';
 
 /** The tiers of a run, and the length of a fault in one of them. */
 export interface Tour {
   readonly tiers: readonly Tier[];
   readonly length: When;
+  readonly suits: (fault: string, tier: Tier) => boolean;
 }
 
 /** The time that a tour adds to the load. */
@@ -26,17 +29,18 @@ export function tourMs(tiers: readonly Tier[]): number {
 }
 
 /** Shortens the faults of a tour if `timeMs`, the user's --time, has no room for it. */
-export function tourOf(tiers: readonly Tier[], timeMs = Infinity): Tour {
+export function tourOf(tiers: readonly Tier[], table: FaultTable, timeMs = Infinity): Tour {
   const scale = (TOUR_SHARE * timeMs) / tourMs(tiers);
   const leastMs = Math.round(VISIT.leastMs * Math.min(1, scale));
   const mostMs = Math.round(Math.min(VISIT.mostMs, VISIT.leastMs * scale));
-  return { tiers, length: { ...VISIT, leastMs, mostMs } };
+  return { tiers, length: { ...VISIT, leastMs, mostMs }, suits: (fault, tier) => suitsTier(fault, tier, table) };
 }
 
 /** Kills and pauses a node of each tier, and then cuts each pair of tiers apart. */
-export function tourRounds({ tiers, length }: Tour, faults: Faults): Round[] {
-  const stops = tiers.map((tier, i) => stopSteps(tier, tiers[(i + 1) % tiers.length] ?? tier, length, faults));
-  const cuts = faults.includes(CUT) ? pairsOf(tiers) : [];
+export function tourRounds(tour: Tour, faults: Faults): Round[] {
+  const { tiers, length } = tour;
+  const stops = tiers.map((tier, i) => stopSteps(tier, tiers[(i + 1) % tiers.length] ?? tier, tour, faults));
+  const cuts = faults.includes(tiers.length === 2 ? CUT : PARTIAL_CUT) ? pairsOf(tiers) : [];
   return [
     ...stops.filter((steps) => steps.length > 0).map((steps) => ({ sequence: TOUR, steps, calm: CALM })),
     ...cuts.map(([a, b]) => ({ sequence: TOUR, calm: CALM, ...cutBetween(a, b, a.nodes, length) })),
@@ -44,13 +48,14 @@ export function tourRounds({ tiers, length }: Tour, faults: Faults): Round[] {
 }
 
 /** The pause begins halfway through the kill. That saves time, and each fault still has some time to itself. */
-function stopSteps(killed: Tier, paused: Tier, length: When, faults: Faults): Step[] {
+function stopSteps(killed: Tier, paused: Tier, { length, suits }: Tour, faults: Faults): Step[] {
   const { plus = 0, leastMs = 0, mostMs = 0 } = length;
   const halfway: When = { after: 'started', step: 0, plus: plus / 2, leastMs: leastMs / 2, mostMs: mostMs / 2 };
   const kill: Step = { fault: 'kill/one', tier: killed.name, at: 'leader', to: length };
   const pause: Step = { fault: 'pause/one', tier: paused.name, at: 'leader', to: length };
-  if (!faults.includes(pause.fault)) return faults.includes(kill.fault) ? [kill] : [];
-  return faults.includes(kill.fault) ? [kill, { ...pause, from: halfway }] : [pause];
+  const kills = faults.includes(kill.fault) && suits(kill.fault, killed);
+  if (!faults.includes(pause.fault)) return kills ? [kill] : [];
+  return kills ? [kill, { ...pause, from: halfway }] : [pause];
 }
 
 /** Cuts some nodes of the first tier off from the second. */
@@ -68,7 +73,7 @@ function pairsOf(tiers: readonly Tier[]): readonly (readonly [Tier, Tier])[] {
  * partitions cut one node off from one other tier.
  */
 export function visit(
-  { tiers, length }: Tour,
+  { tiers, length, suits }: Tour,
   turn: number,
   candidates: Faults,
   dice: Dice,
@@ -76,21 +81,12 @@ export function visit(
   const inTurn = tiers.map((_, i) => tiers[(turn + i) % tiers.length]).filter((tier) => tier !== undefined);
   const tier = inTurn.find((one) => candidates.some((fault) => suits(fault, one)));
   if (tier === undefined) return undefined;
-  if (candidates.includes(CUT) && dice.pick(true, false)) {
+  if (candidates.includes(PARTIAL_CUT) && dice.pick(true, false)) {
     const other = dice.pick(...tiers.filter((one) => one !== tier));
     return cutBetween(tier, other, [dice.pick(...tier.nodes)], length);
   }
   const fault = dice.pick(...candidates.filter((candidate) => suits(candidate, tier)));
   return { steps: [{ fault, tier: tier.name, at: dice.pick('leader', 'any'), to: length }] };
-}
-
-function suits(fault: string, { nodes, keepsData }: Tier): boolean {
-  const name = nemesisOfFault(fault);
-  const { needs = [], kindNeeds = {}, kindNodes = {} } = nemeses[name] ?? {};
-  const kind = fault.slice(name.length + 1);
-  const needsData = [...needs, ...(kindNeeds[kind] ?? [])].some((need) => /disk|power|membership|transfer/.test(need));
-  if (needsData && !keepsData) return false;
-  return fault === CUT || (kindNodes[kind] ?? 1) <= nodes.length;
 }
 
 /** The ways to lose a leader. A run plays each in every shard, because a bug may be in any one of them. */
@@ -110,6 +106,6 @@ export function shardRounds(faults: Faults): Round[] {
     { fault: 'pause/one', at: 'leader', to: replaced(0.3), standby: true },
   ];
   return steps
-    .filter(({ fault }) => faults.includes(fault))
+    .filter((step) => faults.includes(step.fault) && (step.with === undefined || faults.includes(PARTIAL_CUT)))
     .map((step) => ({ sequence: SHARDS, steps: [step], calm: CALM }));
 }
