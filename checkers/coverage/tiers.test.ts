@@ -245,9 +245,11 @@ describe('a system with shards', () => {
     ]);
   });
 
-  it('is untested if only one got data, unless there was only one key', async () => {
+  it('is untested if only one got data, unless there was at most one key', async () => {
     const events = [...start, ...inA, dataIn('a')];
-    expect((await judge(9, events)).gap).toMatchObject({
+    const twoKeys = STEADY_WRITES.map((pair, i) => pair.map((event) => ({ ...event, key: i % 2 })));
+    expect((await judge(9, events)).verdict).toBe('valid');
+    expect((await judge(9, events, {}, twoKeys)).gap).toMatchObject({
       brief: 'Only 1 of 3 shards got data, so the others were not tested.',
       message: 'the data went to shard a, and none to shards b and c',
     });
