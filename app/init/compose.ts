@@ -99,6 +99,7 @@ function settingsText(nodesLine: string, survey: Survey | undefined): string {
 ${nodesLine}
 // export const port = ${survey?.port ?? 8080}; // inside the containers
 // export const withoutClients = []; // services that get faults but no clients
+// export const tiers = { gateway: ['gw1', 'gw2'] }; // services that do the same job
 // export const leaveOut = []; // services that the copy omits
 // export const alsoStart = []; // services to start besides those that the nodes need
 // export const internet = true; // lets the copy reach the outside world
