@@ -4,8 +4,8 @@
  * 1. clients.ts loads the client file, if there is one.
  * 2. The cluster's `layout` chooses the nodes and starts nothing. For a compose file, see clusters/docker/compose/.
  * 3. Unless the client file has operations, recognize/ provisions the nodes without faults, and asks them for their
- *    database and its settings. If it has, and the tiers are in doubt, recognize/ tries the file at them instead. If the
- *    answers refute the choice, step 2 is repeated with them.
+ *    database and its settings. If it has, and the tiers are in doubt, recognize/ tries the file at them instead. If
+ *    the answers refute the choice, step 2 is repeated with them.
  * 4. The findings become the option `deployed`. app/run/plan/ stores it, and system.ts makes a `System` from it.
  */
 import { parse } from 'node:path';

@@ -3,8 +3,8 @@ import { isRecord } from '../../../src/history/is-record.js';
 import type { Exports } from './members.js';
 
 /**
- * Returns the export `tiers` if it has the form `{ gateway: ['s3a', 's3b'] }`. Anything else belongs to the file itself,
- * so it is no mistake, and not even its getters are called.
+ * Returns the export `tiers` if it has the form `{ gateway: ['s3a', 's3b'] }`. Anything else belongs to the
+ * file itself, so it is no mistake, and not even its getters are called.
  */
 export function tiersExport({ tiers }: Exports): ServiceChoice['tiers'] {
   if (!isRecord(tiers)) return undefined;

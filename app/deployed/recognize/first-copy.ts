@@ -14,8 +14,9 @@ export interface OfferedCopy extends Pick<ClusterProvider, 'provision'> {
 }
 
 /**
- * Keeps the copy of a compose project that has shown its settings or its tiers, so that the command's first run need not start
- * another. It never runs beside another copy or run: whichever comes next takes it or removes it, as does disposal.
+ * Keeps the copy of a compose project that has shown its settings or its tiers, so that the command's first run need
+ * not start another. It never runs beside another copy or run: whichever comes next takes it or removes it, as does
+ * disposal.
  */
 export class FirstCopy implements AsyncDisposable {
   readonly #context: CliContext;

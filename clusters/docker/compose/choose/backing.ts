@@ -21,8 +21,8 @@ function hintedTiersOf(nodes: Group, others: Group): Group {
   const namesAny = (cluster: Group, servers: Group): boolean =>
     cluster.some((member) => servers.some((server) => names(member, server) || names(server, member)));
   const clusters = connected(backEnds, (a, b) => a.watches === undefined && names(a, b));
-  const own = clusters.filter((cluster) => namesAny(cluster, nodes) || !namesAny(cluster, strangers)).flat();
-  return backEnds.filter((service) => own.includes(service));
+  const attached = clusters.filter((cluster) => namesAny(cluster, nodes) || !namesAny(cluster, strangers)).flat();
+  return backEnds.filter((service) => attached.includes(service));
 }
 
 /** If a database has a tier for clients, its plain servers stand alone, like a mongod that is no router. */

@@ -20,9 +20,8 @@ export function explainNodes(
   const { serving, backing, others } = roles;
   const source = sourceOfChoice(deployment);
   const where = new Set(ports).size === 1 ? `port ${ports[0]}` : `the ports ${ports.join(', ')}`;
-  const lines = [
-    `Nodes: ${listOf(serving)} (${source ?? reasonForTier(roles, deployment) ?? reasonForGuess(serving)}); clients connect to ${where}`,
-  ];
+  const reason = source ?? reasonForTier(roles, deployment) ?? reasonForGuess(serving);
+  const lines = [`Nodes: ${listOf(serving)} (${reason}); clients connect to ${where}`];
   if (backing.length > 0) lines.push(`Nodes without clients: ${listOf(backing)}`);
   if (tiers.length > 1) lines.push(`Tiers: ${tiers.map(describeTier).join(', ')}`);
 

@@ -35,7 +35,7 @@ export function chooseNodes(services: Group, deployment: Deployment): Choice {
   const roles = assignRoles(all, wishes, deployment);
   const tiers = deployment.planned ? plannedTiers(deployment.planned, all) : nameTiers(roles, all, wishes.tiers);
   const serving = servingNodes(roles, wishes, deployment);
-  const backing = backingNodes(roles, serving, tiers, deployment);
+  const backing = backingNodes(roles, wishes, serving, tiers, deployment);
   const nodes = [...serving, ...backing].map((node) => ({ ...node, ...tierFields(node.service, tiers) }));
   const ports = serving.map(({ port }) => port);
   const lines = [...explainNodes(roles, tiers, ports, deployment), tiersWarning(all, deployment) ?? []].flat();
@@ -84,20 +84,20 @@ export function requireServices(setting: string, names: readonly string[], servi
   );
 }
 
-function servingNodes({ serving }: Roles, { asked, listed }: Wishes, deployment: Deployment): NodeService[] {
+function servingNodes({ serving }: Roles, wishes: Wishes, deployment: Deployment): NodeService[] {
   const { databases = [], ports = {} } = deployment;
   return serving.map((service) => {
     const known = ports[service.name] ?? deployment.port ?? deployment.answers?.ports?.[service.name];
     const port = known ?? portOf(service, serving, databases) ?? noPort(service);
     const node = nodeOf(service, true, port);
-    const isNamed = listed !== undefined || (asked.includes(service) && !isWatcher(service));
-    if (isNamed) return node;
+    if (wishes.listed !== undefined || isNamed(service, wishes)) return node;
     return { ...node, guessed: isLikely(service, serving) ? 'likely' : 'doubtful' };
   });
 }
 
 function backingNodes(
   { backing, fronts }: Roles,
+  wishes: Wishes,
   serving: readonly NodeService[],
   tiers: readonly NamedTier[],
   deployment: Deployment,
@@ -110,7 +110,7 @@ function backingNodes(
     const ownPort = portOf(service, isUnknown ? tier : [service], databases) ?? clientPort;
     const mayServe = fronts?.some(({ services }) => services.includes(service)) === true;
     const port = ports[service.name] ?? (mayServe ? deployment.port : undefined) ?? ownPort;
-    const isDoubtful = fronts !== undefined && isUnknown && !isLikely(service, tier) && !isNamedIn(deployment, service);
+    const isDoubtful = fronts !== undefined && isUnknown && !isLikely(service, tier) && !isNamed(service, wishes);
     return {
       ...nodeOf(service, false, port),
       ...(mayServe && { mayServe }),
@@ -119,8 +119,10 @@ function backingNodes(
   });
 }
 
-function isNamedIn({ withoutClients = [], tiers = {} }: Deployment, { name }: Classified): boolean {
-  return [withoutClients, ...Object.values(tiers)].flat().includes(name);
+/** Whether the user has said that a service is a node. A watcher in --service only stands for its database. */
+function isNamed(service: Classified, { asked, withoutClients = [], tiers }: Wishes): boolean {
+  const isAsked = asked.includes(service) && !isWatcher(service);
+  return isAsked || [withoutClients, ...tiers.values()].some((group) => group.includes(service));
 }
 
 function isWatcher({ watches }: Classified): boolean {

@@ -137,7 +137,8 @@ const frontsOf = (yaml: string, choice?: Deployment): string[] | undefined =>
   layoutOf(yaml, choice).guess?.fronts?.map(({ services }) => services.join(' '));
 
 const OBJECT_STORE = `
-  master1: &master { image: blob, ${DATA}, expose: ['9333'], command: [blob, master, '-peers=master1:9333,master2:9333'] }
+  master1: &master { image: blob, ${DATA}, expose: ['9333'],
+    command: [blob, master, '-peers=master1:9333,master2:9333'] }
   master2: *master
   volume1: &volume { image: blob, ${DATA}, expose: ['8080'], command: [blob, volume, '-master=master1:9333'] }
   volume2: *volume
@@ -214,7 +215,8 @@ describe('a system that no hints describe', () => {
   });
 
   it('is asked about under --attach, where no trial can settle a doubt', () => {
-    const project = `${OBJECT_STORE}\n  dav: { image: blob, expose: ['7333'], command: [blob, webdav], ${needs('filer')} }`;
+    const project = `${OBJECT_STORE}
+  dav: { image: blob, expose: ['7333'], command: [blob, webdav], ${needs('filer')} }`;
     expect(tiersOf(OBJECT_STORE, { ...FILE, attach: 'shop' })).toBe(OBJECT_TIERS);
     expect(() => layoutOf(project, { ...FILE, attach: 'shop' })).toThrow('could connect to s3a or dav');
   });
@@ -282,6 +284,11 @@ describe('the export tiers', () => {
     expect(tiersOf(project, { tiers })).toBe('db: db; standby: db-replica; pooler: (pool)');
   });
 
+  it('leaves no doubt about its services, so that a copy cannot drop them', () => {
+    const project = '{ db: { image: postgres }, mirror: { image: postgres, command: [/mirror.sh] } }';
+    expect(layoutOf(project, { tiers: { data: ['db', 'mirror'] } }).guess?.doubtful).toEqual([]);
+  });
+
   it.each<[Record<string, string[]>, string | undefined]>([
     [{ gold: ['support', 'backups'] }, undefined],
     [{ gateway: ['s3a', 's3c'] }, 'the test has no service "s3c"'],
@@ -331,7 +338,8 @@ describe('a database with hints about its tiers', () => {
     const project = `
       pd0: &pd { image: pingcap/pd, expose: ['2379'], entrypoint: [/pd-server], command: ['--initial-cluster=pd0,pd1'] }
       pd1: *pd
-      tikv0: &tikv { image: pingcap/tikv, entrypoint: [/tikv-server], command: ['--pd=pd0:2379', '--addr=0.0.0.0:20161'] }
+      tikv0: &tikv { image: pingcap/tikv, entrypoint: [/tikv-server],
+        command: ['--pd=pd0:2379', '--addr=0.0.0.0:20161'] }
       tikv1: *tikv
       tidb: { image: pingcap/tidb, entrypoint: [/tidb-server], command: ['--path=pd0:2379'], ${publish(10_080)} }
       vision: { image: pingcap/tidb-vision, ${publish(8010)}, environment: { PD_ENDPOINT: 'pd0:2379' } }
@@ -359,10 +367,12 @@ describe('a database with hints about its tiers', () => {
     const server = (roles: string, listeners: string): string =>
       `{ image: apache/kafka, environment: { KAFKA_PROCESS_ROLES: '${roles}', KAFKA_LISTENERS: '${listeners}' } }`;
     const broker = server('broker', 'PLAINTEXT://:19092');
-    const isolated = `{ kafka-1: ${server('controller', 'CONTROLLER://:9094')}, kafka-2: ${broker}, kafka-3: ${broker} }`;
+    const isolated = `{ kafka-1: ${server('controller', 'CONTROLLER://:9094')},
+      kafka-2: ${broker}, kafka-3: ${broker} }`;
     expect(tiersOf(isolated)).toBe('kafka: kafka-2 kafka-3; controller: (kafka-1)');
     expect(portsOf(isolated)).toEqual({ 'kafka-1': 9094, 'kafka-2': 19_092, 'kafka-3': 19_092 });
-    const combined = `{ kafka-1: ${server('broker,controller', 'CONTROLLER://:9093,PLAINTEXT://:9092')}, kafka-2: ${broker} }`;
+    const combined = `{ kafka-1: ${server('broker,controller', 'CONTROLLER://:9093,PLAINTEXT://:9092')},
+      kafka-2: ${broker} }`;
     expect(tiersOf(combined)).toBe('all: kafka-1 kafka-2');
   });
 
@@ -380,11 +390,18 @@ describe('a database with hints about its tiers', () => {
     const image = "image: yugabytedb/yugabyte, expose: ['5433', '6379', '7000', '9042']";
     const project = `
       yb-master-0: { ${image}, command: [bash, -c, 'rm -rf /tmp/.yb*; yb-master --fs_data_dirs=/d'], ${publish(7000)} }
-      yb-tserver-0: &tablet { ${image}, command: [bin/yb-tserver, '--tserver_master_addrs=yb-master-0:7100'], ${publish(9000)} }
+      yb-tserver-0: &tablet { ${image}, command: [bin/yb-tserver, '--tserver_master_addrs=yb-master-0:7100'],
+        ${publish(9000)} }
       yb-tserver-1: *tablet
       demo: { ${image}, scale: 3, command: [bash, client/demo.sh] }`;
     expect(tiersOf(project)).toBe('yb-tserver: yb-tserver-0 yb-tserver-1; yb-master: (yb-master-0)');
     expect(portsOf(project)).toMatchObject({ 'yb-tserver-0': 5433, 'yb-master-0': 7100 });
+  });
+
+  it('keeps a port that has answered a handshake', () => {
+    const project = 'tablet: { image: postgres, ports: [{ target: 5433 }, { target: 9000 }] }';
+    expect(portsOf(project)).toEqual({ tablet: 5432 });
+    expect(portsOf(project, { answers: { ports: { tablet: 5433 } } })).toEqual({ tablet: 5433 });
   });
 
   it('is not guessed from a common port, or from the ports of several databases', () => {

@@ -66,3 +66,12 @@ it.each([
     ),
   ).toContain(hint);
 });
+
+it('gives the clients to another tier only if theirs runs without opening its port', () => {
+  const nodes: NodeService[] = [DB, { ...DB, service: 'gateway', hasClients: false, mayServe: true }];
+  const refuse = (among: readonly NodeService[], Running: boolean) => (): void =>
+    new Bystanders(among, async () => undefined).refuseTier([{ node: DB, info: { State: { Running } } as Inspected }]);
+  expect(refuse(nodes, true)).toThrow(expect.objectContaining({ answers: { silent: ['db'] } }));
+  expect(refuse(nodes, false)).not.toThrow();
+  expect(refuse([DB], true)).not.toThrow();
+});
