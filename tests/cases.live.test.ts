@@ -82,7 +82,8 @@ longerRuns(obstacle, () => {
     ['snapshot', 'snapshot isolation'],
     ['local', 'no snapshot across shards'],
   ])('a sharded MongoDB is valid under faults with readConcern=%s', { timeout: 1_800_000 }, async (concern, said) => {
-    const argv = `test --compose examples/compose/mongodb/compose.yaml --workload list-append -o readConcern=${concern}`;
+    const test = 'test --compose examples/compose/mongodb/compose.yaml --workload list-append';
+    const argv = `${test} -o readConcern=${concern}`;
     const { exitCode, all } = await node({ env: await imageVariables(mongo) })`node ${BIN} ${argv.split(' ')}`;
     expect(exitCode, all).toBe(0);
     expect(all).toContain(said);

@@ -39,7 +39,7 @@ export class ShardedCluster {
 
   async status(node: Node, signal: AbortSignal): Promise<NodeStatus> {
     const hello = await this.connections.hello(node, signal);
-    return statusFrom(hello, this.#keyCounts.inSet(hello.setName));
+    return statusFrom(node.name, hello, this.#keyCounts.inSet(hello.setName));
   }
 
   moveChunk(random: Random, signal: AbortSignal): Promise<string> {
