@@ -1,3 +1,4 @@
+import { asWritten } from '../../src/history/scope.js';
 import { hang, plural, showMs } from '../shared/text.js';
 import type { Step, When } from '../store/rounds.js';
 import type { StoredPlan } from '../store/schema.js';
@@ -25,7 +26,7 @@ export function roundsLines(
 function stepText(step: Step): string {
   const start = startText(step.from ?? {});
   const targets = targetsText(step);
-  const scoped = step.tier === undefined ? step.fault : `${step.fault}:${step.tier}`;
+  const scoped = step.tier === undefined ? asWritten(step.fault) : `${step.fault}:${step.tier}`;
   const named = step.with?.['inside'] === true ? `${scoped}, within its group,` : scoped;
   const fault = targets === '' ? named : `${named} at ${targets}`;
   const course = `${fault}, ${endText(step.to)}`;

@@ -24,9 +24,13 @@ export const scopedFaultSchema = z.object({
 /** Faults that `--nemesis` aims at a scope. */
 export type ScopedFault = Readonly<z.infer<typeof scopedFaultSchema>>;
 
-/** Spells such faults as `--nemesis` does. */
-export function scopedWord(nemesis: string, { label }: Pick<ScopedFault, 'label'>): string {
-  return `${nemesis}/${label}`.replace(`/${ANY_KIND}:`, ':');
+/** Spells a fault of a plan as `--nemesis` does. */
+export function asWritten(fault: string): string {
+  return fault.replace(`/${ANY_KIND}:`, ':');
+}
+
+export function scopedWord(nemesis: string, { label }: ScopedFault): string {
+  return asWritten(`${nemesis}/${label}`);
 }
 
 /** Returns the scope in the recorded value of a fault or a round, if it has one. */
