@@ -19,7 +19,7 @@ async function test(flags: string, env: Record<string, string>) {
   const { exitCode, stdout, stderr } = await node({ env })`node ${BIN} test --json --seed 1 ${flags.split(' ')}`;
   expect(stdout, stderr).not.toBe('');
   const { results } = JSON.parse(stdout) as { results: StoredResults };
-  const checker = (wanted: string) => results.checkers.find(({ name }) => name === wanted);
+  const checker = (name: string) => results.checkers.find((one) => one.name === name);
   return { exitCode, results, checker };
 }
 

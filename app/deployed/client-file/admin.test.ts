@@ -16,8 +16,8 @@ describe('the export admin', () => {
     expect(readExports('client.mjs', { default: { ...operations, admin } }).admin).toBe(admin);
   });
 
-  it.each([['root'], [{ split: () => 'split' }], [() => 'a connection']])('is ignored if it is %s', (own) => {
-    expect(readExports('client.mjs', { ...operations, admin: own }).admin).toBeUndefined();
+  it.each([['root'], [{ split: () => 'split' }], [() => 'a connection']])('is ignored if it is %s', (value) => {
+    expect(readExports('client.mjs', { ...operations, admin: value }).admin).toBeUndefined();
   });
 
   it('is asked for if defineAdmin has another name', () => {
