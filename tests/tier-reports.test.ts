@@ -1,11 +1,14 @@
 import { inflateSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
+import { resultOf } from '../app/batch/batch-item.js';
 import type { RunData } from '../app/report/browser/viewer/format.js';
+import { findingOf } from '../app/report/ci/finding.js';
 import { Progress } from '../app/report/console/progress.js';
 import { summaryText } from '../app/report/console/summary.js';
 import { renderHtml } from '../app/report/html/render.js';
 import { isWellFormed } from '../app/report/testing/well-formed.js';
 import { NodeNames } from '../app/store/node-names.js';
+import type { RunFolder } from '../app/store/run-folder.js';
 import { runRow } from '../app/store/run-row.js';
 import { fault, leads, note } from '../checkers/testing/tiered-runs.js';
 import { call, judgedRun, manyGroups, SHOP, shopRun, STALE_READ, type Run } from './tiered-run.js';
@@ -50,6 +53,12 @@ describe('a compose project with tiers', async () => {
   it('has both headlines in the index, for scripts and for the results browser', () => {
     const { headline, namedHeadline } = runRow('dir', run.plan, run.run, run.results);
     expect([headline, namedHeadline]).toEqual([run.results.headline, run.results.headline.replace('n2', 'api-2')]);
+  });
+
+  it("has the user's names in the summaries for CI, but not in their JSON", () => {
+    const result = resultOf({ ...run, folder: { dir: 'results/shop' } as RunFolder });
+    const finding = findingOf({ ...result, name: 'shop', expected: 'valid', outcome: 'failed', durationMs: 1 }, {});
+    expect([result.headline, finding.sentence].map((text) => text.split(' ')[0])).toEqual(['n2', 'api-2']);
   });
 
   it('sums up the tiers in one line', () => {

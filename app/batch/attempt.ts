@@ -1,7 +1,7 @@
 import { EXIT, FaultlineError, hintOf, messageOf } from '../../src/errors.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import { writeStartLogs } from '../deployed/recognize/start-logs.js';
-import { outcomeOf, type ReportedRun } from '../report/batch.js';
+import { outcomeOf, type ReportedRun, type RunTexts } from '../report/batch.js';
 import { shortPath } from '../run/report.js';
 import { storeCrash, type HeldRun, type runAndStore, type StoreOptions } from '../run/run.js';
 import type { CliContext } from '../shared/context.js';
@@ -54,7 +54,9 @@ async function perform(item: BatchItem, plan: StoredPlan, means: Means, context:
   printJson(item, { dir: run.folder.dir, plan: run.plan, results: run.results }, context);
   const result = { ...resultOf(run), ...defined({ hold: run.hold }) };
   const miss = result.verdict === 'invalid' ? otherFindings(item, run.results) : undefined;
-  return miss === undefined ? result : { ...result, headline: `${miss} ${result.headline}`, missesFinding: true };
+  if (miss === undefined) return result;
+  const withMiss = <T extends RunTexts>(texts: T): T => ({ ...texts, headline: `${miss} ${texts.headline}` });
+  return { ...withMiss(result), ...(result.named && { named: withMiss(result.named) }), missesFinding: true };
 }
 
 /** Reports the error that ended an item, and returns it as a result. `dir` is its folder, if it got one. */

@@ -3,7 +3,7 @@ import { EXIT } from '../../src/errors.js';
 import type { Expectation } from '../../src/options/suite-schema.js';
 import type { Shard, TestOptions } from '../../src/options/test-options.js';
 import { clusters } from '../registry/built-ins.js';
-import { verdictOf, type ReportedRun } from '../report/batch.js';
+import { verdictOf, type ReportedRun, type RunTexts } from '../report/batch.js';
 import { decisiveFindings } from '../analysis/results.js';
 import { FEW_EDGES, isNamed, proofLines } from '../shared/findings.js';
 import { foundText } from '../report/console/summary.js';
@@ -78,6 +78,7 @@ export interface ItemResult extends Pick<
   | 'caveat'
   | 'cause'
   | 'advice'
+  | 'named'
   | 'seed'
   | 'dir'
   | 'logsOnly'
@@ -178,24 +179,29 @@ export function shardOf(items: readonly BatchItem[], shard: Shard | undefined): 
 }
 
 /** The result of a stored run. A folder inside the working directory is given as a relative path. */
-export function resultOf({ folder, plan: { seed, command }, results: stored }: FinishedRun): ItemResult {
-  const results = namedResults(stored);
+export function resultOf({ folder, plan: { seed, command }, results }: FinishedRun): ItemResult {
   const code = exitCodeOf(results);
   const verdict = code === EXIT.crash ? 'crashed' : verdictOf(results);
-  const { headline, cause, advice } = results;
-  const [lead] = decisiveFindings(results);
-  const proof = (lead && proofLines(lead, Infinity, FEW_EDGES).join('\n')) || undefined;
   const evidence = verdict === 'valid' ? results.failoverEvidence : undefined;
   const caveat = verdict === 'valid' ? unstartedText(results) : undefined;
+  const shown = namedResults(results);
   return {
     verdict,
-    headline,
-    ...defined({ found: foundText(results), proof, evidence, caveat, cause, advice }),
+    ...textsOf(results),
+    ...defined({ found: foundText(results), evidence, caveat }),
+    ...(shown !== results && { named: textsOf(shown) }),
     seed,
     dir: shortPath(folder.dir),
     command,
     code,
   };
+}
+
+function textsOf(results: FinishedRun['results']): RunTexts {
+  const { headline, cause, advice } = results;
+  const [lead] = decisiveFindings(results);
+  const proof = (lead && proofLines(lead, Infinity, FEW_EDGES).join('\n')) || undefined;
+  return { headline, ...defined({ proof, cause, advice }) };
 }
 
 /** Says what a run found instead of the kind of violation that its item expects. A kind may be written as its title. */

@@ -25,6 +25,8 @@ export interface ReportedRun {
   /** For a stuck or unknown run: the likely cause, and what to do about it. */
   readonly cause?: string;
   readonly advice?: string;
+  /** These texts with the user's names for the nodes, if it has any. People get them, and scripts the others. */
+  readonly named?: RunTexts;
   readonly seed: number;
   readonly durationMs: number;
   /** The folder of the run, or of a search's first failing run. Absent if nothing was stored. */
@@ -41,6 +43,14 @@ export interface ReportedRun {
   readonly search?: Tally;
   /** The command that repeats it. */
   readonly command: string;
+}
+
+/** The texts about a run that may mention its nodes. */
+export interface RunTexts {
+  readonly headline: string;
+  readonly proof?: string;
+  readonly cause?: string;
+  readonly advice?: string;
 }
 
 /** Why the results of a batch are incomplete: it did not finish, or one of its parts is missing or does not fit. */

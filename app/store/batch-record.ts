@@ -9,18 +9,24 @@ import { readStored } from './stored-json.js';
 
 const FOLDER = 'batches';
 
+const textsSchema = z.object({
+  headline: z.string(),
+  proof: z.string().exactOptional(),
+  cause: z.string().exactOptional(),
+  advice: z.string().exactOptional(),
+});
+
 const recordedRunSchema = z.object({
   name: z.string(),
   entry: z.string().exactOptional(),
   verdict: z.enum(['valid', 'invalid', 'stuck', 'unknown', 'crashed', 'interrupted']),
   expected: z.enum(['valid', 'invalid', 'stuck']),
   outcome: z.enum(['passed', 'failed', 'unknown', 'crashed', 'interrupted']),
-  headline: z.string(),
+  ...textsSchema.shape,
+  /** The same with the user's names for the nodes. */
+  named: textsSchema.exactOptional(),
   found: z.string().exactOptional(),
-  proof: z.string().exactOptional(),
   caveat: z.string().exactOptional(),
-  cause: z.string().exactOptional(),
-  advice: z.string().exactOptional(),
   seed: z.number(),
   durationMs: z.number(),
   /** Relative to the results folder. */

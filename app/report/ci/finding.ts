@@ -42,7 +42,8 @@ const TIME_OF_DAY = /\d\d:\d\d:\d\d[.\d]*/g;
 /** A word that begins with a slash, also after a quote or a parenthesis. */
 const ABSOLUTE_PATH = /(?<![^\s'"(])\/\S+/g;
 
-export function findingOf(run: ReportedRun, batch: Surroundings): CiFinding {
+export function findingOf(reported: ReportedRun, batch: Surroundings): CiFinding {
+  const run = { ...reported, ...reported.named };
   const location = locationOf(run, batch);
   const linesOf = (text: string) => printableLines(location === undefined ? text : relocate(text, location));
   const [first = '', ...quote] = linesOf(run.headline.trim());
