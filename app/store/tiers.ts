@@ -3,6 +3,8 @@ import type { Instance } from '../../src/control/deployment.js';
 import { getsClients, tierOf, type Tier } from '../../src/control/tiers.js';
 import { defined } from '../shared/defined.js';
 
+export type { Tier };
+
 export const tierSchema = z.object({
   name: z.string(),
   nodes: z.array(z.string()).readonly(),

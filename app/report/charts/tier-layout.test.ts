@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Tier } from '../../../src/control/tiers.js';
 import type { PairReach } from '../../../src/history/reach.js';
+import type { Tier } from '../../store/tiers.js';
 import { orderOf, portOf, routesOf } from './tier-layout.js';
 
 const tier = (name: string, more: Partial<Tier> = {}): Tier => ({

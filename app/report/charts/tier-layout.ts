@@ -1,6 +1,6 @@
 /** Arranges tiers in one column, so that their picture fits a phone, and routes the links between them. */
-import type { Tier } from '../../../src/control/tiers.js';
 import type { PairReach } from '../../../src/history/reach.js';
+import type { Tier } from '../../store/tiers.js';
 
 /** A link between two rows of the column. */
 export interface Route {

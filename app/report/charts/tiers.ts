@@ -1,9 +1,9 @@
 import { D3Node, type SvgSelection } from 'd3-node';
-import type { Tier } from '../../../src/control/tiers.js';
 import type { FaultCounts, Reach } from '../../../src/history/reach.js';
 import { plural, printable } from '../../shared/text.js';
 import { BOLD, fit, widthOf } from '../messages/text-width.js';
 import { faultTags, totalOf, type Tag } from '../reach-words.js';
+import type { Tier } from '../../store/tiers.js';
 import { draw, drawPath } from './frame.js';
 import { orderOf, portOf, routesOf, type Route } from './tier-layout.js';
 

@@ -1,11 +1,11 @@
 /** The sections about the tiers and the groups of a system, with what each of them got. */
-import type { Tier } from '../../../src/control/tiers.js';
 import type { FaultCounts, GroupReach } from '../../../src/history/reach.js';
 import { leadersOf, type Spans } from '../../analysis/spans.js';
 import { plural } from '../../shared/text.js';
 import type { StoredPlan, StoredResults } from '../../store/schema.js';
 import { roleOf, tiersChart } from '../charts/tiers.js';
 import { faultTags, groupsLine, totalOf, type Tag } from '../reach-words.js';
+import type { Tier } from '../../store/tiers.js';
 import { html, Markup, type Part } from './escape.js';
 import { folded, scrolling, section, tableOf } from './parts.js';
 
