@@ -13,6 +13,7 @@ import { folded, scrolling, section, tableOf } from './parts.js';
 const MAX_GROUPS = 12;
 /** A longer succession of leaders is shortened in the middle. */
 const MAX_LEADERS = 4;
+const GAUGE_HINT = html` To show whether a group got data, report the gauge <code>keys</code> or <code>commit</code>.`;
 
 /** The picture of the tiers, and the same as tables. Undefined for a system of one tier. */
 export function tiersSection(
@@ -58,13 +59,13 @@ export function groupsSection({ reach }: StoredResults, spans: Spans): Markup | 
       some.map((group) => groupRow(group, spans)),
     );
   const others = sorted.slice(MAX_GROUPS);
-  const hint = groups.some(({ hasData }) => hasData === undefined);
+  const lacksGauge = groups.some(({ hasData }) => hasData === undefined);
   return section(
     'groups',
     'Groups',
     html`<p class="meta">The faults that took effect at the members of each group.
       ${others.length > 0 && ` ${groupsLine(reach)}. The groups that were tested least come first.`}
-      ${hint && html` To show whether a group got data, report the gauge <code>keys</code> or <code>commit</code>.`}</p>`,
+      ${lacksGauge && GAUGE_HINT}</p>`,
     table('Groups', sorted.slice(0, MAX_GROUPS)),
     others.length > 0 && folded(plural(others.length, 'more group'), table('More groups', others)),
   );
