@@ -123,7 +123,12 @@ function clientTiersAmong(servers: Group, { clusters }: Pool, declared: Declared
 function frontsOf(tiers: readonly Group[], core: Group, { asked }: Wishes, deployment: Deployment): readonly Front[] {
   const named = asked[0]?.name ?? deployment.answers?.serving?.[0];
   const settled = tiers.find((tier) => namesOf(tier).includes(named ?? ''));
-  if (settled !== undefined && hasPort(settled, deployment)) return [{ services: settled, above: [] }];
+  if (settled !== undefined) {
+    // A worker without a port stands for the servers that have its image.
+    const withSameImage = tiers.filter((tier) => tier.every((service) => core.includes(service)));
+    const services = [settled, ...withSameImage].find((tier) => hasPort(tier, deployment)) ?? settled;
+    return [{ services, above: [] }];
+  }
   const silent = deployment.answers?.silent ?? [];
   const listening = tiers.filter((tier) => !tier.some(({ name }) => silent.includes(name)));
   const fronts = frontsAmong(listening, core, deployment);

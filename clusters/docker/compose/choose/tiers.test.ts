@@ -243,6 +243,12 @@ describe('an application', () => {
     );
   });
 
+  it('never passes its clients on to its database if it has no port', () => {
+    expect(tiersOf(SHOP, { ...FILE, service: ['shipper'] })).toMatch(/^api~: api-1 api-2;/);
+    const project = `{ web: { image: shop, ${needs('db')} }, db: { image: postgres } }`;
+    expect(() => layoutOf(project, { ...FILE, service: ['web'] })).toThrow('web neither publishes nor exposes a port');
+  });
+
   it('is no node when its database is tested', () => {
     expect(tiersOf(SHOP)).toBe('all: db');
     expect(tiersOf(SHOP, FILE)).toBe('all: db');
