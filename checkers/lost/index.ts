@@ -12,7 +12,6 @@ import { explainedOperation, type Explained } from '../linearizable/explanation.
 import type { Finding } from '../shared/brief.js';
 import { explainedInTime } from '../shared/budget.js';
 import { afterWaiting, stillBehind } from '../shared/final-phase.js';
-import { layoutOf } from '../shared/layout.js';
 import { tooLittleEvidence, type StatedReason } from '../shared/reasons.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { isAddition, lostElements } from './elements.js';
@@ -70,7 +69,7 @@ function withLosses(checker: Checker, find: (history: History, context: CheckCon
       if (result.valid !== false || phaseStart(history.ops, 'final') === undefined) return result;
       const losses = until(context.deadline, () => {
         const elements = find(history, context);
-        const shares = groupShares(elements, layoutOf(history, context).groups);
+        const shares = groupShares(elements, history);
         return { count: elements.length, shares, findings: explain(elements, history, context).findings };
       });
       if (losses === undefined) return result;
@@ -107,7 +106,7 @@ function check(history: History, context: CheckContext): CheckResult {
   };
   const anomalies = elements.length === 0 ? [] : explainedInTime(`An acknowledged ${noun} was lost.`, describe);
   const unread = transactions.unread.size > 0 ? [`${unreadShare(transactions)} not read in the end`] : [];
-  const remarks = [...groupShares(elements, layoutOf(history, context).groups), ...unread];
+  const remarks = [...groupShares(elements, history), ...unread];
   const facts = {
     anomalies,
     extent: { unit: 'write', total, affected: elements.length, state: 'lost', ...(remarks.length > 0 && { remarks }) },

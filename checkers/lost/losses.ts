@@ -3,13 +3,23 @@ import {
   NS_PER_S,
   type History,
   type Key,
+  type Op,
   type Operation,
   type RecordedFault,
   type Tier,
 } from '../../src/index.js';
-import { groupBy, isRace, plural, scenesOf, showCount, showTime, storingTiers, tierOf } from '../../src/internal.js';
+import {
+  groupBy,
+  groupsNote,
+  isRace,
+  plural,
+  scenesOf,
+  showCount,
+  showTime,
+  storingTiers,
+  tierOf,
+} from '../../src/internal.js';
 import { brief, type Brief } from '../shared/brief.js';
-import type { Group } from '../shared/layout.js';
 import { eventsOf, listOf, showShards, showValue } from '../shared/words.js';
 import { leaderChangesOf, successorOf, successorWords, type Successor } from './successor.js';
 
@@ -177,15 +187,21 @@ function sharesOf(elements: readonly LostElement[]): string {
  * `lost writes acknowledged in shard1 (20) and shard3 (4)`. Empty unless each of their nodes is in exactly one group.
  * A node may pass a write on to another group, so this does not claim where the write was stored.
  */
-export function groupShares(elements: readonly LostElement[], groups: readonly Group[]): readonly string[] {
-  const ofNode = groupBy(elements, nodeOf);
-  const isInOneGroup = (node = ''): boolean => groups.filter(({ nodes }) => nodes.includes(node)).length === 1;
-  if (elements.length === 0 || ![...ofNode.keys()].every(isInOneGroup)) return [];
-  const shares = groups.flatMap(({ name, nodes }) => {
-    const { length } = nodes.flatMap((node) => ofNode.get(node) ?? []);
-    return length === 0 ? [] : `${showShards([name])} (${showCount(length)})`;
-  });
-  return [`lost writes acknowledged in ${listOf(shares)}`];
+export function groupShares(elements: readonly LostElement[], { ops }: Pick<History, 'ops'>): readonly string[] {
+  if (elements.length === 0) return [];
+  const notes = ops.filter((op) => groupsNote(op) !== undefined);
+  const byGroup = groupBy(elements, (element) => groupOf(element, notes));
+  if (byGroup.has(undefined)) return [];
+  const shares = [...byGroup].map(([name = '', { length }]) => `${showShards([name])} (${showCount(length)})`);
+  return [`lost writes acknowledged in ${listOf(shares.sort())}`];
+}
+
+/** The only group of the acknowledging node at that time. A node may have moved to another since. */
+function groupOf(element: LostElement, notes: readonly Op[]): string | undefined {
+  const note = notes.findLast(({ time }) => time <= timeOf(element)) ?? notes[0];
+  const members = Object.entries((note && groupsNote(note)) ?? {});
+  const [only, other] = members.filter(([, nodes]) => nodes.includes(nodeOf(element) ?? ''));
+  return other === undefined ? only?.[0] : undefined;
 }
 
 function timeOf(element: LostElement): number {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { faultsOf, type Tier } from '../../src/index.js';
 import { op, type Event } from '../testing/run-events.js';
-import { cut, fault, GATEWAY, historyOf, leads, tier } from '../testing/tiered-runs.js';
+import { cut, fault, GATEWAY, historyOf, leads, note, tier } from '../testing/tiered-runs.js';
 import { groupShares, lossesOf, tellLoss, type LostElement } from './losses.js';
 
 /** Tells the loss of an element that n1 acknowledged at 10 s. */
@@ -41,16 +41,23 @@ it('names the successor in the group that the acknowledging node led, not that o
   );
 });
 
-it.each<[string, string, readonly string[]]>([
-  ['n3 n1 n2', 'n3 n4', ['lost writes acknowledged in east (2) and shard 2 (1)']],
-  ['n1', 'n3 n4', ['lost writes acknowledged in east (1)']],
-  ['n1 n2', 'n2 n3', []],
-  ['n1 n5', 'n3 n4', []],
-])('counts the losses at %s by group, if n1 and n2 are one group and %s another', (nodes, second, expected) => {
-  const elements = nodes.split(' ').map((node) => ({ acknowledgment: { node, time: 0 } }) as LostElement);
-  const groups = [
-    { name: 'east', nodes: ['n1', 'n2'] },
-    { name: '2', nodes: second.split(' ') },
-  ];
-  expect(groupShares(elements, groups)).toEqual(expected);
+describe('the groups in which writes were lost', () => {
+  const groups = (second: number, east: string, other: string) =>
+    note(second, 'monitor', 'groups', { east: east.split(' '), 2: other.split(' ') });
+  const shares = (nodes: string, ...notes: (readonly Event[])[]) => {
+    const elements = nodes.split(' ').map((node) => ({ acknowledgment: { node, time: 10e9 } }) as LostElement);
+    return groupShares(elements, historyOf(notes));
+  };
+
+  it('are those of the acknowledging nodes at the time', () => {
+    expect(shares('n3 n1 n2', groups(1, 'n1 n2', 'n3 n4'), groups(20, 'n2', 'n1 n3 n4'))).toEqual([
+      'lost writes acknowledged in east (2) and shard 2 (1)',
+    ]);
+  });
+
+  it('are left out if a node is in several groups or in none', () => {
+    expect(shares('n1 n2', groups(1, 'n1 n2', 'n2 n3'))).toEqual([]);
+    expect(shares('n1 n5', groups(1, 'n1 n2', 'n3 n4'))).toEqual([]);
+    expect(shares('n1')).toEqual([]);
+  });
 });
