@@ -1,12 +1,11 @@
 import { z } from 'zod';
 import { PLAN_FIELDS } from '../../src/options/test-options.js';
-import { scopedFaultSchema } from '../../src/history/scope.js';
 import { checkResultSchema } from '../../src/plugin/check-result.js';
 import { deployedSchema } from './deployed.js';
 import { reachSchema } from './reach.js';
 import { playedRoundsSchema, roundSchema } from './rounds.js';
 import { sourcesSchema } from './sources.js';
-import { tierSchema } from './tiers.js';
+import { scopedFaultSchema, tierSchema } from './tiers.js';
 import { timingSchema } from './timing.js';
 
 /**

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { Instance } from '../../src/control/deployment.js';
 import { getsClients, tierOf, type Tier } from '../../src/control/tiers.js';
+import { SCOPE_SORTS, type ScopedFault } from '../../src/history/scope.js';
 import { defined } from '../shared/defined.js';
 
 export type { Tier };
@@ -11,6 +12,12 @@ export const tierSchema = z.object({
   hasClients: z.boolean(),
   keepsData: z.boolean(),
 }) satisfies z.ZodType<Tier>;
+
+export const scopedFaultSchema = z.object({
+  label: z.string(),
+  scope: z.object({ sort: z.enum(SCOPE_SORTS), name: z.string(), nodes: z.array(z.string()).min(1).readonly() }),
+  kinds: z.array(z.string()).min(1).readonly(),
+}) satisfies z.ZodType<ScopedFault>;
 
 interface Tiered {
   readonly tiers?: readonly Tier[] | undefined;

@@ -1,28 +1,26 @@
-import { z } from 'zod';
+import { isRecord } from './is-record.js';
 
-export const scopeSchema = z.object({
-  /** A group replicates the same data and elects a leader. A service is one that the user has named. */
-  sort: z.enum(['tier', 'group', 'service']),
-  name: z.string(),
-  nodes: z.array(z.string()).min(1).readonly(),
-});
+/** A group replicates the same data and elects a leader. A service is one that the user has named. */
+export const SCOPE_SORTS = ['tier', 'group', 'service'] as const;
 
 /** The part of a system from which a fault or a round takes its targets. */
-export type Scope = Readonly<z.infer<typeof scopeSchema>>;
+export interface Scope {
+  readonly sort: (typeof SCOPE_SORTS)[number];
+  readonly name: string;
+  readonly nodes: readonly string[];
+}
 
 /** Stands for the kind in the label of a word that names only a nemesis, such as `pause:gateway`. */
 export const ANY_KIND = '*';
 
-export const scopedFaultSchema = z.object({
-  /** Takes the place of a kind in plans: `one:gateway`, or `*:gateway`. */
-  label: z.string(),
-  scope: scopeSchema,
-  /** The kinds from which each fault is drawn. */
-  kinds: z.array(z.string()).min(1).readonly(),
-});
-
 /** Faults that `--nemesis` aims at a scope. */
-export type ScopedFault = Readonly<z.infer<typeof scopedFaultSchema>>;
+export interface ScopedFault {
+  /** Takes the place of a kind in plans: `one:gateway`, or `*:gateway`. */
+  readonly label: string;
+  readonly scope: Scope;
+  /** The kinds from which each fault is drawn. */
+  readonly kinds: readonly string[];
+}
 
 /** Spells a fault of a plan as `--nemesis` does. */
 export function asWritten(fault: string): string {
@@ -35,8 +33,15 @@ export function scopedWord(nemesis: string, { label }: ScopedFault): string {
 
 /** Returns the scope in the recorded value of a fault or a round, if it has one. */
 export function scopeIn(value: unknown): Scope | undefined {
-  const { scope } = (value ?? {}) as { readonly scope?: unknown };
-  return scope === undefined ? undefined : scopeSchema.safeParse(scope).data;
+  const scope = isRecord(value) ? value['scope'] : undefined;
+  return isScope(scope) ? scope : undefined;
+}
+
+export function isScope(value: unknown): value is Scope {
+  if (!isRecord(value)) return false;
+  const { sort, name, nodes } = value;
+  const hasNodes = Array.isArray(nodes) && nodes.length > 0 && nodes.every((node) => typeof node === 'string');
+  return hasNodes && typeof name === 'string' && SCOPE_SORTS.some((known) => known === sort);
 }
 
 /** Whether the name of a group can stand alone in a sentence, as `rs0` can, unlike `b` or `0-5460`. */

@@ -4,7 +4,7 @@ import type { Node } from '../control/cluster.js';
 import { FaultlineError } from '../errors.js';
 import { harmOf } from '../history/harm.js';
 import { joinKind } from '../history/node-groups.js';
-import { scopeSchema, type Scope } from '../history/scope.js';
+import { isScope, type Scope } from '../history/scope.js';
 import { assertShape, checked, METHOD } from './define.js';
 import { drawFault, leastInScope, sparedNodes, usualSchedule } from './fault-draws.js';
 import { FaultLifecycle, NO_FAULT, type Fault } from './fault-lifecycle.js';
@@ -47,7 +47,7 @@ const DRAFT = z.looseObject({
   start: METHOD.optional(),
   prepare: METHOD.optional(),
 });
-const START = z.object({ kind: z.string(), order: z.array(z.string()).min(1), scope: scopeSchema.exactOptional() });
+const START = z.object({ kind: z.string(), order: z.array(z.string()).min(1), scope: z.custom<Scope>(isScope).exactOptional() });
 
 /**
  * Defines a nemesis, the component that injects faults. Use the short form (see docs/use/your-own-nemesis.md), or
