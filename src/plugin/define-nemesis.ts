@@ -47,7 +47,11 @@ const DRAFT = z.looseObject({
   start: METHOD.optional(),
   prepare: METHOD.optional(),
 });
-const START = z.object({ kind: z.string(), order: z.array(z.string()).min(1), scope: z.custom<Scope>(isScope).exactOptional() });
+const START = z.object({
+  kind: z.string(),
+  order: z.array(z.string()).min(1),
+  scope: z.custom<Scope>(isScope).exactOptional(),
+});
 
 /**
  * Defines a nemesis, the component that injects faults. Use the short form (see docs/use/your-own-nemesis.md), or

@@ -93,7 +93,7 @@ export function planSchedule(plan: StoredPlan, options: Options, setting: Settin
   const sequences = sequencesToPlay(plan, choice, setting.table.system);
   const rounds = roundsFor(sequences, options, choice, length, random);
   const forShards = mayHaveShards(plan, choice, setting.table.system)
-    ? shardRounds(choice.repertoire.faults)
+    ? shardRounds(choice.repertoire.faults, plan.callTimeoutMs)
     : undefined;
   const hasBlend = schedule.some((name) => name in BLENDS);
   return {

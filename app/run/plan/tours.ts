@@ -90,7 +90,7 @@ export function visit(
 }
 
 /** The ways to lose a leader. A run plays each in every shard, because a bug may be in any one of them. */
-export function shardRounds(faults: Faults): Round[] {
+export function shardRounds(faults: Faults, callTimeoutMs: number): Round[] {
   const steps: readonly Step[] = [
     { fault: 'kill/one', at: 'leader', to: replaced(0.3) },
     // A slow system has no time for all four, and only this one loses writes in Redis Cluster.
@@ -99,7 +99,8 @@ export function shardRounds(faults: Faults): Round[] {
     {
       fault: CUT,
       at: 'leader',
-      to: { ...replaced(0.8), most: 3 },
+      // The clients of the old leader must get out of the calls that it cannot answer.
+      to: { ...replaced(0.8), most: 3, leastMs: Math.min(VISIT.leastMs, callTimeoutMs * 1.25) },
       standby: true,
       with: { inside: true, drop: 'stall' },
     },

@@ -1,5 +1,6 @@
 import { any, clients, onNemesis, timeLimit, type Generator } from '../../../src/generator/index.js';
 import { staggerWithBurst } from '../../../src/generator/pace.js';
+import { knownGroups } from '../../../src/plugin/known-groups.js';
 import type { RunningNemesis } from '../../../src/plugin/nemesis.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
@@ -12,6 +13,9 @@ import type { RunParts } from './provision.js';
 import type { Recording } from './recording.js';
 import { Conductor } from './rounds/conductor.js';
 import { timedFaults, timedOps } from './script.js';
+
+const KEYS_PER_SHARD = 2;
+const CLIENTS_PER_KEY = 3;
 
 /** Runs the clients while the nemeses inject faults. A script in the plan overrides the choices of both. */
 export async function loadPhase(recording: Recording): Promise<void> {
@@ -62,10 +66,18 @@ export function faultSchedule(name: string, nemesis: RunningNemesis, run: Run): 
 /** The operations of the workload, at the planned rate. */
 export function clientSchedule(plan: StoredPlan, { workload }: RunParts, run: Run, startNs = 0): Generator {
   const { rate, burst, together } = plan;
-  const work = workload.generator(run);
+  const work = workload.generator(withKeysForShards(run, workload));
   if (rate === 0) return work;
   const first = burst && { meanGapMs: 1000 / burst.rate, untilNs: startNs + burst.ms * NS_PER_MS };
   return staggerWithBurst(first, 1000 / rate, work, together);
+}
+
+/** Rounds use few keys, so most failovers would hit an idle shard. Transactions touch several keys anyway. */
+function withKeysForShards(run: Run, { clientsPerGroup }: RunParts['workload']): Run {
+  const { keys, concurrency } = run;
+  const shards = knownGroups(run).length;
+  if (keys === undefined || clientsPerGroup !== undefined || shards < 2) return run;
+  return { ...run, keys: Math.max(keys, Math.min(KEYS_PER_SHARD * shards, Math.floor(concurrency / CLIENTS_PER_KEY))) };
 }
 
 /** Leaves time between faults, to see how the service copes with them. */

@@ -142,11 +142,12 @@ async function recordPhases(recording: Recording, claims: ClaimWatch | undefined
 }
 
 /**
- * The kinds of independent faults depend on the groups, and are chosen before the monitor's first poll has ended. In a
- * simulation, a further request would change the run of every seed.
+ * The kinds of independent faults and the number of keys depend on the groups, and are chosen before the monitor's
+ * first poll has ended. In a simulation, a further request would change the run of every seed.
  */
 async function learnGroups({ plan, parts, run, nemeses, signal }: Recording): Promise<void> {
-  if (nemeses.size === 0 || plan.rounds !== undefined || parts.provider.virtual !== undefined) return;
+  const isIndependent = nemeses.size > 0 && plan.rounds === undefined && parts.provider.virtual === undefined;
+  if (!isIndependent && plan.shardRounds === undefined) return;
   const groups = await groupsOf(run, signal);
   rememberGroups(run, Object.fromEntries(groups.map(({ name, nodes }) => [name, nodes])));
 }

@@ -149,8 +149,7 @@ export class Conductor {
     const fits = (step: Step): boolean => drawIn(place, step, trial, this.recording) !== undefined;
     if (place.scope !== undefined && !round.steps.every(fits)) return true;
     if (round.optional !== true) return false;
-    const lacksLeader = place.leaders.isSharded || (place.scope !== undefined && !place.leaders.hasSeen);
-    return lacksLeader || this.#length.isTooLateForRace || this.#length.hasRacedEnough;
+    return !place.leaders.hasSeen || this.#length.isTooLateForRace || this.#length.hasRacedEnough;
   }
 
   async #probe(round: Round): Promise<void> {

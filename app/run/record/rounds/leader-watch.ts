@@ -29,11 +29,6 @@ export class LeaderWatch {
   /** With the run of a group's scope, it follows the leader of that group. */
   constructor(private readonly run: Run) {}
 
-  /** Whether several nodes led before any fault, so that there is no single election to steer. */
-  get isSharded(): boolean {
-    return this.#isSharded;
-  }
-
   observe(op: Op): void {
     const note = leaderNote(op);
     if (note === undefined || note.group !== this.run.scope?.name) return;

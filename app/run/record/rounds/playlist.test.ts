@@ -29,7 +29,7 @@ function playlistOf({ groups = {}, tiers = undefined as unknown, rounds = ROUNDS
     },
   } as unknown as Recording;
   rememberGroups(recording.run, groups);
-  const length = { shardsMs: 0 } as LoadLength;
+  const length = { shardsMs: 0, elapsedMs: 0, leftMs: 60_000 } as LoadLength;
   const places = new Places(recording.run);
   const playlist = new Playlist(rounds, recording, places, length);
   const take = (count: number) => Array.from({ length: count }, () => words(playlist.next()));
@@ -44,14 +44,16 @@ function words(turn: Turn | undefined): string {
 
 describe('a system with groups', () => {
   it('loses the leader of each group in each way, and then takes turns through the groups', () => {
-    expect(playlistOf({ groups: GROUPS }).take(8)).toEqual([
+    expect(playlistOf({ groups: GROUPS }).take(10)).toEqual([
       'probe a',
       'kill/one a',
       'kill/one b',
       'partition/one-node a',
       'partition/one-node b',
       'depose b',
+      'kill/one a',
       'blackout everywhere',
+      'kill/one b',
       'freeze a',
     ]);
   });
@@ -80,16 +82,16 @@ it('gives the groups about a quarter of --time', () => {
 });
 
 describe('a system without groups', () => {
-  it('treats each node as a leader if it names none', () => {
-    const turns = playlistOf({}).take(12);
-    expect(turns.slice(6, 11)).toEqual(['n1', 'n2', 'n3', 'n4', 'n5'].map((node) => `kill/one ${node}`));
-    expect(turns[11]).toBe('partition/one-from-two n1');
+  it('treats each node as a leader after eight other rounds', () => {
+    const turns = playlistOf({}).take(15);
+    expect(turns.slice(9, 14)).toEqual(['n1', 'n2', 'n3', 'n4', 'n5'].map((node) => `kill/one ${node}`));
+    expect(turns[14]).toBe('partition/one-from-two n1');
   });
 
-  it('does that only after twelve other rounds if it names one leader', () => {
-    const { take, places } = playlistOf({});
-    places.whole.leaders.hasSeen = true;
-    expect(take(20).indexOf('kill/one n1')).toBe(13);
+  it('does that earlier if half of the load is over', () => {
+    const { take, length } = playlistOf({});
+    Object.assign(length, { elapsedMs: 31_000, leftMs: 29_000 });
+    expect(take(20).indexOf('kill/one n1')).toBe(3);
   });
 
   it.each([

@@ -8,8 +8,10 @@ import type { Place, Places } from './places.js';
 const EVERYWHERE = new Set(['blackout', 'stale-arbiter']);
 /** After this long, the groups get no further way of losing their leader before the other rounds begin. */
 const GROUPS_MS = 120_000;
-/** The usual rounds that come before those for unreported shards. A system that names one leader probably has none. */
-const ROUNDS_BEFORE = { oneLeader: 12, otherwise: 5 };
+/** The time for the shards that nobody reports. */
+const HIDDEN_SHARDS_MS = 30_000;
+/** They get it after this many of the usual rounds, or after half of the load. */
+const BEFORE_HIDDEN_SHARDS = 8;
 /** With --time, the rounds for shards begin no further kind of fault after this share of the load. */
 const SHARE_OF_TIME = 0.25;
 /** Every node of a smaller system is in every shard's group, or nearly so. */
@@ -58,11 +60,19 @@ export class Playlist {
     const { rounds } = this;
     const toured = rounds.findLastIndex(({ sequence }) => sequence === TOUR) + 1;
     const count = this.recording.plan.playsOnce === true ? rounds.length : Infinity;
+    const repeats = this.#againInEachGroup();
+    let mayHideShards = this.recording.plan.deployed?.database === undefined;
     for (let i = 0; i < count; i++) {
       const round = rounds[i % rounds.length];
       if (round === undefined) return;
       if (i === 1) yield* this.#inEachGroup();
-      if (i === this.#hiddenShardsAt(toured)) yield* this.#atEachNode();
+      const usual = i - Math.max(1, toured);
+      if (mayHideShards && this.#isTimeForHiddenShards(usual)) {
+        mayHideShards = false;
+        yield* this.#atEachNode();
+      }
+      const repeat = usual > 0 ? repeats.next().value : undefined;
+      if (repeat !== undefined) yield repeat;
       yield { round, place: this.#placeFor(round), isTour: i < toured };
     }
   }
@@ -76,26 +86,42 @@ export class Playlist {
     return choices[this.#placed++ % choices.length] ?? whole;
   }
 
-  *#inEachGroup(): Generator<Turn> {
-    const { groups } = this.places;
+  /** One pass of a round through the groups. It is empty if the whole system is one group. */
+  #pass(round: Round): readonly Turn[] {
+    const { groups, replicatedGroups } = this.places;
     const isOneWhole = groups.length === 1 && groups[0]?.scope?.nodes.length === this.recording.plan.nodes;
-    if (isOneWhole) return;
+    if (isOneWhole) return [];
+    return (isInside(round) ? replicatedGroups : groups).map((place) => ({ round, place }));
+  }
+
+  *#inEachGroup(): Generator<Turn> {
     const allowedMs = this.#allowed(GROUPS_MS);
     for (const round of this.recording.plan.shardRounds ?? []) {
       if (this.length.shardsMs > allowedMs) return;
-      for (const place of isInside(round) ? this.places.replicatedGroups : groups) {
+      for (const turn of this.#pass(round)) {
         if (this.length.shardsMs > 2 * allowedMs) return;
-        yield { round, place, isTour: true };
+        yield { ...turn, isTour: true };
       }
     }
   }
 
-  /** The position in the list at which shards that nobody reports get their rounds, if there may be such shards. */
-  #hiddenShardsAt(toured: number): number | undefined {
-    const { plan } = this.recording;
-    const { groups, whole } = this.places;
-    if (groups.length > 0 || plan.deployed?.database !== undefined) return undefined;
-    return Math.max(1, toured) + (whole.leaders.hasSeen ? ROUNDS_BEFORE.oneLeader : ROUNDS_BEFORE.otherwise);
+  /** A bug needs the right operation to be under way at a failover, so a quick system gets these rounds again. */
+  *#againInEachGroup(): Generator<Turn, undefined> {
+    for (;;) {
+      const turns = this.recording.plan.shardRounds?.flatMap((round) => this.#pass(round)) ?? [];
+      if (turns.length === 0) return;
+      for (const turn of turns) {
+        if (this.length.shardsMs > this.#allowed(SHARDS_MS)) return;
+        yield turn;
+      }
+    }
+  }
+
+  /** `usual` counts the rounds since the probe and the tour. */
+  #isTimeForHiddenShards(usual: number): boolean {
+    const { length, places, recording } = this;
+    if (recording.plan.shardRounds === undefined || places.groups.length > 0) return false;
+    return usual >= BEFORE_HIDDEN_SHARDS || (usual >= 2 && length.elapsedMs > length.leftMs);
   }
 
   /** Treats each node in turn as the leader of a shard. */
@@ -111,7 +137,7 @@ export class Playlist {
     const standIns = rounds.filter(({ steps }) => steps[0]?.fault === STAND_IN);
     for (const round of [...rounds, ...standIns, ...standIns]) {
       for (const place of places) {
-        if (this.length.shardsMs > this.#allowed(SHARDS_MS)) return;
+        if (this.length.shardsMs > this.#allowed(HIDDEN_SHARDS_MS)) return;
         yield { round, place };
       }
     }
