@@ -78,6 +78,11 @@ export function nemesisIn({ process }: Op): string | undefined {
   return typeof process === 'string' && process.startsWith('nemesis/') ? process.slice('nemesis/'.length) : undefined;
 }
 
+/** Whether an event belongs to a fault, rather than to a client, the runner or an administrative call. */
+export function isFaultEvent(op: Op): boolean {
+  return nemesisIn(op) !== undefined && !isAdminEvent(op);
+}
+
 /** The fields of a fault's record that describe its targets. */
 export interface FaultAim {
   readonly kind: string;

@@ -16,7 +16,8 @@ export interface Evidence {
 
 /** When the leading finding occurred without a fault: before the first, or between two. Or another kind did before. */
 export type FaultFree =
-  | { readonly when: 'before' | 'between' }
+  | { readonly when: 'before'; readonly followsAdminCalls: boolean }
+  | { readonly when: 'between' }
   | { readonly when: 'other-before'; readonly other: Anomaly };
 
 /** The likely cause of a verdict, and what to do about it. */

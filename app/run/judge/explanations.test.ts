@@ -68,12 +68,20 @@ describe('a finding that needs no fault', () => {
     expect(advice).toContain('--nemesis none');
   });
 
-  it('may still need an administrative call, which the advice keeps', async () => {
+  it.each([
+    [1, /^This needs no fault: it happened before any was injected/, /^$/],
+    [
+      2.5,
+      /^This needs no fault: only administrative calls came before it\.$/,
+      /needs the administrative.*nemesis none/,
+    ],
+    [30, /^This may need no fault/, /--nemesis admin/],
+  ])('at %d s is explained with regard to an administrative call at 2 s', async (second, why, next) => {
     const call = { process: 'nemesis/admin', f: 'start', value: { kind: 'reshard', isAdminCall: true, seed: 1 } };
     const events = (['invoke', 'info'] as const).map((type, i) => ({ ...call, type, time: (2 + i) * 1e9 }));
-    const { cause, advice } = await judged(staleAt(2.5, 'k'), { admin: { calls: ['reshard'] } }, events);
-    expect(cause).toMatch(/^This may need no fault/);
-    expect(advice).toContain('--nemesis admin');
+    const { cause, advice = '' } = await judged(staleAt(second, 'k'), { admin: { calls: ['reshard'] } }, events);
+    expect(cause).toMatch(why);
+    expect(advice).toMatch(next);
   });
 
   it.each([

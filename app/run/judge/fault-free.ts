@@ -1,5 +1,6 @@
 /** Looks for evidence that a violation needs no fault. Without it, a fault beside a proof looks like its cause. */
-import { nemesisIn } from '../../../src/history/faults.js';
+import { isAdminEvent } from '../../../src/history/admin.js';
+import { isFaultEvent } from '../../../src/history/faults.js';
 import { History } from '../../../src/history/history.js';
 import type { Anomaly, CheckContext, Checker } from '../../../src/plugin/checker.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
@@ -31,8 +32,8 @@ export async function preferFaultFree(
   context: CheckContext,
 ): Promise<{ readonly judgement: Judgement; readonly faultFree?: FaultFree }> {
   if (context.nemeses.length === 0) return { judgement };
-  const firstFault = history.ops.findIndex((op) => nemesisIn(op) !== undefined);
-  if (firstFault < 0) return { judgement, faultFree: { when: 'before' } };
+  const firstFault = history.ops.findIndex(isFaultEvent);
+  if (firstFault < 0) return { judgement, faultFree: beforeFaults(history, history.ops.length) };
   const all = violationsIn(judgement.outcomes, checkers);
   const [lead] = simplestFirst(all.map(({ finding }) => finding));
   if (lead === undefined) return { judgement };
@@ -43,13 +44,21 @@ export async function preferFaultFree(
   // The full check has drawn its own findings, so one of those is the better example.
   const drawn = ofKind.filter((one) => earlyOfKind.some((other) => isSame(one.finding, other.finding)));
   const before = simplest(drawn) ?? simplest(earlyOfKind);
-  if (before !== undefined) return { judgement: ledBy(before, lead, judgement), faultFree: { when: 'before' } };
+  if (before !== undefined) {
+    const faultFree = beforeFaults(history, before.finding.ops.at(-1) ?? firstFault);
+    return { judgement: ledBy(before, lead, judgement), faultFree };
+  }
 
   const between = simplest(ofKind.filter((one) => isBetweenFaults(one, checkers, history)));
   if (between !== undefined) return { judgement: ledBy(between, lead, judgement), faultFree: { when: 'between' } };
 
   const other = simplest(early)?.finding;
   return other === undefined ? { judgement } : { judgement, faultFree: { when: 'other-before', other } };
+}
+
+/** Describes a finding from before the first fault, whose proof ends at the index `end`. */
+function beforeFaults({ ops }: AnalyzedHistory, end: number): FaultFree {
+  return { when: 'before', followsAdminCalls: ops.slice(0, end).some(isAdminEvent) };
 }
 
 function violationsIn(outcomes: readonly CheckerOutcome[], checkers: readonly Checker[]): readonly Placed[] {

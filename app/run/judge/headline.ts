@@ -44,6 +44,7 @@ const CUT_SHORT = {
 };
 
 const BEFORE_FAULTS = 'This needs no fault: it happened before any was injected.';
+const AFTER_ADMIN_CALLS = 'This needs no fault: only administrative calls came before it.';
 const BETWEEN_FAULTS =
   'This may need no fault: none was active while its key was in use. An earlier one may have left damage, though.';
 const TRY_WITHOUT = 'It is not known whether this needs a fault. To find out, run it again with --nemesis none.';
@@ -170,7 +171,8 @@ function violationDiagnosis(
 }
 
 function faultFreeCause(faultFree: FaultFree): string {
-  if (faultFree.when !== 'other-before') return faultFree.when === 'before' ? BEFORE_FAULTS : BETWEEN_FAULTS;
+  if (faultFree.when === 'before') return faultFree.followsAdminCalls ? AFTER_ADMIN_CALLS : BEFORE_FAULTS;
+  if (faultFree.when === 'between') return BETWEEN_FAULTS;
   const other = titleOf(faultFree.other);
   return `This may need no fault: before any was injected, the run already had another finding (${other}).`;
 }
@@ -187,7 +189,7 @@ function vanishingCause({ kind, key, culprit }: StoredAnomaly, { history }: Evid
 
 /** The bugs that can be switched on in the bundled systems are known already. */
 function faultAdvice(plan: StoredPlan, { faultFree, results, history }: Evidence): string | undefined {
-  if (faultFree?.when === 'before') return undefined;
+  if (faultFree?.when === 'before') return faultFree.followsAdminCalls ? TRY_WITHOUT_ADMIN : undefined;
   const hasFaults = results.faults.length > 0;
   if (history.ops.some(isAdminEvent)) return hasFaults ? TRY_ADMIN_ALONE : TRY_WITHOUT_ADMIN;
   return faultFree !== undefined || (isUsersSystem(plan) && hasFaults) ? TRY_WITHOUT : undefined;

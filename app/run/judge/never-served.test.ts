@@ -9,11 +9,16 @@ const stuck: Checker = {
   check: async () => ({ valid: false, summary: 'stuck', anomalies: [] }),
 };
 
-/** Each step is `fault`, or an operation with `ok` or the code of its failure. */
+const NEMESES: Readonly<Record<string, Pick<Op, 'process' | 'value'>>> = {
+  fault: { process: 'nemesis/kill', value: null },
+  admin: { process: 'nemesis/admin', value: { kind: 'move', isAdminCall: true, seed: 1 } },
+};
+
+/** Each step is `fault`, `admin`, or an operation with `ok` or the code of its failure. */
 function judged(steps: string, mayBeSetUpWrong = true) {
   const events = steps.split(', ').flatMap((step): Omit<Op, 'index' | 'time'>[] => {
     const [f = '', code = ''] = step.split(' ');
-    const call = { process: f === 'fault' ? 'nemesis/kill' : 0, f, value: null } as const;
+    const call = { process: 0, f, value: null, ...NEMESES[f] };
     const end = code === 'ok' ? ({ type: 'ok' } as const) : ({ type: 'fail', error: { code } } as const);
     return [
       { ...call, type: 'invoke' },
@@ -31,6 +36,7 @@ it.each([
   ['write denied, read denied', 'unknown'],
   ['write denied, fault, write timeout', 'unknown'],
   ['dequeue ok, enqueue blocked, fault, enqueue blocked', 'unknown'],
+  ['admin, write denied, fault, write timeout', 'unknown'],
   ['write ok, write denied', false],
   ['write ok, fault, write timeout, read timeout', false],
   ['cas mismatch, fault, cas timeout', false],

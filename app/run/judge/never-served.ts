@@ -1,4 +1,5 @@
 import { commonestError } from '../../../src/history/commonest-error.js';
+import { isFaultEvent } from '../../../src/history/faults.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { phaseStart } from '../../../src/history/notes.js';
 import type { History } from '../../../src/history/history.js';
@@ -47,7 +48,7 @@ function neverOpened(history: History): UnknownReason | undefined {
 
 /** Finds an operation that was tried before the first fault, and that no node served in the whole run. */
 function neverServed(history: History, { forms }: Pick<Workload, 'forms'>): UnknownReason | undefined {
-  const firstFault = history.ops.find(({ process }) => String(process).startsWith('nemesis/'))?.index ?? Infinity;
+  const firstFault = history.ops.find(isFaultEvent)?.index ?? Infinity;
   for (const [f, operations] of groupBy(history.clientOperations(), ({ invoke }) => invoke.f)) {
     const refusal = forms?.[f]?.refusal;
     const early = operations.filter(({ invoke }) => invoke.index < firstFault);
