@@ -14,7 +14,7 @@ export function nodesSection(results: StoredResults): Markup {
   const names = new NodeNames(results);
   const exits = unexpectedExitsOf(results);
   const silent = nodes.flatMap(({ name, status }) => (status === undefined ? name : []));
-  const statuses = nodes.map(({ status = {} }) => shownStatus(status, names));
+  const statuses = nodes.map(({ name, status = {} }) => shownStatus(name, status, names));
   const table = (title: string, rows: readonly string[][]): Markup | false =>
     rows.length > 0 && tableOf(`Nodes: ${title}`, [title, ...nodes.map(({ name }) => names.title(name))], rows, 1);
   const groups = namesIn(statuses, isRecord).map((name) =>
@@ -47,9 +47,9 @@ export function exercisedSection({ exercised = {} }: StoredResults): Markup | un
 }
 
 /** Calls the leader by the user's name, and reduces a node's view of each group to its role there. */
-function shownStatus(status: Status, names: NodeNames): Status {
+function shownStatus(node: string, status: Status, names: NodeNames): Status {
   const { leader, groups } = status;
-  const roles = Object.entries(isRecord(groups) ? groups : {}).map(([name, view]) => [name, roleIn(view, names)]);
+  const roles = Object.entries(isRecord(groups) ? groups : {}).map(([name, view]) => [name, roleIn(view, node, names)]);
   return {
     ...status,
     ...(typeof leader === 'string' && { leader: names.of(leader) }),
@@ -58,12 +58,13 @@ function shownStatus(status: Status, names: NodeNames): Status {
 }
 
 /** "follower, led by n2, term 7" */
-function roleIn(view: unknown, names: NodeNames): unknown {
+function roleIn(view: unknown, node: string, names: NodeNames): unknown {
   if (!isRecord(view)) return view;
-  const { role, leader, term } = view;
+  const { leader, term } = view;
+  const role = view['role'] ?? (leader === node ? 'leader' : undefined);
   const parts = [
     ...(role === undefined ? [] : [show(role)]),
-    ...(typeof leader === 'string' && role !== 'leader' ? [`led by ${names.of(leader)}`] : []),
+    ...(typeof leader === 'string' && leader !== node ? [`led by ${names.of(leader)}`] : []),
     ...(term === undefined ? [] : [`term ${show(term)}`]),
   ];
   return parts.join(', ') || 'member';

@@ -132,6 +132,18 @@ describe('the report', () => {
     );
   });
 
+  it('names the leader of a group only at the other nodes', () => {
+    const run = staleRead();
+    const nodes = [{ role: 'primary' }, { role: 'replica' }].map((view, n) => ({
+      name: `n${n + 1}`,
+      status: { groups: { east: { ...view, leader: 'n1' } } },
+      unexpectedExits: [],
+    }));
+    expect(textOf({ ...run, results: { ...run.results, nodes } }, 'nodes')).toContain(
+      'east primary replica, led by n1',
+    );
+  });
+
   it('counts the faults by kind', () => {
     expect(textOf(syntheticRun({ seed: 1, operations: 10 }), 'faults')).toContain(
       'kill leader 1 0 0 0 all faults 2 1 1 1',
