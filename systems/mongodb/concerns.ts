@@ -138,12 +138,12 @@ export function adviceOf(settings: Settings, concerns: Concerns): Advice {
     ...(readConcern === 'linearizable' && hasCopies && { valid: plain }),
     'write-skew':
       'MongoDB offers at most snapshot isolation. Let a transaction also write the documents that it reads.',
-    ...(spansShards(settings) && shardAdvice(concerns)),
+    ...(spansShards(settings) && shardAdvice(settings, concerns)),
   };
 }
 
-function shardAdvice(concerns: Concerns): Advice {
-  const { readConcern } = concerns;
+function shardAdvice({ sharding }: Settings, concerns: Concerns): Advice {
+  const { readConcern, readPreference } = concerns;
   const cure =
     `With readConcern=${readConcern}, a transaction reads each shard at a different time, so it can see a commit on ` +
     'one shard and miss it on another. Use readConcern=snapshot (-o readConcern=snapshot).';
@@ -151,9 +151,9 @@ function shardAdvice(concerns: Concerns): Advice {
   const plain =
     "MongoDB's own default is readConcern=local, which gives no snapshot across shards. To see the effect, add " +
     '-o readConcern=local --promise snapshot-isolation.';
-  return {
-    valid: readConcern === 'snapshot' ? plain : 'To test transactions across shards, use --workload list-append.',
-  };
+  if (readConcern === 'snapshot') return { valid: plain };
+  const mayTransact = sharding?.transactionObstacle === undefined && readPreference === 'primary';
+  return mayTransact ? { valid: 'To test transactions across shards, use --workload list-append.' } : {};
 }
 
 /** Whether these are transactions that do not ask for a snapshot. */

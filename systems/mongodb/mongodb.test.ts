@@ -100,6 +100,16 @@ describe('the concerns of a sharded cluster', () => {
     expect(adviceOf(settings, concerns)['fractured-read']?.includes('-o readConcern=snapshot') ?? false).toBe(explains);
     expect(conditionsOf(settings, concerns).includes('no snapshot across shards')).toBe(explains);
   });
+
+  it.each([
+    [undefined, {}, true],
+    ['the shard east has an arbiter', {}, false],
+    [undefined, { readPreference: 'nearest' }, false],
+  ])('suggest transactions only if they can run (%#)', (transactionObstacle, options, suggests) => {
+    const settings = { ...SET, sharding: { routers: ['n1'], shards: [EAST, EAST], transactionObstacle } };
+    const { valid = '' } = adviceOf(settings, concernsOf(settings, 'set', options));
+    expect(valid.includes('list-append')).toBe(suggests);
+  });
 });
 
 it.each([
