@@ -56,6 +56,20 @@ it('gives up on a call that ignores its signal, and heals only then', async () =
   expect(phaseStart(ops, 'heal')?.time).toBeGreaterThanOrEqual((invoke?.time ?? 0) + ADMIN_CALL_MS * NS_PER_MS);
 });
 
+it('starts no call while one that has outlasted its limit is still running', async () => {
+  const lengthsMs = [ADMIN_CALL_MS + 3000];
+  const slow: Calls = (clock) => ({
+    async move() {
+      await clock().sleep(lengthsMs.pop() ?? 100);
+      return 'moved';
+    },
+  });
+  const { calls } = await record(slow, ['none'], { timeMs: ADMIN_CALL_MS + 6000 });
+  const [, ...later] = calls.map(({ invoke, completion = invoke }) => adminWords(completion));
+  expect(later[0]).toContain('the previous call is still running');
+  expect(later.at(-1)).toBe('admin move: moved');
+});
+
 it('replays the calls with the same random choices', async () => {
   const first = await record(mixed, ['none']);
   const again = await record(mixed, ['none'], { script: { faults: scriptedFaults(first.ops).slice(1) } });

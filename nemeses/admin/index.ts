@@ -17,12 +17,15 @@ export function adminNemesis(names: readonly string[]): Nemesis {
     description: 'Makes the administrative calls that the system offers, such as moving a shard.',
     needs: [],
     kinds: Object.fromEntries(names.map((name) => [name, `Calls ${name}.`])),
-    create: (run) => ({
-      generator: (random) => gen.fromIterable(steps(names, random)),
-      invoke: ({ value }, signal) => perform(value, run, signal),
-      // The load ends only when the call in progress has, and a call leaves nothing to undo.
-      heal: async () => [],
-    }),
+    create: (run) => {
+      const caller = new Caller(run);
+      return {
+        generator: (random) => gen.fromIterable(steps(names, random)),
+        invoke: ({ value }, signal) => caller.perform(value, signal),
+        // The load ends only when the call in progress has, and a call leaves nothing to undo.
+        heal: async () => [],
+      };
+    },
   };
 }
 
@@ -37,14 +40,26 @@ function* steps(names: readonly string[], random: Random): Iterable<gen.Source> 
   }
 }
 
-async function perform(value: unknown, run: Run, signal: AbortSignal) {
-  if (!isAdminValue(value)) throw new Error('the value does not describe an administrative call');
-  const call = adminCallsOf(run.system)[value.kind];
-  if (call === undefined) throw new Error(`${run.system.name} no longer offers this call`);
-  const limit = run.clock.within(ADMIN_CALL_MS, signal);
-  const calling = Promise.resolve(call(run.cluster.nodes, Random.fromSeed(value.seed), limit));
-  const answer: unknown = await heeding(limit, calling);
-  // A function in JavaScript may return nothing, or a server's whole response.
-  const description = typeof answer === 'string' && answer !== '' ? answer.slice(0, MAX_DESCRIPTION_LENGTH) : 'done';
-  return { ...value, description };
+/** Makes the calls of one run. */
+class Caller {
+  /** A call that ignores its signal is still running after its time limit. */
+  #isCalling = false;
+
+  constructor(private readonly run: Run) {}
+
+  async perform(value: unknown, signal: AbortSignal) {
+    const { system, clock, cluster } = this.run;
+    if (!isAdminValue(value)) throw new Error('the value does not describe an administrative call');
+    const call = adminCallsOf(system)[value.kind];
+    if (call === undefined) throw new Error(`${system.name} no longer offers this call`);
+    if (this.#isCalling) throw new Error('the previous call is still running');
+    const limit = clock.within(ADMIN_CALL_MS, signal);
+    const calling = Promise.resolve(call(cluster.nodes, Random.fromSeed(value.seed), limit));
+    this.#isCalling = true;
+    const settled = calling.finally(() => (this.#isCalling = false));
+    const answer: unknown = await heeding(limit, settled);
+    // A function in JavaScript may return nothing, or a server's whole response.
+    const description = typeof answer === 'string' && answer !== '' ? answer.slice(0, MAX_DESCRIPTION_LENGTH) : 'done';
+    return { ...value, description };
+  }
 }
