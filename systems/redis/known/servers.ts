@@ -7,6 +7,8 @@ import { listIn, ReplyError, type Reply } from '../resp.js';
 import { infoIn, pairsIn } from '../status.js';
 
 const LOGIN_MS = 5000;
+/** Redis repeats the arguments of an unknown command, and those of MIGRATE include a password. */
+const ECHO = /,? with args beginning with:.*/s;
 const PASSWORDS = [
   'REDISCLI_AUTH',
   'REDIS_PASSWORD',
@@ -75,7 +77,7 @@ export async function ask(
   if (exchange.kind !== 'answered') throw new Error(`${labelOf(node)}: ${exchange.message}`);
   const reply = exchange.replies.at(-1) ?? null;
   if (!(reply instanceof ReplyError)) return reply;
-  const message = `${labelOf(node)} rejects ${command[0]}: ${reply.message}`;
+  const message = `${labelOf(node)} rejects ${command[0]}: ${reply.message.replace(ECHO, '')}`;
   if (!/^NOPERM|unknown command/.test(reply.message)) throw new Error(message);
   throw refusal(message, 'Allow the command, or use your own client file (--client).');
 }
