@@ -3,6 +3,7 @@ import { realClock, type Node, type Run } from '../../../src/index.js';
 import { encodeCommand } from '../resp.js';
 import { FakeServer } from '../testing/fake-server.js';
 import { knownRedis } from './index.js';
+import { Resharder } from './reshard.js';
 import { slotOf } from './slots.js';
 
 // No time limit is reached, however slow the machine is.
@@ -169,6 +170,38 @@ it('offers resharding only if there are several shards', async () => {
   expect([Object.keys(system.admin?.calls ?? {}), system.minKeys]).toEqual([['reshard'], 6]);
   const single = await (await clusterOf({ a: primary('0-16383'), b: replica('a') })).start();
   expect([single.system.admin, single.system.minKeys]).toEqual([undefined, undefined]);
+});
+
+describe('the teardown', () => {
+  async function withOpenSlot(closesAtAttempt: number) {
+    const cluster = await clusterOf();
+    const started = await cluster.start();
+    const finish = vi.spyOn(Resharder.prototype, 'finish').mockResolvedValue();
+    const isOpen = (): boolean => finish.mock.calls.length < closesAtAttempt;
+    vi.spyOn(Resharder.prototype, 'openSlot', 'get').mockImplementation(() => (isOpen() ? 17 : undefined));
+    onTestFinished(() => void vi.restoreAllMocks());
+    return { ...cluster, ...started, finish, tearDown: async () => started.system.client.teardown?.(started.run) };
+  }
+
+  it('finishes a move even if every write has failed', async () => {
+    const { finish, tearDown } = await withOpenSlot(1);
+    await tearDown();
+    expect(finish).toHaveBeenCalledOnce();
+  });
+
+  it('removes the keys although a slot stays open, and says how to close it', async () => {
+    const { b, call, tearDown } = await withOpenSlot(Infinity);
+    await call();
+    await expect(tearDown()).rejects.toThrow(/^slot 17 is still open.*redis-cli --cluster fix$/);
+    expect(b.got).toEqual(['SADD', 'DEL']);
+  });
+
+  it('removes the keys again if they were what blocked a move', async () => {
+    const { b, call, tearDown } = await withOpenSlot(2);
+    await call();
+    await tearDown();
+    expect(b.got).toEqual(['SADD', 'DEL', 'DEL']);
+  });
 });
 
 describe('a client', () => {

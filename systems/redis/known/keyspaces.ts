@@ -1,4 +1,12 @@
-import type { Client, ClientAdapter, ClientContext, Node, Run } from '../../../src/index.js';
+import {
+  messageOf,
+  type Client,
+  type ClientAdapter,
+  type ClientContext,
+  type Node,
+  type Run,
+} from '../../../src/index.js';
+import { retry } from '../../../src/internal.js';
 import { namespaceOf, removeData } from '../../deployed.js';
 import { operationOf, OPERATIONS } from '../operations.js';
 import { RedisClient } from '../redis-client.js';
@@ -12,6 +20,8 @@ import { Shards } from './shards.js';
 import { Topology } from './topology.js';
 
 const LOOKUP_MS = 1000;
+/** Two attempts to finish a move, and two to remove the keys, must fit into the time limit of a teardown. */
+const FINISHING = { withinMs: 4000, pauseMs: 200 };
 
 /** What a run knows about a Redis Cluster. */
 interface ClusterState {
@@ -103,31 +113,57 @@ class Keyspace {
   }
 
   async remove(): Promise<void> {
+    await this.#finishMove();
+    const isOpen = this.cluster?.resharder.openSlot !== undefined;
+    await (isOpen ? this.#removeAroundOpenSlot() : this.#removeKeys());
+  }
+
+  async #finishMove(): Promise<void> {
+    const { clock } = this.#run;
+    const signal = clock.within(FINISHING.withinMs);
+    const attempt = async () => this.cluster?.resharder.finish(signal);
+    // The slot stays open then, which the caller checks.
+    await retry(attempt, { clock, signal, pauseMs: FINISHING.pauseMs }).catch(() => undefined);
+  }
+
+  /** The run's own keys may be what blocks the move. A key that both primaries have takes two removals. */
+  async #removeAroundOpenSlot(): Promise<void> {
+    const problems: string[] = [];
+    await this.#removeKeys().catch((error: unknown) => problems.push(messageOf(error)));
+    await this.#finishMove();
+    const slot = this.cluster?.resharder.openSlot;
+    if (slot === undefined) return this.#removeKeys();
+    problems.push(`slot ${slot} is still open, and may hold keys of the run. Close it with redis-cli --cluster fix`);
+    throw new Error(problems.join('; '));
+  }
+
+  async #removeKeys(): Promise<void> {
     if (this.#written.size === 0) return;
+    const left = new Set(this.#written);
     await removeData(this.#run, async (node, signal) => {
-      if (this.cluster !== undefined) return this.#removeFromCluster(node, signal);
+      if (this.cluster !== undefined) return this.#removeFromCluster(left, node, signal);
       const primaries = await this.topology.primaries(this.#run.clock.within(LOOKUP_MS));
       if (primaries.length === 0) throw new Error('there is no primary');
-      const keys = [...this.#written].map((name) => this.#locate(name).key);
+      const keys = [...left].map((name) => this.#locate(name).key);
       await Promise.all(primaries.map((primary) => ask(primary, ['DEL', ...keys], signal)));
     });
   }
 
-  /** The keys are in different slots, so each needs a command of its own. */
-  async #removeFromCluster(node: Node, signal: AbortSignal): Promise<void> {
-    await this.cluster?.resharder.finish(signal);
+  /** The keys are in different slots, so each needs a command of its own. `left` keeps track for a retry. */
+  async #removeFromCluster(left: Set<string>, node: Node, signal: AbortSignal): Promise<void> {
     await using clients = new ShardClients(() => this.#connect({ node, thread: 0 }, this.#run));
-    for (const name of this.#written) {
+    for (const name of left) {
       const { key, shard } = this.#locate(name);
       await clients.for(shard).remove(key, signal);
-      this.#written.delete(name);
+      left.delete(name);
     }
   }
 
   async #readCluster(signal: AbortSignal): Promise<ClusterState> {
     const shards = await Shards.read(this.topology.servers, signal);
     const placement = new Placement(shards);
-    return { shards, placement, resharder: new Resharder(shards, placement, this.#run.clock) };
+    const resharder = new Resharder(shards, placement, this.#run.clock, `${namespaceOf(this.#run)}/`);
+    return { shards, placement, resharder };
   }
 
   /** Returns the name under which a key of the workload is stored, and in a cluster also its shard. */

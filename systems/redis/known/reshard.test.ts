@@ -1,4 +1,4 @@
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { Random, realClock, type Clock } from '../../../src/index.js';
 import { FakeCluster } from '../testing/fake-cluster.js';
 import type { Placement } from './placement.js';
@@ -19,7 +19,8 @@ const STEPS = [
 ];
 const DATA = { x: 'new', y: 'new' };
 
-async function start() {
+/** By default, all keys are the run's own. */
+async function start(prefix = '') {
   const cluster = await FakeCluster.start();
   cluster.a.keys = new Map(Object.entries(DATA));
   const shards = await Shards.read(cluster.nodes, signal);
@@ -27,7 +28,7 @@ async function start() {
   // Pauses take no time, but the wait for the members to agree uses up its limit.
   const sleep: Clock['sleep'] = async (ms) => void vi.advanceTimersByTime(ms === 50 ? 3000 : 0);
   const clock = Object.assign(Object.create(realClock()) as Clock, { sleep });
-  const resharder = new Resharder(shards, placement, clock);
+  const resharder = new Resharder(shards, placement, clock, prefix);
   const reshard = () => resharder.reshard(Random.fromSeed(1), signal);
   const breakAt = async (step: number): Promise<void> => {
     cluster.breaks = () => cluster.changes.length === step;
@@ -58,12 +59,82 @@ it.each([1, 2, 3, 4, 5, 6])('finishes a move that broke off at step %i', async (
   expectMoved(cluster);
 });
 
-it("keeps the source's value of a key that a broken MIGRATE has copied", async () => {
-  const { cluster, resharder, breakAt } = await start();
-  await breakAt(2);
-  cluster.b.keys.set('x', 'old');
-  await resharder.finish(signal);
-  expectMoved(cluster);
+describe('a key that both primaries have', () => {
+  /** MIGRATE copies x, but the source keeps it, because it gets no answer. */
+  async function afterBrokenMigrate(prefix?: string) {
+    const started = await start(prefix);
+    const { cluster, reshard } = started;
+    cluster.refusal = (command) => (command.endsWith('KEYS x') ? 'IOERR error or timeout' : undefined);
+    await expect(reshard()).rejects.toThrow('IOERR');
+    cluster.refusal = () => undefined;
+    cluster.b.keys.set('x', 'old');
+    return started;
+  }
+
+  async function expectBothKept({ cluster, resharder, reshard }: Awaited<ReturnType<typeof start>>): Promise<void> {
+    const before = cluster.b.keys.get('x');
+    await expect(reshard()).rejects.toThrow(/both [ar] and b have the key x\. Like redis-cli/);
+    await resharder.finish(signal);
+    expect([cluster.b.keys.get('x'), cluster.b.importing, resharder.openSlot]).toEqual([before, true, 0]);
+  }
+
+  it("keeps the source's value if a broken MIGRATE has copied it", async () => {
+    const { cluster, resharder } = await afterBrokenMigrate();
+    await resharder.finish(signal);
+    expectMoved(cluster);
+  });
+
+  it("is not deleted if it is the user's", async () => {
+    await expectBothKept(await afterBrokenMigrate('faultline-1/'));
+  });
+
+  it('is not deleted after a restart of the source', async () => {
+    const started = await afterBrokenMigrate();
+    started.cluster.a.runId++;
+    await expectBothKept(started);
+  });
+
+  it('is not deleted if no MIGRATE can have left it', async () => {
+    const started = await start();
+    started.cluster.b.keys.set('x', 'other');
+    await expectBothKept(started);
+  });
+
+  it('is not deleted if a promoted replica has created it anew', async () => {
+    const started = await start();
+    const { a, r } = started.cluster;
+    await started.breakAt(3);
+    Object.assign(r, { follows: undefined, epoch: 2, owner: 'r', keys: new Map([['x', 'anew']]) });
+    Object.assign(a, { follows: 'r', owner: 'r', keys: new Map() });
+    await expectBothKept(started);
+  });
+});
+
+describe('a move with a command that is refused', () => {
+  it.each([
+    [/MIGRATE/, "ERR unknown command 'MIGRATE', with args beginning with: 'b' 'AUTH' 'secret'"],
+    [/KEYS x$/, 'ERR Target instance replied with error: NOPERM restore-asking'],
+    [/GETKEYSINSLOT/, 'NOPERM cluster|getkeysinslot'],
+    [/SETSLOT/, 'NOPERM cluster|setslot'],
+    [/^a: CLUSTER SETSLOT/, 'NOPERM cluster|setslot'],
+  ])('leaves the slot closed, and repeats no argument: %s', async (refused, error) => {
+    const { cluster, resharder, reshard } = await start();
+    const { a, b } = cluster;
+    cluster.refusal = (command) => (refused.test(command) ? error : undefined);
+    const message = await reshard().catch(String);
+    expect(message).toMatch(/could not begin moving .*(NOPERM|unknown command)/);
+    expect(message).not.toContain('secret');
+    expect([a.migrating, b.importing, resharder.openSlot]).toEqual([undefined, undefined, undefined]);
+    expect(Object.fromEntries(a.keys)).toEqual(DATA);
+  });
+
+  it('stays open if the target has a key, which closing it would hide', async () => {
+    const { cluster, resharder, reshard } = await start();
+    cluster.refusal = (command) => (command.endsWith('KEYS y') ? 'NOPERM this key' : undefined);
+    await expect(reshard()).rejects.toThrow(/^has not finished moving .*NOPERM/);
+    await resharder.finish(signal);
+    expect([cluster.a.migrating, cluster.b.importing, resharder.openSlot]).toEqual(['b', true, 0]);
+  });
 });
 
 it('finishes a move that the source has forgotten in a failover', async () => {

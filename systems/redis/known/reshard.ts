@@ -2,20 +2,20 @@
 import { labelOf, messageOf, type Clock, type Node, type Random } from '../../../src/index.js';
 import { retry } from '../../../src/internal.js';
 import { listIn, type Reply } from '../resp.js';
+import { KeyConflict, migrateCommand, Migration, type Ends, type Send } from './migration.js';
 import type { Place, Placement } from './placement.js';
-import { ask, serverOf } from './servers.js';
+import { ask } from './servers.js';
 import type { Shards } from './shards.js';
 import { isAbsent, ownerIn, owns, slotCount, viewAt, type View } from './slots.js';
 
 interface Move extends Place {
   readonly from: string;
   readonly to: string;
+  readonly migration: Migration;
 }
 
 /** The primaries of a move, and all members that answer. */
-interface Parties {
-  readonly source: View;
-  readonly target: View;
+interface Parties extends Ends {
   readonly views: readonly View[];
 }
 
@@ -25,8 +25,6 @@ const LATEST_KEYS = 3;
 const MAX_PAUSE_MS = 200;
 const VIEW_MS = 1000;
 const COMMAND_MS = 3000;
-/** MIGRATE blocks its server, which must not look as if it had failed. */
-const MIGRATE_MS = 500;
 const MIGRATE_BATCH = 10;
 /** How long the news of a move may take to reach every member, and how often to look. */
 const AGREEMENT = { withinMs: 3000, pauseMs: 50 };
@@ -39,11 +37,18 @@ export class Resharder {
   #unfinished: Move | undefined;
   #turn: Promise<unknown> = Promise.resolve();
 
+  /** `prefix` is the start of the run's own keys. */
   constructor(
     private readonly shards: Shards,
     private readonly placement: Placement,
     private readonly clock: Clock,
+    private readonly prefix: string,
   ) {}
+
+  /** The slot of the move that is not finished, if any. */
+  get openSlot(): number | undefined {
+    return this.#unfinished?.slot;
+  }
 
   /** Moves the slot of a key that is in use. If a fault has interrupted the last move, it finishes that instead. */
   reshard(random: Random, signal: AbortSignal): Promise<string> {
@@ -56,13 +61,18 @@ export class Resharder {
     });
   }
 
-  /** Finishes the move that a fault has interrupted, if any. Rejects if that is not possible yet. */
-  finish(signal: AbortSignal): Promise<void> {
+  /**
+   * Finishes the move that a fault has interrupted, if any. Rejects if that is not possible yet. If it never will be,
+   * the slot stays open, and its two primaries go on serving it together.
+   */
+  async finish(signal: AbortSignal): Promise<void> {
     // The clients of a run go on while it waits for a failover to end, and so do the moves.
     const move = this.#unfinished;
-    if (move === undefined) return Promise.resolve();
-    return this.#inTurn(async () => {
+    if (move === undefined) return;
+    await this.#inTurn(async () => {
       if (this.#unfinished === move) await this.#carryOut(move, async () => undefined, signal);
+    }).catch((error: unknown) => {
+      if (!isLasting(error)) throw error;
     });
   }
 
@@ -77,16 +87,23 @@ export class Resharder {
     if (inUse.length === 0) throw new Error('no key has been written yet');
     const place = random.pick(inUse);
     const from = this.shards.ownerOf(place.slot) ?? '';
-    return { ...place, from, to: random.pick(this.shards.names.filter((name) => name !== from)) };
+    const to = random.pick(this.shards.names.filter((name) => name !== from));
+    return { ...place, from, to, migration: new Migration(this.prefix) };
   }
 
   /** Does what is left of a move, whatever state the members are in. */
   async #carryOut(move: Move, pause: () => Promise<void>, signal: AbortSignal): Promise<void> {
     try {
       const parties = await this.#partiesOf(move, signal);
-      if (this.#unfinished === undefined) requireMovable(move, parties);
+      if (this.#unfinished === undefined) {
+        requireMovable(move, parties);
+        await this.#requireCommands(move, parties, signal);
+      }
       this.#unfinished = move;
-      await this.#handOver(move.slot, parties, pause, signal);
+      await this.#handOver(move, parties, pause, signal).catch(async (error: unknown) => {
+        if (isRefusal(error)) await this.#cancel(move, parties, signal);
+        throw error;
+      });
       this.shards.noteMove(move.slot, move.to);
       await this.#announce(move.slot, parties, signal);
       await this.#untilAgreed(move.slot, parties.target, signal);
@@ -111,7 +128,8 @@ export class Resharder {
     return { source, target, views };
   }
 
-  async #handOver(slot: number, parties: Parties, pause: () => Promise<void>, signal: AbortSignal): Promise<void> {
+  async #handOver(move: Move, parties: Parties, pause: () => Promise<void>, signal: AbortSignal): Promise<void> {
+    const { slot } = move;
     const { source, target } = parties;
     if (owns(target.self, slot)) {
       // The members that have missed the move accept it only from the owner with the highest epoch.
@@ -125,37 +143,51 @@ export class Resharder {
         await this.#setSlot(target.node, slot, ['NODE', source.self.id], signal);
       await this.#setSlot(source.node, slot, ['MIGRATING', target.self.id], signal);
       await pause();
-      await this.#moveKeys(slot, parties, signal);
+      await this.#moveKeys(move, parties, signal);
       await pause();
     }
     await this.#setSlot(target.node, slot, ['NODE', target.self.id], signal);
   }
 
-  async #moveKeys(slot: number, parties: Parties, signal: AbortSignal): Promise<void> {
-    const list = ['CLUSTER', 'GETKEYSINSLOT', String(slot), String(MIGRATE_BATCH)];
+  async #moveKeys({ slot, migration }: Move, parties: Parties, signal: AbortSignal): Promise<void> {
+    const send: Send = (node, command, preface) => ask(node, command, this.clock.within(COMMAND_MS, signal), preface);
     for (;;) {
-      const keys = listIn(await this.#send(parties.source.node, list, signal)).map(String);
+      const keys = await this.#keysAt(parties.source.node, slot, signal);
       if (keys.length === 0) return;
-      await this.#migrate(keys, parties, signal);
+      await migration.move(keys, parties, send, signal);
     }
   }
 
-  /**
-   * An interrupted MIGRATE may have left a copy at the target, while clients went on using the key at the source. The
-   * option REPLACE would be unsafe: a cut can delay the command until the key has newer writes at the target.
-   */
-  async #migrate(keys: readonly string[], { source, target }: Parties, signal: AbortSignal): Promise<void> {
-    const { ip = '', port = '' } = source.members.find(({ id }) => id === target.self.id) ?? {};
-    const { login } = await serverOf(target.node, signal);
-    const migrate = ['MIGRATE', ip, port, '', '0', String(MIGRATE_MS), ...authOption(login), 'KEYS'];
-    for (const key of keys) {
-      try {
-        await this.#send(source.node, [...migrate, key], signal);
-      } catch (error) {
-        if (!messageOf(error).includes('BUSYKEY')) throw error;
-        await ask(target.node, ['DEL', key], this.clock.within(COMMAND_MS, signal), [['ASKING']]);
-      }
+  /** Finds a denied command before the slot is open, because clients may then create keys at the target at once. */
+  async #requireCommands({ slot, tag }: Move, parties: Parties, signal: AbortSignal): Promise<void> {
+    const { source, target } = parties;
+    const absentKey = `${this.prefix}{${tag}}`;
+    await this.#send(source.node, [...(await migrateCommand(parties, signal)), absentKey], signal);
+    for (const { node } of [source, target]) await this.#keysAt(node, slot, signal);
+  }
+
+  /** Closes the slot again and forgets the move, unless the target has the slot or one of its keys. */
+  async #cancel({ slot }: Move, { source, target }: Parties, signal: AbortSignal): Promise<void> {
+    if (owns(target.self, slot)) return;
+    const close = ({ node }: View): Promise<unknown> =>
+      this.#setSlot(node, slot, ['STABLE'], signal).catch((error: unknown) => {
+        // A member that refuses SETSLOT has not opened the slot either.
+        if (!isRefusal(error)) throw error;
+      });
+    // From here on, no client can create a key at the target.
+    await close(target);
+    const arrived = await this.#keysAt(target.node, slot, signal);
+    if (arrived.length > 0) {
+      await this.#setSlot(target.node, slot, ['IMPORTING', source.self.id], signal);
+      return;
     }
+    await close(source);
+    this.#unfinished = undefined;
+  }
+
+  async #keysAt(node: Node, slot: number, signal: AbortSignal): Promise<readonly string[]> {
+    const reply = await this.#send(node, ['CLUSTER', 'GETKEYSINSLOT', String(slot), String(MIGRATE_BATCH)], signal);
+    return listIn(reply).map(String);
   }
 
   /** Tells the source, and then the other primaries, which would also learn it from the target. */
@@ -201,9 +233,12 @@ function requireMovable({ slot, from }: Move, { source }: Parties): void {
   if (slotCount(source.self) === 1) throw new Error(`${from} has no other slot`);
 }
 
-/** Turns the AUTH command of the target into an option of MIGRATE. */
-function authOption(login: readonly string[] = []): readonly string[] {
-  const [, ...credentials] = login;
-  if (credentials.length === 0) return [];
-  return [credentials.length === 1 ? 'AUTH' : 'AUTH2', ...credentials];
+/** Whether a command is renamed or denied, at its server or at the target of MIGRATE. */
+function isRefusal(error: unknown): boolean {
+  return /NOPERM|unknown (sub)?command/i.test(messageOf(error));
+}
+
+/** Whether a move has failed for a reason that waiting does not cure. */
+function isLasting(error: unknown): boolean {
+  return isRefusal(error) || (error instanceof Error && error.cause instanceof KeyConflict);
 }

@@ -10,6 +10,8 @@ export interface FakeMember {
   readonly id: string;
   follows?: string | undefined;
   epoch: number;
+  /** Changes with a restart. */
+  runId: number;
   /** Who has the slot, as far as this member knows. */
   owner: string;
   importing?: boolean | undefined;
@@ -30,6 +32,8 @@ export class FakeCluster {
   readonly changes: string[] = [];
   /** Called after each change. If it returns true, the connection breaks before the reply. */
   breaks = (): boolean => false;
+  /** Returns the error with which a command is refused, given the name of its server and its words. */
+  refusal = (_command: string): string | undefined => undefined;
   /** Whether the other members learn of a new owner by themselves. */
   gossips = true;
   readonly #members = [this.a, this.b, this.r];
@@ -44,12 +48,19 @@ export class FakeCluster {
     const server = new FakeServer();
     await server.listen();
     onTestFinished(() => server[Symbol.asyncDispose]());
-    server.behaviour = (words) => this.#query(member, words) ?? this.#change(member, words);
+    server.behaviour = (words) => {
+      const refusal = this.refusal(`${member.id}: ${words.join(' ')}`);
+      if (refusal !== undefined) return `-${refusal}\r\n`;
+      return this.#query(member, words) ?? this.#change(member, words);
+    };
     const endpoint = { host: '127.0.0.1', port: server.port };
     return { name: member.id, endpoint: () => endpoint, instance: { argv: [], env: {} } } as unknown as Node;
   }
 
-  #query(member: FakeMember, [command, part]: readonly string[]): string | undefined {
+  #query(member: FakeMember, words: readonly string[]): string | undefined {
+    const [command, part] = words;
+    if (command === 'INFO') return `+run_id:${member.runId}\r\n`;
+    if (command === 'MIGRATE' && !member.keys.has(words.at(-1) ?? '')) return '+NOKEY\r\n';
     if (command === 'PING' || command === 'ASKING') return OK;
     if (part === 'GETKEYSINSLOT') return encodeCommand([...member.keys.keys()]);
     if (part !== 'NODES') return undefined;
@@ -75,6 +86,7 @@ export class FakeCluster {
     if (command === 'MIGRATE') return this.#migrate(member, first, words.at(-1) ?? '');
     if (command === 'DEL') member.keys.delete(first);
     else if (first === 'BUMPEPOCH') this.#spread();
+    else if (state === 'STABLE') Object.assign(member, { importing: undefined, migrating: undefined });
     else if (state === 'NODE') return this.#assign(member, id);
     else if ((state === 'MIGRATING') !== (member.owner === member.id)) return '-ERR wrong owner\r\n';
     else if (state === 'MIGRATING') member.migrating = id;
@@ -107,5 +119,5 @@ export class FakeCluster {
 }
 
 function memberOf(id: string): FakeMember {
-  return { id, epoch: 1, owner: 'a', suspects: [], keys: new Map() };
+  return { id, epoch: 1, runId: 1, owner: 'a', suspects: [], keys: new Map() };
 }
