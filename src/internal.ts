@@ -28,6 +28,7 @@ export { bearable } from './plugin/fault-limits.js';
 export { groupsOf } from './plugin/groups.js';
 export { knownGroups, rememberGroups } from './plugin/known-groups.js';
 export { nodesInScope, nodesOutOfScope, viewOf, scopedRun } from './plugin/scoped-run.js';
+export { isTrialKey } from './plugin/trial-key.js';
 export { EVENTUAL } from './plugin/workload.js';
 export * from './text.js';
 export { MEBIBYTE, readTextFile } from './text-file.js';

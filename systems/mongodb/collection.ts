@@ -76,8 +76,9 @@ export class Collection {
     const { write: writeConcern, readConcern: level, readPreference: mode, isCausal } = this.#concerns;
     const writesToRead = call.f === 'read' && level === 'linearizable' && !this.settings.isReplicaSet;
     const operation = writesToRead ? readByWriting : OPERATIONS[call.f];
+    const noteWrite = (key: string): void => this.sharded?.noteWrite(key);
     const work = async (send: Send): Promise<unknown> =>
-      operation?.(this.#documents(send), { ...call, key: String(call.key) }, workload);
+      operation?.(this.#documents(send, noteWrite), { ...call, key: String(call.key) }, workload);
     if (TRANSACTION_WORKLOADS.includes(workload))
       return this.connections.inSession(node, (session) =>
         transaction(session, { signal, clock }, this.#concerns, work),
@@ -90,8 +91,8 @@ export class Collection {
     return work((command) => send({ ...command, maxTimeMS, ...('find' in command ? reading : { writeConcern }) }));
   }
 
-  #documents(send: Send): Documents {
-    return new Documents(namespaceOf(this.run), send, (key) => this.sharded?.chunks.use(key) ?? key);
+  #documents(send: Send, onWritten?: (key: string) => void): Documents {
+    return new Documents(namespaceOf(this.run), send, (key) => this.sharded?.chunks.use(key) ?? key, onWritten);
   }
 
   /** `home` is the router to prefer. */

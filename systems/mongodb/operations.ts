@@ -13,6 +13,7 @@ export class Documents {
     private readonly collection: string,
     private readonly send: Send,
     private readonly idOf: (key: string) => string = (key) => key,
+    private readonly onWritten?: (key: string) => void,
   ) {}
 
   async read(key: string): Promise<unknown> {
@@ -24,6 +25,7 @@ export class Documents {
   async update(key: string, operator: string, value: unknown): Promise<void> {
     const _id = this.idOf(key);
     await this.send({ update: this.collection, updates: [{ q: { _id }, u: { [operator]: { value } }, upsert: true }] });
+    this.onWritten?.(key);
   }
 
   /**
@@ -34,6 +36,7 @@ export class Documents {
     const _id = this.idOf(key);
     const update = [{ $set: { value, turns: { $add: [{ $ifNull: ['$turns', 0] }, 1] } } }];
     const reply = await this.send({ findAndModify: this.collection, query: { _id }, update, upsert: true });
+    this.onWritten?.(key);
     return (reply['value'] as Document | null)?.['value'];
   }
 }

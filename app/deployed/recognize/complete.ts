@@ -7,6 +7,7 @@ import { usageError } from '../../../src/options/option-spec.js';
 import type { DeployedSystem } from '../../../src/plugin/known-database.js';
 import { recoveryLimitMs } from '../../../src/plugin/limits.js';
 import type { Run } from '../../../src/plugin/system.js';
+import { trialKey } from '../../../src/plugin/trial-key.js';
 import type { TrialStep } from '../../../src/plugin/workload.js';
 import { NS_PER_MS, realClock, type Clock } from '../../../src/time/clock.js';
 import { retry } from '../../../src/time/retry.js';
@@ -156,7 +157,7 @@ async function requireTrial({ client }: DeployedSystem, run: Run, limit: AbortSi
   const perform = async ({ f, value }: TrialStep, signal: AbortSignal): Promise<void> => {
     refuseExitedCopy(run);
     await using opened = await client.open({ node, process: 0, thread: 0 }, run, signal);
-    const call = { f, value, ...(hasKeys && { key: `trial${attempts++}` }) };
+    const call = { f, value, ...(hasKeys && { key: trialKey(attempts++) }) };
     const outcome = await opened.invoke(call, run.clock.within(CALL_MS, signal));
     if (outcome.type !== 'ok') throw new Error(outcome.error.message ?? outcome.error.code);
   };

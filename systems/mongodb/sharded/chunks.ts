@@ -10,7 +10,6 @@ const MAJORITY = { writeConcern: { w: 'majority' } };
 
 /** The first range starts at MinKey, which sorts before every string as the empty one does. */
 const rangesSchema = z.array(z.object({ min: z.object({ _id: z.string().catch('') }), shard: z.string() }));
-const countsSchema = z.array(z.object({ shard: z.string(), count: z.number() }));
 
 /** The chunks of a run's collection. Each `send` must go to a router. */
 export class Chunks {
@@ -23,7 +22,7 @@ export class Chunks {
 
   constructor(
     private readonly database: string,
-    private readonly collection: string,
+    collection: string,
     private readonly shards: readonly string[],
   ) {
     this.#namespace = `${database}.${collection}`;
@@ -64,12 +63,6 @@ export class Chunks {
     await this.#move(send, chunk, to);
     this.#certainOwners[chunk] = to;
     return `moved chunk ${chunk} from ${from} to ${to}`;
-  }
-
-  /** The number of documents on each shard, by its name. It comes from metadata, so it is cheap but approximate. */
-  async counts(send: Send): Promise<ReadonlyMap<string, number>> {
-    const reply = await send({ aggregate: this.collection, pipeline: [{ $collStats: { count: {} } }], cursor: {} });
-    return new Map(countsSchema.parse(batchOf(reply)).map(({ shard, count }) => [shard, count]));
   }
 
   async #move(send: Send, chunk: number, to: string): Promise<void> {

@@ -1,15 +1,17 @@
 import type { Node, NodeStatus, Random, Run } from '../../../src/index.js';
 import { namespaceOf } from '../../deployed.js';
+import { WrittenKeys } from '../../shared/written-keys.js';
 import type { Connections, Send } from '../connections.js';
-import type { Sharding } from '../settings.js';
+import type { Shard, Sharding } from '../settings.js';
 import { Chunks } from './chunks.js';
-import { KeyCounts, statusFrom } from './status.js';
+import { statusFrom } from './status.js';
 
 /** A sharded cluster during one run. */
 export class ShardedCluster {
   readonly routers: readonly Node[];
   readonly chunks: Chunks;
-  readonly #keyCounts: KeyCounts;
+  readonly #shards: readonly Shard[];
+  readonly #written = new WrittenKeys();
   #turn = 0;
 
   constructor(
@@ -24,7 +26,7 @@ export class ShardedCluster {
       namespaceOf(run),
       shards.map(({ name }) => name),
     );
-    this.#keyCounts = new KeyCounts(shards, (signal) => this.chunks.counts(this.#atNextRouter(signal)), run.clock);
+    this.#shards = shards;
   }
 
   create(signal: AbortSignal): Promise<void> {
@@ -39,7 +41,12 @@ export class ShardedCluster {
 
   async status(node: Node, signal: AbortSignal): Promise<NodeStatus> {
     const hello = await this.connections.hello(node, signal);
-    return statusFrom(node.name, hello, this.#keyCounts.inSet(hello.setName));
+    const shard = this.#shards.find(({ set }) => set === hello.setName);
+    return statusFrom(node.name, hello, shard && this.#written.countIn(shard.name));
+  }
+
+  noteWrite(key: string): void {
+    this.#written.note(key, this.chunks.shardOf(key));
   }
 
   moveChunk(random: Random, signal: AbortSignal): Promise<string> {

@@ -39,7 +39,6 @@ async function memberOf(name: string, lines: Lines) {
   server.behaviour = (words) => {
     const [command = '', part, setting = ''] = words;
     if (command === 'PING') return '+PONG\r\n';
-    if (command === 'DBSIZE') return ':7\r\n';
     if (command === 'ROLE') return encodeCommand(['master']);
     if (command === 'INFO') return bulk(`redis_version:8.0.0\nredis_mode:cluster\naof_enabled:1\n${member.info}`);
     if (command === 'CONFIG')
@@ -128,9 +127,21 @@ describe('the status', () => {
   it('has one group for each shard, in the order of their slots', async () => {
     const { a, b, d, start } = await clusterOf({ ...REPLICATED, a: PRIMARIES.c, c: PRIMARIES.a });
     const { groupsAt } = await start();
-    expect(await groupsAt(a)).toEqual({ shard3: { role: 'primary', leader: 'a', term: '1', gauges: { keys: 7 } } });
+    expect(await groupsAt(a)).toEqual({ shard3: { role: 'primary', leader: 'a', term: '1', gauges: { keys: 0 } } });
     expect(await groupsAt(b)).toMatchObject({ shard2: { leader: 'b' } });
     expect(await groupsAt(d)).toEqual({ shard2: { role: 'replica', leader: 'b' } });
+  });
+
+  it('counts only the keys that the load has written', async () => {
+    const { a, b, c, start } = await clusterOf();
+    const { call, groupsAt } = await start();
+    for (const key of ['trial0', 'k1', 'k1']) await call('add', key);
+    b.reply = () => '-CLUSTERDOWN The cluster is down\r\n';
+    await call('add', 'k2');
+    const groups = await Promise.all([a, b, c].map(groupsAt));
+    expect(groups.flatMap((group = {}) => Object.values(group).map(({ gauges }) => gauges?.['keys']))).toEqual([
+      0, 1, 0,
+    ]);
   });
 
   it('keeps the name of a shard through two failovers, each with a new term', async () => {

@@ -105,6 +105,7 @@ class Keyspace {
         if (isWrite) this.cluster?.placement.noteWrite(name);
         const outcome = await clients.for(shard).invoke({ ...call, key }, signal);
         if (isWrite && outcome.type !== 'fail') this.#written.add(name);
+        if (isWrite && outcome.type === 'ok') this.cluster?.shards.written.note(name, shard);
         if (outcome.type === 'ok' || outcome.error.code === 'cas-mismatch') await this.#watch.check(server, signal);
         return outcome;
       },

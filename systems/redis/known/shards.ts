@@ -1,5 +1,5 @@
 import type { Node, NodeStatus } from '../../../src/index.js';
-import { ask } from './servers.js';
+import { WrittenKeys } from '../../shared/written-keys.js';
 import { firstSlot, hasSlots, ownerIn, owns, viewAt, viewsAt, type Member, type View } from './slots.js';
 
 /**
@@ -10,6 +10,7 @@ import { firstSlot, hasSlots, ownerIn, owns, viewAt, viewsAt, type Member, type 
 export class Shards {
   readonly names: readonly string[];
   readonly nodes: readonly Node[];
+  readonly written = new WrittenKeys();
   /** The primary of each shard at the start. */
   readonly #founders: ReadonlyMap<string, Member>;
   readonly #nodeById: ReadonlyMap<string | undefined, Node>;
@@ -53,8 +54,7 @@ export class Shards {
       return { groups: { [shard]: { role: 'replica', ...(leader !== undefined && { leader }) } } };
     }
     const term = this.#termOf(self);
-    const keys = await ask(node, ['DBSIZE'], signal).catch(() => undefined);
-    const gauges = typeof keys === 'number' ? { keys } : {};
+    const gauges = { keys: this.written.countIn(shard) };
     return { groups: { [shard]: { role: 'primary', leader: node.name, term, gauges } } };
   }
 
