@@ -1,4 +1,12 @@
-import { defineClient, type Call, type Client, type ClientAdapter, type Run } from '../../src/index.js';
+import {
+  defineClient,
+  messageOf,
+  type Call,
+  type Client,
+  type ClientAdapter,
+  type Node,
+  type Run,
+} from '../../src/index.js';
 import { retry } from '../../src/internal.js';
 import { namespaceOf, refusal, removeData, withClients } from '../deployed.js';
 import { Collection, SETUP_MS } from './collection.js';
@@ -33,7 +41,7 @@ export function clientsOf(settings: Settings) {
         if (!isDenied(error)) return;
         await using _connections = collection.connections;
         collections.delete(run.id);
-        if (isSharded) throw refusal(`the account may not shard a collection of ${account.database}`, NEEDS_ROLES);
+        if (isSharded) throw await abandon(collection, `${account.database}.${namespaceOf(run)}`, error, run);
         const hint = `Set ${LOGIN} for an account with the role readWrite.`;
         throw refusal(`the account may not write to the database ${account.database}`, hint);
       };
@@ -77,4 +85,16 @@ export function clientsOf(settings: Settings) {
   /** The cluster of the run that is under way. */
   const sharded = (): ShardedCluster | undefined => [...collections.values()].at(-1)?.sharded;
   return { client, primaries, sharded };
+}
+
+/** Drops what a denied setup has created of a sharded collection, and returns the error for the user. */
+async function abandon(collection: Collection, name: string, denial: unknown, { cluster, clock }: Run): Promise<Error> {
+  const leftover = await collection.drop(cluster.nodes[0] as Node, clock.within(SHARDED.removalMs)).then(
+    () => '',
+    () => ` Also drop ${name} if it exists, because faultline could not.`,
+  );
+  return refusal(
+    `the account may not set up the sharded collection ${name}: ${messageOf(denial)}`,
+    NEEDS_ROLES + leftover,
+  );
 }

@@ -1,6 +1,6 @@
 import type { Document } from 'mongodb';
 import { afterEach, expect, it, vi } from 'vitest';
-import { realClock, type Node, type Run } from '../../../src/index.js';
+import { realClock, type FaultlineError, type Node, type Run } from '../../../src/index.js';
 import { Connections, type Hello } from '../connections.js';
 import { knownMongodb } from '../known.js';
 
@@ -43,4 +43,15 @@ it('counts only the keys that the load has written', async () => {
     (await system.status?.({ name } as Node, RUN, signal))?.groups?.[name]?.gauges?.['keys'];
   expect(await Promise.all(['east', 'west', 'config'].map(keysIn))).toEqual([0, 2, undefined]);
   await system.client.teardown?.(RUN);
+});
+
+it.each([
+  [['split'], false],
+  [['split', 'drop'], true],
+])('tries to drop the collection if the setup is denied %j', async (denied, isLeft) => {
+  const { system, commands } = deploy(denied);
+  const error = (await system.client.setup?.(RUN, signal).catch((thrown: unknown) => thrown)) as FaultlineError;
+  expect(error.message).toContain('faultline.faultline-x: not authorized to execute split');
+  expect(error.hint?.includes('drop faultline.faultline-x')).toBe(isLeft);
+  expect(commands.at(-1)).toMatchObject({ drop: 'faultline-x' });
 });
