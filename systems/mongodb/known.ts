@@ -52,7 +52,6 @@ export const knownMongodb = defineDatabase({
 function systemOf(settings: Settings): DeployedSystem {
   const { client, primaries, sharded } = clientsOf(settings);
   const { compatible, sharding } = settings;
-  const kind = sharding === undefined ? 'collection' : 'sharded collection';
   const leaders = sharding === undefined ? { primaries } : shardedTraits(settings, sharded);
   return {
     client,
@@ -61,10 +60,19 @@ function systemOf(settings: Settings): DeployedSystem {
     promise: (workload, options) => concernsOf(settings, workload, options).promise,
     recoveryMs: RECOVERY_MS + 2 * (settings.electionTimeoutMillis ?? 0),
     unbearable: DAMAGE,
-    footprint: (id) => `to a new ${kind}, ${settings.database}.${namespaceOf({ id })}, and drops it afterward`,
+    footprint: (id) => footprintOf(settings, id),
     complete: (nodes, signal) => requireComplete(settings, nodes, signal),
     ...(compatible === undefined ? { ...leaders, ...originalTraits(settings) } : compatibleTraits(compatible)),
   };
+}
+
+function footprintOf({ database, sharding }: Settings, id: string): string {
+  const collection = `collection, ${database}.${namespaceOf({ id })}, and drops it afterward`;
+  if (sharding === undefined) return `to a new ${collection}`;
+  return (
+    `to a new sharded ${collection}. The setup runs enableSharding on ${database}, turns off the balancer for that ` +
+    'collection in config.collections, and moves its empty chunks'
+  );
 }
 
 /** `current` returns undefined before the client's setup. */

@@ -16,6 +16,7 @@ interface Cluster {
   /** The configuration of a set differs from the usual one, or is undefined if the account may not read it. */
   readonly config?: (set: string) => Document | undefined;
   readonly deniedCommand?: string;
+  readonly draining?: string;
 }
 
 const ROUTER = { ismaster: true, msg: 'isdbgrid' };
@@ -35,13 +36,15 @@ const changed = (name: string, change: Partial<Hello>): Hellos => ({
   [name]: { ...(FULL as Hellos)[name], ...change },
 });
 
-function inspect({ hellos, shards = () => BOTH, config = () => ({}), deniedCommand }: Cluster) {
+function inspect({ hellos, shards = () => BOTH, config = () => ({}), deniedCommand, draining }: Cluster) {
   const helloAt = ({ name }: Node) =>
     ({ ismaster: false, secondary: false, hosts: [], passives: [], arbiters: [], ...hellos[name] }) as Hello;
   const replyTo = (command: string, node: Node): Document | undefined => {
     if (command === 'buildInfo') return { version: '8.0.1' };
     if (command === 'listShards')
-      return { shards: Object.entries(shards(node.name)).map(([_id, host]) => ({ _id, host })) };
+      return {
+        shards: Object.entries(shards(node.name)).map(([_id, host]) => ({ _id, host, draining: _id === draining })),
+      };
     if (command !== 'replSetGetConfig') return {};
     const { setName = '', hosts, arbiters } = helloAt(node);
     const members = [...hosts, ...arbiters].map((host) => ({ votes: 1, arbiterOnly: arbiters.includes(host) }));
@@ -128,6 +131,15 @@ describe('a sharded cluster', () => {
     const system = await systemOf({ hellos: { ...FULL, ...set('west', 3, { arbiters: ['west4'] }) } });
     expect(() => system.promise?.('list-append', {})).toThrow('the shard west has an arbiter');
     expect(system.promise?.('set', {})).toBe('linearizable');
+  });
+
+  it('puts no keys on a shard that is being removed', async () => {
+    const { settings } = await inspect({ hellos: FULL, draining: 'east' });
+    expect(settings).toMatchObject({ sharding: { shards: [{ name: 'west' }] } });
+  });
+
+  it('says what its setup changes', async () => {
+    expect((await systemOf({ hellos: FULL })).footprint?.('x')).toMatch(/enableSharding.*config\.collections.*chunks/);
   });
 
   it('moves chunks only if it has several shards', async () => {

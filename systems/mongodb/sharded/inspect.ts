@@ -13,7 +13,14 @@ import { partsOf, requireAdded, type SetAmongNodes } from './parts.js';
 export const NEEDS_ROLES = `Set ${LOGIN} for an account with the roles readWrite, clusterManager and clusterMonitor.`;
 
 /** A shard's `host` has the form `set/host1,host2`, and omits arbiters and hidden members. */
-const shardsSchema = z.object({ shards: z.array(z.object({ _id: z.string(), host: z.string() })) });
+const shardsSchema = z.object({
+  shards: z.array(z.object({ _id: z.string(), host: z.string(), draining: z.boolean().default(false) })),
+});
+
+interface ListedShard extends Shard {
+  /** A shard that is being removed accepts no chunks. */
+  readonly draining: boolean;
+}
 
 /** A replica set that is among the nodes. */
 export interface NamedSet extends ReplicaSet {
@@ -37,11 +44,12 @@ export async function inspectSharded(nodes: readonly Node[], signal: AbortSignal
   const { login, account } = await logIn(router, nodes, signal);
   await using connections = new Connections(account);
   const at = (node: Node): Send => connections.at(node, signal);
-  const shards = await commonShards(nodesOf(parts.routers), at);
+  const listed = await commonShards(nodesOf(parts.routers), at);
   requireAdded(
     parts.sets,
-    shards.map(({ set }) => set),
+    listed.map(({ set }) => set),
   );
+  const shards = listed.flatMap(({ draining, ...shard }) => (draining ? [] : [shard]));
   const sets = await Promise.all(parts.sets.map((set) => readNamedSet(set, at)));
   const version = String((await at(router)({ buildInfo: 1 }))['version']);
   const findings = { version, routers: parts.routers.map(({ node }) => node.name), shards, sets };
@@ -55,20 +63,20 @@ async function readNamedSet({ name, isConfig, members }: SetAmongNodes, at: (nod
 }
 
 /** The shards that all routers list. */
-async function commonShards(routers: readonly Node[], at: (node: Node) => Send): Promise<readonly Shard[]> {
+async function commonShards(routers: readonly Node[], at: (node: Node) => Send): Promise<readonly ListedShard[]> {
   const [shards = [], ...others] = await Promise.all(routers.map((router) => shardsAt(router, at(router))));
   const namesOf = (list: readonly Shard[]): string => list.map(({ name }) => name).join();
   if (others.some((list) => namesOf(list) !== namesOf(shards))) throw unrelated(routers, 'they list different shards');
   return shards;
 }
 
-async function shardsAt(router: Node, send: Send): Promise<readonly Shard[]> {
+async function shardsAt(router: Node, send: Send): Promise<readonly ListedShard[]> {
   const reply = await askIfAllowed(send, 'listShards');
   if (reply === undefined) throw refusal(`the account may not list the shards at ${labelOf(router)}`, NEEDS_ROLES);
-  const shards = shardsSchema.parse(reply).shards.map(({ _id: name, host }) => {
+  const shards = shardsSchema.parse(reply).shards.map(({ _id: name, host, draining }) => {
     const [set = '', hosts] = host.split('/');
     if (hosts === undefined) throw refusal(`the shard ${name} is no replica set`, 'Start it with --replSet.');
-    return { name, set, copies: hosts.split(',').length };
+    return { name, set, copies: hosts.split(',').length, draining };
   });
   return shards.sort((a, b) => a.name.localeCompare(b.name, 'en'));
 }
