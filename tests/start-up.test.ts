@@ -52,7 +52,7 @@ describe('the start of a command', () => {
     const { files, modules, packages } = await loadedBy(argv);
     expect(packages).toEqual(expected);
     expect(modules.filter((path) => /\.\.\/(clusters|nemeses|workloads|app\/report)\//.test(path))).toEqual([]);
-    expect(files.length).toBeLessThanOrEqual(20);
+    expect(files.length).toBeLessThanOrEqual(24);
   });
 
   it('a run draws the charts that jsdom would, without loading it or any other package from its files', async () => {

@@ -33,7 +33,7 @@ export interface Losses {
   readonly lost?: readonly string[];
 }
 
-/** Drops nodes from an order, so that any `count` of the rest keep the cluster, each tier and each group in the limit. */
+/** Drops nodes from an order, so that losing any `count` of the rest is within the limit of each tier and group. */
 export function bearable(run: Run, order: readonly string[], losses: Losses): readonly string[] {
   const { count, limit = minoritySize } = losses;
   const lost = new Set(losses.lost);
