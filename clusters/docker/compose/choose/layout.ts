@@ -45,8 +45,10 @@ export function layoutOf(
   for (const { service } of chosen.nodes) lines.push(...missingDependencies(project, service, omitted, choice));
   const volatile = nodes.map(whyNotStopped).find(Boolean);
   const sparesTiers = stoppable(nodes).length > 0;
+  const spared = nodes.find(whyNotStopped)?.tier;
+  const sparing = spared === undefined ? 'spare a tier' : `spare the tier ${spared}`;
   if (volatile !== undefined)
-    lines.push(`Faults that stop a node ${sparesTiers ? 'spare a tier' : 'are skipped'}: ${volatile}`);
+    lines.push(`Faults that stop a node ${sparesTiers ? sparing : 'are skipped'}: ${volatile}`);
   return {
     name: project.name,
     nodes,

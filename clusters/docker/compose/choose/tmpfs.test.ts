@@ -132,7 +132,7 @@ describe('a copy', () => {
       primary: { image: redis, tmpfs: [/data] }
       sentinel: { image: redis, command: [redis-sentinel, /etc/sentinel.conf] }`);
     expect(refused).toEqual([]);
-    expect(lines.at(-1)).toMatch(/^Faults that stop a node spare a tier: primary keeps its data on a tmpfs/);
+    expect(lines.at(-1)).toMatch(/^Faults that stop a node spare the tier primary: primary keeps its data on a tmpfs/);
     expect(instances.map(({ whyNotStopped }) => whyNotStopped !== undefined)).toEqual([true, false]);
   });
 

@@ -72,6 +72,7 @@ it('gives the clients to another tier only if theirs runs without opening its po
   const refuse = (among: readonly NodeService[], Running: boolean) => (): void =>
     new Bystanders(among, async () => undefined).refuseTier([{ node: DB, info: { State: { Running } } as Inspected }]);
   expect(refuse(nodes, true)).toThrow(expect.objectContaining({ answers: { silent: ['db'] } }));
+  expect(refuse(nodes, true)).toThrow(`nothing listens for clients at db:${DB.port}`);
   expect(refuse(nodes, false)).not.toThrow();
   expect(refuse([DB], true)).not.toThrow();
 });

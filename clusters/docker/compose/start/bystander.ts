@@ -71,7 +71,8 @@ export class Bystanders {
     const isSilent = laggards.every(({ node, info }) => node.hasClients && info.State.Running && isHealthy(info));
     if (laggards.length === 0 || !isSilent || !this.#nodes.some(({ mayServe }) => mayServe)) return;
     const silent = [...new Set(laggards.map(({ node }) => node.service))];
-    throw new WrongGuess(`the port for clients stays closed at ${andList(silent)}`, { silent });
+    const addresses = [...new Set(laggards.map(({ node }) => `${node.service}:${node.port}`))];
+    throw new WrongGuess(`nothing listens for clients at ${andList(addresses)}`, { silent });
   }
 
   async #evidence({ node, info, isLeftBehind }: Suspect): Promise<string | undefined> {
