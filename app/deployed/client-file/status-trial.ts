@@ -1,5 +1,6 @@
 /** Decides whether the answers of a client file's `status` make sense in a healthy cluster. */
 import { labelOf, type Node } from '../../../src/control/cluster.js';
+import { tierOf } from '../../../src/control/tiers.js';
 import { messageOf } from '../../../src/errors.js';
 import { viewsByGroup, type Statuses } from '../../../src/plugin/statuses.js';
 import type { GroupStatus, NodeStatus, Run } from '../../../src/plugin/system.js';
@@ -22,8 +23,8 @@ export function requireAnswers(replies: readonly Reply[]): void {
 
 /** Throws if `status` fails at a node although it works at another of its tier. A whole tier may have no status. */
 export function requireAnswersByTier(replies: readonly Reply[], tiers: Run['tiers']): void {
-  const answering = replies.filter(({ status }) => status !== undefined).map(({ node }) => tierOf(node, tiers));
-  const failed = replies.find(({ node, error }) => error !== undefined && answering.includes(tierOf(node, tiers)));
+  const answering = replies.filter(({ status }) => status !== undefined).map(({ node }) => tierOf(node.name, tiers));
+  const failed = replies.find(({ node, error }) => error !== undefined && answering.includes(tierOf(node.name, tiers)));
   if (failed !== undefined) throw failed.error;
 }
 
@@ -42,11 +43,7 @@ export function requireLeaders(replies: readonly Reply[], tiers: Run['tiers'], o
 
 function errorOfEachTier(replies: readonly Reply[], tiers: Run['tiers']): readonly string[] {
   const failed = replies.filter(({ error }) => error !== undefined);
-  return [...new Map(failed.map(({ node, error }) => [tierOf(node, tiers), messageOf(error)])).values()];
-}
-
-function tierOf({ name }: Node, tiers: Run['tiers']): string | undefined {
-  return tiers?.find(({ nodes }) => nodes.includes(name))?.name;
+  return [...new Map(failed.map(({ node, error }) => [tierOf(node.name, tiers), messageOf(error)])).values()];
 }
 
 function examine(views: Statuses, oneLeaderPerTerm: boolean, ofGroup: string): void {
