@@ -52,6 +52,7 @@ export const WITHOUT_CLIENT: readonly DatabaseWithoutClient[] = [
     // A script may hide that a service runs PD, which has etcd built in.
     coordinatedBy: /tidb/,
     rank: 42,
+    isOftenAuxiliary: true,
   },
   {
     name: 'yugabyte',
@@ -73,6 +74,7 @@ export const WITHOUT_CLIENT: readonly DatabaseWithoutClient[] = [
       { name: 'master', command: /^yb-master\b/, port: 7100, portVariables: ['--rpc_bind_addresses'] },
     ],
     rank: 44,
+    isOftenAuxiliary: true,
   },
   { name: 'cassandra', port: 9042, imageWords: ['cassandra', 'scylla'], rank: 50 },
   {
@@ -109,7 +111,8 @@ export const WITHOUT_CLIENT: readonly DatabaseWithoutClient[] = [
     toolCommand: /\bclickhouse[- ]client\b/,
     tiers: [{ name: 'keeper', command: /^clickhouse[- ]keeper\b/, port: 9181 }],
     coordinatedBy: /clickhouse/,
-    rank: 105,
+    rank: 115,
+    isOftenAuxiliary: true,
   },
   { name: 'zookeeper', port: 2181, portVariables: ['ZOOKEEPER_CLIENT_PORT', 'ZOO_PORT_NUMBER', 'ZOO_PORT'], rank: 120 },
 ];

@@ -8,6 +8,7 @@ const instanceSchema = z.object({
   hasClients: z.boolean(),
   tier: z.string().exactOptional(),
   isStateless: z.literal(true).exactOptional(),
+  isImplied: z.literal(true).exactOptional(),
   whyNotStopped: z.string().exactOptional(),
   tmpfs: names.exactOptional(),
 });

@@ -61,6 +61,8 @@ export interface FrontTier {
   readonly services: readonly string[];
   /** The services of the other such tiers that depend on it. */
   readonly above: readonly string[];
+  /** Set if it may only be a user of the system. It is then no node, unless it gets the clients. */
+  readonly isOutsider?: true;
 }
 
 /** How to spot a database among the services of a project. Only a handshake decides which client is used. */
@@ -96,6 +98,8 @@ export interface DatabaseHints {
   readonly coordinatedBy?: RegExp;
   /** Of several databases in a project, the lowest rank is tested. Defaults to 0, ahead of the built-in ones. */
   readonly rank?: number;
+  /** Set if it often runs beside the system under test, as a store for analytics does. It then ranks lower. */
+  readonly isOftenAuxiliary?: true;
 }
 
 /** How to spot one tier among the servers of a database. */
@@ -147,6 +151,8 @@ export interface Instance {
   readonly tier?: string;
   /** Set if it keeps nothing that must outlast a restart, as with a gateway. */
   readonly isStateless?: true;
+  /** Set if it is only a guessed tier behind the others. A client file's `ready` and `primary` do not expect it. */
+  readonly isImplied?: true;
   /** Set if a stop would destroy its data. Faults that can end a program then spare its whole tier. */
   readonly whyNotStopped?: string;
   /** Its tmpfs mounts, if it is not known whether they hold data. */

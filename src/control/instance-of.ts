@@ -7,6 +7,7 @@ export function instanceOf({
   hasClients,
   tier,
   isStateless,
+  isImplied,
   whyNotStopped,
   tmpfs,
 }: Instance): Instance {
@@ -16,6 +17,7 @@ export function instanceOf({
     label,
     hasClients,
     ...place,
+    ...(isImplied && { isImplied }),
     ...(whyNotStopped !== undefined && { whyNotStopped }),
     ...(tmpfs && { tmpfs }),
   };

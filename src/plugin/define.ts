@@ -157,6 +157,8 @@ const SHAPES = {
     tiers: z.array(TIER_HINTS).optional(),
     coordinatedBy: z.instanceof(RegExp).optional(),
     rank: z.number().optional(),
+    hasCommonPort: z.literal(true).optional(),
+    isOftenAuxiliary: z.literal(true).optional(),
     ...LOG_PATTERN_FIELDS,
     checkCommand: METHOD.optional(),
     usuallySurvivesPower: METHOD.optional(),

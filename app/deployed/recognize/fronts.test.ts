@@ -79,3 +79,14 @@ it('drops a doubtful node that has ended like a job', async () => {
   const { error } = await ask([GATEWAY], { gateway: 0 }, ['loader', 'store']);
   expect((error as WrongGuess).answers).toEqual({ dropped: { loader: 'ends like a job' } });
 });
+
+it('neither tries nor keeps an application once the cluster behind it has answered', async () => {
+  const fronts: FrontTier[] = [
+    { services: ['store'], above: [] },
+    { services: ['gateway'], above: ['store'], isOutsider: true },
+  ];
+  expect(await ask(fronts, { store: 0, gateway: 0 })).toMatchObject({
+    error: { answers: { serving: ['store'] } },
+    tried: ['store'],
+  });
+});

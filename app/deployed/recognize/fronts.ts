@@ -41,7 +41,8 @@ export async function confirmFront(
   const [guessed, ...others] = fronts;
   const best = fronts.filter((front) => race.answering.includes(front) && !isBelow(front, race.answering));
   const [winner] = best;
-  if (guessed === undefined || (winner === guessed && best.length === 1)) return;
+  if (guessed === undefined) return;
+  if (winner === guessed && best.length === 1) return refuseOutsiders(guessed, others);
   const error = race.errors.get(guessed);
   if (winner === undefined) throw withOtherTiers(error, others);
   if (best.length > 1) throw doubt(best.map(nameOf));
@@ -91,6 +92,14 @@ class Race {
   #sleep(ms: number): Promise<unknown> {
     return this.clock.sleep(ms, this.#limit).catch(() => undefined);
   }
+}
+
+/** An application was a node only so that the client could be tried at it. */
+function refuseOutsiders(winner: FrontTier, others: readonly FrontTier[]): void {
+  const outsiders = others.filter(({ isOutsider }) => isOutsider).map(nameOf);
+  if (outsiders.length === 0) return;
+  const message = `${nameOf(winner)} answers the client, which therefore does not need ${orList(outsiders)}`;
+  throw new WrongGuess(message, { serving: winner.services });
 }
 
 /** A service that was taken for a worker may be a job, whose end would look like a crash. */

@@ -1,12 +1,23 @@
 /** Finds the servers behind the nodes of a database. They get faults too, but no clients. */
 import type { Candidate } from './candidate.js';
-import { isBackEnd, type Group } from './kinds.js';
+import { isBackEnd, type Classified, type Group } from './kinds.js';
 import { belongTogether, connected, names, uses } from './ties.js';
 
 /** The services among `others` that hold the nodes' data, or decide which of them is the primary. */
 export function backingOf(nodes: Group, others: Group): Group {
   const found = [...hintedTiersOf(nodes, others), ...arbitersOf(nodes, others), ...coordinatorsOf(nodes, others)];
   return [...new Set(found)];
+}
+
+/** The part of `backingOf` that takes part in failovers: watchers, arbiters and the store of a manager like Patroni. */
+export function votersOf(nodes: Group, others: Group): Group {
+  const votes = ({ kind }: Classified): boolean => kind === 'voter' || (kind === 'coordinator' && isManaged(nodes));
+  return backingOf(nodes, others).filter(votes);
+}
+
+/** Whether a manager of failovers is what needs the coordinator, and not a database that has tiers of its own. */
+function isManaged(nodes: Group): boolean {
+  return nodes.some(({ usesCoordinator, database }) => usesCoordinator && database?.tiers === undefined);
 }
 
 const databaseOf = ({ watches, database }: Candidate): Candidate['database'] => watches ?? database;
@@ -47,8 +58,8 @@ function coordinatorsOf(nodes: Group, others: Group): Group {
   const isUsedBy = (users: Group, cluster: Group): boolean =>
     users.some((user) => cluster.some((member) => uses(user, member)));
   const used = clusters.filter((cluster) => isUsedBy(nodes, cluster));
-  if (used.length > 0 || clusters.length > 1) return used.flat();
-  // The nodes need not name the only one, because their image may know it.
+  if (used.length > 0 || clusters.length > 1 || !isManaged(nodes)) return used.flat();
+  // A manager need not name the only one, because its image may know it.
   const otherDatabases = others.filter(({ kind, database }) => kind === 'database' && database !== nodes[0]?.database);
   const otherUsers = otherDatabases.filter(({ usesCoordinator }) => usesCoordinator);
   return isUsedBy(otherUsers, coordinators) ? [] : coordinators;

@@ -77,27 +77,43 @@ export function storesUsing(group: Group, services: Group): Group {
   return users.filter((user) => user.hasVolume && !isApplication(user) && isOfSameSystem(user, group, services));
 }
 
+/** Whether a database that often runs beside the system under test may do so here. It then ranks as unknown. */
+function yieldsToOthers(group: Group, backEnds: Group, { groups }: Field, { hasOperations }: Deployment): boolean {
+  const database = group[0]?.database;
+  if (database?.isOftenAuxiliary !== true) return false;
+  const isPreferable = ([other]: Group): boolean =>
+    other?.database !== undefined && !other.isKnownByPort && (other.database.rank ?? 0) < (database.rank ?? 0);
+  if (backEnds.length === 0 && groups.some(isPreferable)) return true;
+  // One server with a volume beside a cluster is more likely its dashboard.
+  const leastSize = Math.min(2, instanceCount([...group, ...backEnds]));
+  const isOwnCluster = (other: Group): boolean =>
+    other.every((member) => member.database === undefined && member.hasVolume) && instanceCount(other) >= leastSize;
+  return hasOperations === true && groups.some(isOwnCluster);
+}
+
 /** The criteria for the best group, most important first. Higher is better. */
 function rankOf(group: Group, field: Field, deployment: Deployment): number[] {
   const { asked, services } = field;
   const { databases = [], database: preferred } = deployment;
   const position = databases.findIndex((known) => group.some(({ database }) => database === known));
-  const isKnown = position >= 0;
   const backEnds = backingOf(group, services).filter(({ kind }) => kind === 'back end');
-  const size = instanceCount([...group, ...backEnds]);
+  const yields = yieldsToOthers(group, backEnds, field, deployment);
+  const isKnown = position >= 0 && !yields;
+  const size = instanceCount(yields ? group : [...group, ...backEnds]);
   // The name of a sentinel stands for its database. That of a shard or of Kafka's ZooKeeper means this very tier.
   const hasAskedVoter = group[0]?.database?.tiers === undefined && backingOf(group, asked).length > 0;
   const isAsked = hasAskedVoter || group.some((service) => asked.includes(service));
   const isPreferred = preferred !== undefined && databases[position]?.name === preferred;
   // With --client, an unknown image is more likely to be that database than one with the name of another.
-  const isPromising = preferred === undefined ? isKnown : !isKnown;
+  const isPromising = preferred === undefined ? isKnown : position < 0;
   const isWorthTesting = isKnown ? size > 1 : group.some(({ hasVolume }) => hasVolume);
-  const hasServer = group.some(isPlainlyServer);
+  const hasServer = !yields && group.some(isPlainlyServer);
+  const order = isKnown ? -position : 1;
   const isInUse = group.some(({ name }) => !TEST_NAME.test(name));
   const isPublished = group.some(({ published }) => published.length > 0);
   const standsAlone = !onlyCoordinates(group, field, deployment);
   const byUser = [isAsked, isPreferred];
-  const byProject = [standsAlone, isPromising, isWorthTesting, -position, hasServer, size, isInUse, isPublished];
+  const byProject = [standsAlone, isPromising, isWorthTesting, order, hasServer, size, isInUse, isPublished];
   return [...byUser, ...byProject].map(Number);
 }
 

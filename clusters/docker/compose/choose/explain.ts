@@ -24,15 +24,24 @@ export function explainNodes(
   const lines = [`Nodes: ${listOf(serving)} (${reason}); clients connect to ${where}`];
   if (backing.length > 0) lines.push(`Nodes without clients: ${listOf(backing)}`);
   if (tiers.length > 1) lines.push(`Tiers: ${tiers.map(describeTier).join(', ')}`);
+  if (roles.spared.length > 0) lines.push(sparedWarning(roles.spared));
 
   const isGuess = source === undefined && deployment.planned === undefined;
   const rivals = isGuess ? roles.rivals : [];
-  const rest = others.filter((service) => !rivals.flat().includes(service));
+  const rest = others.filter((service) => ![...rivals.flat(), ...roles.spared].includes(service));
   const notes = rest.flatMap((service) => noteOn(service, serving, deployment) ?? []);
   if (notes.length > 0) lines.push(`Not nodes: ${notes.length > SHOWN ? andList(notes, SHOWN) : notes.join(', ')}`);
   if (isGuess) lines.push(...remedies(roles, deployment));
   const warning = isGuess ? builtInWarning(roles) : undefined;
   return warning === undefined ? lines : [...lines, warning];
+}
+
+function sparedWarning(spared: Group): string {
+  const list = spared.map(({ name }) => `'${name}'`).join(', ');
+  return (
+    `warning: no fault will hit ${andList(namesOf(spared))}, which the nodes may rely on. ` +
+    `To change that, add to a file for --client: export const withoutClients = [${list}];`
+  );
 }
 
 /** Says how to correct a guess. */

@@ -9,6 +9,8 @@ export interface Front {
   readonly services: Group;
   /** The other such tiers that depend on it. If one of them answers the client too, that one gets the clients. */
   readonly above: readonly Group[];
+  /** Set if it may only be a user of the system. It is then no node, unless it gets the clients. */
+  readonly isOutsider?: true;
 }
 
 type Relation = (a: Classified, b: Classified) => boolean;
@@ -41,7 +43,23 @@ export function frontsAmong(tiers: readonly Group[], core: Group, deployment: De
     services,
     above: candidates.filter((other) => other !== services && isAbove(other, services)),
   }));
-  return fronts.sort(compareFronts);
+  fronts.sort(compareFronts);
+  // No handshake takes an application for its database.
+  return deployment.hasOperations === true ? withOutsidersLast(fronts, core) : fronts;
+}
+
+/** A tier that uses a whole cluster and has another image may be its gateway, but is more often an application. */
+function withOutsidersLast(fronts: readonly Front[], core: Group): Front[] {
+  const isCore = (tier: Group): boolean => core.every((service) => tier.includes(service));
+  const users = fronts.find(({ services }) => isCore(services))?.above ?? [];
+  const outsiders = users.filter((tier) => !tier.some(({ image }) => core.some((member) => member.image === image)));
+  const isInside = (tier: Group): boolean => !outsiders.includes(tier);
+  const inside = fronts.filter(({ services }) => isInside(services));
+  const preferred = inside.map(({ services }) => services).filter((tier) => users.includes(tier) || isCore(tier));
+  const demoted = fronts
+    .filter(({ services }) => !isInside(services))
+    .map(({ services, above }): Front => ({ services, above: [...preferred, ...above], isOutsider: true }));
+  return [...inside.map(({ services, above }) => ({ services, above: above.filter(isInside) })), ...demoted];
 }
 
 function mayServe(tier: Group): boolean {

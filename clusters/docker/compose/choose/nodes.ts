@@ -6,11 +6,11 @@ import { explainNodes } from './explain.js';
 import { namesOf, type Classified, type Group } from './kinds.js';
 import { portOf } from './ports.js';
 import { assignRoles, type Roles, type Wishes } from './roles.js';
-import { nameTiers, plannedTiers, type NamedTier } from './tiers.js';
+import { isStatelessTier, nameTiers, plannedTiers, type NamedTier } from './tiers.js';
 import { areTwins, belongTogether, connected, isFollower } from './ties.js';
 import { tmpfsUseOf, type TmpfsUse } from './tmpfs.js';
 
-export interface NodeService extends TmpfsUse, Pick<Instance, 'tier' | 'isStateless'> {
+export interface NodeService extends TmpfsUse, Pick<Instance, 'tier' | 'isStateless' | 'isImplied'> {
   readonly service: string;
   readonly hasClients: boolean;
   readonly port: number;
@@ -67,9 +67,15 @@ function wishesOf(all: Group, deployment: Deployment): Wishes {
   const asked = existing('--service', askedNames);
   let listed: Group | undefined;
   // A watcher, such as a sentinel, has no clients even if --service lists it.
-  if (askedNames.length > 1) listed = asked.filter((service) => !isWatcher(service));
+  if (askedNames.length > 1 && !standsForSystem(asked, all, deployment))
+    listed = asked.filter((service) => !isWatcher(service));
   if (askedNames.length === 0 && nodes !== undefined) listed = existing('nodes', nodes);
   return { asked, listed, planned: inPlan(true), withoutClients, tiers: declaredTiers(all, deployment) };
+}
+
+/** A test of gateways alone says little about a system. But the user's own containers get faults only by name. */
+function standsForSystem(asked: Group, all: Group, { hasOperations, attach }: Deployment): boolean {
+  return hasOperations === true && attach === undefined && isStatelessTier(asked, all);
 }
 
 export function requireServices(setting: string, names: readonly string[], services: readonly string[]): void {
@@ -96,7 +102,7 @@ function servingNodes({ serving }: Roles, wishes: Wishes, deployment: Deployment
 }
 
 function backingNodes(
-  { backing, fronts }: Roles,
+  { backing, implied, fronts }: Roles,
   wishes: Wishes,
   serving: readonly NodeService[],
   tiers: readonly NamedTier[],
@@ -113,6 +119,7 @@ function backingNodes(
     const isDoubtful = fronts !== undefined && isUnknown && !isLikely(service, tier) && !isNamed(service, wishes);
     return {
       ...nodeOf(service, false, port),
+      ...(implied.includes(service) && { isImplied: true }),
       ...(mayServe && { mayServe }),
       ...(isDoubtful && { guessed: 'doubtful' }),
     };
@@ -149,9 +156,10 @@ function isLikely(service: Classified, nodes: Group): boolean {
 }
 
 function guessOf({ serving, fronts }: Roles, nodes: readonly NodeService[], all: Group): Guess {
-  const frontTiers = fronts?.map(({ services, above }) => ({
+  const frontTiers = fronts?.map(({ services, above, isOutsider }) => ({
     services: namesOf(services),
     above: namesOf(above.flat()),
+    ...(isOutsider && { isOutsider }),
   }));
   return {
     database: serving[0]?.database?.name,

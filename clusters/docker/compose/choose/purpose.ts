@@ -17,7 +17,7 @@ const ROLE_LIST = /[._]roles$/i;
 /** Words that say how a member starts, or which part it has in a failover. They do not make its job a different one. */
 const NEUTRAL = new Set(
   `start run up serve server node main index entrypoint bootstrap init seed join new existing first single cluster
-  primary leader replica slave standby secondary follower js mjs cjs ts py rb sh jar`.split(/\s+/),
+  primary leader replica slave standby secondary follower backup writer reader js mjs cjs ts py rb sh jar`.split(/\s+/),
 );
 const FOLLOWS_MASTER = /^(replica|slave|standby)$/;
 /** The server of pg_auto_failover, which is no member of the cluster that it watches. */
@@ -37,6 +37,17 @@ export function byPurpose(services: Group): Group[] {
     const areUnique = instanceCount(sharing(a)) === 1 && instanceCount(sharing(b)) === 1;
     return areUnique && arePeers(a, b);
   });
+}
+
+/** Whether servers of an unknown program differ at most in a role that they are given, as a primary and a backup do. */
+export function areInterchangeable(services: Group): boolean {
+  const programOf = ({ main }: Classified): string[] => (main === undefined ? [] : leadingWords(main));
+  const traitsOf = (service: Classified): string =>
+    [service.image, wordsIn(programOf(service).join(' ')), portsOf(service), service.hasVolume].join(';');
+  // A worker inherits the ports of its image, but has no volume and publishes nothing.
+  const isServer = ({ database, hasVolume, published }: Classified): boolean =>
+    database === undefined && (hasVolume || published.length > 0);
+  return services.every(isServer) && new Set(services.map(traitsOf)).size === 1;
 }
 
 /** A primary, its replicas and its arbiter are one tier, however they are started. */

@@ -2,14 +2,15 @@
 import type { Deployment } from '../../../../src/index.js';
 import { orList } from '../../../../src/internal.js';
 import { refusal } from '../read/project.js';
-import { backingOf } from './backing.js';
+import { backingOf, votersOf } from './backing.js';
 import { clustersOf, mayBeNode } from './clusters.js';
 import type { DeclaredTiers } from './declared-tiers.js';
 import { frontsAmong, hasPort, type Front } from './fronts.js';
 import { namesOf, type Classified, type Group } from './kinds.js';
-import { byPurpose } from './purpose.js';
-import { stackAround, type Pool } from './stack.js';
+import { areInterchangeable, byPurpose } from './purpose.js';
+import { isStore, stackAround, type Pool } from './stack.js';
 import { splitIntoTiers, type NodeServices } from './tiers.js';
+import { isFollower } from './ties.js';
 
 /** What the user or a stored plan has already decided. */
 export interface Wishes {
@@ -30,7 +31,11 @@ interface Chosen extends NodeServices {
 
 /** The services of a project, by their part in the test. */
 export interface Roles extends Chosen {
+  /** The nodes without clients that neither vote nor are named by the user. */
+  readonly implied: Group;
   readonly others: Group;
+  /** The servers among `others` that belong to the system, and get faults only if the user names them. */
+  readonly spared: Group;
   /** The clusters of databases among `others`. */
   readonly rivals: readonly Group[];
 }
@@ -47,22 +52,60 @@ export function assignRoles(all: Group, wishes: Wishes, deployment: Deployment):
       'Name the nodes with --service, separated by commas.',
     );
   }
-  const chosen = mayHaveOtherTiers(core, wishes, deployment)
-    ? chooseInStack(core, poolOf(all, clusters, wishes, deployment), wishes, deployment)
+  const pool = poolOf(all, clusters, wishes, deployment);
+  const found = mayHaveOtherTiers(core, pool, wishes, deployment)
+    ? chooseInStack(core, pool, wishes, deployment)
     : withBacking(core, all, wishes);
+  const guessed = guessedAmong(found, all, wishes);
+  const unharmed = needsConsent(found, deployment) ? guessed.filter((service) => !core.includes(service)) : [];
+  const chosen = { ...found, backing: found.backing.filter((service) => !unharmed.includes(service)) };
+  const implied = impliedAmong(guessed, all, wishes, deployment);
   const others = all.filter((service) => !chosen.serving.includes(service) && !chosen.backing.includes(service));
   // The clusters of other databases, which the user may have meant instead.
   const rivals = clusters.filter((group) => group[0]?.database && group.every((member) => others.includes(member)));
-  return { ...chosen, others, rivals };
+  const spared = [...unharmed, ...storesBehindList(pool, wishes)].filter((service) => others.includes(service));
+  return { ...chosen, implied, others, spared: [...new Set(spared)], rivals };
+}
+
+/** The nodes without clients that neither vote nor are named by the user or a plan. */
+function guessedAmong({ serving, backing }: NodeServices, all: Group, { withoutClients = [], tiers }: Wishes): Group {
+  const rest = all.filter((service) => !serving.includes(service) && mayBeNode(service));
+  const expected = [...withoutClients, ...[...tiers.values()].flat(), ...votersOf(serving, rest)];
+  return backing.filter((service) => !expected.includes(service));
+}
+
+/** A client file that exports `tiers` expects all nodes. */
+function impliedAmong(guessed: Group, all: Group, { tiers }: Wishes, { planned }: Deployment): Group {
+  if (planned === undefined) return tiers.size === 0 ? guessed : [];
+  return all.filter(({ name }) => planned.some(({ service, isImplied }) => service === name && isImplied));
+}
+
+/** A guess must not harm more of the user's own containers, unless a built-in client needs its database's tiers. */
+function needsConsent({ serving }: NodeServices, { attach, hasOperations }: Deployment): boolean {
+  return attach !== undefined && (hasOperations === true || serving.some(({ database }) => database === undefined));
+}
+
+/** The stores that the user's own list of nodes relies on. Nothing is added to such a list. */
+function storesBehindList(pool: Pool, { listed, planned, withoutClients }: Wishes): Group {
+  if (listed === undefined || planned !== undefined || withoutClients !== undefined) return [];
+  if (listed.some(isStore)) return [];
+  return stackAround(listed, pool, listed).filter(isStore);
 }
 
 /** The hints say which servers belong to a database, and its application is never among them. */
-function mayHaveOtherTiers(core: Group, { listed, planned, tiers }: Wishes, { hasOperations }: Deployment): boolean {
+function mayHaveOtherTiers(core: Group, pool: Pool, wishes: Wishes, { hasOperations }: Deployment): boolean {
+  const { listed, planned, tiers } = wishes;
   if (listed !== undefined || planned !== undefined) return false;
-  if (hasOperations === true && tiers.size > 0) return true;
+  if (hasOperations === true && (tiers.size > 0 || serversBesideEmbedded(core, pool).length > 0)) return true;
   if (core.some(({ database }) => database !== undefined)) return false;
   // A built-in client takes the proxy of a database for the server itself.
   return hasOperations === true || !core.every(({ isAccessory }) => isAccessory);
+}
+
+/** If only a port suggests a database, other servers with its image show that it is a part of some other product. */
+function serversBesideEmbedded(core: Group, { services }: Pool): Group {
+  if (!core.every(({ isKnownByPort }) => isKnownByPort)) return [];
+  return services.filter(({ kind, image }) => kind === 'server' && image === core[0]?.image);
 }
 
 /** Adds the nodes without clients to a cluster. */
@@ -97,26 +140,58 @@ function looksLikeJob({ kind, hasVolume, hasHealthCheck, published }: Classified
 function chooseInStack(core: Group, pool: Pool, wishes: Wishes, deployment: Deployment): Chosen {
   const { withoutClients = [], tiers } = wishes;
   const declared = [...tiers.values()].flat();
-  const servers = stackAround([...core, ...declared], pool).filter((service) => !withoutClients.includes(service));
-  const fronts = frontsOf(clientTiersAmong(servers, pool, tiers), core, wishes, deployment);
+  const divided = servingPartOfDatabase(core, wishes);
+  if (divided !== undefined) return withBacking(divided, pool.services, wishes);
+  const relatives = deployment.hasOperations === true ? serversBesideEmbedded(core, pool) : [];
+  const stack = stackAround([...core, ...declared, ...relatives], pool);
+  const servers = stack.filter((service) => !withoutClients.includes(service));
+  const fronts = frontsOf(clientTiersAmong(servers, core, pool, tiers), core, wishes, deployment);
   const serving = fronts[0]?.services ?? core;
-  const isDatabase = serving.some(({ database }) => database !== undefined);
+  const isDatabase = serving.some(({ database }) => database !== undefined) && relatives.length === 0;
   if (isDatabase && fronts.length <= 1) return withBacking(serving, pool.services, wishes);
   const alternatives = fronts.flatMap(({ services }) => services);
   const peers = core.filter(({ database }) => database === undefined);
-  const nodes = stackAround([...serving, ...peers, ...alternatives, ...declared, ...withoutClients], pool, serving);
+  const nodes = stackAround(
+    [...serving, ...peers, ...relatives, ...alternatives, ...declared, ...withoutClients],
+    pool,
+    serving,
+  );
   // An empty list says that there are no nodes without clients.
   const backing = wishes.withoutClients?.length === 0 ? [] : nodes.filter((service) => !serving.includes(service));
   return backing.length === 0 ? { serving, backing } : { serving, backing, fronts };
 }
 
-/** The clients of a database use its whole cluster, however the user has divided it. */
-function clientTiersAmong(servers: Group, { clusters }: Pool, declared: DeclaredTiers): Group[] {
+/**
+ * If the user has put all servers of a database into several tiers, as with the coordinator and the workers of Citus,
+ * the first of them gets the clients. Replicas keep theirs, because they may take over.
+ */
+function servingPartOfDatabase(core: Group, { asked, tiers }: Wishes): Group | undefined {
+  const database = core[0]?.database;
+  const declared = [...tiers.values()];
+  if (database === undefined || !core.every((service) => declared.flat().includes(service))) return undefined;
+  const parts = declared.filter((tier) => tier.every((one) => one.database === database && one.kind === 'database'));
+  const replicas = parts.filter((tier) => tier.every(isFollower));
+  const jobs = parts.filter((tier) => !replicas.includes(tier));
+  const [first, second] = jobs;
+  // An application among the tiers may be what the client is for.
+  const hasApplication = declared.flat().some(({ kind }) => kind === 'server');
+  if (first === undefined || second === undefined || hasApplication) return undefined;
+  const chosen = jobs.find((tier) => tier.some((service) => asked.includes(service))) ?? first;
+  return [...chosen, ...replicas.flat()];
+}
+
+/** The clients of a database use its whole cluster. So do those of servers that differ only in their role. */
+function clientTiersAmong(servers: Group, core: Group, { clusters }: Pool, declared: DeclaredTiers): Group[] {
   const databases = clusters.filter((cluster) =>
     cluster.every((member) => member.database && servers.includes(member)),
   );
   const unknown = servers.filter(({ database }) => database === undefined);
-  return [...splitIntoTiers(unknown, declared), ...databases];
+  const isWhole = declared.size === 0 && areInterchangeable(core) && core.every((member) => servers.includes(member));
+  const tiers = splitIntoTiers(unknown, declared);
+  const parts = isWhole ? tiers.filter((tier) => tier.some((service) => core.includes(service))) : [];
+  if (parts.length <= 1) return [...tiers, ...databases];
+  const whole = unknown.filter((service) => parts.flat().includes(service));
+  return [whole, ...tiers.filter((tier) => !parts.includes(tier)), ...databases];
 }
 
 /** Only one tier is left once the user or a copy has said where the clients go. */

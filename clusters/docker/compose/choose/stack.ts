@@ -27,8 +27,9 @@ export function stackAround(core: Group, pool: Pool, front: Group = []): Group {
     front.some((member) => uses(service, member)) && (!service.hasVolume || isApplication(service));
   // The loop also visits the services that it adds.
   for (const member of stack) {
-    const used = usedBy(member, pool.services).filter((service) => keepsData(service) || isOwn(service));
-    const users = pool.services.filter((service) => uses(service, member) && isOwn(service) && !isClient(service));
+    const used = usedBy(member, pool.services).filter((service) => isStore(service) || isOwn(service));
+    const ownUsers = pool.services.filter((service) => uses(service, member) && isOwn(service));
+    const users = ownUsers.filter((service) => !isClient(service) && !isOnlooker(service));
     const related = member.database === undefined ? twinsOf(member, pool.services) : clusterOf(member, pool);
     const needed = member.database === undefined ? used : [];
     for (const service of [...related, ...needed, ...users]) stack.add(service);
@@ -36,9 +37,15 @@ export function stackAround(core: Group, pool: Pool, front: Group = []): Group {
   return pool.services.filter((service) => stack.has(service));
 }
 
+/** An exporter, a dashboard or the like. A proxy may be the gateway of the system. */
+function isOnlooker({ kind, isAccessory }: Classified): boolean {
+  return kind === 'client' || (isAccessory && kind !== 'proxy');
+}
+
 /** The servers with the same image. Their settings may be baked into it, so they need not name each other. */
 function twinsOf({ image }: Classified, services: Group): Group {
-  const twins = services.filter((service) => service.image === image && service.database === undefined);
+  const isUnknown = ({ database, isKnownByPort }: Classified): boolean => database === undefined || isKnownByPort;
+  const twins = services.filter((service) => service.image === image && isUnknown(service));
   return twins.filter(({ kind, hasVolume }) => kind !== 'unknown' || hasVolume);
 }
 
@@ -48,7 +55,8 @@ function usedBy(user: Classified, services: Group): Group {
   return reachedFrom([user], services, (a, b) => passesOn(a) && uses(a, b));
 }
 
-function keepsData({ kind, database, hasVolume }: Classified): boolean {
+/** Whether a service clearly keeps data. */
+export function isStore({ kind, database, hasVolume }: Classified): boolean {
   return kind === 'coordinator' || database !== undefined || (hasVolume && kind !== 'proxy');
 }
 
@@ -66,7 +74,7 @@ export function isOfSameSystem(service: Classified, members: Group, all: Group):
   return instanceCount(copies) > 1 && service.kind !== 'proxy' && service.kind !== 'client';
 }
 
-function haveSameMaker(a: Classified, b: Classified): boolean {
+export function haveSameMaker(a: Classified, b: Classified): boolean {
   if (a.image === b.image || (a.isBuilt === true && b.isBuilt === true)) return true;
   // Distributors offer many unrelated products beside a database.
   if (b.database !== undefined && b.isKnownByPort === false) return false;

@@ -9,6 +9,7 @@ import { chooseNodes } from './nodes.js';
 
 export interface Survey {
   readonly nodes: readonly string[];
+  readonly withoutClients?: readonly string[];
   /** The number of containers that are nodes. */
   readonly containers: number;
   readonly port?: number | undefined;
@@ -38,6 +39,7 @@ export async function surveyCompose(
     const first = services.find(({ name }) => name === serving[0]);
     return {
       nodes: serving,
+      withoutClients: nodes.filter(({ hasClients }) => !hasClients).map(({ service }) => service),
       containers: nodes.reduce((sum, { service }) => sum + replicasOf(project.file.services[service] ?? {}), 0),
       port: nodes[0]?.port,
       database: first?.database?.name,

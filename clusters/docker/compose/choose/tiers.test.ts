@@ -184,7 +184,6 @@ describe('a system that no hints describe', () => {
   });
 
   it.each([
-    ['images', 'image: acme/edge', 'image: acme/disk'],
     ['programs', 'image: kv, command: [/bin/edged]', 'image: kv, command: [/bin/diskd]'],
     ['scripts', 'image: kv, command: [node, --enable-source-maps, edge.js]', 'image: kv, command: [node, disk.js]'],
     ['options', 'image: kv, command: [kv, --role=edge]', 'image: kv, command: [kv, --role, disk]'],
@@ -263,7 +262,7 @@ describe('an application', () => {
       redis-replica: { image: redis, command: [redis-server, --replicaof, redis-primary, '6379'] }
       sentinel: { image: redis, command: [redis-sentinel, /s.conf] }`;
     expect(tiersOf(project, { ...FILE, service: ['api'] })).toBe(
-      'api: api; redis: (redis-primary) (redis-replica); sentinel: (sentinel)',
+      'api~: api; redis: (redis-primary) (redis-replica); sentinel: (sentinel)',
     );
   });
 });
@@ -413,5 +412,150 @@ describe('a database with hints about its tiers', () => {
   it('is not guessed from a common port, or from the ports of several databases', () => {
     expect(layoutOf("app: { image: shop, expose: ['4000', '8123'] }").guess?.database).toBeUndefined();
     expect(layoutOf("db: { image: multi, expose: ['6379', '9042'] }").guess?.database).toBeUndefined();
+  });
+});
+
+const KV = `
+  kv1: &kv { image: acme/kv, ${DATA}, expose: ['7000'] }
+  kv2: *kv
+  kv3: *kv`;
+const ATTACHED = { ...FILE, attach: 'shop' };
+const linesOf = (yaml: string, choice: Deployment): string => layoutOf(yaml, choice).lines.join('\n');
+const impliedOf = (yaml: string, choice: Deployment): string[] =>
+  layoutOf(yaml, choice).instances.flatMap(({ label, isImplied }) => (isImplied ? [label] : []));
+
+describe('servers that differ only in a role', () => {
+  const withRoles = (first: string, others: string, storage: string): string => `
+    a: { image: kv, expose: ['7000'], ${storage}, environment: { ROLE: ${first} } }
+    b: &other { image: kv, expose: ['7000'], ${storage}, environment: { ROLE: ${others}, UPSTREAM: 'a:7000' } }
+    c: *other`;
+
+  it.each([
+    ['primary', 'backup', 'scale: 1'],
+    ['writer', 'reader', DATA],
+    ['head', 'tail', DATA],
+    ['active', 'passive', publish(7000)],
+  ])('all keep their clients as %s and %s', (first, others, storage) => {
+    const project = withRoles(first, others, storage);
+    for (const choice of [{}, FILE, ATTACHED, { ...FILE, service: ['b'] }, { ...FILE, nodes: ['a', 'b', 'c'] }])
+      expect(tiersOf(project, choice)).toBe('all: a b c');
+  });
+
+  it('are tiers behind a gateway, or if the user says so', () => {
+    const project = withRoles('meta', 'shard', DATA);
+    const gateway = `gw: { image: kv, expose: ['7000'], environment: { ROLE: gateway }, ${needs('b', 'c')} }`;
+    expect(tiersOf(`${project}\n    ${gateway}`, FILE)).toBe('gw~: gw; a: (a); b: (b) (c)');
+    expect(tiersOf(project, { ...FILE, tiers: { meta: ['a'], data: ['b', 'c'] } })).toBe('data: b c; meta: (a)');
+  });
+});
+
+describe('the users of an unknown cluster', () => {
+  it.each(['image: acme/shop', 'image: shop, scale: 2'])('get the clients only if it does not answer (%s)', (shop) => {
+    const project = `${KV}\n  shop: { ${shop}, ${publish(80)}, ${needs('kv1')} }`;
+    expect(layoutOf(project, FILE).guess?.fronts).toEqual([
+      { services: ['kv1', 'kv2', 'kv3'], above: [] },
+      { services: ['shop'], above: ['kv1', 'kv2', 'kv3'], isOutsider: true },
+    ]);
+    expect(tiersOf(project, { ...FILE, answers: { serving: ['kv1'] } })).toBe('all: kv1 kv2 kv3');
+    expect(tiersOf(project, { ...FILE, answers: { serving: ['shop'] } })).toMatch(/^shop.*kv: \(kv1\)/);
+    expect(tiersOf(project, ATTACHED)).toBe('all: kv1 kv2 kv3');
+  });
+
+  it.each(['kv-exporter', 'dashboard', 'kv-ui'])('are no nodes as %s', (name) => {
+    const project = `${KV}\n  extra: { image: acme/${name}, ${publish(80)}, ${needs('kv1')} }`;
+    expect(tiersOf(project, FILE)).toBe('all: kv1 kv2 kv3');
+  });
+});
+
+describe('what the nodes rely on', () => {
+  const APP = `
+    api: { image: shop, ${publish(3000)}, ${needs('pool', 'cache')} }
+    pool: { image: pgbouncer, ${needs('db')} }
+    db: { image: postgres }
+    cache: { image: redis }`;
+  const API = { ...FILE, service: ['api'] };
+
+  it('is harmed under --attach only if the client file names it', () => {
+    const attached = { ...API, ...ATTACHED };
+    expect(tiersOf(APP, attached)).toBe('all: api');
+    expect(linesOf(APP, attached)).toContain("export const withoutClients = ['cache', 'db'];");
+    expect(tiersOf(APP, { ...attached, withoutClients: ['db'] })).toBe('api~: api; db: (db)');
+    expect(tiersOf(APP, { ...attached, tiers: { store: ['db'] } })).toBe('api~: api; store: (db)');
+    const kafka = '{ zk: { image: zookeeper }, kafka: { image: kafka, environment: { KAFKA_ZOOKEEPER_CONNECT: zk } } }';
+    expect(tiersOf(kafka, ATTACHED)).toBe('all: kafka');
+  });
+
+  it('is named in a warning if a list of nodes leaves it out', () => {
+    expect(linesOf(APP, { ...FILE, nodes: ['api'] })).toContain('warning: no fault will hit cache and db');
+    expect(linesOf(APP, { ...FILE, nodes: ['api'], withoutClients: [] })).not.toContain('warning');
+    expect(linesOf(KV, { ...FILE, nodes: ['kv1', 'kv2'] })).not.toContain('warning');
+  });
+
+  it('gets faults if --service lists a whole tier of gateways', () => {
+    expect(tiersOf(OBJECT_STORE, { ...FILE, service: ['s3a', 's3b'] })).toBe(OBJECT_TIERS);
+    expect(tiersOf(OBJECT_STORE, { ...ATTACHED, service: ['s3a', 's3b'] })).toBe('all: s3a s3b');
+    expect(tiersOf(KV, { ...FILE, service: ['kv1', 'kv2'] })).toBe('all: kv1 kv2');
+  });
+
+  it('is implied, unless it votes or the client file knows of it', () => {
+    expect(impliedOf(APP, API)).toEqual(['cache', 'db']);
+    expect(impliedOf(APP, { ...FILE, planned: layoutOf(APP, API).instances })).toEqual(['cache', 'db']);
+    expect(impliedOf(APP, { ...API, withoutClients: ['db'] })).toEqual(['cache']);
+    expect(impliedOf(APP, { ...API, tiers: { front: ['api'] } })).toEqual([]);
+    const watched = '{ redis: { image: redis }, sentinel: { image: redis, command: [redis-sentinel, /s.conf] } }';
+    expect(impliedOf(watched, FILE)).toEqual([]);
+  });
+
+  it('makes a tier stateless also through a proxy, but not if it may only take backups', () => {
+    expect(tiersOf(APP.replace(needs('pool', 'cache'), needs('pool')), API)).toBe('api~: api; db: (db)');
+    const project = `
+      mem: { image: acme/mem, scale: 3, expose: ['7000'], ${needs('minio')} }
+      minio: { image: minio/minio, ${DATA}, expose: ['9000'] }`;
+    expect(tiersOf(project, { ...FILE, service: ['mem'] })).toBe('mem: mem-1 mem-2 mem-3; minio: (minio)');
+  });
+});
+
+describe('a database beside another system', () => {
+  const CLICKHOUSE = `clickhouse: { image: clickhouse/clickhouse-server, ${DATA} }`;
+
+  it('yields to the cluster that a client file may be for', () => {
+    expect(tiersOf(`${KV}\n  ${CLICKHOUSE}`, FILE)).toBe('all: kv1 kv2 kv3');
+    expect(tiersOf(`${KV}\n  ${CLICKHOUSE}`, { ...FILE, service: ['clickhouse'] })).toBe('all: clickhouse');
+  });
+
+  it.each([1, 2])('yields to etcd with %i servers', (scale) => {
+    const other = `clickhouse: { image: clickhouse/clickhouse-server, scale: ${scale} }`;
+    expect(tiersOf(`{ etcd: { image: etcd }, ${other} }`)).toBe('all: etcd');
+  });
+
+  it('does not take a coordinator that it never names for its own', () => {
+    const project = `
+      etcd: { image: etcd, scale: 3 }
+      kafka: { image: kafka, environment: { KAFKA_ZOOKEEPER_CONNECT: elsewhere } }`;
+    expect(tiersOf(project)).toBe('all: etcd-1 etcd-2 etcd-3');
+  });
+});
+
+describe('a product that is built on a known database', () => {
+  it('has its other servers as nodes, if only a port suggests the database', () => {
+    const project = `
+      tablet1: &tablet { image: vitess/lite, ${DATA}, ${publish(3306)}, command: [vttablet] }
+      tablet2: *tablet
+      vtgate: { image: vitess/lite, ${publish(15_306)}, command: [vtgate], ${needs('tablet1')} }`;
+    const tiers = 'vtgate~: vtgate; tablet: (tablet1) (tablet2)';
+    expect(tiersOf(project, FILE)).toBe(tiers);
+    expect(tiersOf(project, { ...FILE, service: ['vtgate'] })).toBe(tiers);
+    expect(tiersOf(project)).toBe('all: tablet1 tablet2');
+  });
+
+  it('has clients only at the first of the declared tiers, and at replicas', () => {
+    const project = `
+      head: &server { image: postgres, environment: { CLUSTER_NAME: shop } }
+      head-standby: *server
+      worker1: *server
+      worker2: *server`;
+    const tiers = { front: ['head'], spare: ['head-standby'], workers: ['worker1', 'worker2'] };
+    expect(tiersOf(project, { ...FILE, tiers })).toBe('front: head; spare: head-standby; workers: (worker1) (worker2)');
+    expect(tiersOf(project, { tiers })).not.toContain('(');
   });
 });

@@ -1,8 +1,10 @@
 /** Sorts the chosen nodes into tiers. */
 import type { Instance } from '../../../../src/index.js';
+import { mayBeNode } from './clusters.js';
 import type { DeclaredTiers } from './declared-tiers.js';
 import type { Classified, Group } from './kinds.js';
-import { byPurpose } from './purpose.js';
+import { areInterchangeable, byPurpose } from './purpose.js';
+import { haveSameMaker, isStore } from './stack.js';
 import { tierName } from './tier-names.js';
 import { belongTogether, connected, mayBelongTogether, names, reachedFrom, uses } from './ties.js';
 import { configuredFolder } from './tmpfs.js';
@@ -39,7 +41,7 @@ export function nameTiers(nodes: NodeServices, all: Group, declared: DeclaredTie
   for (const services of groups) {
     const taken = [...declared.keys(), ...tiers.map(({ name }) => name)];
     const name = declaredName(services, declared) ?? tierName(services, all, taken);
-    tiers.push({ name, services, isStateless: isStateless(services, groups) });
+    tiers.push({ name, services, isStateless: isStateless(services, groups.flat(), all) });
   }
   return tiers;
 }
@@ -58,6 +60,8 @@ export function plannedTiers(planned: readonly Instance[], all: Group): NamedTie
 }
 
 function groupsOf({ serving, backing }: NodeServices, declared: DeclaredTiers): Group[] {
+  if (declared.size === 0 && areInterchangeable(serving))
+    return [serving, ...groupsOf({ serving: [], backing }, declared)];
   const all = [...serving, ...backing];
   return splitIntoTiers(all, declared).flatMap((group): Group[] => {
     if (declaredName(group, declared) !== undefined) return [group];
@@ -72,16 +76,29 @@ function groupsOf({ serving, backing }: NodeServices, declared: DeclaredTiers): 
 }
 
 /** Data may also be in memory or in a container's own files, so a tier must show that it relies on another's. */
-function isStateless(tier: Group, tiers: readonly Group[]): boolean {
+function isStateless(tier: Group, nodes: Group, all: Group): boolean {
   if (tier.every((service) => service.tier?.isStateless)) return true;
   if (tier.some(mayKeepData) || tier.some((a) => tier.some((b) => a !== b && names(a, b)))) return false;
-  const stores = tiers.flat().filter((service) => service.kind !== 'coordinator' && mayKeepData(service));
-  return tier.every((service) => reachedFrom([service], tiers.flat(), uses).some((used) => stores.includes(used)));
+  const links = [...nodes, ...all.filter(({ kind }) => kind === 'proxy')];
+  const stores = nodes.filter((service) => service.kind !== 'coordinator' && mayKeepData(service));
+  // A store of another maker may only take backups or logs.
+  const holdsDataOf = (store: Classified, user: Classified): boolean =>
+    stores.includes(store) && (store.database !== undefined || haveSameMaker(user, store));
+  return tier.every((service) => reachedFrom([service], links, uses).some((used) => holdsDataOf(used, service)));
 }
 
+/** Whether the services are all the gateways of an unknown system, or all the servers of an application. */
+export function isStatelessTier(services: Group, all: Group): boolean {
+  const servers = all.filter(mayBeNode);
+  const tier = byPurpose(servers).find((members) => services.every((service) => members.includes(service)));
+  if (tier?.length !== services.length || tier.some(({ database }) => database)) return false;
+  return isStateless(tier, servers, all);
+}
+
+/** Weaker signs count too, because it is safe to take a gateway for a store. */
 function mayKeepData(service: Classified): boolean {
-  const { kind, database, hasVolume, storage, main, env } = service;
-  if (database !== undefined || kind === 'voter' || kind === 'coordinator') return true;
+  const { kind, hasVolume, storage, main, env } = service;
+  if (isStore(service) || kind === 'voter') return true;
   if (hasVolume || storage?.mounts.some(({ isTmpfs }) => isTmpfs) === true) return true;
   const options = main?.args.filter((arg) => arg.startsWith('-')) ?? [];
   return (
