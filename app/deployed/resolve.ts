@@ -28,7 +28,7 @@ import { forClientFile, hinted, knownDatabase, planned, useClient, warningsAbout
 import { deploymentKey, type DeploymentKey } from './deployment-key.js';
 import type { Database } from './recognize/ask.js';
 import type { FirstCopy } from './recognize/first-copy.js';
-import { confirmTiers, recognize, type Target } from './recognize/recognize.js';
+import { recognize, tryFileAtTiers, type Target } from './recognize/recognize.js';
 import { refuseOptions } from './refuse-options.js';
 import { sparedFaults, unsparedFaults } from './spared.js';
 import { deployedParts, describedSystem } from './system.js';
@@ -135,7 +135,7 @@ class TargetResolver {
       if (guess === undefined || !hasDoubtfulTiers(guess)) return undefined;
       const draft = { name, deployment: {}, instances, spared: [], ...defined({ startMs }) };
       const file = { tryOut, system: deployedParts(draft, options.client).system, chosen: options.workload ?? [] };
-      await confirmTiers(target, guess, file, { options, firstCopy }, context);
+      await tryFileAtTiers(target, guess, file, { options, firstCopy }, context);
       return undefined;
     };
     const settle = (): Promise<Findings> => this.#settle(cluster, deployment, proposed, check, options);

@@ -23,8 +23,8 @@ export interface LoadedFile extends Pick<ClientFile, 'choice' | 'traits' | 'unus
   /** Returns its administrative calls, given the name of the port that its clients use. */
   readonly adminCalls?: (port: string) => Admin['calls'];
   readonly warning?: string;
-  /** Resolves if the nodes with clients answer the file's operations. */
-  readonly tryOut: (run: Run, signal: AbortSignal) => Promise<void>;
+  /** Resolves if the nodes with clients answer the file's operations. A run that takes their copy has its id. */
+  readonly tryOut: (run: Run, copyId: string, signal: AbortSignal) => Promise<void>;
 }
 
 /**
@@ -44,7 +44,7 @@ export async function loadClientFile(path: string): Promise<LoadedFile> {
       choice,
       traits,
       unused,
-      tryOut: (run, signal) => tryFile(file, run, signal),
+      tryOut: (run, copyId, signal) => tryFile(file, run, copyId, signal),
       ...defined({ system, status, adminCalls, warning }),
     };
   } catch (error) {

@@ -21,6 +21,7 @@ import type { ClientFile } from './exports.js';
 import type { Functions, UserFunction } from './members.js';
 import { mistake, show } from './mistake.js';
 import { clientPortOf, fileNode, isLoopback, leadsTo, nodesMatching } from './nodes.js';
+import { Setups } from './setups.js';
 import { throwIfError, withKeys } from './values.js';
 import { isRejection, statusError, Watch } from './watch.js';
 
@@ -72,6 +73,7 @@ export class ClientFileSession {
   constructor(
     readonly file: ClientFile,
     readonly run: Run,
+    readonly setups = new Setups(),
   ) {
     const { cluster, system, workload } = run;
     this.workload = workloads[workload] as Workload;
@@ -258,7 +260,8 @@ export class ClientFileSession {
   }
 
   #ask(f: string, question: UserFunction, watch: Watch, signal: AbortSignal): Promise<unknown> {
-    const nodes = this.run.cluster.nodes.map((node) => fileNode(node, this.#port));
+    const expected = this.run.cluster.nodes.filter(({ instance }) => instance?.hasClients || !instance?.isImplied);
+    const nodes = expected.map((node) => fileNode(node, this.#port));
     const answer = watch.run(() => this.#enter(f, () => question(nodes, signal)));
     return heeding(signal, answer);
   }

@@ -18,7 +18,7 @@ import { withDefaults } from '../../../workloads/index.js';
 import { workloads } from '../../registry/built-ins.js';
 import { readExports } from './exports.js';
 import { nodesMatching, type FileNode } from './nodes.js';
-import { systemOf } from './system.js';
+import { systemOf, tryFile } from './system.js';
 import { startStore } from './testing/store.js';
 import { outcomeOf, withKeys } from './values.js';
 
@@ -48,7 +48,8 @@ function nodeAt({ host, port }: Endpoint, index: number): Node {
 async function runOf(exports: Exports, { shared = true, provider = 'attach' } = {}) {
   const first = await startStore();
   const second = await startStore(shared ? first.data : undefined);
-  const system = systemOf(readExports(FILE, exports));
+  const file = readExports(FILE, exports);
+  const system = systemOf(file);
   const nodes = [first, second].map(nodeAt);
   const parts = {
     cluster: { nodes, provider },
@@ -67,7 +68,25 @@ async function runOf(exports: Exports, { shared = true, provider = 'attach' } = 
   const call = async (f: string, value: unknown = null) =>
     (await open()).invoke({ f, key: 'k', value }, within(60_000));
   const routes = () => system.client.routes?.(run);
-  return { routes, first, second, open, call, teardown, setup: async () => system.client.setup?.(run, within(60_000)) };
+  /** Tries the file with clients at one node, or at both. */
+  const tryAt = (index?: number) => {
+    const views = nodes.map((node, i) => {
+      const instance = { ...node.instance, hasClients: i === index, isImplied: true };
+      return { name: node.name, endpoint: (port: string) => node.endpoint(port), instance };
+    });
+    const cluster = { provider, nodes: index === undefined ? nodes : views };
+    return tryFile(file, { ...run, id: `trial${index}`, cluster } as unknown as Run, run.id, within(60_000));
+  };
+  return {
+    tryAt,
+    routes,
+    first,
+    second,
+    open,
+    call,
+    teardown,
+    setup: async () => system.client.setup?.(run, within(60_000)),
+  };
 }
 
 async function complaint(work: () => unknown): Promise<string> {
@@ -482,5 +501,31 @@ describe("an HTTP status after a plug-in's operation", () => {
 
   it('means that a read found nothing if it is 404', async () => {
     expect(await outcomeAfter(404, 'returns a word', 'isSold', { readOnly: ['isSold'] })).toBeNull();
+  });
+});
+
+describe('the trial of tiers', () => {
+  it('leaves no setup to the run that takes its copy over', async () => {
+    const setup = vi.fn();
+    const run = await runOf({ read, write, setup: (_db: unknown) => void setup() });
+    await run.tryAt();
+    await run.setup();
+    expect(setup).toHaveBeenCalledTimes(1);
+  });
+
+  it('calls setup at one tier at a time, and shows ready no implied node', async () => {
+    const events: string[] = [];
+    const seen: string[] = [];
+    const setup = async (node: Endpoint) => {
+      events.push('begin');
+      await write(node, 'schema', 1);
+      events.push('end');
+    };
+    const ready = (nodes: readonly FileNode[]) => seen.push(nodes.map(({ name }) => name).join());
+    const run = await runOf({ read, write, setup, ready });
+    await Promise.all([run.tryAt(0), run.tryAt(1)]);
+    expect(events).toEqual(['begin', 'end', 'begin', 'end']);
+    expect(seen).toEqual(['n1', 'n2']);
+    await run.setup();
   });
 });

@@ -7,6 +7,7 @@ import { plural } from '../../shared/text.js';
 import { FileClient } from './client.js';
 import type { ClientFile } from './exports.js';
 import { ClientFileSession, type Connection } from './session.js';
+import { keepSetups, takeSetups } from './setups.js';
 import { prepare, probe, tryOut } from './trial.js';
 
 const REMOVE_MS = 2000;
@@ -16,7 +17,7 @@ export function systemOf(file: ClientFile): DeployedSystem {
   const sessions = new WeakMap<Node, ClientFileSession>();
   const sessionOf = (nodes: readonly Node[]): ClientFileSession | undefined => sessions.get(nodes[0] as Node);
   const inSession = <T>(run: Run, work: (session: ClientFileSession) => Promise<T>): Promise<T> => {
-    const session = sessionOf(run.cluster.nodes) ?? new ClientFileSession(file, run);
+    const session = sessionOf(run.cluster.nodes) ?? new ClientFileSession(file, run, takeSetups(run.id));
     sessions.set(run.cluster.nodes[0] as Node, session);
     return session.guarded(() => work(session));
   };
@@ -69,8 +70,8 @@ export function systemOf(file: ClientFile): DeployedSystem {
 }
 
 /** Finds out in a session of its own whether the nodes with clients answer the file. */
-export async function tryFile(file: ClientFile, run: Run, signal: AbortSignal): Promise<void> {
-  const session = new ClientFileSession(file, run);
+export async function tryFile(file: ClientFile, run: Run, copyId: string, signal: AbortSignal): Promise<void> {
+  const session = new ClientFileSession(file, run, keepSetups(copyId));
   await session.guarded(() => tryOut(session, signal)).finally(() => session.end());
 }
 

@@ -55,7 +55,8 @@ async function setUp(session: ClientFileSession, signal: AbortSignal): Promise<C
   const { cluster, system } = session.run;
   const startMs = cluster.provider === 'compose' ? firstAnswerMs('compose', system.startMs) : undefined;
   await trial.retry(() => trial.ready(), 'ready to return', startMs);
-  if (session.functions['setup'] !== undefined) await trial.retry((attempt) => trial.setup(attempt), 'setup');
+  if (session.functions['setup'] !== undefined)
+    await session.setups.once(session, () => trial.retry((attempt) => trial.setup(attempt), 'setup'));
   await session.programs?.begin(signal);
   return trial;
 }
@@ -128,7 +129,7 @@ class ClientFileTrial {
   /** Takes the nodes in turn, because only one of them may accept writes. */
   async setup(attempt: number): Promise<void> {
     const hint = 'Fix setup. It must also work a second time, as with CREATE TABLE IF NOT EXISTS.';
-    await this.#callHook('setup', [], attempt, hint);
+    await this.session.setups.inTurn(() => this.#callHook('setup', [], attempt, hint), this.signal);
   }
 
   async remove(key: string): Promise<void> {

@@ -36,7 +36,7 @@ interface Question<T> {
   /** Completes "Starting a private copy to". */
   readonly goal: string;
   readonly expected: Pick<KnownDatabase, 'usuallySurvivesPower'> | undefined;
-  readonly ask: (nodes: Omit<Inspection, 'named'>) => Promise<T>;
+  readonly ask: (nodes: Omit<Inspection, 'named'>, copyId: string) => Promise<T>;
 }
 
 /** Finds out which known database the nodes run, and reads its settings. `named` is the one that `--client` names. */
@@ -54,7 +54,7 @@ export function recognize(
 }
 
 /** Tries a client file at the tiers of a copy. Throws WrongGuess unless the guessed tiers are right. */
-export function confirmTiers(
+export function tryFileAtTiers(
   target: Target,
   guess: Guess,
   file: FileOnTrial,
@@ -63,8 +63,8 @@ export function confirmTiers(
 ): Promise<void> {
   const { system } = file;
   const expected = { usuallySurvivesPower: () => system.survivesPower?.({}, target.layout.instances.length) === true };
-  const ask: Question<void>['ask'] = ({ cluster, waiting, signal }) =>
-    confirmFront(cluster, guess, fileAttempt(file, { cluster, ...(waiting && { waiting }) }), {
+  const ask: Question<void>['ask'] = ({ cluster, waiting, signal }, copyId) =>
+    confirmFront(cluster, guess, fileAttempt(file, { cluster, ...(waiting && { waiting }) }, copyId), {
       clock: realClock(),
       signal,
     });
@@ -95,7 +95,8 @@ async function startAndAsk<T>(
   let answer: T;
   try {
     const request = { nodeCount: layout.instances.length, deployment, laterNeeds, waiting, signal };
-    answer = await askStarted(await start.provision(provider, request), layout, question, waiting, signal);
+    const ask = (nodes: Omit<Inspection, 'named'>): Promise<T> => question.ask(nodes, start.runId);
+    answer = await askStarted(await start.provision(provider, request), layout, ask, waiting, signal);
   } catch (error) {
     if (isCopy) display.waiting('the copy to be removed');
     throw await start.abandon(error);
@@ -146,7 +147,7 @@ function withoutMissingDisks(needs: readonly Capability[], { capabilities }: Hos
 async function askStarted<T>(
   cluster: Cluster,
   { guess, startMs }: Layout,
-  { ask }: Question<T>,
+  ask: (nodes: Omit<Inspection, 'named'>) => Promise<T>,
   showWait: (what: string) => void,
   signal: AbortSignal,
 ): Promise<T> {

@@ -1,10 +1,13 @@
 /** Tries the operations of a client file at some nodes of a copy, before there is a run. */
 import type { Cluster, Node } from '../../../src/control/cluster.js';
+import type { LiveInstance } from '../../../src/control/deployment.js';
+import { tierOf } from '../../../src/control/tiers.js';
 import type { Run, System } from '../../../src/plugin/system.js';
 import { Random } from '../../../src/random/random.js';
 import { realClock } from '../../../src/time/clock.js';
 import { workloads } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
+import { tiersOf } from '../../store/tiers.js';
 import type { LoadedFile } from '../client-file/load.js';
 import type { Attempt } from './fronts.js';
 
@@ -16,7 +19,7 @@ export interface FileOnTrial {
   readonly chosen: readonly string[];
 }
 
-export function fileAttempt(file: FileOnTrial, place: Pick<Run, 'cluster' | 'waiting'>): Attempt {
+export function fileAttempt(file: FileOnTrial, place: Pick<Run, 'cluster' | 'waiting'>, copyId: string): Attempt {
   const { tryOut, system, chosen } = file;
   const offered = [...system.workloads, ...(system.workloadsIfNamed ?? [])];
   const workload = chosen.find((name) => offered.includes(name)) ?? offered[0] ?? '';
@@ -41,17 +44,26 @@ export function fileAttempt(file: FileOnTrial, place: Pick<Run, 'cluster' | 'wai
       damage: 'minority',
       log: () => undefined,
     };
-    return tryOut(run, signal);
+    return tryOut(run, copyId, signal);
   };
 }
 
 /** The part of a cluster that a client file can see, as if only `serving` had clients. */
 function withClientsAt(serving: readonly Node[], cluster: Cluster): Cluster {
-  const viewOf = (node: Node): Pick<Node, 'name' | 'index' | 'endpoint' | 'instance'> => ({
+  const instances = cluster.nodes.flatMap(({ instance }) => instance ?? []);
+  const tiers = tiersOf({ deployed: { instances } });
+  const hasImplied = instances.some(({ isImplied }) => isImplied);
+  const instanceOf = (instance: LiveInstance, hasClients: boolean): LiveInstance => ({
+    ...instance,
+    hasClients,
+    ...(hasImplied && instance.hasClients && !hasClients && { isImplied: true }),
+  });
+  const viewOf = (node: Node): Pick<Node, 'name' | 'index' | 'endpoint' | 'instance' | 'tier'> => ({
     name: node.name,
     index: node.index,
     endpoint: (port) => node.endpoint(port),
-    ...(node.instance && { instance: { ...node.instance, hasClients: serving.includes(node) } }),
+    ...defined({ tier: tierOf(node.name, tiers) }),
+    ...(node.instance && { instance: instanceOf(node.instance, serving.includes(node)) }),
   });
   const jobs = cluster.jobs?.bind(cluster);
   return { provider: cluster.provider, nodes: cluster.nodes.map(viewOf), ...(jobs && { jobs }) } as unknown as Cluster;
