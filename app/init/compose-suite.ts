@@ -52,14 +52,15 @@ async function readProject(options: TestOptions, files: readonly string[], conte
   const client = options.client === undefined ? nearbyClient(compose) : portablePath(options.client);
   const clientFile = await useClient(client);
   const namedDatabase = knownDatabase(client)?.names[0];
+  const hasOperations = clientFile?.system !== undefined;
   const choice = {
+    hasOperations,
     ...defined(clientFile?.choice ?? {}),
     ...defined({ service: options.service, database: namedDatabase }),
   };
   // The client file may have set variables.
   const environment = withPlaceholders(inputs, context);
   const survey = await surveyCompose(compose, environment, databaseHints(), choice).catch(unreadableSurvey);
-  const hasOperations = clientFile?.system !== undefined;
   const database = hasOperations ? undefined : (namedDatabase ?? knownDatabase(survey.database)?.names[0]);
   return { compose, client, clientFile, database, choiceLines: survey.lines, containers: survey.containers };
 }

@@ -80,25 +80,27 @@ function fromTemplate(template: string, survey?: Survey): Draft {
       ? 'Adapt read and write in client.mjs to your system. For a known database, keep only the settings.'
       : `client.mjs replaces the built-in client for ${template}, which also reads the database's settings.`;
   const operations = readFileSync(templateOf(template), 'utf8');
-  return { text: `${operations}\n${settingsText(`// ${nodesExport(survey)}`, survey)}`, notes: [note] };
+  return { text: `${operations}\n${settingsText('// ', survey)}`, notes: [note] };
 }
 
 function onlySettings(database: string, survey: Survey): Draft {
   return {
-    text: `// Settings for faultline's client for ${database}.\n\n${settingsText(nodesExport(survey), survey)}`,
+    text: `// Settings for faultline's client for ${database}.\n\n${settingsText('', survey)}`,
     notes: [`faultline has a client for ${database}, so client.mjs has only settings.`],
   };
 }
 
-function nodesExport(survey: Survey | undefined): string {
-  return `export const nodes = ['${survey?.nodes.join("', '") ?? 'db'}'];`;
-}
+const listText = (names: readonly string[]): string => `[${names.map((name) => `'${name}'`).join(', ')}]`;
 
-function settingsText(nodesLine: string, survey: Survey | undefined): string {
+/** `prefix` may turn the choice of nodes into a comment. */
+function settingsText(prefix: string, survey: Survey | undefined): string {
+  const { nodes = ['db'], withoutClients = [] } = survey ?? {};
+  // An empty list would rule out the sentinels or arbiters that the project may get later.
+  const secondPrefix = withoutClients.length === 0 ? '// ' : prefix;
   return `// If faultline guesses wrong, or the copy needs something else:
-${nodesLine}
+${prefix}export const nodes = ${listText(nodes)};
+${secondPrefix}export const withoutClients = ${listText(withoutClients)}; // services that get faults but no clients
 // export const port = ${survey?.port ?? 8080}; // inside the containers
-// export const withoutClients = []; // services that get faults but no clients
 // export const tiers = { gateway: ['gw1', 'gw2'] }; // services that do the same job
 // export const leaveOut = []; // services that the copy omits
 // export const alsoStart = []; // services to start besides those that the nodes need
