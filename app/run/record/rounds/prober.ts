@@ -99,7 +99,8 @@ export class Prober {
       if (isShortened && timer.hasMeasured) return;
       const hasStopped = reactions[0]?.writes === 'stopped';
       // A minority may contain a primary together with its only replica.
-      if (hasStopped && isSeveral) cuts.unshift(...nodes.map((node) => [node]));
+      const sharesSet = sets.some((set) => nodes.filter((node) => set.includes(node)).length > 1);
+      if (hasStopped && sharesSet) cuts.unshift(...nodes.map((node) => [node]));
       // If the longest wait has not ended one outage, it will not end the next.
       if (hasStopped && !isSeveral) outageMs = quietMs;
       // The nodes that come back must be ready to take over.
