@@ -199,10 +199,10 @@ function frontsOf(tiers: readonly Group[], core: Group, { asked }: Wishes, deplo
   const named = asked[0]?.name ?? deployment.answers?.serving?.[0];
   const settled = tiers.find((tier) => namesOf(tier).includes(named ?? ''));
   if (settled !== undefined) {
-    // A worker without a port stands for the servers that have its image.
+    // A service without a known port is taken to serve on that of the servers with its image.
     const withSameImage = tiers.filter((tier) => tier.every((service) => core.includes(service)));
-    const services = [settled, ...withSameImage].find((tier) => hasPort(tier, deployment)) ?? settled;
-    return [{ services, above: [] }];
+    const withPort = [settled, ...withSameImage].find((tier) => hasPort(tier, deployment)) ?? settled;
+    return [{ services: [...new Set([...withPort, ...settled])], above: [] }];
   }
   const silent = deployment.answers?.silent ?? [];
   const listening = tiers.filter((tier) => !tier.some(({ name }) => silent.includes(name)));

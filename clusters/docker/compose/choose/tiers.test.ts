@@ -248,6 +248,12 @@ describe('an application', () => {
     expect(() => layoutOf(project, { ...FILE, service: ['web'] })).toThrow('web neither publishes nor exposes a port');
   });
 
+  it('keeps its clients if --service names it, even if only the others with its image have a port', () => {
+    const project = `{ store: { image: kv, expose: ['7000'], ${DATA} }, door: { image: kv, command: [kv, door] } }`;
+    const { instances } = layoutOf(project, { ...FILE, service: ['door'] });
+    expect(instances.find(({ service }) => service === 'door')?.hasClients).toBe(true);
+  });
+
   it('is no node when its database is tested', () => {
     expect(tiersOf(SHOP)).toBe('all: db');
     expect(tiersOf(SHOP, FILE)).toBe('all: db');
