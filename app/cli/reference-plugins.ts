@@ -94,8 +94,7 @@ export const SYSTEM_FIELDS: Readonly<Record<keyof SystemDraft, string>> = {
   transfer: '`(leader, to, run, signal)` transfers leadership, for `--nemesis transfer`. Throws if that is refused.',
   minKeys: 'The least number of keys in use at a time, for example so that every shard has some.',
   admin: 'The result of `defineAdmin`: calls that run during the load, such as moving a shard.',
-  shardOf:
-    'For a known database, `(group, name)` returns the shard that now holds a key of a transaction.',
+  shardOf: 'For a known database, `(group, name)` returns the shard that now holds a key of a transaction.',
   powerLoss: '`(node, run)` discards the writes that were not synced, for `--nemesis power`.',
   survivesPower:
     '`true` if acknowledged writes survive a power failure, which adds `power` to default runs. Otherwise the ' +

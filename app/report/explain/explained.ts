@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { groupBy } from '../../../src/history/group-by.js';
 import { simplestFirst, type Anomaly } from '../../shared/findings.js';
-import type { NodeNames } from '../../store/node-names.js';
 
 /** The maximum number of keys that get a diagram. */
 export const MOST_KEYS = 50;
@@ -78,22 +77,6 @@ export function parseExplained(results: Checked | { readonly checkers: readonly 
   const rank = ({ finding }: Explained): number => (finding && ranks.get(finding)) ?? ranks.size;
   const simplest = checkers.flatMap(explainedBy).sort((a, b) => rank(a) - rank(b));
   return firstOfEachKey(simplest);
-}
-
-/** Returns an explanation that calls the nodes by the user's names. */
-export function withNames(explained: Explained, names: NodeNames | undefined): Explained {
-  if (names === undefined) return explained;
-  const { message, operations, loss } = explained;
-  const named = (operation: ExplainedOperation): ExplainedOperation => {
-    const { node, given: home } = operation;
-    return { ...operation, ...(node && { node: names.of(node) }), ...(home && { given: names.of(home) }) };
-  };
-  return {
-    ...explained,
-    message: names.text(message),
-    operations: operations.map(named),
-    ...(loss?.node && { loss: { ...loss, node: names.of(loss.node) } }),
-  };
 }
 
 function explainedBy({ anomalies, details }: Checked): readonly Explained[] {

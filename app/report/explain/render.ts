@@ -7,7 +7,7 @@ import { otherKinds } from '../html/story.js';
 import { namedBy } from '../messages/cast.js';
 import { html, type Markup, type Part, scriptJson } from '../html/escape.js';
 import { plural, printable } from '../../shared/text.js';
-import { MOST_KEYS, withNames, type Explained } from './explained.js';
+import { MOST_KEYS, type Explained, type ExplainedOperation } from './explained.js';
 import { explainData, type ExplainData } from './page-data.js';
 import { shorten } from '../../../src/history/call-text.js';
 import { standalonePage } from '../html/page.js';
@@ -171,4 +171,20 @@ function nextStep({ report, messages }: ExplainOptions): Markup {
       ? html`<a href="${messages}">See the messages that led to a wrong answer</a>`
       : report !== undefined && html`<a href="${report}#timeline">Open the timeline and logs</a>`;
   return html`<p id="next"><b>Next</b>${lookUp}${step}</p>`;
+}
+
+/** Returns an explanation that calls the nodes by the user's names. */
+function withNames(explained: Explained, names: NodeNames | undefined): Explained {
+  if (names === undefined) return explained;
+  const { message, operations, loss } = explained;
+  const named = (operation: ExplainedOperation): ExplainedOperation => {
+    const { node, given: home } = operation;
+    return { ...operation, ...(node && { node: names.of(node) }), ...(home && { given: names.of(home) }) };
+  };
+  return {
+    ...explained,
+    message: names.text(message),
+    operations: operations.map(named),
+    ...(loss?.node && { loss: { ...loss, node: names.of(loss.node) } }),
+  };
 }

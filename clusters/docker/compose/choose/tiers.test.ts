@@ -249,7 +249,10 @@ describe('an application', () => {
   });
 
   it('keeps its clients if --service names it, even if only the others with its image have a port', () => {
-    const project = `{ store: { image: kv, expose: ['7000'], ${DATA} }, door: { image: kv, command: [kv, door] } }`;
+    const project = `
+      a: { image: kv, ports: [{ target: 7000 }], ${DATA} }
+      b: { image: kv, ${DATA} }
+      door: { image: kv }`;
     const { instances } = layoutOf(project, { ...FILE, service: ['door'] });
     expect(instances.find(({ service }) => service === 'door')?.hasClients).toBe(true);
   });
