@@ -48,7 +48,13 @@ export interface DamageAim extends FaultStart {
 export function damageable(run: Run, { kind, order, count }: Omit<DamageAim, 'luck'>): readonly string[] {
   if (!DAMAGES[kind].destroys) return order;
   const lost = run.cluster.nodes.filter((node) => tainted.has(node)).map(({ name }) => name);
-  return bearable(run, order, { count, lost, limit: run.damage === 'majority' ? majoritySize : minoritySize });
+  return bearable(run, order, { count, lost, limit: run.damage === 'majority' ? majoritySize : limitIn(run) });
+}
+
+/** Two replicas have no minority, but a user who names a kind has asked for one of them to be damaged. */
+function limitIn({ paces }: Run): (size: number) => number {
+  const isNamed = paces?.['disk']?.kinds !== undefined;
+  return (size) => (isNamed && size === 2 ? 1 : minoritySize(size));
 }
 
 /**

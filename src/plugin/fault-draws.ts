@@ -98,6 +98,6 @@ export function leastInScope(draft: NemesisDraft, { minNodes = 1, count, hits }:
 
 /** The nodes of the tiers that a kind of fault must not hit. */
 export function sparedNodes(draft: NemesisDraft, { needs = [], hits }: FaultKind, run: Run): readonly string[] {
-  const demands = { needs: [...draft.needs, ...needs], hits };
+  const demands = { needs: [...draft.needs, ...needs], hits, isNamed: run.paces?.[draft.name]?.kinds !== undefined };
   return (run.tiers ?? []).flatMap((tier) => (whySpared(tier, demands, run.damage) === undefined ? [] : tier.nodes));
 }

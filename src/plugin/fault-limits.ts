@@ -13,14 +13,18 @@ const ENDING: readonly Capability[] = ['kill', 'terminate', 'out-of-memory', 'po
 export interface Demands {
   readonly needs: readonly Capability[];
   readonly hits?: Hits | undefined;
+  /** Whether `--nemesis` names the kind. It may then damage the files of one of two replicas. */
+  readonly isNamed?: boolean;
 }
 
 /** Explains why a kind of fault does not hit the nodes of a tier, if it does not. */
-export function whySpared(tier: Tier, { needs, hits }: Demands, damage: Run['damage'] | undefined): string | undefined {
+export function whySpared(tier: Tier, demands: Demands, damage: Run['damage'] | undefined): string | undefined {
+  const { needs, hits, isNamed = false } = demands;
   if (hits !== undefined && !tier.keepsData) return `${tier.name} keeps no data`;
   if (tier.whyNotStopped !== undefined && needs.some((need) => ENDING.includes(need))) return tier.whyNotStopped;
-  const mayHitMajority = damage === 'majority' && needs.includes('disk-damage');
-  if (hits !== 'replicas' || mayHitMajority || minoritySize(tier.nodes.length) > 0) return undefined;
+  const isAskedFor = damage === 'majority' || (isNamed && tier.nodes.length === 2);
+  if (isAskedFor && needs.includes('disk-damage')) return undefined;
+  if (hits !== 'replicas' || minoritySize(tier.nodes.length) > 0) return undefined;
   return `${tier.name} has too few nodes to keep a majority without one`;
 }
 

@@ -129,8 +129,11 @@ function tiersRule(
   kinds: readonly string[],
   { run }: Circumstances,
 ): Rule | undefined {
-  const why = whyAllSpared(tiersOf(run) ?? [], nemesis, kinds, run);
-  return why === undefined ? undefined : never(fault, 'tiers', { why });
+  const tiers = tiersOf(run) ?? [];
+  const why = whyAllSpared(tiers, nemesis, kinds, run);
+  if (why === undefined) return undefined;
+  const isPossibleIfNamed = whyAllSpared(tiers, nemesis, kinds, run, true) === undefined;
+  return isPossibleIfNamed ? ifNamed(fault, 'tiers', why) : never(fault, 'tiers', { why });
 }
 
 /** Explains why none of these kinds of a nemesis can hit any of these tiers, if that is so. */
@@ -139,10 +142,11 @@ export function whyAllSpared(
   { needs, kindNeeds = {}, kindHits = {} }: Nemesis,
   kinds: readonly string[],
   { damage }: RunFacts,
+  isNamed = false,
 ): string | undefined {
   const reasons = tiers.flatMap((tier) =>
     kinds.map((kind) =>
-      whySpared(tier, { needs: [...needs, ...(kindNeeds[kind] ?? [])], hits: kindHits[kind] }, damage),
+      whySpared(tier, { needs: [...needs, ...(kindNeeds[kind] ?? [])], hits: kindHits[kind], isNamed }, damage),
     ),
   );
   return reasons.length === 0 || reasons.includes(undefined) ? undefined : [...new Set(reasons)].join(', and ');
