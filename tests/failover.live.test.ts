@@ -30,8 +30,10 @@ function planOf(option: Record<string, unknown>, options: Partial<TestOptions> =
 const play = async (...args: Parameters<typeof planOf>): Promise<StoredResults> =>
   (await runInMemory(planOf(...args), signal)).results;
 const evidenceOf = (results: StoredResults): string => `${results.verdict}: ${answerOf(results).extent[0]}`;
+const isLong = ({ fromMs, toMs }: StoredResults['faults'][number]): boolean => (toMs ?? 0) - fromMs > 29_000;
 const cutsOf = ({ faults }: StoredResults, count: number): readonly string[] =>
   faults
+    .filter(isLong)
     .slice(0, count)
     .map(
       ({ targets, fromMs, toMs }) => `${targets.toSorted().join()} ${Math.floor(((toMs ?? 0) - fromMs) / 10_000)}x s`,
@@ -57,7 +59,16 @@ describe('a store that names no leader and reacts after 12 s', () => {
   it('is cut off a minority at a time, and the pause in its writes is measured', async () => {
     const results = await play({ kind: 'forwarding' }, { nodes: 5, rate: 30 });
     expect(cutsOf(results, 3)).toEqual(['n1,n4 3x s', 'n2,n5 3x s', 'n3 3x s']);
-    expect(results.rounds?.list[0]?.text).toMatch(/writes paused, and resumed after 1[2-5]\.\d s/);
+    const probe = results.rounds?.list.find(({ sequence }) => sequence === 'probe');
+    expect(probe?.text).toMatch(/writes paused, and resumed after 1[2-5]\.\d s/);
+  });
+
+  it('gets other faults before the long cuts, and for at least half of the load', async () => {
+    const { faults, rounds } = await play({ kind: 'leaderless' });
+    const longMs = faults.filter(isLong).reduce((sum, { fromMs, toMs }) => sum + (toMs ?? 0) - fromMs, 0);
+    expect(faults.findIndex(isLong)).toBeGreaterThan(1);
+    expect(longMs).toBeGreaterThan(89_000);
+    expect(rounds?.loadMs).toBeGreaterThanOrEqual(2 * longMs);
   });
 
   it('has the nodes of a minority cut off one by one if it stays down', async () => {
