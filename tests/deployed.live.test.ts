@@ -275,6 +275,7 @@ describe('a project with a primary, a standby and a witness', { timeout: 60_000 
   it('destroys files only if --nemesis names the kind', async () => {
     const damage = ['plan', ...shop, ...client, '--schedule', 'damage'];
     expect((await run(damage)).err).toContain('needs faults that this run does not have');
-    expect((await run([...damage, '--nemesis', 'disk/truncate,kill'])).code).toBe(0);
+    const { code, err } = await run([...damage, '--nemesis', 'disk/truncate,kill']);
+    expect(code, err).toBe(0);
   });
 });

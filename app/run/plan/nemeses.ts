@@ -174,7 +174,7 @@ function refusalOf(fault: string, table: FaultTable): Required<Reason> | undefin
     return { why: tooFew.why, remedy };
   }
   const spared = table.rule(fault, 'tiers');
-  if (spared !== undefined) return { why: spared.why, remedy: 'Choose another kind of fault.' };
+  if (spared?.use === 'never') return { why: spared.why, remedy: 'Choose another kind of fault.' };
   // What the cluster lacks is reported only once it has been examined, and thus after all mistakes in the options.
   if (table.host === undefined) return undefined;
   const noLayer = table.rule(fault, 'layer');
