@@ -3,6 +3,7 @@ import { NS_PER_S, realClock, type Clock } from '../../src/time/clock.js';
 import { notice, requestedColumns, type CliContext } from '../shared/context.js';
 import { reportFailure } from '../shared/failure.js';
 import { diskError } from '../shared/full-disk.js';
+import { allowListenersForAllNodes } from '../shared/listeners.js';
 import { handleStrayError } from '../shared/stray-errors.js';
 import { isTerminal, isUnderNohup, outliveTerminal } from '../shared/terminal.js';
 import { main } from './main.js';
@@ -27,6 +28,7 @@ const STACK_FRAME = /^\s+at .*:\d+:\d+\)?$/;
 export async function runProcess({ mayBlock = false } = {}): Promise<void> {
   const stop = new Stop((text) => notice(context, text));
   outliveTerminal();
+  allowListenersForAllNodes();
   // The command goes on without its output, so that a run keeps its verdict.
   let outputError: Error | undefined;
   const onLost = (error: Error): void => {

@@ -2,6 +2,7 @@ import { EXIT } from '../../../src/errors.js';
 import { jsonOf, parseJson } from '../../../src/history/json.js';
 import { useClient } from '../../deployed/clients.js';
 import { usePlugins } from '../../registry/registered.js';
+import { allowListenersForAllNodes } from '../../shared/listeners.js';
 import { handleStrayError } from '../../shared/stray-errors.js';
 import { outliveTerminal } from '../../shared/terminal.js';
 import { packError, unpackError, type ControllerTask, type FromController, type ToController } from './protocol.js';
@@ -11,6 +12,7 @@ const BATCH_MS = 10;
 
 /** Runs the task that the command outside asks for, sends back its messages and its result, and exits. */
 export function serveTasks(tasks: readonly ControllerTask[]): void {
+  allowListenersForAllNodes();
   const abort = new AbortController();
   const batch: string[] = [];
   let cleanUpMs: number | undefined;
