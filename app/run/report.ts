@@ -14,6 +14,7 @@ import { diskError } from '../shared/full-disk.js';
 import { formatDuration, plural, shellWord } from '../shared/text.js';
 import { nodesText } from '../store/deployed.js';
 import { faultNames } from '../store/fault-names.js';
+import { TOUR } from '../store/rounds.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { clientNodesOf } from '../store/tiers.js';
@@ -109,10 +110,12 @@ export function probeLines(plan: StoredPlan): readonly string[] {
   if (timing === undefined || !isOpenEnded(plan) || timing.declared?.by === 'electionTimeoutMs') return [];
   const { declared, namesLeader, quietMs } = timing;
   const [load, quiet, most] = [timeMs, quietMs, 2 * quietMs].map(formatDuration);
+  const hasTour = plan.rounds?.some(({ sequence }) => sequence === TOUR) === true;
+  const tour = hasTour ? ' The faults for each tier and shard can add a few minutes.' : '';
   if (declared !== undefined)
-    return [`length: usually up to ${load} of load, because ${declared.by} is ${formatDuration(declared.ms)}.`];
+    return [`length: usually up to ${load} of load, because ${declared.by} is ${formatDuration(declared.ms)}.${tour}`];
   if (namesLeader)
-    return [`length: a minute of load, or a few if the system fails over slowly. It gets ${most} for that.`];
+    return [`length: a minute of load, or a few if the system fails over slowly. It gets ${most} for that.${tour}`];
   const remedy = (client ?? deployed) === undefined ? 'status in the adapter' : 'a client file that exports primary';
   return [
     `length: a few minutes. No leader is known, so every node is taken away for ${quiet} to provoke a failover, ` +
