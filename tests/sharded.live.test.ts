@@ -15,8 +15,8 @@ const BUGS_MODULE = './sharded/bugs.mjs';
 const { BUGS } = (await import(BUGS_MODULE)) as { readonly BUGS: readonly BugInfo[] };
 /** A run has only a few failovers of each shard, and most bugs need a transaction to be under way at one. */
 const SEEDS = [1, 2, 3, 4, 5];
-/** Default runs lack what these need: a long cut within a group, and a failover at one moment of a read or a move. */
-const OUT_OF_REACH = ['deposed-leader-reads', 'reads-before-catching-up', 'move-loses-data-at-failover'];
+/** These need a failover at one moment of a move, or a read that reaches a new leader before any write. */
+const OUT_OF_REACH = ['reads-before-catching-up', 'move-loses-data-at-failover'];
 const VIRTUAL_SEEDS = Array.from({ length: 200 }, (_, i) => i + 1);
 let runs = 0;
 
@@ -56,10 +56,12 @@ describe('a sharded store', { timeout: 300_000 }, () => {
 
   longerRuns(undefined, () => {
     const bugs = BUGS.filter(({ name, part }) => part !== 'narrow window' && !OUT_OF_REACH.includes(name));
-    const cases = bugs.flatMap(({ name }) => [
-      [name, 'buggy=s3'],
-      [name, 'buggy=s2 groups=false'],
-    ]);
+    // Without groups, a cut rarely separates a leader from exactly its own followers.
+    const withoutGroups = bugs.filter(({ part }) => part !== 'cut within a group');
+    const cases = [
+      ...bugs.map(({ name }) => [name, 'buggy=s3']),
+      ...withoutGroups.map(({ name }) => [name, 'buggy=s2 groups=false']),
+    ];
 
     it.each(cases)('shows %s with %s in default runs', { timeout: 1_500_000 }, async (bug, options) => {
       const finds = async (seed: number): Promise<boolean> =>
