@@ -98,7 +98,7 @@ export function shardsNotToldApart(
   return [
     {
       kind: 'shards-not-told-apart',
-      message: `${leaders.length} nodes led at once, and their shards were not told apart`,
+      message: `${leaders.length} nodes led at once, but their shards are unknown`,
       brief: 'Several nodes lead at once. To test the failover of each shard, let status return groups.',
       ops: [op.index],
     },

@@ -286,7 +286,7 @@ describe('several leaders without groups', () => {
   it('qualify the verdict', async () => {
     expect(await judge(6, [several(1), kill])).toMatchObject({
       verdict: 'valid',
-      reach: ['3 nodes led at once, and their shards were not told apart'],
+      reach: ['3 nodes led at once, but their shards are unknown'],
       warnings: [expect.stringContaining('let status return groups')],
     });
   });

@@ -51,7 +51,7 @@ export class Migration {
     }
   }
 
-  /** After a failover or a restart, the source may have created a key anew that had already moved. */
+  /** After a failover or a restart, the source may have recreated a key that had already moved. */
   #hasStaleCopy(key: string, source: string): boolean {
     return key.startsWith(this.prefix) && this.#inDoubt.has(key) && source === this.#firstSource;
   }

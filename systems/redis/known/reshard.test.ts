@@ -100,7 +100,7 @@ describe('a key that both primaries have', () => {
     await expectBothKept(started);
   });
 
-  it('is not deleted if a promoted replica has created it anew', async () => {
+  it('is not deleted if a promoted replica has recreated it', async () => {
     const started = await start();
     const { a, r } = started.cluster;
     await started.breakAt(3);

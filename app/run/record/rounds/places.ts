@@ -11,7 +11,7 @@ export interface Place {
   readonly scope?: Scope;
   /** Follows the leader of this place. */
   readonly leaders: LeaderWatch;
-  /** The node that stands in for the leader, because it may lead a shard that nobody reports. */
+  /** The node that stands in for the leader, because it may lead a shard that `status` does not report. */
   readonly node?: string;
 }
 

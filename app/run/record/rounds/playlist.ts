@@ -8,7 +8,7 @@ import type { Place, Places } from './places.js';
 const EVERYWHERE = new Set(['blackout', 'stale-arbiter']);
 /** After this long, the groups get no further way of losing their leader before the other rounds begin. */
 const GROUPS_MS = 120_000;
-/** The time for the shards that nobody reports. */
+/** The time for the shards that `status` does not report. */
 const HIDDEN_SHARDS_MS = 30_000;
 /** They get it after this many of the usual rounds, or after half of the load. */
 const BEFORE_HIDDEN_SHARDS = 8;
