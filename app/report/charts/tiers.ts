@@ -126,7 +126,10 @@ function drawBox(group: SvgSelection, { tier, top, bottom, tags }: Box, { faults
 
 /** "has clients", "stateless", both or neither. */
 export function roleOf({ hasClients, keepsData }: Tier): string {
-  return [...(hasClients ? ['has clients'] : []), ...(keepsData ? [] : ['stateless'])].join(', ');
+  const roles: string[] = [];
+  if (hasClients) roles.push('has clients');
+  if (!keepsData) roles.push('stateless');
+  return roles.join(', ');
 }
 
 /** Where a link runs down, and from where to where. */

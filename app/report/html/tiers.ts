@@ -84,7 +84,8 @@ function groupRow(group: GroupReach, spans: Spans): readonly Part[] {
 
 function testedTags({ failovers, hasData }: GroupReach): readonly Tag[] {
   const failover = { text: failovers === 0 ? 'no failover' : plural(failovers, 'failover'), isGap: failovers === 0 };
-  return hasData === undefined ? [failover] : [failover, { text: hasData ? 'got data' : 'no data', isGap: !hasData }];
+  if (hasData === undefined) return [failover];
+  return [failover, { text: hasData ? 'got data' : 'no data', isGap: !hasData }];
 }
 
 function gapsOf(group: GroupReach): number {

@@ -40,7 +40,9 @@ export function tourOf(tiers: readonly Tier[], table: FaultTable, timeMs = Infin
 export function tourRounds(tour: Tour, faults: Faults): Round[] {
   const { tiers, length } = tour;
   const stops = tiers.map((tier, i) => stopSteps(tier, tiers[(i + 1) % tiers.length] ?? tier, tour, faults));
-  const cuts = faults.includes(tiers.length === 2 ? CUT : PARTIAL_CUT) ? pairsOf(tiers) : [];
+  // With a third tier, some nodes still reach both sides of the cut.
+  const requiredFault = tiers.length === 2 ? CUT : PARTIAL_CUT;
+  const cuts = faults.includes(requiredFault) ? pairsOf(tiers) : [];
   return [
     ...stops.filter((steps) => steps.length > 0).map((steps) => ({ sequence: TOUR, steps, calm: CALM })),
     ...cuts.map(([a, b]) => ({ sequence: TOUR, calm: CALM, ...cutBetween(a, b, a.nodes, length) })),

@@ -56,8 +56,10 @@ function haveSameJobInDatabase(a: Classified, b: Classified): boolean {
   // An image of the user's own may hide that it runs the same database.
   if (a.database === undefined || b.database === undefined) return a.tier !== undefined || areNamedAlike(a, b);
   if (a.database !== b.database) return false;
-  const [first, second] = [listedRoles(a), listedRoles(b)];
-  return first.length === 0 || second.length === 0 || first.some((role) => second.includes(role));
+  const first = listedRoles(a);
+  const second = listedRoles(b);
+  if (first.length === 0 || second.length === 0) return true;
+  return first.some((role) => second.includes(role));
 }
 
 const isMonitor = ({ kind, name }: Classified): boolean => kind === 'voter' && MONITOR.test(name);
