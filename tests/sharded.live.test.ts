@@ -15,8 +15,6 @@ const BUGS_MODULE = './sharded/bugs.mjs';
 const { BUGS } = (await import(BUGS_MODULE)) as { readonly BUGS: readonly BugInfo[] };
 /** A run has only a few failovers of each shard, and most bugs need a transaction to be under way at one. */
 const SEEDS = [1, 2, 3, 4, 5];
-/** These need a failover at one moment of a move, or a read that reaches a new leader before any write. */
-const OUT_OF_REACH = ['reads-before-catching-up', 'move-loses-data-at-failover'];
 const VIRTUAL_SEEDS = Array.from({ length: 200 }, (_, i) => i + 1);
 let runs = 0;
 
@@ -55,7 +53,7 @@ describe('a sharded store', { timeout: 300_000 }, () => {
   });
 
   longerRuns(undefined, () => {
-    const bugs = BUGS.filter(({ name, part }) => part !== 'narrow window' && !OUT_OF_REACH.includes(name));
+    const bugs = BUGS.filter(({ part }) => part !== 'narrow window');
     // Without groups, a cut rarely separates a leader from exactly its own followers.
     const withoutGroups = bugs.filter(({ part }) => part !== 'cut within a group');
     const cases = [

@@ -54,6 +54,8 @@ const stepSchema = z.object({
   delay: z.number().positive().exactOptional(),
   /** Most clients wait during the step's election. Those at its targets wait until these have missed some writes. */
   standby: z.boolean().exactOptional(),
+  /** The clients pause until the step is due. Its fault follows a few writes at once, and meanwhile they only read. */
+  onlyReads: z.boolean().exactOptional(),
   /** Overrides parameters that the nemesis draws, such as `drop`. */
   with: z.record(z.string(), z.unknown()).exactOptional(),
 });

@@ -71,14 +71,6 @@ const MOVE_BUGS = [
     symptom: 'A read finds nothing in a key that has a value.',
     workloads: ALL,
   },
-  {
-    name: 'move-loses-data-at-failover',
-    meaning: 'A new leader completes a move without the data that its predecessor had yet to send.',
-    source: 'valkey-io/valkey#2724',
-    symptom: 'All keys of a range are empty.',
-    faults: ['admin', 'partition', 'kill'],
-    workloads: ALL,
-  },
 ];
 
 /** Bugs that need a fault in a narrow window inside one operation, which a fault timed by the clock rarely hits. */
@@ -100,6 +92,14 @@ const WINDOW_BUGS = [
     meaning: 'A shard prepares a transaction that it has already finished.',
     source: 'tikv/tikv#10600',
     symptom: 'If a prepare request arrives after its repetition has committed, its writes are applied twice.',
+  },
+  {
+    name: 'move-loses-data-at-failover',
+    meaning: 'A new leader completes a move without the data that its predecessor had yet to send.',
+    source: 'valkey-io/valkey#2724',
+    symptom: 'All keys of a range are empty.',
+    faults: ['admin', 'partition', 'kill'],
+    workloads: ALL,
   },
   {
     name: 'move-repeated',

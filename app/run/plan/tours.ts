@@ -16,6 +16,22 @@ const CALM = 0.2;
 /** A run that allows this fault also allows other cuts after which some nodes still reach both sides. */
 const PARTIAL_CUT = 'partition/bridge';
 
+/**
+ * Cuts a leader off after it has acknowledged a write, but before its followers know that the write is committed. Its
+ * successor gets only reads, because a write would bring it up to date.
+ */
+const UNANNOUNCED_COMMIT: readonly Step[] = [
+  { fault: 'slow/leader-delay', at: 'leader', delay: 0.15, from: { plus: 0.4 }, to: { after: 'started', step: 1 } },
+  {
+    fault: CUT,
+    at: 'same',
+    from: { after: 'started', step: 0, plus: 0.3 },
+    to: replaced(0.5),
+    onlyReads: true,
+    with: { drop: 'reset' },
+  },
+];
+
 /** The tiers of a run, and the length of a fault in one of them. */
 export interface Tour {
   readonly tiers: readonly Tier[];
@@ -95,7 +111,7 @@ export function visit(
 export function shardRounds(faults: Faults, callTimeoutMs: number): Round[] {
   const steps: readonly Step[] = [
     { fault: 'kill/one', at: 'leader', to: replaced(0.3) },
-    // A slow system has no time for all four, and only this one loses writes in Redis Cluster.
+    // A slow system has no time for all of them, and only this one loses writes in Redis Cluster.
     { fault: CUT, at: 'leader', to: replaced(0.5) },
     // In some systems, nodes outside the group decide on a failover, so there may be none.
     {
@@ -108,7 +124,9 @@ export function shardRounds(faults: Faults, callTimeoutMs: number): Round[] {
     },
     { fault: 'pause/one', at: 'leader', to: replaced(0.3), standby: true },
   ];
-  return steps
-    .filter((step) => faults.includes(step.fault) && (step.with === undefined || faults.includes(PARTIAL_CUT)))
-    .map((step) => ({ sequence: SHARDS, steps: [step], calm: CALM }));
+  const isAllowed = (step: Step): boolean =>
+    faults.includes(step.fault) && (step.with?.['inside'] !== true || faults.includes(PARTIAL_CUT));
+  return [...steps.map((step) => [step]), UNANNOUNCED_COMMIT]
+    .filter((round) => round.every(isAllowed))
+    .map((round) => ({ sequence: SHARDS, steps: [...round], calm: CALM }));
 }

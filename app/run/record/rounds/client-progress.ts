@@ -7,6 +7,7 @@ import { Outage } from './outage.js';
 export class ClientProgress {
   /** The number of successful writes. */
   writes = 0;
+  begunWrites = 0;
   #succeeded = 0;
   #completed = 0;
   readonly #open = new Map<ProcessId, Op>();
@@ -21,6 +22,7 @@ export class ClientProgress {
 
   observe(op: Op): void {
     if (!isClientOp(op)) return void (this.#hasFaults ||= op.f === 'start');
+    if (op.type === 'invoke' && changesData(op)) this.begunWrites++;
     if (op.type === 'invoke') return void this.#open.set(op.process, op);
     const invoke = this.#open.get(op.process) ?? op;
     const { node = '', time } = invoke;
@@ -50,6 +52,10 @@ export class ClientProgress {
     const outage = new Outage(fault, waitingSince);
     this.#outages.add(outage);
     return Object.assign(outage, { [Symbol.dispose]: () => void this.#outages.delete(outage) });
+  }
+
+  get isWriting(): boolean {
+    return [...this.#open.values()].some((op) => changesData(op));
   }
 
   /** The share of all operations that succeeded. */

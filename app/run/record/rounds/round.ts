@@ -1,4 +1,6 @@
 import { clientNodes } from '../../../../src/control/cluster.js';
+import type { OpDraft } from '../../../../src/generator/types.js';
+import { changesData } from '../../../../src/history/changes.js';
 import { raceIn } from '../../../../src/history/race.js';
 import type { Election, Reaction } from '../../../../src/history/rounds.js';
 import type { FaultCourse, FaultValue } from '../../../../src/plugin/nemesis.js';
@@ -29,6 +31,8 @@ const COMPACTS_AFTER = 500;
 const MAX_DELAY_UNIT_MS = 1500;
 /** The writes at a new leader after which most keys in use have changed. */
 const FIRST_WRITES = 3;
+/** The writes before a fault during which clients only read. They are too few to wait long for each other. */
+const LAST_WRITES = 3;
 const WRITES_POLL_MS = 2;
 const FAVOR_MS = 40;
 const READ_BACK_MS = 200;
@@ -108,13 +112,14 @@ export class RunningRound {
 
   async #step(step: Step, index: number): Promise<void> {
     const [nemesis = ''] = step.fault.split('/');
+    if (step.onlyReads === true) this.context.standby.allowOnly(() => false);
     try {
       await this.#wait(step.from ?? {}, index);
       const turn = Promise.resolve(this.#queues.get(nemesis)).then(() => this.#inject(nemesis, step, index));
       this.#queues.set(nemesis, turn);
       await turn;
     } finally {
-      if (step.standby === true) this.context.standby.release();
+      if (step.standby === true || step.onlyReads === true) this.context.standby.release();
       for (const name of ['started', 'replaced', 'wrote', 'behind', 'ending', 'ended'] as const)
         this.#reach(name, index);
     }
@@ -135,6 +140,7 @@ export class RunningRound {
     const awaited = this.#awaitedOf(index);
     const awaitsElection = [step.to.after, awaited?.after].includes('replaced');
     if (step.standby === true) standby.hold(awaitsElection && leader !== undefined ? undefined : order.slice(0, 1));
+    if (step.onlyReads === true) await this.#lastWrites();
     const event = recorder.count;
     const delayMs = Math.round(Math.min(timer.unitMs, MAX_DELAY_UNIT_MS) * (step.delay ?? 0));
     const lengths = {
@@ -158,6 +164,17 @@ export class RunningRound {
     const end = await this.#stop(nemesis);
     this.isUnsteered ||= raceIn(end)?.failure !== undefined;
     if (step.to.after === 'played') await this.#readBack();
+  }
+
+  /** Lets a few writes through, and returns as soon as they have ended. Only reads follow them. */
+  async #lastWrites(): Promise<void> {
+    const { timer, progress, standby, recording } = this.context;
+    const isWrite = (op: OpDraft): boolean => changesData({ value: null, ...op }, recording.run.readOnly);
+    const goal = progress.begunWrites + LAST_WRITES;
+    standby.allowOnly((op) => isWrite(op) && progress.begunWrites < goal);
+    const haveEnded = (): boolean => progress.begunWrites >= goal && !progress.isWriting;
+    await timer.until(haveEnded, MOST * timer.unitMs, WRITES_POLL_MS);
+    standby.allowOnly((op) => !isWrite(op));
   }
 
   /** Repeats a stop that fails, because the later rounds would play under its fault. Returns the result. */

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { rootContext, Scope } from '../../../../src/generator/context.js';
+import { mix, repeat } from '../../../../src/generator/index.js';
 import { op } from '../../../../src/generator/source.js';
 import type { Generator, ThreadId } from '../../../../src/generator/types.js';
 import { Standby } from './standby.js';
@@ -34,4 +35,24 @@ it.each([
   const standby = new Standby(['n1'], ['ack']);
   standby.hold();
   expect(standby.next(op({ f, thread: 1 }), context).kind).toBe(kind);
+});
+
+it('lets the load draw until an operation is allowed, and waits if none is', () => {
+  const contexts = Array.from({ length: 20 }, (_, path) =>
+    rootContext(0, { free: [0], processes: [0] }, new Scope([0]), path),
+  );
+  const load = mix([repeat(() => ({ f: 'read' })), repeat(() => ({ f: 'write' }))]);
+  const standby = new Standby(['n1']);
+  const answers = () =>
+    new Set(
+      contexts
+        .map((context) => standby.next(load, context))
+        .map((next) => (next.kind === 'op' ? next.op.f : next.kind)),
+    );
+  standby.allowOnly(({ f }) => f === 'read');
+  expect(answers()).toEqual(new Set(['read']));
+  standby.allowOnly(() => false);
+  expect(answers()).toEqual(new Set(['pending']));
+  standby.release();
+  expect(answers()).toEqual(new Set(['read', 'write']));
 });

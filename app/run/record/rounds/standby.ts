@@ -1,8 +1,11 @@
+import { pending } from '../../../../src/generator/ask.js';
 import { withBusy } from '../../../../src/generator/context.js';
-import type { Generator, GeneratorContext, Next } from '../../../../src/generator/types.js';
+import type { Generator, GeneratorContext, Next, OpDraft } from '../../../../src/generator/types.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 
 const POLL_NS = 10 * NS_PER_MS;
+/** How often a generator may draw its next operation while only some operations are allowed. */
+const DRAWS = 16;
 
 /**
  * Keeps some clients idle during an election. Requests that meet a fault hang until they time out, so otherwise no
@@ -11,6 +14,7 @@ const POLL_NS = 10 * NS_PER_MS;
 export class Standby {
   /** `place` counts a node's clients from 0. */
   #waits: ((node: string, place: number) => boolean) | undefined;
+  #allows: ((op: OpDraft) => boolean) | undefined;
 
   /** The operations in `finishing`, such as an ack, end what a client has begun. They do not wait. */
   constructor(
@@ -38,14 +42,22 @@ export class Standby {
     this.#waits = (node, place) => place % 2 === 0 && shared.includes(node);
   }
 
+  /** All clients work, but begin only the operations that match. */
+  allowOnly(matches: (op: OpDraft) => boolean): void {
+    this.#waits = undefined;
+    this.#allows = matches;
+  }
+
   release(): void {
     this.#waits = undefined;
+    this.#allows = undefined;
   }
 
   /** Asks a generator for the next operation of a client that does not wait. */
   next(load: Generator, context: GeneratorContext): Next {
     const { nodes } = this;
     const rule = this.#waits;
+    if (this.#allows !== undefined) return this.#nextAllowed(load, context, this.#allows);
     if (rule === undefined) return load.next(context);
     const unhindered = this.finishing.length > 0 ? load.next(context) : undefined;
     if (unhindered?.kind === 'op' && this.finishing.includes(unhindered.op.f)) return unhindered;
@@ -55,5 +67,14 @@ export class Standby {
     return next.kind === 'pending'
       ? { ...next, until: Math.min(next.until ?? Infinity, context.time + POLL_NS) }
       : next;
+  }
+
+  /** Lets the generator draw again with other random numbers. Skipping its operations would use up its keys. */
+  #nextAllowed(load: Generator, context: GeneratorContext, allows: (op: OpDraft) => boolean): Next {
+    for (let draw = 0; draw < DRAWS; draw++) {
+      const next = load.next(context.at(draw));
+      if (next.kind !== 'op' || allows(next.op) || this.finishing.includes(next.op.f)) return next;
+    }
+    return pending(load, context.time + POLL_NS);
   }
 }
