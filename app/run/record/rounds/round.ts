@@ -169,7 +169,7 @@ export class RunningRound {
   /** Lets a few writes through, and returns as soon as they have ended. Only reads follow them. */
   async #lastWrites(): Promise<void> {
     const { timer, progress, standby, recording } = this.context;
-    const isWrite = (op: OpDraft): boolean => changesData({ value: null, ...op }, recording.run.readOnly);
+    const isWrite = (op: OpDraft): boolean => changesData(op, recording.run.readOnly);
     const goal = progress.begunWrites + LAST_WRITES;
     standby.allowOnly((op) => isWrite(op) && progress.begunWrites < goal);
     const haveEnded = (): boolean => progress.begunWrites >= goal && !progress.isWriting;
