@@ -18,6 +18,11 @@ export interface Net {
   probe(links?: readonly LinkName[]): Promise<readonly LinkProbe[]>;
   /** Returns whether any link has an active fault. */
   faulty(): boolean;
+  /**
+   * Returns the messages that `messages` faults have hit since the last call, oldest first. A cluster that supports
+   * `link-messages` must define it.
+   */
+  takeHits?(): Promise<readonly MessageHit[]>;
 }
 
 /** Identifies a directed link. */
@@ -52,6 +57,40 @@ export interface LinkFault {
   readonly duplicateRate?: number;
   /** The fraction of packets that are overtaken by later ones, from 0 to 1. */
   readonly reorderRate?: number;
+  /** Hits single messages, and leaves the link's other connections alone. */
+  readonly messages?: MessageFault;
+}
+
+/**
+ * A fault for some of the messages on a link. A message is a request or a reply: it begins with the first data after
+ * data in the other direction. On a connection that carries many at once or only one way, any data may begin one.
+ */
+export interface MessageFault {
+  /**
+   * `cut` discards the message and resets both ends of its connection. `hold` delays it, together with whatever follows
+   * it on the connection. Held messages are delivered early if the fault ends.
+   */
+  readonly action: 'cut' | 'hold';
+  /** The fraction of the messages that are hit, from 0 to 1. */
+  readonly share: number;
+  /** The link is left alone after this many hits. The count starts again whenever the fault changes. */
+  readonly most: number;
+  /** The bounds of a hold in milliseconds. Each length is drawn so that its logarithm is uniform. */
+  readonly holdMs?: readonly [least: number, most: number];
+}
+
+/** A message that a fault has hit. */
+export interface MessageHit extends LinkName {
+  /** When it was cut or began to be held, in nanoseconds on the run's clock. */
+  readonly timeNs: number;
+  /** The planned length of a hold. Absent for a cut. */
+  readonly holdMs?: number;
+  /** Whether `to` had opened the connection, if that is known. */
+  readonly isReply?: boolean;
+  /** The port at which the connection was accepted, if that is known. */
+  readonly port?: number;
+  /** At most 200 of the message's first bytes, as Latin-1. They may contain secrets, so never record them unfiltered. */
+  readonly head: string;
 }
 
 /** How and when link faults were injected. */

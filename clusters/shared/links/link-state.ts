@@ -1,4 +1,4 @@
-import type { LinkFault } from '../../../src/index.js';
+import type { LinkFault, MessageFault } from '../../../src/index.js';
 
 /** The state of a directed link, combining the faults of all owners. */
 export interface LinkState {
@@ -12,6 +12,7 @@ export interface LinkState {
   readonly lossRate: number;
   readonly duplicateRate: number;
   readonly reorderRate: number;
+  readonly messages?: MessageFault;
 }
 
 /** A link without faults. */
@@ -27,7 +28,7 @@ export const WHOLE: LinkState = {
 
 /**
  * Combines faults. Any cut cuts the link, and a reset overrides a stall. Delays add up, the lowest bandwidth wins, and
- * probabilities are independent.
+ * probabilities are independent. Of several faults for single messages, the last counts.
  */
 export function combineFaults(faults: readonly LinkFault[]): LinkState {
   const state = faults.reduce<LinkState>(
@@ -43,7 +44,8 @@ export function combineFaults(faults: readonly LinkFault[]): LinkState {
     WHOLE,
   );
   const isHeld = state.drop === 'stall' && faults.every(({ drop, hold }) => drop === undefined || hold === true);
-  return isHeld ? { ...state, hold: true } : state;
+  const messages = faults.findLast((fault) => fault.messages !== undefined)?.messages;
+  return { ...state, ...(isHeld && { hold: true }), ...(messages && { messages }) };
 }
 
 /** The probability of at least one of two independent events. */
