@@ -70,6 +70,7 @@ export function defineNemesis(draft: Nemesis | NemesisDraft): Nemesis {
     description,
     needs,
     ...(stateLabel !== undefined && { stateLabel }),
+    ...(draft.insideOperations === true && { insideOperations: true }),
     ...kindFields(draft),
     create: (run) => lifecycleOf(draft, run),
   });

@@ -85,6 +85,11 @@ export interface Nemesis {
    */
   readonly steers?: true;
   /**
+   * Set if its faults hit operations between two of their steps. While one is in force, the built-in workloads use many
+   * keys, so that many operations are under way and a later write rarely hides the damage.
+   */
+  readonly insideOperations?: true;
+  /**
    * Returns the random parameters of a fault of this kind, or undefined if the run does not allow the kind. A round of
    * faults adds `kind` and `order` (the nodes, targets first) to make the value of a `start`. A nemesis without this
    * method follows its own generator beside the rounds.
