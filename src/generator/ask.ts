@@ -74,14 +74,14 @@ export function assign(op: OpDraft, context: GeneratorContext, k: number): Assig
 /** Returns a copy of the operation with the given thread. */
 export function withThread(op: OpDraft, thread: ThreadId): AssignedDraft {
   const { f, value, key, time } = op;
-  if (time !== undefined || op.connection !== undefined) return { ...op, thread };
+  if (time !== undefined || op.connection !== undefined || op.pauseMs !== undefined) return { ...op, thread };
   return key === undefined ? { f, value, thread } : { f, value, key, thread };
 }
 
 /** Returns a copy of the operation with the given key. */
 export function withKey(op: OpDraft, key: Key): OpDraft {
   const { f, value, thread, time } = op;
-  if (time !== undefined || op.connection !== undefined) return { ...op, key };
+  if (time !== undefined || op.connection !== undefined || op.pauseMs !== undefined) return { ...op, key };
   return thread === undefined ? { f, value, key } : { f, value, key, thread };
 }
 

@@ -17,6 +17,8 @@ export interface OpDraft {
    * closes its client, and continues as a new process.
    */
   readonly connection?: 'same' | 'new';
+  /** Makes a transaction a long reader: see `Call.pauseMs`. Its time limit grows by as much. */
+  readonly pauseMs?: number;
 }
 
 /**

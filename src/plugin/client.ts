@@ -6,6 +6,8 @@ export interface Call<Value = unknown> {
   readonly f: string;
   readonly key?: Key;
   readonly value: Value;
+  /** How long a transaction must wait after its first step, in milliseconds. Only a client that `pauses` gets it. */
+  readonly pauseMs?: number;
 }
 
 /**

@@ -2,7 +2,7 @@ import { EXIT, FaultlineError } from '../../../src/errors.js';
 import type { AssignedDraft } from '../../../src/generator/ask.js';
 import { withBigints } from '../../../src/history/data.js';
 import type { ProcessId } from '../../../src/history/op.js';
-import type { Client, Outcome } from '../../../src/plugin/client.js';
+import type { Call, Client, Outcome } from '../../../src/plugin/client.js';
 import { type Worker, type WorkerHost, checkedOutcome, thrownError } from './worker.js';
 import { Deadline, SignalSource, started } from './deadlines.js';
 
@@ -120,15 +120,13 @@ export class ClientWorker implements Worker {
   }
 
   #invoke(client: Client, op: AssignedDraft, process: ProcessId): void {
-    const call = this.#task(op, process, this.#options.callTimeoutMs);
+    const call = this.#task(op, process, this.#options.callTimeoutMs + (op.pauseMs ?? 0));
     const { signal } = call.deadline;
     this.#host.invoked(op, process);
     // The host stops all workers if recording fails.
     if (this.#stopped) return;
     this.#call = call;
-    const { f, key } = op;
-    const value = withBigints(op.value);
-    started(() => client.invoke(key === undefined ? { f, value } : { f, key, value }, signal)).then(
+    started(() => client.invoke(callOf(op), signal)).then(
       (outcome) => this.#settle(call, checkedOutcome(outcome, this.#options.name)),
       (error: unknown) => {
         const current = this.#call === call;
@@ -179,6 +177,11 @@ export class ClientWorker implements Worker {
       deadline: new Deadline(this.#signals.next(), startedNs + timeoutMs * 1e6, reason),
     };
   }
+}
+
+function callOf({ f, key, value, pauseMs }: AssignedDraft): Call {
+  const call = key === undefined ? { f, value: withBigints(value) } : { f, key, value: withBigints(value) };
+  return pauseMs === undefined ? call : { ...call, pauseMs };
 }
 
 /** Whether an error is a mistake in the adapter, which would recur on every call. */
