@@ -1,0 +1,9 @@
+import type { Op } from './op.js';
+
+/** The error code of a write that its client gave up on purpose, which leaves its outcome unknown. */
+export const ABANDONED = 'abandoned';
+
+/** Whether an event ends a write that its client gave up on purpose. */
+export function isAbandoned(completion: Pick<Op, 'type' | 'error'> | undefined): boolean {
+  return completion?.type === 'info' && completion.error?.code === ABANDONED;
+}
