@@ -75,6 +75,11 @@ export interface MessageFault {
   readonly share: number;
   /** The link is left alone after this many hits. The count starts again whenever the fault changes. */
   readonly most: number;
+  /**
+   * The link is left alone for this many milliseconds after a message is cut or begins to be held. Otherwise a busy
+   * connection would never recover between two hits.
+   */
+  readonly restMs?: number;
   /** The bounds of a hold in milliseconds. Each length is drawn so that its logarithm is uniform. */
   readonly holdMs?: readonly [least: number, most: number];
 }
