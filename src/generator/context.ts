@@ -8,6 +8,7 @@ export interface World {
   readonly free: readonly ThreadId[];
   /** The process of each client thread: thread + n * the number of client threads. */
   readonly processes: readonly number[];
+  readonly isWide?: true;
 }
 
 /** A set of threads that caches its subsets, so that narrowing is a single lookup. */
@@ -52,6 +53,11 @@ export function withBusy(context: GeneratorContext, busy: ThreadPredicate): Gene
   return context instanceof Context ? context.withBusy(busy) : context;
 }
 
+/** Returns a context that asks for a wide load. */
+export function widened(context: GeneratorContext): GeneratorContext {
+  return context instanceof Context ? context.widened() : context;
+}
+
 class Context implements GeneratorContext {
   readonly time: number;
   readonly path: number;
@@ -76,6 +82,10 @@ class Context implements GeneratorContext {
     return (this.known ??= this.scope.of(this.world.free));
   }
 
+  get isWide(): boolean {
+    return this.world.isWide === true;
+  }
+
   processOf(thread: ThreadId): ProcessId {
     return typeof thread === 'string' ? thread : (this.world.processes[thread] ?? thread);
   }
@@ -97,6 +107,10 @@ class Context implements GeneratorContext {
   withBusy(busy: ThreadPredicate): GeneratorContext {
     const world = { ...this.world, free: this.world.free.filter((thread) => !busy(thread)) };
     return new Context(this.time, world, this.scope, this.path, undefined);
+  }
+
+  widened(): GeneratorContext {
+    return new Context(this.time, { ...this.world, isWide: true }, this.scope, this.path, this.known);
   }
 
   on(threads: ThreadPredicate): GeneratorContext {

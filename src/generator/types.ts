@@ -38,6 +38,8 @@ export interface GeneratorContext {
   readonly threads: readonly ThreadId[];
   /** The subset of `threads` that is currently free. */
   readonly free: readonly ThreadId[];
+  /** Set while faults hit operations midway. A workload should then spread its operations over many keys. */
+  readonly isWide?: boolean;
   /** Returns a thread's current process. */
   processOf(thread: ThreadId): ProcessId;
   /** Returns the thread of a process, or undefined if the process has been retired. */

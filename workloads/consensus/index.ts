@@ -8,6 +8,8 @@ const LATE = finalValue(99, 0);
 const DECIDES = 'propose must store the value only if the key has none, and return what is stored.';
 const KEEPS = `${DECIDES} ${OR_THE_SERVER}`;
 
+const propose = (value: number) => ({ f: 'propose', value });
+
 /**
  * Proposes 12 unique values per key, so that some proposals compete and others arrive after the decision. All clients
  * must receive the same value, and it must be one that was proposed.
@@ -18,14 +20,15 @@ export const consensusWorkload: Workload = {
     'Proposes unique values for keys that are decided once. All proposals for a key must return the same value.',
   operations: { propose: 'a value (a 32-bit integer) -> the value decided for the key' },
   generator: ({ keys }) =>
-    rotatingKeys({ width: keys ?? 4, opsPerKey: 12, choose: ({ serial }) => ({ f: 'propose', value: serial }) }),
-  final: (run, keys, round) =>
-    finalPhase(
-      run,
-      keys,
-      { probe: (value) => ({ f: 'propose', value }), look: { f: 'propose', value: LATE }, apart: true },
-      round,
-    ),
+    rotatingKeys({
+      width: keys ?? 4,
+      opsPerKey: 12,
+      // Only the first proposal for a key takes all the steps of a decision.
+      opsPerWideKey: 3,
+      choose: ({ serial }) => propose(serial),
+      look: propose,
+    }),
+  final: (run, keys, round) => finalPhase(run, keys, { probe: propose, look: propose(LATE), apart: true }, round),
   checkers: [{ checker: 'linearizable', options: { model: 'consensus' } }],
   // A proposal that lost may come back as a conflict, along with the decision.
   forms: { propose: { parameters: ['key', 'value'], result: 'number', statuses: { 409: 'result' } } },

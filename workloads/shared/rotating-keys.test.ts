@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { gen, type Run } from '../../src/index.js';
+import { widened } from '../../src/generator/context.js';
 import { registerWorkload } from '../register/index.js';
 import { readsAndChanges, rotatingKeys } from './rotating-keys.js';
 
@@ -80,5 +81,49 @@ describe('a load on rotating keys', () => {
           .map(({ process }) => process),
       ),
     ).toEqual(new Set([0, 1]));
+  });
+});
+
+describe('a wide load', () => {
+  /** Returns 3 s of calls, of which the second is wide. Writes with a value in `unknown` have no outcome. */
+  function calls(plan: object, unknown: (value: unknown) => boolean = () => false) {
+    const wideAtTimes = (inner: gen.Generator): gen.Generator => ({
+      next: (context) => {
+        const next = inner.next(Math.floor(context.time / 1e9) === 1 ? widened(context) : context);
+        return next.kind === 'done' ? next : { ...next, rest: wideAtTimes(next.rest) };
+      },
+      update: (context, event) => wideAtTimes(inner.update?.(context, event) ?? inner),
+    });
+    const keys = rotatingKeys({
+      width: 2,
+      opsPerKey: Infinity,
+      choose: ({ serial }) => ({ f: 'write', value: serial }),
+      ...plan,
+    });
+    const { ops } = gen.simulate(gen.clients(gen.timeLimit(3000, gen.delay(2, wideAtTimes(keys)))), {
+      threads: 4,
+      seed: 1,
+      model: ({ f, value }) => ({ type: f === 'write' && unknown(value) ? 'info' : 'ok', value, latencyMs: 1 }),
+    });
+    return ops.filter(({ type }) => type !== 'invoke');
+  }
+  const keysBySecond = (ops: ReturnType<typeof calls>): number[] =>
+    [0, 1, 2].map((s) => new Set(ops.filter(({ time }) => Math.floor(time / 1e9) === s).map(({ key }) => key)).size);
+
+  it('has dozens of keys while it is asked for, unless the workload stays narrow', () => {
+    expect(keysBySecond(calls({}))).toEqual([2, 34, 2]);
+    expect(keysBySecond(calls({ staysNarrow: true }))).toEqual([2, 2, 2]);
+  });
+
+  it('reads the key of an interrupted write, and often writes to it no more', () => {
+    const ops = calls({}, (value) => Number(value) % 21 === 0);
+    const interrupted = ops.filter(({ type, time }) => type === 'info' && time > 1.01e9 && time < 1.7e9);
+    const following = interrupted.map(({ key, index }) => ops.filter((op) => op.key === key && op.index > index));
+    expect(interrupted.length).toBeGreaterThan(10);
+    for (const later of following) expect(later.some(({ f }) => f === 'read')).toBe(true);
+    const lastOfTheirKey = following.filter((later) => later.every(({ f }) => f === 'read')).length;
+    expect(lastOfTheirKey).toBeGreaterThan(interrupted.length / 4);
+    expect(lastOfTheirKey).toBeLessThan(interrupted.length);
+    expect(ops.filter(({ f, time }) => f === 'read' && time < 1e9)).toEqual([]);
   });
 });

@@ -1,4 +1,5 @@
 import {
+  changesData,
   clientNodes,
   type Generator,
   type GeneratorContext,
@@ -14,11 +15,20 @@ import { EVENTUAL, withThread } from '../../src/internal.js';
 /**
  * A load on a rotating window of keys. Only a few keys are in use at a time, so that clients compete for them. Each key
  * is replaced after `opsPerKey` operations, so that its history stays readable however long the run is.
+ *
+ * A wide load has dozens of keys instead. It also revisits the keys on which a write had an unknown outcome, and stops
+ * writing to half of them, because the next write would hide what the interrupted one has done.
  */
 export interface RotatingKeys {
   /** The number of keys in use at a time. */
   readonly width: number;
   readonly opsPerKey: number;
+  /** The same for a wide load, if it differs. */
+  readonly opsPerWideKey?: number;
+  /** Set if the load must never be wide. */
+  readonly staysNarrow?: true;
+  /** Returns the operation that shows the state of a key. Defaults to a read. */
+  readonly look?: (serial: number) => Pick<OpDraft, 'f' | 'value'>;
   /** How many failed operations of a key do not count. At a high rate, an outage would otherwise use up many keys. */
   readonly spareFailures?: number;
   /** How many recently seen values of a key are passed to `choose`. Defaults to 0. */
@@ -32,6 +42,7 @@ export interface RotatingKeys {
     readonly serial: number;
     readonly nth: number;
     readonly seen: readonly unknown[];
+    readonly isWide: boolean;
     readonly draw: (i: number) => number;
   }) => Pick<OpDraft, 'f' | 'value'>;
   /** Returns the key's value if the completion reveals it. */
@@ -79,12 +90,33 @@ const REREADS = { every: 6, keys: 24 };
 /** With `rereads`, this many keys get a third of their operations. The limit keeps the final reads of long runs few. */
 const BRIEF_KEYS = 200;
 
+const WIDE_KEYS = 32;
+/** In a wide load, every fourth operation revisits a doubtful key. Each gets three answers, and at most 64 wait. */
+const REVISITS = { every: 4, answers: 3, keys: 64 };
+
 type OpNext = Extract<Next, { readonly kind: 'op' }>;
+
+/** A key on which a write had an unknown outcome, and the number of operations that must yet succeed on it. */
+interface Doubt {
+  readonly key: Key;
+  readonly answers: number;
+}
+
+interface State {
+  /** The keys in use. There are more than `width` during a wide load. */
+  readonly window: readonly KeyState[];
+  readonly nextKey: number;
+  /** The number of keys that have been used outside of wide loads. */
+  readonly narrowKeys: number;
+  readonly serial: number;
+  readonly doubts: readonly Doubt[];
+}
 
 /** The endless generator of a RotatingKeys plan. */
 export function rotatingKeys(plan: RotatingKeys): Generator {
-  const window = Array.from({ length: plan.width }, (_, i) => freshKey(i));
-  return new RotatingKeysGenerator(plan, window, plan.width, 1);
+  const { width } = plan;
+  const state = { window: freshKeys(0, width), nextKey: width, narrowKeys: width, serial: 1, doubts: [] };
+  return new RotatingKeysGenerator(plan, state);
 }
 
 /** Creates the state of a new key, named k0, k1 and so on. */
@@ -92,77 +124,140 @@ function freshKey(i: number): KeyState {
   return { key: `k${i}`, used: 0, spared: 0, seen: [] };
 }
 
+function freshKeys(first: number, count: number): readonly KeyState[] {
+  return Array.from({ length: count }, (_, i) => freshKey(first + i));
+}
+
+/** Adds new keys to the window, or drops its last ones. */
+function resized(state: State, width: number): State {
+  const { window, nextKey } = state;
+  if (window.length === width) return state;
+  const added = freshKeys(nextKey, Math.max(0, width - window.length));
+  return { ...state, window: [...window.slice(0, width), ...added], nextKey: nextKey + added.length };
+}
+
 class RotatingKeysGenerator implements Generator {
   /**
    * Caches the result, because the generator is polled many times before its operation is due. The result depends only
-   * on the path and on whether a writer is free.
+   * on the path, on the width of the load and on whether a writer is free.
    */
-  #answer: { readonly path: number; readonly mayChange: boolean; readonly next: OpNext } | undefined;
+  #answer:
+    | { readonly path: number; readonly mayChange: boolean; readonly isWide: boolean; readonly next: OpNext }
+    | undefined;
 
   constructor(
     private readonly plan: RotatingKeys,
-    private readonly window: readonly KeyState[],
-    private readonly nextKey: number,
-    private readonly serial: number,
+    private readonly state: State,
   ) {}
 
   next(context: GeneratorContext): Next {
-    const { writers } = this.plan;
+    const { writers, staysNarrow } = this.plan;
+    const { path } = context;
     const free = writers === undefined ? undefined : context.on(writers).free;
     const mayChange = free === undefined || free.length > 0;
-    if (this.#answer?.path !== context.path || this.#answer.mayChange !== mayChange)
-      this.#answer = { path: context.path, mayChange, next: this.#next(context, mayChange) };
+    const isWide = context.isWide === true && staysNarrow !== true;
+    if (this.#answer?.path !== path || this.#answer.mayChange !== mayChange || this.#answer.isWide !== isWide)
+      this.#answer = { path, mayChange, isWide, next: this.#next(context, mayChange, isWide) };
     const { kind, op, rest } = this.#answer.next;
     const thread =
       free === undefined || op.f === READ
         ? undefined
-        : free[Math.floor(context.draw(this.serial * DRAWS_PER_OP + DRAWS_PER_OP - 1) * free.length)];
+        : free[Math.floor(context.draw(this.state.serial * DRAWS_PER_OP + DRAWS_PER_OP - 1) * free.length)];
     return thread === undefined ? this.#answer.next : { kind, op: withThread(op, thread), rest };
   }
 
-  #next(context: GeneratorContext, mayChange: boolean): OpNext {
-    const base = this.serial * DRAWS_PER_OP;
-    const { rereads = false, opsPerKey } = this.plan;
-    if (rereads && this.serial % REREADS.every === 0) {
-      const age = Math.floor(context.draw(base) * Math.min(REREADS.keys, this.nextKey));
-      const rest = new RotatingKeysGenerator(this.plan, this.window, this.nextKey, this.serial + 1);
-      return { kind: 'op', op: { f: READ, value: null, key: freshKey(this.nextKey - 1 - age).key }, rest };
+  #next(context: GeneratorContext, mayChange: boolean, isWide: boolean): OpNext {
+    const { plan } = this;
+    const state = resized(this.state, isWide ? plan.width + WIDE_KEYS : plan.width);
+    const { nextKey, narrowKeys, serial, doubts } = state;
+    const base = serial * DRAWS_PER_OP;
+    const drawn = context.draw(base);
+    const earlierKey = this.#keyToLookAt(state, drawn, isWide);
+    if (earlierKey !== undefined) {
+      const { f, value } = plan.look?.(serial) ?? { f: READ, value: null };
+      return { kind: 'op', op: { f, value, key: earlierKey }, rest: this.#with({ ...state, serial: serial + 1 }) };
     }
-    const at = Math.floor(context.draw(base) * this.window.length);
-    const state = this.window[at] ?? freshKey(0);
-    const chosen = !mayChange
-      ? { f: READ, value: null }
-      : this.plan.choose({
-          serial: this.serial,
-          nth: state.used + 1,
-          seen: state.seen,
-          draw: (i) => context.draw(base + 1 + i),
-        });
-    const { key, used, spared, seen } = state;
-    const isBrief = rereads && this.nextKey < BRIEF_KEYS;
-    const spent = used - spared + 1 >= (isBrief ? opsPerKey / 3 : opsPerKey);
-    const window = this.window.with(at, spent ? freshKey(this.nextKey) : { key, used: used + 1, spared, seen });
-    return {
-      kind: 'op',
-      op: { f: chosen.f, value: chosen.value, key },
-      rest: new RotatingKeysGenerator(this.plan, window, this.nextKey + (spent ? 1 : 0), this.serial + 1),
-    };
+    const at = Math.floor(drawn * state.window.length);
+    const { key, used, spared, seen } = state.window[at] ?? freshKey(0);
+    const draw = (i: number): number => context.draw(base + 1 + i);
+    const { f, value } = mayChange
+      ? plan.choose({ serial, nth: used + 1, seen, isWide, draw })
+      : { f: READ, value: null };
+    const isSpent = used - spared + 1 >= this.#lifeOfKey(isWide);
+    const rest = this.#with({
+      window: state.window.with(at, isSpent ? freshKey(nextKey) : { key, used: used + 1, spared, seen }),
+      nextKey: nextKey + Number(isSpent),
+      narrowKeys: narrowKeys + Number(isSpent && !isWide),
+      serial: serial + 1,
+      doubts,
+    });
+    return { kind: 'op', op: { f, value, key }, rest };
+  }
+
+  /** Returns a doubtful or a recent key, if it is the turn of one. */
+  #keyToLookAt({ nextKey, serial, doubts }: State, drawn: number, isWide: boolean): Key | undefined {
+    if (isWide && doubts.length > 0 && serial % REVISITS.every === 1)
+      return doubts[Math.floor(drawn * doubts.length)]?.key;
+    if (this.plan.rereads !== true || serial % REREADS.every !== 0) return undefined;
+    const age = Math.floor(drawn * Math.min(REREADS.keys, nextKey));
+    return freshKey(nextKey - 1 - age).key;
+  }
+
+  #lifeOfKey(isWide: boolean): number {
+    const { opsPerKey, opsPerWideKey, rereads } = this.plan;
+    if (isWide && opsPerWideKey !== undefined) return opsPerWideKey;
+    return rereads === true && this.state.narrowKeys < BRIEF_KEYS ? opsPerKey / 3 : opsPerKey;
   }
 
   update(_context: GeneratorContext, event: Op): Generator {
-    if (event.type === 'invoke' || event.type === 'info' || event.key === undefined) return this;
-    const at = this.window.findIndex((state) => state.key === event.key);
-    const state = this.window[at];
-    if (state === undefined) return this;
-    const { plan, window, nextKey, serial } = this;
-    const { key, used } = state;
-    const changed = (spared: number, seen: readonly unknown[]): Generator =>
-      new RotatingKeysGenerator(plan, window.with(at, { key, used, spared, seen }), nextKey, serial);
-    if (event.type === 'fail')
-      return state.spared < (plan.spareFailures ?? 0) ? changed(state.spared + 1, state.seen) : this;
-    const observed = plan.observe?.(event);
-    return observed === undefined
-      ? this
-      : changed(state.spared, [observed.value, ...state.seen].slice(0, plan.memory ?? 0));
+    if (event.type === 'invoke' || event.key === undefined) return this;
+    const state = event.type === 'info' ? this.#doubting(event, event.key) : this.#learning(event);
+    return state === this.state ? this : this.#with(state);
   }
+
+  #doubting(event: Op, key: Key): State {
+    const { state, plan } = this;
+    const { window, nextKey, serial, doubts } = state;
+    const isWide = window.length > plan.width;
+    if (!isWide || !changesData(event) || doubts.length >= REVISITS.keys) return state;
+    if (doubts.some((doubt) => doubt.key === key)) return state;
+    const doubting = { ...state, doubts: [...doubts, { key, answers: REVISITS.answers }] };
+    const at = window.findIndex((inUse) => inUse.key === key);
+    if (at < 0 || serial % 2 === 0) return doubting;
+    return { ...doubting, window: window.with(at, freshKey(nextKey)), nextKey: nextKey + 1 };
+  }
+
+  #learning(event: Op): State {
+    const { state } = this;
+    const window = this.#windowAfter(event);
+    const doubts = event.type === 'ok' ? answered(state.doubts, event.key) : state.doubts;
+    if (window === state.window && doubts === state.doubts) return state;
+    return { window, nextKey: state.nextKey, narrowKeys: state.narrowKeys, serial: state.serial, doubts };
+  }
+
+  #windowAfter(event: Op): readonly KeyState[] {
+    const { spareFailures = 0, memory = 0, observe } = this.plan;
+    const { window } = this.state;
+    const at = window.findIndex(({ key }) => key === event.key);
+    const inUse = window[at];
+    if (inUse === undefined) return window;
+    const { key, used, spared, seen } = inUse;
+    if (event.type === 'fail')
+      return spared < spareFailures ? window.with(at, { key, used, spared: spared + 1, seen }) : window;
+    const observed = observe?.(event);
+    if (observed === undefined) return window;
+    return window.with(at, { key, used, spared, seen: [observed.value, ...seen].slice(0, memory) });
+  }
+
+  #with(state: State): Generator {
+    return new RotatingKeysGenerator(this.plan, state);
+  }
+}
+
+/** Counts a success on a key. Returns the same list if the key is not in it. */
+function answered(doubts: readonly Doubt[], key: Key | undefined): readonly Doubt[] {
+  const doubt = doubts.find((each) => each.key === key);
+  if (doubt === undefined) return doubts;
+  const others = doubts.filter((each) => each !== doubt);
+  return doubt.answers === 1 ? others : [...others, { ...doubt, answers: doubt.answers - 1 }];
 }

@@ -55,7 +55,13 @@ export function transactions(
   write: 'append' | 'w',
   shares: readonly (readonly string[])[],
 ): Pick<Workload, 'generator' | 'final' | keyof typeof LOAD> {
-  const variants = shares.map((shapes) => shapes.map(variantsOf));
+  const usual = shares.map((shapes) => shapes.map(variantsOf));
+  // In a wide load, half of the transactions write several keys, so that many commits span shards.
+  const severalWrites = shares
+    .flat()
+    .filter((shape) => shape.includes('wx') && shape.includes('wy'))
+    .map(variantsOf);
+  const wide = [...usual, ...usual.map(() => severalWrites)];
   return {
     ...LOAD,
     generator: ({ keys, concurrency }) =>
@@ -63,7 +69,9 @@ export function transactions(
         width: keys ?? Math.ceil(concurrency / CLIENTS_PER_GROUP),
         opsPerKey: TRANSACTIONS_PER_GROUP,
         spareFailures: AGAIN - TRANSACTIONS_PER_GROUP,
-        choose: ({ nth, draw }) => {
+        look: () => READ_ALL,
+        choose: ({ nth, isWide, draw }) => {
+          const variants = isWide ? wide : usual;
           const share = draw(0) * variants.length;
           const steps = pick(pick(variants[Math.floor(share)] ?? [], share % 1), draw(1));
           const value = steps.map(([f, name, extra]) => (f === 'r' ? [f, name, null] : [write, name, nth + extra]));

@@ -15,7 +15,8 @@ export const uniqueIdsWorkload: Workload = {
     'They may have gaps and come in any order.',
   operations: { generate: 'null -> a new identifier: a number, a string or an object' },
   onlyIfGrouped: true,
-  generator: ({ keys }) => rotatingKeys({ width: keys ?? 1, opsPerKey: Infinity, choose: () => GENERATE }),
+  generator: ({ keys }) =>
+    rotatingKeys({ width: keys ?? 1, opsPerKey: Infinity, staysNarrow: true, choose: () => GENERATE }),
   final: (run, keys, round) => finalPhase(run, keys, { probe: () => GENERATE, look: GENERATE }, round),
   checkers: [{ checker: 'linearizable', options: { model: 'unique-ids' } }],
   missesDuplicates: 'a request that runs twice only leaves a gap',

@@ -9,11 +9,16 @@ export class Activity {
   /** When a client last succeeded. */
   servedNs = 0;
   successes = 0;
+  /** Set from the start of a fault inside operations until all faults are healed. */
+  needsWideLoad = false;
   /** The nemeses whose fault has started and is not known to be healed. */
   readonly #inForce = new Set<string>();
   /** The nemeses that are starting or stopping a fault. */
   readonly #busy = new Set<string>();
   readonly #startedNs = new Map<string, number>();
+
+  /** `widening` names the nemeses whose faults hit operations midway. */
+  constructor(private readonly widening: readonly string[] = []) {}
 
   observe(op: Op): void {
     if (isClientOp(op)) {
@@ -27,6 +32,7 @@ export class Activity {
     const name = op.process.slice(NEMESIS.length);
     if (op.type === 'invoke') {
       this.#busy.add(name);
+      this.needsWideLoad ||= this.widening.includes(name);
       return;
     }
     this.#busy.delete(name);
@@ -34,6 +40,7 @@ export class Activity {
       this.#inForce.add(name);
       this.#startedNs.set(name, op.time);
     } else if (isHealed(op)) this.#inForce.delete(name);
+    if (this.isQuiet) this.needsWideLoad = false;
   }
 
   hasFault(nemesis: string): boolean {

@@ -1,3 +1,4 @@
+import { widened } from '../../../src/generator/context.js';
 import { any, clients, onNemesis, timeLimit, type Generator } from '../../../src/generator/index.js';
 import { staggerWithBurst } from '../../../src/generator/pace.js';
 import { knownGroups } from '../../../src/plugin/known-groups.js';
@@ -7,6 +8,7 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
 import { inTurn, stopsPrograms, withBreathers } from './fault-spacing.js';
+import { gated } from './gates.js';
 import { Intervals } from './intervals.js';
 import { Load } from './load.js';
 import type { RunParts } from './provision.js';
@@ -33,7 +35,7 @@ export async function loadPhase(recording: Recording): Promise<void> {
   );
   const work =
     plan.script?.load === undefined ? clientSchedule(plan, parts, run, startNs) : timedOps(plan.script.load, startNs);
-  const all = any(clients(work), ...faults);
+  const all = any(clients(widening(work, recording)), ...faults);
   const limited = rounds !== undefined && isOpenEnded(plan) ? all : timeLimit(plan.timeMs, all);
   await using intervals = new Intervals(recording, load);
   if (rounds === undefined) {
@@ -44,6 +46,12 @@ export async function loadPhase(recording: Recording): Promise<void> {
     load.start(conductor.steer(limited));
     await finish(conductor.conduct(), recording, load);
   }
+}
+
+/** Asks the workload for a wide load while faults hit operations midway. */
+function widening(work: Generator, { parts, activity }: Recording): Generator {
+  if (!parts.nemeses.some(({ insideOperations }) => insideOperations)) return work;
+  return gated(work, (rest, context) => rest.next(activity.needsWideLoad ? widened(context) : context));
 }
 
 /** Waits for the faults and the load. If the faults fail, the load does not go on without them. */

@@ -29,7 +29,7 @@ export const CALL_MS = 60_000;
 export class Recording {
   readonly recorder: Recorder;
   readonly failFast: FailFast;
-  readonly activity = new Activity();
+  readonly activity: Activity;
   readonly nemeses: ReadonlyMap<string, RunningNemesis>;
   /** The keys that clients have used, in order of first use. */
   readonly keys = new Set<Key>();
@@ -65,6 +65,7 @@ export class Recording {
   ) {
     this.halted = AbortSignal.any([signal, this.#halt.signal, ...(run.cluster.lost ? [run.cluster.lost] : [])]);
     this.loadOver = AbortSignal.any([this.halted, this.#proven.signal]);
+    this.activity = new Activity(parts.nemeses.flatMap(({ name, insideOperations }) => (insideOperations ? name : [])));
     this.failFast = new FailFast(parts.monitors ?? [], (trouble) => this.trouble(trouble));
     this.recorder = new Recorder(run.clock, (op) => this.#record(op));
     // An adapter may have a member of its own that is called `shardOf`.
