@@ -19,6 +19,7 @@
 import type { Nemesis } from '../src/index.js';
 import { clockNemesis } from './clock/index.js';
 import { diskNemesis } from './disk/index.js';
+import { jamNemesis } from './jam/index.js';
 import { killNemesis } from './kill/index.js';
 import { membersNemesis } from './members/index.js';
 import { memoryNemesis } from './memory/index.js';
@@ -46,4 +47,5 @@ export const NEMESES: readonly Nemesis[] = [
   membersNemesis,
   transferNemesis,
   raceNemesis,
+  jamNemesis,
 ];
