@@ -117,6 +117,7 @@ function withoutImage(engine: Engine): HostReport {
     'link-loss',
     'link-duplicate',
     'link-reorder',
+    'link-messages',
     'clock',
     'slow-disk',
     'power-loss',

@@ -2,6 +2,7 @@ import type Docker from 'dockerode';
 import { FaultlineError, type Support } from '../../src/index.js';
 import { helperIdentity } from './labels.js';
 import { packetSupport, remedyOf, type LinkMeans } from '../shared/links/means.js';
+import { RAW_SOCKET_TRIAL } from '../shared/links/queues.js';
 import { runOnce } from './program/exec.js';
 
 const PROBE_MS = 90_000;
@@ -34,6 +35,7 @@ table ip faultline_probe {
 }
 END
 try packets node /opt/faultline/link-agent.js --try
+try sockets ${RAW_SOCKET_TRIAL.map((word) => `'${word}'`).join(' ')}
 try strace strace -f -o /dev/null -e trace=fsync -e inject=fsync:delay_enter=1ms true
 lib=$(ls /usr/lib/*/faketime/libfaketimeMT.so.1 2>/dev/null)
 try faketime sh -c "test $(( $(LD_PRELOAD=$lib FAKETIME=+2d date +%s) - $(date +%s) )) -gt 86400"
@@ -51,7 +53,7 @@ export async function probeKernel(docker: Docker, image: string, signal: AbortSi
     HostConfig: {
       NetworkMode: 'none',
       CapDrop: ['ALL'],
-      CapAdd: ['NET_ADMIN', 'SYS_PTRACE'],
+      CapAdd: ['NET_ADMIN', 'NET_RAW', 'SYS_PTRACE'],
       RestartPolicy: { Name: 'no' },
     },
   };
@@ -93,6 +95,7 @@ export function probeOf(answer: (name: string) => { readonly ok: boolean; readon
       !packets.ok ? { why: packets.said } : { by: packets.said === 'netem' ? 'netem' : 'nfqueue' },
     ),
     duplicate: support('nftables dup', 'duplicate', "The engine's kernel needs nft_dup_ipv4."),
+    rawSockets: support('raw sockets', 'sockets', 'The engine must permit raw sockets within containers.', 'NET_RAW'),
     faketime: support('libfaketime', 'faketime', 'Rebuild the image with faultline image build --force.'),
     strace: support('strace', 'strace', "The engine's kernel must permit ptrace within containers.", 'SYS_PTRACE'),
   };

@@ -76,6 +76,7 @@ export function meansOfHosts(reports: readonly { readonly name: string; readonly
     nft: everywhere(reports, ({ nft }) => nft),
     packets: everywhere(reports, ({ packets, nft }) => (nft.ok ? hostRemedy(packetSupport(packets)) : nft)),
     duplicate: everywhere(reports, ({ duplicate }) => duplicate),
+    rawSockets: everywhere(reports, ({ rawSockets }) => rawSockets),
   };
 }
 

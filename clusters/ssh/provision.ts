@@ -84,7 +84,8 @@ export async function provisionSsh(request: ProvisionRequest, context: ClusterCo
   if (!needsLinks(request.needs)) return { nodes, capabilities: capabilitiesOf(reports) };
   const peerPorts = seats.flatMap(({ ports }) => request.peerPorts.flatMap((port) => ports.get(port) ?? []));
   const spared = seats.map(({ installed }) => installed.sshPort);
-  const links = { ...request, between: 'hosts', peerPorts, spared } as const;
+  const ownPorts = seats.flatMap(({ ports }) => [...ports.values()]);
+  const links = { ...request, between: 'hosts', peerPorts, spared, ownPorts } as const;
   const { net, means } = await linkUp(members, links, meansOfHosts(reports));
   return { nodes, net, capabilities: new Map([...capabilitiesOf(reports), ...linkCapabilities(means)]) };
 }

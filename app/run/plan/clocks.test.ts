@@ -17,7 +17,8 @@ function hostsOn(...architectures: string[]): HostReport {
     name: `h${i + 1}`,
     facts: hostFactsSchema.parse({
       ...{ system: 'Linux', memoryBytes: 1, processors: 1, firstPort: null, takenPorts: [], networkId: null },
-      ...{ nft: ok, duplicate: ok, tracer: ok, packets: { by: 'netem' }, clock: clockSupportOn(architecture, ok) },
+      ...{ nft: ok, duplicate: ok, rawSockets: ok, tracer: ok, packets: { by: 'netem' } },
+      clock: clockSupportOn(architecture, ok),
     }),
   }));
   return { provider: 'ssh', facts: [], capabilities: capabilitiesOf(reports) };

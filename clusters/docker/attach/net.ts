@@ -3,6 +3,7 @@ import { allOf, Turns } from '../../shared/async.js';
 import {
   packetTrialSchema,
   type AgentClient,
+  type AgentHit,
   type Incoming,
   type LinkCounts,
   type LinkSetup,
@@ -27,6 +28,9 @@ class Member implements LinkedMember {
   readonly turns = new Turns();
   #links: { incoming: Incoming[]; outgoing: Outgoing[] } = { incoming: [], outgoing: [] };
   #earlier: Promise<readonly LinkCounts[]> = Promise.resolve([]);
+  /** The hits that earlier agents left behind, and how far the engine's clock is ahead of `performance.now()`. */
+  readonly #leftHits: AgentHit[] = [];
+  #aheadMs = 0;
 
   constructor(
     readonly name: string,
@@ -59,6 +63,12 @@ class Member implements LinkedMember {
       const counts = await this.#ask((client) => client.stats());
       return counts === undefined ? this.#earlier : addCounts(await earlier, counts);
     },
+    takeHits: async () => {
+      const answer = await this.#ask((client) => client.takeHits());
+      await this.#earlier;
+      const hits = [...this.#leftHits.splice(0), ...(answer?.hits ?? [])];
+      return { nowMs: answer?.nowMs ?? performance.now() + this.#aheadMs, hits };
+    },
     probeSend: (question) => this.#ask((client) => client.probeSend(question)),
     probeResult: async (question) => (await this.#ask((client) => client.probeResult(question))) ?? [],
   };
@@ -71,18 +81,25 @@ class Member implements LinkedMember {
     return client.applyLinks({ ...this.#links, peers: this.peers });
   }
 
-  /** Marks the node as away at once. Then saves the counters of its agent and removes it. */
+  /** Marks the node as away at once. Then saves the counters and hits of its agent and removes it. */
   async leave(): Promise<void> {
     const { visit } = this;
     const earlier = this.#earlier;
     if (visit === undefined) return;
     this.visit = undefined;
-    this.#earlier = visit.client.stats().then(
+    const counted = this.#saveHits(visit.client).then(() => visit.client.stats());
+    this.#earlier = counted.then(
       async (counts) => addCounts(await earlier, counts).map((link) => ({ ...link, heldBytes: 0 })),
       () => earlier,
     );
     await this.#earlier;
     await visit.remove();
+  }
+
+  async #saveHits(client: AgentClient): Promise<void> {
+    const { nowMs, hits } = await client.takeHits();
+    this.#aheadMs = nowMs - performance.now();
+    this.#leftHits.push(...hits);
   }
 
   /** Returns undefined if the node is away, or leaves before it answers. */

@@ -6,6 +6,18 @@ import { DONE, request } from './requests.js';
 /** The UDP port on which agents receive probes. */
 export const PROBE_PORT = 7999;
 
+/** See `MessageFault`. */
+const messageFault = z.object({
+  action: z.enum(['cut', 'hold']),
+  share: z.number().min(0).max(1),
+  most: z.number().min(0),
+  restMs: z.number().min(0).exactOptional(),
+  holdMs: z
+    .tuple([z.number().min(0), z.number().min(0)])
+    .readonly()
+    .exactOptional(),
+});
+
 const linkFields = {
   drop: z.enum(['stall', 'reset']).optional(),
   /** With `stall`: the queue holds the packets, instead of a rule dropping them. */
@@ -16,6 +28,7 @@ const linkFields = {
   duplicateRate: z.number().min(0).max(1),
   reorderRate: z.number().min(0).max(1),
   bytesPerSecond: z.number().positive().optional(),
+  messages: messageFault.optional(),
 };
 
 /** The whole state of the link from a peer to this node. */
@@ -70,6 +83,21 @@ const linkCountsSchema = endCountsSchema.extend({
 });
 export type LinkCounts = z.infer<typeof linkCountsSchema>;
 
+/** A message from a peer that was cut or held. See `MessageHit`. */
+const hitSchema = z.object({
+  from: z.string(),
+  atMs: z.number(),
+  holdMs: z.number().exactOptional(),
+  isReply: z.boolean(),
+  port: z.number(),
+  head: z.string(),
+});
+export type AgentHit = z.infer<typeof hitSchema>;
+
+/** `nowMs` and each `atMs` are on the monotonic clock of the agent's machine. */
+const hitsSchema = z.object({ nowMs: z.number(), hits: z.array(hitSchema).readonly() });
+export type AgentHits = z.infer<typeof hitsSchema>;
+
 /** The probe datagrams received from one peer. */
 const probeResultSchema = z.object({
   from: z.string(),
@@ -107,6 +135,8 @@ const setupSchema = z.object({
   peers: z.array(peer),
   peerPorts: ports,
   spared: ports.default([]),
+  /** If there are any, only the messages of connections at these ports are cut or held. */
+  ownPorts: ports.default([]),
   /** `ip rule` takes over the node's routing, so it is never used on a user's host. */
   cuts: z.enum(['nftables', 'ip rule']).default('nftables'),
   /** The result of a trial with the same kernel and tools, which saves the agent its own. */
@@ -126,6 +156,8 @@ export const LINK_REQUESTS = {
   /** Says that all agents have answered `applyLinks`. Only cuts by `ip rule` need this. */
   confirmLinks: request({}, DONE),
   stats: request({}, z.array(linkCountsSchema).readonly()),
+  /** Returns the messages that were hit since the last request. */
+  takeHits: request({}, hitsSchema),
   heal: request({}, DONE),
   /** Sends datagrams, and answers when they are sent. */
   probeSend: request(

@@ -6,15 +6,17 @@ import {
   type LinkName,
   type LinkProbe,
   type LinkStats,
+  type MessageHit,
   type Net,
 } from '../../../src/index.js';
 import { groupBy } from '../../../src/internal.js';
 import { allOf, Turns } from '../async.js';
-import type { LINK_REQUESTS, LinkCounts, Peer } from '../helpers/agent-requests.js';
+import type { Incoming, LINK_REQUESTS, LinkCounts, Peer } from '../helpers/agent-requests.js';
 import type { Calls } from '../helpers/requests.js';
 import { combineFaults, WHOLE, type LinkState } from './link-state.js';
-import { cutsByRoutes, meansOf, type LinkMeans } from './means.js';
+import { cutsByRoutes, meansOf, requireCapabilities, type LinkMeans } from './means.js';
 import { addressBetween } from './peers.js';
+import { takeHitsAt } from './take-hits.js';
 
 /** The number of probe datagrams per link, and the interval between them. */
 const PROBE = { count: 20, gapMs: 4 } as const;
@@ -57,6 +59,7 @@ export class AgentNet implements Net {
       if (!this.#members.has(from) || !this.#members.has(to) || from === to)
         throw new FaultlineError('no-such-link', `there is no link from "${from}" to "${to}"`);
     }
+    if (faults.some(({ messages }) => messages !== undefined)) requireCapabilities(this.#means, ['link-messages']);
     return this.#turns.take(async () => {
       if (faults.length === 0) this.#faults.delete(owner);
       else this.#faults.set(owner, faults);
@@ -140,6 +143,11 @@ export class AgentNet implements Net {
     return this.#faults.size > 0;
   }
 
+  async takeHits(): Promise<readonly MessageHit[]> {
+    const all = await allOf([...this.#members.values()].map(({ name, agent }) => takeHitsAt(name, agent, this.#clock)));
+    return all.flat().sort((a, b) => a.timeNs - b.timeNs);
+  }
+
   /**
    * Sends every agent the complete state of its links. If held links change places, those that close go first.
    * Otherwise the answer to a released packet could slip through a link that is about to close.
@@ -196,14 +204,12 @@ function patienceMs({ delayMs, jitterMs, reorderRate, bytesPerSecond }: LinkStat
 }
 
 /** JSON cannot represent Infinity or undefined. */
-function wire({ drop, bytesPerSecond, ...rest }: LinkState): Omit<LinkState, 'drop' | 'bytesPerSecond'> & {
-  readonly drop?: 'stall' | 'reset';
-  readonly bytesPerSecond?: number;
-} {
+function wire({ drop, bytesPerSecond, messages, ...rest }: LinkState): Omit<Incoming, 'from'> {
   return {
     ...rest,
     ...(drop === undefined ? {} : { drop }),
     ...(bytesPerSecond === Infinity ? {} : { bytesPerSecond }),
+    ...(messages && { messages: { ...messages, most: Math.min(messages.most, Number.MAX_SAFE_INTEGER) } }),
   };
 }
 

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { realClock, type LinkFault, type Net } from '../../../src/index.js';
 import { AgentNet } from './agent-net.js';
-import { inside, processesIn, TestNetwork, type TestNode } from './testing/netns.js';
+import { ALL_MEANS, inside, processesIn, TestNetwork, type TestNode } from './testing/netns.js';
 import { namespaceObstacle, titled } from './testing/obstacle.js';
 import { chat, datagram, dial, echo, probe } from './testing/traffic.js';
 
@@ -16,7 +16,7 @@ describe.skipIf(obstacle !== undefined).each(['nftables', 'ip rule'] as const)(t
     network = await TestNetwork.start({ size: 3, cuts: by });
     [n1, n2, n3] = [network.node('n1'), network.node('n2'), network.node('n3')];
     const support = { ok: true, by } as const;
-    net = new AgentNet(network.nodes, realClock(), { nft: support, packets: support, duplicate: support });
+    net = new AgentNet(network.nodes, realClock(), { ...ALL_MEANS, nft: support, packets: support });
     await Promise.all([echo(n2, 7001), echo(n2, 7002)]);
   });
   afterEach(() => net.heal());

@@ -10,50 +10,61 @@
  *   may be waiting for that with more data, because of Nagle's algorithm or after a timeout.
  */
 export const HOLD_SOURCE = String.raw`
-FIN, SYN, RST, ACK = 1, 2, 4, 16
+FIN, SYN, RST, PSH, ACK = 1, 2, 4, 8, 16
 # What one link holds. Later packets are dropped.
 MOST_PACKETS, MOST_BYTES = 4096, 4 << 20
 # An acknowledgment that is behind by fewer bytes is within any usual window.
 STALE_BYTES = 8192
+
+def distance(seq, earlier):
+    return (seq - earlier + (1 << 31)) % (1 << 32) - (1 << 31)
+
+def send_tcp(addresses, tcp):
+    """Sends a segment from the first address to the second. Its checksum must be zero."""
+    summed = addresses + struct.pack("!HH", 6, len(tcp)) + tcp + bytes(len(tcp) % 2)
+    struct.pack_into("!H", tcp, 16, -int.from_bytes(summed, "big") % 0xFFFF)
+    if len(addresses) == 8:
+        # The kernel fills in the length and the checksum.
+        family, head = socket.AF_INET, struct.pack("!B7xBB2x", 0x45, 64, 6)
+    else:
+        family, head = socket.AF_INET6, struct.pack("!B3xHBB", 0x60, len(tcp), 6, 64)
+    destination = socket.inet_ntop(family, addresses[len(addresses) // 2:])
+    try:
+        with socket.socket(family, socket.SOCK_RAW, socket.IPPROTO_RAW) as raw:
+            raw.sendto(head + addresses + tcp, socket.MSG_DONTWAIT, (destination, 0))
+    except OSError:
+        # Like any lost packet, it is made up for when TCP retransmits.
+        pass
 
 class Segment:
     def __init__(self, ip, start):
         self.ip, self.start = ip, start
         self.addresses = ip[12:20] if ip[0] >> 4 == 4 else ip[8:40]
         self.flow = self.addresses + ip[start:start + 4]
-        self.port, self.seq, self.ack, offset, self.flags, self.window = struct.unpack_from("!HIIBBH", ip, start + 2)
+        self.source_port, self.port = struct.unpack_from("!HH", ip, start)
+        self.seq, self.ack, offset, self.flags, self.window = struct.unpack_from("!IIBBH", ip, start + 4)
         self.body = start + (offset >> 4) * 4
         self.size = length(ip) - self.body
+        self.end = (self.seq + self.size) % (1 << 32)
 
     def is_ordinary(self):
         return self.flags & (SYN | RST | ACK) == ACK
 
     def ahead_of(self, other):
-        return (self.ack - other.ack + (1 << 31)) % (1 << 32) - (1 << 31)
+        return distance(self.ack, other.ack)
 
     def deliver_ack(self):
         # An earlier sequence number would make its timestamp count, and the held segments look outdated (PAWS).
-        self.inject(self.body, (self.seq + self.size) % (1 << 32), ACK, self)
+        self.inject(self.body, self.end, ACK, self)
 
     def deliver_copy(self, latest):
         if len(self.ip) == self.body + self.size:
             self.inject(len(self.ip), self.seq, self.flags, latest)
 
     def inject(self, end, seq, flags, latest):
-        head, tcp = bytearray(self.ip[:self.start]), bytearray(self.ip[self.start:end])
+        tcp = bytearray(self.ip[self.start:end])
         struct.pack_into("!IIBBHH", tcp, 4, seq, latest.ack, tcp[12], flags, latest.window, 0)
-        summed = self.addresses + struct.pack("!HH", 6, len(tcp)) + tcp + bytes(len(tcp) % 2)
-        struct.pack_into("!H", tcp, 16, -int.from_bytes(summed, "big") % 0xFFFF)
-        family = socket.AF_INET if len(self.addresses) == 8 else socket.AF_INET6
-        if family == socket.AF_INET6:
-            struct.pack_into("!H", head, 4, len(tcp))
-        local = socket.inet_ntop(family, self.addresses[len(self.addresses) // 2:])
-        try:
-            with socket.socket(family, socket.SOCK_RAW, socket.IPPROTO_RAW) as raw:
-                raw.sendto(head + tcp, socket.MSG_DONTWAIT, (local, 0))
-        except OSError:
-            # These packets only save time.
-            pass
+        send_tcp(self.addresses, tcp)
 
 def segment_of(ip):
     if len(ip) < 40:
@@ -87,8 +98,9 @@ def passes(ip, segment):
     return segment.flags & ACK or listens(segment.port)
 
 class Hold:
-    def __init__(self, number):
+    def __init__(self, number, most_packets=MOST_PACKETS, most_bytes=MOST_BYTES):
         self.number, self.packets, self.bytes = number, [], 0
+        self.most_packets, self.most_bytes = most_packets, most_bytes
         # The segment with the highest acknowledgment, for each connection that has one waiting.
         self.latest = {}
         # What was held, and what arrived during a hold and does not count as delivered.
@@ -104,7 +116,7 @@ class Hold:
         if is_passing:
             return verdict(self.number, packet, ACCEPT)
         self.stalled += 1
-        if len(self.packets) >= MOST_PACKETS or self.bytes + length(ip) > MOST_BYTES:
+        if len(self.packets) >= self.most_packets or self.bytes + length(ip) > self.most_bytes:
             return verdict(self.number, packet, DROP)
         self.packets.append((packet, length(ip), segment))
         self.bytes += length(ip)

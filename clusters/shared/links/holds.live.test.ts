@@ -2,25 +2,15 @@ import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { realClock, type LinkFault, type Net } from '../../../src/index.js';
 import { AgentNet } from './agent-net.js';
-import { inside, TestNetwork, type TestNode } from './testing/netns.js';
+import { ALL_MEANS, inside, stopResending, TestNetwork, type TestNode } from './testing/netns.js';
 import { namespaceObstacle, titled } from './testing/obstacle.js';
-import { streamEnd } from './testing/stream.js';
+import { streamEnd, tcpConnection } from './testing/stream.js';
 import { probe } from './testing/traffic.js';
 
 const obstacle = namespaceObstacle();
 const THERE = { from: 'n1', to: 'n2' };
 const BACK = { from: 'n2', to: 'n1' };
 const held = (link: typeof THERE): LinkFault => ({ ...link, drop: 'stall', hold: true });
-
-function netOf({ nodes }: TestNetwork): Net {
-  const packets = { ok: true, by: 'nfqueue' } as const;
-  return new AgentNet(nodes, realClock(), { nft: { ok: true, by: 'nftables' }, packets, duplicate: packets });
-}
-
-/** TCP then resends nothing for the rest of a test, so what arrives is owed to the queue. */
-async function stopResending(node: TestNode): Promise<void> {
-  await inside(node, 'ip', 'route', 'replace', '10.77.0.0/24', 'dev', 'eth0', 'rto_min', '100s');
-}
 
 describe.skipIf(obstacle !== undefined)(titled('links that hold packets', obstacle), () => {
   let network: TestNetwork;
@@ -30,7 +20,7 @@ describe.skipIf(obstacle !== undefined)(titled('links that hold packets', obstac
   beforeAll(async () => {
     network = await TestNetwork.start();
     [n1, n2] = [network.node('n1'), network.node('n2')];
-    net = netOf(network);
+    net = network.net();
     await Promise.all([stopResending(n1), stopResending(n2)]);
     // Real nodes track connections, and a held packet's entry is not confirmed until it is released.
     await inside(n2, 'iptables', '-A', 'INPUT', '-m', 'conntrack', '--ctstate', 'NEW');
@@ -51,13 +41,7 @@ describe.skipIf(obstacle !== undefined)(titled('links that hold packets', obstac
   }
 
   /** A connection from n1 to n2. */
-  async function connection(address = n2.address) {
-    const server = await streamEnd(n2, 'listen', ++port);
-    const client = await streamEnd(n1, 'connect', port, address);
-    await expect.poll(() => [...client.events, ...server.events]).toEqual(['open', 'open']);
-    const close = async () => void (await Promise.all([client, server].map((end) => end[Symbol.asyncDispose]())));
-    return { client, server, [Symbol.asyncDispose]: close };
-  }
+  const connection = (address = n2.address) => tcpConnection(n1, n2, ++port, address);
 
   test('deliver datagrams in order when they open, and count them', async () => {
     await using sender = await streamEnd(n1, 'udp', 9000, n2.address);
@@ -142,7 +126,7 @@ describe.skipIf(obstacle !== undefined)(titled('links that hold packets', obstac
       await realClock().sleep(200);
       return n1.agent.applyLinks(question);
     };
-    const uneven = netOf({ nodes: [{ ...n1, agent: { ...n1.agent, applyLinks: slowly } }, n2] } as TestNetwork);
+    const uneven = new AgentNet([{ ...n1, agent: { ...n1.agent, applyLinks: slowly } }, n2], realClock(), ALL_MEANS);
     await uneven.apply('test', [held(THERE)]);
     sender.send(1);
     await expect.poll(waiting).toBeGreaterThan(0);
@@ -218,7 +202,7 @@ describe.skipIf(obstacle !== undefined)(titled('links that hold packets', obstac
     const [from, to] = [orphaned.node('n1'), orphaned.node('n2')];
     await using sender = await streamEnd(from, 'udp', 9000, to.address);
     await using receiver = await streamEnd(to, 'udp', 9000);
-    await netOf(orphaned).apply('test', [held(THERE)]);
+    await orphaned.net().apply('test', [held(THERE)]);
     sender.send(1);
     await expect.poll(() => to.agent.stats()).toMatchObject([{ heldBytes: 29 }]);
     to.process.stdin.end();

@@ -66,6 +66,7 @@ export class KernelLinks {
     applyLinks: ({ peers, ...links }) => this.#turns.take(() => this.#apply(links, peers)),
     confirmLinks: () => this.#turns.take(async () => this.#routes?.confirm()),
     stats: () => this.#stats(),
+    takeHits: () => this.#queues.hits.take(),
     heal: () => this.heal(),
     probeSend: ({ to, nonce, count, gapMs }) => this.#prober.send(to, nonce, count, gapMs),
     probeResult: ({ nonce }) => this.#prober.result(nonce),
@@ -88,7 +89,7 @@ export class KernelLinks {
     });
   }
 
-  async #setup({ peers, peerPorts, spared, cuts, packets }: LinkSetup): Promise<PacketTrial> {
+  async #setup({ peers, peerPorts, spared, ownPorts, cuts, packets }: LinkSetup): Promise<PacketTrial> {
     this.#peers = peers;
     this.#peerPorts = peerPorts;
     this.#spared = spared;
@@ -107,7 +108,7 @@ export class KernelLinks {
     }
     const trial = packets ?? (await tryPackets());
     this.#packets = 'by' in trial ? trial.by : undefined;
-    if (this.#packets === 'nfqueue') await this.#queues.prepare(spared);
+    if (this.#packets === 'nfqueue') await this.#queues.prepare({ spared, ownPorts });
     return trial;
   }
 
@@ -219,14 +220,15 @@ export class KernelLinks {
       const queue = queues.get(name) ?? UNUSED_QUEUE;
       const sent = netem.get(name) ?? { delayed: 0, disturbed: 0 };
       const broken = this.#broken.get(name) ?? 0;
+      const hits = this.#queues.hits.countsFrom(name);
       return {
         from: name,
         deliveredPackets: delivered.packets - queue.withheldPackets,
         deliveredBytes: delivered.bytes - queue.withheldBytes,
         stalledPackets: stalled.packets + queue.stalled,
         heldBytes: queue.heldBytes,
-        resets: this.#routes?.resetsFrom(name) ?? reset.packets + broken,
-        delayedPackets: queue.delayed,
+        resets: (this.#routes?.resetsFrom(name) ?? reset.packets + broken) + hits.cut,
+        delayedPackets: queue.delayed + hits.held,
         disturbedPackets: queue.disturbed,
         outgoing: {
           ...(metered?.get(name) ?? { deliveredPackets: 0, deliveredBytes: 0, stalledPackets: 0 }),
@@ -252,7 +254,7 @@ function isAllOpen({ incoming, outgoing }: Links): boolean {
 }
 
 function isOpen(link: Incoming | Outgoing): boolean {
-  return link.drop === undefined && link.duplicateRate === 0 && !needsQueue(link);
+  return link.drop === undefined && link.messages === undefined && link.duplicateRate === 0 && !needsQueue(link);
 }
 
 function hasHolds({ incoming, outgoing }: Links): boolean {

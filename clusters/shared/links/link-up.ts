@@ -1,8 +1,8 @@
-import { FaultlineError, type Capability, type Net, type ProvisionRequest } from '../../../src/index.js';
+import type { Capability, Net, ProvisionRequest } from '../../../src/index.js';
 import { allOf } from '../async.js';
 import { packetTrialSchema, type LinkSetup } from '../helpers/agent-requests.js';
 import { AgentNet, CalibratedNet, type NetMember } from './agent-net.js';
-import { cutsByRoutes, linkCapabilities, meansFound, needsLinks, type LinkMeans } from './means.js';
+import { cutsByRoutes, meansFound, needsLinks, requireCapabilities, type LinkMeans } from './means.js';
 
 export interface LinkRequest extends Pick<ProvisionRequest, 'needs' | 'clock'> {
   /** What the nodes are. Hosts have separate clocks. Namespaces use what `namespaceMeans` found. */
@@ -10,6 +10,8 @@ export interface LinkRequest extends Pick<ProvisionRequest, 'needs' | 'clock'> {
   readonly peerPorts: readonly number[];
   /** TCP ports that no fault affects, such as those of ssh. */
   readonly spared?: readonly number[];
+  /** All ports of the system, if the nodes may have other connections. Only its own messages are then cut or held. */
+  readonly ownPorts?: readonly number[];
 }
 
 /**
@@ -18,7 +20,7 @@ export interface LinkRequest extends Pick<ProvisionRequest, 'needs' | 'clock'> {
  */
 export async function linkUp(
   members: readonly NetMember[],
-  { between, needs, clock, peerPorts, spared = [] }: LinkRequest,
+  { between, needs, clock, peerPorts, spared = [], ownPorts = [] }: LinkRequest,
   promised: LinkMeans,
 ): Promise<{ readonly net: Net; readonly means: LinkMeans }> {
   if (!needsLinks(needs)) return { net: new AgentNet(members, clock, promised), means: promised };
@@ -29,11 +31,11 @@ export async function linkUp(
     ...(interfaces === undefined ? {} : { interfaces }),
   }));
   const known = between === 'namespaces' ? setupFor(promised, needs) : undefined;
-  const common = { ...known, peerPorts: [...new Set(peerPorts)], spared: [...new Set(spared)] };
+  const ports = { peerPorts: [...new Set(peerPorts)], spared: [...new Set(spared)], ownPorts: [...new Set(ownPorts)] };
   const trials = await allOf(
     members.map(async ({ name, agent }) => {
       const peers = everyone.filter((peer) => peer.name !== name);
-      return [name, await agent.setup({ peers, ...common })] as const;
+      return [name, await agent.setup({ peers, ...known, ...ports })] as const;
     }),
   );
   const means = known === undefined ? meansFound(promised, new Map(trials), needs) : promised;
@@ -44,10 +46,6 @@ export async function linkUp(
 }
 
 function setupFor(means: LinkMeans, needs: readonly Capability[]): Pick<LinkSetup, 'cuts' | 'packets'> {
-  for (const [capability, support] of linkCapabilities(means)) {
-    if (support.ok || !needs.includes(capability)) continue;
-    const hint = support.remedy === undefined ? {} : { hint: support.remedy };
-    throw new FaultlineError('no-packet-faults', `the run needs ${capability}, but ${support.why}`, hint);
-  }
+  requireCapabilities(means, needs);
   return { cuts: cutsByRoutes(means) ? 'ip rule' : 'nftables', packets: packetTrialSchema.parse(means.packets) };
 }

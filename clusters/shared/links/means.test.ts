@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { FaultlineError } from '../../../src/index.js';
+import { FaultlineError, realClock } from '../../../src/index.js';
+import { AgentNet, type LinkedMember } from './agent-net.js';
 import { combineFaults, WHOLE } from './link-state.js';
 import { linkCapabilities, meansFound, meansOf, type LinkMeans } from './means.js';
 
@@ -7,6 +8,7 @@ const promised: LinkMeans = {
   nft: { ok: true, by: 'nftables' },
   packets: { ok: true, by: 'nfqueue' },
   duplicate: { ok: true, by: 'nftables dup' },
+  rawSockets: { ok: true, by: 'raw sockets' },
 };
 const slow = { ...WHOLE, delayMs: 5 };
 
@@ -31,6 +33,32 @@ describe('holds', () => {
     expect(meansOf(promised, [combineFaults([held, { from: 'n1', to: 'n2' }])])).toBe('nfqueue');
     expect(meansOf(promised, [combineFaults([held, stall])])).toBe('nftables');
     expect(meansOf(promised, [combineFaults([{ ...held, drop: 'reset' }])])).toBe('nftables');
+  });
+});
+
+describe('faults for single messages', () => {
+  const support = (means: Partial<LinkMeans>) =>
+    new Map(linkCapabilities({ ...promised, ...means })).get('link-messages');
+
+  it('need a queue on every node, and raw sockets', () => {
+    expect(support({})).toEqual({ ok: true, by: 'nfqueue' });
+    for (const by of ['netem', 'nfqueue or netem'])
+      expect(support({ packets: { ok: true, by } })).toMatchObject({
+        ok: false,
+        why: expect.stringContaining('without netfilter queues') as unknown,
+      });
+    const refusal = { ok: false, why: 'not permitted' } as const;
+    expect(support({ rawSockets: refusal })).toEqual(refusal);
+    expect(support({ nft: refusal })).toEqual(refusal);
+  });
+
+  it('are refused by links that only have netem', async () => {
+    const agent = {} as LinkedMember['agent'];
+    const members = ['n1', 'n2'].map((name) => ({ name, address: '192.0.2.1', agent }));
+    const net = new AgentNet(members, realClock(), { ...promised, packets: { ok: true, by: 'netem' } });
+    const applied = net.apply('test', [{ from: 'n1', to: 'n2', messages: { action: 'cut', share: 1, most: 1 } }]);
+    await expect(applied).rejects.toThrow('the run needs link-messages, but');
+    expect(net.faulty()).toBe(false);
   });
 });
 

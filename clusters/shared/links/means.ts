@@ -9,6 +9,8 @@ export interface LinkMeans {
   /** Delay, jitter, loss, reordering and bandwidth. */
   readonly packets: Support;
   readonly duplicate: Support;
+  /** The resets that cut single messages. */
+  readonly rawSockets: Support;
 }
 
 /** The capabilities that require holding or dropping individual packets. */
@@ -22,6 +24,15 @@ export function needsLinks(needs: readonly Capability[]): boolean {
 /** Whether routing rules stand in for nftables. */
 export function cutsByRoutes({ nft }: LinkMeans): boolean {
   return nft.ok && nft.by === 'ip rule';
+}
+
+/** Throws FaultlineError `no-packet-faults` if these mechanisms lack a capability in `needs`. */
+export function requireCapabilities(means: LinkMeans, needs: readonly Capability[]): void {
+  for (const [capability, support] of linkCapabilities(means)) {
+    if (support.ok || !needs.includes(capability)) continue;
+    const hint = support.remedy === undefined ? {} : { hint: support.remedy };
+    throw new FaultlineError('no-packet-faults', `the run needs ${capability}, but ${support.why}`, hint);
+  }
 }
 
 /** Converts a probe result to the form that `doctor` reports. */
@@ -88,6 +99,7 @@ export function meansOf({ nft, packets, duplicate }: LinkMeans, states: readonly
       state.bytesPerSecond !== Infinity
     )
       means.add(name(packets));
+    if (state.messages !== undefined) means.add(name(packets));
     if (state.duplicateRate > 0) means.add(name(duplicate));
   }
   return [...means].join(' + ') || 'nothing';
@@ -101,8 +113,17 @@ function holdSupport(packets: Support): NonNullable<Extract<Support, { ok: true 
   return { why: `${why}: ${packets.why}`, ...(packets.remedy === undefined ? {} : { remedy: packets.remedy }) };
 }
 
+/** Single messages need a queue that holds or drops them, and a raw socket for the resets. */
+function messageSupport({ nft, packets, rawSockets }: LinkMeans): Support {
+  if (!nft.ok) return nft;
+  const holds = holdSupport(packets);
+  if (holds !== true) return { ok: false, ...holds };
+  return rawSockets.ok ? packets : rawSockets;
+}
+
 /** The link capabilities that these mechanisms provide. */
-export function linkCapabilities({ nft, packets, duplicate }: LinkMeans): readonly (readonly [Capability, Support])[] {
+export function linkCapabilities(means: LinkMeans): readonly (readonly [Capability, Support])[] {
+  const { nft, packets, duplicate } = means;
   return [
     ['links', nft.ok ? { ...nft, holds: holdSupport(packets) } : nft],
     ['link-delay', packets],
@@ -110,5 +131,6 @@ export function linkCapabilities({ nft, packets, duplicate }: LinkMeans): readon
     ['link-loss', packets],
     ['link-duplicate', duplicate],
     ['link-reorder', packets],
+    ['link-messages', messageSupport(means)],
   ];
 }

@@ -3,7 +3,7 @@ import { messageOf, type Support } from '../../../src/index.js';
 import { run } from '../helpers/run-tool.js';
 import type { LinkMeans } from './means.js';
 import { tryNetemCommands } from './netem.js';
-import { QUEUE_RULE, tryQueueProgram } from './queues.js';
+import { QUEUE_RULE, rawSocketSupport, tryQueueProgram } from './queues.js';
 import { tryRouteCuts } from './route-cuts.js';
 import { tableNames, trialRules } from './rules.js';
 
@@ -21,11 +21,12 @@ interface Lack {
  */
 export async function namespaceMeans(apart: typeof run = runApart): Promise<LinkMeans> {
   const rules = trialRules(tableNames('trial'));
-  const [nft, dup, iptables, python] = await Promise.all([
+  const [nft, dup, iptables, python, rawSockets] = await Promise.all([
     lacks('nftables', apart(['nft', '-f', '-'], rules.cut)),
     lacks('nftables', apart(['nft', '-f', '-'], rules.cut + rules.duplicate)),
     lacks('iptables', apart(['iptables', '-w', '5', '-A', 'INPUT', ...QUEUE_RULE])),
     lacks('python3', tryQueueProgram(apart)),
+    rawSocketSupport(apart),
   ]);
   const nftables = supportOf('nftables', nft, 'nf_tables nft_reject_inet');
   const queues = supportOf('nfqueue', [...iptables, ...python], 'nfnetlink_queue xt_NFQUEUE xt_mac');
@@ -38,6 +39,7 @@ export async function namespaceMeans(apart: typeof run = runApart): Promise<Link
     // The agents cannot be set up without a way to cut.
     packets: cuts.ok ? packets : cuts,
     duplicate: nftables.ok ? supportOf('nftables dup', dup, 'nft_dup_ipv4 nft_numgen') : nftables,
+    rawSockets,
   };
 }
 

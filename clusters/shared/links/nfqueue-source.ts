@@ -1,4 +1,5 @@
 import { HOLD_SOURCE } from './hold-source.js';
+import { MESSAGE_SOURCE } from './message-source.js';
 
 /**
  * The user-space end of the netfilter queues, one per sender. It is written in Python, using only the standard library,
@@ -7,8 +8,13 @@ import { HOLD_SOURCE } from './hold-source.js';
  *
  * - `set`, then for each queue its number, delay and jitter in milliseconds, loss and reorder probabilities, bytes per
  *   second (0 for unlimited), probe port and gate. The gate is `stall` to hold packets, `reset` to discard those that
- *   are held, or `open`. The reply is `ready`.
+ *   are held, or `open`. The fields of a `MessageFault` follow: the action or `none`, the share, the most hits, the
+ *   rest and the bounds of a hold. The reply is `ready`.
  * - `stats`. The reply is `stats`, then for each queue its number and the fields of `QueueCounts`.
+ *
+ * For each message that it hits, the program prints `hit`, the queue, the monotonic time and the length of the hold in
+ * milliseconds (0 for a cut), 1 for a reply or 0 for a request, the server's port, and the first bytes in hexadecimal.
+ * Its arguments, if any, are the only ports whose messages may be hit.
  *
  * The program exits when its input closes. The rules bypass a queue that has no listener.
  */
@@ -21,6 +27,8 @@ FAIL_OPEN, GSO = 1, 4
 ERROR, SO_RCVBUFFORCE = 2, 33
 # A throttled link queues this many seconds of traffic and drops the rest.
 LONGEST_QUEUE = 1.0
+# How many bytes of a packet the program gets. Large copies would overflow its socket while a link is busy.
+HEADERS, SMALL_PACKET, WHOLE_PACKET = 128, 1500, 0xFFFF
 
 sock = socket.socket(16, socket.SOCK_RAW, 12)
 try:
@@ -33,6 +41,13 @@ sock.setsockopt(270, 5, 1)
 sock.bind((0, 0))
 sock.setblocking(False)
 
+def say(*words):
+    try:
+        os.write(1, (" ".join(map(str, words)) + "\n").encode())
+    except BrokenPipeError:
+        # The agent is gone. The end of the input follows, and releases what is held.
+        pass
+
 def attribute(kind, payload):
     size = 4 + len(payload)
     return struct.pack("=HH", size, kind) + payload + b"\0" * (-size % 4)
@@ -44,11 +59,11 @@ def message(kind, queue, payload):
 def bind(queue):
     sock.send(message(CONFIG, queue, attribute(1, struct.pack("!BBH", 1, 0, 0))))
 
-def configure(queue, holds, is_idle):
-    # Large segments stay whole (GSO). Packets pass a full queue unless it holds, so an idle one is given no room.
-    flags = GSO if holds else GSO | FAIL_OPEN
+def configure(queue, copied, is_idle):
+    # Large segments stay whole (GSO). Packets pass a full queue unless it may hold them, so an idle one has no room.
+    flags = GSO | FAIL_OPEN if copied == HEADERS else GSO
     sock.send(message(CONFIG, queue, b"".join((
-        attribute(2, struct.pack("!IB", 0xFFFF if holds else 128, 2)),
+        attribute(2, struct.pack("!IB", copied, 2)),
         attribute(3, struct.pack("!I", 0 if is_idle else 65536)),
         attribute(4, struct.pack("!I", GSO | FAIL_OPEN)),
         attribute(5, struct.pack("!I", flags)),
@@ -62,10 +77,11 @@ def verdict(queue, packet, what):
         sock.send(message(VERDICT, queue, attribute(2, struct.pack("!II", what, packet))))
 
 ${HOLD_SOURCE}
+${MESSAGE_SOURCE}
 class Queue:
     def __init__(self, number):
         self.config, self.last, self.free, self.delayed, self.disturbed = {}, 0.0, 0.0, 0, 0
-        self.holds, self.hold = False, Hold(number)
+        self.holds, self.hold, self.messages = False, Hold(number), Messages(number)
 
     def counts(self):
         hold = self.hold
@@ -85,6 +101,8 @@ def is_probe(ip, port):
 
 def deliver(number, packet, ip):
     queue = queues[number]
+    if queue.messages.takes(packet, ip):
+        return
     if not queue.holds:
         verdict(number, packet, ACCEPT)
     elif is_probe(ip, queue.config["probePort"]):
@@ -158,7 +176,7 @@ def read_packets():
 
 NAMES = ("delayMs", "jitterMs", "lossRate", "reorderRate", "bytesPerSecond", "probePort")
 
-def set_queue(number, values, gate):
+def set_queue(number, values, gate, message_fault):
     if number not in queues:
         queues[number] = Queue(number)
         bind(number)
@@ -166,29 +184,40 @@ def set_queue(number, values, gate):
     if config != queue.config:
         # Delayed packets stay ahead of later ones.
         queue.config, queue.free = config, 0.0
-    if queue.holds and gate != b"stall":
+    may_release = queue.holds or queue.messages.is_active()
+    if may_release:
         read_packets()
-        queue.holds = False
+    queue.messages.set(message_fault, gate)
+    queue.holds = gate == b"stall"
+    if may_release and not queue.holds:
         queue.hold.discard() if gate == b"reset" else queue.hold.release()
         # Once the queue is idle, new packets would overtake those that have arrived meanwhile.
         read_packets()
-    queue.holds = gate == b"stall"
-    configure(number, queue.holds, not queue.holds and not any(config[name] for name in NAMES[:-1]))
+    if queue.holds:
+        configure(number, WHOLE_PACKET, False)
+    elif queue.messages.is_active():
+        configure(number, SMALL_PACKET, False)
+    else:
+        configure(number, HEADERS, not any(config[name] for name in NAMES[:-1]))
 
 def handle(line):
     what, *words = line.split()
     if what == b"set":
-        for at in range(0, len(words), 8):
-            set_queue(int(words[at]), words[at + 1:at + 7], words[at + 7])
-        os.write(1, b"ready\n")
+        for at in range(0, len(words), 14):
+            set_queue(int(words[at]), words[at + 1:at + 7], words[at + 7], words[at + 8:at + 14])
+        say("ready")
     if what == b"stats":
-        counts = " ".join(str(count) for number, queue in queues.items() for count in (number, *queue.counts()))
-        os.write(1, ("stats " + counts + "\n").encode())
+        say("stats", *(count for number, queue in queues.items() for count in (number, *queue.counts())))
+
+def time_to_wait():
+    times = [due for queue in queues.values() for due in queue.messages.due_times()]
+    if heap:
+        times.append(heap[0][0])
+    return max(0.0, min(times) - time.monotonic()) if times else None
 
 text = b""
 while True:
-    wait = None if not heap else max(0.0, heap[0][0] - time.monotonic())
-    ready, _, _ = select.select([sock, 0], [], [], wait)
+    ready, _, _ = select.select([sock, 0], [], [], time_to_wait())
     if sock in ready:
         read_packets()
     if 0 in ready:
@@ -196,6 +225,7 @@ while True:
         if not chunk:
             # Release held packets, which would otherwise be lost with the queues.
             for queue in queues.values():
+                queue.messages.release_until(float("inf"))
                 queue.hold.release()
             for _, _, number, packet, _ in sorted(heap):
                 verdict(number, packet, ACCEPT)
@@ -206,4 +236,6 @@ while True:
     now = time.monotonic()
     while heap and heap[0][0] <= now:
         deliver(*heapq.heappop(heap)[2:])
+    for queue in queues.values():
+        queue.messages.release_due()
 `;

@@ -1,15 +1,26 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import { messageOf, type Support } from '../../../src/index.js';
 import { allOf } from '../async.js';
 import { AgentError, run, toolEnvironment } from '../helpers/run-tool.js';
+import { HitLog } from './hit-log.js';
 import { NFQUEUE_SOURCE } from './nfqueue-source.js';
 import { interfacesOf } from './peers.js';
-import { PROBE_PORT, type Incoming, type Peer } from '../helpers/agent-requests.js';
+import { PROBE_PORT, type Incoming, type LinkSetup, type Peer } from '../helpers/agent-requests.js';
 
 const ANSWER_MS = 5000;
 /** The delay before restarting the program, which avoids a tight crash loop. */
 const RESTART_MS = 200;
 /** Python ignores the working directory and installed packages, whose modules could shadow the standard library. */
-const PYTHON_ARGS = ['-I', '-S', '-c', NFQUEUE_SOURCE];
+const PYTHON_OPTIONS = ['-I', '-S', '-c'];
+const PYTHON_ARGS = [...PYTHON_OPTIONS, NFQUEUE_SOURCE];
+/** A command that succeeds if the program will be able to send resets. */
+export const RAW_SOCKET_TRIAL = [
+  'python3',
+  ...PYTHON_OPTIONS,
+  'import socket; socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_RAW)',
+];
+/** The bounds of a hold whose fault names none. */
+const USUAL_HOLD_MS = [50, 1000] as const;
 /** A rule for trials, which matches no real sender. */
 export const QUEUE_RULE = '-m mac --mac-source 02:00:00:00:00:01 -j NFQUEUE --queue-num 999 --queue-bypass'.split(' ');
 
@@ -24,11 +35,12 @@ export type QueueCounts = Readonly<Record<(typeof COUNTS)[number], number>>;
 export type Iptables = 'iptables' | 'ip6tables';
 
 /**
- * Delays, drops, reorders and holds incoming packets in a helper program, through netfilter queues. The program starts
- * on demand and only gets the packets of links that need it. If it dies, packets bypass it, and it is reported and
- * restarted.
+ * Delays, drops, reorders and holds incoming packets, and hits single messages, in a helper program behind netfilter
+ * queues. The program starts on demand and only gets the packets of links that need it. If it dies, packets bypass it,
+ * and it is reported and restarted.
  */
 export class Queues {
+  readonly hits = new HitLog();
   readonly #chain: string;
   readonly #onDeath: (why: string) => void;
   readonly #answers: ((answer: string | AgentError) => void)[] = [];
@@ -39,11 +51,13 @@ export class Queues {
   #numbers = new Map<string, number>();
   /** The families whose INPUT chain leads to ours. */
   readonly #chained = new Set<Iptables>();
-  #hasHeld = false;
+  /** Whether every link keeps its rule. See `apply`. */
+  #isPermanent = false;
   /** The rules in force, if they are known. */
   #rules: string | undefined;
   #families: readonly Iptables[] = ['iptables'];
   #spared: readonly number[] = [];
+  #ownPorts: readonly number[] = [];
   #requested: { readonly links: readonly Incoming[]; readonly peers: readonly Peer[] } | undefined;
 
   constructor(chain: string, onDeath: (why: string) => void) {
@@ -55,28 +69,29 @@ export class Queues {
    * Detects the address families in advance, so that the first fault is not delayed. TCP connections to or from
    * `spared` ports are exempt.
    */
-  async prepare(spared: readonly number[] = []): Promise<void> {
+  async prepare({ spared, ownPorts }: Pick<LinkSetup, 'spared' | 'ownPorts'>): Promise<void> {
     this.#spared = spared;
+    this.#ownPorts = ownPorts;
     this.#families = await familiesWithQueues();
   }
 
-  /** Whether a link was held in the last request. */
+  /** Whether the last request may keep packets waiting. */
   get isHolding(): boolean {
-    return this.#requested?.links.some(({ hold }) => hold) ?? false;
+    return this.#requested?.links.some(mayHold) ?? false;
   }
 
   /** Whether these links need another state than the last request. */
   differs(links: readonly Incoming[]): boolean {
-    if (!this.#hasHeld && links.some(({ hold }) => hold)) return true;
+    if (!this.#isPermanent && links.some(mayHold)) return true;
     return this.#settings(links) !== this.#settings(this.#requested?.links ?? []);
   }
 
   /**
-   * Applies the requested state to all incoming links. Links that need no queue bypass it. From the first hold on,
-   * every link keeps its rule, and the program switches between holding and bypassing, which starts no process.
+   * Applies the requested state to all incoming links. Links that need no queue bypass it. From the first hold or
+   * fault for messages on, every link keeps its rule, and the program switches it on and off, which starts no process.
    */
   async apply(links: readonly Incoming[], peers: readonly Peer[]): Promise<void> {
-    this.#hasHeld ||= links.some(({ hold }) => hold);
+    this.#isPermanent ||= links.some(mayHold);
     const queued = this.#queued(links);
     this.#requested = queued.length === 0 ? undefined : { links, peers };
     if (queued.length === 0 && this.#chained.size === 0) return;
@@ -104,7 +119,7 @@ export class Queues {
   /** Removes the rules and stops the program. Idempotent. */
   async remove(): Promise<void> {
     this.#requested = undefined;
-    this.#hasHeld = false;
+    this.#isPermanent = false;
     this.#rules = undefined;
     await this.counts().catch(() => undefined);
     await Promise.all([...this.#chained].map((iptables) => this.#unchain(iptables)));
@@ -116,15 +131,16 @@ export class Queues {
   }
 
   #queued(links: readonly Incoming[]): readonly Incoming[] {
-    return this.#hasHeld ? links : links.filter(needsQueue);
+    return this.#isPermanent ? links : links.filter(needsQueue);
   }
 
   #settings(links: readonly Incoming[]): string {
     const words = this.#queued(links).flatMap((link) => {
       const { from, delayMs, jitterMs, lossRate, reorderRate, bytesPerSecond = 0, drop = 'open' } = link;
       // A stall that drops packets must still keep those that were held before it.
-      const gate = this.#hasHeld ? drop : 'open';
-      return [queueOf(from), delayMs, jitterMs, lossRate, reorderRate, bytesPerSecond, PROBE_PORT, gate];
+      const gate = this.#isPermanent ? drop : 'open';
+      const shape = [delayMs, jitterMs, lossRate, reorderRate, bytesPerSecond];
+      return [queueOf(from), ...shape, PROBE_PORT, gate, messageWords(link.messages)];
     });
     return ['set', ...words].join(' ');
   }
@@ -136,9 +152,10 @@ export class Queues {
 
   /** Sends the packets of these peers, and no others, to their queues. */
   async #route(peers: readonly Peer[]): Promise<void> {
-    const passing = this.#spared.flatMap((port) =>
-      ['dport', 'sport'].map((end) => `-A ${this.#chain} -p tcp --${end} ${port} -j RETURN`),
-    );
+    const spared = this.#spared.flatMap((port) => ['dport', 'sport'].map((end) => `-p tcp --${end} ${port}`));
+    // The program's resets have a peer's address, but must be neither delayed nor lost.
+    const ownResets = '-i lo -p tcp --tcp-flags RST RST';
+    const passing = [...spared, ownResets].map((match) => `-A ${this.#chain} ${match} -j RETURN`);
     const rulesOf = (iptables: Iptables): readonly string[] =>
       peers.flatMap((peer) =>
         sourcesOf(peer, iptables).map(
@@ -171,14 +188,17 @@ export class Queues {
 
   #start(): void {
     if (this.#child !== undefined) return;
-    const child = spawn('python3', PYTHON_ARGS, { env: toolEnvironment() });
+    const child = spawn('python3', [...PYTHON_ARGS, ...this.#ownPorts.map(String)], { env: toolEnvironment() });
     this.#child = child;
     let text = '';
     let errors = '';
     child.stdout.setEncoding('utf8').on('data', (chunk: string) => {
       const lines = (text + chunk).split('\n');
       text = lines.pop() ?? '';
-      for (const line of lines) this.#answers.shift()?.(line);
+      for (const line of lines) {
+        if (line.startsWith('hit ')) this.hits.add(line);
+        else this.#answers.shift()?.(line);
+      }
     });
     child.stderr.setEncoding('utf8').on('data', (chunk: string) => (errors = (errors + chunk).slice(-2000)));
     child.stdin.on('error', () => undefined);
@@ -213,6 +233,17 @@ export class Queues {
   }
 }
 
+function mayHold({ hold, messages }: Incoming): boolean {
+  return hold === true || messages !== undefined;
+}
+
+function messageWords(fault: Incoming['messages']): string {
+  if (fault === undefined) return 'none 0 0 0 0 0';
+  const { action, share, most, restMs = 0, holdMs = USUAL_HOLD_MS } = fault;
+  // Zero has no logarithm.
+  return [action, share, most, restMs, ...holdMs.map((ms) => Math.max(1, ms))].join(' ');
+}
+
 /** The matches for a peer's packets in this family. */
 function sourcesOf(peer: Peer, iptables: Iptables): readonly string[] {
   return interfacesOf(peer).flatMap(({ address, mac }) => {
@@ -231,9 +262,21 @@ export async function tryQueueRule(iptables: Iptables): Promise<void> {
 export async function tryQueueProgram(runTool = run): Promise<void> {
   // A queue has one listener, and other trials may be running on this host.
   const queue = 1000 + (process.pid % 60_000);
-  await runTool(['python3', ...PYTHON_ARGS], `set ${queue} 0 0 0 0 0 0 open\n`).catch((error: AgentError) => {
+  const request = `set ${queue} 0 0 0 0 0 0 open ${messageWords(undefined)}\n`;
+  await runTool(['python3', ...PYTHON_ARGS], request).catch((error: AgentError) => {
     throw new AgentError(error.code, error.message.replace(` ${PYTHON_ARGS.join(' ')}`, ''));
   });
+}
+
+/** Finds out whether the queue program will be able to send resets. */
+export async function rawSocketSupport(runTool: typeof run): Promise<Support> {
+  try {
+    await runTool(RAW_SOCKET_TRIAL);
+    return { ok: true, by: 'raw sockets' };
+  } catch (error) {
+    const why = `python3 cannot open a raw socket: ${messageOf(error).split('\n').at(-1)}`;
+    return { ok: false, why, remedy: 'Allow the capability NET_RAW.' };
+  }
 }
 
 /** Includes IPv6 if it is available. */
@@ -257,7 +300,7 @@ function readCounts(line: string): ReadonlyMap<number, readonly number[]> {
   return counts;
 }
 
-/** Whether a link does more than pass or drop. */
+/** Whether a link delays, loses or reorders packets, which netem can do as well as a queue. */
 export function needsQueue({
   delayMs,
   jitterMs,

@@ -3,6 +3,7 @@ import { cpus, machine, networkInterfaces, release, totalmem, type } from 'node:
 import { z } from 'zod';
 import { messageOf, type Support } from '../../../src/index.js';
 import { run } from '../../shared/helpers/run-tool.js';
+import { rawSocketSupport } from '../../shared/links/queues.js';
 import { removeRules, tableNames, trialRules } from '../../shared/links/rules.js';
 import { clockSupport } from '../../shared/clocks/node-clock.js';
 import { tracerSupport } from '../../shared/disks/tracer.js';
@@ -46,6 +47,7 @@ export async function examine({ ports, numbers, packets }: ExamineRequest): Prom
     nft,
     duplicate,
     packets: await packetSupport(root, packets),
+    rawSockets: 'why' in root ? nft : await rawSocketSupport((argv) => run([...root.prefix, ...argv])),
     clock: clockSupport(),
     tracer: tracerSupport(),
     firstPort: ports === null ? null : await firstFree(ports),

@@ -77,6 +77,7 @@ export const hostFactsSchema = z.object({
   processors: z.number(),
   nft: support,
   duplicate: support,
+  rawSockets: support,
   packets: packetTrialSchema,
   clock: support,
   tracer: support,

@@ -58,6 +58,7 @@ export class Keeper {
       setup: (question) => this.#agent().setup(question),
       applyLinks: (question) => this.#agent().applyLinks(question),
       confirmLinks: () => this.#agent().confirmLinks(),
+      takeHits: () => this.#agent().takeHits(),
       stats: () => this.#agent().stats(),
       heal: () => this.#agent().heal(),
       probeSend: (question) => this.#agent().probeSend(question),

@@ -5,6 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { realClock } from '../../../../src/index.js';
 import {
   AGENT_REQUESTS,
   type AgentClient,
@@ -14,10 +15,20 @@ import {
   type Peer,
 } from '../../helpers/agent-requests.js';
 import { connectHelper } from '../../helpers/helper-client.js';
+import { AgentNet } from '../agent-net.js';
+import type { LinkMeans } from '../means.js';
 import { AGENT_BUNDLE, OWN_USER, SYSTEM_PATH } from './obstacle.js';
 
 const exec = promisify(execFile);
 const ENV = { PATH: SYSTEM_PATH };
+
+/** The mechanisms of a machine that has them all. */
+export const ALL_MEANS: LinkMeans = {
+  nft: { ok: true, by: 'nftables' },
+  packets: { ok: true, by: 'nfqueue' },
+  duplicate: { ok: true, by: 'nftables dup' },
+  rawSockets: { ok: true, by: 'raw sockets' },
+};
 
 /** A network namespace with its agent and the events that the agent has sent. */
 export interface TestNode extends Peer {
@@ -31,8 +42,10 @@ export interface TestNode extends Peer {
 /** A process that keeps a network namespace alive until its input closes. */
 type Namespace = ChildProcessWithoutNullStreams;
 
-interface NetworkOptions extends Partial<Pick<LinkSetup, 'cuts' | 'packets'>> {
+interface NetworkOptions extends Partial<Pick<LinkSetup, 'cuts' | 'packets' | 'spared' | 'ownPorts'>> {
   readonly size?: number;
+  /** Makes the rules match IP addresses, as on hosts. */
+  readonly hidesMacs?: boolean;
   /** Goes to every agent. */
   readonly config?: object;
   /** Is searched for commands before the system's folders. */
@@ -52,7 +65,8 @@ export class TestNetwork implements AsyncDisposable {
     this.#root = root;
   }
 
-  static async start({ size = 2, config = {}, path = '', ...setup }: NetworkOptions = {}): Promise<TestNetwork> {
+  static async start(options: NetworkOptions = {}): Promise<TestNetwork> {
+    const { size = 2, config = {}, path = '', hidesMacs = false, ...setup } = options;
     const root = await mkdtemp(join(tmpdir(), 'faultline-agent-'));
     const network = new TestNetwork(root);
     const { nodes } = network;
@@ -67,7 +81,7 @@ export class TestNetwork implements AsyncDisposable {
         await ip(namespace, `addr add ${address}/24 dev eth0`, 'link set lo up', 'link set eth0 up');
         nodes.push(startAgent({ name, address, mac, namespace, root, config, path }));
       }
-      const everyone = nodes.map(({ name, address, mac }) => ({ name, address, mac }));
+      const everyone = nodes.map(({ name, address, mac }) => ({ name, address, ...(hidesMacs ? {} : { mac }) }));
       await Promise.all(
         nodes.map(async ({ agent, name }) => {
           await agent.prepare();
@@ -85,6 +99,11 @@ export class TestNetwork implements AsyncDisposable {
     const found = this.nodes.find((node) => node.name === name);
     if (found === undefined) throw new Error(`no node ${name}`);
     return found;
+  }
+
+  /** A controller for the links. */
+  net(clock = realClock()): AgentNet {
+    return new AgentNet(this.nodes, clock, ALL_MEANS);
   }
 
   /** Applies the given faults on all agents and heals the other links. */
@@ -128,6 +147,11 @@ export function entering({ pid }: Namespace): readonly string[] {
 /** Runs a command in a node's namespace and returns its output. */
 export async function inside(node: Pick<TestNode, 'namespace'>, ...argv: readonly string[]): Promise<string> {
   return (await exec('nsenter', [...entering(node.namespace), ...argv], { env: ENV })).stdout;
+}
+
+/** TCP then resends nothing for the rest of a test, so what arrives is owed to the queue. */
+export async function stopResending(node: TestNode): Promise<void> {
+  await inside(node, 'ip', 'route', 'replace', '10.77.0.0/24', 'dev', 'eth0', 'rto_min', '100s');
 }
 
 /** Kills the processes with this name in a node's namespace and returns their number. */

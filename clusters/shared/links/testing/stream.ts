@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { expect } from 'vitest';
 import { entering, type TestNode } from './netns.js';
 
 /**
@@ -65,4 +66,13 @@ export async function streamEnd(
       await closed;
     },
   };
+}
+
+/** Opens a connection between two nodes. */
+export async function tcpConnection(from: TestNode, to: TestNode, port: number, address = to.address) {
+  const server = await streamEnd(to, 'listen', port);
+  const client = await streamEnd(from, 'connect', port, address);
+  await expect.poll(() => [...client.events, ...server.events]).toEqual(['open', 'open']);
+  const close = async () => void (await Promise.all([client, server].map((end) => end[Symbol.asyncDispose]())));
+  return { client, server, [Symbol.asyncDispose]: close };
 }
