@@ -81,6 +81,7 @@ export function relayCapabilities(refusal = RELAYS_BY_CHOICE): Capabilities {
     ['links', { ...RELAYS, holds: true }],
     ['link-delay', RELAYS],
     ['link-bandwidth', RELAYS],
+    ['link-messages', RELAYS],
     ['link-loss', noPackets],
     ['link-duplicate', noPackets],
     ['link-reorder', noPackets],

@@ -96,6 +96,10 @@ export interface MessageHit extends LinkName {
   readonly port?: number;
   /** At most 200 of the message's first bytes, as Latin-1. They may contain secrets, so never record them unfiltered. */
   readonly head: string;
+  /** For a reply, the `head` of its request, if that is known. */
+  readonly requestHead?: string;
+  /** The sort of message, such as `prepare`, on a cluster that knows it. It is recorded, so it must contain no data. */
+  readonly sort?: string;
 }
 
 /** How and when link faults were injected. */

@@ -1,6 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import type { Endpoint } from '../../../src/index.js';
 import type { Carrier, Link } from './link.js';
+import { Messages } from './messages.js';
 import { Pipe } from './pipe.js';
 
 /**
@@ -16,6 +17,7 @@ export class Connection implements Carrier {
   readonly #forward: Pipe;
   readonly #backLink: Link;
   readonly #target: Endpoint;
+  readonly #messages: Messages;
   readonly #onClose: () => void;
   #backward: Pipe | undefined;
   #acceptor: Socket | undefined;
@@ -32,8 +34,9 @@ export class Connection implements Carrier {
     this.#backLink = links.back;
     this.#target = target;
     this.#onClose = onClose;
+    this.#messages = new Messages(links.forth, target.port);
     dialler.setNoDelay(true);
-    this.#forward = new Pipe(links.forth, dialler, () => this.destroy());
+    this.#forward = new Pipe(links.forth, dialler, this.#messages, () => this.destroy());
     this.#watch(dialler, this.#forward);
     links.forth.join(this);
     // A client that waits for a greeting sends no bytes, so the attempt itself counts as a stall.
@@ -62,7 +65,7 @@ export class Connection implements Carrier {
     if (this.#acceptor !== undefined || this.#closed || this.#forth.cut) return;
     const acceptor = connect({ host: this.#target.host, port: this.#target.port, allowHalfOpen: true, noDelay: true });
     this.#acceptor = acceptor;
-    this.#backward = new Pipe(this.#backLink, acceptor, () => this.destroy());
+    this.#backward = new Pipe(this.#backLink, acceptor, this.#messages, () => this.destroy());
     this.#backward.connect(this.#dialler);
     this.#watch(acceptor, this.#backward);
     acceptor.on('connect', () => this.#forward.connect(acceptor));

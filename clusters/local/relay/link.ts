@@ -1,5 +1,14 @@
-import { NS_PER_MS, NS_PER_S, type Clock, type LinkFault, type LinkStats, type Random } from '../../../src/index.js';
+import {
+  NS_PER_MS,
+  NS_PER_S,
+  type Clock,
+  type LinkFault,
+  type LinkStats,
+  type MessageHit,
+  type Random,
+} from '../../../src/index.js';
 import { combineFaults, WHOLE, type LinkState } from '../../shared/links/link-state.js';
+import { MessageHits } from '../../shared/links/message-hits.js';
 
 /** The burst that a bandwidth limit allows, about one timer interval's worth of bytes. */
 const BURST_MS = 20;
@@ -16,6 +25,7 @@ export interface Carrier {
 export class Link {
   readonly from: string;
   readonly to: string;
+  readonly hits = new MessageHits();
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #faults = new Map<string, readonly LinkFault[]>();
@@ -55,6 +65,7 @@ export class Link {
     else this.#faults.set(owner, faults);
     this.#state = combineFaults([...this.#faults.values()].flat());
     this.#freeAtNs = 0;
+    this.hits.arm(this.#state.messages);
     return true;
   }
 
@@ -83,6 +94,13 @@ export class Link {
   /** Picks a chunk's position in the jitter range, uniform in [0, 1). */
   drawLuck(): number {
     return this.#random.float();
+  }
+
+  /** Returns the hit if the link's fault takes a message that begins now. A link that is cut hits nothing. */
+  offer(message: Pick<MessageHit, 'head' | 'requestHead' | 'isReply' | 'port'>): MessageHit | undefined {
+    if (this.cut) return undefined;
+    const luck = { share: this.drawLuck(), length: this.drawLuck() };
+    return this.hits.offer({ from: this.from, to: this.to, timeNs: this.now(), ...message }, luck);
   }
 
   /** When a chunk that arrived at `arrivedNs` is due, given the current delay and jitter. */

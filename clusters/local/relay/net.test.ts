@@ -103,6 +103,72 @@ describe('a healthy link', () => {
   });
 });
 
+describe('a fault for single messages', () => {
+  const CUT = { action: 'cut', share: 1, most: 1 } as const;
+  const HOLD = { action: 'hold', share: 1, most: 1, holdMs: [600_000, 600_000] } as const;
+  const nextHits = () => eventually('a hit', async () => net.takeHits().then((hits) => hits.length > 0 && hits));
+
+  /** Both ends of a connection whose next data from a begins a request. */
+  async function answered(): Promise<{ readonly a: Peer; readonly b: Peer }> {
+    const ends = await connected();
+    ends.b.socket.write('!');
+    await eventually('the answer', () => ends.a.text === '!');
+    return ends;
+  }
+
+  it('cuts a request before it arrives, and leaves other connections alone', async () => {
+    const [hit, other] = [await answered(), await answered()];
+    await net.apply('x', [{ from: 'a', to: 'b', messages: CUT }]);
+    hit.a.socket.write('pay');
+    await eventually('both resets', () => hit.a.error === 'ECONNRESET' && hit.b.error === 'ECONNRESET');
+    other.a.socket.write('pay');
+    await eventually('the other request', () => other.b.text === '?pay');
+    expect(hit.b.text).toBe('?');
+    expect(await net.takeHits()).toMatchObject([{ from: 'a', to: 'b', isReply: false, head: 'pay' }]);
+    expect(await net.takeHits()).toEqual([]);
+  });
+
+  it('cuts a reply, and names its request', async () => {
+    const { a, b } = await connected();
+    await net.apply('x', [{ from: 'b', to: 'a', messages: CUT }]);
+    b.socket.write('paid');
+    await eventually('both resets', () => a.error === 'ECONNRESET' && b.error === 'ECONNRESET');
+    expect(a.text).toBe('');
+    expect(await net.takeHits()).toMatchObject([{ from: 'b', isReply: true, head: 'paid', requestHead: '?' }]);
+  });
+
+  it('holds a request and what follows it until the fault ends, while others overtake it', async () => {
+    const [held, other] = [await answered(), await answered()];
+    await net.apply('x', [{ from: 'a', to: 'b', messages: HOLD }]);
+    held.a.socket.write('first');
+    expect(await nextHits()).toMatchObject([{ holdMs: 600_000 }]);
+    held.a.socket.end(' second');
+    await net.apply('y', [{ from: 'a', to: 'b', bytesPerSecond: 1e9 }]);
+    other.a.socket.write('later');
+    await eventually('the other request', () => other.b.text === '?later');
+    expect(held.b.text).toBe('?');
+    await net.clear('x');
+    await eventually('the held data', () => held.b.ended && held.b.text === '?first second');
+    expect(stats('a', 'b').delayedChunks).toBe(0);
+  });
+
+  it('ends a hold after its length', async () => {
+    const { a, b } = await answered();
+    await net.apply('x', [{ from: 'a', to: 'b', messages: { ...HOLD, holdMs: [80, 80] } }]);
+    const sentNs = clock.now();
+    a.socket.write('late');
+    await eventually('the request', () => b.text === '?late');
+    expect(clock.now() - sentNs).toBeGreaterThanOrEqual(80e6);
+  });
+
+  it('hits no probes', async () => {
+    await net.apply('x', [{ from: 'a', to: 'b', messages: CUT }]);
+    const [probe] = await net.probe([{ from: 'a', to: 'b' }]);
+    expect(probe?.received).toBeGreaterThan(0);
+    expect(await net.takeHits()).toEqual([]);
+  });
+});
+
 describe('a stall', () => {
   it.each([
     ['a', 'b'],

@@ -9,9 +9,11 @@ import {
   type LinkName,
   type LinkProbe,
   type LinkStats,
+  type MessageHit,
   type Net,
   Random,
 } from '../../../src/index.js';
+import { takeAllHits } from '../../shared/links/message-hits.js';
 import { addressIn, RESERVED, unusedRange } from '../../shared/links/subnet.js';
 import { LinkProber } from './probe.js';
 import { Gate } from './gate.js';
@@ -134,7 +136,11 @@ export class LocalNet implements Net, AsyncDisposable {
       byLink.set(key, [...(byLink.get(key) ?? []), fault]);
     }
     const from = this.#clock.now();
-    this.#change((link) => link.setFaults(owner, byLink.get(linkKey(link)) ?? []));
+    this.#change((link) => {
+      const ofLink = byLink.get(linkKey(link)) ?? [];
+      const isTwin = this.#twins.get(linkKey(link)) === link;
+      return link.setFaults(owner, isTwin ? ofLink.map(sparingMessages) : ofLink);
+    });
     return { by: 'relay', interval: [from, this.#clock.now()] };
   }
 
@@ -163,6 +169,10 @@ export class LocalNet implements Net, AsyncDisposable {
     return [...this.#links.values()].some((link) => link.faulty);
   }
 
+  async takeHits(): Promise<readonly MessageHit[]> {
+    return takeAllHits([...this.#links.values()].map(({ hits }) => hits));
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all([
       ...[...this.#gates.values(), ...this.#relays.values(), ...this.#proxies.values()].map((way) => way.close()),
@@ -185,6 +195,11 @@ export class LocalNet implements Net, AsyncDisposable {
     if (link === undefined) throw new FaultlineError('no-such-link', `there is no link from "${from}" to "${to}"`);
     return link;
   }
+}
+
+/** A probe that is hit by chance would make another fault seem to be still in force. */
+function sparingMessages({ messages: _messages, ...fault }: LinkFault): LinkFault {
+  return fault;
 }
 
 function linkKey(from: string | LinkName, to?: string): string {

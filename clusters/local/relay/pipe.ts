@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
-import { NS_PER_MS } from '../../../src/index.js';
+import { NS_PER_MS, type MessageFault } from '../../../src/index.js';
 import type { Carrier, Link } from './link.js';
+import type { Messages } from './messages.js';
 
 /** A pipe stops reading at this many queued bytes, which applies backpressure. It allows 2.5 MB/s at a 200 ms delay. */
 const LIMIT_BYTES = 512 * 1024;
@@ -17,25 +18,35 @@ type Item =
     }
   | { readonly kind: 'end' | 'reset'; readonly arrivedNs: number; readonly luck: number };
 
+/** The first chunk of a message that a fault holds back. */
+interface Hold {
+  readonly item: Item;
+  readonly untilNs: number;
+  readonly fault: MessageFault | undefined;
+}
+
 /**
- * One direction of a connection. Copies from `source` to `sink` in order, as the link allows, and never drops a byte.
+ * One direction of a connection. Copies from `source` to `sink` in order, as the link allows, and never skips a byte.
  * Held data waits in the queue and, once that is full, in the kernel's buffers and the sender.
  */
 export class Pipe implements Carrier {
   readonly #link: Link;
   readonly #source: Socket;
+  readonly #messages: Messages;
   readonly #onReset: () => void;
   readonly #queue: Item[] = [];
   #sink: Socket | undefined;
+  #hold: Hold | undefined;
   #waitingBytes = 0;
   #blocked = false;
   #closed = false;
   #timer: NodeJS.Timeout | undefined;
 
-  /** `onReset` is called when a reset from the source reaches the sink. */
-  constructor(link: Link, source: Socket, onReset: () => void) {
+  /** `onReset` is called when a reset from the source reaches the sink, or when a message is cut. */
+  constructor(link: Link, source: Socket, messages: Messages, onReset: () => void) {
     this.#link = link;
     this.#source = source;
+    this.#messages = messages;
     this.#onReset = onReset;
     link.join(this);
     source.on('data', (bytes: Buffer) => this.#arrive(bytes));
@@ -62,6 +73,7 @@ export class Pipe implements Carrier {
   }
 
   linkChanged(): void {
+    if (this.#hold?.fault !== this.#link.state.messages) this.#hold = undefined;
     if (this.#link.cut) for (const item of this.#queue) this.#noteStall(item);
     this.#pump();
   }
@@ -76,6 +88,8 @@ export class Pipe implements Carrier {
 
   #arrive(bytes: Buffer): void {
     if (this.#closed) return;
+    const hit = this.#messages.see(this.#link, bytes, this.#hold === undefined);
+    if (hit !== undefined && hit.holdMs === undefined) return this.#onReset();
     const item: Item = {
       kind: 'bytes',
       bytes,
@@ -84,6 +98,8 @@ export class Pipe implements Carrier {
       stalled: false,
       delayed: false,
     };
+    if (hit?.holdMs !== undefined)
+      this.#hold = { item, untilNs: hit.timeNs + hit.holdMs * NS_PER_MS, fault: this.#link.state.messages };
     this.#queue.push(item);
     this.#waitingBytes += bytes.length;
     if (this.#link.cut) this.#noteStall(item);
@@ -108,7 +124,7 @@ export class Pipe implements Carrier {
     clearTimeout(this.#timer);
     while (!this.#closed && this.#sink !== undefined && !this.#blocked && !this.#link.cut) {
       const item = this.#queue[0];
-      if (item === undefined) break;
+      if (item === undefined || this.#isHeld(item)) break;
       const waitNs = this.#link.dueNs(item.arrivedNs, item.luck) - this.#link.now();
       if (waitNs > 0) {
         this.#waitFor(item, waitNs);
@@ -118,6 +134,15 @@ export class Pipe implements Carrier {
       else if (!this.#handOn(item, this.#sink)) break;
     }
     if (this.#waitingBytes < LIMIT_BYTES && this.#source.isPaused()) this.#source.resume();
+  }
+
+  /** Returns whether an item must wait for the end of its hold, and if so sets the timer. */
+  #isHeld(item: Item): boolean {
+    if (this.#hold?.item !== item) return false;
+    const leftNs = this.#hold.untilNs - this.#link.now();
+    if (leftNs > 0) this.#pumpIn(leftNs);
+    else this.#hold = undefined;
+    return leftNs > 0;
   }
 
   /** Writes as much of a chunk as the bandwidth allows. Returns whether to continue immediately. */
@@ -150,6 +175,10 @@ export class Pipe implements Carrier {
       item.delayed = true;
       this.#link.countDelay();
     }
+    this.#pumpIn(waitNs);
+  }
+
+  #pumpIn(waitNs: number): void {
     this.#timer = setTimeout(() => this.#pump(), Math.max(1, Math.ceil(waitNs / NS_PER_MS)));
   }
 }
