@@ -7,14 +7,17 @@ import {
   type LinkName,
   type LinkProbe,
   type LinkStats,
+  type MessageHit,
   type MessageWords,
   type Net,
   type TraceEvent,
 } from '../../src/index.js';
 import { combineFaults, WHOLE } from '../shared/links/link-state.js';
+import { takeAllHits } from '../shared/links/message-hits.js';
 import type { SimClock } from './clock.js';
 import { Fates, unit } from './fates.js';
 import { count, idleLink, NOMINAL_BYTES, Probe, probed, statsOf, type Flight, type Link, type Way } from './link.js';
+import { MessageFaults } from './message-faults.js';
 import { Moments } from './moments.js';
 import { CALM, type SimSetting } from './setting.js';
 
@@ -57,6 +60,8 @@ export class SimNetwork implements Net {
   readonly #links: Link[] = [];
   /** Links by sender, then by receiver. */
   readonly #ways = new Map<string, Map<string, Link>>();
+  /** Only for the links that have had a fault for single messages. */
+  readonly #messageFaults = new Map<Link, MessageFaults>();
 
   constructor(options: SimNetworkOptions) {
     this.#options = options;
@@ -83,12 +88,9 @@ export class SimNetwork implements Net {
     const link = this.#link(from, to);
     const sort = this.#options.sortOf(message);
     this.moments.pass('sent', sort, from, to);
-    this.#dispatch(link, {
-      message,
-      sort,
-      sentNs: this.#options.clock.now(),
-      life: this.#options.receivers.get(to)?.life,
-    });
+    const flight = { message, sort, sentNs: this.#options.clock.now(), life: this.#options.receivers.get(to)?.life };
+    const isTaken = link.trouble.messages !== undefined && this.#messageFaultsOn(link).intercept(flight);
+    if (!isTaken) this.#dispatch(link, flight);
   }
 
   /** Drops the held messages to and from a node whose program has exited, as closing its connections would. */
@@ -111,6 +113,7 @@ export class SimNetwork implements Net {
       );
     for (const link of this.#links) this.#widen(link);
     for (const link of this.#links) this.#release(link);
+    for (const faults of this.#messageFaults.values()) faults.linkChanged();
     const now = this.#options.clock.now();
     return { by: 'simulated network', interval: [now, now] };
   }
@@ -131,6 +134,7 @@ export class SimNetwork implements Net {
       this.#widen(link);
     }
     for (const link of this.#links) this.#release(link);
+    for (const faults of this.#messageFaults.values()) faults.linkChanged();
   }
 
   async stats(): Promise<readonly LinkStats[]> {
@@ -161,6 +165,24 @@ export class SimNetwork implements Net {
 
   faulty(): boolean {
     return this.#links.some(({ byOwner }) => byOwner.size > 0);
+  }
+
+  async takeHits(): Promise<readonly MessageHit[]> {
+    return takeAllHits([...this.#messageFaults.values()].map(({ hits }) => hits));
+  }
+
+  #messageFaultsOn(link: Link): MessageFaults {
+    const known = this.#messageFaults.get(link);
+    if (known !== undefined) return known;
+    const faults = new MessageFaults(link, {
+      clock: this.#options.clock,
+      keepsOrder: this.#wild.keepsOrder,
+      dispatch: (flight) => this.#dispatch(link, flight),
+      discard: (flight) => this.#tell(link, flight, 'cut'),
+    });
+    faults.linkChanged();
+    this.#messageFaults.set(link, faults);
+    return faults;
   }
 
   /** Decides what becomes of a message, and when. */

@@ -24,6 +24,7 @@ const SIMULATED: readonly Capability[] = [
   'link-loss',
   'link-duplicate',
   'link-reorder',
+  'link-messages',
   'kill',
   'terminate',
   'pause',
