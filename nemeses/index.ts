@@ -28,6 +28,7 @@ import { partitionNemesis } from './partition/index.js';
 import { pauseNemesis } from './pause/index.js';
 import { powerNemesis } from './power/index.js';
 import { raceNemesis } from './race/index.js';
+import { requestNemesis } from './request/index.js';
 import { slowNemesis } from './slow/index.js';
 import { terminateNemesis } from './terminate/index.js';
 import { transferNemesis } from './transfer/index.js';
@@ -48,4 +49,5 @@ export const NEMESES: readonly Nemesis[] = [
   transferNemesis,
   raceNemesis,
   jamNemesis,
+  requestNemesis,
 ];

@@ -12,6 +12,7 @@ export * from './history/group-by.js';
 export * from './history/call-text.js';
 export { isReadStep, stepsOf, writtenValue } from './history/changes.js';
 export type { SetUse } from './history/unordered.js';
+export type { RecordedHit } from './history/hits.js';
 export { keyedPair } from './history/keyed-pair.js';
 export * from './history/notes.js';
 export { orderOf } from './history/order-of.js';

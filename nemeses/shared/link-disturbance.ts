@@ -57,6 +57,12 @@ function linksOfFirst(order: readonly string[]): readonly LinkName[] {
   return allLinks(order).filter((link) => link.from === order[0] || link.to === order[0]);
 }
 
+/** A fault in a tier or group also affects its links to the other nodes. */
+export function linksInScope(run: Run, on: LinkSet, order: readonly string[]): readonly LinkName[] {
+  const links = on.links([...order, ...nodesOutOfScope(run)]);
+  return links.filter(({ from, to }) => order.includes(from) || order.includes(to));
+}
+
 export interface LinkDisturbanceOptions {
   /** The fault's owner, such as `nemesis/slow`. */
   readonly owner: string;
@@ -90,9 +96,7 @@ export class LinkDisturbance implements Fault {
     const { owner, aim, on, fault } = this.#options;
     const { order, ...leader } =
       on.atLeader === true ? await aimAtLeader(this.#run, aim.order, signal) : { order: aim.order };
-    // A fault in a tier or group also affects its links to the other nodes.
-    const outside = nodesOutOfScope(this.#run);
-    this.#links = on.links([...order, ...outside]).filter(({ from, to }) => order.includes(from) || order.includes(to));
+    this.#links = linksInScope(this.#run, on, order);
     const links = this.#links.map(({ from, to }) => [from, to]);
     this.#value = { kind: aim.kind, targets: on.targets(order), links, ...fault, ...leader };
     this.#before = await snapshot(this.#run);
