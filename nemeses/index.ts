@@ -17,6 +17,7 @@
  *   the evidence says that a node could not be restarted or resumed. The next stop and `heal` retry those nodes.
  */
 import type { Nemesis } from '../src/index.js';
+import { abandonNemesis } from './abandon/index.js';
 import { clockNemesis } from './clock/index.js';
 import { diskNemesis } from './disk/index.js';
 import { jamNemesis } from './jam/index.js';
@@ -50,4 +51,5 @@ export const NEMESES: readonly Nemesis[] = [
   raceNemesis,
   jamNemesis,
   requestNemesis,
+  abandonNemesis,
 ];

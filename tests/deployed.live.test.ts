@@ -92,7 +92,7 @@ it.each([
   [['--at', A, '--compose', 'c.yml'], '--compose cannot be combined with --at'],
   [['--at', A, '--system', 'etcd'], 'use --client'],
   [['--at', A, '--nodes', '3'], '--nodes cannot be combined with --at'],
-  [['--at', A, '--nemesis', 'kill'], '--at injects no faults'],
+  [['--at', A, '--nemesis', 'kill'], '--at cannot harm the nodes'],
   [['--at', A, '--client', 'etdc'], 'no such file or known database'],
   [['--at', A, '--workload', 'regster'], 'unknown workload'],
   [['--cluster', 'at'], 'does not say what to test'],

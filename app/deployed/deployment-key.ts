@@ -1,3 +1,4 @@
+import { ABANDON } from '../../src/history/abandoned.js';
 import { DEPLOYMENT_KEYS } from '../../src/options/deployment-options.js';
 import { longFlag, usageError } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
@@ -74,10 +75,13 @@ function refuseOwnNodes(options: Options, key: DeploymentKey): void {
 function refuseFaults(options: Options): void {
   const fault = FAULT_OPTIONS.find((name) => options[name] !== undefined);
   if (fault === undefined || options.nemesis?.join() === 'none') return;
-  // Administrative calls need only addresses.
-  if (options.nemesis?.every(namesAdmin) === true) return;
+  if (options.nemesis?.every(needsOnlyAddresses) === true) return;
   throw usageError(
-    `${longFlag(TEST_OPTIONS[fault])}: --at injects no faults, because it has only addresses`,
-    'Remove the option, or use --compose or --attach to test with faults.',
+    `${longFlag(TEST_OPTIONS[fault])}: --at cannot harm the nodes, because it has only addresses`,
+    `Remove the option, or use --compose or --attach to test with faults. Only --nemesis ${ABANDON} works here.`,
   );
+}
+
+function needsOnlyAddresses(word: string): boolean {
+  return namesAdmin(word) || word.split('/')[0] === ABANDON;
 }

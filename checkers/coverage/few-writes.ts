@@ -7,7 +7,7 @@ import {
   type Operation,
   type RecordedFault,
 } from '../../src/index.js';
-import { isAcknowledged, phaseStart, plural } from '../../src/internal.js';
+import { isAbandoned, isAcknowledged, phaseStart, plural } from '../../src/internal.js';
 import { reasonOf } from '../shared/figures.js';
 
 /** The writes that must be acknowledged before the last fault ends. A shorter run needs one for each second. */
@@ -25,7 +25,8 @@ export function fewWrites(history: History, faults: readonly RecordedFault[]): A
   const seconds = Math.max(1, Math.floor((endNs - startNs) / NS_PER_S));
   const needed = Math.min(ENOUGH_WRITES, seconds);
 
-  const completed = writes.filter(({ completion }) => completion !== undefined && completion.time <= endNs);
+  const awaited = writes.filter(({ completion }) => !isAbandoned(completion));
+  const completed = awaited.filter(({ completion }) => completion !== undefined && completion.time <= endNs);
   const acknowledged = completed.filter(isAcknowledged).length;
   const unanswered = completed.filter((write) => !isAnswered(write));
   const refused = completed.length - acknowledged - unanswered.length;

@@ -7,6 +7,7 @@ import {
   type RecordedFault,
   type Timing,
 } from '../../src/index.js';
+import { isAbandoned } from '../../src/internal.js';
 import { isDivided, replicasOf } from '../shared/layout.js';
 import { electoratesOf } from './cut-off.js';
 import { lasted, type Course } from './failover-evidence.js';
@@ -49,7 +50,7 @@ export function uncountedFaults(history: History, course: Course, timing: Timing
 }
 
 function timeoutsOf(calls: readonly Operation[], { faults, failovers }: Course, timing: Timing): Timeouts {
-  const unanswered = calls.filter((call) => !isAnswered(call));
+  const unanswered = calls.filter((call) => !isAnswered(call) && !isAbandoned(call.completion));
   const firstFaultNs = faults[0]?.from ?? 0;
   const earlyFailures = unanswered.filter(
     ({ completion }) => completion?.type === 'fail' && completion.time < firstFaultNs,

@@ -1,5 +1,8 @@
 import type { Op } from './op.js';
 
+/** The nemesis that makes clients give up writes. */
+export const ABANDON = 'abandon';
+
 /** The error code of a write that its client gave up on purpose, which leaves its outcome unknown. */
 export const ABANDONED = 'abandoned';
 

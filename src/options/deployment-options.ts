@@ -31,7 +31,7 @@ export const DEPLOYMENT_OPTIONS = {
   at: {
     flag: '--at <addresses>',
     group: 'What to test',
-    help: 'test a running system without faults, at these host:port addresses separated by commas',
+    help: 'test a running system without harming its nodes, at these host:port addresses separated by commas',
     ...NAMES,
     ...YIELDS_TO_DEPLOYMENT,
     parse: addresses,

@@ -88,7 +88,10 @@ function validSentence({ promise, workload }: StoredPlan, { results }: Evidence)
 /** With --runs on real nodes, the preferred workload follows the system's first one. */
 function validAdvice(plan: StoredPlan, { results }: Evidence): string | undefined {
   const { system, workload, world, promise, deployed, client } = plan;
-  if (isInUse(deployed)) return 'No faults were injected. To test under faults, use --compose or --attach.';
+  if (isInUse(deployed)) {
+    const lack = results.faults.length === 0 ? 'No faults were injected' : 'No fault hit the nodes';
+    return `${lack}. To test under faults, use --compose or --attach.`;
+  }
   if (deployed !== undefined || client !== undefined) return undefined;
   const [first, ...others] = systems[system]?.workloads ?? [];
   const next = others.find((name) => workloads[name]?.preferred === true);

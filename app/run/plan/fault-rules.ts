@@ -2,6 +2,7 @@
 import type { Capability } from '../../../src/control/capability.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { Tier } from '../../../src/control/tiers.js';
+import { ABANDON } from '../../../src/history/abandoned.js';
 import { whySpared } from '../../../src/plugin/fault-limits.js';
 import { leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
@@ -13,6 +14,7 @@ import { FULL_DISK } from '../../store/deployed.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import { clusterNeeds } from '../record/provision.js';
+import { SHARED_CLUSTERS } from './admin.js';
 import { nemesisOfFault } from './names.js';
 import { isDeployment, obstaclesTo, whyNotSteered, type Obstacle, type Reason } from './obstacles.js';
 import { cutsPower, hasLayer, LAYER_KINDS, usesLayer, ZERO_TAIL } from './power.js';
@@ -83,6 +85,7 @@ export function nemesisRules(nemesis: Nemesis, circumstances: Circumstances): re
     tiersRule(nemesis.name, nemesis, Object.keys(nemesis.kinds), circumstances),
     steeringRule(nemesis, circumstances),
     onlyIfNamedRule(nemesis, circumstances),
+    sharedServersRule(nemesis, circumstances),
     powerRule(nemesis, circumstances),
     eventualRule(nemesis, circumstances),
     clockRule(nemesis, circumstances),
@@ -161,6 +164,12 @@ function onlyIfNamedRule({ name, insideOperations }: Nemesis, { system }: Circum
   if (insideOperations === true) return ifNamed(name, 'nemesis', 'it runs only if --nemesis names it');
   const why = system.onlyIfNamed?.[name];
   return why === undefined ? undefined : ifNamed(name, 'system', why);
+}
+
+/** A server may mishandle an abandoned request in a way that harms its other users. */
+function sharedServersRule({ name }: Nemesis, { run }: Circumstances): Rule | undefined {
+  if (name !== ABANDON || !SHARED_CLUSTERS.includes(run.cluster)) return undefined;
+  return ifNamed(name, 'deployment', `with --${run.cluster}, it runs only if --nemesis names it`);
 }
 
 /** Default runs cut the power only if the system promises to survive that, or if it is simulated anyway. */

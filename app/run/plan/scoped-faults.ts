@@ -85,6 +85,7 @@ export function suitsTier(fault: string, tier: Tier, table: FaultTable): boolean
   if (nemesis === undefined) return false;
   const kind = fault.slice(nemesis.name.length + 1);
   const scope = scopeOfTier(tier);
+  if (nemesis.kindScopeNodes === undefined) return false;
   if (nemesis.kindsAtLeader?.includes(kind) === true && !mayHaveLeader(scope, [tier], table)) return false;
   return whyUnfit(nemesis, kind, scope, [tier], table) === undefined;
 }

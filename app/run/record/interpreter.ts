@@ -8,7 +8,8 @@ import type { ThreadId } from '../../../src/generator/types.js';
 import { changesData, type ReadOnlyOperations } from '../../../src/history/changes.js';
 import type { Op, ProcessId } from '../../../src/history/op.js';
 import type { Clock } from '../../../src/time/clock.js';
-import type { Client } from '../../../src/plugin/client.js';
+import type { CallInterceptor } from '../../../src/plugin/call-interceptor.js';
+import type { Call, Client } from '../../../src/plugin/client.js';
 import { Alarm } from './deadlines.js';
 import type { Unrecorded } from './recorder.js';
 import { ClientWorker } from './worker-client.js';
@@ -28,6 +29,8 @@ export interface InterpreterOptions {
     client: { readonly thread: number; readonly process: number },
     signal: AbortSignal,
   ) => Promise<Client>;
+  /** Returns what makes the calls at present, if a fault has come between the workers and their clients. */
+  readonly interceptor?: () => CallInterceptor | undefined;
   /** The client's name in error messages. */
   readonly clientName?: string;
   /** Returns the node that a client thread is pinned to, which is recorded with its events. */
@@ -150,7 +153,9 @@ class Interpreter implements WorkerHost {
   #clientWorker(thread: number): ClientWorker {
     const { openClient, callTimeoutMs, openTimeoutMs = callTimeoutMs, clientName = 'the client' } = this.#options;
     const open = async (process: number, signal: AbortSignal) => await openClient({ thread, process }, signal);
-    return new ClientWorker({ name: clientName, open, callTimeoutMs, openTimeoutMs }, this);
+    const invoke = (client: Client, call: Call, signal: AbortSignal) =>
+      this.#options.interceptor?.()?.(client, call, signal, thread) ?? client.invoke(call, signal);
+    return new ClientWorker({ name: clientName, open, invoke, callTimeoutMs, openTimeoutMs }, this);
   }
 
   /** Starts operations while the generator has any that are due. All operations start here. */

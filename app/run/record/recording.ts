@@ -4,6 +4,7 @@ import type { Generator } from '../../../src/generator/index.js';
 import { isRunnerNote, type Phase } from '../../../src/history/notes.js';
 import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
 import type { RoundEnd } from '../../../src/history/rounds.js';
+import { interceptorOf } from '../../../src/plugin/call-interceptor.js';
 import { slowStartMs } from '../../../src/plugin/limits.js';
 import type { FaultEnd, NemesisCall, RunningNemesis } from '../../../src/plugin/nemesis.js';
 import type { Run } from '../../../src/plugin/system.js';
@@ -218,6 +219,7 @@ export function clientSettings(run: Run, callTimeoutMs: number): Omit<Interprete
     threads: run.concurrency,
     openClient: ({ thread, process }, signal) =>
       client.open({ thread, process, node: nodeOfThread(run, thread) }, run, signal),
+    interceptor: () => interceptorOf(run),
     clientName: `the client of ${name}`,
     nodeOf: (thread) => nodeOfThread(run, thread).name,
     routes: () => client.routes?.(run) === true,

@@ -10,6 +10,7 @@ export interface ClientWorkerOptions {
   /** The client's name in error messages. */
   readonly name: string;
   readonly open: (process: number, signal: AbortSignal) => Promise<Client>;
+  readonly invoke: (client: Client, call: Call, signal: AbortSignal) => Promise<Outcome>;
   readonly callTimeoutMs: number;
   readonly openTimeoutMs: number;
 }
@@ -126,7 +127,7 @@ export class ClientWorker implements Worker {
     // The host stops all workers if recording fails.
     if (this.#stopped) return;
     this.#call = call;
-    started(() => client.invoke(callOf(op), signal)).then(
+    started(() => this.#options.invoke(client, callOf(op), signal)).then(
       (outcome) => this.#settle(call, checkedOutcome(outcome, this.#options.name)),
       (error: unknown) => {
         const current = this.#call === call;

@@ -1,3 +1,4 @@
+import { isAbandoned } from '../../../../src/history/abandoned.js';
 import { isRefusal } from '../../../../src/history/answered.js';
 import { changesData } from '../../../../src/history/changes.js';
 import { isClientOp, type Op, type ProcessId } from '../../../../src/history/op.js';
@@ -24,6 +25,8 @@ export class ClientProgress {
     if (!isClientOp(op)) return void (this.#hasFaults ||= op.f === 'start');
     if (op.type === 'invoke' && changesData(op)) this.begunWrites++;
     if (op.type === 'invoke') return void this.#open.set(op.process, op);
+    // It says nothing about the service.
+    if (isAbandoned(op)) return void this.#open.delete(op.process);
     const invoke = this.#open.get(op.process) ?? op;
     const { node = '', time } = invoke;
     if (changesData(invoke)) this.#observeWrite(node, op);
