@@ -43,14 +43,7 @@ export default tseslint.config(
       'tests/{beacon,brittle,gossip,pages,keeper,raft,released,sharded,stores}/*.?js',
     ],
     languageOptions: {
-      globals: {
-        process: 'readonly',
-        URL: 'readonly',
-        fetch: 'readonly',
-        Buffer: 'readonly',
-        AbortController: 'readonly',
-        AbortSignal: 'readonly',
-      },
+      globals: { process: 'readonly', URL: 'readonly', fetch: 'readonly', Buffer: 'readonly', AbortSignal: 'readonly' },
     },
   },
   {

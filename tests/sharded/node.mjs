@@ -30,12 +30,9 @@ export function runNode(machine, { storageNodes, dataDir, options }) {
 
   const routes = {
     '/status': async () => Object.fromEntries(ownShards.map((shard) => [shard, replicas.get(shard).status()])),
-    '/transact': (transaction, signal) => coordinator.transact(transaction, signal),
+    '/transact': (steps) => coordinator.transact(steps),
     '/move': (draw) => coordinator.move(draw),
   };
   machine.receive(receive);
-  // faultline's simulation gives no signal, so there a node never notices that a client has disconnected.
-  machine.serve(({ path, body, signal }, answer) => {
-    void routes[path](body, signal).then((body) => answer({ status: 200, body }));
-  });
+  machine.serve(({ path, body }, answer) => void routes[path](body).then((body) => answer({ status: 200, body })));
 }

@@ -61,7 +61,7 @@ describe('a default run of two servers in a compose project', () => {
 
   it.each<[number, Partial<TestOptions>, string]>([
     [0, { workload: ['list-append'] }, 'slow-commits'],
-    [0, { workload: ['list-append'], time: 30_000 }, 'depose'],
+    [0, { workload: ['list-append'], time: 20_000 }, 'depose'],
     [3, {}, 'stale-arbiter'],
     [1, {}, 'tour'],
   ])('with %i arbiters and %j plays %s after the probe', (arbiters, more, sequence) => {
@@ -70,7 +70,7 @@ describe('a default run of two servers in a compose project', () => {
 
   it('lets transactions meet in one group, and adds the time of the slow commits', () => {
     const plan = planWith(0, { workload: ['list-append'] });
-    expect([plan.keys, plan.concurrency, plan.timeMs]).toEqual([undefined, 12, 80_000]);
-    expect(planWith(0, {})).toMatchObject({ keys: 2, concurrency: 8, timeMs: 60_000 });
+    expect([plan.keys, plan.concurrency, plan.timeMs]).toEqual([undefined, 12, 105_000]);
+    expect(planWith(0, {})).toMatchObject({ keys: 2, concurrency: 8, timeMs: 85_000 });
   });
 });

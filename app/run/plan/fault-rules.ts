@@ -160,8 +160,7 @@ function steeringRule({ name, steers }: Nemesis, { system, run, host }: Circumst
   return reason && never(name, 'steering', reason);
 }
 
-function onlyIfNamedRule({ name, insideOperations }: Nemesis, { system }: Circumstances): Rule | undefined {
-  if (insideOperations === true) return ifNamed(name, 'nemesis', 'it runs only if --nemesis names it');
+function onlyIfNamedRule({ name }: Nemesis, { system }: Circumstances): Rule | undefined {
   const why = system.onlyIfNamed?.[name];
   return why === undefined ? undefined : ifNamed(name, 'system', why);
 }

@@ -10,7 +10,7 @@ import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
-import { nemeses } from '../../registry/built-ins.js';
+import { isBuiltInNemesis, nemeses } from '../../registry/built-ins.js';
 import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
 import { guess, lookUp } from '../../shared/suggest.js';
 import type { StoredPace, StoredPlan } from '../../store/schema.js';
@@ -57,9 +57,22 @@ export function nemesisNames(): readonly string[] {
   return [...new Set([...Object.keys(nemeses), ADMIN])];
 }
 
-/** The nemeses from which `--nemesis all` selects. One that steers elections joins a run through its schedule. */
+/** The nemeses from which `--nemesis all` selects. The others join a run through its rounds. */
 export function ordinaryNemeses(): readonly Nemesis[] {
-  return Object.values(nemeses).filter(({ steers }) => steers !== true);
+  return Object.values(nemeses).filter((nemesis) => nemesis.steers !== true && !isForWindows(nemesis));
+}
+
+/** The names of the nemeses that the rounds of a default run add for faults inside operations. */
+export function windowNemeses(table: FaultTable): readonly string[] {
+  return Object.values(nemeses)
+    .filter(isForWindows)
+    .map(({ name }) => name)
+    .filter((name) => table.row(name).use === 'default');
+}
+
+/** At their own pace, they would keep the load wide all the time. A plug-in's nemesis is loaded in order to act. */
+function isForWindows({ name, insideOperations }: Nemesis): boolean {
+  return insideOperations === true && isBuiltInNemesis(name);
 }
 
 /** The names of the nemeses that `--nemesis all` selects. */

@@ -18,7 +18,7 @@ export const BLENDS: Readonly<Record<string, Blend>> = {
   mixed: blend(
     'Mixes the sequences that find the most bugs with single faults of the remaining nemeses.',
     'depose blackout second-winner narrow-quorums stale-votes lost-replies half-repaired handover outcast ' +
-      'ignorant-quorum long-tail freeze behind revote restart-while-cut leader-after-leader overstay members ' +
+      'ignorant-quorum long-tail clock-ahead freeze behind revote restart-while-cut leader-after-leader overstay members ' +
       'amnesia seesaw',
   ),
   quorums: blend(
@@ -37,11 +37,24 @@ export const BLENDS: Readonly<Record<string, Blend>> = {
     'restart-while-cut amnesia blackout unheard-winner ignorant-quorum comeback narrow-quorums second-winner ' +
       'behind amnesia half-repaired catch-up long-tail revote catch-up damage',
   ),
+  windows: blend(
+    'Mixes the sequences that hit operations between two of their steps.',
+    'abandoned-calls cut-requests strike held-requests strike long-pause strike long-cut',
+  ),
   races: blend(
     'Plays the sequences that steer elections.',
     'second-winner stale-votes half-repaired unheard-winner stale-acks comeback half-caught-up seesaw',
   ),
 };
+
+/** Sequences change places only within blocks of this size, so that the best ones still come early. */
+const BLOCK = 3;
+
+/** Varies the order of a blend's sequences. */
+export function varied(sequences: readonly string[], random: Random): readonly string[] {
+  const starts = [...sequences.keys()].filter((i) => i % BLOCK === 0);
+  return starts.flatMap((start) => random.shuffle(sequences.slice(start, start + BLOCK)));
+}
 
 /** The sequences that `mixed` plays first. A slow system has time for only a few rounds. */
 export function openingsOf(plan: Pick<StoredPlan, 'workload' | 'deployed' | 'tiers'>): readonly string[] {

@@ -14,6 +14,7 @@ import { planRun } from './plan.js';
 import { partsOf } from './target.js';
 import { keepsPower } from './power.js';
 import { adapter } from './testing/adapter.js';
+import { WINDOWS } from './window-sequences.js';
 
 const REASON = 'it syncs once a second; set sync=always';
 const YES: Support = { ok: true, by: 'a test' };
@@ -161,7 +162,7 @@ describe('the kinds that need the layer', () => {
 
   it.each(['mixed', 'quorums', 'leaders', 'restarts'])('come early and often in the rounds of %s', (schedule) => {
     const { rounds = [] } = planOf({ ...adapter({ survivesPower: true }), schedule: [schedule] });
-    const firsts = rounds.map(({ steps }) => steps[0]?.fault);
+    const firsts = rounds.filter(({ sequence }) => !(sequence in WINDOWS)).map(({ steps }) => steps[0]?.fault);
     expect(firsts.slice(2, 4)).toEqual(['power/all', 'power/mid-update']);
     expect(firsts.slice(0, 12).filter((fault) => fault === 'power/mid-update')).toHaveLength(3);
     expect(JSON.stringify(rounds)).not.toMatch(/unsynced-rename|zero-tail/);

@@ -29,8 +29,8 @@ function scheduleOf(adapter: object, links: Support = { ok: true, by: 'relays', 
 describe('steered rounds on real nodes', () => {
   it('come early in a default run, and give way to the others', () => {
     const plan = planOf({});
-    const early = plan.rounds?.slice(0, 8) ?? [];
-    expect(racesOf({ rounds: early })).toEqual(['second-winner', 'stale-votes', 'half-repaired']);
+    const early = plan.rounds?.slice(0, 16) ?? [];
+    expect(racesOf({ rounds: early }).toSorted()).toEqual(['half-repaired', 'second-winner', 'stale-votes']);
     expect(early.map(({ optional = false }) => optional)).toEqual(early.map(isRace));
     expect([plan.racesNote, plan.nemesisTraits?.['race']?.needs]).toEqual([undefined, ['links']]);
   });
@@ -85,7 +85,7 @@ describe('steered rounds on real nodes', () => {
 
   it.each([{ onlyIfNamed: { kill: 'it forgets' } }, { unbearable: { 'kill majority': 'no' } }, { durable: false }])(
     'kill no node of a system with %j',
-    (adapter) => expect(racesOf(scheduleOf(adapter))).toEqual(['stale-votes', 'half-repaired', 'seesaw']),
+    (adapter) => expect(racesOf(scheduleOf(adapter)).toSorted()).toEqual(['half-repaired', 'seesaw', 'stale-votes']),
   );
 
   it.each<[object, Support | undefined, string]>([

@@ -2,12 +2,12 @@ import { namesNodes } from '../../../src/history/node-groups.js';
 import type { Random } from '../../../src/random/random.js';
 import { nemeses } from '../../registry/built-ins.js';
 import type { StoredPlan } from '../../store/schema.js';
+import type { Faults } from './dice.js';
 import type { FaultTable } from './fault-table.js';
-import { RACE } from './names.js';
 import { BLENDS, INDEPENDENT } from './portfolio.js';
 import { namesRaces } from './races.js';
 import { isPossible } from './rounds.js';
-import { RACES, SEQUENCES, type Faults } from './sequences.js';
+import { RACES, SEQUENCES } from './sequences.js';
 
 /** The faults and sequences from which a run can fill its rounds. */
 export class Repertoire {
@@ -19,9 +19,9 @@ export class Repertoire {
   /** Whether races must not kill. If a system is killed only on request, --schedule is not enough for that. */
   readonly #sparesNodes: boolean;
 
-  /** `addsRaces` is set if races join the nemeses of the plan. `random` is only forked, to try sequences out. */
-  constructor(plan: StoredPlan, addsRaces: boolean, table: FaultTable, random: Random) {
-    const names = addsRaces ? [...plan.nemeses, RACE] : plan.nemeses;
+  /** The `added` nemeses join those of the plan. `random` is only forked, to try sequences out. */
+  constructor(plan: StoredPlan, added: readonly string[], table: FaultTable, random: Random) {
+    const names = [...plan.nemeses, ...added];
     this.faults = plan.nodes === 1 ? [] : allowedFaults(names, table, plan.paces);
     this.#table = table;
     this.#random = random;

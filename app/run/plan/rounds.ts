@@ -1,10 +1,11 @@
 import type { Random } from '../../../src/random/random.js';
 import { isBuiltInNemesis } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
-import { forFewerNodes, PROBE, TOUR, type Round, type Step } from '../../store/rounds.js';
+import { PROBE, TOUR, type Round, type Step } from '../../store/rounds.js';
+import { diceOf, type Dice, type Faults } from './dice.js';
 import { namesTargets } from './named-nodes.js';
 import { nemesisOfFault, RACE } from './names.js';
-import { CUT, replaced, SEQUENCES, type Dice, type Faults } from './sequences.js';
+import { CUT, replaced, SEQUENCES } from './sequences.js';
 import { tourRounds, visit, type Tour } from './tours.js';
 
 /** From this round on, every third is a single fault of the least used nemesis. */
@@ -153,23 +154,4 @@ class RoundList {
       if (uses !== undefined) this.#uses.set(name, uses + 1);
     }
   }
-}
-
-function diceOf(faults: Faults, random: Random): Dice {
-  return {
-    fault: (...choices) => {
-      const possible = choices.flatMap((fault) => allowedForm(fault, faults) ?? []);
-      return possible.length === 0 ? '' : random.pick(possible);
-    },
-    maybe: (step, share = 0.5) => (random.float() < share && step.fault !== '' ? [step] : []),
-    between: (min, max) => Math.round((min + random.float() * (max - min)) * 100) / 100,
-    pick: (...items) => random.pick(items),
-  };
-}
-
-/** Returns a fault if the run allows it, and otherwise the closest stand-in that it allows. */
-function allowedForm(fault: string, faults: Faults): string | undefined {
-  const sizes = [fault, forFewerNodes(fault)];
-  const forms = [...sizes, ...sizes.map((form) => form.replace(/^power\//, 'kill/'))];
-  return forms.find((form) => faults.includes(form));
 }

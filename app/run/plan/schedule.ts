@@ -20,14 +20,15 @@ import { tiersOf } from '../../store/tiers.js';
 import { USUAL_LOAD_MS } from '../../store/timing.js';
 import type { FaultTable } from './fault-table.js';
 import { meansAll, nemesisOfFault, RACE } from './names.js';
-import { traitsOfNamed } from './nemeses.js';
-import { BLENDS, INDEPENDENT, openingsOf, PORTFOLIO, portfolioIndex } from './portfolio.js';
+import { traitsOfNamed, windowNemeses } from './nemeses.js';
+import { BLENDS, INDEPENDENT, openingsOf, PORTFOLIO, portfolioIndex, varied } from './portfolio.js';
 import { namesRaces, planRaces } from './races.js';
 import { Repertoire } from './repertoire.js';
 import { drawRounds, nemesesIn, withPowerCuts } from './rounds.js';
 import { RACES, SEQUENCES, SLOW_COMMITS_MS } from './sequences.js';
 import { hasElections, mayFailOver, suitsIndependent, timingOf } from './timing.js';
 import { shardRounds, tourMs, tourOf, type Tour } from './tours.js';
+import { hasRoomForWindows, windowsMs, withWindows, type WindowSetting } from './windows.js';
 
 /** Every name that `--schedule` takes. */
 export const SCHEDULES: Readonly<Record<string, { readonly description: string }>> = {
@@ -46,6 +47,8 @@ const LEAST_LOAD_MS = 30_000;
 /** Without --time, the rounds of a slow system may take this many times its `detectionMs`, up to the limit. */
 const DETECTIONS = 25;
 const MAX_SLOW_LOAD_MS = 300_000;
+/** Without --time, a bundled system with quick elections gets at most this load, apart from its steered rounds. */
+const MAX_BUNDLED_LOAD_MS = 63_000;
 /** `seesaw` takes ten seconds even if elections are quick, so a blend needs a load of this length for it. */
 const SEESAW_LOAD_MS = 40_000;
 
@@ -68,6 +71,8 @@ interface Choice {
   readonly openings: readonly string[];
   readonly repertoire: Repertoire;
   readonly tour: Tour | undefined;
+  /** Set if faults inside operations and long faults come between the schedule's own rounds. */
+  readonly windows: WindowSetting | undefined;
   readonly racesNote: string | undefined;
 }
 
@@ -89,9 +94,9 @@ export function planSchedule(plan: StoredPlan, options: Options, setting: Settin
   const { schedule } = choice;
   if (schedule[0] === INDEPENDENT) return { schedule, ...unchanged };
 
-  const length = chooseLength(plan, options, choice, setting.table.system);
-  const sequences = sequencesToPlay(plan, choice, setting.table.system);
-  const rounds = roundsFor(sequences, options, choice, length, random);
+  const length = chooseLength(plan, options, choice, setting.table.system, random);
+  const sequences = sequencesToPlay(plan, choice, setting.table.system, random);
+  const rounds = roundsFor({ ...plan, ...length }, sequences, options, choice, random);
   const forShards = mayHaveShards(plan, choice, setting.table.system)
     ? shardRounds(choice.repertoire.faults, plan.callTimeoutMs)
     : undefined;
@@ -121,7 +126,8 @@ function chooseSchedule(plan: StoredPlan, options: Options, setting: Setting, ra
 
   const askedRace = asked.find((name) => name === 'races' || name in RACES);
   const { addsRaces, racesNote } = planRaces(plan, table, { isAll: meansAll(options.nemesis), schedule: askedRace });
-  const repertoire = new Repertoire(plan, addsRaces, table, random);
+  const added = [...(addsRaces ? [RACE] : []), ...(meansAll(options.nemesis) ? windowNemeses(table) : [])];
+  const repertoire = new Repertoire(plan, added, table, random);
   const blends = PORTFOLIO.filter((name) => name !== INDEPENDENT && repertoire.allows(name));
   if (isDefault && blends.length === 0) return undefined;
 
@@ -130,7 +136,11 @@ function chooseSchedule(plan: StoredPlan, options: Options, setting: Setting, ra
   const hasOpenings = schedule[0] === 'mixed' && (options.time ?? Infinity) > USUAL_LOAD_MS;
   const openings = hasOpenings ? repertoire.sequencesOf(openingsOf(plan)) : [];
   const tiers = schedule.some(isFaultBlend) ? tiersOf(plan) : undefined;
-  return { schedule, openings, repertoire, tour: tiers && tourOf(tiers, table, options.time), racesNote };
+  const tour = tiers && tourOf(tiers, table, options.time);
+  const isKnown = isBundled(plan) || plan.deployed?.database !== undefined;
+  const hasWindows = schedule[0] === 'mixed' && hasRoomForWindows(options.time);
+  const windows = hasWindows ? { faults: repertoire.faults, isKnown, timeMs: options.time, tiers } : undefined;
+  return { schedule, openings, repertoire, tour, windows, racesNote };
 }
 
 /** Whether a schedule is a general one, as opposed to named sequences or races. */
@@ -183,7 +193,8 @@ function refuseImpossible(schedule: readonly string[], repertoire: Repertoire, {
 // Step 2: the length of the load.
 
 /** Without --time, this sets only the bounds. The run chooses between them once it has measured an election. */
-function chooseLength(plan: StoredPlan, options: Options, { openings, tour }: Choice, system: System): Length {
+function chooseLength(plan: StoredPlan, options: Options, choice: Choice, system: System, random: Random): Length {
+  const { openings, tour, windows } = choice;
   if (options.time !== undefined) return { timeMs: plan.timeMs };
   // With rounds, --fault-length is the length of an election.
   const detectionMs = options.faultLength ?? system.detectionMs ?? 0;
@@ -191,31 +202,37 @@ function chooseLength(plan: StoredPlan, options: Options, { openings, tour }: Ch
   const commitsMs = openings.includes('slow-commits') ? SLOW_COMMITS_MS : 0;
   // With a failover, the load waits for the end of the tour anyway.
   const waitsForTour = tour === undefined || timingOf(plan, options, system).failover;
-  const extraMs = commitsMs + (waitsForTour ? 0 : tourMs(tour.tiers));
-  return { timeMs: Math.max(USUAL_LOAD_MS + extraMs, slowMs, plan.timeMs), leastTimeMs: LEAST_LOAD_MS + extraMs };
+  const extraMs = commitsMs + (waitsForTour ? 0 : tourMs(tour.tiers)) + (windows ? windowsMs(windows, random) : 0);
+  const usualMs = Math.min(USUAL_LOAD_MS + extraMs, isBundled(plan) ? MAX_BUNDLED_LOAD_MS : Infinity);
+  return { timeMs: Math.max(usualMs, slowMs, plan.timeMs), leastTimeMs: Math.min(usualMs, LEAST_LOAD_MS + extraMs) };
+}
+
+function isBundled({ deployed, system }: StoredPlan): boolean {
+  return deployed === undefined && isBuiltInSystem(system);
 }
 
 // Step 3: the rounds.
 
 function roundsFor(
+  plan: StoredPlan,
   sequences: readonly string[],
   options: Options,
   choice: Choice,
-  { timeMs }: Length,
   random: Random,
 ): Round[] {
-  const { schedule, openings, tour } = choice;
+  const { timeMs } = plan;
+  const { schedule, openings, tour, windows } = choice;
   const { faults } = choice.repertoire;
-  const unsteered = [...new Set(faults.map(nemesisOfFault))].filter((name) => nemeses[name]?.steers !== true);
-  const singles = usesEveryNemesis(schedule, options) || tour !== undefined ? unsteered : [];
+  const isOfPlan = (name: string): boolean => plan.nemeses.includes(name) && nemeses[name]?.steers !== true;
+  const ofPlan = [...new Set(faults.map(nemesisOfFault))].filter(isOfPlan);
+  const singles = usesEveryNemesis(schedule, options) || tour !== undefined ? ofPlan : [];
   // The run repeats its rounds if they end before the load does.
   const count = Math.min(MAX_ROUNDS, 4 + Math.ceil(timeMs / 2000));
-  const draw = (length: number): Round[] =>
-    withOptionalRaces(
-      drawRounds({ openings, sequences, singles, faults, tour, count: length }, random),
-      choice,
-      timeMs,
-    );
+  const draw = (length: number): Round[] => {
+    const drawn = drawRounds({ openings, sequences, singles, faults, tour, count: length }, random);
+    const usual = withOptionalRaces(drawn, choice, timeMs);
+    return windows === undefined ? usual : withWindows(usual, windows, random);
+  };
   if (meansAll(options.nemesis)) return draw(count);
   // Each named nemesis must act, and a long list of rounds has one for each.
   const rounds = newNemesesFirst(draw(MAX_ROUNDS));
@@ -230,15 +247,19 @@ function usesEveryNemesis(schedule: readonly string[], options: Options): boolea
 
 /** The bundled systems have one group. Whether another has several shows only when it runs. */
 function mayHaveShards(plan: StoredPlan, { schedule }: Choice, system: System): boolean {
-  const isBundled = plan.deployed === undefined && isBuiltInSystem(plan.system);
-  return !isBundled && hasElections(plan, system) && mayFailOver(system, plan.promise) && schedule.some(isFaultBlend);
+  return (
+    !isBundled(plan) && hasElections(plan, system) && mayFailOver(system, plan.promise) && schedule.some(isFaultBlend)
+  );
 }
 
-function sequencesToPlay(plan: StoredPlan, { schedule, repertoire, tour }: Choice, system: System): readonly string[] {
+function sequencesToPlay(plan: StoredPlan, choice: Choice, system: System, random: Random): readonly string[] {
+  const { schedule, repertoire, tour, windows } = choice;
   if (tour !== undefined && !hasElections(plan, system)) return [];
   const scheduled = repertoire.sequencesOf(schedule);
   const missing = repertoire.sequencesOf(requiredRaces(plan, scheduled)).filter((name) => !scheduled.includes(name));
-  const sequences = [...scheduled, ...missing];
+  // A run that is too short for windows has time for only the best few sequences.
+  const ordered = windows === undefined ? scheduled : varied(scheduled, random.fork('order'));
+  const sequences = [...ordered, ...missing];
   return schedule.some(isFaultBlend) ? withPowerCuts(sequences, repertoire.faults) : sequences;
 }
 

@@ -1,30 +1,9 @@
 import { nemeses } from '../../registry/built-ins.js';
 import type { Step, When } from '../../store/rounds.js';
+import type { Dice, Sequence } from './dice.js';
 import type { FaultTable } from './fault-table.js';
 import { RACE } from './names.js';
-
-/** The faults that a run allows, as `nemesis/kind`. */
-export type Faults = readonly string[];
-
-/** The random choices of a sequence. */
-export interface Dice {
-  /** Picks one of these faults that the run allows. Returns '' if there is none, which rules the sequence out. */
-  readonly fault: (...faults: readonly string[]) => string;
-  /** Includes a final step in this share of the rounds (default: half), if the run allows its fault. */
-  readonly maybe: (step: Step, share?: number) => readonly Step[];
-  readonly between: (min: number, max: number) => number;
-  readonly pick: <T>(...items: readonly T[]) => T;
-}
-
-/** A short, ordered story of faults. All lengths are in elections. */
-export interface Sequence {
-  readonly description: string;
-  /** Whether the system promises to survive the sequence. If not, it is played only when requested by name. */
-  readonly suits?: (table: FaultTable) => boolean;
-  /** Whether it can leave a node stuck in a way that the next election would hide. */
-  readonly patient?: true;
-  steps(dice: Dice): readonly Step[];
-}
+import { WINDOWS } from './window-sequences.js';
 
 export const CUT = 'partition/one-node';
 const CUT_MINORITY = 'partition/majority-minority';
@@ -321,6 +300,14 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
 };
 
+const CLOCK_AHEAD: Sequence = {
+  description: "Sets the leader's clock forward, lets it write, and replaces it with a node whose clock is right.",
+  steps: ({ fault, pick, between }) => [
+    { fault: fault('clock/bump'), at: 'leader', to: ending(1), with: { offsetsMs: [pick(2000, 30_000, 300_000)] } },
+    { fault: fault(CUT, 'kill/one'), at: 'same', from: started(0, between(0.2, 0.6)), to: replaced(0.5) },
+  ],
+};
+
 /** Long enough for a few long forks at a PostgreSQL standby. */
 export const SLOW_COMMITS_MS = 20_000;
 
@@ -368,4 +355,10 @@ function mayKillMajority(table: FaultTable): boolean {
   return objection === undefined;
 }
 
-export const SEQUENCES: Readonly<Record<string, Sequence>> = { ...FAULT_SEQUENCES, ...OPENINGS, ...RACES };
+export const SEQUENCES: Readonly<Record<string, Sequence>> = {
+  ...FAULT_SEQUENCES,
+  'clock-ahead': CLOCK_AHEAD,
+  ...OPENINGS,
+  ...WINDOWS,
+  ...RACES,
+};

@@ -2,6 +2,7 @@ import type { System } from '../../../src/plugin/system.js';
 import { Random } from '../../../src/random/random.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
+import type { Faults } from './dice.js';
 import { FaultTable } from './fault-table.js';
 import { RACE } from './names.js';
 import { traitsOfNamed } from './nemeses.js';
@@ -10,7 +11,6 @@ import { loadOf } from './portfolio.js';
 import { defaultRaces } from './races.js';
 import { allowedFaults, suitable } from './repertoire.js';
 import { drawRounds, isPossible, nemesesIn } from './rounds.js';
-import type { Faults } from './sequences.js';
 
 /**
  * Every sixth seed steers elections, which costs about five times as much as another run. A random share would leave

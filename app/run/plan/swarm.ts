@@ -7,7 +7,7 @@ import type { StoredPlan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
 import { FaultTable } from './fault-table.js';
 import { drawStyle, matterOf, MATTERS, type Style } from './matters.js';
-import { traitsOfNamed } from './nemeses.js';
+import { traitsOfNamed, windowNemeses } from './nemeses.js';
 import { concurrencyOn, withDrawnOptions, type Pinned } from './pinned.js';
 import { loadOf } from './portfolio.js';
 import { allowedFaults, suitable } from './repertoire.js';
@@ -15,9 +15,12 @@ import { drawRounds, isPossible, nemesesIn } from './rounds.js';
 import { FAULT_SEQUENCES } from './sequences.js';
 import { drawRaces } from './simulated-races.js';
 import { drawNemeses, drawPaces } from './swarm-faults.js';
+import { SHORT_WINDOWS } from './window-sequences.js';
 
 /** The plans that play rounds. Duels have no leader to aim at, so this share of the others makes half of all plans. */
 const ROUNDS = { share: 0.64, timeMs: 4000, sequences: 4, leastRate: 50 };
+/** One seed in twelve plays faults inside operations. No seed that steers elections is among them. */
+const WINDOW_SEEDS = { every: 12, remainder: 9, timeMs: 10_000 };
 /** The share of the plans in which a quorum must make progress after the load, while the other nodes stay broken. */
 const CORE_SHARE = 0.7;
 
@@ -46,8 +49,8 @@ export function swarm(plan: StoredPlan, parts: RunParts, pinned: Pinned): Stored
 
   const draw = beginDraw(plan, parts, pinned);
   const independent = drawIndependent(plan, draw);
-  if (!mayHaveRounds || !drawsRounds(plan, draw)) return independent;
-  return withRounds(independent, plan.nemeses, draw) ?? independent;
+  const menu = mayHaveRounds ? drawMenu(plan, draw) : undefined;
+  return (menu && withRounds(independent, menu, draw)) ?? independent;
 }
 
 /** Whether the user has said nothing about the faults. */
@@ -115,22 +118,34 @@ function drawLoad(
   };
 }
 
-/** Draws whether the run plays rounds, which need a leader to aim at and enough time. */
-function drawsRounds({ timeMs }: StoredPlan, { parts, random, matter, nodes }: Draw): boolean {
+/** What the rounds of a run are drawn from, and how long they last unless --time says so. */
+interface Menu {
+  readonly nemeses: readonly string[];
+  readonly sequences: readonly string[];
+  readonly timeMs: number;
+}
+
+/** Returns undefined if the run plays no rounds, which need a leader to aim at and enough time. */
+function drawMenu(plan: StoredPlan, { parts, random, matter, nodes, table }: Draw): Menu | undefined {
   const hasLeader = nodes > 1 && parts.system.primaries !== undefined && matter !== 'duels';
-  if (!hasLeader || timeMs < ROUNDS.timeMs) return false;
-  return random.fork('schedule').float() < ROUNDS.share;
+  if (!hasLeader || plan.timeMs < ROUNDS.timeMs) return undefined;
+  if (plan.seed % WINDOW_SEEDS.every === WINDOW_SEEDS.remainder) {
+    const nemeses = [...plan.nemeses, ...windowNemeses(table)];
+    return { nemeses, sequences: Object.keys(SHORT_WINDOWS), timeMs: WINDOW_SEEDS.timeMs };
+  }
+  if (random.fork('schedule').float() >= ROUNDS.share) return undefined;
+  const sequences = (matter && MATTERS[matter].sequences) ?? Object.keys(FAULT_SEQUENCES);
+  return { nemeses: plan.nemeses, sequences, timeMs: ROUNDS.timeMs };
 }
 
 /**
- * Replaces the independent faults of a drawn plan with rounds, which may use all `usable` nemeses. The world and the
- * system's options stay. Returns undefined if no sequence is possible.
+ * Replaces the independent faults of a drawn plan with rounds. The world and the system's options stay. Returns
+ * undefined if no sequence is possible.
  */
-function withRounds(drawn: StoredPlan, usable: readonly string[], draw: Draw): StoredPlan | undefined {
-  const { pinned, matter, table } = draw;
+function withRounds(drawn: StoredPlan, menu: Menu, { pinned, table }: Draw): StoredPlan | undefined {
+  const { sequences } = menu;
   const random = Random.fromSeed(drawn.seed).fork('schedule');
-  const faults = allowedFaults(usable, table);
-  const sequences = (matter && MATTERS[matter].sequences) ?? Object.keys(FAULT_SEQUENCES);
+  const faults = allowedFaults(menu.nemeses, table);
   const possible = suitable(sequences, table).filter((name) => isPossible(name, faults, random));
   if (possible.length === 0) return undefined;
   const schedule = random.shuffle(possible).slice(0, ROUNDS.sequences);
@@ -140,7 +155,7 @@ function withRounds(drawn: StoredPlan, usable: readonly string[], draw: Draw): S
   const { paces: _paces, ...unpaced } = drawn;
   return {
     ...unpaced,
-    timeMs: pinned.time ? drawn.timeMs : ROUNDS.timeMs,
+    timeMs: pinned.time ? drawn.timeMs : menu.timeMs,
     schedule,
     rounds,
     nemeses: acting,

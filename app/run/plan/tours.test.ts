@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { useClient } from '../../deployed/clients.js';
 import { planRun } from './plan.js';
+import { WINDOWS } from './window-sequences.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-tours-'));
 const client = join(folder, 'client.mjs');
@@ -31,13 +32,15 @@ function planOf(sizes: Record<string, number>, more: Partial<TestOptions> = {}) 
 }
 
 const STORE = { gateway: 2, master: 3, volume: 3, filer: 1 };
+const usualRounds = ({ rounds = [] }: ReturnType<typeof planOf>) =>
+  rounds.filter(({ sequence }) => !(sequence in WINDOWS));
 const tourOf = (plan: ReturnType<typeof planOf>) => plan.rounds?.filter(({ sequence }) => sequence === 'tour') ?? [];
 
 describe('the plan of a system with tiers', () => {
-  it('kills and pauses each tier, and cuts each pair apart, right after the probe', () => {
+  it('kills and pauses each tier, and cuts each pair apart, before any other fault stops a node', () => {
     const plan = planOf(STORE);
     const tour = tourOf(plan);
-    expect(plan.rounds?.slice(1, 1 + tour.length)).toEqual(tour);
+    expect(usualRounds(plan).slice(1, 1 + tour.length)).toEqual(tour);
     const hit = (fault: string) => tour.flatMap(({ steps }) => steps.filter((step) => step.fault === fault));
     expect(hit('kill/one').map(({ tier }) => tier)).toEqual(Object.keys(STORE));
     expect(
@@ -67,9 +70,9 @@ describe('the plan of a system with tiers', () => {
 
   it('plays nothing about elections if no tier can have one, and leaves time for the tour', () => {
     const plan = planOf({ api: 2, worker: 1, db: 1, cache: 1 });
-    expect(new Set(plan.rounds?.map(({ sequence }) => sequence))).toEqual(new Set(['tour', 'single']));
+    expect(new Set(usualRounds(plan).map(({ sequence }) => sequence))).toEqual(new Set(['tour', 'single']));
     expect(plan.timing?.failover).toBe(false);
-    expect(plan.timeMs).toBe(130_000);
+    expect(plan.timeMs).toBe(177_000);
     const faults = plan.rounds?.flatMap(({ steps }) => steps.map(({ fault }) => fault));
     expect(faults?.filter((fault) => /^(kill|pause|partition).*(majorit|minority|halves)/.test(fault))).toEqual([]);
   });

@@ -2,9 +2,10 @@
 import { joinKind } from '../../../src/history/node-groups.js';
 import type { Tier } from '../../../src/control/tiers.js';
 import { SHARDS, TOUR, type Round, type Step, type When } from '../../store/rounds.js';
+import type { Dice, Faults } from './dice.js';
 import type { FaultTable } from './fault-table.js';
 import { suitsTier } from './scoped-faults.js';
-import { CUT, replaced, type Dice, type Faults } from './sequences.js';
+import { CUT, replaced } from './sequences.js';
 
 /** A tier without a leader shows no reaction to wait for, so its faults must outlast the usual heartbeats. */
 const VISIT = { plus: 1.5, leastMs: 4000, mostMs: 15_000 };

@@ -5,7 +5,7 @@ import type { LoadLength } from './load-length.js';
 import type { Place, Places } from './places.js';
 
 /** These sequences are about the whole system. */
-const EVERYWHERE = new Set(['blackout', 'stale-arbiter']);
+const EVERYWHERE = new Set(['blackout', 'stale-arbiter', 'abandoned-calls', 'cut-requests', 'held-requests']);
 /** After this long, the groups get no further way of losing their leader before the other rounds begin. */
 const GROUPS_MS = 120_000;
 /** The time for the shards that `status` does not report. */

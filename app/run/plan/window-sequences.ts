@@ -1,0 +1,70 @@
+/**
+ * The rounds whose faults hit operations midway, or outlast a system's timeouts. Their lengths are in milliseconds,
+ * because requests, leases and locks do not take longer when elections do.
+ */
+import type { Step, When } from '../../store/rounds.js';
+import type { Dice, Sequence } from './dice.js';
+
+/** Longer than the timeouts of most locks and transactions. */
+const LONG_MS = 5000;
+/** Longer than most leases, which last 10 to 20 s. */
+export const LONGEST_MS = 22_000;
+
+const JAMS = ['jam/outgoing', 'jam/incoming', 'jam/to-peers'];
+const AFTER_JAM: When = { after: 'started', step: 0 };
+const UNTIL_STRIKE: When = { after: 'started', step: 1 };
+/** A cut that only stalled would deliver the jammed messages in the end. */
+const LOSING = { drop: 'reset' };
+
+/** Jams a node's links, and then hits that node with another fault. */
+function strike(jam: Pick<Step, 'fault' | 'at'>, blow: Pick<Step, 'fault' | 'to' | 'with'>): readonly Step[] {
+  return [
+    { ...jam, to: UNTIL_STRIKE },
+    { ...blow, at: 'same', from: AFTER_JAM },
+  ];
+}
+
+const anyJam = ({ fault, pick }: Dice) => ({ fault: fault(...JAMS), at: pick('leader', 'leader', 'any') }) as const;
+const lasting = (leastMs: number): When => ({ plus: 1.3, leastMs });
+
+/** The sequences that are short enough for a simulated run. */
+export const SHORT_WINDOWS: Readonly<Record<string, Sequence>> = {
+  'abandoned-calls': {
+    description: 'Lets clients give up writes midway.',
+    steps: ({ fault }) => [{ fault: fault('abandon/writes'), at: 'any', to: { ms: 2000 } }],
+  },
+  'cut-requests': {
+    description: 'Breaks single connections between nodes, before a request arrives or before its reply does.',
+    steps: ({ fault }) => [{ fault: fault('request/cut'), at: 'any', to: { ms: 2500 } }],
+  },
+  'held-requests': {
+    description: 'Delays single requests and replies between nodes, so that later ones overtake them.',
+    steps: ({ fault }) => [{ fault: fault('request/hold'), at: 'any', to: { ms: 2500 } }],
+  },
+  strike: {
+    description: 'Stops operations between two steps at one node, and then kills, pauses or cuts off that node.',
+    steps: (dice) => {
+      const fault = dice.fault('kill/one', 'power/one', 'pause/one', 'partition/one-node');
+      const to: When = { after: 'replaced', plus: dice.between(0.3, 1) };
+      return strike(anyJam(dice), { fault, to, ...(fault.startsWith('partition/') && { with: LOSING }) });
+    },
+  },
+};
+
+export const WINDOWS: Readonly<Record<string, Sequence>> = {
+  ...SHORT_WINDOWS,
+  'long-pause': {
+    description: 'Pauses a node for 5 s while it has operations under way, so that their locks expire.',
+    steps: (dice) => strike(anyJam(dice), { fault: dice.fault('pause/one'), to: lasting(LONG_MS) }),
+  },
+  'long-cut': {
+    description: 'Cuts a node off for 5 s while it has operations under way, and then delivers their messages.',
+    steps: (dice) =>
+      strike(anyJam(dice), { fault: dice.fault('partition/one-node'), to: lasting(LONG_MS), with: { drop: 'stall' } }),
+  },
+  'longest-pause': {
+    description: 'Pauses a node for 22 s while it waits for replies, so that its leases expire before it acts on them.',
+    steps: ({ fault }) =>
+      strike({ fault: fault('jam/incoming'), at: 'leader' }, { fault: fault('pause/one'), to: lasting(LONGEST_MS) }),
+  },
+};

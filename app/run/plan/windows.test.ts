@@ -1,0 +1,74 @@
+import { describe, expect, it } from 'vitest';
+import type { TestOptions } from '../../../src/options/test-options.js';
+import { RACES_MS } from '../../store/timing.js';
+import { planRun } from './plan.js';
+import { adapter, OBJECT_STORE, tieredAdapter } from './testing/adapter.js';
+import { WINDOWS } from './window-sequences.js';
+
+const GENTLE = ['abandoned-calls', 'cut-requests', 'held-requests'];
+const SEEDS = Array.from({ length: 20 }, (_, i) => i + 1);
+
+const planOf = (options: Partial<TestOptions>, seed = 1) => planRun({ links: 'relays', ...options }, seed, 0);
+const sequencesOf = (options: Partial<TestOptions>, seed = 1) =>
+  (planOf(options, seed).rounds ?? []).map(({ sequence }) => sequence);
+const windowsOf = (options: Partial<TestOptions>) => new Set(sequencesOf(options).filter((name) => name in WINDOWS));
+const byDefault = ({ system }: Partial<TestOptions>) => ({ system, cluster: 'local' }) as Partial<TestOptions>;
+
+describe('a default run', () => {
+  it.each(['paxos', 'etcd'])('of %s has each window early on, and at most 75 s of load', (system) => {
+    for (const seed of SEEDS)
+      expect(sequencesOf({ system }, seed).slice(0, 15)).toEqual(
+        expect.arrayContaining([...GENTLE, 'strike', 'long-pause', 'long-cut']),
+      );
+    expect(windowsOf({ system })).not.toContain('longest-pause');
+    expect(planOf({ system }).timeMs + RACES_MS).toBeLessThanOrEqual(75_000);
+  });
+
+  it('of an unknown system begins with the windows that stop no node, and has one pause of over 20 s', () => {
+    const options = byDefault(adapter());
+    const sequences = sequencesOf(options);
+    expect(sequences.slice(0, 4)).toEqual(['probe', ...GENTLE]);
+    expect(sequences.filter((name) => name === 'longest-pause')).toHaveLength(1);
+  });
+
+  it('gives that pause to a node that serves clients', () => {
+    const options = byDefault(tieredAdapter(OBJECT_STORE));
+    for (const seed of SEEDS) {
+      const longest = planOf(options, seed).rounds?.find(({ sequence }) => sequence === 'longest-pause');
+      expect(longest?.steps.map(({ tier }) => tier)).toEqual(['gateway', 'gateway']);
+    }
+  });
+
+  it('varies its first rounds, its strikes and the direction of its clock faults with the seed', () => {
+    const rounds = SEEDS.flatMap((seed) => planOf({}, seed).rounds?.slice(0, 24) ?? []);
+    const strikes = rounds.filter(({ sequence }) => sequence === 'strike').flatMap(({ steps }) => steps);
+    const offsets = rounds.flatMap(({ steps }) => steps.flatMap((step) => step.with?.['offsetsMs'] ?? []));
+    expect(new Set(SEEDS.map((seed) => sequencesOf({}, seed)[1])).size).toBeGreaterThan(2);
+    expect(new Set(strikes.map(({ fault }) => fault)).size).toBeGreaterThan(5);
+    expect(new Set(offsets.map((offset) => Math.sign(Number(offset))))).toEqual(new Set([-1, 1]));
+  });
+});
+
+it.each([
+  [20_000, []],
+  [30_000, [...GENTLE, 'strike']],
+  [60_000, [...GENTLE, 'strike', 'long-pause', 'long-cut']],
+  [120_000, Object.keys(WINDOWS)],
+])('a --time of %i ms has room for %j', (time, windows) => {
+  expect(windowsOf({ ...byDefault(adapter()), time })).toEqual(new Set(windows));
+});
+
+it('leaves out the faults that --nemesis does not name, or that the system wants only if named', () => {
+  expect(windowsOf({ nemesis: ['partition', 'kill'] })).toEqual(new Set());
+  expect(windowsOf({ nemesis: ['jam', 'kill'] })).toEqual(new Set(['strike']));
+  const options = byDefault(adapter({ onlyIfNamed: { abandon: 'its connections are costly' } }));
+  expect(planOf(options).nemeses).toContain('request');
+  expect(planOf(options).nemeses).not.toContain('abandon');
+});
+
+it('plays windows in some simulated runs', () => {
+  const seeds = SEEDS.flatMap((seed) => [seed, seed + 20, seed + 40]);
+  const plans = seeds.map((seed) => planRun({ cluster: 'sim' }, seed, 0));
+  const used = new Set(plans.flatMap(({ nemeses }) => nemeses));
+  expect([...used]).toEqual(expect.arrayContaining(['abandon', 'request', 'jam']));
+});

@@ -1,0 +1,111 @@
+/** Decides where the rounds of a run leave room for faults inside operations and for long faults. */
+import type { Tier } from '../../../src/control/tiers.js';
+import type { Random } from '../../../src/random/random.js';
+import { PROBE, TOUR, type Round } from '../../store/rounds.js';
+import { diceOf, type Faults } from './dice.js';
+import { LONGEST_MS, WINDOWS } from './window-sequences.js';
+
+/** These stop no node, and each tries hundreds of moments. */
+const GENTLE = ['abandoned-calls', 'cut-requests', 'held-requests'];
+const LONG = ['long-pause', 'long-cut'];
+const LONGEST = 'longest-pause';
+const STRIKE = 'strike';
+
+/** With a shorter --time, a run has none of these rounds, none of the long ones, or not the longest. */
+const LEAST_TIME_MS = { any: 30_000, long: 60_000, longest: 120_000 };
+/** One round of each sequence but the longest takes about this long. */
+const ONE_PASS_MS = 25_000;
+/** This many of the usual rounds come first, because the first failovers find the most. */
+const USUAL_FIRST = 3;
+/** After the first pass, one of these rounds follows this many of the usual ones. */
+const AGAIN_EVERY = 3;
+
+/** What decides on the windows of a run. */
+export interface WindowSetting {
+  readonly faults: Faults;
+  /** Whether the system is bundled or a known database. The others may be applications, or have long leases. */
+  readonly isKnown: boolean;
+  /** The user's --time. */
+  readonly timeMs: number | undefined;
+  readonly tiers: readonly Tier[] | undefined;
+}
+
+/** The sequences that a run plays beside its usual ones. */
+interface Windows {
+  /** They come right after the probe. */
+  readonly early: readonly string[];
+  /** They alternate with the usual rounds. */
+  readonly once: readonly string[];
+  /** They take turns for the rest of the load. */
+  readonly again: readonly string[];
+}
+
+/** Whether a load of this length has room for windows. Without --time, it makes room. */
+export function hasRoomForWindows(timeMs = Infinity): boolean {
+  return timeMs >= LEAST_TIME_MS.any;
+}
+
+/** The time that the windows add to a load without --time. */
+export function windowsMs(setting: WindowSetting, random: Random): number {
+  const { once } = windowsOf(setting, random.fork('windows'));
+  if (once.length === 0) return 0;
+  return ONE_PASS_MS + (once.includes(LONGEST) ? LONGEST_MS : 0);
+}
+
+/** Adds the windows to the usual rounds of a run. */
+export function withWindows(rounds: readonly Round[], setting: WindowSetting, parent: Random): Round[] {
+  const random = parent.fork('windows');
+  const { early, once, again } = windowsOf(setting, random);
+  const roundOf = (name: string): Round => drawWindow(name, setting, random);
+  const probed = rounds.findIndex(({ sequence }) => sequence === PROBE) + 1;
+  const opened = Math.max(probed, rounds.findLastIndex(({ sequence }) => sequence === TOUR) + 1) + USUAL_FIRST;
+  const later = laterWindows(once, again, random);
+  return [
+    ...rounds.slice(0, probed),
+    ...early.map(roundOf),
+    ...rounds.slice(probed, opened),
+    ...rounds.slice(opened).flatMap((round) => [...later.next().value.map(roundOf), round]),
+  ];
+}
+
+function windowsOf({ faults, isKnown, timeMs = Infinity }: WindowSetting, random: Random): Windows {
+  const dice = diceOf(faults, random.fork('trial'));
+  const fits = (name: string): boolean => {
+    if (name === LONGEST) return !isKnown && timeMs >= LEAST_TIME_MS.longest;
+    return timeMs >= (LONG.includes(name) ? LEAST_TIME_MS.long : LEAST_TIME_MS.any);
+  };
+  const isPossible = (name: string): boolean => WINDOWS[name]?.steps(dice).every(({ fault }) => fault !== '') === true;
+  const usable = (...names: readonly string[]): readonly string[] => names.filter(fits).filter(isPossible);
+  return {
+    early: isKnown ? [] : usable(...GENTLE),
+    once: [...random.shuffle(usable(STRIKE, ...LONG, ...(isKnown ? GENTLE : []))), ...usable(LONGEST)],
+    again: usable(STRIKE, STRIKE, STRIKE, ...GENTLE),
+  };
+}
+
+/** Yields the windows that come before each further usual round. */
+function* laterWindows(
+  once: readonly string[],
+  again: readonly string[],
+  random: Random,
+): Generator<readonly string[], never> {
+  for (const name of once) yield [name];
+  const deck: string[] = [];
+  for (let i = 1; ; i++) {
+    if (deck.length === 0) deck.push(...random.shuffle(again));
+    yield i % AGAIN_EVERY === 0 ? deck.splice(0, 1) : [];
+  }
+}
+
+/** In a system with tiers, a strike hits any of them. The longest pause hits one whose nodes serve clients. */
+function drawWindow(sequence: string, { faults, tiers = [] }: WindowSetting, random: Random): Round {
+  const dice = diceOf(faults, random);
+  const steps = WINDOWS[sequence]?.steps(dice) ?? [];
+  const candidates = sequence === LONGEST ? tiers.filter(({ hasClients }) => hasClients) : tiers;
+  const tier = GENTLE.includes(sequence) || candidates.length === 0 ? undefined : random.pick(candidates).name;
+  return {
+    sequence,
+    steps: steps.map((step) => (tier === undefined ? step : { ...step, tier })),
+    calm: dice.between(0.1, 0.3),
+  };
+}
