@@ -11,7 +11,9 @@ const HOLDS = [
 ] as const;
 /** The most hits on one link in one fault. */
 const MOST = 100;
-const LEAST_REST_MS = 200;
+/** On average, a fault cuts at most this many connections a second, or holds this many messages at once. */
+const CUTS_PER_SECOND = 20;
+const HOLDS_AT_ONCE = 2;
 
 const KINDS = {
   cut: {
@@ -30,7 +32,7 @@ const schema = z.object({
   share: z.number().gt(0).max(1),
   most: z.int().positive(),
   holdMs: z.tuple([length, length]).readonly().exactOptional(),
-  restMs: z.number().nonnegative().exactOptional(),
+  perSecond: z.number().positive().exactOptional(),
 });
 
 /** Hits single messages between nodes, and leaves all other connections alone. */
@@ -38,12 +40,12 @@ export const requestNemesis = defineNemesis({
   name: 'request',
   description: 'Cuts or holds single requests and replies between nodes.',
   needs: ['link-messages'],
-  stateLabel: 'some requests hit',
+  stateLabel: 'with disturbed requests',
   insideOperations: true,
   kinds: KINDS,
   parameters: { schema, draw },
-  prepare: ({ kind, order, share, most, holdMs, restMs = restAfter(holdMs) }, run) =>
-    new RequestFault(run, order, { action: kind, share, most, restMs, ...(holdMs && { holdMs }) }),
+  prepare: ({ kind, order, share, most, holdMs, perSecond = bearableRate(holdMs) }, run) =>
+    new RequestFault(run, order, { action: kind, share, most, perSecond, ...(holdMs && { holdMs }) }),
 });
 
 function draw(kind: MessageFault['action'], random: Random): z.infer<typeof schema> {
@@ -51,10 +53,10 @@ function draw(kind: MessageFault['action'], random: Random): z.infer<typeof sche
   return kind === 'cut' ? drawn : { ...drawn, holdMs: random.pick(HOLDS) };
 }
 
-/** However busy a connection is, it must work for about half of the time. Otherwise the fault would be a partition. */
-function restAfter(holdMs: MessageFault['holdMs']): number {
-  if (holdMs === undefined) return LEAST_REST_MS;
+/** The hits per second that leave most operations successful. With fewer than one, a short fault might have none. */
+function bearableRate(holdMs: MessageFault['holdMs']): number {
+  if (holdMs === undefined) return CUTS_PER_SECOND;
   const [least, most] = holdMs;
   const meanMs = least === most ? least : (most - least) / Math.log(most / least);
-  return Math.max(LEAST_REST_MS, Math.round(2 * meanMs));
+  return Math.max(1, Math.round((HOLDS_AT_ONCE * 1000) / meanMs));
 }

@@ -48,10 +48,22 @@ it('acts on the links of its scope, including those to other nodes', async () =>
   expect(names).not.toContain('n5>n4');
 });
 
-it('rests a link for twice the usual hold, and records a hold only up to the end of the fault', async () => {
+it('lowers the share of busy links, so that all together get a bearable number of hits', async () => {
+  const { links, run, nemesis } = setUp();
+  let samples = 0;
+  const link = (to: string, chunks: number) => ({ from: 'n1', to, deliveredChunks: samples * chunks });
+  const stats = async () => (samples++, [link('n2', 1e6), link('n3', 5)]);
+  Object.assign(run.cluster.net, { stats });
+  await nemesis.start(START);
+  const [busy, quiet, idle] = links.faults.map(({ messages }) => messages?.share);
+  expect(busy).toBeGreaterThan(0);
+  expect(busy).toBeLessThan(0.001);
+  expect([quiet, idle]).toEqual([0.1, 0.1]);
+});
+
+it('records a hold only up to the end of the fault', async () => {
   const { links, run, nemesis } = setUp();
   await nemesis.start({ ...START, kind: 'hold', holdMs: [600_000, 600_000] });
-  expect(links.faults[0]?.messages).toMatchObject({ action: 'hold', restMs: 1_200_000 });
   links.hits.push({ ...HIT, timeNs: run.clock.now(), holdMs: 600_000 });
   const [hit] = (await nemesis.stop())['hits'] as readonly MessageHit[];
   expect(hit?.holdMs).toBeLessThan(60_000);
