@@ -7,6 +7,7 @@ import { scenesOf, type FaultScene } from '../../src/history/race-scenes.js';
 import { groupBy } from '../../src/history/group-by.js';
 import { scopeIn } from '../../src/history/scope.js';
 import type { NodeNames } from '../store/node-names.js';
+import { hitSpans, type HitSpan } from './hits.js';
 import { faultWords, termWords } from './notes.js';
 
 /** An interval, in nanoseconds since the run began. One that never ended lasts until the end of the history. */
@@ -51,6 +52,8 @@ export interface Spans {
   readonly groups: readonly GroupSpans[];
   /** The administrative calls, with what they did. They are no faults. */
   readonly calls: readonly Span[];
+  /** The single messages that faults cut or held. */
+  readonly hits: readonly HitSpan[];
   readonly phases: readonly Span[];
   /** The time of the last event, in nanoseconds. */
   readonly end: number;
@@ -75,7 +78,8 @@ export function spansOf(ops: readonly Op[], recordedFaults: readonly RecordedFau
     to: completion?.time ?? end,
     label: completion === undefined ? `${adminWords(invoke)}, never ended` : adminWords(completion),
   }));
-  return { faults, leaders: ofGroup(), groups, calls, phases: phaseSpans(notes, end), end, names };
+  const hits = hitSpans(recordedFaults);
+  return { faults, leaders: ofGroup(), groups, calls, hits, phases: phaseSpans(notes, end), end, names };
 }
 
 /** The leaders of a group, or of the whole system. */

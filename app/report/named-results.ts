@@ -2,8 +2,8 @@ import { ADMIN } from '../../src/history/admin.js';
 import { NodeNames, PLAIN_NAMES } from '../store/node-names.js';
 import type { StoredAnomaly, StoredChecker, StoredFault, StoredResults } from '../store/schema.js';
 
-/** The node of a call in `calls`. The rest of that text is the clients' data and the system's errors. */
-const PLACE_OF_CALL = / at n\d+(?= \(#\d)/g;
+/** The nodes of a call or a message in `calls`. The rest of that text is the clients' data and the system's errors. */
+const PLACE_OF_CALL = / at n\d+(?= \(#\d)|(?<=, a (?:request|reply|message)) from n\d+ to n\d+/g;
 
 /**
  * Returns the results with the user's names in their sentences, to be shown and never stored. Fields that identify a

@@ -1,6 +1,7 @@
 import { isAdminEvent } from './admin.js';
 import { harmByName, type Harm, type TraitsByNemesis } from './harm.js';
 import type { History } from './history.js';
+import { hitsIn, type RecordedHit } from './hits.js';
 import { isRecord } from './is-record.js';
 import type { Op, Operation } from './op.js';
 import { raceIn, type RaceRecord } from './race.js';
@@ -44,6 +45,8 @@ export interface RecordedFault extends FaultNote {
   readonly undoing: number;
   /** Set for a steered election. */
   readonly race?: RaceRecord;
+  /** The single messages that it cut or held. */
+  readonly hits?: readonly RecordedHit[];
 }
 
 /** An attempt to start or stop a fault that threw. */
@@ -197,7 +200,9 @@ function recordedFault(
   const note = faultNote(start.completion?.value);
   if (note === undefined) return undefined;
   const race = raceIn(stop?.completion?.value);
+  const hits = hitsIn(stop?.completion?.value);
   return Object.assign(note, {
+    ...(hits && { hits }),
     ...(race === undefined ? {} : { race }),
     nemesis,
     harm: harmByName(nemesis, traits),

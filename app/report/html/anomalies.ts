@@ -6,6 +6,7 @@ import type { StoredAnomaly, StoredChecker, StoredResults } from '../../store/sc
 import type { NodeNames } from '../../store/node-names.js';
 import { html, type Markup, type Part } from './escape.js';
 import type { ReportFinding, Findings } from './finding.js';
+import { hitsTable } from './hits.js';
 import { meanwhile, meanwhileWords, type Circumstances } from './meanwhile.js';
 import { nodeLabel, outcomeOf, resultOf } from './operations.js';
 import { checkerMark, folded, jumpButton, link, outcomeMark, section, tableOf } from './parts.js';
@@ -89,6 +90,7 @@ function evidence(finding: ReportFinding, circumstances: Circumstances): Part {
   const count = (rows.length < operations.length ? `${rows.length} of ` : '') + plural(operations.length, 'operation');
   return [
     meanwhileWords(meanwhile(last, circumstances, lost !== undefined), anomaly.story && 'it was confirmed'),
+    hitsTable(anomaly, operations, circumstances),
     folded(`Values and times of ${count}`, tableOf('Operations of the finding', head, rows, 5)),
   ];
 }

@@ -66,7 +66,8 @@ export function callRows(calls: readonly Span[], time: FoldedTime): readonly Mar
   });
 }
 
-function spanBar(kind: string, { from, to }: Span, time: FoldedTime): Markup {
+/** A bar for a stretch of time, wide enough to be seen. */
+export function spanBar(kind: string, { from, to }: Pick<Span, 'from' | 'to'>, time: FoldedTime): Markup {
   const left = Math.min(1 - MIN_WIDTH, time.placeOf(from));
   return bar(kind, { from: left, to: Math.max(left + MIN_WIDTH, time.placeOf(to)) });
 }

@@ -7,6 +7,7 @@ import type { NodeNames } from '../../store/node-names.js';
 import { areTimed, callRows, faultRows, foldAxis, foldBands, MAYBE_UNRELATED } from './backdrop.js';
 import { html, type Markup, type Part } from './escape.js';
 import { foldTime, type FoldedTime } from './folded-time.js';
+import { hitRows } from './hits.js';
 import { band, middle, percent, track, type Stretch } from './lanes.js';
 import { callsDuring, faultsDuring, type Circumstances } from './meanwhile.js';
 import { nodeLabel, outcomeOf } from './operations.js';
@@ -69,11 +70,12 @@ export function castFigure(
   const causes = circumstances && faultsDuring(involvedOperations(picture), undefined, circumstances);
   const calls = circumstances && callsDuring(involvedOperations(picture), undefined, circumstances);
   const faults = faultRows(causes ?? [], time, 2, names);
+  const hits = hitRows(anomaly, involvedOperations(picture), time, circumstances);
   return html`<figure class="lanes proof cast ${rows.length > 3 && 'many'}">
     <p class="kind-name"><b>${clip(titleOf(anomaly), 120)}</b>
       ${tally !== undefined && html` <span>${clip(tally, 160)}</span>`}</p><p class="story">${message}</p>
     <ol aria-label="What each operation did and why it must come before another, then faults">
-      ${drawRows(picture, names)}${faults.rows}${callRows(calls ?? [], time)}</ol>
+      ${drawRows(picture, names)}${faults.rows}${hits}${callRows(calls ?? [], time)}</ol>
     ${areTimed(shown) && foldAxis(time)}${conclusion(links, anomaly)}
     <figcaption>${causes?.length === 0 && 'No fault was active. '}${faults.rows.length > 0 && MAYBE_UNRELATED}
       ${readingHints(picture)}

@@ -19,6 +19,7 @@ import { alongArrows, arrowsOf, withArrows, type Arrow } from './edges.js';
 import { html, type Markup, type Part } from './escape.js';
 import type { ReportFinding } from './finding.js';
 import { foldTime, type FoldedTime } from './folded-time.js';
+import { hitRows } from './hits.js';
 import { bar, caption, lane, middle } from './lanes.js';
 import { callsDuring, faultsAt, faultsDuring, type Circumstances, type FaultThen } from './meanwhile.js';
 import { nodeLabel, outcomeOf } from './operations.js';
@@ -78,9 +79,10 @@ export function proofFigure(
   const rows = withArrows(shown, arrows, (operation, lines) => operationRow(operation, lines, picture, names));
   const faults = faultRows(causesOf(finding, circumstances), time, layout.faults, names);
   const calls = circumstances && callsDuring(operations, finding.lost ?? finding.culprit, circumstances);
+  const backdrop = [faults.rows, hitRows(anomaly, shown, time, circumstances), callRows(calls ?? [], time)];
   const order = layout === GRAPH ? 'and why each must come before another' : 'in the order in which they began';
   return html`<figure class="lanes proof ${layout.name}">
-    <ol aria-label="Operations ${order}, then faults">${rows}${faults.rows}${callRows(calls ?? [], time)}</ol>
+    <ol aria-label="Operations ${order}, then faults">${rows}${backdrop}</ol>
     ${isTimed && foldAxis(time)}
     ${figureCaption(picture, faults, circumstances ? 'timeline' : 'proof')}</figure>`;
 }

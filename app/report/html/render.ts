@@ -60,7 +60,7 @@ export function renderHtml(input: ReportInput, history = AnalyzedHistory.forRepo
   const omitted = Object.fromEntries(shortened.map((log) => [spans.names.source(log.source), log.omitted]));
   const data = pageData(ops, operations, spans, results, { lines, omitted });
   const troubles = listItems(troublesOf(results));
-  const circumstances = { spans, nodes: data.nodes, log: lines };
+  const circumstances = { spans, nodes: data.nodes, log: lines, byKey: history.byKey };
   const findings = findingsOf(results, history, operations, explanation);
   const decisive = decisiveFindings(results);
   const [simplest] = decisive;

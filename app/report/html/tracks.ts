@@ -1,6 +1,7 @@
 /** The rows at the top of the timeline: phases, leaders, administrative calls, faults and the states of the nodes. */
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { groupWords } from '../../analysis/cut-words.js';
+import { fateWords, messageWords } from '../../analysis/hits.js';
 import {
   NODE_STATES,
   stateUnder,
@@ -22,6 +23,7 @@ export function tracksOf(spans: Spans, nodes: readonly string[]): readonly Track
     ...busiest(spans.groups).map(({ name, leaders }) => trackOf(groupWords(name), 'leader', leaders)),
     trackOf('admin', 'admin', spans.calls),
     ...nemeses.map((name) => faultTrack(name, spans)),
+    hitTrack(spans),
     ...nodes.map((name) => nodeTrack(name, nodes, spans)),
   ];
   return tracks.filter((track) => track.group === 'node' || track.spans.length > 0);
@@ -47,6 +49,14 @@ function faultTrack(name: string, { faults }: Spans): Track {
     .filter(({ nemesis }) => nemesis === name)
     .map((fault) => (fault.ended ? fault : { ...fault, label: `${fault.label}, never ended` }));
   return trackOf(name, 'fault', spans);
+}
+
+/** Longer holds come first, so that they do not cover the shorter ones. */
+function hitTrack({ hits, names }: Spans): Track {
+  const spans = hits
+    .toSorted((a, b) => b.to - b.from - (a.to - a.from))
+    .map(({ from, to, hit }) => ({ from, to, label: `${fateWords(hit)}: ${messageWords(hit, names)}` }));
+  return trackOf('messages', 'hit', spans);
 }
 
 /** A node's leaderships and fault states. Milder states come first, so that more severe ones are drawn over them. */

@@ -48,6 +48,8 @@ const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/^packet\/.*-loss/, 'Some packets to and from @ dropped'],
   [/^packet\/.*-duplicate/, 'Some packets to and from @ duplicated'],
   [/^packet\/.*-reorder/, 'Some packets to and from @ reordered'],
+  [/^request\/cut/, 'Single requests and replies of @ cut'],
+  [/^request\/hold/, 'Single requests and replies of @ held back'],
   [/^clock\/strobe/, 'Clock of @ jumping back and forth'],
   [/^clock\/drift/, 'Clock of @ running at the wrong speed'],
   [/^clock\//, 'Time set wrong on @'],

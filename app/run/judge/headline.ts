@@ -4,6 +4,7 @@ import { until, type Deadline } from '../../../src/time/deadline.js';
 import { systems, workloads } from '../../registry/built-ins.js';
 import { modelFor } from '../../registry/models.js';
 import { promiseInWords } from '../../registry/promises.js';
+import { hitsText } from '../../analysis/hits.js';
 import { readBeforeVanishing } from '../../analysis/lost-write.js';
 import { counts, decisiveChecker, decisiveFindings, operationCount, UNDER_FAULTS } from '../../analysis/results.js';
 import { callsText } from '../../analysis/unsuccessful-calls.js';
@@ -120,8 +121,14 @@ async function invalidHeadline(
   if (gone !== undefined) return { headline, advice: `Also find out why ${gone}.` };
   if (results.kind === 'liveness') return { headline, ...(await stuckDiagnosis(plan, evidence, deadline)) };
   const [lead] = findings;
-  const calls = lead && until(deadline, () => callsText(lead, evidence.history.clientOperations));
+  const calls = lead && until(deadline, () => callsAround(lead, evidence));
   return { headline, ...violationDiagnosis(plan, evidence, findings, deadline), ...defined({ calls }) };
+}
+
+/** The calls around a finding that did not succeed, and the messages that were cut or held meanwhile. */
+function callsAround(finding: StoredAnomaly, { history }: Evidence): string | undefined {
+  const texts = [callsText(finding, history.clientOperations), hitsText(finding, history)];
+  return texts.filter(Boolean).join(' ') || undefined;
 }
 
 function isLogged({ kind }: StoredAnomaly): boolean {

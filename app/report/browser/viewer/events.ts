@@ -6,6 +6,9 @@ import type { View } from './view.js';
 /** The kinds of list entry. */
 const KINDS = { invoke: 0, completion: 1, log: 2, begins: 3, ends: 4 } as const;
 
+/** The tracks whose spans get only one entry. The next phase ends a phase, and a hit says how long it lasts. */
+const WITHOUT_END: readonly string[] = ['phase', 'hit'];
+
 /**
  * All events in time order: invocations, completions, log lines, and the starts and ends of faults, leaderships and
  * phases.
@@ -43,7 +46,7 @@ export function eventsOf(run: Run): Events {
     if (group === 'node') continue;
     for (const [from, to, words] of trackSpans) {
       others.push({ time: from, kind: KINDS.begins, of: spans.length });
-      if (group !== 'phase' && to < run.end) others.push({ time: to, kind: KINDS.ends, of: spans.length });
+      if (!WITHOUT_END.includes(group) && to < run.end) others.push({ time: to, kind: KINDS.ends, of: spans.length });
       spans.push({ label, group, words });
     }
   }
@@ -151,6 +154,7 @@ export function entryOf(run: Run, events: Events, n: number): Entry {
 
 function spanEntry(span: Events['spans'][number] | undefined, time: number, isEnd: boolean): Entry {
   const { label = '', group = 'fault', words = '' } = span ?? {};
+  if (group === 'hit') return { time, source: label, words, look: 'fault' };
   return { time, source: label, words: `${changeWords(group, isEnd)}: ${words}`, look: group };
 }
 

@@ -59,7 +59,7 @@ export const OUTCOME_LABELS = ['ok', 'failed', 'unknown', 'never completed'] as 
 /** A timeline row of consecutive states. `kind` selects the style. */
 export interface Track {
   readonly label: string;
-  readonly group: 'phase' | 'leader' | 'admin' | 'fault' | 'node';
+  readonly group: 'phase' | 'leader' | 'admin' | 'fault' | 'hit' | 'node';
   readonly spans: readonly (readonly [from: number, to: number, label: string, kind: string])[];
 }
 

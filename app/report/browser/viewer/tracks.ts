@@ -12,6 +12,7 @@ const LOOKS: Readonly<Record<string, readonly [keyof Colors, keyof Colors]>> = {
   phase: ['phase', 'ink'],
   leader: ['leader', 'ink'],
   admin: ['admin', 'ink'],
+  hit: ['cutoff', 'ink'],
   killed: ['killed', 'on-killed'],
   paused: ['paused', 'paper'],
   'cut off': ['cutoff', 'ink'],
@@ -25,6 +26,7 @@ const EMPTY: Readonly<Record<Track['group'], string>> = {
   leader: 'none known',
   admin: 'no call',
   fault: 'none',
+  hit: 'none cut or held',
   node: 'no fault aimed at it',
 };
 

@@ -1,0 +1,52 @@
+import { expect, it } from 'vitest';
+import type { RecordedHit } from '../../src/history/hits.js';
+import type { Op } from '../../src/history/op.js';
+import { NS_PER_MS } from '../../src/time/clock.js';
+import { AnalyzedHistory } from './analyzed-history.js';
+import { hitCalls, hitsText } from './hits.js';
+
+const FINDING = { kind: 'duplicate', message: 'twice', ops: [8, 9], key: 'a' };
+
+function hit(atMs: number, more: Partial<RecordedHit> = {}): RecordedHit {
+  return { timeNs: atMs * NS_PER_MS, from: 'n2', to: 'n3', ...more };
+}
+
+/** Three appends from 10, 30 and 50 ms on, each for 10 ms. A read from 70 to 80 ms shows the first twice. */
+function historyWith(...hits: readonly RecordedHit[]): AnalyzedHistory {
+  const call = (atMs: number, op: object, result: object = {}) => [
+    { time: atMs * NS_PER_MS, type: 'invoke', process: 0, node: 'n1', ...op },
+    { time: (atMs + 10) * NS_PER_MS, type: 'ok', process: 0, node: 'n1', ...op, ...result },
+  ];
+  const fault = { process: 'nemesis/request', value: { kind: 'cut' } };
+  const events = [
+    ...call(0, { ...fault, f: 'start' }, { type: 'info' }),
+    ...call(10, { f: 'append', key: 'a', value: 1 }),
+    ...call(30, { f: 'append', key: 'b', value: 2 }),
+    ...call(50, { f: 'append', key: 'a', value: 3 }),
+    ...call(70, { f: 'read', key: 'a', value: null }, { value: [1, 1] }),
+    ...call(90, { ...fault, f: 'stop' }, { type: 'info', value: { kind: 'cut', hits } }),
+  ];
+  return AnalyzedHistory.from(events.map((event, index) => ({ index, ...event }) as Op));
+}
+
+it('lists the write that the proof shows, then the proof, then other writes to its key', () => {
+  const { clientOperations, byKey, spans } = historyWith(hit(15), hit(35), hit(55), hit(65, { holdMs: 10 }), hit(85));
+  const calls = hitCalls(FINDING, clientOperations.slice(-1), byKey, spans.hits);
+  expect(calls.map(({ operation, hits }) => [operation.invoke.index, hits.length])).toEqual([
+    [2, 1],
+    [8, 1],
+    [6, 1],
+  ]);
+});
+
+it("names a hit at the call's own node first, and does not claim that it belonged to the call", () => {
+  const reply = hit(16, { to: 'n1', isReply: true, label: 'COMMIT' });
+  expect(hitsText(FINDING, historyWith(hit(15), reply))).toBe(
+    'While append 1 (#2) was open, a reply from n2 to n1 (COMMIT) was cut, and 1 other was cut or held too. ' +
+      'They may have belonged to other calls.',
+  );
+});
+
+it('has no sentence if only operations that the proof does not involve were open', () => {
+  expect(hitsText(FINDING, historyWith(hit(35), hit(55), hit(85)))).toBeUndefined();
+});
