@@ -20,8 +20,8 @@ describe.skipIf(obstacle !== undefined)(
     }, 600_000);
 
     it('is probed the way the agent will use it', async () => {
-      const { nft, packets, faketime } = await probeKernel(engine.docker, image, signal);
-      expect(nft.ok && faketime.ok).toBe(true);
+      const { nft, packets, rawSockets, faketime } = await probeKernel(engine.docker, image, signal);
+      expect(nft.ok && rawSockets.ok && faketime.ok).toBe(true);
       const container = await engine.docker.createContainer({
         Image: image,
         Cmd: ['node', '/opt/faultline/link-agent.js', '--try'],
@@ -38,10 +38,15 @@ describe.skipIf(obstacle !== undefined)(
     }, 60_000);
 
     it('is reported as a privilege problem if capabilities are denied', async () => {
-      const { nft, packets, strace, faketime } = await probeKernel(withoutRights(engine.docker), image, signal);
+      const { nft, packets, rawSockets, strace, faketime } = await probeKernel(
+        withoutRights(engine.docker),
+        image,
+        signal,
+      );
       for (const [support, right] of [
         [nft, 'NET_ADMIN'],
         [packets, 'NET_ADMIN'],
+        [rawSockets, 'NET_RAW'],
       ] as const) {
         expect(support).toMatchObject({
           ok: false,

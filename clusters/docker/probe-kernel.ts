@@ -2,7 +2,6 @@ import type Docker from 'dockerode';
 import { FaultlineError, type Support } from '../../src/index.js';
 import { helperIdentity } from './labels.js';
 import { packetSupport, remedyOf, type LinkMeans } from '../shared/links/means.js';
-import { RAW_SOCKET_TRIAL } from '../shared/links/queues.js';
 import { runOnce } from './program/exec.js';
 
 const PROBE_MS = 90_000;
@@ -35,7 +34,7 @@ table ip faultline_probe {
 }
 END
 try packets node /opt/faultline/link-agent.js --try
-try sockets ${RAW_SOCKET_TRIAL.map((word) => `'${word}'`).join(' ')}
+try sockets node /opt/faultline/link-agent.js --try-sockets
 try strace strace -f -o /dev/null -e trace=fsync -e inject=fsync:delay_enter=1ms true
 lib=$(ls /usr/lib/*/faketime/libfaketimeMT.so.1 2>/dev/null)
 try faketime sh -c "test $(( $(LD_PRELOAD=$lib FAKETIME=+2d date +%s) - $(date +%s) )) -gt 86400"

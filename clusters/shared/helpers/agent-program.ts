@@ -2,6 +2,7 @@ import { messageOf, realClock } from '../../../src/index.js';
 import { fileHandlers } from '../disks/remote-files.js';
 import { Volume } from '../disks/volume.js';
 import { KernelLinks, tryPackets } from '../links/kernel-links.js';
+import { whyNoRawSockets } from '../links/queues.js';
 import { AgentError } from './run-tool.js';
 import { dispatcher, serveStandardInput, type Dispatcher, type Failure } from './requests.js';
 import { AGENT_REQUESTS, configSchema } from './agent-requests.js';
@@ -68,6 +69,14 @@ async function tryOnly(): Promise<void> {
   process.exitCode = 'by' in trial ? 0 : 1;
 }
 
+/** Prints why resets cannot be sent and exits with code 1, or prints nothing. */
+async function trySockets(): Promise<void> {
+  const why = await whyNoRawSockets();
+  if (why === undefined) return;
+  process.stdout.write(`${why}\n`);
+  process.exitCode = 1;
+}
+
 /** Copies libfaketime to where the programs of other containers find it. */
 function copyClock(to: string): void {
   const library = findFaketime();
@@ -77,4 +86,5 @@ function copyClock(to: string): void {
 
 const [, , what, path = ''] = process.argv;
 if (what === '--clock') copyClock(path);
+else if (what === '--try-sockets') await trySockets();
 else await (what === '--try' ? tryOnly() : main());

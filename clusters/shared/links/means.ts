@@ -48,6 +48,12 @@ export function packetSupport(trial: PacketTrial): Support {
   };
 }
 
+/** Does the same for the trial of raw sockets. `why` is undefined if they work. */
+export function rawSocketSupport(why: string | undefined): Support {
+  if (why === undefined) return { ok: true, by: 'raw sockets' };
+  return { ok: false, why, remedy: 'Allow the capability NET_RAW.' };
+}
+
 /** Chooses the remedy for a failure. If privileges are missing, a different kernel would not help. */
 export function remedyOf(why: string, otherwise: string, right = 'NET_ADMIN'): string {
   if (!/not permitted|permission denied|must be root|EPERM|EACCES/i.test(why)) return otherwise;

@@ -43,6 +43,17 @@ it('quotes one line of a tool that is installed but fails', async () => {
   });
 });
 
+it('says why single messages cannot be cut without raw sockets', async () => {
+  const { packets, rawSockets } = await namespaceMeans(async (argv) => {
+    if (!argv.at(-1)?.startsWith('import socket;')) return '';
+    throw new AgentError('command', 'python3: exit code 1: Traceback\nPermissionError: Operation not permitted');
+  });
+  expect([packets, rawSockets].map(words)).toEqual([
+    'nfqueue',
+    'python3 cannot open a raw socket: PermissionError: Operation not permitted',
+  ]);
+});
+
 it('refuses a run that needs what is missing', async () => {
   const request = { between: 'namespaces', needs: ['link-loss'], clock: realClock(), peerPorts: [] } as const;
   await expect(linkUp([], request, await namespaceMeans(failing('tc python3')))).rejects.toMatchObject({
@@ -52,10 +63,10 @@ it('refuses a run that needs what is missing', async () => {
 });
 
 it.skipIf(obstacle !== undefined)(titled('tries the real tools without privileges', obstacle), async () => {
-  const { nft, packets, duplicate } = await namespaceMeans(([tool = '', ...args], input) =>
+  const { nft, packets, duplicate, rawSockets } = await namespaceMeans(([tool = '', ...args], input) =>
     run(['unshare', ...OWN_USER, '--net', tool === 'nft' ? 'no-such-nft' : tool, ...args], input),
   );
-  expect([nft, packets, duplicate].map(words)).toEqual(['ip rule', 'nfqueue', NO_NFT]);
+  expect([nft, packets, duplicate, rawSockets].map(words)).toEqual(['ip rule', 'nfqueue', NO_NFT, 'raw sockets']);
   // A second user namespace has no rights over the network of the first. It can open the socket, but not bind a queue.
   const powerless = ['unshare', ...OWN_USER, '--net', 'unshare', ...OWN_USER];
   await expect(tryQueueProgram((argv, input) => run([...powerless, ...argv], input))).rejects.toThrow(

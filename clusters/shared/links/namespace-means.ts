@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { messageOf, type Support } from '../../../src/index.js';
 import { run } from '../helpers/run-tool.js';
-import type { LinkMeans } from './means.js';
+import { rawSocketSupport, type LinkMeans } from './means.js';
 import { tryNetemCommands } from './netem.js';
-import { QUEUE_RULE, rawSocketSupport, tryQueueProgram } from './queues.js';
+import { QUEUE_RULE, tryQueueProgram, whyNoRawSockets } from './queues.js';
 import { tryRouteCuts } from './route-cuts.js';
 import { tableNames, trialRules } from './rules.js';
 
@@ -26,7 +26,7 @@ export async function namespaceMeans(apart: typeof run = runApart): Promise<Link
     lacks('nftables', apart(['nft', '-f', '-'], rules.cut + rules.duplicate)),
     lacks('iptables', apart(['iptables', '-w', '5', '-A', 'INPUT', ...QUEUE_RULE])),
     lacks('python3', tryQueueProgram(apart)),
-    rawSocketSupport(apart),
+    whyNoRawSockets(apart).then(rawSocketSupport),
   ]);
   const nftables = supportOf('nftables', nft, 'nf_tables nft_reject_inet');
   const queues = supportOf('nfqueue', [...iptables, ...python], 'nfnetlink_queue xt_NFQUEUE xt_mac');

@@ -1,5 +1,5 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
-import { messageOf, type Support } from '../../../src/index.js';
+import { messageOf } from '../../../src/index.js';
 import { allOf } from '../async.js';
 import { AgentError, run, toolEnvironment } from '../helpers/run-tool.js';
 import { HitLog } from './hit-log.js';
@@ -13,12 +13,7 @@ const RESTART_MS = 200;
 /** Python ignores the working directory and installed packages, whose modules could shadow the standard library. */
 const PYTHON_OPTIONS = ['-I', '-S', '-c'];
 const PYTHON_ARGS = [...PYTHON_OPTIONS, NFQUEUE_SOURCE];
-/** A command that succeeds if the program will be able to send resets. */
-export const RAW_SOCKET_TRIAL = [
-  'python3',
-  ...PYTHON_OPTIONS,
-  'import socket; socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_RAW)',
-];
+const OPEN_RAW_SOCKET = 'import socket; socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_RAW)';
 /** The bounds of a hold whose fault names none. */
 const USUAL_HOLD_MS = [50, 1000] as const;
 /** A rule for trials, which matches no real sender. */
@@ -268,14 +263,13 @@ export async function tryQueueProgram(runTool = run): Promise<void> {
   });
 }
 
-/** Finds out whether the queue program will be able to send resets. */
-export async function rawSocketSupport(runTool: typeof run): Promise<Support> {
+/** Returns why the queue program will be unable to send resets, or undefined if it can. */
+export async function whyNoRawSockets(runTool = run): Promise<string | undefined> {
   try {
-    await runTool(RAW_SOCKET_TRIAL);
-    return { ok: true, by: 'raw sockets' };
+    await runTool(['python3', ...PYTHON_OPTIONS, OPEN_RAW_SOCKET]);
+    return undefined;
   } catch (error) {
-    const why = `python3 cannot open a raw socket: ${messageOf(error).split('\n').at(-1)}`;
-    return { ok: false, why, remedy: 'Allow the capability NET_RAW.' };
+    return `python3 cannot open a raw socket: ${messageOf(error).split('\n').at(-1)}`;
   }
 }
 

@@ -3,7 +3,7 @@ import { cpus, machine, networkInterfaces, release, totalmem, type } from 'node:
 import { z } from 'zod';
 import { messageOf, type Support } from '../../../src/index.js';
 import { run } from '../../shared/helpers/run-tool.js';
-import { rawSocketSupport } from '../../shared/links/queues.js';
+import { rawSocketSupport } from '../../shared/links/means.js';
 import { removeRules, tableNames, trialRules } from '../../shared/links/rules.js';
 import { clockSupport } from '../../shared/clocks/node-clock.js';
 import { tracerSupport } from '../../shared/disks/tracer.js';
@@ -47,7 +47,7 @@ export async function examine({ ports, numbers, packets }: ExamineRequest): Prom
     nft,
     duplicate,
     packets: await packetSupport(root, packets),
-    rawSockets: 'why' in root ? nft : await rawSocketSupport((argv) => run([...root.prefix, ...argv])),
+    rawSockets: 'why' in root ? nft : await trySockets(root.prefix),
     clock: clockSupport(),
     tracer: tracerSupport(),
     firstPort: ports === null ? null : await firstFree(ports),
@@ -107,12 +107,21 @@ async function tryPackets(prefix: readonly string[]): Promise<HostFacts['packets
     const by = (await run([...prefix, process.execPath, LINK_AGENT, '--try'])).trim();
     return by === 'netem' || by === 'nfqueue' ? { by } : { why: by };
   } catch (error) {
-    return {
-      why: messageOf(error)
-        .replace(/^.*?exit code 1: /s, '')
-        .replace(/\s+/g, ' '),
-    };
+    return { why: complaintIn(error) };
   }
+}
+
+function trySockets(prefix: readonly string[]): Promise<Support> {
+  return run([...prefix, process.execPath, LINK_AGENT, '--try-sockets']).then(
+    () => rawSocketSupport(undefined),
+    (error: unknown) => rawSocketSupport(complaintIn(error)),
+  );
+}
+
+function complaintIn(error: unknown): string {
+  return messageOf(error)
+    .replace(/^.*?exit code 1: /s, '')
+    .replace(/\s+/g, ' ');
 }
 
 /** The start of the first free range of ports, or null. With `fixed`, only the requested range is tried. */
