@@ -87,6 +87,17 @@ describe.skipIf(obstacle !== undefined)(`etcd with an exporter, attached${skippe
     await expectVerdict(project, '--nemesis kill/one --fault-length 6s --time 7s', 'VALID');
   });
 
+  test('keeps the hits on the messages to a node that is killed afterwards', { tags: 'long' }, async () => {
+    await using cluster = await attachTo(project.name, folder, ['links', 'link-messages', 'kill']);
+    const { net, nodes } = cluster;
+    const link = { from: 'n2', to: 'n1' };
+    await net.apply('test', [{ ...link, messages: { action: 'cut', share: 1, most: 1 } }]);
+    await expect.poll(() => net.stats(), SOON).toContainEqual(expect.objectContaining({ ...link, resets: 1 }));
+    await nodes[0]?.signal('SIGKILL');
+    expect(await net.takeHits?.()).toMatchObject([{ ...link, port: 2380 }]);
+    expect(await net.takeHits?.()).toEqual([]);
+  });
+
   test('runs again within 15 s of kill -9 of the controller, without any fault', { tags: 'long' }, async () => {
     const before = await project.state();
     const address = await docker('port', container('etcd1'), '2379');

@@ -119,6 +119,17 @@ describe.skipIf(obstacle !== undefined)(
       expect(await hosts.leftovers(await idOf('etcd'))).toEqual([]);
     });
 
+    it('cut and hold single requests, with sudo for only a few commands', { tags: 'long' }, async () => {
+      await using hosts = await TestHosts.start();
+      const run = 'test --cluster ssh --system etcd --nemesis request --time 10s --seed 3 --name requests'.split(' ');
+      const { exitCode, stderr } = await faultline(hosts, [...run, ...hosts.options('fl-admin'), '--results', results]);
+      expect([exitCode, stderr]).toEqual([0, expect.stringContaining('VALID')]);
+      const history = readFileSync(join(await folderOf('requests'), 'history.ndjson'), 'utf8');
+      expect(history).toMatch(/"[1-9]\d* messages? cut on/);
+      expect(history).toMatch(/"[1-9]\d* messages? held on/);
+      expect(await hosts.leftovers(await idOf('requests'))).toEqual([]);
+    });
+
     it('show that the local reads of etcd are stale', async () => {
       await using hosts = await TestHosts.start();
       const { exitCode, stderr } = await test(

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Random, realClock, type Cluster } from '../../src/index.js';
+import { Random, realClock, type Cluster, type Node } from '../../src/index.js';
 import { everythingLabelled } from './clean.js';
 import { connectEngine, type Engine } from './engine/connect.js';
 import { dockerProvider } from './index.js';
@@ -81,6 +81,24 @@ describe.skipIf(obstacle !== undefined)(
         { from: 'n2', to: 'n1', cut: false },
         { from: 'n1', to: 'n2', cut: true },
       ]);
+    }, 60_000);
+
+    it("has both ends of a connection reset across the engine's bridge when a request is cut", async () => {
+      await using made = await provisioned({ needs: ['links', 'link-messages'], nodeCount: 2 });
+      const { net, nodes } = made.cluster;
+      const [client, server] = nodes as [Node, Node];
+      const { host, port } = client.peer('n2', 'peer');
+      const report = `(socket) => socket.on('data', () => console.log('data')).on('error', (e) => console.log(e.code))`;
+      const listen = `net.createServer(${report}).listen(${port}, () => console.log('listening'))`;
+      const logFile = join(server.logDir, 'node.log');
+      const logged = (): string => (existsSync(logFile) ? readFileSync(logFile, 'utf8') : '');
+      await server.start({ argv: ['node', '-e', listen], logFile: 'node.log' });
+      await expect.poll(logged).toContain('listening');
+      await net.apply('test', [{ from: 'n1', to: 'n2', messages: { action: 'cut', share: 1, most: 1 } }]);
+      const send = `(${report})(net.connect(${port}, '${host}')).write('hello')`;
+      expect((await client.exec(['node', '-e', send])).stdout).toBe('ECONNRESET\n');
+      await expect.poll(logged).toContain('listening\nECONNRESET\n');
+      expect(await net.takeHits?.()).toMatchObject([{ from: 'n1', to: 'n2', isReply: false, port, head: 'hello' }]);
     }, 60_000);
 
     it('publishes the client port to this machine only, and does not publish the peer port', async () => {

@@ -192,6 +192,24 @@ describe.skipIf(obstacle !== undefined)(titled('faults for single messages', obs
     },
   );
 
+  test("a held message is discarded by another owner's reset", async () => {
+    await using tcp = await connection();
+    await arm(HOLD);
+    tcp.client.send(100);
+    await expect.poll(hits).toHaveLength(1);
+    await other({ drop: 'reset' });
+    await net.heal();
+    await probe(network, 'n1', 'n2');
+    expect([tcp.server.bytes(), n2.events.map(({ event }) => event)]).toEqual([0, ['ready']]);
+  });
+
+  test('cuts go on after more connections than the program remembers', { tags: 'long' }, async () => {
+    await using server = await counter(n2, { address: n2.address, port: ++port, requestBytes: 9, replyBytes: 9 });
+    await arm({ ...CUT, most: 6000 });
+    expect(await server.increment(n1, 1)).toBe(6000);
+    await expect.poll(server.state).toEqual({ count: 1, open: 0 });
+  });
+
   test("a cut combines with another owner's delay, and spares probes, datagrams and spared ports", async () => {
     await using spared = await tcpConnection(n1, n2, SPARED_PORT);
     await using tcp = await connection();
