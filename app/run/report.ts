@@ -1,5 +1,6 @@
 import { relative } from 'node:path';
 import { messageOf } from '../../src/errors.js';
+import { ABANDON } from '../../src/history/abandoned.js';
 import { leastLoadMs, LONGEST_FAULT } from '../../src/plugin/limits.js';
 import { describedSystem } from '../deployed/system.js';
 import { isBuiltInNemesis } from '../registry/built-ins.js';
@@ -136,7 +137,9 @@ export function deploymentLines(plan: StoredPlan, runId: string): readonly strin
     ? `${formatDuration(leastTimeMs ?? timeMs)} or more`
     : `${leastTimeMs === undefined ? '' : 'up to '}${formatDuration(timeMs)}`;
   const data = describedSystem(deployed, client).footprint?.(runId) ?? `data that is named after the run, ${runId}`;
-  return [...nodes, `load: ${pace} from ${plural(concurrency, 'client')} for ${length}. It writes ${data}.`];
+  const load = `load: ${pace} from ${plural(concurrency, 'client')} for ${length}. It writes ${data}.`;
+  const abandons = plan.nemeses.includes(ABANDON) ? ' The clients abandon some writes midway, and reconnect.' : '';
+  return [...nodes, load + abandons];
 }
 
 /** The settings of a known database from which the run's promise follows. */
