@@ -5,6 +5,7 @@ export * from './control/separate-servers.js';
 export { isReplicated, shareOfEachTier, tiersBeside, storingTiers, tierOf } from './control/tiers.js';
 export * from './control/wrong-guess.js';
 export * from './history/abandoned.js';
+export { disappearanceOf, hadNoOtherFault } from './history/abandoned-damage.js';
 export { ADMIN, isAdminEvent, isAdminValue, type AdminValue } from './history/admin.js';
 export { holdsData, isJournal } from './history/data-files.js';
 export { withKey, withThread } from './generator/ask.js';

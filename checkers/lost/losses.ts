@@ -9,8 +9,12 @@ import {
   type Tier,
 } from '../../src/index.js';
 import {
+  ABANDON,
+  disappearanceOf,
   groupBy,
   groupsNote,
+  hadNoOtherFault,
+  isAbandoned,
   isRace,
   plural,
   scenesOf,
@@ -81,10 +85,13 @@ export function lossesOf(
   tiers: readonly Tier[] = [],
 ): readonly Loss[] {
   const groups = new Map<number, { fault: RecordedFault | undefined; elements: [LostElement, ...LostElement[]] }>();
-  const scenes = faults.flatMap(scenesOf);
+  const scenes = faults.filter(({ nemesis }) => nemesis !== ABANDON).flatMap(scenesOf);
+  const byKey = faults.some(({ nemesis }) => nemesis === ABANDON) ? history.byKey() : undefined;
   for (const element of elements) {
     const time = timeOf(element);
-    const fault = blamed(scenes, time, holdersOf(nodeOf(element), tiers));
+    const ofKey = byKey?.get(element.key);
+    const abandoning = ofKey && abandoningFault(element, ofKey, faults);
+    const fault = abandoning ?? blamed(scenes, time, holdersOf(nodeOf(element), tiers));
     // Each fault has two groups, with the IDs `id` and `id + 1`.
     const id = 2 * (fault?.startIndex ?? -1);
     const previous = groups.get(id)?.elements.at(-1);
@@ -242,6 +249,19 @@ function blamed(faults: readonly RecordedFault[], time: number, holders: Holders
   if (next === undefined || last === undefined) return next ?? last;
   const isNextNearer = next.from - time < time - last.ending;
   return active.length > 0 || isNextNearer ? next : last;
+}
+
+/** The fault of an abandoned write to the element's key, if nothing else happened when the element went missing. */
+function abandoningFault(
+  { add, read, step }: LostElement,
+  ofKey: readonly Operation[],
+  faults: readonly RecordedFault[],
+): RecordedFault | undefined {
+  if (step !== undefined || !ofKey.some(({ completion }) => isAbandoned(completion))) return undefined;
+  const { good, bad, abandoned } = disappearanceOf(add, read, ofKey);
+  const write = abandoned.at(-1);
+  if (write === undefined || !hadNoOtherFault([good, write, bad], faults)) return undefined;
+  return faults.findLast(({ nemesis, startIndex }) => nemesis === ABANDON && startIndex < write.invoke.index);
 }
 
 function hits(fault: RecordedFault, holders: Holders): boolean {
