@@ -34,6 +34,17 @@ export function lostWriteOf(
   return isGone(write, wrong, ofKey, course) || wasCutOff(write, wrong, course) ? write : undefined;
 }
 
+/** The acknowledged write that the wrong answer of a finding lacks, whether it is lost or only late. */
+export function writeMissedBy(
+  { kind }: Pick<StoredAnomaly, 'kind'>,
+  proof: readonly Operation[],
+  wrong: Operation,
+  ofKey: readonly Operation[],
+): Operation | undefined {
+  if (kind === 'lost-acknowledged') return proof[0];
+  return MISSES.includes(kind) ? missedWrite(wrong, proof, ofKey) : undefined;
+}
+
 /**
  * Names the write that a wrong answer lacks. The evidence against that answer is either the write itself, or a read
  * that had seen it. Then it is the last of the candidates that the evidence shows, and that is not shown afterward.

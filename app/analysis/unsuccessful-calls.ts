@@ -54,12 +54,17 @@ export function candidatesIn(table: OpTable, finding: Anomaly): readonly Operati
   return operations;
 }
 
-/** Describes the `unsuccessfulCalls` of a finding. Undefined if there are none. */
-export function callsText(finding: Anomaly, operations: readonly Operation[]): string | undefined {
-  const { failed, unknown } = unsuccessfulCalls(finding, operations);
+/** Describes the `unsuccessfulCalls` of a finding, except those that are `mentioned`. Undefined if none is left. */
+export function callsText(
+  finding: Anomaly,
+  operations: readonly Operation[],
+  mentioned: readonly Operation[] = [],
+): string | undefined {
+  const { failed, unknown: all } = unsuccessfulCalls(finding, operations);
+  const unknown = all.filter((operation) => !mentioned.includes(operation));
   const sentences = failed.slice(0, MAX_NAMED).map(failureSentence);
   if (failed.length > 0 && finding.kind.startsWith('aborted-')) sentences.push(WHO_IS_WRONG);
-  if (unknown.length > 0) sentences.push(unknownSentence(unknown));
+  if (unknown.length > 0) sentences.push(unknownSentence(unknown, mentioned.length > 0 ? 'other write' : 'write'));
   return sentences.length === 0 ? undefined : sentences.join(' ');
 }
 
@@ -69,9 +74,9 @@ function failureSentence(operation: Operation): string {
 }
 
 /** Names the latest ones, which are nearest to the wrong answer. */
-function unknownSentence(unknown: readonly Operation[]): string {
+function unknownSentence(unknown: readonly Operation[], noun: string): string {
   const key = unknown[0]?.invoke.key;
-  const writes = plural(unknown.length, 'write') + (key === undefined ? '' : ` to ${stepKey(key)}`);
+  const writes = plural(unknown.length, noun) + (key === undefined ? '' : ` to ${stepKey(key)}`);
   const examples = unknown.slice(-MAX_NAMED).map((operation) => {
     const { invoke, completion } = operation;
     const end = completion === undefined ? 'never ended' : errorText(operation, SHORT_ERROR_LENGTH);
@@ -91,7 +96,7 @@ function errorText({ completion }: Operation, room: number): string {
 }
 
 /** "write 7 at n2". */
-function named({ invoke }: Operation): string {
+export function named({ invoke }: Operation): string {
   const call = callText({ invoke }, CALL_LENGTH);
   return invoke.node === undefined || invoke.routed === true ? call : `${call} at ${invoke.node}`;
 }

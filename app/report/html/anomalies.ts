@@ -80,7 +80,7 @@ function description(finding: ReportFinding, details: Part): Markup {
 
 /** What else went on at the time, and the operations in full. */
 function evidence(finding: ReportFinding, circumstances: Circumstances): Part {
-  const { anomaly, operations, culprit, lost } = finding;
+  const { anomaly, operations, culprit, lost, abandonment } = finding;
   const actors = new Map(anomaly.cast?.map(({ event, name }) => [operationAt(operations, event), name]));
   const last = lost ?? culprit ?? [...actors.keys()][0] ?? operations.at(-1);
   if (last === undefined) return undefined;
@@ -88,8 +88,12 @@ function evidence(finding: ReportFinding, circumstances: Circumstances): Part {
   const rows = abridged(finding, MAX_TABLE_ROWS).map((one) => row(one, one === culprit, names, actors.get(one)));
   const head = ['operation', 'key', 'result', 'node', 'outcome', 'began', 'ended', 'process', 'events'];
   const count = (rows.length < operations.length ? `${rows.length} of ` : '') + plural(operations.length, 'operation');
+  const then =
+    abandonment?.isOnlyFault === true
+      ? { ...meanwhile(abandonment.suspect, circumstances), lately: undefined }
+      : meanwhile(last, circumstances, lost !== undefined);
   return [
-    meanwhileWords(meanwhile(last, circumstances, lost !== undefined), anomaly.story && 'it was confirmed'),
+    meanwhileWords(then, anomaly.story && 'it was confirmed'),
     hitsTable(anomaly, operations, circumstances),
     folded(`Values and times of ${count}`, tableOf('Operations of the finding', head, rows, 5)),
   ];

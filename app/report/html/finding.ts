@@ -4,9 +4,13 @@ import type { StoredAnomaly, StoredResults } from '../../store/schema.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { MOST_KEYS, parseExplained } from '../explain/explained.js';
 import { walkedOf } from '../explain/walked.js';
+import { abandonmentOf, type Abandonment } from '../../analysis/abandoned-writes.js';
 import { lostWriteOf, type Course } from '../../analysis/lost-write.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { operationsAt, type Operations } from './operations.js';
+
+/** How many abandoned writes are shown with a proof. */
+const MAX_ABANDONED = 2;
 
 /** An anomaly, with what the report needs to show it. */
 export interface ReportFinding {
@@ -19,6 +23,8 @@ export interface ReportFinding {
   readonly culprit: Operation | undefined;
   /** The acknowledged write that the wrong answer shows to be lost, if any. */
   readonly lost: Operation | undefined;
+  /** The abandoned writes that bear on it. The latest are among its `operations`. */
+  readonly abandonment: Abandonment | undefined;
   /** The address of its explanation. */
   readonly explanation: string | undefined;
 }
@@ -41,16 +47,26 @@ export function findingsOf(
   for (const { judges, valid, anomalies } of results.checkers) {
     const isViolation = judges === 'safety' && valid === false;
     for (const anomaly of anomalies) {
-      const operations = operationsAt(arranged, anomaly).flatMap((position) => arranged.list[position] ?? []);
-      const culprit = isViolation ? culpritOf(anomaly, operations, blocked) : undefined;
+      const proof = operationsAt(arranged, anomaly).flatMap((position) => arranged.list[position] ?? []);
+      const culprit = isViolation ? culpritOf(anomaly, proof, blocked) : undefined;
       const key = anomaly.key ?? culprit?.invoke.key;
       const keyPosition = isViolation ? explained.findIndex((one) => one.key === key) : -1;
       const explanation = explanationLink(page, walked.indexOf(anomaly), keyPosition);
-      const lost = isViolation ? lostWriteOf(anomaly, operations, culprit, course) : undefined;
-      findings.set(anomaly, { anomaly, number: findings.size, operations, culprit, lost, explanation });
+      const lost = isViolation ? lostWriteOf(anomaly, proof, culprit, course) : undefined;
+      const abandonment = isViolation ? abandonmentOf(anomaly, history) : undefined;
+      const operations = withAbandoned(proof, abandonment);
+      findings.set(anomaly, { anomaly, number: findings.size, operations, culprit, lost, abandonment, explanation });
     }
   }
   return findings;
+}
+
+/** Adds the latest abandoned writes to a proof, and the answers between which the damage was done. */
+function withAbandoned(proof: readonly Operation[], abandonment: Abandonment | undefined): readonly Operation[] {
+  if (abandonment === undefined) return proof;
+  const { writes, between = [] } = abandonment;
+  const all = new Set([...proof, ...writes.slice(-MAX_ABANDONED), ...between]);
+  return [...all].sort((a, b) => a.invoke.index - b.invoke.index);
 }
 
 /** The page explains either findings or keys. A position is -1 if it does not explain this one. */

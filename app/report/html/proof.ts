@@ -1,3 +1,4 @@
+import { ABANDONED, isAbandoned } from '../../../src/history/abandoned.js';
 import { callText } from '../../../src/history/call-text.js';
 import { changesData, stepsOf } from '../../../src/history/changes.js';
 import { answeredBy, type Operation } from '../../../src/history/op.js';
@@ -23,10 +24,11 @@ import { hitRows } from './hits.js';
 import { bar, caption, lane, middle } from './lanes.js';
 import { callsDuring, faultsAt, faultsDuring, type Circumstances, type FaultThen } from './meanwhile.js';
 import { nodeLabel, outcomeOf } from './operations.js';
-import { outcomeMark } from './parts.js';
+import { mark, outcomeMark } from './parts.js';
 import { storyFigure } from './story.js';
 
-type Drawn = Pick<ReportFinding, 'operations' | 'culprit' | 'lost'> & { readonly anomaly: Anomaly };
+type Drawn = Pick<ReportFinding, 'operations' | 'culprit' | 'lost'> &
+  Partial<Pick<ReportFinding, 'abandonment'>> & { readonly anomaly: Anomaly };
 
 /** How many operations and faults a picture shows, and how long the label of an operation may be. */
 interface Layout {
@@ -98,12 +100,11 @@ function pictureOf(finding: Drawn): Picture {
 }
 
 /** At most `limit` operations of a finding: the first, the last, and always the wrong one. */
-export function abridged({ operations, culprit, lost }: Drawn, limit: number): readonly Operation[] {
+export function abridged({ operations, culprit, lost, abandonment }: Drawn, limit: number): readonly Operation[] {
   if (operations.length <= limit) return operations;
   const half = Math.floor((limit - 1) / 2);
-  return operations.filter(
-    (operation, i) => i < half || i >= operations.length - half || operation === culprit || operation === lost,
-  );
+  const kept = [culprit, lost, abandonment?.suspect];
+  return operations.filter((operation, i) => i < half || i >= operations.length - half || kept.includes(operation));
 }
 
 /** `lines` are the parts of arrows that cross this row. */
@@ -144,6 +145,7 @@ function wordsAbout(operation: Operation, { arrows, anomaly }: Picture): string 
 function markOf(operation: Operation, { culprit, lost, shown }: Picture): Part {
   if (operation === culprit) return wrongMark(operation, shown);
   if (operation === lost) return LOST_MARK;
+  if (isAbandoned(operation.completion)) return mark('unknown', ABANDONED);
   const outcome = outcomeOf(operation);
   return outcome !== 'ok' && outcomeMark(outcome);
 }
@@ -181,10 +183,11 @@ function spokenTimes({ invoke, completion }: Operation): string {
 
 /** The cause of a lost write lies at its acknowledgment, however much later a read reveals it. */
 function causesOf(
-  { operations, culprit, lost }: Drawn,
+  { operations, culprit, lost, abandonment }: Drawn,
   circumstances: Circumstances | undefined,
 ): readonly FaultThen[] {
   if (circumstances === undefined) return [];
+  if (abandonment?.isOnlyFault === true) return faultsDuring([abandonment.suspect], undefined, circumstances);
   return lost ? faultsAt(lost, circumstances) : faultsDuring(operations, culprit, circumstances);
 }
 

@@ -15,13 +15,15 @@ const MAX_FIGURES = 30;
 
 /** The event that shows when a run went wrong. */
 interface Symptom {
-  readonly what: 'lost write' | 'wrong answer' | 'violation' | 'last success';
+  readonly what: 'abandoned write' | 'lost write' | 'wrong answer' | 'violation' | 'last success';
   readonly time: number;
 }
 
 /** The lost write or wrong answer of the headline's finding or, if the system never recovered, its last success. */
 export function symptomOf(lead: ReportFinding | undefined, ops: readonly Op[], isSafety: boolean): Symptom | undefined {
   if (lead === undefined) return undefined;
+  if (lead.abandonment?.isOnlyFault === true)
+    return { what: 'abandoned write', time: lead.abandonment.suspect.invoke.time };
   if (lead.lost?.completion !== undefined) return { what: 'lost write', time: lead.lost.completion.time };
   if (lead.culprit?.completion !== undefined) return { what: 'wrong answer', time: lead.culprit.completion.time };
   const proven = isSafety ? ops.findLast(({ index }) => lead.anomaly.ops.includes(index)) : undefined;

@@ -1,4 +1,5 @@
 import type { Anomaly } from '../../../src/plugin/checker.js';
+import type { Abandonment } from '../../analysis/abandoned-writes.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import type { LogFile } from '../../store/node-logs.js';
 import type { StoredResults } from '../../store/schema.js';
@@ -10,6 +11,8 @@ export interface Evidence {
   /** Absent if the run keeps no logs. */
   readonly readLogs?: (() => Promise<readonly LogFile[]>) | undefined;
   readonly faultFree?: FaultFree | undefined;
+  /** The abandoned writes that bear on the leading finding. */
+  readonly abandonment?: Abandonment | undefined;
   /** Whether a violation would be none under eventual consistency, which the system may really promise. */
   readonly onlyLags?: boolean | undefined;
 }

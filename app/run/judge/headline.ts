@@ -1,9 +1,11 @@
+import { ABANDON } from '../../../src/history/abandoned.js';
 import { isAdminEvent } from '../../../src/history/admin.js';
 import { answeredBy } from '../../../src/history/op.js';
 import { until, type Deadline } from '../../../src/time/deadline.js';
 import { systems, workloads } from '../../registry/built-ins.js';
 import { modelFor } from '../../registry/models.js';
 import { promiseInWords } from '../../registry/promises.js';
+import { abandonmentOf, abandonmentWords, type Abandonment } from '../../analysis/abandoned-writes.js';
 import { hitsText } from '../../analysis/hits.js';
 import { readBeforeVanishing } from '../../analysis/lost-write.js';
 import { counts, decisiveChecker, decisiveFindings, operationCount, UNDER_FAULTS } from '../../analysis/results.js';
@@ -54,17 +56,28 @@ const TRY_ADMIN_ALONE =
   '--nemesis admin.';
 const TRY_WITHOUT_ADMIN =
   'It is not known whether this needs the administrative calls. To find out, run it again with --nemesis none.';
+const TRY_ABANDON_ALONE = `To confirm that abandoned writes are enough, run it again with --nemesis ${ABANDON}.`;
+const TRY_WITHOUT_ABANDON = 'To confirm that this needs abandoned writes, run it again with --nemesis none.';
 
 /** The sentence of a verdict. Where they are known, it comes with the likely cause and the next step. */
 export async function headlineOf(plan: StoredPlan, evidence: Evidence, deadline?: Deadline): Promise<Headline> {
   const { results, history } = evidence;
   if (results.verdict === 'valid') return validHeadline(plan, evidence);
   const gone = goneIn(history.ops);
-  if (results.verdict === 'invalid')
-    return withEmptiedTmpfs(await invalidHeadline(plan, evidence, gone, deadline), plan, evidence);
+  if (results.verdict === 'invalid') {
+    const abandonment = until(deadline, () => leadingAbandonment(evidence));
+    const headline = await invalidHeadline(plan, { ...evidence, abandonment }, gone, deadline);
+    return abandonment?.isOnlyFault === true ? headline : withEmptiedTmpfs(headline, plan, evidence);
+  }
   if (gone !== undefined) return { headline: briefOf({ message: `${gone}.` }), ...GONE };
   const wasCutShortInVain = results.shortenedToMs !== undefined && results.kind !== 'safety';
   return wasCutShortInVain ? CUT_SHORT : unknownHeadline(plan, evidence);
+}
+
+function leadingAbandonment({ results, history, faultFree }: Evidence): Abandonment | undefined {
+  const [lead] = decisiveFindings(results);
+  const mayNeedFault = results.kind === 'safety' && faultFree?.when !== 'before';
+  return lead !== undefined && mayNeedFault ? abandonmentOf(lead, history) : undefined;
 }
 
 function validHeadline(plan: StoredPlan, evidence: Evidence): Headline {
@@ -126,8 +139,11 @@ async function invalidHeadline(
 }
 
 /** The calls around a finding that did not succeed, and the messages that were cut or held meanwhile. */
-function callsAround(finding: StoredAnomaly, { history }: Evidence): string | undefined {
-  const texts = [callsText(finding, history.clientOperations), hitsText(finding, history)];
+function callsAround(finding: StoredAnomaly, { history, abandonment }: Evidence): string | undefined {
+  const unsuccessful = callsText(finding, history.clientOperations, abandonment?.writes);
+  // The cause has named the abandoned writes, and no message was hit when the damage was done.
+  if (abandonment?.isOnlyFault === true) return unsuccessful;
+  const texts = [abandonment && `${abandonmentWords(abandonment)}.`, unsuccessful, hitsText(finding, history)];
   return texts.filter(Boolean).join(' ') || undefined;
 }
 
@@ -153,22 +169,26 @@ function violationDiagnosis(
   findings: readonly StoredAnomaly[],
   deadline: Deadline | undefined,
 ): Partial<Diagnosis> {
-  const { faultFree } = evidence;
+  const { faultFree, abandonment } = evidence;
+  const isAbandoning = abandonment?.isOnlyFault === true;
   const ofTerms = findings.find(isAboutTerms);
   const isHeadlineAboutTerms = ofTerms !== undefined && ofTerms === findings[0];
-  const mayBePower = !isHeadlineAboutTerms && faultFree?.when !== 'before';
+  const mayBePower = !isHeadlineAboutTerms && !isAbandoning && faultFree?.when !== 'before';
   const powerLoss = mayBePower ? until(deadline, () => lossStory(plan, evidence)) : undefined;
   const logged = findings.find(isLogged);
   const vanishing = findings[0] && vanishingCause(findings[0], evidence);
   const shards = findings[0] && shardCause(findings[0], evidence.history);
 
+  const hasCause = isAbandoning || powerLoss !== undefined;
+
   const causes: string[] = [];
+  if (isAbandoning) causes.push(abandonmentCause(abandonment));
   if (shards !== undefined) causes.push(shards);
   if (faultFree !== undefined) causes.push(faultFreeCause(faultFree));
-  if (vanishing !== undefined && powerLoss === undefined) causes.push(vanishing);
+  if (vanishing !== undefined && !hasCause) causes.push(vanishing);
   if (powerLoss !== undefined) causes.push(powerLoss.cause);
   if (ofTerms !== undefined && !isHeadlineAboutTerms)
-    causes.push(`${powerLoss === undefined ? 'The likely cause is that' : 'Also,'} ${ofTerms.message}`);
+    causes.push(`${hasCause ? 'Also,' : 'The likely cause is that'} ${ofTerms.message}`);
   if (logged !== undefined) causes.push(`Also, ${logged.message}`);
 
   const wrongAnswers = findings.filter((finding) => !isLogged(finding));
@@ -178,6 +198,16 @@ function violationDiagnosis(
     faultAdvice(plan, evidence);
   const cause = causes.length === 0 ? undefined : causes.join(' ');
   return { ...defined({ advice }), ...powerLoss, ...defined({ cause }) };
+}
+
+/** The run shows only that nothing else happened, so the sentence claims no more. */
+function abandonmentCause(abandonment: Abandonment): string {
+  const [good, bad] = abandonment.between?.map(({ invoke }) => `#${invoke.index}`) ?? [];
+  const when =
+    good === undefined
+      ? 'during the operations of this finding'
+      : `between the last good answer (${good}) and the first wrong one (${bad})`;
+  return `${abandonmentWords(abandonment)}. No other fault was in force ${when}.`;
 }
 
 function faultFreeCause(faultFree: FaultFree): string {
@@ -198,7 +228,9 @@ function vanishingCause({ kind, key, culprit }: StoredAnomaly, { history }: Evid
 }
 
 /** The bugs that can be switched on in the bundled systems are known already. */
-function faultAdvice(plan: StoredPlan, { faultFree, results, history }: Evidence): string | undefined {
+function faultAdvice(plan: StoredPlan, { faultFree, abandonment, results, history }: Evidence): string | undefined {
+  if (abandonment?.isOnlyFault === true)
+    return results.faults.every(({ nemesis }) => nemesis === ABANDON) ? TRY_WITHOUT_ABANDON : TRY_ABANDON_ALONE;
   if (faultFree?.when === 'before') return faultFree.followsAdminCalls ? TRY_WITHOUT_ADMIN : undefined;
   const hasFaults = results.faults.length > 0;
   if (history.ops.some(isAdminEvent)) return hasFaults ? TRY_ADMIN_ALONE : TRY_WITHOUT_ADMIN;
