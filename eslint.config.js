@@ -43,7 +43,14 @@ export default tseslint.config(
       'tests/{beacon,brittle,gossip,pages,keeper,raft,released,sharded,stores}/*.?js',
     ],
     languageOptions: {
-      globals: { process: 'readonly', URL: 'readonly', fetch: 'readonly', Buffer: 'readonly', AbortSignal: 'readonly' },
+      globals: {
+        process: 'readonly',
+        URL: 'readonly',
+        fetch: 'readonly',
+        Buffer: 'readonly',
+        AbortController: 'readonly',
+        AbortSignal: 'readonly',
+      },
     },
   },
   {

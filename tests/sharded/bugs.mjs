@@ -73,7 +73,7 @@ const MOVE_BUGS = [
   },
 ];
 
-/** Bugs that need a fault in a narrow window inside one operation, which a fault timed by the clock rarely hits. */
+/** Bugs that need a fault in a narrow window inside one operation, a long fault or a long reader. */
 const WINDOW_BUGS = [
   {
     name: 'read-timestamps-lost-at-failover',
@@ -107,6 +107,46 @@ const WINDOW_BUGS = [
     symptom: "If the new owner's reply is lost, the old data overwrites the writes since the move.",
     faults: ['admin', 'partition', 'kill'],
     workloads: ALL,
+  },
+  {
+    name: 'decision-before-replication',
+    meaning: 'The home shard announces the commit of a distributed transaction before its followers have it.',
+    source: 'MartinKalema/horizontal-scaling-convex#101',
+    symptom: 'If its leader fails just then, the transaction is missing on the home shard.',
+    faults: ['partition', 'kill', 'pause'],
+  },
+  {
+    name: 'disconnect-means-abort',
+    meaning: 'A coordinator rolls a transaction back when its client disconnects, even if it has sent the commit.',
+    source: 'a limitation in HarperFast/harper#2047',
+    symptom: 'Only the home shard has the writes of an abandoned transaction.',
+  },
+  {
+    name: 'lock-expires',
+    meaning: 'A shard rolls a prepared transaction back if it cannot learn the decision for 4 s.',
+    symptom: 'If a cut begins between the two phases, a committed transaction is missing on one shard.',
+    faults: ['partition'],
+  },
+  {
+    name: 'late-commit',
+    meaning: 'A shard accepts the commit of a transaction that is so old that it has forgotten the outcome.',
+    source: 'yugabyte/yugabyte-db#13171',
+    symptom: 'If a coordinator is paused or cut off for over 15 s during a commit, its writes are applied twice.',
+    faults: ['pause', 'partition'],
+  },
+  {
+    name: 'decision-expires',
+    meaning: 'The home shard forgets a decision after 15 s, without asking whether the other shards have it.',
+    source: 'MartinKalema/horizontal-scaling-convex#151',
+    symptom: 'A shard that is cut off that long between the two phases rolls a committed transaction back.',
+    faults: ['partition'],
+  },
+  {
+    name: 'gc-ignores-readers',
+    meaning: 'A shard discards overwritten versions after 2 s, and serves older snapshots from what remains.',
+    source: 'memgraph/memgraph#2368',
+    symptom: 'A long reader sees writes that came after its snapshot. This needs no fault.',
+    faults: [],
   },
 ];
 

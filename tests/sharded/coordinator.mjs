@@ -6,6 +6,7 @@
 import { isRead, keysOf } from './steps.mjs';
 
 const UNAVAILABLE = { refused: 'unavailable' };
+const CANCELED = { refused: 'canceled' };
 const UNKNOWN = { isUnknown: true };
 
 export class Coordinator {
@@ -18,14 +19,19 @@ export class Coordinator {
     this.#owners = layout.firstOwners();
   }
 
-  /** Resolves to the `results` of the steps, to `{ refused }` if they had no effect, or to `{ isUnknown }`. */
-  async transact(steps) {
+  /**
+   * Resolves to the `results` of the steps, to `{ refused }` if they had no effect, or to `{ isUnknown }`. Reads also
+   * return their `snapshot`, at which later reads can continue. The `signal` aborts if the client disconnects.
+   */
+  async transact({ steps, snapshot }, signal) {
     const deadline = this.router.deadline();
     for (;;) {
-      const id = await this.router.timestamp(deadline);
+      const id = snapshot ?? (await this.router.timestamp(deadline));
       if (id === undefined) return UNAVAILABLE;
       const parts = this.#divide(steps);
-      const outcome = await (steps.every(isRead) ? this.#read(id, parts, deadline) : this.#write(id, parts, deadline));
+      const outcome = steps.every(isRead)
+        ? await this.#read(id, parts, deadline)
+        : await this.#write(id, parts, deadline, signal);
       if (outcome.refused !== 'moved') return outcome;
       for (const [range, owner] of outcome.owners) this.#owners[range] = owner;
       await this.router.backOff();
@@ -57,18 +63,18 @@ export class Coordinator {
   async #read(timestamp, parts, deadline) {
     const read = async ({ shard, steps }) =>
       (await this.router.call(shard, { type: 'read', steps, timestamp }, deadline)) ?? UNAVAILABLE;
-    return combine(parts, await Promise.all(parts.map(read)));
+    return { ...combine(parts, await Promise.all(parts.map(read))), snapshot: timestamp };
   }
 
-  async #write(id, parts, deadline) {
+  async #write(id, parts, deadline, signal) {
     const home = parts.at(-1).shard;
     const answers = [];
     let latest = { timestamp: id };
     for (const [i, { shard, steps }] of parts.entries()) {
       const request = { id, steps, after: latest.timestamp, mayWait: mayWait(parts.slice(0, i), steps) };
-      latest = await (shard === home
-        ? this.#commit(home, request, deadline)
-        : this.#prepare(shard, { ...request, home }, deadline));
+      if (signal?.aborted) latest = CANCELED;
+      else if (shard !== home) latest = await this.#prepare(shard, { ...request, home }, deadline);
+      else latest = await this.#commit(home, { ...request, isDistributed: i > 0 }, deadline, signal);
       // The participants will ask the home shard themselves.
       if (latest.isUnknown) return latest;
       answers.push(latest);
@@ -84,11 +90,15 @@ export class Coordinator {
     return (await this.router.call(shard, { type: 'prepare', ...request }, deadline)) ?? UNAVAILABLE;
   }
 
-  async #commit(home, request, deadline) {
+  /** Once the commit is sent, only the home shard can decide, even if the client has gone. */
+  async #commit(home, request, deadline, signal) {
     const commit = { type: 'commit', ...request };
-    if (!this.bugsOf(home).has('timeout-means-abort'))
-      return (await this.router.call(home, commit, deadline)) ?? UNKNOWN;
-    return (await this.router.callOnce(home, commit)) ?? UNAVAILABLE;
+    const bugs = this.bugsOf(home);
+    if (bugs.has('timeout-means-abort')) return (await this.router.callOnce(home, commit)) ?? UNAVAILABLE;
+    const decision = this.router.call(home, commit, deadline).then((answer) => answer ?? UNKNOWN);
+    if (!bugs.has('disconnect-means-abort')) return decision;
+    const canceled = new Promise((resolve) => signal?.addEventListener('abort', () => resolve(CANCELED)));
+    return Promise.race([decision, canceled]);
   }
 }
 

@@ -78,7 +78,7 @@ export class Leader {
   }
 
   async #write({ mayWait, ...request }, deadline) {
-    const { id, type, steps } = request;
+    const { id, steps } = request;
     const { locks, prepared, outcomes } = this.state;
     const keys = keysOf(steps);
     const isRepeated = () => prepared.has(id) || outcomes.has(id);
@@ -87,9 +87,14 @@ export class Leader {
 
     const command = { ...request, after: Math.max(request.after, this.#latestRead) };
     const applied = this.#proposeLatched(command, keys);
-    if (type !== 'prepare' || isRepeated() || !this.bugs.has('vote-before-replication')) return applied;
+    if (isRepeated() || !this.#answersEarly(request)) return applied;
     const { refused, timestamp, results } = this.state.evaluate(command);
     return refused === undefined ? { timestamp, results } : applied;
+  }
+
+  #answersEarly({ type, isDistributed }) {
+    if (type === 'prepare') return this.bugs.has('vote-before-replication');
+    return isDistributed && this.bugs.has('decision-before-replication');
   }
 
   async #proposeLatched(command, keys) {

@@ -30,9 +30,12 @@ export function runNode(machine, { storageNodes, dataDir, options }) {
 
   const routes = {
     '/status': async () => Object.fromEntries(ownShards.map((shard) => [shard, replicas.get(shard).status()])),
-    '/transact': (steps) => coordinator.transact(steps),
+    '/transact': (transaction, signal) => coordinator.transact(transaction, signal),
     '/move': (draw) => coordinator.move(draw),
   };
   machine.receive(receive);
-  machine.serve(({ path, body }, answer) => void routes[path](body).then((body) => answer({ status: 200, body })));
+  // faultline's simulation gives no signal, so there a node never notices that a client has disconnected.
+  machine.serve(({ path, body, signal }, answer) => {
+    void routes[path](body, signal).then((body) => answer({ status: 200, body }));
+  });
 }

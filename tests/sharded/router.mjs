@@ -6,6 +6,7 @@ export const ATTEMPT_MS = 300;
 /** How long a request is repeated. This outlasts a failover. */
 const PATIENCE_MS = 1500;
 const BACKOFF_MS = 30;
+const TICK_MS = 100;
 
 export class Router {
   /** The presumed leader of each shard. */
@@ -13,6 +14,8 @@ export class Router {
   /** The callbacks of unanswered requests, by number. */
   #pending = new Map();
   #number;
+  /** Deadlines count ticks, as in Raft, so a process that was not scheduled for a while still repeats its requests. */
+  #nowMs = 0;
 
   /** `send` must also reach this node itself. */
   constructor(machine, layout, send) {
@@ -20,6 +23,7 @@ export class Router {
     this.#leaders = new Map(layout.shards.map((shard) => [shard, layout.membersOf(shard)[0]]));
     // A reply to the process before a restart must not match a new request.
     this.#number = machine.random(2 ** 24) * 2 ** 24;
+    machine.every(TICK_MS, () => (this.#nowMs += TICK_MS));
   }
 
   sleep(ms) {
@@ -31,7 +35,7 @@ export class Router {
   }
 
   deadline() {
-    return this.machine.monotonicMs() + PATIENCE_MS;
+    return this.#nowMs + PATIENCE_MS;
   }
 
   /** Resolves to a timestamp that is later than every completed transaction, or to undefined at the deadline. */
@@ -41,7 +45,7 @@ export class Router {
 
   /** Resolves to the leader's result, or to undefined at the deadline. The request may then still take effect. */
   async call(shard, request, deadline = this.deadline()) {
-    while (this.machine.monotonicMs() < deadline) {
+    while (this.#nowMs < deadline) {
       const result = await this.callOnce(shard, request);
       if (result !== undefined) return result;
     }

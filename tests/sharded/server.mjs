@@ -27,7 +27,9 @@ function open(path, mode) {
 function serve(handle) {
   createServer({ keepAliveTimeout: 60_000 }, (request, response) => {
     const answer = ({ status, body }) => response.writeHead(status).end(JSON.stringify(body));
-    readJson(request, (body) => handle({ path: request.url, body }, answer));
+    const connection = new AbortController();
+    response.on('close', () => response.writableEnded || connection.abort());
+    readJson(request, (body) => handle({ path: request.url, body, signal: connection.signal }, answer));
   }).listen(listen.client);
 }
 

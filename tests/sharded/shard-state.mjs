@@ -14,6 +14,8 @@ export class ShardState {
   move;
   /** Later commits get a higher timestamp than this. */
   #floor = 0;
+  /** Transactions with a lower ID are no longer served, because their outcomes may have been forgotten. */
+  #horizon = 0;
 
   constructor({ shard, layout, bugs }) {
     Object.assign(this, { shard, layout, bugs });
@@ -31,6 +33,7 @@ export class ShardState {
   /** Locks the keys of a transaction, and returns its vote: the results and the earliest timestamp for a commit. */
   prepare(command) {
     const { id, home, steps } = command;
+    if (id < this.#horizon) return { refused: 'expired' };
     if (this.outcomes.has(id) && !this.bugs.has('late-prepare')) return { refused: 'aborted' };
     if (this.prepared.has(id)) return this.prepared.get(id).vote;
     const { writes, ...vote } = this.evaluate(command);
@@ -43,6 +46,7 @@ export class ShardState {
 
   /** Runs the steps of the home shard, and with that decides the transaction. */
   commit(command) {
+    if (command.id < this.#horizon && !this.bugs.has('late-commit')) return { isUnknown: true };
     if (this.outcomes.has(command.id)) return this.outcomes.get(command.id);
     const { writes, ...outcome } = this.evaluate(command);
     this.#end(command.id, outcome, writes);
@@ -63,6 +67,23 @@ export class ShardState {
     this.prepared.delete(id);
     this.#end(id, { timestamp }, writes);
     return {};
+  }
+
+  /** Stops serving the transactions that began before a timestamp. Returns the lowest ID that still needs a decision. */
+  expire({ before }) {
+    this.#horizon = Math.max(this.#horizon, before);
+    return { needed: Math.min(before, ...this.prepared.keys()) };
+  }
+
+  /** Forgets how the transactions that began before a timestamp have ended. */
+  forget({ before }) {
+    for (const id of this.outcomes.keys()) if (id < before) this.outcomes.delete(id);
+  }
+
+  /** Discards old versions. A reader that still needs one is refused. */
+  collectGarbage({ before }) {
+    this.versions.discard(before);
+    if (this.bugs.has('gc-ignores-readers')) this.versions.backdate(before);
   }
 
   /** Starts a move, after which its range accepts no more writes. `pick` chooses among the shard's ranges. */

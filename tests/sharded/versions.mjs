@@ -1,5 +1,4 @@
 // The recent values of a shard's keys, each with the timestamp of its commit.
-const MAX_VERSIONS = 32;
 
 export class Versions {
   /** The versions of each key, oldest first. The first version of a key is null, at timestamp 0. */
@@ -19,7 +18,21 @@ export class Versions {
   }
 
   add(key, timestamp, value) {
-    this.#byKey.set(key, [...this.#of(key).slice(1 - MAX_VERSIONS), { timestamp, value }]);
+    this.#byKey.set(key, [...this.#of(key), { timestamp, value }]);
+  }
+
+  /** Discards the versions that no read at this timestamp or later can see. */
+  discard(timestamp) {
+    for (const versions of this.#byKey.values()) {
+      const visible = versions.findLastIndex((version) => version.timestamp <= timestamp);
+      if (visible > 0) versions.splice(0, visible);
+    }
+  }
+
+  /** Makes each key's oldest version visible to every read, if it is visible at this timestamp. */
+  backdate(timestamp) {
+    for (const versions of this.#byKey.values())
+      if (versions[0].timestamp <= timestamp) versions[0] = { ...versions[0], timestamp: 0 };
   }
 
   /** Removes the keys that pass a test, and returns each with its latest version. */
