@@ -102,13 +102,13 @@ export function hitsText(finding: Anomaly, history: HistoryParts): string | unde
   return `${sentence}, and ${more}. They may have belonged to other calls.`;
 }
 
-/** First come the hits that began while the operation was open, and among them those at its node. */
+/** First come the hits at the operation's node, and among them those that began while it was open. */
 function hitsDuring({ invoke, completion }: Operation, hits: readonly HitSpan[]): readonly HitSpan[] {
   const end = completion?.time ?? Infinity;
   return hits
     .filter(({ from, to }) => from <= end && to >= invoke.time)
-    .sort(preferring(({ hit }) => hit.from === invoke.node || hit.to === invoke.node))
-    .sort(preferring(({ from }) => from >= invoke.time));
+    .sort(preferring(({ from }) => from >= invoke.time))
+    .sort(preferring(({ hit }) => hit.from === invoke.node || hit.to === invoke.node));
 }
 
 function lengthOf({ invoke, completion }: Operation): number {

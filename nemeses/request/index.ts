@@ -40,7 +40,6 @@ export const requestNemesis = defineNemesis({
   name: 'request',
   description: 'Cuts or holds single requests and replies between nodes.',
   needs: ['link-messages'],
-  stateLabel: 'with disturbed requests',
   insideOperations: true,
   kinds: KINDS,
   parameters: { schema, draw },
