@@ -53,11 +53,22 @@ describe('in virtual time', () => {
   it.each([0.3, 40])('gives up writes of %d ms midway, and leaves alone those that end first', async (latencyMs) => {
     const { calls, abandoned, end } = await play(50, latencyMs);
     const fractions = abandoned.map(({ ms }) => ms / latencyMs);
-    expect(Math.min(...fractions)).toSatisfy((least: number) => least >= 0.2 && least < 0.4);
+    expect(Math.min(...fractions)).toSatisfy((least: number) => least >= 0.3 && least < 0.5);
     expect(Math.max(...fractions)).toSatisfy((most: number) => most > 0.8 && most <= 1);
     expect(abandoned.length).toBeLessThan(48);
     for (const { outcome, signal } of calls) expect(signal?.aborted).toBe(isAbandoned(outcome));
     expect(end).toMatchObject({ targets: [], abandoned: abandoned.length, effect: { observed: true } });
+  });
+
+  it('prefers the keys that have something to lose', async () => {
+    let keys = 0;
+    const onNewKeys = await play(60, 5, {
+      get key() {
+        return ++keys;
+      },
+    });
+    expect(onNewKeys.abandoned.length).toBeGreaterThan(0);
+    expect(2 * onNewKeys.abandoned.length).toBeLessThan((await play(60, 5)).abandoned.length);
   });
 
   it('causes a limited number of unknown outcomes', async () => {

@@ -19,14 +19,16 @@ export interface Temper {
   readonly seed: number;
 }
 
-/** When a write is given up, as a fraction of a recent latency. */
-const MOMENT = { least: 0.2, most: 1.2 };
+/** When a write is given up, as a fraction of the recent latency. Before that, a server has hardly begun. */
+const MOMENT = { least: 0.3, most: 1.4 };
+/** A key without an acknowledged write has nothing to lose, so it gets only this part of the share. */
+const EMPTY_KEY_FACTOR = 1 / 3;
 /** How many latencies of each operation count as recent. */
 const RECENT = 8;
 /** Every unknown outcome makes a history harder to check, so one fault causes at most this many. */
 export const MAX_ABANDONED = 60;
 /** The least time between two abandoned writes. At a high rate, they would otherwise all fall on a few keys. */
-const GAP_MS = 20;
+const GAP_MS = 10;
 
 /** What a successful write has shown. */
 interface Sample {
@@ -52,6 +54,8 @@ export class Impatience implements Disposable {
   readonly #sockets: CallSockets;
   /** By operation. They are taken during the fault, because the load may be different then. */
   readonly #samples = new Map<string, readonly Sample[]>();
+  /** The keys on which a write has succeeded during the fault. */
+  readonly #written = new Set<Call['key']>();
   /** How often each write has been drawn for. */
   readonly #draws = new Map<string, number>();
   /** The threads that have given a write up, and have made no call with a new client yet. */
@@ -78,8 +82,12 @@ export class Impatience implements Disposable {
     this.counts.writes++;
     const perform = (limit: AbortSignal): Promise<Outcome> => watched.run(() => client.invoke(call, limit));
     const choice = this.#choose(call);
-    if (choice === undefined) return await this.#measure(call, watched, () => perform(signal));
-    return await this.#race(choice, watched, thread, (givenUp) => perform(AbortSignal.any([signal, givenUp])));
+    const outcome =
+      choice === undefined
+        ? await this.#measure(call, watched, () => perform(signal))
+        : await this.#race(choice, watched, thread, (givenUp) => perform(AbortSignal.any([signal, givenUp])));
+    if (outcome?.type === 'ok') this.#written.add(call.key);
+    return outcome;
   }
 
   /** A write's luck depends on what it writes, so that it stays the same if shrinking removes other calls. */
@@ -90,7 +98,8 @@ export class Impatience implements Disposable {
     const earlier = this.#draws.get(write) ?? 0;
     this.#draws.set(write, earlier + 1);
     const random = this.#random.fork(write).fork(earlier);
-    if (random.float() >= this.#share) return undefined;
+    const share = this.#written.has(key) ? this.#share : this.#share * EMPTY_KEY_FACTOR;
+    if (random.float() >= share) return undefined;
     const fraction = MOMENT.least + random.float() * (MOMENT.most - MOMENT.least);
     return { afterNs: fraction * medianLatencyNs(samples), isVisible: samples.every(({ wasSeen }) => wasSeen) };
   }

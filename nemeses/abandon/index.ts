@@ -4,7 +4,7 @@ import { ABANDON, interceptCalls, plural } from '../../src/internal.js';
 import { Impatience, type Temper } from './impatience.js';
 
 /** The shares of the writes that get a moment at which to be given up. Some end before it. */
-const SHARES = [0.25, 0.4, 0.6];
+const SHARES = [0.4, 0.6, 0.8];
 
 const TEMPER = z.object({ share: z.number().min(0).max(1), seed: z.int() });
 
