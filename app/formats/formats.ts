@@ -252,8 +252,8 @@ function titleHint(text: string, name: string): string | undefined {
 
 /** An event as one JSON object, its fields always in the same order. */
 export function ndjsonLine(op: Op): string {
-  const { index, time, process, type, f, value, key, node, routed, readOnly, final, error } = op;
-  return jsonOf({ index, time, process, type, f, value, key, node, routed, readOnly, final, error });
+  const { index, time, process, type, f, value, key, node, routed, readOnly, final, pauseMs, error } = op;
+  return jsonOf({ index, time, process, type, f, value, key, node, routed, readOnly, final, pauseMs, error });
 }
 
 /** Splits [key, value] tuples into key and value. */

@@ -37,6 +37,7 @@ export interface OpLine {
   readonly routed?: true;
   readonly readOnly?: boolean;
   readonly final?: true;
+  readonly pauseMs?: number;
   readonly error: OpError | undefined;
   /** The names of its other fields. */
   readonly ignored: readonly string[] | undefined;
@@ -186,6 +187,7 @@ function withMarks(unmarked: OpLine, fields: Fields): OpLine {
   if (typeof fields.readOnly === 'boolean') line = { ...line, readOnly: fields.readOnly };
   if (isMarkedFinal(fields)) line = { ...line, final: true };
   if (fields.routed === true) line = { ...line, routed: true };
+  if (typeof fields.pauseMs === 'number') line = { ...line, pauseMs: fields.pauseMs };
   return line;
 }
 

@@ -151,7 +151,7 @@ class OpReader {
   }
 
   #op(line: OpLine, index: number, time: number): ReadOp {
-    const { process, type, value, key, node, routed, readOnly, final, error } = line;
+    const { process, type, value, key, node, routed, readOnly, final, pauseMs, error } = line;
     return {
       index,
       time,
@@ -164,6 +164,7 @@ class OpReader {
       ...(routed === undefined ? undefined : { routed }),
       ...(readOnly === undefined ? undefined : { readOnly }),
       ...(final === undefined ? undefined : { final }),
+      ...(pauseMs === undefined ? undefined : { pauseMs }),
       ...(error === undefined ? undefined : { error }),
       ...(this.#open && line.ignored && { ignored: line.ignored }),
     };

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import type { Op } from '../../src/history/op.js';
+import { isLongReader, type Op } from '../../src/history/op.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { roundStep } from '../report/charts/round-step.js';
 import type { Range } from './line-chart.js';
@@ -39,7 +39,7 @@ export async function readLoadProfile(path: string, lengthMs: number, signal: Ab
   for await (const op of eventsOf(path, signal)) {
     tracker.add(op);
     if (tracker.loadEnded) break;
-    if (tracker.phase !== 'load' || typeof op.process !== 'number') continue;
+    if (tracker.phase !== 'load' || typeof op.process !== 'number' || isLongReader(op)) continue;
     if (op.type === 'invoke') {
       invoked.set(op.process, op.time);
       continue;

@@ -30,6 +30,7 @@ const timedOpSchema = z.object({
   f: z.string(),
   key: z.union([z.string(), z.number()]).exactOptional(),
   value: z.unknown(),
+  pauseMs: z.number().exactOptional(),
 });
 const timedFaultSchema = z.object({ nemesis: z.string(), atMs: z.number(), untilMs: z.number(), value: z.unknown() });
 

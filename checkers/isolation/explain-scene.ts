@@ -182,7 +182,8 @@ export class Scene {
     const steps = this.stepsOf(row).map((step) => this.did(step));
     const omitted = (firstStep[row + 1] as number) - (firstStep[row] as number) - steps.length;
     const outcome = this.#outcomeOf(operation);
-    const by = `process ${invoke.process}${node === undefined ? '' : ` at ${node}`}`;
+    const pause = invoke.pauseMs === undefined ? '' : `, pausing for ${(invoke.pauseMs / 1000).toFixed(1)} s`;
+    const by = `process ${invoke.process}${node === undefined ? '' : ` at ${node}`}${pause}`;
     return { event: invoke.index, name: this.name(row), by, steps, ...(omitted > 0 && { omitted }), outcome };
   }
 

@@ -1,4 +1,5 @@
 import {
+  isLongReader,
   NS_PER_MS,
   partWords,
   servedInPart,
@@ -342,7 +343,7 @@ function aloneIn(
 function availabilityOf(history: History): Readonly<Record<string, number>> {
   const { faults } = faultsOf(history);
   const heal = phaseStart(history.ops, 'heal')?.time ?? Infinity;
-  const load = history.clientOperations().filter(({ invoke }) => invoke.time < heal);
+  const load = history.clientOperations().filter(({ invoke }) => invoke.time < heal && !isLongReader(invoke));
   const share = (operations: readonly Operation[]): number =>
     Math.round((1000 * outcomesOf(operations).ok) / Math.max(1, operations.length)) / 1000;
   const times = load

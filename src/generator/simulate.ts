@@ -9,6 +9,7 @@ export interface SimulatedCall {
   readonly f: string;
   readonly value: unknown;
   readonly key?: Key;
+  readonly pauseMs?: number;
   readonly process: ProcessId;
   readonly thread: ThreadId;
   /** The time of the call, in nanoseconds. */
@@ -101,11 +102,12 @@ class Simulator {
 
   #invoke(op: AssignedDraft, process: ProcessId): void {
     const path = childPath(rootPath(this.#options.seed), -1 - this.#calls++);
-    const { f, value, key, thread } = op;
+    const { f, value, key, thread, pauseMs } = op;
     const call = {
       f,
       value,
       ...(key === undefined ? {} : { key }),
+      ...(pauseMs === undefined ? {} : { pauseMs }),
       process,
       thread,
       time: this.#now,
@@ -139,6 +141,7 @@ class Simulator {
       f: op.f,
       value,
       ...(op.key === undefined ? {} : { key: op.key }),
+      ...(op.pauseMs === undefined ? {} : { pauseMs: op.pauseMs }),
       ...(error === undefined ? {} : { error }),
     };
     this.#ops.push(event);

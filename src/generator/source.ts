@@ -10,6 +10,7 @@ export interface OpSpec {
   readonly thread?: ThreadId;
   readonly time?: number;
   readonly connection?: 'same' | 'new';
+  readonly pauseMs?: number;
 }
 
 /**
@@ -52,9 +53,9 @@ export function sameOp(spec: OpSpec, times: number): Generator {
 
 /** Converts a spec to a draft, replacing a missing value with null. */
 export function draftOf(spec: OpSpec): OpDraft {
-  const { f, value, key, thread, time, connection } = spec;
+  const { f, value, key, thread, time, connection, pauseMs } = spec;
   if (value !== undefined) return spec as OpDraft;
-  if ((key ?? thread ?? time ?? connection) === undefined) return { f, value: null };
+  if ((key ?? thread ?? time ?? connection ?? pauseMs) === undefined) return { f, value: null };
   return { ...spec, value: null };
 }
 

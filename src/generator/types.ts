@@ -17,7 +17,10 @@ export interface OpDraft {
    * closes its client, and continues as a new process.
    */
   readonly connection?: 'same' | 'new';
-  /** Makes a transaction a long reader: see `Call.pauseMs`. Its time limit grows by as much. */
+  /**
+   * Makes a transaction a long reader: see `Call.pauseMs`. Its time limit grows by as much, and it is
+   * interrupted if the generator ends first.
+   */
   readonly pauseMs?: number;
 }
 

@@ -125,6 +125,8 @@ interface Step {
   readonly key: unknown;
   readonly argument: unknown;
   readonly result: unknown;
+  /** How long a long reader waited after it. */
+  readonly pauseMs?: number | undefined;
 }
 
 function isSteps(value: unknown): value is readonly TransactionStep[] {
@@ -134,7 +136,7 @@ function isSteps(value: unknown): value is readonly TransactionStep[] {
 }
 
 /** The steps of a transaction. Undefined for other calls, and if the result does not answer the steps one by one. */
-function stepsOf({ invoke: { f: name, value: asked }, completion }: Operation): readonly Step[] | undefined {
+function stepsOf({ invoke: { f: name, value: asked, pauseMs }, completion }: Operation): readonly Step[] | undefined {
   if (!isSteps(asked) || (name !== TRANSACTION && !asked.every((step) => step.length === 3 && STEP.test(step[0]))))
     return undefined;
   const isOk = completion?.type === 'ok';
@@ -144,7 +146,8 @@ function stepsOf({ invoke: { f: name, value: asked }, completion }: Operation): 
   return asked.map((step, i) => {
     const [f, key, value] = step;
     const result = answered[i]?.[2] ?? null;
-    if (isReadStep(step)) return { f, key, argument: undefined, result: isOk ? result : undefined };
+    const pause = i === 0 ? pauseMs : undefined;
+    if (isReadStep(step)) return { f, key, argument: undefined, result: isOk ? result : undefined, pauseMs: pause };
     return { f, key, argument: value, result: canonical(result) === canonical(value) ? undefined : result };
   });
 }
@@ -157,10 +160,11 @@ export function stepKey(key: unknown, room = 40): string {
 
 /** Shortens the values first. If that is not enough, keeps the steps whose keys and values are mentioned. */
 function stepsText(steps: readonly Step[], room: number, about: string): string {
-  const text = ({ f, key, argument, result }: Step, each: number): string => {
+  const text = ({ f, key, argument, result, pauseMs }: Step, each: number): string => {
     const argumentText = argument === undefined ? '' : `,${valueText(argument, each, about)}`;
     const resultText = result === undefined ? '' : `=${valueText(result, each, about)}`;
-    return `${f}(${stepKey(key, each)}${argumentText})${resultText}`;
+    const pauseText = pauseMs === undefined ? '' : ` pause(${(pauseMs / 1000).toFixed(1)}s)`;
+    return `${f}(${stepKey(key, each)}${argumentText})${resultText}${pauseText}`;
   };
   for (let each = room; each >= STEP_VALUE && 4 * steps.length < room; each = Math.floor(each * 0.8)) {
     const whole = steps.map((step) => text(step, each)).join(' ');

@@ -45,7 +45,14 @@ export interface Op {
   readonly readOnly?: boolean;
   /** Marks a read that was made after the system had time to settle. Maelstrom writes it as `:final? true`. */
   readonly final?: true;
+  /** Marks a long reader: how long its client was to wait after the first step, in milliseconds. */
+  readonly pauseMs?: number;
   readonly error?: OpError;
+}
+
+/** Whether an event belongs to a long reader, whose duration says nothing about the system. */
+export function isLongReader({ pauseMs }: Pick<Op, 'pauseMs'>): boolean {
+  return pauseMs !== undefined;
 }
 
 /** Returns whether an event belongs to a client. Events of nemeses, the monitor and the runner are not checked. */

@@ -1,4 +1,4 @@
-import { isClientOp, type Op } from '../../../src/history/op.js';
+import { isClientOp, isLongReader, type Op } from '../../../src/history/op.js';
 
 /** How an operation ended. */
 export const OUTCOMES = ['ok', 'fail', 'info'] as const;
@@ -18,12 +18,12 @@ export interface Completed {
   readonly ended: number;
 }
 
-/** Clients' operations in order of completion. Operations without a completion are left out: they have no latency. */
+/** Clients' operations in order of completion. Unfinished ones and long readers are left out: they have no latency. */
 export function completedOps(ops: readonly Op[]): readonly Completed[] {
   const open = new Map<Op['process'], number>();
   const completed: Completed[] = [];
   for (const op of ops) {
-    if (!isClientOp(op)) continue;
+    if (!isClientOp(op) || isLongReader(op)) continue;
     if (op.type === 'invoke') {
       open.set(op.process, op.time);
       continue;

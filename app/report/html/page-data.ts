@@ -1,6 +1,6 @@
 import { deflateSync } from 'node:zlib';
 import { callText, isOnlyRequest } from '../../../src/history/call-text.js';
-import type { Op, Operation } from '../../../src/history/op.js';
+import { isLongReader, type Op, type Operation } from '../../../src/history/op.js';
 import type { StoredResults } from '../../store/schema.js';
 import { briefOf, simplestFirst } from '../../shared/findings.js';
 import { decisiveFindings } from '../../analysis/results.js';
@@ -49,6 +49,7 @@ export function pageData(
     span: list.map(({ invoke, completion }) => (completion === undefined ? 0 : completion.index - invoke.index)),
     start: differences(start),
     took: list.map(({ completion }, i) => micros(completion?.time ?? spans.end) - (start[i] ?? 0)),
+    longReaders: list.flatMap(({ invoke }, i) => (isLongReader(invoke) ? i : [])),
     client: operations.lanes,
     process: list.map(({ invoke }) => strings.id(String(invoke.process))),
     f: list.map(({ invoke }) => strings.id(invoke.f)),

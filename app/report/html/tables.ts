@@ -1,4 +1,5 @@
 import { groupBy } from '../../../src/history/group-by.js';
+import { isLongReader } from '../../../src/history/op.js';
 import { faultNames } from '../../store/fault-names.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
 import { clipWords, plural, showCount, showMs } from '../../shared/text.js';
@@ -83,7 +84,7 @@ export function filesSection({ explanation, messages }: PagesBeside, withClocks:
 
 /** Operation counts and latencies by function and outcome, with a summary of availability. */
 export function latenciesSection({ list }: Operations, { figures }: StoredResults): Markup {
-  const groups = groupBy(list, ({ invoke }) => invoke.f);
+  const groups = groupBy(list, ({ invoke }) => (isLongReader(invoke) ? `${invoke.f} with a pause` : invoke.f));
   const rows = [...groups.keys()].sort().flatMap((f) => {
     const outcomes = groupBy(groups.get(f) ?? [], outcomeOf);
     return OUTCOMES.flatMap((outcome) => {

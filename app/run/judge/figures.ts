@@ -3,7 +3,7 @@ import { isAcknowledged } from '../../../src/history/answered.js';
 import { changesData } from '../../../src/history/changes.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { isRunnerNote, phaseStart, VIOLATED } from '../../../src/history/notes.js';
-import type { Op, Operation } from '../../../src/history/op.js';
+import { isLongReader, type Op, type Operation } from '../../../src/history/op.js';
 import { isRace, raceStory } from '../../../src/history/race-scenes.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
@@ -42,7 +42,9 @@ export function figuresOf(history: AnalyzedHistory, { outcomes }: Judgement): No
   const to = (phaseStart(ops, 'heal') ?? phaseStart(ops, 'final') ?? ops.at(-1))?.time ?? from;
   const succeededUnderLoad = ({ completion }: Operation): boolean =>
     completion?.type === 'ok' && completion.time >= from && completion.time <= to;
-  const latencies = latenciesOf(clientOperations.filter(succeededUnderLoad));
+  const latencies = latenciesOf(
+    clientOperations.filter(succeededUnderLoad).filter(({ invoke }) => !isLongReader(invoke)),
+  );
   const outcome = outcomes.find(({ name }) => name === 'liveness');
   const liveness = outcome?.status === 'judged' ? outcome.result : undefined;
   const { recoveryMs = {}, availability } = measured.safeParse(liveness?.details).data ?? {};

@@ -1,5 +1,5 @@
 import { isAdminEvent } from '../../../src/history/admin.js';
-import { isClientOp, type Op } from '../../../src/history/op.js';
+import { isClientOp, isLongReader, type Op } from '../../../src/history/op.js';
 import type { FaultEnd } from '../../../src/plugin/nemesis.js';
 
 const NEMESIS = 'nemesis/';
@@ -9,6 +9,8 @@ export class Activity {
   /** When a client last succeeded. */
   servedNs = 0;
   successes = 0;
+  /** The number of long readers in progress. */
+  longReaders = 0;
   /** Set from the start of a fault inside operations until all faults are healed. */
   needsWideLoad = false;
   /** The nemeses whose fault has started and is not known to be healed. */
@@ -22,6 +24,7 @@ export class Activity {
 
   observe(op: Op): void {
     if (isClientOp(op)) {
+      if (isLongReader(op)) this.longReaders += op.type === 'invoke' ? 1 : -1;
       if (op.type !== 'ok') return;
       this.servedNs = op.time;
       this.successes++;

@@ -21,6 +21,7 @@ import { jsonOf, parseJson } from '../../../src/history/json.js';
 import type { Op } from '../../../src/history/op.js';
 import type { Outcome } from '../../../src/plugin/client.js';
 import { type InterpreterOptions } from './interpreter.js';
+import { timedOps } from './script.js';
 import { completions, never, ok, reads, run, type Invoke } from './testing/interpreted.js';
 
 describe('operations', () => {
@@ -377,4 +378,29 @@ it('the pace of the generator is kept on a real clock', async () => {
   expect(invoked).toHaveLength(10);
   // Times count from the start of the run, not from the first call, which a busy machine may delay.
   for (const [i, time] of invoked.entries()) expect(time).toBeGreaterThanOrEqual(i * 10);
+});
+
+describe('a long reader', () => {
+  const reader = { f: 'read', value: null, pauseMs: 5000 };
+
+  async function endOf(generator: InterpreterOptions['generator']): Promise<Op | undefined> {
+    const clock = new SimClock();
+    const invoke: Invoke = async ({ pauseMs = 0 }, signal) => {
+      await clock.sleep(pauseMs, signal);
+      return { type: 'ok', value: 1 };
+    };
+    const { ops } = await run({ generator: clients(generator), threads: 1, callTimeoutMs: 100, clock, invoke });
+    clock.stop();
+    return ops.at(-1);
+  }
+
+  it('is interrupted when the generator ends', async () => {
+    const end = await endOf(concat(reader, sleep(1000)));
+    expect(end).toMatchObject({ type: 'info', pauseMs: 5000, error: { code: 'interrupted' } });
+    expect(end?.time).toBeLessThan(1.1e9);
+  });
+
+  it('outlasts the call timeout, also as the last operation of a script', async () => {
+    expect(await endOf(timedOps([{ ...reader, thread: 0, atMs: 0 }], 0))).toMatchObject({ type: 'ok', pauseMs: 5000 });
+  });
 });

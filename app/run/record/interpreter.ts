@@ -192,9 +192,16 @@ class Interpreter implements WorkerHost {
         if (decision.until !== undefined) this.#alarm.set(decision.until);
         return false;
       case 'done':
+        this.#interruptLongReaders();
         if (this.#open === 0) this.#stop();
         return false;
     }
+  }
+
+  /** They would delay whatever follows the generator by seconds. */
+  #interruptLongReaders(): void {
+    for (const worker of this.#workers.values())
+      if (worker.hasLongReader === true) worker.stop(new FaultlineError(INTERRUPTED.code, 'the load has ended'));
   }
 
   #pauseFor(promise: Promise<void>): false {
@@ -229,6 +236,7 @@ class Interpreter implements WorkerHost {
       const declared = typeof process === 'number' ? this.#options.readOnly : undefined;
       if (declared !== undefined && changesData(op, declared) !== changesData(event))
         event.readOnly = changesData(event);
+      if (op.pauseMs !== undefined) event.pauseMs = op.pauseMs;
       if (error !== undefined) event.error = error;
       const recorded = this.#options.record(event);
       if (!this.ended.aborted) this.#schedule.tell(recorded);

@@ -59,8 +59,8 @@ export class Load {
   #next(rest: Generator, context: GeneratorContext): Next {
     if (this.recording.loadOver.aborted) return DONE;
     if (!this.#isPausing) return rest.next(context);
-    // The generator must see how its operations end.
-    if (context.free.length < context.threads.length) return pending(rest);
+    // The generator must see how its operations end. Long readers would take too long, and are interrupted.
+    if (context.free.length + this.recording.activity.longReaders < context.threads.length) return pending(rest);
     this.#rest = rest;
     return DONE;
   }

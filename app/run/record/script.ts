@@ -1,4 +1,4 @@
-import { any, concat, onNemesis, onThreads, op, type Generator } from '../../../src/generator/index.js';
+import { any, concat, onNemesis, onThreads, op, synchronize, type Generator } from '../../../src/generator/index.js';
 import { ADMIN, isAdminValue, recordedCalls } from '../../../src/history/admin.js';
 import { corePhaseOf, phaseStart } from '../../../src/history/notes.js';
 import { defined } from '../../shared/defined.js';
@@ -16,9 +16,11 @@ export function timedOps(ops: readonly StoredTimedOp[], startNs: number): Genera
   return any(
     ...threads.map((thread) => {
       const ofThread = ops.filter((each) => each.thread === thread).sort((a, b) => a.atMs - b.atMs);
-      const drafts = ofThread.map(({ f, key, value, atMs }) =>
-        op({ f, value, time: startNs + Math.round(atMs * 1e6), ...(key === undefined ? {} : { key }) }),
+      const drafts = ofThread.map(({ f, key, value, atMs, pauseMs }) =>
+        op({ f, value, time: startNs + Math.round(atMs * 1e6), ...defined({ key, pauseMs }) }),
       );
+      // The end of the script would interrupt a long reader.
+      if (ofThread.at(-1)?.pauseMs !== undefined) drafts.push(synchronize(concat()));
       return onThreads((candidate) => candidate === thread, concat(...drafts));
     }),
   );
@@ -69,11 +71,17 @@ export function scriptOf({ concurrency }: Pick<StoredPlan, 'concurrency'>, ops: 
 }
 
 function timedOp(
-  { invoke: { process, time, f, key, value } }: Operation,
+  { invoke: { process, time, f, key, value, pauseMs } }: Operation,
   from: Op,
   concurrency: number,
 ): StoredTimedOp {
-  return { thread: Number(process) % concurrency, atMs: (time - from.time) / 1e6, f, value, ...defined({ key }) };
+  return {
+    thread: Number(process) % concurrency,
+    atMs: (time - from.time) / 1e6,
+    f,
+    value,
+    ...defined({ key, pauseMs }),
+  };
 }
 
 /**

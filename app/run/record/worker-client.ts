@@ -60,6 +60,10 @@ export class ClientWorker implements Worker {
     return Math.min(this.#call?.deadline.dueNs ?? Infinity, this.#opening?.deadline.dueNs ?? Infinity);
   }
 
+  get hasLongReader(): boolean {
+    return this.#call?.op.pauseMs !== undefined;
+  }
+
   tick(nowNs: number): void {
     const { callTimeoutMs, openTimeoutMs } = this.#options;
     if (this.#call?.deadline.abandoned(nowNs) === true)

@@ -11,6 +11,8 @@ export interface Worker {
   start(op: AssignedDraft, process: ProcessId): void;
   /** The earliest deadline in nanoseconds on the host's clock, or Infinity if there is none. */
   readonly dueNs: number;
+  /** Whether its open operation is a long reader. */
+  readonly hasLongReader?: boolean;
   /** Enforces the deadlines. `nowNs` is on the host's clock. */
   tick(nowNs: number): void;
   /** Immediately records any open operation as `info` with the reason's code. The worker is not used again. */

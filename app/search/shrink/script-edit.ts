@@ -51,7 +51,11 @@ const TAIL_MS = 100;
 /** Fits the length of the load phase to its last scheduled event. */
 export function fitted(plan: ScriptedPlan): ScriptedPlan {
   const { load = [], faults = [] } = plan.script;
-  const last = Math.max(0, ...load.map(({ atMs }) => atMs), ...faults.map(({ untilMs }) => untilMs));
+  const last = Math.max(
+    0,
+    ...load.map(({ atMs, pauseMs = 0 }) => atMs + pauseMs),
+    ...faults.map(({ untilMs }) => untilMs),
+  );
   return { ...plan, timeMs: Math.ceil(last) + TAIL_MS };
 }
 

@@ -15,6 +15,8 @@ export interface RunData {
   readonly start: readonly number[];
   /** The duration. An operation that never completed lasts until the end of the run. */
   readonly took: readonly number[];
+  /** The positions of the long readers. */
+  readonly longReaders?: readonly number[];
   /** The timeline row. Processes that do not overlap in time can share a row. */
   readonly client: readonly number[];
   readonly process: readonly number[];

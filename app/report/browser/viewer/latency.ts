@@ -35,7 +35,7 @@ function scaleOf({ run }: View): Scale {
   let least = Infinity;
   let most = 1000;
   for (let i = 0; i < run.total; i++) {
-    if (run.outcome[i] === 3) continue;
+    if (run.hasLatency[i] === 0) continue;
     const took = Math.max(FLOOR, (run.stop[i] ?? 0) - (run.start[i] ?? 0));
     least = Math.min(least, took);
     most = Math.max(most, took);
@@ -71,7 +71,7 @@ function drawPoints(plot: Plot, { y }: Scale): readonly (Uint32Array | undefined
     const start = run.start[i] ?? 0;
     if (start > view.to) break;
     const outcome = run.outcome[i] ?? 0;
-    if (matches[i] !== 1 || outcome === 3) continue;
+    if (matches[i] !== 1 || run.hasLatency[i] === 0) continue;
     const left = x(start) - plot.left;
     const height = y((run.stop[i] ?? start) - start);
     const cell = Math.floor(height / CELL) * across + Math.floor(left / CELL);
@@ -136,7 +136,7 @@ function at(x: number, y: number, plot: Plot, scale: Scale): Hit | undefined {
   let best = -1;
   let least = 49;
   for (let i = firstFrom(run.start, plot.time(x - 6)); i < run.total && (run.start[i] ?? 0) <= until; i++) {
-    if (matches[i] !== 1 || run.outcome[i] === 3) continue;
+    if (matches[i] !== 1 || run.hasLatency[i] === 0) continue;
     const away = (plot.x(run.start[i] ?? 0) - x) ** 2 + (scale.y((run.stop[i] ?? 0) - (run.start[i] ?? 0)) - y) ** 2;
     if (away < least) {
       least = away;

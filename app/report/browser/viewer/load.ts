@@ -26,6 +26,8 @@ export interface Run extends Pick<RunData, 'end' | 'strings' | 'nodes' | 'tracks
   readonly node: Int32Array;
   readonly request: Int32Array;
   readonly call: Int32Array;
+  /** 1 for completed operations, except long readers. */
+  readonly hasLatency: Uint8Array;
   /** The longest duration of a completed operation. */
   readonly longest: number;
   /** 1 for operations that a finding names. */
@@ -54,6 +56,8 @@ export function runOf(data: RunData): Run {
   const start = summed(data.start);
   const atFault = new Uint8Array(total);
   for (const anomaly of data.anomalies) for (const i of anomaly) atFault[i] = 1;
+  const hasLatency = Uint8Array.from(data.span, (span) => Number(span > 0));
+  for (const i of data.longReaders ?? []) hasLatency[i] = 0;
   return {
     end: Math.max(1, data.end),
     strings: data.strings,
@@ -79,6 +83,7 @@ export function runOf(data: RunData): Run {
     node: Int32Array.from(data.node),
     request: Int32Array.from(data.request),
     call: Int32Array.from(data.call),
+    hasLatency,
     longest: data.took.reduce((most, took, i) => (data.span[i] === 0 ? most : Math.max(most, took)), 0),
     atFault,
     log: {

@@ -1,7 +1,7 @@
 import { isAbandoned } from '../../../../src/history/abandoned.js';
 import { isRefusal } from '../../../../src/history/answered.js';
 import { changesData } from '../../../../src/history/changes.js';
-import { isClientOp, type Op, type ProcessId } from '../../../../src/history/op.js';
+import { isClientOp, isLongReader, type Op, type ProcessId } from '../../../../src/history/op.js';
 import { Outage } from './outage.js';
 
 /** Tracks how well the clients are being served. */
@@ -23,6 +23,7 @@ export class ClientProgress {
 
   observe(op: Op): void {
     if (!isClientOp(op)) return void (this.#hasFaults ||= op.f === 'start');
+    if (isLongReader(op)) return;
     if (op.type === 'invoke' && changesData(op)) this.begunWrites++;
     if (op.type === 'invoke') return void this.#open.set(op.process, op);
     // It says nothing about the service.
