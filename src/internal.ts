@@ -8,7 +8,7 @@ export * from './history/abandoned.js';
 export { disappearanceOf, hadNoOtherFault } from './history/abandoned-damage.js';
 export { ADMIN, isAdminEvent, isAdminValue, type AdminValue } from './history/admin.js';
 export { holdsData, isJournal } from './history/data-files.js';
-export { withKey, withThread } from './generator/ask.js';
+export { ask, tell, withKey, withRest, withThread } from './generator/ask.js';
 export * from './history/group-by.js';
 export * from './history/call-text.js';
 export { isReadStep, stepsOf, writtenValue } from './history/changes.js';

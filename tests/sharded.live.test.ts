@@ -53,6 +53,12 @@ describe('a sharded store', { timeout: 300_000 }, () => {
   });
 
   longerRuns(undefined, () => {
+    it('shows without faults that versions are discarded too early, and names the pause', async () => {
+      const ran = await test('--bug', 'gc-ignores-readers', '--nemesis', 'none', '--seed', '1');
+      expect(ran, ran.all).toMatchObject({ verdict: 'invalid', kind: 'safety' });
+      expect(ran.all).toMatch(/pausing for \d\.\d s/);
+    });
+
     const bugs = BUGS.filter(({ part }) => part !== 'narrow window');
     // Without groups, a cut rarely separates a leader from exactly its own followers.
     const withoutGroups = bugs.filter(({ part }) => part !== 'cut within a group');

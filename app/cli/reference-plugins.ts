@@ -121,6 +121,9 @@ export const CLIENT_FIELDS: Readonly<Record<keyof ClientParts<unknown>, string>>
     'The operations that change nothing, so that any error counts as failed. Defaults to those of the workload.',
   routes:
     "Whether the driver picks its nodes by itself. By default, faultline finds out by watching the driver's sockets.",
+  pauses:
+    'Set it to get long readers. `txn` and `balances` must then wait after their first read if the call has a ' +
+    '`pauseMs`. Leave it out if reads take locks.',
   close: '`(connection)` closes a connection.',
 };
 

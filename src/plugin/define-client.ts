@@ -58,6 +58,8 @@ export interface ClientParts<C, F extends string = string, Options = unknown> {
    * default, faultline finds out by watching the driver's sockets, which it cannot do for a native driver.
    */
   readonly routes?: boolean;
+  /** Whether `txn` and `balances` wait for the call's `pauseMs`, if it has one, after their first read. */
+  readonly pauses?: boolean;
   /** Closes the connection. */
   close?(connection: C): unknown;
   /** Runs once before the load, for example to create a schema or keys. */
@@ -127,6 +129,7 @@ export function defineClient<C, F extends string, Options = unknown>(
     operations: Object.keys(operations),
     readOnly: parts.readOnly ?? ['read'],
     routes,
+    pauses: () => parts.pauses === true,
     open: (context, run, signal) => {
       // Simulated nodes have no sockets.
       const watchesSockets = parts.routes !== false && run.cluster.exchange === undefined;

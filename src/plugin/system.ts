@@ -315,6 +315,11 @@ export interface ClientAdapter<Options = unknown> {
    * only if the outcome does. It is called for every event, so the answer may change. Defaults to false.
    */
   routes?(run: Run<Options>): boolean;
+  /**
+   * Returns whether the clients honor `Call.pauseMs`, so that the run can have long readers. Return false if a reader
+   * that waits would block writers. Called after `setup`. Defaults to false.
+   */
+  pauses?(run: Run<Options>): boolean;
   /** Releases anything kept for later clients. Runs once, when no more will be opened, even if `setup` failed. */
   teardown?(run: Run<Options>): Promise<void>;
   /** The operations that the client supports. Defaults to all operations of the system's workloads. */

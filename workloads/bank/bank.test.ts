@@ -5,7 +5,7 @@ import { gen, History, type Op, type Run } from '../../src/index.js';
 import { BANK } from '../../src/internal.js';
 import { bankWorkload } from './index.js';
 
-const RUN = { concurrency: 4 } as Run;
+const RUN = { concurrency: 4, system: { client: {} } } as Run;
 const LOAD = 600;
 
 type Flaw = 'none' | 'lag' | 'torn' | 'unchecked' | 'idle' | 'forgets' | 'repeats' | 'applies-failed';

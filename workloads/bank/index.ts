@@ -1,6 +1,7 @@
-import { gen, type Workload } from '../../src/index.js';
+import { gen, type Generator, type Workload } from '../../src/index.js';
 import { BANK } from '../../src/internal.js';
 import { perClient, untilOk } from '../shared/final-phase.js';
+import { withLongReaders } from '../shared/long-readers.js';
 
 const { accounts, balance } = BANK;
 const OPENED: readonly number[] = Array.from({ length: accounts }, () => balance);
@@ -25,17 +26,7 @@ export const bankWorkload: Workload = {
   readOnly: ['balances'],
   rate: 500,
   concurrency: 6,
-  generator: () =>
-    gen.withState(
-      null,
-      () => null,
-      (_, context) => {
-        const below = (limit: number, draw: number): number => Math.floor(context.draw(draw) * limit);
-        return below(2, 0) === 0
-          ? BALANCES
-          : transfer(below(accounts, 1), below(accounts - 1, 2), 1 + below(MAX_AMOUNT, 3));
-      },
-    ),
+  generator: (run) => withLongReaders(run, transfersAndReads(), () => BALANCES),
   final: (run) =>
     perClient(run, (thread) =>
       gen.concat(
@@ -76,6 +67,19 @@ export const bankWorkload: Workload = {
   ],
   onlyIfGrouped: true,
 };
+
+function transfersAndReads(): Generator {
+  return gen.withState(
+    null,
+    () => null,
+    (_, context) => {
+      const below = (limit: number, draw: number): number => Math.floor(context.draw(draw) * limit);
+      return below(2, 0) === 0
+        ? BALANCES
+        : transfer(below(accounts, 1), below(accounts - 1, 2), 1 + below(MAX_AMOUNT, 3));
+    },
+  );
+}
 
 /** A transfer to the account that comes after `from` and `skipped` others. */
 function transfer(from: number, skipped: number, amount: number) {

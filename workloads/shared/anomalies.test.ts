@@ -17,7 +17,9 @@ const CLIENTS = 8;
 
 /** Runs a workload's transactions step by step against the simulated store, and judges them at `level`. */
 function judged(workload: Workload, options: StoreOptions, level: string): Promise<CheckResult> {
-  const load = gen.clients(gen.limit(1500, workload.generator({ concurrency: CLIENTS } as Run)));
+  const load = gen.clients(
+    gen.limit(1500, workload.generator({ concurrency: CLIENTS, system: { client: {} } } as Run)),
+  );
   const calls = gen.simulate(load, { threads: 1, seed: 1 }).ops.filter(({ type }) => type === 'invoke');
   const random = Random.fromSeed(1);
   const engine = new Engine(

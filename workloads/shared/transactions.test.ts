@@ -8,7 +8,7 @@ import { listAppendWorkload } from '../list-append/index.js';
 import { multiRegisterWorkload } from '../multi-register/index.js';
 
 const NODES = 2;
-const RUN = { concurrency: 4, cluster: { nodes: [{}, {}] } } as unknown as Run;
+const RUN = { concurrency: 4, cluster: { nodes: [{}, {}] }, system: { client: {} } } as unknown as Run;
 const LOAD = 900;
 
 type State = ReadonlyMap<string, unknown>;

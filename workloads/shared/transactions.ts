@@ -1,6 +1,7 @@
-import type { TrialStep, Workload } from '../../src/index.js';
+import type { OpDraft, Run, TrialStep, Workload } from '../../src/index.js';
 import { stepsOf } from '../../src/internal.js';
 import { finalPhase } from './final-phase.js';
+import { withLongReaders } from './long-readers.js';
 import { rotatingKeys } from './rotating-keys.js';
 
 /**
@@ -37,6 +38,10 @@ export const MIXED = [
 const NAMES = ['a', 'b', 'c'];
 const ORDERS = ['abc', 'acb', 'bac', 'bca', 'cab', 'cba'];
 const READ_ALL = { f: 'txn', value: NAMES.map((name) => ['r', name, null]) };
+/** A long reader waits after its first step, and ends by repeating it. */
+const LONG_READ = [...READ_ALL.value, ['r', 'a', null]];
+/** It comes before a write with such a number, when its group has some data, and most writes are yet to come. */
+const EARLY = { from: 5, to: 20 };
 const TRANSACTIONS_PER_GROUP = 60;
 /** The four transactions of a long fork must meet in one group. With more clients, too few would commit. */
 const CLIENTS_PER_GROUP = 12;
@@ -62,28 +67,34 @@ export function transactions(
     .filter((shape) => shape.includes('wx') && shape.includes('wy'))
     .map(variantsOf);
   const wide = [...usual, ...usual.map(() => severalWrites)];
+  const load = ({ keys, concurrency }: Run) =>
+    rotatingKeys({
+      width: keys ?? Math.ceil(concurrency / CLIENTS_PER_GROUP),
+      opsPerKey: TRANSACTIONS_PER_GROUP,
+      spareFailures: AGAIN - TRANSACTIONS_PER_GROUP,
+      look: () => READ_ALL,
+      choose: ({ nth, isWide, draw }) => {
+        const variants = isWide ? wide : usual;
+        const share = draw(0) * variants.length;
+        const steps = pick(pick(variants[Math.floor(share)] ?? [], share % 1), draw(1));
+        const value = steps.map(([f, name, extra]) => (f === 'r' ? [f, name, null] : [write, name, nth + extra]));
+        return { f: 'txn', value };
+      },
+    });
   return {
     ...LOAD,
-    generator: ({ keys, concurrency }) =>
-      rotatingKeys({
-        width: keys ?? Math.ceil(concurrency / CLIENTS_PER_GROUP),
-        opsPerKey: TRANSACTIONS_PER_GROUP,
-        spareFailures: AGAIN - TRANSACTIONS_PER_GROUP,
-        look: () => READ_ALL,
-        choose: ({ nth, isWide, draw }) => {
-          const variants = isWide ? wide : usual;
-          const share = draw(0) * variants.length;
-          const steps = pick(pick(variants[Math.floor(share)] ?? [], share % 1), draw(1));
-          const value = steps.map(([f, name, extra]) => (f === 'r' ? [f, name, null] : [write, name, nth + extra]));
-          return { f: 'txn', value };
-        },
-      }),
+    generator: (run) => withLongReaders(run, load(run), longReaderBefore),
     final: (run, keys, round) => {
       const probe = (value: number) => ({ f: 'txn', value: [READ_ALL.value[0], [write, 'a', value]] });
       const valuesIn = (value: unknown) => (stepsOf({ f: 'txn', value }) ?? []).flatMap(([, , read]) => read);
       return finalPhase(run, keys, { probe, look: READ_ALL, valuesIn, manyKeys: true }, round);
     },
   };
+}
+
+function longReaderBefore(op: OpDraft): OpDraft | undefined {
+  const isEarly = stepsOf(op)?.some(([, , nth]) => Number(nth) >= EARLY.from && Number(nth) <= EARLY.to);
+  return isEarly === true ? { ...op, value: LONG_READ } : undefined;
 }
 
 /** Every way to name the keys of a shape such that its writes are in order, which keeps them from deadlocking. */
