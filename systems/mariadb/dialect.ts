@@ -128,6 +128,7 @@ export function mysqlTransactions(id: string, settings: TransactionSettings, has
       create: (columns) => create(`${columns}, INDEX (alias)`),
       drop,
       begin: (level) => [`SET TRANSACTION ISOLATION LEVEL ${level}`, 'BEGIN'],
+      locksReads: settings.isolation === 'serializable',
       onConflict: 'ON DUPLICATE KEY UPDATE',
     },
     settings,

@@ -7,7 +7,7 @@ import {
   type Node,
   type Run,
 } from '../../src/index.js';
-import { retry } from '../../src/internal.js';
+import { ADMIN, retry } from '../../src/internal.js';
 import { namespaceOf, refusal, removeData, withClients } from '../deployed.js';
 import { Collection, SETUP_MS } from './collection.js';
 import { Connections, type Position } from './connections.js';
@@ -30,6 +30,8 @@ export function clientsOf(settings: Settings) {
     // The outer limit must not hide the error of the last attempt.
     ...(limits && { setupMs: limits.setupMs + SETUP_MS }),
     operations: Object.keys(OPERATIONS),
+    // A move needs a lock on the collection, which every open transaction keeps from it.
+    pauses: ({ nemeses }) => !(isSharded && nemeses.includes(ADMIN)),
     setup: async (run, outer) => {
       const { nodes } = run.cluster;
       const account = (await accountsOf(isSharded ? nodes : withClients(nodes)))[settings.account];

@@ -81,7 +81,7 @@ export class Collection {
       operation?.(this.#documents(send, noteWrite), { ...call, key: String(call.key) }, workload);
     if (TRANSACTION_WORKLOADS.includes(workload))
       return this.connections.inSession(node, (session) =>
-        transaction(session, { signal, clock }, this.#concerns, work),
+        transaction(session, { signal, clock, pauseMs: call.pauseMs }, this.#concerns, work),
       );
     const { operationTime } = position;
     const readConcern = { level, ...(isCausal && operationTime && { afterClusterTime: operationTime }) };

@@ -92,19 +92,30 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
   },
 };
 
-/** Runs a transaction with plain commands, because the driver would repeat a commit, and with another write concern. */
+interface Timing {
+  readonly signal: AbortSignal;
+  readonly clock: Clock;
+  readonly pauseMs?: number | undefined;
+}
+
+/**
+ * Runs a transaction with plain commands, because the driver would repeat a commit, and with another write concern.
+ * With `pauseMs`, it waits that long before its second command.
+ */
 export async function transaction<T>(
   session: Session,
-  { signal, clock }: { readonly signal: AbortSignal; readonly clock: Clock },
+  { signal, clock, pauseMs }: Timing,
   { readConcern: level, write }: Pick<Concerns, 'readConcern' | 'write'>,
   work: (send: Send) => Promise<T>,
 ): Promise<T> {
   const inside = { txnNumber: session.nextNumber(), autocommit: false };
   const start = { startTransaction: true, readConcern: { level } };
   let sent = 0;
-  const result = await work((command) =>
-    session.until(signal)({ ...command, ...inside, ...(sent++ === 0 && start) }),
-  ).catch(async (error: unknown) => {
+  const send: Send = async (command) => {
+    if (sent === 1 && pauseMs !== undefined) await clock.sleep(pauseMs, signal);
+    return session.until(signal)({ ...command, ...inside, ...(sent++ === 0 && start) });
+  };
+  const result = await work(send).catch(async (error: unknown) => {
     // Otherwise it would hold its documents for a minute.
     const abort = { abortTransaction: 1, ...inside, writeConcern: { w: 1 } };
     await session

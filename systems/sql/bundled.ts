@@ -37,6 +37,7 @@ export function bundledSql<Options>(
     },
     client: {
       operations: system.operations,
+      pauses: (run) => clientsOf(run).pauses?.(run) === true,
       setup: async (run, signal) => clientsOf(run).setup?.(run, signal),
       open: (context, run, signal) => clientsOf(run).open(context, run, signal),
     },

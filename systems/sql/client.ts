@@ -14,6 +14,7 @@ import {
 } from '../../src/index.js';
 import { EVENTUAL, retry } from '../../src/internal.js';
 import { refusal, removeData, withClients } from '../deployed.js';
+import { pausingOnce } from './pause.js';
 import { codeOf, SqlSession, type Driver, type Login, type Sql, type Transaction } from './session.js';
 
 const SETUP_MS = 90_000;
@@ -28,6 +29,8 @@ export interface Table {
   /** Whether `create` also inserts rows, all at once. */
   readonly hasRows?: boolean;
   readonly drop: string;
+  /** Whether its transactions may pause after their first statement. */
+  readonly pauses?: boolean;
   /** An operation with several statements that belong together runs them in `transaction`. */
   perform(sql: Sql, call: Call, transaction: Transaction, onlyReads: boolean): Promise<unknown>;
 }
@@ -81,6 +84,7 @@ export function sqlClients(servers: Servers): ClientAdapter {
   const started = new Set<string>();
   return {
     operations,
+    pauses: (run) => servers.table(tableName(run.id), run).pauses === true,
     setup: (run, signal) => createTable(servers, run, run.clock.within(SETUP_MS, signal), () => started.add(run.id)),
     teardown: async (run) => {
       if (started.delete(run.id)) await dropTable(servers, run);
@@ -146,8 +150,11 @@ class Router implements Disposable {
   async perform(call: Call, signal: AbortSignal): Promise<unknown> {
     this.asked = this.node;
     const onlyReads = !changesData(call, this.run.readOnly);
-    const session = this.#readsAtOwn && onlyReads ? this.own : await this.writer(signal);
-    const transaction: Transaction = (...parts) => session.transaction(signal, ...parts);
+    // A long reader would keep a PostgreSQL standby from replaying its log.
+    const isLocal = this.#readsAtOwn && onlyReads && call.pauseMs === undefined;
+    const session = isLocal ? this.own : await this.writer(signal);
+    const transaction: Transaction = (work, ...parts) =>
+      session.transaction(signal, (sql) => work(this.#paced(sql, call, signal)), ...parts);
     const result = await this.table.perform(session.until(signal), call, transaction, onlyReads);
     this.#hasUsedOwn ||= session === this.own;
     return result;
@@ -174,6 +181,10 @@ class Router implements Disposable {
   [Symbol.dispose](): void {
     this.own[Symbol.dispose]();
     for (const { session } of this.#candidates) session[Symbol.dispose]();
+  }
+
+  #paced(sql: Sql, { pauseMs }: Call, signal: AbortSignal): Sql {
+    return pauseMs === undefined ? sql : pausingOnce(sql, pauseMs, (ms) => this.run.clock.sleep(ms, signal));
   }
 
   async #findPrimary(candidates: readonly Candidate[], signal: AbortSignal): Promise<Candidate & { term: number }> {

@@ -14,6 +14,8 @@ export interface Syntax extends Pick<Table, 'name' | 'drop'> {
   begin(level: string, onlyReads: boolean): readonly string[];
   /** A statement that must succeed after the COMMIT of a transaction that began with `begin`. */
   flush?(begin: readonly string[], onlyReads: boolean): string | undefined;
+  /** Whether a transaction blocks the writers of what it has read. It then never pauses. */
+  readonly locksReads?: boolean;
   /** Follows an INSERT, and precedes the assignment for a row that exists. */
   readonly onConflict: string;
 }
@@ -42,7 +44,6 @@ interface Transfer {
 /** `alias` is a copy of the primary key, so that a row can also be found through a secondary index. */
 const COLUMNS = 'name VARCHAR(100) PRIMARY KEY, alias VARCHAR(100) NOT NULL, value TEXT NOT NULL';
 const ACCOUNTS = Array.from({ length: BANK.accounts }, (_, account) => account);
-
 /** Counts the clients, so that their flushes do not conflict. */
 let clients = 0;
 
@@ -57,6 +58,7 @@ export function transactionTable(syntax: Syntax, { workload, isolation, flushesR
     create: isBank ? [...create, rows.openAccounts()] : create,
     hasRows: isBank,
     drop: syntax.drop,
+    pauses: syntax.locksReads !== true,
     perform: (_, call, transaction, onlyReads) => {
       const begin = syntax.begin(level, onlyReads);
       const body = async (sql: Sql): Promise<unknown> => {
@@ -72,7 +74,7 @@ export function transactionTable(syntax: Syntax, { workload, isolation, flushesR
 function perform(sql: Sql, rows: Rows, workload: string, call: Call): Promise<unknown> {
   if (call.f === 'txn') return performSteps(sql, rows, workload, call);
   if (call.f === 'transfer') return transfer(sql, rows, call.value as Transfer);
-  return rows.balances(sql);
+  return rows.balances(sql, call.pauseMs !== undefined);
 }
 
 /** Returns the steps with their reads filled in. */
@@ -133,9 +135,9 @@ class Rows {
   }
 
   /** Reads all accounts, in turn with one statement and with one for each account. */
-  async balances(sql: Sql): Promise<Record<string, number>> {
+  async balances(sql: Sql, isLongReader: boolean): Promise<Record<string, number>> {
     const select = `SELECT name, value FROM ${this.#table}`;
-    const readsAtOnce = this.#balanceReads++ % 2 === 0;
+    const readsAtOnce = !isLongReader && this.#balanceReads++ % 2 === 0;
     const rows = [];
     if (readsAtOnce) {
       rows.push(...(await sql(`${select} WHERE name NOT LIKE 'flush %'`)).rows);
