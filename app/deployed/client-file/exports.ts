@@ -14,6 +14,7 @@ import { adminExport } from './admin.js';
 import { hasAny, membersOf, withGroupNames, type Exports, type Functions, type UserFunction } from './members.js';
 import { mistake } from './mistake.js';
 import type { FileNode } from './nodes.js';
+import { knowsPauseStep } from './pause-step.js';
 import { EXAMPLES, readSettings, type Settings } from './settings.js';
 import { statusExport, type StatusExport } from './status-export.js';
 import { tiersExport } from './tiers-export.js';
@@ -34,6 +35,8 @@ export interface ClientFile {
   readonly admin: Admin<FileNode> | undefined;
   /** What the file says about the system. It overrules a known database, but adds to its patterns. */
   readonly traits: Pick<System, 'detectionMs' | 'failover' | 'oneLeaderPerTerm' | 'survivesPower' | keyof LogPatterns>;
+  /** Whether `txn` knows the step of long readers. */
+  readonly pauses: boolean;
   /** The exported numbers and booleans that mean nothing to faultline. */
   readonly unused: readonly string[];
   /** What reads at any node promise, or the level of transactions, if the file says so. */
@@ -66,6 +69,7 @@ export function readExports(path: string, module: Exports): ClientFile {
     status: statusExport(exports, command, isOnlySettings),
     admin: adminExport(exports),
     traits: traitsOf(settings),
+    pauses: knowsPauseStep(exports),
     unused: Object.keys(exports).filter((key) => !(key in EXAMPLES) && /number|boolean/.test(typeof exports[key])),
     promise: (workload) => promises[workload],
   };

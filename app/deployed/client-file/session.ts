@@ -21,6 +21,7 @@ import type { ClientFile } from './exports.js';
 import type { Functions, UserFunction } from './members.js';
 import { mistake, show } from './mistake.js';
 import { clientPortOf, fileNode, isLoopback, leadsTo, nodesMatching } from './nodes.js';
+import { withPauseStep } from './pause-step.js';
 import { Setups } from './setups.js';
 import { throwIfError, withKeys } from './values.js';
 import { isRejection, statusError, Watch } from './watch.js';
@@ -123,10 +124,11 @@ export class ClientFileSession {
     const { keyless = false, isName = false } = this.formOf(call.f);
     const value = isName ? this.storedKey(String(call.value)) : call.value;
     if (keyless) return { f: call.f, value };
-    return withKeys({ ...call, value }, this.workload.name, (key) => {
+    const stored = withKeys({ ...call, value }, this.workload.name, (key) => {
       if (this.isWrite(call)) this.keys.add(this.storedKey(key));
       return this.storedKey(key);
     });
+    return withPauseStep(stored, call.pauseMs);
   }
 
   /** Hides the passwords in an error and shortens it for the history. */

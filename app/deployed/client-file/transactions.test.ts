@@ -66,7 +66,7 @@ async function tried(exports: Exports, recoveryMs = 20) {
   onTestFinished(() => client.teardown?.(run));
   await client.setup?.(run, within(60_000));
   const opened = await client.open({ process: 0, thread: 0, node: nodes[0] as Node }, run, within(9000));
-  return (f: string, value: unknown) => opened.invoke({ f, key: 'k', value }, within(9000));
+  return (f: string, value: unknown, more = {}) => opened.invoke({ f, key: 'k', value, ...more }, within(9000));
 }
 
 const complaintOf = (exports: Exports): Promise<string> =>
@@ -146,4 +146,48 @@ it.each([
 it.each([false, null, undefined])('takes balances that are %s for an aborted read, not for an empty bank', (result) => {
   const outcome = outcomeOf({ keyless: true, result: 'list' }, { f: 'balances', value: null }, result);
   expect(outcome).toMatchObject({ type: 'fail', error: { code: 'aborted' } });
+});
+
+describe('a long reader', () => {
+  it.each([
+    [{}, false],
+    [{ extraSteps: true, pauses: true }, false],
+    [{ extraSteps: ['warm-up'] }, false],
+    [{ extraSteps: ['pause'] }, true],
+  ])('runs with the exports %j: %s', (exports, pauses) => {
+    const { client } = systemOf(readExports(FILE, { connect, txn: withoutBegin(), ...exports }));
+    expect(client.pauses?.({ forms: { txn: {} } } as unknown as Run)).toBe(pauses);
+    expect(client.pauses?.({ forms: { balances: {} } } as unknown as Run)).toBe(false);
+  });
+
+  it.each(['read', 'step'])('has a step for its pause, and may return one result for each %s', async (each) => {
+    const data: Data = new Map();
+    let lastSteps: readonly Step[] = [];
+    const txn = (_db: unknown, steps: readonly Step[]) => {
+      lastSteps = steps;
+      return apply(data, each === 'step' ? steps : steps.filter(([f]) => f !== 'pause'));
+    };
+    const call = await tried({ txn, extraSteps: ['pause'] });
+    await call('txn', [['append', 'b', 7]]);
+    const outcome = await call(
+      'txn',
+      [
+        ['r', 'a', null],
+        ['r', 'b', null],
+      ],
+      { pauseMs: 1500 },
+    );
+    expect(lastSteps.map(([f, , value]) => [f, value])).toEqual([
+      ['r', null],
+      ['pause', 1500],
+      ['r', null],
+    ]);
+    expect(outcome).toMatchObject({
+      type: 'ok',
+      value: [
+        ['r', 'a', []],
+        ['r', 'b', [7]],
+      ],
+    });
+  });
 });

@@ -6,6 +6,7 @@ import type { Call, Outcome } from '../../../src/plugin/client.js';
 import { logResult } from '../../../src/plugin/log-results.js';
 import type { OperationForm } from '../../../src/plugin/workload.js';
 import { mistake, show } from './mistake.js';
+import { withoutPauseResult } from './pause-step.js';
 
 type Named = Map<string, unknown> | Readonly<Record<string, unknown>>;
 
@@ -42,7 +43,7 @@ export function outcomeOf(form: OperationForm, call: Call, result: unknown): Out
   const steps = stepsOf(call);
   if (steps !== undefined) {
     if (result === false) return { type: 'fail', error: { code: 'aborted' } };
-    return { type: 'ok', value: completedSteps(form, f, steps, result) };
+    return { type: 'ok', value: completedSteps(form, f, steps, withoutPauseResult(call, result)) };
   }
   if (form.refusal !== undefined) {
     if (wasApplied(f, result)) return { type: 'ok', value: call.value };
