@@ -23,6 +23,9 @@ export const LINEARIZABLE = 'linearizable';
 /** Matches the isolation levels and delivery promises that depend on the order of each client's operations. */
 const ABOUT_SESSIONS = /session|causal|parallel|producer/;
 
+/** The promises whose names cannot stand alone in a sentence. */
+const KINDS_OF_CONSISTENCY = [EVENTUAL, 'sequential', 'cache'];
+
 type Promises = ModelRow['promises'];
 
 /** The usual spelling of a promise, which need not exist. */
@@ -71,7 +74,7 @@ export function promiseName(text: string, fitting: Promises = {}): string {
 /** A promise as it stands in a sentence. */
 export function promiseInWords(name: string): string {
   if (isLevel(name)) return levelName(name);
-  return name === EVENTUAL ? `${name} consistency` : name;
+  return KINDS_OF_CONSISTENCY.includes(name) ? `${name} consistency` : name;
 }
 
 /** Whether a model or workload with these promises can be checked for the one of this name. */

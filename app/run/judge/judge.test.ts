@@ -83,10 +83,9 @@ describe('the headline of a valid run', () => {
     ]);
   });
 
-  it('does not deny stale data where the promise allows it', async () => {
-    expect((await judged(1, { progress: false, promise: 'sequential' })).headline).toMatch(
-      /^No violation of sequential/,
-    );
+  it.each(['sequential', 'cache'])('does not deny stale data if %s consistency is promised', async (promise) => {
+    const { headline } = await judged(1, { progress: false, promise });
+    expect(headline).toContain(`No violation of ${promise} consistency in `);
   });
 });
 
