@@ -61,11 +61,14 @@ function shardPhrases(groups: readonly GroupReach[], hasFailedOver: boolean): re
   const achieved: string[] = [];
   if (groups.every(({ hasData }) => hasData === true)) achieved.push('got data');
   if (groups.every(({ failovers }) => failovers > 0)) achieved.push('failed over');
+  const gauged = groups.filter(({ hasData }) => hasData !== undefined);
+  // A group that lacks the gauges of the others may hold only metadata, as MongoDB's config servers do.
+  const nouns = gauged.length > 0 && gauged.length < groups.length ? 'groups' : 'shards';
   const phrases: string[] = [];
-  if (achieved.length > 0) phrases.push(`${allOf(groups.length, 'shards')} ${achieved.join(' and ')}`);
+  if (achieved.length > 0) phrases.push(`${allOf(groups.length, nouns)} ${achieved.join(' and ')}`);
   if (empty.length > 0) phrases.push(lackOfShards(empty, groups, 'got', 'data'));
   if (steady.length > 0) phrases.push(lackOfShards(steady, groups, 'had', 'failover'));
-  if (groups.every(({ hasData }) => hasData === undefined)) phrases.push('no gauge shows which shards got data');
+  if (gauged.length === 0) phrases.push('no gauge shows which shards got data');
   return phrases;
 }
 

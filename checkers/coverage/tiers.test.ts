@@ -226,6 +226,7 @@ describe('a system with shards', () => {
       [...inA, ...inB, ...inC],
       ['all 3 shards failed over', 'no gauge shows which shards got data'],
     ],
+    [[...inA, ...inB, ...inC, note(99, 'monitor', 'group-data', { a: true, b: true })], ['all 3 groups failed over']],
   ])('is valid, and the verdict says what it reached (%#)', async (events, phrases) => {
     expect(await judge(9, [...start, ...events])).toMatchObject({ verdict: 'valid', reach: phrases });
   });
