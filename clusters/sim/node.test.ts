@@ -155,6 +155,14 @@ describe('SIGTERM on a simulated node', () => {
 });
 
 describe('a simulated node', () => {
+  it("shows its program's clock, so that clock faults need no help from the system's status", async () => {
+    const { node, clock } = await started(benchOf(IDLE));
+    await node.setClock({ offsetMs: 5000 });
+    expect(await node.programWallMs()).toBe(Math.floor(clock.wallMs()) + 5000);
+    await node.signal('SIGKILL');
+    expect(await node.programWallMs()).toBeUndefined();
+  });
+
   it('runs a command that exits immediately and returns its output and exit code', async () => {
     const { node } = benchOf((machine, [code]) => {
       machine.write(`${machine.node} says ${code}\n`);

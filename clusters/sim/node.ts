@@ -210,6 +210,10 @@ export class SimNode implements Node, Receiver {
         : { fromMs: now, offsetMs: this.#wallMs() - now, rate: setting.rate };
   }
 
+  async programWallMs(): Promise<number | undefined> {
+    return this.program?.wallMs();
+  }
+
   async exhaustMemory(signal: AbortSignal): Promise<void> {
     const [low, high] = MEMORY_MS;
     try {
