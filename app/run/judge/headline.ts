@@ -1,6 +1,7 @@
 import { ABANDON } from '../../../src/history/abandoned.js';
 import { isAdminEvent } from '../../../src/history/admin.js';
 import { answeredBy } from '../../../src/history/op.js';
+import { adminCallsOf } from '../../../src/plugin/admin.js';
 import { until, type Deadline } from '../../../src/time/deadline.js';
 import { systems, workloads } from '../../registry/built-ins.js';
 import { modelFor } from '../../registry/models.js';
@@ -25,7 +26,7 @@ import { failedStartStory, outageStory } from './power-outage.js';
 import { lossStory } from './power-story.js';
 import type { Diagnosis, Evidence, FaultFree, Headline } from './evidence.js';
 import { shardCause } from './shard-cause.js';
-import { stuckCause } from './stuck-cause.js';
+import { mayHaveLostShard, stuckCause } from './stuck-cause.js';
 import { isAboutTerms } from './term-findings.js';
 import { unknownHeadline } from './unknown-headline.js';
 
@@ -58,6 +59,10 @@ const TRY_WITHOUT_ADMIN =
   'It is not known whether this needs the administrative calls. To find out, run it again with --nemesis none.';
 const TRY_ABANDON_ALONE = `To confirm that abandoned writes are enough, run it again with --nemesis ${ABANDON}.`;
 const TRY_WITHOUT_ABANDON = 'To confirm that this needs abandoned writes, run it again with --nemesis none.';
+const DECLARE_SHARDS =
+  'If the system has shards, the faulty nodes may have been a majority of one, and this is no bug: ' +
+  'let status return groups, or set quorum in the adapter.';
+const NO_SIMULATED_ADMIN = 'A simulation makes no administrative calls. To test them, use real nodes.';
 
 /** The sentence of a verdict. Where they are known, it comes with the likely cause and the next step. */
 export async function headlineOf(plan: StoredPlan, evidence: Evidence, deadline?: Deadline): Promise<Headline> {
@@ -107,6 +112,8 @@ function validAdvice(plan: StoredPlan, { results }: Evidence): string | undefine
     return `${lack}. To test under faults, use --compose or --attach.`;
   }
   if (deployed !== undefined || client !== undefined) return undefined;
+  const offersAdmin = Object.keys(adminCallsOf(systems[system] ?? {})).length > 0;
+  if (world !== undefined && offersAdmin) return NO_SIMULATED_ADMIN;
   const [first, ...others] = systems[system]?.workloads ?? [];
   const next = others.find((name) => workloads[name]?.preferred === true);
   const isDefaultRun = world === undefined && promise === undefined && workload === first;
@@ -159,7 +166,10 @@ async function stuckDiagnosis(
 ): Promise<Diagnosis | undefined> {
   const usual = await until(deadline, () => stuckCause(evidence));
   if (usual === undefined) return undefined;
-  return until(deadline, () => outageStory(plan, evidence, usual)) ?? usual;
+  const diagnosis = until(deadline, () => outageStory(plan, evidence, usual)) ?? usual;
+  const isQuorumAssumed = isUsersSystem(plan) && systems[plan.system]?.quorum === undefined;
+  if (!isQuorumAssumed || !mayHaveLostShard(evidence)) return diagnosis;
+  return { ...diagnosis, advice: `${diagnosis.advice} ${DECLARE_SHARDS}` };
 }
 
 /** Lists all that may explain a violation of safety. The cure for a loss of power replaces any other advice. */

@@ -1,0 +1,75 @@
+import { describe, expect, it, vi } from 'vitest';
+import type { Op } from '../../../src/history/op.js';
+import type * as Registry from '../../registry/built-ins.js';
+import { syntheticRun } from '../../report/testing/synthetic-run.js';
+import type { StoredPlan } from '../../store/schema.js';
+import { planRun } from '../plan/plan.js';
+import { judgeRun } from './judge.js';
+
+vi.mock('../../registry/built-ins.js', async (original) => {
+  const registry = await original<typeof Registry>();
+  const { defineAdmin } = await import('../../../src/plugin/admin.js');
+  const { quorum: _, ...rest } = { ...registry.systems['paxos'], name: 'store' };
+  const store = { ...rest, admin: defineAdmin({ move: async () => 'moved' }) };
+  return { ...registry, systems: { ...registry.systems, store } };
+});
+
+type Event = Omit<Op, 'index'>;
+
+const USUAL = syntheticRun({ seed: 1, operations: 10 }).plan;
+const PLAN = { ...USUAL, system: 'store', plugins: ['store.mjs'], nodes: 5, nemeses: [], livenessBoundMs: 10_000 };
+const FACTS = { runId: 'r', nodes: [], troubles: [], interrupted: false, durationMs: 1, zeroWallMs: 0 };
+
+function note(s: number, process: string, f: string, value: unknown): Event {
+  return { time: s * 1e9, process, type: 'info', f, value };
+}
+
+function call(s: number, f: 'read' | 'write', type: 'ok' | 'fail'): Event[] {
+  const common = { time: s * 1e9, process: 0, f, key: 'k', node: 'n1', value: 1 };
+  return [
+    { ...common, type: 'invoke' },
+    { ...common, type },
+  ];
+}
+
+function judged(events: readonly Event[], plan: Partial<StoredPlan> = {}) {
+  const ops = events.map((event, index) => ({ ...event, index }));
+  return judgeRun({ ...PLAN, ...plan }, ops, FACTS);
+}
+
+describe('a run that is stuck while only a quorum is healthy', () => {
+  const TWO = { n4: 'killed', n5: 'cut' };
+  const GROUPS = note(0, 'monitor', 'groups', { a: ['n1', 'n2', 'n3', 'n4', 'n5'] });
+
+  it.each<[string, object, Event[], Partial<StoredPlan>, boolean]>([
+    ['two faulty nodes', TWO, [], {}, true],
+    ['one faulty node', { n5: 'cut' }, [], {}, false],
+    ['known groups', TWO, [GROUPS], {}, false],
+    ['a declared quorum', TWO, [], { system: 'paxos' }, false],
+  ])('may have lost a shard, or not: %s', async (_, ailments, before, plan, mentionsShards) => {
+    const events = [
+      ...before,
+      ...call(1, 'write', 'ok'),
+      note(2, 'runner', 'phase', 'core'),
+      note(2, 'runner', 'core', { core: ['n1', 'n2', 'n3'], ailments }),
+      ...call(3, 'read', 'fail'),
+      ...call(14, 'read', 'fail'),
+      note(15, 'runner', 'phase', 'heal'),
+      note(16, 'runner', 'phase', 'final'),
+      ...call(17, 'read', 'ok'),
+    ];
+    const { headline, advice = '' } = await judged(events, plan);
+    expect(headline).toMatch(/^Stuck/);
+    expect(advice.includes('let status return groups, or set quorum')).toBe(mentionsShards);
+  });
+});
+
+it('says that a valid simulation has made none of the administrative calls', async () => {
+  const { world } = planRun({ cluster: 'sim' }, 1, 0);
+  const events = [...call(1, 'write', 'ok'), note(2, 'runner', 'phase', 'final'), ...call(3, 'read', 'ok')];
+  const adviceOf = async (plan: Partial<StoredPlan>) =>
+    (await judged(events, { progress: false, ...plan })).advice ?? '';
+  expect(await adviceOf({ world })).toContain('A simulation makes no administrative calls.');
+  expect(await adviceOf({ world, system: 'paxos' })).not.toContain('administrative');
+  expect(await adviceOf({ world: undefined })).not.toContain('administrative');
+});
