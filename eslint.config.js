@@ -40,7 +40,7 @@ export default tseslint.config(
   {
     files: [
       'examples/{adapter,broker,clients,plugins,postgres}/**/*.mjs',
-      'tests/{beacon,brittle,gossip,pages,keeper,raft,released,sharded,stores}/*.?js',
+      'tests/{beacon,brittle,gossip,pages,keeper,raft,released,sharded,stores,two-tiers}/*.?js',
     ],
     languageOptions: {
       globals: {
