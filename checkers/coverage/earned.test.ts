@@ -161,6 +161,12 @@ describe('a fault that could not have exposed a bug', () => {
     expect([valid, uncounted]).toEqual([true, ['no write had been acknowledged yet']]);
   });
 
+  it('is not made up for by abandoned writes, although those alone are a test', async () => {
+    const abandon = fault('abandon', 'n1', 20, 22, { targets: [] });
+    expect((await judge([abandon])).valid).toBe(true);
+    expect((await judge([fault('pause', 'n1', 2, 3), abandon])).valid).toBe('unknown');
+  });
+
   it('is a pause that is shorter than any timeout', async () => {
     const { valid, uncounted, briefs } = await judge([fault('pause', 'n1', 2, 3), kill]);
     expect([valid, uncounted]).toEqual([true, ['it ended after 1 s, before any known timeout']]);

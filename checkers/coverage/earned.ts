@@ -1,5 +1,5 @@
 import type { Anomaly, CheckContext, History, RecordedFault } from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+import { ABANDON, plural } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import type { Layout } from '../shared/layout.js';
 import { failoverEvidence } from './failover-evidence.js';
@@ -56,11 +56,14 @@ export function earned(
 
   const gaps = gap === undefined ? [] : [gap];
   const [example] = notes;
-  const nothingCounts = example !== undefined && uncounted.size === faults.length;
+  // Abandoned writes hit no node and nearly always take effect, so they cannot stand in for the other faults.
+  const atNodes = faults.filter(({ nemesis }) => nemesis !== ABANDON);
+  const nothingCounts = example !== undefined && uncounted.size === atNodes.length;
   if (nothingCounts) gaps.push(noFaultCounts(example));
   const counted = faults.filter((fault) => !uncounted.has(fault));
   if (context.hasFixedLoad !== true) {
-    const shortages = [fewWrites(history, counted), oneShard(history, layout), sparedData(counted, layout, context)];
+    const hitting = atNodes.filter((fault) => !uncounted.has(fault));
+    const shortages = [fewWrites(history, counted), oneShard(history, layout), sparedData(hitting, layout, context)];
     gaps.push(...shortages.filter((shortage) => shortage !== undefined));
   }
   const reasons = Object.fromEntries([...uncounted].map(([{ startIndex }, why]) => [startIndex, why]));

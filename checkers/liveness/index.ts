@@ -16,7 +16,7 @@ import {
   type UnknownReason,
   type Verdict,
 } from '../../src/index.js';
-import { corePhaseOf, phaseStart, plural } from '../../src/internal.js';
+import { corePhaseOf, isAbandoned, phaseStart, plural } from '../../src/internal.js';
 import { groupByName, outcomesOf, reasonOf } from '../shared/figures.js';
 import { shorten } from '../shared/brief.js';
 import { listOf } from '../shared/words.js';
@@ -343,7 +343,8 @@ function aloneIn(
 function availabilityOf(history: History): Readonly<Record<string, number>> {
   const { faults } = faultsOf(history);
   const heal = phaseStart(history.ops, 'heal')?.time ?? Infinity;
-  const load = history.clientOperations().filter(({ invoke }) => invoke.time < heal && !isLongReader(invoke));
+  const awaited = history.clientOperations().filter(({ completion }) => !isAbandoned(completion));
+  const load = awaited.filter(({ invoke }) => invoke.time < heal && !isLongReader(invoke));
   const share = (operations: readonly Operation[]): number =>
     Math.round((1000 * outcomesOf(operations).ok) / Math.max(1, operations.length)) / 1000;
   const times = load

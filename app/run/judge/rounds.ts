@@ -1,3 +1,4 @@
+import { ABANDON } from '../../../src/history/abandoned.js';
 import { changesData } from '../../../src/history/changes.js';
 import type { RecordedFault } from '../../../src/history/faults.js';
 import {
@@ -48,14 +49,14 @@ const SPLITS = /^partition\/(one-node|halves|leader|node|.*-minority|split:.*)$/
 
 /**
  * The nemeses that the verdict does not require, because one run has too few rounds for all. Those that --nemesis names
- * are required. All are if no fault after the first cut of the probe took effect: such a run has tested too little.
+ * are required. All are if no fault after the first cut of the probe affected a node: such a run has tested too little.
  */
 export function optionalNemeses(plan: StoredPlan, history: AnalyzedHistory): readonly string[] {
   const { rounds, nemeses, namesNemeses, script } = plan;
   if (rounds === undefined || script?.faults !== undefined || namesNemeses === true) return [];
   // A schedule of nothing but races has tested nothing unless one was steered.
   if (plan.schedule !== undefined && rounds.every((round) => round.sequence === 'probe' || steers(round))) return [];
-  const last = history.faults.findLast(({ effect }) => effect?.observed === true);
+  const last = history.faults.findLast(({ nemesis, effect }) => effect?.observed === true && nemesis !== ABANDON);
   if (last === undefined) return [];
   const starts = history.ops.filter((op) => isRunnerNote(op, 'round') && op.index < last.startIndex);
   const isAfterProbe = starts.length > 1 || starts.some((op) => roundStartNote(op)?.sequence !== 'probe');

@@ -141,3 +141,7 @@ describe('a deployment', () => {
     expect(rowText(table, 'disk/bit-flip')).toBe('never (system): it trusts its files');
   });
 });
+
+it.each(['at', 'attach'])('abandons writes with --%s only if that is named', (cluster) => {
+  expect(tableWith({ run: { cluster } }).row('abandon').use).toBe('if named');
+});

@@ -16,6 +16,7 @@ it.each<[Pick<Op, 'f' | 'value' | 'readOnly'>, boolean]>([
 
 it.each([
   ['er-lock-deadlock', 'continued'],
+  ['abandoned', 'continued'],
   ['timeout', 'stopped'],
 ])('judges writes that end unknown with %s, as they did before the fault, to have %s', (code, writes) => {
   const progress = new ClientProgress();
