@@ -98,10 +98,15 @@ export class Impatience implements Disposable {
     const earlier = this.#draws.get(write) ?? 0;
     this.#draws.set(write, earlier + 1);
     const random = this.#random.fork(write).fork(earlier);
-    const share = this.#written.has(key) ? this.#share : this.#share * EMPTY_KEY_FACTOR;
-    if (random.float() >= share) return undefined;
+    if (random.float() >= this.#shareOf(key)) return undefined;
     const fraction = MOMENT.least + random.float() * (MOMENT.most - MOMENT.least);
     return { afterNs: fraction * medianLatencyNs(samples), isVisible: samples.every(({ wasSeen }) => wasSeen) };
+  }
+
+  #shareOf(key: Call['key']): number {
+    // A short fault at a low rate has few chances to take effect.
+    if (this.counts.abandoned === 0) return 1;
+    return this.#written.has(key) ? this.#share : this.#share * EMPTY_KEY_FACTOR;
   }
 
   /** Half of the clients keep working, however long a new one takes to open. */
