@@ -4,6 +4,8 @@ import { z } from 'zod';
 export const PROBE = 'probe';
 export const TOUR = 'tour';
 export const SHARDS = 'shards';
+/** The sequences whose faults hit single calls or messages anywhere, and stop no node. */
+export const GENTLE: readonly string[] = ['abandoned-calls', 'cut-requests', 'held-requests'];
 
 /** A point in a round. Lengths are in elections: the time that the system takes to replace a leader. */
 const whenSchema = z.object({
@@ -30,10 +32,10 @@ const whenSchema = z.object({
 
 /**
  * `follower`: neither the leader nor a target of an earlier step. `same` and `others`: the targets of another step, or
- * all other nodes. `rest`: nodes that no step has hit. `arbiter`: only in older plans, and the same as `any`,
- * because a minority takes nodes of each tier anyway.
+ * all other nodes. `rest`: nodes that no step has hit. `front`: nodes that have clients. `arbiter`: only in older
+ * plans, and the same as `any`, because a minority takes nodes of each tier anyway.
  */
-const aimSchema = z.enum(['leader', 'follower', 'same', 'others', 'rest', 'arbiter', 'any']);
+const aimSchema = z.enum(['leader', 'follower', 'same', 'others', 'rest', 'front', 'arbiter', 'any']);
 
 /** One fault of a round. Steps that overlap need different nemeses. */
 const stepSchema = z.object({

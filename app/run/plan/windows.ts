@@ -1,20 +1,20 @@
 /** Decides where the rounds of a run leave room for faults inside operations and for long faults. */
 import type { Tier } from '../../../src/control/tiers.js';
 import type { Random } from '../../../src/random/random.js';
-import { PROBE, TOUR, type Round } from '../../store/rounds.js';
+import { GENTLE, PROBE, TOUR, type Round } from '../../store/rounds.js';
 import { diceOf, type Faults } from './dice.js';
 import { LONGEST_MS, WINDOWS } from './window-sequences.js';
 
-/** These stop no node, and each tries hundreds of moments. */
-const GENTLE = ['abandoned-calls', 'cut-requests', 'held-requests'];
 const LONG = ['long-pause', 'long-cut'];
-const LONGEST = 'longest-pause';
+const LONGEST = ['longest-pause', 'longest-cut'];
 const STRIKE = 'strike';
 
 /** With a shorter --time, a run has none of these rounds, none of the long ones, or not the longest. */
 const LEAST_TIME_MS = { any: 30_000, long: 60_000, longest: 120_000 };
 /** One round of each sequence but the longest takes about this long. */
 const ONE_PASS_MS = 25_000;
+/** With fewer nodes, no cut leaves a majority of some shard on each side. */
+const LEAST_NODES_FOR_LONGEST_CUT = 5;
 /** This many of the usual rounds come first, because the first failovers find the most. */
 const USUAL_FIRST = 3;
 /** After the first pass, one of these rounds follows this many of the usual ones. */
@@ -27,6 +27,7 @@ export interface WindowSetting {
   readonly isKnown: boolean;
   /** The user's --time. */
   readonly timeMs: number | undefined;
+  readonly nodes: number;
   readonly tiers: readonly Tier[] | undefined;
 }
 
@@ -49,7 +50,7 @@ export function hasRoomForWindows(timeMs = Infinity): boolean {
 export function windowsMs(setting: WindowSetting, random: Random): number {
   const { once } = windowsOf(setting, random.fork('windows'));
   if (once.length === 0) return 0;
-  return ONE_PASS_MS + (once.includes(LONGEST) ? LONGEST_MS : 0);
+  return ONE_PASS_MS + LONGEST_MS * once.filter((name) => LONGEST.includes(name)).length;
 }
 
 /** Adds the windows to the usual rounds of a run. */
@@ -68,17 +69,21 @@ export function withWindows(rounds: readonly Round[], setting: WindowSetting, pa
   ];
 }
 
-function windowsOf({ faults, isKnown, timeMs = Infinity }: WindowSetting, random: Random): Windows {
+function windowsOf({ faults, isKnown, nodes, timeMs = Infinity }: WindowSetting, random: Random): Windows {
   const dice = diceOf(faults, random.fork('trial'));
   const fits = (name: string): boolean => {
-    if (name === LONGEST) return !isKnown && timeMs >= LEAST_TIME_MS.longest;
+    if (name === 'longest-cut' && nodes < LEAST_NODES_FOR_LONGEST_CUT) return false;
+    if (LONGEST.includes(name)) return !isKnown && timeMs >= LEAST_TIME_MS.longest;
     return timeMs >= (LONG.includes(name) ? LEAST_TIME_MS.long : LEAST_TIME_MS.any);
   };
   const isPossible = (name: string): boolean => WINDOWS[name]?.steps(dice).every(({ fault }) => fault !== '') === true;
   const usable = (...names: readonly string[]): readonly string[] => names.filter(fits).filter(isPossible);
   return {
     early: isKnown ? [] : usable(...GENTLE),
-    once: [...random.shuffle(usable(STRIKE, ...LONG, ...(isKnown ? GENTLE : []))), ...usable(LONGEST)],
+    once: [
+      ...random.shuffle(usable(STRIKE, ...LONG, ...(isKnown ? GENTLE : []))),
+      ...random.shuffle(usable(...LONGEST)),
+    ],
     again: usable(STRIKE, STRIKE, STRIKE, ...GENTLE),
   };
 }
@@ -97,12 +102,12 @@ function* laterWindows(
   }
 }
 
-/** In a system with tiers, a strike hits any of them. The longest pause hits one whose nodes serve clients. */
+/** In a system with tiers, a strike may hit any of them, whether or not it has elections. */
 function drawWindow(sequence: string, { faults, tiers = [] }: WindowSetting, random: Random): Round {
   const dice = diceOf(faults, random);
   const steps = WINDOWS[sequence]?.steps(dice) ?? [];
-  const candidates = sequence === LONGEST ? tiers.filter(({ hasClients }) => hasClients) : tiers;
-  const tier = GENTLE.includes(sequence) || candidates.length === 0 ? undefined : random.pick(candidates).name;
+  const isAimed = !GENTLE.includes(sequence) && sequence !== 'longest-pause';
+  const tier = isAimed && tiers.length > 0 ? random.pick(tiers).name : undefined;
   return {
     sequence,
     steps: steps.map((step) => (tier === undefined ? step : { ...step, tier })),

@@ -1,11 +1,11 @@
-import { isRace, TOUR, type Round } from '../../../store/rounds.js';
+import { GENTLE, isRace, TOUR, type Round } from '../../../store/rounds.js';
 import { isOpenEnded, SHARDS_MS } from '../../../store/timing.js';
 import type { Recording } from '../recording.js';
 import type { LoadLength } from './load-length.js';
 import type { Place, Places } from './places.js';
 
 /** These sequences are about the whole system. */
-const EVERYWHERE = new Set(['blackout', 'stale-arbiter', 'abandoned-calls', 'cut-requests', 'held-requests']);
+const EVERYWHERE = new Set(['blackout', 'stale-arbiter', 'longest-pause', ...GENTLE]);
 /** After this long, the groups get no further way of losing their leader before the other rounds begin. */
 const GROUPS_MS = 120_000;
 /** The time for the shards that `status` does not report. */
@@ -59,14 +59,18 @@ export class Playlist {
   *#all(): Generator<Turn, undefined> {
     const { rounds } = this;
     const toured = rounds.findLastIndex(({ sequence }) => sequence === TOUR) + 1;
+    const opened = Math.max(
+      1,
+      rounds.findIndex(({ sequence }, i) => i > 0 && !GENTLE.includes(sequence)),
+    );
     const count = this.recording.plan.playsOnce === true ? rounds.length : Infinity;
     const repeats = this.#againInEachGroup();
     let mayHideShards = this.recording.plan.deployed?.database === undefined;
     for (let i = 0; i < count; i++) {
       const round = rounds[i % rounds.length];
       if (round === undefined) return;
-      if (i === 1) yield* this.#inEachGroup();
-      const usual = i - Math.max(1, toured);
+      if (i === opened) yield* this.#inEachGroup();
+      const usual = i - Math.max(opened, toured);
       if (mayHideShards && this.#isTimeForHiddenShards(usual)) {
         mayHideShards = false;
         yield* this.#atEachNode();
