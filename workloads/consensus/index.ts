@@ -24,7 +24,7 @@ export const consensusWorkload: Workload = {
       width: keys ?? 4,
       opsPerKey: 12,
       // Only the first proposal for a key takes all the steps of a decision.
-      opsPerWideKey: 3,
+      opsPerWideKey: 1,
       choose: ({ serial }) => propose(serial),
       look: propose,
     }),

@@ -23,7 +23,7 @@ export interface RotatingKeys {
   /** The number of keys in use at a time. */
   readonly width: number;
   readonly opsPerKey: number;
-  /** The same for a wide load, if it differs. */
+  /** The same for a wide load, if it differs. It holds only while no key is doubtful, which keeps the keys few. */
   readonly opsPerWideKey?: number;
   /** Set if the load must never be wide. */
   readonly staysNarrow?: true;
@@ -205,7 +205,7 @@ class RotatingKeysGenerator implements Generator {
 
   #lifeOfKey(isWide: boolean): number {
     const { opsPerKey, opsPerWideKey, rereads } = this.plan;
-    if (isWide && opsPerWideKey !== undefined) return opsPerWideKey;
+    if (isWide && this.state.doubts.length === 0 && opsPerWideKey !== undefined) return opsPerWideKey;
     return rereads === true && this.state.narrowKeys < BRIEF_KEYS ? opsPerKey / 3 : opsPerKey;
   }
 
