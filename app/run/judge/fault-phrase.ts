@@ -37,6 +37,7 @@ const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/^partition\/one-from-two/, '@ cut off from two other nodes'],
   [/^partition\//, '@ cut off'],
   [/^jam\/outgoing/, 'Messages from @ held back'],
+  [/^jam\/side/, '@ cut off'],
   [/^jam\/incoming/, 'Messages to @ held back'],
   [/^jam\//, 'Messages from @ to some nodes held back'],
   [/^slow\/to-/, 'Messages to @ delayed'],

@@ -139,7 +139,8 @@ function chooseSchedule(plan: StoredPlan, options: Options, setting: Setting, ra
   const tour = tiers && tourOf(tiers, table, options.time);
   const isKnown = isBundled(plan) || plan.deployed?.database !== undefined;
   const hasWindows = schedule[0] === 'mixed' && hasRoomForWindows(options.time);
-  const windows = hasWindows ? { faults: repertoire.faults, isKnown, timeMs: options.time, tiers } : undefined;
+  const { faults } = repertoire;
+  const windows = hasWindows ? { faults, isKnown, timeMs: options.time, nodes: plan.nodes, tiers } : undefined;
   return { schedule, openings, repertoire, tour, windows, racesNote };
 }
 

@@ -6,6 +6,7 @@ import type { Dice, Faults } from './dice.js';
 import type { FaultTable } from './fault-table.js';
 import { suitsTier } from './scoped-faults.js';
 import { CUT, replaced } from './sequences.js';
+import { SHARD_WINDOWS } from './window-sequences.js';
 
 /** A tier without a leader shows no reaction to wait for, so its faults must outlast the usual heartbeats. */
 const VISIT = { plus: 1.5, leastMs: 4000, mostMs: 15_000 };
@@ -127,7 +128,7 @@ export function shardRounds(faults: Faults, callTimeoutMs: number): Round[] {
   ];
   const isAllowed = (step: Step): boolean =>
     faults.includes(step.fault) && (step.with?.['inside'] !== true || faults.includes(PARTIAL_CUT));
-  return [...steps.map((step) => [step]), UNANNOUNCED_COMMIT]
+  return [...steps.map((step) => [step]), UNANNOUNCED_COMMIT, ...SHARD_WINDOWS]
     .filter((round) => round.every(isAllowed))
     .map((round) => ({ sequence: SHARDS, steps: [...round], calm: CALM }));
 }

@@ -11,13 +11,18 @@ const LONG_MS = 5000;
 export const LONGEST_MS = 22_000;
 
 const JAMS = ['jam/outgoing', 'jam/incoming', 'jam/to-peers'];
+const SIDE = 'jam/side';
+const AFTER_FAILOVER: When = { after: 'replaced', plus: 0.3 };
 const AFTER_JAM: When = { after: 'started', step: 0 };
 const UNTIL_STRIKE: When = { after: 'started', step: 1 };
 /** A cut that only stalled would deliver the jammed messages in the end. */
 const LOSING = { drop: 'reset' };
 
 /** Jams a node's links, and then hits that node with another fault. */
-function strike(jam: Pick<Step, 'fault' | 'at'>, blow: Pick<Step, 'fault' | 'to' | 'with'>): readonly Step[] {
+function strike(
+  jam: Pick<Step, 'fault' | 'at' | 'beside' | 'with'>,
+  blow: Pick<Step, 'fault' | 'to' | 'with'>,
+): readonly Step[] {
   return [
     { ...jam, to: UNTIL_STRIKE },
     { ...blow, at: 'same', from: AFTER_JAM },
@@ -26,6 +31,7 @@ function strike(jam: Pick<Step, 'fault' | 'at'>, blow: Pick<Step, 'fault' | 'to'
 
 const anyJam = ({ fault, pick }: Dice) => ({ fault: fault(...JAMS), at: pick('leader', 'leader', 'any') }) as const;
 const lasting = (leastMs: number): When => ({ plus: 1.3, leastMs });
+const longCut = (fault: string, leastMs: number): Step => ({ fault, at: 'leader', to: lasting(leastMs) });
 
 /** The sequences that are short enough for a simulated run. */
 export const SHORT_WINDOWS: Readonly<Record<string, Sequence>> = {
@@ -58,13 +64,27 @@ export const WINDOWS: Readonly<Record<string, Sequence>> = {
     steps: (dice) => strike(anyJam(dice), { fault: dice.fault('pause/one'), to: lasting(LONG_MS) }),
   },
   'long-cut': {
-    description: 'Cuts a node off for 5 s while it has operations under way, and then delivers their messages.',
-    steps: (dice) =>
-      strike(anyJam(dice), { fault: dice.fault('partition/one-node'), to: lasting(LONG_MS), with: { drop: 'stall' } }),
+    description: 'Stops operations between two steps, and then cuts a group or half of the nodes off for 5 s.',
+    steps: ({ fault }) => [longCut(fault(SIDE), LONG_MS)],
   },
   'longest-pause': {
     description: 'Pauses a node for 22 s while it waits for replies, so that its leases expire before it acts on them.',
     steps: ({ fault }) =>
-      strike({ fault: fault('jam/incoming'), at: 'leader' }, { fault: fault('pause/one'), to: lasting(LONGEST_MS) }),
+      strike(
+        // A run has only one such chance, so the operations that compete for few keys get time to end.
+        { fault: fault('jam/incoming'), at: 'front', beside: 'leader', with: { leadMs: 2000 } },
+        { fault: fault('pause/one'), to: lasting(LONGEST_MS) },
+      ),
+  },
+  'longest-cut': {
+    description: 'Plays `long-cut` for 22 s.',
+    steps: ({ fault }) => [longCut(fault(SIDE), LONGEST_MS)],
   },
 };
+
+/** The rounds that each shard gets, because a bug may be in any one of them. */
+export const SHARD_WINDOWS: readonly (readonly Step[])[] = [
+  strike({ fault: 'jam/to-peers', at: 'leader' }, { fault: 'partition/one-node', to: AFTER_FAILOVER, with: LOSING }),
+  strike({ fault: 'jam/outgoing', at: 'leader' }, { fault: 'kill/one', to: AFTER_FAILOVER }),
+  [longCut(SIDE, LONG_MS)],
+];

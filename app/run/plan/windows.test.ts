@@ -31,12 +31,12 @@ describe('a default run', () => {
     expect(sequences.filter((name) => name === 'longest-pause')).toHaveLength(1);
   });
 
-  it('gives that pause to a node that serves clients', () => {
+  it('strikes every tier', () => {
     const options = byDefault(tieredAdapter(OBJECT_STORE));
-    for (const seed of SEEDS) {
-      const longest = planOf(options, seed).rounds?.find(({ sequence }) => sequence === 'longest-pause');
-      expect(longest?.steps.map(({ tier }) => tier)).toEqual(['gateway', 'gateway']);
-    }
+    const strikes = SEEDS.flatMap(
+      (seed) => planOf(options, seed).rounds?.filter(({ sequence }) => sequence === 'strike') ?? [],
+    );
+    expect(new Set(strikes.map(({ steps }) => steps[1]?.tier))).toEqual(new Set(['volume', 'filer', 'gateway']));
   });
 
   it('varies its first rounds, its strikes and the direction of its clock faults with the seed', () => {

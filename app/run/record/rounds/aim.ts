@@ -43,19 +43,22 @@ interface Roles {
   readonly same: readonly string[];
   /** The targets of all steps so far. */
   readonly hit: readonly string[];
+  /** The nodes that have clients. */
+  readonly front: readonly string[];
   /** The nodes of the tier or group in which the round plays. */
   readonly local: readonly string[];
 }
 
 /** Orders the nodes so that the step's targets come first. */
 export function orderFor({ at, beside = 'any' }: Step, nodes: readonly string[], roles: Roles): readonly string[] {
-  const { leader, leaders, same, hit, local } = roles;
+  const { leader, leaders, same, hit, front, local } = roles;
   const prefers: Record<Step['at'], (node: string) => boolean> = {
     leader: (node) => leaders.includes(node),
     follower: (node) => node !== leader && !hit.includes(node),
     same: (node) => same.includes(node),
     others: (node) => !same.includes(node),
     rest: (node) => !hit.includes(node),
+    front: (node) => front.includes(node),
     arbiter: () => true,
     any: () => true,
   };

@@ -222,6 +222,7 @@ export class RunningRound {
       same: this.#hits.get(step.of ?? 0)?.targets ?? [],
       // A fault that affects every node singles none out.
       hit: [...this.#hits.values()].flatMap(({ targets }) => (targets.length < size ? targets : [])),
+      front: clientNodes(cluster).map(({ name }) => name),
       local: scope?.nodes ?? [],
     });
   }
