@@ -21,6 +21,7 @@ function playlistOf({ groups = {}, tiers = undefined as unknown, rounds = ROUNDS
     run: { cluster, tiers, system: {} },
     plan: {
       nodes,
+      seed: 0,
       shardRounds: SHARD_ROUNDS,
       timeMs: 60_000,
       leastTimeMs: 30_000,

@@ -31,8 +31,8 @@ export interface Turn {
 export class Playlist {
   readonly #turns: Iterator<Turn, undefined>;
   #upcoming: Turn | undefined;
-  /** The number of rounds that have been given a place with elections. */
-  #placed = 0;
+  /** Counts the rounds that get a place with elections. It starts at the seed, so that seeds differ in their targets. */
+  #placed: number;
 
   constructor(
     private readonly rounds: readonly Round[],
@@ -40,6 +40,7 @@ export class Playlist {
     private readonly places: Places,
     private readonly length: LoadLength,
   ) {
+    this.#placed = recording.plan.seed;
     this.#turns = this.#all();
   }
 
