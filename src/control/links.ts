@@ -94,7 +94,7 @@ export interface MessageHit extends LinkName {
   readonly isReply?: boolean;
   /** The port at which the connection was accepted, if that is known. */
   readonly port?: number;
-  /** At most 200 of the message's first bytes, as Latin-1. They may contain secrets, so never record them unfiltered. */
+  /** At most 200 of its first bytes, as Latin-1. They may contain secrets, so never record them unfiltered. */
   readonly head: string;
   /** For a reply, the `head` of its request, if that is known. */
   readonly requestHead?: string;

@@ -18,6 +18,12 @@ const UNTIL_STRIKE: When = { after: 'started', step: 1 };
 /** A cut that only stalled would deliver the jammed messages in the end. */
 const LOSING = { drop: 'reset' };
 
+/**
+ * For a jam that a run has only once. Operations that compete for few keys get time to end first. With a longer delay,
+ * the node's clients would all begin together, and so stop at the same step.
+ */
+const CAREFULLY = { leadMs: 2000, delayMs: 12, slowMs: 600 };
+
 /** Jams a node's links, and then hits that node with another fault. */
 function strike(
   jam: Pick<Step, 'fault' | 'at' | 'beside' | 'with'>,
@@ -71,8 +77,7 @@ export const WINDOWS: Readonly<Record<string, Sequence>> = {
     description: 'Pauses a node for 22 s while it waits for replies, so that its leases expire before it acts on them.',
     steps: ({ fault }) =>
       strike(
-        // A run has only one such chance, so the operations that compete for few keys get time to end.
-        { fault: fault('jam/incoming'), at: 'front', beside: 'leader', with: { leadMs: 2000 } },
+        { fault: fault('jam/incoming'), at: 'front', beside: 'leader', with: CAREFULLY },
         { fault: fault('pause/one'), to: lasting(LONGEST_MS) },
       ),
   },
