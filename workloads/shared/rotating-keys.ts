@@ -91,7 +91,7 @@ const REREADS = { every: 6, keys: 24 };
 const BRIEF_KEYS = 200;
 
 const WIDE_KEYS = 32;
-/** In a wide load, every fourth operation revisits a doubtful key. Each gets three answers, and at most 64 wait. */
+/** Every fourth operation revisits a doubtful key. Each gets three answers, and at most 64 wait. */
 const REVISITS = { every: 4, answers: 3, keys: 64 };
 
 type OpNext = Extract<Next, { readonly kind: 'op' }>;
@@ -172,7 +172,7 @@ class RotatingKeysGenerator implements Generator {
     const { nextKey, narrowKeys, serial, doubts } = state;
     const base = serial * DRAWS_PER_OP;
     const drawn = context.draw(base);
-    const earlierKey = this.#keyToLookAt(state, drawn, isWide);
+    const earlierKey = this.#keyToLookAt(state, drawn);
     if (earlierKey !== undefined) {
       const { f, value } = plan.look?.(serial) ?? { f: READ, value: null };
       return { kind: 'op', op: { f, value, key: earlierKey }, rest: this.#with({ ...state, serial: serial + 1 }) };
@@ -195,9 +195,8 @@ class RotatingKeysGenerator implements Generator {
   }
 
   /** Returns a doubtful or a recent key, if it is the turn of one. */
-  #keyToLookAt({ nextKey, serial, doubts }: State, drawn: number, isWide: boolean): Key | undefined {
-    if (isWide && doubts.length > 0 && serial % REVISITS.every === 1)
-      return doubts[Math.floor(drawn * doubts.length)]?.key;
+  #keyToLookAt({ nextKey, serial, doubts }: State, drawn: number): Key | undefined {
+    if (doubts.length > 0 && serial % REVISITS.every === 1) return doubts[Math.floor(drawn * doubts.length)]?.key;
     if (this.plan.rereads !== true || serial % REREADS.every !== 0) return undefined;
     const age = Math.floor(drawn * Math.min(REREADS.keys, nextKey));
     return freshKey(nextKey - 1 - age).key;
