@@ -46,6 +46,7 @@ function targetsText({ at, beside, of = 0 }: Step): string {
     same: `the targets of step ${of + 1}`,
     others: `nodes that step ${of + 1} spared`,
     rest: 'nodes that no step has hit',
+    front: 'nodes with clients',
   };
   return [at, beside]
     .flatMap((aim) => (aim === undefined || aim === 'any' || aim === 'arbiter' ? [] : nodes[aim]))
