@@ -12,7 +12,8 @@ const FILES = sourceFiles().filter((name) => /\.(ts|[cm]?js|css|py|md|json|ya?ml
 const CLOCKS = [
   /^src\/(time|random)\//,
   /^systems\/shared\/(real-machine|net\/peer-link)\.ts$/,
-  /^clusters\/shared\/links\/(netem|prober)\.ts$/,
+  /^clusters\/shared\/links\/(hit-log|netem|prober)\.ts$/,
+  /^clusters\/docker\/attach\/net\.ts$/,
   /^bench\/|\.test\.ts$|\/testing\//,
 ];
 

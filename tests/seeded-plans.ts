@@ -27,7 +27,8 @@ const SHORT = SEEDS.map((seed, number): StoredPlan =>
 
 /** This seed steers elections, which takes longer. */
 const STEERED = planRun(parseFlags(TEST_OPTIONS, { cluster: 'sim', time: '6s', rate: '30' }), 17, 0);
-export const PLANS: readonly StoredPlan[] = [...SHORT, { ...STEERED, core: false }];
+const WINDOWS = planRun(parseFlags(TEST_OPTIONS, { cluster: 'sim', time: '2s', nemesis: 'abandon,request,jam' }), 3, 0);
+export const PLANS: readonly StoredPlan[] = [...SHORT, { ...STEERED, core: false }, WINDOWS];
 
 export function hash(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 32);

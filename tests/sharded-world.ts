@@ -203,7 +203,7 @@ export class World {
     });
   }
 
-  /** Runs code in a node's program: now, when it resumes, or never if it is down. Timers resume first, as in Node.js. */
+  /** Runs code in a node's program: now, when it resumes, or never if it is down. As in Node.js, timers go first. */
   #runAt(node: string, run: (program: Program) => void, isTimer = false): void {
     const program = this.#programs.get(node);
     if (program === undefined) return;

@@ -26,6 +26,7 @@ const JOB_QUEUE = /^(batch\/queue\/[\w-]+|cli\/worker)\.ts: queue in /;
 
 /** The places where such a word means something else. */
 const HOMONYMS = [
+  "analysis/unsuccessful-calls.ts: write in mentioned.length > 0 ? 'other write' : '",
   'batch/batch-console.ts: write in write: (text) => context.err(text)',
   'batch/search-runs.ts: write in write: (text) => context.err(text)',
   "cli/standard-output.ts: drain in stream.once('drain', resolve)",

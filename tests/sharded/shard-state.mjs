@@ -69,7 +69,7 @@ export class ShardState {
     return {};
   }
 
-  /** Stops serving the transactions that began before a timestamp. Returns the lowest ID that still needs a decision. */
+  /** Stops serving transactions that began before a timestamp. Returns the lowest ID that still needs a decision. */
   expire({ before }) {
     this.#horizon = Math.max(this.#horizon, before);
     return { needed: Math.min(before, ...this.prepared.keys()) };

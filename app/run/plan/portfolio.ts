@@ -18,8 +18,8 @@ export const BLENDS: Readonly<Record<string, Blend>> = {
   mixed: blend(
     'Mixes the sequences that find the most bugs with single faults of the remaining nemeses.',
     'depose blackout second-winner narrow-quorums stale-votes lost-replies half-repaired handover outcast ' +
-      'ignorant-quorum long-tail clock-ahead freeze behind revote restart-while-cut leader-after-leader overstay members ' +
-      'amnesia seesaw',
+      'ignorant-quorum long-tail clock-ahead freeze behind revote restart-while-cut leader-after-leader overstay ' +
+      'members amnesia seesaw',
   ),
   quorums: blend(
     'Mixes the sequences that make a quorum depend on a single node.',

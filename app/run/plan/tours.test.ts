@@ -72,7 +72,7 @@ describe('the plan of a system with tiers', () => {
     const plan = planOf({ api: 2, worker: 1, db: 1, cache: 1 });
     expect(new Set(usualRounds(plan).map(({ sequence }) => sequence))).toEqual(new Set(['tour', 'single']));
     expect(plan.timing?.failover).toBe(false);
-    expect(plan.timeMs).toBe(177_000);
+    expect(plan.timeMs).toBe(199_000);
     const faults = plan.rounds?.flatMap(({ steps }) => steps.map(({ fault }) => fault));
     expect(faults?.filter((fault) => /^(kill|pause|partition).*(majorit|minority|halves)/.test(fault))).toEqual([]);
   });

@@ -31,7 +31,7 @@ export interface Turn {
 export class Playlist {
   readonly #turns: Iterator<Turn, undefined>;
   #upcoming: Turn | undefined;
-  /** Counts the rounds that get a place with elections. It starts at the seed, so that seeds differ in their targets. */
+  /** Counts the rounds that get a place with elections. It starts at the seed, to vary the targets. */
   #placed: number;
 
   constructor(
