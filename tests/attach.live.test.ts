@@ -88,7 +88,7 @@ describe.skipIf(obstacle !== undefined)(`etcd with an exporter, attached${skippe
   });
 
   test('keeps the hits on the messages to a node that is killed afterwards', { tags: 'long' }, async () => {
-    await using cluster = await attachTo(project.name, folder, ['links', 'link-messages', 'kill']);
+    await using cluster = await attachTo(project.name, folder, ['links', 'link-delay', 'kill']);
     const { net, nodes } = cluster;
     const link = { from: 'n2', to: 'n1' };
     await net.apply('test', [{ ...link, messages: { action: 'cut', share: 1, most: 1 } }]);

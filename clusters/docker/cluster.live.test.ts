@@ -84,7 +84,7 @@ describe.skipIf(obstacle !== undefined)(
     }, 60_000);
 
     it("has both ends of a connection reset across the engine's bridge when a request is cut", async () => {
-      await using made = await provisioned({ needs: ['links', 'link-messages'], nodeCount: 2 });
+      await using made = await provisioned({ needs: ['links', 'link-delay'], nodeCount: 2 });
       const { net, nodes } = made.cluster;
       const [client, server] = nodes as [Node, Node];
       const { host, port } = client.peer('n2', 'peer');

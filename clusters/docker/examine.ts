@@ -117,7 +117,6 @@ function withoutImage(engine: Engine): HostReport {
     'link-loss',
     'link-duplicate',
     'link-reorder',
-    'link-messages',
     'clock',
     'slow-disk',
     'power-loss',

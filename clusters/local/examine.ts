@@ -79,9 +79,8 @@ export function relayCapabilities(refusal = RELAYS_BY_CHOICE): Capabilities {
   const noPackets = { ...refusal, why: 'links are TCP relays, which forward byte streams rather than packets' };
   return new Map<ClusterCapability, Support>([
     ['links', { ...RELAYS, holds: true }],
-    ['link-delay', RELAYS],
+    ['link-delay', { ...RELAYS, hitsMessages: true }],
     ['link-bandwidth', RELAYS],
-    ['link-messages', RELAYS],
     ['link-loss', noPackets],
     ['link-duplicate', noPackets],
     ['link-reorder', noPackets],

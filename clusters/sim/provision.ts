@@ -24,7 +24,6 @@ const SIMULATED: readonly Capability[] = [
   'link-loss',
   'link-duplicate',
   'link-reorder',
-  'link-messages',
   'kill',
   'terminate',
   'pause',
@@ -38,7 +37,12 @@ const SIMULATED: readonly Capability[] = [
 export const SIM_CAPABILITIES = new Map<Capability, Support>(
   SIMULATED.map((capability) => [
     capability,
-    { ok: true, by: 'simulation', ...(capability === 'links' ? { holds: true } : {}) },
+    {
+      ok: true,
+      by: 'simulation',
+      ...(capability === 'links' && { holds: true }),
+      ...(capability === 'link-delay' && { hitsMessages: true }),
+    },
   ]),
 );
 

@@ -39,7 +39,7 @@ const schema = z.object({
 export const requestNemesis = defineNemesis({
   name: 'request',
   description: 'Cuts or holds single requests and replies between nodes.',
-  needs: ['link-messages'],
+  needs: ['link-delay'],
   insideOperations: true,
   kinds: KINDS,
   parameters: { schema, draw },

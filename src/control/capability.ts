@@ -6,7 +6,6 @@ export const CAPABILITIES = {
   'link-loss': 'lose packets',
   'link-duplicate': 'duplicate packets',
   'link-reorder': 'reorder packets',
-  'link-messages': 'cut or hold single requests and replies',
   kill: 'kill a program (SIGKILL) and start it again',
   terminate: 'end a program in order (SIGTERM)',
   pause: 'pause a program and let it go on',

@@ -9,6 +9,8 @@ export type Support =
       readonly libcOnly?: string;
       /** For `links`: true if they honor `LinkFault.hold`, which steered elections need. Otherwise the reason. */
       readonly holds?: true | { readonly why: string; readonly remedy?: string };
+      /** For `link-delay`: true if the links honor `LinkFault.messages`. Otherwise the reason. */
+      readonly hitsMessages?: true | { readonly why: string; readonly remedy?: string };
     }
   | { readonly ok: false; readonly why: string; readonly remedy?: string };
 

@@ -19,8 +19,8 @@ export interface Net {
   /** Returns whether any link has an active fault. */
   faulty(): boolean;
   /**
-   * Returns the messages that `messages` faults have hit since the last call, oldest first. A cluster that supports
-   * `link-messages` must define it.
+   * Returns the messages that `messages` faults have hit since the last call, oldest first. A cluster that reports
+   * `Support.hitsMessages` must define it.
    */
   takeHits?(): Promise<readonly MessageHit[]>;
 }

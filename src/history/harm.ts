@@ -28,7 +28,7 @@ export const HARMS: readonly (readonly [capabilities: readonly string[], harm: H
   [['pause'], { part: 'programs', state: 'paused' }],
   [['links'], { part: 'links', state: 'partly cut' }],
   [
-    ['link-delay', 'link-bandwidth', 'link-loss', 'link-duplicate', 'link-reorder', 'link-messages'],
+    ['link-delay', 'link-bandwidth', 'link-loss', 'link-duplicate', 'link-reorder'],
     { part: 'links', state: 'disturbed' },
   ],
   [['clock'], { part: 'clocks', state: 'disturbed' }],

@@ -7,7 +7,7 @@ import { whySpared } from '../../../src/plugin/fault-limits.js';
 import { leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
 import type { SparedKind } from '../../deployed/spared.js';
-import { clusters } from '../../registry/built-ins.js';
+import { clusters, isBuiltInNemesis } from '../../registry/built-ins.js';
 import { EVENTUAL } from '../../registry/promises.js';
 import { defined } from '../../shared/defined.js';
 import { FULL_DISK } from '../../store/deployed.js';
@@ -15,8 +15,15 @@ import type { StoredPlan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import { clusterNeeds } from '../record/provision.js';
 import { SHARED_CLUSTERS } from './admin.js';
-import { nemesisOfFault } from './names.js';
-import { isDeployment, obstaclesTo, whyNotSteered, type Obstacle, type Reason } from './obstacles.js';
+import { nemesisOfFault, REQUEST } from './names.js';
+import {
+  isDeployment,
+  obstaclesTo,
+  obstacleToMessages,
+  whyNotSteered,
+  type Obstacle,
+  type Reason,
+} from './obstacles.js';
 import { cutsPower, hasLayer, LAYER_KINDS, usesLayer, ZERO_TAIL } from './power.js';
 
 /** Where a rule comes from. */
@@ -81,6 +88,7 @@ export interface Circumstances {
 export function nemesisRules(nemesis: Nemesis, circumstances: Circumstances): readonly Rule[] {
   return [
     capabilityRule(nemesis.name, nemesis.needs, circumstances),
+    messagesRule(nemesis, circumstances),
     nodesRule(nemesis.name, leastNodes(nemesis), circumstances),
     tiersRule(nemesis.name, nemesis, Object.keys(nemesis.kinds), circumstances),
     steeringRule(nemesis, circumstances),
@@ -116,6 +124,12 @@ function capabilityRule(
   const obstacles = host === undefined ? [] : obstaclesTo(needs, host, system);
   const [first] = obstacles;
   return first && { ...never(fault, 'capability', first), obstacles };
+}
+
+function messagesRule({ name }: Nemesis, { host }: Circumstances): Rule | undefined {
+  if (name !== REQUEST || !isBuiltInNemesis(name) || host === undefined) return undefined;
+  const obstacle = obstacleToMessages(host);
+  return obstacle && { ...never(name, 'capability', obstacle), obstacles: [obstacle] };
 }
 
 function nodesRule(fault: string, least: number, { run, host }: Circumstances): Rule | undefined {

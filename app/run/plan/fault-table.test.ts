@@ -17,7 +17,7 @@ const STURDY = defineSystem({
   client: { connect: () => ({}), operations: { read: () => null, write: () => undefined } },
 });
 
-const YES: Support = { ok: true, by: 'a test', holds: true };
+const YES: Support = { ok: true, by: 'a test', holds: true, hitsMessages: true };
 const NO: Support = { ok: false, why: 'it is not installed', remedy: 'Install it.' };
 const LIBC_ONLY: Support = { ...YES, libcOnly: 'only the C library is reached' };
 

@@ -2,6 +2,8 @@
 import { usageError } from '../../../src/options/option-spec.js';
 import { lookUp } from '../../shared/suggest.js';
 
+/** The nemesis that cuts or holds single messages. */
+export const REQUEST = 'request';
 /** The nemesis that steers elections. */
 export const RACE = 'race';
 

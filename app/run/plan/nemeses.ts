@@ -197,8 +197,8 @@ function refusalOf(fault: string, table: FaultTable): Required<Reason> | undefin
   return { why: obstacleText(obstacle), remedy: [obstacle.remedy ?? [], doctorHint(table.host)].flat().join(' ') };
 }
 
-function obstacleText({ capability, why }: Obstacle): string {
-  return `it needs to ${CAPABILITY_TEXTS[capability]}, but ${why}`;
+function obstacleText({ capability, need, why }: Obstacle): string {
+  return `it needs to ${need ?? CAPABILITY_TEXTS[capability]}, but ${why}`;
 }
 
 function doctorHint(host: HostReport | undefined): string {

@@ -18,6 +18,8 @@ export interface Reason {
 /** A capability that a fault needs and that neither the host nor the system provides. */
 export interface Obstacle extends Reason {
   readonly capability: Capability;
+  /** What the fault needs to do, if that is more than the capability says. */
+  readonly need?: string;
 }
 
 /** The capabilities of the faults that end a node's program. */
@@ -67,6 +69,15 @@ function whyUnsupported(capability: Capability, host: HostReport, system: System
   if (support.libcOnly !== undefined && system.readsClock === 'vdso')
     return { why: `${support.libcOnly}, and ${system.name} is one`, remedy: 'Use nodes on x86-64.' };
   return undefined;
+}
+
+/** Returns what keeps links that can delay messages from cutting or holding single ones, if anything. */
+export function obstacleToMessages({ provider, capabilities }: HostReport): Obstacle | undefined {
+  const support = capabilities.get('link-delay');
+  const hitsMessages = support?.ok === true ? support.hitsMessages : undefined;
+  if (hitsMessages === true) return undefined;
+  const reason = hitsMessages ?? { why: `the links of the ${provider} cluster cannot` };
+  return { capability: 'link-delay', need: 'cut or hold single messages', ...reason };
 }
 
 /** Whether the host runs a system that faultline does not set up itself, as with --compose. */

@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import type { HostReport } from '../../../src/control/host-report.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { RACES_MS } from '../../store/timing.js';
+import { FaultTable } from './fault-table.js';
+import { chooseNemeses, windowNemeses } from './nemeses.js';
 import { planRun } from './plan.js';
+import { targetOf } from './target.js';
 import { adapter, OBJECT_STORE, tieredAdapter } from './testing/adapter.js';
 import { WINDOWS } from './window-sequences.js';
 
@@ -60,7 +64,7 @@ it.each([
 
 it('leaves out the faults that --nemesis does not name, or that the system wants only if named', () => {
   expect(windowsOf({ nemesis: ['partition', 'kill'] })).toEqual(new Set());
-  expect(windowsOf({ nemesis: ['jam', 'kill'] })).toEqual(new Set(['strike']));
+  expect(windowsOf({ nemesis: ['jam', 'kill'] })).toEqual(new Set(['strike', 'long-cut']));
   const options = byDefault(adapter({ onlyIfNamed: { abandon: 'its connections are costly' } }));
   expect(planOf(options).nemeses).toContain('request');
   expect(planOf(options).nemeses).not.toContain('abandon');
@@ -71,4 +75,15 @@ it('plays windows in some simulated runs', () => {
   const plans = seeds.map((seed) => planRun({ cluster: 'sim' }, seed, 0));
   const used = new Set(plans.flatMap(({ nemeses }) => nemeses));
   expect([...used]).toEqual(expect.arrayContaining(['abandon', 'request', 'jam']));
+});
+
+it.each([
+  [undefined, 'the links of the local cluster cannot'],
+  [{ why: 'raw sockets are not permitted' }, 'raw sockets are not permitted'],
+])('cuts no requests if the links report %j', (hitsMessages, why) => {
+  const support = { ok: true, by: 'netem', ...(hitsMessages && { hitsMessages }) } as const;
+  const host: HostReport = { provider: 'local', facts: [], capabilities: new Map([['link-delay', support]]) };
+  const table = new FaultTable(targetOf({}), { cluster: 'local', nodes: 5 }, host);
+  expect(windowNemeses(table)).toEqual(['abandon']);
+  expect(() => chooseNemeses(['request'], table)).toThrow(`it needs to cut or hold single messages, but ${why}`);
 });

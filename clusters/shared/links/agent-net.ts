@@ -14,7 +14,7 @@ import { allOf, Turns } from '../async.js';
 import type { Incoming, LINK_REQUESTS, LinkCounts, Peer } from '../helpers/agent-requests.js';
 import type { Calls } from '../helpers/requests.js';
 import { combineFaults, WHOLE, type LinkState } from './link-state.js';
-import { cutsByRoutes, meansOf, requireCapabilities, type LinkMeans } from './means.js';
+import { cutsByRoutes, meansOf, messageSupport, type LinkMeans } from './means.js';
 import { addressBetween } from './peers.js';
 import { takeHitsAt } from './take-hits.js';
 
@@ -59,7 +59,9 @@ export class AgentNet implements Net {
       if (!this.#members.has(from) || !this.#members.has(to) || from === to)
         throw new FaultlineError('no-such-link', `there is no link from "${from}" to "${to}"`);
     }
-    if (faults.some(({ messages }) => messages !== undefined)) requireCapabilities(this.#means, ['link-messages']);
+    const hitsMessages = messageSupport(this.#means);
+    if (hitsMessages !== true && faults.some(({ messages }) => messages !== undefined))
+      throw new FaultlineError('no-packet-faults', `single messages cannot be cut or held: ${hitsMessages.why}`);
     return this.#turns.take(async () => {
       if (faults.length === 0) this.#faults.delete(owner);
       else this.#faults.set(owner, faults);

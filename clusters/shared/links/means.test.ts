@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { FaultlineError, realClock } from '../../../src/index.js';
 import { AgentNet, type LinkedMember } from './agent-net.js';
 import { combineFaults, WHOLE } from './link-state.js';
-import { linkCapabilities, meansFound, meansOf, type LinkMeans } from './means.js';
+import { linkCapabilities, messageSupport, meansFound, meansOf, type LinkMeans } from './means.js';
 
 const promised: LinkMeans = {
   nft: { ok: true, by: 'nftables' },
@@ -37,19 +37,17 @@ describe('holds', () => {
 });
 
 describe('faults for single messages', () => {
-  const support = (means: Partial<LinkMeans>) =>
-    new Map(linkCapabilities({ ...promised, ...means })).get('link-messages');
+  const support = (means: Partial<LinkMeans>) => messageSupport({ ...promised, ...means });
 
   it('need a queue on every node, and raw sockets', () => {
-    expect(support({})).toEqual({ ok: true, by: 'nfqueue' });
+    expect(new Map(linkCapabilities(promised)).get('link-delay')).toMatchObject({ hitsMessages: true });
     for (const by of ['netem', 'nfqueue or netem'])
       expect(support({ packets: { ok: true, by } })).toMatchObject({
-        ok: false,
         why: expect.stringContaining('without netfilter queues') as unknown,
       });
     const refusal = { ok: false, why: 'not permitted' } as const;
-    expect(support({ rawSockets: refusal })).toEqual(refusal);
-    expect(support({ nft: refusal })).toEqual(refusal);
+    expect(support({ rawSockets: refusal })).toEqual({ why: 'not permitted' });
+    expect(support({ nft: refusal })).toEqual({ why: 'not permitted' });
   });
 
   it('are refused by links that only have netem', async () => {
@@ -57,7 +55,7 @@ describe('faults for single messages', () => {
     const members = ['n1', 'n2'].map((name) => ({ name, address: '192.0.2.1', agent }));
     const net = new AgentNet(members, realClock(), { ...promised, packets: { ok: true, by: 'netem' } });
     const applied = net.apply('test', [{ from: 'n1', to: 'n2', messages: { action: 'cut', share: 1, most: 1 } }]);
-    await expect(applied).rejects.toThrow('the run needs link-messages, but');
+    await expect(applied).rejects.toThrow('single messages cannot be cut or held');
     expect(net.faulty()).toBe(false);
   });
 });

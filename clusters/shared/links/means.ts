@@ -111,8 +111,11 @@ export function meansOf({ nft, packets, duplicate }: LinkMeans, states: readonly
   return [...means].join(' + ') || 'nothing';
 }
 
+/** True if the links have a feature. Otherwise the reason. */
+type Feature = NonNullable<Extract<Support, { ok: true }>['holds']>;
+
 /** Only netfilter queues can keep a packet for an unknown time. */
-function holdSupport(packets: Support): NonNullable<Extract<Support, { ok: true }>['holds']> {
+function holdSupport(packets: Support): Feature {
   if (packets.ok && packets.by === 'nfqueue') return true;
   const why = 'the links cannot hold packets without netfilter queues';
   if (packets.ok) return { why, remedy: 'Install iptables and python3, and load nfnetlink_queue and xt_NFQUEUE.' };
@@ -120,11 +123,15 @@ function holdSupport(packets: Support): NonNullable<Extract<Support, { ok: true 
 }
 
 /** Single messages need a queue that holds or drops them, and a raw socket for the resets. */
-function messageSupport({ nft, packets, rawSockets }: LinkMeans): Support {
-  if (!nft.ok) return nft;
+export function messageSupport({ nft, packets, rawSockets }: LinkMeans): Feature {
+  if (!nft.ok) return reasonOf(nft);
   const holds = holdSupport(packets);
-  if (holds !== true) return { ok: false, ...holds };
-  return rawSockets.ok ? packets : rawSockets;
+  if (holds !== true) return holds;
+  return rawSockets.ok ? true : reasonOf(rawSockets);
+}
+
+function reasonOf({ ok: _, ...reason }: Extract<Support, { ok: false }>): Feature {
+  return reason;
 }
 
 /** The link capabilities that these mechanisms provide. */
@@ -132,11 +139,10 @@ export function linkCapabilities(means: LinkMeans): readonly (readonly [Capabili
   const { nft, packets, duplicate } = means;
   return [
     ['links', nft.ok ? { ...nft, holds: holdSupport(packets) } : nft],
-    ['link-delay', packets],
+    ['link-delay', packets.ok ? { ...packets, hitsMessages: messageSupport(means) } : packets],
     ['link-bandwidth', packets],
     ['link-loss', packets],
     ['link-duplicate', duplicate],
     ['link-reorder', packets],
-    ['link-messages', messageSupport(means)],
   ];
 }
