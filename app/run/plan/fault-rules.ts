@@ -3,6 +3,7 @@ import type { Capability } from '../../../src/control/capability.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { Tier } from '../../../src/control/tiers.js';
 import { ABANDON } from '../../../src/history/abandoned.js';
+import { harmOf } from '../../../src/history/harm.js';
 import { whySpared } from '../../../src/plugin/fault-limits.js';
 import { leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
@@ -93,6 +94,7 @@ export function nemesisRules(nemesis: Nemesis, circumstances: Circumstances): re
     tiersRule(nemesis.name, nemesis, Object.keys(nemesis.kinds), circumstances),
     steeringRule(nemesis, circumstances),
     onlyIfNamedRule(nemesis, circumstances),
+    fragileLinksRule(nemesis, circumstances),
     sharedServersRule(nemesis, circumstances),
     powerRule(nemesis, circumstances),
     eventualRule(nemesis, circumstances),
@@ -176,6 +178,15 @@ function steeringRule({ name, steers }: Nemesis, { system, run, host }: Circumst
 
 function onlyIfNamedRule({ name }: Nemesis, { system }: Circumstances): Rule | undefined {
   const why = system.onlyIfNamed?.[name];
+  return why === undefined ? undefined : ifNamed(name, 'system', why);
+}
+
+/** Cut requests and jams are small partitions, and the adapter may be older than they are. */
+function fragileLinksRule(nemesis: Nemesis, { system }: Circumstances): Rule | undefined {
+  const { name, insideOperations } = nemesis;
+  if (insideOperations !== true || !isBuiltInNemesis(name) || harmOf(nemesis).part !== 'links') return undefined;
+  const unbearable = Object.entries(system.unbearable ?? {}).find(([fault]) => fault.startsWith('partition '));
+  const why = system.onlyIfNamed?.['partition'] ?? system.onlyIfNamed?.['slow'] ?? unbearable?.[1];
   return why === undefined ? undefined : ifNamed(name, 'system', why);
 }
 

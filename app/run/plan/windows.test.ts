@@ -87,3 +87,8 @@ it.each([
   expect(windowNemeses(table)).toEqual(['abandon']);
   expect(() => chooseNemeses(['request'], table)).toThrow(`it needs to cut or hold single messages, but ${why}`);
 });
+
+it.each([{ onlyIfNamed: { partition: 'it splits' } }, { unbearable: { 'partition halves': 'it splits' } }])(
+  'neither cuts requests nor jams links by default in a system with %j',
+  (parts) => expect(windowsOf(byDefault(adapter(parts)))).toEqual(new Set(['abandoned-calls'])),
+);
