@@ -67,7 +67,7 @@ function side({ order, outside }: Nodes): Jammed {
 }
 
 function jamKind(shape: (nodes: Nodes) => Jammed, description: string): FaultKind & { readonly shape: typeof shape } {
-  return { shape, description, minNodes: 2 };
+  return { shape, description, minNodes: 2, needs: ['links'] };
 }
 
 const KINDS = {
@@ -100,7 +100,7 @@ export const jamNemesis = defineNemesis({
   description:
     'Slows one direction of some links until operations have piled up at each of their steps, and then holds it. ' +
     'Rounds follow this with a kill, a pause, a power failure or a cut.',
-  needs: ['links', 'link-delay'],
+  needs: ['link-delay'],
   stateLabel: 'jammed',
   insideOperations: true,
   kinds: KINDS,
@@ -125,9 +125,11 @@ class Jam implements Fault {
     private readonly jammed: Jammed,
   ) {
     const { kind, delayMs } = start;
-    const { targets, grudge, cut = grudge } = jammed;
-    this.#links = linksOf(cut);
-    this.#value = { kind, targets, grudge: grudgeRecord(cut), drop: 'stall', delayMs };
+    const { targets, grudge, cut } = jammed;
+    this.#links = linksOf(cut ?? grudge);
+    // A grudge makes a fault count as a partition, which a short hold in one direction is not.
+    const extent = cut ? { grudge: grudgeRecord(cut) } : { links: this.#links.map(({ from, to }) => [from, to]) };
+    this.#value = { kind, targets, ...extent, delayMs };
   }
 
   async begin(signal: AbortSignal): Promise<FaultValue> {

@@ -84,7 +84,7 @@ it.each([
   const support = { ok: true, by: 'netem', ...(hitsMessages && { hitsMessages }) } as const;
   const host: HostReport = { provider: 'local', facts: [], capabilities: new Map([['link-delay', support]]) };
   const table = new FaultTable(targetOf({}), { cluster: 'local', nodes: 5 }, host);
-  expect(windowNemeses(table)).toEqual(['abandon']);
+  expect(windowNemeses(table)).toEqual(['abandon', 'jam']);
   expect(() => chooseNemeses(['request'], table)).toThrow(`it needs to cut or hold single messages, but ${why}`);
 });
 
