@@ -1,5 +1,4 @@
 import { clientNodes } from '../../../../src/control/cluster.js';
-import type { OpDraft } from '../../../../src/generator/types.js';
 import { changesData } from '../../../../src/history/changes.js';
 import { raceIn } from '../../../../src/history/race.js';
 import type { Election, Reaction } from '../../../../src/history/rounds.js';
@@ -169,12 +168,11 @@ export class RunningRound {
   /** Lets a few writes through, and returns as soon as they have ended. Only reads follow them. */
   async #lastWrites(): Promise<void> {
     const { timer, progress, standby, recording } = this.context;
-    const isWrite = (op: OpDraft): boolean => changesData(op, recording.run.readOnly);
     const goal = progress.begunWrites + LAST_WRITES;
-    standby.allowOnly((op) => isWrite(op) && progress.begunWrites < goal);
+    standby.allowOnly(() => progress.begunWrites < goal);
     const haveEnded = (): boolean => progress.begunWrites >= goal && !progress.isWriting;
     await timer.until(haveEnded, MOST * timer.unitMs, WRITES_POLL_MS);
-    standby.allowOnly((op) => !isWrite(op));
+    standby.allowOnly((op) => !changesData(op, recording.run.readOnly));
   }
 
   /** Repeats a stop that fails, because the later rounds would play under its fault. Returns the result. */
