@@ -1,5 +1,5 @@
 import type { Anomaly, CheckContext, History, RecordedFault } from '../../src/index.js';
-import { ABANDON, plural } from '../../src/internal.js';
+import { abandonsWrites, plural } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import type { Layout } from '../shared/layout.js';
 import { failoverEvidence } from './failover-evidence.js';
@@ -57,7 +57,7 @@ export function earned(
   const gaps = gap === undefined ? [] : [gap];
   const [example] = notes;
   // Abandoned writes hit no node and nearly always take effect, so they cannot stand in for the other faults.
-  const atNodes = faults.filter(({ nemesis }) => nemesis !== ABANDON);
+  const atNodes = faults.filter((fault) => !abandonsWrites(fault));
   const nothingCounts = example !== undefined && uncounted.size === atNodes.length;
   if (nothingCounts) gaps.push(noFaultCounts(example));
   const counted = faults.filter((fault) => !uncounted.has(fault));

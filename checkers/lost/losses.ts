@@ -9,7 +9,7 @@ import {
   type Tier,
 } from '../../src/index.js';
 import {
-  ABANDON,
+  abandonsWrites,
   disappearanceOf,
   groupBy,
   groupsNote,
@@ -85,8 +85,8 @@ export function lossesOf(
   tiers: readonly Tier[] = [],
 ): readonly Loss[] {
   const groups = new Map<number, { fault: RecordedFault | undefined; elements: [LostElement, ...LostElement[]] }>();
-  const scenes = faults.filter(({ nemesis }) => nemesis !== ABANDON).flatMap(scenesOf);
-  const byKey = faults.some(({ nemesis }) => nemesis === ABANDON) ? history.byKey() : undefined;
+  const scenes = faults.filter((fault) => !abandonsWrites(fault)).flatMap(scenesOf);
+  const byKey = faults.some(abandonsWrites) ? history.byKey() : undefined;
   for (const element of elements) {
     const time = timeOf(element);
     const ofKey = byKey?.get(element.key);
@@ -261,7 +261,7 @@ function abandoningFault(
   const { good, bad, abandoned } = disappearanceOf(add, read, ofKey);
   const write = abandoned.at(-1);
   if (write === undefined || !hadNoOtherFault([good, write, bad], faults)) return undefined;
-  return faults.findLast(({ nemesis, startIndex }) => nemesis === ABANDON && startIndex < write.invoke.index);
+  return faults.findLast((fault) => abandonsWrites(fault) && fault.startIndex < write.invoke.index);
 }
 
 function hits(fault: RecordedFault, holders: Holders): boolean {

@@ -1,5 +1,5 @@
 import type { Tier } from '../../../src/control/tiers.js';
-import { ABANDON } from '../../../src/history/abandoned.js';
+import { abandonsWrites } from '../../../src/history/abandoned.js';
 import type { RecordedFault } from '../../../src/history/faults.js';
 import type { Harm } from '../../../src/history/harm.js';
 import { namesNodes, splitKind } from '../../../src/history/node-groups.js';
@@ -99,7 +99,7 @@ export function faultPhrase(fault: RecordedFault, setting: Setting, length: stri
   const { nemesis, kind, targets, harm } = fault;
   const name = `${nemesis}/${kind}`;
   if (isRace(fault)) return `Elections steered (${kind})${length}`;
-  if (nemesis === ABANDON) return `Some writes abandoned by their clients${length}`;
+  if (abandonsWrites(fault)) return `Some writes abandoned by their clients${length}`;
   if (targets.length === 0) return `The fault ${name} hit no particular node`;
   if (nemesis === 'transfer') return `Leader ${targets[0]} asked to hand over to ${targets[1] ?? 'another node'}`;
   const hasParts = setting.tiers !== undefined || setting.groupLeaders?.[0] !== undefined || isAimedAtPart(fault);

@@ -1,4 +1,4 @@
-import { ABANDON } from '../../../src/history/abandoned.js';
+import { abandonsWrites } from '../../../src/history/abandoned.js';
 import { changesData } from '../../../src/history/changes.js';
 import type { RecordedFault } from '../../../src/history/faults.js';
 import {
@@ -56,7 +56,7 @@ export function optionalNemeses(plan: StoredPlan, history: AnalyzedHistory): rea
   if (rounds === undefined || script?.faults !== undefined || namesNemeses === true) return [];
   // A schedule of nothing but races has tested nothing unless one was steered.
   if (plan.schedule !== undefined && rounds.every((round) => round.sequence === 'probe' || steers(round))) return [];
-  const last = history.faults.findLast(({ nemesis, effect }) => effect?.observed === true && nemesis !== ABANDON);
+  const last = history.faults.findLast((fault) => fault.effect?.observed === true && !abandonsWrites(fault));
   if (last === undefined) return [];
   const starts = history.ops.filter((op) => isRunnerNote(op, 'round') && op.index < last.startIndex);
   const isAfterProbe = starts.length > 1 || starts.some((op) => roundStartNote(op)?.sequence !== 'probe');

@@ -192,7 +192,7 @@ function fragileLinksRule(nemesis: Nemesis, { system }: Circumstances): Rule | u
 
 /** A server may mishandle an abandoned request in a way that harms its other users. */
 function sharedServersRule({ name }: Nemesis, { run }: Circumstances): Rule | undefined {
-  if (name !== ABANDON || !SHARED_CLUSTERS.includes(run.cluster)) return undefined;
+  if (name !== ABANDON || !isBuiltInNemesis(name) || !SHARED_CLUSTERS.includes(run.cluster)) return undefined;
   return ifNamed(name, 'deployment', `with --${run.cluster}, it runs only if --nemesis names it`);
 }
 
