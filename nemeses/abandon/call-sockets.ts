@@ -9,6 +9,8 @@ export interface WatchedCall extends Disposable {
   run<T>(work: () => Promise<T>): Promise<T>;
   /** Whether it has written to a TCP connection that is established. */
   readonly hasSent: boolean;
+  /** Ignores its further writes. A driver may clean up after an abort on another connection, which must stay open. */
+  freeze(): void;
   /** Closes the connection that it wrote to last, unless another call is waiting on it too. */
   hangUp(): void;
 }
@@ -16,6 +18,7 @@ export interface WatchedCall extends Disposable {
 /** The socket that a call wrote to last. A pool may have given its earlier ones to other calls. */
 interface Trail {
   socket?: Socket;
+  isFrozen?: true;
 }
 
 /**
@@ -47,6 +50,7 @@ export class CallSockets implements Disposable {
       get hasSent() {
         return trail.socket?.connecting === false;
       },
+      freeze: () => void (trail.isFrozen = true),
       hangUp: () => this.#hangUp(trail),
       [Symbol.dispose]: () => void this.#open.delete(trail),
     };
@@ -56,7 +60,7 @@ export class CallSockets implements Disposable {
     const trail = this.#current.getStore();
     // A pipe, such as the standard output, is a socket too, but has no port.
     const isConnection = socket.connecting || socket.remotePort !== undefined;
-    if (trail !== undefined && isConnection) trail.socket = socket;
+    if (trail !== undefined && trail.isFrozen !== true && isConnection) trail.socket = socket;
   }
 
   #hangUp(trail: Trail): void {

@@ -145,6 +145,7 @@ export class Impatience implements Disposable {
 
     this.#count(thread, watched.hasSent);
     const message = `the client gave up after ${showMs((clock.now() - startNs) / NS_PER_MS)}`;
+    watched.freeze();
     givenUp.abort(new FaultlineError(ABANDONED, message));
     // A client that heeds its signal says which node it asked. Its outcome may be a misreading of the abort.
     const late = await Promise.race([calling.catch(() => undefined), clock.turn() ?? clock.sleep(0)]);

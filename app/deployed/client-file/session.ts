@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { clientNodes, labelOf, type Cluster, type Endpoint, type Node } from '../../../src/control/cluster.js';
 import { FaultlineError, isUsageError } from '../../../src/errors.js';
 import { asRefusal, looksLikeFailure } from '../../../src/history/answered.js';
@@ -27,6 +28,8 @@ import { throwIfError, withKeys } from './values.js';
 import { isRejection, statusError, Watch } from './watch.js';
 
 const PRIMARY_INTERVAL_NS = 100 * NS_PER_MS;
+/** Runs work that all calls share. Its connections must not be closed when the call that began it is abandoned. */
+const outsideOfCalls = AsyncLocalStorage.snapshot();
 const PRIMARY_MS = 2000;
 const CLOSE_MS = 500;
 const MAX_MESSAGE_LENGTH = 500;
@@ -232,7 +235,7 @@ export class ClientFileSession {
   primary(signal: AbortSignal): Promise<Node> {
     const { clock } = this.run;
     if (this.#primary === undefined || clock.now() >= this.#primary.expiresNs) {
-      const node = this.#findPrimary().finally(() => (lookup.expiresNs = clock.now() + PRIMARY_INTERVAL_NS));
+      const node = outsideOfCalls(() => this.#findPrimary()).finally(() => (lookup.expiresNs = clock.now() + PRIMARY_INTERVAL_NS));
       const lookup: { node: Promise<Node>; expiresNs: number } = { node, expiresNs: Infinity };
       this.#primary = lookup;
     }
