@@ -30,6 +30,11 @@ export function preventResending(db: unknown): void {
   }
 }
 
+/** The members of a plain object, in which `connect` may return several drivers. */
+export function membersOf(db: unknown): readonly unknown[] {
+  return isRecord(db) && Object.getPrototypeOf(db) === Object.prototype ? Object.values(db) : [];
+}
+
 function hasMethod<Name extends string>(value: unknown, name: Name): value is Record<Name, () => unknown> {
   return typeof (Object(value) as Record<string, unknown>)[name] === 'function';
 }

@@ -17,7 +17,7 @@ import { workloads } from '../../registry/built-ins.js';
 import { clip } from '../../shared/text.js';
 import { resolveHosts } from '../resolve-hosts.js';
 import { clientHider } from '../secrets.js';
-import { closerOf, isEmitter, preventResending } from './drivers.js';
+import { closerOf, isEmitter, membersOf, preventResending } from './drivers.js';
 import type { ClientFile } from './exports.js';
 import type { Functions, UserFunction } from './members.js';
 import { mistake, show } from './mistake.js';
@@ -216,7 +216,7 @@ export class ClientFileSession {
       if (this.#closed.has(db))
         throw mistake('connect returned a connection that was already closed', 'Open a new one in each call.');
       const connection: Connection = { db, [Symbol.asyncDispose]: () => this.#close(db) };
-      preventResending(db);
+      for (const driver of [db, ...membersOf(db)]) preventResending(driver);
       // A pool may be shared by all clients.
       if (isEmitter(db)) db.setMaxListeners(0).on('error', (error: unknown) => (connection.error = error));
       return connection;
