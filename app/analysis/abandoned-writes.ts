@@ -1,6 +1,7 @@
 /** The writes that clients abandoned around a finding, and whether the run leaves any other fault to blame. */
 import { abandonedWithin, disappearanceOf, hadNoOtherFault } from '../../src/history/abandoned-damage.js';
 import { ABANDON } from '../../src/history/abandoned.js';
+import { recordedCalls } from '../../src/history/admin.js';
 import { stepKey } from '../../src/history/call-text.js';
 import { canonical } from '../../src/history/canonical.js';
 import { changesData, isReadStep, stepsOf } from '../../src/history/changes.js';
@@ -111,6 +112,10 @@ function isUndisturbed(operations: readonly Operation[], { ops, faults, spans }:
   const to = Math.max(...events.map(({ time }) => time));
   const meetsCore = spans.phases.some((phase) => phase.label === 'core' && phase.from <= to && phase.to >= from);
   if (meetsCore || !hadNoOtherFault(operations, faults)) return false;
+  const meetsAdminCall = recordedCalls(ops).some(
+    ({ invoke, completion }) => invoke.time <= to && (completion?.time ?? Infinity) >= from,
+  );
+  if (meetsAdminCall) return false;
   const indices = events.map(({ index }) => index);
   const during = ops.slice(Math.min(...indices), Math.max(...indices));
   return !during.some((op) => isFaultEvent(op) && nemesisIn(op) !== ABANDON);

@@ -60,7 +60,7 @@ const TRY_WITHOUT_ADMIN =
 const TRY_ABANDON_ALONE = `To confirm that abandoned writes are enough, run it again with --nemesis ${ABANDON}.`;
 const TRY_WITHOUT_ABANDON = 'To confirm that this needs abandoned writes, run it again with --nemesis none.';
 const DECLARE_SHARDS =
-  'If the system has shards, the faulty nodes may have been a majority of one, and this is no bug: ' +
+  'If the system has shards, the faulty nodes may have been a majority of one shard, and this is no bug: ' +
   'let status return groups, or set quorum in the adapter.';
 const NO_SIMULATED_ADMIN = 'A simulation makes no administrative calls. To test them, use real nodes.';
 
@@ -72,7 +72,7 @@ export async function headlineOf(plan: StoredPlan, evidence: Evidence, deadline?
   if (results.verdict === 'invalid') {
     const abandonment = until(deadline, () => leadingAbandonment(evidence));
     const headline = await invalidHeadline(plan, { ...evidence, abandonment }, gone, deadline);
-    return abandonment?.isOnlyFault === true ? headline : withEmptiedTmpfs(headline, plan, evidence);
+    return withEmptiedTmpfs(headline, plan, evidence);
   }
   if (gone !== undefined) return { headline: briefOf({ message: `${gone}.` }), ...GONE };
   const wasCutShortInVain = results.shortenedToMs !== undefined && results.kind !== 'safety';
@@ -239,8 +239,10 @@ function vanishingCause({ kind, key, culprit }: StoredAnomaly, { history }: Evid
 
 /** The bugs that can be switched on in the bundled systems are known already. */
 function faultAdvice(plan: StoredPlan, { faultFree, abandonment, results, history }: Evidence): string | undefined {
-  if (abandonment?.isOnlyFault === true)
-    return results.faults.every(({ nemesis }) => nemesis === ABANDON) ? TRY_WITHOUT_ABANDON : TRY_ABANDON_ALONE;
+  if (abandonment?.isOnlyFault === true) {
+    const hasOnlyAbandoned = results.faults.every(({ nemesis }) => nemesis === ABANDON) && !history.ops.some(isAdminEvent);
+    return hasOnlyAbandoned ? TRY_WITHOUT_ABANDON : TRY_ABANDON_ALONE;
+  }
   if (faultFree?.when === 'before') return faultFree.followsAdminCalls ? TRY_WITHOUT_ADMIN : undefined;
   const hasFaults = results.faults.length > 0;
   if (history.ops.some(isAdminEvent)) return hasFaults ? TRY_ADMIN_ALONE : TRY_WITHOUT_ADMIN;
