@@ -137,9 +137,10 @@ function nemesisBlocks({ name, description, kinds, needs, kindNeeds = {}, kindsI
     const effect = more === '' ? text : `${text} Also needs to ${more}.`;
     return [code(kind), kindsIfNamed.includes(kind) ? `${effect} Runs only if named.` : effect];
   });
+  const needed = needs.length === 0 ? '' : ` Needs to ${abilities(needs)}.`;
   return [
     `## ${code(name)}`,
-    `${description} Needs to ${abilities(needs)}.${hasTargets ? ' Takes every target as a kind.' : ''}`,
+    `${description}${needed}${hasTargets ? ' Takes every target as a kind.' : ''}`,
     table(['kind', 'effect'], rows),
   ];
 }

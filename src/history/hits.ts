@@ -10,7 +10,7 @@ export interface RecordedHit {
   readonly isReply?: boolean;
   /** How long it was held. Absent for a cut. */
   readonly holdMs?: number;
-  /** Its sort, such as `POST /charges` or `COMMIT`, without any data. A reply has its request's, if that is known. */
+  /** Its sort, such as `POST /charges` or `COMMIT`, without a body or arguments. A reply may have its request's. */
   readonly label?: string;
 }
 

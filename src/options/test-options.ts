@@ -114,7 +114,7 @@ export const TEST_OPTIONS = {
     flag: '--time <duration>',
     group: 'Load',
     help: 'length of the load phase',
-    defaultText: '30s to 60s, or until a violation; longer if a failover is slow or the system names no leader',
+    defaultText: 'one to three minutes, or until a violation; longer if a failover is slow or no leader is known',
     ...timeSpan(1000),
     plan: planField('timeMs', z.number()),
   },
