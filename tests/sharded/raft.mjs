@@ -1,8 +1,10 @@
-// Raft for one shard, without snapshots or changes of members. A leader steps down only when it sees a later term.
+// Raft for one shard, without snapshots or changes of members.
 
 /** Timeouts count heartbeats, so a process that was not scheduled for a while does not call an election at once. */
 const HEARTBEAT_MS = 60;
 const ELECTION_HEARTBEATS = 5;
+/** A leader steps down after this many heartbeats without a majority. If it can still send, no follower would stand. */
+const LONELY_HEARTBEATS = 50;
 /** How long a leader collects entries and reads for one message. This also limits the load on the processor. */
 const BATCH_MS = 3;
 const MAX_BATCH = 200;
@@ -20,6 +22,7 @@ export class Raft {
   /** The callbacks that wait until a majority has answered their round of messages. */
   #confirmations = [];
   #round = 0;
+  #heartbeats = 0;
   #isBatching = false;
 
   /** `replica` has the methods `apply`, `reset`, `lead` and `resign`. `send` may lose a message. */
@@ -54,8 +57,14 @@ export class Raft {
   }
 
   #tick() {
-    if (this.role === 'leader') this.#broadcast();
+    if (this.role === 'leader') this.#beat();
     else if (--this.#heartbeatsLeft === 0) this.#stand();
+  }
+
+  #beat() {
+    const unanswered = ++this.#heartbeats - this.#reachedByMajority('heardAt');
+    if (unanswered > LONELY_HEARTBEATS) this.#follow(this.journal.term + 1);
+    else this.#broadcast();
   }
 
   #restartTimer() {
@@ -105,7 +114,8 @@ export class Raft {
     this.#votes.add(voter);
     if (2 * this.#votes.size <= this.peers.length + 1) return;
     Object.assign(this, { role: 'leader', leader: this.machine.node });
-    for (const peer of this.peers) this.#followers.set(peer, { next: this.journal.last + 1, match: 0, round: 0 });
+    const follower = { next: this.journal.last + 1, match: 0, round: 0, heardAt: this.#heartbeats };
+    for (const peer of this.peers) this.#followers.set(peer, { ...follower });
     this.#broadcast();
     this.replica.lead();
   }
@@ -170,6 +180,7 @@ export class Raft {
     if (this.role !== 'leader') return;
     const { log, term } = this.journal;
     const follower = this.#followers.get(peer);
+    follower.heardAt = this.#heartbeats;
     follower.round = Math.max(follower.round, round);
     follower.match = Math.max(follower.match, match);
     follower.next = Math.max(follower.match + 1, Math.min(follower.next, retry));
