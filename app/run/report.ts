@@ -116,7 +116,7 @@ export function probeLines(plan: StoredPlan): readonly string[] {
   if (declared !== undefined)
     return [`length: usually up to ${load} of load, because ${declared.by} is ${formatDuration(declared.ms)}.${tour}`];
   if (namesLeader)
-    return [`length: a minute of load, or a few if failovers are slow. A failover may take ${most}.${tour}`];
+    return [`length: one to three minutes of load, or more if failovers are slow. A failover may take ${most}.${tour}`];
   const remedy = (client ?? deployed) === undefined ? 'status in the adapter' : 'a client file that exports primary';
   return [
     `length: a few minutes. No leader is known, so every node is taken away for ${quiet} to provoke a failover, ` +
