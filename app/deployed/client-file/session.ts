@@ -235,7 +235,9 @@ export class ClientFileSession {
   primary(signal: AbortSignal): Promise<Node> {
     const { clock } = this.run;
     if (this.#primary === undefined || clock.now() >= this.#primary.expiresNs) {
-      const node = outsideOfCalls(() => this.#findPrimary()).finally(() => (lookup.expiresNs = clock.now() + PRIMARY_INTERVAL_NS));
+      const node = outsideOfCalls(() => this.#findPrimary()).finally(
+        () => (lookup.expiresNs = clock.now() + PRIMARY_INTERVAL_NS),
+      );
       const lookup: { node: Promise<Node>; expiresNs: number } = { node, expiresNs: Infinity };
       this.#primary = lookup;
     }

@@ -240,7 +240,8 @@ function vanishingCause({ kind, key, culprit }: StoredAnomaly, { history }: Evid
 /** The bugs that can be switched on in the bundled systems are known already. */
 function faultAdvice(plan: StoredPlan, { faultFree, abandonment, results, history }: Evidence): string | undefined {
   if (abandonment?.isOnlyFault === true) {
-    const hasOnlyAbandoned = results.faults.every(({ nemesis }) => nemesis === ABANDON) && !history.ops.some(isAdminEvent);
+    const hasOnlyAbandoned =
+      results.faults.every(({ nemesis }) => nemesis === ABANDON) && !history.ops.some(isAdminEvent);
     return hasOnlyAbandoned ? TRY_WITHOUT_ABANDON : TRY_ABANDON_ALONE;
   }
   if (faultFree?.when === 'before') return faultFree.followsAdminCalls ? TRY_WITHOUT_ADMIN : undefined;
