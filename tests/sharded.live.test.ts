@@ -15,6 +15,11 @@ const BUGS_MODULE = './sharded/bugs.mjs';
 const { BUGS } = (await import(BUGS_MODULE)) as { readonly BUGS: readonly BugInfo[] };
 /** A run has only a few failovers of each shard, and most bugs need a transaction to be under way at one. */
 const SEEDS = [1, 2, 3, 4, 5];
+/**
+ * No message can overtake a prepare, because each pair of nodes has one connection. A decision expires only if the
+ * run's one longest cut happens to leave the home shard and the oracle together.
+ */
+const OUT_OF_REACH = ['late-prepare', 'decision-expires'];
 const VIRTUAL_SEEDS = Array.from({ length: 200 }, (_, i) => i + 1);
 let runs = 0;
 
@@ -62,7 +67,9 @@ describe('a sharded store', { timeout: 300_000 }, () => {
     const bugs = BUGS.filter(({ part }) => part !== 'narrow window');
     // Without groups, a cut rarely separates a leader from exactly its own followers.
     const withoutGroups = bugs.filter(({ part }) => part !== 'cut within a group');
+    const windowBugs = BUGS.filter(({ name, part }) => part === 'narrow window' && !OUT_OF_REACH.includes(name));
     const cases = [
+      ...windowBugs.map(({ name }) => [name, 'buggy=all']),
       ...bugs.map(({ name }) => [name, 'buggy=s3']),
       ...withoutGroups.map(({ name }) => [name, 'buggy=s2 groups=false']),
     ];
