@@ -31,9 +31,10 @@ const play = async (...args: Parameters<typeof planOf>): Promise<StoredResults> 
   (await runInMemory(planOf(...args), signal)).results;
 const evidenceOf = (results: StoredResults): string => `${results.verdict}: ${answerOf(results).extent[0]}`;
 const isLong = ({ fromMs, toMs }: StoredResults['faults'][number]): boolean => (toMs ?? 0) - fromMs > 29_000;
-const cutsOf = ({ faults }: StoredResults, count: number): readonly string[] =>
+const cutsOf = ({ faults, rounds }: StoredResults, count: number): readonly string[] =>
   faults
     .filter(isLong)
+    .filter((fault) => rounds?.list.findLast(({ fromMs }) => fromMs <= fault.fromMs + 1)?.sequence === 'probe')
     .slice(0, count)
     .map(
       ({ targets, fromMs, toMs }) => `${targets.toSorted().join()} ${Math.floor(((toMs ?? 0) - fromMs) / 10_000)}x s`,

@@ -48,7 +48,7 @@ export const BLENDS: Readonly<Record<string, Blend>> = {
 };
 
 /** Sequences change places only within blocks of this size, so that the best ones still come early. */
-const BLOCK = 3;
+const BLOCK = 2;
 
 /** Varies the order of a blend's sequences. */
 export function varied(sequences: readonly string[], random: Random): readonly string[] {

@@ -111,6 +111,7 @@ function drawWindow(sequence: string, { faults, tiers = [] }: WindowSetting, ran
   return {
     sequence,
     steps: steps.map((step) => (tier === undefined ? step : { ...step, tier })),
-    calm: dice.between(0.1, 0.3),
+    // A pause counts in elections, so in a slow system it would be longer than a gentle round itself.
+    calm: GENTLE.includes(sequence) ? 0 : dice.between(0.1, 0.3),
   };
 }
