@@ -26,7 +26,7 @@ const ELECTIONS_IN_LOAD = 150;
 /** Without --time, steered rounds extend the load by at most this many milliseconds. */
 export const RACES_MS = 10_000;
 /** Without --time, the rounds for each shard extend the load by at most this many milliseconds. */
-export const SHARDS_MS = 60_000;
+export const SHARDS_MS = 90_000;
 /** However long the probe took, the other rounds get this many elections, up to the limit. */
 const AFTER_PROBE = { elections: 6, mostMs: 150_000 };
 /** A correct system may need several attempts to elect a leader after its faults. */

@@ -48,7 +48,7 @@ const LEAST_LOAD_MS = 30_000;
 const DETECTIONS = 25;
 const MAX_SLOW_LOAD_MS = 300_000;
 /** Without --time, a bundled system with quick elections gets at most this load, apart from its steered rounds. */
-const MAX_BUNDLED_LOAD_MS = 63_000;
+const MAX_BUNDLED_LOAD_MS = 60_000;
 /** `seesaw` takes ten seconds even if elections are quick, so a blend needs a load of this length for it. */
 const SEESAW_LOAD_MS = 40_000;
 
