@@ -29,8 +29,6 @@ export const consensusWorkload: Workload = {
       look: propose,
     }),
   final: (run, keys, round) => finalPhase(run, keys, { probe: propose, look: propose(LATE), apart: true }, round),
-  // A fault in the middle of a decision needs many of them to be under way at one node.
-  concurrency: 24,
   checkers: [{ checker: 'linearizable', options: { model: 'consensus' } }],
   // A proposal that lost may come back as a conflict, along with the decision.
   forms: { propose: { parameters: ['key', 'value'], result: 'number', statuses: { 409: 'result' } } },
