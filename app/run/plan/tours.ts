@@ -23,7 +23,7 @@ const PARTIAL_CUT = 'partition/bridge';
  * successor gets only reads, because a write would bring it up to date.
  */
 const UNANNOUNCED_COMMIT: readonly Step[] = [
-  { fault: 'slow/leader-delay', at: 'leader', delay: 0.15, from: { plus: 0.4 }, to: { after: 'started', step: 1 } },
+  { fault: 'slow/leader-delay', at: 'leader', delay: 0.15, to: { after: 'started', step: 1 } },
   {
     fault: CUT,
     at: 'same',
@@ -128,7 +128,8 @@ export function shardRounds(faults: Faults, callTimeoutMs: number): Round[] {
   ];
   const isAllowed = (step: Step): boolean =>
     faults.includes(step.fault) && (step.with?.['inside'] !== true || faults.includes(PARTIAL_CUT));
-  return [...steps.map((step) => [step]), UNANNOUNCED_COMMIT, ...SHARD_WINDOWS]
+  // The last write before a cut often goes to another shard, so that round comes twice.
+  return [...steps.map((step) => [step]), UNANNOUNCED_COMMIT, ...SHARD_WINDOWS, UNANNOUNCED_COMMIT]
     .filter((round) => round.every(isAllowed))
     .map((round) => ({ sequence: SHARDS, steps: [...round], calm: CALM }));
 }

@@ -89,6 +89,7 @@ export class RunningRound {
 
   /** Settles when no call is in progress. If the load ends first, it rejects and leaves its faults in force. */
   async play(): Promise<void> {
+    if (this.round.steps.some(({ onlyReads }) => onlyReads)) await this.#pauseClients();
     const results = await Promise.allSettled(this.round.steps.map((step, i) => this.#step(step, i)));
     const failure = results.find((result) => result.status === 'rejected');
     if (failure !== undefined) throw failure.reason;
@@ -111,7 +112,6 @@ export class RunningRound {
 
   async #step(step: Step, index: number): Promise<void> {
     const [nemesis = ''] = step.fault.split('/');
-    if (step.onlyReads === true) this.context.standby.allowOnly(() => false);
     try {
       await this.#wait(step.from ?? {}, index);
       const turn = Promise.resolve(this.#queues.get(nemesis)).then(() => this.#inject(nemesis, step, index));
@@ -163,6 +163,13 @@ export class RunningRound {
     const end = await this.#stop(nemesis);
     this.isUnsteered ||= raceIn(end)?.failure !== undefined;
     if (step.to.after === 'played') await this.#readBack();
+  }
+
+  /** Writes that wait for each other would time out on the slow links that follow. */
+  async #pauseClients(): Promise<void> {
+    const { timer, progress, standby } = this.context;
+    standby.allowOnly(() => false);
+    await timer.until(() => !progress.isWriting, MOST * timer.unitMs);
   }
 
   /** Lets a few writes through, and returns as soon as they have ended. Only reads follow them. */
